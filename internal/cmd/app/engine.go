@@ -109,7 +109,13 @@ func OpenEngine(ctx context.Context, s *cli.IO, settings cli.Settings) (_ *engin
 	if err != nil {
 		return nil, nil, errors.Join(err, remove())
 	}
-	return e, func() error { return errors.Join(e.Close(), remove()) }, nil
+	return e, func() error {
+		err := e.Close()
+		if failure := remove(); failure != nil && settings.Sink != nil {
+			settings.Sink.Event(leftoverWarning(temp, masker.String(failure.Error())))
+		}
+		return err
+	}, nil
 }
 
 func drivers(s *cli.IO, settings cli.Settings, token, temp string, masker *driver.Masker, policy *attestation.Policy,

@@ -39,10 +39,16 @@ func makeTemp(parent string) (dir string, remove func() error, err error) {
 	}
 	return dir, func() error {
 		if !platform.MovesOpenFiles {
-			return errors.Join(lock.Close(), os.RemoveAll(dir))
+			return errors.Join(lock.Close(), platform.RemoveTree(dir))
 		}
-		return errors.Join(os.RemoveAll(dir), lock.Close()) // keep the lock during the removal
+		return errors.Join(platform.RemoveTree(dir), lock.Close()) // keep the lock during the removal
 	}, nil
+}
+
+// leftoverWarning describes the failure to remove a run's temporary directory. It is no error, because the run's work is done.
+func leftoverWarning(dir, cause string) report.Problem {
+	return report.Problem{Severity: report.Warning, Message: fmt.Sprintf("the temporary directory %s could not be removed: %s", dir, cause),
+		Fix: `remove it as root; if a container wrote the files, start it with --user "$(id -u)"`}
 }
 
 // own writes and locks the owner file. It is renamed into place afterwards, so that no run sees it unlocked.
@@ -105,7 +111,7 @@ func sweepOne(dir string) []report.Problem {
 		return append(warnings, report.Problem{Severity: report.Warning, Message: err.Error(),
 			Fix: "inspect it, store it with terraform state push, and remove " + dir})
 	}
-	_ = os.RemoveAll(dir)
+	_ = platform.RemoveTree(dir)
 	return warnings
 }
 

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"path"
 	"slices"
 	"strings"
@@ -61,7 +60,7 @@ func (w *Session) reportCall(ctx context.Context, t Task, call driverCall) repor
 
 // callDriver prepares the driver.Unit of a task for call. warn collects warnings; if it is nil, the checkout is not watched.
 func (w *Session) callDriver(ctx context.Context, t Task, warn func(string),
-	call func(context.Context, driver.Driver, driver.Unit) error) (err error) {
+	call func(context.Context, driver.Driver, driver.Unit) error) error {
 	e, action := w.executor, t.action
 	d := e.Drivers[t.Unit.Kind]
 	if d == nil {
@@ -79,7 +78,7 @@ func (w *Session) callDriver(ctx context.Context, t Task, warn func(string),
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, os.RemoveAll(temp)) }()
+	defer removeTempDir(temp)
 	log := &lineLog{emit: func(line string) { e.Emit(report.UnitOutput{Unit: t.Unit.Name, Line: line}) }}
 	defer log.flush()
 	u := driver.Unit{

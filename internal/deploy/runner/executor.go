@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/platform"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/checkout"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/leases"
@@ -91,6 +92,9 @@ func (e *Executor) tempDir(pattern string) (string, error) {
 	}
 	return dir, nil
 }
+
+// removeTempDir removes the result of tempDir. Files that stay do not fail the call: the removal of Executor.Temp warns about them.
+func removeTempDir(dir string) { _ = platform.RemoveTree(dir) }
 
 // Controller describes this program in Receipts.
 type Controller struct {

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"slices"
 	"sync"
 
@@ -108,7 +107,7 @@ func (o *stateOutputs) load(read func() (*document.Node, error)) (*document.Node
 }
 
 // readState calls the producer's driver in a checkout of the deployed source, with the producer's own variables.
-func (r outputReading) readState(ctx context.Context, name string, producer *environment.Deployed) (_ *document.Node, err error) {
+func (r outputReading) readState(ctx context.Context, name string, producer *environment.Deployed) (*document.Node, error) {
 	w, e, id := r.session, r.session.executor, resource.ExternalName(r.environment, name)
 	d, src := e.Drivers[producer.Unit.Kind], producer.Unit.Source()
 	reader, ok := d.(driver.OutputReader)
@@ -127,7 +126,7 @@ func (r outputReading) readState(ctx context.Context, name string, producer *env
 	if err != nil {
 		return nil, err
 	}
-	defer func() { err = errors.Join(err, os.RemoveAll(temp)) }()
+	defer removeTempDir(temp)
 	ctx, files, err := w.checkouts.Open(ctx, checkout.Call{Kind: producer.Unit.Kind, Spec: producer.Unit.Spec, Source: src, TempDir: temp,
 		Version: resource.CurrentCheckout})
 	if err != nil {

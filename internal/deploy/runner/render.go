@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"os"
 	"sync"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
@@ -68,13 +67,13 @@ func (r *Renderer) Materialize(ctx context.Context, request desired.Rendering) (
 }
 
 // render calls the driver in private directories, and removes them again.
-func (r *Renderer) render(ctx context.Context, request desired.Rendering) (_ driver.Payload, err error) {
+func (r *Renderer) render(ctx context.Context, request desired.Rendering) (driver.Payload, error) {
 	e := r.executor
 	temp, err := e.tempDir("render-")
 	if err != nil {
 		return driver.Payload{}, err
 	}
-	defer func() { err = errors.Join(err, os.RemoveAll(temp)) }()
+	defer removeTempDir(temp)
 	log := &lineLog{emit: func(line string) { e.Emit(report.UnitOutput{Unit: request.Unit, Line: line}) }}
 	defer log.flush()
 	task := driver.Rendering{Spec: request.Spec, TempDir: temp, Log: e.Masker.Writer(log), Untrusted: r.untrusted}

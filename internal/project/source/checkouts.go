@@ -125,7 +125,8 @@ func (c *Checkouts) Acquire(ctx context.Context, r Request) (*Checkout, error) {
 			return &Checkout{c, r.Index, files, files.dir}, nil
 		}
 		// The last user may have left files that we cannot remove. That must not fail the next one.
-		_ = os.RemoveAll(files.dir)
+		files.watcher.stop()
+		_ = platform.RemoveTree(files.dir)
 		c.update(func() { c.busy-- })
 	}
 }

@@ -26,6 +26,8 @@ type place struct {
 	dir string
 	// lock is nil for a random name. It contains the path of the run's temporary directory.
 	lock *os.File
+	// temp is the run's temporary directory, to which a place moves if it cannot be emptied. It is "" for a place that must stay.
+	temp string
 }
 
 const (
@@ -40,10 +42,16 @@ var placeName = regexp.MustCompile(`^` + placePrefix + `[0-9a-f]{16}$`)
 // errUnusable marks the reason why a Unit cannot have its own place.
 var errUnusable = errors.New("its checkout cannot have its usual path")
 
+// errMovedAside reports that a place had files that cannot be removed, and that its path is free now.
+var errMovedAside = errors.New("the directory was moved aside")
+
 // place returns the place of a Unit, or one with a random name if unit is "" or the Unit's own is unusable.
 func (p *Pool) place(ctx context.Context, environment, unit string) (*place, error) {
 	if unit != "" {
 		own, err := p.ownPlace(ctx, environment, unit)
+		if errors.Is(err, errMovedAside) {
+			return p.place(ctx, environment, unit)
+		}
 		if !errors.Is(err, errUnusable) {
 			return own, err
 		}
@@ -65,6 +73,7 @@ func (p *Pool) ownPlace(ctx context.Context, environment, unit string) (*place, 
 	if err != nil {
 		return nil, err
 	}
+	own.temp = p.temp
 	rescued, err := own.reclaim()
 	if err != nil {
 		return nil, err
@@ -107,7 +116,7 @@ func lockPrivate(ctx context.Context, dir string, onWait func()) (*place, error)
 		locallock.Release(lock)
 		return nil, err
 	}
-	return &place{dir, lock}, nil
+	return &place{dir: dir, lock: lock}, nil
 }
 
 func checkPrivate(dir string) error {
@@ -132,10 +141,14 @@ func (p *place) reclaim() (rescued []report.Problem, err error) {
 	if rescued, err = rescue.Sweep(p.dir, time.Now()); err != nil {
 		return rescued, fmt.Errorf("%w; inspect it, store it with terraform state push, and remove %s", err, p.dir)
 	}
-	if err := p.empty(); err != nil && len(rescued) == 0 {
+	switch err := p.empty(); {
+	case err == nil || len(rescued) > 0:
+		return rescued, nil
+	case p.moveAside():
+		return nil, errMovedAside
+	default:
 		return nil, fmt.Errorf("%w: %w", errUnusable, err)
 	}
-	return rescued, nil
 }
 
 // empty removes everything but the lock.
@@ -143,15 +156,28 @@ func (p *place) empty() error {
 	entries, err := os.ReadDir(p.dir)
 	for _, entry := range entries {
 		if entry.Name() != lockName {
-			err = errors.Join(err, os.RemoveAll(filepath.Join(p.dir, entry.Name())))
+			err = errors.Join(err, platform.RemoveTree(filepath.Join(p.dir, entry.Name())))
 		}
 	}
 	return err
 }
 
+// moveAside frees the path of a place that cannot be emptied, as after a container has written to it as root. The files of another
+// user cannot be moved either, so the whole place moves. The removal of the run's temporary directory then warns about it.
+func (p *place) moveAside() (moved bool) {
+	if p.temp == "" {
+		return false
+	}
+	aside, err := os.MkdirTemp(p.temp, "leftover-")
+	return err == nil && os.Rename(p.dir, filepath.Join(aside, filepath.Base(p.dir))) == nil
+}
+
 // leave removes and unlocks the place.
 func (p *place) leave() error {
 	err := p.empty()
+	if err != nil && p.moveAside() {
+		err = nil
+	}
 	locallock.Release(p.lock)
 	_ = os.Remove(p.dir) // it stays if the next user has locked it already
 	return err
