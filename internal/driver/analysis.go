@@ -9,7 +9,7 @@ import (
 // An Analysis holds the findings about a Unit that need no tool run. Every error has a Pointer below spec.
 //
 // Every run analyzes every Unit, so findings that are costly or rarely needed are functions. A driver may leave them nil.
-// ExternalInputs, Files and DeclaresString need a Subject with a Tree.
+// ExternalInputs, Files, Modules and DeclaresString need a Subject with a Tree.
 type Analysis struct {
 	// Errors keep the Unit from being published.
 	Errors []*Error
@@ -32,6 +32,8 @@ type Analysis struct {
 	// ExternalInputs returns the parts of the tree that affect the result although the input hash does not cover them.
 	ExternalInputs func() []Part
 	Files          func() FileUsage
+	// Modules returns the directories of the local modules that the tool loads, including those that the tree lacks.
+	Modules func() []string
 	// Loads reports whether the tool reads a file in source.path just because of its name.
 	Loads func(name string) bool
 	// DeclaresString reports whether the source declares a string for the value at pointer, below spec.
@@ -44,7 +46,7 @@ type Analysis struct {
 	StateLocation func(files map[string][]byte) string
 }
 
-// Analyze analyzes a Unit of a kind. ExternalInputs and Files of the result are never nil.
+// Analyze analyzes a Unit of a kind. ExternalInputs, Files and Modules of the result are never nil.
 func (r Registry) Analyze(kind string, s Subject) (a Analysis) {
 	if d := r[kind]; d != nil {
 		a = d.Analyze(s)
@@ -54,6 +56,9 @@ func (r Registry) Analyze(kind string, s Subject) (a Analysis) {
 	}
 	if a.Files == nil {
 		a.Files = func() FileUsage { return FileUsage{} }
+	}
+	if a.Modules == nil {
+		a.Modules = func() []string { return nil }
 	}
 	a.analyzeSecrets(kind, s)
 	return a

@@ -22,6 +22,8 @@ func condition(name string) (bool, error) {
 	switch name {
 	case "docker":
 		return dockerReachable(), nil
+	case "root":
+		return os.Geteuid() == 0, nil
 	case "bash-completion":
 		_, err := os.Stat("/usr/share/bash-completion/bash_completion")
 		return err == nil || hosttest.InCI(), nil

@@ -37,6 +37,7 @@ func (v *validation) sources(u *resource.AuthoredUnit) error {
 	if err == nil {
 		analysis := v.drivers.Analyze(u.Kind, driver.Subject{Spec: u.Spec, Tree: trees.files.FileSystem()})
 		v.unhashed(u, analysis, trees.files)
+		v.submodules(u, analysis, trees.files)
 		if v.analyzeFiles {
 			v.fileUsage(u, analysis, trees.files)
 			v.scriptFiles(u, trees.files)

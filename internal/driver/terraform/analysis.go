@@ -35,6 +35,7 @@ func (d *Driver) Analyze(s driver.Subject) driver.Analysis {
 	}
 	if dir, exists := s.Tree.Real(a.dir); exists {
 		a.dir, out.ExternalInputs, out.Files = dir, a.externalInputs, a.files
+		out.Modules = func() []string { return d.modules.LocalModules(s.Tree, dir, a.tofu) }
 	}
 	a.tofu, out.DeclaresString = d.tools.ExpectsTofu(a.spec.Terraform.toolRequest(), s.Tree, a.dir), a.declaresString
 	a.checkModule(&out)

@@ -62,6 +62,7 @@ func (a *analyzer) analyzeTerragrunt() driver.Analysis {
 	}
 	unit := t.read(t.dir, t.own, t.env)
 	out.ExternalInputs = func() []driver.Part { return t.externalInputs(unit) }
+	out.Modules = func() []string { return unit.Modules }
 	out.Files = func() driver.FileUsage {
 		template := *a
 		template.dir = cmp.Or(unit.Template, t.own)

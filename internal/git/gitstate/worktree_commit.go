@@ -38,7 +38,14 @@ func (s *Store) CommitWorktree(ctx context.Context) (_ *Snapshot, err error) {
 		}
 	}
 	for _, f := range work.Files("") {
-		if _, unchanged := files[f.Path]; unchanged || worktreeMode(f.Mode) == filemode.Submodule {
+		if worktreeMode(f.Mode) == filemode.Submodule {
+			if commit, checkedOut := s.Clone.submoduleHead(ctx, f.Path); checkedOut {
+				f.Blob = commit
+				files[f.Path] = f
+			}
+			continue
+		}
+		if _, unchanged := files[f.Path]; unchanged {
 			continue
 		}
 		data, err := work.blobContent(f)
@@ -53,6 +60,12 @@ func (s *Store) CommitWorktree(ctx context.Context) (_ *Snapshot, err error) {
 		return head, nil
 	}
 	return s.Committer.Commit(ctx, Tree{root}, []string{revision}, "Uncommitted changes")
+}
+
+// submoduleHead returns the commit that is checked out in a submodule's directory.
+func (c *Clone) submoduleHead(ctx context.Context, dir string) (commit string, checkedOut bool) {
+	out, err := c.git(ctx, nil, "--git-dir="+dir+"/.git", "rev-parse", "--verify", "HEAD")
+	return strings.TrimSpace(string(out)), err == nil
 }
 
 func (w *Worktree) blobContent(f File) ([]byte, error) {

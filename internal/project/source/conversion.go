@@ -10,10 +10,16 @@ import (
 	"github.com/bmatcuk/doublestar/v4"
 )
 
-// Unlike describes how a checkout of the Index differs from Git's: submodules, LFS and .gitattributes conversions.
-func (x *Index) Unlike() []string {
+// Unlike describes how the checkout differs from Git's: missing submodules, LFS and .gitattributes conversions.
+func (c *Checkout) Unlike() []string {
 	var out []string
-	x.unlike(x.root, &out)
+	c.index.unlike(c.index.root, &out)
+	fetched := c.Fetched()
+	for _, name := range c.index.submodules {
+		if !slices.Contains(fetched, name) {
+			out = append(out, fmt.Sprintf("the files of the submodule %s are missing", name))
+		}
+	}
 	return out
 }
 
@@ -23,8 +29,6 @@ var conversions = []string{"filter=", "eol=crlf", "working-tree-encoding=", "ide
 func (x *Index) unlike(e *entry, out *[]string) {
 	for _, child := range e.children {
 		switch {
-		case child.file.Mode == ModeSubmodule:
-			*out = append(*out, fmt.Sprintf("the files of the submodule %s are missing", child.file.Path))
 		case child.dir():
 			x.unlike(child.entry, out)
 		case child.name == ".gitattributes" && !child.file.Symlink():

@@ -22,7 +22,7 @@ type Match struct {
 
 // Glob returns the sorted matches of a pattern below dir, which may be none (docs/spec/apply-references.md, section 3.2).
 // Wildcards match leading dots, "**" matches any number of directories without following links, and a trailing slash matches
-// only directories. An unsafe pattern is an *InputError.
+// only directories. An unsafe pattern, and one that enters a submodule, is an *InputError.
 func (x *Index) Glob(dir, pattern string) ([]Match, error) {
 	if err := CheckPath(pattern); err != nil {
 		return nil, err
@@ -31,7 +31,7 @@ func (x *Index) Glob(dir, pattern string) ([]Match, error) {
 	if err != nil || start == nil {
 		return nil, err
 	}
-	return x.glob(start, pattern)
+	return x.glob(start, pattern, func(File) bool { return false })
 }
 
 // lookup follows a path from the root. nil means that it does not exist.
@@ -40,8 +40,8 @@ func (x *Index) lookup(path string) (*entry, error) {
 	return x.walk(x.root, path, &links)
 }
 
-func (x *Index) glob(start *entry, pattern string) ([]Match, error) {
-	g := globber{index: x, seen: map[visit]bool{}, steps: maxSteps}
+func (x *Index) glob(start *entry, pattern string, accepts submoduleFilter) ([]Match, error) {
+	g := globber{index: x, accepts: accepts, seen: map[visit]bool{}, steps: maxSteps}
 	if err := g.match(cursor{entry: start, named: true}, splitPattern(pattern)); err != nil {
 		return nil, inputError(pattern, err)
 	}
@@ -49,11 +49,15 @@ func (x *Index) glob(start *entry, pattern string) ([]Match, error) {
 	return slices.CompactFunc(g.found, func(a, b Match) bool { return a.Path == b.Path }), nil
 }
 
+// A submoduleFilter reports whether a pattern may select a submodule.
+type submoduleFilter func(submodule File) bool
+
 type globber struct {
-	index *Index
-	seen  map[visit]bool
-	found []Match // may contain duplicates
-	steps int
+	index   *Index
+	accepts submoduleFilter
+	seen    map[visit]bool
+	found   []Match // may contain duplicates
+	steps   int
 }
 
 // A visit is a path and the number of remaining pattern components. Each is tried once.
@@ -93,6 +97,9 @@ func (g *globber) match(at cursor, parts []string) error {
 		return err
 	}
 	inside := cursor{entry: dir, path: at.path}
+	if dir.file.Mode == ModeSubmodule {
+		return g.enterSubmodule(inside)
+	}
 	part, rest := parts[0], parts[1:]
 	switch {
 	case part == "":
@@ -134,7 +141,10 @@ func (g *globber) descend(at cursor, rest []string) error {
 		}
 		child := at.child(m, false)
 		if child.entry.file.Mode == ModeSubmodule {
-			return &InputError{Index: NoIndex, File: child.entry.file.Path, Err: ErrSubmodule}
+			if err := g.enterSubmodule(child); err != nil {
+				return err
+			}
+			continue
 		}
 		if child.entry.dir() || len(rest) == 0 {
 			if err := g.match(child, rest); err != nil {
@@ -150,17 +160,26 @@ func (g *globber) descend(at cursor, rest []string) error {
 	return nil
 }
 
-// directory resolves a position to a directory, or nil. A link out of the tree is an error only if the pattern names it.
+// enterSubmodule matches a submodule as a whole. Its files are not in the tree, so any of them may match the rest of the pattern.
+func (g *globber) enterSubmodule(at cursor) error {
+	if !g.accepts(at.entry.file) {
+		return &InputError{Index: NoIndex, File: at.entry.file.Path, Err: ErrSubmodule}
+	}
+	g.emit(at)
+	return nil
+}
+
+// directory resolves a position to a directory or submodule, or nil. A link out of the tree is an error only if the pattern names it.
 func (g *globber) directory(at cursor) (*entry, error) {
 	target, err := g.index.follow(at.entry)
 	if errors.Is(err, ErrLeavesTree) && !at.named {
 		return nil, nil
 	}
-	if err == nil && target != nil && target.file.Mode == ModeSubmodule {
-		return nil, &InputError{Index: NoIndex, File: target.file.Path, Err: ErrSubmodule}
-	}
-	if err != nil || target == nil || !target.dir() {
+	if err != nil || target == nil {
 		return nil, err
+	}
+	if !target.dir() && target.file.Mode != ModeSubmodule {
+		return nil, nil
 	}
 	return target, nil
 }

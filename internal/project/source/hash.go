@@ -13,9 +13,10 @@ import (
 type InputFile struct {
 	// Path is relative to source.path when the Unit has inputs, else to the root of the repository.
 	Path string
-	// Mode is "100644", "100755" or "120000".
+	// Mode is "100644", "100755", "120000" or "160000".
 	Mode string
-	// SHA256 is the lower-case hex digest of the content, without prefix; of a symbolic link, of its text.
+	// SHA256 is the lower-case hex digest of the content, without prefix; of a symbolic link, of its text; of a
+	// submodule, of its commit ID.
 	SHA256 string
 }
 
@@ -44,6 +45,9 @@ func (h *Hasher) Hash(ctx context.Context, x *Index, inputs []Input) ([]InputFil
 }
 
 func (h *Hasher) digest(t Tree, f File) (string, error) {
+	if f.Mode == ModeSubmodule {
+		return hexDigest([]byte(f.Blob)), nil
+	}
 	cached, _ := h.digests.Load(f.Blob)
 	if digest, ok := cached.(string); ok {
 		return digest, nil
@@ -63,8 +67,12 @@ func readDigest(t Tree, path string) (string, error) {
 	if isPointer(data) {
 		return "", ErrLFS
 	}
+	return hexDigest(data), nil
+}
+
+func hexDigest(data []byte) string {
 	sum := sha256.Sum256(data)
-	return hex.EncodeToString(sum[:]), nil
+	return hex.EncodeToString(sum[:])
 }
 
 // hashMode normalizes a mode for the input hash. Any execute bit counts.
@@ -72,6 +80,8 @@ func hashMode(mode uint32) string {
 	switch {
 	case mode == ModeSymlink:
 		return "120000"
+	case mode == ModeSubmodule:
+		return "160000"
 	case mode&0o111 != 0:
 		return "100755"
 	}

@@ -18,7 +18,8 @@ type Index struct {
 	pointers map[string]bool   // whether a path is a Git LFS pointer; Units share files
 	ids      map[contentKey]string
 
-	hasLinks bool
+	hasLinks   bool
+	submodules []string
 }
 
 // An entry is a file or directory of the index. It is not changed after NewIndex.
@@ -56,6 +57,9 @@ func NewIndex(t Tree) (*Index, error) {
 		}
 		x.root.add(f, f.Path)
 		x.hasLinks = x.hasLinks || f.Symlink()
+		if f.Mode == ModeSubmodule {
+			x.submodules = append(x.submodules, f.Path)
+		}
 	}
 	return x, x.root.sort()
 }

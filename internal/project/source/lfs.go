@@ -49,7 +49,7 @@ func (e *entry) usesLFS(t Tree) bool {
 // CheckPointers refuses inputs that are Git LFS pointers, as Hash does; the error is an *InputError.
 func (x *Index) CheckPointers(inputs []Input) error {
 	for _, in := range inputs {
-		if in.File.Symlink() {
+		if in.File.Symlink() || in.File.Mode == ModeSubmodule {
 			continue
 		}
 		x.mu.Lock()

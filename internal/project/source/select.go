@@ -22,7 +22,7 @@ var (
 	ErrNoMatch = errors.New("matches nothing")
 	// ErrLeavesTree is for a symbolic link that leads out of the source tree.
 	ErrLeavesTree = errors.New("symbolic link leads out of the source tree")
-	// ErrSubmodule is for a git submodule, whose files are not in the tree.
+	// ErrSubmodule is for a git submodule that source.extraInputs does not select. Its files are not in the tree.
 	ErrSubmodule = errors.New("is a git submodule")
 	// ErrNotUTF8 is for a file whose name is not UTF-8: the input hash cannot have it.
 	ErrNotUTF8 = errors.New("has a name that is not UTF-8")
@@ -64,7 +64,7 @@ func (e *InputError) Error() string {
 	case errors.Is(e.Err, ErrLeavesTree):
 		return s + "; replace the link with its target, or leave it out of the inputs"
 	case errors.Is(e.Err, ErrSubmodule):
-		return s + "; its files cannot be hashed: copy them into the repository, or leave it out of the inputs"
+		return s + "; add it to source.extraInputs and fetch it in spec.prepare, copy its files into the repository, or leave it out of the inputs"
 	case errors.Is(e.Err, ErrLFS):
 		return s + lfsRemedy(cmp.Or(e.File, e.Pattern))
 	case errors.Is(e.Err, ErrNotUTF8):
@@ -97,7 +97,7 @@ func CheckPath(path string) error {
 	return nil
 }
 
-// An Input is one file or symbolic link that belongs to a Unit.
+// An Input is one file, symbolic link or submodule that belongs to a Unit.
 type Input struct {
 	// Path is as in the input hash: relative to source.path when the Unit has inputs, else to the root of the tree.
 	Path string
@@ -110,18 +110,21 @@ type Input struct {
 }
 
 // Select returns the inputs of a Unit, sorted by path (docs/spec/apply-references.md, section 3.2). Errors about a path are
-// an *InputError. The paths of extra inputs get a leading slash, so they cannot collide with the others.
+// an *InputError. The paths of extra inputs get a leading slash, so they cannot collide with the others. A submodule is an
+// input only if it is an extra input, by which the user states that the Unit fetches it.
 func (x *Index) Select(src *resource.Source) ([]Input, error) {
-	selected, err := x.selectBelow(src.Path, src.Inputs, src.Inputs != nil)
+	extra, extraErr := x.SelectExtra(src)
+	selected, err := x.selectBelow(src.Path, src.Inputs, src.Inputs != nil, func(submodule File) bool {
+		return extraErr != nil || slices.ContainsFunc(extra, func(in Input) bool { return in.File == submodule })
+	})
 	if err != nil || len(src.ExtraInputs) == 0 {
 		return selected, err
 	}
-	extra, err := x.SelectExtra(src)
-	if err != nil {
-		if invalid, ok := errors.AsType[*InputError](err); ok {
+	if extraErr != nil {
+		if invalid, ok := errors.AsType[*InputError](extraErr); ok {
 			invalid.Extra = true
 		}
-		return nil, err
+		return nil, extraErr
 	}
 	for _, in := range extra {
 		in.Path, in.Extra = "/"+in.Path, true
@@ -133,14 +136,14 @@ func (x *Index) Select(src *resource.Source) ([]Input, error) {
 
 // SelectExtra returns only the extra inputs, with paths from the root of the tree.
 func (x *Index) SelectExtra(src *resource.Source) ([]Input, error) {
-	return x.selectBelow(".", src.ExtraInputs, true)
+	return x.selectBelow(".", src.ExtraInputs, true, func(File) bool { return true })
 }
 
-func (x *Index) selectBelow(sourcePath string, inputs []string, hasInputs bool) ([]Input, error) {
+func (x *Index) selectBelow(sourcePath string, inputs []string, hasInputs bool, accepts submoduleFilter) ([]Input, error) {
 	if err := CheckPath(sourcePath); err != nil {
 		return nil, err
 	}
-	s := selection{index: x, inputs: map[string]Input{}}
+	s := selection{index: x, accepts: accepts, inputs: map[string]Input{}}
 	if !hasInputs {
 		if err := s.add(x.root, NoIndex, sourcePath); err != nil {
 			return nil, atIndex(err, NoIndex)
@@ -171,9 +174,10 @@ func (x *Index) selectBelow(sourcePath string, inputs []string, hasInputs bool) 
 }
 
 type selection struct {
-	index  *Index
-	inputs map[string]Input // by path; the first pattern wins
-	at     Input            // the current pattern
+	index   *Index
+	accepts submoduleFilter
+	inputs  map[string]Input // by path; the first pattern wins
+	at      Input            // the current pattern
 }
 
 func (s *selection) add(root *entry, index int, pattern string) error {
@@ -195,7 +199,7 @@ func (s *selection) matches(root *entry, pattern string) ([]Match, error) {
 	if !glob {
 		pattern = strings.TrimRight(pattern, "/") // ignored, even after a file name
 	}
-	matches, err := s.index.glob(root, pattern)
+	matches, err := s.index.glob(root, pattern, s.accepts)
 	switch {
 	case err != nil:
 		return nil, err
@@ -207,7 +211,7 @@ func (s *selection) matches(root *entry, pattern string) ([]Match, error) {
 	return nil, ErrMissing
 }
 
-// include adds a file or link, or all files and links below a directory.
+// include adds a file, link or submodule, or all of them below a directory.
 func (s *selection) include(e *entry, path string) error {
 	if e.file.Mode != ModeDir && (!utf8.ValidString(path) || !utf8.ValidString(e.file.Path)) {
 		return &InputError{Index: NoIndex, File: e.file.Path, Err: ErrNotUTF8}
@@ -225,7 +229,9 @@ func (s *selection) include(e *entry, path string) error {
 		}
 		return nil
 	case ModeSubmodule:
-		return &InputError{Index: NoIndex, File: e.file.Path, Err: ErrSubmodule}
+		if !s.accepts(e.file) {
+			return &InputError{Index: NoIndex, File: e.file.Path, Err: ErrSubmodule}
+		}
 	case ModeSymlink:
 		if _, err := s.index.follow(e); err != nil {
 			return err

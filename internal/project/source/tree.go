@@ -23,7 +23,7 @@ type File struct {
 	Path string
 	// Mode is one of the Mode constants. Only empty directories need an entry.
 	Mode uint32
-	// Blob is the Git blob ID, or "" if unknown.
+	// Blob is the Git blob ID or the commit of a submodule, or "" if unknown.
 	Blob string
 }
 

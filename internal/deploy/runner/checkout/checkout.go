@@ -142,12 +142,13 @@ func (s *Sources) Whole(ctx context.Context, revision string) (*source.Checkout,
 // Dir returns the absolute path of the repository root in the checkout.
 func (c *Checkout) Dir() string { return c.files.Dir() }
 
-// Close warns about files that the call read although they are not inputs, and releases the checkout.
+// Close warns about files and submodules that the call used although they are not inputs, and releases the checkout.
 func (c *Checkout) Close() {
 	defer c.release()
 	if c.call.Warn == nil {
 		return
 	}
+	c.checkSubmodules()
 	read, observed := c.files.Reads()
 	if !observed {
 		c.sources.Pool.noteOnce(report.Notef("NOTE", "the temporary directory records no access times, so missing source.extraInputs go unnoticed; "+
@@ -160,7 +161,7 @@ func (c *Checkout) Close() {
 
 // Prepare makes the checkout ready for the driver. For a build context, the driver decides when, because most calls build nothing.
 func (c *Checkout) Prepare(ctx context.Context, unit *resource.Unit, u *driver.Unit) error {
-	u.Unlike, u.SourceTime, u.AttachGit = c.index.Unlike, c.date, c.attachGit
+	u.Unlike, u.SourceTime, u.AttachGit = c.files.Unlike, c.date, c.attachGit
 	u.CheckoutVersion = c.call.Version
 	u.ExternalInputs = func(ctx context.Context) (string, error) { return c.sources.externalInputs(ctx, unit) }
 	u.Incidental = func(paths []string) { c.usage.Incidental = slices.Concat(c.usage.Incidental, paths) }

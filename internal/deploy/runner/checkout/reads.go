@@ -39,7 +39,7 @@ func (c *Checkout) checkReads(read []string) {
 }
 
 // metadataNames are files that tools look for in every directory, or load with a package, without using them for the result.
-var metadataNames = regexp.MustCompile(`^(\.(git|docker|helm|terraform|npm)ignore|\.gitattributes|\.gitkeep|\.editorconfig|\.tool-versions|` +
+var metadataNames = regexp.MustCompile(`^(\.(git|docker|helm|terraform|npm)ignore|\.git(attributes|keep|modules)|\.editorconfig|\.tool-versions|` +
 	`\.(terraform|opentofu|terragrunt)-version|\.?mise\.toml|(README|LICENSE|CHANGELOG)(\.md|\.txt)?)$`)
 
 func isMetadata(file string) bool { return metadataNames.MatchString(path.Base(file)) }

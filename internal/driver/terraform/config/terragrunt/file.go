@@ -26,13 +26,16 @@ type evaluation struct {
 
 	variables                         map[string]string
 	files, data, external, unresolved map[string]bool
+	// moduleDirs become Unit.Modules.
+	moduleDirs map[string]bool
 	// configurations are the results of read_terragrunt_config, by file.
 	configurations map[string]cty.Value
 }
 
 func (r *Reader) newEvaluation(unit string, env map[string]string) *evaluation {
 	return &evaluation{Reader: r, unit: unit, env: env, variables: map[string]string{}, files: map[string]bool{},
-		data: map[string]bool{}, external: map[string]bool{}, unresolved: map[string]bool{}, configurations: map[string]cty.Value{}}
+		data: map[string]bool{}, external: map[string]bool{}, unresolved: map[string]bool{}, moduleDirs: map[string]bool{},
+		configurations: map[string]cty.Value{}}
 }
 
 // A file is a configuration file during an evaluation.

@@ -101,6 +101,7 @@ func (e *evaluation) mentionAll(value cty.Value, bases ...string) {
 // useModule records a root module, the local modules that it calls, and the files above them that they name.
 func (e *evaluation) useModule(root string) {
 	for _, dir := range append([]string{root}, e.modules.LocalModules(e.tree, root, true)...) {
+		e.moduleDirs[dir] = true
 		if !within(e.unit, dir) {
 			e.read("", ".", dir)
 		} else if dir != e.unit {

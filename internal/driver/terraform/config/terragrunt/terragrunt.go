@@ -51,6 +51,8 @@ type Unit struct {
 	Assumed bool
 	// Module is the directory of the root module. It is Dir without terraform.source, and "" for a remote or computed source.
 	Module string
+	// Modules are the directories of the local modules that the unit uses, even if they do not exist.
+	Modules []string
 	// Includes are the files that include blocks merge in.
 	Includes []string
 	// Files are the files, directories and patterns outside Dir that a run may read, including modules. Each matches something.
@@ -178,6 +180,7 @@ func (e *evaluation) describe(root *file) *Unit {
 	if u.Module != "" {
 		e.useModule(u.Module)
 	}
+	u.Modules = keys(e.moduleDirs)
 	u.Dependencies = e.dependencies(merged)
 	u.Backend = e.backend(merged, u.Module)
 	u.LocalState = isLocal(u.Backend)
@@ -202,6 +205,9 @@ func (e *evaluation) module(source cty.Value) string {
 		e.read("terraform.source", name, e.unit)
 	case strings.HasPrefix(name, ".") || strings.HasPrefix(name, "/") || strings.HasPrefix(name, config.Unknown):
 		e.unresolved["terraform.source"] = true
+	}
+	if inside && !strings.Contains(dir, config.Unknown) {
+		e.moduleDirs[dir] = true
 	}
 	return ""
 }

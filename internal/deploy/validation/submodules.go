@@ -1,0 +1,52 @@
+package validation
+
+import (
+	"fmt"
+	"path/filepath"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/project/source"
+)
+
+// submodules warns about modules in Git submodules that are not inputs. The checkout lacks their files, and their updates would
+// not be deployed.
+func (v *validation) submodules(u *resource.AuthoredUnit, analysis driver.Analysis, tree *source.Index) {
+	if len(tree.Submodules()) == 0 {
+		return
+	}
+	src := u.Source()
+	handled := inputPaths(src, analysis, tree)
+	for _, module := range analysis.Modules() {
+		submodule, found := tree.SubmoduleOf(module)
+		if !found || handled.Covers(submodule) {
+			continue
+		}
+		handled.Add(submodule)
+		dir, _ := tree.Real(src.Path)
+		fromUnit, _ := filepath.Rel(dir, submodule) // both are relative to the root
+		line, column := u.Spec.Locate("/source/path")
+		v.warn(&document.Error{File: u.File, Line: line, Column: column, Pointer: u.At + "/spec/source/path",
+			Message: fmt.Sprintf("the module %s is in the Git submodule %s, which is not an input, so its updates are not deployed", module, submodule),
+			Fix: fmt.Sprintf("add %q to source.extraInputs, and fetch it in spec.prepare: git submodule update --init %s",
+				submodule, wording.ShellWord(filepath.ToSlash(fromUnit)))})
+	}
+}
+
+// inputPaths returns the paths whose changes redeploy a Unit.
+func inputPaths(src *resource.Source, analysis driver.Analysis, tree *source.Index) *source.Paths {
+	paths := &source.Paths{}
+	selected, _ := tree.Select(src) // checked by sources
+	for _, in := range selected {
+		paths.Add(in.File.Path)
+	}
+	paths.Add(tree.LinksOut(src)...)
+	for _, part := range analysis.ExternalInputs() {
+		if real, exists := tree.Real(part.Path); exists {
+			paths.Add(real)
+		}
+	}
+	return paths
+}
