@@ -2,7 +2,6 @@ package driver
 
 import (
 	"context"
-	"errors"
 	"io"
 	"time"
 
@@ -30,7 +29,7 @@ type Unit struct {
 	Prepare    func(ctx context.Context) error
 	SourceTime time.Time
 	// AttachGit makes SourceDir a Git repository until detach is called. It is nil without a source; use WithGit.
-	AttachGit func(ctx context.Context) (detach func() error, err error)
+	AttachGit func(ctx context.Context, link GitLink) (detach func(), err error)
 	// CheckoutVersion is the version of SourceDir. A driver adds no property to an older one, because a drift check would see it.
 	CheckoutVersion resource.CheckoutVersion
 	// Unlike lists how SourceDir differs from a Git checkout, such as missing submodules. It is nil without a source.
@@ -109,21 +108,4 @@ type Unit struct {
 	Upstream Upstream
 	// Log receives the transcript, line by line. Never nil.
 	Log io.Writer
-}
-
-// WithGit runs work while SourceDir is a Git repository at the pinned commit. SourceDir itself gets no .git. Other tools find no
-// repository, so that a builder adds no commit to the result.
-func (u Unit) WithGit(ctx context.Context, work func() error) error {
-	if u.AttachGit == nil {
-		return work()
-	}
-	detach, err := u.AttachGit(ctx)
-	if err != nil {
-		return &Error{Op: "give the checkout a Git repository", Err: err}
-	}
-	err = work()
-	if failure := detach(); failure != nil {
-		return errors.Join(err, failure)
-	}
-	return err
 }

@@ -122,7 +122,7 @@ func (r *run) check(ctx context.Context) (changes bool, err error) {
 
 func (r *run) execute(ctx context.Context) error {
 	_, _ = fmt.Fprintln(r.unit.Log, "RUN     "+r.command.Name)
-	return r.unit.WithGit(ctx, func() error { return r.command.Run(ctx) })
+	return r.unit.WithGit(ctx, driver.GitInParent, func() error { return r.command.Run(ctx) })
 }
 
 // A transcript keeps the first lines of a command's redacted output. Each Write is one line.

@@ -53,12 +53,12 @@ func operate[R any](ctx context.Context, d *Driver, u driver.Unit, op operation,
 		return err
 	}
 	switch {
-	case s.spec.Terraform.Terragrunt != nil:
-		err = u.WithGit(ctx, func() error { return s.throughTerragrunt(ctx, op, run) })
+	case s.spec.Terraform.Terragrunt != nil: // get_repo_root() of newer versions ignores core.worktree
+		err = u.WithGit(ctx, driver.GitInRoot, func() error { return s.throughTerragrunt(ctx, op, run) })
 	case u.CheckoutVersion == resource.FirstCheckout:
 		err = s.directly(ctx, run)
 	default:
-		err = u.WithGit(ctx, func() error { return s.directly(ctx, run) })
+		err = u.WithGit(ctx, driver.GitInParent, func() error { return s.directly(ctx, run) })
 	}
 	return result, err
 }

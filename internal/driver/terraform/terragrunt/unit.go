@@ -12,7 +12,6 @@ import (
 	"context"
 	"errors"
 	"io"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -71,22 +70,10 @@ func Open(o Options) (_ *Unit, err error) {
 	if err != nil {
 		return nil, &driver.Error{Op: "prepare terragrunt", Err: err}
 	}
-	if err := u.markRoot(); err != nil {
-		return nil, &driver.Error{Op: "prepare terragrunt", Err: err}
-	}
 	return u, nil
 }
 
-// markRoot creates an empty directory .git in the checkout. Newer versions of Terragrunt take the nearest .git for get_repo_root(),
-// and the real one is in the checkout's parent. Git skips the empty one, and git init makes it a new repository.
-func (u *Unit) markRoot() error {
-	if err := os.Mkdir(filepath.Join(u.root, ".git"), 0o700); !errors.Is(err, fs.ErrExist) {
-		return err
-	}
-	return nil
-}
-
-// Close removes the Unit's temporary files. The caller's removal of TempDir reports those that stay.
+// Close removes the files that Open created. Any that stay are removed, or reported, with Options.TempDir.
 func (u *Unit) Close() { _ = os.RemoveAll(u.scratch) }
 
 // GenerateStack runs terragrunt stack generate in a directory of the repository.
