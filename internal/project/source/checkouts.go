@@ -49,6 +49,8 @@ type Request struct {
 	ExternalLinks bool
 	// Date, unless zero, replaces FileTime.
 	Date time.Time
+	// WholeSeconds leaves out the fraction of a second that FileTime otherwise gets. A Date always has it.
+	WholeSeconds bool
 	// Fresh lists paths that are dated at the time of the checkout, with everything below them.
 	Fresh []string
 	// Omit lists paths to leave out, with everything below them.
@@ -123,7 +125,8 @@ func (c *Checkouts) Acquire(ctx context.Context, r Request) (*Checkout, error) {
 			return &Checkout{c, r.Index, files, files.dir}, nil
 		}
 		// The last user may have left files that we cannot remove. That must not fail the next one.
-		_ = os.RemoveAll(files.dir)
+		files.watcher.stop()
+		_ = platform.RemoveTree(files.dir)
 		c.update(func() { c.busy-- })
 	}
 }

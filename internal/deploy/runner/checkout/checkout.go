@@ -47,6 +47,8 @@ type Call struct {
 	Kind   string
 	Spec   *document.Node
 	Source *resource.Source
+	// Version selects the properties of the checkout. A deployed Unit keeps its version until it changes.
+	Version resource.CheckoutVersion
 	// TempDir is the call's private directory, which must exist until Close.
 	TempDir string
 	// Warn receives the warnings about the Unit. Nil skips all checks, for a call that does not deploy the source.
@@ -78,7 +80,8 @@ func (s *Sources) Open(ctx context.Context, call Call) (context.Context, *Checko
 	if err != nil {
 		return ctx, nil, err
 	}
-	request := source.Request{Index: index, ExternalLinks: s.Drivers.Capabilities(call.Kind).BuildContext}
+	request := source.Request{Index: index, ExternalLinks: s.Drivers.Capabilities(call.Kind).BuildContext,
+		WholeSeconds: call.Version == resource.FirstCheckout}
 	if request.ExternalLinks {
 		request.Date, err = s.commitTime(ctx, call.Source.Revision)
 	} else {
@@ -139,12 +142,13 @@ func (s *Sources) Whole(ctx context.Context, revision string) (*source.Checkout,
 // Dir returns the absolute path of the repository root in the checkout.
 func (c *Checkout) Dir() string { return c.files.Dir() }
 
-// Close warns about files that the call read although they are not inputs, and releases the checkout.
+// Close warns about files and submodules that the call used although they are not inputs, and releases the checkout.
 func (c *Checkout) Close() {
 	defer c.release()
 	if c.call.Warn == nil {
 		return
 	}
+	c.checkSubmodules()
 	read, observed := c.files.Reads()
 	if !observed {
 		c.sources.Pool.noteOnce(report.Notef("NOTE", "the temporary directory records no access times, so missing source.extraInputs go unnoticed; "+
@@ -157,7 +161,8 @@ func (c *Checkout) Close() {
 
 // Prepare makes the checkout ready for the driver. For a build context, the driver decides when, because most calls build nothing.
 func (c *Checkout) Prepare(ctx context.Context, unit *resource.Unit, u *driver.Unit) error {
-	u.Unlike, u.SourceTime, u.AttachGit = c.index.Unlike, c.date, c.attachGit
+	u.Unlike, u.SourceTime, u.AttachGit = c.files.Unlike, c.date, c.attachGit
+	u.CheckoutVersion = c.call.Version
 	u.ExternalInputs = func(ctx context.Context) (string, error) { return c.sources.externalInputs(ctx, unit) }
 	u.Incidental = func(paths []string) { c.usage.Incidental = slices.Concat(c.usage.Incidental, paths) }
 	if !c.sources.Drivers.Capabilities(u.Kind).BuildContext {
@@ -176,7 +181,7 @@ func (c *Checkout) Prepare(ctx context.Context, unit *resource.Unit, u *driver.U
 
 func (c *Checkout) prepare(ctx context.Context, u driver.Unit) error {
 	if scripts := resource.SettingsOf(u.Spec).Prepare; len(scripts) > 0 {
-		err := u.WithGit(ctx, func() error { return c.runPrepare(ctx, u, scripts) })
+		err := u.WithGit(ctx, driver.GitInParent, func() error { return c.runPrepare(ctx, u, scripts) })
 		c.prepared, _ = c.files.Reads() // Close reports if they cannot be observed
 		if err != nil && c.call.Warn != nil {
 			c.warnUntracked(c.worktree(ctx).lacking(c.named(scripts)))

@@ -73,8 +73,8 @@ func Open(o Options) (_ *Unit, err error) {
 	return u, nil
 }
 
-// Close removes the files that Open created.
-func (u *Unit) Close() error { return os.RemoveAll(u.scratch) }
+// Close removes the files that Open created. Any that stay are removed, or reported, with Options.TempDir.
+func (u *Unit) Close() { _ = os.RemoveAll(u.scratch) }
 
 // GenerateStack runs terragrunt stack generate in a directory of the repository.
 func (u *Unit) GenerateStack(ctx context.Context, dir string) error {
