@@ -1,124 +1,326 @@
-# Plans pull requests, deploys merges, checks for drift and runs manual operations. The rules are in each Environment's spec.policy.
-# gitopsctr create workflow lists the GitHub environments to set up. With --force it updates this file and keeps what you added.
+# Plans pull requests, deploys merges, checks for drift and runs manual operations.
+# The rules for a deployment are in each Environment's spec.policy.
+#
+# "gitopsctr create workflow" lists the GitHub environments to set up. With --force it updates this file, and keeps
+# your steps, jobs and settings. To make a stage wait for a test job, add the job to its needs and update the file.
 name: gitopsctr
 
+# A manual run is named like "rollback prod orders". Other runs keep their default name.
+run-name: |-
+  ${{ inputs.operation
+  && format('{0} {1} {2}', inputs.operation, inputs.environment, inputs.stack || inputs.unit)
+  || '' }}
+
 on:
-  pull_request: {branches: [main]}
+  pull_request:
+    branches: [main]
   merge_group:
-  push: {branches: [main]}
-  schedule: [{cron: "17 5 * * *"}]
+  push:
+    branches: [main]
+  schedule:
+    - cron: "17 5 * * *"
   workflow_dispatch:
     inputs:
-      operation: {type: choice, default: converge, options: [converge, plan-promotion, promote, rollback, lift-hold, reapply, delete, delete-removed, recover, status]}
-      environment: {type: choice, default: all stages, options: [all stages, dev, staging, production]}
-      unit: {type: string, description: "Only this Unit"}
-      stack: {type: string, description: "promote, rollback, delete: only this Stack"}
-      from: {type: string, description: "promote: the source, if there are several; NAME@COMMIT for an earlier state"}
-      revision: {type: string, description: "rollback: the desired commit, or empty to list them; promote: a hotfix commit"}
-      reason: {type: string, description: "rollback: the reason"}
-      approve: {type: string, description: "Approval codes of blocked changes, separated by commas"}
+      operation:
+        description: The operation to run
+        type: choice
+        default: converge
+        options:
+          - converge
+          - plan-promotion
+          - promote
+          - rollback
+          - hold
+          - lift-hold
+          - reapply
+          - delete
+          - delete-removed
+          - recover
+          - status
+      environment:
+        description: The environment; converge and status also take all stages
+        type: choice
+        default: all stages
+        options:
+          - all stages
+          - dev
+          - staging
+          - production
+      unit:
+        description: Only this Unit
+        type: string
+      stack:
+        description: "promote, rollback, hold, lift-hold, delete: only this Stack"
+        type: string
+      from:
+        description: "promote: the source, if there are several; NAME@COMMIT for an earlier state"
+        type: string
+      revision:
+        description: "rollback: the desired commit, or empty to list them; promote: a hotfix commit"
+        type: string
+      reason:
+        description: "rollback, hold: the reason"
+        type: string
+      approve:
+        description: Approval codes of blocked changes, separated by commas
+        type: string
 
-permissions: {contents: read}
+permissions:
+  contents: read
 
 env:
+  # The order of deployment. Commas join the environments of one stage. After a change, update the file.
   GITOPSCTR_STAGES: "dev staging production"
 
 jobs:
+  # Plans pull requests, and checks for drift on the schedule. It does not wait for deployments or their approvers.
   check:
-    needs: [deploy-dev, deploy-staging, deploy-production]
-    if: ${{ !cancelled() && !contains('push workflow_dispatch', github.event_name) }}
+    if: github.event_name != 'push' && github.event_name != 'workflow_dispatch'
     runs-on: ubuntu-latest
-    strategy: {fail-fast: false, matrix: {environment: [dev, staging, production]}}
-    environment: {name: "${{ matrix.environment }}-plan", deployment: false}
-    permissions: {contents: read, pull-requests: write, issues: write}
+    strategy:
+      fail-fast: false
+      matrix:
+        environment: [dev, staging, production]
+    environment:
+      name: ${{ matrix.environment }}-plan
+      deployment: false
+    permissions:
+      contents: read
+      pull-requests: write # the plan comment
+      issues: write # the drift issue
     concurrency: gitopsctr-check-${{ matrix.environment }}-${{ github.ref }}
-    env: {TRUSTED: "${{ github.event_name == 'schedule' || github.event.pull_request.head.repo.full_name == github.repository }}"}
+    env:
+      # Forks and merge queues are untrusted, and get no secrets.
+      TRUSTED: |-
+        ${{ github.event_name == 'schedule'
+        || github.event.pull_request.head.repo.full_name == github.repository }}
     steps:
-      - {uses: actions/checkout@v7, with: {persist-credentials: false}}
-      - uses: actions/cache@v6
-        with: {path: "${{ runner.temp }}/_github_home/.cache/gitopsctr", restore-keys: "gitopsctr-${{ matrix.environment }}-", key: "gitopsctr-${{ matrix.environment }}-${{ github.event_name }}-${{ hashFiles('**/.terraform.lock.hcl', '**/.*-version*', 'deployment/environments/**', 'deployment/stack-templates/**') }}"}
-      # Add logins and set-up steps here and in the jobs below. Forks and Dependabot get no secrets: skip a login for them.
-      - uses: gitopsctr/gitopsctr@v1
+      - name: Check out the repository
+        uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - name: Cache tools and providers
+        uses: actions/cache@v6
+        with:
+          path: ${{ runner.temp }}/_github_home/.cache/gitopsctr
+          key: |-
+            gitopsctr-${{ matrix.environment }}-${{ github.event_name }}-${{ hashFiles(
+            '**/.terraform.lock.hcl', '**/.*-version*',
+            'deployment/environments/**', 'deployment/stack-templates/**') }}
+          restore-keys: gitopsctr-${{ matrix.environment }}-
+      # Add logins and set-up steps here and in the jobs below. Skip a login for forks and Dependabot.
+      - name: Plan, or check for drift
+        uses: gitopsctr/gitopsctr@v1
         with:
           operation: ${{ github.event_name == 'schedule' && 'verify' || 'plan' }}
           environment: ${{ matrix.environment }}
           comment-mode: ${{ github.event_name == 'schedule' && 'update' || 'changes' }}
           drift-issue: ${{ github.event_name == 'schedule' }}
+          # Dependabot's runs have no credentials for a full plan.
           documents-only: ${{ github.event_name != 'schedule' && github.actor == 'dependabot[bot]' }}
 
-  # This job, and then each stage, starts the next stage that has work. To wait for your tests, add them to a job's needs and update the file.
+  # This job, and then each stage, starts the next stage that has work, so nobody is asked to approve an empty one.
   route:
-    if: contains('push schedule workflow_dispatch', github.event_name)
+    if: contains(fromJSON('["push", "schedule", "workflow_dispatch"]'), github.event_name)
     runs-on: ubuntu-latest
-    permissions: {contents: read, pull-requests: read, actions: read}
-    outputs: {next: "${{ steps.gitopsctr.outputs.next }}"}
+    permissions:
+      contents: read
+      pull-requests: read
+      actions: read
+    # The step reports the next stage by its position in GITOPSCTR_STAGES. These outputs turn that into a job's name.
+    outputs:
+      deploy-dev: ${{ steps.gitopsctr.outputs.next == '1' && 'start' || '' }}
+      deploy-staging: ${{ steps.gitopsctr.outputs.next == '2' && 'start' || '' }}
+      deploy-production: ${{ steps.gitopsctr.outputs.next == '3' && 'start' || '' }}
     steps:
-      - {uses: actions/checkout@v7, with: {persist-credentials: false}}
-      - {id: gitopsctr, uses: gitopsctr/gitopsctr@v1, with: {operation: route, source-branch: main}}
+      - name: Check out the repository
+        uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - name: Choose the first stage, or check the manual run
+        id: gitopsctr
+        uses: gitopsctr/gitopsctr@v1
+        with:
+          operation: route
+          source-branch: main
 
+  # Shows the approvers what a promotion would change. The environment's job then deploys only that plan.
   plan-promotion:
     needs: [route]
     if: inputs.operation == 'plan-promotion' || inputs.operation == 'promote'
     runs-on: ubuntu-latest
-    environment: {name: "${{ inputs.environment }}-plan", deployment: false}
-    permissions: {contents: read, pull-requests: read}
-    outputs: {next: "${{ steps.gitopsctr.outputs.next }}"}
+    environment:
+      name: ${{ inputs.environment }}-plan
+      deployment: false
+    permissions:
+      contents: read
+      pull-requests: read
+    outputs:
+      deploy-production: ${{ steps.gitopsctr.outputs.next == '3' && 'start' || '' }}
     steps:
-      - {uses: actions/checkout@v7, with: {persist-credentials: false}}
-      - uses: actions/cache@v6
-        with: {path: "${{ runner.temp }}/_github_home/.cache/gitopsctr", restore-keys: "gitopsctr-${{ inputs.environment }}-", key: "gitopsctr-${{ inputs.environment }}-${{ github.event_name }}-${{ hashFiles('**/.terraform.lock.hcl', '**/.*-version*', 'deployment/environments/**', 'deployment/stack-templates/**') }}"}
-      - {id: gitopsctr, uses: gitopsctr/gitopsctr@v1, with: {operation: deliver, plan: "true"}}
-      - {uses: actions/upload-artifact@v7, with: {name: gitopsctr-promotion, path: gitopsctr-promotion.json, overwrite: true}}
+      - name: Check out the repository
+        uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - name: Cache tools and providers
+        uses: actions/cache@v6
+        with:
+          path: ${{ runner.temp }}/_github_home/.cache/gitopsctr
+          key: |-
+            gitopsctr-${{ inputs.environment }}-${{ github.event_name }}-${{ hashFiles(
+            '**/.terraform.lock.hcl', '**/.*-version*',
+            'deployment/environments/**', 'deployment/stack-templates/**') }}
+          restore-keys: gitopsctr-${{ inputs.environment }}-
+      - name: Plan the promotion
+        id: gitopsctr
+        uses: gitopsctr/gitopsctr@v1
+        with:
+          operation: deliver
+          plan: "true"
+      - name: Upload the plan of the promotion
+        uses: actions/upload-artifact@v7
+        with:
+          name: gitopsctr-promotion
+          path: gitopsctr-promotion.json
+          overwrite: true
 
   deploy-dev:
     needs: [route]
-    if: needs.route.outputs.next == '1'
+    if: needs.route.outputs.deploy-dev == 'start'
     runs-on: ubuntu-latest
     environment: dev
-    permissions: {contents: write, pull-requests: write, actions: read}
+    permissions:
+      contents: write # the desired and observed branches
+      pull-requests: write # change gates and deployment outcomes
+      actions: read # the leases of killed runs
+    # A newer job cancels a queued one, so manual runs stay out of the queue. Leases keep them apart.
     concurrency: gitopsctr-dev${{ inputs.operation && github.run_id }}
-    outputs: {next: "${{ steps.gitopsctr.outputs.next }}"}
+    outputs:
+      deploy-staging: ${{ steps.gitopsctr.outputs.next == '2' && 'start' || '' }}
+      deploy-production: ${{ steps.gitopsctr.outputs.next == '3' && 'start' || '' }}
     steps:
-      - {uses: actions/checkout@v7, with: {persist-credentials: false}}
-      - uses: actions/cache@v6
-        with: {path: "${{ runner.temp }}/_github_home/.cache/gitopsctr", restore-keys: gitopsctr-dev-, key: "gitopsctr-dev-${{ github.event_name }}-${{ hashFiles('**/.terraform.lock.hcl', '**/.*-version*', 'deployment/environments/dev/**', 'deployment/stack-templates/**') }}"}
-      - {id: gitopsctr, uses: gitopsctr/gitopsctr@v1, with: {operation: deliver, environment: dev}}
-      - if: ${{ !success() && github.event.repository.private }} # state that Terraform could not store contains secrets
+      - name: Check out the repository
+        uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - name: Cache tools and providers
+        uses: actions/cache@v6
+        with:
+          path: ${{ runner.temp }}/_github_home/.cache/gitopsctr
+          key: |-
+            gitopsctr-dev-${{ github.event_name }}-${{ hashFiles(
+            '**/.terraform.lock.hcl', '**/.*-version*',
+            'deployment/environments/dev/**', 'deployment/stack-templates/**') }}
+          restore-keys: gitopsctr-dev-
+      - name: Deploy, or run the manual operation
+        id: gitopsctr
+        uses: gitopsctr/gitopsctr@v1
+        with:
+          operation: deliver
+          environment: dev
+      # The state contains secrets, so a public repository does not upload it.
+      - name: Save state that Terraform could not store
+        if: ${{ !success() && github.event.repository.private }}
         uses: actions/upload-artifact@v7
-        with: {name: gitopsctr-recovery-dev, path: "${{ runner.temp }}/_github_home/.local/state/gitopsctr/recovery", include-hidden-files: true, if-no-files-found: ignore}
+        with:
+          name: gitopsctr-recovery-dev
+          path: ${{ runner.temp }}/_github_home/.local/state/gitopsctr/recovery
+          include-hidden-files: true
+          if-no-files-found: ignore
 
   deploy-staging:
     needs: [route, deploy-dev]
-    if: ${{ !cancelled() && contains(needs.*.outputs.next, '2') }}
+    # Runs even if an earlier stage was skipped.
+    if: ${{ !failure() && !cancelled() && contains(needs.*.outputs.deploy-staging, 'start') }}
     runs-on: ubuntu-latest
     environment: staging
-    permissions: {contents: write, pull-requests: write, actions: read}
+    permissions:
+      contents: write # the desired and observed branches
+      pull-requests: write # change gates and deployment outcomes
+      actions: read # the leases of killed runs
+    # A newer job cancels a queued one, so manual runs stay out of the queue. Leases keep them apart.
     concurrency: gitopsctr-staging${{ inputs.operation && github.run_id }}
-    outputs: {next: "${{ steps.gitopsctr.outputs.next }}"}
+    outputs:
+      deploy-production: ${{ steps.gitopsctr.outputs.next == '3' && 'start' || '' }}
     steps:
-      - {if: "contains(needs.*.result, 'failure') || contains(needs.*.result, 'cancelled')", run: exit 1}
-      - {uses: actions/checkout@v7, with: {persist-credentials: false}}
-      - uses: actions/cache@v6
-        with: {path: "${{ runner.temp }}/_github_home/.cache/gitopsctr", restore-keys: gitopsctr-staging-, key: "gitopsctr-staging-${{ github.event_name }}-${{ hashFiles('**/.terraform.lock.hcl', '**/.*-version*', 'deployment/environments/staging/**', 'deployment/stack-templates/**') }}"}
-      - {id: gitopsctr, uses: gitopsctr/gitopsctr@v1, with: {operation: deliver, environment: staging}}
-      - if: ${{ !success() && github.event.repository.private }}
+      - name: Stop, because an earlier job did not pass
+        if: contains(needs.*.result, 'failure') || contains(needs.*.result, 'cancelled')
+        run: exit 1
+      - name: Check out the repository
+        uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - name: Cache tools and providers
+        uses: actions/cache@v6
+        with:
+          path: ${{ runner.temp }}/_github_home/.cache/gitopsctr
+          key: |-
+            gitopsctr-staging-${{ github.event_name }}-${{ hashFiles(
+            '**/.terraform.lock.hcl', '**/.*-version*',
+            'deployment/environments/staging/**', 'deployment/stack-templates/**') }}
+          restore-keys: gitopsctr-staging-
+      - name: Deploy, or run the manual operation
+        id: gitopsctr
+        uses: gitopsctr/gitopsctr@v1
+        with:
+          operation: deliver
+          environment: staging
+      # The state contains secrets, so a public repository does not upload it.
+      - name: Save state that Terraform could not store
+        if: ${{ !success() && github.event.repository.private }}
         uses: actions/upload-artifact@v7
-        with: {name: gitopsctr-recovery-staging, path: "${{ runner.temp }}/_github_home/.local/state/gitopsctr/recovery", include-hidden-files: true, if-no-files-found: ignore}
+        with:
+          name: gitopsctr-recovery-staging
+          path: ${{ runner.temp }}/_github_home/.local/state/gitopsctr/recovery
+          include-hidden-files: true
+          if-no-files-found: ignore
 
   deploy-production:
     needs: [route, deploy-dev, deploy-staging, plan-promotion]
-    if: ${{ !cancelled() && contains(needs.*.outputs.next, '3') }}
+    # Runs even if an earlier stage was skipped.
+    if: ${{ !failure() && !cancelled() && contains(needs.*.outputs.deploy-production, 'start') }}
     runs-on: ubuntu-latest
     environment: production
-    permissions: {contents: write, pull-requests: write, actions: read}
+    permissions:
+      contents: write # the desired and observed branches
+      pull-requests: write # change gates and deployment outcomes
+      actions: read # the leases of killed runs
+    # A newer job cancels a queued one, so manual runs stay out of the queue. Leases keep them apart.
     concurrency: gitopsctr-production${{ inputs.operation && github.run_id }}
     steps:
-      - {if: "contains(needs.*.result, 'failure') || contains(needs.*.result, 'cancelled')", run: exit 1}
-      - {uses: actions/checkout@v7, with: {persist-credentials: false}}
-      - uses: actions/cache@v6
-        with: {path: "${{ runner.temp }}/_github_home/.cache/gitopsctr", restore-keys: gitopsctr-production-, key: "gitopsctr-production-${{ github.event_name }}-${{ hashFiles('**/.terraform.lock.hcl', '**/.*-version*', 'deployment/environments/production/**', 'deployment/stack-templates/**') }}"}
-      - {if: inputs.operation == 'promote', uses: actions/download-artifact@v8, with: {name: gitopsctr-promotion}}
-      - {id: gitopsctr, uses: gitopsctr/gitopsctr@v1, with: {operation: deliver, environment: production}}
-      - if: ${{ !success() && github.event.repository.private }}
+      - name: Stop, because an earlier job did not pass
+        if: contains(needs.*.result, 'failure') || contains(needs.*.result, 'cancelled')
+        run: exit 1
+      - name: Check out the repository
+        uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - name: Cache tools and providers
+        uses: actions/cache@v6
+        with:
+          path: ${{ runner.temp }}/_github_home/.cache/gitopsctr
+          key: |-
+            gitopsctr-production-${{ github.event_name }}-${{ hashFiles(
+            '**/.terraform.lock.hcl', '**/.*-version*',
+            'deployment/environments/production/**', 'deployment/stack-templates/**') }}
+          restore-keys: gitopsctr-production-
+      - name: Download the plan of the promotion
+        if: inputs.operation == 'promote'
+        uses: actions/download-artifact@v8
+        with:
+          name: gitopsctr-promotion
+      - name: Deploy, or run the manual operation
+        id: gitopsctr
+        uses: gitopsctr/gitopsctr@v1
+        with:
+          operation: deliver
+          environment: production
+      # The state contains secrets, so a public repository does not upload it.
+      - name: Save state that Terraform could not store
+        if: ${{ !success() && github.event.repository.private }}
         uses: actions/upload-artifact@v7
-        with: {name: gitopsctr-recovery-production, path: "${{ runner.temp }}/_github_home/.local/state/gitopsctr/recovery", include-hidden-files: true, if-no-files-found: ignore}
+        with:
+          name: gitopsctr-recovery-production
+          path: ${{ runner.temp }}/_github_home/.local/state/gitopsctr/recovery
+          include-hidden-files: true
+          if-no-files-found: ignore

@@ -25,8 +25,19 @@ type WorkflowFile struct {
 	Warnings, Setup []string
 }
 
-// CreateWorkflow writes the workflow that follows from the Project's documents. It uses only Replace and Dry of the request.
-func (e *Engine) CreateWorkflow(ctx context.Context, r CreateRequest) (file WorkflowFile, err error) {
+// A WorkflowRequest asks to write or update the workflow. It uses only Replace and Dry of the CreateRequest.
+type WorkflowRequest struct {
+	CreateRequest
+	// Action is "OWNER/REPO@REF", or "" for that of the existing file or of this binary's release.
+	Action string
+}
+
+// CreateWorkflow writes the workflow that follows from the Project's documents.
+func (e *Engine) CreateWorkflow(ctx context.Context, r WorkflowRequest) (file WorkflowFile, err error) {
+	action, err := parseAction(r.Action)
+	if err != nil {
+		return file, err
+	}
 	dir := e.Checkout.WorkflowsOf()
 	if dir == "" {
 		return file, &operation.UsageError{Message: "the forge is unknown; create the directory .github, .gitea or .forgejo"}
@@ -46,6 +57,7 @@ func (e *Engine) CreateWorkflow(ctx context.Context, r CreateRequest) (file Work
 	if len(w.Stages) == 0 {
 		return file, &operation.UsageError{Message: "the Project has no environment; create one with gitopsctr create environment"}
 	}
+	w.Action = action
 	file.Path = e.workflowPath(dir)
 	existing, err := e.work.ReadFile(file.Path)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -63,6 +75,14 @@ func (e *Engine) CreateWorkflow(ctx context.Context, r CreateRequest) (file Work
 			"diff %[1]s -; update it with --force, which keeps your steps and jobs", file.Path)
 	}
 	return file, e.Checkout.writeDocument(file.Path, file.Data, r.Replace)
+}
+
+func parseAction(text string) (scaffold.Action, error) {
+	action, err := scaffold.ParseAction(text)
+	if err != nil {
+		return action, &operation.UsageError{Message: "--action " + err.Error()}
+	}
+	return action, nil
 }
 
 // workflowPath returns the Project's file in a forge's workflow directory. A Project in a subdirectory has its own name, unless the

@@ -27,6 +27,8 @@ type InitRequest struct {
 	Promotions []string
 	// Workflow is the forge's workflow directory, such as ".github/workflows". If it is empty, no workflow is written.
 	Workflow string
+	// Action is the Action of the workflow, as "OWNER/REPO@REF", or "" for that of this binary's release.
+	Action string
 	// Dry writes nothing.
 	Dry bool
 }
@@ -35,6 +37,8 @@ type InitRequest struct {
 type InitResult struct {
 	Files []WrittenFile
 	Notes []adopt.Note
+	// Warnings are about the workflow.
+	Warnings []string
 	// Skipped counts the Units that were not written because of an open question.
 	Skipped int
 	// Environments are the names of the adopted environments, in the order of deployment.
@@ -88,7 +92,7 @@ func (e *Engine) Init(ctx context.Context, r InitRequest) (InitResult, error) {
 		return result, err
 	}
 	if r.Workflow != "" && len(proposal.Environments) > 0 {
-		if err := e.addWorkflow(ctx, &result, r.Workflow, proposal.Stages, slices.Collect(maps.Keys(sources))); err != nil {
+		if err := e.addWorkflow(ctx, &result, r, proposal.Stages, slices.Collect(maps.Keys(sources))); err != nil {
 			return result, err
 		}
 	}

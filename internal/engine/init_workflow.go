@@ -17,18 +17,26 @@ import (
 var defaultLayout = scaffold.Layout{EnvironmentsPath: "deployment/environments", StackTemplatesPath: "deployment/stack-templates"}
 
 // addWorkflow adds the workflow to the result, unless the file exists. stages order the adopted environments.
-func (e *Engine) addWorkflow(ctx context.Context, result *InitResult, dir string, stages [][]string, promoted []string) (err error) {
-	file := WrittenFile{Path: e.workflowPath(dir)}
+func (e *Engine) addWorkflow(ctx context.Context, result *InitResult, r InitRequest, stages [][]string, promoted []string) error {
+	action, err := parseAction(r.Action)
+	if err != nil {
+		return err
+	}
+	file := WrittenFile{Path: e.workflowPath(r.Workflow)}
 	if _, missing := fs.Stat(e.work, file.Path); missing != nil {
-		w := e.newWorkflow(dir, withProposed(e.workflowEnvironments(ctx), result.Files))
+		w := e.newWorkflow(r.Workflow, withProposed(e.workflowEnvironments(ctx), result.Files))
 		// Adoption knows dependencies that no reference shows, but not the environments that were written by hand.
 		if !slices.ContainsFunc(slices.Concat(w.Stages...), func(name string) bool { return !slices.Contains(result.Environments, name) }) {
 			w.Stages = stages
 		}
 		w.Promoted = slices.Compact(slices.Sorted(slices.Values(append(w.Promoted, promoted...))))
-		file.Data, err = w.YAML()
+		w.Action = action
+		file.Data, result.Warnings, err = w.Update(nil)
 	} else {
 		file.Kept = true
+		if r.Action != "" {
+			result.Warnings = []string{"init does not change an existing workflow; run gitopsctr create workflow --force --action " + r.Action}
+		}
 		if slices.ContainsFunc(result.Files, func(f WrittenFile) bool { return !f.Kept && path.Base(f.Path) == "environment.yaml" }) {
 			result.Notes = append(result.Notes, adopt.Note{Places: []string{file.Path},
 				Text: "add the new environments to this workflow with gitopsctr create workflow --force"})

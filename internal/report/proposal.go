@@ -31,6 +31,23 @@ type ProposedUnit struct {
 	Level int
 }
 
+// A RollbackPreview describes a rollback that is not published.
+type RollbackPreview struct {
+	// Target is the desired commit to restore.
+	Target, Reason string
+	Units          []ProposedUnit
+}
+
+// Masked redacts the preview with hide.
+func (p RollbackPreview) Masked(hide func(string) string) RollbackPreview {
+	p.Reason = hide(p.Reason)
+	p.Units = masked(p.Units, hide, func(u ProposedUnit, hide func(string) string) ProposedUnit {
+		u.Reason, u.Diff = hide(u.Reason), hide(u.Diff)
+		return u
+	})
+	return p
+}
+
 // A PromotionRecord describes a promotion for the job summary (docs/spec/promotion-git-action.md, section 8.4).
 type PromotionRecord struct {
 	From, To                                     string

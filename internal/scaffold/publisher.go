@@ -29,15 +29,6 @@ func Repository() string {
 	return repository
 }
 
-// actionRef returns the value of "uses" for the host or the container variant of the Action.
-func actionRef(host bool) string {
-	repository, ref := publisher("v1")
-	if host {
-		repository += "/host"
-	}
-	return repository + "@" + ref
-}
-
 // schemaURL returns the address from which editors load the schema of an authored document. Stored documents name the schemas of
 // the Python implementation instead, which lack the added kinds and fields.
 func schemaURL(gvk resource.GVK, profile resource.Profile) string {

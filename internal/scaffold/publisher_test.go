@@ -19,8 +19,11 @@ func TestFilesNameThePublisher(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			release = test.release
-			if container, host := actionRef(false), actionRef(true); container != test.container || host != test.host {
+			if container, host := defaultAction().uses(false), defaultAction().uses(true); container != test.container || host != test.host {
 				t.Errorf("want the Actions %s and %s, got %s and %s", test.container, test.host, container, host)
+			}
+			if _, warnings, err := exampleWorkflow().Update(nil); err != nil || (len(warnings) > 0) != (release == "") {
+				t.Errorf("want a warning about the unpublished Action only outside a release, got %q, %v", warnings, err)
 			}
 			documents := []Document{Project{Name: "shop"}, Environment{Name: "dev", ChangeGate: "none"}, StackTemplate{Name: "a"},
 				StackTemplate{Name: "a", Text: []byte("kind: StackTemplate\n")}, Stack{Name: "a", Template: "a"}}

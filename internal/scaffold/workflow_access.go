@@ -14,6 +14,7 @@ import (
 
 // A cloud is a provider that accepts the OIDC token of a job.
 type cloud struct {
+	name string
 	// signs match the documents and Terraform files of Units that use the cloud.
 	signs *regexp.Regexp
 	// variables configure the login, which is skipped until the first is set.
@@ -26,21 +27,22 @@ type cloud struct {
 }
 
 var clouds = []*cloud{
-	{signs: regexp.MustCompile(`amazonaws\.com|[/"]aws["_ ]|backend[ =]*"s3"|CloudFront`), action: "aws-actions/configure-aws-credentials@v6",
+	{name: "AWS", signs: regexp.MustCompile(`amazonaws\.com|[/"]aws["_ ]|backend[ =]*"s3"|CloudFront`), action: "aws-actions/configure-aws-credentials@v6",
 		variables: []string{"AWS_ROLE", "AWS_REGION"}, inputs: []string{"role-to-assume", "aws-region"}},
-	{signs: regexp.MustCompile(`\.pkg\.dev|[/"]google["_]|backend[ =]*"gcs"|gcloud`), action: "google-github-actions/auth@v3",
+	{name: "Google Cloud", signs: regexp.MustCompile(`\.pkg\.dev|[/"]google["_]|backend[ =]*"gcs"|gcloud`), action: "google-github-actions/auth@v3",
 		variables: []string{"GCP_PROVIDER", "GCP_SERVICE_ACCOUNT"}, inputs: []string{"workload_identity_provider", "service_account"}},
-	{signs: regexp.MustCompile(`azurecr\.io|[/"](azurerm|azuread|azapi)["_]|"az |kubelogin`), action: "azure/login@v3", host: true,
+	{name: "Azure", signs: regexp.MustCompile(`azurecr\.io|[/"](azurerm|azuread|azapi)["_]|"az |kubelogin`), action: "azure/login@v3", host: true,
 		variables: []string{"AZURE_CLIENT_ID", "AZURE_TENANT_ID", "AZURE_SUBSCRIPTION_ID"}, inputs: []string{"client-id", "tenant-id", "subscription-id"}},
 }
 
-// login returns the cloud's step as a YAML flow mapping. condition is a further condition followed by "&&", or "".
-func (c *cloud) login(condition string) string {
-	with := make([]string, len(c.inputs))
+// login returns the cloud's step, which runs only if the conditions hold.
+func (c *cloud) login(conditions []string) setupStep {
+	step := setupStep{Name: "Log in to " + c.name, Uses: c.action,
+		If: strings.Join(slices.Concat(conditions, []string{"vars." + c.variables[0]}), " && ")}
 	for i, input := range c.inputs {
-		with[i] = fmt.Sprintf(`%s: "${{ vars.%s }}"`, input, c.variables[i])
+		step.With = append(step.With, fmt.Sprintf("%s: ${{ vars.%s }}", input, c.variables[i]))
 	}
-	return fmt.Sprintf("{if: %svars.%s, uses: %s, with: {%s}}", condition, c.variables[0], c.action, strings.Join(with, ", "))
+	return step
 }
 
 // forgeRegistry matches the container registries of github.com and Enterprise Server.

@@ -143,8 +143,8 @@ func environmentOf(t *testing.T, name string, units ...string) WorkflowEnvironme
 }
 
 type step struct {
-	Uses, Run string
-	With      map[string]any
+	Name, Uses, Run string
+	With            map[string]any
 }
 
 type parsedJob struct {

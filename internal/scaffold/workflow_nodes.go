@@ -3,6 +3,7 @@ package scaffold
 import (
 	"bytes"
 	"cmp"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -40,6 +41,25 @@ func field(n *yaml.Node, path ...string) *yaml.Node {
 
 func textOf(n *yaml.Node) string { return cmp.Or(n, &yaml.Node{}).Value }
 
+func textNode(text string) *yaml.Node {
+	return &yaml.Node{Kind: yaml.ScalarNode, Tag: "!!str", Value: text}
+}
+
+// mentions reports whether a pattern matches any scalar of a tree.
+func mentions(n *yaml.Node, pattern *regexp.Regexp) bool {
+	return pattern.MatchString(n.Value) || slices.ContainsFunc(n.Content, func(child *yaml.Node) bool { return mentions(child, pattern) })
+}
+
+// sameValue reports whether two trees differ only in their style, their comments and the line breaks of their scalars.
+func sameValue(a, b *yaml.Node) bool {
+	sameText := slices.Equal(strings.Fields(a.Value), strings.Fields(b.Value))
+	return a.Kind == b.Kind && a.Anchor == b.Anchor && sameText && slices.EqualFunc(a.Content, b.Content, sameValue)
+}
+
+func hasComment(n *yaml.Node) bool {
+	return n.HeadComment+n.LineComment+n.FootComment != "" || slices.ContainsFunc(n.Content, hasComment)
+}
+
 // scalars returns the items of a list, or a single value.
 func scalars(n *yaml.Node) (values []string) {
 	if textOf(n) != "" {
@@ -60,6 +80,7 @@ func remove(n *yaml.Node, names ...string) {
 }
 
 // overlay copies the entries and comments of one mapping over those of another, recursively. New keys go before the key last.
+// An unchanged value keeps the style that it has in to.
 func overlay(to, from *yaml.Node, last string) {
 	for i, name := range keys(from) {
 		key, value, at := from.Content[2*i], from.Content[2*i+1], slices.Index(keys(to), name)
@@ -69,11 +90,10 @@ func overlay(to, from *yaml.Node, last string) {
 		case at < 0:
 		case value.Kind == yaml.MappingNode && field(to, name).Kind == yaml.MappingNode:
 			overlay(field(to, name), value, "")
+		case sameValue(field(to, name), value) && !hasComment(value):
+			to.Content[2*at].HeadComment = cmp.Or(key.HeadComment, to.Content[2*at].HeadComment)
 		default:
 			to.Content[2*at].HeadComment, to.Content[2*at+1] = cmp.Or(key.HeadComment, to.Content[2*at].HeadComment), value
-		}
-		if len(value.Content) > 0 && value.Style != yaml.FlowStyle || value.LineComment != "" || key.HeadComment != "" {
-			to.Style = 0 // block style
 		}
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"flag"
 	"os"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
@@ -37,25 +38,43 @@ func TestExampleWorkflowIsCurrent(t *testing.T) {
 	}
 }
 
+// largeWorkflow uses every part of the template.
+func largeWorkflow() Workflow {
+	w := exampleWorkflow()
+	w.Directory, w.Prefix = "platform", "platform-"
+	w.Stages = [][]string{{"shared"}, {"dev"}, {"qa"}, {"staging"}, {"pre-production"}, {"production", "production-eu", "production-us"}}
+	var toolchains []Toolchain
+	for _, s := range setups {
+		toolchains = append(toolchains, Toolchain{tool: s.tool})
+	}
+	w.Needs["production"] = Needs{Host: true, Toolchains: toolchains, Secrets: []string{"DATABASE_PASSWORD"}, Clouds: clouds, Packages: "write"}
+	return w
+}
+
 func TestWorkflowStaysReadable(t *testing.T) {
 	t.Parallel()
-	w := exampleWorkflow()
-	text, err := w.YAML()
-	if lines := strings.Count(string(text), "\n"); err != nil || lines > 132 {
-		t.Errorf("want at most 132 lines, got %d, %v", lines, err)
-	}
-	w.Stages[1], w.Needs["qa"] = []string{"staging", "qa"}, Needs{Secrets: []string{"KEY"}, Clouds: clouds}
-	if text, err = w.YAML(); err != nil {
-		t.Fatal(err)
-	}
-	// The two results of "condition && a || b" are not conditions.
-	results := regexp.MustCompile(` && \S+ \|\| '\w*'`)
-	for _, expression := range regexp.MustCompile(`\$\{\{.*?\}\}|if: [^$\n]*`).FindAllString(string(text), -1) {
-		if conditions := results.ReplaceAllString(expression, ""); strings.Count(conditions, "&&")+strings.Count(conditions, "||") > 1 {
-			t.Errorf("%s has more than two conditions", expression)
+	gitea := largeWorkflow()
+	gitea.SelfHosted, gitea.Gitea = true, true
+	for _, w := range []Workflow{exampleWorkflow(), largeWorkflow(), gitea} {
+		fresh, _ := updated(t, w, "")
+		tested, _ := updated(t, w, withSmokeTest(t, fresh, ""))
+		for line := range strings.Lines(fresh + tested) {
+			if len(line) > lineWidth+10 || flowMapping.MatchString(line) || numberedCondition.MatchString(line) {
+				t.Errorf("the line is too long, or has a flow mapping or a condition on a stage's number: %s", line)
+			}
+		}
+		for id, job := range jobsOf(t, w) {
+			if slices.ContainsFunc(job.Steps, func(s step) bool { return s.Name == "" }) {
+				t.Errorf("%s has a step without a name: %v", id, job.Steps)
+			}
 		}
 	}
 }
+
+var (
+	flowMapping       = regexp.MustCompile(`(: |- )\{`)
+	numberedCondition = regexp.MustCompile(`needs\.\S+.*'\d+'`)
+)
 
 func TestWorkflowWarnsAboutASharedGitHubEnvironment(t *testing.T) {
 	t.Parallel()
@@ -83,7 +102,7 @@ func TestWorkflowChainsItsStages(t *testing.T) {
 	for id, job := range workflow.Jobs {
 		got[id] = append(job.Needs, job.Strategy.Matrix.Environment...)
 	}
-	want := map[string][]any{"check": {"deploy-check", "stage-2", "stage-3", "check", "no", "007"}, "route": nil,
+	want := map[string][]any{"check": {"check", "no", "007"}, "route": nil,
 		"deploy-check": {"route"}, "stage-2": {"route", "deploy-check", "no", "007"}, "stage-3": {"route", "deploy-check", "stage-2"}}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("needs and matrix (-want +got):\n%s", diff)

@@ -39,29 +39,35 @@ type setup struct {
 	tool tool
 	// programs need the tool.
 	programs []string
-	// steps are YAML flow mappings. %s stands for the input that selects the version.
-	steps []string
-	// versionFiles are searched from source.path upwards. Without one, the version is latest.
+	// steps lack the input that selects the version.
+	steps []setupStep
+	// versionFiles are searched from source.path upwards. Without one, the version is latest. Both are empty for a tool whose
+	// step takes no version.
 	versionFiles []string
 	latest       string
 }
 
 // setups are in the order of their steps.
 var setups = []setup{
-	{tool: terraformTool, programs: []string{"terraform"}, steps: []string{"{uses: hashicorp/setup-terraform@v4, with: {terraform_wrapper: false}}"}},
-	{tool: openTofuTool, programs: []string{"tofu"}, steps: []string{"{uses: opentofu/setup-opentofu@v2, with: {tofu_wrapper: false}}"}},
-	{tool: goTool, programs: []string{"go"}, steps: []string{"{uses: actions/setup-go@v7, with: {%s, cache: false}}"},
-		versionFiles: []string{"go.mod"}, latest: "stable"},
+	{tool: terraformTool, programs: []string{"terraform"},
+		steps: []setupStep{{Name: "Set up Terraform", Uses: "hashicorp/setup-terraform@v4", With: []string{"terraform_wrapper: false"}}}},
+	{tool: openTofuTool, programs: []string{"tofu"},
+		steps: []setupStep{{Name: "Set up OpenTofu", Uses: "opentofu/setup-opentofu@v2", With: []string{"tofu_wrapper: false"}}}},
+	{tool: goTool, programs: []string{"go"}, versionFiles: []string{"go.mod"}, latest: "stable",
+		steps: []setupStep{{Name: "Set up Go", Uses: "actions/setup-go@v7", With: []string{"cache: false"}}}},
 	{tool: nodeTool, programs: []string{"node", "npm", "npx", "pnpm", "yarn", "corepack"},
-		steps:        []string{"{uses: actions/setup-node@v7, with: {%s, package-manager-cache: false}}"},
-		versionFiles: []string{".nvmrc", ".node-version"}, latest: "24"},
-	{tool: corepackTool, programs: []string{"pnpm", "yarn", "corepack"}, steps: []string{"{run: npm install --global --force corepack}"}},
-	{tool: bunTool, programs: []string{"bun", "bunx"}, steps: []string{"{uses: oven-sh/setup-bun@v2, with: {%s}}"},
-		versionFiles: []string{".bun-version"}, latest: "latest"},
-	{tool: pythonTool, programs: []string{"python", "python3", "pip", "pip3"}, steps: []string{"{uses: actions/setup-python@v7, with: {%s}}"},
-		versionFiles: []string{".python-version"}, latest: "3.x"},
-	{tool: uvTool, programs: []string{"uv", "uvx"}, steps: []string{"{uses: astral-sh/setup-uv@v10.0.1}"}}, // it has no major tags
-	{tool: buildxTool, programs: []string{"buildx"}, steps: []string{"{uses: docker/setup-qemu-action@v4}", "{uses: docker/setup-buildx-action@v4}"}},
+		versionFiles: []string{".nvmrc", ".node-version"}, latest: "24",
+		steps: []setupStep{{Name: "Set up Node.js", Uses: "actions/setup-node@v7", With: []string{"package-manager-cache: false"}}}},
+	{tool: corepackTool, programs: []string{"pnpm", "yarn", "corepack"},
+		steps: []setupStep{{Name: "Set up Corepack", Run: "npm install --global --force corepack"}}},
+	{tool: bunTool, programs: []string{"bun", "bunx"}, versionFiles: []string{".bun-version"}, latest: "latest",
+		steps: []setupStep{{Name: "Set up Bun", Uses: "oven-sh/setup-bun@v2"}}},
+	{tool: pythonTool, programs: []string{"python", "python3", "pip", "pip3"}, versionFiles: []string{".python-version"}, latest: "3.x",
+		steps: []setupStep{{Name: "Set up Python", Uses: "actions/setup-python@v7"}}},
+	{tool: uvTool, programs: []string{"uv", "uvx"},
+		steps: []setupStep{{Name: "Set up uv", Uses: "astral-sh/setup-uv@v10.0.1"}}}, // it has no major tags
+	{tool: buildxTool, programs: []string{"buildx"},
+		steps: []setupStep{{Name: "Set up QEMU", Uses: "docker/setup-qemu-action@v4"}, {Name: "Set up Buildx", Uses: "docker/setup-buildx-action@v4"}}},
 }
 
 // toolchainsOf returns the toolchains of a program that runs in dir.
@@ -93,7 +99,7 @@ func nearest(tree fs.FS, dir string, names []string) string {
 }
 
 // setupSteps returns the steps that install the toolchains, each tool once. A required version wins over a version file.
-func setupSteps(toolchains []Toolchain) (steps []string) {
+func setupSteps(toolchains []Toolchain) (steps []setupStep) {
 	for _, s := range setups {
 		var version, file string
 		needed := false
@@ -107,10 +113,13 @@ func setupSteps(toolchains []Toolchain) (steps []string) {
 		}
 		input := fmt.Sprintf("%s-version: %s", s.tool, strconv.Quote(cmp.Or(version, s.latest)))
 		if version == "" && file != "" {
-			input = fmt.Sprintf("%s-version-file: %s", s.tool, flowItem(file))
+			input = fmt.Sprintf("%s-version-file: %s", s.tool, scalar(file))
 		}
 		for _, step := range s.steps {
-			steps = append(steps, strings.Replace(step, "%s", input, 1))
+			if s.latest != "" {
+				step.With = append([]string{input}, step.With...)
+			}
+			steps = append(steps, step)
 		}
 	}
 	return steps

@@ -1,7 +1,6 @@
 package scaffold
 
 import (
-	"bytes"
 	"cmp"
 	"fmt"
 	"reflect"
@@ -12,30 +11,23 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// Update renders the workflow and carries over what the team added to or changed in the existing file, which may come from an
-// earlier release. Only the keys that connect the jobs are always replaced. It returns the existing text if that is up to date.
+// Update renders the workflow and carries over what the team added to or changed in the existing file, which may be empty or come
+// from an earlier release. Only the keys that connect the jobs are always replaced. It returns the existing text if that is up to date.
 func (w Workflow) Update(existing []byte) (text []byte, warnings []string, err error) {
 	var before, after map[string]any
 	if err := yaml.Unmarshal(existing, &before); err != nil {
 		return nil, nil, err
 	}
-	u, old := &update{Workflow: w, existing: string(existing)}, parseNode(string(existing))
-	u.host = bytes.Contains(existing, []byte("/host@"))
-	u.keepOrder(textOf(field(old, "env", "GITOPSCTR_STAGES")))
+	u := newUpdate(w, string(existing))
 	if text, err = u.YAML(); err != nil || len(before) == 0 {
-		return text, nil, err
+		return text, u.actionWarnings(), err
 	}
 	fresh := parseNode(string(text))
-	if teamJobs := u.jobs(field(fresh, "jobs")); len(teamJobs) == 0 {
-		remove(old, "permissions") // no other job inherits them
+	u.carryJobs(field(fresh, "jobs"))
+	if err := u.runTestsBetweenStages(field(fresh, "jobs")); err != nil {
+		return nil, nil, err
 	}
-	if len(old.Content) > 0 && strings.HasPrefix(old.Content[0].HeadComment, "# Plans pull requests") {
-		old.Content[0].HeadComment = ""
-	}
-	remove(field(old, "on", "workflow_dispatch", "inputs"), "operation", "environment", "from", "revision", "unit", "uid")
-	remove(field(old, "env"), "GITOPSCTR_STAGES")
-	remove(old, "jobs")
-	overlay(fresh, old, "jobs")
+	u.carrySettings(fresh)
 	if text, err = encodeWorkflow(fresh); err != nil {
 		return nil, nil, err
 	}
@@ -45,13 +37,53 @@ func (w Workflow) Update(existing []byte) (text []byte, warnings []string, err e
 	if reflect.DeepEqual(before, after) {
 		return existing, nil, nil
 	}
-	return text, u.warnings, nil
+	return text, append(u.warnings, u.actionWarnings()...), nil
 }
 
+// An update is a Workflow that is adjusted to an existing file.
 type update struct {
 	Workflow
 	existing string
-	warnings []string
+	// existingAction is the Action of the existing file. replacesAction reports that the user chose one.
+	existingAction Action
+	replacesAction bool
+	// team lists the team's own jobs in the existing file, and templates its stages, those that are now removed first.
+	team, templates []string
+	warnings        []string
+}
+
+// earlierComments matches the comments of earlier releases' files that the template now words differently.
+var earlierComments = regexp.MustCompile(`(?m)^ *# Add logins and set-up steps here .*\n| # on every runner, later steps can read .*$`)
+
+func newUpdate(w Workflow, existing string) *update {
+	u := &update{Workflow: w, existing: earlierComments.ReplaceAllString(existing, ""), replacesAction: w.Action != Action{}}
+	old := parseNode(u.existing)
+	jobs := field(old, "jobs")
+	u.existingAction = actionIn(jobs)
+	u.Action = cmp.Or(w.Action, u.existingAction)
+	u.host = u.existingAction.host || strings.Contains(existing, "/host@")
+	u.keepOrder(textOf(field(old, "env", "GITOPSCTR_STAGES")))
+	u.classify(jobs)
+	u.tests = map[string][]string{}
+	for _, id := range keys(jobs) {
+		u.tests[id] = slices.DeleteFunc(scalars(field(jobs, id, "needs")), func(need string) bool { return !slices.Contains(u.team, need) })
+	}
+	u.passesNext = slices.ContainsFunc(u.team, func(id string) bool { return mentions(field(jobs, id), readsNext) })
+	return u
+}
+
+var readsNext = regexp.MustCompile(`needs\.[\w*-]+\.outputs\.next\b`)
+
+// actionWarnings returns the warnings about an Action that the user did not choose.
+func (u *update) actionWarnings() []string {
+	switch {
+	case u.replacesAction:
+		return nil
+	case u.Action.isDefault():
+		return u.Action.unpublished()
+	}
+	return []string{"the Action stays " + u.Action.uses(u.Action.host) + "; if it is older than this binary, it may lack operations " +
+		"that the file uses; change it with --action OWNER/REPO@REF"}
 }
 
 // keepOrder uses the stages of the existing file if they have the right environments.
@@ -70,71 +102,107 @@ func (u *update) keepOrder(text string) {
 	}
 }
 
-// jobs carries the existing jobs over, and returns the team's own. A new job takes its settings and steps from the most similar one.
-func (u *update) jobs(jobs *yaml.Node) (team []string) {
-	old, ids := field(parseNode(u.existing), "jobs"), keys(jobs)
-	var stages, gone, tests []string
-	for i, id := range keys(old) {
-		with := field(actionStep(field(old, id)), "with")
-		stage := (strings.HasPrefix(id, "deploy-") || strings.HasPrefix(id, "stage-")) &&
-			(textOf(field(with, "operation")) == "deliver" || strings.Contains(textOf(field(with, "fail-on")), "stale"))
+// classify sorts the existing jobs into the team's own and generated ones, and warns about those that the update removes.
+func (u *update) classify(jobs *yaml.Node) {
+	current := []string{checkJob, routeJob}
+	if len(u.Promoted) > 0 {
+		current = append(current, promotionJob)
+	}
+	for _, s := range u.stages() {
+		current = append(current, s.id)
+	}
+	var removedStages, keptStages []string
+	for _, id := range keys(jobs) {
+		step := u.existingAction.stepIn(field(jobs, id))
+		isStage := deliversStage(step) && (strings.HasPrefix(id, "deploy-") || strings.HasPrefix(id, "stage-"))
 		switch {
-		case with != nil && slices.Contains(ids, id):
-		case stage, with != nil && (id == "manual" || id == "plan-promotion"):
-			gone = append(gone, id)
+		case step != nil && slices.Contains(current, id):
+			if isStage {
+				keptStages = append(keptStages, id)
+			}
+		case isStage, step != nil && (id == "manual" || id == promotionJob):
+			if isStage {
+				removedStages = append(removedStages, id)
+			}
 			u.warnings = append(u.warnings, "the job "+id+" is removed; move any steps that only it had, and correct any needs that name it")
 		default:
-			team, jobs.Content = append(team, id), append(jobs.Content, old.Content[2*i:2*i+2]...)
-			continue
-		}
-		if stage {
-			stages = append(stages, id)
+			u.team = append(u.team, id)
 		}
 	}
-	for _, id := range ids {
-		job, isStage := field(jobs, id), id != "check" && id != "route" && id != "plan-promotion"
-		needs := slices.DeleteFunc(scalars(field(old, id, "needs")), func(need string) bool { return !slices.Contains(team, need) })
-		if isStage { // a stage may be skipped, so the later ones must wait for its tests too
-			tests = slices.Compact(slices.Sorted(slices.Values(append(tests, needs...))))
-			needs = tests
-		}
-		waitFor(job, needs)
+	u.templates = append(removedStages, keptStages...)
+}
+
+// carrySettings carries over everything but the jobs.
+func (u *update) carrySettings(fresh *yaml.Node) {
+	old := parseNode(u.existing)
+	if len(u.team) == 0 {
+		remove(old, "permissions") // no other job inherits them
+	}
+	if len(old.Content) > 0 && strings.HasPrefix(old.Content[0].HeadComment, "# Plans pull requests") {
+		old.Content[0].HeadComment = ""
+	}
+	form := field(old, "on", "workflow_dispatch", "inputs")
+	remove(form, "operation", "environment", "from", "revision", "unit", "uid")
+	remove(field(form, "stack"), "description") // both list the operations that use them
+	remove(field(form, "reason"), "description")
+	remove(field(old, "env"), "GITOPSCTR_STAGES")
+	remove(old, "jobs")
+	overlay(fresh, old, "jobs")
+}
+
+// carryJobs carries the existing jobs over. A new job takes its settings and steps from the most similar one.
+func (u *update) carryJobs(jobs *yaml.Node) {
+	old := field(parseNode(u.existing), "jobs")
+	for _, id := range keys(jobs) {
+		job := field(jobs, id)
 		u.keepVersions(job)
-		replaced := slices.DeleteFunc(slices.Clone(gone), func(id string) bool { return !slices.Contains(stages, id) })
 		switch {
-		case actionStep(field(old, id)) != nil:
-			u.job(job, u.existing, id)
-		case id == "route":
-			if runner := field(old, "check", "runs-on"); runner != nil {
+		case u.existingAction.stepIn(field(old, id)) != nil:
+			u.carryJob(job, parseNode(u.existing), id)
+		case id == routeJob:
+			if runner := field(old, checkJob, "runs-on"); runner != nil {
 				*field(job, "runs-on") = *runner
 			}
-		case isStage:
-			u.copyJob(job, id, u.existing, cmp.Or(append(replaced, stages...)...))
-		case id == "plan-promotion":
-			u.copyJob(job, id, strings.NewReplacer("matrix.environment", "inputs.environment", "env.TRUSTED", "'true'").Replace(u.existing), "check")
+		case id == promotionJob:
+			u.copyCheck(job)
+		case id != checkJob:
+			u.copyJob(job, id, parseNode(u.existing), cmp.Or(u.templates...))
 		}
 	}
-	return team
+	for i, id := range keys(old) {
+		if slices.Contains(u.team, id) {
+			jobs.Content = append(jobs.Content, old.Content[2*i:2*i+2]...)
+		}
+	}
 }
 
-// copyJob gives a new job the settings and steps of the job source in a workflow's text.
-func (u *update) copyJob(job *yaml.Node, id, text, source string) {
-	steps := len(field(job, "steps").Content)
-	u.job(job, text, source, "environment", "name")
-	if len(field(job, "steps").Content) > steps {
+// copyCheck gives a new job for the plan of a promotion the settings and steps of the job that plans pull requests.
+func (u *update) copyCheck(job *yaml.Node) {
+	workflow := parseNode(strings.NewReplacer("matrix.environment", "inputs.environment", "env.TRUSTED", "'true'").Replace(u.existing))
+	check := field(workflow, "jobs", checkJob)
+	remove(u.existingAction.stepIn(check), "name")
+	u.copyJob(job, promotionJob, workflow, checkJob)
+	remove(field(job, "env"), "TRUSTED")
+	if len(keys(field(job, "env"))) == 0 {
+		remove(job, "env")
+	}
+	remove(field(generatedStep(job), "with"), "comment-mode", "drift-issue", "documents-only")
+}
+
+// copyJob gives a new job the settings and steps of the job source in a workflow.
+func (u *update) copyJob(job *yaml.Node, id string, workflow *yaml.Node, source string) {
+	steps := len(stepsOf(job))
+	remove(field(workflow, "jobs", source), "environment", "name")
+	u.carryJob(job, workflow, source)
+	if len(stepsOf(job)) > steps {
 		u.warnings = append(u.warnings, fmt.Sprintf("the new job %s has your steps from %s; check that their logins suit it", id, source))
 	}
-	if id == "plan-promotion" {
-		remove(field(job, "env"), "TRUSTED")
-		remove(field(actionStep(job), "with"), "comment-mode", "drift-issue", "documents-only")
-	}
 }
 
-// job carries over the settings and steps of the job source in a workflow's text, except the keys in without.
-func (u *update) job(job *yaml.Node, text, source string, without ...string) {
-	workflow := parseNode(text)
+// carryJob carries over the settings and steps of the job source. It takes the workflow apart, which must not be used again.
+func (u *update) carryJob(job, workflow *yaml.Node, source string) {
 	old := field(workflow, "jobs", source)
-	step, oldStep := actionStep(job), actionStep(old)
+	step, oldStep := generatedStep(job), u.existingAction.stepIn(old)
 	if oldStep == nil {
 		return
 	}
@@ -145,7 +213,7 @@ func (u *update) job(job *yaml.Node, text, source string, without ...string) {
 	}
 	overlay(field(job, "permissions"), permissions, "")
 	for _, variable := range u.needs(u.environments()...).Secrets {
-		generated := regexp.MustCompile(`^\$\{\{ (.* && )?secrets\.` + regexp.QuoteMeta(secretName(variable)) + `( \|\| '')? \}\}$`)
+		generated := regexp.MustCompile(`(?s)^\$\{\{ (.*\s&& )?secrets\.` + regexp.QuoteMeta(secretName(variable)) + `( \|\| '')? \}\}$`)
 		for _, env := range []*yaml.Node{field(old, "env"), field(oldStep, "env")} {
 			if generated.MatchString(textOf(field(env, variable))) {
 				remove(env, variable)
@@ -153,85 +221,7 @@ func (u *update) job(job *yaml.Node, text, source string, without ...string) {
 		}
 	}
 	remove(field(step, "env"), keys(field(old, "env"))...) // they would hide the team's values
-	remove(field(oldStep, "with"), "operation", "environment")
-
-	steps := field(job, "steps")
-	merged, at := slices.Clone(field(old, "steps").Content), 0
-	for _, s := range steps.Content {
-		i := slices.IndexFunc(merged, func(o *yaml.Node) bool { return s == step && o == oldStep || s != step && sameStep(s, o) })
-		switch {
-		case i < 0:
-			merged, i = slices.Insert(merged, at, s), at
-		case s == step || isOwnStep(s):
-			if remove(merged[i], "uses", "id"); s != step {
-				remove(merged[i], "if")
-				remove(field(merged[i], "with"), keys(field(s, "with"))...)
-			}
-			overlay(s, merged[i], "")
-			merged[i] = s
-		case field(s, "uses") != nil:
-			*field(merged[i], "uses") = *field(s, "uses")
-		}
-		at = i + 1
-	}
-	steps.Content = merged
-	remove(old, append(without, "needs", "if", "strategy", "outputs", "concurrency", "permissions", "steps")...)
+	field(job, "steps").Content = u.mergeSteps(stepsOf(job), stepsOf(old), step, oldStep)
+	remove(old, "needs", "if", "strategy", "outputs", "concurrency", "permissions", "steps")
 	overlay(job, old, "steps")
-}
-
-// keepVersions gives a job's steps the versions that the team pinned or raised.
-func (u *update) keepVersions(job *yaml.Node) {
-	for _, step := range field(job, "steps").Content {
-		uses := field(step, "uses")
-		name, ref, _ := strings.Cut(textOf(uses), "@")
-		pattern := `uses: ["']?` + regexp.QuoteMeta(strings.TrimSuffix(name, "/host")) + `(?:/host)?@([\w.-]+)["']?(?: +(#.*))?`
-		old := regexp.MustCompile(pattern).FindStringSubmatch(u.existing)
-		if uses == nil || old == nil {
-			continue
-		}
-		var major, oldMajor int
-		_, _ = fmt.Sscanf(ref, "v%d", &major)
-		if _, err := fmt.Sscanf(old[1]+"@", "v%d@", &oldMajor); err != nil || oldMajor > major {
-			uses.Value, uses.LineComment = name+"@"+old[1], old[2]
-		}
-		if uses.LineComment != "" {
-			step.Style = 0 // a comment needs a line of its own
-		}
-	}
-}
-
-// waitFor adds the team's jobs to a job's needs. A condition that tolerates skipped stages must then see all their failures.
-func waitFor(job *yaml.Node, tests []string) {
-	if len(tests) == 0 {
-		return
-	}
-	overlay(job, parseNode("needs: ["+flowItems(append(scalars(field(job, "needs")), tests...))+"]"), keys(job)[0])
-	condition := field(job, "if")
-	condition.Value = strings.Replace(condition.Value, "!cancelled() && contains(", "!failure() && !cancelled() && contains(", 1)
-}
-
-// actionStep returns the first step of a job that runs gitopsctr, or nil.
-func actionStep(job *yaml.Node) *yaml.Node {
-	repository, _ := publisher("")
-	for _, step := range cmp.Or(field(job, "steps"), &yaml.Node{}).Content {
-		if name := strings.TrimSuffix(actionOf(step), "/host"); name == repository || strings.HasSuffix(name, "/gitopsctr") {
-			return step
-		}
-	}
-	return nil
-}
-
-func actionOf(step *yaml.Node) string {
-	name, _, _ := strings.Cut(textOf(field(step, "uses")), "@")
-	return name
-}
-
-// isOwnStep reports whether a step handles a cache or an artifact of gitopsctr.
-func isOwnStep(step *yaml.Node) bool {
-	return strings.HasPrefix(textOf(cmp.Or(field(step, "with", "key"), field(step, "with", "name"))), "gitopsctr-") &&
-		!strings.HasPrefix(textOf(field(step, "with", "name")), "gitopsctr-plan-") // the example for forks adds this one
-}
-
-func sameStep(a, b *yaml.Node) bool {
-	return actionOf(a) == actionOf(b) && isOwnStep(a) == isOwnStep(b) && textOf(field(a, "run")) == textOf(field(b, "run"))
 }

@@ -2,6 +2,7 @@ package scaffold
 
 import (
 	"os"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -70,11 +71,7 @@ const teamJobs = `
 
 func TestUpdateKeepsTheEditsOfAnEarlierRelease(t *testing.T) {
 	t.Parallel()
-	released, err := os.ReadFile("testdata/workflow-a7ca6196.yml")
-	if err != nil {
-		t.Fatal(err)
-	}
-	existing := strings.ReplaceAll(string(released), "# Log in to your cloud here.", "- {uses: acme/login@v1, with: {role: deploy}}")
+	existing := strings.ReplaceAll(releasedWorkflow(t, "a7ca6196"), "# Log in to your cloud here.", "- {uses: acme/login@v1, with: {role: deploy}}")
 	existing = edit(t, existing,
 		"17 5", "0 3",
 		"actions: read}", "actions: read, id-token: write}",
@@ -93,7 +90,7 @@ func TestUpdateKeepsTheEditsOfAnEarlierRelease(t *testing.T) {
 	wantInJob(t, text, "plan-promotion", "-TRUSTED", "-drift-issue", "run: login ${{ inputs.environment }}", "operation: deliver")
 	wantInJob(t, text, "deploy-dev", "-KEY", "needs: [route, test]", "environment: dev", "id-token: write", "timeout-minutes: 9", "secrets.OWN",
 		"actions/checkout", "acme/login", "operation: deliver", "!success()")
-	wantInJob(t, text, "deploy-staging", "needs: [route, deploy-dev, test]", "!failure() && !cancelled()", "acme/login", "max-parallel: 2")
+	wantInJob(t, text, "deploy-staging", "needs: [route, deploy-dev, test]", "!failure()", "needs.test.result != 'success'", "acme/login", "max-parallel: 2")
 	wantInJob(t, text, "deploy-production", "-secrets.KEY", "runs-on: big", "environment: live", "secrets.LIVE_KEY", "download-artifact", "operation: deliver")
 	if !strings.HasSuffix(text, teamJobs) || !strings.Contains(text, "0 3 * * *") || strings.Contains(text, "uid") || strings.Contains(text, "manual:") {
 		t.Errorf("want the team's jobs and schedule, and the new form:\n%s", text)
@@ -103,11 +100,44 @@ func TestUpdateKeepsTheEditsOfAnEarlierRelease(t *testing.T) {
 	}
 }
 
+func releasedWorkflow(t *testing.T, commit string) string {
+	t.Helper()
+	data, err := os.ReadFile("testdata/workflow-" + commit + ".yml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	return string(data)
+}
+
+func TestUpdateOfAnUneditedFileEqualsANewOne(t *testing.T) {
+	t.Parallel()
+	want, _ := updated(t, exampleWorkflow(), "")
+	got, _ := updated(t, exampleWorkflow(), releasedWorkflow(t, "2b050b37"))
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Errorf("(-new +updated):\n%s", diff)
+	}
+}
+
+func TestUpdateKeepsStepsAndOutputsThatTheTeamUses(t *testing.T) {
+	t.Parallel()
+	existing := edit(t, releasedWorkflow(t, "2b050b37"),
+		"      - uses: gitopsctr/gitopsctr@v1\n", "      # Our plan.\n      - id: plan\n        uses: gitopsctr/gitopsctr@v1\n",
+		"      - {id: gitopsctr, uses: gitopsctr/gitopsctr@v1, with: {operation: deliver, environment: staging}}\n",
+		"      - {if: vars.FREEZE, run: exit 1}\n      - {uses: gitopsctr/gitopsctr@v1, with: {operation: validate}}\n"+
+			"      - {id: gitopsctr, uses: gitopsctr/gitopsctr@v1, with: {operation: deliver, environment: staging}}\n",
+	) + "\n  announce:\n    needs: route\n    if: needs.route.outputs.next == '1'\n    runs-on: ubuntu-latest\n    steps: [{run: echo}]\n"
+
+	text, _ := updated(t, exampleWorkflow(), existing)
+
+	wantInJob(t, text, "check", "# Our plan.", "id: plan")
+	wantInJob(t, text, "route", "next: ${{ steps.gitopsctr.outputs.next }}")
+	wantInJob(t, text, "deploy-staging", "needs.*.result", "vars.FREEZE", "operation: validate", "operation: deliver")
+}
+
 func TestUpdateFollowsTheDocuments(t *testing.T) {
 	t.Parallel()
 	w := exampleWorkflow()
-	fresh, _ := updated(t, w, "")
-	existing := edit(t, fresh,
+	existing := edit(t, releasedWorkflow(t, "2b050b37"),
 		"- {uses: actions/checkout@v7, with: {persist-credentials: false}}", "- uses: actions/checkout@0123abc # v7.0.1\n        with: {lfs: true}",
 		"      - {id: gitopsctr, uses: gitopsctr/gitopsctr@v1, with: {operation: deliver, environment: staging}}\n",
 		"      - run: before\n      - {id: gitopsctr, uses: gitopsctr/gitopsctr@v1, with: {operation: deliver, environment: staging}}\n"+
@@ -121,7 +151,7 @@ func TestUpdateFollowsTheDocuments(t *testing.T) {
 	text, warnings := updated(t, w, existing)
 
 	wantInJob(t, text, "check", "[dev, staging, qa, production]", "@0123abc # v7.0.1", "lfs: true", "~/.cache", "setup-bun", "host@v1")
-	wantInJob(t, text, "stage-2", "environment: \"${{ matrix.environment }}\"", "@0123abc", "setup-bun", "run: before", "host@v1",
+	wantInJob(t, text, "stage-2", "environment: ${{ matrix.environment }}", "@0123abc", "setup-bun", "run: before", "host@v1",
 		"operation: promote", "name: logs", "gitopsctr-recovery-${{ matrix.environment }}")
 	if strings.Contains(text, "deploy-staging") || !strings.Contains(text, `"dev staging,qa production"`) || !strings.Contains(warnings, "stage-2 has your steps") {
 		t.Errorf("want the new stages and a warning, got %q and:\n%s", warnings, text)
@@ -132,8 +162,8 @@ func TestUpdateTakesTheTeamsOrder(t *testing.T) {
 	t.Parallel()
 	fresh, _ := updated(t, exampleWorkflow(), "")
 	text, _ := updated(t, exampleWorkflow(), edit(t, fresh, "dev staging production", "staging dev production"))
-	wantInJob(t, text, "deploy-dev", "needs: [route, deploy-staging]", "next, '2')")
-	wantInJob(t, text, "deploy-staging", "needs: [route]", "next == '1'")
+	wantInJob(t, text, "deploy-dev", "needs: [route, deploy-staging]", "outputs.deploy-dev, 'start')")
+	wantInJob(t, text, "deploy-staging", "needs: [route]", "outputs.deploy-staging == 'start'", "deploy-dev: ${{ steps.gitopsctr.outputs.next == '2'")
 }
 
 func TestUpdateKeepsTheHostVariant(t *testing.T) {
@@ -141,6 +171,66 @@ func TestUpdateKeepsTheHostVariant(t *testing.T) {
 	fresh, _ := updated(t, exampleWorkflow(), "")
 	text, _ := updated(t, exampleWorkflow(), strings.ReplaceAll(fresh, "gitopsctr@v1", "gitopsctr/host@v1.2.3"))
 	wantInJob(t, text, "deploy-dev", "~/.cache/gitopsctr", "gitopsctr/host@v1.2.3")
+}
+
+func TestUpdateKeepsTheAction(t *testing.T) {
+	t.Parallel()
+	fresh, _ := updated(t, exampleWorkflow(), "")
+	files := map[string]string{"new": fresh, "2b050b37": releasedWorkflow(t, "2b050b37"), "a7ca6196": releasedWorkflow(t, "a7ca6196")}
+	for name, file := range files {
+		for kept, asHost := range map[string]string{
+			"acme/gitopsctr@0123abc":                   "acme/gitopsctr/host@0123abc",
+			"acme/delivery@release/v0":                 "acme/delivery/host@release/v0",
+			"https://git.example.test/acme/deliver@v0": "https://git.example.test/acme/deliver/host@v0",
+			"./.github/actions/deliver":                "./.github/actions/deliver/host",
+		} {
+			w := exampleWorkflow()
+			w.Stages = append(w.Stages, []string{"dr"})
+			existing := strings.ReplaceAll(file, "gitopsctr/gitopsctr@v1", kept)
+			wantAction := func(want string) {
+				t.Helper()
+				text, _ := updated(t, w, existing)
+				if uses := regexp.MustCompile(`uses: ["']?`+regexp.QuoteMeta(want)+`["']?\n`).FindAllString(text, -1); len(uses) != 7 {
+					t.Fatalf("%s with %s: want %s in all 7 jobs:\n%s", name, kept, want, text)
+				}
+			}
+			wantAction(kept)
+			w.Needs["dr"] = Needs{Host: true}
+			wantAction(asHost)
+			w.Action = Action{repository: "other/tool", ref: "v2"}
+			wantAction("other/tool/host@v2")
+		}
+	}
+}
+
+func TestUpdateKeepsThePinOfEachJob(t *testing.T) {
+	t.Parallel()
+	fresh, _ := updated(t, exampleWorkflow(), "")
+	existing := strings.ReplaceAll(fresh, "gitopsctr/gitopsctr@v1", "acme/gitopsctr@0123abc # v1.2.3")
+	existing = edit(t, existing, "0123abc # v1.2.3\n        with:\n          operation: deliver\n          environment: dev",
+		"main\n        with:\n          operation: deliver\n          environment: dev")
+	w := exampleWorkflow()
+	w.Stages = append(w.Stages, []string{"dr"})
+
+	text, warnings := updated(t, w, existing)
+
+	wantInJob(t, text, "deploy-dev", "acme/gitopsctr@main\n")
+	wantInJob(t, text, "deploy-production", "acme/gitopsctr@0123abc # v1.2.3\n")
+	if !strings.Contains(warnings, "the Action stays acme/gitopsctr@0123abc") {
+		t.Errorf("want a warning about the kept Action, got %q", warnings)
+	}
+}
+
+func TestParseAction(t *testing.T) {
+	t.Parallel()
+	for text, valid := range map[string]bool{
+		"acme/gitopsctr@v1": true, "acme/x.y/host@release/1.2": true, "https://git.example.test:3000/acme/x@0123abc": true, "acme/host@v1": true,
+		"acme/gitopsctr": false, "gitopsctr@v1": false, "acme/x@": false, "acme/x@v1 # y": false, "acme/x@v1\nrun: y": false, "a/b@${{ x }}": false,
+	} {
+		if a, err := ParseAction(text); (err == nil) != valid || valid && a.uses(a.host) != text {
+			t.Errorf("%q: want valid %t, got %+v, %v", text, valid, a, err)
+		}
+	}
 }
 
 func TestUpdateRefusesWhatItWouldDamage(t *testing.T) {

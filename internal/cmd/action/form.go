@@ -26,7 +26,8 @@ var formFields = map[string][]string{
 	"plan-promotion": {"unit", "stack", "from", "revision"},
 	"promote":        {"unit", "stack", "from", "revision", "approve"},
 	"rollback":       {"unit", "stack", "revision", "reason", "approve"},
-	"lift-hold":      {},
+	"hold":           {"unit", "stack", "reason"},
+	"lift-hold":      {"unit", "stack"},
 	"reapply":        {"unit", "approve"},
 	"delete":         {"unit", "stack", "approve"},
 	"delete-removed": {"approve"},
@@ -48,6 +49,9 @@ func formOf(payload map[string]any) form {
 func (f form) followsStages() bool {
 	return len(f) == 0 || f["operation"] == "converge" && f["environment"] == allStages
 }
+
+// deploysCommit reports whether the run applies the documents of its commit.
+func (f form) deploysCommit() bool { return len(f) == 0 || f["operation"] == "converge" }
 
 // check refuses a form with a field that its operation would ignore.
 func (f form) check() error {
@@ -86,6 +90,8 @@ func (f form) deployment(environment string) []preset {
 		return []preset{{"operation": string(params.Promote), "to-environment": environment, "reviewed": promotionRecord}, p}
 	case "rollback":
 		p["stacks"], p["rollback-revision"], p["reason"] = f["stack"], f["revision"], f["reason"]
+	case "hold", "lift-hold":
+		p["stacks"], p["reason"] = f["stack"], f["reason"]
 	case "reapply":
 		p["operation"], p["reapply"], p["accept-new-result"] = string(params.Reconcile), "true", "true"
 	case "delete":

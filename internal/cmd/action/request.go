@@ -57,6 +57,8 @@ type Result struct {
 	Overview report.Overview
 	// Endpoints are the URLs of a preview.
 	Endpoints []report.Endpoint
+	// NoTarget is the error of a rollback without a revision.
+	NoTarget *operation.NoTargetError
 	// Commits are the recent commits that a converge may have delivered.
 	Commits notify.RecentCommits
 }

@@ -20,7 +20,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/console"
 	"github.com/gitopsctr/gitopsctr/internal/report/export"
-	"github.com/gitopsctr/gitopsctr/internal/report/markdown"
 )
 
 // Exit codes (docs/spec/promotion-git-action.md, section 1).
@@ -172,6 +171,9 @@ func (s *step) do(ctx context.Context, req Request, of int, ops Operations) int 
 	code := exitOK
 	if err != nil {
 		run.Result, done = report.RunFailed, Result{}
+		if errors.As(err, &done.NoTarget) {
+			err = errors.New(done.NoTarget.Naming("the input " + s.revisionInput()))
+		}
 		run.Problems = append(run.Problems, problemsOf(err)...)
 		code = s.fail(bus, err)
 	} else if run.Result == report.RunFailed {
@@ -241,38 +243,6 @@ func (s *step) printText(text string) {
 		s.log.quote(strings.TrimRight(line, "\n"))
 	}
 	s.log.resume()
-}
-
-// summarize appends to the job summary. A failure is only a warning.
-func (s *step) summarize(req Request, done Result, of int) {
-	text := ""
-	if done.Promotion != nil {
-		text = done.Promotion.Summary
-	}
-	if len(done.Endpoints) > 0 {
-		text += markdown.Preview(done.Run, done.Endpoints, markdown.CommentOptions{}) + "\n"
-	}
-	if req.Operation != params.Prepare && req.Operation != params.CheckCandidate && req.Operation != params.Get {
-		drawn, size := dependencyGraph(done.Run)
-		text += markdown.Summary(done.Run, markdown.SummaryOptions{
-			ServerURL: s.event.ServerURL, Repository: s.event.Repository, Graph: drawn, GraphSize: size,
-			Limit: max(1000, markdown.SummaryLimit/of-len(text)-1),
-		})
-	}
-	if done.Overview != nil {
-		environments, _, _ := strings.Cut(done.Text, "\n\n") // the rest is the overview as text
-		table := "\n" + markdown.CodeBlock(environments)
-		text += markdown.Overview(done.Overview, time.Now(), markdown.SummaryOptions{
-			ServerURL: s.event.ServerURL, Repository: s.event.Repository, Limit: markdown.SummaryLimit - len(table)}) + table
-	} else if done.Text != "" {
-		text += markdown.CodeBlock(done.Text)
-	}
-	if text != "" {
-		text += "\n"
-	}
-	if err := s.files().Summary(text); err != nil {
-		s.all.Problems = append(s.all.Problems, report.Problem{Severity: report.Warning, Message: err.Error()})
-	}
 }
 
 func (s *step) files() stepfile.Step { return stepfile.Step{Getenv: s.gh.Getenv} }

@@ -12,6 +12,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/stepfile"
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/markdown"
 )
 
 // The jobs of the generated workflow pass on one token, the output next: the number of the stage that may start. A job that
@@ -80,6 +81,9 @@ func (s *step) deliver(ctx context.Context, ops Operations) int {
 	case !f.followsStages() && f["environment"] != environment: // Gitea starts all jobs of a matrix
 		return s.runJob(ctx, ops, Job{Idle: "the run is for " + f["environment"]}, nil)
 	}
+	if code := s.declineReverted(ctx, ops, environment); code != exitOK {
+		return code
+	}
 	if code := s.runPresets(ctx, ops, f.deployment(environment)); code != exitOK || !f.followsStages() || own == len(all)-1 {
 		return code
 	}
@@ -114,12 +118,14 @@ func (s *step) runPresets(ctx context.Context, ops Operations, presets []preset)
 func (s *step) passOn(ctx context.Context, ops Operations, all stages, own int) int {
 	for i := max(own, 0); i < len(all); i++ {
 		var pending []string
+		var plans []report.Run
 		var refusal error
 		for _, name := range all[i] {
-			if work, declined := s.hasWork(ctx, ops, name); work || declined != nil && i == own {
-				pending = append(pending, name)
-			} else if declined != nil {
-				refusal = fmt.Errorf("%s cannot be deployed, so no later stage starts: %w", name, declined)
+			switch work := s.findWork(ctx, ops, name, ""); {
+			case work.pending, work.declined != nil && i == own:
+				pending, plans = append(pending, name), append(plans, work.plan)
+			case work.declined != nil:
+				refusal = fmt.Errorf("%s cannot be deployed, so no later stage starts: %w", name, work.declined)
 			}
 		}
 		switch {
@@ -131,6 +137,7 @@ func (s *step) passOn(ctx context.Context, ops Operations, all stages, own int) 
 				Fix:     "the job that finishes it continues, or else the next push or scheduled run"})
 			return exitOK
 		case len(pending) > 0:
+			s.warnOf(s.files().Summary(markdown.NextStage(s.event.SHA, plans, s.summaryOptions())), "the job's summary lacks the next stage")
 			return s.start(i, pending)
 		}
 	}
@@ -142,36 +149,6 @@ func (s *step) passOn(ctx context.Context, ops Operations, all stages, own int) 
 	return exitOK
 }
 
-// hasWork reports whether a converge has anything to do, or else why it would refuse the documents. It runs no driver. A failed
-// plan counts as work, so that the converge reports the error.
-func (s *step) hasWork(ctx context.Context, ops Operations, environment string) (work bool, declined error) {
-	plan, err := s.query(ctx, ops, preset{"operation": string(params.Plan), "environment": environment, "documents-only": "true"})
-	if err != nil {
-		s.note(environment + " cannot be planned: " + err.Error())
-		return true, nil
-	}
-	s.note(environment + ": " + report.CountPlan(plan.Run).String())
-	work = plan.Run.WouldPublish || plan.Run.Result == report.RunPlanned || plan.Run.Result == report.RunFailed
-	if !work || plan.Declined == nil {
-		return work, nil
-	}
-	// Despite a hold, a converge finishes the rollback.
-	status, err := s.query(ctx, ops, preset{"operation": string(params.Status), "environment": environment})
-	if err != nil || slices.ContainsFunc(status.Run.Units, func(u report.UnitResult) bool { return u.State == report.Ready }) {
-		return true, nil
-	}
-	return false, plan.Declined
-}
-
-// query runs a read-only operation without reporting it.
-func (s *step) query(ctx context.Context, ops Operations, p preset) (Result, error) {
-	job, err := s.parsePresets([]preset{p})
-	if err != nil || len(job.Requests) == 0 {
-		return Result{}, err
-	}
-	return ops.Run(ctx, job.Requests[0], report.Serial())
-}
-
 // startSelected starts the job of the form's environment.
 func (s *step) startSelected(all stages) int {
 	environment := s.event.Form["environment"]
@@ -181,10 +158,12 @@ func (s *step) startSelected(all stages) int {
 	return s.end(report.RunFailed, errNoStage(environment))
 }
 
-// start sets the outputs that start a stage. next is a number, because the runner drops a job output that contains a secret.
+// start sets the outputs that start a stage. The runner drops a job output that contains a secret or one of its lines, which for JSON
+// include single brackets. So next is a number, and next-environments a list without brackets.
 func (s *step) start(stage int, environments []string) int {
 	s.note("next: " + strings.Join(environments, ", "))
 	err := s.files().Outputs([]stepfile.Output{{Name: "next", Value: strconv.Itoa(stage + 1)},
+		{Name: "next-environments", Value: strings.Trim(list(environments), "[]")},
 		{Name: "matrix", Value: `{"environment":` + list(environments) + `}`}})
 	if err != nil {
 		return s.end(report.RunFailed, err)

@@ -10,7 +10,7 @@ import (
 )
 
 func newCreateWorkflow(o *globalOptions) *cobra.Command {
-	var r engine.CreateRequest
+	var r engine.WorkflowRequest
 	c := &cobra.Command{
 		Use:   "workflow",
 		Short: "Write the CI workflow for the Project's documents",
@@ -20,7 +20,8 @@ which toolchains it installs, and each job's secrets and permissions. It also
 lists the GitHub environments, secrets and cloud trust to set up.
 
 Run it again after adding environments or Units. It changes an existing file
-only with --force, and keeps the steps, jobs and settings that you added.`,
+only with --force, and keeps the steps, jobs and settings that you added, and
+the repository and ref of the Action.`,
 		Example: `  gitopsctr create workflow
   gitopsctr create workflow --dry-run`,
 		RunE: func(c *cobra.Command, _ []string) error {
@@ -30,9 +31,7 @@ only with --force, and keeps the steps, jobs and settings that you added.`,
 				if err != nil {
 					return err
 				}
-				for _, warning := range file.Warnings {
-					_, _ = fmt.Fprintf(o.io.Err, "    WARN     %s\n", warning)
-				}
+				o.printWarnings(file.Warnings)
 				for _, line := range file.Setup {
 					_, _ = fmt.Fprintf(o.io.Err, "    SET UP   %s\n", line)
 				}
@@ -40,6 +39,13 @@ only with --force, and keeps the steps, jobs and settings that you added.`,
 			})
 		},
 	}
-	createFlags(c, &r, "force")
+	createFlags(c, &r.CreateRequest, "force")
+	c.Flags().StringVar(&r.Action, "action", "", "`OWNER/REPO@REF` of the Action (default: that of the existing file, or this binary's release)")
 	return c
+}
+
+func (o *globalOptions) printWarnings(warnings []string) {
+	for _, warning := range warnings {
+		_, _ = fmt.Fprintf(o.io.Err, "    WARN     %s\n", warning)
+	}
 }

@@ -82,6 +82,7 @@ root.`,
 	f.StringArrayVar(&r.Answers.Exclude, "exclude", nil, "`directory` or pattern to leave out")
 	f.StringArrayVar(&r.Promotions, "promote-from", nil, "`TARGET=SOURCE` environments, if TARGET deploys only what SOURCE has run")
 	f.BoolVar(&noWorkflow, "no-workflow", false, "write no workflow")
+	f.StringVar(&r.Action, "action", "", "`OWNER/REPO@REF` of the Action in the workflow (default: this binary's release)")
 	f.BoolVar(&r.Dry, "dry-run", false, "print what would be written, and write nothing")
 	return c
 }
@@ -112,6 +113,7 @@ func (o *globalOptions) printInit(result engine.InitResult, dry bool) error {
 		}
 	}
 	o.printNotes(result.Notes)
+	o.printWarnings(result.Warnings)
 	if !dry && slices.ContainsFunc(result.Files, func(f engine.WrittenFile) bool { return !f.Kept && strings.HasPrefix(f.Path, ".github/") }) {
 		_, _ = fmt.Fprintln(o.io.Err, "    SET UP   gitopsctr create workflow lists the GitHub environments to protect before you push")
 	}

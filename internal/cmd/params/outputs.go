@@ -27,6 +27,7 @@ var Outputs = []Output{
 	{"active", "From prepare, \"true\" when the environment has a desired state, else \"false\"."},
 	{"matrix", "From prepare with shards, a matrix for jobs that each converge the row's units. From route and deliver, the environments of the next stage."},
 	{"next", "From route and deliver, the number of the stage that may start; not set if there is none."},
+	{"next-environments", "From route and deliver, the environments of that stage as quoted names with commas between them. Unlike matrix it has no brackets, so it survives as a job output when a secret is multi-line JSON."},
 	{"destroys", "From plan, the number of resources to destroy or replace plus Units to delete."},
 	{"changes", "From plan and converge, a JSON object that counts changed resources by action: create, update, replace, destroy, forget, move and import."},
 	{"plan-json", "From plan and verify with a report directory, the path of the whole result as JSON, relative to the workspace."},

@@ -35,6 +35,8 @@ type Outcome struct {
 	Reconciled *bool
 	// Provenance is the record of a rollback, as JSON.
 	Provenance []byte
+	// Rollback is set by the dry run and the plan of a rollback.
+	Rollback *report.RollbackPreview
 	// Promotion is set by promote, but not by its dry run.
 	Promotion *Promotion
 	// Revision is the resolved desired revision of prepare.

@@ -63,6 +63,9 @@ func (svc *Service) Verify(ctx context.Context, r VerifyRequest) (operation.Outc
 	if err := svc.verifyUnits(ctx, w, view, names, &run); err != nil {
 		return operation.Outcome{}, err
 	}
+	if err := svc.discardOvertaken(ctx, view, run.Units); err != nil {
+		return operation.Outcome{}, err
+	}
 	run.Duration = svc.Report.Now().Sub(start)
 	if err := svc.completeVerified(view, run.Units); err != nil {
 		return operation.Outcome{}, err
@@ -108,6 +111,30 @@ func (svc *Service) verifyUnits(ctx context.Context, w *runner.Session, view *en
 		if result, ran := results[name]; ran {
 			run.Units[i], run.DriversRan = result, append(run.DriversRan, name)
 		}
+	}
+	return nil
+}
+
+// discardOvertaken withdraws the findings about Units that another run began to deploy during the check. They compare the new
+// infrastructure with the old document, and so are not drift.
+func (svc *Service) discardOvertaken(ctx context.Context, view *environment.View, units []report.UnitResult) error {
+	found := func(u report.UnitResult) bool { return u.Outcome == report.Drifted || u.Outcome == report.Failed }
+	if ctx.Err() != nil || !slices.ContainsFunc(units, found) {
+		return nil
+	}
+	now, err := svc.Environments.Read(ctx, view.Scope)
+	if err != nil {
+		return err
+	}
+	for i, u := range units {
+		current := now.State.Unit(u.Unit)
+		unchanged := current != nil && current.Blob == view.State.Unit(u.Unit).Blob
+		if unchanged || !found(u) {
+			continue
+		}
+		units[i] = report.UnitResult{Unit: u.Unit, Kind: u.Kind, State: report.Ready, Outcome: report.Waiting, Producers: u.Producers,
+			Reason: "not verified, since another run changed its desired document during the check"}
+		svc.Report.Emit(report.UnitState{Unit: u.Unit, State: report.Ready, Reason: units[i].Reason})
 	}
 	return nil
 }

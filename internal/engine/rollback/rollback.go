@@ -110,12 +110,13 @@ func (svc *Service) Rollback(ctx context.Context, r Request) (operation.Outcome,
 	}
 	notices := b.stayingNotices(svc.Report.Emit)
 	run.Problems = append(run.Problems, notices...)
+	preview := &report.RollbackPreview{Target: b.Target.Revision(), Reason: r.Reason, Units: publish.Units(base, c.Edits)}
 	if r.Plan {
 		outcome, err = svc.Plan(ctx, r.Target, restored.Desired.Revision, c.Units)
 		outcome.Run.Problems = append(outcome.Run.Problems, notices...)
 		svc.Report.PinnedInputs(restored, outcome.Run.Units)
 		svc.warnAboutSecrets(older, outcome.Run.Units)
-		return operation.Outcome{Run: outcome.Run}, err
+		return operation.Outcome{Run: outcome.Run, Rollback: preview}, err
 	}
 	if !r.Dry {
 		svc.Apply.Tidy(ctx, view)
@@ -126,7 +127,7 @@ func (svc *Service) Rollback(ctx context.Context, r Request) (operation.Outcome,
 	state, units := view.State, []report.ProposedUnit(nil)
 	switch {
 	case r.Dry:
-		state, units = restored, publish.Units(base, c.Edits)
+		state, units, outcome.Rollback = restored, preview.Units, preview
 		svc.Report.Diffs(units)
 		svc.Report.Emit(report.Notef("DRY", "%s would go back to %s: %s",
 			s.Refs.Desired, report.Abbreviate(b.Target.Revision()), describeUnits(units)))

@@ -101,7 +101,7 @@ func (svc *Service) describeChange(ctx context.Context, s *environment.Scope, at
 
 // noTarget returns the usage error for a missing target revision, with the possible targets.
 func (svc *Service) noTarget(ctx context.Context, t environment.Target) error {
-	text := "a rollback needs a target revision: --to-desired-revision, the input rollback-revision"
+	text := ""
 	targets, err := svc.RollbackTargets(ctx, t, shownTargets)
 	switch {
 	case err != nil:
@@ -112,5 +112,5 @@ func (svc *Service) noTarget(ctx context.Context, t environment.Target) error {
 		text += fmt.Sprintf("; the states of %s in which all Units worked:\n%s", t.Environment,
 			strings.TrimRight(inspect.HistoryTable(targets, svc.Report.Now()), "\n"))
 	}
-	return &operation.UsageError{Message: text}
+	return &operation.NoTargetError{Targets: targets, Listing: text}
 }

@@ -72,6 +72,8 @@ type planPage struct {
 	reviewed  string // the head of the pull request
 	// baseRef and base are its base branch and commit.
 	baseRef, base string
+	// withoutMerge marks a plan that no merge deploys.
+	withoutMerge bool
 }
 
 func (p planPage) render() string {
@@ -84,7 +86,7 @@ func (p planPage) render() string {
 		head:  head + p.losses(results),
 		where: p.where(),
 		sections: slices.Concat([]section{p.table(results), p.consumers(consumers), p.problems(), p.details(results), p.checks(slices.Concat(results, consumers)),
-			unauthored(p.run.Units), nextSteps(p.run), p.idle(results), p.unchanged(results)}, p.nextPromotion(),
+			unauthored(p.run.Units), p.nextSteps(), p.idle(results), p.unchanged(results)}, p.nextPromotion(),
 			[]section{summary{run: p.run, graphSize: p.graphSize}.graph(p.mermaid), p.refs()}),
 	}
 	return page.render(p.limit)

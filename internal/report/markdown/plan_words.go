@@ -104,12 +104,17 @@ func changedResources(u report.UnitResult, limit int) string {
 }
 
 // nextSteps lists the actions that the reader should take.
-func nextSteps(run report.Run) section {
+func (p planPage) nextSteps() section {
+	run := p.run
 	s := section{name: "next step", open: "\n#### Next steps\n\n"}
 	add := func(text string) { s.parts = append(s.parts, part{"- " + text + "\n", rankAttention}) }
 	c := report.CountPlan(run)
+	fix, teardown := "Fix the errors and push again before you merge.", " Existing marks take effect even without this merge."
+	if p.withoutMerge {
+		fix, teardown = "Fix the errors and plan again.", ""
+	}
 	if c.Failed > 0 || run.Result == report.RunFailed {
-		add("Fix the errors and push again before you merge.")
+		add(fix)
 	}
 	if c.Unplanned > 0 {
 		add("Review the units that are not planned with care: their changes are unknown and may be destructive.")
@@ -118,10 +123,11 @@ func nextSteps(run report.Run) section {
 		add("Approximate plans use the last known values. The new values may change or replace more resources.")
 	}
 	if c.Teardown > 0 {
-		add("The next converge destroys units that are marked for deletion. Existing marks take effect even without this merge.")
+		add("The next converge destroys units that are marked for deletion." + teardown)
 	}
 	blocked := slices.ContainsFunc(run.Problems, func(p report.Problem) bool { return p.Message == report.Unreviewed().Message })
-	if run := c.Change - c.Teardown + c.May + c.Run + c.Unplanned; run > 0 && c.Failed == 0 && !blocked {
+	mergeDeploys := c.Failed == 0 && !blocked && !p.withoutMerge
+	if run := c.Change - c.Teardown + c.May + c.Run + c.Unplanned; run > 0 && mergeDeploys {
 		add("Merge to deploy " + wording.Count(run, "unit") + ".")
 	}
 	return s

@@ -34,13 +34,26 @@ func ProposalBody(p report.Proposal) string {
 			head.WriteString("> - " + inline(shorten(text, 300)) + "\n")
 		}
 	}
-	rows := section{name: "unit", open: "\n### What changes\n\n| Unit | Change | Why |\n| --- | --- | --- |\n"}
-	byLevel := slices.ContainsFunc(p.Units, func(u report.ProposedUnit) bool { return u.Level > 0 })
+	rows, diffs := proposedChanges(p.Units)
+	if len(p.Units) == 0 {
+		head.WriteString("\nNo Unit changes; only metadata does.\n")
+	}
+	next := section{name: "remark"}
+	if p.Next != "" {
+		next.parts = []part{{"\n" + inline(p.Next) + "\n", rankFailed}}
+	}
+	return page{head: head.String(), sections: []section{rows, diffs, next}, where: "See the commit."}.render(proposalLimit)
+}
+
+// proposedChanges returns the table of changed Units and their folded diffs.
+func proposedChanges(units []report.ProposedUnit) (rows, diffs section) {
+	rows = section{name: "unit", open: "\n### What changes\n\n| Unit | Change | Why |\n| --- | --- | --- |\n"}
+	byLevel := slices.ContainsFunc(units, func(u report.ProposedUnit) bool { return u.Level > 0 })
 	if byLevel {
 		rows.open = "\n### What changes, level by level\n\n| Level | Unit | Change | Why |\n| --- | --- | --- | --- |\n"
 	}
-	diffs := section{name: "diff", open: "\n"}
-	for _, u := range p.Units {
+	diffs = section{name: "diff", open: "\n"}
+	for _, u := range units {
 		level := ""
 		if byLevel {
 			level = fmt.Sprintf("| %d ", u.Level)
@@ -53,14 +66,7 @@ func ProposalBody(p report.Proposal) string {
 			diffs.parts = append(diffs.parts, part{folded(summary, fenced(shorten(u.Diff, 16_000), "diff")), rankPlan})
 		}
 	}
-	if len(p.Units) == 0 {
-		head.WriteString("\nNo Unit changes; only metadata does.\n")
-	}
-	next := section{name: "remark"}
-	if p.Next != "" {
-		next.parts = []part{{"\n" + inline(p.Next) + "\n", rankFailed}}
-	}
-	return page{head: head.String(), sections: []section{rows, diffs, next}, where: "See the commit."}.render(proposalLimit)
+	return rows, diffs
 }
 
 // PromotionSummary is the Markdown of a promotion in the job summary; other tools read its bullets.

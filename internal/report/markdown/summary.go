@@ -23,6 +23,8 @@ type SummaryOptions struct {
 	GraphSize int
 	// Limit is the maximum size in bytes; 0 means SummaryLimit.
 	Limit int
+	// WithoutMerge marks a plan that no merge deploys, such as that of a promotion or a rollback.
+	WithoutMerge bool
 }
 
 // Sizes of the dependency graph, in Units, from which it is folded and omitted: a large one is slow and unreadable.
@@ -50,7 +52,8 @@ const (
 func Summary(run report.Run, o SummaryOptions) string {
 	limit := cmp.Or(o.Limit, SummaryLimit)
 	if run.Operation == "plan" {
-		return planPage{run: run, limit: limit, site: newSite(o.ServerURL, o.Repository), mermaid: o.Graph, graphSize: o.GraphSize}.render()
+		return planPage{run: run, limit: limit, site: newSite(o.ServerURL, o.Repository), mermaid: o.Graph, graphSize: o.GraphSize,
+			withoutMerge: o.WithoutMerge}.render()
 	}
 	s := summary{run: run, site: newSite(o.ServerURL, o.Repository), limit: limit, graphSize: o.GraphSize}
 	p := page{head: s.headline(), sections: []section{

@@ -56,7 +56,8 @@ func (h *Holds) Add(ctx context.Context, s *environment.Scope, l *resource.Effec
 	}
 	text += "\nThen release the Unit: " + leases.ConfirmCommand(s.Environment, u.Name)
 	if h.Leases.RunURL != "" {
-		text += "\nThe job's disk goes away with the job: keep the file with actions/upload-artifact in a step with `if: failure() || cancelled()`, see docs/guides/troubleshooting.md. It may contain secrets."
+		text += "\nThe job's disk goes away with the job: keep the file with actions/upload-artifact in a step with `if: failure() || cancelled()`, see docs/guides/troubleshooting.md. It may contain secrets." +
+			"\nDownload that artifact before you re-run the workflow: a re-run makes it inaccessible."
 	}
 	if l != nil {
 		if err := s.Leases.Keep(ctx, l, h.Masker.String(fmt.Sprintf("its tool left %s on %s", files, hostname()))); err != nil {

@@ -1,0 +1,69 @@
+package action
+
+import (
+	"strings"
+	"time"
+
+	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/markdown"
+)
+
+// summarize appends the result of one of a step's requests to the job summary. A failure is only a warning.
+func (s *step) summarize(req Request, done Result, of int) {
+	text := s.summaryOf(req, done, markdown.SummaryLimit/of)
+	if text != "" {
+		text += "\n"
+	}
+	if err := s.files().Summary(text); err != nil {
+		s.all.Problems = append(s.all.Problems, report.Problem{Severity: report.Warning, Message: err.Error()})
+	}
+}
+
+// summaryOf renders a result in about limit bytes.
+func (s *step) summaryOf(req Request, done Result, limit int) (text string) {
+	options := s.summaryOptions()
+	if done.NoTarget != nil && len(done.NoTarget.Targets) > 0 {
+		var targets []markdown.RollbackTarget
+		for _, t := range done.NoTarget.Targets {
+			targets = append(targets, markdown.RollbackTarget{Revision: t.Revision, Time: t.Time, By: t.By, Units: t.Units, What: t.What})
+		}
+		return markdown.RollbackTargets(req.Environment, s.revisionInput(), targets, options)
+	}
+	if done.Promotion != nil {
+		text = done.Promotion.Summary
+	}
+	if done.Rollback != nil {
+		options.Limit = limit / 2
+		text = markdown.RollbackPreview(req.Environment, *done.Rollback, options) + "\n"
+	}
+	if len(done.Endpoints) > 0 {
+		text += markdown.Preview(done.Run, done.Endpoints, markdown.CommentOptions{}) + "\n"
+	}
+	if req.Operation != params.Prepare && req.Operation != params.CheckCandidate && req.Operation != params.Get {
+		options.Graph, options.GraphSize = dependencyGraph(done.Run)
+		options.Limit, options.WithoutMerge = max(1000, limit-len(text)-1), req.Operation != params.Plan
+		text += markdown.Summary(done.Run, options)
+	}
+	if done.Overview != nil {
+		environments, _, _ := strings.Cut(done.Text, "\n\n") // the rest is the overview as text
+		table := "\n" + markdown.CodeBlock(environments)
+		options.Limit = markdown.SummaryLimit - len(table)
+		text += markdown.Overview(done.Overview, time.Now(), options) + table
+	} else if done.Text != "" {
+		text += markdown.CodeBlock(done.Text)
+	}
+	return text
+}
+
+func (s *step) summaryOptions() markdown.SummaryOptions {
+	return markdown.SummaryOptions{ServerURL: s.event.ServerURL, Repository: s.event.Repository}
+}
+
+// revisionInput returns the input in which the user gives the target of a rollback: the form's in the generated workflow.
+func (s *step) revisionInput() string {
+	if op := params.Operation(s.gh.GetInput("operation")); op == params.Route || op == params.Deliver {
+		return "revision"
+	}
+	return "rollback-revision"
+}

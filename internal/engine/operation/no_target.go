@@ -1,0 +1,23 @@
+package operation
+
+import "github.com/gitopsctr/gitopsctr/internal/inspect"
+
+// A NoTargetError is the usage error of a rollback without a revision.
+type NoTargetError struct {
+	// Targets are the states that can be restored, newest first.
+	Targets []inspect.Event
+	// Listing continues the message with the targets as text.
+	Listing string
+}
+
+// Naming returns the message for an entry point that takes the revision in the given option.
+func (e *NoTargetError) Naming(option string) string {
+	return "a rollback needs a target revision: " + option + e.Listing
+}
+
+func (e *NoTargetError) Error() string {
+	return e.Naming("--to-desired-revision, the input rollback-revision")
+}
+
+// Unwrap returns the error as a *UsageError.
+func (e *NoTargetError) Unwrap() error { return &UsageError{Message: e.Error()} }

@@ -1,0 +1,58 @@
+package markdown
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/report"
+)
+
+// nextStageLimit is the size of NextStage in bytes. It fits between SummaryLimit and the runner's limit.
+const nextStageLimit = 40_000
+
+// NextStage tells the approvers of a stage which commit it deploys, and which Units. plans has a documents-only plan for each of the
+// stage's environments with work.
+func NextStage(commit string, plans []report.Run, o SummaryOptions) string {
+	var names []string
+	var sections []section
+	for _, run := range plans {
+		names = append(names, inline(run.Environment))
+		sections = append(sections, pendingUnits(run), planPage{run: run}.problems())
+	}
+	head := fmt.Sprintf("## Next: %s\n\nThe next job deploys commit %s. This list compares documents and source files; no plan has run.\n",
+		strings.Join(names, ", "), link(codeSpan(report.Abbreviate(commit)), newSite(o.ServerURL, o.Repository).commit(commit)))
+	return page{head: head, sections: sections}.render(nextStageLimit) + "\n"
+}
+
+// pendingUnits lists the Units that a converge would run, wait for or tear down.
+func pendingUnits(run report.Run) section {
+	heading := "\n### " + inline(run.Environment) + "\n\n"
+	s := section{name: "row", open: heading + "| Unit | Action | Why |\n| --- | --- | --- |\n"}
+	for _, u := range run.Units {
+		action := "deploy"
+		switch {
+		case u.Teardown():
+			action = "❗ tear down"
+		case u.Outcome == report.Failed:
+			action = "**fails**"
+		case u.Outcome == report.Waiting:
+			action = "deploy when its inputs are ready"
+		case u.Outcome != report.Planned:
+			continue
+		}
+		s.parts = append(s.parts, part{"| " + cellCode(shorten(u.Unit, 300)) + " | " + action + " | " + why(u) + " |\n", planRank(u)})
+	}
+	if len(s.parts) > 0 {
+		return s
+	}
+	remark := "The desired state changes, but no driver is expected to run.\n"
+	if run.Result == report.RunFailed {
+		remark = "The documents could not be compared. The log has the error.\n"
+	}
+	return section{name: "remark", open: heading, parts: []part{{remark, rankFailed}}}
+}
+
+// Declined renders the summary of a deployment that did not start.
+func Declined(environment string, reason report.Problem) string {
+	return "## Converge " + inline(environment) + "\n\n**Declined:** " + inline(reason.String()) + "\n"
+}

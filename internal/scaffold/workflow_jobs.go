@@ -1,0 +1,148 @@
+package scaffold
+
+import (
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+)
+
+// The IDs of the jobs that are not stages. No generated job may be renamed, because required checks match by name.
+const (
+	checkJob     = "check"
+	routeJob     = "route"
+	promotionJob = "plan-promotion"
+)
+
+// A job serves one of Environments at a time.
+type job struct {
+	W  workflowData
+	ID string
+	// Environment is the name of the job's environment, or an expression for it.
+	Environment  string
+	Environments []string
+	Needs        []string
+	// If starts the job, and Remark explains it. StopIf fails the job before its other steps.
+	If, StopIf expression
+	Remark     string
+	Outputs    []output
+	Steps      []setupStep
+	// Secrets are keyed by variable.
+	Secrets map[string]expression
+	// Permissions are YAML entries, in addition to the job's fixed ones.
+	Permissions []string
+	// CachedDocuments are the arguments of hashFiles that select the documents, or "" if the job has no cache.
+	CachedDocuments  string
+	Promoted, Matrix bool
+}
+
+// A setupStep prepares a job for its Units. With holds YAML entries.
+type setupStep struct {
+	Name, If, Uses, Run string
+	With                []string
+}
+
+// Route returns the first job.
+func (w workflowData) Route() job {
+	j := job{W: w, ID: routeJob, Needs: w.tests[routeJob], Outputs: w.outputs(w.stages())}
+	j.If = expression{`contains(fromJSON('["push", "schedule", "workflow_dispatch"]'), github.event_name)`}
+	if len(j.Needs) > 0 {
+		j.If, j.Remark = append(j.If, "&& !cancelled()", "&& (success() || "+isUrgent+")"), urgentRemark
+	}
+	return j
+}
+
+// PlanPromotion returns the job that plans a promotion.
+func (w workflowData) PlanPromotion() job {
+	j := w.newJob(promotionJob, "inputs.environment", w.Promoted)
+	j.Needs = append([]string{routeJob}, w.tests[promotionJob]...)
+	j.If = expression{"inputs.operation == 'plan-promotion' || inputs.operation == 'promote'"}
+	j.Outputs = w.outputs(slices.DeleteFunc(w.stages(), func(s stage) bool { return !s.promoted }))
+	return j
+}
+
+// Check returns the job that plans pull requests and checks for drift.
+func (w workflowData) Check() job {
+	j := w.newJob(checkJob, "matrix.environment", w.Environments)
+	j.If = expression{"github.event_name != 'push' && github.event_name != 'workflow_dispatch'"}
+	if j.Needs = w.tests[checkJob]; len(j.Needs) > 0 {
+		j.If = append(j.If, "&& !cancelled()")
+	}
+	return j
+}
+
+// Jobs returns one job per stage. Each needs all earlier ones, because any of them may start it. It also needs their tests,
+// because they may be skipped.
+func (w workflowData) Jobs() (jobs []job) {
+	stages, earlier, tests := w.stages(), []string{routeJob}, w.tests[routeJob]
+	for i, s := range stages {
+		j := w.newJob(s.id, "matrix.environment", s.environments)
+		j.Needs, j.Promoted, j.Outputs = slices.Clone(earlier), s.promoted, w.outputs(stages[i+1:])
+		if s.promoted {
+			j.Needs = append(j.Needs, promotionJob)
+		}
+		tests = slices.Compact(slices.Sorted(slices.Values(slices.Concat(tests, w.tests[s.id]))))
+		j.waitFor(tests)
+		earlier = append(earlier, s.id)
+		jobs = append(jobs, j)
+	}
+	return jobs
+}
+
+// newJob returns a job with the tools and access that the environments need. selector is the expression that selects one of several.
+func (w workflowData) newJob(id, selector string, environments []string) job {
+	needs, deploys := w.needs(environments...), id != checkJob && id != promotionJob
+	j := job{W: w, ID: id, Environment: "${{ " + selector + " }}", Environments: environments, Matrix: len(environments) > 1}
+	documents := w.EnvironmentsPath
+	if deploys && !j.Matrix {
+		j.Environment, documents = environments[0], path.Join(documents, environments[0])
+	}
+	var trusted []string
+	if id == checkJob {
+		trusted = []string{"env.TRUSTED == 'true'"}
+	}
+	if w.needs(w.Environments...).Host {
+		j.Steps = setupSteps(needs.Toolchains)
+	}
+	for _, c := range clouds {
+		if slices.Contains(needs.Clouds, c) && !w.Gitea {
+			j.Steps, j.Permissions = append(j.Steps, c.login(trusted)), []string{"id-token: write # the cloud login"}
+		}
+	}
+	if needs.Packages == "write" && deploys {
+		j.Permissions = append(j.Permissions, "packages: write")
+	} else if w.needs(w.Environments...).Packages != "" { // a Unit may read the Artifact of another environment
+		j.Permissions = append(j.Permissions, "packages: read")
+	}
+	j.Secrets = w.secrets(selector, environments, trusted)
+	if needs.Downloads {
+		j.CachedDocuments = literal(documents+"/**") + ", " + literal(w.StackTemplatesPath+"/**")
+	}
+	return j
+}
+
+// secrets returns the value of each secret variable. It is empty unless the conditions hold and the selected environment uses it.
+func (w workflowData) secrets(selector string, environments, conditions []string) map[string]expression {
+	values := map[string]expression{}
+	for _, variable := range w.needs(environments...).Secrets {
+		users := slices.DeleteFunc(slices.Clone(environments), func(name string) bool { return !slices.Contains(w.Needs[name].Secrets, variable) })
+		terms, secret := slices.Clone(conditions), "secrets."+secretName(variable)
+		if len(users) < len(environments) {
+			terms = append(terms, fmt.Sprintf(`contains(fromJSON('[%s]'), %s)`, jsonItems(users), selector))
+		}
+		if len(terms) > 0 {
+			secret += " || ''"
+		}
+		values[variable] = joined("&&", append(terms, secret))
+	}
+	return values
+}
+
+// secretName returns the repository secret for a variable. Forges allow neither hyphens nor their own prefix in its name.
+func secretName(variable string) string {
+	name := strings.ReplaceAll(variable, "-", "_")
+	if rest, reserved := strings.CutPrefix(name, "GITHUB_"); reserved && rest != "TOKEN" {
+		return "GH_" + rest
+	}
+	return name
+}
