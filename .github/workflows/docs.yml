@@ -5,15 +5,21 @@ name: Docs
 on:
   push:
     branches: [main]
-    tags: ["v[0-9]+.[0-9]+.[0-9]+"]
   pull_request:
     paths: ["**.md", mkdocs.yml, hack/docs/site.py, hack/docs/search.py]
+  # The Release workflow calls this one, because a tag that is pushed with a job's token starts no workflow.
+  workflow_call:
+    inputs:
+      tag:
+        description: Tag of the release, such as v1.2.3
+        type: string
+        required: true
 
 permissions:
   contents: read
 
 concurrency:
-  group: docs-${{ github.event_name == 'push' && 'publish' || github.ref }}
+  group: docs-${{ github.event_name == 'pull_request' && github.ref || 'publish' }}
   cancel-in-progress: false
 
 jobs:
@@ -23,6 +29,7 @@ jobs:
     steps:
       - uses: actions/checkout@v7
         with:
+          ref: ${{ inputs.tag }}
           persist-credentials: false
       - uses: actions/setup-python@v6
         with:
@@ -32,7 +39,7 @@ jobs:
       - run: python hack/docs/search.py site "rename unit" google-chrome
 
   publish:
-    if: github.event_name == 'push'
+    if: github.event_name != 'pull_request'
     needs: site
     runs-on: ubuntu-latest
     timeout-minutes: 10
@@ -41,6 +48,7 @@ jobs:
     steps:
       - uses: actions/checkout@v7
         with:
+          ref: ${{ inputs.tag }}
           fetch-depth: 0
       - uses: actions/setup-python@v6
         with:
@@ -48,7 +56,7 @@ jobs:
       - run: pip install "mkdocs<2" "mkdocs-material<10" mike
       - name: Add this version to the site
         env:
-          REF: ${{ github.ref_name }}
+          REF: ${{ inputs.tag || github.ref_name }}
         run: |
           git config user.name "gitopsctr docs"
           git config user.email "41898282+github-actions[bot]@users.noreply.github.com"

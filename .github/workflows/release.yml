@@ -2,6 +2,7 @@
 #   image     linux/amd64 and linux/arm64, with SBOM and provenance, attested
 #   binaries  archives with SBOM and signed checksums, attested
 #   publish   v1.2.3, v1.2 and v1 at a commit that names the image by digest and the archives by checksum
+#   manual    the release's version of the manual, on GitHub Pages
 #
 # It needs no configuration: the image goes to GitHub's registry under this repository's name. For another place, set the repository
 # variables IMAGE_REGISTRY (its host) and IMAGE_NAME, and the secrets IMAGE_USERNAME and IMAGE_PASSWORD.
@@ -244,3 +245,11 @@ jobs:
           # The moving tags follow only when the archives can be downloaded.
           git push --atomic --force origin "refs/tags/${VERSION%.*}" "refs/tags/${VERSION%%.*}"
           git push origin --delete "refs/heads/releasing/$VERSION"
+
+  manual:
+    needs: publish
+    permissions:
+      contents: write # to the branch gh-pages
+    uses: ./.github/workflows/docs.yml
+    with:
+      tag: ${{ inputs.version }}

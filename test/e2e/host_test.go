@@ -29,7 +29,7 @@ func TestHostVariantDelivers(t *testing.T) {
 	_, image := images(t)
 	r := newRemote(t)
 	repo := newRepository(t, r, image, mainWorkflow)
-	repo.rewrite(t, ".github/workflows", strings.NewReplacer("- {id: gitopsctr", "- run: touch ~/login\n      - {id: gitopsctr").Replace)
+	repo.rewrite(t, ".github/workflows", strings.NewReplacer("- name: Deploy,", "- run: touch ~/login\n      - name: Deploy,").Replace)
 	repo.write(t, "app/login.tf", `resource "terraform_data" "login" { input = file(pathexpand("~/login")) }`)
 
 	run := runWorkflow(t, repo, r, "push", mainWorkflow, useHostVariant(t, repo, r)...)

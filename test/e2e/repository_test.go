@@ -103,7 +103,7 @@ func useLocalAction(t *testing.T, name, workflow string) string {
 		t.Fatalf("%s does not use gitopsctr/gitopsctr", name)
 	}
 	workflow = regexp.MustCompile(`uses: actions/(upload-artifact|cache)@[\w.]+`).ReplaceAllString(workflow, "uses: ./"+actionDir+"/upload")
-	workflow = strings.ReplaceAll(workflow, ", deployment: false", "") // act does not know this key
+	workflow = strings.ReplaceAll(workflow, "      deployment: false\n", "") // act does not know this key
 	return released.ReplaceAllString(workflow, "uses: ./"+actionDir)
 }
 

@@ -107,7 +107,7 @@ func (w *runner) act(t *testing.T, job task) (result, log string, outputs map[st
 		t.Fatal(err)
 	}
 	for name, data := range map[string]string{
-		"event.json": string(event), "workflow.yml": withNeeds(t, job), "act/actrc": "",
+		"event.json": string(event), "workflow.yml": withNeeds(t, job, dir+"/outputs.json"), "act/actrc": "",
 		"checkout/action.yml": checkoutStandIn, "upload/action.yml": uploadStandIn,
 		"download/action.yml": downloadStandIn, "cache/action.yml": cacheStandIn,
 		"host/action.yml": content("../../host/action.yml"), "host/main.mjs": content("../../host/main.mjs"),
@@ -121,7 +121,8 @@ func (w *runner) act(t *testing.T, job task) (result, log string, outputs map[st
 		"--github-instance", strings.TrimPrefix(w.url, "http://"), "--secret", "GITHUB_TOKEN")
 	for action, standIn := range map[string]string{
 		"gitopsctr/gitopsctr@v1": "host", "actions/checkout@v7": "checkout", "actions/cache@v6": "cache",
-		"actions/upload-artifact@v3.2.2": "upload", "actions/upload-artifact@v7": "upload", "actions/download-artifact@v3.1.0-node20": "download",
+		"actions/upload-artifact@v3.2.2": "upload", "actions/upload-artifact@v7": "upload",
+		"actions/download-artifact@v3.1.0-node20": "download", "actions/download-artifact@v8": "download",
 	} {
 		cmd.Args = append(cmd.Args, "--local-repository", action+"="+filepath.Join(dir, standIn))
 	}
@@ -142,17 +143,14 @@ func (w *runner) act(t *testing.T, job task) (result, log string, outputs map[st
 	cmd.Env = []string{"PATH=" + os.Getenv("PATH"), "HOME=" + dir, "XDG_CONFIG_HOME=" + dir, "ACT_DISABLE_VERSION_CHECK=1",
 		"DOCKER_HOST=unix://" + dir + "/unused.sock", "GITHUB_TOKEN=" + text(job.Context, "token")}
 	output, err := cmd.CombinedOutput()
-	result, outputs = "skipped", map[string]string{}
+	result = "skipped"
 	for line := range strings.Lines(string(output)) {
-		var entry struct{ JobID, JobResult, Msg, Command, Name, Arg string }
+		var entry struct{ JobID, JobResult, Msg, Command string }
 		if json.Unmarshal([]byte(line), &entry) != nil {
 			entry.Msg = line
 		}
-		if _, isNeed := job.Needs[entry.JobID]; isNeed || entry.Command == "add-mask" {
+		if _, isNeed := job.Needs[entry.JobID]; isNeed || entry.JobID == outputsJob || entry.Command == "add-mask" {
 			continue
-		}
-		if entry.Command == "set-output" && entry.Name == "next" {
-			outputs[entry.Name] = entry.Arg
 		}
 		if log += strings.TrimSuffix(entry.Msg, "\n") + "\n"; entry.JobResult != "" && entry.JobResult != "skipped" && result != "failure" {
 			result = entry.JobResult
@@ -163,11 +161,20 @@ func (w *runner) act(t *testing.T, job task) (result, log string, outputs map[st
 	} else if err != nil && !strings.Contains(string(output), `"jobResult":"failure"`) {
 		t.Fatalf("act: %v\n%s", err, log)
 	}
+	if data := content(dir + "/outputs.json"); data != "" {
+		if err := json.Unmarshal([]byte(data), &outputs); err != nil {
+			t.Fatal(err)
+		}
+	}
 	return result, log, outputs
 }
 
-// withNeeds returns a task's workflow with a stand-in for each job that it needs, as Gitea's own runner builds it.
-func withNeeds(t *testing.T, job task) string {
+// outputsJob saves the outputs of a task's job, which act does not print.
+const outputsJob = "save-outputs"
+
+// withNeeds returns a task's workflow with a stand-in for each job that it needs, as Gitea's own runner builds it. The job's
+// outputs are written to a file.
+func withNeeds(t *testing.T, job task, outputs string) string {
 	t.Helper()
 	var workflow struct {
 		Jobs map[string]map[string]any
@@ -182,6 +189,12 @@ func withNeeds(t *testing.T, job task) string {
 		command := map[bool]string{true: "false", false: "true"}[need.Result == "RESULT_FAILURE"]
 		workflow.Jobs[id] = map[string]any{"runs-on": "ubuntu-latest", "if": strconv.FormatBool(need.Result != "RESULT_SKIPPED"),
 			"outputs": need.Outputs, "steps": []any{map[string]string{"run": command}}}
+	}
+	if id := text(job.Context, "job"); workflow.Jobs[id]["outputs"] != nil {
+		workflow.Jobs[outputsJob] = map[string]any{"runs-on": "ubuntu-latest", "needs": id,
+			"if":    "always() && needs." + id + ".result != 'skipped'",
+			"env":   map[string]string{"OUTPUTS": "${{ toJSON(needs." + id + ".outputs) }}"},
+			"steps": []any{map[string]string{"run": `printenv OUTPUTS > '` + outputs + `'`}}}
 	}
 	data, err := yaml.Marshal(workflow)
 	if err != nil {

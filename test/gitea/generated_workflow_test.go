@@ -21,6 +21,7 @@ const (
 	inDev, inStaging, inProduction = " deploy-dev=success", " deploy-staging=success", " deploy-production=success"
 	routed                         = "route=success"
 	devFails                       = routed + " deploy-dev=failure"
+	workflowFile                   = ".gitea/workflows/gitopsctr.yml"
 	appModule                      = "modules/app/main.tf"
 )
 
@@ -160,10 +161,7 @@ func (a adopter) gate(t *testing.T) {
 
 func (a adopter) drift(t *testing.T) {
 	gittest.Write(t, filepath.Join(a.states, "staging.tfstate"), strings.ReplaceAll(a.state("staging"), "release-3", "release-9"))
-	// Gitea cannot fire a schedule early, so act gets the whole workflow.
-	result, _, _ := a.act(t, task{WorkflowPayload: []byte(a.file(t, "main", ".gitea/workflows/gitopsctr.yml")), Context: map[string]any{
-		"event_name": "schedule", "event": map[string]any{}, "ref": "refs/heads/main", "sha": a.refs(t)["main"], "actor": owner, "token": a.jobToken,
-	}})
+	result, _ := a.schedule(t)
 	var issues []issue
 	if a.api(t, "GET", a.path("/issues?type=issues"), nil, &issues); result != "failure" || len(issues) != 1 {
 		t.Fatalf("want a failure and one issue, got %s and %+v", result, issues)
@@ -193,6 +191,15 @@ func (a adopter) rejectedState(t *testing.T) {
 	if log := a.dispatch(t, routed+" deploy-staging=failure", "converge", "staging"); !regexp.MustCompile(`uploaded /\S+errored.tfstate`).MatchString(log) {
 		t.Error("the state was not uploaded")
 	}
+}
+
+// schedule executes the daily run. Gitea cannot fire a schedule early, so act gets the whole workflow.
+func (a adopter) schedule(t *testing.T) (result, log string) {
+	t.Helper()
+	result, log, _ = a.act(t, task{WorkflowPayload: []byte(a.file(t, "main", workflowFile)), Context: map[string]any{
+		"event_name": "schedule", "event": map[string]any{}, "ref": "refs/heads/main", "sha": a.refs(t)["main"], "actor": owner, "token": a.jobToken,
+	}})
+	return result, log
 }
 
 // dispatch starts a manual run with further inputs of the form name=value, and calls wantJobs.

@@ -10,6 +10,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -26,13 +27,14 @@ import (
 func TestWorkflowAccess(t *testing.T) {
 	t.Parallel()
 	const (
-		ours, fork = `{"pull_request": {"head": {"repo": {"full_name": "acme/shop"}}}}`, `{"pull_request": {"head": {"repo": {"full_name": "other/shop"}}}}`
-		comments   = "[issues pull-requests]"
-		route      = "route in  with [] may write []"
-		dev        = "deploy-dev in dev with [DEV_KEY SHARED] may write [contents packages pull-requests]"
-		staging    = "deploy-staging in staging with [SHARED] may write [contents pull-requests]"
-		production = "deploy-production in production with [PRODUCTION_KEY SHARED] may write [contents pull-requests]"
-		promotion  = "plan-promotion in production-plan with [PRODUCTION_KEY SHARED] may write []"
+		ours, fork     = `{"pull_request": {"head": {"repo": {"full_name": "acme/shop"}}}}`, `{"pull_request": {"head": {"repo": {"full_name": "other/shop"}}}}`
+		comments       = "[issues pull-requests]"
+		route          = "route in  with [] may write []"
+		dev            = "deploy-dev in dev with [DEV_KEY SHARED] may write [contents packages pull-requests]"
+		staging        = "deploy-staging in staging with [SHARED] may write [contents pull-requests]"
+		production     = "deploy-production in production with [PRODUCTION_KEY SHARED] may write [contents pull-requests]"
+		passesAfterDev = `needs: deploy-dev, steps: [{run: 'echo test >> "$RECORD"'}]`
+		promotion      = "plan-promotion in production-plan with [PRODUCTION_KEY SHARED] may write []"
 	)
 	checks := func(what string, secrets ...string) (lines []string) {
 		for i, name := range []string{"dev", "production", "staging"} {
@@ -49,9 +51,9 @@ func TestWorkflowAccess(t *testing.T) {
 		event, payload, actor string
 		// next is the output of each job's gitopsctr step, or "fail".
 		next map[string]string
-		// tested is the job that needs a failing test of the team.
-		tested string
-		want   []string
+		// tested is the job that needs a test of the team. test has the further keys of that job, which fails by default.
+		tested, test string
+		want         []string
 	}{
 		"a pull request": {event: "pull_request", payload: ours, want: checks("plan", own...)},
 		"a fork":         {event: "pull_request", payload: fork, want: checks("plan", none...)},
@@ -64,6 +66,24 @@ func TestWorkflowAccess(t *testing.T) {
 		"a stage that leaves work":  {event: "push", next: map[string]string{"route": "1", "deploy-staging": "3"}, want: []string{dev, route}},
 		"a failed test":             {event: "push", next: all, tested: "deploy-dev", want: []string{route}},
 		"a test of a skipped stage": {event: "push", next: map[string]string{"route": "3"}, tested: "deploy-staging", want: []string{route}},
+		"a test that follows a skipped stage": {event: "push", next: map[string]string{"route": "3"}, tested: "deploy-staging", test: passesAfterDev,
+			want: []string{production, route, "test"}},
+		"a test of the last stage with work": {event: "push", next: map[string]string{"route": "1"}, tested: "deploy-staging", test: passesAfterDev,
+			want: []string{dev, route, "test"}},
+		"a test that its own condition skips": {event: "push", next: map[string]string{"route": "3"}, tested: "deploy-staging",
+			test: passesAfterDev + ", if: github.event_name == 'schedule'", want: []string{route}},
+		"a promotion after a test": {event: "workflow_dispatch", payload: manual("promote"), next: map[string]string{"plan-promotion": "3"},
+			tested: "deploy-production", test: passesAfterDev, want: []string{production, promotion, route, "test"}},
+		"a promotion after a failed test": {event: "workflow_dispatch", payload: manual("promote"), next: map[string]string{"plan-promotion": "3"},
+			tested: "deploy-dev", want: []string{promotion, route}},
+		"a converge after a failed test": {event: "workflow_dispatch", payload: manual("converge"), next: map[string]string{"route": "3"},
+			tested: "deploy-dev", want: []string{route}},
+		"a hold after a failed test": {event: "workflow_dispatch", payload: manual("hold"), next: map[string]string{"route": "3"},
+			tested: "deploy-dev", want: []string{production, route}},
+		"a recovery after a failed test of the first job": {event: "workflow_dispatch", payload: manual("recover"), next: map[string]string{"route": "1"},
+			tested: "route", want: []string{dev, route}},
+		"a rollback waits for no test between stages": {event: "workflow_dispatch", payload: manual("rollback"), next: map[string]string{"route": "3"},
+			tested: "deploy-staging", test: passesAfterDev, want: []string{production, route}},
 		"a schedule with a failure": {event: "schedule", next: map[string]string{"route": "1", "deploy-dev": "fail"},
 			want: append(checks("verify", own...), dev, route)},
 		"a rollback": {event: "workflow_dispatch", payload: manual("rollback"), next: map[string]string{"route": "3"}, want: []string{production, route}},
@@ -77,8 +97,8 @@ func TestWorkflowAccess(t *testing.T) {
 			w := accessWorkflow([]string{"dev"}, []string{"staging"}, []string{"production"})
 			text, err := w.YAML()
 			if c.tested != "" && err == nil {
-				edited := strings.Replace(string(text), c.tested+":\n    needs: [", c.tested+":\n    needs: [test, ", 1)
-				text, _, err = w.Update([]byte(edited + "  test: {runs-on: ubuntu-latest, steps: [{run: exit 1}]}\n"))
+				edited := regexp.MustCompile(`(?m)^  `+c.tested+`:\n(    needs: .*\n)?`).ReplaceAllString(string(text), "  "+c.tested+":\n    needs: test\n")
+				text, _, err = w.Update([]byte(edited + "  test: {runs-on: ubuntu-latest, " + cmp.Or(c.test, "steps: [{run: exit 1}]") + "}\n"))
 			}
 			if err != nil {
 				t.Fatal(err)
@@ -95,7 +115,7 @@ func TestWorkflowAccess(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		text = bytes.ReplaceAll(text, []byte("needs.*.result"), []byte(`fromJSON('[\"success\", \"cancelled\"]')`)) // act cannot cancel one job
+		text = bytes.ReplaceAll(text, []byte("needs.*.result"), []byte(`fromJSON('["success", "cancelled"]')`)) // act cannot cancel one job
 		if diff := gocmp.Diff([]string{dev, route}, startedJobs(t, text, "push", "", "", all)); diff != "" {
 			t.Errorf("jobs (-want +got):\n%s", diff)
 		}
@@ -112,6 +132,12 @@ func TestWorkflowAccess(t *testing.T) {
 		if diff := gocmp.Diff(want, startedJobs(t, text, "push", "", "", map[string]string{"route": "1", "deploy-dev": "2"})); diff != "" {
 			t.Errorf("jobs (-want +got):\n%s", diff)
 		}
+
+		text = bytes.ReplaceAll(text, []byte("outputs.next-environments"), []byte("outputs.withheld"))
+		want = slices.Insert(want, 2, "stage-2 in production with [PRODUCTION_KEY SHARED] may write [contents pull-requests]")
+		if diff := gocmp.Diff(want, startedJobs(t, text, "push", "", "", map[string]string{"route": "1", "deploy-dev": "2"})); diff != "" {
+			t.Errorf("jobs without the list of environments (-want +got):\n%s", diff)
+		}
 	})
 }
 
@@ -125,7 +151,7 @@ func accessWorkflow(stages ...[]string) scaffold.Workflow {
 
 // probe replaces the gitopsctr step. It records the job and its secrets, and sets the step's outputs.
 const probe = `echo "%s in %s with [$(env | sed -n 's/=secret-value$//p' | sort | xargs)] may write %v%s" >> "$RECORD"
-printf 'next=%s\nmatrix={"environment":["staging"]}\n' >> "$GITHUB_OUTPUT"
+printf 'next=%s\nnext-environments="staging"\n' >> "$GITHUB_OUTPUT"
 test "%[5]s" != fail`
 
 // startedJobs runs a workflow with probes in place of all actions, and returns their sorted records.

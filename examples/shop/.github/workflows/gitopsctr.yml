@@ -1,146 +1,412 @@
-# Plans pull requests, deploys merges, checks for drift and runs manual operations. The rules are in each Environment's spec.policy.
-# gitopsctr create workflow lists the GitHub environments to set up. With --force it updates this file and keeps what you added.
+# Plans pull requests, deploys merges, checks for drift and runs manual operations.
+# The rules for a deployment are in each Environment's spec.policy.
+#
+# "gitopsctr create workflow" lists the GitHub environments to set up. With --force it updates this file, and keeps
+# your steps, jobs and settings. To make a stage wait for a test job, add the job to its needs and update the file.
 name: gitopsctr
 
+# A manual run is named like "rollback prod orders". Other runs keep their default name.
+run-name: |-
+  ${{ inputs.operation
+  && format('{0} {1} {2}', inputs.operation, inputs.environment, inputs.stack || inputs.unit)
+  || '' }}
+
 on:
-  pull_request: {branches: [main]}
+  pull_request:
+    branches: [main]
   merge_group:
-  push: {branches: [main]}
-  schedule: [{cron: "17 5 * * *"}]
+  push:
+    branches: [main]
+  schedule:
+    - cron: "17 5 * * *"
   workflow_dispatch:
     inputs:
-      operation: {type: choice, default: converge, options: [converge, plan-promotion, promote, rollback, lift-hold, reapply, delete, delete-removed, recover, status]}
-      environment: {type: choice, default: all stages, options: [all stages, shared, dev, production]}
-      unit: {type: string, description: "Only this Unit"}
-      stack: {type: string, description: "promote, rollback, delete: only this Stack"}
-      from: {type: string, description: "promote: the source, if there are several; NAME@COMMIT for an earlier state"}
-      revision: {type: string, description: "rollback: the desired commit, or empty to list them; promote: a hotfix commit"}
-      reason: {type: string, description: "rollback: the reason"}
-      approve: {type: string, description: "Approval codes of blocked changes, separated by commas"}
+      operation:
+        description: The operation to run
+        type: choice
+        default: converge
+        options:
+          - converge
+          - plan-promotion
+          - promote
+          - rollback
+          - hold
+          - lift-hold
+          - reapply
+          - delete
+          - delete-removed
+          - recover
+          - status
+      environment:
+        description: The environment; converge and status also take all stages
+        type: choice
+        default: all stages
+        options:
+          - all stages
+          - shared
+          - dev
+          - production
+      unit:
+        description: Only this Unit
+        type: string
+      stack:
+        description: "promote, rollback, hold, lift-hold, delete: only this Stack"
+        type: string
+      from:
+        description: "promote: the source, if there are several; NAME@COMMIT for an earlier state"
+        type: string
+      revision:
+        description: "rollback: the desired commit, or empty to list them; promote: a hotfix commit"
+        type: string
+      reason:
+        description: "rollback, hold: the reason"
+        type: string
+      approve:
+        description: Approval codes of blocked changes, separated by commas
+        type: string
 
-permissions: {contents: read}
+permissions:
+  contents: read
 
 env:
+  # The order of deployment. Commas join the environments of one stage. After a change, update the file.
   GITOPSCTR_STAGES: "shared dev production"
 
 jobs:
+  # Plans pull requests, and checks for drift on the schedule. It does not wait for deployments or their approvers.
   check:
-    needs: [deploy-shared, deploy-dev, deploy-production]
-    if: ${{ !cancelled() && !contains('push workflow_dispatch', github.event_name) }}
+    if: github.event_name != 'push' && github.event_name != 'workflow_dispatch'
     runs-on: ubuntu-latest
-    strategy: {fail-fast: false, matrix: {environment: [shared, dev, production]}}
-    environment: {name: "${{ matrix.environment }}-plan", deployment: false}
-    permissions: {contents: read, pull-requests: write, issues: write, id-token: write}
+    strategy:
+      fail-fast: false
+      matrix:
+        environment: [shared, dev, production]
+    environment:
+      name: ${{ matrix.environment }}-plan
+      deployment: false
+    permissions:
+      contents: read
+      pull-requests: write # the plan comment
+      issues: write # the drift issue
+      id-token: write # the cloud login
     concurrency: gitopsctr-check-${{ matrix.environment }}-${{ github.ref }}
-    env: {TRUSTED: "${{ github.event_name == 'schedule' || github.event.pull_request.head.repo.full_name == github.repository }}"}
+    env:
+      # Forks and merge queues are untrusted, and get no secrets.
+      TRUSTED: |-
+        ${{ github.event_name == 'schedule'
+        || github.event.pull_request.head.repo.full_name == github.repository }}
     steps:
-      - {uses: actions/checkout@v7, with: {persist-credentials: false}}
-      - uses: actions/cache@v6
-        with: {path: "~/.cache/gitopsctr", restore-keys: "gitopsctr-${{ matrix.environment }}-", key: "gitopsctr-${{ matrix.environment }}-${{ github.event_name }}-${{ hashFiles('**/.terraform.lock.hcl', '**/.*-version*', 'deployment/environments/**', 'deployment/stack-templates/**') }}"}
-      - {uses: opentofu/setup-opentofu@v2, with: {tofu_wrapper: false}}
-      - {uses: actions/setup-go@v7, with: {go-version-file: api/go.mod, cache: false}}
-      - {uses: actions/setup-node@v7, with: {node-version: "24", package-manager-cache: false}}
-      - {if: env.TRUSTED == 'true' && vars.AWS_ROLE, uses: aws-actions/configure-aws-credentials@v6, with: {role-to-assume: "${{ vars.AWS_ROLE }}", aws-region: "${{ vars.AWS_REGION }}"}}
-      # Add logins and set-up steps here and in the jobs below. Forks and Dependabot get no secrets: skip a login for them.
-      - uses: gitopsctr/gitopsctr/host@v1
+      - name: Check out the repository
+        uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - name: Cache tools and providers
+        uses: actions/cache@v6
+        with:
+          path: ~/.cache/gitopsctr
+          key: |-
+            gitopsctr-${{ matrix.environment }}-${{ github.event_name }}-${{ hashFiles(
+            '**/.terraform.lock.hcl', '**/.*-version*',
+            'deployment/environments/**', 'deployment/stack-templates/**') }}
+          restore-keys: gitopsctr-${{ matrix.environment }}-
+      - name: Set up OpenTofu
+        uses: opentofu/setup-opentofu@v2
+        with:
+          tofu_wrapper: false
+      - name: Set up Go
+        uses: actions/setup-go@v7
+        with:
+          go-version-file: api/go.mod
+          cache: false
+      - name: Set up Node.js
+        uses: actions/setup-node@v7
+        with:
+          node-version: "24"
+          package-manager-cache: false
+      - name: Log in to AWS
+        if: env.TRUSTED == 'true' && vars.AWS_ROLE
+        uses: aws-actions/configure-aws-credentials@v6
+        with:
+          role-to-assume: ${{ vars.AWS_ROLE }}
+          aws-region: ${{ vars.AWS_REGION }}
+      # Add logins and set-up steps here and in the jobs below. Skip a login for forks and Dependabot.
+      - name: Plan, or check for drift
+        uses: gitopsctr/gitopsctr/host@v1
         with:
           operation: ${{ github.event_name == 'schedule' && 'verify' || 'plan' }}
           environment: ${{ matrix.environment }}
           comment-mode: ${{ github.event_name == 'schedule' && 'update' || 'changes' }}
           drift-issue: ${{ github.event_name == 'schedule' }}
+          # Dependabot's runs have no credentials for a full plan.
           documents-only: ${{ github.event_name != 'schedule' && github.actor == 'dependabot[bot]' }}
         env:
-          DB_ADMIN_PASSWORD: ${{ env.TRUSTED == 'true' && contains(fromJSON('["dev","production"]'), matrix.environment) && secrets.DB_ADMIN_PASSWORD || '' }}
+          DB_ADMIN_PASSWORD: |-
+            ${{ env.TRUSTED == 'true'
+            && contains(fromJSON('["dev","production"]'), matrix.environment)
+            && secrets.DB_ADMIN_PASSWORD || '' }}
 
-  # This job, and then each stage, starts the next stage that has work. To wait for your tests, add them to a job's needs and update the file.
+  # This job, and then each stage, starts the next stage that has work, so nobody is asked to approve an empty one.
   route:
-    if: contains('push schedule workflow_dispatch', github.event_name)
+    if: contains(fromJSON('["push", "schedule", "workflow_dispatch"]'), github.event_name)
     runs-on: ubuntu-latest
-    permissions: {contents: read, pull-requests: read, actions: read}
-    outputs: {next: "${{ steps.gitopsctr.outputs.next }}"}
+    permissions:
+      contents: read
+      pull-requests: read
+      actions: read
+    # The step reports the next stage by its position in GITOPSCTR_STAGES. These outputs turn that into a job's name.
+    outputs:
+      deploy-shared: ${{ steps.gitopsctr.outputs.next == '1' && 'start' || '' }}
+      deploy-dev: ${{ steps.gitopsctr.outputs.next == '2' && 'start' || '' }}
+      deploy-production: ${{ steps.gitopsctr.outputs.next == '3' && 'start' || '' }}
     steps:
-      - {uses: actions/checkout@v7, with: {persist-credentials: false}}
-      - {id: gitopsctr, uses: gitopsctr/gitopsctr/host@v1, with: {operation: route, source-branch: main}}
+      - name: Check out the repository
+        uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - name: Choose the first stage, or check the manual run
+        id: gitopsctr
+        uses: gitopsctr/gitopsctr/host@v1
+        with:
+          operation: route
+          source-branch: main
 
+  # Shows the approvers what a promotion would change. The environment's job then deploys only that plan.
   plan-promotion:
     needs: [route]
     if: inputs.operation == 'plan-promotion' || inputs.operation == 'promote'
     runs-on: ubuntu-latest
-    environment: {name: "${{ inputs.environment }}-plan", deployment: false}
-    permissions: {contents: read, pull-requests: read, id-token: write}
-    outputs: {next: "${{ steps.gitopsctr.outputs.next }}"}
+    environment:
+      name: ${{ inputs.environment }}-plan
+      deployment: false
+    permissions:
+      contents: read
+      pull-requests: read
+      id-token: write # the cloud login
+    outputs:
+      deploy-production: ${{ steps.gitopsctr.outputs.next == '3' && 'start' || '' }}
     env:
       DB_ADMIN_PASSWORD: ${{ secrets.DB_ADMIN_PASSWORD }}
     steps:
-      - {uses: actions/checkout@v7, with: {persist-credentials: false}}
-      - uses: actions/cache@v6
-        with: {path: "~/.cache/gitopsctr", restore-keys: "gitopsctr-${{ inputs.environment }}-", key: "gitopsctr-${{ inputs.environment }}-${{ github.event_name }}-${{ hashFiles('**/.terraform.lock.hcl', '**/.*-version*', 'deployment/environments/**', 'deployment/stack-templates/**') }}"}
-      - {uses: opentofu/setup-opentofu@v2, with: {tofu_wrapper: false}}
-      - {if: vars.AWS_ROLE, uses: aws-actions/configure-aws-credentials@v6, with: {role-to-assume: "${{ vars.AWS_ROLE }}", aws-region: "${{ vars.AWS_REGION }}"}}
-      - {id: gitopsctr, uses: gitopsctr/gitopsctr/host@v1, with: {operation: deliver, plan: "true"}}
-      - {uses: actions/upload-artifact@v7, with: {name: gitopsctr-promotion, path: gitopsctr-promotion.json, overwrite: true}}
+      - name: Check out the repository
+        uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - name: Cache tools and providers
+        uses: actions/cache@v6
+        with:
+          path: ~/.cache/gitopsctr
+          key: |-
+            gitopsctr-${{ inputs.environment }}-${{ github.event_name }}-${{ hashFiles(
+            '**/.terraform.lock.hcl', '**/.*-version*',
+            'deployment/environments/**', 'deployment/stack-templates/**') }}
+          restore-keys: gitopsctr-${{ inputs.environment }}-
+      - name: Set up OpenTofu
+        uses: opentofu/setup-opentofu@v2
+        with:
+          tofu_wrapper: false
+      - name: Log in to AWS
+        if: vars.AWS_ROLE
+        uses: aws-actions/configure-aws-credentials@v6
+        with:
+          role-to-assume: ${{ vars.AWS_ROLE }}
+          aws-region: ${{ vars.AWS_REGION }}
+      - name: Plan the promotion
+        id: gitopsctr
+        uses: gitopsctr/gitopsctr/host@v1
+        with:
+          operation: deliver
+          plan: "true"
+      - name: Upload the plan of the promotion
+        uses: actions/upload-artifact@v7
+        with:
+          name: gitopsctr-promotion
+          path: gitopsctr-promotion.json
+          overwrite: true
 
   deploy-shared:
     needs: [route]
-    if: needs.route.outputs.next == '1'
+    if: needs.route.outputs.deploy-shared == 'start'
     runs-on: ubuntu-latest
     environment: shared
-    permissions: {contents: write, pull-requests: write, actions: read, id-token: write}
-    concurrency: gitopsctr-shared
-    outputs: {next: "${{ steps.gitopsctr.outputs.next }}"}
+    permissions:
+      contents: write # the desired and observed branches
+      pull-requests: write # change gates and deployment outcomes
+      actions: read # the leases of killed runs
+      id-token: write # the cloud login
+    # A hold runs no driver, so it need not wait in the queue.
+    concurrency: gitopsctr-shared${{ inputs.operation == 'hold' && github.run_id || '' }}
+    outputs:
+      deploy-dev: ${{ steps.gitopsctr.outputs.next == '2' && 'start' || '' }}
+      deploy-production: ${{ steps.gitopsctr.outputs.next == '3' && 'start' || '' }}
     steps:
-      - {uses: actions/checkout@v7, with: {persist-credentials: false}}
-      - uses: actions/cache@v6
-        with: {path: "~/.cache/gitopsctr", restore-keys: gitopsctr-shared-, key: "gitopsctr-shared-${{ github.event_name }}-${{ hashFiles('**/.terraform.lock.hcl', '**/.*-version*', 'deployment/environments/shared/**', 'deployment/stack-templates/**') }}"}
-      - {uses: opentofu/setup-opentofu@v2, with: {tofu_wrapper: false}}
-      - {if: vars.AWS_ROLE, uses: aws-actions/configure-aws-credentials@v6, with: {role-to-assume: "${{ vars.AWS_ROLE }}", aws-region: "${{ vars.AWS_REGION }}"}}
-      - {id: gitopsctr, uses: gitopsctr/gitopsctr/host@v1, with: {operation: deliver, environment: shared}}
-      - if: ${{ !success() && github.event.repository.private }} # state that Terraform could not store contains secrets
+      - name: Check out the repository
+        uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - name: Cache tools and providers
+        uses: actions/cache@v6
+        with:
+          path: ~/.cache/gitopsctr
+          key: |-
+            gitopsctr-shared-${{ github.event_name }}-${{ hashFiles(
+            '**/.terraform.lock.hcl', '**/.*-version*',
+            'deployment/environments/shared/**', 'deployment/stack-templates/**') }}
+          restore-keys: gitopsctr-shared-
+      - name: Set up OpenTofu
+        uses: opentofu/setup-opentofu@v2
+        with:
+          tofu_wrapper: false
+      - name: Log in to AWS
+        if: vars.AWS_ROLE
+        uses: aws-actions/configure-aws-credentials@v6
+        with:
+          role-to-assume: ${{ vars.AWS_ROLE }}
+          aws-region: ${{ vars.AWS_REGION }}
+      - name: Deploy, or run the manual operation
+        id: gitopsctr
+        uses: gitopsctr/gitopsctr/host@v1
+        with:
+          operation: deliver
+          environment: shared
+      # The state contains secrets, so a public repository does not upload it.
+      - name: Save state that Terraform could not store
+        if: ${{ !success() && github.event.repository.private }}
         uses: actions/upload-artifact@v7
-        with: {name: gitopsctr-recovery-shared, path: "${{ runner.temp }}/_github_home/.local/state/gitopsctr/recovery", include-hidden-files: true, if-no-files-found: ignore}
+        with:
+          name: gitopsctr-recovery-shared
+          path: ${{ runner.temp }}/_github_home/.local/state/gitopsctr/recovery
+          include-hidden-files: true
+          if-no-files-found: ignore
 
   deploy-dev:
     needs: [route, deploy-shared]
-    if: ${{ !cancelled() && contains(needs.*.outputs.next, '2') }}
+    # Runs even if an earlier stage was skipped.
+    if: ${{ !failure() && !cancelled() && contains(needs.*.outputs.deploy-dev, 'start') }}
     runs-on: ubuntu-latest
     environment: dev
-    permissions: {contents: write, pull-requests: write, actions: read, id-token: write}
-    concurrency: gitopsctr-dev
-    outputs: {next: "${{ steps.gitopsctr.outputs.next }}"}
+    permissions:
+      contents: write # the desired and observed branches
+      pull-requests: write # change gates and deployment outcomes
+      actions: read # the leases of killed runs
+      id-token: write # the cloud login
+    # A hold runs no driver, so it need not wait in the queue.
+    concurrency: gitopsctr-dev${{ inputs.operation == 'hold' && github.run_id || '' }}
+    outputs:
+      deploy-production: ${{ steps.gitopsctr.outputs.next == '3' && 'start' || '' }}
     env:
       DB_ADMIN_PASSWORD: ${{ secrets.DB_ADMIN_PASSWORD }}
     steps:
-      - {if: "contains(needs.*.result, 'failure') || contains(needs.*.result, 'cancelled')", run: exit 1}
-      - {uses: actions/checkout@v7, with: {persist-credentials: false}}
-      - uses: actions/cache@v6
-        with: {path: "~/.cache/gitopsctr", restore-keys: gitopsctr-dev-, key: "gitopsctr-dev-${{ github.event_name }}-${{ hashFiles('**/.terraform.lock.hcl', '**/.*-version*', 'deployment/environments/dev/**', 'deployment/stack-templates/**') }}"}
-      - {uses: opentofu/setup-opentofu@v2, with: {tofu_wrapper: false}}
-      - {uses: actions/setup-go@v7, with: {go-version-file: api/go.mod, cache: false}}
-      - {uses: actions/setup-node@v7, with: {node-version: "24", package-manager-cache: false}}
-      - {if: vars.AWS_ROLE, uses: aws-actions/configure-aws-credentials@v6, with: {role-to-assume: "${{ vars.AWS_ROLE }}", aws-region: "${{ vars.AWS_REGION }}"}}
-      - {id: gitopsctr, uses: gitopsctr/gitopsctr/host@v1, with: {operation: deliver, environment: dev}}
-      - if: ${{ !success() && github.event.repository.private }}
+      - name: Stop, because an earlier job did not pass
+        if: contains(needs.*.result, 'failure') || contains(needs.*.result, 'cancelled')
+        run: exit 1
+      - name: Check out the repository
+        uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - name: Cache tools and providers
+        uses: actions/cache@v6
+        with:
+          path: ~/.cache/gitopsctr
+          key: |-
+            gitopsctr-dev-${{ github.event_name }}-${{ hashFiles(
+            '**/.terraform.lock.hcl', '**/.*-version*',
+            'deployment/environments/dev/**', 'deployment/stack-templates/**') }}
+          restore-keys: gitopsctr-dev-
+      - name: Set up OpenTofu
+        uses: opentofu/setup-opentofu@v2
+        with:
+          tofu_wrapper: false
+      - name: Set up Go
+        uses: actions/setup-go@v7
+        with:
+          go-version-file: api/go.mod
+          cache: false
+      - name: Set up Node.js
+        uses: actions/setup-node@v7
+        with:
+          node-version: "24"
+          package-manager-cache: false
+      - name: Log in to AWS
+        if: vars.AWS_ROLE
+        uses: aws-actions/configure-aws-credentials@v6
+        with:
+          role-to-assume: ${{ vars.AWS_ROLE }}
+          aws-region: ${{ vars.AWS_REGION }}
+      - name: Deploy, or run the manual operation
+        id: gitopsctr
+        uses: gitopsctr/gitopsctr/host@v1
+        with:
+          operation: deliver
+          environment: dev
+      # The state contains secrets, so a public repository does not upload it.
+      - name: Save state that Terraform could not store
+        if: ${{ !success() && github.event.repository.private }}
         uses: actions/upload-artifact@v7
-        with: {name: gitopsctr-recovery-dev, path: "${{ runner.temp }}/_github_home/.local/state/gitopsctr/recovery", include-hidden-files: true, if-no-files-found: ignore}
+        with:
+          name: gitopsctr-recovery-dev
+          path: ${{ runner.temp }}/_github_home/.local/state/gitopsctr/recovery
+          include-hidden-files: true
+          if-no-files-found: ignore
 
   deploy-production:
     needs: [route, deploy-shared, deploy-dev, plan-promotion]
-    if: ${{ !cancelled() && contains(needs.*.outputs.next, '3') }}
+    # Runs even if an earlier stage was skipped.
+    if: ${{ !failure() && !cancelled() && contains(needs.*.outputs.deploy-production, 'start') }}
     runs-on: ubuntu-latest
     environment: production
-    permissions: {contents: write, pull-requests: write, actions: read, id-token: write}
-    concurrency: gitopsctr-production
+    permissions:
+      contents: write # the desired and observed branches
+      pull-requests: write # change gates and deployment outcomes
+      actions: read # the leases of killed runs
+      id-token: write # the cloud login
+    # A hold runs no driver, so it need not wait in the queue.
+    concurrency: gitopsctr-production${{ inputs.operation == 'hold' && github.run_id || '' }}
     env:
       DB_ADMIN_PASSWORD: ${{ secrets.DB_ADMIN_PASSWORD }}
     steps:
-      - {if: "contains(needs.*.result, 'failure') || contains(needs.*.result, 'cancelled')", run: exit 1}
-      - {uses: actions/checkout@v7, with: {persist-credentials: false}}
-      - uses: actions/cache@v6
-        with: {path: "~/.cache/gitopsctr", restore-keys: gitopsctr-production-, key: "gitopsctr-production-${{ github.event_name }}-${{ hashFiles('**/.terraform.lock.hcl', '**/.*-version*', 'deployment/environments/production/**', 'deployment/stack-templates/**') }}"}
-      - {uses: opentofu/setup-opentofu@v2, with: {tofu_wrapper: false}}
-      - {if: vars.AWS_ROLE, uses: aws-actions/configure-aws-credentials@v6, with: {role-to-assume: "${{ vars.AWS_ROLE }}", aws-region: "${{ vars.AWS_REGION }}"}}
-      - {if: inputs.operation == 'promote', uses: actions/download-artifact@v8, with: {name: gitopsctr-promotion}}
-      - {id: gitopsctr, uses: gitopsctr/gitopsctr/host@v1, with: {operation: deliver, environment: production}}
-      - if: ${{ !success() && github.event.repository.private }}
+      - name: Stop, because an earlier job did not pass
+        if: contains(needs.*.result, 'failure') || contains(needs.*.result, 'cancelled')
+        run: exit 1
+      - name: Check out the repository
+        uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - name: Cache tools and providers
+        uses: actions/cache@v6
+        with:
+          path: ~/.cache/gitopsctr
+          key: |-
+            gitopsctr-production-${{ github.event_name }}-${{ hashFiles(
+            '**/.terraform.lock.hcl', '**/.*-version*',
+            'deployment/environments/production/**', 'deployment/stack-templates/**') }}
+          restore-keys: gitopsctr-production-
+      - name: Set up OpenTofu
+        uses: opentofu/setup-opentofu@v2
+        with:
+          tofu_wrapper: false
+      - name: Log in to AWS
+        if: vars.AWS_ROLE
+        uses: aws-actions/configure-aws-credentials@v6
+        with:
+          role-to-assume: ${{ vars.AWS_ROLE }}
+          aws-region: ${{ vars.AWS_REGION }}
+      - name: Download the plan of the promotion
+        if: inputs.operation == 'promote'
+        uses: actions/download-artifact@v8
+        with:
+          name: gitopsctr-promotion
+      - name: Deploy, or run the manual operation
+        id: gitopsctr
+        uses: gitopsctr/gitopsctr/host@v1
+        with:
+          operation: deliver
+          environment: production
+      # The state contains secrets, so a public repository does not upload it.
+      - name: Save state that Terraform could not store
+        if: ${{ !success() && github.event.repository.private }}
         uses: actions/upload-artifact@v7
-        with: {name: gitopsctr-recovery-production, path: "${{ runner.temp }}/_github_home/.local/state/gitopsctr/recovery", include-hidden-files: true, if-no-files-found: ignore}
+        with:
+          name: gitopsctr-recovery-production
+          path: ${{ runner.temp }}/_github_home/.local/state/gitopsctr/recovery
+          include-hidden-files: true
+          if-no-files-found: ignore

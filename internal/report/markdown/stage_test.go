@@ -1,0 +1,30 @@
+package markdown
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/gitopsctr/gitopsctr/internal/report"
+)
+
+func TestNextStageFitsAndKeepsTeardowns(t *testing.T) {
+	t.Parallel()
+	commit, run := strings.Repeat("a", 40), report.Run{Environment: "prod"}
+	for range 2000 {
+		run.Units = append(run.Units, report.UnitResult{Unit: "app", Outcome: report.Planned, Reason: "a | @team"})
+	}
+	run.Units = append(run.Units, report.UnitResult{Unit: "idle", Outcome: report.Unchanged},
+		report.UnitResult{Unit: "db", Outcome: report.Planned, Forecast: &report.Forecast{Teardown: true}})
+
+	got := NextStage(commit, []report.Run{run, {Environment: "dr", Result: report.RunFailed}},
+		SummaryOptions{ServerURL: "https://forge.test", Repository: "o/r"})
+
+	for _, want := range []string{"## Next: prod, dr", "https://forge.test/o/r/commit/" + commit, "`db` | ❗ tear down", "could not be compared"} {
+		if !strings.Contains(got, want) {
+			t.Errorf("want %q in the summary", want)
+		}
+	}
+	if len(got) > nextStageLimit+1 || strings.Contains(got, "idle") || strings.Contains(got, "@team") {
+		t.Errorf("want a summary within the limit, without unchanged Units and mentions, got %d bytes:\n%.600s", len(got), got)
+	}
+}
