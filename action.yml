@@ -443,6 +443,10 @@ outputs:
   next:
     description: >-
       From route and deliver, the number of the stage that may start; not set if there is none.
+  next-environments:
+    description: >-
+      From route and deliver, the environments of that stage as quoted names with commas between them. Unlike matrix it
+      has no brackets, so it survives as a job output when a secret is multi-line JSON.
   destroys:
     description: >-
       From plan, the number of resources to destroy or replace plus Units to delete.

@@ -69,11 +69,17 @@ func (w *runner) drain(t *testing.T) (results, logs string) {
 	for active := time.Now(); ; {
 		var answer struct{ Task *task }
 		if w.call(t, "FetchTask", map[string]any{"tasksVersion": "0"}, &answer); answer.Task == nil {
+			// After a failed job, Gitea calls the run completed until it has unblocked the next one.
+			var blocked struct {
+				Count int `json:"total_count"`
+			}
+			w.api(t, "GET", w.path("/actions/jobs?status=waiting"), nil, &blocked)
 			var runs struct {
 				Runs []struct{ Status string } `json:"workflow_runs"`
 			}
 			w.api(t, "GET", w.path("/actions/runs"), nil, &runs)
-			if results != "" && !slices.ContainsFunc(runs.Runs, func(r struct{ Status string }) bool { return r.Status != "completed" }) {
+			running := slices.ContainsFunc(runs.Runs, func(r struct{ Status string }) bool { return r.Status != "completed" })
+			if results != "" && blocked.Count == 0 && !running {
 				return strings.TrimSpace(results), logs
 			}
 			if time.Since(active) > time.Minute {

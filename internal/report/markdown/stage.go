@@ -40,6 +40,7 @@ func pendingUnits(run report.Run) section {
 		case u.Outcome != report.Planned:
 			continue
 		}
+		u.Reason, _, _ = strings.Cut(u.Reason, "; documents only") // the head says that once
 		s.parts = append(s.parts, part{"| " + cellCode(shorten(u.Unit, 300)) + " | " + action + " | " + why(u) + " |\n", planRank(u)})
 	}
 	if len(s.parts) > 0 {
