@@ -151,7 +151,7 @@ func (svc *Service) describeChange(ctx context.Context, s *environment.Scope, at
 
 // noTarget returns the usage error for a missing target revision, with the possible targets.
 func (svc *Service) noTarget(ctx context.Context, r Request) error {
-	text := "a rollback needs a target revision: --to-desired-revision, the input rollback-revision"
+	text := ""
 	targets, err := svc.RollbackTargets(ctx, r, shownTargets)
 	units := cmp.Or(wording.All(slices.Concat(r.Stacks, r.Units)), "all Units")
 	switch {
@@ -163,5 +163,5 @@ func (svc *Service) noTarget(ctx context.Context, r Request) error {
 		text += fmt.Sprintf("; the states of %s in which %s worked:\n%s", r.Environment, units,
 			strings.TrimRight(inspect.HistoryTable(targets, svc.Report.Now()), "\n"))
 	}
-	return &operation.UsageError{Message: text}
+	return &operation.NoTargetError{Targets: targets, Listing: text}
 }
