@@ -12,7 +12,7 @@ import (
 	"github.com/rogpeppe/go-internal/txtar"
 )
 
-// A lab is a bare remote, a clone of it and the infrastructure that testdata/terraform.sh simulates.
+// A lab is a bare remote, a clone of it and the infrastructure that testdata/terraform.sh and testdata/deploy.sh simulate.
 type lab struct {
 	t   *testing.T
 	dir string
@@ -31,29 +31,47 @@ func newLab(t *testing.T) *lab {
 	}}
 	writeFile(t, l.path(".gitconfig"), "[user]\nname = test\nemail = test@example.test\n[init]\ndefaultBranch = main\n")
 	check(t, os.Mkdir(l.path("clone"), 0o750))
-	l.shell(`cd .. && mkdir bin live tmp && ln -s "$TESTDATA/terraform.sh" bin/terraform &&
+	l.shell(`cd .. && mkdir bin live saved tmp && ln -s "$TESTDATA/terraform.sh" bin/terraform && ln -s "$TESTDATA/deploy.sh" bin/deploy &&
 		git init --quiet --template= --bare remote && git clone --quiet --template= remote clone`)
 	return l
 }
 
-// snapshot records the remote's branches, the live values and the plan record. A fast-export stream keeps the commit IDs and
-// is readable in a diff.
-func (l *lab) snapshot() *txtar.Archive {
-	return &txtar.Archive{Files: []txtar.File{
-		{Name: "branches", Data: []byte(l.shell("git -C ../remote fast-export --all"))},
+// snapshot records the remote's branches, the live values, the plan record and the files in saved. It leaves out the history of the
+// known commits. A fast-export stream keeps the commit IDs and is readable in a diff.
+func (l *lab) snapshot(known ...string) *txtar.Archive {
+	l.t.Helper()
+	branches := l.shell("git -C ../remote fast-export --reference-excluded-parents --all --not " + strings.Join(known, " "))
+	snapshot := &txtar.Archive{Files: []txtar.File{
+		{Name: "branches", Data: []byte(branches)},
 		{Name: "live", Data: []byte(l.shell("cd ../live && grep -H . *"))},
 		{Name: "plan.json", Data: []byte(l.shell("[ ! -f ../plan.json ] || cat ../plan.json"))},
 	}}
+	saved, err := os.ReadDir(l.path("saved"))
+	check(l.t, err)
+	for _, file := range saved {
+		name := "saved/" + file.Name()
+		snapshot.Files = append(snapshot.Files, txtar.File{Name: name, Data: []byte(readFile(l.t, l.path(name)))})
+	}
+	return snapshot
 }
 
-// restore builds a lab from a snapshot.
-func restore(t *testing.T, snapshot *txtar.Archive) *lab {
+// restore builds a lab from a snapshot. The snapshots with the history that it leaves out come before it.
+func restore(t *testing.T, snapshots ...*txtar.Archive) *lab {
 	t.Helper()
 	l := newLab(t)
-	writeFile(t, l.path("branches"), section(snapshot, "branches"))
-	writeFile(t, l.path("plan.json"), section(snapshot, "plan.json"))
-	l.shell("git -C ../remote fast-import --quiet <../branches && git fetch --quiet && git reset --quiet --hard origin/main")
-	for _, line := range lines(section(snapshot, "live")) {
+	for _, snapshot := range snapshots {
+		writeFile(t, l.path("branches"), section(snapshot, "branches"))
+		l.shell(`cd ../remote && git for-each-ref --format='delete %(refname)' | git update-ref --stdin && git fast-import --quiet <../branches`)
+	}
+	l.shell("git fetch --quiet --tags && git reset --quiet --hard origin/main")
+
+	last := snapshots[len(snapshots)-1]
+	for _, file := range last.Files {
+		if file.Name == "plan.json" || strings.HasPrefix(file.Name, "saved/") {
+			writeFile(t, l.path(file.Name), string(file.Data))
+		}
+	}
+	for _, line := range lines(section(last, "live")) {
 		state, value, _ := strings.Cut(line, ":")
 		writeFile(t, l.path("live/"+state), value+"\n")
 	}

@@ -2,9 +2,12 @@
 //
 // testdata/RELEASE holds the flags and Action interface of a release and, for each state, the branches that it wrote and the facts
 // that it produced for a list of calls. The current program must produce at least the same facts, except those in
-// testdata/differences.txtar. To record a release from its binary and its Git revision:
+// testdata/differences.txtar. The scenarios in testdata/scenarios go further: a release runs their first half, and the current program
+// the second.
 //
-//	go test ./test/releases -run 'TestReleases$' -record REVISION -binary /path/to/gitopsctr
+// To record a release from its binary and its Git revision, add it to releases and run:
+//
+//	go test ./test/releases -run 'TestReleases(InScenarios)?$' -record REVISION -binary /path/to/gitopsctr
 //	PACKAGES=./test/releases bash hack/suites/kube.sh -run TestCluster -record REVISION -binary /path/to/gitopsctr
 package releases
 
@@ -29,6 +32,9 @@ var (
 	binary = flag.String("binary", "", "absolute path of that release's binary")
 )
 
+// releases lists the released commits, oldest first.
+var releases = []string{"fccebba", "3f76089", "c8cc895", "a7ca6196", "2b050b37"}
+
 // current is the program under test, which TestMain puts on PATH.
 const current = "gitopsctr"
 
@@ -43,7 +49,11 @@ func TestReleases(t *testing.T) {
 		return
 	}
 	differences := readArchive(t, "testdata/differences.txtar")
-	for _, file := range recordings(t, "testdata/*/*.txtar") {
+	var files []string
+	for _, release := range releases {
+		files = append(files, recordings(t, "testdata/"+release+"/*.txtar")...)
+	}
+	for _, file := range files {
 		name := strings.TrimSuffix(strings.TrimPrefix(filepath.ToSlash(file), "testdata/"), ".txtar")
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()

@@ -22,6 +22,32 @@ func TestReleasesNeedNoDeployment(t *testing.T) {
 	}
 }
 
+// A promotion of any release can be followed by another one, and then restored.
+func TestReleasesPromoteAndRollBack(t *testing.T) {
+	t.Parallel()
+	for _, release := range releases {
+		t.Run(release, func(t *testing.T) {
+			t.Parallel()
+			restore(t, readArchive(t, "testdata/"+release+"/promoted.txtar")).play(`
+				mark one
+				edit deployment/environments/dev/units/a.yaml 'v: one' 'v: two'
+				push
+				converge dev
+				ran 'apply dev-a two' 'apply dev-b two'
+				promote
+				converge prod
+				ran 'apply prod-a two'
+				roll_back prod one
+				deploy_published prod
+				ran 'apply prod-a one'
+				roll_back dev one
+				deploy_published dev
+				ran 'apply dev-a one' 'apply dev-b one'
+				settled dev prod`)
+		})
+	}
+}
+
 // wantSettled checks that the current program finds nothing to do.
 func (l *lab) wantSettled(environment string) {
 	l.t.Helper()

@@ -1,0 +1,124 @@
+package releases
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	"github.com/rogpeppe/go-internal/txtar"
+)
+
+// projects lists the variants of testdata/project.sh, each with the first release that is recorded in it.
+var projects = map[string]string{"head": "a7ca6196", "proven": "2b050b37"}
+
+// A scenario is a file in testdata/scenarios. It has a section for each field, and the scripts use the functions of
+// testdata/steps.sh.
+type scenario struct {
+	name     string
+	projects []string // the variants of testdata/project.sh in which it starts
+	before   string   // the script that a release ran while it was recorded
+	after    string   // the script that the current program runs
+}
+
+// TestReleasesInScenarios upgrades in the middle of a team's work, and checks which Units run afterwards and with which values.
+//
+// testdata/RELEASE/PROJECT/start.txtar is the state after testdata/project.sh. The file of each scenario beside it has only the
+// later commits.
+func TestReleasesInScenarios(t *testing.T) {
+	t.Parallel()
+	for project, first := range projects {
+		for _, release := range releases[slices.Index(releases, first):] {
+			if *record != "" && *record != release {
+				continue
+			}
+			t.Run(release+"/"+project, func(t *testing.T) {
+				t.Parallel()
+				runScenarios(t, release, project)
+			})
+		}
+	}
+}
+
+// runScenarios continues the recordings of a release in a project, or with -record writes them.
+func runScenarios(t *testing.T, release, project string) {
+	t.Helper()
+	dir := filepath.Join("testdata", release, project)
+	startFile := filepath.Join(dir, "start.txtar")
+	if _, err := os.Stat(startFile); *record != "" && err != nil {
+		// An existing start is kept, so that a new scenario can be recorded alone.
+		l := newLab(t)
+		l.useRelease()
+		l.play(`. "$TESTDATA/project.sh"`, "PROJECT="+project)
+		writeFile(t, startFile, string(txtar.Format(l.snapshot())))
+	}
+	start := readArchive(t, startFile)
+	for _, s := range readScenarios(t) {
+		if !slices.Contains(s.projects, project) {
+			continue
+		}
+		t.Run(s.name, func(t *testing.T) {
+			t.Parallel()
+			file := filepath.Join(dir, s.name+".txtar")
+			if *record != "" {
+				writeFile(t, file, string(txtar.Format(recordScenario(t, s, project, start))))
+				return
+			}
+			restore(t, start, readArchive(t, file)).play(s.after, "PROJECT="+project, "RECORDED_BY="+release)
+		})
+	}
+}
+
+func recordScenario(t *testing.T, s scenario, project string, start *txtar.Archive) *txtar.Archive {
+	t.Helper()
+	l := restore(t, start)
+	known := lines(l.shell("git -C ../remote rev-parse --all"))
+	l.useRelease()
+	l.play(s.before, "PROJECT="+project)
+	recording := l.snapshot(known...)
+
+	const listBranches = "git -C ../remote for-each-ref"
+	if diff := cmp.Diff(l.shell(listBranches), restore(t, start, recording).shell(listBranches)); diff != "" {
+		t.Fatalf("the recording does not restore the branches (-want +got):\n%s", diff)
+	}
+	return recording
+}
+
+func readScenarios(t *testing.T) []scenario {
+	t.Helper()
+	var scenarios []scenario
+	for _, file := range recordings(t, "testdata/scenarios/*.txtar") {
+		archive := readArchive(t, file)
+		s := scenario{
+			name:     strings.TrimSuffix(filepath.Base(file), ".txtar"),
+			projects: lines(section(archive, "projects")),
+			before:   section(archive, "before"),
+			after:    section(archive, "after"),
+		}
+		hasUnknownProject := slices.ContainsFunc(s.projects, func(project string) bool { return projects[project] == "" })
+		if len(s.projects) == 0 || hasUnknownProject || s.after == "" {
+			t.Fatalf("%s needs the section after, and known names in the section projects", file)
+		}
+		scenarios = append(scenarios, s)
+	}
+	return scenarios
+}
+
+// useRelease makes scripts run the binary that is being recorded.
+func (l *lab) useRelease() {
+	l.t.Helper()
+	check(l.t, os.Symlink(*binary, l.path("bin/"+current)))
+}
+
+// play runs a script with the functions of testdata/steps.sh. It reports all failed checks, and the log.
+func (l *lab) play(script string, env ...string) {
+	l.t.Helper()
+	writeFile(l.t, l.path("effects"), "")
+	writeFile(l.t, l.path("failures"), "")
+	_, log, code := l.run(env, "sh", "-euc", `. "$TESTDATA/steps.sh"`+"\n"+script)
+	if failures := readFile(l.t, l.path("failures")); code != 0 || failures != "" {
+		l.t.Fatalf("exit %d\n%s\nlog:\n%s", code, failures, log)
+	}
+}

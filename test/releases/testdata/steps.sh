@@ -1,0 +1,121 @@
+# The steps and checks of scenarios. A step that fails ends the script. A check that fails is added to $LAB/failures.
+environments=deployment/environments
+template=deployment/stack-templates/service.yaml
+saved=$LAB/saved # files that a scenario keeps across the upgrade
+
+gitopsctr() {
+	echo "\$ gitopsctr $*" >&2
+	echo "gitopsctr $*" >"$LAB/last"
+	command gitopsctr "$@" >&2
+}
+
+# Steps in the source repository
+
+version() { # VERSION DIRECTORY...
+	new=$1
+	shift
+	for directory; do
+		mkdir -p "services/$directory"
+		echo "$new" >"services/$directory/version"
+	done
+}
+edit() { # FILE OLD NEW: replaces a pattern, which must occur
+	grep -q "$2" "$1"
+	sed "s|$2|$3|" "$1" >"$LAB/edited"
+	cp "$LAB/edited" "$1"
+}
+push() {
+	git add --all
+	git commit --quiet --message=change
+	git push --quiet origin HEAD
+}
+mark() { # NAME: tags the source commit as NAME, and the desired commits as dev-NAME and prod-NAME
+	git fetch --quiet
+	git tag "$1"
+	git tag "dev-$1" origin/gitopsctr/desired/dev
+	git tag "prod-$1" origin/gitopsctr/desired/prod
+	git push --quiet --tags
+}
+gate() { # ENVIRONMENT: requires pull requests, each of which covers a whole chain
+	edit "$environments/$1/environment.yaml" 'changeGate: none' 'changeGate: pullRequest'
+	edit "$environments/$1/environment.yaml" 'policy: {' 'policy: {gateCovers: chain, '
+	push
+}
+
+# Steps of gitopsctr
+
+converge() { # ENVIRONMENT FLAG...
+	gitopsctr converge --yes --environment "$@"
+}
+deploy_published() { # ENVIRONMENT FLAG...: converges without documents
+	converge "$@" --authored=false
+}
+promote() { # FLAG...
+	gitopsctr promote --from-environment dev --to-environment prod --authored "$@"
+}
+publish_release() { # FLAG...: promotes, with a reviewed plan if the project requires one
+	if [ "$PROJECT" = proven ]; then
+		promote --plan --out "$LAB/release.json" "$@"
+		promote --reviewed "$LAB/release.json" "$@"
+	else
+		promote "$@"
+	fi
+}
+release() { # FLAG...: promotes and deploys
+	publish_release "$@"
+	converge prod
+}
+roll_back() { # ENVIRONMENT MARK FLAG...
+	environment=$1 revision=$(git rev-parse "$1-$2")
+	shift 2
+	gitopsctr rollback --environment "$environment" --to-desired-revision "$revision" --reason errors "$@"
+}
+lift_hold() { # ENVIRONMENT
+	gitopsctr lift-hold --environment "$1"
+}
+merge_candidate() { # ENVIRONMENT: runs the required check on the only open candidate, and merges it
+	git fetch --quiet --prune
+	base=$(git rev-parse "origin/gitopsctr/desired/$1")
+	head=$(git for-each-ref --no-merged "$base" --format='%(objectname)' "refs/remotes/origin/gitopsctr/candidates/$1")
+	git checkout --quiet "$head"
+	gitopsctr check-candidate --head "$head" --base "$base"
+	git checkout --quiet main
+	merge=$(git commit-tree -m 'Merge pull request' -p "$base" -p "$head" "$head^{tree}")
+	git push --quiet origin "$merge:refs/heads/gitopsctr/desired/$1"
+}
+blocked() { # UNIT STEP...: runs a step that must fail, and saves the Unit's approval code in $saved/code
+	unit=$1
+	shift
+	if "$@" 2>"$LAB/blocked"; then fail "$unit was not blocked"; fi
+	cat "$LAB/blocked" >&2
+	grep -o "$unit:[0-9a-f]\{8,\}" "$LAB/blocked" | tail -n 1 | grep . >"$saved/code"
+}
+
+# Checks
+
+fail() { # MESSAGE
+	echo "after $(cat "$LAB/last"): $1" | tee -a "$LAB/failures" >&2
+}
+ran() { # LINE...: exactly these runs happened since the last check, in any order
+	want=$(printf '%s\n' "$@" | sed '/^$/d' | sort) got=$(sort "$LAB/effects")
+	[ "$got" = "$want" ] || fail "$(printf 'other Units ran\nwant:\n%s\ngot:\n%s' "$want" "$got")"
+	: >"$LAB/effects"
+}
+only_from() { # RELEASE LINE...: prints further lines for ran, if that release recorded the scenario
+	[ "$1" = "$RECORDED_BY" ] || return 0
+	shift
+	printf '%s\n' "$@"
+}
+changes_nothing() { # STEP...: the step runs no Unit and moves no branch
+	branches=$(git ls-remote origin)
+	"$@"
+	ran
+	moved=$(git ls-remote origin | grep -vxF "$branches" || true)
+	[ "$(git ls-remote origin)" = "$branches" ] || fail "branches changed: $moved"
+}
+settled() { # ENVIRONMENT...: each is clean, and its scheduled run changes nothing
+	for name; do
+		changes_nothing converge "$name"
+		gitopsctr status --exit-code --environment "$name" || fail "$name is not clean"
+	done
+}
