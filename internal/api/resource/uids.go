@@ -52,6 +52,11 @@ func OwnedUID(name, stack, stackUID string) string {
 		document.NewField("stackUid", document.NewString(stackUID))))
 }
 
+// SuccessorUID returns the UID of a Unit that returns to its Stack, given the finalized UID that it had.
+func SuccessorUID(finalized string) string {
+	return document.UID(canonical(document.NewField("successorOf", document.NewString(finalized))))
+}
+
 // DocumentUID returns the UID of a Unit that was given to apply in desired form.
 func DocumentUID(doc *document.Node) string {
 	return document.UID(document.SHA256Hex(document.CanonicalJSON(doc)))

@@ -35,6 +35,9 @@ func (s *source) preview(ctx context.Context) (p preview, err error) {
 	if s.mode == desiredOnly {
 		return p, nil
 	}
+	if len(s.view.State.Deleting()) > 0 {
+		_ = s.applier.Builder.Expand(ctx, s.view) // a Stack may declare one of them again; Check reports the errors
+	}
 	base := *s.view
 	if p.blocking = blockingDeletions(p.next); len(p.blocking) > 0 {
 		// Nothing is destroyed for documents that cannot be applied.
@@ -80,18 +83,19 @@ func (p preview) actions(abandoned []*resource.EffectLease, tearsDown func(*obse
 
 // destroys returns the Units to tear down and the roots to finalize, whether they are marked already or by the candidate.
 func (p preview) destroys(tearsDown func(*observed.Unit) bool) ([]report.PlannedAction, error) {
-	state, names := p.next.State, pendingDeletions(p.next)
-	for _, name := range p.blocking {
+	names := completable(p.next.State, pendingDeletions(p.next))
+	for _, name := range completable(p.view.State, p.blocking) {
 		if !slices.Contains(names, name) {
 			names = append(names, name)
 		}
 	}
 	var acts []report.PlannedAction
-	for _, name := range completable(state, names) {
-		u := state.Unit(name)
-		if !marked(u) {
-			u = p.view.State.Unit(name)
+	for _, name := range names {
+		state := p.next.State
+		if !marked(state.Unit(name)) { // it goes before the candidate is published, whose dependents need its successor
+			state = p.view.State
 		}
+		u := state.Unit(name)
 		evidence, err := teardown.Evidence(p.view.Observed, u)
 		if err != nil {
 			return nil, fmt.Errorf("read %s: %w", p.view.Refs.Observed, err)

@@ -37,8 +37,8 @@ func (b *Candidate) findRenames() (references.Renames, error) {
 		}
 	}
 	for _, name := range b.proven.Names() {
-		if now := b.current.Unit(name); now != nil && !lives(name) && renames[name] == "" && !matched[name] && len(now.Metadata.FormerNames()) > 0 {
-			renames[name] = name // it had another name in between, and so has a new UID
+		if now := b.current.Unit(name); now != nil && !lives(name) && renames[name] == "" && !matched[name] && hasReturned(now, b.proven.Unit(name)) {
+			renames[name] = name
 		}
 	}
 	for _, former := range b.proven.Names() {
@@ -47,6 +47,12 @@ func (b *Candidate) findRenames() (references.Renames, error) {
 		}
 	}
 	return renames, nil
+}
+
+// hasReturned reports whether a Unit has a new UID because it had another name in between, or left its Stack and came back.
+func hasReturned(now, then *observed.Unit) bool {
+	is, was := now.Metadata.Owner, then.Metadata.Owner
+	return len(now.Metadata.FormerNames()) > 0 || (is != nil && was != nil && is.UID == was.UID)
 }
 
 func (b *Candidate) ambiguous(why string) error {

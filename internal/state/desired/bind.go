@@ -115,6 +115,7 @@ func (b *binder) bindUnits(s *projected) error {
 			}
 			continue
 		}
+		b.awaitNewDependencies(s, u, previous.Get("units"))
 		if b.units[qualified].block != "" {
 			if waits == "" {
 				waits = qualified
@@ -123,10 +124,12 @@ func (b *binder) bindUnits(s *projected) error {
 			if old == nil {
 				continue
 			}
-			bindings = append(bindings, document.NewField(u.Name, b.stagedBinding(qualified, structural, u, old)))
-			if !sameDependencies(old, u) {
+			if sameDependencies(old, u) {
+				old = b.stagedBinding(qualified, structural, u, old)
+			} else if !keepsOrder(old, u, s.declared) {
 				return b.incompatible(s, u.Name, waits, previous)
 			}
+			bindings = append(bindings, document.NewField(u.Name, old))
 			continue
 		}
 		unit := b.units[qualified].unit

@@ -30,7 +30,6 @@ type expansion struct {
 type expandedUnit struct {
 	node           *document.Node
 	unit           *resource.AuthoredUnit
-	uid            string
 	readsPromotion bool
 	err            error
 }
@@ -72,7 +71,6 @@ func (e *expansion) expand(within func(revision, of string) (bool, error)) {
 		if made.unit, made.node, made.err = x.Authored(u, e.units); made.err != nil {
 			continue
 		}
-		made.uid = resource.OwnedUID(u.Name, e.metadata.Name, e.metadata.UID)
 		made.readsPromotion = ReadsPromotion(Declaration{Unit: made.unit})
 	}
 }

@@ -108,7 +108,7 @@ func (m move) check(in *Input, earlier []move) (due bool, err error) {
 func (m move) unit(in *Input) *resource.Unit {
 	metadata := resource.Metadata{Name: m.to.LocalName(), Owner: m.to.Owner}
 	if owner := m.to.Owner; owner != nil {
-		metadata.UID = resource.OwnedUID(metadata.Name, owner.Name, owner.UID)
+		metadata.UID = in.State.Desired.OwnedUID(owner, metadata.Name)
 	} else {
 		metadata.UID = resource.UnitProvenance{Kind: m.from.Kind, Name: metadata.Name, Source: m.from.Source(), SourceRevision: in.Source.Revision,
 			FinalizedUIDs: in.State.Desired.FinalizedUIDs(m.from.Kind, m.to.Name())}.UID()
@@ -220,7 +220,7 @@ func (b *binder) withMovedUnits(s *projected, previous *document.Node) *document
 	var bindings []document.Field
 	renamed := map[string]string{} // local names by earlier qualified name
 	for _, declared := range s.declared {
-		if u := b.State.Unit(prefix + declared.Name); u != nil && !previous.Get("units").Has(declared.Name) {
+		if u := b.State.Unit(prefix + declared.Name); u != nil && u.Metadata.Deletion == nil && !previous.Get("units").Has(declared.Name) {
 			bindings = append(bindings, document.NewField(declared.Name, stack.Binding(structural, declared, u.Unit)))
 			for _, former := range u.Metadata.FormerNames() {
 				renamed[former] = declared.Name

@@ -295,7 +295,7 @@ func (p *projector) project(e *expansion) error {
 			errs = append(errs, made.err)
 			continue
 		}
-		if err := p.checkIdentity(file, name, u, made.uid); err != nil {
+		if err := p.checkIdentity(file, name, u); err != nil {
 			errs = append(errs, err)
 			continue
 		}
@@ -337,27 +337,19 @@ func (p *projector) project(e *expansion) error {
 	return nil
 }
 
-// checkIdentity refuses a Unit whose UID is finalized or being deleted, or whose kind or owner would change (docs/spec/stacks.md,
-// section 5).
-func (p *projector) checkIdentity(file, stackName string, u stack.Unit, uid string) error {
+// checkIdentity refuses a Unit whose kind or owner would change (docs/spec/stacks.md, section 5).
+func (p *projector) checkIdentity(file, stackName string, u stack.Unit) error {
 	name := stackName + "/" + u.Name
 	errorAt := func(message, fix string) error {
 		return &document.Error{File: file, Pointer: "/spec/units", Message: message, Fix: fix}
 	}
-	again := "give the Unit another name, or delete the Stack and apply it again"
+	again := "give the Unit another name, or take it out of the Stack, converge, and then add it again"
 	current := p.State.Unit(name)
 	switch {
 	case current != nil && current.Kind != u.Kind:
 		return errorAt(fmt.Sprintf("the Unit %s is desired as %s and cannot become %s", name, current.Kind, u.Kind), again)
 	case current != nil && current.Metadata.Owner == nil:
 		return errorAt(fmt.Sprintf("the Unit %s is desired and belongs to no Stack", name), again)
-	case current != nil && current.Metadata.Deletion != nil:
-		return errorAt(fmt.Sprintf("the Unit %s was taken out of the Stack and is being deleted; it cannot come back", name), again)
-	}
-	for _, kind := range resource.UnitKinds() {
-		if slices.Contains(p.State.Desired.FinalizedUIDs(kind, name), uid) {
-			return errorAt(fmt.Sprintf("the Unit %s was taken out of this Stack before, and its UID is finalized", name), again)
-		}
 	}
 	return nil
 }

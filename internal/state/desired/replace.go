@@ -22,13 +22,18 @@ func (r *resolver) checkBlocked(in *unitInput, current *observed.Unit) error {
 	case current == nil:
 	case current.Kind != in.doc.Kind():
 		in.blocked = r.kindChange(in, current)
-	case current.Metadata.Deletion != nil && !r.FinishesDeletions:
+	case current.Metadata.Deletion != nil && !r.FinishesDeletions && !r.returnsToStack(in):
 		return in.errorAt("/metadata/name", fmt.Sprintf("Unit %q is being deleted", in.name),
 			"wait until its deletion is finalized (run converge), then apply it again; or keep it with gitopsctr delete unit --cancel")
 	case current.Metadata.Deletion != nil:
 		in.blocked = "it is being deleted, and will then be recreated"
 	}
 	return nil
+}
+
+// returnsToStack reports whether the desired Stack already declares its marked Unit again.
+func (r *resolver) returnsToStack(in *unitInput) bool {
+	return in.doc.Owner != nil && r.State.Blocks[in.name] != ""
 }
 
 // kindChange returns the reason to store for a change of kind. During the deletion a stored reason is kept, unless it is about

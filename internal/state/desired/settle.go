@@ -27,7 +27,8 @@ func (r *resolver) settle(in *unitInput) error {
 			d.Disposition = Omitted
 		case current.Metadata.Deletion != nil || r.State.OpaqueRoot(in.name):
 			in.out.keepDocument(current)
-			stored = current.Kind != in.doc.Kind() // otherwise the deletion mark explains the wait
+			// The deletion mark explains the wait, but only a stored reason makes a run without documents complete a Stack.
+			stored = current.Kind != in.doc.Kind() || in.doc.Owner != nil
 		case !r.willResolve(in):
 			in.out.keepDocument(current)
 			d.Reason = r.staysReason(in)

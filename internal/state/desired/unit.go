@@ -243,7 +243,7 @@ func (r *resolver) metadata(in *unitInput, current *observed.Unit) (resource.Met
 	}
 	m := resource.Metadata{Name: in.doc.LocalName(), Owner: in.doc.Owner}
 	if o := in.doc.Owner; o != nil {
-		m.UID = resource.OwnedUID(m.Name, o.Name, o.UID)
+		m.UID = r.State.Desired.OwnedUID(o, m.Name)
 		return m, nil
 	}
 	if in.doc.Unit == nil {

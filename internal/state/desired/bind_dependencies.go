@@ -1,0 +1,57 @@
+package desired
+
+import (
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/project/stack"
+)
+
+// A Unit that joins or returns to a Stack often becomes a dependency of a bound one. The dependent keeps its document and its
+// binding until both can be bound (docs/spec/stacks.md, section 7.5).
+
+// keepsOrder reports whether all dependencies of a Unit's binding still precede it in the new projection. Keeping that binding then
+// cannot create a cycle.
+func keepsOrder(binding *document.Node, u stack.Unit, declared []stack.Unit) bool {
+	if binding == nil || binding.Get("kind").Str() != u.Kind {
+		return false
+	}
+	earlier := dependenciesOf(u, declared)
+	return !slices.ContainsFunc(binding.Get("dependsOn").Strs(), func(name string) bool { return !slices.Contains(earlier, name) })
+}
+
+// dependenciesOf returns the local names of a Unit's direct and indirect dependencies.
+func dependenciesOf(u stack.Unit, declared []stack.Unit) []string {
+	names := slices.Clone(u.DependsOn)
+	for i := 0; i < len(names); i++ {
+		at := slices.IndexFunc(declared, func(other stack.Unit) bool { return other.Name == names[i] })
+		if at < 0 {
+			continue
+		}
+		for _, name := range declared[at].DependsOn {
+			if !slices.Contains(names, name) {
+				names = append(names, name)
+			}
+		}
+	}
+	return names
+}
+
+// awaitNewDependencies makes a bound Unit wait if it depends on a Unit that waits for its first binding. previous holds the Stack's
+// current bindings.
+func (b *binder) awaitNewDependencies(s *projected, u stack.Unit, previous *document.Node) {
+	prefix := s.resource.Metadata.Name + "/"
+	if b.units[prefix+u.Name].block != "" || !keepsOrder(previous.Get(u.Name), u, s.declared) {
+		return
+	}
+	for _, name := range dependenciesOf(u, s.declared) {
+		if previous.Has(name) || b.units[prefix+name].block == "" {
+			continue
+		}
+		b.retain(prefix + u.Name)
+		o := b.units[prefix+u.Name]
+		o.block = "depends on Units that do not exist yet: " + prefix + name + " waits"
+		o.Reason = o.block
+		return
+	}
+}
