@@ -22,6 +22,8 @@ type Analysis struct {
 	Claim *Claim
 	// ManualTeardown reports that the Unit's deletion policy forbids Destroy. It depends only on the spec.
 	ManualTeardown bool
+	// HarmlessTeardown reports that Destroy removes nothing, for a driver that does not propose its changes. It depends only on the spec.
+	HarmlessTeardown bool
 	// Unverifiable reports that this Unit has no drift check, although its driver is a Verifier. It depends only on the spec.
 	Unverifiable bool
 	// FreshFiles asks for a checkout that is dated now, for tools that detect changes by the time, such as rsync.

@@ -81,25 +81,15 @@ func unreachable(all *graph.Graph, r DependenciesRequest, unexpanded map[string]
 // addStack adds the Units that a Stack makes.
 func addStack(all *graph.Graph, tree *authored.Tree, p environment.Project, env *resource.Environment, s *resource.AuthoredRoot) error {
 	name := s.Spec.Get("template").Str()
-	var template *resource.AuthoredRoot
-	file, err := authored.FindTemplate(tree, authored.TemplatesOf(p.EnvironmentsPath, env.Name, p.StackTemplatesPath), name)
+	template, err := authoredTemplate(tree, p, env.Name, name)
 	if err != nil {
 		return err
-	}
-	if file != "" {
-		data, err := tree.ReadFile(file)
-		if err != nil {
-			return err
-		}
-		if template, err = resource.DecodeAuthoredRoot("StackTemplate", file, data); err != nil {
-			return err
-		}
 	}
 	if template == nil || template.Spec.Has("source") {
 		return fmt.Errorf("the units of stack %s are not known from the source: its template %s comes from another place; use --from desired",
 			s.Name, name)
 	}
-	content, err := stack.NewTemplate(file, name, template.Spec)
+	content, err := stack.NewTemplate(template.File, name, template.Spec)
 	if err != nil {
 		return err
 	}
@@ -120,4 +110,17 @@ func addStack(all *graph.Graph, tree *authored.Tree, p environment.Project, env 
 		addUnit(all, env.Name, s.Name+"/"+u.Name, producers)
 	}
 	return nil
+}
+
+// authoredTemplate returns the document of a StackTemplate that an environment uses, or nil if the tree has none.
+func authoredTemplate(tree *authored.Tree, p environment.Project, env, name string) (*resource.AuthoredRoot, error) {
+	file, err := authored.FindTemplate(tree, authored.TemplatesOf(p.EnvironmentsPath, env, p.StackTemplatesPath), name)
+	if file == "" || err != nil {
+		return nil, err
+	}
+	data, err := tree.ReadFile(file)
+	if err != nil {
+		return nil, err
+	}
+	return resource.DecodeAuthoredRoot("StackTemplate", file, data)
 }

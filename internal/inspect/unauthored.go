@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -41,13 +42,17 @@ func Unauthored(state *observed.State, unit string, isAuthored func(unit string)
 	return Deletable{"Unit", u.Name, u.Metadata.UID}, true
 }
 
-// Authored returns a test for whether the worktree has the document of a Unit or of its Stack. unitFiles come from UnitFiles.
-// If the worktree has no document of that kind at all, the Unit may have been applied from other files, so it counts as authored
-// unless history shows that its document was removed.
+// AuthoredIn returns a test for whether all documents of an environment define a Unit or its Stack, or rename it.
+func (r *Reader) AuthoredIn(documents *builder.Documents, s *environment.Scope, state *observed.State) func(unit string) bool {
+	return NewPendingMoves(cmp.Or(documents.Source, r.Environments.Work), s, state, documents.Templates).Or(documents.Authors)
+}
+
+// Authored is AuthoredIn for the worktree. unitFiles come from UnitFiles. If the worktree has no document of a kind at all, the Unit
+// may have been applied from other files, so it counts as authored unless history shows that its document was removed.
 func (r *Reader) Authored(ctx context.Context, view *environment.View, unitFiles map[string]string) func(unit string) bool {
 	stacks := authored.StacksOf(view.Project.EnvironmentsPath, view.Environment)
 	stackFiles, stacksErr := authored.ByName(r.Environments.Work, stacks)
-	return func(unit string) bool {
+	return NewPendingMoves(r.Environments.Work, view.Scope, view.State, nil).Or(func(unit string) bool {
 		dir, files := authored.UnitsOf(view.Project.EnvironmentsPath, view.Environment), unitFiles
 		owner := resource.StackOf(unit)
 		if owner != "" {
@@ -61,7 +66,7 @@ func (r *Reader) Authored(ctx context.Context, view *environment.View, unitFiles
 		default:
 			return !r.wasAuthored(ctx, appliedFrom(view, unit), dir, name)
 		}
-	}
+	})
 }
 
 // appliedFrom returns the commit that a Unit is pinned to or, for a Unit without source, the commit that was applied last.

@@ -49,7 +49,8 @@ type UnitResult struct {
 	// Blocked reports that a failed Unit was stopped by the review of its plan. Approval is the code that lifted such a block.
 	Blocked  bool
 	Approval string
-	// Approver gave that Approval. NeededApproval is the code that would lift the block, if one can.
+	// Approver gave that Approval. NeededApproval is the code that would lift the block, if one can, or that a previewed
+	// teardown will need.
 	Approver, NeededApproval string
 	// CheckOutput is the output of the plan check.
 	CheckOutput string

@@ -17,9 +17,18 @@ func NoOp(run Run) (string, bool) {
 		return "", false
 	}
 	n := Standing(run.Units)
+	var removed []string
+	for _, u := range run.Units {
+		if u.DeleteWith != "" {
+			removed = append(removed, u.Unit)
+		}
+	}
 	switch {
 	case run.WouldPublish:
 		return fmt.Sprintf("%s: dry run; %s would change", run.Environment, run.DesiredRef), true
+	case n.Settled == n.All() && len(removed) > 0:
+		return fmt.Sprintf("%s: nothing to deploy; %s not authored any more (%s)", run.Environment,
+			wording.Count(len(removed), "unit"), wording.Some(removed, 5)), true
 	case n.All() == 0:
 		return run.Environment + ": nothing to do", true
 	case n.Settled == n.All():

@@ -3,10 +3,21 @@ package builder
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
+
+// FetchTemplates gives the documents the text of their StackTemplates from Git, without expanding any Stack. It drops those that only
+// a promotion can supply.
+func (b *Builder) FetchTemplates(ctx context.Context, view *environment.View) error {
+	b.Documents.Templates = slices.DeleteFunc(b.Documents.Templates, func(t desired.TemplateInput) bool {
+		return t.Spec.Get("source").Has("fromPromotion")
+	})
+	return b.acquire(ctx, view)
+}
 
 // CheckRemovedAt refuses to conclude from a commit that the documents of Units were removed, unless it descends from the commits
 // that were deployed. An old checkout, or another branch, also lacks the documents that were added since.

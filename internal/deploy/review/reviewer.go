@@ -74,6 +74,8 @@ func (s Subject) planIn(record *changeset.Record) (changeset.Unit, bool) {
 	return record.Of(s.Unit.Kind, s.Unit.Name, s.FormerNames)
 }
 
+func (s Subject) tearsDown() bool { return s.Unit.Metadata.Deletion != nil }
+
 func (s Subject) deployed() string {
 	if s.Receipt == nil {
 		return ""
@@ -135,12 +137,11 @@ func (o objection) String() string {
 func (r *Reviewer) Admit(ctx context.Context, s Subject, p driver.Proposal) (Verdict, error) {
 	var verdict Verdict
 	var objections []objection
+	if s.tearsDown() {
+		p.Resources = effectsOf(p)
+	}
 	if s.FailedCheck != nil {
-		o := objection{summary: "the plan check failed", lines: []string{s.FailedCheck.Error()}}
-		for _, resource := range p.Resources {
-			o.changes = append(o.changes, resource.Change(r.redact))
-		}
-		objections = append(objections, o)
+		objections = append(objections, objection{summary: "the plan check failed", lines: []string{s.FailedCheck.Error()}, changes: r.changesOf(p)})
 	}
 	if r.policy.Mode != Off && !s.Rollback && (!s.Repair || r.destructive(p) != nil) {
 		switch sources, o := r.compare(ctx, r.initial(s), p); {
@@ -165,7 +166,7 @@ func (r *Reviewer) Admit(ctx context.Context, s Subject, p driver.Proposal) (Ver
 	if err = cmp.Or(ctx.Err(), err); err != nil || len(objections) == 0 {
 		return verdict, err
 	}
-	verdict.Approval, err = r.approval(s, objections)
+	verdict.Approval, err = r.approval(s, p, objections)
 	return verdict, err
 }
 
@@ -220,26 +221,47 @@ func (r *Reviewer) destructive(p driver.Proposal) *objection {
 	return o
 }
 
-// approval returns the code of the objections if the operator gave it, and otherwise the error that asks for it. The code
-// covers the desired and the deployed document too, so it cannot be used for a later deployment.
-func (r *Reviewer) approval(s Subject, objections []objection) (string, error) {
-	var texts, changes []string
-	for _, o := range objections {
-		texts = append(texts, o.String())
-		for _, c := range o.changes {
-			data, err := json.Marshal(c)
-			if err != nil {
-				return "", err
-			}
-			changes = append(changes, string(data))
+// changesOf returns the redacted changes of a plan.
+func (r *Reviewer) changesOf(p driver.Proposal) (changes []changeset.Change) {
+	for _, resource := range p.Resources {
+		changes = append(changes, resource.Change(r.redact))
+	}
+	return changes
+}
+
+// code returns the approval code of changes. It covers the desired and the deployed document too, so it cannot be used for a later
+// deployment.
+func (r *Reviewer) code(s Subject, approved []changeset.Change) (string, error) {
+	var changes []string
+	for _, c := range approved {
+		data, err := json.Marshal(c)
+		if err != nil {
+			return "", err
 		}
+		changes = append(changes, string(data))
 	}
 	if s.FailedCheck != nil { // an approval of the same changes for another reason does not override the check
 		changes = append(changes, "plan-check")
 	}
 	slices.Sort(changes)
 	identity := append([]string{r.scope.Environment, s.Unit.Blob, s.deployed()}, slices.Compact(changes)...)
-	code := s.Unit.Name + ":" + document.SHA256Hex([]byte(strings.Join(identity, "\n")))[:16]
+	return s.Unit.Name + ":" + document.SHA256Hex([]byte(strings.Join(identity, "\n")))[:16], nil
+}
+
+// approval returns the code of the objections if the operator gave it, and otherwise the error that asks for it.
+func (r *Reviewer) approval(s Subject, p driver.Proposal, objections []objection) (string, error) {
+	var texts []string
+	var changes []changeset.Change
+	for _, o := range objections {
+		texts, changes = append(texts, o.String()), append(changes, o.changes...)
+	}
+	if s.tearsDown() {
+		changes = r.changesOf(p)
+	}
+	code, err := r.code(s, changes)
+	if err != nil {
+		return "", err
+	}
 	if slices.Contains(r.policy.Approvals, code) {
 		return code, nil
 	}

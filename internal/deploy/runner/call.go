@@ -24,8 +24,8 @@ type callReport struct {
 	changes  driver.Changes
 	text     string
 	warnings []string
-	// checkOutput and approval come from the review.
-	checkOutput, approval string
+	// checkOutput, approval and teardownCode come from the review.
+	checkOutput, approval, teardownCode string
 }
 
 // reportCall runs a driver call under the Unit's limits and the review policy, and returns its redacted result.
@@ -48,6 +48,7 @@ func (w *Session) reportCall(ctx context.Context, t Task, call driverCall) repor
 	result.Duration = e.Now().Sub(start)
 	result.Changes, result.PlanText, result.Warnings = outcome.changes, outcome.text, append(slices.Compact(warnings), outcome.warnings...)
 	result.CheckOutput, result.Approval, result.Blocked = outcome.checkOutput, outcome.approval, errors.Is(err, review.ErrBlocked)
+	result.NeededApproval = outcome.teardownCode
 	if needed, ok := errors.AsType[*review.ApprovalError](err); ok {
 		result.NeededApproval = needed.Code
 	} else if result.Approval != "" {

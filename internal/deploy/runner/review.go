@@ -56,6 +56,7 @@ func (w *Session) reviewed(t Task, call driverCall) driverCall {
 			}
 		}
 		outcome.warnings, outcome.checkOutput, outcome.approval = append(outcome.warnings, r.warnings...), r.checkOutput, r.approval
+		outcome.teardownCode = r.teardownCode
 		return outcome, err
 	}
 }
@@ -75,7 +76,9 @@ type unitReview struct {
 	proposal              driver.Proposal
 	failedCheck           error
 	checkOutput, approval string
-	warnings              []string
+	// teardownCode is set by the preview of a teardown that the policy can block.
+	teardownCode string
+	warnings     []string
 }
 
 // Review implements driver.Reviewer.
@@ -94,7 +97,7 @@ func (r *unitReview) Review(ctx context.Context, p driver.Proposal) error {
 		if policy.ForbidDestroy && slices.ContainsFunc(p.Resources, func(c changeset.Resource) bool { return c.Action.Destructive() }) {
 			r.warnings = append(r.warnings, "This plan destroys or replaces resources, so its deployment will need an approval.")
 		}
-		return nil
+		return r.previewApproval(subject, p)
 	case r.failedCheck == nil || policy.Declared:
 		subject.FailedCheck = r.failedCheck
 	case subject.Rollback:
@@ -115,6 +118,18 @@ func (r *unitReview) Review(ctx context.Context, p driver.Proposal) error {
 	if r.approval = verdict.Approval; r.approval != "" {
 		r.log(r.approval + " approved by " + e.approver())
 	}
+	return err
+}
+
+// previewApproval finds the code that will approve a teardown.
+func (r *unitReview) previewApproval(subject review.Subject, p driver.Proposal) (err error) {
+	if r.unit.DeletionGeneration == 0 {
+		return nil
+	}
+	if r.session.policy.Declared { // otherwise a failed check cannot be approved
+		subject.FailedCheck = r.failedCheck
+	}
+	r.teardownCode, err = r.session.reviewer.TeardownCode(subject, p)
 	return err
 }
 

@@ -25,7 +25,11 @@ func (r *unitReview) reviewWhole(ctx context.Context, withFiles bool, losses []s
 	shown := driver.JSONChange{Address: changeset.UnitAddress(u.Kind, u.QualifiedName), Type: u.Kind, Action: changeset.Destroy}
 	change := changeset.Resource{Address: shown.Address, Action: changeset.Destroy}
 	if u.DeletionGeneration != 0 {
-		return r.Review(ctx, driver.Proposal{JSON: driver.PlanJSON(shown), Resources: []changeset.Resource{change}})
+		proposal := driver.Proposal{JSON: driver.PlanJSON(shown)}
+		if !r.session.executor.Drivers.Analyze(u.Kind, driver.Subject{Spec: u.Spec}).HarmlessTeardown {
+			proposal.Resources = []changeset.Resource{change}
+		}
+		return r.Review(ctx, proposal)
 	}
 	var deployed *document.Node
 	if u.PreviousSpec != nil {

@@ -46,7 +46,8 @@ func (*Driver) Capabilities() driver.Capabilities {
 // Analyze implements driver.Driver.
 func (*Driver) Analyze(subject driver.Subject) driver.Analysis {
 	s := document.As[spec](subject.Spec)
-	analysis := driver.Analysis{Errors: s.validate(), Warnings: s.Commands.shellWarnings(), Unverifiable: s.Commands.Verify == "", FreshFiles: true}
+	analysis := driver.Analysis{Errors: s.validate(), Warnings: s.Commands.shellWarnings(), Unverifiable: s.Commands.Verify == "", FreshFiles: true,
+		HarmlessTeardown: s.Commands.Destroy == ""}
 	if len(analysis.Errors) > 0 {
 		return analysis
 	}

@@ -15,7 +15,7 @@ import (
 // Analyze reads the Dockerfile.
 func (*Driver) Analyze(s driver.Subject) driver.Analysis {
 	spec := decodeSpec(s.Spec)
-	analysis := driver.Analysis{Invalid: spec.check()}
+	analysis := driver.Analysis{Invalid: spec.check(), HarmlessTeardown: true}
 	if missing := spec.missingPlatform(); missing != nil {
 		analysis.Errors, analysis.Invalid = append(analysis.Errors, missing), nil
 	}

@@ -137,7 +137,8 @@ func (d *Driver) Analyze(s driver.Subject) driver.Analysis {
 			err = driver.Invalid("/inputs", fmt.Sprintf("missing field %q", name), "add it: a string or a reference")
 		}
 	}
-	analysis := driver.Analysis{Invalid: err, ManualTeardown: spec.DeletionPolicy.Or(d.options.EmptyBucket) == resource.DeleteManually}
+	analysis := driver.Analysis{Invalid: err, ManualTeardown: spec.DeletionPolicy.Or(d.options.EmptyBucket) == resource.DeleteManually,
+		HarmlessTeardown: spec.DeletionPolicy == resource.OrphanResources}
 	if spec.Inputs.Bucket != "" { // two Units with one bucket would remove each other's files
 		analysis.Claim = new(spec.claim())
 	}

@@ -21,6 +21,7 @@ type ledger struct {
 
 	records    map[string]*record
 	destroyed  map[string]report.UnitResult
+	previews   map[string]report.UnitResult // the plans of teardowns that wait for a blocked one
 	driversRan []string
 	restamped  []string // Units whose last result was recorded for a new document
 	steps      int

@@ -88,7 +88,10 @@ func (l *loop) converge(ctx context.Context) (err error) {
 	if err := l.finalizeRoots(ctx); err != nil {
 		return err
 	}
-	return l.run(ctx)
+	if err := l.run(ctx); err != nil {
+		return err
+	}
+	return l.previewWaitingTeardowns(ctx)
 }
 
 // confirmRun previews the run and asks for confirmation before anything changes. It returns the leases that finished runs left.

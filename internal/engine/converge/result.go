@@ -75,9 +75,9 @@ func (res result) states(ctx context.Context) (units []report.UnitResult, err er
 	switch {
 	case src.held != nil:
 	case src.request.WholeEnvironment():
-		inspect.MarkUnauthored(units, state, res.view.Environment, set.Documents.Authors)
+		inspect.MarkUnauthored(units, state, res.view.Environment, res.svc.Inspect.AuthoredIn(set.Documents, res.view.Scope, state))
 	case !src.request.hasDocuments() && !set.Limited():
-		if files, err := res.svc.Inspect.UnitFiles(res.view.Scope); err == nil && len(files) == 0 {
+		if files, err := res.svc.Inspect.UnitFiles(res.view.Scope); err == nil && (len(files) == 0 || src.policy.ByPromotion()) {
 			inspect.MarkUnauthored(units, state, res.view.Environment, res.svc.Inspect.Authored(ctx, res.view, files))
 		}
 	}
@@ -118,6 +118,9 @@ func (res result) explain(r *report.UnitResult, failedProducer, lockedProducer, 
 		r.Outcome, r.Reason, r.Stuck = report.Waiting, "its change is held back: "+lock.Reason, lock.Stuck
 	case marked(u):
 		r.Reason = teardown.Pending(u.Metadata, teardown.Blockers(res.view.State, r.Unit))
+		if preview := res.ledger.previews[r.Unit]; preview.NeededApproval != "" {
+			r.NeededApproval, r.Changes, r.PlanText = preview.NeededApproval, preview.Changes, preview.PlanText
+		}
 	case res.ledger.records[failedProducer] != nil && res.ledger.records[failedProducer].result.Blocked:
 		r.Outcome, r.Reason = report.Waiting, "the plan of its producer "+failedProducer+" is blocked"
 	case failedProducer != "":

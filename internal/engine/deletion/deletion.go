@@ -159,6 +159,9 @@ func (svc *Service) markForDeletion(ctx context.Context, view *environment.View,
 		if err != nil || len(edits) == 0 {
 			return &publish.Change{}, err
 		}
+		if err := svc.checkNotMoving(view, r); err != nil {
+			return nil, err
+		}
 		return &publish.Change{
 			Operation: publish.Delete, Context: r.identity(),
 			Message: "Mark " + kind + " " + r.Name + " for deletion", Edits: edits, Units: units,

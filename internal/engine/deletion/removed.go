@@ -20,7 +20,7 @@ import (
 // deleteRemoved marks, in one commit, every Unit and Stack whose document HEAD no longer has. These are the resources that plans
 // report as not authored any more, so the pull request that removed the documents has reviewed their teardown.
 func (svc *Service) deleteRemoved(ctx context.Context, view *environment.View, dry bool) (publish.Publication, error) {
-	documents, err := svc.Apply.Builder.Read(ctx, view.Scope, apply.Request{Target: view.Target, Authored: true, SourceRevision: "HEAD"})
+	documents, err := svc.readHead(ctx, view)
 	if err != nil {
 		return publish.Publication{}, err
 	}
@@ -30,7 +30,7 @@ func (svc *Service) deleteRemoved(ctx context.Context, view *environment.View, d
 	case err != nil:
 		return publish.Publication{}, err
 	case len(c.Edits) == 0:
-		svc.Report.Emit(report.Notef("SKIP", "every Unit of %s has a document at HEAD, belongs to a partition or is marked already",
+		svc.Report.Emit(report.Notef("SKIP", "every Unit of %s has a document at HEAD, is being renamed, belongs to a partition or is marked already",
 			view.Environment))
 		return publish.Publication{}, nil
 	case !dry:
@@ -46,10 +46,21 @@ func (svc *Service) deleteRemoved(ctx context.Context, view *environment.View, d
 	return publish.Publication{}, nil
 }
 
+// readHead returns the environment's documents at HEAD. It fetches the templates of other repositories, which may rename Units too.
+func (svc *Service) readHead(ctx context.Context, view *environment.View) (*builder.Documents, error) {
+	r := apply.Request{Target: view.Target, Authored: true, SourceRevision: "HEAD"}
+	documents, err := svc.Apply.Builder.Read(ctx, view.Scope, r)
+	if err != nil {
+		return nil, err
+	}
+	return documents, svc.Apply.Builder.New(view.Scope, r, documents, nil).FetchTemplates(ctx, view)
+}
+
 func (svc *Service) removalChange(ctx context.Context, view *environment.View, documents *builder.Documents) (*publish.Change, error) {
 	var requests []Request
+	isAuthored := svc.Apply.Inspect.AuthoredIn(documents, view.Scope, view.State)
 	for _, name := range view.State.Names() {
-		root, removed := inspect.Unauthored(view.State, name, documents.Authors)
+		root, removed := inspect.Unauthored(view.State, name, isAuthored)
 		if r := (Request{Kind: root.Kind, Name: root.Name, UID: root.UID}); removed && !slices.Contains(requests, r) {
 			requests = append(requests, r)
 		}

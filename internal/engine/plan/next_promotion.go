@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -18,20 +19,24 @@ import (
 // maxBranchCommits bounds the search for the commit at which a change left its branch.
 const maxBranchCommits = 500
 
-// addNextPromotion adds the plan of the next promotion to a run, or a warning if there is none.
-func (p *planning) addNextPromotion(ctx context.Context, run *report.Run) {
-	var err error
-	if run.NextPromotion, err = p.planNextPromotion(ctx); err != nil {
+// addNextPromotion adds the plan of the next promotion to a run, or a warning if there is none. It returns the documents that wait
+// for it, or nil if they cannot be read.
+func (p *planning) addNextPromotion(ctx context.Context, run *report.Run) (documents *builder.Documents) {
+	a, err := p.readAuthored(ctx, p.scope, p.request.SourceRevision)
+	if a != nil {
+		documents = a.Documents
+	}
+	if err == nil {
+		run.NextPromotion, err = p.planNextPromotion(ctx, a)
+	}
+	if err != nil {
 		note := report.Notef("NEXT", "the next promotion to %s cannot be planned: %s", p.scope.Environment, err)
 		run.Problems = append(run.Problems, p.svc.Report.Problem(report.Warning, note))
 	}
+	return documents
 }
 
-func (p *planning) planNextPromotion(ctx context.Context) ([]report.UnitResult, error) {
-	a, err := p.readAuthored(ctx, p.scope, p.request.SourceRevision)
-	if err != nil {
-		return nil, err
-	}
+func (p *planning) planNextPromotion(ctx context.Context, a *apply.Applier) ([]report.UnitResult, error) {
 	r := Request{ApplyRequest: p.request.ApplyRequest, Units: p.request.Units, WithoutDependencies: p.request.WithoutDependencies,
 		Static: p.request.Static}
 	next := p.svc.nested("next-promotion").newPlanning(p.scope, r, a, p.view)

@@ -26,6 +26,7 @@ func (p *planning) outcome(ctx context.Context, run report.Run, start time.Time)
 	s.reportApproximate(run.Units)
 	svc.Inspect.ReportUnauthored(run.Units)
 	svc.Inspect.ReportInvalid(run.Units)
+	p.dropReviewableCodes(run.Units)
 	run.DriversRan = p.ran
 	run = report.MaskedRun(run, svc.Drivers.Runner.Masker.String)
 	run.Result = report.RunClean
@@ -86,8 +87,8 @@ func (p *planning) results(ctx context.Context, s *summary) ([]report.UnitResult
 		s.complete(ctx, r, certainty)
 		s.completeSecrets(r)
 	}
-	if p.request.WholeEnvironment() {
-		inspect.MarkUnauthored(results, p.known.next, p.scope.Environment, p.applier.Documents.Authors)
+	if p.isAuthored != nil {
+		inspect.MarkUnauthored(results, p.known.next, p.scope.Environment, p.isAuthored)
 		p.planRemovals(ctx, results)
 	}
 	return results, nil

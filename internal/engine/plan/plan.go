@@ -75,6 +75,7 @@ func (svc *Service) Plan(ctx context.Context, r Request) (operation.Outcome, err
 	}
 	svc.Report.Refs(view)
 	unpromoted := r.Authored && a.Documents.StacksOnly
+	whole := r.WholeEnvironment()
 	r.Authored = r.Authored && !unpromoted
 	p := svc.newPlanning(s, r, a, view)
 	run := operation.NewRun("plan", view)
@@ -95,8 +96,12 @@ func (svc *Service) Plan(ctx context.Context, r Request) (operation.Outcome, err
 	if err := p.run(ctx); err != nil {
 		return operation.Outcome{Run: svc.Report.Fail(run, start)}, err
 	}
+	documents := a.Documents
 	if unpromoted {
-		p.addNextPromotion(ctx, &run)
+		documents = p.addNextPromotion(ctx, &run)
+	}
+	if whole && documents != nil {
+		p.isAuthored = svc.Inspect.AuthoredIn(documents, s, p.known.next)
 	}
 	return p.outcome(ctx, run, start)
 }
@@ -108,6 +113,8 @@ type planning struct {
 	request Request
 	applier *apply.Applier
 	view    *environment.View // never refreshed
+	// isAuthored reports whether a Unit still has a document, promoted or not. It is nil unless the whole environment is planned.
+	isAuthored func(unit string) bool
 	// proposed is the existing candidate to plan; nil if documents are planned.
 	proposed *proposal
 	work     *runner.Session

@@ -25,5 +25,22 @@ func (svc *Service) PlanPromotion(ctx context.Context, run report.Run, view, aft
 	if err != nil {
 		return operation.Outcome{Run: svc.Report.Fail(run, start)}, err
 	}
+	if units == nil {
+		p.isAuthored = p.authoredAtHead(ctx)
+	}
 	return p.outcome(ctx, run, start)
+}
+
+// authoredAtHead returns the test for documents that delete removed uses, or nil if it does not apply. The promotion's own commit may
+// be a hotfix that lacks newer documents.
+func (p *planning) authoredAtHead(ctx context.Context) func(unit string) bool {
+	policy, err := p.svc.Environments.Policy(ctx, p.scope)
+	if err != nil || !policy.ByPromotion() {
+		return nil
+	}
+	documents, err := p.svc.Apply.Builder.Read(ctx, p.scope, apply.Request{Target: p.scope.Target, Authored: true, SourceRevision: "HEAD"})
+	if err != nil {
+		return nil // an invalid document at HEAD must not stop a hotfix
+	}
+	return p.svc.Inspect.AuthoredIn(documents, p.scope, p.known.next)
 }

@@ -68,7 +68,7 @@ func (s *summary) complete(ctx context.Context, r *report.UnitResult, certainty 
 		r.Reason = s.teardownReason(r.Unit, d)
 		if plan, ok := s.teardowns[r.Unit]; ok {
 			r.Changes, r.PlanText, r.Warnings, r.Tool = plan.Changes, plan.PlanText, plan.Warnings, plan.Tool
-			r.CheckOutput, r.Blocked = plan.CheckOutput, plan.Blocked
+			r.CheckOutput, r.Blocked, r.NeededApproval = plan.CheckOutput, plan.Blocked, plan.NeededApproval
 			if plan.Outcome == report.Failed {
 				r.Outcome, r.Action, r.Err = plan.Outcome, plan.Action, plan.Err
 			}

@@ -1,11 +1,11 @@
 package plan
 
 import (
-	"cmp"
 	"context"
 	"maps"
+	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
@@ -32,10 +32,14 @@ func (p *planning) planTeardowns(ctx context.Context) {
 	p.teardowns = p.planDestroys(ctx, names, "marked for deletion")
 }
 
-// planRemovals records the destroy plans of Units whose documents were removed, so that the pull request covers a later delete.
-// The merge itself destroys nothing, so they neither count as changes nor fail the plan.
+// planRemovals runs the destroy plans of Units whose documents were removed, so that the pull request covers a later delete and has
+// its approval codes. The merge itself destroys nothing, so they neither count as changes nor fail the plan.
 func (p *planning) planRemovals(ctx context.Context, results []report.UnitResult) {
-	if !p.known.recorded || p.view.Gated() { // behind a gate the deletion has its own pull request
+	needsApproval := p.work.Policy().ForbidDestroy && !p.request.Static
+	if !p.known.recorded && !needsApproval {
+		return
+	}
+	if p.view.Gated() || p.proposed != nil { // behind a gate the deletion has its own pull request, and a promotion reviews none
 		return
 	}
 	var names []string
@@ -54,16 +58,36 @@ func (p *planning) planRemovals(ctx context.Context, results []report.UnitResult
 		case plan.Outcome == report.Failed:
 			r.Warnings = append(r.Warnings, "Its teardown will need approval, because the destroy plan failed:\n"+plan.Err)
 		default:
-			r.PlanText = plan.PlanText
+			r.PlanText, r.NeededApproval = plan.PlanText, plan.NeededApproval
 		}
 	}
 }
 
-// asMarked returns a Unit with a deletion mark.
-func asMarked(u *observed.Unit) *observed.Unit {
-	marked, unit := *u, *u.Unit
-	unit.Metadata.Deletion, marked.Unit = cmp.Or(u.Metadata.Deletion, &resource.Deletion{Generation: 1}), &unit
-	return &marked
+// dropReviewableCodes removes the approval codes from the results unless the policy requires them despite a review. They are then
+// only logged, for an operator whose plan has no record.
+func (p *planning) dropReviewableCodes(results []report.UnitResult) {
+	failedCheck := slices.ContainsFunc(results, func(r report.UnitResult) bool { return r.Blocked && r.NeededApproval != "" })
+	if p.work.Policy().ForbidDestroy || failedCheck {
+		return
+	}
+	if codes := report.TeardownApproval(report.Run{Units: results}); codes != "" {
+		p.svc.Report.Emit(report.Notef("NOTE", "unless this plan counts as reviewed, the teardown needs --approve, or the input approve, set to %s", codes))
+	}
+	for i := range results {
+		results[i].NeededApproval = ""
+	}
+}
+
+// asMarked returns a Unit as delete would publish it. An approval code depends on its blob.
+func asMarked(u *observed.Unit) (*observed.Unit, error) {
+	if u.Metadata.Deletion != nil {
+		return u, nil
+	}
+	marked := *u
+	marked.Unit = u.Marked()
+	data, err := marked.Encode(document.FormatOf(u.Path))
+	marked.Blob = document.BlobID(data)
+	return &marked, err
 }
 
 // planDestroys returns the destroy plans of Units by name.
@@ -72,11 +96,14 @@ func (p *planning) planDestroys(ctx context.Context, names []string, reason stri
 	var tasks []runner.Task
 	for _, name := range names {
 		t, err := p.newTask(ctx, name)
+		if err == nil {
+			t.Unit, err = asMarked(t.Unit)
+		}
 		if err != nil {
 			plans[name] = report.UnitResult{Unit: name, Kind: t.Unit.Kind, Outcome: report.Failed, Err: err.Error()}
 			continue
 		}
-		t.Unit, t.Reason = asMarked(t.Unit), reason
+		t.Reason = reason
 		if !p.view.Gated() {
 			t.Fallback = p.applier.Documents.TeardownFallback(p.view.Scope, p.known.next, t.Unit, p.known.candidate)
 		}

@@ -90,3 +90,17 @@ func Units(t *Tree, dir string) map[string]*resource.AuthoredUnit {
 	})
 	return units
 }
+
+// Stacks returns the Stacks of a collection. It skips invalid documents, as Units does.
+func Stacks(t *Tree, dir string) (stacks []*resource.AuthoredRoot) {
+	_ = Each(t, dir, func(file string, data []byte, readErr error) error {
+		if readErr != nil {
+			return nil
+		}
+		if s, err := resource.DecodeAuthoredRoot("Stack", file, data); err == nil {
+			stacks = append(stacks, s)
+		}
+		return nil
+	})
+	return stacks
+}

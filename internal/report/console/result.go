@@ -30,6 +30,10 @@ func (t *Transcript) runFinished(run report.Run) []Line {
 			many(report.Named(next, report.Planned, report.Waiting, report.Failed, report.Unchanged)), report.CountPlan(next))
 		lines = append(lines, Line{Word: "NEXT", spans: []span{{text, sentence}}})
 	}
+	if codes := report.TeardownApproval(run); codes != "" {
+		sentence := "to approve the whole teardown, run converge with --approve, or start a manual run with the input approve, set to " + codes
+		lines = append(lines, Line{Word: "NEXT", spans: []span{{text, sentence}}})
+	}
 	if sentence, ok := report.NoOp(run); ok {
 		lines = append(lines, Line{Word: "DONE", spans: []span{{text, sentence}}})
 	}

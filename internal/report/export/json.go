@@ -87,25 +87,26 @@ type jsonRef struct {
 }
 
 type jsonUnit struct {
-	Unit        string           `json:"unit"`
-	Kind        string           `json:"kind"`
-	Outcome     report.Outcome   `json:"outcome"`
-	State       report.State     `json:"state"`
-	Reason      string           `json:"reason"`
-	Action      report.Action    `json:"action"`
-	DurationMS  int64            `json:"durationMs"`
-	Changes     driver.Changes   `json:"changes"`
-	Plan        string           `json:"plan"`
-	Error       string           `json:"error"`
-	Receipt     jsonReceipt      `json:"receipt"`
-	Position    report.Position  `json:"position"`
-	Producers   []string         `json:"producers"`
-	LastFailure *report.Failure  `json:"lastFailure,omitempty"`
-	Tool        string           `json:"tool,omitempty"`
-	DeleteWith  string           `json:"deleteWith,omitempty"`
-	Template    string           `json:"template,omitempty"`
-	Details     []jsonNote       `json:"details,omitempty"`
-	Forecast    *report.Forecast `json:"foresight,omitempty"`
+	Unit           string           `json:"unit"`
+	Kind           string           `json:"kind"`
+	Outcome        report.Outcome   `json:"outcome"`
+	State          report.State     `json:"state"`
+	Reason         string           `json:"reason"`
+	Action         report.Action    `json:"action"`
+	DurationMS     int64            `json:"durationMs"`
+	Changes        driver.Changes   `json:"changes"`
+	Plan           string           `json:"plan"`
+	Error          string           `json:"error"`
+	Receipt        jsonReceipt      `json:"receipt"`
+	Position       report.Position  `json:"position"`
+	Producers      []string         `json:"producers"`
+	LastFailure    *report.Failure  `json:"lastFailure,omitempty"`
+	Tool           string           `json:"tool,omitempty"`
+	DeleteWith     string           `json:"deleteWith,omitempty"`
+	NeededApproval string           `json:"neededApproval,omitempty"`
+	Template       string           `json:"template,omitempty"`
+	Details        []jsonNote       `json:"details,omitempty"`
+	Forecast       *report.Forecast `json:"foresight,omitempty"`
 }
 
 type jsonReceipt struct {
@@ -122,19 +123,20 @@ func jsonUnitOf(u report.UnitResult) jsonUnit {
 	}
 	return jsonUnit{
 		Unit: u.Unit, Kind: u.Kind, Outcome: u.Outcome, State: u.State, Reason: u.Reason, Action: u.Action,
-		DurationMS:  u.Duration.Milliseconds(),
-		Changes:     u.Changes,
-		Plan:        u.PlanText,
-		Error:       u.Err,
-		Receipt:     jsonReceipt{u.Receipt, u.ReceiptRevision},
-		Position:    u.Position,
-		Producers:   append([]string{}, u.Producers...),
-		Tool:        u.Tool,
-		LastFailure: u.LastFailure,
-		DeleteWith:  u.DeleteWith,
-		Template:    u.Template,
-		Details:     jsonNotesOf(u.Details),
-		Forecast:    u.Forecast,
+		DurationMS:     u.Duration.Milliseconds(),
+		Changes:        u.Changes,
+		Plan:           u.PlanText,
+		Error:          u.Err,
+		Receipt:        jsonReceipt{u.Receipt, u.ReceiptRevision},
+		Position:       u.Position,
+		Producers:      append([]string{}, u.Producers...),
+		Tool:           u.Tool,
+		LastFailure:    u.LastFailure,
+		DeleteWith:     u.DeleteWith,
+		NeededApproval: u.NeededApproval,
+		Template:       u.Template,
+		Details:        jsonNotesOf(u.Details),
+		Forecast:       u.Forecast,
 	}
 }
 

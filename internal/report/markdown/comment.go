@@ -84,7 +84,7 @@ func (p planPage) render() string {
 		head:  head + p.losses(results),
 		where: p.where(),
 		sections: slices.Concat([]section{p.table(results), p.consumers(consumers), p.problems(), p.details(results), p.checks(slices.Concat(results, consumers)),
-			unauthored(p.run.Units), nextSteps(p.run), p.idle(results), p.unchanged(results)}, p.nextPromotion(),
+			unauthored(p.run.Units), teardownApproval(p.run), nextSteps(p.run), p.idle(results), p.unchanged(results)}, p.nextPromotion(),
 			[]section{summary{run: p.run, graphSize: p.graphSize}.graph(p.mermaid), p.refs()}),
 	}
 	return page.render(p.limit)
@@ -174,10 +174,23 @@ func unauthored(results []report.UnitResult) section {
 			text := "- " + codeSpan(shorten(u.Unit, 300)) + ": " + codeSpan(shorten(u.DeleteWith, 1000)) + "\n"
 			if u.Outcome != report.Planned && u.PlanText != "" {
 				plan := fenced(shortenLines(planDiff(u.PlanText), 6000), "diff")
-				text += "\n" + folded("Merging approves this teardown, but does not start it", plan) + "\n"
+				title := "Merging approves this teardown, but does not start it"
+				if u.NeededApproval != "" {
+					title = "This teardown will need approval"
+				}
+				text += "\n" + folded(title, plan) + "\n"
 			}
 			s.parts = append(s.parts, part{text, rankAttention})
 		}
+	}
+	return s
+}
+
+// teardownApproval shows the approval codes of all teardowns as one value to copy.
+func teardownApproval(run report.Run) section {
+	s := section{name: "list of approval codes"}
+	if codes := report.TeardownApproval(run); codes != "" {
+		s.parts = []part{{"\nTo approve the whole teardown, start a manual run with `approve` set to:\n\n" + fenced(codes, ""), rankAttention}}
 	}
 	return s
 }

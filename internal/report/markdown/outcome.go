@@ -59,7 +59,7 @@ func OutcomePage(run report.Run, o CommentOptions) string {
 		}
 	}
 	return page{head: head, where: p.where(), sections: []section{
-		rows, approvals(results), p.problems(), failures, unauthored(results), outcomeSteps(run),
+		rows, approvals(results), p.problems(), failures, unauthored(results), teardownApproval(run), outcomeSteps(run),
 		foldedNames(results, "re-stamped (inputs unchanged)", func(u report.UnitResult) bool { return u.Shown() == report.Restamped }),
 		foldedNames(results, "unchanged", func(u report.UnitResult) bool { return u.Shown() == report.Unchanged && u.DeleteWith == "" }), p.refs(),
 	}}.render(p.limit)
@@ -149,7 +149,7 @@ func outcomeSteps(run report.Run) section {
 		if u.Stuck {
 			stuck++
 		}
-		if u.NeededApproval != "" {
+		if u.Blocked && u.NeededApproval != "" {
 			approvable++
 			add("To apply the blocked changes of " + codeSpan(u.Unit) + ", start a manual run with `approve` set to " + codeSpan(u.NeededApproval) + ".")
 		}

@@ -1,0 +1,30 @@
+package review
+
+import (
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+)
+
+// The approval code of a teardown covers all its effects, whichever of them a reviewed plan showed. It therefore does not depend on
+// the reason for a block, and a preview can print it before the Unit's turn has come.
+
+// effectsOf returns the changes of a teardown that need a review: it destroys a resource, or runs a hook. Removing outputs and
+// forgetting resources are harmless.
+func effectsOf(teardown driver.Proposal) []changeset.Resource {
+	return slices.DeleteFunc(slices.Clone(teardown.Resources), func(r changeset.Resource) bool {
+		return !r.Action.Destructive() && r.Action != changeset.Run
+	})
+}
+
+// TeardownCode returns the code that approves the teardown of a marked Unit, or "" if the policy cannot block it.
+func (r *Reviewer) TeardownCode(s Subject, p driver.Proposal) (string, error) {
+	p.Resources = effectsOf(p)
+	forbidden := r.policy.ForbidDestroy && r.destructive(p) != nil
+	reviewable := r.policy.Mode == Require && (len(p.Resources) > 0 || p.Incomparable != "")
+	if !forbidden && !reviewable && s.FailedCheck == nil {
+		return "", nil
+	}
+	return r.code(s, r.changesOf(p))
+}

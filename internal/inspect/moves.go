@@ -1,0 +1,139 @@
+package inspect
+
+import (
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/project/authored"
+	"github.com/gitopsctr/gitopsctr/internal/project/stack"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// PendingMoves are the renames that the documents ask for with movedFrom, and that an environment has not received yet, for example
+// because they wait for a promotion or a review. The earlier name has no document, but it was not removed (docs/spec/moves.md).
+type PendingMoves struct {
+	// heirs returns the new names by the Unit or Stack that a deletion would mark.
+	heirs func() map[deletionTarget]string
+}
+
+type deletionTarget struct{ kind, name string }
+
+// NewPendingMoves returns the pending moves of a tree, which it reads on first use. acquired has the text of templates from other
+// repositories, if the caller has fetched them. Otherwise their desired text is used.
+func NewPendingMoves(tree *authored.Tree, s *environment.Scope, state *observed.State, acquired []desired.TemplateInput) PendingMoves {
+	return PendingMoves{heirs: sync.OnceValue(func() map[deletionTarget]string {
+		f := &moveFinder{tree: tree, scope: s, state: state, acquired: acquired, heirs: map[deletionTarget]string{}}
+		f.readDocuments()
+		return f.heirs
+	})}
+}
+
+// Heir returns the name that takes over a Unit, a Stack or one of a Stack's Units, or "".
+func (m PendingMoves) Heir(kind, name string) string { return m.heirs()[deletionTarget{kind, name}] }
+
+// Or extends a test for documents to the Units that cannot be deleted without destroying a renamed one.
+func (m PendingMoves) Or(isAuthored func(unit string) bool) func(unit string) bool {
+	return func(unit string) bool { return isAuthored(unit) || m.heirs()[targetOf(unit)] != "" }
+}
+
+// targetOf returns the resource whose deletion destroys a Unit.
+func targetOf(unit string) deletionTarget {
+	if owner := resource.StackOf(unit); owner != "" {
+		return deletionTarget{"Stack", owner}
+	}
+	return deletionTarget{"Unit", unit}
+}
+
+// A moveFinder collects the movedFrom fields of an environment's documents. It skips invalid ones, which validate and apply report.
+type moveFinder struct {
+	tree     *authored.Tree
+	scope    *environment.Scope
+	state    *observed.State
+	acquired []desired.TemplateInput
+	heirs    map[deletionTarget]string
+}
+
+func (f *moveFinder) readDocuments() {
+	environments, name := f.scope.Project.EnvironmentsPath, f.scope.Environment
+	for _, u := range authored.Units(f.tree, authored.UnitsOf(environments, name)) {
+		f.add(u.Name, u.Spec.Get("movedFrom").Str())
+	}
+	for _, s := range authored.Stacks(f.tree, authored.StacksOf(environments, name)) {
+		f.addStack(s)
+	}
+}
+
+// add records a move from the first of the names that is desired. There is none once the heir has moved: the earlier name then
+// belongs to another Unit.
+func (f *moveFinder) add(heir string, names ...string) {
+	if u := f.state.Unit(heir); u != nil && len(u.Metadata.FormerNames()) > 0 {
+		return
+	}
+	i := slices.IndexFunc(names, func(name string) bool { return name != heir && f.state.Unit(name) != nil })
+	if i >= 0 {
+		f.heirs[targetOf(names[i])] = heir
+	}
+}
+
+func (f *moveFinder) addStack(s *resource.AuthoredRoot) {
+	former := s.Spec.Get("movedFrom").Str()
+	for local, spec := range f.unitSpecs(s) {
+		d := desired.Declaration{Unit: &resource.AuthoredUnit{Name: local, Spec: spec}, Owner: &resource.OwnerReference{Name: s.Name}}
+		f.add(d.Name(), d.MovedFrom(former)...)
+	}
+	if former != "" && former != s.Name && !f.hasMoved(s.Name) { // this holds even if the template is unknown
+		f.heirs[deletionTarget{"Stack", former}] = s.Name
+	}
+}
+
+// hasMoved reports whether a desired Stack has a Unit that was renamed.
+func (f *moveFinder) hasMoved(stackName string) bool {
+	return slices.ContainsFunc(f.state.Names(), func(name string) bool {
+		return strings.HasPrefix(name, stackName+"/") && len(f.state.Unit(name).Metadata.FormerNames()) > 0
+	})
+}
+
+// unitSpecs returns the specs of a Stack's Units by local name. If the Stack cannot be expanded, they are only its overrides.
+func (f *moveFinder) unitSpecs(s *resource.AuthoredRoot) map[string]*document.Node {
+	specs := map[string]*document.Node{}
+	template := f.template(s.Spec.Get("template").Str())
+	if template != nil {
+		units, _ := template.For(f.scope.Configuration, s.File, s.Name, s.Spec).Expand() // none after an error
+		for _, u := range units {
+			specs[u.Name] = u.Spec
+		}
+	}
+	if len(specs) == 0 {
+		for _, override := range s.Spec.Get("overrides").Fields() {
+			specs[override.Key] = override.Value
+		}
+	}
+	return specs
+}
+
+// template returns the newest known text of a StackTemplate, or nil.
+func (f *moveFinder) template(name string) *stack.Template {
+	var specs []*document.Node
+	for _, t := range f.acquired {
+		if t.Name == name {
+			specs = append(specs, t.Spec)
+		}
+	}
+	if t, err := authoredTemplate(f.tree, f.scope.Project, f.scope.Environment, name); err == nil && t != nil {
+		specs = append(specs, t.Spec)
+	}
+	if roots, err := f.state.Roots.All(); err == nil && roots["StackTemplate "+name] != nil {
+		specs = append(specs, roots["StackTemplate "+name].Spec)
+	}
+	i := slices.IndexFunc(specs, func(spec *document.Node) bool { return len(spec.Get("unitTemplates").Fields()) > 0 })
+	if i < 0 {
+		return nil
+	}
+	template, _ := stack.NewTemplate("", name, specs[i]) // nil if it is invalid
+	return template
+}
