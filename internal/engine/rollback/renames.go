@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"path"
+	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
@@ -37,7 +38,7 @@ func (b *Candidate) findRenames() (references.Renames, error) {
 		}
 	}
 	for _, name := range b.proven.Names() {
-		if now := b.current.Unit(name); now != nil && !lives(name) && renames[name] == "" && !matched[name] && hasReturned(now, b.proven.Unit(name)) {
+		if now := b.current.Unit(name); now != nil && !lives(name) && renames[name] == "" && !matched[name] && b.hasReturned(now, b.proven.Unit(name)) {
 			renames[name] = name
 		}
 	}
@@ -50,9 +51,13 @@ func (b *Candidate) findRenames() (references.Renames, error) {
 }
 
 // hasReturned reports whether a Unit has a new UID because it had another name in between, or left its Stack and came back.
-func hasReturned(now, then *observed.Unit) bool {
+func (b *Candidate) hasReturned(now, then *observed.Unit) bool {
+	if len(now.Metadata.FormerNames()) > 0 {
+		return true
+	}
 	is, was := now.Metadata.Owner, then.Metadata.Owner
-	return len(now.Metadata.FormerNames()) > 0 || (is != nil && was != nil && is.UID == was.UID)
+	sameStack := is != nil && was != nil && is.UID == was.UID
+	return sameStack && slices.Contains(b.current.Desired.FinalizedUIDs(then.Kind, then.Name), then.Metadata.UID)
 }
 
 func (b *Candidate) ambiguous(why string) error {
