@@ -6,7 +6,7 @@ inputs:
   operation:
     description: >-
       Operation to run: prepare, apply, converge, reconcile, promote, rollback, plan, verify, comment, check-candidate,
-      lift-hold, delete, recover, status, get or validate. Defaults to converge on workflow_dispatch and pushes to
+      hold, lift-hold, delete, recover, status, get or validate. Defaults to converge on workflow_dispatch and pushes to
       source-branch, converge then verify on schedule, and plan on pull_request, pull_request_review and merge_group.
       The generated workflow also uses route and deliver.
     default: ""
@@ -26,7 +26,8 @@ inputs:
   unit:
     description: >-
       Limit the operation to this Unit, such as "app" or "stack/app". Required by reconcile. Converge and promote
-      include its producers, and rollback its consumers. Promote also takes the name of a Stack.
+      include its producers, and rollback its consumers. Promote, rollback, hold and lift-hold also take the name of a
+      Stack.
     default: ""
   units:
     description: >-
@@ -34,7 +35,7 @@ inputs:
     default: ""
   stacks:
     description: >-
-      Comma-separated Stacks to promote or roll back, in addition to unit and units.
+      Comma-separated Stacks to promote, roll back, hold or free, in addition to unit and units.
     default: ""
   kind:
     description: >-
@@ -56,7 +57,7 @@ inputs:
     default: ""
   reason:
     description: >-
-      Reason for the rollback, recorded in the commit.
+      Reason for the rollback or the hold, recorded in the commit.
     default: ""
   dry:
     description: >-
@@ -68,12 +69,11 @@ inputs:
     default: "false"
   fail-on:
     description: >-
-      Comma-separated outcomes that fail the step. Replaces the default, but failed always counts. unpublished: a
-      rollback's hold blocked the documents, or no pull request could be opened. stuck: a Unit is locked by a killed run
-      or needs state recovery. stale: a newer commit was already applied. waiting: any Unit is waiting. drift: a Unit
-      has drifted, which always fails an explicit verify. unplanned: a changed Unit could not be planned. destroy:
-      unplanned, or a plan (even an approximate one) destroys or replaces resources; a deployment blocks the Unit before
-      its apply.
+      Comma-separated outcomes that fail the step. Replaces the default, but failed always counts. unpublished: a hold
+      blocked the documents, or no pull request could be opened. stuck: a Unit is locked by a killed run or needs state
+      recovery. stale: a newer commit was already applied. waiting: any Unit is waiting. drift: a Unit has drifted,
+      which always fails an explicit verify. unplanned: a changed Unit could not be planned. destroy: unplanned, or a
+      plan (even an approximate one) destroys or replaces resources; a deployment blocks the Unit before its apply.
     default: failed,unpublished,stuck
   working-directory:
     description: >-
@@ -288,8 +288,8 @@ inputs:
     default: ""
   lift-hold:
     description: >-
-      Lift a rollback's hold and apply the documents. Otherwise a run that would change the restored Units applies
-      nothing and ends with the result held.
+      Lift the holds of the selected Units and apply the documents. Otherwise a run that would change a held Unit
+      applies nothing and ends with the result held.
     default: "false"
   allow-older-source:
     description: >-

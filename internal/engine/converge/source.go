@@ -271,6 +271,9 @@ func (s *source) units(state *observed.State) workset.Set {
 
 // checkSelection refuses a --unit or --partition that selects nothing.
 func (s *source) checkSelection(state *observed.State) error {
+	if s.held != nil {
+		return nil // the selection was checked against the documents, and may name a Unit that the hold keeps out
+	}
 	set := s.units(state)
 	if (s.mode == desiredOnly || s.mode == stacksOnly && s.policy.ByPromotion()) && set.Limited() && len(set.Targets()) == 0 {
 		return s.view.UnknownPartition(set.Partition, state)
