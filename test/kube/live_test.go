@@ -208,8 +208,7 @@ func TestReadOnlyDriftCheck(t *testing.T) {
 		s.tool("kubectl", "", "patch", "deployment", "web", "--namespace", s.namespace, "--patch",
 			`{"spec": {"template": {"spec": {"containers": [{"name": "sidecar", "image": "example.test/sidecar"}]}}}}`)
 		s.verify(0)
-		reader := *s.repository
-		reader.cluster = s.readOnly()
+		reader := s.asReader()
 		s.lacks(reader.verify(0), "WARN")
 
 		s.tool("kubectl", "", "set", "image", "deployment/web", "web=example.test/web:by-hand", "--namespace", s.namespace)
@@ -219,6 +218,13 @@ func TestReadOnlyDriftCheck(t *testing.T) {
 		s.contains(reader.verify(1), "web:by-hand", "+          limits:", "# Secret NS/keys: update", "2 to update")
 		s.wantWeb("by-hand", 5)
 	})
+}
+
+// asReader returns the repository with read-only credentials.
+func (r *repository) asReader() *repository {
+	reader := *r
+	reader.cluster = r.readOnly()
+	return &reader
 }
 
 // readOnly returns the cluster with credentials that have the least permissions of a drift check in the namespace.

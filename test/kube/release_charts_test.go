@@ -43,7 +43,7 @@ func TestReleasesAsHelm(t *testing.T) {
 	for _, dir := range chartDirectories(t) {
 		t.Run(filepath.Base(dir), func(t *testing.T) {
 			l := newLifecycle(t, dir)
-			want, got := l.observe(l.withHelm()), l.observe(l.withGitopsctr())
+			want, got := l.observe(l.withHelm()), l.observe(l.checkingDrift(l.withGitopsctr()))
 			for i, name := range stageNames {
 				if diff := cmp.Diff(want[i], got[i]); diff != "" {
 					t.Errorf("after the %s (-helm +gitopsctr):\n%s", name, diff)
@@ -146,6 +146,22 @@ func (l *lifecycle) withGitopsctr() stages {
 			l.converge(0, "--allow-empty")
 		},
 	}
+}
+
+// checkingDrift expects no drift directly after the installation, with full and with read-only permissions.
+func (l *lifecycle) checkingDrift(all stages) stages {
+	install := all[0]
+	all[0] = func() {
+		install()
+		l.verify(0)
+		l.kubectlApply(doc("apiVersion: rbac.authorization.k8s.io/v1\nkind: ClusterRole\nmetadata: {name: read-all}\n"+
+			"rules: [{apiGroups: ['*'], resources: ['*'], verbs: [get]}]") +
+			doc("apiVersion: rbac.authorization.k8s.io/v1\nkind: ClusterRoleBinding\nmetadata: {name: read-all}\n"+
+				"roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: read-all}\nsubjects: [{kind: User, name: reader}]"))
+		l.asReader().verify(0)
+		l.tool("kubectl", "", "delete", "clusterrole,clusterrolebinding", "read-all")
+	}
+	return all
 }
 
 func (l *lifecycle) time(all stages, total *[len(stageNames)]time.Duration) {

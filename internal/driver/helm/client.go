@@ -12,6 +12,7 @@ import (
 	"helm.sh/helm/v4/pkg/action"
 	"helm.sh/helm/v4/pkg/chart/common"
 	"helm.sh/helm/v4/pkg/kube"
+	releaser "helm.sh/helm/v4/pkg/release"
 	release "helm.sh/helm/v4/pkg/release/v1"
 	releaseutil "helm.sh/helm/v4/pkg/release/v1/util"
 	"helm.sh/helm/v4/pkg/storage"
@@ -35,6 +36,7 @@ const recordGrace = 5 * time.Second
 // Helm's actions ignore their context or leave a goroutine behind, so cancellation fails their requests instead.
 type client struct {
 	config *action.Configuration
+	core   corev1.CoreV1Interface
 	// objects is the client of config, and dryRun one that changes nothing.
 	objects, dryRun *kube.Client
 	// capabilities are those of the cluster before the action.
@@ -58,13 +60,29 @@ func newClient(ctx context.Context, c *cluster.Cluster, namespace string, log io
 	config.RESTClientGetter, config.KubeClient = forObjects, objects
 	config.Releases = storage.Init(helmstorage.NewSecrets(core.Secrets(namespace)))
 	config.HookOutputFunc = func(_, _, _ string) io.Writer { return log }
-	return &client{config: config, objects: objects, dryRun: kube.New(getter{c, namespace, transport.Wrappers(until(ctx), dryRun)}),
+	return &client{config: config, core: core, objects: objects, dryRun: kube.New(getter{c, namespace, transport.Wrappers(until(ctx), dryRun)}),
 		capabilities: func() (*common.Capabilities, error) { return capabilitiesOf(c) }}, nil
 }
 
 // history returns the revisions of a release.
 func (c *client) history(name string) (history, error) {
-	stored, err := c.config.Releases.History(name)
+	return historyOf(c.config.Releases.History(name))
+}
+
+// query returns revisions of any release.
+func (c *client) query(q revisionQuery) (history, error) {
+	labels := map[string]string{"owner": "helm"}
+	if q.name != "" {
+		labels["name"] = q.name
+	}
+	if q.status != "" {
+		labels["status"] = q.status.String()
+	}
+	return historyOf(helmstorage.NewSecrets(c.core.Secrets(q.namespace)).Query(labels))
+}
+
+// historyOf converts the result of a query of Helm's storage.
+func historyOf(stored []releaser.Releaser, err error) (history, error) {
 	if err != nil && !errors.Is(err, helmstorage.ErrReleaseNotFound) {
 		return nil, err
 	}

@@ -5,13 +5,11 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
-	"time"
 
 	helmchart "helm.sh/helm/v4/pkg/chart/v2"
 	chartutil "helm.sh/helm/v4/pkg/chart/v2/util"
 	"helm.sh/helm/v4/pkg/kube"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/util/wait"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
@@ -80,7 +78,7 @@ func (c *comparer) replacesDefinition(e *effect) bool {
 		return found
 	}
 	next := e.next.Content
-	if c.spec.CRDs != upgradeCRDs || c.rolledBack || managed.Holds(e.live.Object, next.Object) && reflect.DeepEqual(versions(e.live), versions(next)) {
+	if c.spec.CRDs != upgradeCRDs || c.rolledBack || managed.Contains(e.live.Object, next.Object) && reflect.DeepEqual(versions(e.live), versions(next)) {
 		return false
 	}
 	if added, lost := diff.DefinedFields(e.live, next); c.in.step == install && len(lost) > 0 && len(added) == 0 {
@@ -101,7 +99,7 @@ func (c *comparer) warnAboutCRDs(ctx context.Context) {
 			continue
 		}
 		live, err := c.cluster.Get(ctx, crd.ID)
-		if err == nil && (live == nil || !managed.Holds(live.Object["spec"], crd.Content.Object["spec"])) {
+		if err == nil && (live == nil || !managed.Contains(live.Object["spec"], crd.Content.Object["spec"])) {
 			outdated = append(outdated, crd.Name)
 		}
 	}
@@ -140,26 +138,12 @@ func (d *deployer) applyCRDs(ctx context.Context) error {
 	if _, err := client.Create(crds, kube.ClientCreateOptionServerSideApply(true, true)); err != nil {
 		return err
 	}
-	if err := client.SetWaiterWithOptions(kube.StatusWatcherStrategy, kube.WithWaitContext(ctx)); err != nil {
-		return err
+	for _, body := range bodies {
+		if id := manifest.IDOf(body); id.IsCRD() {
+			if err := d.cluster.AwaitType(ctx, id, d.spec.timeout()); err != nil {
+				return err
+			}
+		}
 	}
-	if err := client.Wait(crds, d.spec.timeout()); err != nil {
-		return err
-	}
-	// The server lists a type some time after its definition is established.
-	return wait.PollUntilContextTimeout(ctx, discoveryInterval, d.spec.timeout(), true, func(context.Context) (bool, error) {
-		err := d.cluster.Discover()
-		return err == nil && !slices.ContainsFunc(bodies, d.lacksDefinedType), err
-	})
-}
-
-const discoveryInterval = 250 * time.Millisecond
-
-// lacksDefinedType reports whether an object is a definition with a version that the server does not list.
-func (d *deployer) lacksDefinedType(crd *unstructured.Unstructured) bool {
-	kind := manifest.DefinedKind(crd)
-	return manifest.IDOf(crd).IsCRD() && slices.ContainsFunc(manifest.ServedVersions(crd), func(version string) bool {
-		_, err := d.cluster.Resource(manifest.ID{APIVersion: kind.Group + "/" + version, Kind: kind.Kind})
-		return err != nil
-	})
+	return nil
 }

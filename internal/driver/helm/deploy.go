@@ -9,6 +9,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
 )
 
@@ -24,7 +25,7 @@ type deployer struct {
 
 // run performs the step, and deletes the objects that Helm forgets.
 func (d *deployer) run(ctx context.Context) error {
-	d.helm.config.KubeClient = writingClient{Client: d.helm.objects, ctx: ctx, cluster: d.cluster, writer: d.in.writer}
+	d.helm.config.KubeClient = writingClient{Client: d.helm.objects, ctx: ctx, site: d.site, writer: d.in.writer}
 	perform := d.deploy
 	if d.in.step == uninstall {
 		perform = d.uninstall
@@ -34,6 +35,8 @@ func (d *deployer) run(ctx context.Context) error {
 		return d.deleteLeftovers(ctx)
 	case ctx.Err() != nil:
 		return &driver.Error{Op: d.in.step.command(), Err: context.Cause(ctx)}
+	case cluster.Conflicts(err) != nil: // a hook or an operator has changed an object since the preview
+		return &driver.Error{Op: d.in.step.command(), Detail: err.Error(), Fix: conflictRemedy, Err: err}
 	default:
 		return &driver.Error{Op: d.in.step.command(), Detail: err.Error(), Err: err}
 	}
@@ -77,7 +80,12 @@ func (d *deployer) description() string { return describedAs + string(d.in.chart
 
 // forcesConflicts reports whether Helm overrides conflicts. Its client-side apply has none, and refuses the option.
 func (d *deployer) forcesConflicts() bool {
-	return d.in.writer.serverSide && (d.force || slices.ContainsFunc(d.in.effects, func(e effect) bool { return e.foreign && !e.shared }))
+	return d.in.writer.serverSide && (d.force || d.adopts())
+}
+
+// adopts reports whether the step takes over an existing object.
+func (d *deployer) adopts() bool {
+	return slices.ContainsFunc(d.in.effects, func(e effect) bool { return e.foreign && !e.shared })
 }
 
 // deleteLeftovers completes the planned deletions. Helm compares with one revision, and so forgets the objects of failed ones. It
@@ -87,6 +95,13 @@ func (d *deployer) deleteLeftovers(ctx context.Context) error {
 	failures := len(live) > 1 || live.current() == nil
 	for _, e := range d.in.effects {
 		if e.Action != diff.Destroy || !failures && !d.lacksType(e.ID) {
+			continue
+		}
+		object, err := d.cluster.Get(ctx, e.ID)
+		if err != nil {
+			return err
+		}
+		if object == nil || d.spec.newOwner(object) != "" { // another release may have taken it over since the preview
 			continue
 		}
 		if err := d.cluster.Delete(ctx, e.live, metav1.DeletePropagationBackground); err != nil {

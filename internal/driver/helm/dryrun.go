@@ -19,7 +19,7 @@ import (
 // drifted reports whether applying the stored manifest would change the live object.
 func (c *comparer) drifted(ctx context.Context, e *effect) bool {
 	w := c.prepare(ctx, e, e.stored)
-	if !w.inherits && managed.Holds(e.live.Object, w.body.Object) {
+	if !w.inherits && managed.Matches(w.body, e.live) {
 		return false
 	}
 	restored, err := c.dryRun(ctx, e, w)
@@ -30,8 +30,7 @@ func (c *comparer) drifted(ctx context.Context, e *effect) bool {
 }
 
 // compareLive sets the change from the live object to the result of a dry run.
-func (c *comparer) compareLive(ctx context.Context, e *effect) {
-	w := c.prepare(ctx, e, e.next)
+func (c *comparer) compareLive(ctx context.Context, e *effect, w write) {
 	result, err := c.dryRun(ctx, e, w)
 	if len(result.Conflicts) > 0 && !c.forces(e) {
 		e.conflict = conflictError(e, result.Conflicts)
@@ -40,6 +39,7 @@ func (c *comparer) compareLive(ctx context.Context, e *effect) {
 		if !cluster.IsDenied(err) {
 			c.out.warn("the dry run of %s failed: %v", e, err)
 		}
+		c.warnAboutConflicts(e, w)
 		result = c.predict(e, w)
 	}
 	switch e.Change = diff.Between(e.ID, e.live, result.Object); {
@@ -47,6 +47,27 @@ func (c *comparer) compareLive(ctx context.Context, e *effect) {
 		e.Notes = []string{"adopted"}
 	case e.stored != nil:
 		e.Notes = []string{"differs from the deployed revision"}
+	}
+}
+
+// findConflicts sets the conflict of an object that has not drifted. Another manager may own a field with the deployed value.
+func (c *comparer) findConflicts(ctx context.Context, e *effect, w write) {
+	if len(w.Conflicts) == 0 || !c.in.writer.serverSide || c.forces(e) {
+		return
+	}
+	switch result, err := c.dryRun(ctx, e, w); {
+	case len(result.Conflicts) > 0:
+		e.conflict = conflictError(e, result.Conflicts)
+	case err != nil:
+		c.warnAboutConflicts(e, w)
+	}
+}
+
+// warnAboutConflicts names the conflicts that the live object suggests, where no dry run can confirm them.
+func (c *comparer) warnAboutConflicts(e *effect, w write) {
+	mayFail := c.in.writer.serverSide && !c.forces(e) && c.in.step != restore
+	if mayFail && len(w.Conflicts) > 0 && e.conflict == nil {
+		c.out.warn("the deployment will probably fail: %v", conflictError(e, w.Conflicts))
 	}
 }
 
@@ -66,12 +87,14 @@ func (c *comparer) forces(e *effect) bool {
 	return c.force || e.foreign && !e.shared || e.shared && c.in.step == upgrade
 }
 
+const conflictRemedy = "take the fields back with gitopsctr reconcile --reapply or forceConflicts, or leave them out of the chart"
+
 func conflictError(e *effect, conflicts []cluster.Conflict) error {
 	var fields []string
 	for _, conflict := range conflicts {
 		fields = append(fields, conflict.String())
 	}
-	fix := "take the fields back with gitopsctr reconcile --reapply or forceConflicts, or leave them out of the chart"
+	fix := conflictRemedy
 	if e.shared {
 		fix = "set crds to skip if something else manages the definitions, or forceConflicts to true"
 	}
@@ -115,15 +138,6 @@ func (c *comparer) predict(e *effect, w write) managed.Outcome {
 	return managed.Outcome{Object: after}
 }
 
-// conflicts returns the conflicts that would fail the step after it has begun.
-func (in *intent) conflicts() error {
-	var failures []error
-	for _, e := range in.effects {
-		failures = append(failures, e.conflict)
-	}
-	return cluster.Join(failures)
-}
-
 // validate sends the changed objects of a plan as dry runs. A rejection is only a warning if something that happens first
 // may remove its cause.
 func (c *comparer) validate(ctx context.Context) error {
@@ -135,9 +149,7 @@ func (c *comparer) validate(ctx context.Context) error {
 			return nil
 		}
 		builtIn := scheme.Scheme.Recognizes(e.GVK())
-		switch result, err := c.dryRun(ctx, e, c.prepare(ctx, e, e.next)); {
-		case len(result.Conflicts) > 0 && !c.forces(e):
-			return conflictError(e, result.Conflicts)
+		switch _, err := c.dryRun(ctx, e, c.prepare(ctx, e, e.next)); {
 		case err == nil:
 		case cluster.IsNamespaceMissing(err) && c.spec.CreateNamespace, cluster.IsMissingPrerequisite(err) && prepares:
 		case cluster.IsDenied(err):

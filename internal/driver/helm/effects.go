@@ -8,7 +8,6 @@ import (
 	"helm.sh/helm/v4/pkg/kube"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
-	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
@@ -31,23 +30,26 @@ type effect struct {
 	foreign bool
 	// conflict is the error of an apply that does not force conflicts.
 	conflict error
+	// left marks an object that belongs to another release or Unit now, so that the step neither writes nor deletes it.
+	left bool
 }
 
 // A comparer finds the effects of an intent.
 type comparer struct {
 	*site
-	in     *intent
-	parser *parser
-	out    *transcript
+	in        *intent
+	parser    *parser
+	out       *transcript
+	neighbors *neighbors
 	// rolledBack is set while the Unit deploys a rollback, and force if it overrides conflicts with other field managers.
 	rolledBack, force bool
 }
 
-// effects compares the objects of the intent with the release and with the cluster.
-func (c *comparer) effects(ctx context.Context) ([]effect, error) {
+// findEffects compares the objects of the intent with the release and with the cluster, and sets its effects and conflicts.
+func (c *comparer) findEffects(ctx context.Context) error {
 	all, err := c.candidates()
 	if err != nil {
-		return nil, err
+		return err
 	}
 	if c.cluster != nil {
 		err = cluster.Each(ctx, all, func(e *effect) (err error) {
@@ -63,13 +65,21 @@ func (c *comparer) effects(ctx context.Context) ([]effect, error) {
 			e.compareManifests()
 		}
 	}
-	var effects []effect
+	c.in.effects, c.in.conflicts = nil, nil
+	var conflicts []error
 	for _, e := range all {
 		if e.Action != diff.None || e.After != nil && len(e.next.unknown) > 0 {
-			effects = append(effects, *e)
+			c.in.effects = append(c.in.effects, *e)
 		}
+		if e.left {
+			c.in.writer.left[e.Key()] = true
+		}
+		conflicts = append(conflicts, e.conflict)
 	}
-	return effects, err
+	if !c.in.idle() {
+		c.in.conflicts = cluster.Join(conflicts)
+	}
+	return err
 }
 
 // candidates lists every object that the step may touch.
@@ -153,8 +163,7 @@ func kept(o *unstructured.Unstructured) bool {
 func (c *comparer) compare(ctx context.Context, e *effect) error {
 	switch {
 	case e.next == nil:
-		c.compareRemoval(e)
-		return nil
+		return c.compareRemoval(e)
 	case e.next.hook != "":
 		if e.compareManifests(); e.live != nil && e.next.HasPolicy(manifest.BeforeCreation) {
 			e.Action = diff.Replace // the data in it is lost
@@ -168,31 +177,24 @@ func (c *comparer) compare(ctx context.Context, e *effect) error {
 	case e.shared && (e.IsNamespace() || !c.replacesDefinition(e)):
 		return nil
 	}
-	if e.foreign = e.stored == nil && !c.spec.owns(e.live); e.foreign && !e.shared && !c.spec.TakeOwnership {
-		return &driver.Error{Op: "deploy " + e.String(), Detail: "it exists and does not belong to " + c.spec.String(),
-			Fix: "remove it from its current owner, or set takeOwnership to true to adopt it"}
+	if err := c.checkOwner(e); err != nil || e.left {
+		return err
 	}
+	w := c.prepare(ctx, e, e.next)
 	if e.stored == nil || c.drifted(ctx, e) {
-		c.compareLive(ctx, e)
+		c.compareLive(ctx, e, w)
 	} else {
 		e.compareManifests()
+		c.findConflicts(ctx, e, w)
 	}
-	if e.Action != diff.None {
-		for _, ceded := range c.prepare(ctx, e, e.next).Ceded {
-			e.Notes = append(e.Notes, "left to a controller: "+ceded.String())
-		}
+	if e.Action == diff.None {
+		return ctx.Err()
+	}
+	for _, ceded := range w.Ceded {
+		e.Notes = append(e.Notes, "left to a controller: "+ceded.String())
+	}
+	if len(w.undone) > 0 {
+		e.Notes = append(e.Notes, "takes back: "+cluster.DescribeConflicts(w.undone))
 	}
 	return ctx.Err()
-}
-
-// compareRemoval follows Helm: an upgrade reads the resource policy from the live object and deletes whoever owns it now; an
-// uninstallation reads it from the manifest, and leaves the objects of others.
-func (c *comparer) compareRemoval(e *effect) {
-	switch {
-	case e.live == nil, !c.spec.owns(e.live) && (c.in.step == uninstall || e.stored == nil):
-	case c.in.step == uninstall:
-		e.remove(e.Before)
-	default:
-		e.remove(e.live)
-	}
 }

@@ -15,6 +15,7 @@ import (
 func (d *deployer) install(ctx context.Context, c *helmchart.Chart) (releaser.Releaser, error) {
 	a := newInstall(d.helm.config, d.spec, d.self)
 	a.Description, a.ForceConflicts, a.WaitOptions = d.description(), d.forcesConflicts(), []kube.WaitOption{kube.WithWaitContext(ctx)}
+	a.TakeOwnership = a.TakeOwnership || d.adopts()
 	if d.spec.CreateNamespace { // Helm would apply an existing one too, and so remove the labels that another release has set
 		namespace, err := d.cluster.Get(ctx, d.spec.namespaceID())
 		if err != nil {

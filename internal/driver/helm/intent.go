@@ -36,6 +36,8 @@ type intent struct {
 	rendering *rendering
 	writer    *writer
 	effects   []effect
+	// conflicts are those that would fail the step after it has begun, also for objects that it does not change.
+	conflicts error
 }
 
 // idle reports whether there is nothing for Helm to do.

@@ -39,7 +39,7 @@ func newOperation(d *Driver, u driver.Unit) *operation {
 // while its repository does not.
 func (o *operation) decide(ctx context.Context) (in *intent, err error) {
 	in = &intent{step: upgrade}
-	if in.values, err = o.loader.loadValues(ctx); err != nil {
+	if in.values, err = o.valuesToDeploy(ctx); err != nil {
 		return nil, err
 	}
 	o.redactStoredValues(in.values)
@@ -100,14 +100,14 @@ func (o *operation) preview(ctx context.Context, in *intent) (err error) {
 }
 
 // compare sets the effects of an intent whose objects are known.
-func (o *operation) compare(ctx context.Context, in *intent) (err error) {
-	in.writer = newWriter(o.site, in)
-	in.effects, err = o.comparer(in).effects(ctx)
-	return err
+func (o *operation) compare(ctx context.Context, in *intent) error {
+	in.writer = newWriter(o.site, in, o.unit.RolledBack)
+	return o.comparer(in).findEffects(ctx)
 }
 
 func (o *operation) comparer(in *intent) *comparer {
-	return &comparer{site: o.site, in: in, parser: o.parser, out: o.out, rolledBack: o.unit.RolledBack, force: o.forces()}
+	return &comparer{site: o.site, in: in, parser: o.parser, out: o.out, rolledBack: o.unit.RolledBack, force: o.forces(),
+		neighbors: &neighbors{site: o.site, parser: o.parser, queries: map[revisionQuery]history{}}}
 }
 
 // forces reports whether the Unit overrides conflicts with other field managers.

@@ -53,8 +53,8 @@ func (o *operation) plan(ctx context.Context) (driver.Plan, error) {
 	case err != nil:
 		return driver.Plan{}, err
 	case o.cluster != nil:
-		if err := in.conflicts(); err != nil {
-			return driver.Plan{}, err
+		if in.conflicts != nil {
+			return driver.Plan{}, in.conflicts
 		}
 		if err := o.comparer(in).validate(ctx); err != nil {
 			return driver.Plan{}, err

@@ -66,5 +66,5 @@ func (o *operation) prepare(ctx context.Context) (*intent, error) {
 			return nil, err
 		}
 	}
-	return in, in.conflicts()
+	return in, in.conflicts
 }

@@ -13,6 +13,7 @@ import (
 func (d *deployer) upgrade(ctx context.Context, c *helmchart.Chart) (releaser.Releaser, error) {
 	a := newUpgrade(d.helm.config, d.spec, d.self)
 	a.Description, a.ForceConflicts, a.WaitOptions = d.description(), d.forcesConflicts(), []kube.WaitOption{kube.WithWaitContext(ctx)}
+	a.TakeOwnership = a.TakeOwnership || d.adopts()
 	return a.Run(d.spec.ReleaseName, c, d.in.values.copy())
 }
 

@@ -26,8 +26,19 @@ type values struct {
 	secret, unknown []string
 }
 
+// inlineValues returns spec.values. They are not read as YAML: Helm's dialect takes strings such as 0189 and 3451e27 for numbers.
+func (l *loader) inlineValues() (inline tree, _ error) {
+	if l.spec.Values == nil {
+		return nil, nil
+	}
+	if err := json.Unmarshal(document.CanonicalJSON(l.spec.Values), &inline); err != nil {
+		return nil, driver.Invalid("/values", err.Error(), "")
+	}
+	return inline, nil
+}
+
 // loadValues merges the values files in order, then the inline values, then the secret values.
-func (l *loader) loadValues(ctx context.Context) (values, error) {
+func (l *loader) loadValues(ctx context.Context, inline tree) (values, error) {
 	v := values{tree: tree{}}
 	for i, name := range l.spec.ValuesFiles {
 		if err := l.mergeFile(ctx, &v, name); err != nil {
@@ -35,11 +46,7 @@ func (l *loader) loadValues(ctx context.Context) (values, error) {
 		}
 	}
 	if l.spec.Values != nil {
-		var inline tree // not read as YAML: Helm's dialect takes strings such as 0189 and 3451e27 for numbers
-		if err := json.Unmarshal(document.CanonicalJSON(l.spec.Values), &inline); err != nil {
-			return v, driver.Invalid("/values", err.Error(), "")
-		}
-		v.tree, v.unknown = chartloader.MergeMaps(v.tree, inline), expression.Placeholders(l.spec.Values)
+		v.tree, v.unknown = chartloader.MergeMaps(v.tree, runtime.DeepCopyJSON(inline)), expression.Placeholders(l.spec.Values)
 	}
 	for _, pointer := range l.unit.Unknown {
 		if below, ok := strings.CutPrefix(pointer, "/values/"); ok {

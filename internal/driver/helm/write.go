@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/managed"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
@@ -22,6 +23,11 @@ type writer struct {
 	arbiter *managed.Arbiter
 	// serverSide is set if Helm will use server-side apply. It keeps the method of a release, so those of Helm 3 do not.
 	serverSide bool
+	// restores is set if the step only repeats the deployed revision. It then inherits no fields: those that an earlier version of
+	// gitopsctr left behind are no drift, and go with the next change.
+	restores bool
+	// left are the objects that Helm must not see, because they belong to another release or Unit.
+	left map[manifest.Key]bool
 	// deployed and failed are the manifests of the deployed revision and of the failed ones.
 	deployed map[manifest.Key]object
 	failed   map[manifest.Key][]object
@@ -30,14 +36,15 @@ type writer struct {
 	next    []object
 }
 
-func newWriter(s *site, in *intent) *writer {
+func newWriter(s *site, in *intent, rolledBack bool) *writer {
 	var declared manifest.Objects
 	for _, b := range in.rendering.objects {
 		declared = append(declared, b.Object)
 	}
 	prunes := func(_ context.Context, live *unstructured.Unstructured) bool { return s.spec.owns(live) && !kept(live) }
 	revision := cmp.Or(in.target, s.history.last())
-	return &writer{arbiter: managed.NewArbiter(s.cluster, declared, prunes), next: in.rendering.objects,
+	return &writer{arbiter: managed.NewArbiter(s.cluster, declared, prunes, rolledBack), next: in.rendering.objects,
+		restores: in.step == restore, left: map[manifest.Key]bool{},
 		serverSide: in.step == install || revision.ApplyMethod == string(release.ApplyMethodServerSideApply),
 		deployed:   map[manifest.Key]object{}, failed: map[manifest.Key][]object{}, dropped: map[schema.GroupVersionKind]bool{}}
 }
@@ -65,6 +72,8 @@ type write struct {
 	original *unstructured.Unstructured
 	// inherits is set if the object may have fields of a failed revision or of an earlier field manager.
 	inherits bool
+	// undone are the manual edits that a rollback takes back.
+	undone []cluster.Conflict
 }
 
 // prepare returns the write of one of the release's own objects. It modifies body.
@@ -72,14 +81,17 @@ func (wr *writer) prepare(ctx context.Context, body, live *unstructured.Unstruct
 	var earlier []string
 	for _, entry := range managed.Entries(live) {
 		clientSide := entry.Manager == fieldManager && entry.Operation == metav1.ManagedFieldsOperationUpdate
-		if strings.HasPrefix(entry.Manager, managed.UnitPrefix) || clientSide && wr.serverSide {
+		byUnit := strings.HasPrefix(entry.Manager, managed.UnitPrefix)
+		if byUnit && !wr.restores || clientSide && wr.serverSide {
 			earlier = append(earlier, entry.Manager)
 		}
 	}
 	key := manifest.IDOf(live).Key()
 	w := write{body: body, takeover: managed.NewTakeover(fieldManager, earlier, body, live)}
-	w.inherits = len(earlier) > 0 || slices.ContainsFunc(wr.failed[key], func(b object) bool { return b.Content != wr.deployed[key].Content })
+	failedOtherwise := slices.ContainsFunc(wr.failed[key], func(b object) bool { return b.Content != wr.deployed[key].Content })
+	w.inherits = !wr.restores && (len(earlier) > 0 || failedOtherwise)
 	wr.arbiter.KeepReplicas(ctx, body, live, w.takeover)
+	w.undone = wr.arbiter.ReclaimEdits(ctx, body, live, &w.takeover)
 	w.Outcome = wr.arbiter.Settle(ctx, body, live, &w.takeover)
 	if !wr.serverSide {
 		w.original, w.takeover = wr.original(ctx, w, live), managed.Takeover{}
@@ -103,6 +115,7 @@ func (wr *writer) original(ctx context.Context, w write, live *unstructured.Unst
 	for _, ceded := range w.Ceded {
 		managed.RemoveField(original, managed.OwnedPath(live, ceded.Field))
 	}
+	managed.CopyAtomicFields(original, live, managed.FieldsOfOthers(live, []string{fieldManager}))
 	if !w.inherits {
 		return original
 	}

@@ -108,6 +108,16 @@ type Conflict struct{ Field, Manager string }
 
 func (c Conflict) String() string { return fmt.Sprintf("%s belongs to %q", c.Field, c.Manager) }
 
+// DescribeConflicts lists conflicts in a stable order.
+func DescribeConflicts(conflicts []Conflict) string {
+	texts := make([]string, len(conflicts))
+	for i, c := range conflicts {
+		texts[i] = c.String()
+	}
+	slices.Sort(texts)
+	return strings.Join(texts, ", ")
+}
+
 // Conflicts returns the conflicts of a failed apply, or nil for any other error.
 func Conflicts(err error) []Conflict {
 	details := statusOf(err).Details

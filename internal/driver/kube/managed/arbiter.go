@@ -18,11 +18,14 @@ import (
 type Arbiter struct {
 	cluster     *cluster.Cluster
 	autoscalers *autoscalers
+	rolledBack  bool
 }
 
 // NewArbiter returns the Arbiter of one deployment. declared are its objects, and prunes reports whether it deletes a live one.
-func NewArbiter(c *cluster.Cluster, declared manifest.Objects, prunes func(context.Context, *unstructured.Unstructured) bool) *Arbiter {
-	return &Arbiter{cluster: c, autoscalers: &autoscalers{cluster: c, declared: declared, prunes: prunes, namespaces: map[string]*scaleTargets{}}}
+// rolledBack is set if it deploys a rollback.
+func NewArbiter(c *cluster.Cluster, declared manifest.Objects, prunes func(context.Context, *unstructured.Unstructured) bool, rolledBack bool) *Arbiter {
+	return &Arbiter{cluster: c, rolledBack: rolledBack,
+		autoscalers: &autoscalers{cluster: c, declared: declared, prunes: prunes, namespaces: map[string]*scaleTargets{}}}
 }
 
 // An Outcome is the result of an apply.
@@ -73,13 +76,15 @@ func (a *Arbiter) Apply(ctx context.Context, body *unstructured.Unstructured, op
 }
 
 // Settle decides the conflicts of a manifest from the live object alone, for a write that Apply does not send. It removes the
-// ceded fields from body, and adds those of a controller that is gone to the takeover. The Outcome has no Object.
+// ceded fields from body, and adds those of a controller that is gone to the takeover. The Outcome has no Object,
+// and may list conflicts that the server would not report.
 func (a *Arbiter) Settle(ctx context.Context, body, live *unstructured.Unstructured, t *Takeover) (out Outcome) {
+	leaves := FieldsOfOthers(live, nil).Leaves()
 	for _, entry := range live.GetManagedFields() {
 		if entry.Manager == t.Manager || slices.Contains(t.From, entry.Manager) {
 			continue
 		}
-		Declared(body, FieldsOf(entry).Leaves()).Iterate(func(path fieldpath.Path) {
+		Declared(body, FieldsOf(entry).Intersection(leaves)).Iterate(func(path fieldpath.Path) {
 			c := cluster.Conflict{Field: path.String(), Manager: entry.Manager}
 			switch a.rule(ctx, body, live, c, path) {
 			case cede:
@@ -88,7 +93,7 @@ func (a *Arbiter) Settle(ctx context.Context, body, live *unstructured.Unstructu
 			case reclaim:
 				t.Fields = append(t.Fields, path.Copy())
 			case disputed:
-				if !Holds(FieldAt(live.Object, path), FieldAt(body.Object, path)) {
+				if !sameAt(body, live, path) && !t.Resolves(c) {
 					out.Conflicts = append(out.Conflicts, c)
 				}
 			}
@@ -124,7 +129,7 @@ func (a *Arbiter) rule(ctx context.Context, body, live *unstructured.Unstructure
 
 // isDeployer reports whether a field manager acts for a user, unlike a controller.
 func isDeployer(manager string) bool {
-	return strings.HasPrefix(manager, "kubectl") || strings.HasPrefix(manager, UnitPrefix) || slices.Contains(Tools, manager)
+	return isKubectl(manager) || strings.HasPrefix(manager, UnitPrefix) || slices.Contains(Tools, manager)
 }
 
 // isPlaceholder reports whether a manifest leaves a CA bundle, or a key of a Secret or ConfigMap, for a controller to fill in.

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 	"sigs.k8s.io/structured-merge-diff/v6/value"
 )
@@ -27,6 +28,18 @@ func RemoveField(o *unstructured.Unstructured, path fieldpath.Path) {
 	if name := path[len(path)-1].FieldName; name != nil {
 		delete(parent, *name)
 	}
+}
+
+// CopyAtomicFields gives the atomic maps of a manifest, such as selectors, their live values. With that manifest as its original, a
+// client-side apply removes the keys that others have added, as a server-side apply does.
+func CopyAtomicFields(original, live *unstructured.Unstructured, fields *fieldpath.Set) {
+	Declared(original, fields.Intersection(FieldsOfOthers(live, nil).Leaves())).Iterate(func(path fieldpath.Path) {
+		parent, _ := FieldAt(original.Object, path[:len(path)-1]).(map[string]any)
+		atomic, isMap := FieldAt(live.Object, path).(map[string]any)
+		if name := path[len(path)-1].FieldName; name != nil && isMap {
+			parent[*name] = runtime.DeepCopyJSON(atomic)
+		}
+	})
 }
 
 // FieldAt returns the value at a path, or nil.

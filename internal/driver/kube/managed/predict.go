@@ -8,73 +8,152 @@ import (
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 )
 
-// Predict returns the result of a forced apply without a dry run, for credentials that can only read. It does not predict removals.
+// Predict returns the result of a forced apply without a dry run, for credentials that can only read. It does not predict the
+// removal of fields that the manifest no longer sets.
 //
 // The server and admission webhooks rewrite some values, such as quantities and images. applied are the fields that have the
 // manifest's value in such a form: the deployer has set them, and still owns them. Whoever changes a field becomes its owner.
 func Predict(body, live *unstructured.Unstructured, applied *fieldpath.Set) *unstructured.Unstructured {
 	after := live.DeepCopy()
-	overlay(after.Object, body.DeepCopy().Object, applied, FieldsOfOthers(live, nil))
+	rootOf(body.DeepCopy(), live, applied).overlay(after.Object)
 	return after
 }
 
-// overlay merges a manifest's value into the live one, whose maps it modifies. all are the fields of every manager, which show
-// the keys of lists.
-func overlay(live, wanted any, own, all *fieldpath.Set) any {
-	below := func(e fieldpath.PathElement, live, wanted any) any {
-		emptied := reflect.DeepEqual(live, map[string]any{}) // a struct keeps its owner when its last field is removed
-		if Holds(live, wanted) || own.Members.Has(e) && all.WithPrefix(e).Empty() && !emptied {
-			return live
-		}
-		return overlay(live, wanted, own.WithPrefix(e), all.WithPrefix(e))
+// Matches reports whether an apply of a manifest would change none of the fields that it sets. The server rewrites some values, so
+// false proves nothing.
+func Matches(body, live *unstructured.Unstructured) bool {
+	return rootOf(body, live, fieldpath.NewSet()).matches(live.Object)
+}
+
+// Contains reports whether a live value has everything that a part of a manifest sets, apart from empty values. Unlike Matches, it
+// accepts additions everywhere.
+func Contains(live, wanted any) bool {
+	return part{written: wanted, own: fieldpath.NewSet(), all: fieldpath.NewSet()}.matches(live)
+}
+
+// A part is a value in a manifest, with the facts that its comparison with the live value needs.
+type part struct {
+	// written is the value in the manifest. stored is its form in the server, or nil if the server drops it.
+	written, stored any
+	// own and all are the fields below it that the deployer and that any manager owns. They also show the keys of lists.
+	own, all *fieldpath.Set
+	// applied is set if the deployer owns the value as a whole.
+	applied bool
+	// atomic is set in a value that an apply replaces as a whole, such as a selector. An added key is then a difference.
+	atomic bool
+}
+
+func rootOf(body, live *unstructured.Unstructured, applied *fieldpath.Set) part {
+	return part{written: body.Object, stored: storedForm(body), own: applied, all: FieldsOfOthers(live, nil)}
+}
+
+func (p part) child(e fieldpath.PathElement, written, stored any) part {
+	c := part{written: written, stored: stored, own: p.own.WithPrefix(e), all: p.all.WithPrefix(e), atomic: p.atomic}
+	if c.all.Empty() {
+		c.applied = p.own.Members.Has(e)
+		c.atomic = c.atomic || p.all.Members.Has(e)
 	}
-	switch wanted := wanted.(type) {
+	return c
+}
+
+func (p part) field(name string, written any) part {
+	stored, _ := p.stored.(map[string]any)
+	return p.child(fieldpath.PathElement{FieldName: &name}, written, stored[name])
+}
+
+// item also returns the path element that names the item, which is empty if no manager owns it.
+func (p part) item(index int, written any) (part, fieldpath.PathElement) {
+	var stored any
+	if items, _ := p.stored.([]any); index < len(items) {
+		stored = items[index]
+	}
+	e, _ := elementOf(p.all, written)
+	return p.child(e, written, stored), e
+}
+
+// matches reports whether the live value is the part's, apart from defaults and the fields of others.
+func (p part) matches(live any) bool {
+	switch written := p.written.(type) {
+	case nil:
+		return true
+	case map[string]any:
+		return p.matchesFields(written, live)
+	case []any:
+		items, _ := live.([]any)
+		if len(items) != len(written) {
+			return false
+		}
+		for i := range written {
+			if item, _ := p.item(i, written[i]); !item.matches(items[i]) {
+				return false
+			}
+		}
+		return true
+	}
+	if live == nil {
+		return p.stored == nil && reflect.ValueOf(p.written).IsZero()
+	}
+	return live == p.written || reflect.DeepEqual(live, p.stored)
+}
+
+func (p part) matchesFields(written map[string]any, live any) bool {
+	if live == nil && p.stored != nil {
+		return false
+	}
+	fields, _ := live.(map[string]any)
+	for name, value := range written {
+		if !p.field(name, value).matches(fields[name]) {
+			return false
+		}
+	}
+	if !p.atomic {
+		return true
+	}
+	stored, _ := p.stored.(map[string]any)
+	for name, value := range fields {
+		added := written[name] == nil && stored[name] == nil && value != nil
+		if added && !isDefault(name, value) {
+			return false
+		}
+	}
+	return true
+}
+
+// overlay merges the part into the live value, whose maps it modifies.
+func (p part) overlay(live any) any {
+	emptied := reflect.DeepEqual(live, map[string]any{}) // a struct keeps its owner when its last field is removed
+	if p.applied && !emptied || p.matches(live) {
+		return live
+	}
+	if p.atomic {
+		return p.written
+	}
+	switch written := p.written.(type) {
 	case map[string]any:
 		fields, _ := live.(map[string]any)
 		if fields == nil {
-			return wanted
+			return written
 		}
-		for name := range wanted {
-			if value := below(fieldpath.PathElement{FieldName: &name}, fields[name], wanted[name]); value != nil {
+		for name := range written {
+			if value := p.field(name, written[name]).overlay(fields[name]); value != nil {
 				fields[name] = value
 			}
 		}
 		return fields
 	case []any:
-		if all.Empty() { // the list is atomic
-			return wanted
+		if p.all.Empty() { // its keys are unknown
+			return written
 		}
 		items, _ := live.([]any)
-		for _, item := range wanted {
-			e, _ := elementOf(all, item)
-			if i := slices.IndexFunc(items, func(other any) bool { return selects(e, other) }); i >= 0 {
-				items[i] = below(e, items[i], item)
+		for i := range written {
+			item, e := p.item(i, written[i])
+			if at := slices.IndexFunc(items, func(other any) bool { return selects(e, other) }); at >= 0 {
+				items[at] = item.overlay(items[at])
 			} else {
-				items = append(items, item)
+				items = append(items, written[i])
 			}
 		}
 		return items
 	}
-	return wanted
-}
-
-// Holds reports whether a live value has everything that a manifest sets. The server drops empty values. It also rewrites
-// some, such as quantities, so false proves nothing.
-func Holds(live, wanted any) bool {
-	switch wanted := wanted.(type) {
-	case nil:
-		return true
-	case map[string]any:
-		fields, _ := live.(map[string]any)
-		for key, value := range wanted {
-			if !Holds(fields[key], value) {
-				return false
-			}
-		}
-		return true
-	case []any:
-		items, _ := live.([]any)
-		return slices.EqualFunc(items, wanted, Holds)
-	}
-	return live == wanted || live == nil && reflect.ValueOf(wanted).IsZero()
+	return p.written
 }

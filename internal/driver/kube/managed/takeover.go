@@ -73,6 +73,11 @@ func (t Takeover) Owned(live metav1.Object) *fieldpath.Set {
 	return Fields(live, append([]string{t.Manager}, t.From...)...)
 }
 
+// includes reports whether an entry is that of the manager or of a previous deployer.
+func (t Takeover) includes(entry metav1.ManagedFieldsEntry) bool {
+	return entry.Subresource == "" && (entry.Manager == t.Manager || slices.Contains(t.From, entry.Manager))
+}
+
 // Resolves reports whether the takeover ends a conflict.
 func (t Takeover) Resolves(c cluster.Conflict) bool {
 	return slices.Contains(t.From, c.Manager) || slices.ContainsFunc(t.Fields, func(p fieldpath.Path) bool { return p.String() == c.Field })
@@ -146,7 +151,7 @@ func (t Takeover) transfer(live *unstructured.Unstructured) ([]metav1.ManagedFie
 	fields := taken
 	own := metav1.ManagedFieldsEntry{Manager: t.Manager, Operation: metav1.ManagedFieldsOperationApply, APIVersion: live.GetAPIVersion()}
 	for _, entry := range live.GetManagedFields() {
-		if entry.Subresource == "" && (entry.Manager == t.Manager || slices.Contains(t.From, entry.Manager)) {
+		if t.includes(entry) {
 			fields, own.Time = fields.Union(FieldsOf(entry)), entry.Time
 			continue
 		}

@@ -76,11 +76,7 @@ func (a *applier) applyAll(ctx context.Context, writes []*write, v *previewer) e
 			continue
 		}
 		for _, w := range batch {
-			defined := w.object
-			if w.left {
-				defined.Content = w.live
-			}
-			if err := a.waiter.awaitServed(ctx, defined); err != nil {
+			if err := a.cluster.AwaitType(ctx, w.ID, a.waiter.timeout); err != nil {
 				return err
 			}
 		}

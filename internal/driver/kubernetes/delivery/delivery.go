@@ -135,7 +135,7 @@ func (d *Delivery) connect(ctx context.Context) (err error) {
 	c, manager := d.cluster, d.peers.manager
 	d.history = &history{cluster: c, identity: identity, owned: map[manifest.Key]record{}, markers: map[marker]bool{}}
 	d.waiter = &waiter{cluster: c, timeout: d.spec.Delivery.Timeout(), out: d.out}
-	conflicts := managed.NewArbiter(c, d.payload.objects, d.prunes)
+	conflicts := managed.NewArbiter(c, d.payload.objects, d.prunes, d.unit.RolledBack)
 	d.previewer = &previewer{cluster: c, spec: d.spec, manager: manager, rolledBack: d.unit.RolledBack, arbiter: conflicts,
 		payload: d.payload, history: d.history, peers: d.peers, out: d.out}
 	d.applier = &applier{cluster: c, spec: d.spec, manager: manager, arbiter: conflicts, waiter: d.waiter, out: d.out,

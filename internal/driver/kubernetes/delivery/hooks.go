@@ -115,7 +115,7 @@ func (r *hookRunner) runHook(ctx context.Context, h hookRun) error {
 	r.out.changed(h.Resource())
 	switch {
 	case h.IsCRD():
-		return r.waiter.awaitServed(ctx, h.object)
+		return r.cluster.AwaitType(ctx, h.ID, r.waiter.timeout)
 	case !runsToCompletion(h.ID):
 		return nil
 	}

@@ -85,6 +85,7 @@ func (v *previewer) previewUpdate(ctx context.Context, w *write, p purpose) erro
 	w.takeover = v.planTakeover(ctx, w.object, w.live)
 	w.object.Content = w.object.Content.DeepCopy()
 	v.arbiter.KeepReplicas(ctx, w.object.Content, w.live, w.takeover)
+	undone := v.arbiter.ReclaimEdits(ctx, w.object.Body(), w.live, &w.takeover)
 	result, err := v.dryRunUpdate(ctx, w, p)
 	if w.IsCRD() && v.shareDefinition(w, result) {
 		result, err = v.dryRunUpdate(ctx, w, p)
@@ -107,12 +108,15 @@ func (v *previewer) previewUpdate(ctx context.Context, w *write, p purpose) erro
 		w.Notes = append(w.Notes, "adopted from "+strings.Join(w.takeover.From, ", "))
 	}
 	if len(result.Ceded) > 0 {
-		w.Notes = append(w.Notes, "left to a controller: "+describeConflicts(result.Ceded))
+		w.Notes = append(w.Notes, "left to a controller: "+cluster.DescribeConflicts(result.Ceded))
+	}
+	if len(undone) > 0 {
+		w.Notes = append(w.Notes, "takes back: "+cluster.DescribeConflicts(undone))
 	}
 	switch {
 	case len(conflicts) == 0:
 	case w.force || v.spec.Delivery.ForceConflicts:
-		w.Notes = append(w.Notes, "forced: "+describeConflicts(conflicts))
+		w.Notes = append(w.Notes, "forced: "+cluster.DescribeConflicts(conflicts))
 	default:
 		w.conflict = conflictError(w.ID, conflicts)
 	}
@@ -179,17 +183,8 @@ func applyError(spec *config.Spec, id manifest.ID, err error) error {
 }
 
 func conflictError(id manifest.ID, conflicts []cluster.Conflict) *driver.Error {
-	return &driver.Error{Op: "apply " + id.String(), Detail: "conflict with another field manager: " + describeConflicts(conflicts),
+	return &driver.Error{Op: "apply " + id.String(), Detail: "conflict with another field manager: " + cluster.DescribeConflicts(conflicts),
 		Fix: "remove the fields from the manifest, or take them back with gitopsctr reconcile --reapply or delivery.forceConflicts"}
-}
-
-func describeConflicts(conflicts []cluster.Conflict) string {
-	texts := make([]string, len(conflicts))
-	for i, c := range conflicts {
-		texts[i] = c.String()
-	}
-	slices.Sort(texts)
-	return strings.Join(texts, ", ")
 }
 
 func terminating(o metav1.Object) bool { return o.GetDeletionTimestamp() != nil }

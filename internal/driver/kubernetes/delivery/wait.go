@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"time"
 
 	"golang.org/x/sync/errgroup"
@@ -134,19 +133,4 @@ func (w *waiter) awaitGone(ctx context.Context, deleted *unstructured.Unstructur
 	return w.await(ctx, goal{id: id, name: "the deletion of " + id.String(), timeout: timeout,
 		reached: func(live *unstructured.Unstructured) bool { return live == nil || live.GetUID() != deleted.GetUID() },
 		fix:     "check the controllers of its finalizers, and run again once it is gone"})
-}
-
-// awaitServed waits until all versions of a CustomResourceDefinition can be used.
-func (w *waiter) awaitServed(ctx context.Context, crd manifest.Object) error {
-	kind := manifest.DefinedKind(crd.Content)
-	served := func() bool {
-		return !slices.ContainsFunc(manifest.ServedVersions(crd.Content), func(version string) bool {
-			_, err := w.cluster.Resource(manifest.ID{APIVersion: kind.Group + "/" + version, Kind: kind.Kind})
-			return err != nil
-		})
-	}
-	return w.await(ctx, goal{id: crd.ID, name: crd.String() + " to be served", timeout: w.timeout, failed: failed,
-		reached: func(live *unstructured.Unstructured) bool {
-			return conditionMet(live, "Established", "True") && (served() || w.cluster.Discover() == nil && served())
-		}})
 }

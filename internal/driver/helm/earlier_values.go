@@ -1,0 +1,62 @@
+package helm
+
+import (
+	"bytes"
+	"context"
+	"reflect"
+	"slices"
+
+	chartloader "helm.sh/helm/v4/pkg/chart/v2/loader"
+	release "helm.sh/helm/v4/pkg/release/v1"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
+)
+
+// valuesToDeploy returns the Unit's values.
+//
+// Earlier versions of gitopsctr read inline values in Helm's YAML dialect, which takes strings such as "012345678901" for numbers.
+// A document that was deployed in this way keeps those values, in drift checks, repairs and rollbacks. The correction arrives with
+// the Unit's next change, where it is planned and reviewed.
+func (o *operation) valuesToDeploy(ctx context.Context) (values, error) {
+	inline, err := o.loader.inlineValues()
+	if err != nil {
+		return values{}, err
+	}
+	present, err := o.loader.loadValues(ctx, inline)
+	if err != nil || len(inline) == 0 || len(present.unknown) > 0 {
+		return present, err
+	}
+	asYAML, err := chartloader.LoadValues(bytes.NewReader(document.EncodeYAML(o.spec.Values)))
+	readable := err == nil
+	if !readable || reflect.DeepEqual(inline, asYAML) {
+		return present, nil
+	}
+	unchanged := o.unit.PreviousSpec != nil && document.Equal(o.unit.PreviousSpec(ctx), o.unit.Spec)
+	if !unchanged && !o.unit.RolledBack {
+		return present, nil
+	}
+	earlier, err := o.loader.loadValues(ctx, asYAML)
+	if err != nil {
+		return values{}, err
+	}
+	earlierAt, presentAt := o.history.indexOf(earlier), o.history.indexOf(present)
+	switch {
+	case earlierAt < 0:
+		return present, nil
+	case presentAt < 0, unchanged && earlierAt < presentAt:
+		return earlier, nil
+	}
+	return present, nil
+}
+
+// indexOf returns the newest revision that gitopsctr deployed with these values, or -1. Secrets may have changed since.
+func (h history) indexOf(v values) int {
+	return slices.IndexFunc(h, func(revision *release.Release) bool {
+		then := values{tree: v.copy()}
+		for _, pointer := range v.secret {
+			setAt(then.tree, pointer, manifest.ValueAt(revision.Config, pointer))
+		}
+		return chartOf(revision) != "" && then.equal(revision.Config)
+	})
+}

@@ -1,0 +1,107 @@
+package helm
+
+import (
+	"slices"
+	"strings"
+	"sync"
+
+	status "helm.sh/helm/v4/pkg/release/common"
+	release "helm.sh/helm/v4/pkg/release/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/managed"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
+)
+
+// A releaseName identifies a release in its cluster.
+type releaseName struct{ namespace, name string }
+
+func (r releaseName) String() string { return "the release " + r.namespace + "/" + r.name }
+
+// otherRelease returns the release that an object's annotations name, unless that is the spec's or there is none.
+func (s spec) otherRelease(live *unstructured.Unstructured) (other releaseName, found bool) {
+	annotations := live.GetAnnotations()
+	other = releaseName{annotations[namespaceAnnotation], annotations[releaseAnnotation]}
+	return other, other.name != "" && other.namespace != "" && other != releaseName{s.Namespace, s.ReleaseName}
+}
+
+// newOwner describes the release or KubernetesManifests Unit that has taken an object over, or returns "".
+func (s spec) newOwner(live *unstructured.Unstructured) string {
+	if other, found := s.otherRelease(live); found {
+		return other.String()
+	}
+	if s.owns(live) {
+		return ""
+	}
+	for _, manager := range managed.Appliers(live) {
+		if strings.HasPrefix(manager, managed.UnitPrefix) {
+			return manager
+		}
+	}
+	return ""
+}
+
+// neighbors answers which other releases have an object. The annotations of an object name only the release that wrote it last, so
+// the answers come from Helm's records. It is safe for concurrent use.
+type neighbors struct {
+	*site
+	parser *parser
+
+	mu      sync.Mutex
+	queries map[revisionQuery]history
+}
+
+// A revisionQuery selects the revisions in a namespace. Its other fields are optional.
+type revisionQuery struct {
+	releaseName
+	status status.Status
+}
+
+// stillHas reports whether a release has an object in its deployed revision or in a later one. A release whose records these
+// credentials cannot read is assumed to have it.
+func (n *neighbors) stillHas(other releaseName, id manifest.ID) (bool, error) {
+	revisions, err := n.revisions(revisionQuery{releaseName: other})
+	if cluster.IsDenied(err) {
+		return true, nil
+	}
+	return slices.ContainsFunc(revisions.live(), func(r *release.Release) bool { return n.has(r, id) }), err
+}
+
+// heir returns another release of the namespace that has an object, or nil. A rollback may undo a move, and the other release
+// may be rolled back later, so its earlier revisions count too.
+func (n *neighbors) heir(id manifest.ID, rolledBack bool) (*releaseName, error) {
+	query := revisionQuery{releaseName: releaseName{namespace: n.spec.Namespace}}
+	if !rolledBack {
+		query.status = status.StatusDeployed
+	}
+	revisions, err := n.revisions(query)
+	for _, revision := range revisions {
+		if revision.Name != n.spec.ReleaseName && n.has(revision, id) {
+			return &releaseName{revision.Namespace, revision.Name}, nil
+		}
+	}
+	return nil, err
+}
+
+func (n *neighbors) revisions(query revisionQuery) (history, error) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if revisions, known := n.queries[query]; known {
+		return revisions, nil
+	}
+	revisions, err := n.helm.query(query)
+	if err != nil {
+		return nil, cluster.Error("read the releases in "+query.namespace, err)
+	}
+	n.queries[query] = revisions
+	return revisions, nil
+}
+
+func (n *neighbors) has(revision *release.Release, id manifest.ID) bool {
+	if !strings.Contains(revision.Manifest, id.Name) { // saves parsing most revisions
+		return false
+	}
+	objects, _ := n.parser.parse(revision.Manifest) // a damaged revision fails its own Unit
+	return slices.ContainsFunc(objects, func(b manifest.Object) bool { return n.cluster.Place(b.ID, revision.Namespace).Key() == id.Key() })
+}

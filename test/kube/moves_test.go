@@ -1,0 +1,98 @@
+package kube
+
+import (
+	"path/filepath"
+	"testing"
+
+	"k8s.io/apimachinery/pkg/types"
+)
+
+// setDB writes the Unit "db" of the subject's kind, which adopts the objects that it declares.
+func (s *subject) setDB(manifests string) {
+	manifests += configMap("db", "")
+	if s.kind == manifestsKind {
+		s.plain("db", manifests, delivery(""))
+		return
+	}
+	s.write("db/Chart.yaml", "apiVersion: v2\nname: db\nversion: 1.0.0\n")
+	s.write("db/templates/all.yaml", manifests)
+	s.helmUnit("db", "source: {path: db}, releaseName: db, namespace: NS, cluster: {kubeContext: admin}, deletionPolicy: delete, takeOwnership: true")
+}
+
+// wantSame checks that a ConfigMap has not been deleted.
+func (c *cluster) wantSame(name string, uid types.UID) {
+	c.t.Helper()
+	if got := c.uids(configMaps)[name]; got != uid {
+		c.t.Fatalf("ConfigMap %s: want the UID %q, got %q", name, uid, got)
+	}
+}
+
+func TestMovedObjectsStay(t *testing.T) {
+	forEachKind(t, func(_ *testing.T, s *subject) {
+		byUpgrade, byRollback, byTeardown := configMap("upgrade", "x: one"), configMap("rollback", "x: one"), configMap("teardown", "x: one")
+		s.deploy(byTeardown)
+		first := s.desiredRevision()
+		s.deploy(byUpgrade + byRollback + byTeardown)
+		uids := s.uids(configMaps)
+		s.setDB(byUpgrade + byRollback + byTeardown)
+		s.converge(0)
+		s.verify(0)
+
+		s.set(byRollback+byTeardown, noWait)
+		s.contains(s.reviewed(), "# ConfigMap NS/upgrade: move (it stays, since")
+		s.wantSame("upgrade", uids["upgrade"])
+
+		rollback := []string{"rollback", "--environment", "dev", "--unit", "app", "--to-desired-revision", first, "--reason", "broken"}
+		s.contains(s.run(0, append(rollback, "--plan")...), "# ConfigMap NS/rollback: move (it stays, since")
+		s.run(0, append(rollback, "--yes")...)
+		s.run(0, "converge", "--environment", "dev", "--authored=false", "--yes")
+		s.wantSame("rollback", uids["rollback"])
+
+		s.run(0, "lift-hold", "--environment", "dev")
+		s.drop("app")
+		s.contains(s.reviewed(), "# ConfigMap NS/teardown: move (it stays, since")
+		for name, uid := range uids {
+			s.wantSame(name, uid)
+		}
+
+		s.setDB(byTeardown) // the new owner deletes them
+		s.converge(0)
+		s.wantOnly(configMaps, "db", "teardown")
+	})
+}
+
+// Both Units are rolled back to before the move, in either order.
+func TestRollbackOfAMove(t *testing.T) {
+	forEachKind(t, func(_ *testing.T, s *subject) {
+		app, data := configMap("app", ""), configMap("data", "x: one")
+		s.setDB("")
+		s.deploy(app + data)
+		before, uid := s.desiredRevision(), s.uids(configMaps)["data"]
+		s.setDB(data)
+		s.converge(0)
+		s.deploy(app)
+
+		s.rollBack(before)
+		s.wantSame("data", uid)
+		s.run(0, "lift-hold", "--environment", "dev")
+		s.setDB("")
+		s.deploy(app + configMap("data", "x: two"))
+		s.wantSame("data", uid)
+		s.contains(s.value("data", "x"), "two")
+	})
+}
+
+func TestReleaseLeavesObjectsToManifests(t *testing.T) {
+	r := newRepository(t)
+	r.shopChart(configMap("app", "") + configMap("data", "x: one"))
+	r.helm("install", "shop", filepath.Join(r.dir, "chart"))
+	uid := r.uids(configMaps)["data"]
+	r.plain("db", configMap("data", "x: two"), direct)
+	r.converge(0)
+	r.shop("")
+	r.contains(r.converge(0), "ConfigMap NS/data stays as it is, since gitopsctr-dev-db has taken it over")
+	r.shopChart(configMap("app", ""))
+	r.converge(0)
+	r.wantSame("data", uid)
+	r.contains(r.value("data", "x"), "two")
+}
