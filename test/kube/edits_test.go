@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 )
 
 var (
@@ -87,6 +89,25 @@ func TestRollbackTakesBackManualEdits(t *testing.T) {
 		s.wantWeb("one", 2)
 		s.contains(fmt.Sprint(s.get(deployments, "web").GetLabels()), "incident:open")
 	})
+}
+
+func TestPlanOfAGatedRollbackTakesBackManualEdits(t *testing.T) {
+	r := newRepository(t)
+	r.shopChart(tagged("app"))
+	r.shop("values: {tag: one}")
+	r.converge(0)
+	good := r.desiredRevision()
+	r.shop("values: {tag: two}")
+	r.converge(0)
+	r.write("deployment/environments/dev/environment.yaml", "apiVersion: gitopsctr.io/v1\nkind: Environment\nmetadata: {name: dev}\nspec: {changeGate: pullRequest}\n")
+	r.push()
+	r.edit(configMaps, "app", `{"data": {"x": "edited"}}`)
+
+	r.run(0, "rollback", "--environment", "dev", "--to-desired-revision", good, "--reason", "broken", "--candidate-ref", "proposed", "--yes")
+	r.contains(r.run(0, "plan", "--environment", "dev", "--candidate", "proposed"), `takes back: .data.x belongs to "kubectl-edit"`)
+	gittest.Run(t, r.remote, "update-ref", "refs/heads/gitopsctr/desired/dev", "proposed")
+	r.run(0, "converge", "--environment", "dev", "--authored=false", "--yes")
+	r.contains(r.value("app", "x"), "one")
 }
 
 func TestRollbackKeepsTheFieldsOfAnotherDeployer(t *testing.T) {

@@ -82,6 +82,20 @@ func TestRollbackOfAMove(t *testing.T) {
 	})
 }
 
+func TestManifestsLeaveAdoptedObjects(t *testing.T) {
+	forEachKind(t, func(_ *testing.T, s *subject) {
+		app, old, data := configMap("app", ""), configMap("old", ""), configMap("data", "x: one")
+		s.plain("old", old+data, direct)
+		s.deploy(app)
+		uid := s.uids(configMaps)["data"]
+		s.set(app+data, takingOver)
+		s.converge(0)
+		s.plain("old", old, direct)
+		s.converge(0)
+		s.wantSame("data", uid)
+	})
+}
+
 func TestReleaseLeavesObjectsToManifests(t *testing.T) {
 	r := newRepository(t)
 	r.shopChart(configMap("app", "") + configMap("data", "x: one"))

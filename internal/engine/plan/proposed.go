@@ -5,9 +5,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/gate"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
@@ -26,6 +28,8 @@ type proposal struct {
 	// unverified is set if the candidate claims to approve later levels, but they cannot be planned.
 	unverified bool
 	problems   []report.Problem
+	// restored are the Units that the candidate rolls back.
+	restored []string
 }
 
 // propose selects an existing candidate to plan. It must be based on the desired head.
@@ -74,7 +78,15 @@ func (p *planning) startFrom(ctx context.Context, commit *gitstate.Snapshot) err
 	p.known.next = next
 	p.known.candidate = desired.Proposed(p.view.State, next, inspect.Causes)
 	p.proposed = &proposal{candidate: p.known.candidate}
+	if rollback, ok := publish.ParseRollback(commit.Message()); ok {
+		p.proposed.restored = rollback.Materialized
+	}
 	return nil
+}
+
+// restores reports whether the plan previews a rollback of a Unit, before it is published or in its pull request.
+func (p *planning) restores(name string) bool {
+	return slices.Contains(p.request.RolledBack, name) || p.proposed != nil && slices.Contains(p.proposed.restored, name)
 }
 
 // followChain switches to the documents that the candidate approves, as the converge after its merge will. The approval is

@@ -76,7 +76,7 @@ func (p *planning) newTask(ctx context.Context, name string) (runner.Task, error
 	next := *p.view
 	next.State = p.known.next
 	t, err := p.svc.Drivers.Runner.NewTask(ctx, &next, report.Plan, name)
-	t.Preview = &runner.Preview{Published: p.view.State, RolledBack: slices.Contains(p.request.RolledBack, name)}
+	t.Preview = &runner.Preview{Published: p.view.State, RolledBack: p.restores(name)}
 	if current := p.view.State.Unit(name); current != nil && current.Blob == t.Unit.Blob {
 		t.Preview.RolledBack = p.view.RolledBack(name)
 	}

@@ -10,6 +10,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/managed"
@@ -148,8 +149,28 @@ func (pr *pruner) otherDeployer(o metav1.Object) string {
 			return manager
 		}
 	}
+	if adoptedByHelm(o, pr.manager) {
+		return "helm"
+	}
 	return ""
 }
+
+// adoptedByHelm reports whether a release that uses client-side apply has adopted an object after the manager's last apply. An
+// object that came from a release may still have its annotations.
+func adoptedByHelm(o metav1.Object, manager string) bool {
+	var adopted, applied *metav1.Time
+	for _, entry := range managed.Entries(o) {
+		switch {
+		case entry.Manager == manager:
+			applied = entry.Time
+		case entry.Manager == "helm" && managed.FieldsOf(entry).Has(releaseAnnotationPath):
+			adopted = entry.Time
+		}
+	}
+	return adopted != nil && !adopted.Before(applied)
+}
+
+var releaseAnnotationPath = fieldpath.MakePathOrDie("metadata", "annotations", "meta.helm.sh/release-name")
 
 // contains reports whether deleting a Namespace or CRD deletes an object.
 func contains(container *unstructured.Unstructured, key manifest.Key) bool {
