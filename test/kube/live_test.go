@@ -139,7 +139,7 @@ func TestManualEdit(t *testing.T) {
 	forEachKind(t, func(t *testing.T, s *subject) {
 		things := schema.GroupVersionResource{Group: s.fill("NS.example.test"), Version: "v1", Resource: "things"}
 		s.kubectlApply(thingCRD("extra", "v1"))
-		eventually(t, "the type Thing", func() bool { return second(s.resource(things).List(t.Context(), metav1.ListOptions{})) == nil })
+		s.awaitThing()
 		manifests := func(tag string) string { return web(tag, "replicas: 3", "") + thing("a", "v1", "size: 1") }
 		s.deploy(manifests("one"))
 		s.scale("kubectl", 1)

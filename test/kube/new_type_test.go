@@ -7,8 +7,12 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"k8s.io/apimachinery/pkg/runtime/schema"
+
+	kubecluster "github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
 // A laggingDiscovery lists the types from before a definition was applied, for a number of requests after that. A real server does
@@ -49,6 +53,15 @@ func (l *laggingDiscovery) staleResponse(r *http.Request) *httptest.ResponseReco
 		l.next.ServeHTTP(l.types, r)
 	}
 	return l.types
+}
+
+// awaitThing waits for a definition that the test has applied itself.
+func (c *cluster) awaitThing() {
+	c.t.Helper()
+	access, err := (&kubecluster.Connector{Env: c.options.Env, Mask: c.options.Mask}).Connect("admin", "")
+	check(c.t, err)
+	crd := manifest.ID{APIVersion: "apiextensions.k8s.io/v1", Kind: "CustomResourceDefinition", Name: c.fill("things.NS.example.test")}
+	check(c.t, access.AwaitType(c.t.Context(), crd, 5*time.Minute))
 }
 
 func TestNewTypeIsListedLate(t *testing.T) {

@@ -154,12 +154,12 @@ func (l *lifecycle) checkingDrift(all stages) stages {
 	all[0] = func() {
 		install()
 		l.verify(0)
-		l.kubectlApply(doc("apiVersion: rbac.authorization.k8s.io/v1\nkind: ClusterRole\nmetadata: {name: read-all}\n"+
+		l.kubectlApply(doc("apiVersion: rbac.authorization.k8s.io/v1\nkind: ClusterRole\nmetadata: {name: NS}\n"+
 			"rules: [{apiGroups: ['*'], resources: ['*'], verbs: [get]}]") +
-			doc("apiVersion: rbac.authorization.k8s.io/v1\nkind: ClusterRoleBinding\nmetadata: {name: read-all}\n"+
-				"roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: read-all}\nsubjects: [{kind: User, name: reader}]"))
+			doc("apiVersion: rbac.authorization.k8s.io/v1\nkind: ClusterRoleBinding\nmetadata: {name: NS}\n"+
+				"roleRef: {apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: NS}\nsubjects: [{kind: User, name: reader}]"))
 		l.asReader().verify(0)
-		l.tool("kubectl", "", "delete", "clusterrole,clusterrolebinding", "read-all")
+		l.tool("kubectl", "", "delete", "clusterrole,clusterrolebinding", l.namespace)
 	}
 	return all
 }
