@@ -43,6 +43,8 @@ jobs:
               need_newest opentofu
               need_newest terragrunt
               bash hack/test.sh --all ./internal/driver/terraform/... ./test/scripts
+          - name: releases
+            run: bash hack/test.sh --all ./test/releases
           - name: first-converge
             run: go test -v -run - -bench FirstConverge -benchtime 1x -timeout 80m ./test/bench
           - name: coverage
