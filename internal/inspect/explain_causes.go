@@ -61,3 +61,6 @@ func changedFields(at string, a, b *document.Node) []string {
 	}
 	return out
 }
+
+// Causes are the differences between two desired documents of one Unit, in words.
+func Causes(before, now *resource.Unit) []string { return causes(before, now, true, nil) }

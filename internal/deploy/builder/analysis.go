@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/parallel"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/ownership"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
@@ -90,12 +91,11 @@ func (b *Builder) changedExternalInputs(ctx context.Context, d *desired.Declarat
 	if err != nil {
 		return nil, err
 	}
-	return b.reader.Analyzer.ChangedParts(ctx, b.externalInputs(d, tree), tree, revision)
+	return b.reader.Analyzer.ChangedParts(ctx, b.files.External(b.inputsOf(d), tree), tree, revision)
 }
 
-// externalInputs returns the files outside source.path that a Unit depends on.
-func (b *Builder) externalInputs(d *desired.Declaration, tree *source.Index) []driver.Part {
-	return append(b.reader.Drivers.Analyze(d.Kind(), b.subject(d, tree)).ExternalInputs(), ownership.LinkTargets(tree, d.Unit.Source())...)
+func (b *Builder) inputsOf(d *desired.Declaration) inputs.Unit {
+	return inputs.OfAuthored(b.Scope.Environment, d.Unit)
 }
 
 // subject returns a declaration as input for static analysis.

@@ -14,6 +14,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/ownership"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
@@ -102,6 +103,11 @@ type Reader struct {
 
 func (r *Reader) promotions() promotion.Reader { return promotion.Reader{Store: r.Store, Emit: r.Emit} }
 
+// NewComparer returns a Comparer for the input files of Units.
+func (r *Reader) NewComparer() *inputs.Comparer {
+	return inputs.NewComparer(r.Store, r.Analyzer, r.Drivers)
+}
+
 // Promoting is the promotion that a Builder is made for.
 type Promoting struct {
 	// From is the state that fromPromotion reads.
@@ -124,6 +130,7 @@ type Builder struct {
 	Promoting *Promoting
 
 	reader    *Reader
+	files     *inputs.Comparer
 	cache     cache
 	ownership ownershipCheck
 
@@ -155,7 +162,7 @@ type cache struct {
 
 // New returns a Builder for documents. promoting is nil except in a promotion.
 func (r *Reader) New(s *environment.Scope, request Request, documents *Documents, promoting *Promoting) *Builder {
-	b := &Builder{Scope: s, Request: request, Documents: documents, Promoting: promoting, reader: r,
+	b := &Builder{Scope: s, Request: request, Documents: documents, Promoting: promoting, reader: r, files: r.NewComparer(),
 		ownership: ownershipCheck{reader: r, scope: s, documents: documents}}
 	b.cache = cache{
 		readsPromotion: slices.ContainsFunc(documents.Declarations, desired.ReadsPromotion), promotions: map[string]*desired.Promotion{},

@@ -22,8 +22,8 @@ func (b *Builder) Edited(ctx context.Context, base *Builder) map[string]bool {
 		old := before[d.Name()]
 		differs := old == nil || old.Unit == nil || d.Unit == nil || old.Kind() != d.Kind() || !document.Equal(base.settings(old), b.settings(d))
 		if !differs && d.Unit.Source() != nil {
-			moved, err := b.sourceDiffers(ctx, d, cmp.Or(old.SourceRevision(), base.Documents.Revision), cmp.Or(d.SourceRevision(), b.Documents.Revision))
-			differs = moved || err != nil
+			from := cmp.Or(old.SourceRevision(), base.Documents.Revision)
+			differs = !b.files.Same(ctx, b.inputsOf(d), from, cmp.Or(d.SourceRevision(), b.Documents.Revision))
 		}
 		edited[d.Name()] = differs
 	}

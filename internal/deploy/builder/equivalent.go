@@ -23,3 +23,20 @@ func (b *Builder) SameUnits(ctx context.Context, ours *desired.Candidate, other 
 	}
 	return true
 }
+
+// sameExternalInputs reports whether a Unit whose input hash is the same at two commits also has the same external inputs there.
+// Without any, the earlier commit is not read, so it may be lost.
+func (b *Builder) sameExternalInputs(ctx context.Context, d *desired.Declaration, from, to string) bool {
+	tree, err := b.reader.Analyzer.Index(ctx, to)
+	if err != nil {
+		return false
+	}
+	if len(b.files.External(b.inputsOf(d), tree)) == 0 {
+		return true
+	}
+	files, err := b.files.WithoutDocuments(b.Scope.Project, b.reader.Work) // the input hash covers those that count
+	if err != nil {
+		return false
+	}
+	return files.Same(ctx, b.inputsOf(d), from, to)
+}

@@ -148,10 +148,5 @@ func (b *Builder) sameSource(ctx context.Context, d desired.Decision, current *r
 	case next.Revision == current.Revision:
 		return true
 	}
-	tree, err := b.reader.Analyzer.Index(ctx, next.Revision)
-	if err != nil {
-		return false
-	}
-	changed, err := b.reader.Analyzer.ChangedParts(ctx, b.externalInputs(d.Declaration, tree), tree, current.Revision)
-	return err == nil && len(changed) == 0
+	return b.sameExternalInputs(ctx, d.Declaration, current.Revision, next.Revision)
 }

@@ -4,11 +4,9 @@ import (
 	"context"
 	"errors"
 	"path"
-	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
-	"github.com/gitopsctr/gitopsctr/internal/project/source"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
@@ -66,40 +64,6 @@ func (b *Builder) sourceMoved(ctx context.Context, d *desired.Declaration, from,
 	if err != nil || !usable {
 		return true, err
 	}
-	return b.sourceDiffers(ctx, d, from, to)
-}
-
-// sourceDiffers reports whether a Unit's input files or external inputs differ between two commits.
-func (b *Builder) sourceDiffers(ctx context.Context, d *desired.Declaration, from, to string) (bool, error) {
-	if from == to {
-		return false, nil
-	}
-	src := d.Unit.Source()
-	before, err := b.reader.Analyzer.Index(ctx, from)
-	if err != nil {
-		return false, err
-	}
-	now, err := b.reader.Analyzer.Index(ctx, to)
-	if err != nil {
-		return false, err
-	}
-	if before.ID(src.Path) != now.ID(src.Path) || len(src.ExtraInputs) > 0 {
-		files := func(x *source.Index) ([]source.InputFile, error) {
-			selected, err := x.Select(src)
-			if err != nil {
-				return nil, err
-			}
-			return b.cache.hasher.Hash(ctx, x, selected)
-		}
-		was, err := files(before)
-		if err != nil {
-			return true, nil //nolint:nilerr // the old inputs are unknown
-		}
-		is, err := files(now)
-		if err != nil || !slices.Equal(was, is) {
-			return true, nil //nolint:nilerr // reported when the new source is used
-		}
-	}
-	changed, err := b.reader.Analyzer.ChangedParts(ctx, b.externalInputs(d, now), now, from)
+	changed, err := b.files.Changed(ctx, b.inputsOf(d), from, to)
 	return len(changed) > 0, err
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -29,12 +28,8 @@ func (b *Builder) unprovenSources(ctx context.Context, view *environment.View) [
 		if current == nil || current.Source() == nil || d.Unit == nil || d.Unit.Source() == nil || revision == "" {
 			continue
 		}
-		sameAt := func(other string) bool {
-			differs, err := b.sourceDiffers(ctx, d, other, revision)
-			return err == nil && !differs // a commit that is gone proves nothing
-		}
 		dir := d.Unit.Source().Path
-		if current.Source().Path == dir && sameAt(current.Source().Revision) {
+		if current.Source().Path == dir && b.files.Same(ctx, b.inputsOf(d), current.Source().Revision, revision) {
 			continue
 		}
 		if upstream == nil {
@@ -43,8 +38,8 @@ func (b *Builder) unprovenSources(ctx context.Context, view *environment.View) [
 				return report.Problems(fmt.Errorf("cannot check whether the upstream environment ran the new source: %w", err))
 			}
 		}
-		promoted := len(upstream.Ran(current.Kind, current.Source().Path)) > 0 || desired.ReadsPromotion(*d)
-		if !promoted || slices.ContainsFunc(upstream.Ran(d.Kind(), dir), sameAt) {
+		promoted := upstream.Deploys(current.Kind, current.Source().Path) || desired.ReadsPromotion(*d)
+		if !promoted || upstream.Ran(ctx, b.files, b.inputsOf(d), revision) {
 			continue
 		}
 		line, column := d.Unit.Spec.Locate("/source")

@@ -4,11 +4,11 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/document"
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 )
@@ -28,77 +28,53 @@ func (e *UnprovenError) Error() string {
 		e.From, strings.Join(e.Units, "; "), e.From, e.From)
 }
 
-// SameSource reports whether a Unit's source files are known to be the same at two revisions.
-type SameSource = func(ctx context.Context, a, b string, u *resource.Unit) bool
-
-// promotedUnits returns the Units that a promotion changes now or after a wait, under their qualified names. Waiting Units have only a source.
-func promotedUnits(ctx context.Context, c *desired.Candidate, specification string, same SameSource) []*resource.Unit {
-	var out []*resource.Unit
-	add := func(name string, u *resource.Unit) {
-		if u != nil && u.Metadata.Deletion == nil && u.Source() != nil {
-			named := *u
-			named.Metadata.Name = name
-			out = append(out, &named)
-		}
+// Unproven describes the changed Units of a target whose source files no Unit of the source environment has run.
+func (s *Source) Unproven(ctx context.Context, files *inputs.Comparer, target string, c *desired.Candidate, specification string) ([]string, error) {
+	state, err := s.State()
+	if err != nil {
+		return nil, err
 	}
-	changed := c.ChangedUnits()
-	for _, name := range changed {
-		add(name, c.Unit(name))
-	}
-	for _, d := range c.Decisions {
-		if len(d.Waits) == 0 || d.Declaration == nil || d.Declaration.Unit == nil || d.Declaration.Unit.Source() == nil ||
-			slices.Contains(changed, d.Unit) {
-			continue
-		}
-		source := d.Declaration.Unit.Source()
-		source.Revision = cmp.Or(source.Revision, specification)
-		u := &resource.Unit{Kind: d.Declaration.Kind(), Spec: document.NewMap(document.NewField("source", source.Node()))}
-		if now := c.Unit(d.Unit); now != nil && now.Source() != nil && now.Source().Path == source.Path &&
-			same(ctx, now.Source().Revision, source.Revision, u) {
-			continue // its source does not change
-		}
-		add(d.Unit, u)
-	}
-	slices.SortFunc(out, func(a, b *resource.Unit) int { return strings.Compare(a.Metadata.Name, b.Metadata.Name) })
-	return out
-}
-
-// Unproven describes the changed Units whose source files no Unit of the source environment has run.
-func (s *Source) Unproven(ctx context.Context, c *desired.Candidate, specification string, same SameSource) ([]string, error) {
-	ran, revisions := map[string][]string{}, map[string]string{} // revisions by kind and path, and by Unit
-	for _, f := range s.Desired.Files(resource.UnitsPath) {
-		name, ok := resource.QualifiedNameOf(f.Path, resource.UnitsPath)
-		if !ok {
-			continue
-		}
-		data, err := s.Desired.ReadFile(f.Path)
-		if err != nil {
-			return nil, err
-		}
-		u, err := resource.DecodeUnit(f.Path, data)
-		if err != nil {
-			return nil, err
-		}
-		if from := u.Source(); from != nil {
-			key := u.Kind + " " + from.Path
-			if !slices.Contains(ran[key], from.Revision) {
-				ran[key] = append(ran[key], from.Revision)
-			}
-			revisions[name] = from.Revision
-		}
+	upstream := &Upstream{Environment: s.Environment.Name, revisions: map[sourceKey][]string{}}
+	for _, name := range state.Names() {
+		upstream.addUnit(state.Unit(name))
 	}
 	var out []string
-	for _, u := range promotedUnits(ctx, c, specification, same) {
-		name := u.Metadata.Name
-		from := u.Source()
-		if slices.ContainsFunc(ran[u.Kind+" "+from.Path], func(revision string) bool { return same(ctx, revision, from.Revision, u) }) {
+	promoted := promotedUnits(ctx, files, target, c, specification)
+	for _, name := range slices.Sorted(maps.Keys(promoted)) {
+		u := promoted[name]
+		if upstream.Ran(ctx, files, u, u.Source.Revision) {
 			continue
 		}
 		why := s.Environment.Name + " has no Unit with it"
-		if at := revisions[name]; at != "" {
-			why = fmt.Sprintf("%s runs %s as it was at %s", s.Environment.Name, name, report.Abbreviate(at))
+		if theirs := state.Unit(name); theirs != nil && theirs.Source() != nil {
+			why = fmt.Sprintf("%s runs %s as it was at %s", s.Environment.Name, name, report.Abbreviate(theirs.Source().Revision))
 		}
-		out = append(out, fmt.Sprintf("%s runs %s as it is at %s, and %s", name, from.Path, report.Abbreviate(from.Revision), why))
+		out = append(out, fmt.Sprintf("%s runs %s as it is at %s, and %s", name, u.Source.Path, report.Abbreviate(u.Source.Revision), why))
 	}
 	return out, nil
+}
+
+// promotedUnits returns the inputs of the Units that a promotion changes now or after a wait, with their new revisions.
+func promotedUnits(ctx context.Context, files *inputs.Comparer, target string, c *desired.Candidate, specification string) map[string]inputs.Unit {
+	out := map[string]inputs.Unit{}
+	changed := c.ChangedUnits()
+	for _, name := range changed {
+		if u := c.Unit(name); u != nil && u.Metadata.Deletion == nil && u.Source() != nil {
+			out[name] = inputs.OfDesired(target, u)
+		}
+	}
+	for _, d := range c.Decisions {
+		hasSource := d.Declaration != nil && d.Declaration.Unit != nil && d.Declaration.Unit.Source() != nil
+		if len(d.Waits) == 0 || !hasSource || slices.Contains(changed, d.Unit) {
+			continue
+		}
+		u := inputs.OfAuthored(target, d.Declaration.Unit)
+		u.Source.Revision = cmp.Or(u.Source.Revision, specification)
+		now := c.Unit(d.Unit)
+		samePath := now != nil && now.Source() != nil && now.Source().Path == u.Source.Path
+		if !samePath || !files.Same(ctx, u, now.Source().Revision, u.Source.Revision) {
+			out[d.Unit] = u
+		}
+	}
+	return out
 }

@@ -5,6 +5,7 @@ import (
 	"path"
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
@@ -18,9 +19,21 @@ type Upstream struct {
 
 type sourceKey struct{ kind, dir string }
 
-// Ran returns the revisions at which a Unit of the kind ran the directory.
-func (u *Upstream) Ran(kind, dir string) []string {
-	return u.revisions[sourceKey{kind, path.Clean(dir)}]
+// Deploys reports whether a Unit of a kind has run a directory.
+func (u *Upstream) Deploys(kind, dir string) bool {
+	return len(u.revisions[sourceKey{kind, path.Clean(dir)}]) > 0
+}
+
+// Ran reports whether a Unit with the kind and the directory of another has run all files that the other has at a commit. A commit
+// that is lost proves nothing.
+func (u *Upstream) Ran(ctx context.Context, files *inputs.Comparer, unit inputs.Unit, revision string) bool {
+	return slices.ContainsFunc(u.revisions[sourceKey{unit.Kind, path.Clean(unit.Source.Path)}], func(ran string) bool {
+		deployed := unit
+		deployed.Source = new(*unit.Source)
+		deployed.Source.Revision = ran
+		notRun, err := files.NotRun(ctx, unit, revision, deployed)
+		return err == nil && len(notRun) == 0
+	})
 }
 
 // Upstream reads the upstream environment of a desired commit, which must record a promotion.
@@ -62,14 +75,19 @@ func (u *Upstream) add(desired, receipts observed.Plane) error {
 		if err != nil {
 			return err
 		}
-		unit := state.Unit(name)
-		source := unit.Source()
-		if source == nil || status.Condition != observed.Clean && status.Condition != observed.Materialized {
-			continue
-		}
-		if key := (sourceKey{unit.Kind, path.Clean(source.Path)}); !slices.Contains(u.revisions[key], source.Revision) {
-			u.revisions[key] = append(u.revisions[key], source.Revision)
+		if status.Condition == observed.Clean || status.Condition == observed.Materialized {
+			u.addUnit(state.Unit(name))
 		}
 	}
 	return nil
+}
+
+func (u *Upstream) addUnit(unit *observed.Unit) {
+	source := unit.Source()
+	if source == nil {
+		return
+	}
+	if key := (sourceKey{unit.Kind, path.Clean(source.Path)}); !slices.Contains(u.revisions[key], source.Revision) {
+		u.revisions[key] = append(u.revisions[key], source.Revision)
+	}
 }

@@ -39,7 +39,7 @@ func (c *chooser) describeBrought(ctx context.Context, u *unit, notes, warnings 
 		notes.add("BRINGS", u.Name(), "the files of commit "+report.Abbreviate(chosen))
 		return nil
 	}
-	files, err := c.files.changed(ctx, c.inputsOf(u), current, chosen)
+	files, err := c.files.Changed(ctx, c.inputsOf(u), current, chosen)
 	if err != nil || len(files) == 0 {
 		return err
 	}
@@ -55,7 +55,7 @@ func (c *chooser) describeBrought(ctx context.Context, u *unit, notes, warnings 
 	if lost != "" {
 		warnings.add("DROPS", u.Name(), fmt.Sprintf("%s, which %s has now", lost, c.Target.Environment))
 	}
-	pending, err := c.files.changed(ctx, c.inputsOf(u), current, c.given(u))
+	pending, err := c.files.Changed(ctx, c.inputsOf(u), current, c.given(u))
 	if reverted := slices.DeleteFunc(files, func(file string) bool { return contains(pending, file) }); len(reverted) > 0 && gained != "" {
 		warnings.add("RESTORES", u.Name(), fmt.Sprintf("this brings changes to %s that commit %s no longer has", wording.Some(reverted, 5),
 			report.Abbreviate(c.given(u))))
@@ -65,7 +65,7 @@ func (c *chooser) describeBrought(ctx context.Context, u *unit, notes, warnings 
 
 // describeHeld lists the commits that a Unit does not get, and the target's own files among their changes.
 func (c *chooser) describeHeld(ctx context.Context, u *unit, notes *findings) error {
-	files, err := c.files.changed(ctx, c.inputsOf(u), u.choice.Revision, c.given(u))
+	files, err := c.files.Changed(ctx, c.inputsOf(u), u.choice.Revision, c.given(u))
 	if err != nil || len(files) == 0 {
 		return err
 	}

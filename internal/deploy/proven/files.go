@@ -8,6 +8,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
@@ -33,7 +34,7 @@ func (c *chooser) chooseFiles(ctx context.Context, u *unit) (err error) {
 // current one, or the counterpart's.
 func (c *chooser) takeProvenFiles(ctx context.Context, u *unit) error {
 	revisions := []string{c.given(u)}
-	if current := c.currentRevision(ctx, u); current != "" && c.files.has(ctx, u.Unit.Source(), current) {
+	if current := c.currentRevision(ctx, u); current != "" && c.files.Exist(ctx, u.Unit.Source(), current) {
 		revisions = append(revisions, current)
 	}
 	for _, u.choice.Revision = range revisions {
@@ -41,7 +42,7 @@ func (c *chooser) takeProvenFiles(ctx context.Context, u *unit) error {
 			return err
 		}
 	}
-	if u.choice.Revision = u.counterpart.Source().Revision; !c.files.has(ctx, u.Unit.Source(), u.choice.Revision) {
+	if u.choice.Revision = u.counterpart.Source().Revision; !c.files.Exist(ctx, u.Unit.Source(), u.choice.Revision) {
 		u.skipped = fmt.Sprintf("%s runs commit %s, which does not have all of its inputs", c.From.Environment, report.Abbreviate(u.choice.Revision))
 	}
 	return nil
@@ -51,7 +52,7 @@ func (c *chooser) takeProvenFiles(ctx context.Context, u *unit) error {
 func (c *chooser) takeGivenFiles(ctx context.Context, u *unit) error {
 	u.choice.Revision = c.given(u)
 	if current := c.currentRevision(ctx, u); current != "" && deployedKey(u.current) == declaredKey(u.Declaration) {
-		changed, err := c.files.changed(ctx, c.inputsOf(u), current, u.choice.Revision)
+		changed, err := c.files.Changed(ctx, c.inputsOf(u), current, u.choice.Revision)
 		if err != nil {
 			return err
 		}
@@ -87,17 +88,11 @@ func (c *chooser) unprovenFiles(ctx context.Context, u *unit, revision string) (
 	if u.counterpart == nil || u.counterpart.Source() == nil {
 		return nil, nil
 	}
-	runs := u.counterpart.Source()
-	ours, err := c.files.changed(ctx, c.inputsOf(u), runs.Revision, revision)
-	if err != nil || len(ours) == 0 {
-		return nil, err
-	}
-	theirs, err := c.files.changed(ctx, inputs{c.From.Environment, u.counterpart.Kind, u.counterpart.Spec, runs}, runs.Revision, revision)
-	return slices.DeleteFunc(ours, func(file string) bool { return !contains(theirs, file) }), err
+	return c.files.NotRun(ctx, c.inputsOf(u), revision, inputs.OfDesired(c.From.Environment, u.counterpart.Unit))
 }
 
-func (c *chooser) inputsOf(u *unit) inputs {
-	return inputs{c.Target.Environment, u.Kind(), u.Unit.Spec, u.Unit.Source()}
+func (c *chooser) inputsOf(u *unit) inputs.Unit {
+	return inputs.OfAuthored(c.Target.Environment, u.Unit)
 }
 
 func contains(sorted []string, file string) bool {

@@ -13,6 +13,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
@@ -56,7 +57,7 @@ type chooser struct {
 	documents *builder.Documents
 	source    *observed.State
 	previous  *promoted.Record
-	files     *comparer
+	files     *inputs.Comparer
 
 	units map[string]*unit
 	// members are the Units of each Stack among the documents, sorted.
@@ -90,7 +91,7 @@ func Choose(ctx context.Context, reader *builder.Reader, r Request) (_ *Release,
 	if c.previous, err = builder.PromotedUnits(r.Target); err != nil {
 		return nil, err
 	}
-	if c.files, err = newComparer(reader, r.Target.Scope, c.documents.Source); err != nil {
+	if c.files, err = reader.NewComparer().WithoutDocuments(r.Target.Project, c.documents.Source); err != nil {
 		return nil, err
 	}
 	if err := c.chooseTemplates(ctx); err != nil {

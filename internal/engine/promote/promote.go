@@ -10,7 +10,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
-	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -21,7 +20,6 @@ type Service struct {
 	Environments *environment.Repository
 	Apply        *apply.Service
 	Sources      promotion.Reader
-	Inspect      *inspect.Reader
 	Report       operation.Reporter
 	// Plan plans the unpublished commit of a promotion, which after has, and the levels that the Applier builds on it.
 	Plan func(ctx context.Context, run report.Run, view, after *environment.View, a *apply.Applier, units []string) (operation.Outcome, error)

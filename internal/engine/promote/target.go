@@ -25,9 +25,11 @@ import (
 
 // A target holds both environments of a promotion, as configured at the specification revision.
 type target struct {
-	svc      *Service
-	scope    *environment.Scope
-	revision string // of the specification
+	svc   *Service
+	scope *environment.Scope
+	// revision is the commit of the specification, and tree has its files.
+	revision string
+	tree     *authored.Tree
 	// from is the source environment's document, fromRefs are its branches.
 	from     *resource.Environment
 	fromRefs resource.Refs
@@ -71,7 +73,7 @@ func (svc *Service) openPromotionTarget(ctx context.Context, r Request) (*target
 	if err != nil {
 		return nil, err
 	}
-	t := &target{svc: svc, revision: full}
+	t := &target{svc: svc, revision: full, tree: tree}
 	to, _, err := environment.Load(tree, p, r.To)
 	if err != nil {
 		return nil, err
@@ -196,12 +198,21 @@ func (t *target) checkProven(ctx context.Context, r Request, c *desired.Candidat
 	if t.release != nil {
 		t.unproven = t.release.Unproven
 	} else {
-		t.unproven, err = t.source.Unproven(ctx, c, t.revision, t.svc.Inspect.SameSource(t.scope))
+		t.unproven, err = t.unprovenAtHead(ctx, c)
 	}
 	if err == nil && r.RequireProvenSource && len(t.unproven) > 0 {
 		return &promotion.UnprovenError{From: r.From, Units: t.unproven}
 	}
 	return err
+}
+
+// unprovenAtHead describes the files of a candidate that the source has not run, without promote: proven.
+func (t *target) unprovenAtHead(ctx context.Context, c *desired.Candidate) ([]string, error) {
+	files, err := t.svc.Apply.Builder.NewComparer().WithoutDocuments(t.scope.Project, t.tree)
+	if err != nil {
+		return nil, err
+	}
+	return t.source.Unproven(ctx, files, t.scope.Environment, c, t.revision)
 }
 
 // promotion returns the document that records the promotion.
