@@ -42,6 +42,8 @@ type Promotion struct {
 	// Base is the target's desired revision when it was planned. It distinguishes a new plan from one that was deployed.
 	Base      string                      `json:"base,omitempty"`
 	Selection resource.PromotionSelection `json:"selection"`
+	// Fork is the fork point of a hotfix. Plans of earlier releases have none: their Units took all content from the hotfix.
+	Fork string `json:"fork,omitempty"`
 }
 
 // A Unit is the stored plan of one Unit.

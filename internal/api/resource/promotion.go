@@ -30,6 +30,8 @@ type PromotionSelection struct {
 	Stacks []string `json:"stacks,omitzero"`
 	// Hotfix is set if the user named the specification revision.
 	Hotfix bool `json:"hotfix,omitzero"`
+	// Setting is set if the user asked for the source state that was promoted last, and for no hotfix.
+	Setting bool `json:"setting,omitzero"`
 }
 
 // Limited reports whether Units or Stacks are named.

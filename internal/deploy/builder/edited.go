@@ -6,6 +6,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 )
 
@@ -20,7 +21,7 @@ func (b *Builder) Edited(ctx context.Context, base *Builder) map[string]bool {
 	for i := range b.Documents.Declarations {
 		d := &b.Documents.Declarations[i]
 		old := before[d.Name()]
-		differs := old == nil || old.Unit == nil || d.Unit == nil || old.Kind() != d.Kind() || !document.Equal(base.settings(old), b.settings(d))
+		differs := old == nil || old.Unit == nil || d.Unit == nil || old.Kind() != d.Kind() || !document.Equal(settings(base.Scope.Configuration, old), settings(b.Scope.Configuration, d))
 		if !differs && d.Unit.Source() != nil {
 			from := cmp.Or(old.SourceRevision(), base.Documents.Revision)
 			differs = !b.files.Same(ctx, b.inputsOf(d), from, cmp.Or(d.SourceRevision(), b.Documents.Revision))
@@ -31,10 +32,10 @@ func (b *Builder) Edited(ctx context.Context, base *Builder) map[string]bool {
 }
 
 // settings returns an authored spec with the values that it takes from the Environment, and without its source's commit.
-func (b *Builder) settings(d *desired.Declaration) *document.Node {
+func settings(environment *resource.Environment, d *desired.Declaration) *document.Node {
 	spec := d.Unit.Spec
 	_ = expression.Walk("", d.Unit.Spec, func(r *expression.Reference) error { // the build reports invalid references
-		if value, err := b.Scope.Configuration.ReferenceValue().At(r.Pointer); r.Kind == expression.FromEnvironment && err == nil {
+		if value, err := environment.ReferenceValue().At(r.Pointer); r.Kind == expression.FromEnvironment && err == nil {
 			spec = spec.WithAt(r.At, value)
 		}
 		return nil

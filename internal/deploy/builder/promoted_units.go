@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"path"
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
@@ -51,7 +52,7 @@ func (b *Builder) repeatPromotion(view *environment.View, restrict bool) error {
 	}
 	var released []string
 	for name, u := range b.cache.promotedUnits.Units {
-		if u.Promotion.SpecificationRevision == last.SpecificationRevision {
+		if u.Promotion.SpecificationRevision == last.SpecificationRevision && !keepsEarlierProjection(view, name) {
 			released = append(released, name)
 		}
 	}
@@ -63,6 +64,13 @@ func (b *Builder) repeatPromotion(view *environment.View, restrict bool) error {
 		}
 	}
 	return err
+}
+
+// keepsEarlierProjection reports whether a later promotion has changed a Unit's Stack or template, and left the Unit out.
+func keepsEarlierProjection(view *environment.View, name string) bool {
+	roots, _ := view.State.Roots.All() // the projection reports an unreadable root
+	owner := roots["Stack "+resource.StackOf(name)]
+	return owner != nil && view.State.Blocks[name] == "" && !stack.IsBound(owner.Spec, path.Base(name))
 }
 
 // withReleased returns the view's record with the Units of the promotion in progress.

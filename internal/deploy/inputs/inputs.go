@@ -27,14 +27,24 @@ type Unit struct {
 	Source            *resource.Source
 }
 
+// OfSpec returns the inputs that a spec defines.
+func OfSpec(environment, kind string, spec *document.Node) Unit {
+	return Unit{Environment: environment, Kind: kind, Spec: spec, Source: document.As[*resource.Source](spec.Get("source"))}
+}
+
 // OfAuthored returns the inputs of an authored Unit.
 func OfAuthored(environment string, u *resource.AuthoredUnit) Unit {
-	return Unit{Environment: environment, Kind: u.Kind, Spec: u.Spec, Source: u.Source()}
+	return OfSpec(environment, u.Kind, u.Spec)
 }
 
 // OfDesired returns the inputs of a desired Unit.
-func OfDesired(environment string, u *resource.Unit) Unit {
-	return Unit{Environment: environment, Kind: u.Kind, Spec: u.Spec, Source: u.Source()}
+func OfDesired(environment string, u *resource.Unit) Unit { return OfSpec(environment, u.Kind, u.Spec) }
+
+// At returns the Unit with another revision in its source.
+func (u Unit) At(revision string) Unit {
+	u.Source = new(*u.Source)
+	u.Source.Revision = revision
+	return u
 }
 
 // A Comparer compares commits, each pair once. It is not safe for concurrent use.

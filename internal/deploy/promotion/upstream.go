@@ -28,10 +28,7 @@ func (u *Upstream) Deploys(kind, dir string) bool {
 // that is lost proves nothing.
 func (u *Upstream) Ran(ctx context.Context, files *inputs.Comparer, unit inputs.Unit, revision string) bool {
 	return slices.ContainsFunc(u.revisions[sourceKey{unit.Kind, path.Clean(unit.Source.Path)}], func(ran string) bool {
-		deployed := unit
-		deployed.Source = new(*unit.Source)
-		deployed.Source.Revision = ran
-		notRun, err := files.NotRun(ctx, unit, revision, deployed)
+		notRun, err := files.NotRun(ctx, unit, revision, unit.At(ran))
 		return err == nil && len(notRun) == 0
 	})
 }

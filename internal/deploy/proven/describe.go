@@ -65,6 +65,9 @@ func (c *chooser) describeBrought(ctx context.Context, u *unit, notes, warnings 
 
 // describeHeld lists the commits that a Unit does not get, and the target's own files among their changes.
 func (c *chooser) describeHeld(ctx context.Context, u *unit, notes *findings) error {
+	if c.Selection.Hotfix { // it brings all of its own commits
+		return nil
+	}
 	files, err := c.files.Changed(ctx, c.inputsOf(u), u.choice.Revision, c.given(u))
 	if err != nil || len(files) == 0 {
 		return err
@@ -72,6 +75,10 @@ func (c *chooser) describeHeld(ctx context.Context, u *unit, notes *findings) er
 	commits, err := c.commits(ctx, u.choice.Revision, c.given(u), files)
 	if err != nil {
 		return err
+	}
+	if c.Selection.Setting {
+		notes.add("HOLDS", u.Name(), commits)
+		return nil
 	}
 	shared, err := c.unprovenFiles(ctx, u, c.given(u))
 	text := fmt.Sprintf("%s, because %s does not run that version of %s", commits, c.From.Environment, wording.Some(shared, 3))

@@ -6,28 +6,43 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
-// chooseFiles chooses the commit of a Unit's files, or skips the Unit. A hotfix skips nothing, and marks the Unit as unproven instead.
-func (c *chooser) chooseFiles(ctx context.Context, u *unit) (err error) {
+// chooseFiles chooses the commit of a Unit's files, or skips the Unit.
+func (c *chooser) chooseFiles(ctx context.Context, u *unit) error {
 	pending := c.findCounterpart(ctx, u)
-	if pending != "" && !c.Selection.Hotfix {
+	if !c.patches() {
+		return c.chooseProvenFiles(ctx, u, pending)
+	}
+	choose := c.chooseSettingFiles
+	if c.Selection.Hotfix {
+		choose = c.chooseHotfixFiles
+	}
+	if err := choose(ctx, u, pending); err != nil || u.omitted || u.skipped != "" {
+		return err
+	}
+	if err := c.proveText(ctx, u); err != nil {
+		return err
+	}
+	return c.completePatch(u)
+}
+
+// chooseProvenFiles chooses the files that the source runs. It skips a Unit that is pending there.
+func (c *chooser) chooseProvenFiles(ctx context.Context, u *unit, pending string) error {
+	switch {
+	case pending != "":
 		u.skipped = pending
 		return nil
-	}
-	switch {
 	case u.Unit.Source() == nil:
-	case c.Selection.Hotfix || u.FixedSource:
-		err = c.takeGivenFiles(ctx, u)
-	default:
-		err = c.takeProvenFiles(ctx, u)
+		return nil
+	case u.FixedSource:
+		return c.takeGivenFiles(ctx, u, c.given(u))
 	}
-	u.choice.Unproven = cmp.Or(c.unprovenStacks[resource.StackOf(u.Name())], u.choice.Unproven, pending)
-	return err
+	u.needsProof = true
+	return c.takeProvenFiles(ctx, u)
 }
 
 // takeProvenFiles chooses the first commit with the shared files that the counterpart runs: that of the documents, the Unit's
@@ -48,24 +63,28 @@ func (c *chooser) takeProvenFiles(ctx context.Context, u *unit) error {
 	return nil
 }
 
-// takeGivenFiles chooses the files that the documents name, and records whether the source has run them.
-func (c *chooser) takeGivenFiles(ctx context.Context, u *unit) error {
-	u.choice.Revision = c.given(u)
-	if current := c.currentRevision(ctx, u); current != "" && deployedKey(u.current) == declaredKey(u.Declaration) {
-		changed, err := c.files.Changed(ctx, c.inputsOf(u), current, u.choice.Revision)
-		if err != nil {
-			return err
-		}
-		if len(changed) == 0 { // the target has these files already
-			u.choice.Revision, u.choice.Unproven = current, c.previous.Unit(u.current.Name).Unproven
-			return nil
-		}
+// takeGivenFiles chooses the files of a commit, and records whether the source has run them.
+func (c *chooser) takeGivenFiles(ctx context.Context, u *unit, revision string) error {
+	has := c.patchableFiles(ctx, u)
+	if has != "" && c.files.Same(ctx, c.inputsOf(u), has, revision) {
+		c.keepFiles(u, has)
+		return nil
 	}
-	unproven, err := c.unprovenFiles(ctx, u, u.choice.Revision)
+	u.choice.Revision, u.newFiles = revision, true
+	unproven, err := c.unprovenFiles(ctx, u, revision)
+	if err != nil {
+		return err
+	}
 	if len(unproven) > 0 {
-		u.choice.Unproven = fmt.Sprintf("%s has not run %s of commit %s", c.From.Environment, wording.Some(unproven, 5),
-			report.Abbreviate(u.choice.Revision))
+		u.choice.Unproven = fmt.Sprintf("%s has not run %s of commit %s", c.From.Environment, wording.Some(unproven, 5), report.Abbreviate(revision))
+		return nil
 	}
+	if has == "" {
+		u.needsProof = true
+		return nil
+	}
+	shared, err := c.sharedChanges(ctx, u, has, revision)
+	u.needsProof = len(shared) > 0
 	return err
 }
 
@@ -88,7 +107,15 @@ func (c *chooser) unprovenFiles(ctx context.Context, u *unit, revision string) (
 	if u.counterpart == nil || u.counterpart.Source() == nil {
 		return nil, nil
 	}
-	return c.files.NotRun(ctx, c.inputsOf(u), revision, inputs.OfDesired(c.From.Environment, u.counterpart.Unit))
+	return c.sharedChanges(ctx, u, u.counterpart.Source().Revision, revision)
+}
+
+// sharedChanges returns the inputs of both a Unit and its counterpart that differ between two commits.
+func (c *chooser) sharedChanges(ctx context.Context, u *unit, from, to string) ([]string, error) {
+	if u.counterpart == nil || u.counterpart.Source() == nil {
+		return nil, nil
+	}
+	return c.files.NotRun(ctx, c.inputsOf(u), to, inputs.OfDesired(c.From.Environment, u.counterpart.Unit).At(from))
 }
 
 func (c *chooser) inputsOf(u *unit) inputs.Unit {

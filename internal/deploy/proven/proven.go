@@ -3,9 +3,11 @@
 //
 // The target keeps its own documents. Each of its Units has a counterpart in the source environment, and takes its files from a
 // commit at which the inputs that both share are those that the counterpart runs. Shared templates have the source's text.
+// A hotfix and a setting start from the content that the target runs instead; see patch.go.
 package proven
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -31,16 +33,24 @@ type Request struct {
 	// Target is the present state of the target. Trial expands the target's documents, and must not build afterwards.
 	Target *environment.View
 	Trial  *builder.Builder
+	// KeepValues is set if Source is the state that the Units of a hotfix or setting were last promoted from. Each then keeps its own.
+	KeepValues bool
 }
 
 // A Release is the content of a promotion.
 type Release struct {
-	// Units are the released Units, without their Promotion.
+	// Units are the released Units. Their Promotion has only the commits that they keep; see Promoted.
 	Units map[string]promoted.Unit
 	// Complete is set if no document is left out.
 	Complete bool
 	// Needed are the Units that must be clean in the source; nil for all.
 	Needed []string
+	// Values has, for each Unit of the source, the producers whose current values it must have run with.
+	Values map[string][]string
+	// Fork is the fork point of a hotfix, if it has one. Keeps is set if a Unit keeps documents, files or values that differ from
+	// those of the hotfix.
+	Fork  string
+	Keeps bool
 	// Notes describe the commits that the promotion brings and holds back. Warnings describe its risks.
 	Notes, Warnings []report.Note
 	// Unproven describes the new content that the source has not run.
@@ -49,6 +59,20 @@ type Release struct {
 
 // Names returns the released Units, sorted.
 func (r *Release) Names() []string { return slices.Sorted(maps.Keys(r.Units)) }
+
+// Promoted returns the entries of the released Units for the record of a promotion.
+func (r *Release) Promoted(p resource.Promotion) map[string]promoted.Unit {
+	units := map[string]promoted.Unit{}
+	for name, u := range r.Units {
+		documents := cmp.Or(u.Promotion.SpecificationRevision, p.SpecificationRevision)
+		if u.Promotion.Environment == "" {
+			u.Promotion = p
+		}
+		u.Promotion.SpecificationRevision = documents
+		units[name] = u
+	}
+	return units
+}
 
 // A chooser makes one Release.
 type chooser struct {
@@ -62,12 +86,17 @@ type chooser struct {
 	units map[string]*unit
 	// members are the Units of each Stack among the documents, sorted.
 	members map[string][]string
-	// skippedStacks has the reasons of the Stacks that cannot be released, and unprovenStacks the new templates of a hotfix.
-	skippedStacks, unprovenStacks map[string]string
+	// skippedStacks has the reasons of the Stacks that cannot be released.
+	skippedStacks map[string]string
+	// shared has the source's copies of the templates that both environments take from the same file.
+	shared map[string]*observed.Root
+	// texts caches textOf, by the digest of the projection.
+	texts map[string]*observed.Root
 	// authored caches authoredUnits. unreadable is the reason why it is incomplete, or nil.
 	authored   map[string]*desired.Declaration
 	unreadable error
 
+	patch
 	release Release
 }
 
@@ -78,13 +107,25 @@ type unit struct {
 	current, counterpart *observed.Unit
 	// skipped is the reason why it cannot be released, or "".
 	skipped string
+	// omitted is set if a patch has nothing for it, and leaves it out.
+	omitted bool
 	choice  promoted.Unit
+	// newFiles is set if a patch changes its files, and needsProof if it gets content because its counterpart runs it.
+	newFiles, needsProof bool
+}
+
+// formerName returns the name that the Unit has in the target, which differs before a rename.
+func (u *unit) formerName() string {
+	if u.current != nil {
+		return u.current.Name
+	}
+	return u.Name()
 }
 
 // Choose returns the content of a promotion. It puts the template texts into the documents of the Trial.
 func Choose(ctx context.Context, reader *builder.Reader, r Request) (_ *Release, err error) {
 	c := &chooser{Request: r, reader: reader, documents: r.Trial.Documents, units: map[string]*unit{}, members: map[string][]string{},
-		skippedStacks: map[string]string{}, unprovenStacks: map[string]string{}}
+		skippedStacks: map[string]string{}, shared: map[string]*observed.Root{}, texts: map[string]*observed.Root{}, patch: newPatch()}
 	if c.source, err = r.Source.State(); err != nil {
 		return nil, err
 	}
@@ -93,6 +134,11 @@ func Choose(ctx context.Context, reader *builder.Reader, r Request) (_ *Release,
 	}
 	if c.files, err = reader.NewComparer().WithoutDocuments(r.Target.Project, c.documents.Source); err != nil {
 		return nil, err
+	}
+	if c.patches() {
+		if err := c.compose(ctx); err != nil {
+			return nil, err
+		}
 	}
 	if err := c.chooseTemplates(ctx); err != nil {
 		return nil, err
@@ -106,13 +152,16 @@ func Choose(ctx context.Context, reader *builder.Reader, r Request) (_ *Release,
 	}
 	for _, name := range selected {
 		if err := c.chooseFiles(ctx, c.units[name]); err != nil {
-			return nil, fmt.Errorf("Unit %s: %w", name, err)
+			return nil, fmt.Errorf("%s cannot be promoted: %w", name, err)
 		}
 	}
 	if err := c.collect(selected); err != nil {
 		return nil, err
 	}
 	if err := c.checkOtherStacks(); err != nil {
+		return nil, err
+	}
+	if err := c.requireProof(ctx, selected); err != nil {
 		return nil, err
 	}
 	return &c.release, c.describe(ctx)
@@ -139,6 +188,7 @@ func (c *chooser) collect(selected []string) error {
 	c.release.Units = map[string]promoted.Unit{}
 	for _, name := range selected {
 		switch u := c.units[name]; {
+		case u.omitted:
 		case u.skipped == "":
 			c.release.Units[name] = u.choice
 		case c.named(name):
@@ -147,9 +197,6 @@ func (c *chooser) collect(selected []string) error {
 			c.release.Warnings = append(c.release.Warnings, report.Notef("SKIPS", "%s is not promoted: %s", name, u.skipped))
 		}
 	}
-	c.release.Complete = len(c.release.Units) == len(c.units) && len(c.skippedStacks) == 0
-	if c.Selection.Limited() {
-		c.release.Needed = c.needed(selected)
-	}
+	c.release.Complete = len(c.release.Units) == len(c.units) && len(c.skippedStacks) == 0 && !c.partial
 	return nil
 }

@@ -33,7 +33,7 @@ func (c *chooser) selectUnits() ([]string, error) {
 	tested := slices.Clone(selected) // a test of several services must not release the others, so tests have no companions
 	for _, name := range all {
 		for _, producer := range c.units[name].Unit.Spec.Get("rerunAfter").Strs() {
-			if slices.Contains(tested, producer) && !c.Selection.Hotfix && !c.regroups(resource.StackOf(name)) {
+			if slices.Contains(tested, producer) && !c.patches() && !c.regroups(resource.StackOf(name)) {
 				add(name, "it tests "+producer)
 			}
 		}
@@ -42,10 +42,11 @@ func (c *chooser) selectUnits() ([]string, error) {
 	return selected, nil
 }
 
-// addCompanions adds the Units that are released with a Unit. A hotfix leaves out its producers.
+// addCompanions adds the Units that are released with a Unit. A hotfix leaves out its producers, and a setting those that exist.
 func (c *chooser) addCompanions(u *unit, add func(name, why string)) {
-	if !c.Selection.Hotfix {
-		for _, producer := range desired.Producers(u.Unit) {
+	for _, producer := range desired.Producers(u.Unit) {
+		isNew := c.Target.State.Unit(producer) == nil
+		if !c.patches() || (c.Selection.Setting && isNew) {
 			add(producer, u.Name()+" depends on it")
 		}
 	}
@@ -81,7 +82,15 @@ func (c *chooser) namedStack(name string) bool {
 
 // checkNames refuses a name that selects nothing.
 func (c *chooser) checkNames(units []string) error {
-	stacks := slices.Sorted(maps.Keys(c.members))
+	stacks := slices.Collect(maps.Keys(c.members))
+	if c.Selection.Hotfix { // it has dropped the documents of other Stacks
+		for _, r := range rootsOf(c.requested) {
+			if r.stack {
+				stacks = append(stacks, r.name)
+			}
+		}
+	}
+	stacks = slices.Compact(slices.Sorted(slices.Values(stacks)))
 	unknown := func(name, noun string, known []string) error {
 		return fmt.Errorf("the documents of %s have no %s %q; choose from: %s", c.Target.Environment, noun, name, wording.Some(known, 20))
 	}
@@ -116,43 +125,4 @@ func (c *chooser) skipDependents(selected []string) {
 			}
 		}
 	}
-}
-
-// needed returns the Units of the source that prove the selected ones, sorted: their counterparts, the Units whose values they
-// take, the producers of those, and their rerunAfter tests.
-func (c *chooser) needed(selected []string) []string {
-	needed, tests := []string{}, []string(nil)
-	add := func(names ...string) {
-		for _, name := range names {
-			if c.deployed(name) != nil && !slices.Contains(needed, name) {
-				needed = append(needed, name)
-			}
-		}
-	}
-	for _, name := range selected {
-		switch u := c.units[name]; {
-		case u.skipped != "" && c.source.Blocks[name] != "":
-			tests = append(tests, name) // it has never run
-		case u.skipped != "":
-		case u.counterpart != nil && u.Unit.Spec.Has("rerunAfter") && !c.named(name):
-			tests = append(tests, u.counterpart.Name) // its other producers belong to other services
-		default:
-			if add(desired.PromotedUnits(u.Declaration)...); u.counterpart != nil {
-				add(u.counterpart.Name)
-			}
-		}
-	}
-	for i := 0; i < len(needed); i++ {
-		add(c.source.Unit(needed[i]).Producers()...)
-	}
-	for _, name := range c.source.Names() {
-		if u := c.deployed(name); u != nil && slices.ContainsFunc(u.Spec.Get("rerunAfter").Strs(), func(producer string) bool {
-			return slices.Contains(needed, producer)
-		}) {
-			tests = append(tests, name)
-		}
-	}
-	needed = append(needed, tests...)
-	slices.Sort(needed)
-	return slices.Compact(needed)
 }

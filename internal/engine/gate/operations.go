@@ -88,7 +88,10 @@ func (r *replay) promotesProven(ctx context.Context, recorded *resource.Promotio
 	if err != nil {
 		return false, r.missed(ctx, "promote", err)
 	}
-	return r.gives(ctx, candidate.Edits())
+	if ok, err := r.gives(ctx, candidate.Edits()); ok || err != nil {
+		return ok, err
+	}
+	return false, r.missed(ctx, "promote", errors.New("the recorded promotion now has another result, as after an upgrade: promote again"))
 }
 
 // progress replays the re-expansion of the desired Stacks.

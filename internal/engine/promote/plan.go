@@ -49,6 +49,9 @@ func (t *target) plan(ctx context.Context, r Request, run report.Run, a *apply.A
 	if outcome.Promotion = t.preview(); outcome.Record != nil && err == nil {
 		outcome.Record.Promotion = &changeset.Promotion{Source: r.From, DesiredRevision: t.source.Desired.Revision(),
 			ObservedRevision: t.source.Observed.Revision(), SpecificationRevision: t.revision, Base: view.Desired.Revision(), Selection: svc.selection(r)}
+		if t.release != nil {
+			outcome.Record.Promotion.Fork = t.release.Fork
+		}
 	}
 	return outcome, err
 }

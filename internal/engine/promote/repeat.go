@@ -68,7 +68,8 @@ func (svc *Service) contradiction(ctx context.Context, r Request, planned *chang
 // selection returns the stored form of a request's selection.
 func (svc *Service) selection(r Request) resource.PromotionSelection {
 	s := resource.PromotionSelection{Authored: r.Authored, Partition: r.Partition, Hotfix: r.Hotfix,
-		Units: slices.Compact(slices.Sorted(slices.Values(r.Units))), Stacks: slices.Compact(slices.Sorted(slices.Values(r.Stacks)))}
+		Setting: r.SourceDesiredRevision == LastPromoted && !r.Hotfix,
+		Units:   slices.Compact(slices.Sorted(slices.Values(r.Units))), Stacks: slices.Compact(slices.Sorted(slices.Values(r.Stacks)))}
 	for _, file := range r.Files {
 		if !filepath.IsAbs(file) {
 			file = filepath.Join(svc.Apply.Builder.Directory, file)
@@ -82,6 +83,10 @@ func (svc *Service) selection(r Request) resource.PromotionSelection {
 // selectAgain is the inverse of selection.
 func (svc *Service) selectAgain(r *Request, s resource.PromotionSelection) {
 	r.Files, r.Authored, r.Partition, r.Units, r.Stacks, r.Hotfix = nil, s.Authored, s.Partition, s.Units, s.Stacks, s.Hotfix
+	r.SourceDesiredRevision = "" // the source is pinned
+	if s.Setting {
+		r.SourceDesiredRevision = LastPromoted
+	}
 	for _, file := range s.Files {
 		r.Files = append(r.Files, filepath.Join(svc.Apply.Builder.Root, filepath.FromSlash(file)))
 	}

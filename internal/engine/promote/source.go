@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
@@ -29,44 +30,89 @@ func (t *target) pinSource(ctx context.Context, r Request, view *environment.Vie
 		return nil
 	}
 	revision := r.SourceDesiredRevision
-	if revision == LastPromoted || revision == "" && r.Hotfix && t.policy.Proven() {
-		if revision, err = t.lastPromoted(ctx, r, view); err != nil {
+	var last resource.Promotion
+	if revision == LastPromoted || (revision == "" && r.Hotfix && t.policy.Proven()) {
+		if last, err = t.lastPromoted(ctx, r, view); err != nil {
 			return err
 		}
-		if revision == "" && r.SourceDesiredRevision != "" {
+		if revision = last.DesiredRevision; revision == "" && r.SourceDesiredRevision != "" {
 			return fmt.Errorf("the selected Units of %s have not been promoted from %s yet; leave out --source-desired-revision", r.To, r.From)
 		}
 	}
 	if t.source, err = t.svc.Sources.Pin(ctx, t.fromScope(), revision); err != nil {
 		return err
 	}
+	if t.policy.Proven() {
+		if err := t.pinReceipts(ctx, last.ObservedRevision); err != nil {
+			return err
+		}
+	}
 	t.svc.Report.Emit(report.RefRead{Plane: "source", Ref: t.fromRefs.Desired, Revision: t.source.Desired.Revision(),
 		Subject: t.source.Desired.Subject()})
 	return nil
 }
 
-// lastPromoted returns the newest desired commit of the source that one of the selected Units was promoted from, or "".
-func (t *target) lastPromoted(ctx context.Context, r Request, view *environment.View) (newest string, err error) {
+// pinReceipts moves the source to the observed commit of an earlier promotion, if there is one and the branch still has it. The
+// promoted Artifacts then stay the same, whatever the source has built since.
+func (t *target) pinReceipts(ctx context.Context, revision string) error {
+	store, head := t.svc.Environments.Store, t.source.Observed.Revision()
+	if revision == "" || head == "" {
+		return nil
+	}
+	kept, err := store.History.IsAncestor(ctx, revision, head)
+	if err != nil || !kept {
+		return err
+	}
+	t.source.Observed, err = store.SourceSnapshot(ctx, revision)
+	return err
+}
+
+// lastPromoted returns the promotion of the selected Units that has the newest desired commit of the source, or the zero value.
+func (t *target) lastPromoted(ctx context.Context, r Request, view *environment.View) (newest resource.Promotion, err error) {
 	record, err := builder.PromotedUnits(view)
 	if err != nil {
-		return "", err
+		return newest, err
 	}
-	names := slices.Concat(r.Units, r.Stacks)
-	for name, u := range record.Units {
-		if u.Promotion.Environment != r.From || len(names) > 0 && !slices.Contains(names, name) && !slices.Contains(names, resource.StackOf(name)) {
+	selected := slices.Concat(r.Units, r.Stacks)
+	for _, name := range slices.Sorted(maps.Keys(record.Units)) {
+		p := record.Units[name].Promotion
+		isSelected := len(selected) == 0 || slices.Contains(selected, name) || slices.Contains(selected, resource.StackOf(name))
+		if !isSelected || p.Environment != r.From || p.DesiredRevision == newest.DesiredRevision {
 			continue
 		}
-		newer := newest == ""
-		if !newer && newest != u.Promotion.DesiredRevision {
-			if newer, err = t.svc.Environments.Store.History.IsAncestor(ctx, newest, u.Promotion.DesiredRevision); err != nil {
-				return "", err
+		newer := newest.DesiredRevision == ""
+		if !newer {
+			if newer, err = t.svc.Environments.Store.History.IsAncestor(ctx, newest.DesiredRevision, p.DesiredRevision); err != nil {
+				return newest, err
 			}
 		}
 		if newer {
-			newest = u.Promotion.DesiredRevision
+			newest = p
 		}
 	}
 	return newest, nil
+}
+
+// keepsValues reports whether each Unit keeps the source state of its own last promotion. In a hotfix it does, unless the user has
+// chosen another state than the last. For a plan, that is judged on the desired commit that it was made for.
+func (t *target) keepsValues(ctx context.Context, r Request, view *environment.View) (bool, error) {
+	if !r.Hotfix {
+		return r.SourceDesiredRevision == LastPromoted, nil
+	}
+	if t.reviewed != nil && t.reviewed.Promotion.Base != view.Desired.Revision() {
+		if t.reviewed.Promotion.Base == "" {
+			return false, nil
+		}
+		base, err := t.svc.Environments.Store.SourceSnapshot(ctx, t.reviewed.Promotion.Base)
+		if err != nil {
+			return false, fmt.Errorf("read the desired commit that the reviewed plan was made for: %w", err)
+		}
+		if view, err = t.svc.Environments.ReadAt(t.scope, base, nil); err != nil {
+			return false, err
+		}
+	}
+	last, err := t.lastPromoted(ctx, r, view)
+	return last.DesiredRevision == t.source.Desired.Revision(), err
 }
 
 // pinRecorded opens the source of a recorded promotion. Both commits must be on the source's branches.

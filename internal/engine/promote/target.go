@@ -2,6 +2,7 @@ package promote
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -156,6 +157,11 @@ func (t *target) applier(ctx context.Context, r Request, view *environment.View)
 	if err := t.prove(ctx); err != nil {
 		return nil, err
 	}
+	if t.release != nil {
+		if err := svc.Sources.ProveValues(ctx, t.source, t.release.Values); err != nil {
+			return nil, err
+		}
+	}
 	purpose, err := t.purpose(r)
 	if err != nil {
 		return nil, err
@@ -180,13 +186,23 @@ func (t *target) choose(ctx context.Context, r Request, request apply.Request, i
 	if err != nil {
 		return err
 	}
+	keepValues, err := t.keepsValues(ctx, r, view)
+	if err != nil {
+		return err
+	}
 	reader := t.svc.Apply.Builder
 	t.release, err = proven.Choose(ctx, reader, proven.Request{Selection: t.svc.selection(r), Source: t.source, From: t.fromScope(), Target: view,
-		Trial: reader.New(t.scope, request, in, purpose.Promoting)})
-	if err == nil {
-		t.source.Needed = t.release.Needed
+		Trial: reader.New(t.scope, request, in, purpose.Promoting), KeepValues: keepValues})
+	if err != nil {
+		return err
 	}
-	return err
+	t.source.Needed = t.release.Needed
+	plannedAsWhole := t.reviewed != nil && r.Hotfix && t.reviewed.Promotion.Fork == ""
+	if plannedAsWhole && t.release.Keeps {
+		return errors.New("the reviewed plan takes all documents, files and values from the hotfix, but a hotfix now brings only its own changes; " +
+			"plan and promote again")
+	}
+	return nil
 }
 
 // checkProven finds source files that the source environment has not run, and refuses them on request. It also finds
@@ -244,12 +260,7 @@ func (t *target) purpose(r Request) (apply.Purpose, error) {
 		Review:        t.review,
 	}
 	if t.release != nil {
-		units := map[string]promoted.Unit{}
-		for name, u := range t.release.Units {
-			u.Promotion = *promotion
-			units[name] = u
-		}
-		purpose.Promoting.Proven = &promoted.Record{Selection: t.svc.selection(r), Units: units}
+		purpose.Promoting.Proven = &promoted.Record{Selection: t.svc.selection(r), Units: t.release.Promoted(*promotion)}
 	}
 	if t.reviewed != nil && !t.scope.Gated() { // behind a gate, the plan of the pull request is the review
 		purpose.Plan, err = t.reviewed.Encode()

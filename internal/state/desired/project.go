@@ -20,6 +20,8 @@ type StackInput struct {
 	Spec *document.Node
 	// Canonical is set if the Stack was given in desired form.
 	Canonical bool
+	// Context, if set, is the record of the configuration to project it in, instead of the request's.
+	Context *document.Node
 }
 
 // A ProjectionInput holds the inputs of Project (docs/spec/stacks.md, section 7.4).
@@ -158,12 +160,12 @@ func Project(in ProjectionInput) (*Projection, error) {
 	if err := Once(p.errs...); err != nil {
 		return nil, err
 	}
-	if in.Context != nil && len(in.Templates)+len(in.Stacks) > 0 {
-		data, err := stack.EncodeContext(in.Context)
+	for _, record := range p.requestContexts() {
+		data, err := stack.EncodeContext(record)
 		if err != nil {
 			return nil, err
 		}
-		p.out.files[stack.ContextPath(in.Context.Get("digest").Str())] = written(data)
+		p.out.files[stack.ContextPath(record.Get("digest").Str())] = written(data)
 	}
 	return p.out, nil
 }
@@ -255,7 +257,7 @@ func (p *projector) applied(in *StackInput) *expansion {
 	case p.Partition != "" && !t.applied && t.metadata.Partition() == p.Partition:
 		return errorAt(fmt.Sprintf("the StackTemplate %q belongs to partition %q and is not among its documents, so that it would be deleted", name, p.Partition), "apply it too")
 	}
-	return &expansion{file: in.File, asked: true, metadata: metadata, template: t, spec: in.Spec, context: p.Context.Get("digest").Str()}
+	return &expansion{file: in.File, asked: true, metadata: metadata, template: t, spec: in.Spec, context: p.contextOf(in)}
 }
 
 // again returns the expansion of a desired Stack, in its recorded context.

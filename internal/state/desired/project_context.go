@@ -3,6 +3,7 @@ package desired
 import (
 	"fmt"
 	"path"
+	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
@@ -24,8 +25,9 @@ func (p *projector) context(digest string) (*boundContext, error) {
 	}
 	file, record := stack.ContextPath(digest), []byte(nil)
 	var err error
-	if p.Context != nil && p.Context.Get("digest").Str() == digest {
-		record, err = stack.EncodeContext(p.Context)
+	requested := p.requestContexts()
+	if i := slices.IndexFunc(requested, func(record *document.Node) bool { return record.Get("digest").Str() == digest }); i >= 0 {
+		record, err = stack.EncodeContext(requested[i])
 	} else {
 		record, err = p.State.Desired.Tree.ReadFile(file)
 	}
@@ -43,6 +45,27 @@ func (p *projector) context(digest string) (*boundContext, error) {
 	environment.File = path.Join(p.Project.EnvironmentsPath, p.Environment, c.EnvironmentFile)
 	p.contexts[digest] = &boundContext{configuration: environment, environment: environment.ReferenceValue(), recorded: c.Promotion}
 	return p.contexts[digest], nil
+}
+
+// requestContexts returns the records that the documents of the request are projected in.
+func (p *projector) requestContexts() (records []*document.Node) {
+	if p.Context != nil && len(p.Templates)+len(p.Stacks) > 0 {
+		records = append(records, p.Context)
+	}
+	for _, s := range p.Stacks {
+		if s.Context != nil {
+			records = append(records, s.Context)
+		}
+	}
+	return records
+}
+
+// contextOf returns the digest of the context of a Stack of the request.
+func (p *projector) contextOf(s *StackInput) string {
+	if s.Context != nil {
+		return s.Context.Get("digest").Str()
+	}
+	return p.Context.Get("digest").Str()
 }
 
 // promotion opens the promotion of a context, or returns nil.

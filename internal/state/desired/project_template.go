@@ -151,14 +151,14 @@ func (p *projector) keepContext(t *projectedTemplate) error {
 	if from == to {
 		return nil
 	}
-	bound, err := p.context(p.Context.Get("digest").Str())
-	if err != nil {
-		return err
-	}
 	seen := map[string]bool{}
 	for _, s := range p.Stacks {
 		if s.Spec.Get("template").Str() != t.content.Name {
 			continue
+		}
+		bound, err := p.context(p.contextOf(&s))
+		if err != nil {
+			return err
 		}
 		x := t.content.For(bound.configuration, s.File, s.Name, s.Spec)
 		x.Revision = from

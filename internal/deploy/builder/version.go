@@ -1,0 +1,138 @@
+package builder
+
+import (
+	"context"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/project/authored"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// A Version holds the documents of a request at one commit, with the Environment of that commit. A hotfix compares versions, and
+// builds a Unit from the one that the target already has. A nil Version has no documents.
+type Version struct {
+	Documents   *Documents
+	Environment *resource.Environment
+}
+
+// ReadVersion reads the documents of a request with the Project and the Environment of its source revision, a full commit ID.
+func (r *Reader) ReadVersion(ctx context.Context, s *environment.Scope, q Request) (*Version, error) {
+	commit, err := r.Store.SourceSnapshot(ctx, q.SourceRevision)
+	if err != nil {
+		return nil, err
+	}
+	tree, then := authored.Follow(commit).Of(r.Work.Home()), *s
+	if then.Project, err = environment.LoadProject(tree); err != nil {
+		return nil, err
+	}
+	if then.Configuration, _, err = environment.Load(tree, then.Project, s.Environment); err != nil {
+		return nil, err
+	}
+	documents, err := r.Read(ctx, &then, q)
+	if err != nil {
+		return nil, err
+	}
+	return &Version{Documents: documents, Environment: then.Configuration}, nil
+}
+
+// Unit returns the document of a direct Unit, or nil.
+func (v *Version) Unit(name string) *desired.Declaration {
+	if v == nil {
+		return nil
+	}
+	return find(v.Documents.Units, func(d desired.Declaration) bool { return d.Unit != nil && d.Name() == name })
+}
+
+// Stack returns the document of a Stack, or nil.
+func (v *Version) Stack(name string) *desired.StackInput {
+	if v == nil {
+		return nil
+	}
+	return find(v.Documents.Stacks, func(s desired.StackInput) bool { return s.Name == name })
+}
+
+// Template returns the document of a StackTemplate, or nil.
+func (v *Version) Template(name string) *desired.TemplateInput {
+	if v == nil {
+		return nil
+	}
+	return find(v.Documents.Templates, func(t desired.TemplateInput) bool { return t.Name == name })
+}
+
+func find[T any](list []T, matches func(T) bool) *T {
+	if i := slices.IndexFunc(list, matches); i >= 0 {
+		return &list[i]
+	}
+	return nil
+}
+
+// UnitSettings returns the kind and spec of a direct Unit with its values from the Environment, or nil without a document.
+func (v *Version) UnitSettings(name string) *document.Node {
+	d := v.Unit(name)
+	if d == nil {
+		return nil
+	}
+	return document.NewList(document.NewString(d.Kind()), settings(v.Environment, d))
+}
+
+// StackSettings returns the spec of a Stack and the values of the Environment, or nil without a document.
+func (v *Version) StackSettings(name string) *document.Node {
+	s := v.Stack(name)
+	if s == nil {
+		return nil
+	}
+	return document.NewList(s.Spec, v.Environment.ReferenceValue())
+}
+
+// AdoptUnit replaces or adds the document of a direct Unit with that of another version, which must have it.
+func (in *Documents) AdoptUnit(from *Version, name string) {
+	d := *from.Unit(name)
+	d.Environment = from.Environment.ReferenceValue()
+	in.DropUnit(name)
+	in.Units = append(in.Units, d)
+	in.Set(in.Units)
+}
+
+// AdoptStack is AdoptUnit for a Stack, which is then projected in the context of that version and of a promotion. It also adds the
+// Stack's template, unless the documents have one of that name.
+func (in *Documents) AdoptStack(from *Version, name string, p resource.Promotion) (err error) {
+	s, projection := *from.Stack(name), *from.Documents.context
+	projection.Promotion = p.Node()
+	if s.Context, err = projection.Record(); err != nil {
+		return err
+	}
+	in.DropStack(name)
+	in.Stacks = append(in.Stacks, s)
+	if in.context == nil {
+		in.context = from.Documents.context
+	}
+	template := from.Template(s.Spec.Get("template").Str())
+	if template != nil && !slices.ContainsFunc(in.Templates, func(t desired.TemplateInput) bool { return t.Name == template.Name }) {
+		in.Templates = append(in.Templates, *template)
+	}
+	return nil
+}
+
+// DropUnit removes the document of a direct Unit. Input hashes stay those of the full set.
+func (in *Documents) DropUnit(name string) {
+	in.Units = slices.DeleteFunc(slices.Clone(in.Units), func(d desired.Declaration) bool { return d.Name() == name })
+	in.Set(in.Units)
+}
+
+// DropStack removes the document of a Stack.
+func (in *Documents) DropStack(name string) {
+	in.Stacks = slices.DeleteFunc(slices.Clone(in.Stacks), func(s desired.StackInput) bool { return s.Name == name })
+}
+
+// KeepTemplate gives a template the text of a desired one, and its origin if that is outside the documents.
+func KeepTemplate(t *desired.TemplateInput, stored *observed.Root) {
+	if stored.Spec.Path("acquisition", "requestedSource").Has("fromInput") {
+		*t = t.WithText(stored)
+		return
+	}
+	reuseTemplate(t, stored)
+}

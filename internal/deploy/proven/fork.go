@@ -1,0 +1,196 @@
+package proven
+
+import (
+	"cmp"
+	"context"
+	"reflect"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+)
+
+// findFork sets the fork point of a hotfix: the newest commit that it shares with the documents or files of a selected Unit, and
+// since which it changes one of them. The second condition finds a fix that an earlier promotion of its branch has held back.
+//
+// There is none if the Units are new, or if one of them is from a descendant of the hotfix. They then get all of its content, which in
+// the second case needs --allow-older-source.
+func (c *chooser) findFork(ctx context.Context, names []string) error {
+	hotfix := c.documents.Revision
+	bases := map[string]bool{}
+	for _, name := range names {
+		for _, commit := range []string{c.documentsOf(name), c.filesOf(name)} {
+			base, err := c.mergeBase(ctx, commit)
+			if err != nil {
+				return err
+			}
+			if base == hotfix && commit != hotfix {
+				c.release.Fork = hotfix
+				return nil
+			}
+			bases[base] = true
+		}
+	}
+	delete(bases, "")
+	var forks []string
+	err := c.reader.Store.History.Ancestors(ctx, hotfix, func(commit string) bool {
+		if bases[commit] {
+			forks = append(forks, commit)
+		}
+		return len(forks) < len(bases)
+	})
+	if err != nil || len(forks) == 0 {
+		return err
+	}
+	if c.fork, err = c.firstWithChanges(ctx, forks, names); err != nil {
+		return err
+	}
+	if c.fork == "" {
+		c.fork = forks[0]
+		c.release.Warnings = append(c.release.Warnings, report.Notef("NOTHING", "commit %s changes no file or document of the selected Units since %s",
+			report.Abbreviate(hotfix), report.Abbreviate(c.fork)))
+	}
+	c.release.Fork = c.fork
+	return nil
+}
+
+// firstWithChanges returns the first commit since which the hotfix changes a selected Unit, or "".
+func (c *chooser) firstWithChanges(ctx context.Context, forks, names []string) (string, error) {
+	repeated := reflect.DeepEqual(c.previous.Selection, c.Selection) && c.lastSpecification() == c.documents.Revision
+	for _, fork := range forks {
+		if repeated && fork == c.documents.Revision { // a job that runs again must not bring more than the first time
+			return fork, nil
+		}
+		if changed, err := c.changesAny(ctx, names, fork); changed || err != nil {
+			return fork, err
+		}
+	}
+	return "", nil
+}
+
+// changesAny reports whether the request has changed one of the Units, or a selected document, since a commit.
+func (c *chooser) changesAny(ctx context.Context, names []string, fork string) (bool, error) {
+	for _, name := range names {
+		if changed, err := c.changesFiles(ctx, name, fork); changed || err != nil {
+			return changed, err
+		}
+	}
+	roots := slices.DeleteFunc(rootsOf(c.requested), func(r root) bool { return !c.selects(r, "") })
+	for _, name := range names {
+		roots = append(roots, rootOf(name))
+	}
+	for _, r := range roots {
+		if changed, err := c.changesDocuments(ctx, r, r, fork); changed || err != nil {
+			return changed, err
+		}
+		if s := c.requested.Stack(r.name); r.stack && s != nil {
+			if changed, err := c.changesText(ctx, s.Spec.Get("template").Str(), fork); changed || err != nil {
+				return changed, err
+			}
+		}
+	}
+	return false, nil
+}
+
+// changesFiles reports whether the request has changed the inputs of a desired Unit since a commit.
+func (c *chooser) changesFiles(ctx context.Context, name, fork string) (bool, error) {
+	u := c.Target.State.Unit(name)
+	if u == nil || u.Source() == nil {
+		return false, nil
+	}
+	changed, err := c.files.Changed(ctx, inputs.OfDesired(c.Target.Environment, u.Unit), fork, c.documents.Revision)
+	return len(changed) > 0, err
+}
+
+// documentsOf returns the commit that a Unit of the target has its documents from, or "" if no promotion has released it.
+func (c *chooser) documentsOf(name string) string {
+	return c.previous.Unit(name).Promotion.SpecificationRevision
+}
+
+// filesOf returns the commit of a Unit's files in the target, or of those for which it waits. It is "" without a source.
+func (c *chooser) filesOf(name string) string {
+	current := ""
+	if u := c.Target.State.Unit(name); u != nil && u.Source() != nil {
+		current = u.Source().Revision
+	}
+	return cmp.Or(c.previous.Unit(name).Revision, current)
+}
+
+// lastSpecification returns the specification revision of the target's last promotion, or "".
+func (c *chooser) lastSpecification() string {
+	last, _ := promotion.Recorded(c.Target.Desired) // a promotion replaces an invalid record
+	if last == nil {
+		return ""
+	}
+	return last.SpecificationRevision
+}
+
+// mergeBase returns the newest commit in the histories of both the request and another commit. It is "" if there is none, and if the
+// other commit is "" or lost.
+func (c *chooser) mergeBase(ctx context.Context, other string) (string, error) {
+	if base, known := c.bases[other]; known || other == "" {
+		return base, nil
+	}
+	base, err := mergeBase(ctx, c.reader.Store.History, c.documents.Revision, other)
+	if unreachable(ctx, err) {
+		return "", err
+	}
+	c.bases[other] = base
+	return base, nil
+}
+
+func mergeBase(ctx context.Context, history *gitstate.History, a, b string) (string, error) {
+	contained, err := history.IsAncestor(ctx, b, a)
+	if err != nil {
+		return "", err
+	}
+	if contained {
+		return b, nil
+	}
+	ofB, base := map[string]bool{}, ""
+	if err := history.Ancestors(ctx, b, func(commit string) bool { ofB[commit] = true; return true }); err != nil {
+		return "", err
+	}
+	err = history.Ancestors(ctx, a, func(commit string) bool {
+		if ofB[commit] {
+			base = commit
+		}
+		return base == ""
+	})
+	return base, err
+}
+
+// startedFrom reports whether the history of the request has a commit, or the same content. A squashed or cherry-picked fix has other
+// commits. The content depends only on the given files.
+func (c *chooser) startedFrom(ctx context.Context, commit string, files []string, same func(*gitstate.Snapshot) (bool, error)) (bool, error) {
+	if base, err := c.mergeBase(ctx, commit); err != nil || base == commit {
+		return err == nil, err
+	}
+	found, err := c.search(ctx, c.documents.Revision, files, same)
+	return found != "", err
+}
+
+// search returns the newest commit in the history of another that matches, or "". Of those with the same versions of the files, it
+// tries only one.
+func (c *chooser) search(ctx context.Context, from string, files []string, matches func(*gitstate.Snapshot) (bool, error)) (found string, err error) {
+	tried, visited := map[string]bool{}, 0
+	err = c.reader.Store.History.Walk(ctx, from, func(at *gitstate.Snapshot) (bool, error) {
+		visited++
+		key := ""
+		for _, file := range files {
+			key += at.BlobID(file) + " "
+		}
+		if tried[key] {
+			return visited < maxCommits, nil
+		}
+		tried[key] = true
+		ok, err := matches(at)
+		if ok {
+			found = at.Revision()
+		}
+		return !ok && visited < maxCommits, err
+	})
+	return found, err
+}

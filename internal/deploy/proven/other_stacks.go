@@ -1,0 +1,116 @@
+package proven
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/project/stack"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// checkOtherStacks lets the Stacks that are not released keep their text of a template. Their Units stay bound to the earlier
+// projection, which is possible only if the new text declares the same Units and dependencies.
+func (c *chooser) checkOtherStacks() error {
+	released := map[string]bool{}
+	for name := range c.release.Units {
+		released[resource.StackOf(name)] = true
+		released[resource.StackOf(c.units[name].formerName())] = true
+	}
+	for _, t := range c.documents.Templates {
+		used := slices.ContainsFunc(c.stacksOf(t.Name), func(s desired.StackInput) bool { return released[s.Name] })
+		current := c.storedInTarget(t.Name)
+		if !used || current == nil || hasText(current, t) {
+			continue
+		}
+		if err := c.checkUsers(t, current, released); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// checkUsers checks the desired Stacks of a template whose text changes.
+func (c *chooser) checkUsers(t desired.TemplateInput, current *observed.Root, released map[string]bool) error {
+	var regrouped, keeping []string
+	stacks, _ := c.Target.State.Roots.Stacks() // storedInTarget has read them
+	for _, s := range stacks {
+		if s.Spec.Path("templateRef", "name").Str() != t.Name || s.Metadata.Deletion != nil || c.followsTemplate(s.Name) {
+			continue
+		}
+		environment := c.environmentOf(s)
+		before, _ := expand(t.WithText(current), environment, s.Path, s.Name, s.Spec)
+		after, err := expand(t, environment, s.Path, s.Name, s.Spec)
+		switch {
+		case released[s.Name]:
+		case err != nil || !sameStructure(before, after):
+			regrouped = append(regrouped, s.Name)
+			continue
+		case !slices.EqualFunc(before, after, stack.Unit.Equal):
+			keeping = append(keeping, s.Name)
+		}
+		if name := c.firstWaiting(s.Name, before, after); name != "" {
+			return fmt.Errorf("%s waits for its producers, and would then get the new text of the template %s, although this promotion leaves it out; "+
+				"converge %s first, or promote them together", name, t.Name, c.Target.Environment)
+		}
+	}
+	if len(regrouped) > 0 {
+		slices.Sort(regrouped)
+		return fmt.Errorf("the new text of the template %s would also change %s that this promotion leaves out: %s; "+
+			"a Stack keeps its text only if the new one accepts its parameters and has the same Units and dependencies, so promote them together",
+			t.Name, wording.Count(len(regrouped), "Stack"), wording.List(regrouped))
+	}
+	if len(keeping) > 0 {
+		slices.Sort(keeping)
+		c.release.Complete = false
+		c.release.Notes = append(c.release.Notes, report.Notef("HOLDS", "%s: the text of the template %s stays as it is", wording.Some(keeping, 10), t.Name))
+	}
+	return nil
+}
+
+// followsTemplate reports whether a Stack without a document gets the new text of its template, as it does when everything is released.
+func (c *chooser) followsTemplate(name string) bool {
+	return !c.Selection.Limited() && !c.patches() && c.skippedStacks[name] == "" && c.members[name] == nil
+}
+
+// firstWaiting returns a Unit of a Stack that is not released, waits, and differs between two expansions, or "".
+func (c *chooser) firstWaiting(owner string, before, after []stack.Unit) string {
+	for _, u := range after {
+		name := owner + "/" + u.Name
+		_, released := c.release.Units[name]
+		if !released && c.Target.State.Blocks[name] != "" && !slices.ContainsFunc(before, u.Equal) {
+			return name
+		}
+	}
+	return ""
+}
+
+// sameStructure reports whether two expansions have the same Units, kinds and dependencies.
+func sameStructure(before, after []stack.Unit) bool {
+	sorted := func(names []string) []string { return slices.Sorted(slices.Values(names)) }
+	for _, u := range after {
+		i := slices.IndexFunc(before, func(was stack.Unit) bool { return was.Name == u.Name })
+		if i < 0 || before[i].Kind != u.Kind || !slices.Equal(sorted(before[i].DependsOn), sorted(u.DependsOn)) {
+			return false
+		}
+	}
+	return len(before) == len(after)
+}
+
+// environmentOf returns the Environment that a desired Stack is projected with. The build reports a record that cannot be read.
+func (c *chooser) environmentOf(s *observed.Root) *resource.Environment {
+	file := stack.ContextPath(s.Spec.Path("structuralProjection", "identity", "projectionContextDigest").Str())
+	data, _ := c.Target.Desired.ReadFile(file) // a missing one does not decode
+	recorded, err := stack.DecodeContext(file, c.Target.Environment, data)
+	if err != nil {
+		return c.Target.Configuration
+	}
+	environment, err := resource.DecodeEnvironment(recorded.EnvironmentFile, recorded.EnvironmentBytes, c.Target.Environment)
+	if err != nil {
+		return c.Target.Configuration
+	}
+	return environment
+}

@@ -1,0 +1,254 @@
+package proven
+
+import (
+	"context"
+	"errors"
+	"path"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/git/transport"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// judge decides which documents and which template text a Unit of the target gets from a patch.
+func (c *chooser) judge(ctx context.Context, name string) (*due, error) {
+	d := &due{}
+	if err := c.judgeDocuments(ctx, name, d); err != nil {
+		return nil, err
+	}
+	if err := c.judgeText(ctx, name, d); err != nil {
+		return nil, err
+	}
+	if !c.Selection.Hotfix {
+		return d, nil
+	}
+	var err error
+	d.fixed, err = c.changesFiles(ctx, name, c.fork)
+	return d, err
+}
+
+// judgeDocuments compares a Unit's documents. It gets those of the request if its own are not known, as before its first promotion.
+func (c *chooser) judgeDocuments(ctx context.Context, name string, d *due) error {
+	r, commit := rootOf(name), c.documentsOf(name)
+	own, err := c.version(ctx, commit)
+	if err != nil {
+		return err
+	}
+	has := r.settings(own)
+	if has == nil || sameSettings(has, r.settings(c.requested)) {
+		d.edited = has == nil
+		return nil
+	}
+	fork := c.fork
+	if c.Selection.Setting {
+		if fork, err = c.mergeBase(ctx, commit); err != nil {
+			return err
+		}
+		if fork == c.documents.Revision { // the request is older, which is for the guards to judge
+			d.edited = true
+			return nil
+		}
+	}
+	changed, err := c.changesDocuments(ctx, r, r.former(own), fork)
+	if err != nil || !changed {
+		d.kept = own
+		return err
+	}
+	d.edited = true
+	known, err := c.startedFrom(ctx, commit, []string{r.file(own), own.Environment.File}, func(at *gitstate.Snapshot) (bool, error) {
+		then, err := c.version(ctx, at.Revision())
+		return sameSettings(has, r.settings(then)), err
+	})
+	if err != nil || known {
+		return err
+	}
+	return c.mergeError("documents", commit)
+}
+
+// changesDocuments reports whether the request has changed a root since a fork point, under its present or its former name.
+func (c *chooser) changesDocuments(ctx context.Context, r, former root, fork string) (bool, error) {
+	before, err := c.version(ctx, fork)
+	if err != nil {
+		return false, err
+	}
+	if r.settings(before) == nil && r.settings(c.requested) == nil {
+		r = former
+	}
+	return !sameSettings(r.settings(before), r.settings(c.requested)), nil
+}
+
+// judgeText compares the template text of a Stack's Unit.
+func (c *chooser) judgeText(ctx context.Context, name string, d *due) error {
+	from := c.requested
+	if d.kept != nil {
+		from = d.kept
+	}
+	s := c.stackFor(from, resource.StackOf(name))
+	if s == nil {
+		return nil
+	}
+	d.template = s.Spec.Get("template").Str()
+	current, err := c.textOf(ctx, c.Target.State, name)
+	if err != nil || current == nil || current.Name != d.template {
+		d.edited = true
+		return err
+	}
+	t := c.requested.Template(d.template)
+	if t == nil || hasText(current, *t) {
+		d.text = current
+		return nil
+	}
+	keeps, err := c.keepsText(ctx, t)
+	if err != nil || keeps {
+		d.text = current
+		return err
+	}
+	d.edited = d.edited || !t.Spec.Has("source")
+	if c.Selection.Setting || t.Spec.Has("source") {
+		return nil
+	}
+	return c.checkText(ctx, name, t, current)
+}
+
+// stackFor returns the document of a Stack of the target, which it may rename, or nil.
+func (c *chooser) stackFor(v *builder.Version, name string) *desired.StackInput {
+	if s := v.Stack(name); s != nil || name == "" {
+		return s
+	}
+	for i, s := range v.Documents.Stacks {
+		if s.Spec.Get("movedFrom").Str() == name {
+			return &v.Documents.Stacks[i]
+		}
+	}
+	return nil
+}
+
+// keepsText reports whether a patch leaves the text of a template as the target has it. A setting brings only the target's own
+// templates.
+func (c *chooser) keepsText(ctx context.Context, t *desired.TemplateInput) (bool, error) {
+	origin := t.Spec.Get("source")
+	switch {
+	case origin.Has("fromPromotion"):
+		return c.KeepValues, nil
+	case c.Selection.Hotfix:
+		changed, err := c.changesText(ctx, t.Name, c.fork)
+		return !changed, err
+	case origin != nil:
+		return !c.ownsTemplate(t), nil
+	}
+	shared, err := c.storedInSource(t)
+	return shared != nil, err
+}
+
+// ownsTemplate reports whether a template is in the target's directory.
+func (c *chooser) ownsTemplate(t *desired.TemplateInput) bool {
+	return strings.HasPrefix(t.File, path.Join(c.Target.Project.EnvironmentsPath, c.Target.Environment)+"/")
+}
+
+// changesText reports whether the request has changed the document of a template since a fork point.
+func (c *chooser) changesText(ctx context.Context, template, fork string) (bool, error) {
+	before, err := c.version(ctx, fork)
+	was, is := before.Template(template), c.requested.Template(template)
+	return is != nil && (was == nil || !document.Equal(was.Spec, is.Spec)), err
+}
+
+// checkText refuses a hotfix that has edited a template, but not the text that a Unit has.
+func (c *chooser) checkText(ctx context.Context, name string, t *desired.TemplateInput, current *observed.Root) error {
+	commit := c.documentsOf(name)
+	if commit == "" {
+		return nil
+	}
+	known, err := c.startedFrom(ctx, commit, []string{t.File}, func(at *gitstate.Snapshot) (bool, error) {
+		then, err := c.version(ctx, at.Revision())
+		return digestOf(then.Template(t.Name)) == textDigest(current), err
+	})
+	if err != nil || known {
+		return err
+	}
+	return c.mergeError("template "+t.Name, commit)
+}
+
+// version returns the documents of the request at a commit. It is nil for "", and if the commit is lost or its documents are invalid.
+func (c *chooser) version(ctx context.Context, commit string) (*builder.Version, error) {
+	if v, known := c.versions[commit]; known || commit == "" {
+		return v, nil
+	}
+	request := c.Trial.Request
+	request.SourceRevision = commit
+	v, err := c.reader.ReadVersion(ctx, c.Target.Scope, request)
+	if unreachable(ctx, err) {
+		return nil, err
+	}
+	c.versions[commit] = v
+	return v, nil
+}
+
+// unreachable reports whether an error says nothing about the commit that was to be read.
+func unreachable(ctx context.Context, err error) bool {
+	return err != nil && (errors.As(err, new(*transport.FetchError)) || ctx.Err() != nil)
+}
+
+// A root is a direct Unit or a Stack: the owner of one authored document.
+type root struct {
+	name  string
+	stack bool
+}
+
+func rootOf(unit string) root {
+	if name := resource.StackOf(unit); name != "" {
+		return root{name: name, stack: true}
+	}
+	return root{name: unit}
+}
+
+func rootsOf(v *builder.Version) (roots []root) {
+	if v == nil {
+		return nil
+	}
+	for i := range v.Documents.Units {
+		roots = append(roots, root{name: v.Documents.Units[i].Name()})
+	}
+	for _, s := range v.Documents.Stacks {
+		roots = append(roots, root{name: s.Name, stack: true})
+	}
+	return roots
+}
+
+// settings returns the content of a root's documents in a version, or nil if it has none there.
+func (r root) settings(v *builder.Version) *document.Node {
+	if r.stack {
+		return v.StackSettings(r.name)
+	}
+	return v.UnitSettings(r.name)
+}
+
+func sameSettings(a, b *document.Node) bool {
+	if a == nil || b == nil {
+		return a == b
+	}
+	return document.Equal(a, b)
+}
+
+// file returns the path of a root's document in a version that has it.
+func (r root) file(v *builder.Version) string {
+	if r.stack {
+		return v.Stack(r.name).File
+	}
+	return v.Unit(r.name).File
+}
+
+// former returns the root that the movedFrom of a root names in a version. Its name is "" if there is none.
+func (r root) former(v *builder.Version) root {
+	if s := v.Stack(r.name); r.stack && s != nil {
+		return root{name: s.Spec.Get("movedFrom").Str(), stack: true}
+	}
+	if d := v.Unit(r.name); !r.stack && d != nil {
+		return rootOf(d.Unit.Spec.Get("movedFrom").Str())
+	}
+	return root{}
+}

@@ -1,0 +1,218 @@
+package proven
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+)
+
+// chooseHotfixFiles chooses the files of a Unit in a hotfix. It skips nothing, and marks the Unit as unproven instead.
+func (c *chooser) chooseHotfixFiles(ctx context.Context, u *unit, pending string) error {
+	if u.Unit.Source() != nil {
+		if err := c.takeFixedFiles(ctx, u); err != nil {
+			return err
+		}
+	}
+	if d := c.dues[u.Name()]; d == nil || d.edited || u.newFiles {
+		u.choice.Unproven = cmp.Or(u.choice.Unproven, pending)
+	}
+	return nil
+}
+
+// takeFixedFiles chooses the files of a hotfix if it has changed them, and otherwise those that the Unit has.
+func (c *chooser) takeFixedFiles(ctx context.Context, u *unit) error {
+	given, has := c.given(u), c.patchableFiles(ctx, u)
+	if u.FixedSource {
+		return c.takeGivenFiles(ctx, u, given)
+	}
+	if !c.files.Same(ctx, c.inputsOf(u), given, c.documents.Revision) { // a promoted template names a commit of the source
+		given = c.documents.Revision
+	}
+	if has == "" || c.fork == "" {
+		return c.takeGivenFiles(ctx, u, given)
+	}
+	differing, err := c.files.Changed(ctx, c.inputsOf(u), has, given)
+	if err != nil {
+		return err
+	}
+	fixed, err := c.files.Changed(ctx, c.inputsOf(u), c.fork, given)
+	if err != nil {
+		return err
+	}
+	if len(fixed) == 0 || len(differing) == 0 {
+		c.keepFiles(u, has)
+		c.release.Keeps = c.release.Keeps || len(differing) > 0
+		return c.checkMoved(ctx, u, has)
+	}
+	known, err := c.startedFrom(ctx, has, differing, func(at *gitstate.Snapshot) (bool, error) {
+		changed, err := c.files.Changed(ctx, c.inputsOf(u), has, at.Revision())
+		return len(changed) == 0, err
+	})
+	if err != nil {
+		return err
+	}
+	if !known {
+		return c.mergeError("files", has)
+	}
+	return c.takeGivenFiles(ctx, u, given)
+}
+
+// checkMoved refuses a hotfix of a Unit's files at a place from which they have been moved since. The fix would be lost.
+func (c *chooser) checkMoved(ctx context.Context, u *unit, has string) error {
+	then, found := c.requestedInputs(u)
+	if !found || keyOf(then.Kind, then.Source) == declaredKey(u.Declaration) {
+		return nil
+	}
+	fixed, err := c.files.Changed(ctx, then, c.fork, c.documents.Revision)
+	if err != nil || len(fixed) == 0 {
+		return err
+	}
+	return c.mergeError("files", has)
+}
+
+// requestedInputs returns the inputs of a Unit as the documents of the request define them, under its present or its former name.
+func (c *chooser) requestedInputs(u *unit) (_ inputs.Unit, found bool) {
+	r := rootOf(u.Name())
+	if r.settings(c.requested) == nil {
+		r = r.former(c.adopted[r])
+	}
+	if d := c.requested.Unit(r.name); !r.stack && d != nil {
+		return inputs.OfAuthored(c.Target.Environment, d.Unit), d.Unit.Source() != nil
+	}
+	s := c.requested.Stack(r.name)
+	if !r.stack || s == nil {
+		return inputs.Unit{}, false
+	}
+	t := c.requested.Template(s.Spec.Get("template").Str())
+	if t == nil {
+		return inputs.Unit{}, false
+	}
+	units, _ := expand(*t, c.requested.Environment, s.File, s.Name, s.Spec) // an external template has no text here
+	for _, declared := range units {
+		if declared.Name == u.LocalName() {
+			then := inputs.OfSpec(c.Target.Environment, declared.Kind, declared.Spec)
+			return then, then.Source != nil
+		}
+	}
+	return inputs.Unit{}, false
+}
+
+// chooseSettingFiles chooses the files of a Unit in a setting. One that the target does not have yet is promoted as usual, if the user
+// has named it or only the target has its document.
+func (c *chooser) chooseSettingFiles(ctx context.Context, u *unit, pending string) error {
+	exists := u.current != nil || c.Target.State.Blocks[u.Name()] != ""
+	has := c.patchableFiles(ctx, u)
+	switch {
+	case !c.Selection.Limited() && !exists && u.counterpart != nil && !c.inTarget(rootOf(u.Name())):
+		u.omitted = true
+		return nil
+	case exists && u.Unit.Source() == nil:
+		u.choice.Unproven = c.previous.Unit(u.formerName()).Unproven
+		return nil
+	case has == "" || u.FixedSource:
+		return c.chooseProvenFiles(ctx, u, pending)
+	}
+	c.keepFiles(u, has)
+	return c.takeOwnFiles(ctx, u, has, pending != "")
+}
+
+// takeOwnFiles moves a Unit to a commit that has the shared files of another, and the request's version of the files that only the
+// target uses. Without a known counterpart, every file may be shared.
+func (c *chooser) takeOwnFiles(ctx context.Context, u *unit, has string, pending bool) error {
+	given := c.given(u)
+	differing, err := c.files.Changed(ctx, c.inputsOf(u), has, given)
+	if err != nil || len(differing) == 0 || (pending && u.counterpart == nil) {
+		return err
+	}
+	shared, err := c.sharedChanges(ctx, u, has, given)
+	if err != nil {
+		return err
+	}
+	base, err := c.mergeBase(ctx, has)
+	if err != nil {
+		return err
+	}
+	own := without(differing, shared)
+	edited, err := c.files.Changed(ctx, c.inputsOf(u), cmp.Or(base, has), given)
+	if err != nil || len(common(own, edited)) == 0 {
+		return err
+	}
+	if err := c.checkOwnHotfix(ctx, u, own, cmp.Or(base, has), has); err != nil {
+		return err
+	}
+	found, err := c.search(ctx, given, differing, func(at *gitstate.Snapshot) (bool, error) {
+		changed, err := c.files.Changed(ctx, c.inputsOf(u), has, at.Revision())
+		if err != nil || len(without(changed, own)) > 0 {
+			return false, err
+		}
+		missing, err := c.files.Changed(ctx, c.inputsOf(u), at.Revision(), given)
+		return len(common(own, missing)) == 0, err
+	})
+	if err != nil {
+		return err
+	}
+	if found == "" {
+		return c.noCommitError(common(own, edited), shared, base, has)
+	}
+	u.choice.Revision, u.newFiles = found, true
+	return nil
+}
+
+// checkOwnHotfix refuses a setting that would undo a hotfix of the files that only the target uses.
+func (c *chooser) checkOwnHotfix(ctx context.Context, u *unit, own []string, base, has string) error {
+	fixed, err := c.files.Changed(ctx, c.inputsOf(u), base, has)
+	if fixed = common(own, fixed); err != nil || len(fixed) == 0 {
+		return err
+	}
+	known, err := c.startedFrom(ctx, has, fixed, func(at *gitstate.Snapshot) (bool, error) {
+		changed, err := c.files.Changed(ctx, c.inputsOf(u), has, at.Revision())
+		return len(common(fixed, changed)) == 0, err
+	})
+	if err != nil || known {
+		return err
+	}
+	return c.mergeError("files", has)
+}
+
+func (c *chooser) noCommitError(own, shared []string, base, has string) error {
+	remedy := fmt.Sprintf("make that change on a branch from commit %s, and promote the branch with --specification-revision", report.Abbreviate(has))
+	if base != has {
+		remedy = fmt.Sprintf("merge commit %s into the branch of %s, or %s", report.Abbreviate(has), report.Abbreviate(c.documents.Revision), remedy)
+	}
+	return fmt.Errorf("its files come from one commit, and none has both the new %s and the version of %s that %s runs; %s",
+		wording.Some(own, 3), wording.Some(shared, 3), c.Target.Environment, remedy)
+}
+
+// patchableFiles returns the commit of the files that a Unit has in the target. It is "" if that commit is lost, or if the Unit's
+// documents now name files that it has not had.
+func (c *chooser) patchableFiles(ctx context.Context, u *unit) string {
+	has, src := c.filesOf(u.formerName()), u.Unit.Source()
+	if has == "" || src == nil {
+		return ""
+	}
+	waits := c.Target.State.Blocks[u.formerName()] != ""
+	moved := !waits && u.current != nil && deployedKey(u.current) != declaredKey(u.Declaration)
+	if moved || !c.files.Exist(ctx, src, has) {
+		return ""
+	}
+	return has
+}
+
+func (c *chooser) keepFiles(u *unit, has string) {
+	u.choice.Revision, u.choice.Unproven = has, c.previous.Unit(u.formerName()).Unproven
+}
+
+// common returns the files of a that are also in b, and without those that are not. b is sorted.
+func common(a, b []string) []string {
+	return slices.DeleteFunc(slices.Clone(a), func(file string) bool { return !contains(b, file) })
+}
+
+func without(a, b []string) []string {
+	return slices.DeleteFunc(slices.Clone(a), func(file string) bool { return contains(b, file) })
+}

@@ -1,0 +1,165 @@
+package proven
+
+import (
+	"context"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// requireProof lists the Units of the source that must be clean, and the values that they must have run with.
+func (c *chooser) requireProof(ctx context.Context, selected []string) error {
+	var consumers []string
+	if !c.patches() {
+		if err := c.followValues(ctx); err != nil {
+			return err
+		}
+		for name := range c.release.Values {
+			consumers = append(consumers, name)
+		}
+	}
+	if c.Selection.Limited() || c.KeepValues {
+		c.release.Needed = c.needed(selected, consumers)
+	}
+	return nil
+}
+
+// needed returns the Units of the source that prove the selected ones, sorted: their counterparts, the Units whose values they
+// take, the producers of those, the given consumers, and the rerunAfter tests of all. Content that a Unit keeps needs no proof.
+func (c *chooser) needed(selected, consumers []string) []string {
+	needed, tests := []string{}, []string(nil)
+	add := func(names ...string) {
+		for _, name := range names {
+			if c.deployed(name) != nil && !slices.Contains(needed, name) {
+				needed = append(needed, name)
+			}
+		}
+	}
+	for _, name := range selected {
+		switch u := c.units[name]; {
+		case u.skipped != "" && c.source.Blocks[name] != "":
+			tests = append(tests, name) // it has never run
+		case u.skipped != "" || u.omitted:
+		case c.keepsValues(u) && !u.needsProof:
+		case u.counterpart != nil && u.Unit.Spec.Has("rerunAfter") && !c.named(name):
+			tests = append(tests, u.counterpart.Name) // its other producers belong to other services
+		default:
+			if add(desired.PromotedUnits(u.Declaration)...); u.counterpart != nil {
+				add(u.counterpart.Name)
+			}
+		}
+	}
+	for i := 0; i < len(needed); i++ {
+		add(c.source.Unit(needed[i]).Producers()...)
+	}
+	add(consumers...) // their other producers bring nothing new
+	for _, name := range c.source.Names() {
+		if u := c.deployed(name); u != nil && slices.ContainsFunc(u.Spec.Get("rerunAfter").Strs(), func(producer string) bool {
+			return slices.Contains(needed, producer)
+		}) {
+			tests = append(tests, name)
+		}
+	}
+	needed = append(needed, tests...)
+	slices.Sort(needed)
+	return slices.Compact(needed)
+}
+
+// followValues finds the Units of the target that may get new values, because a released producer gets new content from the source.
+// They take those values whether they are released or not, and may pass new ones on.
+func (c *chooser) followValues(ctx context.Context) error {
+	state := c.Target.State
+	var changing []string
+	for _, name := range c.release.Names() {
+		u := c.units[name]
+		if u.current == nil || len(state.Consumers(u.current.Name)) == 0 {
+			continue
+		}
+		changes, err := c.getsNewContent(ctx, u)
+		if err != nil {
+			return err
+		}
+		if changes {
+			changing = append(changing, u.current.Name)
+		}
+	}
+	c.release.Values = map[string][]string{}
+	for i := 0; i < len(changing); i++ {
+		producer := state.Unit(changing[i])
+		for _, name := range state.Consumers(producer.Name) {
+			consumer := state.Unit(name)
+			if consumer.Metadata.Deletion != nil || !takesValues(consumer.Unit, producer.Name) {
+				continue
+			}
+			if !slices.Contains(changing, name) {
+				changing = append(changing, name)
+			}
+			if theirs := c.counterpartName(consumer); theirs != "" {
+				c.release.Values[theirs] = append(c.release.Values[theirs], c.counterpartName(producer))
+			}
+		}
+	}
+	return nil
+}
+
+// getsNewContent reports whether a released Unit gets other shared files, promoted values or template text than it has.
+func (c *chooser) getsNewContent(ctx context.Context, u *unit) (bool, error) {
+	otherState := c.previous.Unit(u.current.Name).Promotion.DesiredRevision != c.Source.Desired.Revision()
+	if (u.Imports != nil && otherState) || !u.SamePromoted(u.current.Unit, c.Trial.Promoting.From) {
+		return true, nil
+	}
+	if t := c.templateOf(u); t != nil {
+		text, err := c.textOf(ctx, c.Target.State, u.current.Name)
+		if err != nil || !hasText(text, *t) {
+			return true, err
+		}
+	}
+	if u.choice.Revision == "" {
+		return false, nil
+	}
+	current := c.currentRevision(ctx, u)
+	if current == "" || deployedKey(u.current) != declaredKey(u.Declaration) {
+		return true, nil
+	}
+	changed, err := c.sharedChanges(ctx, u, current, u.choice.Revision)
+	return len(changed) > 0, err
+}
+
+// counterpartName returns the name of the counterpart of a desired Unit of the target, or "".
+func (c *chooser) counterpartName(ours *observed.Unit) string {
+	for _, u := range c.units {
+		if u.current == ours && u.counterpart != nil {
+			return u.counterpart.Name
+		}
+	}
+	if c.deployed(ours.Name) != nil {
+		return ours.Name
+	}
+	for _, name := range c.source.Names() {
+		if theirs := c.deployed(name); theirs != nil && ours.Source() != nil && deployedKey(theirs) == deployedKey(ours) {
+			return name
+		}
+	}
+	return ""
+}
+
+// takesValues reports whether a Unit reads the outputs or Artifacts of a producer, and does not just run after it.
+func takesValues(u *resource.Unit, producer string) bool {
+	read := u.ResolvedInputs()
+	return read.Get("receipts").Has(producer) || slices.Contains(resource.OutputProducers(u.Kind, u.Spec), producer) ||
+		slices.ContainsFunc(read.Get("artifacts").Fields(), func(f document.Field) bool { return path.Dir(f.Key) == producer })
+}
+
+// promotedInputs returns the Units of the source that a desired Unit has read with fromPromotion.
+func promotedInputs(u *resource.Unit) (names []string) {
+	for _, f := range u.ResolvedInputs().Get("promotions").Fields() {
+		name, _, _ := strings.Cut(f.Key, "#")
+		names = append(names, name)
+	}
+	return names
+}

@@ -1,0 +1,116 @@
+package proven
+
+import (
+	"context"
+	"path"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/project/stack"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// An environment stores one text per template. A Unit that was rolled back or left out of a promotion stays bound to an earlier
+// projection of its Stack, and so runs the text that was stored with that one.
+
+// textOf returns the desired template that a Stack's Unit was made from, or for which it waits. It is nil if the state does not have
+// the Stack, or its history does not have the projection.
+func (c *chooser) textOf(ctx context.Context, state *observed.State, unit string) (*observed.Root, error) {
+	roots, err := state.Roots.All()
+	owner := roots["Stack "+resource.StackOf(unit)]
+	if err != nil || owner == nil {
+		return nil, err
+	}
+	if followsStack(state, unit) {
+		return roots["StackTemplate "+owner.Spec.Path("templateRef", "name").Str()], nil
+	}
+	projection := owner.Spec.Path("activeProjection", "units", path.Base(unit), "sourceProjectionDigest").Str()
+	if text, known := c.texts[projection]; known {
+		return text, nil
+	}
+	c.texts[projection], err = c.findText(ctx, state.Desired.Revision, owner.Name, projection)
+	return c.texts[projection], err
+}
+
+// followsStack reports whether a Unit has the present projection of its Stack, or gets it once its producers have run.
+func followsStack(state *observed.State, unit string) bool {
+	roots, _ := state.Roots.All() // the build reports an unreadable root
+	owner, local := roots["Stack "+resource.StackOf(unit)], path.Base(unit)
+	if owner == nil || state.Blocks[unit] != "" {
+		return true
+	}
+	return owner.Spec.Path("activeProjection", "units", local) == nil || stack.IsBound(owner.Spec, local)
+}
+
+// findText searches the history of a desired branch for a projection of a Stack, and returns the template of that commit, or nil.
+func (c *chooser) findText(ctx context.Context, head, name, projection string) (text *observed.Root, err error) {
+	tried := map[string]bool{}
+	err = c.reader.Store.History.Walk(ctx, head, func(at *gitstate.Snapshot) (bool, error) {
+		file := fileIn(at, resource.StacksPath, name)
+		if file == "" || tried[at.BlobID(file)] {
+			return true, nil
+		}
+		tried[at.BlobID(file)] = true
+		then := rootIn(at, "Stack", file)
+		if then == nil || then.Spec.Path("structuralProjection", "identity", "projectionDigest").Str() != projection {
+			return true, nil
+		}
+		text = rootIn(at, "StackTemplate", fileIn(at, resource.StackTemplatesPath, then.Spec.Path("templateRef", "name").Str()))
+		return false, nil
+	})
+	return text, err
+}
+
+// fileIn returns the path of a root in a desired commit, or "".
+func fileIn(at *gitstate.Snapshot, collection, name string) string {
+	file, _ := resource.Representation(collection+"/"+name, func(file string) bool { return at.BlobID(file) != "" }) // several count as none
+	return file
+}
+
+// rootIn returns a root of a desired commit, or nil if it cannot be read.
+func rootIn(at *gitstate.Snapshot, kind, file string) *observed.Root {
+	data, err := at.ReadFile(file)
+	if err != nil {
+		return nil
+	}
+	r, err := resource.DecodeRoot(kind, file, data)
+	if err != nil {
+		return nil
+	}
+	return &observed.Root{Root: *r, Name: r.Metadata.Name, Path: file, Blob: at.BlobID(file)}
+}
+
+// textDigest returns the content digest of a desired template, or "" for nil.
+func textDigest(stored *observed.Root) string {
+	if stored == nil {
+		return ""
+	}
+	return stored.Spec.Get("contentDigest").Str()
+}
+
+// digestOf returns the content digest of a template document, or "" if it is nil, invalid or has no text of its own.
+func digestOf(t *desired.TemplateInput) string {
+	if t == nil || t.Spec.Has("source") {
+		return ""
+	}
+	content, err := stack.NewTemplate(t.File, t.Name, t.Spec)
+	if err != nil {
+		return ""
+	}
+	return content.ContentDigest()
+}
+
+// hasText reports whether a desired template, which may be nil, has the text of a valid document.
+func hasText(stored *observed.Root, t desired.TemplateInput) bool {
+	return stored != nil && textDigest(stored) == digestOf(&t)
+}
+
+func expand(t desired.TemplateInput, environment *resource.Environment, file, name string, spec *document.Node) ([]stack.Unit, error) {
+	content, err := stack.NewTemplate(t.File, t.Name, t.Spec)
+	if err != nil {
+		return nil, err
+	}
+	return content.For(environment, file, name, spec).Expand()
+}
