@@ -42,6 +42,8 @@ type Promotion struct {
 	// Base is the target's desired revision when it was planned. It distinguishes a new plan from one that was deployed.
 	Base      string                      `json:"base,omitempty"`
 	Selection resource.PromotionSelection `json:"selection"`
+	// LiftsHolds has the IDs of the holds that the plan's --lift-hold covered.
+	LiftsHolds []string `json:"liftsHolds,omitempty"`
 	// Fork is the fork point of a hotfix. Plans of earlier releases have none: their Units took all content from the hotfix.
 	Fork string `json:"fork,omitempty"`
 }

@@ -1,7 +1,6 @@
 package proven
 
 import (
-	"cmp"
 	"context"
 	"reflect"
 	"slices"
@@ -10,6 +9,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/origin"
 )
 
 // findFork sets the fork point of a hotfix: the newest commit that it shares with the documents or files of a selected Unit, and
@@ -21,7 +21,7 @@ func (c *chooser) findFork(ctx context.Context, names []string) error {
 	hotfix := c.documents.Revision
 	bases := map[string]bool{}
 	for _, name := range names {
-		for _, commit := range []string{c.documentsOf(name), c.filesOf(name)} {
+		for _, commit := range []string{c.origin(name).Document, c.origin(name).Files} {
 			base, err := c.mergeBase(ctx, commit)
 			if err != nil {
 				return err
@@ -104,18 +104,10 @@ func (c *chooser) changesFiles(ctx context.Context, name, fork string) (bool, er
 	return len(changed) > 0, err
 }
 
-// documentsOf returns the commit that a Unit of the target has its documents from, or "" if no promotion has released it.
-func (c *chooser) documentsOf(name string) string {
-	return c.previous.Unit(name).Promotion.SpecificationRevision
-}
-
-// filesOf returns the commit of a Unit's files in the target, or of those for which it waits. It is "" without a source.
-func (c *chooser) filesOf(name string) string {
-	current := ""
-	if u := c.Target.State.Unit(name); u != nil && u.Source() != nil {
-		current = u.Source().Revision
-	}
-	return cmp.Or(c.previous.Unit(name).Revision, current)
+// origin returns the origin of a Unit of the target.
+func (c *chooser) origin(name string) origin.Origin {
+	o, _ := c.Target.Origins().Of(name) // Choose has read the record
+	return o
 }
 
 // lastSpecification returns the specification revision of the target's last promotion, or "".

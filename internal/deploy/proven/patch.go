@@ -195,7 +195,7 @@ func (c *chooser) chooseDocument(members []string) error {
 	}
 	c.release.Keeps, c.adopted[r] = true, kept
 	if r.stack {
-		return c.documents.AdoptStack(kept, r.name, c.previous.Unit(leader).Promotion)
+		return c.documents.AdoptStack(kept, r.name, c.origin(leader).Promotion)
 	}
 	c.documents.AdoptUnit(kept, r.name)
 	return nil
@@ -238,7 +238,7 @@ func (c *chooser) leaderOf(names []string) string {
 // completePatch records the commits that a Unit keeps, once its files are chosen. It leaves out a Unit that the patch cannot build
 // and does not change.
 func (c *chooser) completePatch(u *unit) error {
-	previous, d := c.previous.Unit(u.formerName()), c.dues[u.Name()]
+	previous, d := c.origin(u.formerName()), c.dues[u.Name()]
 	if d != nil && d.conflict != "" {
 		if d.edited || u.newFiles {
 			return fmt.Errorf("it runs another version of its Stack or template than %s, and one promotion brings one version; "+
@@ -264,7 +264,7 @@ func (c *chooser) completePatch(u *unit) error {
 // keepsValues reports whether a Unit keeps the source state that its promoted values come from. That state may not prove a Unit
 // that it did not read before.
 func (c *chooser) keepsValues(u *unit) bool {
-	if !c.KeepValues || c.previous.Unit(u.formerName()).Promotion.Environment != c.From.Environment {
+	if !c.KeepValues || c.origin(u.formerName()).Promotion.Environment != c.From.Environment {
 		return false
 	}
 	if d := c.dues[u.Name()]; d != nil && !d.edited {

@@ -34,7 +34,7 @@ func (c *chooser) judge(ctx context.Context, name string) (*due, error) {
 
 // judgeDocuments compares a Unit's documents. It gets those of the request if its own are not known, as before its first promotion.
 func (c *chooser) judgeDocuments(ctx context.Context, name string, d *due) error {
-	r, commit := rootOf(name), c.documentsOf(name)
+	r, commit := rootOf(name), c.origin(name).Document
 	own, err := c.version(ctx, commit)
 	if err != nil {
 		return err
@@ -159,7 +159,7 @@ func (c *chooser) changesText(ctx context.Context, template, fork string) (bool,
 
 // checkText refuses a hotfix that has edited a template, but not the text that a Unit has.
 func (c *chooser) checkText(ctx context.Context, name string, t *desired.TemplateInput, current *observed.Root) error {
-	commit := c.documentsOf(name)
+	commit := c.origin(name).Document
 	if commit == "" {
 		return nil
 	}

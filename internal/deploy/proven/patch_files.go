@@ -113,7 +113,7 @@ func (c *chooser) chooseSettingFiles(ctx context.Context, u *unit, pending strin
 		u.omitted = true
 		return nil
 	case exists && u.Unit.Source() == nil:
-		u.choice.Unproven = c.previous.Unit(u.formerName()).Unproven
+		u.choice.Unproven = c.origin(u.formerName()).Unproven
 		return nil
 	case has == "" || u.FixedSource:
 		return c.chooseProvenFiles(ctx, u, pending)
@@ -192,7 +192,7 @@ func (c *chooser) noCommitError(own, shared []string, base, has string) error {
 // patchableFiles returns the commit of the files that a Unit has in the target. It is "" if that commit is lost, or if the Unit's
 // documents now name files that it has not had.
 func (c *chooser) patchableFiles(ctx context.Context, u *unit) string {
-	has, src := c.filesOf(u.formerName()), u.Unit.Source()
+	has, src := c.origin(u.formerName()).Files, u.Unit.Source()
 	if has == "" || src == nil {
 		return ""
 	}
@@ -205,7 +205,7 @@ func (c *chooser) patchableFiles(ctx context.Context, u *unit) string {
 }
 
 func (c *chooser) keepFiles(u *unit, has string) {
-	u.choice.Revision, u.choice.Unproven = has, c.previous.Unit(u.formerName()).Unproven
+	u.choice.Revision, u.choice.Unproven = has, c.origin(u.formerName()).Unproven
 }
 
 // common returns the files of a that are also in b, and without those that are not. b is sorted.

@@ -109,7 +109,7 @@ func (c *chooser) followValues(ctx context.Context) error {
 
 // getsNewContent reports whether a released Unit gets other shared files, promoted values or template text than it has.
 func (c *chooser) getsNewContent(ctx context.Context, u *unit) (bool, error) {
-	otherState := c.previous.Unit(u.current.Name).Promotion.DesiredRevision != c.Source.Desired.Revision()
+	otherState := c.origin(u.current.Name).Promotion.DesiredRevision != c.Source.Desired.Revision()
 	if (u.Imports != nil && otherState) || !u.SamePromoted(u.current.Unit, c.Trial.Promoting.From) {
 		return true, nil
 	}

@@ -155,7 +155,7 @@ func (c *chooser) proveText(ctx context.Context, u *unit) error {
 	case hasText(theirs, *t):
 		u.needsProof = u.needsProof || !kept
 	case kept: // it may still wait for its approval
-		u.choice.Unproven = cmp.Or(u.choice.Unproven, c.previous.Unit(u.formerName()).Unproven)
+		u.choice.Unproven = cmp.Or(u.choice.Unproven, c.origin(u.formerName()).Unproven)
 	default:
 		u.choice.Unproven = fmt.Sprintf("%s has not run %s of commit %s", c.From.Environment, t.File, report.Abbreviate(c.documents.Revision))
 	}

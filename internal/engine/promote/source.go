@@ -8,7 +8,6 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -69,7 +68,7 @@ func (t *target) pinReceipts(ctx context.Context, revision string) error {
 
 // lastPromoted returns the promotion of the selected Units that has the newest desired commit of the source, or the zero value.
 func (t *target) lastPromoted(ctx context.Context, r Request, view *environment.View) (newest resource.Promotion, err error) {
-	record, err := builder.PromotedUnits(view)
+	record, err := view.Origins().Promotions()
 	if err != nil {
 		return newest, err
 	}

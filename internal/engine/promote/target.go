@@ -121,7 +121,7 @@ func (t *target) applier(ctx context.Context, r Request, view *environment.View)
 	request := apply.Request{Target: t.scope.Target, Files: r.Files, Authored: r.Authored, SourceRevision: t.revision,
 		Partition: r.Partition, AllowOlderSource: r.AllowOlderSource,
 		AllowEmpty: r.AllowEmpty, AllowUnpushed: r.AllowUnpushed || r.Plan, ForcedBranch: r.ForcedBranch, LiftHold: r.LiftHold,
-		GateCovers: r.GateCovers, Dry: r.Dry}
+		LiftOnly: r.liftOnly, GateCovers: r.GateCovers, Dry: r.Dry}
 	in, err := svc.Apply.ReadDocuments(ctx, t.scope, request)
 	if err != nil {
 		return nil, err
@@ -158,7 +158,7 @@ func (t *target) applier(ctx context.Context, r Request, view *environment.View)
 		return nil, err
 	}
 	if t.release != nil {
-		if err := svc.Sources.ProveValues(ctx, t.source, t.release.Values); err != nil {
+		if err := svc.Sources.ProveValues(ctx, svc.Environments, t.fromScope(), t.source, t.release.Values); err != nil {
 			return nil, err
 		}
 	}
