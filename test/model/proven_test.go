@@ -1,6 +1,7 @@
 package model
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -11,15 +12,16 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/google/go-cmp/cmp"
-
+	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/proven"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/converge"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/engine/promote"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
@@ -27,11 +29,22 @@ import (
 // stages are the environments of a pipeline, in the order of its promotions.
 var stages = []string{"dev", "staging", "prod"}
 
-// services maps the Units of a pipeline to their directories. The Stacks a and b share a template.
-var services = map[string]string{"net": "net", "app": "app", "cron": "cron", "a/db": "a", "a/web": "a", "b/db": "b", "b/web": "b"}
+// pipelineUnits maps the Units of a pipeline to their producers. Each has its files in a directory of its name. The Stacks a and b share
+// a template, and cron has a promoted value in the place of a text.
+var pipelineUnits = map[string]string{"net": "", "app": "net", "cron": "", "a/db": "net", "a/web": "a/db", "b/db": "net", "b/web": "b/db"}
+
+func serviceOf(unit string) string {
+	service, _, _ := strings.Cut(unit, "/")
+	return service
+}
+
+// unitsOf returns the Units of a service, sorted.
+func unitsOf(service string) []string {
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(pipelineUnits)), func(unit string) bool { return serviceOf(unit) != service })
+}
 
 // TestProvenPromotions checks invariant 16 of docs/spec/invariants.md in random histories of three environments, with failures,
-// rollbacks and hotfixes.
+// rollbacks, hotfixes, settings and plans that are published late.
 func TestProvenPromotions(t *testing.T) {
 	t.Parallel()
 	for seed := *firstSeed; seed < *firstSeed+(*sequences+2)/3; seed++ {
@@ -40,7 +53,7 @@ func TestProvenPromotions(t *testing.T) {
 			p := newPipeline(t, seed)
 			p.everywhere()
 			p.setTemplate(p.next("t"))
-			p.edit("net", "a")
+			p.edit("net", "a/db")
 			p.everywhere()
 			for range 2 * *actions {
 				p.act()
@@ -50,7 +63,7 @@ func TestProvenPromotions(t *testing.T) {
 	}
 }
 
-// A pipeline is a world whose Units run the file version of their directory, and a text of the template.
+// A pipeline is a world whose Units run the file version of their directory, a text, and a setting of their environment.
 type pipeline struct {
 	*world
 	random *rand.Rand
@@ -58,16 +71,34 @@ type pipeline struct {
 	// allowed is the content that may run in a target, as "environment/unit content": a promotion has found it live in the source,
 	// or an operator has approved it.
 	allowed map[string]bool
+	// passed has the same keys for the content of the producers with whose values a Unit has run to its end.
+	passed map[string]bool
+	// settings are those on main, by "environment/service".
+	settings map[string]string
 	// deployed are the desired revisions at which an environment was clean.
 	deployed map[string][]string
-	// rolledBack are the environments that have had a rollback.
-	rolledBack map[string]bool
+	// waiting are the promotions that are planned and not published.
+	waiting []release
 }
+
+// A running is the live value of a Unit, taken apart.
+type running struct{ Text, Setting, File string }
+
+// parseValue returns the parts of a value of the form TEXT~SETTING+FILE(INPUT).
+func parseValue(value string) (r running, input string) {
+	own, input, _ := strings.Cut(value, "(")
+	version, file, _ := strings.Cut(own, "+")
+	text, setting, _ := strings.Cut(version, "~")
+	return running{Text: text, Setting: setting, File: file}, input
+}
+
+// content returns the parts that come from the source environment.
+func (r running) content() string { return r.Text + "+" + r.File }
 
 func newPipeline(t *testing.T, seed uint64) *pipeline {
 	t.Helper()
-	p := &pipeline{random: rand.New(rand.NewPCG(seed, 1)), allowed: map[string]bool{}, deployed: map[string][]string{},
-		rolledBack: map[string]bool{}}
+	p := &pipeline{random: rand.New(rand.NewPCG(seed, 1)), allowed: map[string]bool{}, passed: map[string]bool{},
+		settings: map[string]string{}, deployed: map[string][]string{}}
 	p.world = newWorld(t, settings{}, versions{})
 	p.cloud.readsFiles = true
 	for i, env := range stages {
@@ -82,24 +113,45 @@ func newPipeline(t *testing.T, seed uint64) *pipeline {
 		}
 		p.extra[dir+"environment.yaml"] = core("Environment", env, spec)
 		gittest.Write(t, filepath.Join(p.clone, dir, "environment.yaml"), p.extra[dir+"environment.yaml"])
-		for name, producer := range map[string]string{"net": "", "app": "net", "cron": ""} {
-			p.extra[dir+"units/"+name+".yaml"] = strings.Replace(unit(name, "d", producer), "path: module", "path: "+name, 1)
-		}
-		for _, name := range []string{"a", "b"} {
-			p.extra[dir+"stacks/"+name+".yaml"] = core("Stack", name, "{template: shop, parameters: {version: "+name+"}}")
+		p.setUnit(env, "cron", "{fromPromotion: {}}")
+		for _, service := range []string{"net", "app", "a", "b"} {
+			p.configure(env, service, "s0")
 		}
 	}
-	for _, dir := range services {
-		p.extra[dir+"/version"] = "f0"
+	for unit := range pipelineUnits {
+		p.extra[unit+"/version"] = "f0"
 	}
+	p.setUnit("dev", "cron", "i0")
 	p.setTemplate("t0")
 	p.commit()
 	return p
 }
 
+func (p *pipeline) setUnit(env, name, version string) {
+	p.extra["deployment/environments/"+env+"/units/"+name+".yaml"] =
+		strings.Replace(unit(name, version, pipelineUnits[name]), "path: module", "path: "+name, 1)
+}
+
+// configure writes the document of a service, with a setting. cron has none.
+func (p *pipeline) configure(env, service, setting string) {
+	switch service {
+	case "cron":
+		return
+	case "a", "b":
+		p.extra["deployment/environments/"+env+"/stacks/"+service+".yaml"] = core("Stack", service, "{template: shop, parameters: {version: "+setting+"}}")
+	default:
+		p.setUnit(env, service, "d~"+setting)
+	}
+	p.settings[env+"/"+service] = setting
+}
+
 func (p *pipeline) setTemplate(text string) {
-	units := "db: " + unit("", text, "net") + ", web: " + unit("", text, "db")
-	p.extra[templateFile] = template(strings.ReplaceAll(units, "path: module", "path: {fromParameter: {name: version}}"))
+	var units []string
+	for _, u := range [][2]string{{"db", "net"}, {"web", "db"}} {
+		spec := unit("", `"`+text+`~${{ parameters.version }}"`, u[1])
+		units = append(units, u[0]+": "+strings.Replace(spec, "path: module", `path: "${{ stack }}/`+u[0]+`"`, 1))
+	}
+	p.extra[templateFile] = strings.Replace(template(strings.Join(units, ", ")), "spec: {", "spec: {interpolate: true, ", 1)
 }
 
 func (p *pipeline) next(prefix string) string {
@@ -109,46 +161,57 @@ func (p *pipeline) next(prefix string) string {
 
 func choose[T any](p *pipeline, choices ...T) T { return choices[p.random.IntN(len(choices))] }
 
-// content returns the template text and the file that a Unit runs, without its inputs, or "" if it does not run as a whole.
-func (p *pipeline) content(env, unit string) string {
-	objects := p.cloud.values()[env+"/"+unit]
-	if text, _, _ := strings.Cut(objects[0], "("); objects[0] == objects[1] {
-		return text
+// live returns the Units of an environment that run as a whole.
+func (p *pipeline) live(env string) map[string]running {
+	units, values := map[string]running{}, p.cloud.values()
+	for unit := range pipelineUnits {
+		if objects := values[env+"/"+unit]; objects[0] == objects[1] {
+			units[unit], _ = parseValue(objects[0])
+		}
 	}
-	return ""
+	return units
 }
 
+func sourceOf(env string) string { return stages[slices.Index(stages, env)-1] }
+
 func (p *pipeline) act() {
-	service, to := choose(p, "net", "app", "cron", "a", "b"), choose(p, stages[1:]...)
-	switch action := p.random.IntN(14); action {
-	case 0, 1, 2:
-		p.edit(service)
+	service, to := choose(p, "net", "app", "cron", "a", "a", "b"), choose(p, stages[1:]...)
+	switch action := p.random.IntN(20); action {
+	case 0, 1, 2, 3:
+		p.edit(choose(p, unitsOf(service)...))
 		if action > 0 {
 			p.converge("dev", p.sometimesFails())
 		}
-	case 3:
+	case 4:
 		p.converge(choose(p, stages...), fault{})
-	case 4, 5:
-		p.promote(promote.Request{To: to})
-	case 6, 7, 8:
-		p.promote(promote.Request{To: to, Units: []string{service}})
-	case 9:
-		p.hotfix(to, service)
-	case 10, 11, 12:
+	case 5, 6:
+		p.nowOrLater(p.promotion(to, ""))
+	case 7, 8, 9:
+		p.nowOrLater(p.promotion(to, service))
+	case 10, 11:
+		p.nowOrLater(p.hotfix(to, choose(p, unitsOf(service)...)))
+	case 12, 13:
+		p.nowOrLater(p.setting(to, service))
+	case 14, 15:
+		p.publishLate()
+	case 16, 17:
 		p.rollBack(choose(p, stages...), service)
 	default:
 		p.liftHolds()
 	}
 }
 
-// edit commits new files for services, and sometimes a new template.
-func (p *pipeline) edit(dirs ...string) {
-	p.t.Log("edit", dirs)
-	for _, dir := range dirs {
-		p.extra[dir+"/version"] = p.next("f")
+// edit commits new files for Units, and sometimes a new template or promoted value.
+func (p *pipeline) edit(units ...string) {
+	p.t.Log("edit", units)
+	for _, unit := range units {
+		p.extra[unit+"/version"] = p.next("f")
 	}
-	if p.random.IntN(5) == 0 {
+	switch p.random.IntN(4) {
+	case 0:
 		p.setTemplate(p.next("t"))
+	case 1:
+		p.setUnit("dev", "cron", p.next("i"))
 	}
 	p.commit()
 }
@@ -157,7 +220,7 @@ func (p *pipeline) sometimesFails() fault {
 	if p.random.IntN(3) > 0 {
 		return fault{}
 	}
-	return fault{event: fail, at: choose(p, "first", "second")}
+	return fault{event: fail, at: choose(p, "first", "second"), skip: choose(p, 0, 0, 1, 2)}
 }
 
 // converge deploys an environment through its gate, and then checks the invariant.
@@ -168,13 +231,7 @@ func (p *pipeline) converge(env string, f fault) operation.Outcome {
 	if j.err != nil && !errors.As(j.err, new(*operation.DriverError)) {
 		p.t.Fatal(j.err)
 	}
-	for key, objects := range p.cloud.values() {
-		for _, object := range objects {
-			if text, _, _ := strings.Cut(object, "("); !strings.HasPrefix(key, "dev/") && text != "" && !p.allowed[key+" "+text] {
-				p.t.Fatalf("%s runs %s, which no promotion found in its source and no operator approved", key, text)
-			}
-		}
-	}
+	p.checkLive()
 	held := slices.ContainsFunc(j.outcome.Run.Problems, func(problem report.Problem) bool { return strings.Contains(problem.Fix, "lift-hold") })
 	for _, u := range j.outcome.Run.Units {
 		if j.err == nil && !held && j.outcome.Publication.CandidateRef == "" && strings.Contains(u.Reason, "inputs are outdated") {
@@ -201,38 +258,183 @@ func (p *pipeline) accept(o operation.Outcome) bool {
 	return true
 }
 
-// promote publishes a promotion and usually deploys it. A deployed service must run what its source does, and no other may change.
-func (p *pipeline) promote(r promote.Request) {
-	from, before := stages[slices.Index(stages, r.To)-1], p.cloud.values()
-	settled := p.isSettled(r.To)
-	j := p.start(call((*engine.Engine).Promote, r), fault{})
-	p.t.Logf("promote %v to %s: %s, %v", r.Units, r.To, j.outcome.Run.Result, j.err)
-	if j.err != nil && !errors.As(j.err, new(*promotion.UncleanError)) && !strings.Contains(j.err.Error(), "text of the template") {
-		p.t.Fatal(j.err)
+// checkLive checks that the targets run only content and values that passed in their sources, or that were approved.
+func (p *pipeline) checkLive() {
+	for key, objects := range p.cloud.values() {
+		env, unit, _ := strings.Cut(key, "/")
+		for _, object := range slices.DeleteFunc(objects[:], func(value string) bool { return value == "" }) {
+			own, input := parseValue(object)
+			producer, _ := parseValue(input)
+			if objects[0] == objects[1] {
+				p.passed[key+" "+producer.content()] = true
+			}
+			if env == "dev" {
+				continue
+			}
+			if !p.allowed[key+" "+own.content()] {
+				p.t.Fatalf("%s runs %s, which no promotion found in its source and no operator approved", key, own.content())
+			}
+			isHotfix := strings.HasPrefix(producer.File, "h")
+			if pipelineUnits[unit] != "" && !isHotfix && !p.passed[sourceOf(env)+"/"+unit+" "+producer.content()] {
+				p.t.Fatalf("%s runs with the value %s, with which it has not run in its source", key, producer.content())
+			}
+		}
 	}
+}
+
+// A release is a promotion, with the result that it must have.
+type release struct {
+	request promote.Request
+	// changes has the parts that it sets, by Unit. All others must stay as they are.
+	changes map[string]running
+	// fixed is the Unit that a hotfix changes.
+	fixed string
+	// plan is set if it is published late.
+	plan *changeset.Record
+}
+
+// promotion returns the release of a service, or of all for "". Its Units get the content of the source, and the settings of main.
+func (p *pipeline) promotion(to, service string) release {
+	r := release{request: promote.Request{To: to}, changes: map[string]running{}}
+	if service != "" {
+		r.request.Units = []string{service}
+	}
+	source := p.live(sourceOf(to))
+	for unit := range pipelineUnits {
+		if service == "" || serviceOf(unit) == service || (unit == "net" && service != "cron") {
+			r.changes[unit] = running{Text: source[unit].Text, File: source[unit].File, Setting: p.settings[to+"/"+serviceOf(unit)]}
+		}
+	}
+	return r
+}
+
+// hotfix commits a new file of one Unit on a branch from the commit that it runs, and sometimes on main too. The release selects its
+// whole service, or everything.
+func (p *pipeline) hotfix(to, unit string) release {
+	fix := p.next("h")
+	p.remote.set(fix, p.state(to).Unit(unit).Source().Revision)
+	p.push(fix, gitstate.Edit{Path: unit + "/version", Content: []byte(fix)})
+	if p.random.IntN(3) == 0 {
+		p.extra[unit+"/version"] = fix
+		p.commit()
+	}
+	request := promote.Request{To: to, Units: choose(p, nil, []string{serviceOf(unit)}, []string{serviceOf(unit)}),
+		SpecificationRevision: p.remote.branches()[fix], Hotfix: true}
+	return release{request: request, changes: map[string]running{unit: {File: fix}}, fixed: unit}
+}
+
+// setting commits a new setting of a service in one environment.
+func (p *pipeline) setting(to, service string) release {
+	p.configure(to, service, p.next("s"))
+	p.commit()
+	r := release{request: promote.Request{To: to, Units: []string{service}, SourceDesiredRevision: promote.LastPromoted}, changes: map[string]running{}}
+	for _, unit := range unitsOf(service) {
+		r.changes[unit] = running{Setting: p.settings[to+"/"+service]}
+	}
+	return r
+}
+
+// nowOrLater publishes a release, or only plans it.
+func (p *pipeline) nowOrLater(r release) {
+	if p.random.IntN(4) > 0 {
+		p.publish(r)
+		return
+	}
+	request := r.request
+	request.Plan = true
+	j := p.start(call((*engine.Engine).Promote, request), fault{})
+	p.t.Logf("plan %+v for %s: %s, %v", r.changes, request.To, j.outcome.Run.Result, j.err)
+	p.checkRefusal(r, j.err)
+	if r.plan = j.outcome.Record; j.err == nil && r.plan != nil {
+		p.waiting = append(p.waiting, r)
+	}
+}
+
+func (p *pipeline) publishLate() {
+	if len(p.waiting) > 0 {
+		r := p.waiting[0]
+		p.waiting = p.waiting[1:]
+		p.publish(r)
+	}
+}
+
+// checkRefusal fails for an error that a release must not have.
+func (p *pipeline) checkRefusal(r release, err error) {
+	if err == nil {
+		return
+	}
+	patch := r.request.Hotfix || r.request.SourceDesiredRevision != ""
+	settled := p.isSettled(r.request.To)
+	switch text := err.Error(); {
+	case errors.As(err, new(*promotion.UncleanError)) && !patch:
+	case strings.Contains(text, "runs it with another text") && !patch:
+	case errors.As(err, new(*proven.MergeError)) && (r.plan != nil || !settled):
+	case strings.Contains(text, "waits for its producers") && !settled:
+	default:
+		p.t.Fatal(err)
+	}
+}
+
+// publish publishes a release and usually deploys it. It must then have made its changes, and no others.
+func (p *pipeline) publish(r release) {
+	to := r.request.To
+	want, settled := p.live(to), p.isSettled(to)
+	promoteIt := call((*engine.Engine).Promote, r.request)
+	if r.plan != nil {
+		promoteIt = enforcing(to, review.Policy{Files: []*changeset.Record{r.plan}}, call((*engine.Engine).Promote, promote.Request{To: to}))
+	}
+	j := p.start(promoteIt, fault{})
+	p.t.Logf("promote %v to %s (late: %v) with %+v: %s, %v", r.request.Units, to, r.plan != nil, r.changes, j.outcome.Run.Result, j.err)
+	p.checkRefusal(r, j.err)
 	if result := j.outcome.Run.Result; j.err != nil || result == report.RunHeld || result == report.RunStale {
 		return
 	}
-	released := func(unit string) bool {
-		return r.Units == nil || services[unit] == r.Units[0] || unit == "net" && r.Units[0] != "cron"
-	}
-	for unit := range services {
-		if released(unit) {
-			p.allowed[r.To+"/"+unit+" "+p.content(from, unit)] = true
+	for unit, change := range r.changes {
+		was := want[unit]
+		want[unit] = running{Text: cmp.Or(change.Text, was.Text), Setting: cmp.Or(change.Setting, was.Setting), File: cmp.Or(change.File, was.File)}
+		if change.Text != "" {
+			p.allowed[to+"/"+unit+" "+change.content()] = true
 		}
 	}
 	p.accept(j.outcome)
-	if p.random.IntN(4) == 0 || p.converge(r.To, p.sometimesFails()).Run.Result != report.RunClean {
+	if !p.deployRelease(r) {
 		return
 	}
-	for unit := range services {
-		want, _, _ := strings.Cut(before[r.To+"/"+unit][0], "(")
-		if released(unit) {
-			want = p.content(from, unit)
+	skips := slices.ContainsFunc(j.outcome.Run.Problems, func(problem report.Problem) bool { return strings.Contains(problem.Message, "is not promoted") })
+	got := p.live(to)
+	for unit := range pipelineUnits {
+		known := settled || r.changes[unit].Text != ""
+		if known && !skips && want[unit] != got[unit] {
+			p.t.Fatalf("%s of %s: want %+v, got %+v", unit, to, want[unit], got[unit])
 		}
-		if got := p.content(r.To, unit); got != want && (released(unit) || settled) && len(j.outcome.Run.Problems) == 0 {
-			p.t.Fatalf("%s of %s: want %s, got %s", unit, r.To, want, got)
+	}
+}
+
+// deployRelease usually converges the target, and reports whether it is clean. A hotfix must not run before it is approved.
+func (p *pipeline) deployRelease(r release) bool {
+	to := r.request.To
+	if r.fixed == "" {
+		return p.random.IntN(4) > 0 && p.converge(to, p.sometimesFails()).Run.Result == report.RunClean
+	}
+	run := p.converge(to, fault{}).Run
+	i := slices.IndexFunc(run.Units, func(u report.UnitResult) bool { return u.Blocked && u.Unit == r.fixed })
+	if i < 0 || p.random.IntN(6) == 0 {
+		return run.Result == report.RunClean
+	}
+	approved, _ := parseValue(versionOf(p.state(to).Unit(r.fixed).Spec) + "+" + r.changes[r.fixed].File)
+	p.allowed[to+"/"+r.fixed+" "+approved.content()] = true
+	approval := review.Policy{Approvals: []string{approvalCode.FindString(run.Units[i].Err)}}
+	p.accept(p.start(enforcing(to, approval, convergeIn(to)), fault{}).outcome)
+	return p.converge(to, fault{}).Run.Result == report.RunClean
+}
+
+// enforcing runs a command with review options.
+func enforcing(env string, policy review.Policy, c command) command {
+	return func(ctx context.Context, e *engine.Engine) (operation.Outcome, error) {
+		if err := e.Enforce(ctx, env, policy); err != nil {
+			return operation.Outcome{}, err
 		}
+		return c(ctx, e)
 	}
 }
 
@@ -241,45 +443,8 @@ func (p *pipeline) isSettled(env string) bool {
 	return slices.Contains(p.deployed[env], p.head(desiredRef(env)).Revision())
 }
 
-// hotfix releases a new file of one service, which must not run before it is approved.
-func (p *pipeline) hotfix(to, service string) {
-	fix := p.next("h")
-	p.extra[service+"/version"] = fix
-	p.commit()
-	j := p.start(call((*engine.Engine).Promote, promote.Request{To: to, Units: []string{service}, SpecificationRevision: "HEAD", Hotfix: true}), fault{})
-	p.t.Logf("hotfix %s of %s in %s: %s, %v", fix, service, to, j.outcome.Run.Result, j.err)
-	if j.err != nil && strings.Contains(j.err.Error(), "roll them back too") && p.rolledBack[to] {
-		return
-	}
-	p.check(j.err)
-	p.accept(j.outcome)
-	for range 3 { // a blocked Unit hides the codes of its consumers
-		var codes []string
-		for _, u := range p.converge(to, fault{}).Run.Units {
-			if code := approvalCode.FindString(u.Err); u.Blocked && services[u.Unit] == service {
-				text := p.state(to).Unit(u.Unit).Spec.Path("terraform", "variables", "version").Str()
-				codes, p.allowed[to+"/"+u.Unit+" "+text+"+"+fix] = append(codes, code), true
-			}
-		}
-		if codes == nil || p.random.IntN(6) == 0 {
-			return
-		}
-		p.accept(p.start(func(ctx context.Context, e *engine.Engine) (operation.Outcome, error) {
-			if err := e.Enforce(ctx, to, review.Policy{Approvals: codes}); err != nil {
-				return operation.Outcome{}, err
-			}
-			return convergeIn(to)(ctx, e)
-		}, fault{}).outcome)
-	}
-}
-
 func (p *pipeline) rollBack(env, service string) {
-	var units []string
-	for unit, dir := range services {
-		if dir == service {
-			units = append(units, unit)
-		}
-	}
+	units := unitsOf(service)
 	if p.random.IntN(3) == 0 {
 		units = nil
 	}
@@ -287,13 +452,12 @@ func (p *pipeline) rollBack(env, service string) {
 	if len(earlier) == 0 {
 		return
 	}
-	p.rolledBack[env] = true
 	j := p.start(rollBack(env, choose(p, earlier...), units...), fault{})
 	p.t.Logf("roll back %v in %s: %s, %v", units, env, j.outcome.Run.Result, j.err)
 	p.accept(j.outcome)
 	p.converge(env, p.sometimesFails())
 	if next := slices.Index(stages, env) + 1; next < len(stages) && p.random.IntN(2) == 0 {
-		p.promote(promote.Request{To: stages[next]})
+		p.publish(p.promotion(stages[next], ""))
 	}
 }
 
@@ -301,31 +465,38 @@ func (p *pipeline) rollBack(env, service string) {
 func (p *pipeline) everywhere() {
 	p.converge("dev", fault{})
 	for i, to := range stages[1:] {
-		for unit := range services {
-			p.allowed[to+"/"+unit+" "+p.content(stages[i], unit)] = true
+		for unit, r := range p.live(stages[i]) {
+			p.allowed[to+"/"+unit+" "+r.content()] = true
 		}
 		p.accept(p.must(call((*engine.Engine).Promote, promote.Request{To: to, AllowOlderSource: true})))
 		p.converge(to, fault{})
 	}
-	want, got := map[string]string{}, map[string]string{}
-	for _, unit := range slices.Sorted(maps.Keys(services)) {
-		want[unit], got[unit] = p.cloud.values()["dev/"+unit][1], p.cloud.values()["prod/"+unit][1]
-		if !strings.Contains(want[unit], "+"+p.extra[services[unit]+"/version"]+"(") {
-			p.t.Errorf("%s of dev runs %s, which is not the head of main", unit, want[unit])
+	dev, prod := p.live("dev"), p.live("prod")
+	for unit := range pipelineUnits {
+		if dev[unit].File != p.extra[unit+"/version"] {
+			p.t.Errorf("%s of dev runs %s, which is not the head of main", unit, dev[unit].File)
 		}
-	}
-	if diff := cmp.Diff(want, got); diff != "" {
-		p.t.Errorf("prod differs from dev (-dev +prod):\n%s", diff)
+		want := running{Text: dev[unit].Text, Setting: p.settings["prod/"+serviceOf(unit)], File: dev[unit].File}
+		if prod[unit] != want {
+			p.t.Errorf("%s of prod: want %+v, got %+v", unit, want, prod[unit])
+		}
+		_, input := parseValue(p.cloud.values()["prod/"+unit][1])
+		if read, _ := parseValue(input); read != prod[pipelineUnits[unit]] {
+			p.t.Errorf("%s of prod has the value %+v, and its producer %+v", unit, read, prod[pipelineUnits[unit]])
+		}
 	}
 }
 
-// recover lifts the holds, and releases first a producer and then all of main.
+// recover lifts the holds, publishes the plans that still wait, and releases first a producer and then all of main.
 func (p *pipeline) recover() {
 	p.liftHolds()
+	for len(p.waiting) > 0 {
+		p.publishLate()
+	}
 	p.edit("net") // its new value must reach the Units that are still rolled back
 	p.converge("dev", fault{})
 	for _, to := range stages[1:] {
-		p.promote(promote.Request{To: to, Units: []string{"net"}})
+		p.publish(p.promotion(to, "net"))
 	}
 	p.everywhere()
 }

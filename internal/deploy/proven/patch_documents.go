@@ -60,14 +60,36 @@ func (c *chooser) judgeDocuments(ctx context.Context, name string, d *due) error
 		return err
 	}
 	d.edited = true
-	known, err := c.startedFrom(ctx, commit, []string{r.file(own), own.Environment.File}, func(at *gitstate.Snapshot) (bool, error) {
-		then, err := c.version(ctx, at.Revision())
-		return sameSettings(has, r.settings(then)), err
-	})
-	if err != nil || known {
-		return err
+	return c.checkDocuments(ctx, r, own)
+}
+
+// checkDocuments refuses a patch whose history lacks the version of a root's document, or of the Environment, that the target has. A
+// squash may have brought them in different commits.
+func (c *chooser) checkDocuments(ctx context.Context, r root, own *builder.Version) error {
+	commit := own.Documents.Revision
+	for _, part := range []struct {
+		file    string
+		content func(*builder.Version) *document.Node
+	}{{r.file(own), r.spec}, {own.Environment.File, environmentValues}} {
+		known, err := c.startedFrom(ctx, commit, []string{part.file}, func(at *gitstate.Snapshot) (bool, error) {
+			then, err := c.version(ctx, at.Revision())
+			return sameSettings(part.content(own), part.content(then)), err
+		})
+		if err != nil {
+			return err
+		}
+		if !known {
+			return c.mergeError("documents", commit)
+		}
 	}
-	return c.mergeError("documents", commit)
+	return nil
+}
+
+func environmentValues(v *builder.Version) *document.Node {
+	if v == nil {
+		return nil
+	}
+	return v.Environment.ReferenceValue()
 }
 
 // changesDocuments reports whether the request has changed a root since a fork point, under its present or its former name.
@@ -225,6 +247,17 @@ func (r root) settings(v *builder.Version) *document.Node {
 		return v.StackSettings(r.name)
 	}
 	return v.UnitSettings(r.name)
+}
+
+// spec returns the spec of a root's own document in a version, or nil.
+func (r root) spec(v *builder.Version) *document.Node {
+	if s := v.Stack(r.name); r.stack && s != nil {
+		return s.Spec
+	}
+	if d := v.Unit(r.name); !r.stack && d != nil {
+		return d.Unit.Spec
+	}
+	return nil
 }
 
 func sameSettings(a, b *document.Node) bool {
