@@ -89,7 +89,7 @@ func parseValue(value string) (r running, input string) {
 	own, input, _ := strings.Cut(value, "(")
 	version, file, _ := strings.Cut(own, "+")
 	text, setting, _ := strings.Cut(version, "~")
-	return running{Text: text, Setting: setting, File: file}, input
+	return running{Text: text, Setting: setting, File: file}, strings.TrimSuffix(input, ")")
 }
 
 // content returns the parts that come from the source environment.
