@@ -342,12 +342,16 @@ func (p *pipeline) nowOrLater(r release) {
 	}
 	request := r.request
 	request.Plan = true
-	j := p.start(call((*engine.Engine).Promote, request), fault{})
+	j := p.start(enforcing(request.To, review.Policy{Mode: review.Warn}, call((*engine.Engine).Promote, request)), fault{})
 	p.t.Logf("plan %+v for %s: %s, %v", r.changes, request.To, j.outcome.Run.Result, j.err)
 	p.checkRefusal(r, j.err)
-	if r.plan = j.outcome.Record; j.err == nil && r.plan != nil {
-		p.waiting = append(p.waiting, r)
+	if result := j.outcome.Run.Result; j.err != nil || result == report.RunHeld || result == report.RunStale {
+		return
 	}
+	if r.plan = j.outcome.Record; r.plan == nil {
+		p.t.Fatal("the plan has no record")
+	}
+	p.waiting = append(p.waiting, r)
 }
 
 func (p *pipeline) publishLate() {

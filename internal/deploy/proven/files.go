@@ -65,8 +65,9 @@ func (c *chooser) takeProvenFiles(ctx context.Context, u *unit) error {
 
 // takeGivenFiles chooses the files of a commit, and records whether the source has run them.
 func (c *chooser) takeGivenFiles(ctx context.Context, u *unit, revision string) error {
-	has := c.patchableFiles(ctx, u)
-	if has != "" && c.files.Same(ctx, c.inputsOf(u), has, revision) {
+	has := c.filesOf(ctx, u)
+	sameInputs := c.canKeep(ctx, u, has)
+	if sameInputs && c.files.Same(ctx, c.inputsOf(u), has, revision) {
 		c.keepFiles(u, has)
 		return nil
 	}
@@ -79,7 +80,7 @@ func (c *chooser) takeGivenFiles(ctx context.Context, u *unit, revision string) 
 		u.choice.Unproven = fmt.Sprintf("%s has not run %s of commit %s", c.From.Environment, wording.Some(unproven, 5), report.Abbreviate(revision))
 		return nil
 	}
-	if has == "" {
+	if !sameInputs {
 		u.needsProof = true
 		return nil
 	}

@@ -77,7 +77,7 @@ func (c *chooser) changesAny(ctx context.Context, names []string, fork string) (
 			return changed, err
 		}
 	}
-	roots := slices.DeleteFunc(rootsOf(c.requested), func(r root) bool { return !c.selects(r, "") })
+	roots := slices.DeleteFunc(rootsOf(c.requested), func(r root) bool { return !c.selects(r) })
 	for _, name := range names {
 		roots = append(roots, rootOf(name))
 	}

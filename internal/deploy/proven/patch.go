@@ -101,24 +101,24 @@ func (c *chooser) patchedUnits() []string {
 		if u := state.Unit(name); u != nil && u.Metadata.Deletion != nil {
 			return true
 		}
-		return !c.selects(rootOf(name), name) || (onlyGivenFiles && rootOf(name).settings(c.requested) == nil)
+		selected := !c.Selection.Limited() || c.named(name)
+		return !selected || (onlyGivenFiles && rootOf(name).settings(c.requested) == nil)
 	})
 }
 
-// selects reports whether the selection includes a Unit of a root. An empty name stands for any of its Units.
-func (c *chooser) selects(r root, unit string) bool {
+// selects reports whether the selection includes a Unit of a root.
+func (c *chooser) selects(r root) bool {
 	switch {
 	case !c.Selection.Limited():
 		return true
-	case unit != "":
-		return c.named(unit)
 	case r.stack:
 		return c.selectsIn(r.name)
 	}
 	return c.named(r.name)
 }
 
-// dropUnaffected removes the documents that a hotfix has no business with. Its commit may be old, so they need not be valid for the
+// dropUnaffected removes the documents of other Stacks, and those that the target lacks and the hotfix has not changed.
+// Its commit may be old, so they need not be valid for the
 // target any more.
 func (c *chooser) dropUnaffected(ctx context.Context) error {
 	fork, err := c.version(ctx, c.fork)
@@ -127,12 +127,12 @@ func (c *chooser) dropUnaffected(ctx context.Context) error {
 	}
 	roots := rootsOf(c.requested)
 	renames := slices.ContainsFunc(roots, func(r root) bool {
-		return c.selects(r, "") && r.former(c.requested).name != "" && !c.inTarget(r) // its consumers are released too
+		return c.selects(r) && r.former(c.requested).name != "" && !c.inTarget(r) // its consumers are released too
 	})
 	for _, r := range roots {
 		switch {
 		case c.Selection.Limited():
-			if !r.stack || c.selects(r, "") || renames {
+			if !r.stack || c.selects(r) || renames {
 				continue
 			}
 		case c.inTarget(r) || !sameSettings(r.settings(fork), r.settings(c.requested)):
@@ -153,7 +153,7 @@ func (c *chooser) dropUnaffected(ctx context.Context) error {
 // checkFormerNames refuses a hotfix that selects a service by a name which it no longer has. That would deploy it a second time.
 func (c *chooser) checkFormerNames(ctx context.Context) error {
 	for _, r := range rootsOf(c.requested) {
-		if !c.Selection.Limited() || !c.selects(r, "") || c.inTarget(r) {
+		if !c.Selection.Limited() || !c.selects(r) || c.inTarget(r) {
 			continue
 		}
 		last, err := c.version(ctx, c.lastSpecification())

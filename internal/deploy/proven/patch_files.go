@@ -27,7 +27,7 @@ func (c *chooser) chooseHotfixFiles(ctx context.Context, u *unit, pending string
 
 // takeFixedFiles chooses the files of a hotfix if it has changed them, and otherwise those that the Unit has.
 func (c *chooser) takeFixedFiles(ctx context.Context, u *unit) error {
-	given, has := c.given(u), c.patchableFiles(ctx, u)
+	given, has := c.given(u), c.filesOf(ctx, u)
 	if u.FixedSource {
 		return c.takeGivenFiles(ctx, u, given)
 	}
@@ -45,7 +45,7 @@ func (c *chooser) takeFixedFiles(ctx context.Context, u *unit) error {
 	if err != nil {
 		return err
 	}
-	if len(fixed) == 0 || len(differing) == 0 {
+	if (len(fixed) == 0 || len(differing) == 0) && c.canKeep(ctx, u, has) {
 		c.keepFiles(u, has)
 		c.release.Keeps = c.release.Keeps || len(differing) > 0
 		return c.checkMoved(ctx, u, has)
@@ -107,7 +107,7 @@ func (c *chooser) requestedInputs(u *unit) (_ inputs.Unit, found bool) {
 // has named it or only the target has its document.
 func (c *chooser) chooseSettingFiles(ctx context.Context, u *unit, pending string) error {
 	exists := u.current != nil || c.Target.State.Blocks[u.Name()] != ""
-	has := c.patchableFiles(ctx, u)
+	has := c.filesOf(ctx, u)
 	switch {
 	case !c.Selection.Limited() && !exists && u.counterpart != nil && !c.inTarget(rootOf(u.Name())):
 		u.omitted = true
@@ -115,11 +115,20 @@ func (c *chooser) chooseSettingFiles(ctx context.Context, u *unit, pending strin
 	case exists && u.Unit.Source() == nil:
 		u.choice.Unproven = c.origin(u.formerName()).Unproven
 		return nil
-	case has == "" || u.FixedSource:
+	case has == "" && c.origin(u.formerName()).Unproven != "":
+		return fmt.Errorf("commit %s, which has its hotfix, is lost; push it to a branch again, or release the Unit from %s",
+			report.Abbreviate(c.origin(u.formerName()).Files), c.From.Environment)
+	case has == "" || u.FixedSource || (pending != "" && c.moves(u)):
 		return c.chooseProvenFiles(ctx, u, pending)
 	}
 	c.keepFiles(u, has)
-	return c.takeOwnFiles(ctx, u, has, pending != "")
+	if err := c.takeOwnFiles(ctx, u, has, pending != ""); err != nil {
+		return err
+	}
+	if !u.newFiles && !c.canKeep(ctx, u, has) {
+		u.skipped = fmt.Sprintf("its document names shared files that it does not run; release them from %s", c.From.Environment)
+	}
+	return nil
 }
 
 // takeOwnFiles moves a Unit to a commit that has the shared files of another, and the request's version of the files that only the
@@ -189,19 +198,27 @@ func (c *chooser) noCommitError(own, shared []string, base, has string) error {
 		wording.Some(own, 3), wording.Some(shared, 3), c.Target.Environment, remedy)
 }
 
-// patchableFiles returns the commit of the files that a Unit has in the target. It is "" if that commit is lost, or if the Unit's
-// documents now name files that it has not had.
-func (c *chooser) patchableFiles(ctx context.Context, u *unit) string {
-	has, src := c.origin(u.formerName()).Files, u.Unit.Source()
-	if has == "" || src == nil {
+// filesOf returns the commit of the files that a Unit has in the target, or for which it waits. It is "" if that commit is lost.
+func (c *chooser) filesOf(ctx context.Context, u *unit) string {
+	has := c.origin(u.formerName()).Files
+	if has == "" || u.Unit.Source() == nil {
 		return ""
 	}
-	waits := c.Target.State.Blocks[u.formerName()] != ""
-	moved := !waits && u.current != nil && deployedKey(u.current) != declaredKey(u.Declaration)
-	if moved || !c.files.Exist(ctx, src, has) {
+	if _, err := c.reader.Analyzer.Index(ctx, has); err != nil {
 		return ""
 	}
 	return has
+}
+
+// canKeep reports whether a Unit's documents still name the files that it has at a commit.
+func (c *chooser) canKeep(ctx context.Context, u *unit, has string) bool {
+	return has != "" && !c.moves(u) && c.files.Exist(ctx, u.Unit.Source(), has)
+}
+
+// moves reports whether the documents give a Unit another kind or directory. One that waits may have got that already.
+func (c *chooser) moves(u *unit) bool {
+	waits := c.Target.State.Blocks[u.formerName()] != ""
+	return !waits && u.current != nil && deployedKey(u.current) != declaredKey(u.Declaration)
 }
 
 func (c *chooser) keepFiles(u *unit, has string) {
