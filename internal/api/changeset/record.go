@@ -44,6 +44,8 @@ type Promotion struct {
 	Selection resource.PromotionSelection `json:"selection"`
 	// LiftsHolds has the IDs of the holds that the plan's --lift-hold covered.
 	LiftsHolds []string `json:"liftsHolds,omitempty"`
+	// Fork is the fork point of a hotfix. Plans of earlier releases have none: their Units took all content from the hotfix.
+	Fork string `json:"fork,omitempty"`
 }
 
 // A Unit is the stored plan of one Unit.

@@ -51,6 +51,9 @@ func (t *target) plan(ctx context.Context, r Request, run report.Run, a *apply.A
 		outcome.Record.Promotion = &changeset.Promotion{Source: r.From, DesiredRevision: t.source.Desired.Revision(),
 			ObservedRevision: t.source.Observed.Revision(), SpecificationRevision: t.revision, Base: view.Desired.Revision(), Selection: svc.selection(r),
 			LiftsHolds: lifted.IDs()}
+		if t.release != nil {
+			outcome.Record.Promotion.Fork = t.release.Fork
+		}
 	}
 	return outcome, err
 }
