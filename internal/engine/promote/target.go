@@ -2,6 +2,7 @@ package promote
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -25,9 +26,11 @@ import (
 
 // A target holds both environments of a promotion, as configured at the specification revision.
 type target struct {
-	svc      *Service
-	scope    *environment.Scope
-	revision string // of the specification
+	svc   *Service
+	scope *environment.Scope
+	// revision is the commit of the specification, and tree has its files.
+	revision string
+	tree     *authored.Tree
 	// from is the source environment's document, fromRefs are its branches.
 	from     *resource.Environment
 	fromRefs resource.Refs
@@ -71,7 +74,7 @@ func (svc *Service) openPromotionTarget(ctx context.Context, r Request) (*target
 	if err != nil {
 		return nil, err
 	}
-	t := &target{svc: svc, revision: full}
+	t := &target{svc: svc, revision: full, tree: tree}
 	to, _, err := environment.Load(tree, p, r.To)
 	if err != nil {
 		return nil, err
@@ -154,6 +157,11 @@ func (t *target) applier(ctx context.Context, r Request, view *environment.View)
 	if err := t.prove(ctx); err != nil {
 		return nil, err
 	}
+	if t.release != nil {
+		if err := svc.Sources.ProveValues(ctx, svc.Environments, t.fromScope(), t.source, t.release.Values); err != nil {
+			return nil, err
+		}
+	}
 	purpose, err := t.purpose(r)
 	if err != nil {
 		return nil, err
@@ -178,13 +186,23 @@ func (t *target) choose(ctx context.Context, r Request, request apply.Request, i
 	if err != nil {
 		return err
 	}
+	keepValues, err := t.keepsValues(ctx, r, view)
+	if err != nil {
+		return err
+	}
 	reader := t.svc.Apply.Builder
 	t.release, err = proven.Choose(ctx, reader, proven.Request{Selection: t.svc.selection(r), Source: t.source, From: t.fromScope(), Target: view,
-		Trial: reader.New(t.scope, request, in, purpose.Promoting)})
-	if err == nil {
-		t.source.Needed = t.release.Needed
+		Trial: reader.New(t.scope, request, in, purpose.Promoting), KeepValues: keepValues})
+	if err != nil {
+		return err
 	}
-	return err
+	t.source.Needed = t.release.Needed
+	plannedAsWhole := t.reviewed != nil && r.Hotfix && t.reviewed.Promotion.Fork == ""
+	if plannedAsWhole && t.release.Keeps {
+		return errors.New("the reviewed plan takes all documents, files and values from the hotfix, but a hotfix now brings only its own changes; " +
+			"plan and promote again")
+	}
+	return nil
 }
 
 // checkProven finds source files that the source environment has not run, and refuses them on request. It also finds
@@ -196,12 +214,21 @@ func (t *target) checkProven(ctx context.Context, r Request, c *desired.Candidat
 	if t.release != nil {
 		t.unproven = t.release.Unproven
 	} else {
-		t.unproven, err = t.source.Unproven(ctx, c, t.revision, t.svc.Inspect.SameSource(t.scope))
+		t.unproven, err = t.unprovenAtHead(ctx, c)
 	}
 	if err == nil && r.RequireProvenSource && len(t.unproven) > 0 {
 		return &promotion.UnprovenError{From: r.From, Units: t.unproven}
 	}
 	return err
+}
+
+// unprovenAtHead describes the files of a candidate that the source has not run, without promote: proven.
+func (t *target) unprovenAtHead(ctx context.Context, c *desired.Candidate) ([]string, error) {
+	files, err := t.svc.Apply.Builder.NewComparer().WithoutDocuments(t.scope.Project, t.tree)
+	if err != nil {
+		return nil, err
+	}
+	return t.source.Unproven(ctx, files, t.scope.Environment, c, t.revision)
 }
 
 // promotion returns the document that records the promotion.
@@ -233,12 +260,7 @@ func (t *target) purpose(r Request) (apply.Purpose, error) {
 		Review:        t.review,
 	}
 	if t.release != nil {
-		units := map[string]promoted.Unit{}
-		for name, u := range t.release.Units {
-			u.Promotion = *promotion
-			units[name] = u
-		}
-		purpose.Promoting.Proven = &promoted.Record{Selection: t.svc.selection(r), Units: units}
+		purpose.Promoting.Proven = &promoted.Record{Selection: t.svc.selection(r), Units: t.release.Promoted(*promotion)}
 	}
 	if t.reviewed != nil && !t.scope.Gated() { // behind a gate, the plan of the pull request is the review
 		purpose.Plan, err = t.reviewed.Encode()
