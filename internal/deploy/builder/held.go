@@ -30,8 +30,8 @@ type HeldError struct {
 }
 
 func (e *HeldError) Error() string {
-	reasons := make([]string, len(e.Unsaved))
-	for i, h := range e.Unsaved {
+	reasons := make([]string, len(e.Holds))
+	for i, h := range e.Holds {
 		reasons[i] = h.Text()
 	}
 	text := fmt.Sprintf("%s stays as it is: the documents would change %s, and %s; to lift the hold: %s (the operation lift-hold)",
