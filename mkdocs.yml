@@ -85,6 +85,7 @@ nav:
       - reference/references.md
       - reference/unit-settings.md
       - reference/source-revisions.md
+      - reference/promote-head.md
       - Drivers:
           - reference/drivers/terraform.md
           - reference/drivers/terragrunt.md

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -50,6 +51,7 @@ func TestShop(t *testing.T) {
 		{"first deployment", s.deployFirst},
 		{"reviewed change", s.deployReviewedChange},
 		{"promotion", s.promote},
+		{"hotfix", s.shipHotfix},
 		{"password rotation", s.rotatePassword},
 		{"failed migration", s.failMigration},
 		{"rollback", s.rollBack},
@@ -138,6 +140,34 @@ func (s *shop) promote() {
 	s.equal("the image of production", strings.Replace(s.live.image("dev"), "/dev/", "/production/", 1), s.live.image("production"))
 	s.shows("production", "New shop Cocoa Coffee Tea API 2.0")
 	s.passwords = append(s.passwords, s.live.password("production"))
+}
+
+// shipHotfix follows the recipe of the promotion guide for the code of a copied image. The fix is not merged, so the next release drops it.
+func (s *shop) shipHotfix() {
+	const hotfix = "promote --to-environment production --stack shop --specification-revision origin/hotfix --converge --yes"
+	push := func(message string) {
+		gittest.Commit(s.t, s.clone, message)
+		gittest.Run(s.t, s.clone, "push", "--quiet", "origin", "HEAD:hotfix")
+	}
+	main := gittest.Run(s.t, s.clone, "rev-parse", "HEAD")
+	s.replace("api/main.go", `"2.0"`, `"2.1"`)
+	push("Fix the API")
+	s.job(1, hotfix, "Fix the code of a copied image")
+
+	s.replace("deployment/environments/production/stacks/shop.yaml", `    image:
+      source: null
+      prepare: null
+      build: null
+      copy: {fromPromotion: {artifact: containers, pointer: /images/api/uri}}
+`, "")
+	push("Build the fix in production")
+	gittest.Run(s.t, s.clone, "reset", "--quiet", "--hard", main)
+	code := regexp.MustCompile(`shop/image:[0-9a-f]{16}`).FindString(s.job(1, hotfix, "BRINGS +shop/image: .*Fix the API", "unproven files"))
+	s.job(0, hotfix+" --approve "+code, "CLEAN: 7/7")
+	s.shows("production", "New shop Cocoa Coffee Tea API 2.1")
+
+	s.job(0, "promote --to-environment production --converge --yes", "DROPS +shop/image: .*Fix the API", "CLEAN: 7/7")
+	s.shows("production", "New shop Cocoa Coffee Tea API 2.0")
 }
 
 func (s *shop) rotatePassword() {

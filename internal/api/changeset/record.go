@@ -39,6 +39,8 @@ type Promotion struct {
 	DesiredRevision       string `json:"desiredRevision"`
 	ObservedRevision      string `json:"observedRevision,omitempty"`
 	SpecificationRevision string `json:"specificationRevision"`
+	// SourceHead is the head of the source's desired branch when it was planned, or "" if that is DesiredRevision.
+	SourceHead string `json:"sourceHead,omitempty"`
 	// Base is the target's desired revision when it was planned. It distinguishes a new plan from one that was deployed.
 	Base      string                      `json:"base,omitempty"`
 	Selection resource.PromotionSelection `json:"selection"`

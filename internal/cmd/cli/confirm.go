@@ -31,6 +31,22 @@ func yesFlag(c *cobra.Command, yes *bool) {
 	c.Flags().BoolVarP(yes, "yes", "y", false, "skip the confirmation prompt")
 }
 
+// convergeFlag adds --converge to a command that otherwise only publishes.
+func convergeFlag(c *cobra.Command, converge *bool, usage string) {
+	c.Flags().BoolVar(converge, "converge", false, usage)
+	c.MarkFlagsMutuallyExclusive("converge", "plan")
+	c.MarkFlagsMutuallyExclusive("converge", "dry-run")
+	c.Flag("approve").Usage = "with --converge, apply the blocked plan with this approval code (repeatable)"
+}
+
+// checkApprovals refuses approval codes in a command that deploys nothing.
+func (o *globalOptions) checkApprovals(c *cobra.Command, converge bool) error {
+	if len(o.review.Approvals) > 0 && !converge {
+		return usageError(c, "--approve requires --converge")
+	}
+	return nil
+}
+
 // prompt returns the confirmation prompt, or nil with --yes.
 func (o *globalOptions) prompt(yes bool, unattended error) *prompt {
 	if yes {
@@ -39,13 +55,21 @@ func (o *globalOptions) prompt(yes bool, unattended error) *prompt {
 	return &prompt{io: o.io, unattended: unattended, lines: bufio.NewReader(o.io.In)}
 }
 
-// ask confirms a preview. Only y and yes approve it.
+// ask confirms a preview.
 func (c *prompt) ask(ctx context.Context, preview report.Preview) error {
+	return c.confirm(ctx, preview.Question())
+}
+
+// confirm asks a question. Only y and yes approve, unless the prompt is nil.
+func (c *prompt) confirm(ctx context.Context, question string) error {
+	if c == nil {
+		return nil
+	}
 	in, ok := c.io.In.(*os.File)
 	if !ok || !term.IsTerminal(int(in.Fd())) {
 		return c.unattended
 	}
-	question := "    APPROVE  " + preview.Question() + " [y/N] "
+	question = "    APPROVE  " + question + " [y/N] "
 	screen := c.io.Err
 	if onTerminal, _ := streamKind(c.io.Err); !onTerminal {
 		// The log is redirected, so also show the question on the terminal.

@@ -6,6 +6,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/stepfile"
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
@@ -16,13 +17,17 @@ import (
 
 func newPromote(o *globalOptions) *cobra.Command {
 	var r promote.Request
-	var yes bool
+	var yes, converge bool
 	c := &cobra.Command{
-		Use:   "promote --to-environment E [--unit U...] [--stack S...]",
+		Use:   "promote --to-environment E [--unit U...] [--stack S...] [--converge]",
 		Short: "Promote a release from one environment to another",
 		Long: `Promote builds the target environment's desired state from its committed
 documents. Their fromPromotion references read the source environment's Units,
-which must be clean. No driver deploys anything: run converge next.
+which must be clean.
+
+--converge plans the promotion, asks for confirmation, publishes it and deploys
+it. A Unit that would do more than the plan showed is blocked. Without the flag,
+no driver deploys anything: run converge next.
 
 Under the policy promote: proven, the target gets the files and templates that
 the source runs, and --unit and --stack release single services. With
@@ -32,7 +37,8 @@ if the source has not run them.
 
 --plan publishes nothing and prints the resource changes. With --out, it records
 them and the commits. --reviewed publishes that promotion, with the record as
-its review.
+its review. It is refused if it would drop a commit that the target has got
+since, or if the source has since rolled back what it releases.
 
 If the target has a pullRequest change gate, promote pushes a candidate branch
 and, given a forge token, opens a pull request. Nothing is deployed before the
@@ -41,11 +47,28 @@ merge.
 The published or proposed commit is printed on standard output.`,
 		Example: `  gitopsctr promote --to-environment staging
   gitopsctr promote --to-environment prod --stack orders --plan --out plan.json
-  gitopsctr promote --to-environment prod --reviewed plan.json`,
+  gitopsctr promote --to-environment prod --reviewed plan.json
+  gitopsctr promote --to-environment prod --stack orders --converge`,
 		RunE: func(c *cobra.Command, _ []string) error {
 			r.Hotfix = r.SpecificationRevision != ""
-			return o.run(c, o.prompt(yes, nil), func(ctx context.Context, e *engine.Engine) (operation.Outcome, error) {
-				outcome, err := e.Promote(ctx, r)
+			if err := o.checkApprovals(c, converge); err != nil {
+				return err
+			}
+			ask := o.prompt(yes, nil)
+			if converge {
+				ask = nil // the plan is confirmed once, and limits all later steps
+				o.review.Mode = resource.ReviewRequire
+			}
+			start := func(ctx context.Context, e *engine.Engine) (operation.Outcome, error) {
+				if !converge {
+					return e.Promote(ctx, r)
+				}
+				return e.PromoteAndConverge(ctx, r, func(ctx context.Context) error {
+					return o.prompt(yes, errNoTerminal).confirm(ctx, "Promote this plan to "+r.To+" and deploy it?")
+				})
+			}
+			return o.run(c, ask, func(ctx context.Context, e *engine.Engine) (operation.Outcome, error) {
+				outcome, err := start(ctx, e)
 				if o.review.Out != "" {
 					err = errors.Join(err, review.WriteFile(e.Directory, o.review.Out, e.Workspace, r.To, outcome.Record))
 				}
@@ -64,6 +87,7 @@ The published or proposed commit is printed on standard output.`,
 	c.Flag("unit").Usage = "Unit or Stack to release, with its producers and tests (repeatable; default: all)"
 	c.Flag("stack").Usage = "Stack to release (repeatable)"
 	c.Flag("reviewed").Usage = "publish the promotion that this file from --plan --out shows"
+	convergeFlag(c, &converge, "plan, ask for confirmation, publish and deploy")
 	yesFlag(c, &yes)
 	return c
 }

@@ -13,7 +13,7 @@ import (
 
 func newRollback(o *globalOptions) *cobra.Command {
 	var r rollback.Request
-	var yes bool
+	var yes, converge bool
 	c := &cobra.Command{
 		Use:   "rollback --environment E --to-desired-revision REV --reason TEXT",
 		Short: "Restore an earlier desired state",
@@ -29,7 +29,8 @@ Your source files do not change. A hold stops later runs from changing the
 restored Units until you run lift-hold. Documents that you revert to match are
 still applied.
 
-No driver runs: run converge next. The Action's rollback operation does both.
+--converge also deploys the rollback, as the Action's rollback operation does.
+Without the flag no driver runs: run converge next.
 Behind a change gate, the rollback takes effect when its pull request is merged.
 
 The published or proposed commit is printed on standard output. --dry-run prints
@@ -39,6 +40,14 @@ the resource changes.`,
   gitopsctr rollback -e prod --to-desired-revision 4f2a91c --reason "bad image" --unit web --dry-run
   gitopsctr rollback -e prod --to-desired-revision 4f2a91c --reason "slow since then" --stack shop`,
 		RunE: func(c *cobra.Command, _ []string) error {
+			if err := o.checkApprovals(c, converge); err != nil {
+				return err
+			}
+			if converge {
+				return o.publish(c, o.prompt(yes, errNoTerminal), func(ctx context.Context, e *engine.Engine) (operation.Outcome, error) {
+					return e.RollbackAndConverge(ctx, r)
+				})
+			}
 			return o.publish(c, o.prompt(yes, nil), func(ctx context.Context, e *engine.Engine) (operation.Outcome, error) {
 				outcome, err := e.Rollback(ctx, r)
 				if err == nil && r.Dry && !r.Plan && !o.structured() {
@@ -50,6 +59,7 @@ the resource changes.`,
 	}
 	o.bind(c, params.Rollback, params.RollbackFields(&r))
 	c.Flag("unit").Usage = "Unit or Stack to roll back with its consumers (repeatable; default: all)"
+	convergeFlag(c, &converge, "deploy the rollback too")
 	yesFlag(c, &yes)
 	return c
 }

@@ -155,7 +155,7 @@ var Options = slices.Concat(
 			Help: "block Units that do more than this file from plan --out shows"},
 		{Name: "fail-on-destroy", Default: "false", CLIOnly: ops{Converge, Reconcile},
 			Help: "block Units whose plan destroys or replaces resources"},
-		{Name: "approve", List: Words, For: ops{Converge, Reconcile}, ActionOnly: thenConverging,
+		{Name: "approve", List: Words, For: ops{Converge, Reconcile}, ActionOnly: thenConverging, CLIOnly: ops{Promote, Rollback},
 			Text: "Approval codes from the report of a blocked run, separated by commas. Accepted only on workflow_dispatch. The Receipt records who approved.",
 			Help: "apply the blocked plan with this approval code"},
 		{Name: "plan-check", For: ops{Converge, Reconcile, Plan}, ActionOnly: thenConverging,

@@ -6,61 +6,146 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
-	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
-// describe adds the notes and warnings about the files of the released Units. Units with the same text share one.
+// describe adds the notes and warnings about the files of the released Units. Units with the same text share one. It refuses a hotfix
+// that would not bring its code.
 func (c *chooser) describe(ctx context.Context) error {
 	var notes, warnings findings
+	tracer := c.history().NewTracer()
 	for _, name := range c.release.Names() {
 		u := c.units[name]
 		if u.choice.Unproven != "" && u.choice.Unproven != c.previous.Unit(name).Unproven {
 			c.release.Unproven = append(c.release.Unproven, name+": "+u.choice.Unproven)
 		}
+		if err := c.describeBuilds(ctx, tracer, u, &notes, &warnings); err != nil {
+			return err
+		}
 		if u.choice.Revision == "" {
 			continue
 		}
-		if err := c.describeBrought(ctx, u, &notes, &warnings); err != nil {
+		if err := c.describeBrought(ctx, tracer, u, &notes, &warnings); err != nil {
 			return err
 		}
 		if err := c.describeHeld(ctx, u, &notes); err != nil {
 			return err
 		}
 	}
+	if !c.patches() {
+		for _, s := range c.documents.Stacks {
+			if err := c.describeParameters(ctx, tracer, s, &warnings); err != nil {
+				return err
+			}
+		}
+	}
 	c.release.Notes, c.release.Warnings = append(c.release.Notes, notes.notes()...), append(c.release.Warnings, warnings.notes()...)
 	return nil
 }
 
-// describeBrought lists the commits that a Unit gains and loses, and the files that the documents' commit has reverted since.
-func (c *chooser) describeBrought(ctx context.Context, u *unit, notes, warnings *findings) error {
-	current, chosen := c.currentRevision(ctx, u), u.choice.Revision
-	if current == "" {
-		notes.add("BRINGS", u.Name(), "the files of commit "+report.Abbreviate(chosen))
+func (c *chooser) history() promotion.Reader { return promotion.Reader{Store: c.reader.Store} }
+
+// describeBuilds lists the commits that a Unit gains and loses with the Artifacts that it takes from the source.
+func (c *chooser) describeBuilds(ctx context.Context, tracer *promotion.Tracer, u *unit, notes, warnings *findings) error {
+	builds, err := c.promotedBuilds(ctx, tracer, u)
+	if err != nil {
+		return err
+	}
+	if c.Selection.Hotfix {
+		if err := c.checkFixedCode(ctx, tracer, u, builds); err != nil {
+			return err
+		}
+	}
+	if u.choice.Promotion.Environment != "" { // it keeps its values
 		return nil
 	}
-	files, err := c.files.Changed(ctx, c.inputsOf(u), current, chosen)
-	if err != nil || len(files) == 0 {
-		return err
+	values := promotedValues{unit: u.Name(), reads: c.reads(u)}
+	if u.current != nil {
+		values.has = u.current.Spec.Texts()
 	}
-	gained, err := c.commits(ctx, current, chosen, files)
+	c.release.promotedValues = append(c.release.promotedValues, values)
+	for _, build := range builds {
+		current, err := c.runningVersion(ctx, tracer, u, build.Inputs)
+		if err != nil {
+			return err
+		}
+		if current == "" || !c.files.Exist(ctx, build.Inputs.Source, build.Revision()) {
+			notes.add("BRINGS", u.Name(), "the files of commit "+report.Abbreviate(build.Revision()))
+			continue
+		}
+		if _, err := c.describeMove(ctx, u, build.Inputs.At(current), build.Revision(), notes, warnings); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// runningVersion returns the commit of some files that a Unit runs in the target, as its own or in an Artifact. It is "" if there is
+// none that can be read.
+func (c *chooser) runningVersion(ctx context.Context, tracer *promotion.Tracer, u *unit, files inputs.Unit) (string, error) {
+	if u.current == nil {
+		return "", nil
+	}
+	running, err := c.running(ctx, tracer, u.current.Name)
 	if err != nil {
-		return err
+		return "", err
 	}
-	notes.add("BRINGS", u.Name(), gained)
-	lost, err := c.commits(ctx, chosen, current, files)
-	if err != nil {
-		return err
+	if revision := promotion.VersionOf(files, running); revision != "" && c.files.Exist(ctx, files.Source, revision) {
+		return revision, nil
 	}
-	if lost != "" {
-		warnings.add("DROPS", u.Name(), fmt.Sprintf("%s, which %s has now", lost, c.Target.Environment))
+	return "", nil
+}
+
+// describeBrought lists the commits that a Unit gains and loses, and the files that the documents' commit has reverted since.
+func (c *chooser) describeBrought(ctx context.Context, tracer *promotion.Tracer, u *unit, notes, warnings *findings) (err error) {
+	current := c.currentRevision(ctx, u)
+	if current == "" { // it may have copied what it now builds
+		if current, err = c.runningVersion(ctx, tracer, u, c.inputsOf(u)); err != nil {
+			return err
+		}
+	}
+	if current == "" {
+		notes.add("BRINGS", u.Name(), "the files of commit "+report.Abbreviate(u.choice.Revision))
+		return nil
+	}
+	brought, err := c.describeMove(ctx, u, c.inputsOf(u).At(current), u.choice.Revision, notes, warnings)
+	if err != nil || len(brought) == 0 {
+		return err
 	}
 	pending, err := c.files.Changed(ctx, c.inputsOf(u), current, c.given(u))
-	if reverted := slices.DeleteFunc(files, func(file string) bool { return contains(pending, file) }); len(reverted) > 0 && gained != "" {
+	if reverted := without(brought, pending); len(reverted) > 0 {
 		warnings.add("RESTORES", u.Name(), fmt.Sprintf("this brings changes to %s that commit %s no longer has", wording.Some(reverted, 5),
 			report.Abbreviate(c.given(u))))
 	}
 	return err
+}
+
+// describeMove lists the commits that are gained and lost when files move from their commit to another. If any are gained, it returns
+// the files that change.
+func (c *chooser) describeMove(ctx context.Context, u *unit, has inputs.Unit, chosen string, notes, warnings *findings) ([]string, error) {
+	current := has.Source.Revision
+	files, err := c.files.Changed(ctx, has, current, chosen)
+	if err != nil || len(files) == 0 {
+		return nil, err
+	}
+	gained, err := c.history().Commits(ctx, chosen, files, current)
+	if err != nil {
+		return nil, err
+	}
+	lost, err := c.history().Commits(ctx, current, files, chosen)
+	if err != nil {
+		return nil, err
+	}
+	if lost != "" {
+		warnings.add("DROPS", u.Name(), fmt.Sprintf("%s, which %s has now", lost, c.Target.Environment))
+	}
+	if gained == "" {
+		return nil, nil
+	}
+	notes.add("BRINGS", u.Name(), gained)
+	return files, nil
 }
 
 // describeHeld lists the commits that a Unit does not get, and the target's own files among their changes.
@@ -72,7 +157,7 @@ func (c *chooser) describeHeld(ctx context.Context, u *unit, notes *findings) er
 	if err != nil || len(files) == 0 {
 		return err
 	}
-	commits, err := c.commits(ctx, u.choice.Revision, c.given(u), files)
+	commits, err := c.history().Commits(ctx, c.given(u), files, u.choice.Revision)
 	if err != nil {
 		return err
 	}
@@ -89,38 +174,8 @@ func (c *chooser) describeHeld(ctx context.Context, u *unit, notes *findings) er
 	return err
 }
 
-// maxCommits limits the search for the commits that changed a Unit's files.
+// maxCommits limits the search for a commit with some content.
 const maxCommits = 200
-
-// commits lists the first-parent commits of to that change any of the files and are not in the history of from, newest first.
-func (c *chooser) commits(ctx context.Context, from, to string, files []string) (string, error) {
-	history := c.reader.Store.History
-	commit, err := c.reader.Store.SourceSnapshot(ctx, to)
-	if err != nil {
-		return "", err
-	}
-	if older, err := history.IsAncestor(ctx, to, from); older || err != nil {
-		return "", err
-	}
-	var found []string
-	for n := 0; commit.Revision() != from && len(commit.Parents()) > 0; n++ {
-		if n == maxCommits {
-			return wording.List(append(found[:min(len(found), 10)], "commits before "+report.Abbreviate(commit.Revision()))), nil
-		}
-		var parent *gitstate.Snapshot
-		if err := history.Walk(ctx, commit.Parents()[0], func(s *gitstate.Snapshot) (bool, error) { parent = s; return false, nil }); err != nil {
-			return "", err
-		}
-		if slices.ContainsFunc(commit.Since(parent), func(d gitstate.Difference) bool { return contains(files, d.Path) }) {
-			if known, err := history.IsAncestor(ctx, commit.Revision(), from); known || err != nil {
-				return wording.Some(found, 10), err
-			}
-			found = append(found, fmt.Sprintf("%s %q", report.Abbreviate(commit.Revision()), commit.Subject()))
-		}
-		commit = parent
-	}
-	return wording.Some(found, 10), nil
-}
 
 // findings collects texts about Units, in the order of their first use.
 type findings []finding
@@ -132,10 +187,12 @@ type finding struct {
 
 // add records a text, unless it is empty.
 func (f *findings) add(word, unit, text string) {
-	if i := slices.IndexFunc(*f, func(other finding) bool { return other.word == word && other.text == text }); i >= 0 {
-		(*f)[i].units = append((*f)[i].units, unit)
-	} else if text != "" {
+	switch i := slices.IndexFunc(*f, func(other finding) bool { return other.word == word && other.text == text }); {
+	case text == "":
+	case i < 0:
 		*f = append(*f, finding{word, text, []string{unit}})
+	case !slices.Contains((*f)[i].units, unit):
+		(*f)[i].units = append((*f)[i].units, unit)
 	}
 }
 

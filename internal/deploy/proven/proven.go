@@ -55,6 +55,8 @@ type Release struct {
 	Notes, Warnings []report.Note
 	// Unproven describes the new content that the source has not run.
 	Unproven []string
+	// promotedValues are kept for DescribeDigests.
+	promotedValues []promotedValues
 }
 
 // Names returns the released Units, sorted.

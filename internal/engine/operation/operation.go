@@ -9,6 +9,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
 	"github.com/gitopsctr/gitopsctr/internal/base/stepfile"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/ownership"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
@@ -37,6 +38,8 @@ type Outcome struct {
 	Provenance []byte
 	// Promotion is set by promote, but not by its dry run.
 	Promotion *Promotion
+	// Deployment is set by a promotion that was neither declined nor a preview.
+	Deployment *Deployment
 	// Revision is the resolved desired revision of prepare.
 	Revision string
 	// Record is set by a plan that is recorded for review.
@@ -51,6 +54,13 @@ type Outcome struct {
 	Drift *report.Run
 	// Repaired are the drifted Units that were reapplied.
 	Repaired []string
+}
+
+// A Deployment describes the converge that deploys a promotion.
+type Deployment struct {
+	Request builder.Request
+	// Units are those that the promotion affects, or nil for all.
+	Units []string
 }
 
 // Published returns the step outputs that describe the publication.

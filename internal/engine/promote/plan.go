@@ -7,6 +7,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -51,6 +52,9 @@ func (t *target) plan(ctx context.Context, r Request, run report.Run, a *apply.A
 		outcome.Record.Promotion = &changeset.Promotion{Source: r.From, DesiredRevision: t.source.Desired.Revision(),
 			ObservedRevision: t.source.Observed.Revision(), SpecificationRevision: t.revision, Base: view.Desired.Revision(), Selection: svc.selection(r),
 			LiftsHolds: lifted.IDs()}
+		if t.source.Head != t.source.Desired.Revision() {
+			outcome.Record.Promotion.SourceHead = t.source.Head
+		}
 		if t.release != nil {
 			outcome.Record.Promotion.Fork = t.release.Fork
 		}
@@ -58,8 +62,8 @@ func (t *target) plan(ctx context.Context, r Request, run report.Run, a *apply.A
 	return outcome, err
 }
 
-// after returns the environment as it would be with a candidate published.
-func (t *target) after(ctx context.Context, a *apply.Applier, view *environment.View, c *desired.Candidate) (*environment.View, error) {
+// commit returns the desired commit of a candidate, which is never published.
+func (t *target) commit(ctx context.Context, view *environment.View, c *desired.Candidate) (*gitstate.Snapshot, error) {
 	committer := t.svc.Environments.Store.Committer
 	tree, err := committer.BuildTree(view.Desired, c.Edits())
 	if err != nil {
@@ -69,7 +73,12 @@ func (t *target) after(ctx context.Context, a *apply.Applier, view *environment.
 	if base := view.Desired.Revision(); base != "" {
 		parents = []string{base}
 	}
-	commit, err := committer.Commit(ctx, tree, parents, "Plan a promotion") // never published
+	return committer.Commit(ctx, tree, parents, "Plan a promotion")
+}
+
+// after returns the environment as it would be with a candidate published.
+func (t *target) after(ctx context.Context, a *apply.Applier, view *environment.View, c *desired.Candidate) (*environment.View, error) {
+	commit, err := t.commit(ctx, view, c)
 	if err != nil {
 		return nil, err
 	}
@@ -78,6 +87,16 @@ func (t *target) after(ctx context.Context, a *apply.Applier, view *environment.
 		return nil, err
 	}
 	return after, after.CheckInputs(ctx)
+}
+
+// deployment returns the converge that deploys a published promotion, and so the one that its plan showed.
+func (t *target) deployment(r Request, published *environment.View) *operation.Deployment {
+	d := &operation.Deployment{Request: apply.Request{Target: environment.Target{Environment: r.To}}, Units: t.affected(r, published)}
+	if !t.policy.ByPromotion() { // it applies the same documents
+		d.Request.Files, d.Request.Authored, d.Request.Partition, d.Request.SourceRevision = r.Files, r.Authored, r.Partition, t.revision
+		d.Request.AllowOlderSource, d.Request.AllowEmpty, d.Request.AllowUnpushed = r.AllowOlderSource, r.AllowEmpty, r.AllowUnpushed
+	}
+	return d
 }
 
 // affected returns the released Units of a limited promotion and their transitive consumers, or nil for all Units. The failure

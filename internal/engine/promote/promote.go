@@ -89,21 +89,30 @@ func (svc *Service) Promote(ctx context.Context, r Request) (operation.Outcome, 
 			return operation.Outcome{}, err
 		}
 	}
+	if t.release != nil {
+		t.release.DescribeDigests(a.Builder.Promoting.From)
+	}
 	run := operation.NewRun("promote", view)
 	run.SourceRevision, run.Problems = t.revision, t.reportRelease()
 	if r.Plan {
 		return t.plan(ctx, r, run, a, view)
 	}
 	approve := a.ConfirmAll("promote")
+	check := func(ctx context.Context, view *environment.View, c *desired.Candidate) error {
+		if err := t.checkReviewed(ctx, a, view, c); err != nil {
+			return err
+		}
+		return t.checkProven(ctx, r, c)
+	}
 	confirm := func(ctx context.Context, view *environment.View, c *desired.Candidate) error {
-		if err := t.checkProven(ctx, r, c); err != nil {
+		if err := check(ctx, view, c); err != nil {
 			return err
 		}
 		return approve(ctx, view, c)
 	}
 	candidate, publication, err := a.Apply(ctx, view, confirm)
 	if err == nil && r.Dry { // a dry run confirms nothing
-		err = t.checkProven(ctx, r, candidate)
+		err = check(ctx, view, candidate)
 	}
 	if err != nil {
 		return svc.Apply.Abort(run, start, err)
@@ -131,6 +140,7 @@ func (svc *Service) Promote(ctx context.Context, r Request) (operation.Outcome, 
 	}
 	if !r.Dry {
 		svc.Apply.ReportLineage(ctx, &run, view.Desired)
+		outcome.Deployment = t.deployment(r, view)
 	}
 	refused := cmp.Or(apply.Unstorable(&run, candidate), a.InvalidInPreview(&run))
 	svc.Report.Finish(&run, start)

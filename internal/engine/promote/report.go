@@ -2,6 +2,7 @@ package promote
 
 import (
 	"fmt"
+	"path"
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
@@ -49,6 +50,14 @@ func (t *target) reportUntested() (warnings []report.Problem) {
 		warnings = append(warnings, problem)
 	}
 	return warnings
+}
+
+// noDocuments returns the error for a target that has no documents at the specification revision.
+func (t *target) noDocuments() error {
+	environments := t.scope.Project.EnvironmentsPath
+	return &operation.UsageError{Message: fmt.Sprintf("%s has no documents at commit %s, and a promotion does not copy those of %s; "+
+		"copy its units and stacks directories from %s to %s, change the state backends, names and other settings that must differ, and commit them",
+		t.scope.Environment, report.Abbreviate(t.revision), t.from.Name, path.Join(environments, t.from.Name), path.Join(environments, t.scope.Environment))}
 }
 
 // review returns the pull request's text.

@@ -127,7 +127,7 @@ func (t *target) applier(ctx context.Context, r Request, view *environment.View)
 		return nil, err
 	}
 	if in.Empty() && r.Partition == "" {
-		return nil, &operation.UsageError{Message: builder.ErrNoDocuments.Error()}
+		return nil, t.noDocuments()
 	}
 	if file := in.FirstDesired(); file != "" {
 		return nil, &document.Error{File: file, Pointer: "/metadata/uid",
@@ -210,6 +210,9 @@ func (t *target) choose(ctx context.Context, r Request, request apply.Request, i
 func (t *target) checkProven(ctx context.Context, r Request, c *desired.Candidate) (err error) {
 	if t.rebuilt, err = t.source.Rebuilt(c); err != nil {
 		return err
+	}
+	if r.Hotfix && t.release != nil && len(t.release.Unproven) > 0 { // only the target can build the fix
+		t.rebuilt = nil
 	}
 	if t.release != nil {
 		t.unproven = t.release.Unproven

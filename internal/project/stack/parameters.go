@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 )
 
 // values holds the variables of one Stack (docs/spec/stacks.md, section 6).
@@ -69,6 +70,9 @@ func (v *values) set(name, file, at string, n *document.Node) {
 	t := v.template
 	v.parameters[name] = value{}
 	switch kind := t.Parameters.Items()[t.parameter(name)].Get("type").Str(); {
+	case !hasType(n, kind) && n.Has(string(expression.FromPromotion)):
+		v.errs.in(file, n, at, fmt.Sprintf("is a reference, but StackTemplate %s declares the type %s", t.Name, kind),
+			"to promote the value, set the field that uses it to {fromPromotion: {}} in the Stack's spec.overrides")
 	case !hasType(n, kind):
 		v.errs.in(file, n, at, fmt.Sprintf("is %s, but StackTemplate %s declares the type %s", n.Kind, t.Name, kind),
 			"write a value of that type; nothing is converted")

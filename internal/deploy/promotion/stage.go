@@ -1,0 +1,83 @@
+package promotion
+
+import (
+	"cmp"
+	"context"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+	"github.com/gitopsctr/gitopsctr/internal/state/origin"
+	"github.com/gitopsctr/gitopsctr/internal/state/promoted"
+)
+
+// A Stage is an environment at one desired commit, without its Receipts. The promotions of its Units lead to earlier Stages.
+type Stage struct {
+	Environment string
+	Desired     *gitstate.Snapshot
+	State       *observed.State
+	promotions  *promoted.Record
+}
+
+// documentsOf returns the commit of a Unit's documents, or "". Without a record of promoted Units, an apply may have followed the last
+// promotion.
+func (s *Stage) documentsOf(unit string) string {
+	last := s.promotions.Unit(unit).Promotion.SpecificationRevision
+	if s.Desired.BlobID(promoted.Path) != "" {
+		return last
+	}
+	return cmp.Or(publish.Parse(s.Desired.Message()).Source, last)
+}
+
+// A Tracer follows promotions back to their sources, and reads each desired commit once. It is not safe for concurrent use.
+type Tracer struct {
+	reader Reader
+	stages map[string]*Stage // by desired commit; nil for a lapsed one
+}
+
+// NewTracer returns a Tracer.
+func (r Reader) NewTracer() *Tracer { return &Tracer{reader: r, stages: map[string]*Stage{}} }
+
+// Stage returns an environment at a desired commit.
+func (t *Tracer) Stage(environment string, desired *gitstate.Snapshot) (*Stage, error) {
+	if s := t.stages[desired.Revision()]; s != nil {
+		return s, nil
+	}
+	state, err := observed.Load(observed.Plane{Revision: desired.Revision(), Tree: desired},
+		observed.Plane{Tree: gitstate.EmptySnapshot()}, observed.NewCache())
+	if err != nil {
+		return nil, err
+	}
+	state.Environment = environment
+	promotions, err := new(origin.Reader).At(desired, state, nil).Promotions()
+	if err != nil {
+		return nil, err
+	}
+	s := &Stage{Environment: environment, Desired: desired, State: state, promotions: promotions}
+	t.stages[desired.Revision()] = s
+	return s, nil
+}
+
+// SourceOf returns the Stage that a promotion was made from. It is nil for the zero value, and if the promotion has lapsed.
+func (t *Tracer) SourceOf(ctx context.Context, p resource.Promotion) (*Stage, error) {
+	if p.DesiredRevision == "" {
+		return nil, nil
+	}
+	if s, known := t.stages[p.DesiredRevision]; known {
+		return s, nil
+	}
+	opened, err := t.reader.Open(ctx, &p)
+	if err != nil {
+		return nil, err
+	}
+	if opened.Lapsed != "" {
+		t.stages[p.DesiredRevision] = nil
+		return nil, nil
+	}
+	desired, err := t.reader.Store.SourceSnapshot(ctx, p.DesiredRevision)
+	if err != nil {
+		return nil, err
+	}
+	return t.Stage(p.Environment, desired)
+}

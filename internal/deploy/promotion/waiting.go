@@ -1,0 +1,96 @@
+package promotion
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+)
+
+// A Waiting is a planned promotion that is about to be published. Both environments may have changed since its plan was read
+// (docs/spec/proven-promotions.md, "Planned promotions").
+type Waiting struct {
+	Tracer *Tracer
+	Files  *inputs.Comparer
+	// Planned, Now and After are the target when the plan was made, at present, and with the promotion.
+	Planned, Now, After *Stage
+}
+
+// Drops describes the commits that a Unit has got since the plan and would lose again, or returns "". documents are the files that
+// declare the Unit, sorted.
+func (w Waiting) Drops(ctx context.Context, unit string, documents []string) (string, error) {
+	if lost, err := w.dropsFiles(ctx, unit); lost != "" || err != nil {
+		return lost, err
+	}
+	return w.lost(ctx, w.Planned.documentsOf(unit), w.Now.documentsOf(unit), w.After.documentsOf(unit), func(from, to string) ([]string, error) {
+		return w.changedDocuments(ctx, documents, from, to)
+	})
+}
+
+func (w Waiting) dropsFiles(ctx context.Context, unit string) (string, error) {
+	planned, err := w.Tracer.Runs(ctx, w.Planned, unit)
+	if err != nil {
+		return "", err
+	}
+	now, err := w.Tracer.Runs(ctx, w.Now, unit)
+	if err != nil {
+		return "", err
+	}
+	after, err := w.Tracer.Runs(ctx, w.After, unit)
+	if err != nil {
+		return "", err
+	}
+	for _, f := range now {
+		next := VersionOf(f.Inputs, after)
+		if next == "" && len(after) > 0 { // the files have moved
+			next = after[len(after)-1].Revision()
+		}
+		lost, err := w.lost(ctx, VersionOf(f.Inputs, planned), f.Revision(), next, func(from, to string) ([]string, error) {
+			return w.Files.Changed(ctx, f.Inputs, from, to)
+		})
+		if lost != "" || err != nil {
+			return lost, err
+		}
+	}
+	return "", nil
+}
+
+// lost lists the commits of now that neither planned nor after has, and that changed a file which after changes again. planned is ""
+// for content that the target did not have.
+func (w Waiting) lost(ctx context.Context, planned, now, after string, changed func(from, to string) ([]string, error)) (string, error) {
+	unaffected := now == planned || now == after
+	if unaffected || now == "" || after == "" {
+		return "", nil
+	}
+	files, err := changed(now, after)
+	if err != nil {
+		return "", err
+	}
+	known := []string{after}
+	if planned != "" {
+		gained, err := changed(planned, now)
+		if err != nil {
+			return "", err
+		}
+		files = slices.DeleteFunc(files, func(file string) bool { return !slices.Contains(gained, file) })
+		known = append(known, planned)
+	}
+	if len(files) == 0 {
+		return "", nil
+	}
+	return w.Tracer.reader.Commits(ctx, now, files, known...)
+}
+
+func (w Waiting) changedDocuments(ctx context.Context, documents []string, from, to string) ([]string, error) {
+	var commits [2]*gitstate.Snapshot
+	for i, revision := range []string{from, to} {
+		commit, err := w.Tracer.reader.Store.SourceSnapshot(ctx, revision)
+		if err != nil {
+			return nil, fmt.Errorf("read its documents: %w", err)
+		}
+		commits[i] = commit
+	}
+	return slices.DeleteFunc(slices.Clone(documents), func(file string) bool { return commits[0].BlobID(file) == commits[1].BlobID(file) }), nil
+}

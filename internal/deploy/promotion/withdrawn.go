@@ -1,0 +1,111 @@
+package promotion
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
+	"github.com/gitopsctr/gitopsctr/internal/state/holds"
+)
+
+// Withdrawn describes a rollback by which the source has left a release that the promotion brings, or returns "". since is the head of
+// the source's desired branch when the plan was made.
+func (w Waiting) Withdrawn(ctx context.Context, source *Source, since string) (string, error) {
+	store := w.Tracer.reader.Store
+	heads, err := store.Remote.Fetch(ctx, source.Refs.Desired)
+	if err != nil || heads[source.Refs.Desired] == nil {
+		return "", err
+	}
+	rollbacks, err := holds.RollbacksSince(ctx, store, heads[source.Refs.Desired], since)
+	if err != nil || len(rollbacks) == 0 {
+		return "", err
+	}
+	pinned, err := w.Tracer.Stage(source.Environment.Name, source.Desired)
+	if err != nil {
+		return "", err
+	}
+	head, err := w.Tracer.Stage(source.Environment.Name, heads[source.Refs.Desired])
+	if err != nil {
+		return "", err
+	}
+	for _, rollback := range rollbacks {
+		units, err := w.withdrawnBy(ctx, rollback, source.needed(pinned.State), pinned, head)
+		if err != nil {
+			return "", err
+		}
+		if len(units) > 0 {
+			return fmt.Sprintf("%s has rolled back %s (%s)", pinned.Environment, wording.Some(units, 5), rollback.Reason), nil
+		}
+	}
+	return "", nil
+}
+
+// withdrawnBy returns the needed Units that a rollback took back to before their pinned version. It leaves out those that have this
+// version again at the head, and those whose version the target has already.
+func (w Waiting) withdrawnBy(ctx context.Context, rollback holds.Rollback, needed []string, pinned, head *Stage) ([]string, error) {
+	store := w.Tracer.reader.Store
+	target, err := store.ResolveIn(ctx, rollback.Commit.Revision(), rollback.Target)
+	if err != nil {
+		return nil, err
+	}
+	if later, err := store.History.IsAncestor(ctx, pinned.Desired.Revision(), target); later || err != nil {
+		return nil, err
+	}
+	restored, err := w.Tracer.Stage(pinned.Environment, rollback.Commit)
+	if err != nil {
+		return nil, err
+	}
+	var units []string
+	for _, name := range rollback.Units {
+		if !slices.Contains(needed, name) || w.sameVersion(ctx, name, pinned, restored) || w.sameVersion(ctx, name, pinned, head) {
+			continue
+		}
+		released, err := w.released(ctx, name, pinned)
+		if err != nil {
+			return nil, err
+		}
+		if !released {
+			units = append(units, name)
+		}
+	}
+	return units, nil
+}
+
+// released reports whether an earlier promotion has brought the pinned version of a Unit of the source: that of the target's Unit with
+// its name, or else any.
+func (w Waiting) released(ctx context.Context, unit string, pinned *Stage) (bool, error) {
+	names := []string{unit}
+	if w.After.State.Unit(unit) == nil && w.After.State.Blocks[unit] == "" {
+		names = slices.Sorted(maps.Keys(w.Now.promotions.Units))
+	}
+	for _, name := range names {
+		earlier, err := w.Tracer.SourceOf(ctx, w.Now.promotions.Unit(name).Promotion)
+		if err != nil {
+			return false, err
+		}
+		if earlier != nil && w.sameVersion(ctx, unit, pinned, earlier) {
+			return true, nil
+		}
+	}
+	return false, nil
+}
+
+// sameVersion reports whether a Unit has the same settings, values and files in two Stages.
+func (w Waiting) sameVersion(ctx context.Context, unit string, a, b *Stage) bool {
+	ours, theirs := a.State.Unit(unit), b.State.Unit(unit)
+	if ours == nil || theirs == nil {
+		return ours == theirs
+	}
+	settings := func(spec *document.Node) *document.Node { return spec.Without("source").Without("resolvedInputs") }
+	if !document.Equal(settings(ours.Spec), settings(theirs.Spec)) {
+		return false
+	}
+	if ours.Source() == nil || theirs.Source() == nil {
+		return ours.Source() == nil && theirs.Source() == nil
+	}
+	return w.Files.Same(ctx, inputs.OfDesired(a.Environment, ours.Unit), ours.Source().Revision, theirs.Source().Revision)
+}

@@ -1,0 +1,149 @@
+package proven
+
+import (
+	"context"
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/expression"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+)
+
+// An image or a bundle that the target takes from the source is a promoted value. The application's files are then those of the Unit
+// that built it, so a promotion lists their commits, and a hotfix cannot change them.
+
+// reads returns the values that a Unit takes from its promotion.
+func (c *chooser) reads(u *unit) []desired.PromotedRead {
+	return u.PromotedReads(func(name string) bool { return c.units[name] != nil || c.Target.State.Unit(name) != nil })
+}
+
+// promotedBuilds returns the files of the Artifacts that a released Unit will take from its promotion.
+func (c *chooser) promotedBuilds(ctx context.Context, tracer *promotion.Tracer, u *unit) ([]promotion.Files, error) {
+	reads := c.reads(u)
+	if len(reads) == 0 {
+		return nil, nil
+	}
+	source, err := tracer.Stage(c.From.Environment, c.Source.Desired)
+	if err != nil {
+		return nil, err
+	}
+	if kept := u.choice.Promotion; kept.Environment != "" {
+		if source, err = tracer.SourceOf(ctx, kept); source == nil {
+			return nil, err
+		}
+	}
+	return tracer.Behind(ctx, source, reads...)
+}
+
+// running returns the files that a Unit runs in the target, including those of its Artifacts.
+func (c *chooser) running(ctx context.Context, tracer *promotion.Tracer, name string) ([]promotion.Files, error) {
+	target, err := tracer.Stage(c.Target.Environment, c.Target.Desired)
+	if err != nil {
+		return nil, err
+	}
+	return tracer.Runs(ctx, target, name)
+}
+
+// checkFixedCode refuses a hotfix that changes the files of an Artifact which a Unit takes from the source, itself or through a
+// producer that is not released.
+func (c *chooser) checkFixedCode(ctx context.Context, tracer *promotion.Tracer, u *unit, builds []promotion.Files) error {
+	for _, ref := range u.References() {
+		if _, released := c.release.Units[ref.Unit]; released || ref.Kind != expression.FromArtifact {
+			continue
+		}
+		copied, err := c.running(ctx, tracer, ref.Unit)
+		if err != nil {
+			return err
+		}
+		builds = slices.Concat(builds, copied)
+	}
+	for _, build := range builds {
+		if build.Inputs.Environment == c.Target.Environment {
+			continue
+		}
+		missing, err := c.missingFix(ctx, u, build)
+		if err != nil {
+			return err
+		}
+		if len(missing) > 0 {
+			return fmt.Errorf("%s cannot be promoted: the hotfix changes %s, but %s would keep running what %s built from commit %s; "+
+				"on the hotfix branch, let %s build %s itself, as \"Fix the code of a copied image\" in docs/guides/promotion.md shows",
+				u.Name(), wording.Some(missing, 3), c.Target.Environment, build.Inputs.Environment, report.Abbreviate(build.Revision()),
+				c.Target.Environment, build.Name)
+		}
+	}
+	return nil
+}
+
+// missingFix returns the files of a build that the hotfix has changed, and that the build has in another version. Changes that the
+// commit of the Unit's documents had already are not the hotfix's.
+func (c *chooser) missingFix(ctx context.Context, u *unit, build promotion.Files) ([]string, error) {
+	if !c.files.Exist(ctx, build.Inputs.Source, build.Revision()) {
+		return nil, nil
+	}
+	hotfix := c.documents.Revision
+	missing, err := c.files.Changed(ctx, build.Inputs, build.Revision(), hotfix)
+	if err != nil || len(missing) == 0 {
+		return nil, err
+	}
+	for _, commit := range []string{build.Revision(), c.origin(u.formerName()).Document} {
+		fork, err := c.mergeBase(ctx, commit)
+		if err != nil {
+			return nil, err
+		}
+		if fork == "" {
+			continue
+		}
+		fixed, err := c.files.Changed(ctx, build.Inputs, fork, hotfix)
+		if err != nil {
+			return nil, err
+		}
+		missing = common(missing, fixed)
+	}
+	return slices.DeleteFunc(missing, func(file string) bool { return c.deploysBelow(build.Inputs.Source.Path, file) }), nil
+}
+
+// deploysBelow reports whether a file is in the directory of a Unit of the target that lies below another directory. An image that is
+// built from the root of the repository has every chart and module among its inputs, but their hotfixes are not meant for it.
+func (c *chooser) deploysBelow(dir, file string) bool {
+	isBelow := func(parent, child string) bool {
+		parent, child = path.Clean(parent), path.Clean(child)
+		return parent != child && (parent == "." || strings.HasPrefix(child, parent+"/"))
+	}
+	return slices.ContainsFunc(c.Target.State.Names(), func(name string) bool {
+		src := c.Target.State.Unit(name).Source()
+		return src != nil && isBelow(dir, src.Path) && isBelow(src.Path, file)
+	})
+}
+
+// promotedValues are the values that a released Unit reads from the pinned source, and the strings of its present spec.
+type promotedValues struct {
+	unit  string
+	reads []desired.PromotedRead
+	has   []string
+}
+
+// DescribeDigests adds notes with the digests that the Units get from the source. Call it once the source is proven, because that can
+// move it to other Receipts.
+func (r *Release) DescribeDigests(source *desired.Promotion) {
+	var notes findings
+	for _, v := range r.promotedValues {
+		for _, read := range v.reads {
+			value, err := source.Value(read)
+			if err != nil {
+				continue // the build reports it
+			}
+			for _, text := range value.Texts() {
+				if strings.Contains(text, "@sha256:") && !slices.Contains(v.has, text) {
+					notes.add("BRINGS", v.unit, text)
+				}
+			}
+		}
+	}
+	r.Notes = append(r.Notes, notes.notes()...)
+}

@@ -1,0 +1,98 @@
+package promote
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion"
+	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+)
+
+// checkReviewed refuses a planned promotion that no longer does what its reviewer read: it would drop a commit that the target has got
+// since, or bring a release that the source has rolled back since.
+func (t *target) checkReviewed(ctx context.Context, a *apply.Applier, view *environment.View, c *desired.Candidate) error {
+	if t.reviewed == nil {
+		return nil
+	}
+	planned := t.reviewed.Promotion
+	w, err := t.waiting(ctx, a, view, c)
+	if err != nil {
+		return fmt.Errorf("compare the reviewed plan with the present state: %w", err)
+	}
+	withdrawn, err := w.Withdrawn(ctx, t.source, cmp.Or(planned.SourceHead, planned.DesiredRevision))
+	if err != nil {
+		return err
+	}
+	if withdrawn != "" {
+		return fmt.Errorf("the reviewed plan is outdated: since it was made, %s; plan and promote again", withdrawn)
+	}
+	if planned.Base == view.Desired.Revision() {
+		return nil
+	}
+	var drops []string
+	for _, name := range view.State.Names() {
+		lost, err := w.Drops(ctx, name, t.documentsOf(a.Documents, name))
+		if err != nil {
+			return fmt.Errorf("cannot check that the reviewed plan keeps what %s has got since: %w; plan and promote again", name, err)
+		}
+		if lost != "" {
+			drops = append(drops, name+": "+lost)
+		}
+	}
+	if len(drops) == 0 {
+		return nil
+	}
+	return fmt.Errorf("the reviewed plan is outdated: it would drop commits that %s has got since it was made (%s); "+
+		"merge them into the branch that %s runs, then plan and promote again", t.scope.Environment, strings.Join(drops, "; "), t.from.Name)
+}
+
+// waiting returns the states of the target that a reviewed promotion is judged by.
+func (t *target) waiting(ctx context.Context, a *apply.Applier, view *environment.View, c *desired.Candidate) (w promotion.Waiting, err error) {
+	base := gitstate.EmptySnapshot()
+	if revision := t.reviewed.Promotion.Base; revision != "" {
+		if base, err = t.svc.Environments.Store.SourceSnapshot(ctx, revision); err != nil {
+			return w, err
+		}
+	}
+	after, err := t.commit(ctx, view, c)
+	if err != nil {
+		return w, err
+	}
+	w.Tracer = t.svc.Sources.NewTracer()
+	if w.Files, err = t.svc.Apply.Builder.NewComparer().WithoutDocuments(t.scope.Project, a.Documents.Source); err != nil {
+		return w, err
+	}
+	if w.Planned, err = w.Tracer.Stage(view.Environment, base); err != nil {
+		return w, err
+	}
+	if w.Now, err = w.Tracer.Stage(view.Environment, view.Desired); err != nil {
+		return w, err
+	}
+	w.After, err = w.Tracer.Stage(view.Environment, after)
+	return w, err
+}
+
+// documentsOf returns the files that declare a Unit, sorted: its own or those of its Stack and template, and the Environment's.
+func (t *target) documentsOf(in *builder.Documents, unit string) []string {
+	documents := &builder.Version{Documents: in}
+	var files []string
+	if s := documents.Stack(resource.StackOf(unit)); s != nil {
+		files = append(files, s.File)
+		if template := documents.Template(s.Spec.Get("template").Str()); template != nil {
+			files = append(files, template.File)
+		}
+	} else if d := documents.Unit(unit); d != nil {
+		files = append(files, d.File)
+	} else {
+		return nil
+	}
+	return slices.Sorted(slices.Values(append(files, t.scope.Configuration.File)))
+}

@@ -1,0 +1,63 @@
+package engine
+
+import (
+	"context"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
+	"github.com/gitopsctr/gitopsctr/internal/engine/converge"
+	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
+	"github.com/gitopsctr/gitopsctr/internal/engine/promote"
+	"github.com/gitopsctr/gitopsctr/internal/engine/rollback"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+)
+
+// PromoteAndConverge plans a promotion, publishes it once confirm has accepted the plan, and deploys it with that plan as its review.
+// If the run has a reviewed plan already, that one takes the place of the first step.
+func (e *Engine) PromoteAndConverge(ctx context.Context, r promote.Request, confirm func(context.Context) error) (operation.Outcome, error) {
+	e.runner.Review.Mode = review.Require
+	if len(e.runner.Review.Files) == 0 {
+		plan := r
+		plan.Plan = true
+		planned, err := e.Promote(ctx, plan)
+		if err != nil || planned.Record == nil || planned.Declined != nil {
+			return planned, err
+		}
+		e.runner.Review.Files = []*changeset.Record{planned.Record}
+	}
+	if err := confirm(ctx); err != nil {
+		return operation.Outcome{}, &operation.RefusedError{Cause: err}
+	}
+	published, err := e.Promote(ctx, r)
+	if err != nil || published.Deployment == nil {
+		return published, err
+	}
+	d := published.Deployment
+	return e.deploy(ctx, published, converge.Request{ApplyRequest: d.Request, Units: d.Units, WithoutDependencies: true})
+}
+
+// RollbackAndConverge publishes a rollback and deploys it. It applies no documents, which would undo it.
+func (e *Engine) RollbackAndConverge(ctx context.Context, r rollback.Request) (operation.Outcome, error) {
+	published, err := e.Rollback(ctx, r)
+	if err != nil {
+		return published, err
+	}
+	return e.deploy(ctx, published, converge.Request{ApplyRequest: converge.ApplyRequest{Target: r.Target}})
+}
+
+// deploy converges after a publication, unless that waits for a merge. The outcome has the publication and the converge's run.
+func (e *Engine) deploy(ctx context.Context, published operation.Outcome, r converge.Request) (operation.Outcome, error) {
+	if published.Publication.CandidateRef != "" {
+		e.emit(report.Notef("NOTE", "nothing is deployed before the merge; then run gitopsctr converge -e %s --authored=false", r.Environment))
+		return published, nil
+	}
+	outcome, err := e.Converge(ctx, r)
+	outcome.Publication, outcome.Promotion = published.Publication, published.Promotion
+	for _, problem := range published.Run.Problems {
+		if !slices.ContainsFunc(outcome.Run.Problems, func(p report.Problem) bool { return p.Message == problem.Message }) {
+			outcome.Run.Problems = append(outcome.Run.Problems, problem)
+		}
+	}
+	return outcome, err
+}

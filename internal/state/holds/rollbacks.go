@@ -1,0 +1,35 @@
+package holds
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// A Rollback is a rollback commit on a desired branch. Unlike its hold, it stays after a lift.
+type Rollback struct {
+	Commit *gitstate.Snapshot
+	// Target is the commit that it restored, which may be abbreviated.
+	Target, Reason string
+	// Units are those that it changed.
+	Units []string
+}
+
+// RollbacksSince returns the rollbacks that a desired branch has got since one of its commits, newest first.
+func RollbacksSince(ctx context.Context, store *gitstate.Store, head *gitstate.Snapshot, since string) ([]Rollback, error) {
+	var found []Rollback
+	for at := head; at.Revision() != since && len(at.Parents()) > 0; {
+		parents := at.Parents()
+		parent, err := commitAt(ctx, store, parents[len(parents)-1]) // of a merge, the candidate
+		if err != nil {
+			return nil, fmt.Errorf("look for rollbacks since %.12s: %w", since, err)
+		}
+		if subject := rollbackSubject.FindStringSubmatch(at.Subject()); subject != nil && len(parents) == 1 {
+			found = append(found, Rollback{Commit: at, Target: subject[2], Reason: reasonOf(at), Units: observed.ChangedUnits(parent, at)})
+		}
+		at = parent
+	}
+	return found, nil
+}
