@@ -166,6 +166,8 @@ func (s *shop) shipHotfix() {
 	s.job(0, hotfix+" --approve "+code, "CLEAN: 7/7")
 	s.shows("production", "New shop Cocoa Coffee Tea API 2.1")
 
+	s.write("NOTES", "The fix is not merged.\n")
+	s.push("Go on without the fix")
 	s.job(0, "promote --to-environment production --converge --yes", "DROPS +shop/image: .*Fix the API", "CLEAN: 7/7")
 	s.shows("production", "New shop Cocoa Coffee Tea API 2.0")
 }

@@ -49,6 +49,32 @@ func (c *chooser) running(ctx context.Context, tracer *promotion.Tracer, name st
 	return tracer.Runs(ctx, target, name)
 }
 
+// proveOwnBuild marks a Unit of a hotfix as unproven if it builds other code than the source runs in a promoted Artifact. It then has no
+// counterpart with files.
+func (c *chooser) proveOwnBuild(ctx context.Context, tracer *promotion.Tracer, u *unit) error {
+	compared := u.counterpart != nil && u.counterpart.Source() != nil
+	if !c.Selection.Hotfix || !u.newFiles || compared {
+		return nil
+	}
+	source, err := tracer.Stage(c.From.Environment, c.Source.Desired)
+	if err != nil {
+		return err
+	}
+	for _, name := range source.State.Names() {
+		running, err := tracer.Runs(ctx, source, name)
+		if err != nil {
+			return err
+		}
+		ran := promotion.VersionOf(c.inputsOf(u), running)
+		if ran != "" && !c.files.Same(ctx, c.inputsOf(u), ran, u.choice.Revision) {
+			u.choice.Unproven = fmt.Sprintf("%s has not run %s of commit %s", c.From.Environment, u.Unit.Source().Path, report.Abbreviate(u.choice.Revision))
+			c.release.Units[u.Name()] = u.choice
+			return nil
+		}
+	}
+	return nil
+}
+
 // checkFixedCode refuses a hotfix that changes the files of an Artifact which a Unit takes from the source, itself or through a
 // producer that is not released.
 func (c *chooser) checkFixedCode(ctx context.Context, tracer *promotion.Tracer, u *unit, builds []promotion.Files) error {

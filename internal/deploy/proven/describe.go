@@ -18,6 +18,9 @@ func (c *chooser) describe(ctx context.Context) error {
 	tracer := c.history().NewTracer()
 	for _, name := range c.release.Names() {
 		u := c.units[name]
+		if err := c.proveOwnBuild(ctx, tracer, u); err != nil {
+			return err
+		}
 		if u.choice.Unproven != "" && u.choice.Unproven != c.previous.Unit(name).Unproven {
 			c.release.Unproven = append(c.release.Unproven, name+": "+u.choice.Unproven)
 		}
