@@ -24,18 +24,7 @@ func (in *Documents) keepSpelling(state *observed.State) {
 	}
 	roots, _ := state.Roots.All() // the build reports an unreadable root
 	for i, t := range in.Templates {
-		var current *document.Node
-		for _, root := range roots {
-			if root.Kind == "StackTemplate" && root.Name == t.Name {
-				current = root.Spec.Get("unitTemplates")
-			}
-		}
-		for _, f := range t.Spec.Get("unitTemplates").Fields() {
-			authored := f.Value.Get("spec")
-			if spec := resource.AsWritten(f.Value.Get("kind").Str(), authored, current.Path(f.Key, "spec")); spec != authored {
-				in.Templates[i].Spec = in.Templates[i].Spec.WithAt("/unitTemplates/"+document.PointerToken(f.Key)+"/spec", spec)
-			}
-		}
+		in.Templates[i] = t.AsWritten(roots["StackTemplate "+t.Name])
 	}
 }
 

@@ -117,9 +117,8 @@ func (c *chooser) selects(r root) bool {
 	return c.named(r.name)
 }
 
-// dropUnaffected removes the documents of other Stacks, and those that the target lacks and the hotfix has not changed.
-// Its commit may be old, so they need not be valid for the
-// target any more.
+// dropUnaffected removes the documents of other Stacks, and those that the target lacks and the hotfix has not changed. Its commit may
+// be old, so they need not be valid for the target any more.
 func (c *chooser) dropUnaffected(ctx context.Context) error {
 	fork, err := c.version(ctx, c.fork)
 	if err != nil {
@@ -214,7 +213,7 @@ func (c *chooser) chooseTexts(names []string) {
 			if text := c.dues[name].text; text != nil {
 				return textDigest(text)
 			}
-			return digestOf(c.requested.Template(template))
+			return digestOf(c.requested.Template(template), c.storedInTarget(template))
 		}
 		leader := c.leaderOf(users[template])
 		c.keptTexts[template] = c.dues[leader].text

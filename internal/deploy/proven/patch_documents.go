@@ -187,7 +187,7 @@ func (c *chooser) checkText(ctx context.Context, name string, t *desired.Templat
 	}
 	known, err := c.startedFrom(ctx, commit, []string{t.File}, func(at *gitstate.Snapshot) (bool, error) {
 		then, err := c.version(ctx, at.Revision())
-		return digestOf(then.Template(t.Name)) == textDigest(current), err
+		return digestOf(then.Template(t.Name), current) == textDigest(current), err
 	})
 	if err != nil || known {
 		return err

@@ -90,12 +90,13 @@ func textDigest(stored *observed.Root) string {
 	return stored.Spec.Get("contentDigest").Str()
 }
 
-// digestOf returns the content digest of a template document, or "" if it is nil, invalid or has no text of its own.
-func digestOf(t *desired.TemplateInput) string {
+// digestOf returns the content digest that a template document would get in place of stored, which may be nil. It is "" if the
+// document is nil, invalid or has no text of its own.
+func digestOf(t *desired.TemplateInput, stored *observed.Root) string {
 	if t == nil || t.Spec.Has("source") {
 		return ""
 	}
-	content, err := stack.NewTemplate(t.File, t.Name, t.Spec)
+	content, err := stack.NewTemplate(t.File, t.Name, t.AsWritten(stored).Spec)
 	if err != nil {
 		return ""
 	}
@@ -104,7 +105,7 @@ func digestOf(t *desired.TemplateInput) string {
 
 // hasText reports whether a desired template, which may be nil, has the text of a valid document.
 func hasText(stored *observed.Root, t desired.TemplateInput) bool {
-	return stored != nil && textDigest(stored) == digestOf(&t)
+	return stored != nil && textDigest(stored) == digestOf(&t, stored)
 }
 
 func expand(t desired.TemplateInput, environment *resource.Environment, file, name string, spec *document.Node) ([]stack.Unit, error) {

@@ -34,6 +34,21 @@ func (t TemplateInput) WithText(stored *observed.Root) TemplateInput {
 	return t
 }
 
+// AsWritten applies resource.AsWritten to the Units of a template. current is the desired template, or nil.
+func (t TemplateInput) AsWritten(current *observed.Root) TemplateInput {
+	var stored *document.Node
+	if current != nil {
+		stored = current.Spec.Get("unitTemplates")
+	}
+	for _, f := range t.Spec.Get("unitTemplates").Fields() {
+		authored := f.Value.Get("spec")
+		if spec := resource.AsWritten(f.Value.Get("kind").Str(), authored, stored.Path(f.Key, "spec")); spec != authored {
+			t.Spec = t.Spec.WithAt("/unitTemplates/"+document.PointerToken(f.Key)+"/spec", spec)
+		}
+	}
+	return t
+}
+
 // An Acquisition records the origin of a StackTemplate's content (docs/spec/stacks.md, section 4.3).
 type Acquisition struct {
 	// File names the origin in messages.
