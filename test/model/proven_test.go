@@ -68,6 +68,7 @@ type pipeline struct {
 	*world
 	random *rand.Rand
 	serial int
+	dbText string
 	// allowed is the content that may run in a target, as "environment/unit content": a promotion has found it live in the source,
 	// or an operator has approved it.
 	allowed map[string]bool
@@ -145,10 +146,14 @@ func (p *pipeline) configure(env, service, setting string) {
 	p.settings[env+"/"+service] = setting
 }
 
+// setTemplate gives web a new text, and sometimes db too.
 func (p *pipeline) setTemplate(text string) {
+	if p.dbText == "" || p.random.IntN(2) == 0 {
+		p.dbText = text
+	}
 	var units []string
-	for _, u := range [][2]string{{"db", "net"}, {"web", "db"}} {
-		spec := unit("", `"`+text+`~${{ parameters.version }}"`, u[1])
+	for _, u := range [][3]string{{"db", "net", p.dbText}, {"web", "db", text}} {
+		spec := unit("", `"`+u[2]+`~${{ parameters.version }}"`, u[1])
 		units = append(units, u[0]+": "+strings.Replace(spec, "path: module", `path: "${{ stack }}/`+u[0]+`"`, 1))
 	}
 	p.extra[templateFile] = strings.Replace(template(strings.Join(units, ", ")), "spec: {", "spec: {interpolate: true, ", 1)

@@ -41,7 +41,7 @@ func (c *chooser) checkUsers(t desired.TemplateInput, current *observed.Root, re
 		if s.Spec.Path("templateRef", "name").Str() != t.Name || s.Metadata.Deletion != nil || c.followsTemplate(s.Name) {
 			continue
 		}
-		environment := c.environmentOf(s)
+		environment := environmentOf(c.Target.State, s, c.Target.Configuration)
 		before, _ := expand(t.WithText(current), environment, s.Path, s.Name, s.Spec)
 		after, err := expand(t, environment, s.Path, s.Name, s.Spec)
 		switch {
@@ -98,19 +98,4 @@ func sameStructure(before, after []stack.Unit) bool {
 		}
 	}
 	return len(before) == len(after)
-}
-
-// environmentOf returns the Environment that a desired Stack is projected with. The build reports a record that cannot be read.
-func (c *chooser) environmentOf(s *observed.Root) *resource.Environment {
-	file := stack.ContextPath(s.Spec.Path("structuralProjection", "identity", "projectionContextDigest").Str())
-	data, _ := c.Target.Desired.ReadFile(file) // a missing one does not decode
-	recorded, err := stack.DecodeContext(file, c.Target.Environment, data)
-	if err != nil {
-		return c.Target.Configuration
-	}
-	environment, err := resource.DecodeEnvironment(recorded.EnvironmentFile, recorded.EnvironmentBytes, c.Target.Environment)
-	if err != nil {
-		return c.Target.Configuration
-	}
-	return environment
 }

@@ -1,6 +1,7 @@
 package proven
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -210,20 +211,34 @@ func (c *chooser) chooseTexts(names []string) {
 		}
 	}
 	for _, template := range slices.Sorted(maps.Keys(users)) {
-		digest := func(name string) string {
-			if text := c.dues[name].text; text != nil {
-				return textDigest(text)
-			}
-			return digestOf(c.requested.Template(template))
-		}
 		leader := c.leaderOf(users[template])
+		for _, name := range users[template] {
+			if !c.acceptsText(name, leader) && c.acceptsText(leader, name) && c.allAccept(users[template], name) {
+				leader = name
+			}
+		}
 		c.keptTexts[template] = c.dues[leader].text
 		for _, name := range users[template] {
-			if digest(name) != digest(leader) {
+			if !c.acceptsText(name, leader) {
 				c.dues[name].conflict = leader
 			}
 		}
 	}
+}
+
+// allAccept reports whether the text of a Unit serves all of some Units that the patch changes.
+func (c *chooser) allAccept(names []string, other string) bool {
+	return !slices.ContainsFunc(names, func(name string) bool { return c.dues[name].changes() && !c.acceptsText(name, other) })
+}
+
+// acceptsText reports whether a Unit gets what it is due from the text of another.
+func (c *chooser) acceptsText(name, other string) bool {
+	ours, theirs := c.dues[name].text, c.dues[other].text
+	if ours != nil && theirs != nil {
+		return sameWith(c.Target.State, c.Target.Configuration, name, ours, theirs)
+	}
+	requested := digestOf(c.requested.Template(c.dues[name].template))
+	return cmp.Or(textDigest(ours), requested) == cmp.Or(textDigest(theirs), requested)
 }
 
 // leaderOf returns the Unit that decides for several: the first that the patch changes, or else the first that has the present

@@ -72,29 +72,27 @@ func (c *chooser) storedInSource(t *desired.TemplateInput) (*observed.Root, erro
 	return stored, nil
 }
 
-// takeProvenText replaces the text of a template with the source's: the one that the first selected Stack runs there, or else the
-// stored one. It skips the Stacks that run another.
+// takeProvenText replaces the text of a template with the source's: the stored one, unless the first selected Stack runs another
+// there. It skips the Stacks that do not run that text.
 func (c *chooser) takeProvenText(ctx context.Context, t *desired.TemplateInput, stored *observed.Root) error {
-	runs := map[string][]*observed.Root{} // by Stack, one for each Unit
-	for _, name := range c.source.Names() {
-		owner := resource.StackOf(name)
-		if c.deployed(name) == nil || !slices.ContainsFunc(c.stacksOf(t.Name), func(s desired.StackInput) bool { return s.Name == owner }) {
-			continue
-		}
-		text := stored
-		if !followsStack(c.source, name) {
-			var err error
-			if text, err = c.textOf(ctx, c.source, name); err != nil {
-				return err
+	runs, err := c.textsInSource(ctx, t.Name, stored)
+	if err != nil {
+		return err
+	}
+	runsText := func(name string, text *observed.Root) bool {
+		for unit, own := range runs[name] {
+			if !sameWith(c.source, c.From.Configuration, unit, own, text) {
+				return false
 			}
 		}
-		runs[owner] = append(runs[owner], text)
+		return true
 	}
-	from, text := c.From.Environment, stored
-	for _, name := range slices.Sorted(maps.Keys(runs)) {
-		if first := runs[name][0]; c.selectsIn(name) && first != nil && first.Name == t.Name {
-			text = first
-			break
+	from, text, stacks := c.From.Environment, stored, slices.Sorted(maps.Keys(runs))
+	if i := slices.IndexFunc(stacks, c.selectsIn); i >= 0 {
+		for _, unit := range slices.Sorted(maps.Keys(runs[stacks[i]])) {
+			if own := runs[stacks[i]][unit]; own != nil && own.Name == t.Name && !runsText(stacks[i], text) {
+				text = own
+			}
 		}
 	}
 	if !hasText(text, *t) {
@@ -102,13 +100,35 @@ func (c *chooser) takeProvenText(ctx context.Context, t *desired.TemplateInput, 
 		c.release.Notes = append(c.release.Notes, report.Notef("HOLDS", "the template %s gets the text that %s runs, not that of %s", t.Name, from, t.File))
 		c.skipUnfit(*t, from)
 	}
-	for name, texts := range runs {
-		if slices.ContainsFunc(texts, func(other *observed.Root) bool { return textDigest(other) != textDigest(text) }) {
+	for _, name := range stacks {
+		if !runsText(name, text) {
 			c.skippedStacks[name] = fmt.Sprintf("%s runs it with another text of the template %s, and one promotion brings one text; "+
 				"promote the Stack alone once all of its Units run the same text there", from, t.Name)
 		}
 	}
 	return nil
+}
+
+// textsInSource returns the texts that the source runs for the Stacks of a template, by Stack and Unit.
+func (c *chooser) textsInSource(ctx context.Context, template string, stored *observed.Root) (map[string]map[string]*observed.Root, error) {
+	runs := map[string]map[string]*observed.Root{}
+	for _, s := range c.stacksOf(template) {
+		runs[s.Name] = map[string]*observed.Root{}
+	}
+	for _, name := range c.source.Names() {
+		texts := runs[resource.StackOf(name)]
+		if texts == nil || c.deployed(name) == nil {
+			continue
+		}
+		if texts[name] = stored; followsStack(c.source, name) {
+			continue
+		}
+		var err error
+		if texts[name], err = c.textOf(ctx, c.source, name); err != nil {
+			return nil, err
+		}
+	}
+	return runs, nil
 }
 
 // keepText gives a template the text that the Units of a patch have in the target.
@@ -151,7 +171,8 @@ func (c *chooser) proveText(ctx context.Context, u *unit) error {
 			return err
 		}
 	}
-	switch kept := hasText(ours, *t); {
+	kept := hasText(ours, *t) || sameWith(c.Target.State, c.Target.Configuration, u.formerName(), ours, c.keptTexts[t.Name])
+	switch {
 	case hasText(theirs, *t):
 		u.needsProof = u.needsProof || !kept
 	case kept: // it may still wait for its approval

@@ -3,6 +3,7 @@ package proven
 import (
 	"context"
 	"path"
+	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
@@ -61,6 +62,45 @@ func (c *chooser) findText(ctx context.Context, head, name, projection string) (
 		return false, nil
 	})
 	return text, err
+}
+
+// sameWith reports whether a Unit of a state that has one text would be the same with another. An edit that does not affect a Unit
+// binds it to the new text, while the other Units of its Stack may keep the earlier one.
+func sameWith(state *observed.State, environment *resource.Environment, unit string, own, other *observed.Root) bool {
+	if own == nil || other == nil {
+		return false
+	}
+	if textDigest(own) == textDigest(other) {
+		return true
+	}
+	roots, _ := state.Roots.All() // textOf has read them
+	owner := roots["Stack "+resource.StackOf(unit)]
+	if owner == nil {
+		return false
+	}
+	environment = environmentOf(state, owner, environment)
+	var declared []stack.Unit
+	for _, text := range []*observed.Root{own, other} {
+		t := desired.TemplateInput{File: text.Path, Name: text.Name}.WithText(text)
+		units, _ := expand(t, environment, owner.Path, owner.Name, owner.Spec) // a text that does not fit declares nothing
+		declared = append(declared, slices.DeleteFunc(units, func(u stack.Unit) bool { return u.Name != path.Base(unit) })...)
+	}
+	return len(declared) == 2 && declared[0].Equal(declared[1])
+}
+
+// environmentOf returns the Environment that a desired Stack is projected with, or else the present one.
+func environmentOf(state *observed.State, s *observed.Root, present *resource.Environment) *resource.Environment {
+	file := stack.ContextPath(s.Spec.Path("structuralProjection", "identity", "projectionContextDigest").Str())
+	data, _ := state.Desired.Tree.ReadFile(file) // a missing record does not decode, and the build reports it
+	recorded, err := stack.DecodeContext(file, present.Name, data)
+	if err != nil {
+		return present
+	}
+	environment, err := resource.DecodeEnvironment(recorded.EnvironmentFile, recorded.EnvironmentBytes, present.Name)
+	if err != nil {
+		return present
+	}
+	return environment
 }
 
 // fileIn returns the path of a root in a desired commit, or "".
