@@ -76,11 +76,20 @@ func (r *replay) promotesProven(ctx context.Context, recorded *resource.Promotio
 	if record == nil {
 		return false, r.missed(ctx, "promote", cmp.Or(err, errors.New("the candidate was not made under promote: proven; promote again")))
 	}
+	ok, err := r.repeatsProven(ctx, recorded, record.Selection, false)
+	if ok || err != nil || !record.Selection.Hotfix {
+		return ok, err
+	}
+	return r.repeatsProven(ctx, recorded, record.Selection, true)
+}
+
+// repeatsProven reports whether a proven promotion gives the candidate. late is that of promote.Service.RecordedProven.
+func (r *replay) repeatsProven(ctx context.Context, recorded *resource.Promotion, selection resource.PromotionSelection, late bool) (bool, error) {
 	covers := apply.CoversStep
 	if r.approval != nil {
 		covers = apply.CoversChain
 	}
-	a, err := r.svc.Promote.RecordedProven(ctx, r.view, recorded, record.Selection, covers)
+	a, err := r.svc.Promote.RecordedProven(ctx, r.view, recorded, selection, covers, late)
 	if err != nil {
 		return false, r.missed(ctx, "promote", err)
 	}

@@ -112,15 +112,17 @@ func (svc *Service) Recorded(ctx context.Context, to string, recorded *resource.
 	return t.scope, purpose, err
 }
 
-// RecordedProven returns the Applier that replays a proven promotion on a view. gateCovers is that of the Request.
+// RecordedProven returns the Applier that replays a proven promotion on a view. gateCovers is that of the Request. late is for
+// a hotfix from a plan whose source state was the last one when it was made, and no longer is.
 func (svc *Service) RecordedProven(ctx context.Context, view *environment.View, recorded *resource.Promotion,
-	selection resource.PromotionSelection, gateCovers string) (*apply.Applier, error) {
+	selection resource.PromotionSelection, gateCovers string, late bool) (*apply.Applier, error) {
 	r := Request{From: recorded.Environment, To: view.Environment, SpecificationRevision: recorded.SpecificationRevision, GateCovers: gateCovers}
 	svc.selectAgain(&r, selection)
 	t, err := svc.openRecorded(ctx, r, recorded)
 	if err != nil {
 		return nil, err
 	}
+	t.lateHotfix = late
 	t.policy = &environment.Policy{Policy: resource.Policy{Promote: resource.PromoteProven}}
 	return t.applier(ctx, r, view)
 }

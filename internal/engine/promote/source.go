@@ -98,6 +98,9 @@ func (t *target) keepsValues(ctx context.Context, r Request, view *environment.V
 	if !r.Hotfix {
 		return r.SourceDesiredRevision == LastPromoted, nil
 	}
+	if t.lateHotfix {
+		return true, nil
+	}
 	if t.reviewed != nil && t.reviewed.Promotion.Base != view.Desired.Revision() {
 		if t.reviewed.Promotion.Base == "" {
 			return false, nil

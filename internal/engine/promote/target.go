@@ -38,6 +38,8 @@ type target struct {
 	source   *promotion.Source
 	// pinned is set if a record or a plan has chosen both commits of the source.
 	pinned bool
+	// lateHotfix is set in the replay of a hotfix that was published after the source state of its Units had moved on.
+	lateHotfix bool
 	// reviewed is the plan record that is published with the promotion, or nil.
 	reviewed *changeset.Record
 	// release is the content under promote: proven, and nil otherwise.
