@@ -374,6 +374,7 @@ func (p *pipeline) checkRefusal(r release, err error) {
 	case strings.Contains(text, "runs it with another text") && !patch:
 	case errors.As(err, new(*proven.MergeError)) && (r.plan != nil || !settled):
 	case strings.Contains(text, "waits for its producers") && !settled:
+	case strings.HasPrefix(text, "the reviewed plan is outdated") && r.plan != nil:
 	default:
 		p.t.Fatal(err)
 	}

@@ -135,8 +135,8 @@ func (c *company) authoredName(service string) string {
 	return service
 }
 
-// serviceOf returns the service of a Unit under any of its names.
-func serviceOf(unit string) string {
+// serviceNameOf returns the service of a Unit under any of its names.
+func serviceNameOf(unit string) string {
 	service, _, _ := strings.Cut(strings.Replace(identity(unit), "-", "/", 1), "/")
 	return service
 }
@@ -144,7 +144,7 @@ func serviceOf(unit string) string {
 // selection returns the names that select a desired service with --unit, or nil if the environment does not have it.
 func (c *company) selection(env, service string) (names []string) {
 	for _, unit := range c.state(env).Names() {
-		if name, _, _ := strings.Cut(unit, "/"); serviceOf(unit) == service && !slices.Contains(names, name) {
+		if name, _, _ := strings.Cut(unit, "/"); serviceNameOf(unit) == service && !slices.Contains(names, name) {
 			names = append(names, name)
 		}
 	}
@@ -170,7 +170,7 @@ func (c *company) runs(env, service string) string {
 	var parts []string
 	for key, objects := range c.cloud.values() {
 		unit, inEnvironment := strings.CutPrefix(key, env+"/")
-		if inEnvironment && serviceOf(unit) == service {
+		if inEnvironment && serviceNameOf(unit) == service {
 			parts = append(parts, unit[len(service)+1:]+"="+runFile.FindStringSubmatch(objects[0])[1])
 		}
 	}
@@ -231,7 +231,7 @@ func (c *company) only(env, service string, step func()) {
 		live := c.cloud.values()
 		maps.DeleteFunc(live, func(key string, _ [2]string) bool {
 			unit, inEnvironment := strings.CutPrefix(key, env+"/")
-			return inEnvironment && serviceOf(unit) == service
+			return inEnvironment && serviceNameOf(unit) == service
 		})
 		return live
 	}
@@ -362,8 +362,8 @@ func (c *company) rollBack(env string, units []string) bool {
 	c.check(c.do(call((*engine.Engine).Rollback, r)).err)
 	c.deployDesired(env)
 	for _, unit := range c.load(c.at(r.ToDesiredRevision), c.at("")).Names() {
-		restored := units == nil || serviceOf(unit) == serviceOf(units[0])
-		if _, runs := c.cloud.values()[env+"/"+identity(unit)]; restored && !runs && c.selection(env, serviceOf(unit)) != nil {
+		restored := units == nil || serviceNameOf(unit) == serviceNameOf(units[0])
+		if _, runs := c.cloud.values()[env+"/"+identity(unit)]; restored && !runs && c.selection(env, serviceNameOf(unit)) != nil {
 			c.t.Fatalf("the rollback did not bring back %s", unit)
 		}
 	}
