@@ -40,7 +40,7 @@ func (r *Reader) newComparison(target *environment.View, views map[string]*envir
 	allowed := target.Configuration.AllowedSources
 	c := &comparison{reader: r, target: target, source: views[cmp.Or(allowed...)],
 		files: sourceHistory{reader: r, scope: target.Scope, analyzer: ownership.NewAnalyzer(r.Environments, r.Runner.Drivers)}}
-	if last, err := promotion.Recorded(target.Desired); err == nil && last != nil && slices.Contains(allowed, last.Environment) {
+	if last, err := promoted.Last(target.Desired); err == nil && last != nil && slices.Contains(allowed, last.Environment) {
 		c.source, c.promotedRevision = views[last.Environment], last.DesiredRevision
 	}
 	if c.source == nil || c.source == target {

@@ -15,7 +15,7 @@ func newHold(o *globalOptions) *cobra.Command {
 	var r hold.Request
 	c := &cobra.Command{
 		Use:   "hold --environment E --reason TEXT [--unit U...] [--stack S...]",
-		Short: "Stop changes to Units, for an incident or a release freeze",
+		Short: "Stop changes to Units during an incident or a freeze",
 		Long: `Hold stops pushes, promotions and scheduled runs from changing the selected
 Units until you run lift-hold. Without --unit and --stack it covers the whole
 environment, and also keeps new Units out.

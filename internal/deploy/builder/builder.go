@@ -262,7 +262,7 @@ func (b *Builder) promoted(ctx context.Context, view *environment.View) (*desire
 	if !b.cache.readsPromotion {
 		return nil, nil
 	}
-	recorded, err := promotion.Recorded(view.Desired)
+	recorded, err := promoted.Last(view.Desired)
 	if recorded == nil || err != nil {
 		return nil, err
 	}

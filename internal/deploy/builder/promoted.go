@@ -9,7 +9,6 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -22,7 +21,7 @@ func (r *Reader) forPromotion(ctx context.Context, s *environment.Scope, view *e
 	request := Request{Target: q.Target, Deploys: q.Deploys, Dry: q.Dry, Untrusted: q.Untrusted,
 		AllowUnpushed: true} // promote has checked the commit
 	b := r.New(s, request, NoDocuments(), nil)
-	recorded, err := promotion.Recorded(view.Desired)
+	recorded, err := promoted.Last(view.Desired)
 	if err != nil {
 		return nil, err
 	}
@@ -153,7 +152,7 @@ func (g *Guards) Promoted(ctx context.Context, view *environment.View, _ *desire
 	if err != nil || !policy.ByPromotion() || g.builder.Promoting != nil || g.documents.StacksOnly && g.documents.Empty() {
 		return err
 	}
-	switch recorded, err := promotion.Recorded(view.Desired); {
+	switch recorded, err := promoted.Last(view.Desired); {
 	case err != nil:
 		return err
 	case recorded != nil && recorded.SpecificationRevision == g.documents.Revision &&

@@ -8,7 +8,6 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion"
 	"github.com/gitopsctr/gitopsctr/internal/project/source"
 	"github.com/gitopsctr/gitopsctr/internal/project/stack"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
@@ -42,7 +41,7 @@ func (b *Builder) readPromotedUnits(view *environment.View) (err error) {
 // repeatPromotion limits the documents of the last promoted commit to the Units and the template texts that it released. An approved
 // chain reads them again.
 func (b *Builder) repeatPromotion(view *environment.View, restrict bool) error {
-	last, err := promotion.Recorded(view.Desired)
+	last, err := promoted.Last(view.Desired)
 	if err != nil || last == nil || last.SpecificationRevision != b.Documents.Revision {
 		return err
 	}

@@ -9,11 +9,11 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/project/stack"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/promoted"
 )
 
 // templateInput decodes an authored or desired StackTemplate. acquire fetches external content later.
@@ -128,7 +128,7 @@ func (b *Builder) contextRecord(view *environment.View) (*document.Node, error) 
 	c := *b.Documents.context
 	if b.Promoting != nil {
 		c.Promotion = b.Promoting.Document
-	} else if recorded, err := promotion.Recorded(view.Desired); err != nil {
+	} else if recorded, err := promoted.Last(view.Desired); err != nil {
 		return nil, err
 	} else if recorded != nil {
 		c.Promotion = recorded.Node()
@@ -184,7 +184,7 @@ func projectionKey(view *environment.View) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	_, promotion, err := promotion.File(view.Desired)
+	_, promotion, err := promoted.LastFile(view.Desired)
 	if err != nil {
 		return "", err
 	}

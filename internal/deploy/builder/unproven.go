@@ -9,12 +9,13 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/promoted"
 )
 
 // unprovenSources warns when an apply moves a promoted Unit to source that its upstream environment has not run. A bare converge
 // does that, because it applies HEAD. A promotion has its own check.
 func (b *Builder) unprovenSources(ctx context.Context, view *environment.View) []report.Problem {
-	if file, _, err := promotion.File(view.Desired); err != nil || file == "" || b.Promoting != nil {
+	if file, _, err := promoted.LastFile(view.Desired); err != nil || file == "" || b.Promoting != nil {
 		return nil
 	}
 	if policy, err := b.reader.Environments.Policy(ctx, view.Scope); err != nil || policy.Proven() {

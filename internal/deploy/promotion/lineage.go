@@ -15,7 +15,7 @@ const countedCommits = 50
 // Lineage returns a desired state's promotion and how far its source has advanced since. It is informational, and nil if there is no
 // promotion or it cannot be read.
 func (r Reader) Lineage(ctx context.Context, environment string, head *gitstate.Snapshot) *report.Lineage {
-	p, err := Recorded(head)
+	p, err := promoted.Last(head)
 	if p == nil || err != nil {
 		return nil
 	}

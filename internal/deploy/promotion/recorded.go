@@ -8,14 +8,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
-	"github.com/gitopsctr/gitopsctr/internal/state/promoted"
 )
-
-// Recorded returns the Promotion document of a desired commit, or nil.
-func Recorded(at *gitstate.Snapshot) (*resource.Promotion, error) { return promoted.Last(at) }
-
-// File finds the Promotion document of a desired snapshot; "" when there is none.
-func File(s *gitstate.Snapshot) (file, blob string, err error) { return promoted.LastFile(s) }
 
 // Open returns the source state of a recorded promotion (docs/spec/promotion-git-action.md, section 3.4). If its commits have left the
 // source's branches, the promotion lapses: Units that read it wait with their values, and the others continue.

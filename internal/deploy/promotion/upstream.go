@@ -8,6 +8,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+	"github.com/gitopsctr/gitopsctr/internal/state/promoted"
 )
 
 // Upstream lists the source revisions that the source environment of a recorded promotion is known to have run: those of the promoted
@@ -35,7 +36,7 @@ func (u *Upstream) Ran(ctx context.Context, files *inputs.Comparer, unit inputs.
 
 // Upstream reads the upstream environment of a desired commit, which must record a promotion.
 func (r Reader) Upstream(ctx context.Context, target *gitstate.Snapshot) (*Upstream, error) {
-	recorded, err := Recorded(target)
+	recorded, err := promoted.Last(target)
 	if err != nil {
 		return nil, err
 	}

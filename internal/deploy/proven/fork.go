@@ -6,10 +6,10 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/origin"
+	"github.com/gitopsctr/gitopsctr/internal/state/promoted"
 )
 
 // findFork sets the fork point of a hotfix: the newest commit that it shares with the documents or files of a selected Unit, and
@@ -112,7 +112,7 @@ func (c *chooser) origin(name string) origin.Origin {
 
 // lastSpecification returns the specification revision of the target's last promotion, or "".
 func (c *chooser) lastSpecification() string {
-	last, _ := promotion.Recorded(c.Target.Desired) // a promotion replaces an invalid record
+	last, _ := promoted.Last(c.Target.Desired) // a promotion replaces an invalid record
 	if last == nil {
 		return ""
 	}

@@ -7,7 +7,6 @@ import (
 	"fmt"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/state/promoted"
@@ -43,7 +42,7 @@ func (r *replay) try(ctx context.Context, operation publish.Operation) (string, 
 
 // promotion tries the promotion that the candidate records.
 func (r *replay) promotion(ctx context.Context) (string, error) {
-	recorded, err := promotion.Recorded(r.head)
+	recorded, err := promoted.Last(r.head)
 	if recorded == nil || err != nil {
 		return "", err
 	}

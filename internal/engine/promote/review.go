@@ -5,11 +5,11 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/promoted"
 )
 
 // avoidNeedlessReview returns the promotion to run behind a change gate. A promotion records its commits, so each push
@@ -49,7 +49,7 @@ func (t *target) avoidNeedlessReview(ctx context.Context, r Request, a *apply.Ap
 
 // recordedIn returns the promotion of a desired tree, or nil if it has no readable one.
 func recordedIn(tree *gitstate.Snapshot) *resource.Promotion {
-	recorded, err := promotion.Recorded(tree)
+	recorded, err := promoted.Last(tree)
 	if err != nil {
 		return nil
 	}
