@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"maps"
+	"path"
 	"slices"
 	"strings"
 
@@ -13,6 +14,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
+	"github.com/gitopsctr/gitopsctr/internal/project/stack"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -205,11 +207,15 @@ func importOf(evidence *document.Node, unit, name string) *document.Node {
 
 // template compares a Unit's StackTemplate, if it is promoted or both environments had the same one at its last promotion.
 func (c *comparison) template(ctx context.Context, u *observed.Unit) []report.PromotedChange {
-	name := specOf(c.targetRoots, "Stack", resource.StackOf(u.Name)).Path("templateRef", "name").Str()
+	owner := specOf(c.targetRoots, "Stack", resource.StackOf(u.Name))
+	name := owner.Path("templateRef", "name").Str()
 	digest := func(roots map[string]*observed.Root) string {
 		return specOf(roots, "StackTemplate", name).Get("contentDigest").Str()
 	}
 	ours, theirs := digest(c.targetRoots), digest(c.sourceRoots)
+	if owner != nil && !stack.IsBound(owner, path.Base(u.Name)) { // the stored text may have come with another Stack
+		ours = cmp.Or(digest(c.rootsAt(ctx, c.promotedAt(u.Name))), ours)
+	}
 	acquired := !specOf(c.targetRoots, "StackTemplate", name).Path("acquisition", "requestedSource", "fromPromotion").IsNull()
 	if theirs == "" || ours == theirs || !acquired && ours != digest(c.rootsAt(ctx, c.promotedAt(u.Name))) {
 		return nil
