@@ -129,7 +129,7 @@ func (u *update) classify(jobs *yaml.Node) {
 			u.team = append(u.team, id)
 		}
 	}
-	u.templates = append(removedStages, keptStages...)
+	u.templates = slices.Concat(removedStages, keptStages)
 }
 
 // carrySettings carries over everything but the jobs.

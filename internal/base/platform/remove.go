@@ -12,12 +12,23 @@ func RemoveTree(path string) error {
 	if os.RemoveAll(path) == nil {
 		return nil
 	}
-	// The walk follows no links, and visits a directory before it reads it. The second removal reports its failures.
+	makeWritable(path)
+	return os.RemoveAll(path)
+}
+
+// makeWritable opens the directories at and below path to their owner. It ignores failures, which the removal then reports.
+func makeWritable(path string) {
+	parent := filepath.Dir(filepath.Clean(path))
+	root, err := os.OpenRoot(parent)
+	if err != nil {
+		return
+	}
+	defer root.Close()
+	// The walk follows no links, and visits a directory before it reads it.
 	_ = filepath.WalkDir(path, func(name string, entry fs.DirEntry, err error) error {
-		if err == nil && entry.IsDir() {
-			_ = os.Chmod(name, 0o700)
+		if within, relErr := filepath.Rel(parent, name); err == nil && relErr == nil && entry.IsDir() {
+			_ = root.Chmod(within, 0o700)
 		}
 		return nil
 	})
-	return os.RemoveAll(path)
 }
