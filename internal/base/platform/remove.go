@@ -23,7 +23,7 @@ func makeWritable(path string) {
 	if err != nil {
 		return
 	}
-	defer root.Close()
+	defer func() { _ = root.Close() }()
 	// The walk follows no links, and visits a directory before it reads it.
 	_ = filepath.WalkDir(path, func(name string, entry fs.DirEntry, err error) error {
 		if within, relErr := filepath.Rel(parent, name); err == nil && relErr == nil && entry.IsDir() {
