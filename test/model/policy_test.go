@@ -2,6 +2,7 @@ package model
 
 import (
 	"context"
+	"errors"
 	"reflect"
 	"regexp"
 	"slices"
@@ -23,6 +24,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/promote"
 	"github.com/gitopsctr/gitopsctr/internal/engine/reconcile"
 	"github.com/gitopsctr/gitopsctr/internal/engine/recovery"
+	"github.com/gitopsctr/gitopsctr/internal/engine/rollback"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
@@ -86,6 +88,13 @@ func operations(w *world, old apply.Request, good string) map[string][]command {
 		"Rollback": {rollBack("dev", good, "cron"), convergeIn("dev")},
 		"Hold":     {holdUnits("dev")},
 		"LiftHold": {liftHold("dev")},
+		// Its own plan is the review once it is confirmed.
+		"PromoteAndConverge": {func(ctx context.Context, e *engine.Engine) (operation.Outcome, error) {
+			decline := func(context.Context) error { return errors.New("declined") }
+			return e.PromoteAndConverge(ctx, promote.Request{From: "dev", To: "prod", Authored: true, SourceDesiredRevision: good}, decline)
+		}},
+		"RollbackAndConverge": {call((*E).RollbackAndConverge, rollback.Request{Target: dev,
+			Selection: rollback.Selection{ToDesiredRevision: good, Reason: "broken", Units: []string{"cron"}}})},
 		"Delete": {remove(deletion.Request{Name: "cron"}), convergeIn("dev"),
 			call((*E).Reconcile, reconcile.Request{Target: dev, Unit: "cron"}), remove(deletion.Request{Name: "cron", Cancel: true})},
 		"Plan":               {call((*E).Plan, plan.Request{ApplyRequest: w.documents()})},

@@ -241,5 +241,8 @@ func TestSecretsDoNotShow(t *testing.T) {
 	}
 }
 
-// ignoreMethod skips the function in an engineCall, which cannot be compared.
-var ignoreMethod = cmp.FilterPath(func(p cmp.Path) bool { return p.Last().String() == ".method" }, cmp.Ignore())
+// ignoreMethod skips the function in an engineCall, which cannot be compared, and compares the rest of its request.
+var ignoreMethod = cmp.Options{
+	cmp.FilterPath(func(p cmp.Path) bool { return p.Last().String() == ".method" }, cmp.Ignore()),
+	cmp.AllowUnexported(promote.Request{}),
+}
