@@ -21,7 +21,8 @@ func (b *Builder) Edited(ctx context.Context, base *Builder) map[string]bool {
 	for i := range b.Documents.Declarations {
 		d := &b.Documents.Declarations[i]
 		old := before[d.Name()]
-		differs := old == nil || old.Unit == nil || d.Unit == nil || old.Kind() != d.Kind() || !document.Equal(settings(base.Scope.Configuration, old), settings(b.Scope.Configuration, d))
+		bothValid := old != nil && old.Unit != nil && d.Unit != nil
+		differs := !bothValid || old.Kind() != d.Kind() || !document.Equal(settings(base.Scope.Configuration, old), settings(b.Scope.Configuration, d))
 		if !differs && d.Unit.Source() != nil {
 			from := cmp.Or(old.SourceRevision(), base.Documents.Revision)
 			differs = !b.files.Same(ctx, b.inputsOf(d), from, cmp.Or(d.SourceRevision(), b.Documents.Revision))

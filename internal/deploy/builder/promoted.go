@@ -78,8 +78,9 @@ func directConsumers(view *environment.View, partition string) []string {
 		}
 		inputs := u.ResolvedInputs()
 		reads := len(inputs.Get("receipts").Fields())+len(inputs.Get("artifacts").Fields()) > 0
-		return !reads && view.State.Blocks[name] == "" || u.Metadata.Deletion != nil || view.Origins().Hold(name).RolledBack ||
-			partition != "" && u.Metadata.Partition() != partition
+		needsNoValues := !reads && view.State.Blocks[name] == ""
+		inOtherPartition := partition != "" && u.Metadata.Partition() != partition
+		return needsNoValues || inOtherPartition || u.Metadata.Deletion != nil || view.Origins().Hold(name).RolledBack
 	})
 }
 

@@ -108,8 +108,9 @@ func (c *chooser) requestedInputs(u *unit) (_ inputs.Unit, found bool) {
 func (c *chooser) chooseSettingFiles(ctx context.Context, u *unit, pending string) error {
 	exists := u.current != nil || c.Target.State.Blocks[u.Name()] != ""
 	has := c.filesOf(ctx, u)
+	newService := !exists && u.counterpart != nil && !c.inTarget(rootOf(u.Name()))
 	switch {
-	case !c.Selection.Limited() && !exists && u.counterpart != nil && !c.inTarget(rootOf(u.Name())):
+	case newService && !c.Selection.Limited():
 		u.omitted = true
 		return nil
 	case exists && u.Unit.Source() == nil:

@@ -78,7 +78,10 @@ func (c *comparer) replacesDefinition(e *effect) bool {
 		return found
 	}
 	next := e.next.Content
-	if c.spec.CRDs != upgradeCRDs || c.rolledBack || managed.Contains(e.live.Object, next.Object) && reflect.DeepEqual(versions(e.live), versions(next)) {
+	if c.spec.CRDs != upgradeCRDs || c.rolledBack {
+		return false
+	}
+	if managed.Contains(e.live.Object, next.Object) && reflect.DeepEqual(versions(e.live), versions(next)) {
 		return false
 	}
 	if added, lost := diff.DefinedFields(e.live, next); c.in.step == install && len(lost) > 0 && len(added) == 0 {
