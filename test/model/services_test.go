@@ -321,12 +321,23 @@ func (c *company) promote(r promote.Request) report.Run {
 	c.t.Log("promote", r.Units, "to", r.To)
 	r.AllowOlderSource = true // the source may have been rolled back
 	j := c.do(call((*engine.Engine).Promote, r))
-	notReady := errors.As(j.err, new(*promotion.UncleanError)) || strings.Contains(fmt.Sprint(j.err), "cannot be promoted")
-	if !notReady {
+	if unclean, ok := errors.AsType[*promotion.UncleanError](j.err); ok {
+		c.checkSelected(r.Units, unclean)
+	} else if !strings.Contains(fmt.Sprint(j.err), "cannot be promoted") {
 		c.check(j.err)
 	}
 	c.converge(r.To)
 	return j.outcome.Run
+}
+
+// checkSelected fails if a promotion of some Units waits for another service.
+func (c *company) checkSelected(selected []string, unclean *promotion.UncleanError) {
+	for _, u := range unclean.Units {
+		sameService := func(name string) bool { return serviceNameOf(name) == serviceNameOf(u.Unit) }
+		if len(selected) > 0 && !slices.ContainsFunc(selected, sameService) {
+			c.t.Fatalf("the promotion of %v waits for another service: %v", selected, unclean)
+		}
+	}
 }
 
 func (c *company) promoteService(to, service string) {

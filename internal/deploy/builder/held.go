@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/schedule"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
@@ -73,12 +74,20 @@ func (g *Guards) NotHeld(ctx context.Context, view *environment.View, c *desired
 }
 
 // independentChanges returns the free Units that a candidate changes or lets wait, unless they depend on a refused one. A selection
-// includes the producers of its Units, and would be refused again.
+// includes the producers of its Units and removes the Units that leave their Stacks, and would be refused again.
 func (g *Guards) independentChanges(view *environment.View, c *desired.Candidate, refused []string) (names []string) {
-	dependent := schedule.New(g.documents.Producers).Behind(func(name string) bool { return slices.Contains(refused, name) })
+	shrinking := map[string]bool{}
+	for _, name := range refused {
+		if d, _ := c.Decision(name); d.Disposition == desired.Marked && resource.StackOf(name) != "" {
+			shrinking[resource.StackOf(name)] = true
+		}
+	}
+	isRefused := func(name string) bool { return slices.Contains(refused, name) || shrinking[resource.StackOf(name)] }
+	dependent := schedule.New(g.documents.Producers).Behind(isRefused)
 	for _, d := range c.Decisions {
 		changes := d.Declaration != nil && (d.Changed || d.Reason != "")
-		if changes && dependent[d.Unit] == "" && !view.Origins().Hold(d.Unit).Frozen() {
+		free := !isRefused(d.Unit) && !view.Origins().Hold(d.Unit).Frozen()
+		if changes && free && dependent[d.Unit] == "" {
 			names = append(names, d.Unit)
 		}
 	}

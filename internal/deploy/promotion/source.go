@@ -176,7 +176,15 @@ func (s *Source) unclean(state *observed.State) ([]observed.Status, error) {
 	if err != nil {
 		return nil, err
 	}
-	return slices.DeleteFunc(statuses, func(u observed.Status) bool { return Promotable(s.Environment, u) }), nil
+	return slices.DeleteFunc(statuses, func(u observed.Status) bool { return Promotable(s.Environment, u) || !s.dependsOn(u.Unit) }), nil
+}
+
+// dependsOn reports whether the promotion needs a Unit, or another of its Stack. The deletions of other services do not count.
+func (s *Source) dependsOn(unit string) bool {
+	owner := resource.StackOf(unit)
+	return s.Needed == nil || slices.ContainsFunc(s.Needed, func(name string) bool {
+		return name == unit || (owner != "" && resource.StackOf(name) == owner)
+	})
 }
 
 // Promotable reports whether a Unit's status meets the minimum evidence of its environment.
