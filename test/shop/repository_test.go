@@ -68,7 +68,7 @@ func (r *repository) job(code int, args string, patterns ...string) string {
 	dir := r.t.TempDir()
 	gittest.Run(r.t, dir, "clone", "--quiet", "--branch", "main", "file://"+r.remote, ".")
 	c := exec.CommandContext(r.t.Context(), os.Args[0], strings.Fields(args)...)
-	c.Dir, c.Env = dir, append(os.Environ(), asProgram+"=1")
+	c.Dir, c.Env = dir, append(os.Environ(), asProgram+"=1", "NO_COLOR=1")
 	out, err := c.CombinedOutput()
 	if !errors.As(err, new(*exec.ExitError)) {
 		check(r.t, err)
