@@ -228,8 +228,9 @@ func (s *shop) tearDown() {
 	s.shows("dev", "Shop Cocoa Coffee Tea API 1.0")
 
 	s.job(0, "delete removed -e dev --yes")
-	s.job(1, "converge -e dev --yes", "--approve") // without the pull request's plan
-	s.job(0, deploy, "8 deleted")
+	// Without the pull request's plan, only the smoke test goes, because it destroys nothing.
+	s.job(1, "converge -e dev --yes", "--approve", "Finalize deletion of Unit shop/smoke")
+	s.job(0, deploy, "7 deleted")
 	s.job(0, "delete removed -e shared --yes")
 	s.job(0, "converge -e shared --yes", "1 deleted")
 
