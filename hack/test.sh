@@ -55,12 +55,10 @@ case ${1:-} in
     # Otherwise every program with the race detector sleeps for a second before it exits.
     export GORACE="atexit_sleep_ms=0 ${GORACE:-}"
     [ "$#" -eq 0 ] || CGO_ENABLED=1 exec go test "${race[@]}" -timeout 60m "$@"
-    # The race detector more than doubles the time of a script or a release scenario, so here it gets only the core scripts.
-    # The nightly workflow runs all with it.
+    # The race detector more than doubles the time of scripts and release scenarios, so they get it in the nightly workflow.
     mapfile -t packages < <(go list ./... | grep -Ev '/test/(scripts|releases)$')
     CGO_ENABLED=1 go test "${race[@]}" -timeout 30m "${packages[@]}"
-    CGO_ENABLED=1 go test "${race[@]}" -timeout 30m -short ./test/scripts
-    go test -timeout 30m ./test/scripts ./test/releases
+    go test -timeout 45m ./test/scripts ./test/releases
     ;;
 *) test_with_tofu "$@" ;;
 esac
