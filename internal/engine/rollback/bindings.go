@@ -61,7 +61,7 @@ func (b *Candidate) replaceRoots(t tree) error {
 		if slices.Contains(b.rebound, name) {
 			spec = b.rebind(is, was)
 		} else {
-			spec = b.withPresentUIDs(was)
+			spec = b.withJoinedUnits(b.withPresentUIDs(was), is)
 		}
 		if err := put(is, was, spec); err != nil {
 			return err
@@ -93,4 +93,15 @@ func (b *Candidate) withPresentUIDs(was *observed.Root) *document.Node {
 		return was.Spec
 	}
 	return stack.WithBindings(was.Spec, bindings)
+}
+
+// withJoinedUnits adds the present bindings of the Units that have joined a Stack since the target to its earlier spec. They keep
+// running although that spec does not declare them (docs/spec/stacks.md, section 7.7).
+func (b *Candidate) withJoinedUnits(spec *document.Node, is *observed.Root) *document.Node {
+	for _, name := range b.joined(is.Name) {
+		local := b.current.Unit(name).Metadata.Name
+		binding := is.Spec.Path("activeProjection", "units", local)
+		spec = stack.WithBindings(spec, spec.Path("activeProjection", "units").With(local, binding))
+	}
+	return spec
 }

@@ -51,6 +51,23 @@ func (b *Candidate) returning(stack string) []string {
 	return slices.DeleteFunc(b.historic.Members(stack), func(name string) bool { return !b.returns(name) })
 }
 
+// broughtBack returns the Units that have left a Stack and that this rollback restores, sorted.
+func (b *Candidate) broughtBack(stack string) []string {
+	return slices.DeleteFunc(b.returning(stack), func(name string) bool { return !b.restores(name) })
+}
+
+// joined returns the Units that have joined a Stack since the target, sorted.
+func (b *Candidate) joined(stack string) []string {
+	return slices.DeleteFunc(b.members(stack), func(name string) bool { return b.historic.Unit(name) != nil })
+}
+
+// needsDocument reports whether a Unit returns to a Stack, or to another Stack of its changed template. Bindings alone cannot
+// restore such a Unit.
+func (b *Candidate) needsDocument(stack string) bool {
+	stacks := append(b.sharingChangedTemplate(stack), stack)
+	return slices.ContainsFunc(stacks, func(name string) bool { return len(b.broughtBack(name)) > 0 })
+}
+
 // hasRegrouped reports whether the Stacks, the templates or the Units of Stacks are no longer those of the target.
 func (b *Candidate) hasRegrouped() (bool, error) {
 	now, then, err := b.roots()
@@ -138,7 +155,7 @@ func (b *Candidate) selectRoots() error {
 
 // selectRoot is selectRoots for one Stack. A Unit that has left the Stack returns only with the document that declares it.
 func (b *Candidate) selectRoot(name string, now, then map[string]*observed.Root) error {
-	returning := slices.DeleteFunc(b.returning(name), func(unit string) bool { return !b.restores(unit) })
+	returning := b.broughtBack(name)
 	obstacle := b.documentObstacle(name, now, then)
 	others := slices.DeleteFunc(b.sharingChangedTemplate(name), func(other string) bool {
 		return len(b.members(other)) == 0 || b.documentObstacle(other, now, then) == ""
@@ -181,10 +198,13 @@ func (b *Candidate) documentObstacle(name string, now, then map[string]*observed
 	if template == nil || template.Metadata.UID != ref.Get("uid").Str() || template.Metadata.Deletion != nil {
 		return "the template " + ref.Get("name").Str() + " was deleted since"
 	}
-	for _, unit := range slices.Concat(b.members(name), b.historic.Members(name)) {
+	for _, unit := range b.historic.Members(name) {
 		if !b.restores(unit) {
-			return "the earlier document of the Stack would also change or delete " + unit
+			return "the earlier document of the Stack would also change " + unit
 		}
+	}
+	if joined := b.joined(name); len(joined) > 0 && !b.needsDocument(name) {
+		return "the earlier document of the Stack does not declare " + wording.List(joined)
 	}
 	return ""
 }

@@ -97,6 +97,20 @@ func IsBound(spec *document.Node, unit string) bool {
 	return madeFor(spec, spec.Path("activeProjection", "units", unit))
 }
 
+// Undeclared returns the Units that a desired Stack binds although its active projection does not declare them. A rollback leaves
+// such Units when it restores a document from before they joined the Stack.
+func Undeclared(spec *document.Node) (units []string) {
+	if !IsActive(spec) {
+		return nil
+	}
+	for _, binding := range spec.Path("activeProjection", "units").Fields() {
+		if !spec.Path("structuralProjection", "units").Has(binding.Key) {
+			units = append(units, binding.Key)
+		}
+	}
+	return units
+}
+
 func madeFor(spec, n *document.Node) bool {
 	return n != nil && document.Equal(n.Get("sourceProjectionDigest"), spec.Path("structuralProjection", "identity", "projectionDigest"))
 }

@@ -76,6 +76,11 @@ func (b *binder) bindingKey(s *projected) string {
 			from.WriteString(" waits")
 		}
 	}
+	for _, local := range s.leftOver {
+		if unit := b.units[name+"/"+local].unit; unit != nil {
+			from.WriteString("\n" + unit.blob)
+		}
+	}
 	return from.String()
 }
 
@@ -137,6 +142,10 @@ func (b *binder) bindUnits(s *projected) error {
 			return fmt.Errorf("Stack %s: its Unit %s has neither a document nor a reason to wait", name, u.Name)
 		}
 		bindings = append(bindings, document.NewField(u.Name, stack.Binding(structural, u, unit.Unit)))
+	}
+	for _, local := range s.leftOver {
+		digest := document.NewString(b.boundUnit(name + "/" + local).BindingDigest())
+		bindings = append(bindings, document.NewField(local, previous.Path("units", local).With("desiredDigest", digest)))
 	}
 	rest, dropped := stack.DropUnbound(bindings)
 	for _, unit := range dropped {

@@ -71,8 +71,9 @@ type Projection struct {
 type projected struct {
 	resource *resource.Root
 	declared []stack.Unit
-	file     string // for messages
-	asked    bool   // the request names it
+	leftOver []string // the local names of Units that stay without being declared
+	file     string   // for messages
+	asked    bool     // the request names it
 	// movedFrom is the field of its authored document, or nil.
 	movedFrom *document.Node
 	// before is the current spec, or nil for a new Stack. template is set if the request changes the template.
@@ -318,6 +319,10 @@ func (p *projector) project(e *expansion) error {
 		return err
 	}
 	made := &projected{declared: e.units, file: file, asked: e.asked, before: e.before, movedFrom: spec.Get("movedFrom")}
+	made.leftOver = p.leftOver(e)
+	for _, local := range made.leftOver {
+		p.out.retained[name+"/"+local] = true
+	}
 	if old := p.roots["StackTemplate "+t.content.Name]; t.applied && old != nil &&
 		(old.Spec.Get("contentDigest").Str() != t.digest || t.movesUnits && !document.Equal(orNull(old.Spec.Get("sourceContext")), t.context)) {
 		made.template = t

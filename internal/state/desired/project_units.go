@@ -26,6 +26,20 @@ const (
 // selects reports whether the request's selection, if it has one, includes a Unit.
 func (p *projector) selects(unit string) bool { return p.Selected == nil || p.Selected[unit] }
 
+// requests reports whether the request includes a Unit of an expanded Stack.
+func (p *projector) requests(e *expansion, unit string) bool {
+	return p.selects(unit) && (e.asked || e.template.movesUnits)
+}
+
+// leftOver returns the local names of the Units that a rollback left in a Stack without a declaration, and that the new projection
+// does not declare either. They stay until a request includes them.
+func (p *projector) leftOver(e *expansion) []string {
+	return slices.DeleteFunc(stack.Undeclared(e.before), func(local string) bool {
+		declared := slices.ContainsFunc(e.units, func(u stack.Unit) bool { return u.Name == local })
+		return declared || p.requests(e, e.metadata.Name+"/"+local)
+	})
+}
+
 // pinning returns the Pinning of an expanded Unit.
 func (p *projector) pinning(e *expansion, u stack.Unit) Pinning {
 	selected := p.selects(e.metadata.Name + "/" + u.Name)
@@ -48,7 +62,7 @@ func (p *projector) retained(e *expansion) (map[string]bool, error) {
 	filesChanged := false
 	for i, u := range e.units {
 		name := e.metadata.Name + "/" + u.Name
-		if p.State.Unit(name) == nil || e.made[i].err != nil || p.selects(name) && (e.asked || e.template.movesUnits) {
+		if p.State.Unit(name) == nil || e.made[i].err != nil || p.requests(e, name) {
 			continue
 		}
 		outdated := !stack.IsBound(e.before, u.Name)
