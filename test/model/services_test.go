@@ -85,7 +85,7 @@ func newCompany(t *testing.T, seed uint64) *company {
 		c.extra[dir+"units/pair-web.yaml"] = strings.Replace(unit("pair-web", "d", "pair-db"), "path: module", "path: pair", 1)
 		c.extra[dir+"units/net.yaml"], c.extra[dir+"units/app.yaml"] = "", "" // those of the other tests
 	}
-	units := "db: " + unit("", "t", "") + ", web: " + unit("", "t", "db")
+	units := "db: " + unit("", "t", "") + ", job: " + unit("", "t", "db") + ", web: " + unit("", "t", "db")
 	c.extra[templateFile] = template(strings.ReplaceAll(units, "path: module", "path: {fromParameter: {name: version}}"))
 	for _, service := range teams {
 		c.extra[service+"/version"] = "f0"
@@ -108,10 +108,8 @@ func (c *company) commitStacks() {
 		delete(c.extra, dir+"shop.yaml")
 		delete(c.extra, dir+"store.yaml")
 		for _, service := range c.authored() {
-			name, fields := c.authoredName(service), ""
-			if c.withoutWeb[service] {
-				fields += ", units: [db]"
-			}
+			name := c.authoredName(service)
+			fields := ", units: [" + strings.Join(c.parts(service), ", ") + "]"
 			if name != service {
 				fields += ", movedFrom: " + service
 			}
@@ -156,11 +154,22 @@ func (c *company) authoredUnits(service string) []string {
 	if service == "pair" {
 		return []string{"pair-db", "pair-web"}
 	}
-	name := c.authoredName(service)
-	if c.withoutWeb[service] {
-		return []string{name + "/db"}
+	var units []string
+	for _, part := range c.parts(service) {
+		units = append(units, c.authoredName(service)+"/"+part)
 	}
-	return []string{name + "/db", name + "/web"}
+	return units
+}
+
+// parts returns the local names of a service's Units, sorted. Without web, orders has job in its place.
+func (c *company) parts(service string) []string {
+	switch {
+	case !c.withoutWeb[service]:
+		return []string{"db", "web"}
+	case service == "orders":
+		return []string{"db", "job"}
+	}
+	return []string{"db"}
 }
 
 var runFile = regexp.MustCompile(`^\w+\+([^(]*)`)
@@ -433,9 +442,13 @@ func (c *company) liftService(env, service string) {
 		return
 	}
 	c.t.Log("lift", service, "in", env)
-	c.only(env, "none", func() {
+	c.only(env, service, func() {
+		before := c.runs(env, service)
 		c.must(liftHold(env, units...))
-		c.deployDesired(env) // lifting releases nothing
+		c.deployDesired(env) // a Unit that the rollback left in place may now take the values of its producers
+		if after := c.runs(env, service); after != before {
+			c.t.Fatalf("lifting the hold of %s in %s released %s instead of %s", service, env, after, before)
+		}
 	})
 	delete(c.frozen, [2]string{env, service})
 }
@@ -519,11 +532,9 @@ func (c *company) finish() {
 		}
 		for _, service := range teams {
 			file := c.extra[service+"/version"]
-			want := "db=" + file + " web=" + file
+			want := strings.Join(c.parts(service), "="+file+" ") + "=" + file
 			if !slices.Contains(c.authored(), service) {
 				want = ""
-			} else if c.withoutWeb[service] {
-				want = "db=" + file
 			}
 			if got := c.runs(env, service); got != want {
 				c.t.Errorf("%s of %s: want %q, got %q", service, env, want, got)

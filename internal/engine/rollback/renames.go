@@ -3,7 +3,9 @@ package rollback
 import (
 	"context"
 	"fmt"
+	"maps"
 	"path"
+	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
@@ -41,12 +43,30 @@ func (b *Candidate) findRenames() (references.Renames, error) {
 			renames[name] = name // it had another name in between, and so has a new UID
 		}
 	}
+	b.addFormerMembers(renames)
 	for _, former := range b.proven.Names() {
 		if name := renames[former]; name != "" && b.proven.Unit(name) != nil && renames[name] == "" {
 			return nil, b.ambiguous(fmt.Sprintf("%s is named %s now, which was the name of another Unit", former, name))
 		}
 	}
 	return renames, nil
+}
+
+// addFormerMembers adds the Units that have left a Stack after it was renamed. No present Unit lists their earlier names, so they
+// follow the other Units of their Stack.
+func (b *Candidate) addFormerMembers(renames references.Renames) {
+	for _, former := range slices.Sorted(maps.Keys(renames)) {
+		was, is := resource.StackOf(former), resource.StackOf(renames[former])
+		if was == "" || is == "" || b.liveStack(was) != nil {
+			continue
+		}
+		for _, member := range b.proven.Members(was) {
+			name := is + "/" + path.Base(member)
+			if renames[member] == "" && b.proven.Unit(name) == nil {
+				renames[member] = name
+			}
+		}
+	}
 }
 
 func (b *Candidate) ambiguous(why string) error {
