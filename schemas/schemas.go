@@ -43,7 +43,7 @@ func Outputs() map[string][]byte {
 
 // OutputsIndex is the text of the index of Outputs.
 func OutputsIndex() []byte {
-	data, _ := files.ReadFile("outputs/index.json")
+	data, _ := files.ReadFile("outputs/index.json") // embedded: it cannot fail
 	return data
 }
 
@@ -69,23 +69,24 @@ func Index() []byte {
 	return data
 }
 
+// index returns the path of each schema, by name.
 var index = sync.OnceValue(func() map[string]string {
 	var catalog struct {
 		APIs map[string]string `json:"apis"`
 	}
 	if err := json.Unmarshal(Index(), &catalog); err != nil {
-		return nil // a test reads it
+		return nil // the file is embedded, and a test checks that it is valid
 	}
 	return catalog.APIs
 })
 
-// A compiled schema keeps its decoded source for error messages.
+// compiled is a compiled schema. It keeps the decoded JSON of the schema, from which error messages are built.
 type compiled struct {
 	schema *jsonschema.Schema
 	tree   any
 }
 
-// compilers compile each schema on first use.
+// compilers returns one function per schema name, which compiles that schema on its first call and caches the result.
 var compilers = sync.OnceValue(func() map[string]func() (compiled, error) {
 	all := map[string]func() (compiled, error){}
 	for name, path := range index() {
@@ -116,14 +117,14 @@ func compile(path string) (compiled, error) {
 	return compiled{schema, tree}, nil
 }
 
-// Validate returns the violations of a schema, sorted by pointer. Pass numbers as json.Number. The error reports an unknown
-// schema or a value that is not JSON.
+// Validate checks a value against the named schema and returns the violations, sorted by pointer. Pass numbers as json.Number.
+// The error reports an unknown schema or a value that is not JSON.
 func Validate(name string, value any) ([]Violation, error) {
-	once, ok := compilers()[name]
+	compileOnce, ok := compilers()[name]
 	if !ok {
 		return nil, fmt.Errorf("there is no schema %q", name)
 	}
-	c, err := once()
+	c, err := compileOnce()
 	if err != nil {
 		return nil, fmt.Errorf("schema %s: %w", name, err)
 	}

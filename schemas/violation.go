@@ -20,6 +20,7 @@ type Violation struct {
 	Message string
 }
 
+// refuseURL replaces the validator's loader, so that it never downloads a schema.
 func refuseURL(url string) (io.ReadCloser, error) {
 	return nil, fmt.Errorf("%s is not loaded: schemas are self-contained", url)
 }
@@ -41,7 +42,8 @@ func (c compiled) violations(value any) ([]Violation, error) {
 	return slices.Compact(all), nil
 }
 
-// leaves returns the most specific errors. For a nullable value, they are those of the other alternative.
+// leaves returns the most specific errors below e. For an anyOf, it drops the error of the null alternative, and descends only
+// if a single alternative remains.
 func leaves(e *jsonschema.ValidationError) []*jsonschema.ValidationError {
 	causes := e.Causes
 	if keyword(e) == "anyOf" {
@@ -63,6 +65,7 @@ func leaves(e *jsonschema.ValidationError) []*jsonschema.ValidationError {
 	return all
 }
 
+// keyword returns the schema keyword that failed, such as "required".
 func keyword(e *jsonschema.ValidationError) string {
 	return e.KeywordLocation[strings.LastIndexByte(e.KeywordLocation, '/')+1:]
 }
@@ -72,14 +75,14 @@ func lastWord(s string) string { return s[strings.LastIndexByte(s, ' ')+1:] }
 // describe converts a validation error into readable messages.
 func (c compiled) describe(e *jsonschema.ValidationError, value any) []Violation {
 	_, fragment, _ := strings.Cut(e.AbsoluteKeywordLocation, "#")
-	parent, _ := at(c.tree, fragment[:max(strings.LastIndexByte(fragment, '/'), 0)]).(map[string]any)
-	here := at(value, e.InstanceLocation)
+	parent, _ := valueAt(c.tree, fragment[:max(strings.LastIndexByte(fragment, '/'), 0)]).(map[string]any)
+	actual := valueAt(value, e.InstanceLocation)
 	one := func(message string) []Violation { return []Violation{{e.InstanceLocation, message}} }
 	switch keyword(e) {
 	case "additionalProperties":
 		var all []Violation
 		known, _ := parent["properties"].(map[string]any)
-		object, _ := here.(map[string]any)
+		object, _ := actual.(map[string]any)
 		for key := range object {
 			if _, ok := known[key]; !ok {
 				all = append(all, Violation{e.InstanceLocation + "/" + escape(key), fmt.Sprintf("unknown field %q", key)})
@@ -88,7 +91,7 @@ func (c compiled) describe(e *jsonschema.ValidationError, value any) []Violation
 		return all
 	case "required":
 		var all []Violation
-		object, _ := here.(map[string]any)
+		object, _ := actual.(map[string]any)
 		names, _ := parent["required"].([]any)
 		for _, name := range names {
 			if _, ok := object[fmt.Sprint(name)]; !ok {
@@ -97,7 +100,7 @@ func (c compiled) describe(e *jsonschema.ValidationError, value any) []Violation
 		}
 		return all
 	case "type":
-		return one("must be " + alternatives(parent["type"], typeName) + ", not " + typeName(typeOf(here)))
+		return one("must be " + alternatives(parent["type"], typeName) + ", not " + typeName(typeOf(actual)))
 	case "enum":
 		return one("must be " + alternatives(parent["enum"], literal))
 	case "const":
@@ -116,8 +119,8 @@ func (c compiled) describe(e *jsonschema.ValidationError, value any) []Violation
 	return one(e.Message)
 }
 
-// at follows a JSON Pointer; nil when there is nothing.
-func at(v any, pointer string) any {
+// valueAt returns the value at a JSON Pointer, or nil if there is none.
+func valueAt(v any, pointer string) any {
 	if pointer == "" {
 		return v
 	}
@@ -139,6 +142,7 @@ func at(v any, pointer string) any {
 	return v
 }
 
+// escape escapes a key for use in a JSON Pointer.
 func escape(key string) string { return strings.NewReplacer("~", "~0", "/", "~1").Replace(key) }
 
 // alternatives formats a value, or a list as "a, b or c".
@@ -166,6 +170,7 @@ func literal(v any) string {
 	return string(data)
 }
 
+// typeName returns the words that messages use for a JSON Schema type.
 func typeName(v any) string {
 	switch v {
 	case "object":
@@ -182,6 +187,7 @@ func typeName(v any) string {
 	return "a " + fmt.Sprint(v)
 }
 
+// typeOf returns the JSON Schema type of a decoded value.
 func typeOf(v any) any {
 	switch v.(type) {
 	case nil:

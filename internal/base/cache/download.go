@@ -12,9 +12,10 @@ import (
 // maxFile limits a download, in bytes.
 const maxFile = 1 << 30
 
-// A Download is the installation of a program from one large file, which is verified against checksums that are never cached.
+// A Download describes how to install a program from one large file. Only that file is cached: the checksums that verify it are
+// downloaded every time.
 type Download struct {
-	// Name identifies the file in the cache, and Suffix its URL among the requests of Install.
+	// Name is the file's cache entry. Suffix is the end of its URL path, which distinguishes it among the requests of Install.
 	Name, Suffix string
 	// Temp is an existing private directory.
 	Temp   string
@@ -23,7 +24,8 @@ type Download struct {
 	Install func(*http.Client) error
 }
 
-// Install runs an installation with the cached file. If that fails, it downloads the file, and keeps it once it is verified.
+// Install runs download.Install with the cached file. If that fails, it runs it again with a real download, and caches the file
+// once it is verified.
 func (d Dir) Install(download Download) error {
 	temp, err := os.MkdirTemp(download.Temp, "download-")
 	if err != nil {
@@ -43,7 +45,8 @@ func (d Dir) Install(download Download) error {
 	return nil
 }
 
-// A transport answers the request for the large file from its copy, or makes that copy.
+// A transport serves the request for the large file from a local copy. Unless cached is set, it downloads that copy first. Other
+// requests go to the network.
 type transport struct {
 	Download
 	file   string
@@ -67,11 +70,11 @@ func (t *transport) RoundTrip(request *http.Request) (*http.Response, error) {
 	if err != nil {
 		return nil, err
 	}
-	// hc-install requires this type.
+	// hc-install requires this content type.
 	return &http.Response{StatusCode: http.StatusOK, Header: http.Header{"Content-Type": {"application/zip"}}, Body: file, Request: request}, nil
 }
 
-// store writes a response to the file. One that is cut short fails its verification.
+// store writes a response body to the local copy. A body longer than maxFile is truncated, and then fails verification.
 func (t *transport) store(body io.ReadCloser) error {
 	defer func() { _ = body.Close() }()
 	if err := os.MkdirAll(filepath.Dir(t.file), 0o700); err != nil {

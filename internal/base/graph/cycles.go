@@ -23,23 +23,23 @@ func (g *Graph) Cycles() [][]string {
 
 // shortestCycle finds a path from a node to itself by breadth-first search.
 func (g *Graph) shortestCycle(node string) []string {
-	from := map[string]string{}
-	for front := []string{node}; len(front) > 0; {
-		at := front[0]
-		front = front[1:]
-		for _, p := range g.Producers(at) {
-			if p == node {
+	reachedFrom := map[string]string{}
+	for queue := []string{node}; len(queue) > 0; {
+		current := queue[0]
+		queue = queue[1:]
+		for _, producer := range g.Producers(current) {
+			if producer == node {
 				cycle := []string{node}
-				for n := at; n != node; n = from[n] {
+				for n := current; n != node; n = reachedFrom[n] {
 					cycle = append(cycle, n)
 				}
 				cycle = append(cycle, node)
 				slices.Reverse(cycle)
 				return cycle
 			}
-			if _, seen := from[p]; !seen {
-				from[p] = at
-				front = append(front, p)
+			if _, seen := reachedFrom[producer]; !seen {
+				reachedFrom[producer] = current
+				queue = append(queue, producer)
 			}
 		}
 	}

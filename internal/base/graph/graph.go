@@ -15,7 +15,7 @@ type Graph struct {
 // An Edge is one dependency.
 type Edge struct{ Consumer, Producer string }
 
-// New returns the graph of the keys with their producers.
+// New returns a graph from a map of each node to its producers.
 func New(producers map[string][]string) *Graph {
 	g := &Graph{}
 	for node, of := range producers {
@@ -49,7 +49,7 @@ func (g *Graph) reads(consumer, producer string) bool {
 // Nodes lists the nodes, sorted.
 func (g *Graph) Nodes() []string { return slices.Sorted(maps.Keys(g.producers)) }
 
-// Producers lists the nodes that a node depends on directly, sorted, without missing ones.
+// Producers lists the direct dependencies of a node, sorted. It omits producers that are not nodes of the graph.
 func (g *Graph) Producers(node string) []string {
 	var known []string
 	for _, p := range g.producers[node] {
@@ -82,7 +82,7 @@ func (g *Graph) Edges() []Edge {
 	return edges
 }
 
-// Missing lists the sorted edges to unknown producers, from the given consumers or by default from all.
+// Missing lists the edges whose producer is not a node of the graph, sorted. If consumers are given, it lists only their edges.
 func (g *Graph) Missing(consumers ...string) []Edge {
 	if len(consumers) == 0 {
 		consumers = g.Nodes()

@@ -19,10 +19,10 @@ func (g *Graph) Mermaid(style func(node string) string) string {
 	for _, e := range g.Edges() {
 		fmt.Fprintf(&b, "  %s --> %s\n", ids[e.Producer], ids[e.Consumer])
 	}
+	if style == nil {
+		return b.String()
+	}
 	for _, n := range g.Nodes() {
-		if style == nil {
-			break
-		}
 		if css := style(n); css != "" {
 			fmt.Fprintf(&b, "  style %s %s\n", ids[n], css)
 		}
@@ -30,6 +30,7 @@ func (g *Graph) Mermaid(style func(node string) string) string {
 	return b.String()
 }
 
+// mermaidText escapes a label. Special characters become entity codes, and unprintable ones become spaces.
 func mermaidText(s string) string {
 	var b strings.Builder
 	for _, c := range s {

@@ -2,6 +2,7 @@
 package hosttest
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"os/exec"
@@ -40,7 +41,7 @@ type Process struct {
 	Command string
 }
 
-// AwaitExit waits until no running process matches. After the timeout it returns an error that names one that does.
+// AwaitExit waits until no running process matches. After the timeout it returns an error that names a matching process.
 func AwaitExit(timeout time.Duration, matches func(Process) bool) error {
 	for deadline := time.Now().Add(timeout); ; time.Sleep(50 * time.Millisecond) {
 		process, found, err := find(matches)
@@ -53,7 +54,7 @@ func AwaitExit(timeout time.Duration, matches func(Process) bool) error {
 	}
 }
 
-// find ignores zombies, because process 1 of a container may never reap them.
+// find returns the first running process that matches. It ignores zombies, because process 1 of a container may never reap them.
 func find(matches func(Process) bool) (Process, bool, error) {
 	out, err := exec.Command("ps", "-A", "-ww", "-o", "pid=", "-o", "pgid=", "-o", "stat=", "-o", "args=").Output()
 	if err != nil {
@@ -64,13 +65,12 @@ func find(matches func(Process) bool) (Process, bool, error) {
 		if len(fields) < 3 || strings.HasPrefix(fields[2], "Z") {
 			continue
 		}
-		p := Process{Command: strings.Join(fields[3:], " ")}
-		if p.PID, err = strconv.Atoi(fields[0]); err == nil {
-			p.Group, err = strconv.Atoi(fields[1])
-		}
-		if err != nil {
+		pid, pidErr := strconv.Atoi(fields[0])
+		group, groupErr := strconv.Atoi(fields[1])
+		if err := cmp.Or(pidErr, groupErr); err != nil {
 			return Process{}, false, fmt.Errorf("parse the output of ps: %w", err)
 		}
+		p := Process{PID: pid, Group: group, Command: strings.Join(fields[3:], " ")}
 		if matches(p) {
 			return p, true, nil
 		}

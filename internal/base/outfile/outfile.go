@@ -1,7 +1,8 @@
 // Package outfile writes the files that a run leaves for users and later steps: reports, plans, outputs and summaries.
 //
-// A checkout is untrusted, so nothing is written through a symbolic link below one. Other paths are used as given. When the
-// process is root, new files belong to the owner of the directory that they are created in.
+// A checkout is untrusted, so nothing is written through a symbolic link below one. Other paths are used as given. A checkout is
+// a Git clone, or one of the directories that the caller passes as trees. When the process is root, new files belong to the owner
+// of the directory that they are created in.
 package outfile
 
 import (
@@ -28,9 +29,9 @@ func (e *LinkError) Error() string {
 	return fmt.Sprintf("refuse to write %s: %s is %s; remove it from the checkout, or name a path outside of the repository", e.Path, at, e.What)
 }
 
-// Write creates or replaces a file and creates its parents. Below a checkout or one of the trees, the replacement is atomic.
+// Write creates or replaces a file and creates its parents. Below a checkout, the replacement is atomic.
 func Write(path string, data []byte, mode fs.FileMode, trees ...string) error {
-	return in(path, trees, operation{
+	return perform(path, trees, operation{
 		outside: func(path string) error {
 			if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
 				return err
@@ -59,7 +60,7 @@ func Write(path string, data []byte, mode fs.FileMode, trees ...string) error {
 // Create opens an empty file for writing, replacing any existing one. Its directory must exist.
 func Create(path string, mode fs.FileMode, trees ...string) (*os.File, error) {
 	var file *os.File
-	err := in(path, trees, operation{
+	err := perform(path, trees, operation{
 		outside: func(path string) (err error) {
 			file, err = os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, mode)
 			return err
@@ -84,7 +85,7 @@ func Create(path string, mode fs.FileMode, trees ...string) (*os.File, error) {
 // CreateNew is like Create, but fails with [fs.ErrExist] if the path exists.
 func CreateNew(path string, mode fs.FileMode, trees ...string) (*os.File, error) {
 	var file *os.File
-	err := in(path, trees, operation{
+	err := perform(path, trees, operation{
 		outside: func(path string) (err error) {
 			file, err = os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, mode)
 			return err
@@ -103,8 +104,14 @@ func CreateNew(path string, mode fs.FileMode, trees ...string) (*os.File, error)
 // Append appends to a file, creating it if necessary.
 func Append(path string, data []byte, mode fs.FileMode, trees ...string) error {
 	const flags = os.O_APPEND | os.O_CREATE | os.O_WRONLY
-	return in(path, trees, operation{
-		outside: func(path string) error { return add(data)(os.OpenFile(path, flags, mode)) },
+	return perform(path, trees, operation{
+		outside: func(path string) error {
+			file, err := os.OpenFile(path, flags, mode)
+			if err != nil {
+				return err
+			}
+			return writeAndClose(file, data)
+		},
 		below: func(root *os.Root, rel string) error {
 			if err := withoutLinks(root, filepath.Dir(rel)); err != nil {
 				return err
@@ -112,14 +119,18 @@ func Append(path string, data []byte, mode fs.FileMode, trees ...string) error {
 			if err := replaceable(root, rel); err != nil {
 				return err
 			}
-			return add(data)(root.OpenFile(rel, flags, mode))
+			file, err := root.OpenFile(rel, flags, mode)
+			if err != nil {
+				return err
+			}
+			return writeAndClose(file, data)
 		},
 	})
 }
 
 // MkdirAll creates a directory and its parents.
 func MkdirAll(path string, mode fs.FileMode, trees ...string) error {
-	return in(path, trees, operation{
+	return perform(path, trees, operation{
 		outside: func(path string) error { return os.MkdirAll(path, mode) },
 		below:   func(root *os.Root, rel string) error { return makeDirectories(root, rel, mode) },
 	})
@@ -127,7 +138,7 @@ func MkdirAll(path string, mode fs.FileMode, trees ...string) error {
 
 // Remove removes a file if it exists.
 func Remove(path string, trees ...string) error {
-	err := in(path, trees, operation{
+	err := perform(path, trees, operation{
 		outside: os.Remove,
 		below: func(root *os.Root, rel string) error {
 			if err := withoutLinks(root, filepath.Dir(rel)); err != nil {
@@ -148,18 +159,20 @@ type operation struct {
 	below   func(root *os.Root, rel string) error
 }
 
-func in(path string, trees []string, do operation) (err error) {
-	path, err = filepath.Abs(path)
+// perform runs an operation on a path, and gives the files that it creates to the owner of their directory.
+func perform(path string, trees []string, op operation) error {
+	path, err := filepath.Abs(path)
 	if err != nil {
 		return err
 	}
-	return InheritOwner(path, func() error { return do.at(path, trees) })
+	return InheritOwner(path, func() error { return op.run(path, trees) })
 }
 
-func (do operation) at(path string, trees []string) (err error) {
+// run calls the implementation that fits an absolute path. It makes the paths in a LinkError absolute.
+func (op operation) run(path string, trees []string) (err error) {
 	base := checkoutOf(path, trees)
 	if base == "" {
-		return do.outside(path)
+		return op.outside(path)
 	}
 	rel, err := filepath.Rel(base, path)
 	if err != nil {
@@ -170,42 +183,43 @@ func (do operation) at(path string, trees []string) (err error) {
 		return fmt.Errorf("write %s: %w", path, err)
 	}
 	defer func() { err = errors.Join(err, root.Close()) }()
-	err = do.below(root, rel)
+	err = op.below(root, rel)
 	var link *LinkError
 	if errors.As(err, &link) {
-		link.Path, link.At = path, filepath.Join(base, link.At)
+		link.Path = path
+		link.At = filepath.Join(base, link.At)
 	}
 	return err
 }
 
 // checkoutOf returns the outermost of the trees that contains path, or else the nearest clone, or "".
 func checkoutOf(path string, trees []string) string {
-	var known []fs.FileInfo
+	var existing []fs.FileInfo
 	for _, tree := range trees {
 		if info, err := os.Stat(tree); tree != "" && err == nil {
-			known = append(known, info)
+			existing = append(existing, info)
 		}
 	}
-	uppermost, nearest := "", ""
+	var outermostTree, nearestClone string
 	for dir := filepath.Dir(path); ; dir = filepath.Dir(dir) {
 		if info, err := os.Stat(dir); err == nil {
-			for _, k := range known {
-				if os.SameFile(info, k) {
-					uppermost = dir
+			for _, tree := range existing {
+				if os.SameFile(info, tree) {
+					outermostTree = dir
 				}
 			}
 		}
-		if _, err := os.Lstat(filepath.Join(dir, ".git")); err == nil && nearest == "" {
-			nearest = dir
+		if _, err := os.Lstat(filepath.Join(dir, ".git")); err == nil && nearestClone == "" {
+			nearestClone = dir
 		}
 		if dir == filepath.Dir(dir) {
 			break
 		}
 	}
-	if uppermost != "" {
-		return uppermost
+	if outermostTree != "" {
+		return outermostTree
 	}
-	return nearest
+	return nearestClone
 }
 
 // withoutLinks checks that every component of a path is a directory.
@@ -225,6 +239,7 @@ func withoutLinks(root *os.Root, rel string) error {
 	return &LinkError{At: rel, What: "not a directory"}
 }
 
+// makeDirectories creates a directory and its parents. It fails if any of them is a symbolic link.
 func makeDirectories(root *os.Root, rel string, mode fs.FileMode) error {
 	if err := withoutLinks(root, rel); !errors.Is(err, fs.ErrNotExist) {
 		return err
@@ -251,17 +266,16 @@ func replaceable(root *os.Root, rel string) error {
 	return nil
 }
 
+// create writes a new file. It fails if the path exists.
 func create(root *os.Root, rel string, data []byte, mode fs.FileMode) error {
-	return add(data)(root.OpenFile(rel, os.O_CREATE|os.O_EXCL|os.O_WRONLY, mode))
+	file, err := root.OpenFile(rel, os.O_CREATE|os.O_EXCL|os.O_WRONLY, mode)
+	if err != nil {
+		return err
+	}
+	return writeAndClose(file, data)
 }
 
-// add writes to a file that was opened, and closes it.
-func add(data []byte) func(*os.File, error) error {
-	return func(f *os.File, err error) error {
-		if err != nil {
-			return err
-		}
-		_, err = f.Write(data)
-		return errors.Join(err, f.Close())
-	}
+func writeAndClose(file *os.File, data []byte) error {
+	_, err := file.Write(data)
+	return errors.Join(err, file.Close())
 }

@@ -37,13 +37,20 @@ func wantOwner(t *testing.T, want int, dir string, names ...string) {
 	}
 }
 
+func closeFile(file *os.File, err error) error {
+	if err != nil {
+		return err
+	}
+	return file.Close()
+}
+
 func TestNewFilesInheritTheOwner(t *testing.T) {
 	t.Parallel()
 	workspace, home := runnerDir(t), runnerDir(t)
 	for _, dir := range []string{workspace, home} {
 		if err := errors.Join(
 			Write(dir+"/a/b/replaced", nil, 0o600, workspace), Write(dir+"/a/b/replaced", nil, 0o600, workspace),
-			MkdirAll(dir+"/c/d", 0o700, workspace), add(nil)(CreateNew(dir+"/c/d/new", 0o600, workspace)),
+			MkdirAll(dir+"/c/d", 0o700, workspace), closeFile(CreateNew(dir+"/c/d/new", 0o600, workspace)),
 			os.Mkdir(dir+"/private", 0o700), MkdirAll(dir+"/private", 0o700, workspace), Write(dir+"/private/file", nil, 0o600, workspace),
 		); err != nil {
 			t.Fatal(err)

@@ -18,17 +18,18 @@ func For(ctx context.Context, d time.Duration) error {
 	}
 }
 
-// gracePeriod is short, because CI systems soon kill a cancelled job.
+// gracePeriod is the time that a cancelled run gets to record its results. It is short, because CI systems soon kill a cancelled
+// job.
 const gracePeriod = 20 * time.Second
 
 // AfterEffect returns a context that outlives ctx by a grace period, so that a cancelled run can record its results.
 func AfterEffect(ctx context.Context) (context.Context, context.CancelFunc) {
-	free, cancel := context.WithCancel(context.WithoutCancel(ctx))
+	detached, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	stop := context.AfterFunc(ctx, func() {
-		limited, done := context.WithTimeout(free, gracePeriod)
+		limited, done := context.WithTimeout(detached, gracePeriod)
 		defer done()
 		<-limited.Done()
 		cancel()
 	})
-	return free, func() { stop(); cancel() }
+	return detached, func() { stop(); cancel() }
 }

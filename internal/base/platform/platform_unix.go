@@ -40,7 +40,7 @@ func TryLock(f *os.File) error {
 	for {
 		err := syscall.Flock(int(f.Fd()), syscall.LOCK_EX|syscall.LOCK_NB)
 		switch {
-		case errors.Is(err, syscall.EINTR):
+		case errors.Is(err, syscall.EINTR): // interrupted by a signal; try again
 		case errors.Is(err, syscall.EWOULDBLOCK):
 			return ErrLocked
 		default:
@@ -105,8 +105,11 @@ func GroupRuns(leader int) bool {
 	if errors.Is(syscall.Kill(-leader, 0), syscall.ESRCH) {
 		return false
 	}
-	files, _ := filepath.Glob("/proc/[0-9]*/stat")
-	return len(files) == 0 || slices.ContainsFunc(files, func(file string) bool {
+	files, _ := filepath.Glob("/proc/[0-9]*/stat") // the pattern is valid
+	if len(files) == 0 {
+		return true // without /proc, zombies cannot be recognized
+	}
+	return slices.ContainsFunc(files, func(file string) bool {
 		stat, _ := os.ReadFile(file) // the process may be gone
 		// The state, the parent and the group follow the program's name in parentheses.
 		fields := strings.Fields(string(stat[bytes.LastIndexByte(stat, ')')+1:]))
@@ -118,11 +121,12 @@ func GroupRuns(leader int) bool {
 func Duplicate(fd uintptr) (uintptr, error) {
 	syscall.ForkLock.RLock()
 	defer syscall.ForkLock.RUnlock()
-	end, err := syscall.Dup(int(fd))
-	if err == nil {
-		syscall.CloseOnExec(end)
+	duplicate, err := syscall.Dup(int(fd))
+	if err != nil {
+		return uintptr(duplicate), err
 	}
-	return uintptr(end), err
+	syscall.CloseOnExec(duplicate)
+	return uintptr(duplicate), nil
 }
 
 // Owner returns the user and group of a file.

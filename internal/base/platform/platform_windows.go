@@ -16,7 +16,8 @@ import (
 // NoFollow has no effect on Windows, where creating symbolic links needs privileges.
 const NoFollow = 0
 
-// Inherits is false, so a run cannot detect tools that outlived an earlier, killed run.
+// Inherits reports whether child processes can inherit files other than the standard streams. On Windows they cannot, so a run
+// cannot detect tools that outlived an earlier, killed run.
 const Inherits = false
 
 // ProgramSuffix is the file extension of executables.
@@ -33,7 +34,7 @@ const MovesOpenFiles = false
 
 // TryLock takes an exclusive lock, or returns ErrLocked.
 func TryLock(f *os.File) error {
-	err := windows.LockFileEx(windows.Handle(f.Fd()), windows.LOCKFILE_EXCLUSIVE_LOCK|windows.LOCKFILE_FAIL_IMMEDIATELY, 0, 1, 0, beyond())
+	err := windows.LockFileEx(windows.Handle(f.Fd()), windows.LOCKFILE_EXCLUSIVE_LOCK|windows.LOCKFILE_FAIL_IMMEDIATELY, 0, 1, 0, lockOffset())
 	if errors.Is(err, windows.ERROR_LOCK_VIOLATION) {
 		return ErrLocked
 	}
@@ -41,10 +42,11 @@ func TryLock(f *os.File) error {
 }
 
 // Unlock releases a lock.
-func Unlock(f *os.File) { _ = windows.UnlockFileEx(windows.Handle(f.Fd()), 0, 1, 0, beyond()) }
+func Unlock(f *os.File) { _ = windows.UnlockFileEx(windows.Handle(f.Fd()), 0, 1, 0, lockOffset()) }
 
-// beyond returns an offset past the end of the file, because other processes cannot read locked bytes.
-func beyond() *windows.Overlapped { return &windows.Overlapped{OffsetHigh: 1} }
+// lockOffset returns the position of the locked byte. It is past the end of the file, because other processes cannot read locked
+// bytes.
+func lockOffset() *windows.Overlapped { return &windows.Overlapped{OffsetHigh: 1} }
 
 // IsLink returns false, because NoFollow has no effect.
 func IsLink(error) bool { return false }

@@ -16,7 +16,8 @@ func RemoveTree(path string) error {
 	return os.RemoveAll(path)
 }
 
-// makeWritable opens the directories at and below path to their owner. It ignores failures, which the removal then reports.
+// makeWritable gives the owner full access to the directories at and below path. It ignores failures, which the removal then
+// reports.
 func makeWritable(path string) {
 	parent := filepath.Dir(filepath.Clean(path))
 	root, err := os.OpenRoot(parent)
@@ -26,8 +27,11 @@ func makeWritable(path string) {
 	defer func() { _ = root.Close() }()
 	// The walk follows no links, and visits a directory before it reads it.
 	_ = filepath.WalkDir(path, func(name string, entry fs.DirEntry, err error) error {
-		if within, relErr := filepath.Rel(parent, name); err == nil && relErr == nil && entry.IsDir() {
-			_ = root.Chmod(within, 0o700)
+		if isDir := err == nil && entry.IsDir(); !isDir {
+			return nil
+		}
+		if rel, err := filepath.Rel(parent, name); err == nil {
+			_ = root.Chmod(rel, 0o700)
 		}
 		return nil
 	})

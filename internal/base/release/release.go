@@ -50,7 +50,7 @@ type Installer struct {
 	dir, site string
 	client    *http.Client
 
-	// busy is held during a download; installed belongs to its holder.
+	// busy allows one installation at a time, and guards installed, which maps each Program to its path.
 	busy      *semaphore.Weighted
 	installed map[Program]string
 }
@@ -84,7 +84,7 @@ func (i *Installer) Install(ctx context.Context, p Program) (string, error) {
 	}
 	path := filepath.Join(dir, p.Name+platform.ProgramSuffix)
 	entry := p.Asset + "_" + p.Tag
-	if !i.Cache.Restore(entry, dir, func() bool { return holdsOnly(dir, path, digest) }) {
+	if !i.Cache.Restore(entry, dir, func() bool { return acceptCached(dir, path, digest) }) {
 		if err := i.save(ctx, p, digest, path); err != nil {
 			return "", errors.Join(err, os.RemoveAll(dir))
 		}
@@ -94,6 +94,7 @@ func (i *Installer) Install(ctx context.Context, p Program) (string, error) {
 	return path, nil
 }
 
+// publishedDigest downloads the release's checksum file and returns the program's SHA-256 digest from it.
 func (i *Installer) publishedDigest(ctx context.Context, p Program) (string, error) {
 	var list strings.Builder
 	if err := i.download(ctx, p, p.Checksums, &list, maxChecksums); err != nil {
@@ -107,14 +108,21 @@ func (i *Installer) publishedDigest(ctx context.Context, p Program) (string, err
 	return "", fmt.Errorf("%s of release %s has no checksum for %s", p.Checksums, p.Tag, p.Asset)
 }
 
-// holdsOnly reports whether a directory has nothing but the program with the digest, and makes that executable.
-func holdsOnly(dir, path, digest string) bool {
-	entries, _ := os.ReadDir(dir)
+// acceptCached reports whether a directory from the cache contains only the program at path, with the expected digest. If so, it
+// makes the program executable.
+func acceptCached(dir, path, digest string) bool {
+	entries, _ := os.ReadDir(dir) // an unreadable directory has no entries
 	data, err := os.ReadFile(path)
-	return err == nil && len(entries) == 1 && strings.EqualFold(fmt.Sprintf("%x", sha256.Sum256(data)), digest) && os.Chmod(path, 0o700) == nil
+	if err != nil || len(entries) != 1 {
+		return false
+	}
+	if !strings.EqualFold(fmt.Sprintf("%x", sha256.Sum256(data)), digest) {
+		return false
+	}
+	return os.Chmod(path, 0o700) == nil
 }
 
-// save makes the file executable only after it is verified.
+// save downloads the program to path. It makes the file executable only after its digest is verified.
 func (i *Installer) save(ctx context.Context, p Program, digest, path string) error {
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		return err
@@ -133,7 +141,8 @@ func (i *Installer) save(ctx context.Context, p Program, digest, path string) er
 	return os.Chmod(path, 0o700)
 }
 
-// download copies at most limit bytes. A file that is cut short fails its verification.
+// download writes an asset of the release to a writer. An asset longer than limit bytes is truncated, and then fails
+// verification.
 func (i *Installer) download(ctx context.Context, p Program, asset string, to io.Writer, limit int64) error {
 	url := strings.Join([]string{i.site, p.Repository, "releases/download", p.Tag, asset}, "/")
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, url, nil)

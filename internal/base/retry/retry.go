@@ -48,19 +48,24 @@ func (p Policy) Do(ctx context.Context, op func() error) error {
 		if attempt == p.Attempts {
 			return failure.error
 		}
-		if err = context.Cause(ctx); err == nil {
-			wait := max(delays.NextBackOff(), failure.wait)
-			if p.Notify != nil {
-				p.Notify(attempt, failure.error, wait)
-			}
-			err = p.Sleep(ctx, wait)
+		if err := context.Cause(ctx); err != nil {
+			return notRetried(failure.error, err)
 		}
-		if err != nil {
-			return fmt.Errorf("%w (not retried: %w)", failure.error, err)
+		wait := max(delays.NextBackOff(), failure.wait)
+		if p.Notify != nil {
+			p.Notify(attempt, failure.error, wait)
+		}
+		if err := p.Sleep(ctx, wait); err != nil {
+			return notRetried(failure.error, err)
 		}
 	}
 }
 
+func notRetried(failure, reason error) error {
+	return fmt.Errorf("%w (not retried: %w)", failure, reason)
+}
+
+// A transientError marks an error as worth another attempt, after at least wait.
 type transientError struct {
 	error
 	wait time.Duration

@@ -1,6 +1,6 @@
-// Package schedule tracks the nodes that can start: they are ready, and all their transitive producers are settled
-// (docs/spec/reconcile.md, section 8.2). Each node counts its unsettled producers, so an update visits only the affected
-// consumers.
+// Package schedule tracks which nodes of a dependency graph can start. A node can start when it is ready and all its transitive
+// producers are settled (docs/spec/reconcile.md, section 8.2). Each node counts the producers that block it, so an update visits
+// only the affected consumers.
 package schedule
 
 import (
@@ -23,11 +23,12 @@ const (
 	Busy
 )
 
-// A Schedule holds the states of all nodes. It is not safe for concurrent use.
+// A Schedule holds the states of all nodes. Internally, a node is identified by its index in order, which also indexes the other
+// slices. It is not safe for concurrent use.
 type Schedule struct {
-	order     []string // producers first
-	at        map[string]int
-	producers [][]int // without the edges that close a cycle
+	order     []string       // producers first
+	index     map[string]int // by name
+	producers [][]int        // without the edges that close a cycle
 	consumers [][]int
 	states    []State
 	unsettled []int    // the number of blocking producers
@@ -37,16 +38,19 @@ type Schedule struct {
 // New returns a schedule in which all nodes are Settled. Unknown producers are ignored.
 func New(producers map[string][]string) *Schedule {
 	g := graph.New(producers)
-	s := &Schedule{order: g.Order(), at: make(map[string]int, len(producers))}
+	s := &Schedule{order: g.Order(), index: make(map[string]int, len(producers))}
 	for i, name := range s.order {
-		s.at[name] = i
+		s.index[name] = i
 	}
 	n := len(s.order)
-	s.producers, s.consumers, s.states, s.unsettled = make([][]int, n), make([][]int, n), make([]State, n), make([]int, n)
+	s.producers = make([][]int, n)
+	s.consumers = make([][]int, n)
+	s.states = make([]State, n)
+	s.unsettled = make([]int, n)
 	s.startable = make([]uint64, (n+63)/64)
 	for i, name := range s.order {
 		for _, producer := range g.Producers(name) {
-			if p := s.at[producer]; p < i {
+			if p := s.index[producer]; p < i {
 				s.producers[i] = append(s.producers[i], p)
 				s.consumers[p] = append(s.consumers[p], i)
 			}
@@ -60,37 +64,37 @@ func (s *Schedule) Order() []string { return s.order }
 
 // Has reports whether there is such a node.
 func (s *Schedule) Has(name string) bool {
-	_, ok := s.at[name]
+	_, ok := s.index[name]
 	return ok
 }
 
 // Set updates a node's state. Unknown names are ignored.
 func (s *Schedule) Set(name string, state State) {
-	at, ok := s.at[name]
-	if !ok || s.states[at] == state {
+	node, ok := s.index[name]
+	if !ok || s.states[node] == state {
 		return
 	}
-	was := s.blocks(at)
-	s.states[at] = state
-	s.mark(at)
-	if s.blocks(at) != was {
-		s.propagate(at)
+	was := s.blocks(node)
+	s.states[node] = state
+	s.mark(node)
+	if s.blocks(node) != was {
+		s.propagate(node)
 	}
 }
 
 // blocks reports whether a node blocks its consumers.
-func (s *Schedule) blocks(at int) bool { return s.states[at] != Settled || s.unsettled[at] > 0 }
+func (s *Schedule) blocks(node int) bool { return s.states[node] != Settled || s.unsettled[node] > 0 }
 
 // propagate updates the transitive consumers of a node that started or stopped blocking.
 func (s *Schedule) propagate(from int) {
 	for changed := []int{from}; len(changed) > 0; {
-		at := changed[len(changed)-1]
+		node := changed[len(changed)-1]
 		changed = changed[:len(changed)-1]
 		step := -1
-		if s.blocks(at) {
+		if s.blocks(node) {
 			step = 1
 		}
-		for _, c := range s.consumers[at] {
+		for _, c := range s.consumers[node] {
 			was := s.blocks(c)
 			s.unsettled[c] += step
 			s.mark(c)
@@ -101,12 +105,13 @@ func (s *Schedule) propagate(from int) {
 	}
 }
 
-func (s *Schedule) mark(at int) {
-	bit := uint64(1) << (at % 64)
-	if s.states[at] == Ready && s.unsettled[at] == 0 {
-		s.startable[at/64] |= bit
+// mark updates a node's bit in startable.
+func (s *Schedule) mark(node int) {
+	bit := uint64(1) << (node % 64)
+	if s.states[node] == Ready && s.unsettled[node] == 0 {
+		s.startable[node/64] |= bit
 	} else {
-		s.startable[at/64] &^= bit
+		s.startable[node/64] &^= bit
 	}
 }
 
@@ -115,8 +120,9 @@ func (s *Schedule) Startable() iter.Seq[string] {
 	return func(yield func(string) bool) {
 		for i := range s.startable {
 			for word := s.startable[i]; word != 0; word &= word - 1 {
-				at := i*64 + bits.TrailingZeros64(word)
-				if s.startable[i]&(1<<(at%64)) != 0 && !yield(s.order[at]) {
+				node := i*64 + bits.TrailingZeros64(word)
+				stillStartable := s.startable[i]&(1<<(node%64)) != 0 // yield may have called Set
+				if stillStartable && !yield(s.order[node]) {
 					return
 				}
 			}
@@ -124,8 +130,9 @@ func (s *Schedule) Startable() iter.Seq[string] {
 	}
 }
 
-// Behind maps each node that satisfies begins to itself, and its transitive consumers to the first such producer.
-func (s *Schedule) Behind(begins func(name string) bool) map[string]string {
+// Behind maps each matching node to itself, and each of its transitive consumers to that node. A consumer of several matching
+// nodes gets the one behind the first of its producers.
+func (s *Schedule) Behind(matches func(name string) bool) map[string]string {
 	first := make([]int, len(s.order))
 	out := map[string]string{}
 	for i, name := range s.order {
@@ -135,7 +142,7 @@ func (s *Schedule) Behind(begins func(name string) bool) map[string]string {
 				first[i] = first[p]
 			}
 		}
-		if begins(name) {
+		if matches(name) {
 			first[i] = i
 		}
 		if first[i] >= 0 {
@@ -147,20 +154,20 @@ func (s *Schedule) Behind(begins func(name string) bool) map[string]string {
 
 // SameProducers reports whether a node has exactly these producers, ignoring unknown ones.
 func (s *Schedule) SameProducers(name string, producers []string) bool {
-	at, ok := s.at[name]
+	node, ok := s.index[name]
 	if !ok {
 		return false
 	}
 	var known []int
 	for _, p := range producers {
-		if i, ok := s.at[p]; ok {
-			if i >= at { // the order may have to change
+		if i, ok := s.index[p]; ok {
+			if i >= node { // the order may have to change
 				return false
 			}
 			known = append(known, i)
 		}
 	}
-	have := slices.Clone(s.producers[at])
+	have := slices.Clone(s.producers[node])
 	slices.Sort(have)
 	slices.Sort(known)
 	return slices.Equal(have, slices.Compact(known))

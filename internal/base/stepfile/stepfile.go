@@ -14,7 +14,8 @@ import (
 // An Output is one line of the output file.
 type Output struct{ Name, Value string }
 
-// A Step finds its files through the runner's environment variables. Outside a workflow it writes nothing.
+// A Step is the running workflow step. It finds its files through the runner's environment variables. Outside a workflow it
+// writes nothing.
 type Step struct{ Getenv func(string) string }
 
 // Outputs appends to the step's output file. It writes nothing unless every value is a single line of text.
@@ -44,6 +45,7 @@ func (s Step) add(variable, text string) error {
 	return nil
 }
 
+// oneLine reports whether a value is valid UTF-8 without control characters or line separators.
 func oneLine(value string) bool {
 	return utf8.ValidString(value) && !strings.ContainsFunc(value, func(r rune) bool {
 		return unicode.In(r, unicode.Cc, unicode.Zl, unicode.Zp)

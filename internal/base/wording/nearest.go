@@ -10,19 +10,21 @@ func Nearest(typed string, candidates []string) string {
 	if len(typed) > longestName {
 		return ""
 	}
-	best, found := max(2, len(typed)/3)+1, ""
+	nearest := ""
+	limit := max(2, len(typed)/3) + 1 // a candidate's distance must be smaller
 	for _, c := range slices.Sorted(slices.Values(candidates)) {
 		if strings.EqualFold(typed, c) {
 			return c
 		}
-		if d := distance(typed, c); d < best && d < len(c) {
-			best, found = d, c
+		if d := distance(typed, c); d < limit && d < len(c) {
+			nearest = c
+			limit = d
 		}
 	}
-	return found
+	return nearest
 }
 
-// longestName bounds the cost of a comparison.
+// longestName is the length of the longest input that Nearest accepts. It bounds the cost of a comparison.
 const longestName = 200
 
 // distance is the Levenshtein distance of two names, in bytes: names are ASCII.

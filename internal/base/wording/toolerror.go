@@ -2,7 +2,7 @@ package wording
 
 import "strings"
 
-// preambles start generic errors that precede the specific one.
+// preambles are the beginnings of the generic errors that Terraform and OpenTofu print before the specific one.
 var preambles = []string{"Terraform encountered problems", "OpenTofu encountered problems"}
 
 // ToolError extracts the message from a line such as "│ Error: Unsupported argument". It ignores preambles.

@@ -7,10 +7,10 @@ import (
 	"strings"
 )
 
-// List is "a, b, c".
+// List joins names with commas: "a, b, c".
 func List(names []string) string { return strings.Join(names, ", ") }
 
-// OrNone is List, or "none" for an empty one.
+// OrNone is like List, but returns "none" for an empty list.
 func OrNone(names []string) string {
 	if len(names) == 0 {
 		return "none"
@@ -26,12 +26,13 @@ func Some(names []string, most int) string {
 	return fmt.Sprintf("%s and %d more", List(names[:most]), len(names)-most)
 }
 
-// All is "a, b and c".
+// All joins names as "a, b and c".
 func All(names []string) string { return lastBy(" and ", names) }
 
-// Either is "a, b or c".
+// Either joins names as "a, b or c".
 func Either(names []string) string { return lastBy(" or ", names) }
 
+// lastBy is like List, but separates the last two names with word.
 func lastBy(word string, names []string) string {
 	last := len(names) - 1
 	if last < 1 {
@@ -40,7 +41,7 @@ func lastBy(word string, names []string) string {
 	return List(names[:last]) + word + names[last]
 }
 
-// Count is "1 Unit", "2 Units".
+// Count returns a number with its noun: "1 Unit", "2 Units".
 func Count(n int, noun string) string { return Plural(n, noun, noun+"s") }
 
 // Plural is Count for an irregular plural: "1 unit has", "2 units have".
@@ -76,7 +77,7 @@ func FileType(mode fs.FileMode) string {
 	return "a device"
 }
 
-// ShellWord quotes a word of a suggested command, where a shell needs that.
+// ShellWord quotes one word of a suggested command, if it is empty or has characters that are special to a shell.
 func ShellWord(word string) string {
 	if word != "" && strings.Trim(word, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_./=:,@+%") == "" {
 		return word
