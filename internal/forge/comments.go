@@ -12,7 +12,7 @@ import (
 type Comment struct {
 	ID        int64
 	Body, URL string
-	// NodeID identifies it in GitHub's GraphQL API; "" on other forges.
+	// NodeID identifies the comment in GitHub's GraphQL API. It is "" on other forges.
 	NodeID string
 	// Author is the author's login. Bot reports a bot account.
 	Author string

@@ -5,6 +5,7 @@ import "context"
 const editorsQuery = `query($id: ID!) { node(id: $id) { ... on IssueComment {
   userContentEdits(first: 100) { pageInfo { hasNextPage } nodes { editor { __typename login } } } } } }`
 
+// editorsAnswer is the result of editorsQuery.
 type editorsAnswer struct {
 	Node struct {
 		UserContentEdits *struct {

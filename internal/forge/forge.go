@@ -18,7 +18,7 @@ import (
 	"github.com/google/go-github/v88/github"
 )
 
-// Options open a Repository.
+// Options are the settings for Open.
 type Options struct {
 	// APIURL is the base URL of the REST API. It defaults to that of github.com.
 	APIURL string
@@ -30,7 +30,8 @@ type Options struct {
 	Transport http.RoundTripper
 	// Sleep waits between retries; nil uses the real clock.
 	Sleep func(context.Context, time.Duration) error
-	// MaxWait is the longest single wait for a rate limit, 0 for a minute. A longer one is an error at once.
+	// MaxWait is the longest single wait for a rate limit; the default is a minute. If the forge asks for a longer wait, the
+	// request fails at once.
 	MaxWait time.Duration
 }
 
@@ -52,11 +53,11 @@ const requestTimeout = 30 * time.Second
 func Open(o Options) (*Repository, error) {
 	api := cmp.Or(o.APIURL, "https://api.github.com")
 	base, err := url.Parse(strings.TrimSuffix(api, "/") + "/")
-	if err != nil || base.Scheme != "https" && base.Scheme != "http" || base.Host == "" || base.User != nil {
+	if err != nil || !isAPIAddress(base) {
 		return nil, fmt.Errorf("the forge's API address (GITHUB_API_URL) must be an http or https address without user name, such as https://api.github.com")
 	}
-	owner, name, ok := strings.Cut(o.Repository, "/")
-	if !ok || owner == "" || name == "" || strings.ContainsAny(name, "/?#") {
+	owner, name, _ := strings.Cut(o.Repository, "/")
+	if owner == "" || name == "" || strings.ContainsAny(name, "/?#") {
 		return nil, fmt.Errorf("the repository (GITHUB_REPOSITORY) must be owner/name, not %q", o.Repository)
 	}
 	transport := o.Transport
@@ -79,7 +80,13 @@ func Open(o Options) (*Repository, error) {
 	return r, nil
 }
 
-// authorized adds the token to requests for one host, and to no others.
+// isAPIAddress reports whether a URL uses HTTP or HTTPS, and has a host and no credentials.
+func isAPIAddress(u *url.URL) bool {
+	isHTTP := u.Scheme == "https" || u.Scheme == "http"
+	return isHTTP && u.Host != "" && u.User == nil
+}
+
+// authorized is an HTTP transport that adds the token to requests for one host, and to no others.
 type authorized struct {
 	token, scheme, host string
 	next                http.RoundTripper

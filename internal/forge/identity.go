@@ -7,7 +7,8 @@ import (
 	"github.com/google/go-github/v88/github"
 )
 
-// Login returns the token's user, or "" if it has none, like a job's own token or that of a GitHub App. The answer is cached.
+// Login returns the name of the token's user, and caches it. It returns "" for a token without a user, such as a job's own token
+// or that of a GitHub App.
 func (r *Repository) Login(ctx context.Context) (string, error) {
 	if login := r.login.Load(); login != nil {
 		return *login, nil

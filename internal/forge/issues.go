@@ -9,7 +9,7 @@ import (
 	"github.com/google/go-github/v88/github"
 )
 
-// An Issue is one issue.
+// An Issue is an issue of the repository. Author is the login that opened it, and Bot reports that this is a bot account.
 type Issue struct {
 	Number      int
 	Title, Body string

@@ -16,15 +16,16 @@ import (
 // ErrSearchLimit means that reading a pull request would exceed the run's share of the API quota.
 var ErrSearchLimit = errors.New("its comments are too old for the requests that one run may make")
 
-// Limits on GitHub. After firstThreads pull requests, the repository's recent comments are read instead. Pull requests that are
-// older than those are again read one by one, up to maxThreads in all.
+// These limits save requests on GitHub. The comments of the first firstThreads pull requests are read with one list each. Further
+// pull requests are looked up in the repository's recent comments, of which at most maxCommentPages are read. If those do not go
+// back far enough, the pull request is read on its own, up to maxThreads in all.
 const (
 	firstThreads    = 3
 	maxThreads      = 7
 	maxCommentPages = 10
 )
 
-// Comments returns the comments of a merged pull request, oldest first, as they were when they were first read.
+// Comments returns the comments of a merged pull request, oldest first. They are cached, so later edits do not show.
 func (m *Merges) Comments(ctx context.Context, pull Merge) ([]Comment, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -46,10 +47,11 @@ func (m *Merges) Comments(ctx context.Context, pull Merge) ([]Comment, error) {
 		}
 	}
 	thread, err := m.repo.Comments(ctx, pull.Number)
-	if err == nil {
-		m.threads[pull.Number] = thread
+	if err != nil {
+		return thread, err
 	}
-	return thread, err
+	m.threads[pull.Number] = thread
+	return thread, nil
 }
 
 // recentComments holds the newest comments of all issues and pull requests.
@@ -62,10 +64,10 @@ type recentComments struct {
 
 // reaches reports whether all comments since a time have been read.
 func (c *recentComments) reaches(since time.Time) bool {
-	return c.complete || len(c.byID) > 0 && c.oldest.Before(since)
+	return c.complete || (len(c.byID) > 0 && c.oldest.Before(since))
 }
 
-// extend reads further pages until they reach a time or the limit.
+// extend reads further pages until it has all comments since the given time, or has read maxCommentPages.
 func (c *recentComments) extend(ctx context.Context, r *Repository, since time.Time) error {
 	if c.byID == nil {
 		c.byID = map[int64]*github.IssueComment{}
@@ -78,13 +80,15 @@ func (c *recentComments) extend(ctx context.Context, r *Repository, since time.T
 			return err
 		}
 		for _, comment := range page {
-			c.byID[comment.GetID()], c.oldest = comment, comment.GetCreatedAt().Time
+			c.byID[comment.GetID()] = comment
+			c.oldest = comment.GetCreatedAt().Time
 		}
 		c.complete = next == 0
 	}
 	return nil
 }
 
+// of returns the comments of one pull request, oldest first.
 func (c *recentComments) of(number int) []Comment {
 	var thread []Comment
 	for _, id := range slices.Sorted(maps.Keys(c.byID)) {

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net/url"
+	"slices"
 	"strconv"
 	"sync"
 	"time"
@@ -21,10 +22,10 @@ type Merges struct {
 	mu sync.Mutex
 	// gitea marks Gitea and Forgejo, which have another endpoint and no quota.
 	gitea   bool
-	known   map[branchCommit]Merge
-	listed  map[string]bool // by branch
-	lookups int
-	threads map[int][]Comment
+	known   map[branchCommit]Merge // the zero Merge if a lookup found none
+	listed  map[string]bool        // the branches whose pull requests were listed
+	lookups int                    // the number of commits that were looked up
+	threads map[int][]Comment      // by pull request
 	recent  recentComments
 }
 
@@ -56,7 +57,7 @@ func (m *Merges) Find(ctx context.Context, commit, branch string) (Merge, error)
 	key := branchCommit{branch, commit}
 	steps := []func(context.Context, branchCommit) error{m.list, m.lookUp}
 	if m.lookups == 0 {
-		steps[0], steps[1] = m.lookUp, m.list
+		slices.Reverse(steps) // most runs need only one commit, so the first is looked up directly
 	}
 	for _, step := range steps {
 		if m.known[key].Number != 0 {
@@ -69,9 +70,12 @@ func (m *Merges) Find(ctx context.Context, commit, branch string) (Merge, error)
 	return m.known[key], nil
 }
 
-// lookUp asks once for the pull request of a commit.
+// lookUp asks the forge for the pull request of one commit and caches the result. If GitHub's endpoint is not found on the first
+// lookup, the forge is taken to be Gitea or Forgejo.
 func (m *Merges) lookUp(ctx context.Context, key branchCommit) (err error) {
-	if _, asked := m.known[key]; asked || !m.gitea && m.lookups >= maxLookups {
+	_, asked := m.known[key]
+	limitReached := !m.gitea && m.lookups >= maxLookups
+	if asked || limitReached {
 		return nil
 	}
 	const op = "find the pull request of a commit"
@@ -112,6 +116,7 @@ func (m *Merges) list(ctx context.Context, key branchCommit) error {
 	return nil
 }
 
+// add caches a pull request under key, if it was merged into that branch and no other is cached there.
 func (m *Merges) add(key branchCommit, p *github.PullRequest) {
 	if p.GetBase().GetRef() == key.branch && !p.GetMergedAt().IsZero() && m.known[key].Number == 0 {
 		m.known[key] = Merge{Number: p.GetNumber(), Head: p.GetHead().GetSHA(), opened: p.GetCreatedAt().Time}

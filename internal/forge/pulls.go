@@ -16,7 +16,7 @@ type PullRequest struct {
 	URL         string
 }
 
-// A Proposal is the origin and state of a pull request.
+// A Proposal describes where a pull request comes from, and whether it is open, closed or merged.
 type Proposal struct {
 	// HeadRepository and BaseRepository are "owner/name", or "" if deleted.
 	HeadRepository, BaseRepository string
@@ -57,7 +57,7 @@ func (r *Repository) FindPullRequest(ctx context.Context, head, base string) (*P
 	})
 }
 
-// PullRequestAt returns the number of the open pull request whose head is the commit sha of an owner's branch, 0 for none.
+// PullRequestAt returns the number of the open pull request from owner's branch whose head commit is sha, or 0.
 func (r *Repository) PullRequestAt(ctx context.Context, owner, branch, sha string) (int, error) {
 	if owner == "" || branch == "" || sha == "" {
 		return 0, nil
@@ -71,7 +71,8 @@ func (r *Repository) PullRequestAt(ctx context.Context, owner, branch, sha strin
 	return p.Number, nil
 }
 
-// findPullRequest returns the first open pull request that is wanted. Some forges ignore the filter.
+// findPullRequest returns the first open pull request for which wanted returns true, or nil. filter only shortens the list. Some
+// forges ignore it, so wanted must check the same conditions.
 func (r *Repository) findPullRequest(ctx context.Context, filter url.Values, wanted func(*github.PullRequest) bool) (found *PullRequest, err error) {
 	filter.Set("state", "open")
 	err = list(ctx, r, "list pull requests", "pulls", filter, (*github.PullRequest).GetNumber, func(p *github.PullRequest) bool {

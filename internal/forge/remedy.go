@@ -3,7 +3,6 @@ package forge
 import (
 	"crypto/tls"
 	"errors"
-	"net/url"
 	"strings"
 )
 
@@ -24,16 +23,4 @@ func Remedy(err error) string {
 		return "retrying will not help: give the job the permission that it needs, such as pull-requests: write"
 	}
 	return ""
-}
-
-// unanswered describes a transport error without its URL.
-func unanswered(err error) string {
-	var request *url.Error
-	switch {
-	case errors.As(err, &request) && request.Timeout():
-		return "no answer in time"
-	case errors.As(err, &request):
-		return "no answer: " + request.Err.Error()
-	}
-	return "no answer"
 }

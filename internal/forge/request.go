@@ -18,10 +18,11 @@ func (r *Repository) request(ctx context.Context, op, method, path string, body,
 			return nil, err
 		}
 		resp, err := r.client.Do(req, out)
-		if err == nil {
-			next = resp.NextPage
+		if err != nil {
+			return resp, err
 		}
-		return resp, err
+		next = resp.NextPage
+		return resp, nil
 	})
 	return next, err
 }
@@ -48,10 +49,13 @@ func (r *Repository) query(ctx context.Context, op, query string, variables map[
 		req.URL = req.URL.JoinPath("../../graphql") // /graphql on github.com, /api/graphql beside /api/v3 on Enterprise Server
 		return r.client.Do(req, &answer)
 	})
-	if err == nil && len(answer.Errors) > 0 {
+	if err != nil {
+		return err
+	}
+	if len(answer.Errors) > 0 {
 		return &Error{Op: op, Status: http.StatusOK, Message: answer.Errors[0].Message}
 	}
-	return err
+	return nil
 }
 
 const pageSize = 100
@@ -75,8 +79,9 @@ func list[T any, ID comparable](ctx context.Context, r *Repository, op, path str
 			}
 			seen[id(item)] = true
 		}
-		if page = next; page == 0 || len(seen) == before {
+		if next == 0 || len(seen) == before {
 			return nil
 		}
+		page = next
 	}
 }

@@ -13,12 +13,14 @@ import (
 type branchRules struct {
 	Approvals int  `json:"required_approvals"`
 	Checked   bool `json:"enable_status_check"`
-	// Checks are patterns of names. Without any, all checks count, and there has to be one.
+	// Checks are glob patterns for the names of the required checks. If there are none, every check is required, and at least
+	// one must have been reported.
 	Checks []string `json:"status_check_contexts"`
 
-	unknown bool
+	unknown bool // the rules could not be read
 }
 
+// rulesOf reads the merge requirements of a branch. After an error, it returns rules that are marked as unknown.
 func (r *Repository) rulesOf(ctx context.Context, branch string) *branchRules {
 	rules := &branchRules{}
 	if _, err := r.get(ctx, "read the branch "+branch, "branches/"+branch, rules); err != nil {
@@ -27,27 +29,28 @@ func (r *Repository) rulesOf(ctx context.Context, branch string) *branchRules {
 	return rules
 }
 
-// checkRules records the required checks that a commit has not passed.
-func (r *Repository) checkRules(ctx context.Context, sha string, rules *branchRules, v *Review) {
-	v.Unknown = v.Unknown || rules.unknown
+// checkRules records in review the required checks that a commit has not passed.
+func (r *Repository) checkRules(ctx context.Context, sha string, rules *branchRules, review *Review) {
+	review.Unknown = review.Unknown || rules.unknown
 	if !rules.Checked {
 		return
 	}
 	states, err := r.statuses(ctx, sha)
 	if err != nil {
-		v.Unknown = true
+		review.Unknown = true
 		return
 	}
 	required := map[string]string{}
 	for _, pattern := range rules.Checks {
 		matches, err := glob.Compile(pattern)
 		if err != nil {
-			continue // as the forge does
+			continue // the forge also ignores invalid patterns
 		}
 		reported := false
 		for name, state := range states {
 			if matches.Match(name) {
-				required[name], reported = state, true
+				required[name] = state
+				reported = true
 			}
 		}
 		if !reported {
@@ -56,40 +59,40 @@ func (r *Repository) checkRules(ctx context.Context, sha string, rules *branchRu
 	}
 	if len(rules.Checks) == 0 {
 		required = states
-		v.Blocked = len(states) == 0
+		review.Blocked = len(states) == 0
 	}
-	v.noteChecks(required)
+	review.noteChecks(required)
 }
 
 // checkMergeable asks GitHub whether a pull request can be merged, and records the checks that may block it.
-func (r *Repository) checkMergeable(ctx context.Context, p *github.PullRequest, v *Review) {
-	var one *github.PullRequest
-	err := r.do(ctx, fmt.Sprintf("read pull request #%d", p.GetNumber()), retryable, func() (resp *github.Response, err error) {
-		one, resp, err = r.client.PullRequests.Get(ctx, r.owner, r.name, p.GetNumber())
+func (r *Repository) checkMergeable(ctx context.Context, pull *github.PullRequest, review *Review) {
+	var details *github.PullRequest
+	err := r.do(ctx, fmt.Sprintf("read pull request #%d", pull.GetNumber()), retryable, func() (resp *github.Response, err error) {
+		details, resp, err = r.client.PullRequests.Get(ctx, r.owner, r.name, pull.GetNumber())
 		return resp, err
 	})
-	switch state := one.GetMergeableState(); {
+	switch state := details.GetMergeableState(); {
 	case err != nil || state == "" || state == "unknown": // still being computed
-		v.Unknown = true
+		review.Unknown = true
 		return
 	case slices.Contains([]string{"clean", "unstable", "has_hooks"}, state):
 		return
 	}
-	sha := p.GetHead().GetSHA()
+	sha := pull.GetHead().GetSHA()
 	// Checks that the token cannot read are reported as Blocked.
 	if states, err := r.statuses(ctx, sha); err == nil {
-		v.noteChecks(states)
+		review.noteChecks(states)
 	}
 	if states, err := r.checkRuns(ctx, sha); err == nil {
-		v.noteChecks(states)
+		review.noteChecks(states)
 	}
-	v.Blocked = len(v.Failing)+len(v.Running) == 0
+	review.Blocked = len(review.Failing)+len(review.Running) == 0
 }
 
 // pending is the state of a check that has no result yet.
 const pending = "pending"
 
-// noteChecks keeps the checks that have not succeeded.
+// noteChecks adds the checks that have not succeeded to Running or Failing. states maps the name of a check to its state.
 func (v *Review) noteChecks(states map[string]string) {
 	for name, state := range states {
 		switch {
@@ -109,8 +112,8 @@ func (r *Repository) statuses(ctx context.Context, sha string) (map[string]strin
 	}
 	_, err := r.get(ctx, "read the statuses of a commit", fmt.Sprintf("commits/%s/status?per_page=%d", sha, pageSize), &found)
 	out := map[string]string{}
-	for _, one := range found.Statuses {
-		out[one.Context] = one.State + one.Status
+	for _, status := range found.Statuses {
+		out[status.Context] = status.State + status.Status
 	}
 	return out, err
 }
@@ -122,9 +125,10 @@ func (r *Repository) checkRuns(ctx context.Context, sha string) (map[string]stri
 	}
 	_, err := r.get(ctx, "read the checks of a commit", fmt.Sprintf("commits/%s/check-runs?per_page=%d", sha, pageSize), &found)
 	out := map[string]string{}
-	for _, one := range found.Runs {
-		if out[one.Name] = one.Conclusion; one.Status != "completed" {
-			out[one.Name] = pending
+	for _, run := range found.Runs {
+		out[run.Name] = run.Conclusion
+		if run.Status != "completed" {
+			out[run.Name] = pending
 		}
 	}
 	return out, err

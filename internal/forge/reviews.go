@@ -31,17 +31,21 @@ type Review struct {
 
 // Clear reports whether the pull request is ready to merge.
 func (v *Review) Clear() bool {
-	return !v.Draft && !v.Blocked && !v.Unknown && v.Approvals == 0 &&
-		len(v.Objectors)+len(v.Reviewers)+len(v.Teams)+len(v.Failing)+len(v.Running) == 0
+	if v.Draft || v.Blocked || v.Unknown {
+		return false
+	}
+	awaited := len(v.Objectors) + len(v.Reviewers) + len(v.Teams) + len(v.Failing) + len(v.Running)
+	return v.Approvals == 0 && awaited == 0
 }
 
-// Reviews returns the open pull requests into base from the given branches of this repository, by branch.
+// Reviews returns the Review of each open pull request into base whose head branch is one of heads, keyed by that branch. Pull
+// requests from forks are ignored.
 func (r *Repository) Reviews(ctx context.Context, base string, heads []string) (map[string]Review, error) {
 	found := map[string]*github.PullRequest{}
 	_, err := r.findPullRequest(ctx, url.Values{"base": {base}}, func(p *github.PullRequest) bool {
 		head := p.GetHead().GetRef()
-		if p.GetBase().GetRef() == base && p.GetHead().GetRepo().GetFullName() == p.GetBase().GetRepo().GetFullName() &&
-			slices.Contains(heads, head) {
+		sameRepository := p.GetHead().GetRepo().GetFullName() == p.GetBase().GetRepo().GetFullName()
+		if p.GetBase().GetRef() == base && sameRepository && slices.Contains(heads, head) {
 			found[head] = p
 		}
 		return len(found) == len(heads) // no further page is needed
@@ -70,46 +74,46 @@ func (r *Repository) Reviews(ctx context.Context, base string, heads []string) (
 	return out, nil
 }
 
-// review inspects one pull request. rules is nil on GitHub.
-func (r *Repository) review(ctx context.Context, p *github.PullRequest, rules *branchRules) Review {
-	v := Review{URL: plain(p.GetHTMLURL()), Draft: p.GetDraft()}
-	if v.Draft {
-		return v
+// review reads the reviews and checks that one pull request still waits for. rules is nil on GitHub.
+func (r *Repository) review(ctx context.Context, pull *github.PullRequest, rules *branchRules) Review {
+	review := Review{URL: plain(pull.GetHTMLURL()), Draft: pull.GetDraft()}
+	if review.Draft {
+		return review
 	}
-	latest, err := r.verdicts(ctx, p.GetNumber())
-	v.Unknown = err != nil
+	latest, err := r.verdicts(ctx, pull.GetNumber())
+	review.Unknown = err != nil
 	if rules == nil { // other forges also list reviewers who have responded
-		for _, user := range p.RequestedReviewers {
+		for _, user := range pull.RequestedReviewers {
 			latest.add(verdict{user: user.GetLogin(), state: asked})
 		}
-		for _, team := range p.RequestedTeams {
+		for _, team := range pull.RequestedTeams {
 			latest.add(verdict{team: team.GetName(), state: asked})
 		}
 	}
 	approvals := 0
-	for _, one := range latest {
+	for _, reviewer := range latest {
 		switch {
-		case one.state == asked && one.team != "":
-			v.Teams = append(v.Teams, plain(one.team))
-		case one.state == asked:
-			v.Reviewers = append(v.Reviewers, plain(one.user))
-		case one.state == objected:
-			v.Objectors = append(v.Objectors, plain(one.user))
-		case one.official:
+		case reviewer.state == asked && reviewer.team != "":
+			review.Teams = append(review.Teams, plain(reviewer.team))
+		case reviewer.state == asked:
+			review.Reviewers = append(review.Reviewers, plain(reviewer.user))
+		case reviewer.state == objected:
+			review.Objectors = append(review.Objectors, plain(reviewer.user))
+		case reviewer.official:
 			approvals++
 		}
 	}
 	switch {
 	case rules != nil:
-		v.Approvals = max(0, rules.Approvals-approvals)
-		r.checkRules(ctx, p.GetHead().GetSHA(), rules, &v)
-	case v.Clear():
-		r.checkMergeable(ctx, p, &v)
+		review.Approvals = max(0, rules.Approvals-approvals)
+		r.checkRules(ctx, pull.GetHead().GetSHA(), rules, &review)
+	case review.Clear():
+		r.checkMergeable(ctx, pull, &review)
 	}
-	for _, names := range []([]string){v.Objectors, v.Reviewers, v.Teams, v.Failing, v.Running} {
+	for _, names := range []([]string){review.Objectors, review.Reviewers, review.Teams, review.Failing, review.Running} {
 		slices.Sort(names)
 	}
-	return v
+	return review
 }
 
 // Review states.
@@ -122,12 +126,13 @@ const (
 // A verdict is the latest review state of a user or team.
 type verdict struct {
 	user, team, state string
-	official          bool
+	official          bool // an approval counts towards the required number
 }
 
+// verdicts holds at most one verdict per user or team.
 type verdicts []verdict
 
-// add replaces the reviewer's previous verdict.
+// add replaces the reviewer's previous verdict. A verdict without a state only removes it.
 func (v *verdicts) add(next verdict) {
 	*v = slices.DeleteFunc(*v, func(before verdict) bool { return before.user == next.user && before.team == next.team })
 	if next.state != "" {
@@ -151,14 +156,15 @@ func (r *Repository) verdicts(ctx context.Context, number int) (verdicts, error)
 		if err != nil {
 			return out, err
 		}
-		for _, one := range found {
-			latest := verdict{user: one.User.Login, team: one.Team.Name, state: one.State, official: one.Official == nil || *one.Official}
+		for _, review := range found {
+			official := review.Official == nil || *review.Official
+			latest := verdict{user: review.User.Login, team: review.Team.Name, state: review.State, official: official}
 			switch {
-			case one.Dismissed || one.State == "DISMISSED":
+			case review.Dismissed || review.State == "DISMISSED":
 				latest.state = ""
-			case one.State == "REQUEST_CHANGES": // Gitea's word
+			case review.State == "REQUEST_CHANGES": // Gitea's word
 				latest.state = objected
-			case one.State != approved && one.State != objected && one.State != asked:
+			case review.State != approved && review.State != objected && review.State != asked:
 				continue
 			}
 			out.add(latest)

@@ -35,11 +35,13 @@ func (r *Repository) WorkflowRun(ctx context.Context, run int64, attempt int) (R
 	if err != nil {
 		return Run{}, err
 	}
+	// Attempt is 0 if the forge does not report it.
+	sameAttempt := found.Attempt == attempt || (found.Attempt == 0 && attempt <= 1)
 	var out Run
 	switch {
 	case found.Attempt > attempt: // a run is started again only when it is over
 		out = Run{Over: true, At: timeOf(found.Started)}
-	case found.Status == "completed" && (found.Attempt == attempt || found.Attempt == 0 && attempt <= 1):
+	case found.Status == "completed" && sameAttempt:
 		out = Run{Over: true, At: timeOf(found.Completed, found.Updated)}
 	default:
 		return Run{}, nil

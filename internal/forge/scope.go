@@ -17,7 +17,7 @@ const (
 
 // A TokenScope limits a token to a URL prefix. An API gets the token only if the API or the repository is below that prefix.
 type TokenScope struct {
-	// Below is the URL that the token is for.
+	// Below is the URL prefix that the token is valid for.
 	Below string
 	// Server and API are the URLs of the job's forge.
 	Server, API string
@@ -26,7 +26,8 @@ type TokenScope struct {
 // Scope returns a TokenScope. server defaults to github.com, and below to server.
 func Scope(server, api, below string) TokenScope {
 	if server == "" {
-		server, api = publicServer, publicAPI // an API URL without a server is not trusted
+		server = publicServer
+		api = publicAPI // an API URL without a server is not trusted
 	}
 	return TokenScope{Below: cmp.Or(below, server), Server: server, API: cmp.Or(api, publicAPI)}
 }
@@ -41,7 +42,7 @@ func (e *TokenScopeError) Error() string {
 // Open opens a repository on the job's forge.
 func (t TokenScope) Open(api, repository, token string) (*Repository, error) {
 	api = cmp.Or(api, t.API)
-	if token != "" && !(t.Covers(api, repository)) {
+	if token != "" && !t.Covers(api, repository) {
 		return nil, &TokenScopeError{Host(t.Below), Host(api)}
 	}
 	return Open(Options{APIURL: api, Repository: repository, Token: token})
@@ -72,7 +73,11 @@ func (t TokenScope) apiOf(server string) string {
 // OpenServer opens a repository on a remote's host. It returns nil if the API is unknown or outside the token's scope.
 func (t TokenScope) OpenServer(server, repository, token string) (*Repository, error) {
 	api := t.apiOf(server)
-	if api == "" || !transport.Covers([]string{t.Below}, "https://"+server+"/"+repository) && !t.Covers(api, repository) {
+	if api == "" {
+		return nil, nil
+	}
+	inScope := transport.Covers([]string{t.Below}, "https://"+server+"/"+repository) || t.Covers(api, repository)
+	if !inScope {
 		return nil, nil
 	}
 	return Open(Options{APIURL: api, Repository: repository, Token: token})

@@ -4,13 +4,13 @@
 // Forges have no compare-and-swap for comments, and matrix jobs write concurrently. Each job therefore writes only its own
 // environment's comment. The index is derived from those, and every writer checks it again afterwards.
 //
-// Two runs for one environment use timed mutual exclusion (Fischer's algorithm): a write follows its read within a deadline or
-// not at all, and a run that takes a comment over reads it again after all pending writes have arrived.
+// Two runs for one environment use timed mutual exclusion (Fischer's algorithm). A run writes only within a deadline after it
+// has read the comment. A run that takes over the comment of another waits until that deadline has passed for all earlier reads,
+// and then reads the comment again to check that it was not overwritten.
 package comments
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -35,7 +35,7 @@ type Run struct {
 }
 
 func (r Run) after(other Run) bool {
-	return r.ID > other.ID || r.ID == other.ID && r.Attempt > other.Attempt
+	return r.ID > other.ID || (r.ID == other.ID && r.Attempt > other.Attempt)
 }
 
 // A Text is one run's report for one environment.
@@ -43,14 +43,15 @@ type Text struct {
 	// Key identifies the comment within a pull request.
 	Key string
 	By  Run
-	// Line is the text in one line of Markdown, for the index.
+	// Line summarizes the report in one line of Markdown, for the index.
 	Line string
 	// Body renders the report in at most limit bytes.
 	Body func(limit int) string
-	// Record is hidden data without white space, or ""; see Trusted.Record.
+	// Record is the packed review record, or "". It is hidden in the comment and must not contain white space; see
+	// Trusted.Record.
 	Record string
 
-	outcome bool // it goes below the plan
+	outcome bool // the text is a deployment outcome, which goes below the plan
 }
 
 // An OutdatedError means that a newer run has already reported.
@@ -60,14 +61,15 @@ func (e *OutdatedError) Error() string {
 	return fmt.Sprintf("run %d (attempt %d) for commit %.12s has reported already", e.By.ID, e.By.Attempt, e.By.SHA)
 }
 
-// Protocol limits. settle exceeds window plus the latency of a request.
 const (
-	window = 5 * time.Second  // from the start of a read to the end of the write that is based on it
-	settle = 10 * time.Second // until no write based on an older read is pending
-	tries  = 60
+	// window is the longest time from the start of a read to the end of the write that is based on it.
+	window = 5 * time.Second
+	// settle is the time after which no write based on an earlier read is pending. It exceeds window plus a request's latency.
+	settle = 10 * time.Second
 
-	maxErrors = 5
-	maxWait   = time.Minute // for a rate limit
+	tries     = 60          // limits the reads for one text
+	maxErrors = 5           // limits the failed writes for one text
+	maxWait   = time.Minute // limits the wait for a rate limit
 )
 
 // Lag is the time that a new item may take to appear in a forge's lists.
@@ -84,20 +86,19 @@ type Thread struct {
 	Recreate bool
 	Pause    func(ctx context.Context, d time.Duration) error
 
-	login   *string
-	author  string                  // of created comments, for a token that cannot look up its user
-	created map[int64]forge.Comment // by this job; lists may not show them yet
-	wrote   time.Time               // time of the last edit
-	taken   time.Time               // time of the last edit of another run's comment
-	unsure  bool                    // an older run may still write
-	waited  bool                    // for another job to write the index
-	index   forge.Comment           // as this job last wrote it
-	indexed time.Time               // time of that write
+	login   *string                 // the token's user; nil until it is looked up
+	author  string                  // the author of this job's comments, for a token that cannot look up its user
+	created map[int64]forge.Comment // the comments that this job created; lists may not show them yet
 
-	wroteIndex bool // or tried to, so this job must check all its rows
+	editedAt         time.Time // when this job last edited its comment
+	takenOverAt      time.Time // when it last made an edit that an older run could overwrite
+	olderRunMayWrite bool      // that edit still has to be confirmed by a read after the settle time
+
+	index indexState
 }
 
-// Begin marks an earlier run's comment as outdated. line replaces its index entry, and notice goes above its body.
+// Begin marks the comment of an earlier run as outdated, if there is one. line replaces its index entry, and notice goes above
+// its body.
 func (t *Thread) Begin(ctx context.Context, key string, by Run, line, notice string) error {
 	_, err := t.put(ctx, Text{Key: key, By: by, Line: line}, func(existing note, limit int) string {
 		earlier := existing.earlier()
@@ -114,204 +115,7 @@ func (t *Thread) Put(ctx context.Context, text Text) (string, error) {
 	return t.put(ctx, text, nil)
 }
 
-// put reads and corrects the comments until they are up to date. With begin, it only rewrites an existing comment and leaves the
-// final check to the next call.
-func (t *Thread) put(ctx context.Context, text Text, begin func(existing note, limit int) string) (string, error) {
-	limit := Limit - reserve
-	own, failures := note{}, 0
-	for range tries {
-		read := time.Now()
-		page, err := t.read(ctx)
-		if err != nil {
-			return "", err
-		}
-		notes := page.of(text.Key)
-		if text.outcome {
-			notes = t.recordFirst(notes, text.By)
-		}
-		if t.Recreate && begin == nil {
-			notes = t.createdFirst(notes, text.By)
-		}
-		var existing *note
-		if len(notes) > 0 {
-			existing = &notes[0]
-		}
-		if begin != nil && (existing == nil || own.Body == "" && existing.by == text.By) {
-			return "", nil
-		}
-		if text.outcome {
-			own = withOutcome(notes, text, limit)
-		} else if own.Body == "" {
-			if begin != nil {
-				own = noteFor(text, begin(*existing, limit))
-			} else {
-				own = noteFor(text, text.render(t.Number, limit))
-			}
-		}
-		var late []note // this job's comments that a newer run has superseded
-		if existing != nil && existing.by.after(text.By) {
-			if late = t.madeBy(notes, text.By); len(late) == 0 {
-				return "", &OutdatedError{existing.by}
-			}
-		}
-		switch {
-		case late != nil:
-			err = t.remove(ctx, read, late)
-		case existing == nil, t.Recreate && begin == nil && !t.isCreated(existing.ID):
-			err = t.create(ctx, own.Body)
-		case existing.digest != own.digest && time.Since(t.wrote) < Lag: // the list may lag behind
-			t.wrote = time.Time{}
-			err = t.Pause(ctx, Lag)
-		case existing.digest != own.digest:
-			if err = t.update(ctx, read, *existing, own); err == nil {
-				own.URL = existing.URL
-				err = t.awaitNextRead(ctx, page.lists(own), begin == nil)
-			}
-		case len(notes) > 1:
-			err = t.remove(ctx, read, notes[1:])
-		case !t.shows(page): // a stale list cannot confirm the index
-			t.indexed = time.Time{}
-			err = t.Pause(ctx, Lag)
-		case !page.indexed() && (t.wroteIndex || !page.lists(*existing)): // the other rows are the duty of their jobs
-			err = t.updateIndex(ctx, page)
-		case t.unsure && begin == nil:
-			t.unsure = false
-			err = t.Pause(ctx, settle-time.Since(t.taken))
-		default:
-			return existing.URL, nil
-		}
-		if errors.Is(err, forge.ErrInvalid) && limit > Limit/2 { // the forge measures size differently
-			limit, own, err = Limit/2, note{}, nil
-		}
-		if err != nil {
-			if failures++; failures > maxErrors {
-				return "", err
-			}
-		}
-		if err = t.backOff(ctx, err); err != nil {
-			return "", err
-		}
-	}
-	return "", errors.New("another run with the same token keeps changing it")
-}
-
-// backOff waits after a transient error, and returns any other. The next read shows whether the request took effect.
-func (t *Thread) backOff(ctx context.Context, err error) error {
-	var refused *forge.Error
-	switch {
-	case err == nil, ctx.Err() != nil:
-		return err
-	case errors.Is(err, forge.ErrNotFound): // deleted meanwhile
-		return nil
-	case errors.Is(err, context.DeadlineExceeded): // the write missed its window
-		return nil
-	case errors.As(err, &refused) && errors.Is(err, forge.ErrLimited) && refused.Wait > 0 && refused.Wait <= maxWait:
-		return t.Pause(ctx, refused.Wait)
-	case errors.As(err, &refused) && refused.Unknown():
-		return t.Pause(ctx, 2*Lag) // it may have succeeded
-	}
-	return err
-}
-
-// create adds a comment. It overwrites nothing, so it needs no deadline.
-func (t *Thread) create(ctx context.Context, body string) error {
-	made, err := t.Forge.CreateComment(ctx, t.Number, body)
-	if err != nil {
-		return err
-	}
-	if t.created == nil {
-		t.created = map[int64]forge.Comment{}
-	}
-	t.created[made.ID], t.author = made, made.Author
-	return t.Pause(ctx, Lag)
-}
-
-// update edits a comment within the window of its read. It allows at least half a window, so that a slow forge makes progress.
-func (t *Thread) update(ctx context.Context, read time.Time, existing, own note) error {
-	ctx, cancel := context.WithDeadline(ctx, latest(read.Add(window), time.Now().Add(window/2)))
-	defer cancel()
-	t.unsure = existing.by != own.by || read.Sub(t.taken) < settle
-	written, err := t.Forge.UpdateComment(ctx, existing.ID, own.Body)
-	t.wrote = time.Now()
-	if t.unsure {
-		t.taken = t.wrote
-	}
-	if t.isCreated(existing.ID) {
-		switch {
-		case err == nil:
-			t.created[existing.ID] = written
-		case errors.Is(err, forge.ErrNotFound):
-			delete(t.created, existing.ID)
-		}
-	}
-	return err
-}
-
-// awaitNextRead makes a pause after an edit that would otherwise follow the next read. That saves a request, of which a job's
-// token has 1,000 per hour.
-func (t *Thread) awaitNextRead(ctx context.Context, listed, final bool) error {
-	switch {
-	case !listed:
-		t.waited = true
-		return t.jitter(ctx)
-	case t.unsure && final:
-		t.unsure = false
-		return t.Pause(ctx, settle-time.Since(t.taken))
-	}
-	return nil
-}
-
-func latest(a, b time.Time) time.Time {
-	if a.After(b) {
-		return a
-	}
-	return b
-}
-
-func (t *Thread) remove(ctx context.Context, read time.Time, notes []note) error {
-	writing, cancel := context.WithDeadline(ctx, latest(read.Add(window), time.Now().Add(window/2)))
-	defer cancel()
-	gone := false
-	for _, n := range notes {
-		err := t.delete(writing, n.ID)
-		if gone = gone || errors.Is(err, forge.ErrNotFound); err != nil && !errors.Is(err, forge.ErrNotFound) {
-			return err
-		}
-	}
-	if gone {
-		return t.Pause(ctx, Lag) // the list is stale
-	}
-	return nil
-}
-
-func (t *Thread) delete(ctx context.Context, id int64) error {
-	err := t.Forge.DeleteComment(ctx, id)
-	if err == nil || errors.Is(err, forge.ErrNotFound) {
-		delete(t.created, id)
-	}
-	return err
-}
-
-func (t *Thread) isCreated(id int64) bool {
-	_, ours := t.created[id]
-	return ours
-}
-
-// createdFirst moves this job's comment to the front, so that the run's other comments are deleted.
-func (t *Thread) createdFirst(notes []note, by Run) []note {
-	i := slices.IndexFunc(notes, func(n note) bool { return n.by == by && t.isCreated(n.ID) })
-	if i < 1 || notes[0].by != by {
-		return notes
-	}
-	return slices.Concat(notes[i:i+1], notes[:i], notes[i+1:])
-}
-
-// madeBy returns the comments that this job created and no other run has overwritten.
-func (t *Thread) madeBy(notes []note, by Run) []note {
-	return slices.DeleteFunc(slices.Clone(notes), func(n note) bool { return n.by != by || !t.isCreated(n.ID) })
-}
-
-// read lists our comments.
+// read lists our comments, including those that this job has created and the forge does not list yet.
 func (t *Thread) read(ctx context.Context) (page, error) {
 	all, err := t.Forge.Comments(ctx, t.Number)
 	if err != nil {
@@ -325,7 +129,8 @@ func (t *Thread) read(ctx context.Context) (page, error) {
 	return t.own(ctx, all)
 }
 
-// own selects our comments. It checks the author, because anyone can write the marker.
+// own selects the comments that have a marker and were written by our account. It checks the author, because anyone can write a
+// marker.
 func (t *Thread) own(ctx context.Context, all []forge.Comment) (page, error) {
 	p := pageOf(all)
 	if t.login == nil && len(p.notes)+len(p.indexes) > 0 {

@@ -12,25 +12,37 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/forge"
 )
 
-// updateIndex brings the oldest index up to date and deletes duplicates.
+// An indexState tracks one job's writes of the index comment.
+type indexState struct {
+	waited    bool          // the job has given other jobs time to write the index
+	attempted bool          // the job has tried to write the index, so it must check all rows and not only its own
+	written   forge.Comment // the index as the job last wrote it
+	writtenAt time.Time
+}
+
+// updateIndex takes the next step towards a single, current index. It first waits, then creates the index or updates the oldest
+// one, and finally deletes duplicates.
 func (t *Thread) updateIndex(ctx context.Context, p page) error {
-	if !t.waited { // another job may write it meanwhile
-		t.waited = true
+	if !t.index.waited { // another job may write it meanwhile
+		t.index.waited = true
 		return t.jitter(ctx)
 	}
-	t.waited, t.wroteIndex = false, true
+	t.index.waited = false
+	t.index.attempted = true
 	if len(p.indexes) == 0 {
 		return t.create(ctx, p.index())
 	}
 	if !p.indexCurrent() {
 		written, err := t.Forge.UpdateComment(ctx, p.indexes[0].ID, p.index())
-		if err == nil {
-			t.index, t.indexed = written, time.Now()
-			if t.isCreated(written.ID) {
-				t.created[written.ID] = written
-			}
+		if err != nil {
+			return err
 		}
-		return err
+		t.index.written = written
+		t.index.writtenAt = time.Now()
+		if t.isCreated(written.ID) {
+			t.created[written.ID] = written
+		}
+		return nil
 	}
 	for _, duplicate := range p.indexes[1:] {
 		if err := t.delete(ctx, duplicate.ID); err != nil && !errors.Is(err, forge.ErrNotFound) {
@@ -40,18 +52,19 @@ func (t *Thread) updateIndex(ctx context.Context, p page) error {
 	return nil
 }
 
-// shows reports whether a list already reflects this job's last write of the index.
-func (t *Thread) shows(p page) bool {
-	return time.Since(t.indexed) >= Lag || slices.ContainsFunc(p.indexes, func(c forge.Comment) bool {
-		return c.ID == t.index.ID && normal(c.Body) == normal(t.index.Body)
+// visibleIn reports whether a page includes the job's last write of the index, or has had enough time to include it.
+func (s *indexState) visibleIn(p page) bool {
+	return time.Since(s.writtenAt) >= Lag || slices.ContainsFunc(p.indexes, func(c forge.Comment) bool {
+		return c.ID == s.written.ID && normal(c.Body) == normal(s.written.Body)
 	})
 }
 
+// jitter waits for a random time below Lag, so that concurrent jobs do not write at the same moment.
 func (t *Thread) jitter(ctx context.Context) error {
 	return t.Pause(ctx, time.Duration(rand.Int64N(int64(Lag)))) //nolint:gosec // jitter
 }
 
-// indexed reports whether the index needs no change. A single environment needs none.
+// indexed reports whether the index needs no change. A pull request with a single environment needs no index.
 func (p page) indexed() bool {
 	if len(p.indexes) == 0 {
 		return len(p.current()) < 2
@@ -59,7 +72,7 @@ func (p page) indexed() bool {
 	return len(p.indexes) == 1 && p.indexCurrent()
 }
 
-// lists reports whether a note needs no change of the index.
+// lists reports whether the only index already has the note's row, or no index is needed.
 func (p page) lists(n note) bool {
 	if len(p.indexes) == 0 {
 		return len(p.current()) < 2
@@ -67,7 +80,7 @@ func (p page) lists(n note) bool {
 	return len(p.indexes) == 1 && strings.Contains(normal(p.indexes[0].Body), "\n"+n.row()+"\n")
 }
 
-// indexCurrent reports whether the oldest index matches the comments.
+// indexCurrent reports whether the oldest index matches the comments, by comparing the digest in its marker.
 func (p page) indexCurrent() bool {
 	head, _, _ := strings.Cut(p.index(), "\n")
 	return strings.HasPrefix(normal(p.indexes[0].Body), head+"\n")
@@ -89,6 +102,7 @@ func (p page) index() string {
 	return indexMark + digest(b.String()) + markSuffix + b.String()
 }
 
+// row returns the note's line in the index.
 func (n note) row() string {
 	if n.URL == "" {
 		return "- " + n.line

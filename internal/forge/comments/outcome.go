@@ -18,7 +18,8 @@ func (t *Thread) PutOutcome(ctx context.Context, text Text) (string, error) {
 	return t.put(ctx, text, nil)
 }
 
-// recordFirst makes the outcome go into the comment whose plan has a record. A copy would hide who wrote and edited it.
+// recordFirst moves the comment with the newest plan to the front if that plan has a review record, and turns Recreate off. The
+// outcome then goes into that comment, because a copy would hide who wrote and edited the record.
 func (t *Thread) recordFirst(notes []note, by Run) []note {
 	i := slices.IndexFunc(notes, func(n note) bool { return n.plan() != "" })
 	if i < 0 || notes[0].by.after(by) || !strings.Contains(notes[i].plan(), recordMark) {
@@ -30,7 +31,7 @@ func (t *Thread) recordFirst(notes []note, by Run) []note {
 
 // A Status summarizes the comment of one environment. It is zero if there is none.
 type Status struct {
-	// Line and By belong to the newest Text.
+	// Line and By are those of the newest Text.
 	Line       string
 	By         Run
 	HasOutcome bool
@@ -54,7 +55,7 @@ func (t *Thread) Has(ctx context.Context, key string) (bool, error) {
 
 // withOutcome returns a note with the newest plan of notes and the outcome. Only the outcome is shortened to fit.
 func withOutcome(notes []note, outcome Text, limit int) note {
-	const headline = 500
+	const headline = 500 // bytes that the outcome gets even if the plan leaves no room
 	plan := ""
 	for _, n := range notes {
 		plan = cmp.Or(plan, n.plan())
@@ -72,7 +73,7 @@ func (n note) withoutOutcome() note {
 	return n
 }
 
-// plan returns the text between the mark and the outcome, including the record.
+// plan returns the text between the marker and the outcome, including the record.
 func (n note) plan() string {
 	_, text, _ := strings.Cut(n.withoutOutcome().Body, markSuffix)
 	return strings.TrimRight(text, "\n")

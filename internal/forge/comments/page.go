@@ -18,11 +18,11 @@ const Limit = 65_536
 // Markers are HTML comments, so they are invisible.
 const (
 	markPrefix  = "<!-- gitopsctr:"
-	neutralMark = "<!-- gitopsctr;" // of the same length, so that limits hold
+	neutralMark = "<!-- gitopsctr;" // replaces markPrefix in untrusted text; it has the same length, so that size limits hold
 	markSuffix  = " -->\n"
 	noteMark    = markPrefix + "plan "
 	indexMark   = markPrefix + "index "
-	beforeMark  = "\n" + markPrefix + "before" + markSuffix
+	beforeMark  = "\n" + markPrefix + "before" + markSuffix // separates the outdated notice from the earlier plan
 )
 
 // Escape disables markers in untrusted text.
@@ -33,7 +33,7 @@ func normal(body string) string {
 	return strings.TrimRight(strings.ReplaceAll(body, "\r\n", "\n"), "\n") + "\n"
 }
 
-// A note is the comment of one environment.
+// A note is the comment of one environment, with the values from its marker.
 type note struct {
 	forge.Comment
 	key  string
@@ -43,7 +43,7 @@ type note struct {
 	digest string
 }
 
-// noteFor builds a note. The marker's values are escaped, so that none can close it.
+// noteFor builds a note from the marker for t and the rendered text. The marker's values are escaped, so that none can close it.
 func noteFor(t Text, text string) note {
 	n := note{key: t.Key, by: t.By, line: t.Line, digest: digest(t.Line + text)}
 	values := url.Values{
@@ -69,8 +69,11 @@ func (n note) earlier() string {
 func noteOf(c forge.Comment) (note, bool) {
 	rest, ours := strings.CutPrefix(normal(c.Body), noteMark)
 	head, _, closed := strings.Cut(rest, markSuffix)
+	if !ours || !closed {
+		return note{}, false
+	}
 	values, err := url.ParseQuery(head)
-	if !ours || !closed || err != nil || values.Get("key") == "" {
+	if err != nil || values.Get("key") == "" {
 		return note{}, false
 	}
 	run, runErr := strconv.ParseInt(values.Get("run"), 10, 64)
@@ -85,6 +88,7 @@ type page struct {
 	indexes []forge.Comment // oldest first
 }
 
+// pageOf sorts the comments that have a marker into notes and indexes. It does not check their authors.
 func pageOf(all []forge.Comment) page {
 	var p page
 	for _, c := range all {

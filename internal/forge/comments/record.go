@@ -10,12 +10,12 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/forge"
 )
 
-// RecordLimit is the share of a comment that Text.Record may take, in bytes.
+// RecordLimit is the maximum size of Text.Record, in bytes.
 const RecordLimit = 28_000
 
 const recordMark = "\n" + markPrefix + "record "
 
-// ErrNoRecord marks the reasons why a pull request has no valid record.
+// ErrNoRecord is wrapped by every error that explains why a pull request has no valid review record.
 var ErrNoRecord = errors.New("no valid plan record")
 
 // jobAuthors are the accounts that a job's own token writes as. Other bots may repeat text from anyone.
@@ -33,7 +33,8 @@ func (t Text) render(number, limit int) string {
 	return body + line(body)
 }
 
-// checksum ties a record to the visible plan and to its place. It ignores white space, which forges change.
+// checksum ties a record to the visible plan, and to its pull request, key and commit. It ignores white space, which forges
+// change.
 func checksum(number int, key, head, body, record string) string {
 	visible := strings.Join(strings.Fields(string([]rune(body))), " ") // invalid UTF-8 is replaced as in a JSON request
 	return digest(fmt.Sprintf("%d\n%s\n%s\n%s\n%s", number, key, head, record, visible))
@@ -46,8 +47,8 @@ func (t Trusted) includes(login string) bool {
 	return login != "" && (slices.Contains(jobAuthors, login) || slices.Contains(t, login))
 }
 
-// Record returns the record of the newest trusted plan under a key, which must be for the merged commit. It counts only if the
-// editors of the returned comment pass CheckEditors.
+// Record returns the review record of the newest plan comment with the key and a trusted author, and that comment. The plan must
+// be for the commit that was merged. The caller must also check the comment's editors with CheckEditors.
 func (t Trusted) Record(pull forge.Merge, all []forge.Comment, key string) (string, forge.Comment, error) {
 	notes := pageOf(all).keep(func(c forge.Comment) bool { return t.includes(c.Author) }).of(key)
 	notes = slices.DeleteFunc(notes, func(n note) bool { return n.plan() == "" }) // outcomes that another token posted
@@ -68,17 +69,23 @@ func (t Trusted) CheckEditors(editors []string) error {
 	return nil
 }
 
-// record returns the note's record after checking it against the text.
+// record returns the note's review record. It checks that the record matches the visible plan and is for the commit head.
 func (n note) record(number int, head string) (string, error) {
 	body, line, found := strings.Cut(n.withoutOutcome().earlier(), recordMark)
-	switch fields := strings.Fields(strings.TrimSuffix(line, markSuffix)); {
-	case !found:
+	if !found {
 		return "", fmt.Errorf("%w: its plan failed, is missing or ran without reviewed-plan", ErrNoRecord)
-	case len(fields) != 3 || fields[1] != checksum(number, n.key, fields[0], body, fields[2]):
-		return "", fmt.Errorf("%w: its plan comment was edited", ErrNoRecord)
-	case fields[0] != head:
-		return "", fmt.Errorf("%w: its plan is for commit %.12s, but %.12s was merged", ErrNoRecord, fields[0], head)
-	default:
-		return fields[2], nil
 	}
+	edited := fmt.Errorf("%w: its plan comment was edited", ErrNoRecord)
+	fields := strings.Fields(strings.TrimSuffix(line, markSuffix))
+	if len(fields) != 3 {
+		return "", edited
+	}
+	commit, sum, record := fields[0], fields[1], fields[2]
+	if sum != checksum(number, n.key, commit, body, record) {
+		return "", edited
+	}
+	if commit != head {
+		return "", fmt.Errorf("%w: its plan is for commit %.12s, but %.12s was merged", ErrNoRecord, commit, head)
+	}
+	return record, nil
 }

@@ -46,9 +46,9 @@ type Issue struct {
 	Merged       string // the commit that merged it, "" when it is not
 }
 
-// A Failure answers a request instead of the server.
+// A Failure is an error response that the server sends in place of its normal one.
 type Failure struct {
-	// Method and Path select the request: the path's end.
+	// Method and Path select the request. Path matches the end of the request's path.
 	Method, Path string
 	Status       int
 	Header       map[string]string
@@ -138,7 +138,7 @@ func (s *Server) AddIssue(i Issue) {
 	s.issues = append(s.issues, i)
 }
 
-// Comments are the comments of a number, oldest first.
+// Comments returns the comments of an issue or pull request, oldest first.
 func (s *Server) Comments(number int) []Comment {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -183,6 +183,7 @@ func (s *Server) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	s.handle(w, r)
 }
 
+// failure removes and returns the first queued Failure that matches a request, or nil.
 func (s *Server) failure(r *http.Request) *Failure {
 	for i, f := range s.failures {
 		if f.Method == r.Method && strings.HasSuffix(r.URL.Path, f.Path) {
@@ -240,6 +241,7 @@ func (s *Server) handle(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
+// author returns the login that the token writes as, and whether it is a bot.
 func (s *Server) author() (string, bool) {
 	if s.User == "" {
 		return cmp.Or(s.App, "github-actions[bot]"), true
@@ -285,7 +287,8 @@ func (s *Server) oneComment(w http.ResponseWriter, r *http.Request, id int64) {
 		return
 	}
 	editor, _ := s.author()
-	s.comments[i].Body, s.comments[i].Editors = body, append(s.comments[i].Editors, editor)
+	s.comments[i].Body = body
+	s.comments[i].Editors = append(s.comments[i].Editors, editor)
 	reply(w, http.StatusOK, s.commentJSON(s.comments[i]))
 }
 
@@ -293,9 +296,11 @@ func (s *Server) listOrAddIssue(w http.ResponseWriter, r *http.Request, kind str
 	if r.Method == http.MethodPost {
 		var in struct{ Title, Body, Head, Base string }
 		_ = json.NewDecoder(r.Body).Decode(&in) // the client is ours
-		if kind == "pulls" && slices.ContainsFunc(s.issues, func(i Issue) bool {
-			return i.State == "open" && i.HeadFullName == Repository && i.Head == in.Head && i.Base == in.Base
-		}) {
+		duplicate := slices.ContainsFunc(s.issues, func(i Issue) bool {
+			sameBranches := i.HeadFullName == Repository && i.Head == in.Head && i.Base == in.Base
+			return i.State == "open" && sameBranches
+		})
+		if kind == "pulls" && duplicate {
 			reply(w, http.StatusUnprocessableEntity,
 				map[string]any{"message": "Validation Failed",
 					"errors": []any{map[string]any{"message": "A pull request already exists for " + in.Head}}})
@@ -325,11 +330,14 @@ func (s *Server) oneIssue(w http.ResponseWriter, r *http.Request, number int) {
 	}
 	var in struct{ Title, Body, State *string }
 	_ = json.NewDecoder(r.Body).Decode(&in) // the client is ours
-	for _, change := range []struct{ from, to *string }{{in.Title, &s.issues[i].Title}, {in.Body, &s.issues[i].Body},
-		{in.State, &s.issues[i].State}} {
-		if change.from != nil {
-			*change.to = *change.from
-		}
+	if in.Title != nil {
+		s.issues[i].Title = *in.Title
+	}
+	if in.Body != nil {
+		s.issues[i].Body = *in.Body
+	}
+	if in.State != nil {
+		s.issues[i].State = *in.State
 	}
 	reply(w, http.StatusOK, s.issueJSON(s.issues[i], "issues"))
 }
@@ -337,8 +345,10 @@ func (s *Server) oneIssue(w http.ResponseWriter, r *http.Request, number int) {
 // page answers with one page of a list and a Link header as GitHub does.
 func (s *Server) page(w http.ResponseWriter, r *http.Request, all []any) {
 	query := r.URL.Query()
-	size, page := min(max(number(query.Get("per_page")), 1), 100), max(number(query.Get("page")), 1)
-	from, to := min((page-1)*size, len(all)), min(page*size, len(all))
+	size := min(max(number(query.Get("per_page")), 1), 100)
+	page := max(number(query.Get("page")), 1)
+	from := min((page-1)*size, len(all))
+	to := min(page*size, len(all))
 	if to < len(all) {
 		next := url.Values{"page": {strconv.Itoa(page + 1)}, "per_page": {strconv.Itoa(size)}}
 		w.Header().Set("Link", fmt.Sprintf(`<%s%s?%s>; rel="next"`, s.URL, r.URL.Path, next.Encode()))
@@ -362,7 +372,9 @@ func (s *Server) issueJSON(i Issue, kind string) any {
 		out["base"] = map[string]any{"ref": i.Base, "repo": map[string]any{"full_name": Repository}}
 	}
 	if i.Merged != "" {
-		out["merged_at"], out["created_at"], out["merge_commit_sha"] = "2024-01-02T03:04:05Z", s.opened(i.Number), i.Merged
+		out["merged_at"] = "2024-01-02T03:04:05Z"
+		out["created_at"] = s.opened(i.Number)
+		out["merge_commit_sha"] = i.Merged
 	}
 	if kind == "issues" { // as Gitea and Forgejo do: the owner is a name
 		owner, name, _ := strings.Cut(Repository, "/")
@@ -379,6 +391,7 @@ func userJSON(login string, bot bool) any {
 	return map[string]any{"login": login, "type": kind}
 }
 
+// tooLong reports whether a body exceeds CommentLimit, and if so sends GitHub's error response.
 func tooLong(w http.ResponseWriter, body string) bool {
 	if len(utf16.Encode([]rune(body))) <= CommentLimit {
 		return false
@@ -388,6 +401,7 @@ func tooLong(w http.ResponseWriter, body string) bool {
 	return true
 }
 
+// field returns a string field of the request's JSON body.
 func field(r *http.Request, name string) string {
 	var in map[string]any
 	_ = json.NewDecoder(r.Body).Decode(&in) // the client is ours
