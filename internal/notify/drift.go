@@ -17,7 +17,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report/markdown"
 )
 
-// A DriftCheck is the result of a verify.
+// A DriftCheck is the result of a verify run, which compares the live resources with the desired state.
 type DriftCheck struct {
 	Run report.Run
 	// Partial reports that only some Units of the environment were checked.
@@ -28,26 +28,26 @@ type DriftCheck struct {
 	Workspace string
 }
 
-// driftMark identifies the drift issue of an environment.
+// driftMark returns the hidden first line that identifies the drift issue of an environment.
 func driftMark(key string) string {
 	return "<!-- gitopsctr:drift " + url.Values{"key": {key}}.Encode() + " -->\n"
 }
 
 // UpdateDriftIssue maintains one issue per environment, which is open until every Unit that drifted has passed a check.
 func (n Notifier) UpdateDriftIssue(ctx context.Context, check DriftCheck) (err error) {
-	run, partial := check.Run, check.Partial
+	run := check.Run
 	if run.Result == report.RunFailed && len(run.Units) == 0 {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, Timeout)
 	defer cancel()
 	defer func() { err = needsPermission(err, "issues: write") }()
-	f, err := n.Open()
+	repo, err := n.Open()
 	if err != nil {
 		return err
 	}
 	mark := driftMark(n.key())
-	issues, err := findIssues(ctx, f, mark, "")
+	issues, err := findIssues(ctx, repo, mark, "")
 	if err != nil {
 		return err
 	}
@@ -55,33 +55,46 @@ func (n Notifier) UpdateDriftIssue(ctx context.Context, check DriftCheck) (err e
 	facts := markdown.DriftFacts{Now: time.Now(), Applied: check.Repaired}
 	facts.Workflow, facts.WorkflowURL = n.reapplyWorkflow(check.Workspace)
 	var since string
-	if facts.Since, since = driftedSince(run, partial, issues, facts.Now); len(since) > maxSince {
+	facts.Since, since = driftedSince(run, check.Partial, issues, facts.Now)
+	if len(since) > maxSince {
 		since = ""
 	}
-	// Without the mark the drifted Units are unknown, and only a complete check resolves the issue.
-	resolved := len(facts.Since) == 0 &&
-		(len(issues) == 0 || sinceMark.MatchString(issues[0].Body) || run.Result == report.RunClean && !partial)
 	body := mark + since + comments.Escape(markdown.DriftIssue(run, n.page(comments.Limit-len(mark)-len(since)), facts))
 	switch {
-	case resolved:
+	case len(facts.Since) == 0 && mayClose(issues, check):
 		if len(issues) == 0 && len(facts.Applied) > 0 { // a closed issue records the repair
-			issue, err := f.CreateIssue(ctx, title, body)
+			issue, err := repo.CreateIssue(ctx, title, body)
 			if err != nil {
 				return err
 			}
 			issues = append(issues, issue)
 		}
-		for _, issue := range issues {
-			_, closeErr := f.CloseIssue(ctx, issue.Number, body)
-			err = errors.Join(err, closeErr)
-		}
-	case len(report.Named(run, report.Drifted))+len(facts.Applied) == 0: // nothing new; the last plans stay
+		return closeIssues(ctx, repo, issues, body)
+	case len(report.Named(run, report.Drifted))+len(facts.Applied) == 0:
+		return nil // nothing is new, so the issue keeps its last plans
 	case len(issues) == 0:
-		err = n.openIssue(ctx, f, mark, title, body)
-	default:
-		if _, err = f.UpdateIssue(ctx, issues[0].Number, title, body); err == nil {
-			err = closeDuplicates(ctx, f, mark, issues)
-		}
+		return n.openIssue(ctx, repo, mark, title, body)
+	}
+	if _, err := repo.UpdateIssue(ctx, issues[0].Number, title, body); err != nil {
+		return err
+	}
+	return closeDuplicates(ctx, repo, mark, issues)
+}
+
+// mayClose reports whether the open issues may be closed, given that no Unit is known to have drifted. An issue without a
+// sinceMark does not list its drifted Units, so only a clean check of all Units closes it.
+func mayClose(issues []forge.Issue, check DriftCheck) bool {
+	if len(issues) == 0 || sinceMark.MatchString(issues[0].Body) {
+		return true
+	}
+	return check.Run.Result == report.RunClean && !check.Partial
+}
+
+// closeIssues closes all issues with a new body. It continues after an error.
+func closeIssues(ctx context.Context, repo *forge.Repository, issues []forge.Issue, body string) (err error) {
+	for _, issue := range issues {
+		_, closeErr := repo.CloseIssue(ctx, issue.Number, body)
+		err = errors.Join(err, closeErr)
 	}
 	return err
 }
@@ -89,6 +102,7 @@ func (n Notifier) UpdateDriftIssue(ctx context.Context, check DriftCheck) (err e
 // maxSince limits the size of the marker that stores when drift was first detected.
 const maxSince = 16_000
 
+// sinceMark matches the hidden line of an issue that stores when the drift of each Unit was first detected.
 var sinceMark = regexp.MustCompile(`(?m)^<!-- gitopsctr:since (\S*) -->`)
 
 // driftedSince returns when the drift of each Unit was first detected, and the mark that stores it in the issue. A Unit that
@@ -100,11 +114,14 @@ func driftedSince(run report.Run, partial bool, issues []forge.Issue, now time.T
 			before, _ = url.ParseQuery(m[1]) // invalid entries are dropped
 		}
 	}
-	since, next := map[string]time.Time{}, url.Values{}
+	since = map[string]time.Time{}
+	next := url.Values{}
 	unresolved := report.Named(run, report.Drifted)
 	for unit := range before {
 		i := slices.IndexFunc(run.Units, func(u report.UnitResult) bool { return u.Unit == unit })
-		if i < 0 && partial || i >= 0 && run.Units[i].Outcome != report.Verified {
+		skipped := i < 0 && partial
+		notVerified := i >= 0 && run.Units[i].Outcome != report.Verified
+		if skipped || notVerified {
 			unresolved = append(unresolved, unit)
 		}
 	}
@@ -120,36 +137,39 @@ func driftedSince(run report.Run, partial bool, issues []forge.Issue, now time.T
 }
 
 // openIssue creates the issue, then lists issues again to detect a concurrent run or a lost response.
-func (n Notifier) openIssue(ctx context.Context, f *forge.Repository, mark, title, body string) error {
-	created, err := f.CreateIssue(ctx, title, body)
-	if refused := (*forge.Error)(nil); err != nil && (!errors.As(err, &refused) || !refused.Unknown()) {
+func (n Notifier) openIssue(ctx context.Context, repo *forge.Repository, mark, title, body string) error {
+	created, err := repo.CreateIssue(ctx, title, body)
+	failure, fromForge := errors.AsType[*forge.Error](err)
+	mayExist := fromForge && failure.Unknown()
+	if err != nil && !mayExist {
 		return err
 	}
 	if err := n.Pause(ctx, comments.Lag); err != nil {
 		return err
 	}
-	issues, listErr := findIssues(ctx, f, mark, created.Author)
+	issues, listErr := findIssues(ctx, repo, mark, created.Author)
 	if listErr != nil || len(issues) == 0 {
 		return cmp.Or(err, listErr)
 	}
 	n.Log("drift is reported in " + issues[0].URL)
-	return closeDuplicates(ctx, f, mark, issues)
+	return closeDuplicates(ctx, repo, mark, issues)
 }
 
 // closeDuplicates closes all but the oldest issue.
-func closeDuplicates(ctx context.Context, f *forge.Repository, mark string, issues []forge.Issue) error {
+func closeDuplicates(ctx context.Context, repo *forge.Repository, mark string, issues []forge.Issue) error {
 	for _, duplicate := range issues[1:] {
 		text := mark + fmt.Sprintf("The drift is reported in #%d.\n", issues[0].Number)
-		if _, err := f.CloseIssue(ctx, duplicate.Number, text); err != nil {
+		if _, err := repo.CloseIssue(ctx, duplicate.Number, text); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// findIssues returns our open issues with the marker, oldest first. known is our login if the token cannot look it up.
-func findIssues(ctx context.Context, f *forge.Repository, mark, known string) ([]forge.Issue, error) {
-	issues, err := f.OpenIssues(ctx)
+// findIssues returns our open issues that start with mark, oldest first. knownAuthor, if set, also counts as our account; it is
+// for tokens that cannot look up their user.
+func findIssues(ctx context.Context, repo *forge.Repository, mark, knownAuthor string) ([]forge.Issue, error) {
+	issues, err := repo.OpenIssues(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -159,12 +179,13 @@ func findIssues(ctx context.Context, f *forge.Repository, mark, known string) ([
 	if len(issues) == 0 {
 		return nil, nil
 	}
-	login, err := f.Login(ctx)
+	login, err := repo.Login(ctx)
 	if err != nil {
 		return nil, err
 	}
 	issues = slices.DeleteFunc(issues, func(i forge.Issue) bool {
-		return !forge.IsOwnAuthor(i.Author, i.Bot, login) && (known == "" || i.Author != known)
+		byKnownAuthor := knownAuthor != "" && i.Author == knownAuthor
+		return !forge.IsOwnAuthor(i.Author, i.Bot, login) && !byKnownAuthor
 	})
 	slices.SortFunc(issues, func(a, b forge.Issue) int { return cmp.Compare(a.Number, b.Number) })
 	return issues, nil

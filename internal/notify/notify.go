@@ -18,7 +18,8 @@ const Timeout = 3 * time.Minute
 
 // A Notifier reports one workflow run for one environment.
 type Notifier struct {
-	// Open returns the repository on the forge. It makes no request. Reports share cached answers if it returns the same one.
+	// Open returns the repository on the forge, without making a request. If it always returns the same Repository, the reports
+	// share its cached responses.
 	Open func() (*forge.Repository, error)
 	// ServerURL, APIURL and Repository ("owner/name") are used for links.
 	ServerURL, APIURL, Repository string
@@ -35,8 +36,10 @@ type Notifier struct {
 	Log func(message string)
 }
 
+// key identifies the comment and the drift issue of this environment and Project.
 func (n Notifier) key() string { return n.Environment + " " + n.Directory }
 
+// runAt returns this workflow run as the author of a comment about a commit.
 func (n Notifier) runAt(commit string) comments.Run {
 	return comments.Run{SHA: commit, ID: n.RunID, Attempt: n.Attempt}
 }

@@ -15,7 +15,7 @@ import (
 // A Deployment is a finished converge and the changes that it may have delivered.
 type Deployment struct {
 	Run report.Run
-	// Commit and Branch are those of the workflow. Pushed reports that their push started it.
+	// Commit and Branch are those that the workflow runs on. Pushed reports that a push of that commit started the workflow.
 	Commit, Branch string
 	Pushed         bool
 	// Merged is the pull request whose merge started the workflow, or 0.
@@ -23,7 +23,8 @@ type Deployment struct {
 	Recent RecentCommits
 }
 
-// RecentCommits are first-parent histories, newest first. Desired is set only behind a change gate.
+// RecentCommits holds the recent first-parent commits of the source branch and the desired branch, newest first. Desired is set
+// only behind a change gate.
 type RecentCommits struct{ Source, Desired []string }
 
 // PostOutcome adds the outcome of a deployment to the pull requests that it delivered, and returns the first comment's URL.
@@ -31,15 +32,16 @@ type RecentCommits struct{ Source, Desired []string }
 func (n Notifier) PostOutcome(ctx context.Context, deployed Deployment) (string, error) {
 	ctx, cancel := context.WithTimeout(ctx, Timeout)
 	defer cancel()
-	f, err := n.Open()
+	repo, err := n.Open()
 	if err != nil {
 		return "", nil // the token belongs to another forge
 	}
-	d := &delivery{notifier: n, forge: f, seen: map[int]bool{}, text: comments.Text{
+	d := &delivery{notifier: n, forge: repo, seen: map[int]bool{}, text: comments.Text{
 		Key: n.key(), By: n.runAt(deployed.Commit), Line: markdown.OutcomeHeadline(deployed.Run),
 		Body: func(limit int) string { return markdown.OutcomePage(deployed.Run, n.page(limit)) },
 	}}
-	d.resolves = markdown.Settled(d.text.Line) || slices.ContainsFunc(deployed.Run.Units, func(u report.UnitResult) bool { return u.Approval != "" })
+	hasApproval := slices.ContainsFunc(deployed.Run.Units, func(u report.UnitResult) bool { return u.Approval != "" })
+	d.resolves = markdown.Settled(d.text.Line) || hasApproval
 	if err := d.announce(ctx, deployed); !denied(err) {
 		return d.url, err
 	}
@@ -51,9 +53,9 @@ type delivery struct {
 	notifier Notifier
 	forge    *forge.Repository
 	text     comments.Text
-	seen     map[int]bool
-	url      string
-	resolves bool // the outcome replaces earlier failures
+	seen     map[int]bool // the pull requests that were already handled
+	url      string       // of the first comment that was posted
+	resolves bool         // the outcome replaces earlier failures
 }
 
 // announce posts on the pull request whose merge started the run, then on earlier ones.
@@ -61,11 +63,13 @@ func (d *delivery) announce(ctx context.Context, deployed Deployment) error {
 	number := deployed.Merged
 	if deployed.Pushed {
 		pull, err := d.forge.Merges.Find(ctx, deployed.Commit, deployed.Branch)
-		if number = pull.Number; err != nil {
+		if err != nil {
 			return nil //nolint:nilerr // no pull request is known to miss the outcome
 		}
+		number = pull.Number
 	}
-	if d.seen[number] = true; number != 0 {
+	d.seen[number] = true
+	if number != 0 {
 		if err := d.post(ctx, d.thread(number)); err != nil {
 			return err
 		}
@@ -76,8 +80,9 @@ func (d *delivery) announce(ctx context.Context, deployed Deployment) error {
 	return d.catchUp(ctx, deployed.Run.DesiredRef, deployed.Recent.Desired)
 }
 
-// catchUp posts on pull requests whose plan has changes but no outcome, because their run was skipped or cancelled. A success
-// or an approval also replaces earlier failures. Any other outcome of an earlier run ends the search.
+// catchUp posts the outcome on the pull requests of earlier commits, newest first, if their plan has changes but no outcome
+// because their run was skipped or cancelled. A success or an approval also replaces earlier failures. The search ends at the
+// first outcome of another run that is not replaced.
 func (d *delivery) catchUp(ctx context.Context, branch string, commits []string) error {
 	for _, commit := range commits {
 		pull, err := d.forge.Merges.Find(ctx, commit, branch)
@@ -96,12 +101,16 @@ func (d *delivery) catchUp(ctx context.Context, branch string, commits []string)
 		}
 		thread := d.thread(pull.Number)
 		status, err := thread.Status(ctx, all, d.text.Key)
-		switch settled := markdown.Settled(status.Line); {
-		case err != nil:
+		if err != nil {
 			return err
-		case status.HasOutcome && status.By.ID != d.text.By.ID && (settled || !d.resolves):
+		}
+		settled := markdown.Settled(status.Line)
+		reportedByOtherRun := status.HasOutcome && status.By.ID != d.text.By.ID
+		if reportedByOtherRun && (settled || !d.resolves) {
 			return nil
-		case status.HasOutcome, status.Line != "" && !settled:
+		}
+		awaitsOutcome := status.Line != "" && !settled
+		if status.HasOutcome || awaitsOutcome {
 			if err := d.post(ctx, thread); err != nil {
 				return err
 			}
@@ -114,9 +123,11 @@ func (d *delivery) thread(number int) *comments.Thread {
 	return &comments.Thread{Forge: d.forge, Number: number, Pause: d.notifier.Pause}
 }
 
+// post adds the outcome to one pull request, unless a newer run has already reported there.
 func (d *delivery) post(ctx context.Context, thread *comments.Thread) error {
 	url, err := thread.PutOutcome(ctx, d.text)
-	if d.url = cmp.Or(d.url, url); errors.As(err, new(*comments.OutdatedError)) {
+	d.url = cmp.Or(d.url, url)
+	if errors.As(err, new(*comments.OutdatedError)) {
 		return nil
 	}
 	return err

@@ -29,30 +29,33 @@ type PlanComment struct {
 	thread   comments.Thread
 	by       comments.Run
 	page     markdown.CommentOptions
-	record   string // packed; "" for none
-	begin    func() // nil once it was called
-	begun    sync.WaitGroup
+	record   string         // the packed review record, or ""
+	begin    func()         // starts markOutdated in the background; nil once it was called
+	begun    sync.WaitGroup // waits for that goroutine
 }
 
-func (n Notifier) planComment(f *forge.Repository, number int, head string) *PlanComment {
-	return &PlanComment{notifier: n, forge: f, by: n.runAt(head), page: n.page(0),
-		thread: comments.Thread{Forge: f, Number: number, Recreate: n.Recreate, Pause: n.Pause}}
+func (n Notifier) planComment(repo *forge.Repository, number int, head string) *PlanComment {
+	return &PlanComment{notifier: n, forge: repo, by: n.runAt(head), page: n.page(0),
+		thread: comments.Thread{Forge: repo, Number: number, Recreate: n.Recreate, Pause: n.Pause}}
 }
 
 // BeginPlan returns the comment of a plan. The caller must send it the plan's events, and call Finish.
 func (n Notifier) BeginPlan(ctx context.Context, pull PullRequest) (*PlanComment, error) {
-	f, err := n.Open()
+	repo, err := n.Open()
 	if err != nil {
 		return nil, err
 	}
-	c := n.planComment(f, pull.Number, pull.Head)
-	c.page.Head, c.page.Base, c.page.BaseRef = pull.Head, pull.Base, pull.BaseRef
+	c := n.planComment(repo, pull.Number, pull.Head)
+	c.page.Head = pull.Head
+	c.page.Base = pull.Base
+	c.page.BaseRef = pull.BaseRef
 	c.begin = func() { c.begun.Go(func() { c.markOutdated(ctx, Timeout) }) }
 	return c, nil
 }
 
-// Event implements report.Sink. When the first driver starts, it marks an earlier plan as outdated in the background, so that
-// this cannot pass for the current one if the run is killed. A plan without drivers ends too soon to be worth the requests.
+// Event implements report.Sink. When the first driver starts, it marks the comment of an earlier plan as outdated in the
+// background. If this run is killed, reviewers then cannot mistake the old plan for the current one. A plan without drivers ends
+// too soon to be worth the requests.
 func (c *PlanComment) Event(e report.Event) {
 	if _, started := e.(report.UnitStarted); started && c.begin != nil {
 		c.begin()
@@ -67,10 +70,11 @@ func (c *PlanComment) markOutdated(ctx context.Context, timeout time.Duration) {
 	_ = c.thread.Begin(ctx, c.notifier.key(), c.by, line, notice) // Finish reports an error that persists
 }
 
-// Attach adds a review record to the comment, and a warning to the run about Units that do not fit.
+// Attach adds a review record to the comment. If the plans of some Units do not fit in it, Attach adds a warning to the run.
 func (c *PlanComment) Attach(record *changeset.Record, run *report.Run) error {
 	packed, omitted, err := record.Pack(comments.RecordLimit)
-	if c.record = packed; len(omitted) > 0 {
+	c.record = packed
+	if len(omitted) > 0 {
 		run.Problems = append(run.Problems, report.Problem{Severity: report.Warning,
 			Message: "the plans of " + wording.Some(omitted, 10) + " are too large for a comment and will not count as reviewed",
 			Fix:     "split the change, or approve them after the merge"})
@@ -81,13 +85,14 @@ func (c *PlanComment) Attach(record *changeset.Record, run *report.Run) error {
 // ErrMayNotComment means that the token lacks the permission to comment, as is usual for forks.
 var ErrMayNotComment = errors.New("the token may not comment")
 
-// afterCancel limits the requests of a cancelled run, which the runner kills after ten seconds.
+// afterCancel is the timeout for the requests of a cancelled run, which the runner kills after ten seconds.
 const afterCancel = 3 * time.Second
 
 // Finish posts the plan and returns the comment's URL. The URL is empty, without an error, if the run was cancelled, a newer
 // run reports, or the plan needs no comment.
 func (c *PlanComment) Finish(ctx context.Context, run report.Run) (string, error) {
-	if c.begun.Wait(); ctx.Err() != nil {
+	c.begun.Wait()
+	if ctx.Err() != nil {
 		if c.begin != nil {
 			c.markOutdated(context.WithoutCancel(ctx), afterCancel)
 		}
@@ -106,16 +111,16 @@ func (c *PlanComment) Finish(ctx context.Context, run report.Run) (string, error
 	return url, err
 }
 
-// PostUntrustedPlan posts a plan from an untrusted run, and returns the comment's URL. The forge, never the plan, determines
-// the pull request: the open one with this head.
+// PostUntrustedPlan posts a plan from an untrusted run, and returns the comment's URL. It asks the forge for the open pull
+// request with the given head, so that the plan cannot choose where it is posted.
 func (n Notifier) PostUntrustedPlan(ctx context.Context, owner, branch, head string, run report.Run) (string, error) {
 	ctx, cancel := context.WithTimeout(ctx, Timeout)
 	defer cancel()
-	f, err := n.Open()
+	repo, err := n.Open()
 	if err != nil {
 		return "", err
 	}
-	number, err := f.PullRequestAt(ctx, owner, branch, head)
+	number, err := repo.PullRequestAt(ctx, owner, branch, head)
 	if err != nil {
 		return "", err
 	}
@@ -123,7 +128,7 @@ func (n Notifier) PostUntrustedPlan(ctx context.Context, owner, branch, head str
 		n.Log("no open pull request has this commit as its head; a newer run will report")
 		return "", nil
 	}
-	c := n.planComment(f, number, head)
+	c := n.planComment(repo, number, head)
 	c.page.Untrusted = true
 	if wanted, err := c.wanted(ctx, run); !wanted {
 		return "", err
@@ -147,7 +152,7 @@ func (c *PlanComment) wanted(ctx context.Context, run report.Run) (bool, error) 
 	case pull.Merged && c.record != "": // an unreviewed record would replace the reviewed one
 		return false, errors.New("it was merged before this plan finished")
 	case c.notifier.OnlyChanges && pull.HeadSHA != "" && pull.HeadSHA != c.by.SHA:
-		// The newer run may have left no comment for this one to yield to.
+		// With OnlyChanges the newer run may post nothing, so the comments would not show that this plan is outdated.
 		c.notifier.Log("the pull request has a newer commit, whose run reports")
 		return false, nil
 	}
@@ -156,10 +161,14 @@ func (c *PlanComment) wanted(ctx context.Context, run report.Run) (bool, error) 
 
 // unaffected reports whether a plan has nothing to review. Warnings do not count, because most concern the whole Project.
 func unaffected(run report.Run) bool {
-	return run.Result != report.RunFailed && report.CountPlan(run).Unchanged == len(run.Units) && len(run.NextPromotion) == 0 &&
-		!slices.ContainsFunc(run.Problems, func(p report.Problem) bool { return p.Severity == report.Error })
+	hasError := slices.ContainsFunc(run.Problems, func(p report.Problem) bool { return p.Severity == report.Error })
+	if run.Result == report.RunFailed || hasError {
+		return false
+	}
+	return report.CountPlan(run).Unchanged == len(run.Units) && len(run.NextPromotion) == 0
 }
 
+// post writes the comment and returns its URL, or "" if a newer run has already reported.
 func (c *PlanComment) post(ctx context.Context, run report.Run) (string, error) {
 	url, err := c.thread.Put(ctx, comments.Text{Key: c.notifier.key(), By: c.by, Record: c.record, Line: markdown.PlanHeadline(run),
 		Body: func(limit int) string {

@@ -17,21 +17,24 @@ type Preview struct {
 	Endpoints       []report.Endpoint
 }
 
-// PostPreview keeps a comment with a preview's URLs. Without URLs it only updates an existing comment, so that a teardown leaves
-// no dead links. The comment is separate from the plan's, whose outcome means that the merge was deployed.
+// PostPreview creates or updates the comment that lists a preview's URLs. Without URLs it only updates an existing comment, so
+// that a teardown leaves no dead links. The comment is separate from the plan comment, because an outcome there means that the
+// merge was deployed.
 func (n Notifier) PostPreview(ctx context.Context, p Preview) error {
 	ctx, cancel := context.WithTimeout(ctx, Timeout)
 	defer cancel()
-	f, err := n.Open()
+	repo, err := n.Open()
 	if err != nil {
 		return nil //nolint:nilerr // the token belongs to another forge
 	}
-	thread := &comments.Thread{Forge: f, Number: p.PullRequest, Pause: n.Pause}
+	thread := &comments.Thread{Forge: repo, Number: p.PullRequest, Pause: n.Pause}
 	key := n.key() + " preview " + p.Partition
 	if len(p.Endpoints) == 0 {
-		if exists, err := thread.Has(ctx, key); denied(err) {
+		exists, err := thread.Has(ctx, key)
+		if denied(err) {
 			return nil
-		} else if !exists {
+		}
+		if !exists {
 			return err
 		}
 	}

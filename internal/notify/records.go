@@ -18,6 +18,7 @@ func (n Notifier) ReviewedPlans(author string) review.PullRequests {
 	return &planComments{notifier: n, author: author, known: map[int]review.PullRequest{}}
 }
 
+// planComments reads review records from the plan comments of merged pull requests, and caches them by pull request.
 type planComments struct {
 	notifier Notifier
 	author   string
@@ -29,30 +30,37 @@ type planComments struct {
 func (c *planComments) Merged(ctx context.Context, commit, branch string) (review.PullRequest, error) {
 	ctx, cancel := context.WithTimeout(ctx, Timeout)
 	defer cancel()
-	f, err := c.notifier.Open()
+	repo, err := c.notifier.Open()
 	if err != nil {
 		return review.PullRequest{}, err
 	}
-	merge, err := f.Merges.Find(ctx, commit, branch)
-	pull, cached := c.known[merge.Number]
-	if merge.Number != 0 && !cached {
-		if pull, err = c.read(ctx, f, merge); err == nil {
-			c.known[merge.Number] = pull
-		}
+	merge, err := repo.Merges.Find(ctx, commit, branch)
+	if err != nil {
+		return review.PullRequest{}, needsPermission(err, "pull-requests: read")
 	}
-	return pull, needsPermission(err, "pull-requests: read")
+	pull, cached := c.known[merge.Number]
+	if merge.Number == 0 || cached {
+		return pull, nil
+	}
+	pull, err = c.read(ctx, repo, merge)
+	if err != nil {
+		return pull, needsPermission(err, "pull-requests: read")
+	}
+	c.known[merge.Number] = pull
+	return pull, nil
 }
 
-func (c *planComments) read(ctx context.Context, f *forge.Repository, merge forge.Merge) (review.PullRequest, error) {
+// read returns a merged pull request with its review record. If it has no valid record, its Problem gives the reason.
+func (c *planComments) read(ctx context.Context, repo *forge.Repository, merge forge.Merge) (review.PullRequest, error) {
 	pull := review.PullRequest{Number: merge.Number}
 	if c.trusted == nil {
-		account, err := f.Account(ctx)
+		account, err := repo.Account(ctx)
 		if err != nil {
 			return pull, err
 		}
 		c.trusted = comments.Trusted{c.author, account}
 	}
-	all, err := f.Merges.Comments(ctx, merge)
+	all, err := repo.Merges.Comments(ctx, merge)
 	if errors.Is(err, forge.ErrSearchLimit) {
 		pull.Problem = err
 		return pull, nil
@@ -60,20 +68,21 @@ func (c *planComments) read(ctx context.Context, f *forge.Repository, merge forg
 		return pull, err
 	}
 	packed, comment, problem := c.trusted.Record(merge, all, c.notifier.key())
-	if pull.Problem = problem; problem == nil {
+	pull.Problem = problem
+	if problem == nil {
 		pull.Record, pull.Problem = changeset.Unpack(packed)
-		pull.Verify = c.verifier(f, comment)
+		pull.Verify = c.verifier(repo, comment)
 	}
 	return pull, nil
 }
 
 // verifier returns a function that checks a comment's edit history. It caches the history.
-func (c *planComments) verifier(f *forge.Repository, comment forge.Comment) func(context.Context) error {
+func (c *planComments) verifier(repo *forge.Repository, comment forge.Comment) func(context.Context) error {
 	var editors []string
 	var known bool
 	return func(ctx context.Context) (err error) {
 		if !known {
-			if editors, err = f.CommentEditors(ctx, comment); err != nil {
+			if editors, err = repo.CommentEditors(ctx, comment); err != nil {
 				return err
 			}
 			known = true
