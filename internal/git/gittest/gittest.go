@@ -40,7 +40,7 @@ func (a Author) Run(t testing.TB, dir string, args ...string) string {
 	return strings.TrimSuffix(a.Raw(t, dir, args...), "\n")
 }
 
-// Raw is Run without trimming the output.
+// Raw is like Run, but does not trim the output.
 func (a Author) Raw(t testing.TB, dir string, args ...string) string {
 	t.Helper()
 	return string(output(t, a.Command(dir, args...)))
@@ -52,13 +52,13 @@ func Run(t testing.TB, dir string, args ...string) string {
 	return Anybody.Run(t, dir, args...)
 }
 
-// Raw is Run without trimming the output.
+// Raw is like Run, but does not trim the output.
 func Raw(t testing.TB, dir string, args ...string) string {
 	t.Helper()
 	return Anybody.Raw(t, dir, args...)
 }
 
-// Input is Run with standard input.
+// Input is like Run, and sends text to Git's standard input.
 func Input(t testing.TB, dir, text string, args ...string) string {
 	t.Helper()
 	c := Anybody.Command(dir, args...)
@@ -110,7 +110,8 @@ func Write(t testing.TB, path, text string) {
 	}
 }
 
-// Program writes an executable script. It blocks forks meanwhile, because an inherited descriptor causes "text file busy".
+// Program writes an executable script. It blocks forks meanwhile: a child that inherits the open file would make running the
+// script fail with "text file busy".
 func Program(t testing.TB, path, script string) {
 	t.Helper()
 	syscall.ForkLock.RLock()

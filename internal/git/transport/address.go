@@ -12,7 +12,7 @@ import (
 
 // An address is a parsed remote URL or path.
 type address struct {
-	// shown is for messages: no user name or password of a URL, no query, no fragment.
+	// shown is the address for messages. It has no query or fragment, and no user name or password of a URL.
 	shown   string
 	secrets []secret
 }
@@ -36,9 +36,7 @@ func parseAddress(raw string) (address, error) {
 	if helper, _, ok := strings.Cut(raw, "::"); ok && !strings.ContainsAny(helper, "/:@") {
 		return address{}, fmt.Errorf("the remote's URL begins with %s::, but remote helpers are not supported; use https, ssh or a path", helper)
 	}
-	colon, at := strings.Index(raw, ":"), strings.LastIndex(raw, "@")
-	slash := strings.Index(raw, "/")
-	if colon >= 0 && colon < at && (slash < 0 || colon < slash) && strings.ContainsAny(raw[at:], ":/") {
+	if hasSCPPassword(raw) {
 		return address{}, errors.New("the remote's URL has the form user:password@host, but SSH takes no password from there; " +
 			"write user@host:path and use a key, or an https:// URL with a token from the environment")
 	}
@@ -50,6 +48,19 @@ func parseAddress(raw string) (address, error) {
 	return a, nil
 }
 
+// hasSCPPassword reports whether an address without a scheme has the form user:password@host:path or user:password@host/path.
+func hasSCPPassword(raw string) bool {
+	colon := strings.Index(raw, ":")
+	at := strings.LastIndex(raw, "@")
+	if colon < 0 || at < colon {
+		return false
+	}
+	isLocalPath := strings.Contains(raw[:colon], "/")
+	return !isLocalPath && strings.ContainsAny(raw[at:], ":/")
+}
+
+// parseURL parses an address with a scheme, and collects the secrets in its user information, query and fragment. authority is
+// the offset after "://".
 func parseURL(raw string, authority int) (address, error) {
 	u, err := url.Parse(raw)
 	if err != nil || !isPort(u.Port()) {
@@ -59,16 +70,13 @@ func parseURL(raw string, authority int) (address, error) {
 	var a address
 	if rest := raw[authority:]; u.User != nil {
 		// Messages may contain the encoded or the decoded form.
-		host := rest
-		if end := strings.IndexAny(host, "/?#"); end >= 0 {
-			host = host[:end]
-		}
+		host := authorityOf(rest)
 		written := host[:max(strings.LastIndex(host, "@"), 0)]
-		user, password, has := strings.Cut(written, ":")
-		plain, _ := u.User.Password()
+		user, password, hasPassword := strings.Cut(written, ":")
+		decoded, _ := u.User.Password()
 		switch {
-		case has:
-			a.secrets = append(a.secrets, secret{u.User.Username(), plain}, secret{user, password})
+		case hasPassword:
+			a.secrets = append(a.secrets, secret{u.User.Username(), decoded}, secret{user, password})
 		case u.Scheme == "http" || u.Scheme == "https": // a token may be the whole user name
 			a.secrets = append(a.secrets, secret{"", u.User.Username()}, secret{"", user})
 		}
@@ -83,9 +91,21 @@ func parseURL(raw string, authority int) (address, error) {
 	if len(u.Fragment) >= minQuerySecret {
 		a.secrets = append(a.secrets, secret{"", u.Fragment}, secret{"", u.EscapedFragment()})
 	}
-	u.User, u.RawQuery, u.ForceQuery, u.Fragment, u.RawFragment = nil, "", false, "", ""
+	u.User = nil
+	u.RawQuery = ""
+	u.ForceQuery = false
+	u.Fragment = ""
+	u.RawFragment = ""
 	a.shown = u.String()
 	return a, nil
+}
+
+// authorityOf returns the user information, host and port at the start of the text that follows "://".
+func authorityOf(rest string) string {
+	if end := strings.IndexAny(rest, "/?#"); end >= 0 {
+		return rest[:end]
+	}
+	return rest
 }
 
 // isPort reports whether port is empty or a valid number. An unescaped slash in a password usually yields an invalid port.
@@ -105,13 +125,13 @@ func RedactURLs(text string) string {
 	text = urlInText.ReplaceAllStringFunc(text, func(found string) string {
 		scheme := schemeOf.FindString(found)
 		rest := found[len(scheme):]
-		host := rest
-		if end := strings.IndexAny(host, "/?#"); end >= 0 {
-			host = host[:end]
-		}
+		host := authorityOf(rest)
 		at := strings.LastIndex(host, "@")
-		if _, port, ok := strings.Cut(host, ":"); at < 0 && ok && strings.Trim(port, "0123456789") != "" && !strings.HasPrefix(host, "[") {
-			at = strings.LastIndex(rest, "@") // no port: the password has a slash in it
+		_, port, _ := strings.Cut(host, ":")
+		invalidPort := strings.Trim(port, "0123456789") != ""
+		isIPv6 := strings.HasPrefix(host, "[")
+		if at < 0 && invalidPort && !isIPv6 {
+			at = strings.LastIndex(rest, "@") // the "port" is the start of a password with a slash in it
 		}
 		rest = rest[at+1:]
 		if end := strings.IndexAny(rest, "?#"); end >= 0 {

@@ -4,7 +4,6 @@ import (
 	"context"
 	"net/http"
 	"net/url"
-	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -48,7 +47,10 @@ func (Credentials) GoString() string { return "transport.Credentials{}" }
 // Covers reports whether a token for the URL prefixes may be sent to target; see [Credentials].TokenURLs.
 func Covers(prefixes []string, target string) bool {
 	u, err := url.Parse(target)
-	return err == nil && u.Scheme != "" && u.Host != "" && covers(prefixes, u)
+	if err != nil {
+		return false
+	}
+	return u.Scheme != "" && u.Host != "" && covers(prefixes, u)
 }
 
 func covers(prefixes []string, target *url.URL) bool {
@@ -67,6 +69,7 @@ func covers(prefixes []string, target *url.URL) bool {
 	return false
 }
 
+// port returns the port of an HTTP or HTTPS URL, or the default of its scheme.
 func port(u *url.URL) string {
 	switch {
 	case u.Port() != "":
@@ -88,9 +91,9 @@ type authenticator struct {
 	timeout     time.Duration
 
 	mu           sync.Mutex
-	decided      bool
-	chosen       transport.AuthMethod
-	extraHeaders []headerAuth // from http.extraHeader
+	decided      bool                 // method has made its choice
+	chosen       transport.AuthMethod // nil for the credentials in the URL, if any
+	extraHeaders []headerAuth         // from http.extraHeader
 }
 
 func newAuthenticator(
@@ -135,7 +138,7 @@ func (a *authenticator) method(ctx context.Context) (transport.AuthMethod, error
 			return nil, err
 		}
 		a.chosen = auth
-	case a.url == nil:
+	case a.url == nil: // a local path needs no credentials
 	case a.credentials.Token != "" && covers(a.credentials.TokenURLs, a.url):
 		a.chosen = &githttp.BasicAuth{Username: a.credentials.TokenUser, Password: a.credentials.Token}
 	case a.endpoint.Password == "" && authorization != nil:
@@ -145,7 +148,8 @@ func (a *authenticator) method(ctx context.Context) (transport.AuthMethod, error
 	return a.chosen, nil
 }
 
-// ask queries the credential helpers after the server demanded authentication.
+// ask queries Git's credential helpers after the server demanded authentication. It returns false if other credentials were
+// already chosen, or if the helpers are disabled or have none.
 func (a *authenticator) ask(ctx context.Context) (transport.AuthMethod, bool) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -161,7 +165,8 @@ func (a *authenticator) ask(ctx context.Context) (transport.AuthMethod, bool) {
 	return basic, true
 }
 
-// sshCommands lists Git's SSH settings that are set but ignored, unless both a key and known hosts are configured.
+// sshCommands lists Git's SSH settings that are set but ignored, for error messages. It returns nil if both a key and known
+// hosts are configured, because the settings are then not needed.
 func (a *authenticator) sshCommands(ctx context.Context) []string {
 	if a.credentials.SSHKeyFile != "" && len(a.credentials.KnownHostsFiles) > 0 {
 		return nil
@@ -175,6 +180,7 @@ func (a *authenticator) sshCommands(ctx context.Context) []string {
 	return names
 }
 
+// fallback reports whether Git's configuration may be used for credentials.
 func (a *authenticator) fallback() bool { return a.credentials.GitFallback && a.git != nil }
 
 // A headerAuth is one HTTP header that authenticates, to the server or to a gateway before it.
@@ -188,7 +194,8 @@ func (h *headerAuth) SetAuth(req *http.Request) { req.Header.Set(h.name, h.value
 // such headers, but redacting short words would garble messages.
 const minSecret = 8
 
-// secret is the user name and the secret in the value: those of basic authentication, or the value without its scheme.
+// secret returns the part of the header to redact. That is the user name and password of basic authentication, any other
+// Authorization value without its scheme, or the whole value of another header.
 func (h *headerAuth) secret() (user, secret string) {
 	if h.name != "Authorization" {
 		if len(h.value) < minSecret {
@@ -217,17 +224,11 @@ func (t headerTransport) RoundTrip(req *http.Request) (*http.Response, error) {
 		return t.next.RoundTrip(req)
 	}
 	req = req.Clone(req.Context())
-	for _, h := range t.headers { // they replace ours
+	for _, h := range t.headers { // configured headers replace those that the client has set
 		req.Header.Del(h.name)
 	}
 	for _, h := range t.headers {
 		req.Header.Add(h.name, h.value)
 	}
 	return t.next.RoundTrip(req)
-}
-
-// isRelativePath reports whether Git resolves a remote URL relative to the clone.
-func isRelativePath(remote string) bool {
-	return strings.HasPrefix(remote, "./") || strings.HasPrefix(remote, "../") ||
-		!strings.Contains(remote, ":") && !filepath.IsAbs(remote)
 }

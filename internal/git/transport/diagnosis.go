@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"net/http"
 	"regexp"
+	"slices"
 	"strings"
 
 	"golang.org/x/crypto/ssh/knownhosts"
@@ -20,7 +21,7 @@ type diagnosis struct {
 	detail, fix string
 }
 
-var dubious = regexp.MustCompile(`detected dubious ownership in repository at '([^'\n]+)'`)
+var dubiousOwnership = regexp.MustCompile(`detected dubious ownership in repository at '([^'\n]+)'`)
 
 // diagnose recognizes failures whose remedy depends on more than their kind.
 func (r *Remote) diagnose(err error, detail string) (c diagnosis, known bool) {
@@ -56,8 +57,8 @@ func (r *Remote) diagnose(err error, detail string) (c diagnosis, known bool) {
 			"write them into its address, in HTTPS_PROXY or Git's setting http.proxy: http://user:password@host:port"}, true
 	case status == http.StatusRequestEntityTooLarge:
 		return diagnosis{Quota, "", "the request is too large for the server or its proxy; raise its limit (nginx: client_max_body_size)"}, true
-	case dubious.MatchString(detail):
-		trust := "git config --global --add safe.directory " + dubious.FindStringSubmatch(detail)[1]
+	case dubiousOwnership.MatchString(detail):
+		trust := "git config --global --add safe.directory " + dubiousOwnership.FindStringSubmatch(detail)[1]
 		if r.protocol != "file" {
 			return diagnosis{Denied, "", "on the server, that repository is not owned by the login user; change its owner, or run as the login user: " + trust}, true
 		}
@@ -78,16 +79,17 @@ func (r *Remote) proxy() string {
 	return r.web.proxyFor(r.url)
 }
 
-// unusedSettings appends the ignored Git settings that may explain the failure to a remedy.
+// unusedSettings returns the remedy fix, followed by the ignored Git settings that may explain a failure of this kind.
 func (r *Remote) unusedSettings(ctx context.Context, fix string, kind Kind) string {
 	if r.protocol == "ssh" && kind == Auth {
 		if names := r.auth.sshCommands(ctx); len(names) > 0 {
-			fix += "; ignored Git settings: " + strings.Join(names,
-				", ") + " (name the key that it uses in GITOPSCTR_SSH_KEY, and its known_hosts file in GITOPSCTR_SSH_KNOWN_HOSTS)"
+			fix += "; ignored Git settings: " + strings.Join(names, ", ") +
+				" (name the key that it uses in GITOPSCTR_SSH_KEY, and its known_hosts file in GITOPSCTR_SSH_KNOWN_HOSTS)"
 		}
 		return fix
 	}
-	if r.web == nil || len(r.web.unused) == 0 || kind != Certificate && kind != Auth && kind != Unavailable && kind != NotGit {
+	mayDependOnSettings := slices.Contains([]Kind{Certificate, Auth, Unavailable, NotGit}, kind)
+	if r.web == nil || len(r.web.unused) == 0 || !mayDependOnSettings {
 		return fix
 	}
 	return fix + "; ignored Git settings: " + strings.Join(r.web.unused, ", ")

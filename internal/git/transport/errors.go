@@ -6,14 +6,9 @@ import (
 	"errors"
 	"fmt"
 	"net"
-	"net/http"
 	"os"
 	"strings"
 	"time"
-
-	"github.com/go-git/go-git/v5/plumbing"
-	"github.com/go-git/go-git/v5/plumbing/transport"
-	githttp "github.com/go-git/go-git/v5/plumbing/transport/http"
 )
 
 // A Kind classifies the failure of a remote operation.
@@ -39,7 +34,11 @@ const (
 
 // Transient reports whether a retry can succeed without the user's intervention.
 func (k Kind) Transient() bool {
-	return k == Moved || k == Timeout || k == Unavailable || k == Limited || k == NotGit
+	switch k {
+	case Moved, Timeout, Unavailable, Limited, NotGit:
+		return true
+	}
+	return false
 }
 
 // A PushError reports a failed push. The remote is unchanged, unless Detail reports that the outcome could not be checked.
@@ -62,11 +61,14 @@ func (e *PushError) Error() string {
 	return sentence(fmt.Sprintf("publish %s", e.Ref), e.Detail, e.Fix)
 }
 
-// Unwrap gives the context's error when the push was cancelled or timed out.
+// Unwrap returns the context's error when the push was cancelled or timed out.
 func (e *PushError) Unwrap() error { return e.cause }
 
 // MarkMoved reclassifies the failure as a lost race.
-func (e *PushError) MarkMoved() { e.Kind, e.Fix = Moved, pushRemedies[Moved] }
+func (e *PushError) MarkMoved() {
+	e.Kind = Moved
+	e.Fix = pushRemedies[Moved]
+}
 
 // A FetchError reports a failure to read the remote.
 type FetchError struct {
@@ -84,7 +86,7 @@ func (e *FetchError) Error() string {
 	return sentence(fmt.Sprintf("remote %s", e.Remote), e.Detail, e.Fix)
 }
 
-// Unwrap gives the context's error when the operation was cancelled or timed out.
+// Unwrap returns the context's error when the operation was cancelled or timed out.
 func (e *FetchError) Unwrap() error { return e.cause }
 
 func sentence(subject, detail, fix string) string {
@@ -110,7 +112,9 @@ func (r *Remote) fetchError(ctx context.Context, err error) error {
 	}
 	fix := remedy(readRemedies[kind], kind, detail, err)
 	if c, known := r.diagnose(err, detail); known {
-		kind, detail, fix = c.kind, cmp.Or(c.detail, detail), c.fix
+		kind = c.kind
+		detail = cmp.Or(c.detail, detail)
+		fix = c.fix
 	}
 	return &FetchError{Kind: kind, Remote: r.shown, Detail: detail, Fix: r.unusedSettings(ctx, fix, kind),
 		cause: contextCause(ctx, err), after: requestedWait(err)}
@@ -136,13 +140,16 @@ func (r *Remote) pushError(ctx context.Context, ref string, err error, output st
 	}
 	if remedy, stale := r.lockedBy(detail, time.Now()); remedy != "" {
 		fix = remedy
-		if kind = Moved; stale {
+		kind = Moved
+		if stale {
 			kind = Locked
 		}
 		return &PushError{Kind: kind, Ref: ref, Detail: detail, Fix: fix, cause: contextCause(ctx, err), LockFile: true}
 	}
 	if c, known := r.diagnose(err, detail); known {
-		kind, detail, fix = c.kind, cmp.Or(c.detail, detail), c.fix
+		kind = c.kind
+		detail = cmp.Or(c.detail, detail)
+		fix = c.fix
 	}
 	return &PushError{Kind: kind, Ref: ref, Detail: detail, Fix: r.unusedSettings(ctx, fix, kind),
 		cause: contextCause(ctx, err), after: requestedWait(err)}
@@ -194,6 +201,7 @@ func unknownHostKey(detail string) bool {
 	return strings.Contains(detail, "known_hosts") || strings.Contains(detail, "knownhosts: key is unknown")
 }
 
+// contextCause returns the context error behind a failure, or nil if the operation was neither cancelled nor timed out.
 func contextCause(ctx context.Context, err error) error {
 	switch {
 	case ctx.Err() != nil:
@@ -207,69 +215,11 @@ func contextCause(ctx context.Context, err error) error {
 // maxDetail limits quoted server messages, in bytes.
 const maxDetail = 1500
 
+// shorten trims a message and truncates it to maxDetail bytes.
 func shorten(text string) string {
 	text = strings.TrimSpace(text)
 	if len(text) > maxDetail {
 		return strings.ToValidUTF8(text[:maxDetail], "") + "…"
 	}
 	return text
-}
-
-// classify determines the kind of a failure from the error's type or, failing that, from the server's message.
-func classify(err error, detail string) Kind {
-	var netError net.Error
-	var status *githttp.Err
-	var unexpected *plumbing.UnexpectedError
-	if errors.As(err, &unexpected) { // does not unwrap by itself
-		err = errors.Join(err, unexpected.Err)
-	}
-	text := strings.ToLower(detail)
-	var refused *responseError
-	if errors.As(err, &refused) {
-		switch {
-		case refused.response.status == http.StatusTooManyRequests,
-			refused.response.status == http.StatusForbidden && (refused.response.after > 0 || strings.Contains(text, "rate limit")):
-			return Limited
-		case refused.response.notGit:
-			return NotGit
-		}
-	}
-	switch {
-	case errors.Is(err, context.DeadlineExceeded), errors.As(err, &netError) && netError.Timeout():
-		return Timeout
-	case errors.As(err, &status):
-		return kindOfStatus(status.StatusCode())
-	case errors.Is(err, transport.ErrAuthenticationRequired):
-		return Auth
-	case strings.Contains(text, "handshake failed") && (strings.Contains(text, "eof") || strings.Contains(text, "connection reset")):
-		return Unavailable // a dropped connection, not a rejected key
-	}
-	for _, p := range phrases {
-		for _, phrase := range p.any {
-			if strings.Contains(text, phrase) {
-				return p.kind
-			}
-		}
-	}
-	switch {
-	case errors.Is(err, transport.ErrAuthorizationFailed):
-		return Denied
-	case errors.Is(err, transport.ErrRepositoryNotFound):
-		return NotFound
-	case errors.As(err, &netError):
-		return Unavailable
-	}
-	return Other
-}
-
-func kindOfStatus(code int) Kind {
-	switch {
-	case code == http.StatusRequestEntityTooLarge:
-		return Quota
-	case code == http.StatusTooManyRequests:
-		return Limited
-	case code == http.StatusRequestTimeout, code >= http.StatusInternalServerError: // 408 is the server's timeout, not ours
-		return Unavailable
-	}
-	return Other
 }

@@ -68,8 +68,8 @@ type Request struct {
 	CommitsOnly bool
 }
 
-// Fetch passes the advertisement to plan, and the requested pack to receive. Both are called again on a retry. Errors wrap
-// a *[FetchError].
+// Fetch reads the server's advertisement and calls plan to choose the objects to download. It then calls receive with their
+// pack. Both functions are called again on a retry. Errors wrap a *[FetchError].
 func (r *Remote) Fetch(ctx context.Context, plan func(Advertisement) Request, receive func(io.Reader) error) error {
 	return r.retryRead(ctx, func() error { return r.fetchOnce(ctx, plan, receive) })
 }
@@ -104,24 +104,25 @@ func (r *Remote) fetchOnce(ctx context.Context, plan func(Advertisement) Request
 // closeLate closes a session that opened after its context ended.
 func closeLate[S io.Closer](session S) { _ = session.Close() }
 
+// download requests a pack with the capabilities that the server supports, and passes it to receive.
 func download(
 	ctx context.Context, session transport.UploadPackSession, server *capability.List, r Request,
 	receive func(io.Reader) error,
 ) (err error) {
 	req := packp.NewUploadPackRequestFromCapabilities(server)
 	req.Wants = r.Wants
-	set := func(c capability.Capability) bool {
+	enable := func(c capability.Capability) bool {
 		return server.Supports(c) && req.Capabilities.Set(c) == nil
 	}
-	set(capability.NoProgress)
-	if r.Depth > 0 && set(capability.Shallow) {
+	enable(capability.NoProgress)
+	if r.Depth > 0 && enable(capability.Shallow) {
 		req.Depth = packp.DepthCommits(r.Depth)
 	}
-	if len(r.Haves) > 0 && set(capability.Shallow) {
+	if len(r.Haves) > 0 && enable(capability.Shallow) {
 		req.Haves = r.Haves
 		req.Shallows = r.Haves
 	}
-	if r.CommitsOnly && set(capability.Filter) {
+	if r.CommitsOnly && enable(capability.Filter) {
 		req.Filter = packp.FilterTreeDepth(0)
 	}
 	response, err := session.UploadPack(ctx, req)
@@ -130,9 +131,10 @@ func download(
 	}
 	defer func() {
 		// Drain the response, or a server that is still sending blocks forever.
-		_, drain := io.Copy(io.Discard, response)
-		if closed := response.Close(); err == nil && drain == nil {
-			err = closed
+		_, drainErr := io.Copy(io.Discard, response)
+		closeErr := response.Close()
+		if err == nil && drainErr == nil {
+			err = closeErr
 		}
 	}()
 	pack := monitorOf(ctx).reader(response)
@@ -145,7 +147,8 @@ func download(
 	return receive(pack)
 }
 
-// WantsForPeeled is WantsFor for one commit, but prefers an annotated tag that peels to it over fetching every tip.
+// WantsForPeeled is like WantsFor for one commit. If the server does not serve the commit by its ID, it prefers an annotated tag
+// of the commit to every tip. peeled maps ref names to the commits that they lead to.
 func (a Advertisement) WantsForPeeled(id plumbing.Hash, peeled map[string]plumbing.Hash) []plumbing.Hash {
 	if a.Serves(id) {
 		return []plumbing.Hash{id}

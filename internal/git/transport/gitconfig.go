@@ -21,10 +21,11 @@ func (git GitCommand) extraHeaders(ctx context.Context, target *url.URL) []heade
 	if err != nil { // none, or no Git
 		return nil
 	}
-	// --get-urlmatch returns only one value per key, so give each value a key of its own.
+	// Git has to decide which URL patterns match, but --get-urlmatch returns only one value per key. So it is asked about a
+	// generated configuration in which the pattern of entry N has a key hN of its own.
 	entries := strings.Split(strings.TrimSuffix(string(out), "\x00"), "\x00")
 	patterns := make([]string, len(entries))
-	var question strings.Builder
+	var probeConfig strings.Builder
 	for i, entry := range entries {
 		key, _, _ := strings.Cut(entry, "\n")
 		patterns[i] = strings.TrimSuffix(strings.TrimSuffix(strings.TrimPrefix(key, "http."), "extraheader"), ".")
@@ -32,20 +33,21 @@ func (git GitCommand) extraHeaders(ctx context.Context, target *url.URL) []heade
 		if patterns[i] != "" {
 			section += ` "` + strings.NewReplacer(`\`, `\\`, `"`, `\"`).Replace(patterns[i]) + `"`
 		}
-		fmt.Fprintf(&question, "[%s]\nh%d = x\n", section, i)
+		fmt.Fprintf(&probeConfig, "[%s]\nh%d = x\n", section, i)
 	}
-	if out, err = git(ctx, []byte(question.String()), "config", "-z", "--file", "-", "--get-urlmatch", "http",
+	if out, err = git(ctx, []byte(probeConfig.String()), "config", "-z", "--file", "-", "--get-urlmatch", "http",
 		withoutUser(target)); err != nil {
 		return nil
 	}
 	var headers []headerAuth
 	var best [2]int
 	for i, entry := range entries {
-		exact := exactness(patterns[i])
-		if !strings.Contains("\x00"+string(out), fmt.Sprintf("\x00http.h%d\n", i)) || slices.Compare(exact[:], best[:]) < 0 {
+		rank := exactness(patterns[i])
+		matchesURL := strings.Contains("\x00"+string(out), fmt.Sprintf("\x00http.h%d\n", i))
+		if !matchesURL || slices.Compare(rank[:], best[:]) < 0 {
 			continue
 		}
-		best = exact
+		best = rank
 		_, header, _ := strings.Cut(entry, "\n")
 		if header == "" {
 			headers = nil

@@ -39,7 +39,7 @@ type httpTransport struct {
 	settings HTTPSettings
 	once     sync.Once
 	err      error
-	// unused are settings of Git that could matter and are not honoured.
+	// unused names the Git settings that are set but not supported. Errors mention them.
 	unused []string
 }
 
@@ -90,41 +90,60 @@ func (x *httpTransport) configuration(ctx context.Context, git GitCommand, targe
 	return found
 }
 
-func (x *httpTransport) apply(git map[string]string) error {
-	s := x.settings
+// apply sets up the proxy and TLS. gitConfig holds Git's http.* settings, over which x.settings take precedence.
+func (x *httpTransport) apply(gitConfig map[string]string) error {
+	x.noteUnused(gitConfig)
+	if err := x.applyProxy(gitConfig); err != nil {
+		return err
+	}
+	return x.applyTLS(gitConfig)
+}
+
+func (x *httpTransport) noteUnused(gitConfig map[string]string) {
 	for _, name := range unsupportedSettings {
-		if git[name] != "" {
+		if gitConfig[name] != "" {
 			x.unused = append(x.unused, "http."+name)
 		}
 	}
-	if slices.Contains([]string{"false", "no", "off", "0"}, strings.ToLower(git["sslverify"])) {
+	if slices.Contains([]string{"false", "no", "off", "0"}, strings.ToLower(gitConfig["sslverify"])) {
 		x.unused = append(x.unused, "http.sslVerify=false")
 	}
-	if s.Unverified {
+	if x.settings.Unverified {
 		x.unused = append(x.unused, "GIT_SSL_NO_VERIFY")
 	}
-	proxy, proxied := git["proxy"]
-	if s.Proxy != "" {
-		proxy, proxied = s.Proxy, true
+}
+
+// applyProxy replaces the proxy of the environment with the one that Git configures, if any. An empty http.proxy disables it.
+func (x *httpTransport) applyProxy(gitConfig map[string]string) error {
+	proxy, configured := gitConfig["proxy"]
+	if x.settings.Proxy != "" {
+		proxy = x.settings.Proxy
+	} else if !configured {
+		return nil
 	}
-	if proxied {
-		if proxy != "" && !strings.Contains(proxy, "://") {
-			proxy = "http://" + proxy
-		}
-		if u, err := url.Parse(proxy); err != nil || proxy != "" && u.Host == "" {
-			return errors.New("Git's setting http.proxy is not a proxy URL, such as http://proxy.example.com:3128")
-		}
-		c := httpproxy.FromEnvironment() // for NO_PROXY
-		c.HTTPProxy, c.HTTPSProxy = proxy, proxy
-		through := c.ProxyFunc()
-		x.Proxy = func(r *http.Request) (*url.URL, error) { return through(r.URL) }
+	if proxy != "" && !strings.Contains(proxy, "://") {
+		proxy = "http://" + proxy
 	}
+	if u, err := url.Parse(proxy); err != nil || (proxy != "" && u.Host == "") {
+		return errors.New("Git's setting http.proxy is not a proxy URL, such as http://proxy.example.com:3128")
+	}
+	config := httpproxy.FromEnvironment() // for NO_PROXY
+	config.HTTPProxy = proxy
+	config.HTTPSProxy = proxy
+	proxyForURL := config.ProxyFunc()
+	x.Proxy = func(r *http.Request) (*url.URL, error) { return proxyForURL(r.URL) }
+	return nil
+}
+
+// applyTLS loads the certificate authorities and the client certificate.
+func (x *httpTransport) applyTLS(gitConfig map[string]string) error {
+	s := x.settings
 	config := &tls.Config{MinVersion: tls.VersionTLS12}
-	if err := trust(config, cmp.Or(s.CAFile, git["sslcainfo"]), cmp.Or(s.CADir, git["sslcapath"])); err != nil {
+	if err := trust(config, cmp.Or(s.CAFile, gitConfig["sslcainfo"]), cmp.Or(s.CADir, gitConfig["sslcapath"])); err != nil {
 		return err
 	}
-	if certificate := cmp.Or(s.CertificateFile, git["sslcert"]); certificate != "" {
-		pair, err := tls.LoadX509KeyPair(certificate, cmp.Or(s.KeyFile, git["sslkey"], certificate))
+	if certificate := cmp.Or(s.CertificateFile, gitConfig["sslcert"]); certificate != "" {
+		pair, err := tls.LoadX509KeyPair(certificate, cmp.Or(s.KeyFile, gitConfig["sslkey"], certificate))
 		if err != nil {
 			return fmt.Errorf("the client certificate %s (http.sslCert or GIT_SSL_CERT, and its key) cannot be used: %w", certificate, err)
 		}
@@ -134,7 +153,8 @@ func (x *httpTransport) apply(git map[string]string) error {
 	return nil
 }
 
-// trust adds certificate authorities to the system's.
+// trust makes config trust the certificate authorities in file and dir, besides those of the system. An unusable file is an
+// error, but unusable files in dir are skipped.
 func trust(config *tls.Config, file, dir string) error {
 	files := []string{}
 	if file != "" {
@@ -167,7 +187,7 @@ func trust(config *tls.Config, file, dir string) error {
 	return nil
 }
 
-// proxyFor is the proxy that a URL is reached through, without its password; "" for none.
+// proxyFor returns the address of the proxy for a URL, without credentials, or "" if there is none.
 func (x *httpTransport) proxyFor(target string) string {
 	req, err := http.NewRequest(http.MethodGet, target, nil) //nolint:noctx // it is never sent
 	if err != nil {

@@ -10,7 +10,7 @@ import (
 	"strings"
 )
 
-// identitySchemes are those of repositories that documents may name.
+// identitySchemes are the URL schemes that documents may use for a repository.
 var identitySchemes = []string{"file", "git", "http", "https", "ssh"}
 
 var scpAddress = regexp.MustCompile(`^(?:[^/@:]+@)?([^/@:]+):(.*)$`)
@@ -53,6 +53,7 @@ func RepositoryIdentity(address, root, home string) (string, error) {
 	return scheme + "://" + strings.ToLower(u.Host) + path, nil
 }
 
+// pathIdentity returns the file URL of a local repository.
 func pathIdentity(path, root, home string) string {
 	path = LocalPath(path, root, home)
 	if real, err := filepath.EvalSymlinks(path); err == nil {
@@ -63,8 +64,9 @@ func pathIdentity(path, root, home string) string {
 
 // LocalPath makes the path of a repository absolute, expanding "~".
 func LocalPath(path, root, home string) string {
-	if rest, ok := strings.CutPrefix(path, "~"); ok && home != "" && (rest == "" || rest[0] == '/') {
-		path = home + rest
+	inHome := path == "~" || strings.HasPrefix(path, "~/")
+	if inHome && home != "" {
+		path = home + strings.TrimPrefix(path, "~")
 	}
 	if filepath.IsAbs(path) {
 		return filepath.Clean(path)
@@ -75,4 +77,12 @@ func LocalPath(path, root, home string) string {
 // IsPath reports whether an address is a local path.
 func IsPath(address string) bool {
 	return !schemeOf.MatchString(address) && !scpAddress.MatchString(address)
+}
+
+// isRelativePath reports whether Git resolves a remote URL relative to the clone.
+func isRelativePath(remote string) bool {
+	if strings.HasPrefix(remote, "./") || strings.HasPrefix(remote, "../") {
+		return true
+	}
+	return !strings.Contains(remote, ":") && !filepath.IsAbs(remote)
 }

@@ -32,13 +32,13 @@ func (r *Remote) Push(ctx context.Context, updates []*packp.Command, pack []byte
 	defer done()
 	err := r.pushSession(pushCtx, func(ctx context.Context, session transport.ReceivePackSession, server *packp.AdvRefs) error {
 		for name, want := range expect {
-			if at := server.References[string(name)]; at != want {
-				return fmt.Errorf("%w: %s is at %s, but expected %s", errMoved, name.Short(), refState(at), refState(want))
+			if current := server.References[string(name)]; current != want {
+				return fmt.Errorf("%w: %s is at %s, but expected %s", errMoved, name.Short(), refState(current), refState(want))
 			}
 		}
 		for _, u := range updates {
-			if at := server.References[string(u.Name)]; at != u.Old {
-				return fmt.Errorf("%w: %s is at %s, but expected %s", errMoved, u.Name.Short(), refState(at), refState(u.Old))
+			if current := server.References[string(u.Name)]; current != u.Old {
+				return fmt.Errorf("%w: %s is at %s, but expected %s", errMoved, u.Name.Short(), refState(current), refState(u.Old))
 			}
 		}
 		if !server.Capabilities.Supports(capability.Atomic) { // the check above has to suffice for pinned refs
@@ -123,7 +123,8 @@ func newUpdateRequest(server *capability.List, updates []*packp.Command, pack []
 	return req, nil
 }
 
-// outcome reads the server's report. Only an explicit "ok" for every ref is success: go-git takes a lost answer for it.
+// outcome converts the server's report into an error, or nil on success. It requires an explicit "ok" for every ref, because
+// go-git also reports success when the response was lost.
 func outcome(report *packp.ReportStatus, err error, updates []*packp.Command) error {
 	if report == nil || report.UnpackStatus == "" {
 		if err == nil {
@@ -137,12 +138,12 @@ func outcome(report *packp.ReportStatus, err error, updates []*packp.Command) er
 	if reported := report.Error(); reported != nil {
 		return reported
 	}
-	ok := map[plumbing.ReferenceName]bool{}
+	confirmed := map[plumbing.ReferenceName]bool{}
 	for _, s := range report.CommandStatuses {
-		ok[s.ReferenceName] = true
+		confirmed[s.ReferenceName] = true
 	}
 	for _, u := range updates {
-		if !ok[u.Name] {
+		if !confirmed[u.Name] {
 			return errNoReport
 		}
 	}
@@ -151,6 +152,7 @@ func outcome(report *packp.ReportStatus, err error, updates []*packp.Command) er
 
 func shortName(c *packp.Command) string { return strings.TrimPrefix(c.Name.String(), "refs/heads/") }
 
+// refState describes the target of a ref for messages.
 func refState(id plumbing.Hash) string {
 	if id.IsZero() {
 		return "no commit"
@@ -176,8 +178,10 @@ func (t *tail) String() string { return string(bytes.ToValidUTF8(t.buf, nil)) }
 func (r *Remote) Probe(ctx context.Context, c *packp.Command) *PushError {
 	var progress tail
 	err := r.pushSession(ctx, func(ctx context.Context, session transport.ReceivePackSession, server *packp.AdvRefs) error {
-		if at := server.References[string(c.Name)]; at != c.New && !at.IsZero() || at == c.Old {
-			return errMoved // it could succeed
+		current := server.References[string(c.Name)]
+		moved := current != c.New && !current.IsZero()
+		if moved || current == c.Old {
+			return errMoved // the update could succeed
 		}
 		return send(ctx, session, server.Capabilities, []*packp.Command{c}, emptyPack(), &progress)
 	})
@@ -187,7 +191,7 @@ func (r *Remote) Probe(ctx context.Context, c *packp.Command) *PushError {
 	return r.pushError(ctx, shortName(c), err, progress.String())
 }
 
-// emptyPack holds no objects.
+// emptyPack returns a pack without objects.
 func emptyPack() []byte {
 	pack := []byte("PACK\x00\x00\x00\x02\x00\x00\x00\x00")
 	sum := sha1.Sum(pack) // Git's own checksum of packs

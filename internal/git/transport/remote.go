@@ -45,7 +45,8 @@ type Remote struct {
 // Options configure a [Remote].
 type Options struct {
 	Credentials Credentials
-	// Dir is the base of a relative path, and Git reads the clone's configuration. Both are unset without a clone.
+	// Dir is the clone's directory, against which a relative path is resolved. Git runs commands there, to read the clone's
+	// configuration. Both are unset without a clone.
 	Dir string
 	Git GitCommand
 	// IdleTimeout ends a session that transfers nothing for this long. The default is one minute.
@@ -54,7 +55,7 @@ type Options struct {
 	MaxWait time.Duration
 }
 
-// New checks the address of a repository. It does not use the network.
+// New returns the client for the repository at an address. It validates the address, but does not use the network.
 func New(rawURL string, o Options) (*Remote, error) {
 	a, err := parseAddress(rawURL)
 	if err != nil {
@@ -108,7 +109,7 @@ func (r *Remote) Close() {
 func (r *Remote) session(
 	ctx context.Context, use func(context.Context, transport.Transport, *transport.Endpoint, transport.AuthMethod) error,
 ) error {
-	ctx, x, cancel := watch(ctx, r.IdleTimeout)
+	ctx, monitor, cancel := watch(ctx, r.IdleTimeout)
 	defer cancel()
 	attempt := func(auth transport.AuthMethod) error {
 		endpoint, err := transport.NewEndpoint(r.url) // a session changes its endpoint when it is redirected
@@ -116,7 +117,7 @@ func (r *Remote) session(
 			return err
 		}
 		if auth != nil {
-			endpoint.Password = "" // not both
+			endpoint.Password = "" // auth replaces the password in the URL
 		}
 		if r.protocol == "ssh" {
 			defer dialWithin(ctx, endpoint)()
@@ -127,11 +128,11 @@ func (r *Remote) session(
 		case err == nil:
 			return nil
 		case errors.As(context.Cause(ctx), &silent):
-			return silent // the library calls it cancelled
+			return silent // go-git would report a cancellation
 		case ctx.Err() != nil:
 			return fmt.Errorf("%w: %w", ctx.Err(), err)
 		}
-		return withResponse(err, x.lastResponse())
+		return withResponse(err, monitor.lastResponse())
 	}
 	if r.web != nil {
 		if err := r.web.configure(ctx, r.auth.git, r.url); err != nil {
@@ -151,6 +152,7 @@ func (r *Remote) session(
 	return err
 }
 
+// client returns go-git's transport for the remote's protocol.
 func (r *Remote) client() transport.Transport {
 	switch r.protocol {
 	case "file":
@@ -159,5 +161,31 @@ func (r *Remote) client() transport.Transport {
 		return ssh.DefaultClient
 	default:
 		return githttp.NewClient(&http.Client{Transport: monitoredTransport{headerTransport{&r.web.Transport, r.auth.url, r.auth.extraHeaders}}})
+	}
+}
+
+// within runs a call that takes no context, and returns early if ctx ends. If the call succeeds after that, its result is passed
+// to late, which can release it.
+func within[T any](ctx context.Context, call func() (T, error), late func(T)) (T, error) {
+	type outcome struct {
+		value T
+		err   error
+	}
+	done := make(chan outcome, 1)
+	go func() {
+		value, err := call()
+		done <- outcome{value, err}
+	}()
+	select {
+	case o := <-done:
+		return o.value, o.err
+	case <-ctx.Done():
+		go func() {
+			if o := <-done; o.err == nil {
+				late(o.value)
+			}
+		}()
+		var none T
+		return none, context.Cause(ctx)
 	}
 }

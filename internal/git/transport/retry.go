@@ -17,7 +17,7 @@ func (r *Remote) retryRead(ctx context.Context, read func() error) error {
 	policy := retry.Policy{Attempts: 5, Delay: 600 * time.Millisecond, MaxDelay: 6 * time.Second, Jitter: 0.5}
 	return policy.Do(ctx, func() error {
 		err := read()
-		var window time.Duration
+		var window time.Duration // stays 0 for a success, and for failures that are not retried
 		switch KindOf(err) {
 		case Timeout:
 			window = r.IdleTimeout * 3 / 2
@@ -60,6 +60,12 @@ func RetryAfter(err error) time.Duration {
 // Rejected reports whether the server refused a push in a way that a retry cannot solve, but different refs might.
 func Rejected(err error) bool {
 	push, ok := errors.AsType[*PushError](err)
-	return ok && push.cause == nil &&
-		(push.Kind == Protected || push.Kind == Denied || push.Kind == HookDeclined || push.Kind == Other)
+	if !ok || push.cause != nil {
+		return false
+	}
+	switch push.Kind {
+	case Protected, Denied, HookDeclined, Other:
+		return true
+	}
+	return false
 }

@@ -1,6 +1,7 @@
 package transport
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"net"
@@ -25,10 +26,8 @@ type sshAuth struct {
 var _ transport.AuthMethod = (*sshAuth)(nil)
 
 func newSSHAuth(ep *transport.Endpoint, c Credentials, timeout time.Duration) (*sshAuth, error) {
-	user, port := ep.User, ep.Port
-	if user == "" {
-		user = gitssh.DefaultUsername
-	}
+	user := cmp.Or(ep.User, gitssh.DefaultUsername)
+	port := ep.Port
 	if port <= 0 {
 		port = gitssh.DefaultPort
 	}

@@ -15,7 +15,7 @@ import (
 // go-git dials SSH servers without a context, so an unresponsive server would hang the run. Its only hook is the proxy
 // URL. Each session therefore names a pseudo-proxy whose connection closes with the session and reports to its monitor.
 
-// dialScheme is the scheme of those proxies. The host is the number of the session.
+// dialScheme is the URL scheme of the pseudo-proxies. The host of such a URL is "s" followed by the number of the session.
 const dialScheme = "gitopsctr-session"
 
 // dialing maps session numbers to their contexts. It is global because the proxy package's registry of schemes is.
@@ -28,8 +28,7 @@ var dialing struct {
 // dialWithin binds go-git's connection to ctx. Call done after dialing.
 func dialWithin(ctx context.Context, ep *transport.Endpoint) (done func()) {
 	dialing.once.Do(func() {
-		proxy.RegisterDialerType(dialScheme, func(u *url.URL, _ proxy.Dialer) (proxy.Dialer,
-			error) {
+		proxy.RegisterDialerType(dialScheme, func(u *url.URL, _ proxy.Dialer) (proxy.Dialer, error) {
 			return sessionDialer(u.Hostname()), nil
 		})
 	})
@@ -48,70 +47,44 @@ func (d sessionDialer) Dial(network, address string) (net.Conn, error) {
 	return d.DialContext(context.Background(), network, address)
 }
 
-func (d sessionDialer) DialContext(limited context.Context, network, address string) (net.Conn, error) {
+func (d sessionDialer) DialContext(ctx context.Context, network, address string) (net.Conn, error) {
 	value, _ := dialing.sessions.Load(string(d[1:]))
-	ctx, ok := value.(context.Context)
+	session, ok := value.(context.Context)
 	if !ok {
 		return nil, net.ErrClosed
 	}
-	dial, cancel := context.WithCancel(limited)
+	dial, cancel := context.WithCancel(ctx)
 	defer cancel()
-	defer context.AfterFunc(ctx, cancel)()
+	defer context.AfterFunc(session, cancel)()
 	conn, err := proxy.Dial(dial, network, address) // through ALL_PROXY where that is set
 	if err != nil {
 		return nil, err
 	}
-	c := &sessionConn{Conn: conn, x: monitorOf(ctx)}
-	c.stop = context.AfterFunc(ctx, func() { _ = conn.Close() })
+	c := &sessionConn{Conn: conn, monitor: monitorOf(session)}
+	c.stop = context.AfterFunc(session, func() { _ = conn.Close() })
 	return c, nil
 }
 
-// A sessionConn ends with its session.
+// A sessionConn is a connection that reports its traffic to the session's monitor, and is closed when the session ends.
 type sessionConn struct {
 	net.Conn
-	x    *monitor
-	stop func() bool
+	monitor *monitor
+	stop    func() bool // cancels the automatic close
 }
 
 func (c *sessionConn) Read(p []byte) (int, error) {
 	n, err := c.Conn.Read(p)
-	c.x.transferred(n)
+	c.monitor.transferred(n)
 	return n, err
 }
 
 func (c *sessionConn) Write(p []byte) (int, error) {
 	n, err := c.Conn.Write(p)
-	c.x.transferred(n)
+	c.monitor.transferred(n)
 	return n, err
 }
 
 func (c *sessionConn) Close() error {
 	c.stop()
 	return c.Conn.Close()
-}
-
-// within runs a call that takes no context, and returns early when ctx ends. A result that arrives afterwards goes to
-// late.
-func within[T any](ctx context.Context, call func() (T, error), late func(T)) (T, error) {
-	type outcome struct {
-		value T
-		err   error
-	}
-	done := make(chan outcome, 1)
-	go func() {
-		value, err := call()
-		done <- outcome{value, err}
-	}()
-	select {
-	case o := <-done:
-		return o.value, o.err
-	case <-ctx.Done():
-		go func() {
-			if o := <-done; o.err == nil {
-				late(o.value)
-			}
-		}()
-		var none T
-		return none, context.Cause(ctx)
-	}
 }

@@ -24,13 +24,15 @@ var lockFile = regexp.MustCompile(`Unable to create '([^'\n]+\.lock)': File exis
 // StaleLockAge is the age at which a lock file counts as abandoned. Git holds locks only briefly.
 const StaleLockAge = 10 * time.Second
 
-// lockedBy returns the remedy for a push that a lock file blocked, or "". A stale lock is not worth a retry.
+// lockedBy returns the remedy if the server's message says that a lock file blocked the push, and otherwise "". stale reports
+// that the lock is too old to be worth a retry, which is known only for a local repository.
 func (r *Remote) lockedBy(detail string, now time.Time) (fix string, stale bool) {
 	found := lockFile.FindStringSubmatch(detail)
 	if found == nil {
 		return "", false
 	}
-	age, where := "", " on the server"
+	age := ""
+	where := " on the server"
 	if r.protocol == "file" {
 		info, err := os.Stat(found[1])
 		if err != nil {
