@@ -9,7 +9,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 )
 
-// AdditionalRefs are the updates that join the atomic push of a branch.
+// AdditionalRefs are updates of other branches that are sent in the same atomic push as a published branch.
 type AdditionalRefs struct {
 	Updates []RefUpdate
 	// Fallback, if set, replaces Updates when the repository's rules reject the push.
@@ -19,36 +19,44 @@ type AdditionalRefs struct {
 // An AdditionalRefsFunc returns the additional refs for the commit that is about to be published.
 type AdditionalRefsFunc func(ctx context.Context, head *Snapshot) (AdditionalRefs, error)
 
-// SetAdditionalRefs adds updates to every publication of ref. A concurrent change to any of them counts as a lost race.
+// SetAdditionalRefs registers a function whose updates are added to every publication of ref. A concurrent change to any of
+// their branches counts as a lost race.
 func (p *Publisher) SetAdditionalRefs(ref string, f AdditionalRefsFunc) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.additional[ref] = f
 }
 
-// publishWithAdditionalRefs pushes updates together with the additional refs of the first one.
+// publishWithAdditionalRefs pushes updates together with the additional refs that are registered for the first of them. If the
+// server rejects that push, it tries the fallback refs.
 func (p *Publisher) publishWithAdditionalRefs(ctx context.Context, updates, expect []RefUpdate) (revision string, err error) {
 	p.mu.Lock()
-	f := p.additional[updates[0].Ref]
+	additionalRefs := p.additional[updates[0].Ref]
 	p.mu.Unlock()
-	if f == nil {
+	if additionalRefs == nil {
 		return p.publish(ctx, updates, nil, expect...)
 	}
 	head, err := p.objects.snapshot(plumbing.NewHash(updates[0].New))
 	if err != nil {
 		return "", err
 	}
-	refs, err := f(ctx, head)
+	refs, err := additionalRefs(ctx, head)
 	if err != nil {
 		return "", fmt.Errorf("publish %s: %w", updates[0].Ref, err)
 	}
-	if refs.Fallback == nil || !p.restricted.Load() {
-		if revision, err = p.publish(ctx, updates, refs.Updates, expect...); refs.Fallback == nil || !transport.Rejected(err) {
+	if refs.Fallback == nil {
+		return p.publish(ctx, updates, refs.Updates, expect...)
+	}
+	if !p.restricted.Load() {
+		revision, err = p.publish(ctx, updates, refs.Updates, expect...)
+		if !transport.Rejected(err) {
 			return revision, err
 		}
 	}
-	if revision, err = p.publish(ctx, updates, refs.Fallback, expect...); err == nil {
-		p.restricted.Store(true)
+	revision, err = p.publish(ctx, updates, refs.Fallback, expect...)
+	if err != nil {
+		return revision, err
 	}
-	return revision, err
+	p.restricted.Store(true)
+	return revision, nil
 }

@@ -15,8 +15,8 @@ import (
 // deepening lists the depths of the successive fetches that answer an ancestry query; 0 is the whole history.
 var deepening = [...]int{64, 1024, 0}
 
-// IsAncestor reports whether ancestor is descendant or in its history; both are full IDs. Missing history is fetched in
-// growing steps.
+// IsAncestor reports whether ancestor equals descendant or is in its history. Both are full commit IDs. Missing history is
+// fetched in growing steps.
 func (h *History) IsAncestor(ctx context.Context, ancestor, descendant string) (bool, error) {
 	target, err := parseRevision(ancestor)
 	if err != nil {
@@ -42,7 +42,7 @@ func (h *History) reaches(ctx context.Context, from, target, stop plumbing.Hash)
 	return found, err
 }
 
-// searchRemote is search that fetches the missing commits in growing steps.
+// searchRemote is like search, but fetches the missing commits in growing steps.
 func (h *History) searchRemote(ctx context.Context, target, stop plumbing.Hash, from ...plumbing.Hash) (bool, []plumbing.Hash, error) {
 	for _, depth := range deepening {
 		found, missing, err := h.search(ctx, target, stop, from...)
@@ -56,8 +56,8 @@ func (h *History) searchRemote(ctx context.Context, target, stop plumbing.Hash, 
 	return h.search(ctx, target, stop, from...)
 }
 
-// search looks for target among the stored ancestors of from. If it is not there, missing are the commits that the store
-// lacks.
+// search looks for target among the commits from and their stored ancestors, without going beyond stop. If it does not find
+// target, missing lists the commits that it could not follow because the store lacks them.
 func (h *History) search(ctx context.Context, target, stop plumbing.Hash, from ...plumbing.Hash) (found bool, missing []plumbing.Hash, err error) {
 	missing, err = h.breadthFirst(ctx, from, func(id plumbing.Hash) bool {
 		found = found || id == target

@@ -25,11 +25,12 @@ type catFile struct {
 	out *bufio.Reader
 }
 
-// read returns plumbing.ErrObjectNotFound for a missing object, and exec.ErrNotFound if Git is not installed.
+// read returns an object, and restarts Git once if the request fails. It returns plumbing.ErrObjectNotFound for a missing
+// object, and exec.ErrNotFound if Git is not installed.
 func (c *catFile) read(id plumbing.Hash) (plumbing.EncodedObject, error) {
 	obj, err := c.request(id)
 	if err != nil && !errors.Is(err, plumbing.ErrObjectNotFound) {
-		c.close() // an interrupt from the terminal ends Git too, but the run still has results to publish
+		c.close() // Ctrl+C in a terminal also ends Git, while the cancelled run still has results to publish
 		obj, err = c.request(id)
 	}
 	return obj, err
@@ -67,6 +68,7 @@ func (c *catFile) request(id plumbing.Hash) (plumbing.EncodedObject, error) {
 	return obj, err
 }
 
+// start starts Git unless it is running.
 func (c *catFile) start() (err error) {
 	if c.cmd != nil {
 		return nil
@@ -84,7 +86,8 @@ func (c *catFile) start() (err error) {
 	if err := cmd.Start(); err != nil {
 		return err
 	}
-	c.cmd, c.out = cmd, bufio.NewReader(out)
+	c.cmd = cmd
+	c.out = bufio.NewReader(out)
 	return nil
 }
 

@@ -25,7 +25,7 @@ type Clone struct {
 	partial   bool // objects may be missing because the clone was made with a filter
 }
 
-// Root is the top level of the clone's worktree; "" when the Store was opened without a clone.
+// Root returns the top level of the clone's worktree, or "" if the Store was opened without a clone.
 func (c *Clone) Root() string {
 	if c == nil {
 		return ""
@@ -33,6 +33,7 @@ func (c *Clone) Root() string {
 	return c.root
 }
 
+// openClone opens the clone whose worktree contains dir.
 func openClone(dir string) (*Clone, error) {
 	abs, err := filepath.Abs(dir)
 	if err != nil {
@@ -41,16 +42,17 @@ func openClone(dir string) (*Clone, error) {
 	if resolved, err := filepath.EvalSymlinks(abs); err == nil {
 		abs = resolved
 	}
-	for at := abs; ; at = filepath.Dir(at) {
-		if _, err := os.Lstat(filepath.Join(at, ".git")); err == nil {
-			return newClone(at)
+	for root := abs; ; root = filepath.Dir(root) {
+		if _, err := os.Lstat(filepath.Join(root, ".git")); err == nil {
+			return newClone(root)
 		}
-		if at == filepath.Dir(at) {
+		if root == filepath.Dir(root) {
 			return nil, fmt.Errorf("%s is not inside a Git worktree; run in a clone of the repository, or check it out first", dir)
 		}
 	}
 }
 
+// newClone locates the Git directories and object directories of the worktree at root.
 func newClone(root string) (*Clone, error) {
 	c := &Clone{root: root, gitDir: filepath.Join(root, ".git")}
 	info, err := os.Stat(c.gitDir)
@@ -75,7 +77,7 @@ func newClone(root string) (*Clone, error) {
 	case !errors.Is(err, fs.ErrNotExist):
 		return nil, fmt.Errorf("repository %s: %w", root, err)
 	}
-	c.untrusted = !ours(c.root, c.gitDir, c.commonDir, filepath.Join(c.commonDir, "config"))
+	c.untrusted = !ownedByUser(c.root, c.gitDir, c.commonDir, filepath.Join(c.commonDir, "config"))
 	if err := c.addObjectDir(filepath.Join(c.commonDir, "objects"), 0); err != nil {
 		return nil, fmt.Errorf("repository %s: %w", root, err)
 	}
@@ -88,10 +90,11 @@ const maxAlternateDepth = 5
 // addObjectDir adds an object directory and, as Git does, those that its alternates file names.
 func (c *Clone) addObjectDir(dir string, depth int) error {
 	info, err := os.Stat(dir)
-	switch {
-	case err != nil && depth == 0:
+	if err != nil && depth == 0 {
 		return err
-	case err != nil || !info.IsDir() || depth > maxAlternateDepth || filepath.Base(dir) != "objects":
+	}
+	usable := err == nil && info.IsDir() && filepath.Base(dir) == "objects"
+	if !usable || depth > maxAlternateDepth {
 		return nil // missing objects are fetched from the remote
 	}
 	if slices.Contains(c.objectDirs, dir) {

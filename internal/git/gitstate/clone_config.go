@@ -27,7 +27,7 @@ func (c *Clone) settings() *config.Config {
 	return settings
 }
 
-// checkObjectFormat refuses a clone that this program cannot read.
+// checkObjectFormat returns an error unless the clone uses SHA-1 object IDs.
 func (c *Clone) checkObjectFormat(settings *config.Config) error {
 	if format := settings.Section("extensions").Option("objectformat"); format != "" && !strings.EqualFold(format, "sha1") {
 		return fmt.Errorf("the repository %s has the object format %s, which is not supported: desired and observed documents name commits and files by SHA-1; use a repository with SHA-1",
@@ -36,32 +36,33 @@ func (c *Clone) checkObjectFormat(settings *config.Config) error {
 	return nil
 }
 
-// checkPushURL returns an error unless one of the push URLs names the fetched repository.
-func (c *Clone) checkPushURL(ctx context.Context, settings *config.Config, name, reads, shown string) error {
-	own := settings.Section("remote").Subsection(name).OptionAll("pushurl")
-	if len(own) == 0 {
+// checkPushURL returns an error if a remote has push URLs and none of them names the repository at fetchURL. shown is fetchURL
+// without credentials, for the message.
+func (c *Clone) checkPushURL(ctx context.Context, settings *config.Config, name, fetchURL, shown string) error {
+	pushURLs := settings.Section("remote").Subsection(name).OptionAll("pushurl")
+	if len(pushURLs) == 0 {
 		return nil
 	}
 	if out, err := c.git(ctx, nil, "remote", "get-url", "--push", "--all", "--", name); err == nil { // insteadOf rules apply
-		own = strings.Split(strings.TrimSpace(string(out)), "\n")
+		pushURLs = strings.Split(strings.TrimSpace(string(out)), "\n")
 	}
-	pushes := "an address that cannot be read"
-	for _, at := range own {
-		if c.sameRepository(at, reads) {
+	shownPushURL := "an address that cannot be read"
+	for _, pushURL := range pushURLs {
+		if c.sameRepository(pushURL, fetchURL) {
 			return nil
 		}
-		if shown, err := transport.DisplayAddress(at); err == nil {
-			pushes = shown
+		if shown, err := transport.DisplayAddress(pushURL); err == nil {
+			shownPushURL = shown
 		}
 	}
 	return fmt.Errorf("remote.%[1]s.pushurl names another repository (%[3]s) than the one that is read (%[2]s), and state has to be in one; "+
 		"add a separate remote: git remote add state ADDRESS, and --remote state; or remove the setting: git config --unset-all remote.%[1]s.pushurl",
-		name, shown, pushes)
+		name, shown, shownPushURL)
 }
 
 // sameRepository reports whether two addresses name one repository, ignoring the protocol.
 func (c *Clone) sameRepository(a, b string) bool {
-	place := func(address string) string {
+	location := func(address string) string {
 		identity, err := c.RepositoryIdentity(address)
 		if err != nil {
 			return address
@@ -76,7 +77,7 @@ func (c *Clone) sameRepository(a, b string) bool {
 		}
 		return strings.TrimPrefix(host, "ssh.") + "/" + strings.ToLower(strings.TrimSuffix(strings.TrimRight(path, "/"), ".git"))
 	}
-	return place(a) == place(b)
+	return location(a) == location(b)
 }
 
 // RepositoryIdentity is [transport.RepositoryIdentity] relative to the clone.
@@ -84,7 +85,7 @@ func (c *Clone) RepositoryIdentity(address string) (string, error) {
 	return transport.RepositoryIdentity(address, c.Root(), c.home())
 }
 
-// home is the user's home directory, "" when it is not known.
+// home returns the user's home directory, or "" if it is not known.
 func (c *Clone) home() string {
 	if c == nil {
 		return ""

@@ -13,7 +13,8 @@ import (
 	"github.com/go-git/go-git/v5/storage/filesystem/dotgit"
 )
 
-// CurrentBranch is the short name of the branch that the worktree is on; "" with a detached HEAD, or without a clone.
+// CurrentBranch returns the short name of the branch that is checked out. It returns "" for a detached HEAD, and without a
+// clone.
 func (c *Clone) CurrentBranch() string {
 	target, _ := strings.CutPrefix(c.symbolic("HEAD"), headsPrefix)
 	return target
@@ -38,7 +39,7 @@ func (c *Clone) KnownNames(remoteName string) (branches, tags []string) {
 	if err != nil {
 		return nil, nil
 	}
-	_ = refs.ForEach(func(ref *plumbing.Reference) error {
+	_ = refs.ForEach(func(ref *plumbing.Reference) error { // after an error, the names so far are returned
 		name := ref.Name().String()
 		for _, prefix := range []string{headsPrefix, "refs/remotes/" + remoteName + "/"} {
 			if short, ok := strings.CutPrefix(name, prefix); ok && short != "HEAD" {
@@ -62,7 +63,9 @@ func (c *Clone) symbolic(name string) string {
 	}
 	// Only Git reads every ref format. It exits with 1 for a ref that is not symbolic.
 	out, err := c.git(context.Background(), nil, "symbolic-ref", "--quiet", name)
-	if exit, ok := errors.AsType[*exec.ExitError](err); err == nil || ok && exit.ExitCode() == 1 {
+	exit, exited := errors.AsType[*exec.ExitError](err)
+	notSymbolic := exited && exit.ExitCode() == 1
+	if err == nil || notSymbolic {
 		return strings.TrimSpace(string(out))
 	}
 	ref, err := c.refs().Reference(plumbing.ReferenceName(name))

@@ -59,7 +59,7 @@ func (c *Committer) Commit(ctx context.Context, t Tree, parents []string, messag
 // identityText removes the characters that would break a commit header, as Git does.
 func identityText(text string) string {
 	return strings.TrimSpace(strings.Map(func(r rune) rune {
-		if r == '<' || r == '>' || r == '\n' || r == 0 {
+		if strings.ContainsRune("<>\n\x00", r) {
 			return -1
 		}
 		return r

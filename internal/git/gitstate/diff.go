@@ -18,9 +18,9 @@ type Difference struct {
 // cost follows the size of the change.
 func (s *Snapshot) Since(before *Snapshot) []Difference {
 	var out []Difference
-	var walk func(base string, a, b *tree)
-	walk = func(base string, a, b *tree) {
-		differences(a, b, func(old, now entry) {
+	var walk func(base string, oldDir, newDir *tree)
+	walk = func(base string, oldDir, newDir *tree) {
+		differences(oldDir, newDir, func(old, now entry) {
 			name := cmp.Or(old.name, now.name)
 			if old.dir == nil && now.dir == nil {
 				d := Difference{Path: base + name, Before: blobID(old), After: blobID(now)}
@@ -37,32 +37,33 @@ func (s *Snapshot) Since(before *Snapshot) []Difference {
 	return out
 }
 
-// differences visits the entries that differ between two directories. A missing entry is zero, and a file and a directory of
-// the same name are separate entries.
+// differences visits the entries that differ between two directories. An entry that is missing on one side is zero there. A file
+// and a directory of the same name are separate entries.
 func differences(before, after *tree, visit func(old, now entry)) {
 	if before.id == after.id && !after.id.IsZero() {
 		return
 	}
-	a, b := cursor{chunks: before.chunks}, cursor{chunks: after.chunks}
+	oldCursor := cursor{chunks: before.chunks}
+	newCursor := cursor{chunks: after.chunks}
 	for {
-		a.skipShared(&b)
-		old, had := a.entry()
-		now, has := b.entry()
+		oldCursor.skipShared(&newCursor)
+		old, hasOld := oldCursor.entry()
+		now, hasNew := newCursor.entry()
 		switch {
-		case !had && !has:
+		case !hasOld && !hasNew:
 			return
-		case has && (!had || compareEntries(old.name, old.dir != nil, now.name, now.dir != nil) > 0):
+		case hasNew && (!hasOld || old.compare(now) > 0): // added
 			visit(entry{}, now)
-			b.next()
-		case had && (!has || compareEntries(old.name, old.dir != nil, now.name, now.dir != nil) < 0):
+			newCursor.next()
+		case hasOld && (!hasNew || old.compare(now) < 0): // removed
 			visit(old, entry{})
-			a.next()
+			oldCursor.next()
 		default:
 			if old.id != now.id || old.mode != now.mode || old.id.IsZero() {
 				visit(old, now)
 			}
-			a.next()
-			b.next()
+			oldCursor.next()
+			newCursor.next()
 		}
 	}
 }
@@ -70,7 +71,7 @@ func differences(before, after *tree, visit func(old, now entry)) {
 // A cursor iterates over the entries of a tree.
 type cursor struct {
 	chunks [][]entry
-	at     int // in the first of chunks
+	at     int // the index in chunks[0]
 }
 
 func (c *cursor) entry() (entry, bool) {
@@ -81,15 +82,22 @@ func (c *cursor) entry() (entry, bool) {
 }
 
 func (c *cursor) next() {
-	if c.at++; c.at == len(c.chunks[0]) {
-		c.chunks, c.at = c.chunks[1:], 0
+	c.at++
+	if c.at == len(c.chunks[0]) {
+		c.chunks = c.chunks[1:]
+		c.at = 0
 	}
 }
 
-// skipShared skips the chunks that both trees share.
+// skipShared advances both cursors past the chunks that their trees share.
 func (c *cursor) skipShared(other *cursor) {
-	for c.at == 0 && other.at == 0 && len(c.chunks) > 0 && len(other.chunks) > 0 &&
-		len(c.chunks[0]) == len(other.chunks[0]) && &c.chunks[0][0] == &other.chunks[0][0] {
-		c.chunks, other.chunks = c.chunks[1:], other.chunks[1:]
+	for c.atChunkStart() && other.atChunkStart() && sameChunk(c.chunks[0], other.chunks[0]) {
+		c.chunks = c.chunks[1:]
+		other.chunks = other.chunks[1:]
 	}
 }
+
+func (c *cursor) atChunkStart() bool { return c.at == 0 && len(c.chunks) > 0 }
+
+// sameChunk reports whether two chunks are the same memory, and so have the same entries.
+func sameChunk(a, b []entry) bool { return len(a) == len(b) && &a[0] == &b[0] }

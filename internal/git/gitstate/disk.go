@@ -21,7 +21,7 @@ import (
 type diskObjects struct {
 	mu      sync.Mutex // go-git's storage is not safe for concurrent use
 	private *filesystem.Storage
-	layers  []*filesystem.ObjectStorage // the clone's, preceded by private once it has a pack
+	layers  []*filesystem.ObjectStorage // the clone's object directories; private comes first once it has a pack
 	git     *catFile                    // nil without a clone
 }
 
@@ -31,7 +31,8 @@ func openDisk(dir string, c *Clone) (*diskObjects, error) {
 	if err != nil {
 		return nil, err
 	}
-	shared, options := cache.NewObjectLRU(32*cache.MiByte), filesystem.Options{KeepDescriptors: true}
+	shared := cache.NewObjectLRU(32 * cache.MiByte)
+	options := filesystem.Options{KeepDescriptors: true}
 	d := &diskObjects{private: filesystem.NewStorageWithOptions(osfs.New(dir), shared, options)}
 	if c != nil {
 		d.git = &catFile{gitDir: dir, objectDir: filepath.Join(c.commonDir, "objects"), environ: c.environ}
@@ -53,17 +54,18 @@ func (d *diskObjects) close() error {
 		d.git.close()
 	}
 	var err error
-	for _, l := range d.layers {
-		err = errors.Join(err, l.Close())
+	for _, layer := range d.layers {
+		err = errors.Join(err, layer.Close())
 	}
 	return err
 }
 
+// lookup returns an object from the first layer that has it. It falls back to Git if go-git cannot read or find the object.
 func (d *diskObjects) lookup(id plumbing.Hash) (plumbing.EncodedObject, error) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	for _, l := range d.layers {
-		obj, err := l.EncodedObject(plumbing.AnyObject, id)
+	for _, layer := range d.layers {
+		obj, err := layer.EncodedObject(plumbing.AnyObject, id)
 		if err == nil {
 			_ = obj.Hash() // computed here, so that concurrent readers do not race on it
 			return obj, nil
@@ -75,7 +77,7 @@ func (d *diskObjects) lookup(id plumbing.Hash) (plumbing.EncodedObject, error) {
 	return d.readWithGit(id, plumbing.ErrObjectNotFound)
 }
 
-// readWithGit asks Git for an object that go-git could not read. If Git cannot answer, go-git's error stands.
+// readWithGit asks Git for an object that go-git could not read. If Git fails too, it returns goGitErr.
 func (d *diskObjects) readWithGit(id plumbing.Hash, goGitErr error) (plumbing.EncodedObject, error) {
 	if d.git != nil {
 		if obj, err := d.git.read(id); err == nil || errors.Is(err, plumbing.ErrObjectNotFound) {
@@ -99,26 +101,30 @@ func (d *diskObjects) receive(pack io.Reader) error {
 	return nil
 }
 
-// read returns the content of a large object. go-git reads it lazily, from a pack that may be gone by now.
+// read returns the content of a large object. go-git reads such objects lazily, and a repack may have removed their pack by now.
+// In that case read asks Git.
 func (d *diskObjects) read(obj plumbing.EncodedObject) ([]byte, error) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	data, err := readObject(obj)
-	if err != nil {
-		if obj, err = d.readWithGit(obj.Hash(), err); err == nil {
-			return readObject(obj)
-		}
+	if err == nil {
+		return data, nil
 	}
-	return data, err
+	obj, err = d.readWithGit(obj.Hash(), err)
+	if err != nil {
+		return data, err
+	}
+	return readObject(obj)
 }
 
-// withPrefix returns the objects whose ID starts with the whole bytes of digits. It may return duplicates.
+// withPrefix returns the objects whose ID starts with the hexadecimal digits. It ignores the last of an odd number of digits,
+// and may return duplicates.
 func (d *diskObjects) withPrefix(digits string) (ids []plumbing.Hash, err error) {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	padded := plumbing.NewHash(digits)
-	for _, l := range d.layers {
-		found, err := l.HashesWithPrefix(padded[:len(digits)/2])
+	for _, layer := range d.layers {
+		found, err := layer.HashesWithPrefix(padded[:len(digits)/2])
 		if err != nil {
 			return nil, err
 		}

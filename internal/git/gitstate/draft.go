@@ -14,7 +14,7 @@ type draft struct {
 	old *tree
 	// changes holds the new state of each edited name.
 	changes map[string]*change
-	live    int // how many entries the directory has now
+	live    int // the number of entries after the edits
 }
 
 // change is the new state of a name: deleted, a file or a directory.
@@ -29,7 +29,7 @@ func newDraft(old *tree) *draft {
 	return &draft{old: old, changes: map[string]*change{}, live: old.size()}
 }
 
-// lookup reports the current type of a name.
+// lookup reports whether a name is currently a file or a directory. It is neither if it does not exist.
 func (d *draft) lookup(name string) (file, dir bool) {
 	if c := d.changes[name]; c != nil {
 		return !c.file.IsZero(), c.dir != nil
@@ -38,7 +38,7 @@ func (d *draft) lookup(name string) (file, dir bool) {
 	return ok && e.dir == nil, ok && e.dir != nil
 }
 
-// put writes a file at names.
+// put writes a file and creates its directories. names are the components of its path.
 func (d *draft) put(names []string, id plumbing.Hash) error {
 	name := names[0]
 	file, dir := d.lookup(name)
@@ -89,7 +89,7 @@ func (d *draft) remove(names []string) {
 		if below.live > 0 {
 			return
 		}
-	case !dir && (!file || len(names) > 1):
+	case !dir && (!file || len(names) > 1): // the path does not exist
 		return
 	}
 	d.changes[name] = &change{}
@@ -104,21 +104,18 @@ func (d *draft) build(o *objects) *tree {
 	}
 	chunks := make([][]entry, 0, len(d.old.chunks)+len(edits)/chunkSize+1)
 	for i, chunk := range d.old.chunks {
-		mine := edits
-		if i+1 < len(d.old.chunks) { // the last chunk takes all that is left
+		chunkEdits := edits
+		if i+1 < len(d.old.chunks) { // the last chunk takes all remaining edits
 			next := d.old.chunks[i+1][0]
-			n, _ := slices.BinarySearchFunc(edits, next,
-				func(e edited, next entry) int {
-					return compareEntries(e.name, e.dir != nil, next.name, next.dir != nil)
-				})
-			mine = edits[:n]
+			n, _ := slices.BinarySearchFunc(edits, next, edited.compare)
+			chunkEdits = edits[:n]
 		}
-		edits = edits[len(mine):]
-		if len(mine) == 0 {
+		edits = edits[len(chunkEdits):]
+		if len(chunkEdits) == 0 {
 			chunks = append(chunks, chunk)
 			continue
 		}
-		chunks = appendChunk(chunks, merge(chunk, mine))
+		chunks = appendChunk(chunks, merge(chunk, chunkEdits))
 	}
 	return o.withChunks(appendChunk(chunks, merge(nil, edits)))
 }
@@ -134,13 +131,13 @@ func appendChunk(chunks [][]entry, entries []entry) [][]entry {
 	return chunks
 }
 
-// edited is an entry to replace or remove.
+// edited is an entry to add, replace or remove.
 type edited struct {
 	entry
-	out bool
+	remove bool
 }
 
-// edits are the differences to the old tree, in Git's order.
+// edits returns the differences from the old tree, in Git's order. It builds the edited subdirectories.
 func (d *draft) edits(o *objects) []edited {
 	var out []edited
 	for name, c := range d.changes {
@@ -153,17 +150,19 @@ func (d *draft) edits(o *objects) []edited {
 		case !c.gone():
 			now = entry{name: name, mode: filemode.Regular, id: c.file}
 		}
-		if had && !c.gone() && old.id == now.id && old.mode == now.mode {
+		unchanged := !c.gone() && old.id == now.id && old.mode == now.mode
+		if had && unchanged {
 			continue
 		}
-		if had && (c.gone() || (old.dir != nil) != (now.dir != nil)) { // files and directories sort differently
-			out = append(out, edited{old, true})
+		typeChanged := (old.dir != nil) != (now.dir != nil)
+		if had && (c.gone() || typeChanged) { // files and directories sort differently, so one cannot replace the other in place
+			out = append(out, edited{entry: old, remove: true})
 		}
 		if !c.gone() {
-			out = append(out, edited{now, false})
+			out = append(out, edited{entry: now})
 		}
 	}
-	slices.SortFunc(out, func(a, b edited) int { return compareEntries(a.name, a.dir != nil, b.name, b.dir != nil) })
+	slices.SortFunc(out, func(a, b edited) int { return a.compare(b.entry) })
 	return out
 }
 
@@ -171,13 +170,14 @@ func (d *draft) edits(o *objects) []edited {
 func merge(chunk []entry, edits []edited) []entry {
 	out := make([]entry, 0, len(chunk)+len(edits))
 	for _, e := range edits {
-		for len(chunk) > 0 && compareEntries(chunk[0].name, chunk[0].dir != nil, e.name, e.dir != nil) < 0 {
-			out, chunk = append(out, chunk[0]), chunk[1:]
-		}
-		if len(chunk) > 0 && compareEntries(chunk[0].name, chunk[0].dir != nil, e.name, e.dir != nil) == 0 {
+		for len(chunk) > 0 && chunk[0].compare(e.entry) < 0 {
+			out = append(out, chunk[0])
 			chunk = chunk[1:]
 		}
-		if !e.out {
+		if len(chunk) > 0 && chunk[0].compare(e.entry) == 0 {
+			chunk = chunk[1:]
+		}
+		if !e.remove {
 			out = append(out, e.entry)
 		}
 	}

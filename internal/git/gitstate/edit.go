@@ -27,12 +27,12 @@ type Edit struct {
 // A Tree is the content of a future commit. Trees with the same files have the same ID.
 type Tree struct{ root *tree }
 
-// ID is the Git ID of the tree, 40 hexadecimal digits.
+// ID returns the Git ID of the tree, as 40 hexadecimal digits.
 func (t Tree) ID() string { return t.root.id.String() }
 
-// BuildTree applies edits, in order, to the tree of a snapshot; nil or the empty snapshot is the tree without files.
-// All files become regular and not executable. It refuses unsafe paths, symbolic links and submodules
-// in the base, files where directories are and the reverse, and a result without files.
+// BuildTree applies edits, in order, to the tree of base, which may be nil for an empty tree. All files become regular and not
+// executable. It returns an error for an unsafe path, a symbolic link or submodule in base, an edit that needs a file where a
+// directory is or the reverse, and a result without files.
 func (c *Committer) BuildTree(base *Snapshot, edits []Edit) (Tree, error) {
 	root := EmptySnapshot().root
 	if base != nil {
@@ -58,7 +58,7 @@ func (c *Committer) BuildTree(base *Snapshot, edits []Edit) (Tree, error) {
 	return Tree{root}, nil
 }
 
-// plainTree returns t with all files regular and not executable.
+// plainTree returns t with all files regular and not executable. base is the path of t, for errors.
 func (c *Committer) plainTree(t *tree, base string) (*tree, error) {
 	if t.plain {
 		return t, nil
@@ -71,7 +71,8 @@ func (c *Committer) plainTree(t *tree, base string) (*tree, error) {
 			if err != nil {
 				return nil, err
 			}
-			entries[i].dir, entries[i].id = dir, dir.id
+			entries[i].dir = dir
+			entries[i].id = dir.id
 		case filemode.Symlink:
 			return nil, fmt.Errorf("file %q is a symbolic link; replace it by a regular file", base+e.name)
 		case filemode.Submodule:
@@ -83,6 +84,7 @@ func (c *Committer) plainTree(t *tree, base string) (*tree, error) {
 	return c.objects.withChunks(newChunks(entries)), nil
 }
 
+// apply validates one edit and records it in the draft.
 func (c *Committer) apply(d *draft, e Edit) error {
 	if e.Path == "" || path.Clean(e.Path) != e.Path {
 		return fmt.Errorf("%w: the path is not in its shortest form", errUnsafeName)
@@ -115,7 +117,7 @@ func (c *Committer) apply(d *draft, e Edit) error {
 	return d.put(names, id)
 }
 
-// Draft returns a commit of the edited base. It has no parent, and is for reading only.
+// Draft applies edits to base and returns the result as a snapshot. Its commit has no parent and must not be published.
 func (c *Committer) Draft(ctx context.Context, base *Snapshot, edits []Edit) (*Snapshot, error) {
 	tree, err := c.BuildTree(base, edits)
 	if err != nil {

@@ -26,12 +26,13 @@ type Exporter struct {
 	origin string
 
 	mu sync.Mutex
-	// shared holds the files that all Git directories of a commit have in common, by commit and name.
+	// shared caches the files that are the same in every Git directory of a commit, by commit and file name.
 	shared map[string]map[string]string
-	refs   *string
+	// refs caches the content of packed-refs. It is nil until the first export.
+	refs *string
 }
 
-// NewExporter needs a Store with a clone. origin must hold no credentials.
+// NewExporter returns an Exporter for a Store, which must have a clone. origin must not contain credentials.
 func NewExporter(s *Store, origin string) *Exporter {
 	return &Exporter{store: s, origin: origin, shared: map[string]map[string]string{}}
 }
@@ -44,7 +45,8 @@ func (x *Exporter) Export(ctx context.Context, commit *Snapshot, worktree, gitDi
 		return err
 	}
 	files := maps.Clone(shared)
-	files["config"], files["index"] = x.config(worktree), string(encodeIndex(commit, worktree))
+	files["config"] = x.config(worktree)
+	files["index"] = string(encodeIndex(commit, worktree))
 	for _, dir := range []string{"objects/info", "refs"} {
 		if err := os.MkdirAll(filepath.Join(gitDir, dir), 0o700); err != nil {
 			return err
@@ -61,6 +63,7 @@ func (x *Exporter) Export(ctx context.Context, commit *Snapshot, worktree, gitDi
 // configEscapes escapes a value for double quotes in a Git configuration file.
 var configEscapes = strings.NewReplacer(`\`, `\\`, `"`, `\"`, "\n", `\n`)
 
+// config returns the content of the Git directory's configuration file.
 func (x *Exporter) config(worktree string) string {
 	// The index has only sizes and modification times.
 	config := "[core]\n\tcheckStat = minimal\n\ttrustctime = false\n"
@@ -72,13 +75,16 @@ func (x *Exporter) config(worktree string) string {
 	return config
 }
 
+// sharedFiles returns the files of a commit's Git directory that do not depend on the worktree, by name. On the first call for a
+// commit, it writes the commit's objects to disk so that Git can read them.
 func (x *Exporter) sharedFiles(ctx context.Context, commit *Snapshot) (map[string]string, error) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	if files := x.shared[commit.revision]; files != nil {
 		return files, nil
 	}
-	clone, objects := x.store.Clone, x.store.objects
+	clone := x.store.Clone
+	objects := x.store.objects
 	if x.refs == nil {
 		refs, err := clone.packedRefs(ctx)
 		if err != nil {
@@ -144,7 +150,8 @@ func (o *objects) flushTree(t *tree) error {
 // flush writes an object to the private repository if the store has it in memory.
 func (o *objects) flush(id plumbing.Hash) error {
 	o.mu.RLock()
-	obj, built := o.memory[id], o.built[id]
+	obj := o.memory[id]
+	built := o.built[id]
 	o.mu.RUnlock()
 	if built != nil {
 		obj = treeObject(built)
@@ -162,8 +169,8 @@ func (o *objects) flush(id plumbing.Hash) error {
 func (d *diskObjects) inClone(id plumbing.Hash) bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	for _, l := range d.layers {
-		if l != &d.private.ObjectStorage && l.HasEncodedObject(id) == nil {
+	for _, layer := range d.layers {
+		if layer != &d.private.ObjectStorage && layer.HasEncodedObject(id) == nil {
 			return true
 		}
 	}
@@ -171,17 +178,19 @@ func (d *diskObjects) inClone(id plumbing.Hash) bool {
 	return err == nil
 }
 
-// encodeIndex returns a Git index (gitformat-index, version 3) with the files of a commit as they are in the worktree, so that Git
-// finds it clean without reading them. Those that the worktree omits are marked as in a sparse checkout. go-git's encoder is not
-// used because it is slow, and every Command needs an index.
+// encodeIndex returns a Git index (gitformat-index, version 3) of a commit's files with their sizes and times in the worktree,
+// so that Git finds the worktree clean without reading them. Files that the worktree lacks are marked as in a sparse checkout.
+// go-git's encoder is not used because it is slow, and every Command Unit needs an index.
 func encodeIndex(commit *Snapshot, worktree string) []byte {
 	const maxNameLength, extended, skipWorktree = 0xfff, 0x4000, 0x4000
 	out := binary.BigEndian.AppendUint32([]byte("DIRC\x00\x00\x00\x03"), uint32(commit.root.count()))
 	commit.root.walk("", func(path string, e entry) {
-		start, flags := len(out), []uint16{uint16(min(len(path), maxNameLength))}
+		start := len(out)
+		flags := []uint16{uint16(min(len(path), maxNameLength))}
 		var modified, size uint32
 		if info, err := os.Lstat(worktree + "/" + path); err == nil {
-			modified, size = uint32(info.ModTime().Unix()), uint32(info.Size())
+			modified = uint32(info.ModTime().Unix())
+			size = uint32(info.Size())
 		} else {
 			flags = []uint16{flags[0] | extended, skipWorktree}
 		}
@@ -193,7 +202,7 @@ func encodeIndex(commit *Snapshot, worktree string) []byte {
 			out = binary.BigEndian.AppendUint16(out, field)
 		}
 		out = append(out, path...)
-		out = append(out, make([]byte, 8-(len(out)-start)%8)...)
+		out = append(out, make([]byte, 8-(len(out)-start)%8)...) // one to eight NULs pad the entry to a multiple of eight bytes
 	})
 	sum := sha1.Sum(out)
 	return append(out, sum[:]...)

@@ -1,6 +1,7 @@
 package gitstate
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -27,7 +28,8 @@ type Externals struct {
 // An External is a repository other than the state remote. Its commits are fetched with their history, so that they can be
 // pinned on the state remote and published state never depends on it. It is safe for concurrent use.
 type External struct {
-	// Identity is how documents name the repository, see [transport.RepositoryIdentity].
+	// Identity is the name under which documents refer to the repository; see [transport.RepositoryIdentity]. It is "." for the
+	// state remote.
 	Identity string
 
 	clone  *Clone
@@ -65,18 +67,10 @@ func (e *Externals) Open(ctx context.Context, address string) (*External, error)
 	if known != nil {
 		return known, nil
 	}
-	x := &External{Identity: identity, clone: e.clone, state: e.remote, remote: e.remote.conn}
+	external := &External{Identity: identity, clone: e.clone, state: e.remote, remote: e.remote.conn}
 	if identity != "." {
-		at := address
-		if transport.IsPath(address) {
-			at = transport.LocalPath(address, e.clone.Root(), e.clone.home())
-		} else if e.clone != nil {
-			if out, err := e.clone.git(ctx, nil, "ls-remote", "--get-url", "--", address); err == nil &&
-				strings.TrimSpace(string(out)) != "" {
-				at = strings.TrimSpace(string(out))
-			}
-		}
-		if x.remote, err = transport.New(at, e.optionsFor(at)); err != nil {
+		resolved := e.resolveAddress(ctx, address)
+		if external.remote, err = transport.New(resolved, e.optionsFor(resolved)); err != nil {
 			return nil, err
 		}
 	}
@@ -85,19 +79,37 @@ func (e *Externals) Open(ctx context.Context, address string) (*External, error)
 	if known := e.opened[address]; known != nil {
 		return known, nil
 	}
-	e.opened[address] = x
-	return x, nil
+	e.opened[address] = external
+	return external, nil
+}
+
+// resolveAddress makes a path absolute, and applies Git's insteadOf rules to any other address.
+func (e *Externals) resolveAddress(ctx context.Context, address string) string {
+	if transport.IsPath(address) {
+		return transport.LocalPath(address, e.clone.Root(), e.clone.home())
+	}
+	if e.clone == nil {
+		return address
+	}
+	out, err := e.clone.git(ctx, nil, "ls-remote", "--get-url", "--", address)
+	if err != nil {
+		return address // Git may not be installed
+	}
+	return cmp.Or(strings.TrimSpace(string(out)), address)
 }
 
 // optionsFor returns the options for an external repository. Credentials default to those of the state remote.
 func (e *Externals) optionsFor(address string) transport.Options {
 	options := e.options
-	c, own := &options.Credentials, e.override
-	if own.Token != "" && transport.Covers(own.TokenURLs, address) {
-		c.Token, c.TokenUser, c.TokenURLs = own.Token, own.TokenUser, own.TokenURLs
+	override := e.override
+	if override.Token != "" && transport.Covers(override.TokenURLs, address) {
+		options.Credentials.Token = override.Token
+		options.Credentials.TokenUser = override.TokenUser
+		options.Credentials.TokenURLs = override.TokenURLs
 	}
-	if own.SSHKeyFile != "" {
-		c.SSHKeyFile, c.SSHKeyPassphrase = own.SSHKeyFile, own.SSHKeyPassphrase
+	if override.SSHKeyFile != "" {
+		options.Credentials.SSHKeyFile = override.SSHKeyFile
+		options.Credentials.SSHKeyPassphrase = override.SSHKeyPassphrase
 	}
 	return options
 }
@@ -149,8 +161,8 @@ func (x *External) refs(ctx context.Context) (map[string]plumbing.Hash, error) {
 	return x.remote.Refs(), nil
 }
 
-// Commit reads a commit, fetching it with its history unless the clone or the state remote has it. The history of the
-// known commits is already on the state remote and is skipped.
+// Commit reads a commit. Unless the clone or the state remote has it, it is fetched with its history. known lists commits that
+// may already be pinned on the state remote, so that their history need not be downloaded.
 func (x *External) Commit(ctx context.Context, revision string, known ...string) (*Snapshot, error) {
 	id, err := parseRevision(revision)
 	if err != nil {
@@ -162,22 +174,13 @@ func (x *External) Commit(ctx context.Context, revision string, known ...string)
 	if _, err := x.refs(ctx); err != nil {
 		return nil, err
 	}
-	var haves []plumbing.Hash
-	for _, other := range known {
-		if plumbing.IsHash(other) && x.state.conn.HasTip(plumbing.NewHash(other)) {
-			if _, err := x.state.snapshot(ctx, plumbing.NewHash(other)); err == nil {
-				haves = append(haves, plumbing.NewHash(other))
-			}
-		}
-	}
+	haves := x.onStateRemote(ctx, known)
 	err = x.remote.Fetch(ctx, func(a transport.Advertisement) transport.Request {
-		return transport.Request{Wants: a.WantsForPeeled(id, x.remote.Refs()),
-			Haves: haves}
+		return transport.Request{Wants: a.WantsForPeeled(id, x.remote.Refs()), Haves: haves}
 	}, x.state.objects.receive)
 	missing := &MissingRevisionError{Repository: x.remote.String(), Revision: revision}
-	var failed *transport.FetchError
 	switch {
-	case errors.As(err, &failed) && failed.Kind == transport.NotFound && len(x.remote.Refs()) > 0:
+	case isNotFound(err) && len(x.remote.Refs()) > 0:
 		return nil, missing // the repository exists, so the commit does not
 	case err != nil:
 		return nil, err
@@ -189,6 +192,23 @@ func (x *External) Commit(ctx context.Context, revision string, known ...string)
 	}
 	x.state.objects.mark(x.state.objects.imported, id, true)
 	return x.state.objects.snapshot(id)
+}
+
+// onStateRemote returns those of the revisions that a ref of the state remote points to, and makes sure that they are stored. It
+// omits any that cannot be read, which only makes the download larger.
+func (x *External) onStateRemote(ctx context.Context, revisions []string) []plumbing.Hash {
+	var ids []plumbing.Hash
+	for _, revision := range revisions {
+		id, err := parseRevision(revision)
+		if err != nil || !x.state.conn.HasTip(id) {
+			continue
+		}
+		if _, err := x.state.snapshot(ctx, id); err != nil {
+			continue
+		}
+		ids = append(ids, id)
+	}
+	return ids
 }
 
 // SetSourceRepositories names the external repositories to try for a commit that neither the clone nor the remote has, for

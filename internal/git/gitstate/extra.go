@@ -8,9 +8,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 )
 
-// An Extra is a change to a second branch that joins the atomic push of an update, to save a push of its own. It is published
-// with the update's commits or not at all, and never keeps them from being published. It is left out if the server has no atomic
-// pushes or refuses it, if Build fails, or if other runs compete for the branches.
+// An Extra is a change to a second branch that is sent in the same atomic push as an update, to save a push of its own. It is
+// published with the update's commits or not at all, and it never prevents their publication. It is left out if the server does
+// not support atomic pushes or refuses it, if Build fails, or if other runs compete for the branches.
 type Extra struct {
 	Ref string
 	// Others and Build are as for [Publisher.UpdateReading].
@@ -20,8 +20,8 @@ type Extra struct {
 	published bool
 }
 
-// Published reports, after the update has returned, whether the Extra is known to have been published. It may also have been if
-// the outcome of a push could not be checked. The receiver may be nil.
+// Published reports whether the Extra is known to have been published. Call it after the update has returned. If the outcome of
+// the push could not be checked, it returns false although the push may have succeeded. The receiver may be nil.
 func (e *Extra) Published() bool { return e != nil && e.published }
 
 // UpdateWith is UpdateReading with an Extra, which may be nil.
@@ -30,7 +30,8 @@ func (p *Publisher) UpdateWith(ctx context.Context, ref string, others []string,
 	return p.update(ref, &update{ctx: ctx, others: others, extra: extra, build: build, done: make(chan struct{})})
 }
 
-// extraAttempts is the number of attempts in which a push includes extras. They may be the cause of what looks like an outage.
+// extraAttempts is the number of attempts in which a push includes extras. Later attempts omit them, because a server's refusal
+// of an extra can look like an outage.
 const extraAttempts = 4
 
 // tryWithExtras makes one attempt, and repeats it without the extras if they may have caused a refusal.
@@ -44,14 +45,21 @@ func (p *Publisher) tryWithExtras(ctx context.Context, ref string, updates []*up
 	}
 	defer unlock()
 	updates, err = p.tryBatch(ctx, ref, updates, attempt)
-	kind := transport.KindOf(err)
-	refused := err != nil && !kind.Transient() && kind != transport.Auth && kind != transport.Denied && ctx.Err() == nil
-	if !refused || len(extraRefs(updates)) == 0 {
+	if !mayBeCausedByExtras(err) || ctx.Err() != nil || len(extraRefs(updates)) == 0 {
 		return updates, err
 	}
 	p.withoutExtras.Store(true)
 	dropExtras(updates)
 	return p.tryBatch(ctx, ref, updates, attempt)
+}
+
+// mayBeCausedByExtras reports whether an error is permanent and not about the credentials.
+func mayBeCausedByExtras(err error) bool {
+	if err == nil {
+		return false
+	}
+	kind := transport.KindOf(err)
+	return !kind.Transient() && kind != transport.Auth && kind != transport.Denied
 }
 
 func dropExtras(updates []*update) {
@@ -70,7 +78,8 @@ func extraRefs(updates []*update) (refs []string) {
 	return refs
 }
 
-// lockBranches keeps the queues of this process from racing each other for a branch. The order prevents deadlocks.
+// lockBranches locks the branches of a push, so that two queues of this process do not race for one branch. It locks them in
+// sorted order to prevent deadlocks.
 func (p *Publisher) lockBranches(ctx context.Context, refs []string) (unlock func(), err error) {
 	var held []*queue
 	unlock = func() {
@@ -91,14 +100,11 @@ func (p *Publisher) lockBranches(ctx context.Context, refs []string) (unlock fun
 	return unlock, nil
 }
 
-// commitExtras commits the extras of the updates that have commits. It returns the branches to move and the extras in them.
+// commitExtras commits the extras of those updates that made commits. It returns the branch updates to push, and the extras that
+// they contain.
 func (p *Publisher) commitExtras(updates []*update, heads map[string]*Snapshot) (moves []RefUpdate, included []*Extra, err error) {
 	for _, ref := range extraRefs(updates) {
-		before := heads[ref]
-		if before == nil {
-			before = EmptySnapshot()
-		}
-		r := round{committer: p.committer, heads: heads, head: before, sharing: sharing(before, len(updates))}
+		r := newRound(p.committer, heads, ref, len(updates))
 		for _, u := range updates {
 			if u.extra == nil || u.extra.Ref != ref || len(u.result.Commits) == 0 {
 				continue
@@ -110,8 +116,8 @@ func (p *Publisher) commitExtras(updates []*update, heads map[string]*Snapshot) 
 		if err := r.flush(); err != nil {
 			return nil, nil, err
 		}
-		if r.head != before {
-			moves = append(moves, RefUpdate{Ref: ref, New: r.head.Revision(), Expected: before.Revision()})
+		if r.head != r.base {
+			moves = append(moves, RefUpdate{Ref: ref, New: r.head.Revision(), Expected: r.base.Revision()})
 		}
 		for _, u := range r.open {
 			if len(u.result.Commits) > 0 {

@@ -24,15 +24,15 @@ type File struct {
 	Blob string
 }
 
-// content reads the bytes of files.
+// content reads the files of a tree, either from the object store or from the working directory.
 type content interface {
 	read(path string, e entry) ([]byte, error)
 	size(path string, e entry) (int64, error)
-	// link is the text of a symbolic link.
+	// link returns the target of a symbolic link.
 	link(path string, e entry) (string, error)
 }
 
-// files is a tree together with its content: the part that a Snapshot and a Worktree share.
+// files implements [fs.FS] for a tree and its content. Snapshot and Worktree embed it.
 type files struct {
 	root    *tree
 	content content
@@ -68,7 +68,7 @@ func (f *files) Blob(path string) (string, bool) {
 	return e.id.String(), true
 }
 
-// BlobID is the Git ID of a file's content, "" when there is no such file.
+// BlobID returns the Git ID of a file's content, or "" if there is no such file.
 func (f *files) BlobID(path string) string {
 	id, _ := f.Blob(path)
 	return id
@@ -135,7 +135,7 @@ func (f *files) Stat(name string) (fs.FileInfo, error) {
 // Lstat is the same as Stat.
 func (f *files) Lstat(name string) (fs.FileInfo, error) { return f.Stat(name) }
 
-// ReadLink returns the text of a symbolic link.
+// ReadLink returns the target of a symbolic link.
 func (f *files) ReadLink(name string) (string, error) {
 	e, err := f.lookup("readlink", name)
 	if err != nil {
@@ -163,6 +163,7 @@ func (f *files) lookup(op, name string) (entry, error) {
 	return e, nil
 }
 
+// regular returns the content of an entry, or an error if it is not a regular file.
 func (f *files) regular(name string, e entry) ([]byte, error) {
 	if !fileMode(e).IsRegular() {
 		return nil, errNotRegular

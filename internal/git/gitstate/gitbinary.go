@@ -17,14 +17,15 @@ func (c *Clone) git(ctx context.Context, stdin []byte, args ...string) ([]byte, 
 	cmd := exec.CommandContext(ctx, "git", args...)
 	cmd.Dir = c.root
 	cmd.Env = c.environ
-	safe := ""
+	safeDirectory := ""
 	if c.untrusted {
-		safe = c.root
+		safeDirectory = c.root
 		if args[0] == "credential" { // use the user's credential helpers, not the clone's
-			cmd.Dir, safe = "/", ""
+			cmd.Dir = "/"
+			safeDirectory = ""
 		}
 	}
-	cmd.Env = gitEnvironment(cmd.Environ(), safe)
+	cmd.Env = gitEnvironment(cmd.Environ(), safeDirectory)
 	cmd.Stdin = bytes.NewReader(stdin)
 	var stderr bytes.Buffer
 	cmd.Stderr = &stderr
@@ -38,9 +39,10 @@ func (c *Clone) git(ctx context.Context, stdin []byte, args ...string) ([]byte, 
 	return out, nil
 }
 
-// gitEnvironment removes the variables that select another repository and appends our settings to GIT_CONFIG_COUNT. safe,
-// if set, becomes safe.directory.
-func gitEnvironment(inherited []string, safe string) []string {
+// gitEnvironment returns the environment for a read-only Git command. It removes the inherited variables that select another
+// repository or override our restrictions, and adds our settings after those in GIT_CONFIG_COUNT. If safeDirectory is set, Git
+// trusts that directory although another user owns it.
+func gitEnvironment(inherited []string, safeDirectory string) []string {
 	var env []string
 	count := 0
 	for _, v := range inherited {
@@ -49,6 +51,7 @@ func gitEnvironment(inherited []string, safe string) []string {
 		case "GIT_DIR", "GIT_WORK_TREE", "GIT_INDEX_FILE", "GIT_OBJECT_DIRECTORY", "GIT_COMMON_DIR", "GIT_PREFIX",
 			"GIT_ALTERNATE_OBJECT_DIRECTORIES", "GIT_NAMESPACE", "GIT_TRACE", "GIT_TRACE_CURL", "GIT_OPTIONAL_LOCKS",
 			"GIT_ALLOW_PROTOCOL", "GIT_PAGER":
+			// These are dropped.
 		case "GIT_CONFIG_COUNT":
 			if _, err := fmt.Sscanf(value, "%d", &count); err != nil || count < 0 {
 				count = 0
@@ -58,8 +61,8 @@ func gitEnvironment(inherited []string, safe string) []string {
 		}
 	}
 	settings := [][2]string{{"core.fsmonitor", "false"}, {"core.hooksPath", os.DevNull}}
-	if safe != "" {
-		settings = append(settings, [2]string{"safe.directory", safe})
+	if safeDirectory != "" {
+		settings = append(settings, [2]string{"safe.directory", safeDirectory})
 	}
 	for _, setting := range settings {
 		env = append(env, fmt.Sprintf("GIT_CONFIG_KEY_%d=%s", count, setting[0]),

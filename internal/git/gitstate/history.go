@@ -27,7 +27,8 @@ func (h *History) Walk(ctx context.Context, revision string, visit func(*Snapsho
 	if err != nil {
 		return err
 	}
-	step, loaded := firstHistoryStep, 0
+	step := firstHistoryStep
+	loaded := 0
 	load := func(id plumbing.Hash) (*object.Commit, error) {
 		if !h.objects.hasSnapshot(id) {
 			if err := h.fetchHistory(ctx, from, id, loaded, step); err != nil {
@@ -111,7 +112,7 @@ func (h *History) markComplete(id plumbing.Hash, depth int) {
 		for _, at := range generation {
 			c, err := h.objects.commit(at)
 			if err != nil {
-				continue
+				continue // it was not received, so it is not complete
 			}
 			h.objects.mark(h.objects.complete, at, true)
 			for _, p := range c.ParentHashes {
@@ -160,7 +161,8 @@ func (h *History) FirstParents(ctx context.Context, revision string, limit int) 
 	if err != nil {
 		return nil, err
 	}
-	load, commits := h.commitsDeepening(ctx, limit), []string{revision}
+	load := h.commitsDeepening(ctx, limit)
+	commits := []string{revision}
 	for len(commits) < limit {
 		c, err := load(id)
 		if err != nil || len(c.ParentHashes) == 0 {

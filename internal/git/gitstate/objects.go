@@ -12,7 +12,7 @@ import (
 	"github.com/go-git/go-git/v5/plumbing/storer"
 )
 
-// objects is the object store: memory on top of the disk.
+// objects is the object store of a run. It looks for an object in memory first, and then on disk.
 type objects struct {
 	mu     sync.RWMutex
 	memory map[plumbing.Hash]plumbing.EncodedObject
@@ -24,7 +24,7 @@ type objects struct {
 	created map[plumbing.Hash]bool
 	// imported are the commits from external repositories.
 	imported map[plumbing.Hash]bool
-	// complete are the commits whose complete tree the store is known to have.
+	// complete are the commits for which the store is known to have all trees and files.
 	complete map[plumbing.Hash]bool
 	// partial reports that the clone may lack blobs of commits that it has.
 	partial bool
@@ -101,7 +101,7 @@ func readObject(obj plumbing.EncodedObject) ([]byte, error) {
 	return data, errors.Join(err, r.Close())
 }
 
-// commit reads a commit; plumbing.ErrObjectNotFound when the store does not have it.
+// commit reads a commit. It returns plumbing.ErrObjectNotFound if the store does not have it.
 func (o *objects) commit(id plumbing.Hash) (*object.Commit, error) { return object.GetCommit(o, id) }
 
 func (o *objects) cachedTree(id plumbing.Hash) *tree {
@@ -123,6 +123,7 @@ func (o *objects) cacheTree(t *tree) {
 	}
 }
 
+// mark adds a commit to one of the sets created, imported and complete, or removes it if value is false.
 func (o *objects) mark(set map[plumbing.Hash]bool, id plumbing.Hash, value bool) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -133,6 +134,7 @@ func (o *objects) mark(set map[plumbing.Hash]bool, id plumbing.Hash, value bool)
 	}
 }
 
+// marked reports whether a commit is in one of the sets created, imported and complete.
 func (o *objects) marked(set map[plumbing.Hash]bool, id plumbing.Hash) bool {
 	o.mu.RLock()
 	defer o.mu.RUnlock()
@@ -160,6 +162,7 @@ func (o *objects) EncodedObject(t plumbing.ObjectType, id plumbing.Hash) (plumbi
 	return obj, nil
 }
 
+// treeObject encodes a tree as a Git object.
 func treeObject(t *tree) plumbing.EncodedObject {
 	obj := &plumbing.MemoryObject{}
 	obj.SetType(plumbing.TreeObject)

@@ -6,8 +6,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/platform"
 )
 
-// ours reports whether all existing paths belong to the effective user. An unknown owner counts as another user.
-func ours(paths ...string) bool {
+// ownedByUser reports whether all existing paths belong to the effective user. An unknown owner counts as another user.
+func ownedByUser(paths ...string) bool {
 	for _, p := range paths {
 		info, err := os.Stat(p)
 		if os.IsNotExist(err) {

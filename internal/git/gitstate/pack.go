@@ -3,14 +3,15 @@ package gitstate
 import (
 	"bytes"
 	"fmt"
+	"slices"
 
 	"github.com/go-git/go-git/v5/plumbing"
 	"github.com/go-git/go-git/v5/plumbing/filemode"
 	"github.com/go-git/go-git/v5/plumbing/format/packfile"
 )
 
-// pack encodes the objects that the remote needs for new heads: the commits that this store created and the remote does
-// not have, and those of their trees and files that their parents' trees do not contain.
+// pack encodes the objects that the remote needs for new heads. These are the commits that the remote lacks, and the trees and
+// files in which each differs from its parent.
 func (p *Publisher) pack(heads []plumbing.Hash) ([]byte, error) {
 	c := collector{objects: p.objects, known: map[plumbing.Hash]bool{}}
 	for _, head := range heads {
@@ -25,6 +26,7 @@ func (p *Publisher) pack(heads []plumbing.Hash) ([]byte, error) {
 	return out.Bytes(), nil
 }
 
+// A collector selects the objects for a pack.
 type collector struct {
 	objects *objects
 	known   map[plumbing.Hash]bool // on the remote, or already in send
@@ -35,43 +37,45 @@ type collector struct {
 func (c *collector) history(id plumbing.Hash) error {
 	var chain []plumbing.Hash // newest first
 	for queue := []plumbing.Hash{id}; len(queue) > 0; queue = queue[1:] {
-		at := queue[0]
-		if c.known[at] {
+		commitID := queue[0]
+		if c.known[commitID] {
 			continue
 		}
-		c.known[at] = true
-		if !c.objects.marked(c.objects.created, at) {
+		c.known[commitID] = true
+		if !c.objects.marked(c.objects.created, commitID) {
 			continue // the remote has it
 		}
-		commit, err := c.objects.commit(at)
+		commit, err := c.objects.commit(commitID)
 		if err != nil {
-			return fmt.Errorf("commit %s: %w", at, err)
+			return fmt.Errorf("commit %s: %w", commitID, err)
 		}
-		chain = append(chain, at)
+		chain = append(chain, commitID)
 		queue = append(queue, commit.ParentHashes...)
 	}
-	for i := len(chain) - 1; i >= 0; i-- {
-		commit, err := c.objects.commit(chain[i])
+	for _, commitID := range slices.Backward(chain) {
+		commit, err := c.objects.commit(commitID)
 		if err != nil {
-			return fmt.Errorf("commit %s: %w", chain[i], err)
+			return fmt.Errorf("commit %s: %w", commitID, err)
 		}
 		t, err := c.objects.tree(commit.TreeHash)
 		if err != nil {
 			return err
 		}
-		c.send = append(c.send, chain[i])
-		c.add(c.before(commit.ParentHashes), t)
+		c.send = append(c.send, commitID)
+		c.add(c.parentTree(commit.ParentHashes), t)
 	}
 	return nil
 }
 
-// before returns the tree of the first available parent, whose objects need not be sent, or nil.
-func (c *collector) before(parents []plumbing.Hash) *tree {
+// parentTree returns the tree of the first parent that is stored, or nil. The objects of that tree need not be sent.
+func (c *collector) parentTree(parents []plumbing.Hash) *tree {
 	for _, id := range parents {
-		if commit, err := c.objects.commit(id); err == nil {
-			if t, err := c.objects.tree(commit.TreeHash); err == nil {
-				return t
-			}
+		commit, err := c.objects.commit(id)
+		if err != nil {
+			continue
+		}
+		if t, err := c.objects.tree(commit.TreeHash); err == nil {
+			return t
 		}
 	}
 	return nil

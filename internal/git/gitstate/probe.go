@@ -2,38 +2,41 @@ package gitstate
 
 import (
 	"context"
-	// Git's own checksum of packs
+
 	"github.com/go-git/go-git/v5/plumbing"
 	"github.com/go-git/go-git/v5/plumbing/protocol/packp"
 
 	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 )
 
-// MayPublish checks for permission to push a branch, without changing it. It repeats the push that created the last known
-// head. That push must lose the compare-and-swap, but the server checks credentials, rules and hooks first, and only their
-// refusal is returned. For a missing branch the head of other is used. A branch that cannot be probed counts as writable.
+// MayPublish checks for permission to push a branch, without changing it. It repeats the push that created the last known head.
+// That push must lose the compare-and-swap, but the server checks credentials, rules and hooks first, and only their refusal is
+// returned. If the branch is missing, the probe uses the head of the branch other. A branch that cannot be probed counts as
+// writable.
 func (p *Publisher) MayPublish(ctx context.Context, ref, other string) error {
 	if err := checkBranch(ref); err != nil {
 		return err
 	}
-	at, seen := p.remote.lastHead(ref)
-	others, _ := p.remote.lastHead(other)
-	c := &packp.Command{Name: plumbing.NewBranchReferenceName(ref)}
+	head, seen := p.remote.lastHead(ref)
+	otherHead, _ := p.remote.lastHead(other)
+	probe := &packp.Command{Name: plumbing.NewBranchReferenceName(ref)}
 	switch {
 	case !seen:
 		return nil
-	case at.IsZero() && !others.IsZero():
-		c.Old, c.New = others, others
-	case !at.IsZero():
-		head, err := p.objects.commit(at)
-		if err != nil || len(head.ParentHashes) == 0 {
+	case head.IsZero() && !otherHead.IsZero():
+		probe.Old = otherHead
+		probe.New = otherHead
+	case !head.IsZero():
+		commit, err := p.objects.commit(head)
+		if err != nil || len(commit.ParentHashes) == 0 {
 			return err
 		}
-		c.Old, c.New = head.ParentHashes[0], at
+		probe.Old = commit.ParentHashes[0]
+		probe.New = head
 	default:
 		return nil
 	}
-	refusal := p.remote.conn.Probe(ctx, c)
+	refusal := p.remote.conn.Probe(ctx, probe)
 	if refusal == nil {
 		return nil
 	}

@@ -40,14 +40,16 @@ func (p *Publisher) Publish(ctx context.Context, ref, head, expected string) (re
 	return p.publishExpecting(ctx, ref, head, expected, nil, nil)
 }
 
-// publishExpecting is Publish with other branches: those in locked are moved or pinned by the same atomic push, and others
-// are checked at its start.
+// publishExpecting is like Publish, with conditions on other branches. The same atomic push moves or pins the branches in
+// locked. Those in others are only checked at the start of the push.
 func (p *Publisher) publishExpecting(ctx context.Context, ref, head, expected string, locked, others []RefUpdate) (revision string, err error) {
 	if expected != "" {
-		from, to := plumbing.NewHash(head), plumbing.NewHash(expected)
-		if forward, _, err := p.history.search(ctx, to, to, from); err != nil {
+		base := plumbing.NewHash(expected)
+		fastForward, _, err := p.history.search(ctx, base, base, plumbing.NewHash(head))
+		if err != nil {
 			return "", fmt.Errorf("publish %s: %w", ref, err)
-		} else if !forward {
+		}
+		if !fastForward {
 			return "", fmt.Errorf("publish %s: commit %s is not built on %s and would drop it from the history", ref, head, expected)
 		}
 	}
@@ -65,8 +67,8 @@ func (p *Publisher) Push(ctx context.Context, updates []RefUpdate) error {
 	return err
 }
 
-// publish pushes updates and additional atomically. If the outcome is unknown, only updates are checked, because the
-// additional refs may have moved again.
+// publish pushes updates and additional atomically, provided that the branches in others are at their expected commits. It
+// returns the published revision of the first update.
 func (p *Publisher) publish(ctx context.Context, updates, additional []RefUpdate, others ...RefUpdate) (revision string, err error) {
 	if err := p.MayPush(); err != nil {
 		return "", err
@@ -74,12 +76,12 @@ func (p *Publisher) publish(ctx context.Context, updates, additional []RefUpdate
 	all := slices.Concat(updates, additional)
 	commands := make([]*packp.Command, len(all))
 	var heads []plumbing.Hash
-	deletes := true // only a push of nothing but deletions has no pack
+	onlyDeletes := true // a push that only deletes branches has no pack
 	for i, u := range all {
 		if commands[i], err = command(u); err != nil {
 			return "", err
 		}
-		deletes = deletes && commands[i].New.IsZero()
+		onlyDeletes = onlyDeletes && commands[i].New.IsZero()
 		if !commands[i].New.IsZero() && commands[i].New != commands[i].Old {
 			heads = append(heads, commands[i].New)
 		}
@@ -89,7 +91,7 @@ func (p *Publisher) publish(ctx context.Context, updates, additional []RefUpdate
 		expect[plumbing.NewBranchReferenceName(o.Ref)] = plumbing.NewHash(o.Expected)
 	}
 	var pack []byte
-	if !deletes {
+	if !onlyDeletes {
 		if pack, err = p.pack(heads); err != nil {
 			return "", fmt.Errorf("publish %s: %w", updates[0].Ref, err)
 		}
@@ -100,24 +102,36 @@ func (p *Publisher) publish(ctx context.Context, updates, additional []RefUpdate
 		p.remote.recordHeads(all)
 		return updates[0].New, nil
 	}
-	switch refusal.Kind {
-	case transport.Auth, transport.NotFound, transport.Locked, transport.Limited:
-		return "", refusal // nothing was accepted
+	revision, err = p.checkOutcome(ctx, refusal, updates, additional)
+	if err != nil {
+		return "", err
 	}
-	revision, moved, checkErr := p.landed(ctx, updates, refusal.Unconfirmed)
-	moved = moved || checkErr == nil && p.remote.anyMoved(additional)
-	switch {
-	case checkErr != nil:
-		refusal.Detail += "; the outcome could not be checked: " + checkErr.Error()
-	case revision != "":
-		p.published(heads)
-		return revision, nil
-	case moved && refusal.Kind == transport.Other:
-		refusal.MarkMoved()
-	}
-	return "", refusal
+	p.published(heads)
+	return revision, nil
 }
 
+// checkOutcome returns the published revision if a push took effect despite its failure. Otherwise it returns the failure, updated
+// with the findings. Only updates have to be at their new commits, because the additional refs may have moved again.
+func (p *Publisher) checkOutcome(ctx context.Context, failure *transport.PushError, updates, additional []RefUpdate) (string, error) {
+	switch failure.Kind {
+	case transport.Auth, transport.NotFound, transport.Locked, transport.Limited:
+		return "", failure // nothing was accepted
+	}
+	revision, moved, err := p.landed(ctx, updates, failure.Unconfirmed)
+	if err != nil {
+		failure.Detail += "; the outcome could not be checked: " + err.Error()
+		return "", failure
+	}
+	if revision != "" {
+		return revision, nil
+	}
+	if failure.Kind == transport.Other && (moved || p.remote.anyMoved(additional)) {
+		failure.MarkMoved()
+	}
+	return "", failure
+}
+
+// command validates an update and converts it to a command of the push protocol.
 func command(u RefUpdate) (*packp.Command, error) {
 	if err := checkBranch(u.Ref); err != nil {
 		return nil, err
@@ -156,10 +170,10 @@ func (p *Publisher) published(heads []plumbing.Hash) {
 // outcomeTimeout limits the check for the outcome of a cancelled push.
 const outcomeTimeout = 10 * time.Second
 
-// landed checks whether a failed push took effect, and if so returns the revision of the first ref. moved reports a ref at
-// neither its old nor its new commit. If unclear is set the response was lost, and others may already have built on our
-// commit.
-func (p *Publisher) landed(ctx context.Context, updates []RefUpdate, unclear bool) (revision string, moved bool, err error) {
+// landed checks whether a failed push took effect. If so, it returns the revision of the first ref, and otherwise "". moved
+// reports that a ref is at neither its old nor its new commit. unconfirmed means that the server's response was lost, so that
+// other runs may already have built on our commit.
+func (p *Publisher) landed(ctx context.Context, updates []RefUpdate, unconfirmed bool) (revision string, moved bool, err error) {
 	if ctx.Err() != nil {
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(context.WithoutCancel(ctx), outcomeTimeout)
@@ -173,29 +187,35 @@ func (p *Publisher) landed(ctx context.Context, updates []RefUpdate, unclear boo
 	if err != nil {
 		return "", false, err
 	}
-	all := true
+	allLanded := true
 	for i, u := range updates {
-		at := heads[u.Ref].revisionOrNone()
-		moved = moved || at != u.Expected && at != u.New
-		if at == u.New {
+		current := heads[u.Ref].revisionOrNone()
+		if current == u.New {
 			continue
 		}
-		ours, err := p.publishedAs(ctx, heads[u.Ref], u, unclear)
+		if current != u.Expected {
+			moved = true
+		}
+		published, err := p.publishedAs(ctx, heads[u.Ref], u, unconfirmed)
 		if err != nil {
 			return "", moved, err
 		}
-		if all = all && ours != "" && u.New != ""; all && i == 0 {
-			revision = ours
+		if published == "" {
+			allLanded = false
+		} else if i == 0 {
+			revision = published
 		}
 	}
-	if !all {
+	if !allLanded {
 		return "", moved, nil
 	}
 	return cmp.Or(revision, updates[0].New), moved, nil
 }
 
-// publishedAs returns the revision under which a branch contains the update's content, or "".
-func (p *Publisher) publishedAs(ctx context.Context, head *Snapshot, u RefUpdate, unclear bool) (string, error) {
+// publishedAs returns the revision under which the branch at head contains an update, or "". That is head itself if it has the
+// same tree and parent as the update's commit. After an unconfirmed push, it is also the update's commit if that is an ancestor
+// of head.
+func (p *Publisher) publishedAs(ctx context.Context, head *Snapshot, u RefUpdate, unconfirmed bool) (string, error) {
 	if head == nil || head.Revision() == u.Expected || u.New == "" {
 		return "", nil
 	}
@@ -206,7 +226,7 @@ func (p *Publisher) publishedAs(ctx context.Context, head *Snapshot, u RefUpdate
 	if len(want.parents) <= 1 && slices.Equal(want.parents, head.parents) && want.root.id == head.root.id {
 		return head.Revision(), nil
 	}
-	if !unclear {
+	if !unconfirmed {
 		return "", nil
 	}
 	found, err := p.history.reaches(ctx, plumbing.NewHash(head.Revision()), plumbing.NewHash(u.New), plumbing.NewHash(u.Expected))

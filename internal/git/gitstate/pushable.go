@@ -20,36 +20,45 @@ func (s *Store) EnsurePushable(ctx context.Context, revision string) (bool, erro
 	if s.objects.marked(s.objects.created, id) {
 		return true, nil
 	}
-	if _, err := s.objects.commit(id); errors.Is(err, plumbing.ErrObjectNotFound) {
-		if s.Remote.conn.HasTip(id) {
-			return true, nil
-		}
-		_, err := s.SourceSnapshot(ctx, revision) // fetches it from the remote or an external repository
-		var failed *transport.FetchError
-		switch {
-		case err == nil && s.objects.marked(s.objects.imported, id):
-			return s.History.markForPush(ctx, id)
-		case err == nil:
-			return true, nil
-		case ctx.Err() != nil, errors.As(err, &failed) && failed.Kind.Transient():
-			return false, err
-		}
-		return false, nil
-	} else if err != nil {
+	_, err = s.objects.commit(id)
+	if errors.Is(err, plumbing.ErrObjectNotFound) {
+		return s.fetchForPush(ctx, revision)
+	}
+	if err != nil {
 		return false, err
 	}
 	if s.objects.marked(s.objects.imported, id) {
 		return s.History.markForPush(ctx, id)
 	}
-	on, err := s.History.IsOnRemote(ctx, revision, func(string) bool { return false })
-	if on || err != nil {
-		return on, err
+	onRemote, err := s.History.IsOnRemote(ctx, revision, func(string) bool { return false })
+	if onRemote || err != nil {
+		return onRemote, err
 	}
 	return s.History.markForPush(ctx, id)
 }
 
-// markForPush marks a commit and the ancestors that the remote lacks for the next pack. It returns false if any is
-// incomplete.
+// fetchForPush is EnsurePushable for a commit that the store lacks. It looks for it on the remote and in external repositories.
+func (s *Store) fetchForPush(ctx context.Context, revision string) (bool, error) {
+	id := plumbing.NewHash(revision)
+	if s.Remote.conn.HasTip(id) {
+		return true, nil
+	}
+	if _, err := s.SourceSnapshot(ctx, revision); err != nil {
+		failure, isFetchError := errors.AsType[*transport.FetchError](err)
+		transient := isFetchError && failure.Kind.Transient()
+		if transient || ctx.Err() != nil {
+			return false, err
+		}
+		return false, nil // a permanent failure: the commit is not available
+	}
+	if s.objects.marked(s.objects.imported, id) {
+		return s.History.markForPush(ctx, id)
+	}
+	return true, nil
+}
+
+// markForPush marks a commit and the ancestors that the remote lacks, so that the next pack includes them. It marks nothing and
+// returns false if one of them is not stored with its trees.
 func (h *History) markForPush(ctx context.Context, id plumbing.Hash) (bool, error) {
 	known := map[plumbing.Hash]bool{}
 	for _, tip := range h.remote.conn.Refs() {

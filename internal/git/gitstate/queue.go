@@ -7,7 +7,8 @@ import (
 	"time"
 )
 
-// A queue holds the pending updates of one branch. The goroutine that has the turn publishes all of them.
+// A queue holds the pending updates of one branch. Their callers take turns, and the one that has the turn publishes a batch
+// that includes the updates of the others.
 type queue struct {
 	turn   chan struct{} // capacity 1; full while another caller publishes
 	urgent chan struct{} // capacity 1; full while an urgent update waits
@@ -16,12 +17,12 @@ type queue struct {
 
 	mu      sync.Mutex
 	waiting []*update
-	// hurry is nil while batching is off, and closed when it is turned off.
-	hurry chan struct{}
+	// batching is nil while batching is off. Turning it off also closes the channel, which ends a wait in gather.
+	batching chan struct{}
 	// ended and took are the end time and duration of the last publication.
 	ended time.Time
 	took  time.Duration
-	files int // in the branch after it
+	files int // the number of files in the branch after the last publication
 }
 
 // gatherShare is the batching delay, as a multiple of the last publication's duration.
@@ -34,41 +35,46 @@ func (p *Publisher) Gather(ref string, on bool) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	switch {
-	case on && q.hurry == nil:
-		q.hurry = make(chan struct{})
-	case !on && q.hurry != nil:
-		close(q.hurry)
-		q.hurry = nil
+	case on && q.batching == nil:
+		q.batching = make(chan struct{})
+	case !on && q.batching != nil:
+		close(q.batching)
+		q.batching = nil
 	}
 }
 
-// gather waits for more updates.
-func (q *queue) gather(ctx context.Context, most time.Duration) {
+// gather waits for more updates while batching is on. It keeps a gap after the last publication, of gatherShare times its
+// duration and at most maxWait. An urgent update ends the wait early.
+func (q *queue) gather(ctx context.Context, maxWait time.Duration) {
 	q.mu.Lock()
-	hurry, rest := q.hurry, time.Until(q.ended.Add(min(gatherShare*q.took, most)))
+	batching := q.batching
+	rest := time.Until(q.ended.Add(min(gatherShare*q.took, maxWait)))
 	q.mu.Unlock()
-	if hurry == nil || rest <= 0 {
+	if batching == nil || rest <= 0 {
 		return
 	}
 	timer := time.NewTimer(rest)
 	defer timer.Stop()
 	select {
-	case <-hurry:
+	case <-batching:
 	case <-q.urgent:
 	case <-timer.C:
 	case <-ctx.Done():
 	}
 }
 
+// published records the duration of a publication and the size of the branch, which determine the next batch.
 func (q *queue) published(begun, ended time.Time, head *Snapshot) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	q.ended, q.took = ended, ended.Sub(begun)
+	q.ended = ended
+	q.took = ended.Sub(begun)
 	if head != nil {
 		q.files = head.root.count()
 	}
 }
 
+// queue returns the queue of a branch, and creates it on first use.
 func (p *Publisher) queue(ref string) *queue {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -83,19 +89,22 @@ func (p *Publisher) queue(ref string) *queue {
 func (q *queue) add(u *update) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	u.added, q.waiting = time.Now(), append(q.waiting, u)
+	u.added = time.Now()
+	q.waiting = append(q.waiting, u)
 	if u.urgent && len(q.urgent) == 0 {
 		q.urgent <- struct{}{}
 	}
 }
 
-// filesPerUpdate is the number of a branch's files for which one update has to gather before an urgent push takes them along.
-// Their commit rewrites a tree that lists all Units, so its cost per update stays constant only if batches grow with the branch.
+// filesPerUpdate sets the minimum batch size for an urgent push: it includes the other waiting updates only if there is at least
+// one for every filesPerUpdate files in the branch. Their commit rewrites a tree that lists all Units, so its cost per update
+// stays constant only if batches grow with the branch.
 const filesPerUpdate = 256
 
-// drain removes the next batch, which is not empty if any update waits. It leaves no update behind that would wait for longer
-// than most by the end of this push.
-func (q *queue) drain(most time.Duration) []*update {
+// drain removes and returns the next batch, which is not empty if any update waits. That is usually all updates. If some are
+// urgent and the others are too few for the size of the branch, the others keep waiting, unless one of them would have waited
+// for maxWait by the end of this push.
+func (q *queue) drain(maxWait time.Duration) []*update {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	select {
@@ -105,15 +114,20 @@ func (q *queue) drain(most time.Duration) []*update {
 	taken := q.waiting
 	q.waiting = nil
 	gathered := slices.DeleteFunc(slices.Clone(taken), func(u *update) bool { return u.urgent })
-	if n := len(gathered); q.hurry == nil || n == 0 || n == len(taken) || n >= q.files/filesPerUpdate ||
-		time.Since(gathered[0].added)+q.took >= most {
+	mixed := len(gathered) > 0 && len(gathered) < len(taken)
+	if q.batching == nil || !mixed {
+		return taken
+	}
+	enough := len(gathered) >= q.files/filesPerUpdate
+	overdue := time.Since(gathered[0].added)+q.took >= maxWait
+	if enough || overdue {
 		return taken
 	}
 	q.waiting = gathered
 	return slices.DeleteFunc(taken, func(u *update) bool { return !u.urgent })
 }
 
-// withdraw removes an update that is not yet part of a batch.
+// withdraw removes an update from the queue. It returns false if the update is already part of a batch.
 func (q *queue) withdraw(u *update) bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()

@@ -2,7 +2,6 @@ package gitstate
 
 import (
 	"context"
-	"errors"
 	"maps"
 	"strings"
 
@@ -11,35 +10,36 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 )
 
-// IsOnRemote reports whether a commit is reachable from a branch or tag of the remote, or is the head of a pull request.
-// Branches for which leave returns true are ignored. Cached refs suffice for a yes; before a no, they are listed again.
-func (h *History) IsOnRemote(ctx context.Context, revision string, leave func(branch string) bool) (bool, error) {
+// IsOnRemote reports whether a commit is reachable from a branch or tag of the remote, or is the head of a pull request. It
+// skips the branches for which ignore returns true. It tries the cached refs first, and lists the refs again before it returns
+// false.
+func (h *History) IsOnRemote(ctx context.Context, revision string, ignore func(branch string) bool) (bool, error) {
 	id, err := parseRevision(revision)
 	if err != nil {
 		return false, err
 	}
-	noted := h.remote.conn.Refs()
-	if noted != nil {
-		if on, err := h.isOn(ctx, id, noted, leave); on || err != nil {
-			return on, err
+	cached := h.remote.conn.Refs()
+	if cached != nil {
+		if reachable, err := h.isOn(ctx, id, cached, ignore); reachable || err != nil {
+			return reachable, err
 		}
 	}
 	if _, err := h.remote.Heads(ctx, ""); err != nil {
 		return false, err
 	}
 	refs := h.remote.conn.Refs()
-	if maps.Equal(refs, noted) {
+	if maps.Equal(refs, cached) {
 		return false, nil
 	}
-	return h.isOn(ctx, id, refs, leave)
+	return h.isOn(ctx, id, refs, ignore)
 }
 
-// isOn reports whether a commit is reachable from refs, ignoring the branches for which leave returns true.
-func (h *History) isOn(ctx context.Context, id plumbing.Hash, refs map[string]plumbing.Hash, leave func(branch string) bool) (bool, error) {
+// isOn reports whether a commit is reachable from refs, except from branches for which ignore returns true.
+func (h *History) isOn(ctx context.Context, id plumbing.Hash, refs map[string]plumbing.Hash, ignore func(branch string) bool) (bool, error) {
 	var tips []plumbing.Hash
 	for name, tip := range refs {
 		branch, isBranch := strings.CutPrefix(name, headsPrefix)
-		if isBranch && leave(branch) {
+		if isBranch && ignore(branch) {
 			continue
 		}
 		if tip == id {
@@ -60,15 +60,20 @@ func (h *History) Serves(ctx context.Context, revision string) (bool, error) {
 	if reachable, err := h.IsOnRemote(ctx, revision, func(string) bool { return false }); err != nil || reachable {
 		return reachable, err
 	}
-	id, byID := plumbing.NewHash(revision), false
+	id := plumbing.NewHash(revision)
+	byID := false
 	err := h.remote.conn.Fetch(ctx, func(a transport.Advertisement) transport.Request {
-		if byID = a.Serves(id); !byID {
+		byID = a.Serves(id)
+		if !byID {
 			return transport.Request{}
 		}
 		return transport.Request{Wants: []plumbing.Hash{id}, Depth: 1}
 	}, h.objects.disk.receive)
-	if refused := (*transport.FetchError)(nil); errors.As(err, &refused) && refused.Kind == transport.NotFound {
+	if isNotFound(err) {
 		return false, nil
 	}
-	return byID && err == nil, err
+	if err != nil {
+		return false, err
+	}
+	return byID, nil
 }

@@ -21,17 +21,17 @@ const memoryPackLimit = 16 << 20
 func (o *objects) receive(pack io.Reader) error {
 	var start bytes.Buffer
 	switch _, err := io.CopyN(&start, pack, memoryPackLimit); {
-	case err == nil:
+	case err == nil: // the pack is too large for memory
 		return o.disk.receive(io.MultiReader(&start, pack))
 	case !errors.Is(err, io.EOF):
 		return fmt.Errorf("%w: %w", errTruncatedPack, err)
 	}
 	staged := &staging{objects: o, received: map[plumbing.Hash]plumbing.EncodedObject{}}
 	parser, err := packfile.NewParserWithStorage(packfile.NewScanner(bytes.NewReader(start.Bytes())), staged)
-	if err == nil {
-		_, err = parser.Parse()
-	}
 	if err != nil {
+		return fmt.Errorf("%w: %w", errTruncatedPack, err)
+	}
+	if _, err := parser.Parse(); err != nil {
 		return fmt.Errorf("%w: %w", errTruncatedPack, err)
 	}
 	o.mu.Lock()

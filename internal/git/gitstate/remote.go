@@ -93,7 +93,8 @@ func (r *Remote) Heads(ctx context.Context, prefix string) (map[string]string, e
 	return branchesIn(refs, prefix), nil
 }
 
-// Branches is Heads as of the last fetch and this run's later pushes. It uses the network only before the first fetch.
+// Branches is like Heads, but returns the heads as of the last fetch and this run's later pushes. It uses the network only
+// before the first fetch.
 func (r *Remote) Branches(ctx context.Context, prefix string) (map[string]string, error) {
 	if refs := r.conn.Refs(); refs != nil {
 		return branchesIn(refs, prefix), nil
@@ -101,6 +102,7 @@ func (r *Remote) Branches(ctx context.Context, prefix string) (map[string]string
 	return r.Heads(ctx, prefix)
 }
 
+// listRefs returns the refs that a remote advertises, without downloading objects.
 func listRefs(ctx context.Context, conn *transport.Remote) (refs map[string]plumbing.Hash, err error) {
 	err = conn.Fetch(ctx, func(a transport.Advertisement) transport.Request {
 		refs = a.Refs
@@ -109,6 +111,7 @@ func listRefs(ctx context.Context, conn *transport.Remote) (refs map[string]plum
 	return refs, err
 }
 
+// branchesIn returns the heads of the branches among refs whose short name starts with prefix.
 func branchesIn(refs map[string]plumbing.Hash, prefix string) map[string]string {
 	heads := map[string]string{}
 	for name, id := range refs {
@@ -127,7 +130,8 @@ func (r *Remote) lastHead(ref string) (id plumbing.Hash, seen bool) {
 	return id, seen
 }
 
-// cached returns the cached heads of refs, or false if one is not cached or ref is contended.
+// cached returns the cached heads of refs for a publication of ref. It returns false if one of them is not cached, or if other
+// runs publish ref too.
 func (r *Remote) cached(ref string, refs []string) (map[string]*Snapshot, bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -219,20 +223,32 @@ func (r *Remote) fetchCommit(ctx context.Context, id plumbing.Hash) error {
 		}
 		return transport.Request{Wants: a.Tips()}
 	}, r.objects.disk.receive)
-	if err == nil {
-		if _, err = r.objects.commit(id); err == nil {
-			r.objects.mark(r.objects.complete, id, true)
-			return nil
-		}
+	if err != nil {
+		return r.fetchCommitError(id, err)
 	}
-	var remoteError *transport.FetchError
-	if errors.Is(err, plumbing.ErrObjectNotFound) || errors.As(err, &remoteError) && remoteError.Kind == transport.NotFound {
+	if _, err := r.objects.commit(id); err != nil {
+		return r.fetchCommitError(id, err)
+	}
+	r.objects.mark(r.objects.complete, id, true)
+	return nil
+}
+
+// fetchCommitError explains why a commit could not be fetched.
+func (r *Remote) fetchCommitError(id plumbing.Hash, err error) error {
+	if errors.Is(err, plumbing.ErrObjectNotFound) || isNotFound(err) {
 		return fmt.Errorf("commit %s is neither in the clone nor on the remote %s; push it first", id, r.conn.String())
 	}
 	return fmt.Errorf("fetch commit %s: %w", id, err)
 }
 
-// completeCommits are commits that the remote should know and that need not be downloaded again.
+// isNotFound reports whether a fetch failed because the server does not have the repository or the object.
+func isNotFound(err error) bool {
+	failure, ok := errors.AsType[*transport.FetchError](err)
+	return ok && failure.Kind == transport.NotFound
+}
+
+// completeCommits returns up to MaxHaves commits that are stored with their files and that the remote should have too. A fetch
+// names them, so that their objects are not downloaded again.
 func (r *Remote) completeCommits() []plumbing.Hash {
 	r.objects.mu.RLock()
 	defer r.objects.mu.RUnlock()

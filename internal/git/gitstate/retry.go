@@ -12,8 +12,8 @@ import (
 
 // Retry limits the retries of [Publisher.Update]. Zero fields select the defaults.
 type Retry struct {
-	Races    int           // limit of lost races; default 500, so that the window decides
-	Attempts int           // limit of outages; default 500, so that the window decides
+	Races    int           // maximum number of lost races; default 500, so that Window ends the retries first
+	Attempts int           // maximum number of outages; default 500, for the same reason
 	Window   time.Duration // no new attempt starts later than this after the first; default 2 minutes
 	Delay    time.Duration // mean delay before the second attempt, doubled each time up to 2 seconds; default 50 ms
 	Gather   time.Duration // how long an update waits for others at most, see [Publisher.Gather]; default 1 second
@@ -31,36 +31,67 @@ const (
 func (r Retry) publish(ctx context.Context, push func() error) error {
 	races := retry.Policy{Attempts: r.Races, Delay: r.Delay, MaxDelay: 300 * time.Millisecond, Jitter: 0.5}
 	outages := retry.Policy{Attempts: r.Attempts, Delay: r.Delay, MaxDelay: 2 * time.Second, Jitter: 0.5}
-	end, timeouts := time.Now().Add(r.Window), 0
-	inWindow := func(err error) bool { return ctx.Err() == nil && time.Now().Add(transport.RetryAfter(err)).Before(end) }
-	var lockedSince time.Time // when a lock file on the server began to block every attempt
+	window := retryWindow{end: time.Now().Add(r.Window)}
+	var lock lockWatch
 	attempt := func() error {
 		start := time.Now()
 		err := push()
-		if transport.KindOf(err) == transport.Timeout && timeouts < maxTimeouts {
-			timeouts++
-			end = end.Add(time.Since(start))
-		}
-		switch refusal, ok := errors.AsType[*transport.PushError](err); {
-		case !ok || !refusal.LockFile:
-			lockedSince = time.Time{}
-		case lockedSince.IsZero():
-			lockedSince = time.Now()
-		case time.Since(lockedSince) >= transport.StaleLockAge:
+		window.extendAfterTimeout(err, start)
+		if lock.stale(err) {
 			return err
 		}
-		if transport.KindOf(err) == transport.Moved && inWindow(err) {
+		if transport.KindOf(err) == transport.Moved && window.allowsRetry(ctx, err) {
 			return retry.Transient(err)
 		}
 		return err
 	}
 	return outages.Do(ctx, func() error {
 		err := races.Do(ctx, attempt)
-		if kind := transport.KindOf(err); kind != transport.Moved && kind.Transient() && inWindow(err) {
+		kind := transport.KindOf(err)
+		outage := kind != transport.Moved && kind.Transient()
+		if outage && window.allowsRetry(ctx, err) {
 			return retry.After(err, transport.RetryAfter(err))
 		}
 		return err
 	})
+}
+
+// A retryWindow is the period in which new attempts of a push may start.
+type retryWindow struct {
+	end      time.Time
+	timeouts int // how many timeouts have extended it
+}
+
+// extendAfterTimeout adds the duration of an attempt to the window if it timed out, at most maxTimeouts times.
+func (w *retryWindow) extendAfterTimeout(err error, start time.Time) {
+	if transport.KindOf(err) == transport.Timeout && w.timeouts < maxTimeouts {
+		w.timeouts++
+		w.end = w.end.Add(time.Since(start))
+	}
+}
+
+// allowsRetry reports whether ctx is alive and the window is still open after the wait that the server asked for.
+func (w *retryWindow) allowsRetry(ctx context.Context, err error) bool {
+	return ctx.Err() == nil && time.Now().Add(transport.RetryAfter(err)).Before(w.end)
+}
+
+// A lockWatch detects an abandoned lock file on the server.
+type lockWatch struct {
+	since time.Time // when a lock file began to block every attempt, or zero
+}
+
+// stale records the result of an attempt, and reports whether lock files have blocked all attempts for StaleLockAge.
+func (l *lockWatch) stale(err error) bool {
+	refusal, ok := errors.AsType[*transport.PushError](err)
+	if !ok || !refusal.LockFile {
+		l.since = time.Time{}
+		return false
+	}
+	if l.since.IsZero() {
+		l.since = time.Now()
+		return false
+	}
+	return time.Since(l.since) >= transport.StaleLockAge
 }
 
 func (r Retry) withDefaults() Retry {

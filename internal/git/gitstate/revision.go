@@ -30,7 +30,7 @@ func (s *Store) Resolve(ctx context.Context, revision string) (string, error) {
 	return s.Clone.resolveCommit(ctx, s.objects, revision)
 }
 
-// resolveCommit is resolve with errors for the user.
+// resolveCommit is like resolve, but returns errors that are written for the user.
 func (c *Clone) resolveCommit(ctx context.Context, o *objects, revision string) (string, error) {
 	if c == nil {
 		return "", fmt.Errorf("revision %q is not a full commit id, and there is no clone to look it up in", revision)
@@ -45,8 +45,8 @@ func (c *Clone) resolveCommit(ctx context.Context, o *objects, revision string) 
 	return id.String(), nil
 }
 
-// ResolveIn finds the full ID of a commit in the history of another one: by its full ID, by an abbreviation that is unique
-// there, or by an expression that [Store.Resolve] understands.
+// ResolveIn returns the full ID of a commit in the history of head. revision is a full ID, an abbreviation that is unique in
+// that history, or an expression that [Store.Resolve] understands.
 func (s *Store) ResolveIn(ctx context.Context, head, revision string) (string, error) {
 	from, err := parseRevision(head)
 	if err != nil {
@@ -71,10 +71,11 @@ func (s *Store) ResolveIn(ctx context.Context, head, revision string) (string, e
 			return "", err
 		}
 	}
-	switch in, err := s.History.IsAncestor(ctx, full, head); {
-	case err != nil:
+	inHistory, err := s.History.IsAncestor(ctx, full, head)
+	if err != nil {
 		return "", err
-	case !in:
+	}
+	if !inHistory {
 		return "", fmt.Errorf("revision %q is not in the history of %s", revision, head)
 	}
 	return full, nil
@@ -111,26 +112,39 @@ func (c *Clone) resolveWithoutGit(o *objects, revision string) (plumbing.Hash, e
 		return plumbing.ZeroHash, err
 	}
 	for _, step := range parentStep.FindAllString(parts[2], -1) {
-		n, err := strconv.Atoi(cmp.Or(step[1:], "1"))
-		if err != nil {
+		if id, err = o.followStep(id, step); err != nil {
 			return plumbing.ZeroHash, err
-		}
-		generations, parent := n, 1
-		if step[0] == '^' {
-			generations, parent = min(n, 1), n
-		}
-		for range generations {
-			commit, err := o.commit(id)
-			if err != nil || parent > len(commit.ParentHashes) {
-				return plumbing.ZeroHash, cmp.Or(err, plumbing.ErrObjectNotFound)
-			}
-			id = commit.ParentHashes[parent-1]
 		}
 	}
 	return o.peel(id)
 }
 
-// resolveName follows Git's precedence: full ID, ref, abbreviated ID.
+// followStep applies one suffix of a revision to a commit. ~N selects the Nth first-parent ancestor, and ^N the Nth parent.
+func (o *objects) followStep(id plumbing.Hash, step string) (plumbing.Hash, error) {
+	n, err := strconv.Atoi(cmp.Or(step[1:], "1"))
+	if err != nil {
+		return plumbing.ZeroHash, err
+	}
+	generations := n
+	parent := 1
+	if step[0] == '^' {
+		generations = min(n, 1) // ^0 is the commit itself
+		parent = n
+	}
+	for range generations {
+		commit, err := o.commit(id)
+		if err != nil {
+			return plumbing.ZeroHash, err
+		}
+		if parent > len(commit.ParentHashes) {
+			return plumbing.ZeroHash, plumbing.ErrObjectNotFound
+		}
+		id = commit.ParentHashes[parent-1]
+	}
+	return id, nil
+}
+
+// resolveName returns the commit for a name without suffixes. As in Git, it tries a full ID, then a ref, then an abbreviated ID.
 func (c *Clone) resolveName(o *objects, name string) (plumbing.Hash, error) {
 	if plumbing.IsHash(name) {
 		return o.peel(plumbing.NewHash(name))

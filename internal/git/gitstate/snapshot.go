@@ -32,28 +32,28 @@ func EmptySnapshot() *Snapshot {
 	return &Snapshot{files: files{root: &tree{plain: true}}}
 }
 
-// Revision is the full commit ID, "" for the empty snapshot.
+// Revision returns the full commit ID, or "" for the empty snapshot.
 func (s *Snapshot) Revision() string { return s.revision }
 
-// Parents are the full IDs of the commit's parents.
+// Parents returns the full IDs of the commit's parents.
 func (s *Snapshot) Parents() []string { return append([]string(nil), s.parents...) }
 
-// Message is the whole commit message.
+// Message returns the whole commit message.
 func (s *Snapshot) Message() string { return s.message }
 
-// Author is the name of the commit's author, "" for the empty snapshot.
+// Author returns the name of the commit's author, or "" for the empty snapshot.
 func (s *Snapshot) Author() string { return s.author }
 
 // Time returns the committer date, or the zero time for the empty snapshot.
 func (s *Snapshot) Time() time.Time { return s.when }
 
-// Subject is the first line of the commit message.
+// Subject returns the first line of the commit message.
 func (s *Snapshot) Subject() string {
 	subject, _, _ := strings.Cut(s.message, "\n")
 	return subject
 }
 
-// TreeID is the Git ID of the tree; "" for the empty snapshot.
+// TreeID returns the Git ID of the tree, or "" for the empty snapshot.
 func (s *Snapshot) TreeID() string {
 	if s.revision == "" {
 		return ""
@@ -77,6 +77,7 @@ func (o *objects) hasSnapshot(id plumbing.Hash) bool {
 	return o.marked(o.complete, id)
 }
 
+// snapshot reads a stored commit with its trees, and marks it as complete. It does not fetch.
 func (o *objects) snapshot(id plumbing.Hash) (*Snapshot, error) {
 	c, err := o.commit(id)
 	if err != nil {
@@ -101,7 +102,7 @@ func (o *objects) newSnapshot(c *object.Commit, root *tree) *Snapshot {
 	return s
 }
 
-// blobs reads content by the ids in the tree.
+// blobs reads the content of a snapshot's files from the object store.
 type blobs struct{ objects *objects }
 
 func (b blobs) read(_ string, e entry) ([]byte, error) { return b.objects.blob(e.id) }
@@ -121,8 +122,9 @@ func parseRevision(revision string) (plumbing.Hash, error) {
 // hasTree reports whether a commit and its trees are stored. In a partial clone its blobs may still be missing.
 func (o *objects) hasTree(id plumbing.Hash) bool {
 	c, err := o.commit(id)
-	if err == nil {
-		_, err = o.tree(c.TreeHash)
+	if err != nil {
+		return false
 	}
+	_, err = o.tree(c.TreeHash)
 	return err == nil
 }

@@ -29,7 +29,7 @@ var DefaultIdentity = Identity{Name: "gitopsctr", Email: "gitopsctr@users.norepl
 
 // Options configure a [Store].
 type Options struct {
-	// Workspace is any directory inside the user's clone; "" when there is none, then RemoteURL must be set.
+	// Workspace is any directory inside the user's clone. If it is "", there is no clone and RemoteURL must be set.
 	Workspace string
 	// Dir is the private directory for the store's bare repository; it is created. "" means a temporary directory that
 	// Close removes.
@@ -53,8 +53,8 @@ type Options struct {
 	Retry   Retry
 }
 
-// A Store is one run's view of a repository. It looks up commits in the clone, the remote and external repositories; its
-// fields do the rest. All are safe for concurrent use.
+// A Store is one run's view of a repository. Its own methods look up commits in the clone, the remote and external repositories.
+// Its fields read branches, search history, and create and publish commits. All are safe for concurrent use.
 type Store struct {
 	Clone     *Clone // nil without a clone
 	Remote    *Remote
@@ -72,7 +72,7 @@ type Store struct {
 func Open(ctx context.Context, o Options) (_ *Store, err error) {
 	s := &Store{}
 	o.setDefaults()
-	external := transport.Options{Credentials: o.Credentials, IdleTimeout: o.Timeout, MaxWait: min(maxReadWait, o.Retry.Window)}
+	externalOptions := transport.Options{Credentials: o.Credentials, IdleTimeout: o.Timeout, MaxWait: min(maxReadWait, o.Retry.Window)}
 	var settings *config.Config
 	if o.Workspace != "" {
 		if s.Clone, err = openClone(o.Workspace); err != nil {
@@ -83,7 +83,8 @@ func Open(ctx context.Context, o Options) (_ *Store, err error) {
 		if err := s.Clone.checkObjectFormat(settings); err != nil {
 			return nil, err
 		}
-		external.Dir, external.Git = s.Clone.root, s.Clone.git
+		externalOptions.Dir = s.Clone.root
+		externalOptions.Git = s.Clone.git
 		o.Credentials.Web.Proxy = settings.Section("remote").Subsection(o.RemoteName).Option("proxy")
 	}
 	url := o.RemoteURL
@@ -95,9 +96,9 @@ func Open(ctx context.Context, o Options) (_ *Store, err error) {
 			return nil, err
 		}
 	}
-	own := external
-	own.Credentials = o.Credentials
-	conn, err := transport.New(url, own)
+	stateOptions := externalOptions
+	stateOptions.Credentials = o.Credentials // includes remote.NAME.proxy, which does not apply to external repositories
+	conn, err := transport.New(url, stateOptions)
 	if err != nil {
 		return nil, err
 	}
@@ -121,7 +122,7 @@ func Open(ctx context.Context, o Options) (_ *Store, err error) {
 		s.Publisher.pushURLErr = s.Clone.checkPushURL(ctx, settings, o.RemoteName, url, conn.String())
 	}
 	s.Externals = &Externals{
-		clone: s.Clone, remote: s.Remote, options: external, override: o.ExternalCredentials, opened: map[string]*External{},
+		clone: s.Clone, remote: s.Remote, options: externalOptions, override: o.ExternalCredentials, opened: map[string]*External{},
 	}
 	return s, nil
 }
@@ -142,7 +143,8 @@ func (s *Store) Close() error {
 	return errors.Join(s.objects.disk.close(), os.RemoveAll(s.tempDir))
 }
 
-// SourceSnapshot reads the tree of any commit by its full ID: from the clone, or else from the remote.
+// SourceSnapshot reads any commit by its full ID. It tries the clone, then the remote, and then the repositories from
+// [Externals.SetSourceRepositories].
 func (s *Store) SourceSnapshot(ctx context.Context, revision string) (*Snapshot, error) {
 	id, err := parseRevision(revision)
 	if err != nil {
@@ -174,28 +176,32 @@ func (s *Store) Known(ctx context.Context, ref string) (*Snapshot, bool) {
 // maxLastWith bounds how many commits LastWith looks at.
 const maxLastWith = 10_000
 
-// LastWith returns the newest first-parent ancestor of HEAD that has one of the files, or nil. It reads only the clone.
-func (s *Store) LastWith(names ...string) (at *Snapshot, file string) {
+// LastWith returns the newest commit in the first-parent history of HEAD that has one of the named files, and that file's name.
+// It returns nil if there is none, or if a commit on the way cannot be read without fetching.
+func (s *Store) LastWith(names ...string) (commit *Snapshot, file string) {
 	if s.Clone == nil {
 		return nil, ""
 	}
 	id, err := s.Clone.resolve(context.Background(), s.objects, "HEAD")
+	if err != nil {
+		return nil, ""
+	}
 	for range maxLastWith {
-		if err != nil || !s.objects.hasSnapshot(id) {
+		if !s.objects.hasSnapshot(id) {
 			break
 		}
-		if at, err = s.objects.snapshot(id); err != nil {
+		if commit, err = s.objects.snapshot(id); err != nil {
 			break
 		}
 		for _, name := range names {
-			if _, ok := at.Blob(name); ok {
-				return at, name
+			if _, ok := commit.Blob(name); ok {
+				return commit, name
 			}
 		}
-		if len(at.parents) == 0 {
+		if len(commit.parents) == 0 {
 			break
 		}
-		id = plumbing.NewHash(at.parents[0])
+		id = plumbing.NewHash(commit.parents[0])
 	}
 	return nil, ""
 }

@@ -49,6 +49,7 @@ func (t *tree) all() iter.Seq[entry] {
 	}
 }
 
+// size returns the number of entries directly in t.
 func (t *tree) size() int {
 	n := 0
 	for _, chunk := range t.chunks {
@@ -57,6 +58,7 @@ func (t *tree) size() int {
 	return n
 }
 
+// An entry is a file or subdirectory of a tree.
 type entry struct {
 	name string
 	mode filemode.FileMode
@@ -64,7 +66,13 @@ type entry struct {
 	dir  *tree // set when mode is Dir
 }
 
-// compareEntries orders two entries as Git does. Walking trees in this order visits file paths in byte order.
+// compare orders two entries as Git does.
+func (e entry) compare(other entry) int {
+	return compareEntries(e.name, e.dir != nil, other.name, other.dir != nil)
+}
+
+// compareEntries orders two entries as Git does, given their names and whether they are directories. Walking trees in this order
+// visits file paths in byte order.
 func compareEntries(aName string, aDir bool, bName string, bDir bool) int {
 	n := min(len(aName), len(bName))
 	if c := strings.Compare(aName[:n], bName[:n]); c != 0 {
@@ -139,7 +147,7 @@ func (t *tree) walk(base string, visit func(path string, e entry)) {
 	}
 }
 
-// count is the number of entries below t that are not directories.
+// count returns the number of files at any depth below t.
 func (t *tree) count() int {
 	n := 0
 	for e := range t.all() {
@@ -175,10 +183,10 @@ func (o *objects) loadTree(id plumbing.Hash, depth int) (*tree, error) {
 	entries := make([]entry, 0, bytes.Count(raw, []byte{0})) // at least one NUL per entry
 	for len(raw) > 0 {
 		var e entry
-		if e, raw, err = decodeEntry(raw); err == nil {
-			err = checkName(e.name)
+		if e, raw, err = decodeEntry(raw); err != nil {
+			return nil, fmt.Errorf("tree %s: %w", id, err)
 		}
-		if err != nil {
+		if err := checkName(e.name); err != nil {
 			return nil, fmt.Errorf("tree %s: %w", id, err)
 		}
 		if e.mode == filemode.Dir {
@@ -212,7 +220,7 @@ func decodeEntry(raw []byte) (e entry, rest []byte, err error) {
 	return e, rest[len(e.id):], nil
 }
 
-// encode writes a tree object's content.
+// encode returns the content of the tree's Git object.
 func (t *tree) encode() []byte {
 	size := 0
 	for e := range t.all() {
@@ -221,7 +229,9 @@ func (t *tree) encode() []byte {
 	raw := make([]byte, 0, size)
 	for e := range t.all() {
 		raw = strconv.AppendUint(raw, uint64(e.mode), 8)
-		raw = append(append(append(raw, ' '), e.name...), 0)
+		raw = append(raw, ' ')
+		raw = append(raw, e.name...)
+		raw = append(raw, 0)
 		raw = append(raw, e.id[:]...)
 	}
 	return raw
@@ -234,7 +244,7 @@ func isPlain(e entry) bool {
 	return e.mode == filemode.Regular
 }
 
-// withChunks makes the tree with these entries.
+// withChunks returns the tree with these entries, and stores it unless an equal tree is cached.
 func (o *objects) withChunks(chunks [][]entry) *tree {
 	t := &tree{chunks: chunks, plain: true, made: true}
 	for e := range t.all() {
@@ -242,7 +252,7 @@ func (o *objects) withChunks(chunks [][]entry) *tree {
 	}
 	raw := t.encode()
 	h := sha1.New()
-	_, _ = fmt.Fprintf(h, "tree %d\x00", len(raw))
+	_, _ = fmt.Fprintf(h, "tree %d\x00", len(raw)) // writing to a hash never fails
 	_, _ = h.Write(raw)
 	h.Sum(t.id[:0])
 	if known := o.cachedTree(t.id); known != nil {
@@ -257,7 +267,8 @@ var errUnsafeName = errors.New("unsafe file name")
 
 // checkName checks one component of a path.
 func checkName(name string) error {
-	if name == "" || name == "." || name == ".." || strings.EqualFold(name, ".git") || strings.ContainsAny(name, "/\x00") {
+	reserved := name == "." || name == ".." || strings.EqualFold(name, ".git")
+	if name == "" || reserved || strings.ContainsAny(name, "/\x00") {
 		return fmt.Errorf("%w %q", errUnsafeName, name)
 	}
 	return nil

@@ -40,22 +40,25 @@ func (p *Publisher) UpdateReading(
 	return p.update(ref, &update{ctx: ctx, others: others, build: build, done: make(chan struct{})})
 }
 
-// UpdateNow is UpdateReading for a caller that blocks other work: it ends the wait of [Publisher.Gather], and takes the updates
-// that have gathered along, unless they are too few for the size of the branch.
+// UpdateNow is like UpdateReading, for a caller that blocks other work. It does not wait for more updates; see
+// [Publisher.Gather]. Its push includes the updates that are already waiting, unless they are too few for the size of the
+// branch.
 func (p *Publisher) UpdateNow(
 	ctx context.Context, ref string, others []string, build func(current *Snapshot, heads map[string]*Snapshot) ([]Change, error),
 ) (UpdateResult, error) {
 	return p.update(ref, &update{ctx: ctx, others: others, urgent: true, build: build, done: make(chan struct{})})
 }
 
-// UpdatePinned is UpdateReading that fails the push if any of the other branches has moved; the atomic push locks them
-// all. A missing branch, or any branch on a server without atomic pushes, is only checked at the start of the push.
+// UpdatePinned is like UpdateReading, but the push fails if any of the branches in pins has moved, because the atomic push locks
+// them all. A missing branch, or any branch on a server without atomic pushes, is only checked at the start of the push.
 func (p *Publisher) UpdatePinned(
 	ctx context.Context, ref string, pins []string, build func(current *Snapshot, heads map[string]*Snapshot) ([]Change, error),
 ) (UpdateResult, error) {
 	return p.update(ref, &update{ctx: ctx, others: pins, pinned: true, build: build, done: make(chan struct{})})
 }
 
+// update queues an update and waits until it is finished. When this caller gets the turn, it publishes the next batch of the
+// queue, which may include the updates of other callers.
 func (p *Publisher) update(ref string, u *update) (UpdateResult, error) {
 	ctx := u.ctx
 	q := p.queue(ref)
@@ -66,9 +69,10 @@ func (p *Publisher) update(ref string, u *update) (UpdateResult, error) {
 		case q.turn <- struct{}{}:
 			if !u.finished() {
 				q.gather(ctx, p.retry.Gather)
-				begun, batch := time.Now(), q.drain(p.retry.Gather)
-				p.publishBatch(ref, batch)
-				q.published(begun, time.Now(), batch[0].result.After)
+				begun := time.Now()
+				updates := q.drain(p.retry.Gather)
+				p.publishBatch(ref, updates)
+				q.published(begun, time.Now(), updates[0].result.After)
 			}
 			<-q.turn
 		case <-ctx.Done():
@@ -81,13 +85,14 @@ func (p *Publisher) update(ref string, u *update) (UpdateResult, error) {
 	return u.result, u.err
 }
 
+// An update is one call of Update or of one of its variants, on its way through a queue.
 type update struct {
 	ctx    context.Context
-	others []string
-	urgent bool // it must not wait for more updates
-	pinned bool // the other branches must not move
+	others []string // the other branches that build reads
+	urgent bool     // it must not wait for more updates
+	pinned bool     // the other branches must not move
 	extra  *Extra
-	added  time.Time
+	added  time.Time // when it was queued
 	build  func(*Snapshot, map[string]*Snapshot) ([]Change, error)
 	done   chan struct{} // closed when result and err are set
 	result UpdateResult
@@ -115,7 +120,8 @@ func (p *Publisher) publishBatch(ref string, updates []*update) {
 	attempt := 0
 	err := p.retry.publish(ctx, func() (err error) {
 		attempt++
-		if updates, err = p.tryWithExtras(ctx, ref, updates, attempt); len(updates) == 0 {
+		updates, err = p.tryWithExtras(ctx, ref, updates, attempt)
+		if len(updates) == 0 {
 			return nil
 		}
 		return err

@@ -46,9 +46,10 @@ func (c *Clone) WorktreeFiles(ctx context.Context) (_ *Worktree, err error) {
 	if err != nil {
 		return nil, fmt.Errorf("open the working directory: %w", err)
 	}
-	root, real := &tree{}, map[string]bool{".": true}
+	root := &tree{}
+	realDirs := map[string]bool{".": true}
 	for _, p := range paths {
-		if !isRealDirectory(dir, path.Dir(p), real) {
+		if !isRealDirectory(dir, path.Dir(p), realDirs) {
 			continue // its directory was deleted or replaced
 		}
 		info, err := dir.Lstat(p)
@@ -78,12 +79,15 @@ func (t *tree) insert(names []string, mode filemode.FileMode) {
 	if len(t.chunks) == 0 {
 		t.chunks = [][]entry{nil}
 	}
-	entries, name, isDir := &t.chunks[0], names[0], len(names) > 1
+	entries := &t.chunks[0]
+	name := names[0]
+	isDir := len(names) > 1
 	at, exists := slices.BinarySearchFunc(*entries, name, func(e entry, name string) int { return compareEntries(e.name, e.dir != nil, name, isDir) })
 	if !exists {
 		e := entry{name: name, mode: mode}
 		if isDir {
-			e.mode, e.dir = filemode.Dir, &tree{}
+			e.mode = filemode.Dir
+			e.dir = &tree{}
 		}
 		*entries = slices.Insert(*entries, at, e)
 	}
@@ -92,6 +96,7 @@ func (t *tree) insert(names []string, mode filemode.FileMode) {
 	}
 }
 
+// worktreeMode converts a file mode to the mode of a Git tree entry.
 func worktreeMode(m fs.FileMode) filemode.FileMode {
 	switch {
 	case m&fs.ModeSymlink != 0:
@@ -115,7 +120,7 @@ func (d workingFiles) read(name string, _ entry) ([]byte, error) {
 	return d.root.ReadFile(name)
 }
 
-// size fails if the path is no longer a regular file.
+// size returns the size of a file, or an error if the path is no longer a regular file.
 func (d workingFiles) size(name string, _ entry) (int64, error) {
 	info, err := d.root.Lstat(name)
 	if err != nil {
@@ -161,7 +166,7 @@ func (c *Clone) Modified(ctx context.Context, dirs []string) (files []string, kn
 	}
 	var both []string // with staged and unstaged changes, which may cancel out
 	for entry := range bytes.SplitSeq(out, []byte{0}) {
-		if len(entry) < len("XY n") {
+		if len(entry) < len("XY n") { // X is the staged status, Y the unstaged one, and n the start of the name
 			continue
 		}
 		if name := string(entry[3:]); entry[0] != ' ' && entry[1] != ' ' {

@@ -12,8 +12,9 @@ import (
 	"github.com/go-git/go-git/v5/plumbing/filemode"
 )
 
-// CommitWorktree returns a commit on top of HEAD with the working directory's edits, deletions and files that are not
-// ignored, or HEAD if there are none. The commit exists only in the private store; the clone and its index are not changed.
+// CommitWorktree returns a commit on top of HEAD with the working directory's edits, deletions and new files that are not
+// ignored. If there are none, it returns HEAD. The commit exists only in the private store; the clone and its index are not
+// changed.
 func (s *Store) CommitWorktree(ctx context.Context) (_ *Snapshot, err error) {
 	revision, err := s.Resolve(ctx, "HEAD")
 	if err != nil {
@@ -29,11 +30,26 @@ func (s *Store) CommitWorktree(ctx context.Context) (_ *Snapshot, err error) {
 	}
 	defer func() { err = errors.Join(err, work.Close()) }()
 
+	files, err := s.filesToCommit(ctx, head, work)
+	if err != nil {
+		return nil, err
+	}
+	root := s.Committer.treeOfFiles(files)
+	if root.id == head.root.id {
+		return head, nil
+	}
+	return s.Committer.Commit(ctx, Tree{root}, []string{revision}, "Uncommitted changes")
+}
+
+// filesToCommit returns the files of the working directory by path, and stores the content of those that differ from head.
+func (s *Store) filesToCommit(ctx context.Context, head *Snapshot, work *Worktree) (map[string]File, error) {
 	// Files that Git considers unchanged keep their blobs, whatever line-ending conversion or a sparse checkout did to them.
 	modified, known := s.Clone.Modified(ctx, nil)
 	files := map[string]File{}
 	for _, f := range head.Files("") {
-		if _, changed := slices.BinarySearch(modified, f.Path); known && !changed || worktreeMode(f.Mode) == filemode.Submodule {
+		_, changed := slices.BinarySearch(modified, f.Path)
+		unchanged := known && !changed
+		if unchanged || worktreeMode(f.Mode) == filemode.Submodule {
 			files[f.Path] = f
 		}
 	}
@@ -55,11 +71,7 @@ func (s *Store) CommitWorktree(ctx context.Context) (_ *Snapshot, err error) {
 		f.Blob = s.objects.createBlob(data).String()
 		files[f.Path] = f
 	}
-	root := s.Committer.treeOfFiles(files)
-	if root.id == head.root.id {
-		return head, nil
-	}
-	return s.Committer.Commit(ctx, Tree{root}, []string{revision}, "Uncommitted changes")
+	return files, nil
 }
 
 // submoduleHead returns the commit that is checked out in a submodule's directory.
@@ -68,6 +80,7 @@ func (c *Clone) submoduleHead(ctx context.Context, dir string) (commit string, c
 	return strings.TrimSpace(string(out)), err == nil
 }
 
+// blobContent returns the bytes that Git stores for a file: its content, or the target of a symbolic link.
 func (w *Worktree) blobContent(f File) ([]byte, error) {
 	if f.Mode&fs.ModeSymlink == 0 {
 		return w.ReadFile(f.Path)
@@ -95,6 +108,6 @@ func (c *Committer) treeOfFiles(files map[string]File) *tree {
 		dir := c.treeOfFiles(below)
 		entries = append(entries, entry{name: name, mode: filemode.Dir, id: dir.id, dir: dir})
 	}
-	slices.SortFunc(entries, func(a, b entry) int { return compareEntries(a.name, a.dir != nil, b.name, b.dir != nil) })
+	slices.SortFunc(entries, entry.compare)
 	return c.objects.withChunks(newChunks(entries))
 }

@@ -61,7 +61,7 @@ func (c *Clone) listFilesWithoutGit(ctx context.Context) ([]string, error) {
 	return slices.Compact(paths), err
 }
 
-// excludes are the patterns of the clone's info/exclude file.
+// excludes returns the patterns of the clone's info/exclude file. A missing or unreadable file has none.
 func (c *Clone) excludes() []gitignore.Pattern {
 	data, err := os.ReadFile(filepath.Join(c.commonDir, "info", "exclude"))
 	if err != nil {
@@ -76,6 +76,7 @@ func (c *Clone) excludes() []gitignore.Pattern {
 	return out
 }
 
+// index reads the clone's index, which lists the tracked files.
 func (c *Clone) index() (*index.Index, error) {
 	idx := &index.Index{}
 	file, err := os.Open(filepath.Join(c.gitDir, "index"))
