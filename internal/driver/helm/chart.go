@@ -33,7 +33,8 @@ func newLoader(u driver.Unit, s spec, charts *chartrepo.Client) *loader {
 	return &loader{unit: u, spec: s, charts: charts.WithLogins(logins)}
 }
 
-// chartUnknown reports whether a plan lacks the chart's name or a password for it, because another Unit has yet to produce it.
+// chartUnknown reports whether the chart's address or a registry password is still a placeholder. That happens in a plan, when
+// another Unit has yet to produce the value.
 func (l *loader) chartUnknown() bool {
 	if n := l.unit.Spec.Get("chart"); n != nil && len(expression.Placeholders(n)) > 0 {
 		return true
@@ -62,16 +63,17 @@ func (id chartID) digest() string {
 // A loadedChart is a chart's identity and its files.
 type loadedChart struct {
 	id chartID
-	// load returns a copy for one action, because Helm removes the dependencies that the values disable.
+	// load returns a fresh copy of the chart. Each action needs its own, because Helm removes the dependencies that the values
+	// disable.
 	load func() (*helmchart.Chart, error)
 }
 
-// matches reports whether a chart is the one that the spec asks for.
+// matches reports whether id has the name and version of p, and its digest if p pins one.
 func (p publishedChart) matches(id chartID) bool {
 	return id.version() == p.Name+"-"+p.Version && (p.Digest == "" || p.Digest == id.digest())
 }
 
-// fetchChart downloads the published chart and checks that its version still means the same archive.
+// fetchChart downloads the published chart. It fails if the archive's digest differs from the pinned one.
 func (l *loader) fetchChart(ctx context.Context, h history) (*loadedChart, error) {
 	wanted := *l.spec.Chart
 	archives, err := l.charts.Fetch(ctx, l.unit.Log, chart.Dependency{Name: wanted.Name, Version: wanted.Version, Repository: wanted.Repository})
@@ -87,7 +89,8 @@ func (l *loader) fetchChart(ctx context.Context, h history) (*loadedChart, error
 	return &loadedChart{id: id, load: func() (*helmchart.Chart, error) { return chart.LoadArchive(archives[0].Data) }}, nil
 }
 
-// pinnedDigest returns the digest of the spec, or else the one with which the version was deployed before, or "".
+// pinnedDigest returns the digest that the chart's archive must have: the one in the spec, or else the one with which this version
+// was deployed before. It returns "" if there is neither.
 func (l *loader) pinnedDigest(h history) string {
 	if l.spec.Chart.Digest != "" {
 		return l.spec.Chart.Digest
@@ -128,7 +131,7 @@ func (l *loader) readChart(ctx context.Context) (*loadedChart, error) {
 	return &loadedChart{id: chartID("source@" + chart.Digest(loaded)), load: source.Load}, nil
 }
 
-// source locates source.path in the checkout.
+// source returns the request that loads the chart at source.path of the checkout.
 func (l *loader) source() (chart.Request, error) {
 	root, err := filepath.EvalSymlinks(l.unit.SourceDir)
 	if err != nil {

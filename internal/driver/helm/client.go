@@ -37,12 +37,15 @@ const recordGrace = 5 * time.Second
 type client struct {
 	config *action.Configuration
 	core   corev1.CoreV1Interface
-	// objects is the client of config, and dryRun one that changes nothing.
-	objects, dryRun *kube.Client
-	// capabilities are those of the cluster before the action.
+	// objects reads and writes the release's objects.
+	objects *kube.Client
+	// dryRun sends patches as dry runs, and refuses all other writes.
+	dryRun *kube.Client
+	// capabilities returns the cluster's version and API versions, as they are before the action.
 	capabilities func() (*common.Capabilities, error)
 }
 
+// newClient returns a client whose requests end with ctx. Only the requests for Helm's history may continue, for recordGrace.
 func newClient(ctx context.Context, c *cluster.Cluster, namespace string, log io.Writer) (*client, error) {
 	recording, stop := context.WithCancel(context.WithoutCancel(ctx))
 	context.AfterFunc(ctx, func() { time.AfterFunc(recordGrace, stop) })
@@ -57,7 +60,8 @@ func newClient(ctx context.Context, c *cluster.Cluster, namespace string, log io
 	forObjects := getter{c, namespace, until(ctx)}
 	objects := kube.New(forObjects)
 	config := action.NewConfiguration()
-	config.RESTClientGetter, config.KubeClient = forObjects, objects
+	config.RESTClientGetter = forObjects
+	config.KubeClient = objects
 	config.Releases = storage.Init(helmstorage.NewSecrets(core.Secrets(namespace)))
 	config.HookOutputFunc = func(_, _, _ string) io.Writer { return log }
 	return &client{config: config, core: core, objects: objects, dryRun: kube.New(getter{c, namespace, transport.Wrappers(until(ctx), dryRun)}),
@@ -69,7 +73,7 @@ func (c *client) history(name string) (history, error) {
 	return historyOf(c.config.Releases.History(name))
 }
 
-// query returns revisions of any release.
+// query returns the revisions that match q, whichever release they belong to.
 func (c *client) query(q revisionQuery) (history, error) {
 	labels := map[string]string{"owner": "helm"}
 	if q.name != "" {
@@ -98,7 +102,8 @@ func historyOf(stored []releaser.Releaser, err error) (history, error) {
 	return revisions, nil
 }
 
-// dryRunPatch returns the result of a client-side apply. Unlike Helm, it compares a custom resource with the live one too.
+// dryRunPatch returns the object as a client-side apply of body would leave it. original is the manifest that was applied before.
+// The patch is a three-way merge even for a custom resource, for which Helm would ignore the live object.
 func (c *client) dryRunPatch(original, body *unstructured.Unstructured) (*unstructured.Unstructured, error) {
 	targets, err := build(c.dryRun, body)
 	if err != nil {
@@ -130,7 +135,8 @@ func build(c *kube.Client, bodies ...*unstructured.Unstructured) (kube.ResourceL
 	return c.Build(&text, false)
 }
 
-// capabilitiesOf returns what Helm would discover, from the cached types.
+// capabilitiesOf returns the Kubernetes version and the API versions that templates see as .Capabilities. It uses the cluster's
+// cached API discovery.
 func capabilitiesOf(c *cluster.Cluster) (*common.Capabilities, error) {
 	discovery, err := c.ToDiscoveryClient()
 	if err != nil {
@@ -146,7 +152,7 @@ func capabilitiesOf(c *cluster.Cluster) (*common.Capabilities, error) {
 	return capabilities, err
 }
 
-// A getter is a cluster in the form that Helm asks for.
+// A getter adapts a Cluster to Helm's RESTClientGetter. It sets the default namespace and wraps the HTTP transport.
 type getter struct {
 	*cluster.Cluster
 	namespace string
@@ -155,11 +161,12 @@ type getter struct {
 
 func (g getter) ToRESTConfig() (*rest.Config, error) {
 	config, err := g.Cluster.ToRESTConfig()
-	if err == nil {
-		config.Timeout = 0 // it would end the watches with which Helm waits
-		config.Wrap(g.wrap)
+	if err != nil {
+		return nil, err
 	}
-	return config, err
+	config.Timeout = 0 // a timeout would end the watches with which Helm waits
+	config.Wrap(g.wrap)
+	return config, nil
 }
 
 func (g getter) ToRawKubeConfigLoader() clientcmd.ClientConfig {
@@ -170,7 +177,7 @@ type roundTripper func(*http.Request) (*http.Response, error)
 
 func (f roundTripper) RoundTrip(r *http.Request) (*http.Response, error) { return f(r) }
 
-// until ends all requests together with ctx.
+// until returns a transport wrapper that cancels running requests when ctx ends, and fails later ones.
 func until(ctx context.Context) transport.WrapperFunc {
 	return func(next http.RoundTripper) http.RoundTripper {
 		return roundTripper(func(r *http.Request) (*http.Response, error) {

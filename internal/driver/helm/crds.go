@@ -17,9 +17,13 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
-// appliesCRDs reports whether a step applies the crds/ directory. A rollback never downgrades it.
+// appliesCRDs reports whether a step applies the chart's crds/ directory. The upgrade that deploys a rollback does not, because
+// that could downgrade the definitions.
 func (s spec) appliesCRDs(next step, rolledBack bool) bool {
-	return next == install && s.CRDs != skipCRDs || next == upgrade && s.CRDs == upgradeCRDs && !rolledBack
+	if next == install {
+		return s.CRDs != skipCRDs
+	}
+	return next == upgrade && s.CRDs == upgradeCRDs && !rolledBack
 }
 
 // crdsOf returns the crds/ directories of a chart and of the dependencies that the values enable.
@@ -40,8 +44,8 @@ func (rd *renderer) crdsOf(c *loadedChart, loaded *helmchart.Chart, v tree) (crd
 		if err != nil {
 			return nil, fmt.Errorf("%s: %w", file.Filename, err)
 		}
-		for _, b := range objects { // dependencies often repeat each other, and the last one wins
-			crds = append(slices.DeleteFunc(crds, func(other object) bool { return other.ID == b.ID }), b)
+		for _, obj := range objects { // dependencies often repeat each other, and the last one wins
+			crds = append(slices.DeleteFunc(crds, func(other object) bool { return other.ID == obj.ID }), obj)
 		}
 	}
 	return crds, nil
@@ -58,15 +62,16 @@ func servedBy(crds []object) (versions []string) {
 	return versions
 }
 
-// definitions returns the objects of crds/ that the step considers. Every upgrade restores a deleted definition that its objects need.
+// definitions returns the objects of crds/ that the step may apply. A step that does not apply the directory still restores a
+// deleted CRD if one of the release's objects needs it.
 func (c *comparer) definitions() []object {
-	r := c.in.rendering
-	if c.spec.appliesCRDs(c.in.step, c.rolledBack) {
+	r := c.intent.rendering
+	if c.spec.appliesCRDs(c.intent.step, c.rolledBack) {
 		return r.crds
 	}
 	return slices.DeleteFunc(slices.Clone(r.crds), func(crd object) bool {
-		return !slices.ContainsFunc(r.objects, func(b object) bool {
-			return b.Key().GroupKind == manifest.DefinedKind(crd.Content) && c.lacksType(b.ID)
+		return !slices.ContainsFunc(r.objects, func(obj object) bool {
+			return obj.Key().GroupKind == manifest.DefinedKind(crd.Content) && c.lacksType(obj.ID)
 		})
 	})
 }
@@ -84,25 +89,29 @@ func (c *comparer) replacesDefinition(e *effect) bool {
 	if managed.Contains(e.live.Object, next.Object) && reflect.DeepEqual(versions(e.live), versions(next)) {
 		return false
 	}
-	if added, lost := diff.DefinedFields(e.live, next); c.in.step == install && len(lost) > 0 && len(added) == 0 {
+	if added, lost := diff.DefinedFields(e.live, next); c.intent.step == install && len(lost) > 0 && len(added) == 0 {
 		c.out.warn("%s stays as it is, because the chart's definition lacks %s", e, wording.Some(lost, 5))
 		return false
 	}
 	return true
 }
 
-// warnAboutCRDs names the definitions that the step leaves behind the chart.
+// warnAboutCRDs warns about the CRDs in crds/ that differ from the cluster and that the step does not apply. A Unit that sets crds
+// has made its choice and gets no warning.
 func (c *comparer) warnAboutCRDs(ctx context.Context) {
 	if c.spec.CRDs != "" {
 		return
 	}
 	var outdated []string
-	for _, crd := range c.in.rendering.crds {
-		if slices.ContainsFunc(c.in.effects, func(e effect) bool { return e.ID == crd.ID }) {
+	for _, crd := range c.intent.rendering.crds {
+		if slices.ContainsFunc(c.intent.effects, func(e effect) bool { return e.ID == crd.ID }) {
 			continue
 		}
 		live, err := c.cluster.Get(ctx, crd.ID)
-		if err == nil && (live == nil || !managed.Contains(live.Object["spec"], crd.Content.Object["spec"])) {
+		if err != nil {
+			continue // a warning is not worth failing the plan
+		}
+		if live == nil || !managed.Contains(live.Object["spec"], crd.Content.Object["spec"]) {
 			outdated = append(outdated, crd.Name)
 		}
 	}
@@ -112,11 +121,11 @@ func (c *comparer) warnAboutCRDs(ctx context.Context) {
 	}
 }
 
-// applyCRDs applies the planned objects of crds/, and waits until they are served. Helm would apply all of them at an
-// installation, over those of other releases, and none at an upgrade.
+// applyCRDs applies the planned objects of crds/, and waits until the cluster serves their types. It replaces Helm's own handling,
+// which overwrites the CRDs of other releases at an installation and applies none at an upgrade.
 func (d *deployer) applyCRDs(ctx context.Context) error {
 	var bodies []*unstructured.Unstructured
-	for _, e := range d.in.effects {
+	for _, e := range d.intent.effects {
 		if !e.shared || e.ID == d.spec.namespaceID() {
 			continue
 		}
@@ -127,7 +136,7 @@ func (d *deployer) applyCRDs(ctx context.Context) error {
 		case live == nil:
 			bodies = append(bodies, e.next.Body())
 		case e.live != nil: // otherwise another Unit has created it since the preview
-			bodies = append(bodies, d.in.writer.prepareShared(ctx, e.next.Body(), live).body)
+			bodies = append(bodies, d.intent.writer.prepareShared(ctx, e.next.Body(), live).body)
 		}
 	}
 	if len(bodies) == 0 {

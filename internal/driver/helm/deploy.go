@@ -15,30 +15,36 @@ import (
 
 // A deployer runs the Helm action of an intent. Each action has its own file.
 type deployer struct {
-	*site
-	in     *intent
+	*liveRelease
+	intent *intent
 	parser *parser
 	out    *transcript
 	// force is set if the Unit overrides conflicts with other field managers.
 	force bool
 }
 
-// run performs the step, and deletes the objects that Helm forgets.
+// run performs the step, and then deletes the obsolete objects that Helm has missed.
 func (d *deployer) run(ctx context.Context) error {
-	d.helm.config.KubeClient = writingClient{Client: d.helm.objects, ctx: ctx, site: d.site, writer: d.in.writer}
+	d.helm.config.KubeClient = writingClient{Client: d.helm.objects, ctx: ctx, liveRelease: d.liveRelease, writer: d.intent.writer}
 	perform := d.deploy
-	if d.in.step == uninstall {
+	if d.intent.step == uninstall {
 		perform = d.uninstall
 	}
-	switch err := perform(ctx); {
-	case err == nil:
-		return d.deleteLeftovers(ctx)
+	if err := perform(ctx); err != nil {
+		return d.explain(ctx, err)
+	}
+	return d.deleteLeftovers(ctx)
+}
+
+// explain turns the error of a Helm action into a driver error, with a remedy if there is one.
+func (d *deployer) explain(ctx context.Context, err error) error {
+	switch {
 	case ctx.Err() != nil:
-		return &driver.Error{Op: d.in.step.command(), Err: context.Cause(ctx)}
+		return &driver.Error{Op: d.intent.step.command(), Err: context.Cause(ctx)}
 	case cluster.Conflicts(err) != nil: // a hook or an operator has changed an object since the preview
-		return &driver.Error{Op: d.in.step.command(), Detail: err.Error(), Fix: conflictRemedy, Err: err}
+		return &driver.Error{Op: d.intent.step.command(), Detail: err.Error(), Fix: conflictRemedy, Err: err}
 	default:
-		return &driver.Error{Op: d.in.step.command(), Detail: err.Error(), Err: err}
+		return &driver.Error{Op: d.intent.step.command(), Detail: err.Error(), Err: err}
 	}
 }
 
@@ -47,54 +53,58 @@ func (d *deployer) deploy(ctx context.Context) error {
 	if err := d.failUnfinished(d.out); err != nil {
 		return err
 	}
-	if d.in.idle() {
+	if d.intent.idle() {
 		return d.claim()
 	}
-	d.out.log("HELM    %s %s to revision %d with the chart %s", d.in.step, d.spec, d.history.nextRevision(), d.in.chartID)
-	if d.in.target != nil {
+	d.out.log("HELM    %s %s to revision %d with the chart %s", d.intent.step, d.spec, d.history.nextRevision(), d.intent.chartID)
+	if d.intent.target != nil {
 		return d.rollBack(ctx)
 	}
-	loaded, err := d.in.chart.load()
+	loaded, err := d.intent.chart.load()
 	if err != nil {
 		return err
 	}
-	if err := d.in.rendering.annotate(loaded, d.in.values); err != nil {
+	if err := d.intent.rendering.annotate(loaded, d.intent.values); err != nil {
 		return err
 	}
 	if err := d.applyCRDs(ctx); err != nil {
 		return fmt.Errorf("apply the crds/ directory: %w", err)
 	}
 	perform := d.upgrade
-	if d.in.step == install {
+	if d.intent.step == install {
 		perform = d.install
 	}
 	deployed, err := perform(ctx, loaded)
 	if revision, _ := deployed.(*release.Release); err != nil && revision != nil {
-		_, _ = d.parser.read(revision) // the error may quote a value that was generated after the preview
+		// Parsing registers the revision's secrets for redaction: err may quote one that was generated after the preview.
+		_, _ = d.parser.read(revision) // err is the failure to report
 	}
 	return err
 }
 
-// description marks a successful revision as one of ours.
-func (d *deployer) description() string { return describedAs + string(d.in.chartID) }
+// description returns the description of the new revision. It names the chart and shows that gitopsctr deployed it.
+func (d *deployer) description() string { return describedAs + string(d.intent.chartID) }
 
-// forcesConflicts reports whether Helm overrides conflicts. Its client-side apply has none, and refuses the option.
+// forcesConflicts reports whether Helm is to override conflicts with other field managers. A client-side apply has no conflicts,
+// and Helm refuses the option for it.
 func (d *deployer) forcesConflicts() bool {
-	return d.in.writer.serverSide && (d.force || d.adopts())
+	return d.intent.writer.serverSide && (d.force || d.adopts())
 }
 
 // adopts reports whether the step takes over an existing object.
 func (d *deployer) adopts() bool {
-	return slices.ContainsFunc(d.in.effects, func(e effect) bool { return e.foreign && !e.shared })
+	return slices.ContainsFunc(d.intent.effects, func(e effect) bool { return e.foreign && !e.shared })
 }
 
-// deleteLeftovers completes the planned deletions. Helm compares with one revision, and so forgets the objects of failed ones. It
-// also misses those in an API version that the cluster no longer serves.
+// deleteLeftovers deletes the objects that were planned for deletion and that Helm has missed. Helm compares with only one earlier
+// revision, so it misses the objects of failed revisions. It also misses objects in an API version that the cluster no longer
+// serves.
 func (d *deployer) deleteLeftovers(ctx context.Context) error {
 	live := d.history.live()
-	failures := len(live) > 1 || live.current() == nil
-	for _, e := range d.in.effects {
-		if e.Action != diff.Destroy || !failures && !d.lacksType(e.ID) {
+	hasFailedRevisions := len(live) > 1 || live.current() == nil
+	for _, e := range d.intent.effects {
+		missed := e.Action == diff.Destroy && (hasFailedRevisions || d.lacksType(e.ID))
+		if !missed {
 			continue
 		}
 		object, err := d.cluster.Get(ctx, e.ID)

@@ -29,7 +29,8 @@ func (c *comparer) drifted(ctx context.Context, e *effect) bool {
 	return diff.Between(e.ID, e.live, restored.Object).Action != diff.None
 }
 
-// compareLive sets the change from the live object to the result of a dry run.
+// compareLive sets e.Change to the difference between the live object and the result of a dry run. If the dry run fails, it uses a
+// prediction instead. It also records conflicts that would fail the apply.
 func (c *comparer) compareLive(ctx context.Context, e *effect, w write) {
 	result, err := c.dryRun(ctx, e, w)
 	if len(result.Conflicts) > 0 && !c.forces(e) {
@@ -42,7 +43,8 @@ func (c *comparer) compareLive(ctx context.Context, e *effect, w write) {
 		c.warnAboutConflicts(e, w)
 		result = c.predict(e, w)
 	}
-	switch e.Change = diff.Between(e.ID, e.live, result.Object); {
+	e.Change = diff.Between(e.ID, e.live, result.Object)
+	switch {
 	case e.foreign && !e.shared:
 		e.Notes = []string{"adopted"}
 	case e.stored != nil:
@@ -50,9 +52,10 @@ func (c *comparer) compareLive(ctx context.Context, e *effect, w write) {
 	}
 }
 
-// findConflicts sets the conflict of an object that has not drifted. Another manager may own a field with the deployed value.
+// findConflicts sets e.conflict if the apply of an object that has not drifted would fail. That can happen because another field
+// manager may own a field even though the field has the deployed value.
 func (c *comparer) findConflicts(ctx context.Context, e *effect, w write) {
-	if len(w.Conflicts) == 0 || !c.in.writer.serverSide || c.forces(e) {
+	if len(w.Conflicts) == 0 || !c.intent.writer.serverSide || c.forces(e) {
 		return
 	}
 	switch result, err := c.dryRun(ctx, e, w); {
@@ -63,28 +66,35 @@ func (c *comparer) findConflicts(ctx context.Context, e *effect, w write) {
 	}
 }
 
-// warnAboutConflicts names the conflicts that the live object suggests, where no dry run can confirm them.
+// warnAboutConflicts warns about the conflicts that the live object's managed fields suggest. It is used when no dry run can
+// confirm them.
 func (c *comparer) warnAboutConflicts(e *effect, w write) {
-	mayFail := c.in.writer.serverSide && !c.forces(e) && c.in.step != restore
+	mayFail := c.intent.writer.serverSide && !c.forces(e) && c.intent.step != restore
 	if mayFail && len(w.Conflicts) > 0 && e.conflict == nil {
 		c.out.warn("the deployment will probably fail: %v", conflictError(e, w.Conflicts))
 	}
 }
 
 // prepare returns the write that brings an object to one of its manifests.
-func (c *comparer) prepare(ctx context.Context, e *effect, b *object) write {
+func (c *comparer) prepare(ctx context.Context, e *effect, obj *object) write {
 	switch {
 	case e.live == nil:
-		return write{body: c.spec.owned(b.Body())}
+		return write{body: c.spec.owned(obj.Body())}
 	case e.shared:
-		return c.in.writer.prepareShared(ctx, b.Body(), e.live)
+		return c.intent.writer.prepareShared(ctx, obj.Body(), e.live)
 	}
-	return c.in.writer.prepare(ctx, c.spec.owned(b.Body()), e.live)
+	return c.intent.writer.prepare(ctx, c.spec.owned(obj.Body()), e.live)
 }
 
 // forces reports whether conflicts with other field managers are overridden for an object.
 func (c *comparer) forces(e *effect) bool {
-	return c.force || e.foreign && !e.shared || e.shared && c.in.step == upgrade
+	if c.force {
+		return true
+	}
+	if e.shared {
+		return c.intent.step == upgrade
+	}
+	return e.foreign
 }
 
 const conflictRemedy = "take the fields back with gitopsctr reconcile --reapply or forceConflicts, or leave them out of the chart"
@@ -101,16 +111,19 @@ func conflictError(e *effect, conflicts []cluster.Conflict) error {
 	return &driver.Error{Op: "apply " + e.String(), Detail: wording.Some(fields, 5), Fix: fix}
 }
 
-// dryRun returns the result of a forced write, and the conflicts that need the force.
+// dryRun sends a write as a dry run and returns the resulting object. If the server reports conflicts, dryRun repeats the request
+// with force, and also returns the conflicts that the takeover does not resolve.
 func (c *comparer) dryRun(ctx context.Context, e *effect, w write) (result managed.Outcome, err error) {
 	if w.original != nil {
 		result.Object, err = c.helm.dryRunPatch(w.original, w.body)
 		return result, err
 	}
-	body, options := w.takeover.DryRunBody(w.body), metav1.ApplyOptions{FieldManager: fieldManager, DryRun: []string{metav1.DryRunAll}}
+	body := w.takeover.DryRunBody(w.body)
+	options := metav1.ApplyOptions{FieldManager: fieldManager, DryRun: []string{metav1.DryRunAll}}
 	result.Object, err = c.cluster.Apply(ctx, body, options)
 	if conflicts := cluster.Conflicts(err); conflicts != nil {
-		result.Conflicts, options.Force = slices.DeleteFunc(conflicts, w.takeover.Resolves), true
+		result.Conflicts = slices.DeleteFunc(conflicts, w.takeover.Resolves)
+		options.Force = true
 		result.Object, err = c.cluster.Apply(ctx, body, options)
 	}
 	if err != nil {
@@ -120,10 +133,12 @@ func (c *comparer) dryRun(ctx context.Context, e *effect, w write) (result manag
 	return result, err
 }
 
-// predict takes the place of a dry run that failed or that the credentials cannot send. The fields of the field manager helm count
-// as applied where the write repeats the deployed revision.
+// predict computes the result of a write locally, for when the dry run failed or the credentials cannot send one. A field that
+// Helm owns keeps its live value if the write has the same value for it as the deployed revision.
 func (c *comparer) predict(e *effect, w write) managed.Outcome {
-	own, applied, dropped := managed.Fields(e.live, fieldManager), fieldpath.NewSet(), fieldpath.NewSet()
+	own := managed.Fields(e.live, fieldManager)
+	applied := fieldpath.NewSet()
+	dropped := fieldpath.NewSet()
 	if e.stored != nil && c.spec.owns(e.live) {
 		stored := e.stored.Body()
 		dropped = managed.Declared(stored, own)
@@ -134,27 +149,34 @@ func (c *comparer) predict(e *effect, w write) managed.Outcome {
 		})
 	}
 	after := managed.Predict(w.body, e.live, applied)
-	managed.RemoveFields(after.Object, dropped, managed.Declared(w.body, own).Union(managed.FieldsOfOthers(e.live, []string{fieldManager})))
+	keep := managed.Declared(w.body, own).Union(managed.FieldsOfOthers(e.live, []string{fieldManager}))
+	managed.RemoveFields(after.Object, dropped, keep)
 	return managed.Outcome{Object: after}
 }
 
-// validate sends the changed objects of a plan as dry runs. A rejection is only a warning if something that happens first
-// may remove its cause.
+// validate sends the changed objects of a plan as dry runs, and fails if the server rejects one as invalid. A rejection is only a
+// warning if a new CRD, a hook or a value that is still unknown may remove its cause.
 func (c *comparer) validate(ctx context.Context) error {
-	prepares := slices.ContainsFunc(c.in.effects, func(e effect) bool { return e.IsCRD() })
-	hooks := len(c.in.rendering.hooksOf(c.in.step)) > 0
-	return cluster.Each(ctx, c.in.effects, func(candidate effect) error {
+	changesCRDs := slices.ContainsFunc(c.intent.effects, func(e effect) bool { return e.IsCRD() })
+	hasHooks := len(c.intent.rendering.hooksOf(c.intent.step)) > 0
+	return cluster.Each(ctx, c.intent.effects, func(candidate effect) error {
 		e := &candidate
 		if e.next == nil || e.next.hook != "" || e.shared {
 			return nil
 		}
-		builtIn := scheme.Scheme.Recognizes(e.GVK())
-		switch _, err := c.dryRun(ctx, e, c.prepare(ctx, e, e.next)); {
-		case err == nil:
-		case cluster.IsNamespaceMissing(err) && c.spec.CreateNamespace, cluster.IsMissingPrerequisite(err) && prepares:
+		_, err := c.dryRun(ctx, e, c.prepare(ctx, e, e.next))
+		if err == nil {
+			return nil
+		}
+		schemaMayChange := changesCRDs && !scheme.Scheme.Recognizes(e.GVK())
+		hookMayDelete := hasHooks && cluster.IsImmutable(err)
+		mayBecomeValid := len(e.next.unknown) > 0 || schemaMayChange || hookMayDelete
+		switch {
+		case cluster.IsNamespaceMissing(err) && c.spec.CreateNamespace, cluster.IsMissingPrerequisite(err) && changesCRDs:
+			// The step creates the Namespace or the CRD first.
 		case cluster.IsDenied(err):
 			c.out.warn("the objects were not validated, because these credentials cannot send dry runs")
-		case cluster.IsInvalid(err) && len(e.next.unknown) == 0 && (!prepares || builtIn) && (!hooks || !cluster.IsImmutable(err)):
+		case cluster.IsInvalid(err) && !mayBecomeValid:
 			return &driver.Error{Op: "apply " + e.String(), Detail: err.Error(), Fix: "correct the values or the chart", Err: err}
 		default:
 			c.out.warn("the dry run of %s failed: %v", e, err)

@@ -28,8 +28,7 @@ func (o *operation) valuesToDeploy(ctx context.Context) (values, error) {
 		return present, err
 	}
 	asYAML, err := chartloader.LoadValues(bytes.NewReader(document.EncodeYAML(o.spec.Values)))
-	readable := err == nil
-	if !readable || reflect.DeepEqual(inline, asYAML) {
+	if err != nil || reflect.DeepEqual(inline, asYAML) { // values that are unreadable as YAML were never deployed in that way
 		return present, nil
 	}
 	unchanged := o.unit.PreviousSpec != nil && document.Equal(o.unit.PreviousSpec(ctx), o.unit.Spec)
@@ -50,13 +49,14 @@ func (o *operation) valuesToDeploy(ctx context.Context) (values, error) {
 	return present, nil
 }
 
-// indexOf returns the newest revision that gitopsctr deployed with these values, or -1. Secrets may have changed since.
+// indexOf returns the index of the newest revision that gitopsctr deployed with these values, or -1. It ignores the secret values,
+// which may have changed since.
 func (h history) indexOf(v values) int {
 	return slices.IndexFunc(h, func(revision *release.Release) bool {
-		then := values{tree: v.copy()}
+		expected := values{tree: v.copy()}
 		for _, pointer := range v.secret {
-			setAt(then.tree, pointer, manifest.ValueAt(revision.Config, pointer))
+			setAt(expected.tree, pointer, manifest.ValueAt(revision.Config, pointer))
 		}
-		return chartOf(revision) != "" && then.equal(revision.Config)
+		return chartOf(revision) != "" && expected.equal(revision.Config)
 	})
 }

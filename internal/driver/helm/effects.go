@@ -19,7 +19,7 @@ import (
 // Only an object that has drifted, or that the release does not have yet, is compared with a dry run.
 type effect struct {
 	diff.Change
-	// next is the new manifest, and stored that of the deployed revision. Either may be absent.
+	// next is the new manifest, and stored is the manifest in the deployed revision. Either may be nil.
 	next, stored *object
 	live         *unstructured.Unstructured
 	// sensitive lists the fields that depend on a secret in any of these states.
@@ -34,15 +34,17 @@ type effect struct {
 	left bool
 }
 
-// A comparer finds the effects of an intent.
+// A comparer previews a step: it compares the step's manifests with the release and the cluster to find the effects.
 type comparer struct {
-	*site
-	in        *intent
+	*liveRelease
+	intent    *intent
 	parser    *parser
 	out       *transcript
 	neighbors *neighbors
-	// rolledBack is set while the Unit deploys a rollback, and force if it overrides conflicts with other field managers.
-	rolledBack, force bool
+	// rolledBack is set while the Unit deploys a rollback.
+	rolledBack bool
+	// force is set if the Unit overrides conflicts with other field managers.
+	force bool
 }
 
 // findEffects compares the objects of the intent with the release and with the cluster, and sets its effects and conflicts.
@@ -53,7 +55,7 @@ func (c *comparer) findEffects(ctx context.Context) error {
 	}
 	if c.cluster != nil {
 		err = cluster.Each(ctx, all, func(e *effect) (err error) {
-			if e.next == nil || e.next.hook == "" || e.IsVolume() || e.IsNamespace() {
+			if e.needsLiveState() {
 				if e.live, err = c.cluster.Get(ctx, e.ID); err != nil {
 					return err
 				}
@@ -65,35 +67,39 @@ func (c *comparer) findEffects(ctx context.Context) error {
 			e.compareManifests()
 		}
 	}
-	c.in.effects, c.in.conflicts = nil, nil
+	c.intent.effects = nil
+	c.intent.conflicts = nil
 	var conflicts []error
 	for _, e := range all {
-		if e.Action != diff.None || e.After != nil && len(e.next.unknown) > 0 {
-			c.in.effects = append(c.in.effects, *e)
+		if e.Action != diff.None || (e.After != nil && len(e.next.unknown) > 0) {
+			c.intent.effects = append(c.intent.effects, *e)
 		}
 		if e.left {
-			c.in.writer.left[e.Key()] = true
+			c.intent.writer.left[e.Key()] = true
 		}
 		conflicts = append(conflicts, e.conflict)
 	}
-	if !c.in.idle() {
-		c.in.conflicts = cluster.Join(conflicts)
+	if !c.intent.idle() {
+		c.intent.conflicts = cluster.Join(conflicts)
 	}
 	return err
 }
 
-// candidates lists every object that the step may touch.
-func (c *comparer) candidates() (all []*effect, _ error) {
-	byKey := map[manifest.Key]*effect{}
+// needsLiveState reports whether the comparison needs the live object. For a hook, it does only if recreating the hook loses data.
+func (e *effect) needsLiveState() bool {
+	isHook := e.next != nil && e.next.hook != ""
+	return !isHook || e.IsVolume() || e.IsNamespace()
+}
+
+// candidates returns an effect, still without an action, for every object that the step may touch.
+func (c *comparer) candidates() ([]*effect, error) {
+	var all []*effect
 	add := func(objects []object, shared bool) {
-		for _, b := range objects {
-			e := &effect{Change: diff.Change{ID: b.ID}, next: &b, shared: shared, sensitive: b.sensitive}
-			if all = append(all, e); b.hook == "" {
-				byKey[b.Key()] = e
-			}
+		for _, obj := range objects {
+			all = append(all, &effect{Change: diff.Change{ID: obj.ID}, next: &obj, shared: shared, sensitive: obj.sensitive})
 		}
 	}
-	if c.in.step == install && c.spec.CreateNamespace {
+	if c.intent.step == install && c.spec.CreateNamespace {
 		namespace, err := c.parser.objectsOf("{apiVersion: v1, kind: Namespace, metadata: {name: '" + c.spec.Namespace + "'}}")
 		if err != nil {
 			return nil, err
@@ -101,29 +107,44 @@ func (c *comparer) candidates() (all []*effect, _ error) {
 		add(namespace, true)
 	}
 	add(c.definitions(), true)
-	add(c.in.rendering.objects, false)
-	add(c.in.rendering.hooksOf(c.in.step), false)
+	add(c.intent.rendering.objects, false)
+	add(c.intent.rendering.hooksOf(c.intent.step), false)
+	return c.addStoredObjects(all)
+}
+
+// addStoredObjects matches the effects with the manifests of the stored revisions. It appends an effect for each stored object
+// that may still exist and that the step no longer has.
+func (c *comparer) addStoredObjects(all []*effect) ([]*effect, error) {
+	byKey := map[manifest.Key]*effect{}
+	for _, e := range all {
+		if e.next.hook == "" {
+			byKey[e.next.Key()] = e
+		}
+	}
 	for _, revision := range slices.Backward(c.history.traceable()) {
 		stored, err := c.parser.read(revision)
 		if err != nil {
 			return nil, err
 		}
-		live, current := slices.Contains(c.history.live(), revision), revision == c.history.current()
-		c.in.writer.remember(stored.objects, current)
-		for _, b := range stored.objects {
-			e := byKey[b.Key()]
+		live := slices.Contains(c.history.live(), revision)
+		current := revision == c.history.current()
+		c.intent.writer.remember(stored.objects, current)
+		for _, obj := range stored.objects {
+			e := byKey[obj.Key()]
 			if e == nil && !live {
 				continue
 			}
 			if e == nil {
-				e = &effect{Change: diff.Change{ID: b.ID}}
-				all, byKey[b.Key()] = append(all, e), e
+				e = &effect{Change: diff.Change{ID: obj.ID}}
+				all = append(all, e)
+				byKey[obj.Key()] = e
 			}
-			if e.sensitive = slices.Concat(e.sensitive, b.sensitive); e.next == nil {
-				e.Before = b.Body()
+			e.sensitive = slices.Concat(e.sensitive, obj.sensitive)
+			if e.next == nil {
+				e.Before = obj.Body()
 			}
 			if current {
-				e.stored = &b
+				e.stored = &obj
 			}
 		}
 	}
@@ -136,7 +157,8 @@ func (e *effect) compareManifests() {
 	case e.next == nil:
 		e.remove(e.Before)
 	case e.stored == nil:
-		if e.Change = diff.Between(e.ID, nil, e.next.Body()); e.next.hook != "" {
+		e.Change = diff.Between(e.ID, nil, e.next.Body())
+		if e.next.hook != "" {
 			e.Notes = []string{e.next.hook + " hook"}
 		}
 	case e.stored.Content != e.next.Content || len(e.next.unknown) > 0:
@@ -144,11 +166,14 @@ func (e *effect) compareManifests() {
 	}
 }
 
-// remove deletes the object, unless the given state of it has the resource policy keep.
+// remove plans the deletion of the object. If state, its live object or manifest, has the resource policy keep, the object stays
+// and is no longer managed.
 func (e *effect) remove(state *unstructured.Unstructured) {
-	switch e.Action = diff.Destroy; {
+	e.Action = diff.Destroy
+	switch {
 	case kept(state):
-		e.Action, e.Notes = diff.Forget, []string{kube.ResourcePolicyAnno + ": keep"}
+		e.Action = diff.Forget
+		e.Notes = []string{kube.ResourcePolicyAnno + ": keep"}
 	case e.Cascades():
 		e.Notes = []string{"with all its objects"}
 	}
@@ -159,18 +184,19 @@ func kept(o *unstructured.Unstructured) bool {
 	return strings.EqualFold(strings.TrimSpace(o.GetAnnotations()[kube.ResourcePolicyAnno]), kube.KeepPolicy)
 }
 
-// compare sets the change to an object whose live state is known.
+// compare sets the action and the notes of an effect, after e.live has been read from the cluster.
 func (c *comparer) compare(ctx context.Context, e *effect) error {
 	switch {
 	case e.next == nil:
 		return c.compareRemoval(e)
 	case e.next.hook != "":
-		if e.compareManifests(); e.live != nil && e.next.HasPolicy(manifest.BeforeCreation) {
+		e.compareManifests()
+		if e.live != nil && e.next.HasPolicy(manifest.BeforeCreation) {
 			e.Action = diff.Replace // the data in it is lost
 		}
 		return nil
 	case e.live == nil:
-		if c.in.step != restore || !manifest.SelfDeleting(e.next.Content) {
+		if c.intent.step != restore || !manifest.SelfDeleting(e.next.Content) {
 			e.Change = diff.Between(e.ID, nil, e.next.Body())
 		}
 		return nil

@@ -27,7 +27,8 @@ import (
 // Kind is the Unit kind of this driver.
 const Kind = "HelmRelease"
 
-// fieldManager is that of the helm command, so that an operator can use it on the same release without conflicts.
+// fieldManager is the field manager of the helm command. Sharing it lets an operator run helm on the same release without
+// conflicts.
 const fieldManager = "helm"
 
 // Options configure the driver.
@@ -62,7 +63,8 @@ func New(o Options) *Driver {
 		charts: chartrepo.New(registry.Options{Env: o.Env, Logins: o.Logins, Mask: o.Mask})}
 }
 
-// configureLibraries sets what Helm keeps in global variables. Its global logger prints values and would bypass redaction.
+// configureLibraries sets Helm's global variables: the field manager and the loggers. Logs are discarded, because they print
+// values and would bypass redaction.
 var configureLibraries = sync.OnceFunc(func() {
 	kube.ManagedFieldsManager = fieldManager
 	slog.SetDefault(slog.New(slog.DiscardHandler))
@@ -101,7 +103,7 @@ func (d *Driver) Verify(ctx context.Context, u driver.Unit) (driver.Drift, error
 	return run(ctx, d, u, (*operation).verify)
 }
 
-// Destroy follows the Unit's deletion policy.
+// Destroy uninstalls the release or leaves it installed, as the Unit's deletion policy says.
 func (d *Driver) Destroy(ctx context.Context, u driver.Unit) (*document.Node, error) {
 	return run(ctx, d, u, (*operation).teardown)
 }
@@ -111,7 +113,7 @@ func (d *Driver) PlanTeardown(ctx context.Context, u driver.Unit) (driver.Plan, 
 	return run(ctx, d, u, (*operation).planTeardown)
 }
 
-// run makes one driver call, and redacts its error.
+// run checks the Unit's spec, calls do with a new operation, and redacts the error.
 func run[T any](ctx context.Context, d *Driver, u driver.Unit, do func(*operation, context.Context) (T, error)) (none T, _ error) {
 	if len(u.Env) > 0 { // such a Unit shares no cached credentials with others
 		options := d.options

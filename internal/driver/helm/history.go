@@ -8,7 +8,7 @@ import (
 	release "helm.sh/helm/v4/pkg/release/v1"
 )
 
-// maxHistory is the default of the helm command.
+// maxHistory is the number of revisions that Helm keeps. It is the default of the helm command.
 const maxHistory = 10
 
 // A history holds the revisions of a release, newest first.
@@ -41,7 +41,7 @@ func (h history) current() *release.Release {
 	return nil
 }
 
-// live returns the revisions whose objects may exist: the deployed one and the failures since.
+// live returns the revisions whose objects may exist: the deployed revision and all later ones, which have failed or not finished.
 func (h history) live() history {
 	for i, revision := range h {
 		switch revision.Info.Status {
@@ -63,19 +63,21 @@ func (h history) traceable() history {
 	return slices.Concat(live, earlier)
 }
 
-// describedAs begins the description of our revisions. Helm stores it only on success, and unlike labels it is not inherited by
-// a revision that an operator adds.
+// describedAs is the prefix of the description of a revision that gitopsctr deployed. Helm stores the description only on success.
+// Unlike a label, it is not inherited by a revision that an operator adds.
 const describedAs = "Deployed by gitopsctr: "
 
 // chartOf returns the chart of a revision that gitopsctr deployed successfully, or "".
 func chartOf(revision *release.Release) chartID {
 	id, ours := strings.CutPrefix(revision.Info.Description, describedAs)
-	if s := revision.Info.Status; !ours || s != status.StatusDeployed && s != status.StatusSuperseded {
+	succeeded := revision.Info.Status == status.StatusDeployed || revision.Info.Status == status.StatusSuperseded
+	if !ours || !succeeded {
 		return ""
 	}
 	return chartID(id)
 }
 
+// unfinished reports whether a Helm action on a revision is still running or was interrupted. revision may be nil.
 func unfinished(revision *release.Release) bool {
 	return revision != nil && (revision.Info.Status.IsPending() || revision.Info.Status == status.StatusUninstalling)
 }

@@ -11,10 +11,12 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
-// install creates the release. It runs until a revision has succeeded, because an upgrade would skip the install hooks.
+// install creates the release. It is also the step after a failed installation, because an upgrade would skip the install hooks.
 func (d *deployer) install(ctx context.Context, c *helmchart.Chart) (releaser.Releaser, error) {
 	a := newInstall(d.helm.config, d.spec, d.self)
-	a.Description, a.ForceConflicts, a.WaitOptions = d.description(), d.forcesConflicts(), []kube.WaitOption{kube.WithWaitContext(ctx)}
+	a.Description = d.description()
+	a.ForceConflicts = d.forcesConflicts()
+	a.WaitOptions = []kube.WaitOption{kube.WithWaitContext(ctx)}
 	a.TakeOwnership = a.TakeOwnership || d.adopts()
 	if d.spec.CreateNamespace { // Helm would apply an existing one too, and so remove the labels that another release has set
 		namespace, err := d.cluster.Get(ctx, d.spec.namespaceID())
@@ -23,15 +25,19 @@ func (d *deployer) install(ctx context.Context, c *helmchart.Chart) (releaser.Re
 		}
 		a.CreateNamespace = namespace == nil
 	}
-	return a.Run(c, d.in.values.copy())
+	return a.Run(c, d.intent.values.copy())
 }
 
-// newInstall returns the action with the settings that its dry run shares.
+// newInstall returns Helm's install action with the settings that the deployment and its dry run have in common.
 func newInstall(config *action.Configuration, s spec, self owner) *action.Install {
 	a := action.NewInstall(config)
-	a.ReleaseName, a.Namespace = s.ReleaseName, s.Namespace
-	a.Timeout, a.WaitStrategy, a.WaitForJobs = s.timeout(), s.waitStrategy(), s.WaitForJobs
-	a.Labels, a.TakeOwnership = self.labels(), s.TakeOwnership
+	a.ReleaseName = s.ReleaseName
+	a.Namespace = s.Namespace
+	a.Timeout = s.timeout()
+	a.WaitStrategy = s.waitStrategy()
+	a.WaitForJobs = s.WaitForJobs
+	a.Labels = self.labels()
+	a.TakeOwnership = s.TakeOwnership
 	a.SkipCRDs = true                 // see applyCRDs
 	a.Replace = true                  // a failed installation keeps its name
 	a.DisableOpenAPIValidation = true // Helm would download the schemas only to learn that the server validates

@@ -4,7 +4,7 @@ import (
 	release "helm.sh/helm/v4/pkg/release/v1"
 )
 
-// A step is the Helm action that a Unit needs. Its name is that of the action's hooks.
+// A step is the Helm action that a Unit needs. Its value is the suffix of the action's hook phases, as in "pre-delete".
 type step string
 
 const (
@@ -28,15 +28,18 @@ func (s step) command() string {
 type intent struct {
 	step   step
 	values values
-	// chartID is always set. A step has either a chart, or a target revision that holds everything it needs.
+	// chartID names the chart to deploy. Exactly one of chart and target is set with it: chart for an installation or upgrade, and
+	// target, a stored revision, for a rollback or restore.
 	chartID chartID
 	chart   *loadedChart
 	target  *release.Release
 
+	// The remaining fields are set by the preview.
 	rendering *rendering
 	writer    *writer
 	effects   []effect
-	// conflicts are those that would fail the step after it has begun, also for objects that it does not change.
+	// conflicts are the field manager conflicts that would fail the step midway, including those of objects that it does not
+	// change.
 	conflicts error
 }
 

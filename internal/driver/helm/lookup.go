@@ -7,8 +7,8 @@ import (
 	"helm.sh/helm/v4/pkg/engine"
 )
 
-// lookup returns Helm's template function of that name, which also registers the data of the Secrets that it finds. With vary, it
-// returns other data of the same form.
+// lookup returns Helm's template function "lookup", extended to register the data of the Secrets that it finds for redaction. If
+// vary is set, the function returns altered Secret data of the same form, which shows the fields that depend on it.
 func (rd *renderer) lookup(vary bool) (func(apiVersion, kind, namespace, name string) (tree, error), error) {
 	config, err := rd.helm.config.RESTClientGetter.ToRESTConfig()
 	if err != nil {

@@ -5,7 +5,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
 )
 
-// checkOwner decides whether the step adopts, leaves or refuses an object of its manifests that belongs to someone else.
+// checkOwner handles a live object of the step's manifests that the release does not own. If the release had the object and
+// another release or Unit has taken it over, the object may stay with the new owner. Any other such object is adopted if
+// takeOwnership is set, and is an error otherwise.
 func (c *comparer) checkOwner(e *effect) error {
 	e.foreign = e.stored == nil && !c.spec.owns(e.live)
 	if e.shared {
@@ -28,8 +30,9 @@ func (c *comparer) checkOwner(e *effect) error {
 	return err
 }
 
-// staysWithNewOwner reports whether the step leaves an object that the release had, and that its manifests still have. The object
-// returns once the other release has given it up. The cluster has no such record of a KubernetesManifests Unit.
+// staysWithNewOwner reports whether an object that was taken over stays with its new owner, although the step's manifests still
+// have it. Another release keeps the object for as long as its own revisions have it. The cluster has no such record for a
+// KubernetesManifests Unit, so that Unit keeps the object unless takeOwnership is set. A rollback never takes it from the Unit.
 func (c *comparer) staysWithNewOwner(e *effect) (bool, error) {
 	if other, found := c.spec.otherRelease(e.live); found {
 		return c.neighbors.stillHas(other, e.ID)
@@ -37,8 +40,9 @@ func (c *comparer) staysWithNewOwner(e *effect) (bool, error) {
 	return c.rolledBack || !c.spec.TakeOwnership, nil
 }
 
-// compareRemoval follows Helm: an upgrade reads the resource policy from the live object, and an uninstallation from the manifest.
-// Unlike Helm, every step leaves an object that has moved to another release or Unit.
+// compareRemoval sets the action for an object that the step's manifests no longer have. As in Helm, an upgrade reads the resource
+// policy from the live object, and an uninstallation reads it from the manifest. Unlike Helm, no step deletes an object that has
+// moved to another release or Unit.
 func (c *comparer) compareRemoval(e *effect) error {
 	if e.live == nil {
 		return nil
@@ -48,9 +52,9 @@ func (c *comparer) compareRemoval(e *effect) error {
 		return nil
 	}
 	switch {
-	case !c.spec.owns(e.live) && (c.in.step == uninstall || e.stored == nil):
+	case !c.spec.owns(e.live) && (c.intent.step == uninstall || e.stored == nil):
 		return nil
-	case c.in.step == uninstall:
+	case c.intent.step == uninstall:
 		e.remove(e.Before)
 	default:
 		e.remove(e.live)
@@ -58,14 +62,16 @@ func (c *comparer) compareRemoval(e *effect) error {
 	if e.Action != diff.Destroy {
 		return nil
 	}
-	heir, err := c.neighbors.heir(e.ID, c.rolledBack && c.in.step != uninstall)
+	heir, err := c.neighbors.heir(e.ID, c.rolledBack && c.intent.step != uninstall)
 	if heir != nil {
 		e.leave("it is also part of " + heir.String())
 	}
 	return err
 }
 
-// leave passes an object that the manifests no longer have to its other owner.
+// leave records that the object stays in the cluster and passes to another owner.
 func (e *effect) leave(reason string) {
-	e.left, e.Action, e.Notes = true, diff.Move, []string{"it stays, since " + reason}
+	e.left = true
+	e.Action = diff.Move
+	e.Notes = []string{"it stays, since " + reason}
 }

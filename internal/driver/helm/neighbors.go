@@ -19,7 +19,7 @@ type releaseName struct{ namespace, name string }
 
 func (r releaseName) String() string { return "the release " + r.namespace + "/" + r.name }
 
-// otherRelease returns the release that an object's annotations name, unless that is the spec's or there is none.
+// otherRelease returns the release that an object's annotations name. found is false if they name none, or the Unit's own.
 func (s spec) otherRelease(live *unstructured.Unstructured) (other releaseName, found bool) {
 	annotations := live.GetAnnotations()
 	other = releaseName{annotations[namespaceAnnotation], annotations[releaseAnnotation]}
@@ -42,17 +42,17 @@ func (s spec) newOwner(live *unstructured.Unstructured) string {
 	return ""
 }
 
-// neighbors answers which other releases have an object. The annotations of an object name only the release that wrote it last, so
-// the answers come from Helm's records. It is safe for concurrent use.
+// neighbors finds out whether other releases contain an object. It reads and caches Helm's release records, because an object's
+// annotations name only the release that wrote it last. It is safe for concurrent use.
 type neighbors struct {
-	*site
+	*liveRelease
 	parser *parser
 
 	mu      sync.Mutex
 	queries map[revisionQuery]history
 }
 
-// A revisionQuery selects the revisions in a namespace. Its other fields are optional.
+// A revisionQuery selects the revisions in a namespace. The release's name and the status are optional filters.
 type revisionQuery struct {
 	releaseName
 	status status.Status
@@ -68,8 +68,8 @@ func (n *neighbors) stillHas(other releaseName, id manifest.ID) (bool, error) {
 	return slices.ContainsFunc(revisions.live(), func(r *release.Release) bool { return n.has(r, id) }), err
 }
 
-// heir returns another release of the namespace that has an object, or nil. A rollback may undo a move, and the other release
-// may be rolled back later, so its earlier revisions count too.
+// heir returns another release of the namespace whose deployed revision contains an object, or nil. If rolledBack is set, earlier
+// revisions count too: the rollback may undo a move, and the other release may be rolled back later.
 func (n *neighbors) heir(id manifest.ID, rolledBack bool) (*releaseName, error) {
 	query := revisionQuery{releaseName: releaseName{namespace: n.spec.Namespace}}
 	if !rolledBack {
@@ -98,10 +98,11 @@ func (n *neighbors) revisions(query revisionQuery) (history, error) {
 	return revisions, nil
 }
 
+// has reports whether a revision's manifest contains an object.
 func (n *neighbors) has(revision *release.Release, id manifest.ID) bool {
 	if !strings.Contains(revision.Manifest, id.Name) { // saves parsing most revisions
 		return false
 	}
 	objects, _ := n.parser.parse(revision.Manifest) // a damaged revision fails its own Unit
-	return slices.ContainsFunc(objects, func(b manifest.Object) bool { return n.cluster.Place(b.ID, revision.Namespace).Key() == id.Key() })
+	return slices.ContainsFunc(objects, func(obj manifest.Object) bool { return n.cluster.Place(obj.ID, revision.Namespace).Key() == id.Key() })
 }

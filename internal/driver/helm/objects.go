@@ -13,16 +13,19 @@ import (
 // An object is a manifest of a revision, with the namespace that it will have.
 type object struct {
 	manifest.Object
-	// hook lists the phases in which the step runs it, if it is a hook.
+	// hook names the phases in which the step runs the object, such as "pre-upgrade". It is "" for a regular object.
 	hook string
-	// unknown and sensitive are the JSON Pointers of fields that will differ at the apply, and that depend on secret values.
-	unknown, sensitive []string
+	// unknown lists the JSON Pointers of the fields whose values are known only at the apply.
+	unknown []string
+	// sensitive lists the JSON Pointers of the fields that depend on secret values.
+	sensitive []string
 }
 
-// A parser caches the documents of one operation, because most are the same in every rendering and revision.
+// A parser parses the manifests of one operation. It caches each document, because most are the same in every rendering and
+// revision.
 type parser struct {
-	site    *site
-	secrets *redactor
+	liveRelease *liveRelease
+	secrets     *redactor
 
 	mu    sync.Mutex
 	known map[string]func() (manifest.Objects, error)
@@ -30,7 +33,8 @@ type parser struct {
 
 const sourceComment = "\n---\n# Source: "
 
-// parse keeps the whitespace at the end of each document, which may belong to a block scalar. manifest.Read adds a line feed.
+// parse splits Helm's output at its "# Source:" comments and parses each part. It keeps the whitespace at the end of a part, which
+// may belong to a block scalar. It cuts only the final line feed, which manifest.Read adds again.
 func (p *parser) parse(text string) (all manifest.Objects, _ error) {
 	for i, part := range strings.Split("\n"+strings.TrimSuffix(text, "\n"), sourceComment) {
 		if i > 0 {
@@ -45,6 +49,7 @@ func (p *parser) parse(text string) (all manifest.Objects, _ error) {
 	return all, nil
 }
 
+// reader returns a function that parses text on its first call and then returns the cached result.
 func (p *parser) reader(text string) func() (manifest.Objects, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -64,9 +69,9 @@ func (p *parser) objectsOf(text string) ([]object, error) {
 	parsed, err := p.parse(text)
 	p.secrets.add(minGenerated, parsed.SecretValues()...)
 	var objects []object
-	for _, b := range parsed {
-		b.ID = p.site.place(b.ID)
-		objects = append(objects, object{Object: b})
+	for _, obj := range parsed {
+		obj.ID = p.liveRelease.place(obj.ID)
+		objects = append(objects, object{Object: obj})
 	}
 	return objects, err
 }
@@ -77,7 +82,7 @@ type rendering struct {
 	objects, hooks, crds []object
 }
 
-// read parses a revision.
+// read parses the objects and hooks of a revision, except test hooks, and registers their secrets for redaction.
 func (p *parser) read(revision *release.Release) (*rendering, error) {
 	objects, err := p.objectsOf(revision.Manifest)
 	if err != nil {
@@ -103,10 +108,11 @@ func (p *parser) read(revision *release.Release) (*rendering, error) {
 
 // hooksOf returns the hooks that run before or after a step.
 func (r *rendering) hooksOf(s step) (hooks []object) {
-	for _, b := range r.hooks {
-		phases := slices.DeleteFunc([]string{"pre-" + string(s), "post-" + string(s)}, func(phase string) bool { return !b.RunsIn(manifest.Phase(phase)) })
-		if b.hook = strings.Join(phases, " and "); b.hook != "" {
-			hooks = append(hooks, b)
+	for _, obj := range r.hooks {
+		phases := slices.DeleteFunc([]string{"pre-" + string(s), "post-" + string(s)}, func(phase string) bool { return !obj.RunsIn(manifest.Phase(phase)) })
+		obj.hook = strings.Join(phases, " and ")
+		if obj.hook != "" {
+			hooks = append(hooks, obj)
 		}
 	}
 	return hooks

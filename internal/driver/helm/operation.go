@@ -14,7 +14,7 @@ import (
 // An operation is one driver call. It orders the stages, and its parts do the work: the loader reads the inputs, the renderer and
 // a comparer preview the step, and a deployer runs it.
 type operation struct {
-	*site
+	*liveRelease
 	driver *Driver
 	unit   driver.Unit
 
@@ -26,19 +26,19 @@ type operation struct {
 }
 
 func newOperation(d *Driver, u driver.Unit) *operation {
-	s := &site{spec: decodeSpec(u.Spec), self: ownerOf(u.Environment, u.QualifiedName)}
+	s := &liveRelease{spec: decodeSpec(u.Spec), self: ownerOf(u.Environment, u.QualifiedName)}
 	out := &transcript{output: u.Log, secrets: &redactor{}}
-	p := &parser{site: s, secrets: out.secrets}
-	return &operation{site: s, driver: d, unit: u, out: out, parser: p,
+	p := &parser{liveRelease: s, secrets: out.secrets}
+	return &operation{liveRelease: s, driver: d, unit: u, out: out, parser: p,
 		loader:   newLoader(u, s.spec, d.charts),
-		renderer: &renderer{site: s, parser: p, out: out, rolledBack: u.RolledBack},
-		owners:   &ownerGuard{site: s, unit: u}}
+		renderer: &renderer{liveRelease: s, parser: p, out: out, rolledBack: u.RolledBack},
+		owners:   &ownerGuard{liveRelease: s, unit: u}}
 }
 
-// decide chooses the step. A published chart is downloaded only if no revision has it, so drift checks and rollbacks work
-// while its repository does not.
+// decide loads the values and the chart, and chooses the step. A published chart is downloaded only if the step renders it, so
+// drift checks and rollbacks work while the chart repository is unavailable.
 func (o *operation) decide(ctx context.Context) (in *intent, err error) {
-	in = &intent{step: upgrade}
+	in = &intent{}
 	if in.values, err = o.valuesToDeploy(ctx); err != nil {
 		return nil, err
 	}
@@ -48,30 +48,45 @@ func (o *operation) decide(ctx context.Context) (in *intent, err error) {
 			return nil, err
 		}
 	}
-	deploys := func(revision *release.Release) bool {
-		id := chartOf(revision)
-		sameChart := in.chart != nil && in.chart.id == id || in.chart == nil && o.spec.Chart.matches(id)
-		return sameChart && len(in.values.unknown) == 0 && in.values.equal(revision.Config)
-	}
-	switch at := slices.IndexFunc(o.history, deploys); {
-	case o.history.current() == nil:
-		in.step = install
-	case at < 0 || o.needsMissingType(o.history[at]):
-	case at == 0 && o.history.last().Info.Status == status.StatusDeployed:
-		in.step, in.target = restore, o.history[at]
-	case o.unit.RolledBack:
-		in.step, in.target = rollback, o.history[at]
-	}
+	in.step, in.target = o.chooseStep(in)
 	return in, o.loadChart(ctx, in)
+}
+
+// chooseStep returns the step that deploys the chart and values of an intent. For a restore or a rollback, it also returns the
+// stored revision to deploy again.
+func (o *operation) chooseStep(in *intent) (step, *release.Release) {
+	at := slices.IndexFunc(o.history, func(revision *release.Release) bool { return o.hasSameInputs(revision, in) })
+	switch {
+	case o.history.current() == nil:
+		return install, nil
+	case at < 0 || o.needsMissingType(o.history[at]):
+		return upgrade, nil
+	case at == 0 && o.history.last().Info.Status == status.StatusDeployed:
+		return restore, o.history[at]
+	case o.unit.RolledBack:
+		return rollback, o.history[at]
+	}
+	return upgrade, nil
+}
+
+// hasSameInputs reports whether gitopsctr deployed a revision with the chart and the values of an intent.
+func (o *operation) hasSameInputs(revision *release.Release, in *intent) bool {
+	var sameChart bool
+	if in.chart != nil {
+		sameChart = in.chart.id == chartOf(revision)
+	} else {
+		sameChart = o.spec.Chart.matches(chartOf(revision))
+	}
+	return sameChart && len(in.values.unknown) == 0 && in.values.equal(revision.Config)
 }
 
 // needsMissingType reports whether the definition of one of a revision's objects was deleted. Only an upgrade can restore that.
 func (o *operation) needsMissingType(revision *release.Release) bool {
 	objects, _ := o.parser.objectsOf(revision.Manifest) // the preview reports a damaged revision
-	return slices.ContainsFunc(objects, func(b object) bool { return o.lacksType(b.ID) })
+	return slices.ContainsFunc(objects, func(obj object) bool { return o.lacksType(obj.ID) })
 }
 
-// loadChart completes an intent whose step is chosen.
+// loadChart sets the chartID of an intent whose step is chosen. It downloads the published chart if the step needs it.
 func (o *operation) loadChart(ctx context.Context, in *intent) (err error) {
 	if in.target != nil {
 		in.chartID = chartOf(in.target)
@@ -101,21 +116,22 @@ func (o *operation) preview(ctx context.Context, in *intent) (err error) {
 
 // compare sets the effects of an intent whose objects are known.
 func (o *operation) compare(ctx context.Context, in *intent) error {
-	in.writer = newWriter(o.site, in, o.unit.RolledBack)
+	in.writer = newWriter(o.liveRelease, in, o.unit.RolledBack)
 	return o.comparer(in).findEffects(ctx)
 }
 
 func (o *operation) comparer(in *intent) *comparer {
-	return &comparer{site: o.site, in: in, parser: o.parser, out: o.out, rolledBack: o.unit.RolledBack, force: o.forces(),
-		neighbors: &neighbors{site: o.site, parser: o.parser, queries: map[revisionQuery]history{}}}
+	return &comparer{liveRelease: o.liveRelease, intent: in, parser: o.parser, out: o.out, rolledBack: o.unit.RolledBack, force: o.forces(),
+		neighbors: &neighbors{liveRelease: o.liveRelease, parser: o.parser, queries: map[revisionQuery]history{}}}
 }
 
 // forces reports whether the Unit overrides conflicts with other field managers.
 func (o *operation) forces() bool { return o.spec.ForceConflicts || o.unit.Reapply }
 
-// execute has the changes of an intent reviewed, records the attempt and runs the step.
+// execute passes the changes to the reviewer, records the attempt and runs the step. It stops after the review if the release is
+// up to date.
 func (o *operation) execute(ctx context.Context, in *intent, changes []diff.Change) error {
-	if err := in.review(ctx, o.site, o.unit.Reviewer, changes); err != nil {
+	if err := in.review(ctx, o.liveRelease, o.unit.Reviewer, changes); err != nil {
 		return err
 	}
 	if in.idle() && o.history.owner() == o.self {
@@ -130,11 +146,12 @@ func (o *operation) execute(ctx context.Context, in *intent, changes []diff.Chan
 	if err := o.unit.BeginChange(ctx, change); err != nil {
 		return err
 	}
-	return (&deployer{site: o.site, in: in, parser: o.parser, out: o.out, force: o.forces()}).run(ctx)
+	return (&deployer{liveRelease: o.liveRelease, intent: in, parser: o.parser, out: o.out, force: o.forces()}).run(ctx)
 }
 
-// redactStoredValues registers the secrets that the stored manifests may still contain. A revision that was deployed with helm
-// probably has them where the Unit's present values do, and may have them anywhere else.
+// redactStoredValues registers the secrets that the manifests of stored revisions may contain. A revision that was deployed with
+// the helm command does not record which of its values are secret. They are probably at the same paths as the Unit's present
+// secrets, but may be anywhere, so its other values are redacted too.
 func (o *operation) redactStoredValues(present values) {
 	for _, revision := range o.history.traceable() {
 		o.driver.options.Mask.Add(stringsBelow(revision.Config, slices.Concat(present.secret, secrecyOf(revision).Values))...)

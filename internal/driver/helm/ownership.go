@@ -21,12 +21,14 @@ const (
 	unitLabel        = "gitopsctr.io/unit"
 )
 
-// An owner is a Unit, as labels name it. The zero value is no Unit.
+// An owner identifies a Unit by the values of the two labels. The zero value means that no Unit owns the release.
 type owner struct{ environment, unit string }
 
+// ownerOf converts a Unit's names to label values. A name that is not a valid label value is shortened and gets a hash.
 func ownerOf(environment, unit string) owner {
 	value := func(name string) string {
-		if name = strings.ReplaceAll(name, "/", "_"); len(validation.IsValidLabelValue(name)) == 0 {
+		name = strings.ReplaceAll(name, "/", "_")
+		if len(validation.IsValidLabelValue(name)) == 0 {
 			return name
 		}
 		return name[:min(len(name), 40)] + "-" + document.SHA256Hex([]byte(name))[:16]
@@ -54,7 +56,7 @@ func (h history) owner() owner {
 
 // An ownerGuard keeps two Units from working on one release.
 type ownerGuard struct {
-	*site
+	*liveRelease
 	unit driver.Unit
 }
 
@@ -68,11 +70,12 @@ func (g *ownerGuard) check(ctx context.Context) error {
 		return &driver.Error{Op: "deploy " + g.spec.String(), Pointer: "/releaseName", Detail: detail, Fix: fix}
 	}
 	const moved = "give this Unit a release of its own, or set takeOwnership to true once if the release has moved to it"
-	if current.environment != "" && current.environment != g.self.environment && len(g.history.live()) > 0 && !g.spec.TakeOwnership {
+	ofOtherEnvironment := current.environment != "" && current.environment != g.self.environment
+	if ofOtherEnvironment && len(g.history.live()) > 0 && !g.spec.TakeOwnership {
 		return refuse("it belongs to "+current.String(), moved)
 	}
-	namesakes, err := g.namesakes(ctx)
-	for _, peer := range namesakes {
+	peers, err := g.unitsWithSameRelease(ctx)
+	for _, peer := range peers {
 		switch {
 		case g.sameCluster(peer):
 			return refuse("Unit "+peer.Name+" declares it too, and each would undo the other's work",
@@ -84,30 +87,39 @@ func (g *ownerGuard) check(ctx context.Context) error {
 	return err
 }
 
-// namesakes returns the environment's other Units with the same release name and namespace, in any cluster.
-func (g *ownerGuard) namesakes(ctx context.Context) ([]driver.Peer, error) {
+// unitsWithSameRelease returns the environment's other Units with the same release name and namespace, in any cluster.
+func (g *ownerGuard) unitsWithSameRelease(ctx context.Context) ([]driver.Peer, error) {
 	if g.unit.Ownership == nil {
 		return nil, nil
 	}
 	ownership, err := g.unit.Ownership(ctx)
 	return slices.DeleteFunc(ownership.Peers, func(peer driver.Peer) bool {
 		theirs := decodeSpec(peer.Spec)
-		return peer.Deleting || theirs.ReleaseName != g.spec.ReleaseName || theirs.Namespace != g.spec.Namespace && theirs.Namespace != ""
+		otherNamespace := theirs.Namespace != g.spec.Namespace && theirs.Namespace != "" // "" is an unresolved reference
+		return peer.Deleting || theirs.ReleaseName != g.spec.ReleaseName || otherNamespace
 	}), err
 }
 
 // sameCluster reports whether the documents alone show that a peer's release is in this cluster and namespace.
 func (g *ownerGuard) sameCluster(peer driver.Peer) bool {
 	theirs := decodeSpec(peer.Spec)
-	sameKubeconfig := g.spec.Cluster.KubeContext == "" ||
-		document.Equal(peer.Spec.Path("env", "KUBECONFIG"), g.unit.Spec.Path("env", "KUBECONFIG")) &&
-			document.Equal(peer.Spec.Path("secretEnv", "KUBECONFIG"), g.unit.Spec.Path("secretEnv", "KUBECONFIG"))
-	return sameKubeconfig && theirs.Cluster.Name() == g.spec.Cluster.Name() && theirs.Namespace == g.spec.Namespace &&
-		!cluster.MayChange(g.unit, clusterPointer)
+	if theirs.Cluster.Name() != g.spec.Cluster.Name() || theirs.Namespace != g.spec.Namespace {
+		return false
+	}
+	if g.spec.Cluster.KubeContext != "" && !sameKubeconfig(peer.Spec, g.unit.Spec) {
+		return false
+	}
+	return !cluster.MayChange(g.unit, clusterPointer)
+}
+
+// sameKubeconfig reports whether two specs have the same setting of KUBECONFIG.
+func sameKubeconfig(first, second *document.Node) bool {
+	return document.Equal(first.Path("env", "KUBECONFIG"), second.Path("env", "KUBECONFIG")) &&
+		document.Equal(first.Path("secretEnv", "KUBECONFIG"), second.Path("secretEnv", "KUBECONFIG"))
 }
 
 // claim labels the newest revision as this Unit's. Upgrades do that themselves, but a rollback copies the labels of its target.
-func (s *site) claim() error {
+func (s *liveRelease) claim() error {
 	revisions, err := s.helm.history(s.spec.ReleaseName)
 	if err != nil || len(revisions) == 0 || revisions.owner() == s.self {
 		return err
@@ -129,7 +141,7 @@ func (s spec) owns(live *unstructured.Unstructured) bool {
 	return live.GetLabels()[managedByLabel] == "Helm" && annotations[releaseAnnotation] == s.ReleaseName && annotations[namespaceAnnotation] == s.Namespace
 }
 
-// owned returns a copy of a manifest with that metadata.
+// owned returns a copy of a manifest with the label and annotations that mark it as an object of the release.
 func (s spec) owned(body *unstructured.Unstructured) *unstructured.Unstructured {
 	body = body.DeepCopy()
 	with := func(existing, added map[string]string) map[string]string {

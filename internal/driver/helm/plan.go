@@ -19,7 +19,8 @@ func (o *operation) plan(ctx context.Context) (driver.Plan, error) {
 	if o.loader.chartUnknown() {
 		return driver.Plan{Inexact: "its chart is known only after an apply"}, nil
 	}
-	inexact, newCluster := "", cluster.MayChange(o.unit, clusterPointer)
+	inexact := ""
+	newCluster := cluster.MayChange(o.unit, clusterPointer)
 	switch err := o.connect(ctx, o.driver.clusters, o.unit); {
 	case ctx.Err() != nil:
 		return driver.Plan{}, context.Cause(ctx)
@@ -53,24 +54,32 @@ func (o *operation) plan(ctx context.Context) (driver.Plan, error) {
 	case err != nil:
 		return driver.Plan{}, err
 	case o.cluster != nil:
-		if in.conflicts != nil {
-			return driver.Plan{}, in.conflicts
-		}
-		if err := o.comparer(in).validate(ctx); err != nil {
+		if err := o.checkAgainstCluster(ctx, in); err != nil {
 			return driver.Plan{}, err
 		}
-		o.comparer(in).warnAboutCRDs(ctx)
 	}
 	o.warnAboutLeftovers(in)
-	var also []diff.Change
+	var alternatives []diff.Change
 	if newCluster && in.step != install {
 		o.out.warn("its cluster is known only after an apply; if that is replaced, the release is installed in the new one")
-		also = append(also, in.installation(o.spec))
+		alternatives = append(alternatives, in.installation(o.spec))
 	}
-	changes := in.changes(o.site, o.out.secrets)
+	changes := in.changes(o.liveRelease, o.out.secrets)
 	plan := o.out.plan(changes)
 	plan.Inexact = inexact
-	return plan, in.review(ctx, o.site, o.unit.Reviewer, changes, also...)
+	return plan, in.review(ctx, o.liveRelease, o.unit.Reviewer, changes, alternatives...)
+}
+
+// checkAgainstCluster fails a plan whose step would meet conflicts or have an object rejected, and warns about outdated CRDs.
+func (o *operation) checkAgainstCluster(ctx context.Context, in *intent) error {
+	if in.conflicts != nil {
+		return in.conflicts
+	}
+	if err := o.comparer(in).validate(ctx); err != nil {
+		return err
+	}
+	o.comparer(in).warnAboutCRDs(ctx)
+	return nil
 }
 
 // mayRenderLater reports whether a chart that fails in a plan may work at the apply: it may check for a type that another Unit
@@ -85,7 +94,10 @@ func (o *operation) mayRenderLater(ctx context.Context, in *intent, failure erro
 		return false
 	}
 	ownership, err := o.unit.Ownership(ctx)
-	return err == nil && len(ownership.Pending) > 0
+	if err != nil {
+		return false // the caller reports the chart's failure
+	}
+	return len(ownership.Pending) > 0
 }
 
 // previewOffline compares the chart with a rendering of the document that was deployed last. Both are rendered as
@@ -93,7 +105,8 @@ func (o *operation) mayRenderLater(ctx context.Context, in *intent, failure erro
 func (o *operation) previewOffline(ctx context.Context, in *intent) error {
 	deployed := &release.Release{Info: &release.Info{Status: status.StatusDeployed,
 		Description: describedAs + string(document.As[result](o.unit.Previous).Release.Chart)}}
-	o.history, in.step = history{deployed}, upgrade
+	o.history = history{deployed}
+	in.step = upgrade
 	next, err := o.renderer.render(ctx, install, in.chart, in.values)
 	if err != nil {
 		return err
@@ -104,9 +117,10 @@ func (o *operation) previewOffline(ctx context.Context, in *intent) error {
 	var previous *intent
 	err = o.unit.WithPrevious(ctx, func(u driver.Unit) (err error) {
 		earlier := newOperation(o.driver, u)
-		if previous, err = earlier.decide(ctx); err == nil {
-			previous.rendering, err = earlier.renderer.render(ctx, install, previous.chart, previous.values)
+		if previous, err = earlier.decide(ctx); err != nil {
+			return err
 		}
+		previous.rendering, err = earlier.renderer.render(ctx, install, previous.chart, previous.values)
 		return err
 	})
 	if err != nil {
@@ -116,14 +130,17 @@ func (o *operation) previewOffline(ctx context.Context, in *intent) error {
 		in.step = restore
 		return nil
 	}
-	deployed.Manifest, deployed.Chart, in.rendering = previous.rendering.revision.Manifest, previous.rendering.revision.Chart, next
+	deployed.Manifest = previous.rendering.revision.Manifest
+	deployed.Chart = previous.rendering.revision.Chart
+	in.rendering = next
 	if err := previous.rendering.annotate(deployed.Chart, previous.values); err != nil {
 		return err
 	}
 	return o.compare(ctx, in)
 }
 
-// warnAboutLeftovers names what a step loses or leaves behind, although its changes look harmless.
+// warnAboutLeftovers warns about side effects that the list of changes does not show: a release that stays installed under the
+// Unit's previous name or in its previous cluster, and Secret data that the chart generates again.
 func (o *operation) warnAboutLeftovers(in *intent) {
 	last := document.As[result](o.unit.Previous).Release
 	switch {
@@ -132,10 +149,20 @@ func (o *operation) warnAboutLeftovers(in *intent) {
 	case o.inOtherCluster(o.unit):
 		o.out.warn("this is not the cluster of the last deployment; if that still exists, the release stays installed there")
 	}
+	if o.cluster == nil || len(in.values.unknown) > 0 { // generated data cannot be told from unknown data
+		return
+	}
 	for _, e := range in.effects {
-		generated := func(pointer string) bool { return strings.HasPrefix(pointer, "/data") }
-		if o.cluster != nil && e.IsSecret() && e.stored != nil && e.next != nil && len(in.values.unknown) == 0 && slices.ContainsFunc(e.next.unknown, generated) {
+		if e.regeneratesSecret() {
 			o.out.warn("the chart generates new data for %s at every upgrade; to keep it, set it in secretValues", e)
 		}
 	}
+}
+
+// regeneratesSecret reports whether the effect replaces the data of a deployed Secret with values that differ in each rendering.
+func (e *effect) regeneratesSecret() bool {
+	if !e.IsSecret() || e.stored == nil || e.next == nil {
+		return false
+	}
+	return slices.ContainsFunc(e.next.unknown, func(pointer string) bool { return strings.HasPrefix(pointer, "/data") })
 }

@@ -17,20 +17,23 @@ func (o *operation) reconcile(ctx context.Context) (driver.Result, error) {
 		return driver.Result{Warnings: o.out.warnings}, err
 	}
 	o.warnAboutLeftovers(in)
-	changes := in.changes(o.site, o.out.secrets)
+	changes := in.changes(o.liveRelease, o.out.secrets)
 	if err := o.execute(ctx, in, changes); err != nil {
 		return driver.Result{Warnings: o.out.warnings}, err
 	}
 	var recorded result
 	r := &recorded.Release
-	r.Name, r.Namespace, r.Chart = o.spec.ReleaseName, o.spec.Namespace, in.chartID
-	r.Revision, r.AppVersion = o.recordedRevision(ctx, in), in.rendering.revision.Chart.AppVersion()
+	r.Name = o.spec.ReleaseName
+	r.Namespace = o.spec.Namespace
+	r.Chart = in.chartID
+	r.Revision = o.recordedRevision(ctx, in)
+	r.AppVersion = in.rendering.revision.Chart.AppVersion()
 	done := diff.Plan(changes)
 	return driver.Result{Result: document.From(recorded), State: string(o.identity), Changes: done.Changes, Text: done.Text, Warnings: o.out.warnings}, nil
 }
 
-// recordedRevision returns the revision that deployed the document. Running it again must give the same result, unless a secret
-// has changed.
+// recordedRevision returns the revision number for the Receipt. If neither the spec nor a secret has changed, it repeats the
+// number of the previous Receipt, because running the same document again must give the same result.
 func (o *operation) recordedRevision(ctx context.Context, in *intent) int {
 	u := o.unit
 	switch {
@@ -57,8 +60,9 @@ func (o *operation) prepare(ctx context.Context) (*intent, error) {
 	if err := o.preview(ctx, in); err != nil {
 		return nil, err
 	}
-	if in.idle() && o.unit.Redeploy { // with nothing to repair, the operator wants the lookups and hooks
-		in.step, in.target = upgrade, nil
+	if in.idle() && o.unit.Redeploy { // nothing needs repair, so upgrade to run the lookups and hooks again
+		in.step = upgrade
+		in.target = nil
 		if err := o.loadChart(ctx, in); err != nil {
 			return nil, err
 		}

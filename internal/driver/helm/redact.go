@@ -15,14 +15,16 @@ import (
 // host names and whole configuration files into Secrets. It is safe for concurrent use.
 type redactor struct {
 	mu sync.Mutex
-	// values are redacted from errors. forms are the spellings of those that plans redact too.
-	values, forms []string
+	// values are the secrets to redact from errors.
+	values []string
+	// forms are the strings to redact from plans: the secrets that are long enough, plain and in their encodings.
+	forms []string
 }
 
 // minGenerated is the length of the shortest passwords that common charts generate. Shorter values are mostly user names.
 const minGenerated = 10
 
-// add registers secrets. Plans show those that are shorter than minLength.
+// add registers secrets. All are redacted from errors, but those shorter than minLength stay visible in plans.
 func (r *redactor) add(minLength int, values ...string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -34,16 +36,17 @@ func (r *redactor) add(minLength int, values ...string) {
 	}
 }
 
-// addDerived registers the values of the fields that depend on secrets. Plans hide those by their place, but the server quotes them.
+// addDerived registers the values of the fields that depend on secrets. A plan hides such a field by its path, but an error from
+// the server may quote its value.
 func (r *redactor) addDerived(from *rendering) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	for _, b := range slices.Concat(from.objects, from.hooks) {
-		if len(b.sensitive) == 0 || b.IsCRD() {
+	for _, obj := range slices.Concat(from.objects, from.hooks) {
+		if len(obj.sensitive) == 0 || obj.IsCRD() {
 			continue
 		}
-		eachLeaf("", b.Body().Object, func(pointer string, value any) any {
-			if below(pointer, b.sensitive) {
+		eachLeaf("", obj.Body().Object, func(pointer string, value any) any {
+			if below(pointer, obj.sensitive) {
 				r.values = append(r.values, fmt.Sprint(value))
 			}
 			return value
@@ -51,7 +54,7 @@ func (r *redactor) addDerived(from *rendering) {
 	}
 }
 
-// publicKeys name the values that a takeover most often changes, and that are no secrets.
+// publicKeys are the keys of values that are never secret, and that often change when a Unit takes a release over.
 var publicKeys = []string{"tag", "version", "image", "repository"}
 
 // addForeign registers the values of a revision that no Unit deployed. Any of them may be a secret, unless the Unit has it too.
@@ -69,7 +72,7 @@ func (r *redactor) addForeign(stored tree, present values) {
 	})
 }
 
-// replacer redacts the strings of a plan.
+// replacer returns a Replacer that redacts the strings of a plan.
 func (r *redactor) replacer() *strings.Replacer {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -91,8 +94,8 @@ func (r *redactor) redactError(text string) string {
 	return driver.NewMasker(r.values...).String(text)
 }
 
-// redactDiffering redacts the words of a template's error that change together with the secrets. varied is its error with
-// other secrets, or nil.
+// redactDiffering redacts the words of a rendering error that depend on secrets. varied is the error of a rendering with altered
+// secrets, or nil. Each word in which the two messages differ is redacted.
 func redactDiffering(text string, varied error) string {
 	if varied == nil {
 		return text

@@ -14,6 +14,7 @@ import (
 
 	"helm.sh/helm/v4/pkg/action"
 	"helm.sh/helm/v4/pkg/chart/common"
+	helmchart "helm.sh/helm/v4/pkg/chart/v2"
 	kubefake "helm.sh/helm/v4/pkg/kube/fake"
 	releaser "helm.sh/helm/v4/pkg/release"
 	status "helm.sh/helm/v4/pkg/release/common"
@@ -27,20 +28,21 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
 )
 
-// A renderer runs Helm's actions as dry runs.
+// A renderer renders a chart by running Helm's install or upgrade action as a dry run.
 type renderer struct {
-	*site
+	*liveRelease
 	parser *parser
 	out    *transcript
 	// rolledBack is set while the Unit deploys a rollback.
 	rolledBack bool
-	// unattended is set for a deployment without a review, which need not find the generated fields.
+	// unattended is set for a deployment without a reviewer. It can skip the extra rendering that finds generated fields.
 	unattended bool
 	// foundSecret is set once the chart has read a Secret with lookup.
 	foundSecret atomic.Bool
 }
 
-// A variant is one dry run. Comparing variants shows which fields depend on what, whatever the templates do with it.
+// A variant holds the inputs of one rendering. Comparing the renderings of two variants shows which fields depend on the input
+// that differs, however the templates transform it.
 type variant struct {
 	values tree
 	// later renders at another time and as a later revision.
@@ -55,52 +57,61 @@ type variant struct {
 // that depend on secrets.
 func (rd *renderer) render(ctx context.Context, s step, c *loadedChart, v values) (*rendering, error) {
 	var (
-		r, later, varied, lookedUp  *rendering
-		err, variedErr, lookedUpErr error
-		group                       sync.WaitGroup
+		result, later, varied, lookedUp *rendering
+		err, variedErr, lookedUpErr     error
+		group                           sync.WaitGroup
 	)
 	if !rd.unattended || len(v.secret) > 0 {
-		group.Go(func() {
-			var err error
-			if later, err = rd.renderVariant(ctx, s, c, variant{values: v.varied(v.unknown), later: true, lenient: true}); err != nil {
-				later, _ = rd.renderVariant(ctx, s, c, variant{values: v.copy(), later: true, lenient: true}) // the chart checks its values
-			}
-		})
+		group.Go(func() { later = rd.renderLater(ctx, s, c, v) })
 	}
 	if len(v.secret) > 0 {
 		group.Go(func() {
 			varied, variedErr = rd.renderVariant(ctx, s, c, variant{values: v.varied(c.withoutKeywords(v)), lenient: true})
 		})
 	}
-	r, err = rd.renderVariant(ctx, s, c, variant{values: v.copy(), lenient: len(v.unknown) > 0})
+	result, err = rd.renderVariant(ctx, s, c, variant{values: v.copy(), lenient: len(v.unknown) > 0})
 	if rd.foundSecret.Load() {
 		lookedUp, lookedUpErr = rd.renderVariant(ctx, s, c, variant{values: v.copy(), lenient: true, otherSecrets: true})
 	}
-	if group.Wait(); err != nil {
+	group.Wait()
+	if err != nil {
 		return nil, &driver.Error{Op: "render the chart", Detail: redactDiffering(redactDiffering(err.Error(), variedErr), lookedUpErr), Err: err}
 	}
-	r.compare(later, func(b *object, pointers []string) { b.unknown = pointers })
+	result.compare(later, func(obj *object, pointers []string) { obj.unknown = pointers })
 	if len(v.secret) > 0 {
-		rd.markSensitive(r, varied)
+		rd.markSensitive(result, varied)
 	}
-	r.compare(lookedUp, (*object).addSensitive) // a chart that parses such a Secret marks nothing, and its data is redacted only
-	rd.out.secrets.addDerived(r)
-	return r, nil
+	// lookedUp is nil if the chart failed on the altered Secret data. No field is marked then, but the data is still redacted.
+	result.compare(lookedUp, (*object).addSensitive)
+	rd.out.secrets.addDerived(result)
+	return result, nil
 }
 
-func (b *object) addSensitive(pointers []string) {
-	b.sensitive = append(b.sensitive, slices.DeleteFunc(pointers, func(pointer string) bool { return pointer == "/metadata/name" })...)
+// renderLater renders the chart at another time, as a later revision and with the unknown values altered. It returns nil if the
+// chart cannot be rendered in that way.
+func (rd *renderer) renderLater(ctx context.Context, s step, c *loadedChart, v values) *rendering {
+	later, err := rd.renderVariant(ctx, s, c, variant{values: v.varied(v.unknown), later: true, lenient: true})
+	if err != nil {
+		// The chart may have refused the altered values. If this fails too, no field is marked as unknown.
+		later, _ = rd.renderVariant(ctx, s, c, variant{values: v.copy(), later: true, lenient: true})
+	}
+	return later
+}
+
+// addSensitive marks fields as depending on secrets. The name is exempt, because it identifies the object.
+func (obj *object) addSensitive(pointers []string) {
+	obj.sensitive = append(obj.sensitive, slices.DeleteFunc(pointers, func(pointer string) bool { return pointer == "/metadata/name" })...)
 }
 
 // markSensitive marks the fields that differ in a rendering with other secret values. Where that rendering failed or lacks an
 // object, any field may come from a secret.
 func (rd *renderer) markSensitive(r, varied *rendering) {
 	absent := r.compare(varied, (*object).addSensitive)
-	for _, b := range absent {
-		b.sensitive = []string{"/metadata/annotations"}
-		for _, key := range slices.Sorted(maps.Keys(b.Body().Object)) {
+	for _, obj := range absent {
+		obj.sensitive = []string{"/metadata/annotations"}
+		for _, key := range slices.Sorted(maps.Keys(obj.Body().Object)) {
 			if !slices.Contains([]string{"apiVersion", "kind", "metadata"}, key) {
-				b.sensitive = append(b.sensitive, "/"+key)
+				obj.sensitive = append(obj.sensitive, "/"+key)
 			}
 		}
 	}
@@ -110,32 +121,37 @@ func (rd *renderer) markSensitive(r, varied *rendering) {
 	}
 }
 
-// compare passes each object and the fields that differ in another rendering to mark. It returns the objects that the other
-// rendering lacks: all, if that is nil.
+// compare calls mark with each object and the JSON Pointers of its fields that differ in another rendering. It returns the objects
+// that the other rendering lacks. If other is nil, it returns all objects.
 func (r *rendering) compare(other *rendering, mark func(*object, []string)) (absent []*object) {
 	other = cmp.Or(other, &rendering{})
-	for _, pair := range [][2][]object{{r.objects, other.objects}, {r.hooks, other.hooks}} {
-		ours, unmatched := pair[0], slices.Clone(pair[1])
-		matched := make([]bool, len(ours))
-		for _, same := range []func(a, b object) bool{
-			func(a, b object) bool { return a.ID == b.ID },
-			func(a, b object) bool { return a.Kind == b.Kind && a.Template == b.Template }, // its name is generated
-		} {
-			for i := range ours {
-				at := slices.IndexFunc(unmatched, func(b object) bool { return !matched[i] && same(ours[i], b) })
-				if at < 0 {
-					continue
-				}
-				if ours[i].Content != unmatched[at].Content {
-					mark(&ours[i], diff.Differing(ours[i].Body(), unmatched[at].Body()))
-				}
-				matched[i], unmatched = true, slices.Delete(unmatched, at, at+1)
-			}
-		}
+	absent = compareObjects(r.objects, other.objects, mark)
+	return append(absent, compareObjects(r.hooks, other.hooks, mark)...)
+}
+
+// compareObjects does the work of compare for one list. It pairs objects by ID first. It then pairs the rest by kind and template,
+// because their names may be generated.
+func compareObjects(ours, theirs []object, mark func(*object, []string)) (absent []*object) {
+	sameID := func(x, y object) bool { return x.ID == y.ID }
+	sameTemplate := func(x, y object) bool { return x.Kind == y.Kind && x.Template == y.Template }
+	unmatched := slices.Clone(theirs)
+	matched := make([]bool, len(ours))
+	for _, same := range []func(x, y object) bool{sameID, sameTemplate} {
 		for i := range ours {
-			if !matched[i] {
-				absent = append(absent, &ours[i])
+			at := slices.IndexFunc(unmatched, func(obj object) bool { return !matched[i] && same(ours[i], obj) })
+			if at < 0 {
+				continue
 			}
+			if ours[i].Content != unmatched[at].Content {
+				mark(&ours[i], diff.Differing(ours[i].Body(), unmatched[at].Body()))
+			}
+			matched[i] = true
+			unmatched = slices.Delete(unmatched, at, at+1)
+		}
+	}
+	for i := range ours {
+		if !matched[i] {
+			absent = append(absent, &ours[i])
 		}
 	}
 	return absent
@@ -148,8 +164,45 @@ func (rd *renderer) renderVariant(ctx context.Context, s step, c *loadedChart, v
 	if err != nil {
 		return nil, err
 	}
+	config, err := rd.dryRunConfig(v)
+	if err != nil {
+		return nil, err
+	}
+	revision := rd.history.nextRevision() - 1
+	if v.later {
+		const shift = 400*24*time.Hour + time.Hour + time.Minute + time.Second // changes every part of a date
+		revision++
+		config.CustomTemplateFuncs["now"] = func() time.Time { return time.Now().Add(shift) }
+	}
+	crds, err := rd.crdsOf(c, loaded, v.values)
+	if err != nil {
+		return nil, err
+	}
+	if rd.spec.appliesCRDs(s, rd.rolledBack) {
+		config.Capabilities.APIVersions = append(config.Capabilities.APIVersions, servedBy(crds)...)
+	}
+	rendered, err := rd.runDry(ctx, config, s, loaded, v, revision)
+	if err != nil {
+		return nil, err
+	}
+	next, ok := rendered.(*release.Release)
+	if !ok {
+		return nil, fmt.Errorf("the release has the unsupported format %T", rendered)
+	}
+	r, err := rd.parser.read(next)
+	if err != nil {
+		return nil, err
+	}
+	r.crds = crds
+	return r, nil
+}
+
+// dryRunConfig returns a Helm configuration that stores revisions in memory and writes no objects.
+func (rd *renderer) dryRunConfig(v variant) (*action.Configuration, error) {
 	config := action.NewConfiguration()
-	config.KubeClient, config.Releases = &kubefake.PrintingKubeClient{Out: io.Discard}, storage.Init(helmstorage.NewMemory())
+	config.KubeClient = &kubefake.PrintingKubeClient{Out: io.Discard}
+	config.Releases = storage.Init(helmstorage.NewMemory())
+	var err error
 	if config.Capabilities, err = rd.capabilities(); err != nil {
 		return nil, err
 	}
@@ -160,43 +213,29 @@ func (rd *renderer) renderVariant(ctx context.Context, s step, c *loadedChart, v
 			return nil, err
 		}
 	}
-	revision := rd.history.nextRevision() - 1
-	if v.later {
-		const shift = 400*24*time.Hour + time.Hour + time.Minute + time.Second // changes every part of a date
-		revision, config.CustomTemplateFuncs["now"] = revision+1, func() time.Time { return time.Now().Add(shift) }
-	}
-	crds, err := rd.crdsOf(c, loaded, v.values)
-	if err != nil {
-		return nil, err
-	}
-	if rd.spec.appliesCRDs(s, rd.rolledBack) {
-		config.Capabilities.APIVersions = append(config.Capabilities.APIVersions, servedBy(crds)...)
-	}
-	var rendered releaser.Releaser
-	if s == install {
-		dry := newInstall(config, rd.spec, rd.self)
-		dry.DryRunStrategy, dry.SkipSchemaValidation = action.DryRunServer, v.lenient
-		rendered, err = dry.RunWithContext(ctx, loaded, v.values)
-	} else if err = config.Releases.Create(&release.Release{Name: rd.spec.ReleaseName, Namespace: rd.spec.Namespace, Version: revision,
-		Info: &release.Info{Status: status.StatusDeployed}}); err == nil {
-		dry := newUpgrade(config, rd.spec, rd.self)
-		dry.DryRunStrategy, dry.SkipSchemaValidation = action.DryRunServer, v.lenient
-		rendered, err = dry.RunWithContext(ctx, rd.spec.ReleaseName, loaded, v.values)
-	}
-	if err != nil {
-		return nil, err
-	}
-	next, ok := rendered.(*release.Release)
-	if !ok {
-		return nil, fmt.Errorf("the release has the unsupported format %T", rendered)
-	}
-	r, err := rd.parser.read(next)
-	if err == nil {
-		r.crds = crds
-	}
-	return r, err
+	return config, nil
 }
 
+// runDry runs the install or upgrade action as a dry run. An upgrade starts from an empty deployed revision with the given number.
+func (rd *renderer) runDry(ctx context.Context, config *action.Configuration, s step, loaded *helmchart.Chart, v variant, revision int) (releaser.Releaser, error) {
+	if s == install {
+		dry := newInstall(config, rd.spec, rd.self)
+		dry.DryRunStrategy = action.DryRunServer
+		dry.SkipSchemaValidation = v.lenient
+		return dry.RunWithContext(ctx, loaded, v.values)
+	}
+	previous := &release.Release{Name: rd.spec.ReleaseName, Namespace: rd.spec.Namespace, Version: revision,
+		Info: &release.Info{Status: status.StatusDeployed}}
+	if err := config.Releases.Create(previous); err != nil {
+		return nil, err
+	}
+	dry := newUpgrade(config, rd.spec, rd.self)
+	dry.DryRunStrategy = action.DryRunServer
+	dry.SkipSchemaValidation = v.lenient
+	return dry.RunWithContext(ctx, rd.spec.ReleaseName, loaded, v.values)
+}
+
+// capabilities returns the .Capabilities of the cluster, or the defaults of "helm template" in a plan without a cluster.
 func (rd *renderer) capabilities() (*common.Capabilities, error) {
 	if rd.cluster != nil {
 		return rd.helm.capabilities()
@@ -206,6 +245,7 @@ func (rd *renderer) capabilities() (*common.Capabilities, error) {
 		return nil, err
 	}
 	capabilities := common.DefaultCapabilities.Copy()
-	capabilities.KubeVersion, capabilities.APIVersions = *version, slices.Clone(capabilities.APIVersions)
+	capabilities.KubeVersion = *version
+	capabilities.APIVersions = slices.Clone(capabilities.APIVersions)
 	return capabilities, nil
 }

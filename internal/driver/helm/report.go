@@ -14,41 +14,45 @@ import (
 )
 
 // changes returns the change of the release and those of its objects, without secrets.
-func (in *intent) changes(s *site, r *redactor) (changes []diff.Change) {
+func (in *intent) changes(s *liveRelease, r *redactor) (changes []diff.Change) {
 	if release := in.releaseChange(s); release.Action != diff.None {
 		changes = append(changes, release)
 	}
 	secrets := r.replacer()
 	for _, e := range in.effects {
-		c := e.Change
+		change := e.Change
 		if e.next != nil {
-			if c.SetUnknown(e.next.unknown); e.next.hasGeneratedName() {
-				c.Name = e.next.generatedName()
+			change.SetUnknown(e.next.unknown)
+			if e.next.hasGeneratedName() {
+				change.Name = e.next.generatedName()
 			}
 		}
-		if c.Action == diff.None {
+		if change.Action == diff.None {
 			continue
 		}
-		if !c.IsCRD() { // they are large, and have no secrets
-			c.Hide(func(pointer string) bool {
-				return slices.Contains(e.sensitive, pointer) && (!c.IsSecret() || !strings.HasPrefix(pointer, "/data")) ||
-					strings.Contains(pointer, "/metadata/annotations/checksum") // often the hash of a Secret
+		if !change.IsCRD() { // CRDs are large, and have no secrets
+			change.Hide(func(pointer string) bool {
+				secretData := change.IsSecret() && strings.HasPrefix(pointer, "/data")  // package diff hides it anyway
+				checksum := strings.Contains(pointer, "/metadata/annotations/checksum") // often the hash of a Secret
+				return checksum || (slices.Contains(e.sensitive, pointer) && !secretData)
 			})
-			c.Redact(secrets)
+			change.Redact(secrets)
 		}
-		changes = append(changes, c)
+		changes = append(changes, change)
 	}
 	return changes
 }
 
+// releaseID returns the ID under which plans list the release itself. No such object exists in the cluster.
 func (s spec) releaseID() manifest.ID {
 	return manifest.ID{APIVersion: "helm.sh/v1", Kind: "Release", Namespace: s.Namespace, Name: s.ReleaseName}
 }
 
-// releaseChange describes the step itself.
-func (in *intent) releaseChange(s *site) diff.Change {
+// releaseChange returns the plan entry of the release itself, which shows the step and the chart.
+func (in *intent) releaseChange(s *liveRelease) diff.Change {
 	c := diff.Change{ID: s.spec.releaseID(), Action: diff.Update, Notes: []string{in.step.command()}}
-	// The files of a path chart are reviewed by their effects, so that two pull requests can be deployed together.
+	// The digest of a chart at source.path is left out, and only its effects on objects are reviewed. Otherwise two pull requests
+	// that change the chart could not be deployed together.
 	published := func(id chartID) *unstructured.Unstructured {
 		if id == "" || s.spec.Chart == nil {
 			return &unstructured.Unstructured{Object: tree{}}
@@ -71,7 +75,7 @@ func (in *intent) releaseChange(s *site) diff.Change {
 	return c
 }
 
-// installation describes a new release by its inputs.
+// installation returns the plan entry of a new release, which shows its chart and its values without secrets.
 func (in *intent) installation(s spec) diff.Change {
 	c := diff.Change{ID: s.releaseID(), Action: diff.Create, Notes: []string{"helm install"},
 		After: &unstructured.Unstructured{Object: tree{"chart": string(in.chartID), "values": in.values.copy()}}}
@@ -89,9 +93,9 @@ func (in *intent) installation(s spec) diff.Change {
 // review passes the changes of an intent to the Unit's reviewer.
 //
 // An installation is reviewed by its chart and values instead of its new objects. These depend on the cluster's version and
-// types, which a plan cannot know if the same pull request creates the cluster or installs a definition. also are further
-// outcomes that a plan allows.
-func (in *intent) review(ctx context.Context, s *site, reviewer driver.Reviewer, changes []diff.Change, also ...diff.Change) error {
+// types, which a plan cannot know if the same pull request creates the cluster or installs a definition. alternatives are
+// further changes that the plan permits, in case the apply finds another cluster.
+func (in *intent) review(ctx context.Context, s *liveRelease, reviewer driver.Reviewer, changes []diff.Change, alternatives ...diff.Change) error {
 	if reviewer == nil {
 		return nil
 	}
@@ -111,10 +115,10 @@ func (in *intent) review(ctx context.Context, s *site, reviewer driver.Reviewer,
 	if in.step == uninstall { // the release stands for its objects, which a plan without a cluster cannot list
 		proposal.Resources = proposal.Resources[:1]
 	}
-	alternatives, err := diff.Proposal(also)
+	permitted, err := diff.Proposal(alternatives)
 	if err != nil {
 		return err
 	}
-	proposal.Resources = append(proposal.Resources, alternatives.Resources...)
+	proposal.Resources = append(proposal.Resources, permitted.Resources...)
 	return reviewer.Review(ctx, proposal)
 }

@@ -10,13 +10,19 @@ import (
 // rollBack deploys the manifests of a stored revision again: an earlier one for a rollback, or the deployed one to repair drift.
 func (d *deployer) rollBack(ctx context.Context) error {
 	a := action.NewRollback(d.helm.config)
-	a.Version, a.DisableHooks, a.MaxHistory = d.in.target.Version, d.in.step == restore, maxHistory
-	a.Timeout, a.WaitStrategy, a.WaitForJobs = d.spec.timeout(), d.spec.waitStrategy(), d.spec.WaitForJobs
-	a.Description, a.ForceConflicts, a.WaitOptions = d.description(), d.forcesConflicts(), []kube.WaitOption{kube.WithWaitContext(ctx)}
+	a.Version = d.intent.target.Version
+	a.DisableHooks = d.intent.step == restore
+	a.MaxHistory = maxHistory
+	a.Timeout = d.spec.timeout()
+	a.WaitStrategy = d.spec.waitStrategy()
+	a.WaitForJobs = d.spec.WaitForJobs
+	a.Description = d.description()
+	a.ForceConflicts = d.forcesConflicts()
+	a.WaitOptions = []kube.WaitOption{kube.WithWaitContext(ctx)}
 	if err := a.Run(d.spec.ReleaseName); err != nil {
 		return err
 	}
-	if d.history.owner() == d.self && (history{d.in.target}).owner() == d.self {
+	if d.history.owner() == d.self && (history{d.intent.target}).owner() == d.self {
 		return nil
 	}
 	return d.claim()

@@ -9,30 +9,30 @@ import (
 	release "helm.sh/helm/v4/pkg/release/v1"
 )
 
-// A secrecy says where a revision has secrets, so that a later plan can hide them although the secrets or the chart have
-// changed. It is an annotation of the revision's chart, which Helm stores and a rollback copies.
+// A secrecy records which values and fields of a revision are secret. A later plan uses it to hide them, even if the secrets or
+// the chart have changed. It is stored as an annotation of the revision's chart, which Helm keeps and a rollback copies.
 type secrecy struct {
-	// Values are JSON Pointers into the revision's values, and Fields into each of its objects.
+	// Values are JSON Pointers into the revision's values. Fields are JSON Pointers into its objects, by the object's address.
 	Values []string            `json:"values"`
 	Fields map[string][]string `json:"fields"`
 }
 
 const secrecyAnnotation = "gitopsctr.io/secret-fields"
 
-// generatedName stands for the name of an object that has another one in each rendering.
-func (b object) generatedName() string { return "* (" + b.Template + ")" }
+// generatedName returns a stable substitute for the name of an object whose name differs in each rendering.
+func (obj object) generatedName() string { return "* (" + obj.Template + ")" }
 
-func (b object) hasGeneratedName() bool { return slices.Contains(b.unknown, "/metadata/name") }
+func (obj object) hasGeneratedName() bool { return slices.Contains(obj.unknown, "/metadata/name") }
 
 // annotate records the secrets of a rendering in the chart that is about to be deployed.
 func (r *rendering) annotate(c *helmchart.Chart, v values) error {
 	s := secrecy{Values: v.secret, Fields: map[string][]string{}}
-	for _, b := range slices.Concat(r.objects, r.hooks) {
-		if b.hasGeneratedName() {
-			b.Name = b.generatedName()
+	for _, obj := range slices.Concat(r.objects, r.hooks) {
+		if obj.hasGeneratedName() {
+			obj.Name = obj.generatedName()
 		}
-		if len(b.sensitive) > 0 {
-			s.Fields[b.String()] = append(s.Fields[b.String()], b.sensitive...)
+		if len(obj.sensitive) > 0 {
+			s.Fields[obj.String()] = append(s.Fields[obj.String()], obj.sensitive...)
 		}
 	}
 	if len(s.Values)+len(s.Fields) == 0 {
@@ -55,15 +55,16 @@ func secrecyOf(revision *release.Release) (s secrecy) {
 
 // mark sets the sensitive fields of a revision's objects.
 func (s secrecy) mark(objects []object) {
-	for i, b := range objects {
-		generated := b.ID
-		generated.Name = b.generatedName()
-		objects[i].sensitive = slices.Concat(s.Fields[b.String()], s.Fields[generated.String()])
+	for i, obj := range objects {
+		generated := obj.ID
+		generated.Name = obj.generatedName()
+		objects[i].sensitive = slices.Concat(s.Fields[obj.String()], s.Fields[generated.String()])
 	}
 }
 
-// withoutKeywords returns the pointers of the secret values, except those that the templates compare with a literal. SOPS also encrypts
-// settings such as "production". They are no secret, and varying them would hide whole parts of the objects.
+// withoutKeywords returns the pointers of the secret values, except those whose value is a literal that the templates compare
+// with. SOPS also encrypts settings such as "production". Those are not secret, and varying them would hide whole parts of the
+// objects.
 func (c *loadedChart) withoutKeywords(v values) []string {
 	loaded, err := c.load()
 	if err != nil { // rendering reports it
@@ -81,7 +82,7 @@ var (
 	quotedWord = regexp.MustCompile(`"([\w.-]+)"`)
 )
 
-// keywordsOf returns the words with which the templates of a chart and of its dependencies compare.
+// keywordsOf returns the quoted words that the templates of a chart and of its dependencies pass to eq, ne, has or list.
 func keywordsOf(c *helmchart.Chart) (words []string) {
 	for _, file := range c.Templates {
 		for _, arguments := range comparison.FindAll(file.Data, -1) {

@@ -123,7 +123,7 @@ func (d *Driver) Analyze(subject driver.Subject) driver.Analysis {
 
 var digestPattern = regexp.MustCompile(`^sha256:[0-9a-f]{64}$`)
 
-// textRules restrict the strings that may be references, and that the schema therefore leaves open.
+// textRules validate the string fields that may also be references. The schema cannot restrict those fields.
 var textRules = []struct {
 	pointer     string
 	valid       func(string) bool
@@ -142,10 +142,14 @@ var textRules = []struct {
 
 func isRepository(address string) bool {
 	u, err := url.Parse(address)
-	return err == nil && u.Host != "" && u.User == nil && slices.Contains([]string{"https", "http", "oci"}, u.Scheme)
+	if err != nil {
+		return false
+	}
+	return u.Host != "" && u.User == nil && slices.Contains([]string{"https", "http", "oci"}, u.Scheme)
 }
 
-// check refuses values that the schema accepts. n is the same spec, in which references and placeholders are skipped.
+// check validates the rules that the schema cannot express. n is the same spec as a document. Fields that are still references or
+// placeholders are skipped.
 func (s spec) check(n *document.Node) error {
 	switch {
 	case s.Source == nil && s.Chart == nil:

@@ -11,72 +11,101 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
 )
 
-// teardown uninstalls the release if it is still this Unit's.
+// teardown follows the Unit's deletion policy. For the policy delete, it uninstalls the release if that still belongs to the Unit.
 func (o *operation) teardown(ctx context.Context) (*document.Node, error) {
-	details := func(uninstalled bool) *document.Node {
-		return document.NewMap(document.NewField("uninstalled", document.NewBool(uninstalled)))
-	}
 	switch o.spec.DeletionPolicy.Or(o.driver.options.DeleteObjects) {
 	case resource.DeleteManually:
 		return nil, driver.ErrUnsupported
 	case resource.OrphanResources:
 		o.out.log("HELM    %s stays installed", o.spec)
-		return details(false), nil
-	case resource.DeleteResources:
+		return teardownDetails(false), nil
+	case resource.DeleteResources: // continues below
 	}
 	if err := o.connect(ctx, o.driver.clusters, o.unit); err != nil {
 		return nil, err
 	}
-	in, err := o.previewTeardown(ctx)
-	if err != nil || in == nil {
-		return details(false), err
+	uninstallation, err := o.previewTeardown(ctx)
+	if err != nil || uninstallation == nil {
+		return teardownDetails(false), err
 	}
 	if err := o.checkUnfinished(ctx, o.unit); err != nil {
 		return nil, err
 	}
-	if err := o.execute(ctx, in, in.changes(o.site, o.out.secrets)); err != nil {
+	changes := uninstallation.changes(o.liveRelease, o.out.secrets)
+	if err := o.execute(ctx, uninstallation, changes); err != nil {
 		return nil, err
 	}
-	return details(true), nil
+	return teardownDetails(true), nil
 }
 
-// previewTeardown returns the uninstallation, or nil if the release is gone or has to stay.
+// teardownDetails returns the result that Destroy reports.
+func teardownDetails(uninstalled bool) *document.Node {
+	return document.NewMap(document.NewField("uninstalled", document.NewBool(uninstalled)))
+}
+
+// previewTeardown returns the uninstall step with its effects. It returns nil if the release is already gone, belongs to someone
+// else, or is continued by another Unit.
 func (o *operation) previewTeardown(ctx context.Context) (*intent, error) {
-	switch current := o.history.owner(); {
-	case len(o.history) == 0 && o.inOtherCluster(o.unit):
-		return nil, &driver.Error{Op: "uninstall " + o.spec.String(), Pointer: clusterPointer,
-			Detail: o.spec.Cluster.Name() + " is not the cluster in which it was deployed",
-			Fix:    "use the kubeconfig of that cluster or, if it is gone, finish with gitopsctr delete unit --torn-down-by-hand"}
-	case len(o.history) == 0:
-		return nil, nil
-	case current == owner{}:
+	if len(o.history) == 0 {
+		return nil, o.checkReleaseIsGone()
+	}
+	current := o.history.owner()
+	if current == (owner{}) {
 		o.out.warn("%s stays installed, because this Unit never deployed it", o.spec)
 		return nil, nil
-	case current != o.self:
+	}
+	if current != o.self {
 		o.out.warn("%s stays installed, because it belongs to %s", o.spec, current)
 		return nil, nil
 	}
-	namesakes, err := o.owners.namesakes(ctx)
+	successor, err := o.findSuccessor(ctx)
 	if err != nil {
 		return nil, err
 	}
-	for _, peer := range namesakes {
-		theirs := decodeSpec(peer.Spec)
-		switch {
-		case o.owners.sameCluster(peer):
-			o.out.warn("%s stays installed, because Unit %s continues it", o.spec, peer.Name)
-			return nil, nil
-		case theirs.Cluster.Name() == "" || theirs.Namespace == "": // they are still references
-			return nil, fmt.Errorf("%w: Unit %s may continue %s, and waits for its cluster or namespace", driver.ErrPostponed, peer.Name, o.spec)
-		}
+	if successor != nil {
+		o.out.warn("%s stays installed, because Unit %s continues it", o.spec, successor.Name)
+		return nil, nil
 	}
+
 	o.redactStoredValues(values{})
 	last, err := o.parser.read(o.history.last())
 	if err != nil {
 		return nil, err
 	}
-	in := &intent{step: uninstall, rendering: &rendering{hooks: last.hooks}}
-	return in, o.compare(ctx, in)
+	// The rendering has hooks but no objects, so the comparison finds that all objects are removed.
+	uninstallation := &intent{step: uninstall, rendering: &rendering{hooks: last.hooks}}
+	return uninstallation, o.compare(ctx, uninstallation)
+}
+
+// checkReleaseIsGone is called when the cluster has no revision of the release. It returns an error if the Unit was deployed to
+// another cluster, where the release may still exist.
+func (o *operation) checkReleaseIsGone() error {
+	if !o.inOtherCluster(o.unit) {
+		return nil
+	}
+	return &driver.Error{Op: "uninstall " + o.spec.String(), Pointer: clusterPointer,
+		Detail: o.spec.Cluster.Name() + " is not the cluster in which it was deployed",
+		Fix:    "use the kubeconfig of that cluster or, if it is gone, finish with gitopsctr delete unit --torn-down-by-hand"}
+}
+
+// findSuccessor returns another Unit that declares the same release in the same cluster, as after a rename, or nil. It returns
+// driver.ErrPostponed if that cannot be decided yet.
+func (o *operation) findSuccessor(ctx context.Context) (*driver.Peer, error) {
+	peers, err := o.owners.unitsWithSameRelease(ctx)
+	if err != nil {
+		return nil, err
+	}
+	for _, peer := range peers {
+		if o.owners.sameCluster(peer) {
+			return &peer, nil
+		}
+		theirs := decodeSpec(peer.Spec)
+		hasUnresolvedReferences := theirs.Cluster.Name() == "" || theirs.Namespace == ""
+		if hasUnresolvedReferences {
+			return nil, fmt.Errorf("%w: Unit %s may continue %s, and waits for its cluster or namespace", driver.ErrPostponed, peer.Name, o.spec)
+		}
+	}
+	return nil, nil
 }
 
 // planTeardown previews teardown.
@@ -86,17 +115,27 @@ func (o *operation) planTeardown(ctx context.Context) (driver.Plan, error) {
 		return driver.Plan{}, driver.ErrUnsupported
 	case resource.OrphanResources:
 		return o.out.plan([]diff.Change{{ID: o.spec.releaseID(), Action: diff.Forget, Notes: []string{"deletionPolicy: orphan"}}}), nil
-	case resource.DeleteResources:
+	case resource.DeleteResources: // continues below
 	}
-	in := &intent{step: uninstall}
-	if err := o.connect(ctx, o.driver.clusters, o.unit); err != nil {
-		o.out.warn("the cluster was not asked, so the objects of the release are not listed: %v", err)
-	} else if in, err = o.previewTeardown(ctx); errors.Is(err, driver.ErrPostponed) {
-		o.out.warn("%v", err)
-		in = &intent{step: uninstall}
-	} else if err != nil || in == nil {
+	uninstallation, err := o.previewTeardownForPlan(ctx)
+	if err != nil || uninstallation == nil {
 		return o.out.plan(nil), err
 	}
-	changes := in.changes(o.site, o.out.secrets)
-	return o.out.plan(changes), in.review(ctx, o.site, o.unit.Reviewer, changes)
+	changes := uninstallation.changes(o.liveRelease, o.out.secrets)
+	return o.out.plan(changes), uninstallation.review(ctx, o.liveRelease, o.unit.Reviewer, changes)
+}
+
+// previewTeardownForPlan connects and calls previewTeardown. If the cluster is inaccessible or the teardown would be postponed, it
+// warns and returns an uninstall step without effects, so that the plan lists only the release.
+func (o *operation) previewTeardownForPlan(ctx context.Context) (*intent, error) {
+	if err := o.connect(ctx, o.driver.clusters, o.unit); err != nil {
+		o.out.warn("the cluster was not asked, so the objects of the release are not listed: %v", err)
+		return &intent{step: uninstall}, nil
+	}
+	uninstallation, err := o.previewTeardown(ctx)
+	if errors.Is(err, driver.ErrPostponed) {
+		o.out.warn("%v", err)
+		return &intent{step: uninstall}, nil
+	}
+	return uninstallation, err
 }

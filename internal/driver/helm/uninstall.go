@@ -11,7 +11,9 @@ import (
 func (d *deployer) uninstall(ctx context.Context) error {
 	d.out.log("HELM    uninstall %s", d.spec)
 	a := action.NewUninstall(d.helm.config)
-	a.Timeout, a.WaitStrategy, a.WaitOptions = d.spec.timeout(), d.spec.waitStrategy(), []kube.WaitOption{kube.WithWaitContext(ctx)}
+	a.Timeout = d.spec.timeout()
+	a.WaitStrategy = d.spec.waitStrategy()
+	a.WaitOptions = []kube.WaitOption{kube.WithWaitContext(ctx)}
 	a.DeletionPropagation = "background"
 	_, err := a.Run(d.spec.ReleaseName)
 	return err

@@ -9,20 +9,27 @@ import (
 	releaser "helm.sh/helm/v4/pkg/release"
 )
 
-// upgrade deploys another chart or other values. It also takes over an existing release, and follows a failed revision.
+// upgrade deploys another chart or other values. It is also the step that takes over an existing release, and the step after a
+// failed upgrade.
 func (d *deployer) upgrade(ctx context.Context, c *helmchart.Chart) (releaser.Releaser, error) {
 	a := newUpgrade(d.helm.config, d.spec, d.self)
-	a.Description, a.ForceConflicts, a.WaitOptions = d.description(), d.forcesConflicts(), []kube.WaitOption{kube.WithWaitContext(ctx)}
+	a.Description = d.description()
+	a.ForceConflicts = d.forcesConflicts()
+	a.WaitOptions = []kube.WaitOption{kube.WithWaitContext(ctx)}
 	a.TakeOwnership = a.TakeOwnership || d.adopts()
-	return a.Run(d.spec.ReleaseName, c, d.in.values.copy())
+	return a.Run(d.spec.ReleaseName, c, d.intent.values.copy())
 }
 
-// newUpgrade returns the action with the settings that its dry run shares.
+// newUpgrade returns Helm's upgrade action with the settings that the deployment and its dry run have in common.
 func newUpgrade(config *action.Configuration, s spec, self owner) *action.Upgrade {
 	a := action.NewUpgrade(config)
-	a.Namespace, a.MaxHistory = s.Namespace, maxHistory
-	a.Timeout, a.WaitStrategy, a.WaitForJobs = s.timeout(), s.waitStrategy(), s.WaitForJobs
-	a.Labels, a.TakeOwnership = self.labels(), s.TakeOwnership
+	a.Namespace = s.Namespace
+	a.MaxHistory = maxHistory
+	a.Timeout = s.timeout()
+	a.WaitStrategy = s.waitStrategy()
+	a.WaitForJobs = s.WaitForJobs
+	a.Labels = self.labels()
+	a.TakeOwnership = s.TakeOwnership
 	a.ResetValues = true // otherwise removing the last value would keep all the old ones
 	a.DisableOpenAPIValidation = true
 	return a

@@ -20,10 +20,13 @@ import (
 // A tree holds Helm values.
 type tree = map[string]any
 
-// values are the merged values of a Unit. The lists hold JSON Pointers into them.
+// values are the merged Helm values of a Unit.
 type values struct {
-	tree            tree
-	secret, unknown []string
+	tree tree
+	// secret lists the JSON Pointers of the secret values.
+	secret []string
+	// unknown lists the JSON Pointers of the values that are known only after another Unit's apply.
+	unknown []string
 }
 
 // inlineValues returns spec.values. They are not read as YAML: Helm's dialect takes strings such as 0189 and 3451e27 for numbers.
@@ -39,35 +42,38 @@ func (l *loader) inlineValues() (inline tree, _ error) {
 
 // loadValues merges the values files in order, then the inline values, then the secret values.
 func (l *loader) loadValues(ctx context.Context, inline tree) (values, error) {
-	v := values{tree: tree{}}
+	merged := values{tree: tree{}}
 	for i, name := range l.spec.ValuesFiles {
-		if err := l.mergeFile(ctx, &v, name); err != nil {
-			return v, &driver.Error{Op: "read the values file " + name, Pointer: fmt.Sprintf("/valuesFiles/%d", i), Err: err}
+		if err := l.mergeFile(ctx, &merged, name); err != nil {
+			return merged, &driver.Error{Op: "read the values file " + name, Pointer: fmt.Sprintf("/valuesFiles/%d", i), Err: err}
 		}
 	}
 	if l.spec.Values != nil {
-		v.tree, v.unknown = chartloader.MergeMaps(v.tree, runtime.DeepCopyJSON(inline)), expression.Placeholders(l.spec.Values)
+		merged.tree = chartloader.MergeMaps(merged.tree, runtime.DeepCopyJSON(inline))
+		merged.unknown = expression.Placeholders(l.spec.Values)
 	}
 	for _, pointer := range l.unit.Unknown {
 		if below, ok := strings.CutPrefix(pointer, "/values/"); ok {
-			v.unknown = append(v.unknown, "/"+below)
+			merged.unknown = append(merged.unknown, "/"+below)
 		}
 	}
 	for _, entry := range l.spec.SecretValues {
 		secret := l.unit.Secrets[entry.Value]
 		var value any
-		if secret.Value == nil || json.Unmarshal(document.CanonicalJSON(secret.Value), &value) != nil || !setAt(v.tree, entry.Name, value) {
-			return v, driver.Invalid("/secretValues/"+document.PointerToken(entry.Name), "cannot be set",
+		if secret.Value == nil || json.Unmarshal(document.CanonicalJSON(secret.Value), &value) != nil || !setAt(merged.tree, entry.Name, value) {
+			return merged, driver.Invalid("/secretValues/"+document.PointerToken(entry.Name), "cannot be set",
 				"point to a key of a mapping, or into a list item that values or valuesFiles define")
 		}
-		if v.secret = append(v.secret, entry.Name); secret.Unknown {
-			v.unknown = append(v.unknown, entry.Name)
+		merged.secret = append(merged.secret, entry.Name)
+		if secret.Unknown {
+			merged.unknown = append(merged.unknown, entry.Name)
 		}
 	}
-	slices.Sort(v.secret)
-	slices.Sort(v.unknown)
-	v.secret, v.unknown = slices.Compact(v.secret), slices.Compact(v.unknown)
-	return v, nil
+	slices.Sort(merged.secret)
+	slices.Sort(merged.unknown)
+	merged.secret = slices.Compact(merged.secret)
+	merged.unknown = slices.Compact(merged.unknown)
+	return merged, nil
 }
 
 // mergeFile adds a values file. In a SOPS file, the values that were encrypted are secret.
@@ -107,7 +113,7 @@ func (l *loader) mergeFile(ctx context.Context, v *values, name string) error {
 // copy returns values that Helm may modify.
 func (v values) copy() tree { return runtime.DeepCopyJSON(v.tree) }
 
-// equal compares with the values that a revision stores.
+// equal reports whether the values are the same as those stored in a revision.
 func (v values) equal(stored tree) bool {
 	if len(v.tree) == 0 || len(stored) == 0 {
 		return len(v.tree) == len(stored)
@@ -117,7 +123,8 @@ func (v values) equal(stored tree) bool {
 	return ourErr == nil && theirErr == nil && bytes.Equal(ours, theirs)
 }
 
-// varied returns a copy with other values of the same form below the pointers. Rendering it shows which fields depend on them.
+// varied returns a copy of the values in which the strings and numbers at or below the pointers are altered but keep their form.
+// Rendering the copy shows which fields depend on them.
 func (v values) varied(pointers []string) tree {
 	other := v.copy()
 	eachLeaf("", other, func(pointer string, value any) any {
@@ -135,7 +142,8 @@ func (v values) varied(pointers []string) tree {
 	return other
 }
 
-// nextOfClass replaces a letter or digit, so that a string keeps its length and its punctuation.
+// nextOfClass returns the next lowercase letter, uppercase letter or digit, wrapping around. Other characters stay as they are, so
+// a mapped string keeps its length and its punctuation.
 func nextOfClass(r rune) rune {
 	for _, class := range [][2]rune{{'a', 'z'}, {'A', 'Z'}, {'0', '9'}} {
 		if first, last := class[0], class[1]; r >= first && r <= last {
@@ -156,6 +164,7 @@ func stringsBelow(t tree, pointers []string) (found []string) {
 	return found
 }
 
+// below reports whether a JSON Pointer equals one of the parents or points inside one.
 func below(pointer string, parents []string) bool {
 	return slices.ContainsFunc(parents, func(parent string) bool { return pointer == parent || strings.HasPrefix(pointer, parent+"/") })
 }
@@ -180,6 +189,9 @@ func eachLeaf(pointer string, value any, visit func(pointer string, value any) a
 // setAt sets a value and creates the mappings that lead to it. It reports false if a scalar or the end of a list is in the way.
 func setAt(root tree, pointer string, value any) bool {
 	tokens, err := document.ParsePointer(pointer)
+	if err != nil {
+		return false
+	}
 	var parent any = root
 	for i, token := range tokens {
 		next := func(existing any) any {
@@ -206,5 +218,5 @@ func setAt(root tree, pointer string, value any) bool {
 			return false
 		}
 	}
-	return err == nil
+	return true
 }

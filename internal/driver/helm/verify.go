@@ -6,7 +6,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-// verify reports drift. It renders nothing while the deployed revision is the Unit's, so generated values are no drift.
+// verify reports drift. If the deployed revision has the Unit's chart and values, it compares the live objects with that
+// revision's stored manifests and renders nothing. Randomly generated values therefore do not count as drift.
 func (o *operation) verify(ctx context.Context) (driver.Drift, error) {
 	if err := o.connect(ctx, o.driver.clusters, o.unit); err != nil {
 		return driver.Drift{}, err
@@ -18,6 +19,6 @@ func (o *operation) verify(ctx context.Context) (driver.Drift, error) {
 	if err := o.preview(ctx, in); err != nil {
 		return driver.Drift{}, err
 	}
-	plan := o.out.plan(in.changes(o.site, o.out.secrets))
+	plan := o.out.plan(in.changes(o.liveRelease, o.out.secrets))
 	return driver.Drift{Drifted: plan.Changes.Any(), Changes: plan.Changes, Text: plan.Text, Warnings: plan.Warnings}, nil
 }

@@ -17,29 +17,32 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
-// A writer adapts a release's manifests to the live objects, in the same way for a dry run and for Helm's action. Helm by itself
-// compares with one stored revision, and treats a controller like any other field manager.
+// A writer adapts a release's manifests to the live objects before they are applied. Dry runs and Helm's actions share it, so both
+// send the same request. It is needed because Helm compares with only one stored revision, and treats a controller like any other
+// field manager.
 type writer struct {
 	arbiter *managed.Arbiter
-	// serverSide is set if Helm will use server-side apply. It keeps the method of a release, so those of Helm 3 do not.
+	// serverSide is set if Helm will use server-side apply. Helm keeps a release's apply method, so a release from Helm 3 stays
+	// client-side.
 	serverSide bool
-	// restores is set if the step only repeats the deployed revision. It then inherits no fields: those that an earlier version of
-	// gitopsctr left behind are no drift, and go with the next change.
+	// restores is set if the step only repeats the deployed revision. Such a step does not clean up the fields that an earlier
+	// version of gitopsctr left behind. They do not count as drift, and the next change removes them.
 	restores bool
 	// left are the objects that Helm must not see, because they belong to another release or Unit.
 	left map[manifest.Key]bool
 	// deployed and failed are the manifests of the deployed revision and of the failed ones.
 	deployed map[manifest.Key]object
 	failed   map[manifest.Key][]object
-	// dropped are the types of those that the step's own manifests no longer use.
+	// dropped holds the types that stored manifests use and the step's manifests do not.
 	dropped map[schema.GroupVersionKind]bool
-	next    []object
+	// next are the step's manifests.
+	next []object
 }
 
-func newWriter(s *site, in *intent, rolledBack bool) *writer {
+func newWriter(s *liveRelease, in *intent, rolledBack bool) *writer {
 	var declared manifest.Objects
-	for _, b := range in.rendering.objects {
-		declared = append(declared, b.Object)
+	for _, obj := range in.rendering.objects {
+		declared = append(declared, obj.Object)
 	}
 	prunes := func(_ context.Context, live *unstructured.Unstructured) bool { return s.spec.owns(live) && !kept(live) }
 	revision := cmp.Or(in.target, s.history.last())
@@ -51,13 +54,13 @@ func newWriter(s *site, in *intent, rolledBack bool) *writer {
 
 // remember adds the manifests of the deployed revision, or of a failed one.
 func (wr *writer) remember(objects []object, deployed bool) {
-	for _, b := range objects {
+	for _, obj := range objects {
 		if deployed {
-			wr.deployed[b.Key()] = b
+			wr.deployed[obj.Key()] = obj
 		} else {
-			wr.failed[b.Key()] = append(wr.failed[b.Key()], b)
+			wr.failed[obj.Key()] = append(wr.failed[obj.Key()], obj)
 		}
-		wr.dropped[b.GVK()] = !slices.ContainsFunc(wr.next, func(next object) bool { return next.APIVersion == b.APIVersion && next.Kind == b.Kind })
+		wr.dropped[obj.GVK()] = !slices.ContainsFunc(wr.next, func(next object) bool { return next.APIVersion == obj.APIVersion && next.Kind == obj.Kind })
 	}
 }
 
@@ -68,33 +71,36 @@ type write struct {
 	body *unstructured.Unstructured
 	// takeover precedes a server-side apply.
 	takeover managed.Takeover
-	// original is set for a client-side apply, which removes the fields that it has and body lacks.
+	// original is set only for a client-side apply. That apply removes the fields that are in original but not in body.
 	original *unstructured.Unstructured
 	// inherits is set if the object may have fields of a failed revision or of an earlier field manager.
 	inherits bool
-	// undone are the manual edits that a rollback takes back.
+	// undone lists the manual edits that a rollback reverts.
 	undone []cluster.Conflict
 }
 
 // prepare returns the write of one of the release's own objects. It modifies body.
 func (wr *writer) prepare(ctx context.Context, body, live *unstructured.Unstructured) write {
-	var earlier []string
+	var earlierManagers []string
 	for _, entry := range managed.Entries(live) {
 		clientSide := entry.Manager == fieldManager && entry.Operation == metav1.ManagedFieldsOperationUpdate
 		byUnit := strings.HasPrefix(entry.Manager, managed.UnitPrefix)
-		if byUnit && !wr.restores || clientSide && wr.serverSide {
-			earlier = append(earlier, entry.Manager)
+		inheritsFromUnit := byUnit && !wr.restores
+		becomesServerSide := clientSide && wr.serverSide
+		if inheritsFromUnit || becomesServerSide {
+			earlierManagers = append(earlierManagers, entry.Manager)
 		}
 	}
 	key := manifest.IDOf(live).Key()
-	w := write{body: body, takeover: managed.NewTakeover(fieldManager, earlier, body, live)}
-	failedOtherwise := slices.ContainsFunc(wr.failed[key], func(b object) bool { return b.Content != wr.deployed[key].Content })
-	w.inherits = !wr.restores && (len(earlier) > 0 || failedOtherwise)
+	w := write{body: body, takeover: managed.NewTakeover(fieldManager, earlierManagers, body, live)}
+	failedWithOtherContent := slices.ContainsFunc(wr.failed[key], func(obj object) bool { return obj.Content != wr.deployed[key].Content })
+	w.inherits = !wr.restores && (len(earlierManagers) > 0 || failedWithOtherContent)
 	wr.arbiter.KeepReplicas(ctx, body, live, w.takeover)
 	w.undone = wr.arbiter.ReclaimEdits(ctx, body, live, &w.takeover)
 	w.Outcome = wr.arbiter.Settle(ctx, body, live, &w.takeover)
 	if !wr.serverSide {
-		w.original, w.takeover = wr.original(ctx, w, live), managed.Takeover{}
+		w.original = wr.original(ctx, w, live)
+		w.takeover = managed.Takeover{}
 	}
 	return w
 }
@@ -107,9 +113,10 @@ func (wr *writer) prepareShared(ctx context.Context, body, live *unstructured.Un
 // original returns the fields that a client-side apply may remove: those of the deployed revision, and those that only a failed
 // revision or an earlier field manager has set.
 func (wr *writer) original(ctx context.Context, w write, live *unstructured.Unstructured) *unstructured.Unstructured {
-	key, original := manifest.IDOf(live).Key(), w.body.DeepCopy()
-	if b, found := wr.deployed[key]; found {
-		original = b.Body()
+	key := manifest.IDOf(live).Key()
+	original := w.body.DeepCopy()
+	if obj, found := wr.deployed[key]; found {
+		original = obj.Body()
 		wr.arbiter.Settle(ctx, original, live, &w.takeover)
 	}
 	for _, ceded := range w.Ceded {
@@ -120,10 +127,11 @@ func (wr *writer) original(ctx context.Context, w write, live *unstructured.Unst
 		return original
 	}
 	inherited := managed.Fields(live, w.takeover.From...)
-	for _, b := range wr.failed[key] {
-		inherited = inherited.Union(managed.Declared(b.Body(), managed.Fields(live, fieldManager)))
+	for _, obj := range wr.failed[key] {
+		inherited = inherited.Union(managed.Declared(obj.Body(), managed.Fields(live, fieldManager)))
 	}
-	all, others := managed.FieldsOfOthers(live, nil).Leaves(), managed.FieldsOfOthers(live, append([]string{fieldManager}, w.takeover.From...))
+	all := managed.FieldsOfOthers(live, nil).Leaves()
+	others := managed.FieldsOfOthers(live, append([]string{fieldManager}, w.takeover.From...))
 	fields := managed.Declared(original, all).Union(inherited.Intersection(all).Difference(others))
 	original.Object, _ = managed.Extract(live.DeepCopy().Object, fields.Union(identityFields)).(tree)
 	return original

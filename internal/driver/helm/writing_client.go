@@ -17,17 +17,18 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
-// A writingClient is the client of Helm's actions. It passes their manifests through a writer.
+// A writingClient is the Kubernetes client that Helm's actions use. It lets a writer adapt each manifest before Helm applies it.
 type writingClient struct {
 	*kube.Client
-	// ctx is that of the action. Helm's interface has none.
-	ctx    context.Context
-	site   *site
-	writer *writer
+	// ctx is the action's context. It is stored because the methods of Helm's interface take none.
+	ctx         context.Context
+	liveRelease *liveRelease
+	writer      *writer
 }
 
-// Build skips the stored objects whose type the cluster no longer serves, for which Helm refuses to upgrade or uninstall. It also
-// skips the objects that have moved to another release or Unit.
+// Build parses manifests as Helm's client does, but skips two kinds of objects. One is a stored object whose type the cluster no
+// longer serves, for which Helm would refuse to upgrade or uninstall. The other is an object that has moved to another release or
+// Unit.
 func (c writingClient) Build(manifests io.Reader, validate bool) (kube.ResourceList, error) {
 	objects, err := c.Client.Build(manifests, validate)
 	objects = objects.Filter(func(info *resource.Info) bool { return !c.writer.left[c.idOf(info).Key()] })
@@ -44,25 +45,9 @@ func (c writingClient) Update(originals, targets kube.ResourceList, options ...k
 	for i := range indexes {
 		indexes[i] = i
 	}
-	err := cluster.Each(c.ctx, indexes, func(i int) error {
-		content, ok := targets[i].Object.(*unstructured.Unstructured)
-		if !ok {
-			return fmt.Errorf("Helm has built a %T", targets[i].Object)
-		}
-		b := manifest.Object{ID: manifest.IDOf(content), Content: content}
-		live, err := c.site.cluster.Get(c.ctx, b.ID)
-		if err != nil || live == nil {
-			return err
-		}
-		w := c.writer.prepare(c.ctx, b.Body(), live)
-		if targets[i].Object = w.body; w.original != nil {
-			original := *targets[i]
-			original.Object, replaced[i] = w.original, &original
-		}
-		if !w.takeover.Needed() {
-			return nil
-		}
-		return w.takeover.Execute(c.ctx, c.site.cluster, b.ID)
+	err := cluster.Each(c.ctx, indexes, func(i int) (err error) {
+		replaced[i], err = c.prepareTarget(targets[i])
+		return err
 	})
 	if err != nil {
 		return &kube.Result{}, err
@@ -78,15 +63,40 @@ func (c writingClient) Update(originals, targets kube.ResourceList, options ...k
 	return c.Client.Update(originals, targets, append(options, kube.ClientUpdateOptionThreeWayMergeForUnstructured(!c.writer.serverSide))...)
 }
 
+// prepareTarget adapts the manifest of an existing object in place, and takes over its fields if needed. For a client-side apply,
+// it returns the original that Helm must compare the manifest with. Otherwise it returns nil.
+func (c writingClient) prepareTarget(target *resource.Info) (original *resource.Info, _ error) {
+	content, ok := target.Object.(*unstructured.Unstructured)
+	if !ok {
+		return nil, fmt.Errorf("Helm has built a %T", target.Object)
+	}
+	obj := manifest.Object{ID: manifest.IDOf(content), Content: content}
+	live, err := c.liveRelease.cluster.Get(c.ctx, obj.ID)
+	if err != nil || live == nil {
+		return nil, err
+	}
+	w := c.writer.prepare(c.ctx, obj.Body(), live)
+	target.Object = w.body
+	if w.original != nil {
+		copied := *target
+		copied.Object = w.original
+		original = &copied
+	}
+	if !w.takeover.Needed() {
+		return original, nil
+	}
+	return original, w.takeover.Execute(c.ctx, c.liveRelease.cluster, obj.ID)
+}
+
 // withoutMoved removes the objects that Helm would delete, and that another release has taken over since the preview.
 func (c writingClient) withoutMoved(originals, targets kube.ResourceList) (kube.ResourceList, error) {
 	var moved kube.ResourceList
 	for _, info := range originals.Difference(targets) {
-		live, err := c.site.cluster.Get(c.ctx, c.idOf(info))
+		live, err := c.liveRelease.cluster.Get(c.ctx, c.idOf(info))
 		if err != nil {
 			return nil, err
 		}
-		if live != nil && c.site.spec.newOwner(live) != "" {
+		if live != nil && c.liveRelease.spec.newOwner(live) != "" {
 			moved = append(moved, info)
 		}
 	}
@@ -95,5 +105,5 @@ func (c writingClient) withoutMoved(originals, targets kube.ResourceList) (kube.
 
 func (c writingClient) idOf(info *resource.Info) manifest.ID {
 	apiVersion, kind := info.Mapping.GroupVersionKind.ToAPIVersionAndKind()
-	return c.site.place(manifest.ID{APIVersion: apiVersion, Kind: kind, Namespace: info.Namespace, Name: info.Name})
+	return c.liveRelease.place(manifest.ID{APIVersion: apiVersion, Kind: kind, Namespace: info.Namespace, Name: info.Name})
 }

@@ -15,8 +15,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
-// A site is a release in its cluster.
-type site struct {
+// A liveRelease is the Unit's release in its cluster: the connection and the revisions. All parts of an operation share one.
+type liveRelease struct {
 	spec spec
 	// self is the Unit that works on the release.
 	self owner
@@ -29,16 +29,17 @@ type site struct {
 }
 
 // connect identifies the cluster and reads the release's history.
-func (s *site) connect(ctx context.Context, clusters *cluster.Connector, u driver.Unit) error {
+func (s *liveRelease) connect(ctx context.Context, clusters *cluster.Connector, u driver.Unit) error {
 	c, err := clusters.Open(u, clusterPointer)
 	if err != nil {
 		return err
 	}
-	if s.identity, err = c.Identify(ctx); err == nil {
-		s.helm, err = newClient(ctx, c, s.spec.Namespace, u.Log)
+	op := "connect to the cluster " + s.spec.Cluster.Name()
+	if s.identity, err = c.Identify(ctx); err != nil {
+		return cluster.Error(op, err)
 	}
-	if err != nil {
-		return cluster.Error("connect to the cluster "+s.spec.Cluster.Name(), err)
+	if s.helm, err = newClient(ctx, c, s.spec.Namespace, u.Log); err != nil {
+		return cluster.Error(op, err)
 	}
 	if s.history, err = s.helm.history(s.spec.ReleaseName); err != nil {
 		failure := cluster.Error("read the history of "+s.spec.String(), err)
@@ -52,12 +53,12 @@ func (s *site) connect(ctx context.Context, clusters *cluster.Connector, u drive
 }
 
 // inOtherCluster reports whether the Unit was last deployed to another cluster.
-func (s *site) inOtherCluster(u driver.Unit) bool {
+func (s *liveRelease) inOtherCluster(u driver.Unit) bool {
 	return s.cluster != nil && u.PreviousState != "" && !s.identity.Same(cluster.Identity(u.PreviousState))
 }
 
 // lacksType reports whether the cluster is known not to serve an object's type in its API version.
-func (s *site) lacksType(id manifest.ID) bool {
+func (s *liveRelease) lacksType(id manifest.ID) bool {
 	if s.cluster == nil {
 		return false
 	}
@@ -70,25 +71,29 @@ var clusterScoped = []string{"APIService", "CSIDriver", "ClusterRole", "ClusterR
 	"MutatingWebhookConfiguration", "Namespace", "PersistentVolume", "PriorityClass", "RuntimeClass", "StorageClass",
 	"ValidatingAdmissionPolicy", "ValidatingAdmissionPolicyBinding", "ValidatingWebhookConfiguration"}
 
-// place returns the ID that an object has in the cluster.
-func (s *site) place(id manifest.ID) manifest.ID {
+// place returns id with the namespace that the object has in the cluster. The default is the release's namespace, and a
+// cluster-scoped object has none.
+func (s *liveRelease) place(id manifest.ID) manifest.ID {
 	if s.cluster != nil {
 		return s.cluster.Place(id, s.spec.Namespace)
 	}
-	if id.Namespace = cmp.Or(id.Namespace, s.spec.Namespace); slices.Contains(clusterScoped, id.Kind) {
+	id.Namespace = cmp.Or(id.Namespace, s.spec.Namespace)
+	if slices.Contains(clusterScoped, id.Kind) {
 		id.Namespace = ""
 	}
 	return id
 }
 
-// attemptEntry names a revision in the journal, before it is created.
-func (s *site) attemptEntry(revision int) string {
+// attemptEntry returns the journal entry that records the start of work on a revision. checkUnfinished looks for it after an
+// interruption.
+func (s *liveRelease) attemptEntry(revision int) string {
 	return fmt.Sprintf("%s %s/%s %d", s.identity, s.spec.Namespace, s.spec.ReleaseName, revision)
 }
 
-// checkUnfinished refuses a release on which another program may still be working. A revision that this Unit began is
-// abandoned, because its runs exclude each other; any other is once it has had time for both hook phases and the wait.
-func (s *site) checkUnfinished(ctx context.Context, u driver.Unit) error {
+// checkUnfinished returns an error if the last revision is unfinished and another program may still be working on it. A revision
+// that this Unit began counts as abandoned, because the Unit's runs exclude each other. Any other revision counts as abandoned
+// after three timeouts: one for each hook phase and one for the wait.
+func (s *liveRelease) checkUnfinished(ctx context.Context, u driver.Unit) error {
 	last := s.history.last()
 	if !unfinished(last) {
 		return nil
@@ -111,7 +116,7 @@ func (s *site) checkUnfinished(ctx context.Context, u driver.Unit) error {
 }
 
 // failUnfinished records an abandoned revision as failed. Helm refuses every upgrade until then.
-func (s *site) failUnfinished(out *transcript) error {
+func (s *liveRelease) failUnfinished(out *transcript) error {
 	last := s.history.last()
 	if !unfinished(last) {
 		return nil
