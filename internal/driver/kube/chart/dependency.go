@@ -16,7 +16,7 @@ import (
 	"sigs.k8s.io/yaml"
 )
 
-// A Dependency is a chart that another one needs, at one version. Repository is a URL, of the scheme oci for a registry.
+// A Dependency names one version of a chart to download. Repository is an HTTP URL, or an oci:// URL for a registry.
 type Dependency struct{ Name, Version, Repository string }
 
 func (d Dependency) String() string { return d.Name + " " + d.Version }
@@ -43,7 +43,8 @@ func (r Request) addDependencies(c *chart.Chart, chain []string) (missing []Depe
 		if slices.ContainsFunc(vendored, func(d *chart.Chart) bool { return d.Name() == wanted.Name }) {
 			continue
 		}
-		d, local := Dependency{Name: wanted.Name, Repository: wanted.Repository}, strings.HasPrefix(wanted.Repository, localScheme)
+		d := Dependency{Name: wanted.Name, Repository: wanted.Repository}
+		local := strings.HasPrefix(wanted.Repository, localScheme)
 		if !local {
 			if d, err = locked(c, i); err != nil {
 				return nil, err
@@ -71,6 +72,7 @@ func (r Request) addDependencies(c *chart.Chart, chain []string) (missing []Depe
 	return missing, nil
 }
 
+// addLocal loads a file:// dependency and adds it to parent. It returns the dependency's own dependencies that must be fetched.
 func (r Request) addLocal(parent *chart.Chart, wanted *chart.Dependency, chain []string) ([]Dependency, error) {
 	dir, err := r.resolve(chain[len(chain)-1], strings.TrimPrefix(wanted.Repository, localScheme))
 	if err != nil {
@@ -109,7 +111,8 @@ func LocalDependencies(tree fs.FS, dir string) (paths []string) {
 // exactVersion matches a complete version. 1.2 is a range.
 var exactVersion = regexp.MustCompile(`^v?\d+\.\d+\.\d+([-+][0-9A-Za-z.+-]+)?$`)
 
-// locked returns a dependency at the version of Chart.lock, so that a commit always means the same chart.
+// locked returns the chart's i-th dependency at the version that Chart.lock pins, so that a commit always means the same chart.
+// Without a Chart.lock, the version in Chart.yaml must be exact.
 func locked(c *chart.Chart, i int) (Dependency, error) {
 	wanted := c.Metadata.Dependencies[i]
 	if wanted.Repository == "" {
@@ -124,10 +127,12 @@ func locked(c *chart.Chart, i int) (Dependency, error) {
 		return Dependency{wanted.Name, wanted.Version, wanted.Repository}, nil
 	}
 	if len(c.Lock.Dependencies) == len(c.Metadata.Dependencies) {
-		d := c.Lock.Dependencies[i]
-		if d != nil && d.Name == wanted.Name && (alias || d.Repository == wanted.Repository) &&
-			chartutil.IsCompatibleRange(wanted.Version, d.Version) {
-			return Dependency{d.Name, d.Version, d.Repository}, nil
+		entry := c.Lock.Dependencies[i]
+		sameChart := entry != nil && entry.Name == wanted.Name
+		if sameChart && (alias || entry.Repository == wanted.Repository) {
+			if chartutil.IsCompatibleRange(wanted.Version, entry.Version) {
+				return Dependency{entry.Name, entry.Version, entry.Repository}, nil
+			}
 		}
 	}
 	return Dependency{}, fmt.Errorf("its Chart.lock does not match %s %s of %s in Chart.yaml; run helm dependency update, and commit Chart.lock",

@@ -9,8 +9,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-// ExternalInputs returns the inputs outside dir: files, which are relative to it, and the directories that it refers to, directly
-// or not. references lists those of one directory, as LocalDependencies does.
+// ExternalInputs returns the files and directories outside dir that a chart or kustomization in dir reads. It considers the given
+// files, which are relative to dir, and the directories that dir refers to, directly or indirectly. references lists the relative
+// paths that one directory refers to; LocalDependencies is such a function.
 func ExternalInputs(tree driver.Tree, dir string, files []string, references func(fs.FS, string) []string) (parts []driver.Part) {
 	if tree == nil {
 		return nil

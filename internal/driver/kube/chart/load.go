@@ -12,16 +12,20 @@ import (
 	chartloader "helm.sh/helm/v4/pkg/chart/v2/loader"
 )
 
-// Load reads the chart in Dir with its dependencies. It returns a *MissingError for those that Charts has to supply.
+// Load reads the chart in r.Dir with its dependencies. If some of them must be downloaded first, it returns a *MissingError. The
+// caller then adds their archives to r.Charts and calls Load again.
 func (r Request) Load() (*chart.Chart, error) { return load(r) }
 
 // LoadArchive reads a packaged chart that is to be installed.
 func LoadArchive(data []byte) (*chart.Chart, error) {
 	c, err := chartloader.LoadArchive(bytes.NewReader(data))
-	if err == nil && c.Metadata.Type == "library" {
+	if err != nil {
+		return c, err
+	}
+	if c.Metadata.Type == "library" {
 		return nil, fmt.Errorf("%s is a library chart, which can only be a dependency of another one", c.Name())
 	}
-	return c, err
+	return c, nil
 }
 
 // ReadFile reads a file of the repository by its path relative to Dir.
@@ -40,7 +44,8 @@ func Digest(c *chart.Chart) string {
 	return fmt.Sprintf("sha256:%x", sum.Sum(nil))
 }
 
-// writeFiles sorts nothing but the dependencies, which the loader takes from a map.
+// writeFiles writes a chart's files and the digests of its dependencies to w. The files already have a stable order. The digests
+// are sorted, because Helm's loader takes the dependencies from a map.
 func writeFiles(w io.Writer, c *chart.Chart) {
 	for _, f := range c.Raw {
 		_, _ = fmt.Fprintf(w, "%q %d %s", f.Name, len(f.Data), f.Data) // a hash does not fail

@@ -26,7 +26,7 @@ import (
 	releaseutil "helm.sh/helm/v4/pkg/release/v1/util"
 )
 
-// Version is that of the Helm library. KubeVersion is the default of "helm template" in that version.
+// Version is the version of the Helm library. KubeVersion is the default Kubernetes version of "helm template" in that version.
 const (
 	Version     = "v4.3.3"
 	KubeVersion = "v1.37.0"
@@ -37,14 +37,14 @@ type Request struct {
 	// Root and Dir are the absolute directories of the repository and the chart, without symbolic links.
 	Root, Dir          string
 	Release, Namespace string
-	// Values are those given for the chart, as a JSON object, or empty.
+	// Values are the Unit's inline values as a JSON object, or empty.
 	Values []byte
 	// ValuesFiles are relative to Dir. Later files and Values take precedence.
 	ValuesFiles []string
 	// KubeVersion and APIVersions are the flags of "helm template" with these names.
 	KubeVersion string
 	APIVersions []string
-	// Charts are the archives of dependencies that its charts/ directory does not have.
+	// Charts are the downloaded archives of the dependencies that are not in the chart's charts/ directory.
 	Charts map[Dependency][]byte
 }
 
@@ -81,7 +81,9 @@ func Render(ctx context.Context, r Request, v Variant) ([]byte, error) {
 	}
 	options := common.ReleaseOptions{Name: r.Release, Namespace: r.Namespace, Revision: 1, IsInstall: true}
 	if v.Upgrade {
-		options.Revision, options.IsInstall, options.IsUpgrade = 2, false, true
+		options.Revision = 2
+		options.IsInstall = false
+		options.IsUpgrade = true
 	}
 	values, err := util.ToRenderValues(c, given, options, capabilities)
 	if err != nil {
@@ -117,10 +119,13 @@ func load(r Request) (*chart.Chart, error) {
 		return nil, fmt.Errorf("it is a %s chart, which can only be a dependency of another one", kind)
 	}
 	missing, err := r.addDependencies(c, []string{r.Dir})
-	if err == nil && len(missing) > 0 {
-		err = &MissingError{missing}
+	if err != nil {
+		return c, err
 	}
-	return c, err
+	if len(missing) > 0 {
+		return c, &MissingError{missing}
+	}
+	return c, nil
 }
 
 // values merges the values files in order, and then the inline values.
@@ -157,7 +162,8 @@ func (r Request) readValues(name string) (common.Values, error) {
 func (r Request) resolve(dir, name string) (string, error) {
 	target, err := filepath.EvalSymlinks(filepath.Join(dir, filepath.FromSlash(name)))
 	relative, relErr := filepath.Rel(r.Root, target)
-	if err != nil || relErr != nil || filepath.IsAbs(name) || !filepath.IsLocal(relative) {
+	unresolved := err != nil || relErr != nil
+	if unresolved || filepath.IsAbs(name) || !filepath.IsLocal(relative) {
 		return "", errors.New("it is not in the repository; the path is relative to the chart")
 	}
 	return target, nil

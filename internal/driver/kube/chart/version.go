@@ -23,12 +23,14 @@ func Label(tree fs.FS, dir string) string {
 	return chart.Name + "-" + chart.Version
 }
 
+// versions holds the name and version fields of a Chart.yaml or Chart.lock.
 type versions struct {
 	Name         string     `json:"name"`
 	Version      string     `json:"version"`
 	Dependencies []versions `json:"dependencies"`
 }
 
+// readVersions reads a Chart.yaml or Chart.lock. It returns the zero value if the file is missing or invalid.
 func readVersions(tree fs.FS, file string) (v versions) {
 	if data, err := fs.ReadFile(tree, file); err != nil || yaml.Unmarshal(data, &v) != nil {
 		return versions{}

@@ -28,13 +28,14 @@ type Client struct {
 	known map[chart.Dependency][]byte
 }
 
-// New returns a Client. The environment also locates the logins of helm repo add and helm registry login.
+// New returns a Client. It also uses the logins of "helm repo add" and "helm registry login", whose files it finds through o.Env.
 func New(o registry.Options) *Client {
 	o.ToolConfig = configFile(o.Env, "HELM_REGISTRY_CONFIG", "registry/config.json")
 	return &Client{options: o, registry: registry.New(o), known: map[chart.Dependency][]byte{}}
 }
 
-// WithLogins returns a Client that prefers a Unit's own logins. With any, it shares no archives with other Units.
+// WithLogins returns a Client that prefers a Unit's own logins. If there are any, the Client has its own cache, so that other
+// Units do not get the archives that these logins can read.
 func (c *Client) WithLogins(logins []registry.Login) *Client {
 	if len(logins) == 0 {
 		return c
@@ -72,29 +73,29 @@ func (a Archive) Digest() string { return "sha256:" + document.SHA256Hex(a.Data)
 // String names the chart with its digest.
 func (a Archive) String() string { return a.Name + "-" + a.Version + "@" + a.Digest() }
 
-// Fetch returns the archives of charts, in order.
+// Fetch returns the archives of the wanted charts, in order. It downloads those that are not cached, and logs each digest.
 func (c *Client) Fetch(ctx context.Context, log io.Writer, wanted ...chart.Dependency) ([]Archive, error) {
-	c.mu.Lock() // Units of one template need the same charts
+	c.mu.Lock() // held during downloads, since concurrent Units often need the same charts
 	defer c.mu.Unlock()
 	repositories := newRepositories(c.options)
 	var found []Archive
-	for _, w := range wanted {
-		data, known := c.known[w]
+	for _, dependency := range wanted {
+		data, known := c.known[dependency]
 		if !known {
 			var err error
-			if at, ok := strings.CutPrefix(w.Repository, "oci://"); ok {
-				data, err = c.pull(ctx, w, at, log)
+			if at, ok := strings.CutPrefix(dependency.Repository, "oci://"); ok {
+				data, err = c.pull(ctx, dependency, at, log)
 			} else {
-				data, err = repositories.fetch(ctx, w)
+				data, err = repositories.fetch(ctx, dependency)
 			}
 			if err != nil {
 				return nil, err
 			}
-			c.known[w] = data
+			c.known[dependency] = data
 		}
-		archive := Archive{w, data}
+		archive := Archive{dependency, data}
 		found = append(found, archive)
-		_, _ = fmt.Fprintf(log, "CHART   %s from %s\n", archive, redactURL(w.Repository))
+		_, _ = fmt.Fprintf(log, "CHART   %s from %s\n", archive, redactURL(dependency.Repository))
 	}
 	return found, nil
 }

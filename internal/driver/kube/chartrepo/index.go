@@ -65,12 +65,9 @@ func newRepositories(o registry.Options) *repositories {
 	var config struct {
 		Repositories []repositoryEntry `json:"repositories"`
 	}
-	if err == nil {
-		err = yaml.Unmarshal(text, &config)
-	}
-	if err != nil {
+	if err != nil || yaml.Unmarshal(text, &config) != nil {
 		r.err = &driver.Error{Op: "read " + r.file, Detail: "it cannot be read as YAML",
-			Fix: "write it with helm repo add"} // err may show a password
+			Fix: "write it with helm repo add"} // without the cause, which may quote a password
 	}
 	r.entries = config.Repositories
 	for _, e := range r.entries {
@@ -82,10 +79,10 @@ func newRepositories(o registry.Options) *repositories {
 }
 
 // fetch downloads a chart and verifies its digest against the index.
-func (r *repositories) fetch(ctx context.Context, w chart.Dependency) ([]byte, error) {
-	op := "fetch the chart " + w.String() + " from " + redactURL(w.Repository)
-	base, err := url.Parse(w.Repository)
-	if err != nil || base.Host == "" || base.Scheme != "https" && base.Scheme != "http" {
+func (r *repositories) fetch(ctx context.Context, wanted chart.Dependency) ([]byte, error) {
+	op := "fetch the chart " + wanted.String() + " from " + redactURL(wanted.Repository)
+	base, err := url.Parse(wanted.Repository)
+	if err != nil || base.Host == "" || !isHTTP(base) {
 		return nil, &driver.Error{Op: op, Detail: "its repository is not the URL of a chart repository or a registry",
 			Fix: "write the repository as https://… or oci://…"}
 	}
@@ -100,23 +97,23 @@ func (r *repositories) fetch(ctx context.Context, w chart.Dependency) ([]byte, e
 	if err != nil {
 		return nil, err
 	}
-	for _, v := range index.Entries[w.Name] {
-		if strings.TrimPrefix(v.Version, "v") != strings.TrimPrefix(w.Version, "v") || len(v.URLs) == 0 {
+	for _, entry := range index.Entries[wanted.Name] {
+		if strings.TrimPrefix(entry.Version, "v") != strings.TrimPrefix(wanted.Version, "v") || len(entry.URLs) == 0 {
 			continue
 		}
-		at, err := base.Parse(v.URLs[0])
-		if err != nil || at.Scheme != "https" && at.Scheme != "http" {
+		address, err := base.Parse(entry.URLs[0])
+		if err != nil || !isHTTP(address) {
 			return nil, &driver.Error{Op: op, Detail: "the repository's index has no HTTP URL for it"}
 		}
-		archive, err := r.get(ctx, op, base, at)
+		archive, err := r.get(ctx, op, base, address)
 		if err != nil {
 			return nil, err
 		}
-		want, got := strings.TrimPrefix(v.Digest, "sha256:"), document.SHA256Hex(archive)
+		want, got := strings.TrimPrefix(entry.Digest, "sha256:"), document.SHA256Hex(archive)
 		if want != "" && !strings.EqualFold(want, got) {
 			return nil, &driver.Error{Op: op,
 				Detail: fmt.Sprintf("%s has the digest sha256:%s, but the repository's index says sha256:%s",
-					redactURL(at.String()), got, want),
+					redactURL(address.String()), got, want),
 				Fix: "contact the repository's operator; do not use this file"}
 		}
 		return archive, nil
@@ -125,7 +122,9 @@ func (r *repositories) fetch(ctx context.Context, w chart.Dependency) ([]byte, e
 		Fix: "check the chart's name, and whether the version was removed"}
 }
 
-// index returns the cached index of a repository.
+func isHTTP(address *url.URL) bool { return address.Scheme == "https" || address.Scheme == "http" }
+
+// index returns the index of a repository. It downloads it on the first call.
 func (r *repositories) index(ctx context.Context, op string, base *url.URL) (*repositoryIndex, error) {
 	if known := r.indexes[base.String()]; known != nil {
 		return known, nil
@@ -143,28 +142,15 @@ func (r *repositories) index(ctx context.Context, op string, base *url.URL) (*re
 	return index, nil
 }
 
-// get sends one request. Credentials go only to the server that they are for, unless the repository's entry says otherwise.
-func (r *repositories) get(ctx context.Context, op string, repository, at *url.URL) ([]byte, error) {
+// get downloads the file at address, which is the index of a repository or one of its charts.
+func (r *repositories) get(ctx context.Context, op string, repository, address *url.URL) ([]byte, error) {
 	entry := r.entry(repository)
-	request, err := http.NewRequestWithContext(ctx, http.MethodGet, at.String(), http.NoBody)
+	request, err := http.NewRequestWithContext(ctx, http.MethodGet, address.String(), http.NoBody)
 	if err != nil {
 		return nil, err
 	}
 	request.Header.Set("User-Agent", "gitopsctr")
-	access := "no credentials"
-	if login, ok := registry.LoginFor(r.logins, at.Host); ok && (at.Scheme == "https" || repository.Scheme == "http") {
-		request.SetBasicAuth(login.Username, login.Password)
-		access = login.Source
-	} else if at.Scheme == repository.Scheme && at.Host == repository.Host || entry.PassCredentialsAll {
-		switch password, given := repository.User.Password(); {
-		case entry.Username != "" && entry.Password != "":
-			request.SetBasicAuth(entry.Username, entry.Password)
-			access = "the login of " + r.file
-		case given:
-			request.SetBasicAuth(repository.User.Username(), password)
-			access = "the login in its URL"
-		}
-	}
+	access := r.authorize(request, entry, repository, address)
 	client, err := entry.client()
 	if err != nil {
 		return nil, &driver.Error{Op: op, Detail: r.file + ": " + err.Error(), Fix: "correct the entry of this repository", Err: err}
@@ -175,11 +161,11 @@ func (r *repositories) get(ctx context.Context, op string, repository, at *url.U
 		if failed, ok := errors.AsType[*url.Error](err); ok {
 			err = failed.Err // without the address, which may hold a password
 		}
-		return nil, &driver.Error{Op: op, Detail: at.Host + " cannot be reached: " + err.Error(),
+		return nil, &driver.Error{Op: op, Detail: address.Host + " cannot be reached: " + err.Error(),
 			Fix: "check the network and run again; charts that are committed to charts/ need no server", Err: err}
 	}
 	defer func() { _ = response.Body.Close() }()
-	shown := redactURL(at.String())
+	shown := redactURL(address.String())
 	switch response.StatusCode {
 	case http.StatusOK:
 	case http.StatusUnauthorized, http.StatusForbidden:
@@ -200,6 +186,29 @@ func (r *repositories) get(ctx context.Context, op string, repository, at *url.U
 		return nil, chartTooLarge(op)
 	}
 	return text.Bytes(), nil
+}
+
+// authorize adds credentials to a request for address, and returns their source for error messages. Credentials go only to the
+// server that they are for, unless the repository's entry sets pass_credentials_all.
+func (r *repositories) authorize(request *http.Request, entry repositoryEntry, repository, address *url.URL) string {
+	const none = "no credentials"
+	if login, ok := registry.LoginFor(r.logins, address.Host); ok && (address.Scheme == "https" || repository.Scheme == "http") {
+		request.SetBasicAuth(login.Username, login.Password)
+		return login.Source
+	}
+	sameServer := address.Scheme == repository.Scheme && address.Host == repository.Host
+	if !sameServer && !entry.PassCredentialsAll {
+		return none
+	}
+	if entry.Username != "" && entry.Password != "" {
+		request.SetBasicAuth(entry.Username, entry.Password)
+		return "the login of " + r.file
+	}
+	if password, given := repository.User.Password(); given {
+		request.SetBasicAuth(repository.User.Username(), password)
+		return "the login in its URL"
+	}
+	return none
 }
 
 // entry returns Helm's settings for a repository, or the zero value.
@@ -246,6 +255,7 @@ func redactURL(address string) string {
 	if err != nil {
 		return "its repository"
 	}
-	u.User, u.RawQuery = nil, ""
+	u.User = nil
+	u.RawQuery = ""
 	return u.String()
 }

@@ -19,10 +19,10 @@ import (
 // chartLayers are the media types of a chart in a registry.
 var chartLayers = []types.MediaType{"application/vnd.cncf.helm.chart.content.v1.tar+gzip", "application/tar+gzip"}
 
-// pull pulls a chart from a registry, where its version is a tag.
-func (c *Client) pull(ctx context.Context, w chart.Dependency, at string, log io.Writer) ([]byte, error) {
-	op := "pull the chart " + w.String() + " from " + w.Repository
-	repository, err := registry.ParseRepository(strings.TrimSuffix(at, "/") + "/" + w.Name)
+// pull downloads a chart from an OCI registry, where its version is a tag. location is the repository's URL without oci://.
+func (c *Client) pull(ctx context.Context, wanted chart.Dependency, location string, log io.Writer) ([]byte, error) {
+	op := "pull the chart " + wanted.String() + " from " + wanted.Repository
+	repository, err := registry.ParseRepository(strings.TrimSuffix(location, "/") + "/" + wanted.Name)
 	if err != nil {
 		return nil, &driver.Error{Op: op, Detail: "its repository " + err.Error(), Fix: "write the repository as oci://REGISTRY/PATH"}
 	}
@@ -31,7 +31,7 @@ func (c *Client) pull(ctx context.Context, w chart.Dependency, at string, log io
 	if failed := session.LogIn(ctx, []registry.Repository{repository}, say); failed[repository.Text] != nil {
 		return nil, failed[repository.Text]
 	}
-	image, err := remote.Image(repository.Tag(strings.ReplaceAll(w.Version, "+", "_")),
+	image, err := remote.Image(repository.Tag(strings.ReplaceAll(wanted.Version, "+", "_")),
 		session.Remote(ctx, repository)...) // as Helm does: tags have no +
 	if err != nil {
 		return nil, session.Error(op, repository, err)

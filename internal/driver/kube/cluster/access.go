@@ -58,45 +58,51 @@ func CheckAccess(spec *document.Node, pointer string) error {
 	return nil
 }
 
-// MayChange reports whether a plan's cluster is known only after another Unit's apply, which may create or replace it.
+// MayChange reports whether the Unit's cluster field, at pointer, has a value that is known only after another Unit's apply. That
+// apply may create or replace the cluster, so a plan cannot rely on the present one.
 func MayChange(u driver.Unit, pointer string) bool {
 	n, _ := u.Spec.At(pointer) // nil if absent
-	return n != nil && len(expression.Placeholders(n)) > 0 ||
-		slices.ContainsFunc(u.Unknown, func(at string) bool { return strings.HasPrefix(at+"/", pointer+"/") })
+	if n != nil && len(expression.Placeholders(n)) > 0 {
+		return true
+	}
+	return slices.ContainsFunc(u.Unknown, func(at string) bool { return strings.HasPrefix(at+"/", pointer+"/") })
 }
 
 // Open returns the cluster of a Unit without contacting it. pointer locates the Access in its spec.
 func (c *Connector) Open(u driver.Unit, pointer string) (*Cluster, error) {
-	n, err := u.Spec.At(pointer)
+	field, err := u.Spec.At(pointer)
 	if err != nil {
 		return nil, err
 	}
 	if err := CheckAccess(u.Spec, pointer); err != nil {
 		return nil, err
 	}
-	a := document.As[Access](n)
+	access := document.As[Access](field)
 	secret := func(source resource.SecretSource) string { return strings.TrimSpace(u.Secrets[source].Text()) }
-	if len(expression.Placeholders(n)) > 0 || slices.Contains([]string{secret(a.Token), secret(a.ClientKey)}, expression.Placeholder) {
+	if len(expression.Placeholders(field)) > 0 || slices.Contains([]string{secret(access.Token), secret(access.ClientKey)}, expression.Placeholder) {
 		return nil, &driver.Error{Op: "connect to the cluster", Pointer: pointer, Detail: "its address or credentials are known only after an apply"}
 	}
-	if a.KubeContext != "" {
-		return c.Connect(a.KubeContext, pointer+"/kubeContext")
+	if access.KubeContext != "" {
+		return c.Connect(access.KubeContext, pointer+"/kubeContext")
 	}
-	config := &rest.Config{BearerToken: secret(a.Token), ExecProvider: a.Exec.config()}
-	config.CAData, config.CertData, config.KeyData = pemBytes(a.CertificateAuthority), pemBytes(secret(a.ClientCertificate)), pemBytes(secret(a.ClientKey))
-	if config.Host = a.Server; !strings.Contains(a.Server, "://") { // GKE reports only an address
-		config.Host = "https://" + a.Server
+	config := &rest.Config{BearerToken: secret(access.Token), ExecProvider: access.Exec.config()}
+	config.CAData = pemBytes(access.CertificateAuthority)
+	config.CertData = pemBytes(secret(access.ClientCertificate))
+	config.KeyData = pemBytes(secret(access.ClientKey))
+	config.Host = access.Server
+	if !strings.Contains(access.Server, "://") { // GKE reports only an address
+		config.Host = "https://" + access.Server
 	}
 	if server, err := url.Parse(config.Host); err != nil || server.Scheme != "https" || server.Host == "" {
 		return nil, driver.Invalid(pointer+"/server", "is not an HTTPS address", "write https://HOST or https://HOST:PORT")
 	}
-	if a.CertificateAuthority != "" && !x509.NewCertPool().AppendCertsFromPEM(config.CAData) {
+	if access.CertificateAuthority != "" && !x509.NewCertPool().AppendCertsFromPEM(config.CAData) {
 		return nil, driver.Invalid(pointer+"/certificateAuthority", "is not a certificate", "give its PEM text, plain or in base64")
 	}
-	if err := c.logIn(config, a.Server); err != nil {
+	if err := c.logIn(config, access.Server); err != nil {
 		return nil, err
 	}
-	return open(config, a.Server, metav1.NamespaceDefault)
+	return open(config, access.Server, metav1.NamespaceDefault)
 }
 
 func (e *Exec) config() *clientcmdapi.ExecConfig {
@@ -113,8 +119,9 @@ func (e *Exec) config() *clientcmdapi.ExecConfig {
 
 // pemBytes accepts PEM text, or the base64 of it that cloud providers report.
 func pemBytes(text string) []byte {
-	if decoded, err := base64.StdEncoding.DecodeString(text); err == nil {
-		return decoded
+	decoded, err := base64.StdEncoding.DecodeString(text)
+	if err != nil {
+		return []byte(text)
 	}
-	return []byte(text)
+	return decoded
 }

@@ -1,4 +1,5 @@
-// Package cluster connects to an API server, reads objects and explains errors.
+// Package cluster gives the Helm and Kubernetes drivers access to an API server. It logs in, reads, applies and deletes objects,
+// and turns the server's errors into driver errors with a remedy.
 package cluster
 
 import (
@@ -71,7 +72,8 @@ func (c *Cluster) Resource(id manifest.ID) (dynamic.ResourceInterface, error) {
 	return c.Dynamic.Resource(mapping.Resource).Namespace(id.Namespace), nil
 }
 
-// servedResource falls back to another API version, because objects outlive the version in which they were applied.
+// servedResource is like Resource, but falls back to another API version if the cluster no longer serves the object's own. Objects
+// outlive the version in which they were applied.
 func (c *Cluster) servedResource(id manifest.ID) (dynamic.ResourceInterface, error) {
 	resource, err := c.Resource(id)
 	if version, ok := errors.AsType[*versionError](err); ok {
@@ -104,7 +106,8 @@ func (c *Cluster) Apply(ctx context.Context, body *unstructured.Unstructured, o 
 	return resource.Apply(ctx, body.GetName(), body, o)
 }
 
-// ValidateNew checks a manifest as if the object did not exist. The server validates before it looks for the name.
+// ValidateNew sends a dry run that creates the object, and returns the server's objection. It also works for an existing object,
+// because the server validates the manifest before it checks that the name is free.
 func (c *Cluster) ValidateNew(ctx context.Context, o manifest.Object) error {
 	resource, err := c.Resource(o.ID)
 	if err != nil {
@@ -135,11 +138,14 @@ func (c *Cluster) DryRunReplace(ctx context.Context, o *unstructured.Unstructure
 func (c *Cluster) Delete(ctx context.Context, live *unstructured.Unstructured, dependents metav1.DeletionPropagation) error {
 	id := manifest.IDOf(live)
 	resource, err := c.servedResource(id)
-	if err == nil {
-		err = resource.Delete(ctx, id.Name,
-			metav1.DeleteOptions{Preconditions: metav1.NewUIDPreconditions(string(live.GetUID())), PropagationPolicy: &dependents})
+	if apierrors.IsNotFound(err) {
+		return nil
 	}
-	if err != nil && !apierrors.IsNotFound(err) {
+	if err != nil {
+		return Error("delete "+id.String(), err)
+	}
+	options := metav1.DeleteOptions{Preconditions: metav1.NewUIDPreconditions(string(live.GetUID())), PropagationPolicy: &dependents}
+	if err := resource.Delete(ctx, id.Name, options); err != nil && !apierrors.IsNotFound(err) {
 		return Error("delete "+id.String(), err)
 	}
 	return nil
@@ -154,16 +160,16 @@ func (c *Cluster) Identify(ctx context.Context) (Identity, error) {
 	hash := func(text string) string { return document.SHA256Hex([]byte(text))[:10] }
 	system, err := c.Dynamic.Resource(schema.GroupVersionResource{Version: "v1", Resource: "namespaces"}).
 		Get(ctx, metav1.NamespaceSystem, metav1.GetOptions{})
-	switch {
-	case err == nil:
-		return Identity(hash(string(system.GetUID())) + "@" + hash(c.config.Host)), nil
-	case apierrors.IsForbidden(err), apierrors.IsNotFound(err):
+	if apierrors.IsForbidden(err) || apierrors.IsNotFound(err) {
 		return Identity("@" + hash(c.config.Host)), nil
 	}
-	return "", err
+	if err != nil {
+		return "", err
+	}
+	return Identity(hash(string(system.GetUID())) + "@" + hash(c.config.Host)), nil
 }
 
-// Same compares UIDs if both are known, and addresses otherwise.
+// Same reports whether two identities name the same cluster. It compares the UIDs if both are known, and the addresses otherwise.
 func (i Identity) Same(other Identity) bool {
 	uid, server, _ := strings.Cut(string(i), "@")
 	otherUID, otherServer, _ := strings.Cut(string(other), "@")

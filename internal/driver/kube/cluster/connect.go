@@ -65,22 +65,23 @@ func open(config *rest.Config, name, namespace string) (*Cluster, error) {
 		mapper: restmapper.NewDeferredDiscoveryRESTMapper(known)}, nil
 }
 
-// ToRESTConfig gives other clients, such as Helm's, the same credentials.
+// ToRESTConfig returns a copy of the connection settings, so that other clients, such as Helm's, can use the same credentials.
 func (c *Cluster) ToRESTConfig() (*rest.Config, error) { return rest.CopyConfig(c.config), nil }
 
-// ToDiscoveryClient shares the cached API discovery.
+// ToDiscoveryClient returns the cached API discovery, for other clients to share.
 func (c *Cluster) ToDiscoveryClient() (discovery.CachedDiscoveryInterface, error) {
 	return c.discovery, nil
 }
 
-// ToRESTMapper shares the cached resource types.
+// ToRESTMapper returns the cached mapping of kinds to resources, for other clients to share.
 func (c *Cluster) ToRESTMapper() (meta.RESTMapper, error) { return c.mapper, nil }
 
 // inCluster selects the cluster that runs this pod. It is never a fallback: a job whose login step is missing
 // must not deliver to the cluster that runs the jobs.
 const inCluster = "in-cluster"
 
-// restConfig reads the kubeconfig files as kubectl does.
+// restConfig returns the connection settings and the default namespace of a context. It reads the kubeconfig files as kubectl
+// does.
 func (c *Connector) restConfig(context, pointer string) (*rest.Config, string, error) {
 	files := c.kubeconfigs()
 	rules := &clientcmd.ClientConfigLoadingRules{Precedence: files}
@@ -112,7 +113,7 @@ func (c *Connector) restConfig(context, pointer string) (*rest.Config, string, e
 	return out, namespace, c.logIn(out, context)
 }
 
-// podConfig is the access of a pod's service account to its own cluster.
+// podConfig returns the connection settings and the namespace of the service account of the pod that runs this program.
 func podConfig(pointer string) (*rest.Config, string, error) {
 	config, err := rest.InClusterConfig()
 	if err != nil {
@@ -127,7 +128,7 @@ func podConfig(pointer string) (*rest.Config, string, error) {
 	return config, strings.TrimSpace(string(namespace)), nil
 }
 
-// kubeconfigs are the files of KUBECONFIG, or the one of the home directory.
+// kubeconfigs returns the files that KUBECONFIG lists, or else ~/.kube/config.
 func (c *Connector) kubeconfigs() []string {
 	if list, _ := driver.Lookup(c.Env, "KUBECONFIG"); list != "" {
 		return slices.DeleteFunc(filepath.SplitList(list), func(file string) bool { return file == "" })

@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/base64"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"github.com/aws/aws-sdk-go-v2/config"
@@ -22,29 +23,30 @@ import (
 // eksTokenLife is the lifetime of an EKS token, less a minute.
 const eksTokenLife = 14 * time.Minute
 
-// An eksLogin holds the arguments of "aws eks get-token", which EKS kubeconfigs use and the Action's image lacks.
+// An eksLogin holds the arguments of "aws eks get-token". EKS kubeconfigs run that command, but the Action's image has no aws
+// program, so this package can build the token itself.
 type eksLogin struct{ cluster, region, role, profile string }
 
 // parseEKS reads the command of a credential plugin; ok is false for any other than "aws eks get-token".
-func parseEKS(c *clientcmdapi.ExecConfig) (l eksLogin, ok bool) {
+func parseEKS(c *clientcmdapi.ExecConfig) (parsed eksLogin, ok bool) {
 	if filepath.Base(c.Command) != "aws" {
-		return l, false
+		return parsed, false
 	}
 	flags := pflag.NewFlagSet("aws", pflag.ContinueOnError)
-	flags.StringVar(&l.region, "region", "", "")
-	flags.StringVar(&l.profile, "profile", "", "")
-	flags.StringVar(&l.role, "role-arn", "", "")
-	flags.StringVar(&l.cluster, "cluster-name", "", "")
+	flags.StringVar(&parsed.region, "region", "", "")
+	flags.StringVar(&parsed.profile, "profile", "", "")
+	flags.StringVar(&parsed.role, "role-arn", "", "")
+	flags.StringVar(&parsed.cluster, "cluster-name", "", "")
 	flags.String("output", "", "")
-	if flags.Parse(c.Args) != nil || l.cluster == "" || flags.NArg() != 2 || flags.Arg(0) != "eks" || flags.Arg(1) != "get-token" {
-		return l, false
+	if flags.Parse(c.Args) != nil || parsed.cluster == "" || !slices.Equal(flags.Args(), []string{"eks", "get-token"}) {
+		return parsed, false
 	}
 	for _, e := range c.Env {
-		if e.Name == "AWS_PROFILE" && l.profile == "" {
-			l.profile = e.Value
+		if e.Name == "AWS_PROFILE" && parsed.profile == "" {
+			parsed.profile = e.Value
 		}
 	}
-	return l, true
+	return parsed, true
 }
 
 // token builds the same token as the command: a presigned GetCallerIdentity request.

@@ -16,7 +16,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-// Error describes a failed request and its remedy.
+// Error turns the error of a request into a driver error, with a remedy if one is known. op says what was attempted.
 func Error(op string, err error) *driver.Error {
 	e := &driver.Error{Op: op, Detail: err.Error(), Err: err}
 	if request, ok := errors.AsType[*url.Error](err); ok { // the path only repeats op
@@ -34,7 +34,8 @@ func Error(op string, err error) *driver.Error {
 	case IsDenied(err):
 		e.Fix = "grant the permission to this context's role: applying needs get, create and patch; pruning and hooks need delete"
 	case apierrors.IsUnauthorized(err):
-		e.Detail, e.Fix = "the server does not accept the credentials of the context", "renew them; cloud tokens expire within minutes"
+		e.Detail = "the server does not accept the credentials of the context"
+		e.Fix = "renew them; cloud tokens expire within minutes"
 	case meta.IsNoMatchError(err):
 		e.Fix = "add the CustomResourceDefinition to the manifests, or install it in a Unit that this one depends on"
 	case IsNamespaceMissing(err):
@@ -66,17 +67,23 @@ type versionError struct {
 func (e *versionError) Error() string { return e.err.Error() }
 func (e *versionError) Unwrap() error { return e.err }
 
-// IsInvalid reports whether the server rejected the content of a manifest. It reports schema violations with status 500.
+// IsInvalid reports whether the server rejected the content of a manifest.
 func IsInvalid(err error) bool {
+	if apierrors.IsInvalid(err) || apierrors.IsBadRequest(err) || apierrors.IsRequestEntityTooLargeError(err) {
+		return true
+	}
+	if errors.As(err, new(*versionError)) {
+		return true
+	}
+	// These rejections have no status code of their own. A schema violation even has status 500.
 	message := statusOf(err).Message
-	return apierrors.IsInvalid(err) || apierrors.IsBadRequest(err) || apierrors.IsRequestEntityTooLargeError(err) ||
-		errors.As(err, new(*versionError)) || strings.Contains(message, "failed to create typed patch object") ||
-		strings.Contains(message, "denied the request") || strings.Contains(message, "violates PodSecurity")
+	violatesSchema := strings.Contains(message, "failed to create typed patch object")
+	return violatesSchema || strings.Contains(message, "denied the request") || strings.Contains(message, "violates PodSecurity")
 }
 
 // IsMissingPrerequisite reports whether an object's type or Namespace does not exist.
 func IsMissingPrerequisite(err error) bool {
-	return IsNamespaceMissing(err) || meta.IsNoMatchError(err) && !IsInvalid(err)
+	return IsNamespaceMissing(err) || (meta.IsNoMatchError(err) && !IsInvalid(err))
 }
 
 // IsNamespaceMissing reports whether an object's Namespace does not exist.
@@ -86,7 +93,8 @@ func IsNamespaceMissing(err error) bool {
 
 var denied = regexp.MustCompile(`cannot \w+ resource`)
 
-// IsDenied reports whether the credentials lack a permission. Admission controllers use the same status code.
+// IsDenied reports whether the credentials lack a permission. It also checks the message, because admission controllers use the
+// same status code.
 func IsDenied(err error) bool {
 	return apierrors.IsForbidden(err) && denied.MatchString(statusOf(err).Message)
 }

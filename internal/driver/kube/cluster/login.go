@@ -26,8 +26,9 @@ const (
 	keepToken = time.Hour
 )
 
-// A plugin is a program that a kubeconfig names for credentials, such as "aws eks get-token". The library would run it with our
-// standard error and environment; like every other tool it is untrusted. The library still caches its tokens.
+// A plugin is a program that a kubeconfig names for credentials, such as "aws eks get-token". It is untrusted like every other
+// tool, so this package runs it: client-go would give it this process's standard error and environment. client-go still caches its
+// tokens.
 type plugin struct {
 	connector *Connector
 	context   string
@@ -43,12 +44,13 @@ type logins struct {
 	known map[string]*login
 }
 
+// A login is a plugin with its cached token.
 type login struct {
 	plugin *plugin
 	tokens transport.ResettableTokenSource
 }
 
-// logIn gets the credentials of a context from its plugin, when it has one.
+// logIn replaces the credential plugin in config, if there is one, with the token or client certificate that the plugin returns.
 func (c *Connector) logIn(config *rest.Config, context string) error {
 	if config.ExecProvider == nil {
 		return nil
@@ -63,34 +65,46 @@ func (c *Connector) logIn(config *rest.Config, context string) error {
 	if err != nil {
 		return err
 	}
-	c.logins.mu.Lock()
-	defer c.logins.mu.Unlock()
-	l := c.logins.known[string(key)]
-	if l == nil {
-		l = &login{plugin: p, tokens: transport.NewCachedTokenSource(p)}
-	}
-	token, err := l.tokens.Token()
+	cached, token, err := c.logins.get(string(key), p)
 	if err != nil {
 		return err
 	}
-	if c.logins.known == nil {
-		c.logins.known = map[string]*login{}
-	}
-	c.logins.known[string(key)] = l
-	if last := l.plugin.last.Load(); last.ClientCertificateData != "" {
-		config.CertData, config.KeyData = []byte(last.ClientCertificateData), []byte(last.ClientKeyData)
-		config.CertFile, config.KeyFile = "", ""
+	if last := cached.plugin.last.Load(); last.ClientCertificateData != "" {
+		config.CertData = []byte(last.ClientCertificateData)
+		config.KeyData = []byte(last.ClientKeyData)
+		config.CertFile = ""
+		config.KeyFile = ""
 	}
 	if token.AccessToken != "" {
-		config.Wrap(transport.ResettableTokenSourceWrapTransport(l.tokens))
+		config.Wrap(transport.ResettableTokenSourceWrapTransport(cached.tokens))
 	}
 	return nil
+}
+
+// get returns the login for a key and its current token. If the key is new, it runs p, and caches the login on success.
+func (l *logins) get(key string, p *plugin) (*login, *oauth2.Token, error) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	cached := l.known[key]
+	if cached == nil {
+		cached = &login{plugin: p, tokens: transport.NewCachedTokenSource(p)}
+	}
+	token, err := cached.tokens.Token()
+	if err != nil {
+		return nil, nil, err
+	}
+	if l.known == nil {
+		l.known = map[string]*login{}
+	}
+	l.known[key] = cached
+	return cached, token, nil
 }
 
 // pluginRequest builds the plugin's input. It describes the cluster only if the kubeconfig asks for that.
 func pluginRequest(config *rest.Config) ([]byte, error) {
 	var asked auth.ExecCredential
-	asked.Kind, asked.APIVersion = "ExecCredential", config.ExecProvider.APIVersion
+	asked.Kind = "ExecCredential"
+	asked.APIVersion = config.ExecProvider.APIVersion
 	if config.ExecProvider.ProvideClusterInfo {
 		c, err := rest.ConfigToExecCluster(config)
 		if err != nil {
@@ -122,7 +136,8 @@ func (p *plugin) Token() (*oauth2.Token, error) {
 	return &oauth2.Token{AccessToken: got.Token, Expiry: until}, nil
 }
 
-// ask runs the plugin. The EKS plugin has a built-in fallback.
+// ask runs the plugin and returns its credentials. If the plugin is "aws eks get-token" and aws is not installed, ask builds the
+// token itself.
 func (p *plugin) ask(ctx context.Context) (*auth.ExecCredentialStatus, error) {
 	if p.config.InteractiveMode == clientcmdapi.AlwaysExecInteractiveMode {
 		return nil, p.fail("its credential plugin "+p.config.Command+" requires interactive input", "use non-interactive credentials")
@@ -147,9 +162,9 @@ func (p *plugin) ask(ctx context.Context) (*auth.ExecCredentialStatus, error) {
 		return nil, err
 	}
 	var got auth.ExecCredential
-	text, large := answer.Bytes()
+	text, overflow := answer.Bytes()
 	switch {
-	case large != nil || json.Unmarshal(text, &got) != nil || got.Status == nil: // the text may be secret
+	case overflow != nil || json.Unmarshal(text, &got) != nil || got.Status == nil: // the text may be secret
 		return nil, p.fail(p.config.Command+" returned no ExecCredential with a status", "upgrade the plugin")
 	case got.APIVersion != p.config.APIVersion:
 		return nil, p.fail(fmt.Sprintf("%s returned version %q, but the kubeconfig expects %q", p.config.Command,

@@ -5,7 +5,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-// Programs returns what the job needs to reach a cluster, given the mapping that has its kubeContext or its server.
+// Programs returns the job's requirements for reaching a cluster: a credential plugin, or the kubeconfig in the home directory.
+// cluster is the part of a spec that has the kubeContext or server field.
 func Programs(cluster *document.Node) (programs driver.Programs) {
 	context := cluster.Get("kubeContext")
 	programs.ReadsHome = !context.IsNull() && context.Str() != "in-cluster"

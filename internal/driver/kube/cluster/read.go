@@ -18,11 +18,7 @@ import (
 
 // Get returns an object, or nil if it or its type does not exist.
 func (c *Cluster) Get(ctx context.Context, id manifest.ID) (*unstructured.Unstructured, error) {
-	var live *unstructured.Unstructured
-	resource, err := c.servedResource(id)
-	if err == nil {
-		live, err = resource.Get(ctx, id.Name, metav1.GetOptions{})
-	}
+	live, err := c.get(ctx, id)
 	switch {
 	case meta.IsNoMatchError(err), apierrors.IsNotFound(err):
 		return nil, nil
@@ -32,10 +28,18 @@ func (c *Cluster) Get(ctx context.Context, id manifest.ID) (*unstructured.Unstru
 	return live, nil
 }
 
+func (c *Cluster) get(ctx context.Context, id manifest.ID) (*unstructured.Unstructured, error) {
+	resource, err := c.servedResource(id)
+	if err != nil {
+		return nil, err
+	}
+	return resource.Get(ctx, id.Name, metav1.GetOptions{})
+}
+
 // listThreshold is the number of objects of one type and namespace from which GetAll tries a list request.
 const listThreshold = 16
 
-// GetAll returns the objects that exist.
+// GetAll reads several objects and returns them by key. The entry of an object that does not exist is nil.
 func (c *Cluster) GetAll(ctx context.Context, ids []manifest.ID) (map[manifest.Key]*unstructured.Unstructured, error) {
 	collections := map[manifest.ID][]manifest.ID{}
 	for _, id := range ids {
@@ -64,7 +68,8 @@ func (c *Cluster) GetAll(ctx context.Context, ids []manifest.ID) (map[manifest.K
 	})
 }
 
-// tryList reads a whole collection. It returns nil if that is not allowed or not worthwhile.
+// tryList reads objects of one type and namespace with a single list request, and returns them by name. It returns nil if too few
+// are wanted, if the request fails, or if the list is much longer than wanted. The caller then reads them one by one.
 func (c *Cluster) tryList(ctx context.Context, wanted []manifest.ID) map[string]*unstructured.Unstructured {
 	if len(wanted) < listThreshold {
 		return nil
@@ -84,8 +89,8 @@ func (c *Cluster) tryList(ctx context.Context, wanted []manifest.ID) map[string]
 	return byName
 }
 
-// FinalState replays the history of a deleted object from a known state. It returns nil if the server does not allow the
-// watch or no longer has the history.
+// FinalState returns the last state of a deleted object, by watching its changes since the known state. It returns nil if the
+// server does not allow the watch or no longer has those changes.
 func (c *Cluster) FinalState(ctx context.Context, known *unstructured.Unstructured) *unstructured.Unstructured {
 	resource, err := c.Resource(manifest.IDOf(known))
 	if err != nil {
@@ -129,7 +134,8 @@ func (c *Cluster) Contents(ctx context.Context, container *unstructured.Unstruct
 	for _, group := range discovery.FilteredBy(discovery.SupportsAllVerbs{Verbs: []string{"list", "delete"}}, groups) {
 		for _, r := range group.APIResources {
 			gvk := schema.FromAPIVersionAndKind(group.GroupVersion, r.Kind)
-			if id.IsNamespace() && r.Namespaced && r.Name != "events" || gvk.GroupKind() == manifest.DefinedKind(container) {
+			inNamespace := id.IsNamespace() && r.Namespaced && r.Name != "events"
+			if inNamespace || gvk.GroupKind() == manifest.DefinedKind(container) {
 				types = append(types, meta.RESTMapping{GroupVersionKind: gvk, Resource: gvk.GroupVersion().WithResource(r.Name)})
 			}
 		}
@@ -167,12 +173,14 @@ func Each[T any](ctx context.Context, items []T, do func(T) error) error {
 	healthy, fail := context.WithCancel(ctx)
 	defer fail()
 	for i, item := range items {
-		if slots <- struct{}{}; healthy.Err() != nil {
+		slots <- struct{}{}
+		if healthy.Err() != nil {
 			break
 		}
 		group.Go(func() {
 			defer func() { <-slots }()
-			if failures[i] = do(item); failures[i] != nil {
+			failures[i] = do(item)
+			if failures[i] != nil {
 				fail()
 			}
 		})

@@ -31,15 +31,16 @@ func (c *Cluster) AwaitType(ctx context.Context, crd manifest.ID, timeout time.D
 		}
 		return retry.Transient(err) // the wait also survives a restart of the server
 	})
-	switch {
-	case err == nil:
+	if err == nil {
 		return nil
-	case ctx.Err() != nil:
+	}
+	if ctx.Err() != nil {
 		return &driver.Error{Op: op, Err: context.Cause(ctx)}
 	}
 	return &driver.Error{Op: op, Detail: err.Error(), Err: err}
 }
 
+// errRejectedType means that the server has rejected a CustomResourceDefinition, so waiting will not help.
 var errRejectedType = errors.New("it has failed")
 
 // checkType returns the reason why the type of a definition cannot be used, or nil.

@@ -44,8 +44,12 @@ func definedFields(crd *unstructured.Unstructured) map[string]bool {
 // missingFrom returns the outermost of the wanted fields that a definition lacks, sorted.
 func missingFrom(defined, wanted map[string]bool) (missing []string) {
 	for path := range wanted {
-		parent := strings.LastIndexAny(path, ".[")
-		if !defined[path] && (parent < 0 || !wanted[path[:parent]] || defined[path[:parent]]) {
+		if defined[path] {
+			continue
+		}
+		end := strings.LastIndexAny(path, ".[")
+		parentMissing := end >= 0 && wanted[path[:end]] && !defined[path[:end]]
+		if !parentMissing {
 			missing = append(missing, path)
 		}
 	}

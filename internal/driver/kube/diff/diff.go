@@ -32,7 +32,7 @@ type Change struct {
 	Before, After *unstructured.Unstructured
 	// Notes explain the action.
 	Notes []string
-	// unknown lists the JSON Pointers in After that MarkUnknown has replaced.
+	// unknown lists the JSON Pointers of the fields in After for which a review accepts any value.
 	unknown []string
 }
 
@@ -59,8 +59,11 @@ func Manifests(before, after manifest.Objects) []Change {
 				continue
 			}
 			at := slices.IndexFunc(unmatched, func(old manifest.Object) bool {
-				return old.Name == o.Name && old.Key().GroupKind == o.Key().GroupKind &&
-					(old.Namespace == o.Namespace || !exact && (old.Namespace == "" || o.Namespace == ""))
+				if old.Name != o.Name || old.Key().GroupKind != o.Key().GroupKind {
+					return false
+				}
+				usesDefault := old.Namespace == "" || o.Namespace == ""
+				return old.Namespace == o.Namespace || (!exact && usesDefault)
 			})
 			if at >= 0 {
 				matches[i] = unmatched[at].Content

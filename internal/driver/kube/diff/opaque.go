@@ -11,7 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
-// SetUnknown shows the fields at the JSON Pointers as known after apply, which makes an unchanged object an update.
+// SetUnknown replaces the fields at the JSON Pointers with "(known after apply)". That turns an unchanged object into an update.
 func (c *Change) SetUnknown(pointers []string) {
 	if len(pointers) == 0 {
 		return
@@ -20,15 +20,16 @@ func (c *Change) SetUnknown(pointers []string) {
 		if !slices.Contains(pointers, pointer) {
 			return value, false
 		}
-		if c.unknown = append(c.unknown, pointer); c.Action == None {
+		c.unknown = append(c.unknown, pointer)
+		if c.Action == None {
 			c.Action = Update
 		}
 		return unknownText, true
 	})
 }
 
-// Hide replaces the sensitive fields of both states, so that one can still see which of them differ. A review accepts any new
-// value for those.
+// Hide replaces the values of the sensitive fields in Before and After with asterisks. The diff still shows which of them change,
+// and a review accepts any new value for those.
 func (c *Change) Hide(sensitive func(pointer string) bool) {
 	valuesOf := func(o *unstructured.Unstructured) map[string]any {
 		values := map[string]any{}
@@ -60,7 +61,7 @@ func (c *Change) Hide(sensitive func(pointer string) bool) {
 	c.Before, c.After = hide(c.Before, "*** (before)"), hide(c.After, "*** (after)")
 }
 
-// Redact replaces parts of the strings in both states.
+// Redact applies a Replacer to all strings in Before and After. It skips the data of a Secret, which is hidden anyway.
 func (c *Change) Redact(secrets *strings.Replacer) {
 	redact := func(pointer string, value any) (any, bool) {
 		if text, ok := value.(string); ok && (!c.IsSecret() || !strings.HasPrefix(pointer, "/data/")) {
@@ -71,7 +72,7 @@ func (c *Change) Redact(secrets *strings.Replacer) {
 	c.Before, c.After = rewrite(c.Before, redact), rewrite(c.After, redact)
 }
 
-// rewrite returns a copy of an object with the parts that replace chooses. It does not descend into those.
+// rewrite returns a copy of an object, without the fields that the server maintains, to which replace has been applied.
 func rewrite(o *unstructured.Unstructured, replace manifest.Replacer) *unstructured.Unstructured {
 	if o == nil {
 		return nil

@@ -11,7 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-// Plan counts and prints changes.
+// Plan returns the counts and the printed diffs of changes.
 func Plan(changes []Change) driver.Plan {
 	var text strings.Builder
 	for _, c := range changes {
@@ -44,7 +44,7 @@ func (c Change) Resource() driver.ResourceChange {
 	return driver.ResourceChange{Address: c.String(), Action: string(c.Action)}
 }
 
-// text prints a title and a unified diff of the YAML.
+// text returns a title line and a unified diff of the object's YAML. Secret values are hidden, and long CRD schemas summarized.
 func (c Change) text() string {
 	title := fmt.Sprintf("# %s: %s", c, c.Action)
 	if len(c.Notes) > 0 {

@@ -20,7 +20,7 @@ const (
 	minEmbedded = 8
 )
 
-// Proposal describes changes for a review.
+// Proposal converts changes to the form that a reviewer records and compares with a reviewed plan.
 func Proposal(changes []Change) (driver.Proposal, error) {
 	plan := Plan(changes)
 	p := driver.Proposal{Changes: plan.Changes, Text: plan.Text}
@@ -42,50 +42,64 @@ func Proposal(changes []Change) (driver.Proposal, error) {
 	return p, nil
 }
 
-// normalize returns an object as a value to compare, and as a document without the data of a Secret.
+// normalize returns an object in two forms: a value that reviews compare, in which Secret data is marked sensitive, and a document
+// for the plan's JSON, from which Secret data is removed.
 func (c Change) normalize(o *unstructured.Unstructured, unknown []string) (changeset.Value, *document.Node, error) {
 	if o == nil {
 		return changeset.Value{}, nil, nil
 	}
-	var n *document.Node
-	data, err := json.Marshal(authored(o))
-	if err == nil {
-		n, err = document.DecodeLenient("object.json", data)
-	}
+	public, err := toDocument(o)
 	if err != nil { // not wrapped: it may quote a value
 		return changeset.Value{}, nil, fmt.Errorf("%s is too large or too deeply nested to review", c)
 	}
-	value := changeset.ValueOf(n, unknown...)
+	value := changeset.ValueOf(public, unknown...)
 	for _, part := range []string{"data", "stringData"} {
-		if strings.EqualFold(c.Kind, "Secret") && !n.Get(part).IsNull() {
+		if strings.EqualFold(c.Kind, "Secret") && !public.Get(part).IsNull() {
 			secrets := map[string]changeset.Value{}
-			for _, f := range n.Get(part).Fields() {
+			for _, f := range public.Get(part).Fields() {
 				secrets[f.Key] = changeset.ValueOf(f.Value).Sensitive()
 			}
-			value, n = value.With(part, changeset.Object(secrets)), n.Without(part)
+			value = value.With(part, changeset.Object(secrets))
+			public = public.Without(part)
 		}
 	}
-	return value, n, nil
+	return value, public, nil
 }
 
-// MarkUnknown shows the fields that contain one of the placeholders as known after apply, which makes an unchanged object an
-// update. If that affects a ConfigMap or Secret, so are the checksum annotations by which charts restart their Pods.
+func toDocument(o *unstructured.Unstructured) (*document.Node, error) {
+	data, err := json.Marshal(authored(o))
+	if err != nil {
+		return nil, err
+	}
+	return document.DecodeLenient("object.json", data)
+}
+
+// MarkUnknown replaces the strings that contain a placeholder with "(known after apply)". That turns an unchanged object into an
+// update. If a ConfigMap or Secret is affected, it also replaces the checksum annotations by which charts restart their Pods.
 func MarkUnknown(changes []*Change, placeholders []string) {
 	if len(placeholders) == 0 {
 		return
 	}
-	holds := func(text string) bool {
-		return slices.ContainsFunc(placeholders, func(p string) bool { return text == p || len(p) >= minEmbedded && strings.Contains(text, p) })
+	hasPlaceholder := func(text string) bool {
+		return slices.ContainsFunc(placeholders, func(p string) bool { return text == p || (len(p) >= minEmbedded && strings.Contains(text, p)) })
 	}
-	configuration := false
+	configurationUnknown := false
 	for _, c := range changes {
 		c.mark(func(_, text string) bool {
+			if hasPlaceholder(text) {
+				return true
+			}
 			decoded, err := base64.StdEncoding.DecodeString(text)
-			return holds(text) || c.IsSecret() && err == nil && holds(string(decoded))
+			if err != nil {
+				return false
+			}
+			return c.IsSecret() && hasPlaceholder(string(decoded))
 		})
-		configuration = configuration || len(c.unknown) > 0 && c.Is("", "ConfigMap", "Secret")
+		if len(c.unknown) > 0 && c.Is("", "ConfigMap", "Secret") {
+			configurationUnknown = true
+		}
 	}
-	if configuration {
+	if configurationUnknown {
 		for _, c := range changes {
 			c.mark(func(pointer, _ string) bool { return strings.Contains(pointer, "/metadata/annotations/checksum") })
 		}

@@ -13,8 +13,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
-// An Arbiter sends applies and settles their conflicts with controllers. A manifest gives only the initial value of a field that
-// a controller maintains, so the Unit stops applying that field, even when it forces conflicts.
+// An Arbiter applies manifests and resolves their field conflicts with controllers, such as autoscalers. For a field that a
+// controller maintains, the manifest gives only the initial value. The Unit therefore cedes the field, which means that it stops
+// applying it, even if it forces conflicts.
 type Arbiter struct {
 	cluster     *cluster.Cluster
 	autoscalers *autoscalers
@@ -31,8 +32,10 @@ func NewArbiter(c *cluster.Cluster, declared manifest.Objects, prunes func(conte
 // An Outcome is the result of an apply.
 type Outcome struct {
 	Object *unstructured.Unstructured
-	// Ceded are the fields that were left to controllers, and Conflicts those of other managers.
-	Ceded, Conflicts []cluster.Conflict
+	// Ceded are the conflicting fields that were left to controllers.
+	Ceded []cluster.Conflict
+	// Conflicts are the remaining conflicts with other field managers.
+	Conflicts []cluster.Conflict
 }
 
 // A ruling says who gets a field that is in conflict.
@@ -40,11 +43,12 @@ type ruling int
 
 const (
 	disputed ruling = iota // the user must decide
-	cede
-	reclaim // its controller is gone
+	cede                   // the field stays with its controller
+	reclaim                // the Unit takes the field, because its controller no longer maintains it
 )
 
-// Apply sends a server-side apply. options.Force decides the disputed conflicts. It modifies body.
+// Apply sends a server-side apply. If that meets conflicts, it removes the ceded fields from body and sends it again.
+// options.Force says whether to override the disputed conflicts.
 func (a *Arbiter) Apply(ctx context.Context, body *unstructured.Unstructured, options metav1.ApplyOptions) (out Outcome, err error) {
 	force := options.Force
 	options.Force = false
@@ -75,9 +79,9 @@ func (a *Arbiter) Apply(ctx context.Context, body *unstructured.Unstructured, op
 	return out, err
 }
 
-// Settle decides the conflicts of a manifest from the live object alone, for a write that Apply does not send. It removes the
-// ceded fields from body, and adds those of a controller that is gone to the takeover. The Outcome has no Object,
-// and may list conflicts that the server would not report.
+// Settle resolves conflicts as Apply does, but sends no apply and reads only the live object's managed fields. It removes the
+// ceded fields from body, and adds the reclaimed ones to the takeover. The Outcome has no Object, and may list conflicts that the
+// server would not report.
 func (a *Arbiter) Settle(ctx context.Context, body, live *unstructured.Unstructured, t *Takeover) (out Outcome) {
 	leaves := FieldsOfOthers(live, nil).Leaves()
 	for _, entry := range live.GetManagedFields() {
@@ -110,6 +114,7 @@ var controlledFields = map[string]string{
 	"rollouts-controller":     ".selector",          // Argo Rollouts points Services at a revision
 }
 
+// rule decides who gets the field of a conflict. path locates the field, and is nil if the live object no longer has it.
 func (a *Arbiter) rule(ctx context.Context, body, live *unstructured.Unstructured, c cluster.Conflict, path fieldpath.Path) ruling {
 	suffix, known := controlledFields[c.Manager]
 	switch {

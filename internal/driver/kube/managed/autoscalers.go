@@ -18,13 +18,13 @@ import (
 
 var replicasPath = fieldpath.MakePathOrDie("spec", "replicas")
 
-// autoscalerTypes have a spec.scaleTargetRef.
+// autoscalerTypes are the kinds of autoscalers. Each names its workload in spec.scaleTargetRef.
 var autoscalerTypes = []manifest.ID{
 	{APIVersion: "autoscaling/v2", Kind: "HorizontalPodAutoscaler"},
 	{APIVersion: "keda.sh/v1alpha1", Kind: "ScaledObject"},
 }
 
-// autoscalers knows which workloads have an autoscaler after the release.
+// autoscalers finds the workloads that will have an autoscaler after the deployment, and caches them by namespace.
 type autoscalers struct {
 	cluster  *cluster.Cluster
 	declared manifest.Objects
@@ -43,14 +43,17 @@ type scaleTargets struct {
 
 type scaleTarget struct{ kind, name string }
 
-// rule decides a conflict over spec.replicas. Zero replicas switch a HorizontalPodAutoscaler off, so that value is the user's.
+// rule decides a conflict over spec.replicas. A scaled workload cedes the field to its autoscaler, unless the manifest or a user
+// sets zero replicas: that switches a HorizontalPodAutoscaler off on purpose.
 func (a *autoscalers) rule(ctx context.Context, body, live *unstructured.Unstructured, manager string) ruling {
 	byAutoscaler := manager == "kube-controller-manager" || strings.HasPrefix(manager, "keda")
 	wanted, _ := replicas(body)
 	running, _ := replicas(live)
 	targets := a.in(ctx, live.GetNamespace())
-	switch scaled := targets.has(live) || targets.partial && byAutoscaler; {
-	case scaled && wanted > 0 && (running > 0 || byAutoscaler):
+	scaled := targets.has(live) || (targets.partial && byAutoscaler)
+	stoppedByUser := running <= 0 && !byAutoscaler
+	switch {
+	case scaled && wanted > 0 && !stoppedByUser:
 		return cede
 	case byAutoscaler:
 		return reclaim
@@ -58,8 +61,8 @@ func (a *autoscalers) rule(ctx context.Context, body, live *unstructured.Unstruc
 	return disputed
 }
 
-// KeepReplicas makes a manifest repeat the live replicas of an autoscaled workload. That is needed until the autoscaler first changes
-// them: nobody else owns the field yet, so the apply would change or reset it without a conflict.
+// KeepReplicas copies the live replica count of an autoscaled workload into its manifest. That is needed until the autoscaler
+// first changes the count. Before then no other manager owns the field, so the apply would change or reset it without a conflict.
 func (a *Arbiter) KeepReplicas(ctx context.Context, body, live *unstructured.Unstructured, t Takeover) {
 	running, _ := replicas(live)
 	wanted, declared := replicas(body)
@@ -79,7 +82,8 @@ func replicas(o *unstructured.Unstructured) (count int64, found bool) {
 	return count, found
 }
 
-// in combines the Unit's own autoscalers with those of the cluster that the release does not prune.
+// in returns the autoscaled workloads of a namespace. It counts the Unit's own autoscalers, and the live ones that the deployment
+// does not prune.
 func (a *autoscalers) in(ctx context.Context, namespace string) *scaleTargets {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -95,7 +99,9 @@ func (a *autoscalers) in(ctx context.Context, namespace string) *scaleTargets {
 			}
 		}
 		live, err := a.list(ctx, id)
-		targets.partial = targets.partial || err != nil && !meta.IsNoMatchError(err)
+		if err != nil && !meta.IsNoMatchError(err) {
+			targets.partial = true
+		}
 		for i := range live {
 			if a.stays(ctx, &live[i]) {
 				targets.add(&live[i])
@@ -123,7 +129,8 @@ func (a *autoscalers) stays(ctx context.Context, live *unstructured.Unstructured
 	key := manifest.IDOf(live).Key()
 	declared := slices.ContainsFunc(a.declared, func(o manifest.Object) bool { return o.Key() == key })
 	owner := metav1.GetControllerOf(live)
-	return !declared && !a.prunes(ctx, live) && (owner == nil || owner.Kind != "ScaledObject") // that one is judged itself
+	createdByKEDA := owner != nil && owner.Kind == "ScaledObject" // the ScaledObject counts instead
+	return !declared && !a.prunes(ctx, live) && !createdByKEDA
 }
 
 func (t *scaleTargets) add(autoscaler *unstructured.Unstructured) {

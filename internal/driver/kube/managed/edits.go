@@ -13,10 +13,12 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 )
 
-// ReclaimEdits adds to a takeover the manually edited fields that must not block an apply, and returns the edits that this undoes.
+// ReclaimEdits adds manually edited fields to a takeover, so that they do not block the apply. It returns the edits that the apply
+// will revert.
 //
-// An editor keeps owning a field after Git has adopted its value, so the server would report a conflict at the next change, and would
-// never remove the field. Such fields are reclaimed without a loss. A rollback also reclaims the edits that Git has not adopted.
+// After the manifest in Git has adopted the value of an edit, the editor still owns the field. The server would then report a
+// conflict at the next change, and would never remove the field. Reclaiming such a field loses nothing. A rollback also reclaims,
+// and so reverts, the edits that Git has not adopted.
 func (a *Arbiter) ReclaimEdits(ctx context.Context, body, live *unstructured.Unstructured, t *Takeover) (undone []cluster.Conflict) {
 	editors, deployers := t.otherManagers(live)
 	if len(editors) == 0 {
@@ -69,18 +71,22 @@ func (t Takeover) otherManagers(live metav1.Object) (editors []metav1.ManagedFie
 
 func isKubectl(manager string) bool { return strings.HasPrefix(manager, "kubectl") }
 
-// dropped returns the edited list items and keys that Git had adopted, and that the manifest no longer has. Replicas stay, because
-// they leave a manifest when an autoscaler takes over.
+// dropped returns the manually edited list items and keys that an earlier manifest adopted and that body no longer has. It never
+// returns spec.replicas, which is removed from a manifest when an autoscaler takes over.
 func dropped(body *unstructured.Unstructured, edited, own *fieldpath.Set) *fieldpath.Set {
-	shared, leaves, found := edited.Intersection(own), edited.Leaves(), fieldpath.NewSet()
+	shared := edited.Intersection(own)
+	leaves := edited.Leaves()
+	found := fieldpath.NewSet()
 	shared.Difference(Declared(body, shared)).Iterate(func(path fieldpath.Path) {
 		isItem := path[len(path)-1].FieldName == nil
 		parentStays := FieldAt(body.Object, path[:len(path)-1]) != nil
-		if isItem || parentStays && leaves.Has(path) && !path.Equals(replicasPath) {
+		isKey := parentStays && leaves.Has(path) && !path.Equals(replicasPath)
+		if isItem || isKey {
 			found.Insert(path.Copy())
 		}
 	})
-	return edited.Difference(edited.RecursiveDifference(found)) // an item goes with the defaults that its editor owns
+	// Include the edited fields below each found item, such as its defaults.
+	return edited.Difference(edited.RecursiveDifference(found))
 }
 
 // sameAt reports whether two objects have the same value at a path.

@@ -10,7 +10,7 @@ import (
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 )
 
-// UnitPrefix begins the field manager of every KubernetesManifests Unit.
+// UnitPrefix is the prefix of the field manager's name of every KubernetesManifests Unit.
 const UnitPrefix = "gitopsctr-"
 
 // Tools are the field managers of kubectl apply and Helm.
@@ -71,6 +71,7 @@ func withFields(entry metav1.ManagedFieldsEntry, fields *fieldpath.Set) (metav1.
 	if err != nil {
 		return entry, err
 	}
-	entry.FieldsType, entry.FieldsV1 = "FieldsV1", &metav1.FieldsV1{}
+	entry.FieldsType = "FieldsV1"
+	entry.FieldsV1 = &metav1.FieldsV1{}
 	return entry, entry.FieldsV1.UnmarshalJSON(raw)
 }

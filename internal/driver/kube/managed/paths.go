@@ -30,8 +30,8 @@ func RemoveField(o *unstructured.Unstructured, path fieldpath.Path) {
 	}
 }
 
-// CopyAtomicFields gives the atomic maps of a manifest, such as selectors, their live values. With that manifest as its original, a
-// client-side apply removes the keys that others have added, as a server-side apply does.
+// CopyAtomicFields copies the live values of atomic maps, such as selectors, into original, if they are among fields. A
+// client-side apply that starts from original then removes the keys that others have added, as a server-side apply does.
 func CopyAtomicFields(original, live *unstructured.Unstructured, fields *fieldpath.Set) {
 	Declared(original, fields.Intersection(FieldsOfOthers(live, nil).Leaves())).Iterate(func(path fieldpath.Path) {
 		parent, _ := FieldAt(original.Object, path[:len(path)-1]).(map[string]any)
@@ -79,7 +79,8 @@ func RemoveFields(node any, drop, keep *fieldpath.Set) any {
 	removed := func(e fieldpath.PathElement) bool {
 		// An apply records only the fields of a struct, but the server removes the struct with the last of them.
 		implied := e.FieldName != nil && *e.FieldName != "metadata" && !drop.WithPrefix(e).Empty()
-		return (implied || drop.Members.Has(e)) && !keep.Members.Has(e) && keep.WithPrefix(e).Empty()
+		kept := keep.Members.Has(e) || !keep.WithPrefix(e).Empty()
+		return (implied || drop.Members.Has(e)) && !kept
 	}
 	if drop.Empty() {
 		return node
@@ -108,7 +109,7 @@ func RemoveFields(node any, drop, keep *fieldpath.Set) any {
 	return node
 }
 
-// Extract returns the parts of a JSON value that a set names. The result shares them with the value.
+// Extract returns a JSON value that has only the given fields of node. The result shares their values with node.
 func Extract(node any, fields *fieldpath.Set) any {
 	if fields.Empty() {
 		return node

@@ -11,16 +11,17 @@ import (
 // Predict returns the result of a forced apply without a dry run, for credentials that can only read. It does not predict the
 // removal of fields that the manifest no longer sets.
 //
-// The server and admission webhooks rewrite some values, such as quantities and images. applied are the fields that have the
-// manifest's value in such a form: the deployer has set them, and still owns them. Whoever changes a field becomes its owner.
+// The server and admission webhooks rewrite some values, such as quantities and images, so a live value may differ from the
+// manifest without having drifted. applied lists the fields that the deployer has set and still owns. These keep their live
+// values: anyone who had changed such a field would have become its owner.
 func Predict(body, live *unstructured.Unstructured, applied *fieldpath.Set) *unstructured.Unstructured {
 	after := live.DeepCopy()
 	rootOf(body.DeepCopy(), live, applied).overlay(after.Object)
 	return after
 }
 
-// Matches reports whether an apply of a manifest would change none of the fields that it sets. The server rewrites some values, so
-// false proves nothing.
+// Matches reports whether the live object already has every field that a manifest sets. A false result does not prove a change,
+// because the server rewrites some values.
 func Matches(body, live *unstructured.Unstructured) bool {
 	return rootOf(body, live, fieldpath.NewSet()).matches(live.Object)
 }
@@ -35,7 +36,8 @@ func Contains(live, wanted any) bool {
 type part struct {
 	// written is the value in the manifest. stored is its form in the server, or nil if the server drops it.
 	written, stored any
-	// own and all are the fields below it that the deployer and that any manager owns. They also show the keys of lists.
+	// own holds the fields below the value that the deployer owns, and all holds those that any manager owns. The sets also show
+	// which keys identify list items.
 	own, all *fieldpath.Set
 	// applied is set if the deployer owns the value as a whole.
 	applied bool
@@ -61,7 +63,8 @@ func (p part) field(name string, written any) part {
 	return p.child(fieldpath.PathElement{FieldName: &name}, written, stored[name])
 }
 
-// item also returns the path element that names the item, which is empty if no manager owns it.
+// item returns the part for a list item, and the path element that names the item. The element is empty if no manager owns the
+// item.
 func (p part) item(index int, written any) (part, fieldpath.PathElement) {
 	var stored any
 	if items, _ := p.stored.([]any); index < len(items) {
@@ -71,7 +74,7 @@ func (p part) item(index int, written any) (part, fieldpath.PathElement) {
 	return p.child(e, written, stored), e
 }
 
-// matches reports whether the live value is the part's, apart from defaults and the fields of others.
+// matches reports whether the live value equals the manifest's value, ignoring defaults and the fields of other managers.
 func (p part) matches(live any) bool {
 	switch written := p.written.(type) {
 	case nil:
@@ -119,10 +122,10 @@ func (p part) matchesFields(written map[string]any, live any) bool {
 	return true
 }
 
-// overlay merges the part into the live value, whose maps it modifies.
+// overlay merges the manifest's value into the live value and returns the result. It modifies the maps in live.
 func (p part) overlay(live any) any {
 	emptied := reflect.DeepEqual(live, map[string]any{}) // a struct keeps its owner when its last field is removed
-	if p.applied && !emptied || p.matches(live) {
+	if (p.applied && !emptied) || p.matches(live) {
 		return live
 	}
 	if p.atomic {

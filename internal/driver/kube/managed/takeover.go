@@ -25,7 +25,8 @@ type Takeover struct {
 	From []string
 	// Fields are further fields that the apply must be able to change or remove, such as those that the server filled in.
 	Fields []fieldpath.Path
-	// strategy is the field below spec that switches away from RollingUpdate, or "", and nextStrategy its new type.
+	// strategy is "strategy" or "updateStrategy" if that field of a workload's spec changes away from RollingUpdate, and otherwise
+	// "". nextStrategy is its new type.
 	strategy, nextStrategy string
 }
 
@@ -83,7 +84,8 @@ func (t Takeover) Resolves(c cluster.Conflict) bool {
 	return slices.Contains(t.From, c.Manager) || slices.ContainsFunc(t.Fields, func(p fieldpath.Path) bool { return p.String() == c.Field })
 }
 
-// DryRunBody returns a copy of a manifest that is valid before the takeover.
+// DryRunBody returns a copy of a manifest for a dry run, which happens before the takeover. The copy keeps the RollingUpdate
+// strategy, because the live rollingUpdate settings are invalid with any other.
 func (t Takeover) DryRunBody(body *unstructured.Unstructured) *unstructured.Unstructured {
 	body = body.DeepCopy()
 	t.setStrategy(body, rollingUpdate)
@@ -114,10 +116,10 @@ func (t Takeover) Preview(ctx context.Context, c *cluster.Cluster, after *unstru
 	return c.DryRunReplace(ctx, after)
 }
 
-// ConcurrentWrites retries a read-modify-write that lost against a controller or another Unit.
+// ConcurrentWrites is the retry policy for a read-modify-write that conflicts with a write by a controller or another Unit.
 var ConcurrentWrites = retry.Policy{Attempts: 10, Delay: 10 * time.Millisecond, MaxDelay: time.Second, Jitter: 0.5}
 
-// Execute rewrites the object's managed fields and nothing else.
+// Execute performs the takeover in the cluster. It patches only the object's managed fields.
 func (t Takeover) Execute(ctx context.Context, c *cluster.Cluster, id manifest.ID) error {
 	resource, err := c.Resource(id)
 	if err != nil {
@@ -152,7 +154,8 @@ func (t Takeover) transfer(live *unstructured.Unstructured) ([]metav1.ManagedFie
 	own := metav1.ManagedFieldsEntry{Manager: t.Manager, Operation: metav1.ManagedFieldsOperationApply, APIVersion: live.GetAPIVersion()}
 	for _, entry := range live.GetManagedFields() {
 		if t.includes(entry) {
-			fields, own.Time = fields.Union(FieldsOf(entry)), entry.Time
+			fields = fields.Union(FieldsOf(entry))
+			own.Time = entry.Time
 			continue
 		}
 		entry, err := withFields(entry, FieldsOf(entry).Difference(taken))

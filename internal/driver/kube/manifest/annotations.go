@@ -74,6 +74,7 @@ func (o Object) HasPolicy(policy DeletePolicy) bool {
 	return listed(cmp.Or(o.annotation("helm.sh/hook-delete-policy"), string(BeforeCreation)), string(policy))
 }
 
+// weight returns the hook's weight. Hooks with lower weights run first.
 func (o Object) weight() int {
 	weight, _ := strconv.Atoi(o.annotation("helm.sh/hook-weight")) // Helm also reads an invalid weight as 0
 	return weight

@@ -19,7 +19,7 @@ type ID struct {
 	Name       string `json:"name"`
 }
 
-// A Key is equal for all API versions of one object.
+// A Key identifies an object regardless of its API version.
 type Key struct {
 	schema.GroupKind
 	Namespace, Name string
@@ -30,7 +30,7 @@ func IDOf(o *unstructured.Unstructured) ID {
 	return ID{o.GetAPIVersion(), o.GetKind(), o.GetNamespace(), o.GetName()}
 }
 
-// Key drops the version.
+// Key returns the ID without its API version.
 func (i ID) Key() Key { return Key{i.GVK().GroupKind(), i.Namespace, i.Name} }
 
 // GVK returns the object's type.
@@ -53,12 +53,15 @@ func (i ID) Encode() string { return strings.Join(i.fields(), "|") }
 
 // DecodeID is the inverse of [ID.Encode].
 func DecodeID(text string) (ID, error) {
-	f := strings.SplitN(text, "|", 4)
-	if len(f) != 4 || f[0] == "" || f[1] == "" || f[3] == "" {
+	var id ID
+	if parts := strings.SplitN(text, "|", 4); len(parts) == 4 {
+		id = ID{APIVersion: parts[0], Kind: parts[1], Namespace: parts[2], Name: parts[3]}
+	}
+	if id.APIVersion == "" || id.Kind == "" || id.Name == "" {
 		return ID{}, &driver.Error{Op: "read the inventory", Detail: fmt.Sprintf("%q is not APIVERSION|KIND|NAMESPACE|NAME", text),
 			Fix: "revert manual edits of the observed branch"}
 	}
-	return ID{f[0], f[1], f[2], f[3]}, nil
+	return id, nil
 }
 
 // Compare orders IDs by API version, kind, namespace and name.

@@ -51,8 +51,9 @@ func (o Object) holdsSecret() bool {
 	})
 }
 
-// CheckDuplicates refuses an object that is declared twice. A chart may do so where Helm's result is clear: as a hook, which
-// exists at another time, with equal content, or in crds/, where its dependencies often repeat each other.
+// CheckDuplicates returns an error if an object is declared twice. If chart is set, it allows the duplicates for which Helm's
+// result is clear: hooks, which exist at another time; objects with equal content; and objects in crds/, which dependencies often
+// repeat.
 func (o Objects) CheckDuplicates(chart bool) error {
 	first := map[ID]Object{}
 	for _, object := range o {

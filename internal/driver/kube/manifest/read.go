@@ -31,7 +31,8 @@ func Read(files map[string][]byte) (Objects, error) {
 		if err != nil {
 			return nil, err
 		}
-		if found = append(found, in...); len(found) > maxObjects {
+		found = append(found, in...)
+		if len(found) > maxObjects {
 			return nil, &driver.Error{Op: "read the manifests",
 				Detail: fmt.Sprintf("they hold more than %d objects", maxObjects), Fix: "split the Unit"}
 		}
@@ -107,7 +108,8 @@ func (p *position) next(text []byte) string {
 	return place
 }
 
-// keepLetters restores the names y and n, which this YAML reader alone parses as booleans.
+// keepLetters repairs a name or namespace that is just "y" or "n". The YAML library parses these as booleans, unlike other
+// readers. text is the document and content its parsed form.
 func keepLetters(text []byte, content any) {
 	fields, _ := content.(map[string]any)
 	metadata, _ := fields["metadata"].(map[string]any)
@@ -158,6 +160,7 @@ func (o Objects) withContent(place string, content any) (Objects, error) {
 	return append(o, Object{ID: id, Place: place, Content: u}), nil
 }
 
+// withItems appends the items of a List. An item without a type gets the one that the List's kind implies.
 func (o Objects) withItems(place string, list ID, items []any) (Objects, error) {
 	var err error
 	for i, item := range items {

@@ -37,7 +37,8 @@ func (replace Replacer) visit(pointer string, value any) any {
 	return value
 }
 
-// Differences calls found for the innermost parts in which JSON values differ.
+// Differences compares JSON values and calls found for each innermost part in which they differ, with that part's JSON Pointer and
+// its value in each. Maps with different keys, and lists of different lengths, differ as a whole. pointer locates the values.
 func Differences(pointer string, values []any, found func(pointer string, values []any)) {
 	if !slices.ContainsFunc(values[1:], func(v any) bool { return !reflect.DeepEqual(values[0], v) }) {
 		return
