@@ -28,7 +28,7 @@ func (d *Driver) Analyze(s driver.Subject) driver.Analysis {
 	return a
 }
 
-// plainFiles returns the manifests that a Unit without a renderer copies.
+// plainFiles returns the file patterns that a Unit with plain manifests reads. It needs no other file of its source.
 func plainFiles(spec config.Spec) (usage driver.FileUsage) {
 	patterns := spec.Materialize.Paths
 	if len(patterns) == 0 {

@@ -63,14 +63,20 @@ func (d *Driver) observer(u driver.Unit) (*observer, error) {
 	return o, nil
 }
 
+// sameManifests reports whether a commit of the desired branch has the same manifests for the Unit as the commit being deployed.
 func sameManifests(ctx context.Context, u driver.Unit, revision string) (bool, error) {
-	if revision == "" || revision == u.DesiredRevision || u.SameAt == nil {
-		return revision != "" && revision == u.DesiredRevision, nil
+	switch {
+	case revision == "":
+		return false, nil
+	case revision == u.DesiredRevision:
+		return true, nil
+	case u.SameAt == nil:
+		return false, nil
 	}
 	return u.SameAt(ctx, revision)
 }
 
-// observe waits until the Application has delivered the Unit, and returns the evidence.
+// observe waits until Argo CD has delivered the Unit's manifests, and returns the result for the Receipt.
 func (d *Driver) observe(ctx context.Context, u driver.Unit) (driver.Result, error) {
 	o, err := d.observer(u)
 	if err != nil {
@@ -78,17 +84,18 @@ func (d *Driver) observe(ctx context.Context, u driver.Unit) (driver.Result, err
 	}
 	op := "wait for the Application " + o.namespace + "/" + o.name
 	err = o.until(ctx, u, op, func(a *application) (bool, error) {
-		at, err := a.progress(ctx, u)
-		if failure := at.failure(); failure != "" {
+		progress, err := a.progress(ctx, u)
+		if failure := progress.failure(); failure != "" {
 			return false, &driver.Error{Op: op, Detail: failure + ": " + a.state(u), Fix: "fix the cause; the manifests are published"}
 		}
-		return at == delivered, err
+		return progress == delivered, err
 	})
 	if err != nil {
 		return driver.Result{}, err
 	}
 	observed := &config.Observed{Application: o.name, DesiredRevision: u.DesiredRevision, SyncStatus: "Synced", HealthStatus: "Healthy"}
-	if last := document.As[config.Result](u.Previous).Observed; last != nil { // the same manifests keep the same result
+	// Unchanged manifests keep the revision of the previous result. If the comparison fails, the new revision is correct too.
+	if last := document.As[config.Result](u.Previous).Observed; last != nil {
 		if same, err := sameManifests(ctx, u, last.DesiredRevision); err == nil && same {
 			observed.DesiredRevision = last.DesiredRevision
 		}
@@ -98,25 +105,26 @@ func (d *Driver) observe(ctx context.Context, u driver.Unit) (driver.Result, err
 
 // until polls the Application until done returns true, and logs changes of its state.
 func (o *observer) until(ctx context.Context, u driver.Unit, op string, done func(*application) (bool, error)) error {
-	begun, logged := time.Now(), ""
+	begun := time.Now()
+	logged := ""
 	// A server that has never answered may not exist, so only later failures are retried.
 	outage := retry.Policy{Attempts: 1, Delay: o.every, Notify: func(_ int, err error, _ time.Duration) {
 		_, _ = fmt.Fprintf(u.Log, "retrying: %v\n", err)
 	}}
 	for {
-		var a *application
+		var app *application
 		err := outage.Do(ctx, func() (err error) {
-			a, err = o.read(ctx)
+			app, err = o.read(ctx)
 			return retry.Transient(err)
 		})
 		if err != nil {
 			return err
 		}
 		outage.Attempts = int(time.Minute / observeEvery)
-		if ended, err := done(a); ended || err != nil {
+		if ended, err := done(app); ended || err != nil {
 			return err
 		}
-		state := a.state(u)
+		state := app.state(u)
 		if state != logged {
 			_, _ = fmt.Fprintf(u.Log, "waiting for the Application %s: %s\n", o.name, state)
 			logged = state
@@ -140,14 +148,14 @@ func (d *Driver) verifyApplication(ctx context.Context, u driver.Unit) (driver.D
 	if err != nil {
 		return driver.Drift{}, err
 	}
-	a, err := o.read(ctx)
+	app, err := o.read(ctx)
 	if err != nil {
 		return driver.Drift{}, err
 	}
-	if at, err := a.progress(ctx, u); at == delivered || err != nil {
+	if progress, err := app.progress(ctx, u); progress == delivered || err != nil {
 		return driver.Drift{}, err
 	}
-	text := "The Application " + o.name + " has not delivered the manifests: " + a.state(u) + "\n"
+	text := "The Application " + o.name + " has not delivered the manifests: " + app.state(u) + "\n"
 	_, _ = fmt.Fprint(u.Log, text)
 	return driver.Drift{Drifted: true, Text: text,
 		Changes: driver.Changes{Update: 1, Resources: []driver.ResourceChange{{Address: "Application " + o.namespace + "/" + o.name, Action: "update"}}}}, nil

@@ -17,7 +17,7 @@ import (
 // An application holds the relevant fields of an Argo CD Application.
 type application struct {
 	Spec *argoSources `json:"spec"`
-	// Operation is set from the request of a sync until its end.
+	// Operation is set while a sync is requested or running.
 	Operation *struct{} `json:"operation"`
 	Status    struct {
 		// Sync is the result of the last comparison, which precedes the sync.
@@ -79,6 +79,7 @@ type argoRevisions struct {
 
 func (r argoRevisions) all() []string { return oneOrMany(r.Revision, r.Revisions) }
 
+// oneOrMany merges the two forms of an Application's field: a list for several sources, or else the single value.
 func oneOrMany[T comparable](one T, many []T) []T {
 	if len(many) > 0 {
 		return many
@@ -86,7 +87,7 @@ func oneOrMany[T comparable](one T, many []T) []T {
 	return []T{one}
 }
 
-// ofSource returns the entry for a source, or "" if Argo CD has not reported it yet.
+// ofSource returns the entry at the index of a source, or "" if Argo CD has not reported it yet.
 func ofSource(entries []string, source int) string {
 	if source < len(entries) {
 		return entries[source]
@@ -131,7 +132,8 @@ func (p progress) failure() string {
 	return map[progress]string{syncFailed: "its sync has failed", degraded: "it is degraded"}[p]
 }
 
-// progress judges the Application. Any commit of the desired branch with the Unit's manifests counts as its revision.
+// progress returns how far Argo CD has got with the Unit's manifests. Argo CD may be at any commit of the desired branch that has
+// the same manifests. a is nil if the Application does not exist.
 func (a *application) progress(ctx context.Context, u driver.Unit) (progress, error) {
 	if a == nil || a.syncing() || !a.comparedToSpec() {
 		return pending, nil
@@ -144,8 +146,10 @@ func (a *application) progress(ctx context.Context, u driver.Unit) (progress, er
 	return pending, nil
 }
 
+// progressOf returns the progress of the source with the given index.
 func (a *application) progressOf(ctx context.Context, u driver.Unit, source int) (progress, error) {
-	status, last := a.Status, a.Status.OperationState
+	status := a.Status
+	last := a.Status.OperationState
 	compared := ofSource(status.Sync.all(), source)
 	if ours, err := sameManifests(ctx, u, compared); err != nil || !ours {
 		return pending, err
@@ -160,14 +164,17 @@ func (a *application) progressOf(ctx context.Context, u driver.Unit, source int)
 		return pending, nil
 	}
 	if last.Phase == "Failed" || last.Phase == "Error" {
-		if ours, err := sameManifests(ctx, u, attempted); err != nil {
+		ours, err := sameManifests(ctx, u, attempted)
+		if err != nil {
 			return pending, err
-		} else if ours {
+		}
+		if ours {
 			return syncFailed, nil
 		}
 	}
+	healthIsCurrent := !status.ReconciledAt.Before(last.FinishedAt) // otherwise it dates from before the sync
 	switch {
-	case status.Health.Status == "Degraded" && !status.ReconciledAt.Before(last.FinishedAt): // else it is the health before the sync
+	case status.Health.Status == "Degraded" && healthIsCurrent:
 		return degraded, nil
 	case status.Health.Status == "Healthy" && synced:
 		return delivered, nil
@@ -180,7 +187,8 @@ func (a *application) syncing() bool {
 	return a.Operation != nil || !slices.Contains([]string{"", "Succeeded", "Failed", "Error"}, a.Status.OperationState.Phase)
 }
 
-// comparedToSpec is false while the status describes sources that the Application had before an edit.
+// comparedToSpec reports whether the status describes the Application's present sources. After an edit, it describes the old ones
+// for a while.
 func (a *application) comparedToSpec() bool {
 	compared := a.Status.Sync.ComparedTo.all()
 	return slices.Equal(compared, []argoSource{{}}) || slices.Equal(compared, a.Spec.all())
@@ -196,7 +204,8 @@ func (a *application) sourcesOf(u driver.Unit) (indexes []int) {
 		// A kustomization or plugin elsewhere on the branch can refer to any directory.
 		tool := ofSource(oneOrMany(a.Status.SourceType, a.Status.SourceTypes), i)
 		builds := (tool == "Kustomize" || tool == "Plugin") && !strings.HasPrefix(dir, resource.MaterializedPath+"/")
-		if builds || within(dir, payloadPath(u)) || source.Directory.Recurse && within(payloadPath(u), dir) {
+		recursesIntoPayload := source.Directory.Recurse && within(payloadPath(u), dir)
+		if builds || within(dir, payloadPath(u)) || recursesIntoPayload {
 			indexes = append(indexes, i)
 		}
 	}
@@ -216,9 +225,9 @@ func (a *application) state(u driver.Unit) string {
 		}
 		return fmt.Sprintf("it deploys the paths %q, not %s", paths, payloadPath(u))
 	}
-	or := func(text string) string { return cmp.Or(text, "not known yet") }
-	text := fmt.Sprintf("sync %s, health %s, at revision %s", or(a.Status.Sync.Status), or(a.Status.Health.Status),
-		or(ofSource(a.Status.Sync.all(), sources[0])))
+	orUnknown := func(text string) string { return cmp.Or(text, "not known yet") }
+	text := fmt.Sprintf("sync %s, health %s, at revision %s", orUnknown(a.Status.Sync.Status), orUnknown(a.Status.Health.Status),
+		orUnknown(ofSource(a.Status.Sync.all(), sources[0])))
 	if last := a.Status.OperationState; last.Phase != "" && last.Phase != "Succeeded" {
 		text += strings.TrimSuffix("; sync operation "+last.Phase+": "+last.Message, ": ")
 	} else if a.syncing() {

@@ -46,7 +46,8 @@ type argocdServer struct {
 	ClientKey         []byte `json:"client-certificate-key-data"`
 }
 
-// overAPI reads an Application from the Argo CD server that a context of the argocd command names.
+// overAPI returns a function that reads an Application through Argo CD's API, and returns nil if there is none. name is the
+// context in the argocd command's configuration that gives the server and the token.
 func (d *Driver) overAPI(name, app, namespace string) (func(context.Context) (*application, error), error) {
 	server, token, err := d.argocdLogin(name)
 	if err != nil {
@@ -101,8 +102,8 @@ func contextError(detail, fix string) error {
 	return &driver.Error{Op: "connect to Argo CD", Pointer: "/delivery/observer/argocdContext", Detail: detail, Fix: fix}
 }
 
-// argocdLogin finds a server and a token for it as the argocd command does: those of the context, unless ARGOCD_SERVER and
-// ARGOCD_AUTH_TOKEN override them. If both are set, no file is needed.
+// argocdLogin returns the server and the token of the named context, as the argocd command finds them. ARGOCD_SERVER and
+// ARGOCD_AUTH_TOKEN override the configuration file, which is not needed if both are set.
 func (d *Driver) argocdLogin(name string) (server argocdServer, token string, err error) {
 	token, _ = driver.Lookup(d.options.Env, "ARGOCD_AUTH_TOKEN")
 	given, _ := driver.Lookup(d.options.Env, "ARGOCD_SERVER")
@@ -114,7 +115,8 @@ func (d *Driver) argocdLogin(name string) (server argocdServer, token string, er
 		}
 		return server, "", contextError(file+" does not exist",
 			"log in with argocd login in an earlier step, or set ARGOCD_SERVER and ARGOCD_AUTH_TOKEN")
-	} else if err != nil {
+	}
+	if err != nil {
 		return server, "", contextError(err.Error(), "")
 	}
 	var config argocdConfig
@@ -149,14 +151,14 @@ func (d *Driver) argocdLogin(name string) (server argocdServer, token string, er
 	return server, token, nil
 }
 
-// argocdFile is where the argocd command keeps its configuration.
+// argocdFile returns the path of the argocd command's configuration file.
 func (d *Driver) argocdFile() string {
 	look := func(name string) string { value, _ := driver.Lookup(d.options.Env, name); return value }
 	if dir := look("ARGOCD_CONFIG_DIR"); dir != "" {
 		return filepath.Join(dir, "config")
 	}
 	old := filepath.Join(look("HOME"), ".argocd")
-	if _, err := os.Stat(old); err == nil {
+	if _, err := os.Stat(old); err == nil { // older versions of the command used this directory
 		return filepath.Join(old, "config")
 	}
 	if dir := look("XDG_CONFIG_HOME"); dir != "" {

@@ -15,16 +15,18 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/generated"
 )
 
-// A chartRendering is the payload of a chart, and the ways in which it differs from a release by Helm.
+// A chartRendering is a rendered chart, with warnings about where it differs from a release that Helm would install.
 type chartRendering struct {
 	Manifest []byte
-	// Unstable is set if another rendering can give other bytes. Generated lists the fields.
+	// Unstable is set if the chart uses random or time functions, so that another rendering can differ. Generated lists the fields
+	// that differ.
 	Unstable  bool
 	Generated []generated.Field
 	Warnings  []string
 }
 
-// examineChart renders a chart, and renders it again under other conditions to observe what depends on them.
+// examineChart renders a chart. It also renders it with stand-ins for the random and time functions, and as an upgrade, to find
+// the generated fields and the differences from a Helm release.
 func examineChart(ctx context.Context, request chart.Request) (out chartRendering, err error) {
 	var lookups []string
 	render := func(upgrade bool, standIns template.FuncMap) ([]byte, error) {
@@ -38,8 +40,9 @@ func examineChart(ctx context.Context, request chart.Request) (out chartRenderin
 	}
 	standIns := generated.First()
 	first, firstErr := render(false, standIns.Funcs())
-	out.Manifest, out.Unstable, err = first, standIns.Used, firstErr
-	if out.Unstable {
+	out.Manifest, err = first, firstErr
+	out.Unstable = standIns.Used
+	if out.Unstable { // the payload must have real values, not stand-ins
 		lookups = nil
 		out.Manifest, err = render(false, nil)
 	}
@@ -66,6 +69,8 @@ func examineChart(ctx context.Context, request chart.Request) (out chartRenderin
 	return out, nil
 }
 
+// findGenerated compares the manifest with two other renderings. It lists the fields that differ in the manifest's header, and
+// warns about them.
 func (r *chartRendering) findGenerated(first, second []byte) {
 	actual := parse(r.Manifest)
 	fields, matched := generated.Find(actual, parse(first), parse(second))
@@ -78,21 +83,26 @@ func (r *chartRendering) findGenerated(first, second []byte) {
 			names = append(names, strings.ReplaceAll(f.Pointer, "/", ".")+" of "+o.String())
 		}
 	}
-	r.Manifest, r.Generated = append(generated.Header(fields), r.Manifest...), fields
+	r.Manifest = append(generated.Header(fields), r.Manifest...)
+	r.Generated = fields
 	if len(names) > 0 {
 		r.warn("the chart renders differently each time: %s; any change to the Unit or its source replaces the live value; "+
 			"set the value in the chart's values, refer to an existing Secret", names)
 	}
 }
 
+// compareWithUpgrade warns if the chart renders differently as an upgrade, because the payload is always rendered as an
+// installation. render returns the rendering as an upgrade.
 func (r *chartRendering) compareWithUpgrade(install []byte, render func() ([]byte, error)) {
 	var names []string
 	upgrade, err := render()
 	switch {
-	case err != nil && r.Unstable, err == nil && bytes.Equal(install, upgrade):
+	case err != nil && r.Unstable:
 		return // such charts refuse an upgrade that would generate a password again, which has its own warning
 	case err != nil:
 		names = []string{"it fails as an upgrade"}
+	case bytes.Equal(install, upgrade):
+		return
 	default:
 		for _, change := range diff.Manifests(deployed(parse(install)), deployed(parse(upgrade))) {
 			names = append(names, change.String())
@@ -104,7 +114,7 @@ func (r *chartRendering) compareWithUpgrade(install []byte, render func() ([]byt
 	}
 }
 
-// warn adds a warning about the first few of some names.
+// warn adds a warning. The one verb in format receives the first ten names and the number of the others.
 func (r *chartRendering) warn(format string, names []string) {
 	const shown = 10
 	if len(names) > shown {
@@ -118,7 +128,7 @@ func parse(text []byte) manifest.Objects {
 	return all
 }
 
-// deployed leaves out test hooks.
+// deployed returns the objects and hooks that a release deploys, which are all but the test hooks.
 func deployed(all manifest.Objects) manifest.Objects {
 	regular, hooks, _ := all.SplitHooks()
 	return append(regular, hooks...)

@@ -34,7 +34,7 @@ type renderRequest struct {
 }
 
 type renderResponse struct {
-	// Rendering has only a Manifest for a kustomization.
+	// Rendering is the result. For a kustomization, only its Manifest is set.
 	Rendering chartRendering
 	Err       string
 	// Missing are chart dependencies that a further request must supply.
@@ -101,17 +101,20 @@ func RenderChild(stdin io.Reader, stdout, stderr io.Writer) int {
 	return 0
 }
 
-// offline refuses all requests. kustomize accepts a URL wherever it accepts a file name.
+// offline is an HTTP transport that refuses all requests. It is needed because kustomize accepts a URL wherever it accepts a file
+// name.
 type offline struct{}
 
 func (offline) RoundTrip(*http.Request) (*http.Response, error) {
 	return nil, errors.New("remote files are not supported; commit the file to the repository")
 }
 
+// boundMemory ends the process as soon as its heap exceeds maxMemory. It never returns.
 func boundMemory(stderr io.Writer) {
 	sample := []metrics.Sample{{Name: "/memory/classes/heap/objects:bytes"}}
 	for range time.Tick(10 * time.Millisecond) {
-		if metrics.Read(sample); sample[0].Value.Uint64() > maxMemory {
+		metrics.Read(sample)
+		if sample[0].Value.Uint64() > maxMemory {
 			_, _ = fmt.Fprintf(stderr, "its templates use more than %d MiB of memory\n", maxMemory>>20)
 			os.Exit(exitOutOfMemory)
 		}

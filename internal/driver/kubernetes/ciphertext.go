@@ -13,8 +13,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/config"
 )
 
-// Rendered manifests are committed, so this driver never decrypts. It publishes ciphertext only where a program in the cluster can
-// decrypt it, which takes the SOPS metadata.
+// ciphertextRemedy is the remedy for SOPS ciphertext in a payload. This driver never decrypts, because rendered manifests are
+// committed. It publishes ciphertext only together with its SOPS metadata, so that a program in the cluster can decrypt it.
 const ciphertextRemedy = "use a HelmRelease, which decrypts values files for the run only, " +
 	"or encrypt a whole Secret manifest and let Flux or Argo CD decrypt it with delivery.mode: external"
 
@@ -49,12 +49,14 @@ func checkCiphertext(objects manifest.Objects, external bool) (warnings []string
 	return warnings, nil
 }
 
-// checkPublished refuses ciphertext that an earlier release rendered, and that a rollback or a repair would deliver.
+// checkPublished refuses a published payload that has ciphertext as a value. Earlier releases of gitopsctr rendered such payloads,
+// and a rollback or a repair would deliver them.
 func checkPublished(payload map[string][]byte) error {
 	objects, err := manifest.Read(payload)
-	if err == nil {
-		_, err = checkCiphertext(objects, false)
+	if err != nil {
+		return err
 	}
+	_, err = checkCiphertext(objects, false)
 	return err
 }
 

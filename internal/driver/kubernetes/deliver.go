@@ -85,7 +85,7 @@ func (*Driver) SecretNeed(op driver.Operation, u driver.Unit, _ string) driver.S
 	spec := config.Decode(u.Spec)
 	offline := op.TearsDown() && spec.Delivery.DeletionPolicy.Or(true) != resource.DeleteResources
 	if spec.External() {
-		offline = op == driver.OpPlanTeardown || op == driver.OpPlan && u.Published != nil
+		offline = op == driver.OpPlanTeardown || (op == driver.OpPlan && u.Published != nil)
 	}
 	if offline {
 		return driver.SecretUnused

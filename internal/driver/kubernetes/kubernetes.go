@@ -50,13 +50,15 @@ var _ driver.Materializer = (*Driver)(nil)
 
 // New returns the driver.
 func New(o Options) *Driver {
-	o.RenderTimeout, o.ObserveEvery = cmp.Or(o.RenderTimeout, 5*time.Minute), cmp.Or(o.ObserveEvery, observeEvery)
+	o.RenderTimeout = cmp.Or(o.RenderTimeout, 5*time.Minute)
+	o.ObserveEvery = cmp.Or(o.ObserveEvery, observeEvery)
 	quiet()
 	return &Driver{options: o, clusters: &cluster.Connector{Env: o.Env, Mask: o.Mask},
 		charts: chartrepo.New(registry.Options{Env: o.Env, Logins: o.Logins, Mask: o.Mask})}
 }
 
-// withEnv returns the driver for a Unit's own environment variables. It shares no cached credentials with other Units.
+// withEnv returns a driver that uses a Unit's own environment variables. If there are any, it shares no cached credentials with
+// other Units.
 func (d *Driver) withEnv(env driver.Overrides) *Driver {
 	if len(env) == 0 {
 		return d

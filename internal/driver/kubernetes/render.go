@@ -13,7 +13,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/chart"
-	"github.com/gitopsctr/gitopsctr/internal/driver/kube/chartrepo"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/config"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/generated"
@@ -57,11 +56,11 @@ func (d *Driver) Materialize(ctx context.Context, r driver.Rendering) (_ driver.
 	if err := cmp.Or(objects.CheckDuplicates(spec.Helm()), objects.Check(spec.Materialize.AllowSecrets)); err != nil {
 		return driver.Payload{}, err
 	}
-	sealed, err := checkCiphertext(objects, spec.External())
+	ciphertextWarnings, err := checkCiphertext(objects, spec.External())
 	if err != nil {
 		return driver.Payload{}, err
 	}
-	out.warnings = append(out.warnings, sealed...)
+	out.warnings = append(out.warnings, ciphertextWarnings...)
 	metadata := config.Metadata{Renderer: spec.Materialize.Type, Inventory: objects.Inventory()}
 	if out.version != "" {
 		metadata.Version = &out.version
@@ -71,7 +70,7 @@ func (d *Driver) Materialize(ctx context.Context, r driver.Rendering) (_ driver.
 
 // renderChart renders the chart at source.path. The version lists the fetched dependencies with their digests.
 func (d *Driver) renderChart(ctx context.Context, r driver.Rendering, spec config.Spec) (rendered, error) {
-	how := spec.Materialize
+	settings := spec.Materialize
 	root, dir, err := sourceDir(r, spec.Source.Path, "the chart")
 	if err != nil {
 		return rendered{}, err
@@ -79,32 +78,38 @@ func (d *Driver) renderChart(ctx context.Context, r driver.Rendering, spec confi
 	if err := checkValuesFiles(dir, spec); err != nil {
 		return rendered{}, err
 	}
-	request := &chart.Request{Root: root, Dir: dir, Release: how.ReleaseName, Namespace: how.Namespace,
-		ValuesFiles: how.ValuesFiles, KubeVersion: how.KubeVersion, APIVersions: how.APIVersions, Charts: map[chart.Dependency][]byte{}}
-	if how.Values != nil {
-		request.Values = document.CanonicalJSON(how.Values)
+	request := &chart.Request{Root: root, Dir: dir, Release: settings.ReleaseName, Namespace: settings.Namespace,
+		ValuesFiles: settings.ValuesFiles, KubeVersion: settings.KubeVersion, APIVersions: settings.APIVersions, Charts: map[chart.Dependency][]byte{}}
+	if settings.Values != nil {
+		request.Values = document.CanonicalJSON(settings.Values)
 	}
 	op := "render the chart " + spec.Source.Path
 	out := rendered{version: chart.Version + "+sdk"}
 	response, err := d.runChild(ctx, r, op, renderRequest{Chart: request})
-	if err == nil && len(response.Missing) > 0 {
-		var fetched []chartrepo.Archive
-		if fetched, err = d.withEnv(r.Env).fetchCharts(ctx, r, op, response.Missing); err != nil {
+	if err != nil {
+		return rendered{}, err
+	}
+	if len(response.Missing) > 0 {
+		fetched, err := d.withEnv(r.Env).fetchCharts(ctx, r, op, response.Missing)
+		if err != nil {
 			return rendered{}, err
 		}
 		for _, c := range fetched {
 			request.Charts[c.Dependency] = c.Data
 			out.version += " " + c.String()
 		}
-		response, err = d.runChild(ctx, r, op, renderRequest{Chart: request})
-	}
-	if err != nil {
-		return rendered{}, err
+		if response, err = d.runChild(ctx, r, op, renderRequest{Chart: request}); err != nil {
+			return rendered{}, err
+		}
 	}
 	out.warnings = response.Rendering.Warnings
-	if out.files, err = d.payloadFiles(op, response, dir, root); err != nil || !response.Rendering.Unstable || r.Proposed == nil {
+	if out.files, err = d.payloadFiles(op, response, dir, root); err != nil {
 		return out, err
 	}
+	if !response.Rendering.Unstable || r.Proposed == nil {
+		return out, nil
+	}
+	// Reuse a proposed payload that differs only in generated values, so that rendering again gives the same bytes.
 	proposed, err := r.Proposed(ctx)
 	for _, files := range proposed {
 		if len(files) == 1 && generated.Equivalent(response.Rendering.Manifest, response.Rendering.Generated, files[manifestFile]) {
@@ -135,7 +140,8 @@ func (d *Driver) renderKustomization(ctx context.Context, r driver.Rendering, sp
 	return rendered{files: files, version: kustomize.Version + "+sdk"}, err
 }
 
-// payloadFiles checks a response. Paths in its error become relative to the temporary directories.
+// payloadFiles returns the payload in a response, or an error if the rendering failed, is empty or is too large. It removes the
+// temporary directories from the paths in the error.
 func (d *Driver) payloadFiles(op string, response renderResponse, temporary ...string) (map[string][]byte, error) {
 	switch {
 	case response.Err != "":

@@ -64,7 +64,8 @@ func (s Spec) Kubeconfig() string {
 	return ""
 }
 
-// CreatedNamespaces returns the Namespaces of delivery.createNamespace, given the default namespace of the kubeconfig context.
+// CreatedNamespaces returns the Namespaces that delivery.createNamespace creates. contextNamespace is the default namespace of the
+// kubeconfig context.
 func (s Spec) CreatedNamespaces(contextNamespace string) []string {
 	if !s.Delivery.CreateNamespace {
 		return nil
@@ -99,7 +100,7 @@ type Materialize struct {
 // Delivery holds the settings of both delivery modes.
 type Delivery struct {
 	Mode             string                  `json:"mode"`
-	KubeContext      string                  `json:"kubeContext"` // also that of Cluster
+	KubeContext      string                  `json:"kubeContext"` // Decode copies Cluster.KubeContext here
 	Cluster          *cluster.Access         `json:"cluster"`
 	Namespace        string                  `json:"namespace"`
 	Prune            bool                    `json:"prune"`
@@ -121,8 +122,8 @@ func (d Delivery) ClusterName() string {
 	return d.KubeContext
 }
 
-// Timeout bounds each hook, each deletion and the wait for workloads. The default is long because finalizers of load
-// balancers and volumes need minutes.
+// Timeout returns the time limit of each hook, each deletion and the wait for workloads. The default is long because finalizers of
+// load balancers and volumes need minutes.
 func (d Delivery) Timeout() time.Duration {
 	return time.Duration(cmp.Or(d.TimeoutSeconds, 600)) * time.Second
 }

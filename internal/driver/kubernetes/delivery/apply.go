@@ -40,7 +40,7 @@ const (
 	definitions
 	ordinary
 	interceptors // webhooks and API services, whose backends are ordinary objects
-	stages
+	stages       // the number of stages
 )
 
 func stageOf(id manifest.ID) stage {
@@ -55,24 +55,25 @@ func stageOf(id manifest.ID) stage {
 	return ordinary
 }
 
-func (a *applier) applyAll(ctx context.Context, writes []*write, v *previewer) error {
-	for s := range stages {
-		if s == ordinary {
+// applyAll executes writes stage by stage. The writes of one stage run concurrently.
+func (a *applier) applyAll(ctx context.Context, writes []*write, previewer *previewer) error {
+	for current := range stages {
+		if current == ordinary {
 			if err := cluster.Each(ctx, writes, func(w *write) error { return a.checkLate(ctx, w) }); err != nil {
 				return err
 			}
 		}
-		batch := slices.DeleteFunc(slices.Clone(writes), func(w *write) bool { return stageOf(w.ID) != s })
+		batch := slices.DeleteFunc(slices.Clone(writes), func(w *write) bool { return stageOf(w.ID) != current })
 		err := cluster.Each(ctx, batch, func(w *write) error {
-			if s == definitions && a.spec.Helm() {
-				return a.writeDefinition(ctx, w, v)
+			if current == definitions && a.spec.Helm() {
+				return a.writeDefinition(ctx, w, previewer)
 			}
 			return a.write(ctx, w)
 		})
 		if err != nil {
 			return err
 		}
-		if s != definitions {
+		if current != definitions {
 			continue
 		}
 		for _, w := range batch {
@@ -84,7 +85,8 @@ func (a *applier) applyAll(ctx context.Context, writes []*write, v *previewer) e
 	return nil
 }
 
-// checkLate repeats the dry run of a new object now that its Namespace and CRD exist and the pre hooks have run.
+// checkLate repeats the failed dry run of a new object, now that its Namespace and CRD exist and the pre hooks have run. An
+// invalid object then stops the release before any ordinary object is changed.
 func (a *applier) checkLate(ctx context.Context, w *write) error {
 	if w.dryRunErr == nil || w.live != nil || stageOf(w.ID) < ordinary {
 		return nil
@@ -106,40 +108,52 @@ func (a *applier) checkLate(ctx context.Context, w *write) error {
 // terminationGrace is how long a release waits for a declared object that something else is deleting.
 const terminationGrace = 30 * time.Second
 
-// schemaReload covers the moment in which the server still validates against the previous version of a CRD.
+// schemaReload retries a request while the server still validates against the previous version of a CRD.
 var schemaReload = retry.Policy{Attempts: 7, Delay: 100 * time.Millisecond, MaxDelay: 2 * time.Second}
 
-func (a *applier) write(ctx context.Context, w *write) (err error) {
-	switch {
-	case w.Action == diff.Replace:
-		if err = a.cluster.Delete(ctx, w.live, replacePropagation(w)); err == nil {
-			err = a.waiter.awaitGone(ctx, w.live, a.waiter.timeout)
-		}
-	case w.live != nil && terminating(w.live):
-		err = a.waiter.awaitGone(ctx, w.live, min(a.waiter.timeout, terminationGrace))
-	case w.takeover.Needed():
-		if err = w.takeover.Execute(ctx, a.cluster, w.ID); err != nil {
-			err = cluster.Error("take over the fields of "+w.String(), err)
-		}
-	}
-	if err != nil {
+// write executes one planned write, and logs it if it changes the object.
+func (a *applier) write(ctx context.Context, w *write) error {
+	if err := a.prepareLive(ctx, w); err != nil {
 		return err
 	}
-	err = schemaReload.Do(ctx, func() error {
+	err := schemaReload.Do(ctx, func() error {
 		_, err := a.apply(ctx, w.object, w.force)
 		if w.redefined && (cluster.IsInvalid(err) || apierrors.IsNotFound(err)) {
 			return retry.Transient(err)
 		}
 		return err
 	})
-	if err == nil && w.Action != diff.None {
+	if err != nil {
+		return err
+	}
+	if w.Action != diff.None {
 		a.out.log("applied %s", w.ID)
 		a.out.changed(w.Resource())
 	}
-	return err
+	return nil
 }
 
-// replacePropagation keeps the dependents of a StatefulSet, which can include volume claims. The new one adopts them.
+// prepareLive gets the live object ready for the apply. It deletes an object that is to be replaced, waits for a terminating one
+// to disappear, or takes over fields.
+func (a *applier) prepareLive(ctx context.Context, w *write) error {
+	switch {
+	case w.Action == diff.Replace:
+		if err := a.cluster.Delete(ctx, w.live, replacePropagation(w)); err != nil {
+			return err
+		}
+		return a.waiter.awaitGone(ctx, w.live, a.waiter.timeout)
+	case w.live != nil && terminating(w.live):
+		return a.waiter.awaitGone(ctx, w.live, min(a.waiter.timeout, terminationGrace))
+	case w.takeover.Needed():
+		if err := w.takeover.Execute(ctx, a.cluster, w.ID); err != nil {
+			return cluster.Error("take over the fields of "+w.String(), err)
+		}
+	}
+	return nil
+}
+
+// replacePropagation returns the propagation policy for deleting an object that is replaced. The dependents of a StatefulSet can
+// include volume claims, so they are orphaned and the new StatefulSet adopts them.
 func replacePropagation(w *write) metav1.DeletionPropagation {
 	if w.Is("apps", "StatefulSet") {
 		return metav1.DeletePropagationOrphan

@@ -41,8 +41,8 @@ func (s *changeSet) changes() []diff.Change {
 	return slices.DeleteFunc(all, func(c diff.Change) bool { return c.Action == diff.None })
 }
 
-// begin is the only gate between planning and the first write. It records the objects that may be created, so that a later
-// run can prune them even if this one is killed.
+// begin must be called before the first write. It passes the changes to the reviewer and records the attempt. The record lists the
+// objects that may be created, so that a later run can prune them even if this one is killed.
 func (d *Delivery) begin(ctx context.Context, step string, set *changeSet) error {
 	changes := set.changes()
 	if err := d.review(ctx, changes); err != nil {
@@ -73,7 +73,7 @@ const (
 )
 
 // planRelease computes the changeSet of a Reconcile.
-func (d *Delivery) planRelease(ctx context.Context, p purpose) (*changeSet, error) {
+func (d *Delivery) planRelease(ctx context.Context, mode purpose) (*changeSet, error) {
 	if err := d.connect(ctx); err != nil {
 		return nil, err
 	}
@@ -96,16 +96,16 @@ func (d *Delivery) planRelease(ctx context.Context, p purpose) (*changeSet, erro
 	for _, o := range d.payload.objects {
 		set.writes = append(set.writes, &write{object: o, live: live[o.Key()]})
 	}
-	if err := cluster.Each(ctx, set.writes, func(w *write) error { return d.previewer.preview(ctx, w, p) }); err != nil {
+	if err := cluster.Each(ctx, set.writes, func(w *write) error { return d.previewer.preview(ctx, w, mode) }); err != nil {
 		return nil, err
 	}
-	if p != forVerify {
+	if mode != forVerify {
 		d.planReleaseHooks(set)
 	}
-	if err := d.previewer.judgeDryRuns(ctx, set, p); err != nil || p == forVerify {
+	if err := d.previewer.judgeDryRuns(ctx, set, mode); err != nil || mode == forVerify {
 		return set, err
 	}
-	set.removals, err = d.pruner.planRemovals(ctx, d.history.owned, p == forApply)
+	set.removals, err = d.pruner.planRemovals(ctx, d.history.owned, mode == forApply)
 	return set, err
 }
 
@@ -124,7 +124,7 @@ func (d *Delivery) release(ctx context.Context, set *changeSet) error {
 			if err := d.applier.markSuperseded(ctx, w); err != nil {
 				return err
 			}
-		case !w.needed && (!stale || w.Before == nil):
+		case !w.needed && (!stale || w.Before == nil): // nothing to write
 		case w.IsNamespace() || w.object.FromCRDDirectory():
 			beforeHooks = append(beforeHooks, w)
 		default:
@@ -155,31 +155,34 @@ func (d *Delivery) release(ctx context.Context, set *changeSet) error {
 	return d.awaitConditions(ctx, set, true)
 }
 
-// awaitConditions handles the entries of delivery.wait that name post hooks, or all others.
+// awaitConditions waits for entries of delivery.wait. If postHooks is set, it waits for those that name a post hook, and otherwise
+// for all the others.
 func (d *Delivery) awaitConditions(ctx context.Context, set *changeSet, postHooks bool) error {
-	for i, w := range d.spec.Delivery.Wait {
-		c, pointer := condition(w), fmt.Sprintf("/delivery/wait/%d", i)
-		id, err := c.lookup(d.cluster, pointer)
+	for i, entry := range d.spec.Delivery.Wait {
+		wanted := condition(entry)
+		pointer := fmt.Sprintf("/delivery/wait/%d", i)
+		id, err := wanted.lookup(d.cluster, pointer)
 		if err != nil {
 			return err
 		}
 		known := d.applier.applied[id.Key()]
 		_, declared := d.payload.declared[id.Key()]
 		finished := declared && known == nil && id.IsJob() // it ran in an earlier release and was deleted, or is a hook of another phase
-		if finished || postHooks != slices.ContainsFunc(set.postHooks, func(h hookRun) bool { return h.Key() == id.Key() }) {
+		isPostHook := slices.ContainsFunc(set.postHooks, func(h hookRun) bool { return h.Key() == id.Key() })
+		if finished || isPostHook != postHooks {
 			continue
 		}
-		err = d.waiter.await(ctx, goal{id: id, name: c.String(), known: known, reached: c.met, failed: failed, pointer: pointer,
-			timeout: time.Duration(c.TimeoutSeconds) * time.Second, fix: "fix the cause or raise timeoutSeconds; the manifests are applied"})
+		err = d.waiter.await(ctx, goal{id: id, name: wanted.String(), known: known, reached: wanted.met, failed: failed, pointer: pointer,
+			timeout: time.Duration(wanted.TimeoutSeconds) * time.Second, fix: "fix the cause or raise timeoutSeconds; the manifests are applied"})
 		if err != nil {
 			return err
 		}
-		d.out.log("%s is %s", c.Resource, c.Condition)
+		d.out.log("%s is %s", wanted.Resource, wanted.Condition)
 	}
 	return nil
 }
 
-// inventory returns the record of a successful release.
+// inventory returns the objects that the Unit owns after a successful release, including those whose deletion is deferred.
 func (d *Delivery) inventory(set *changeSet) *driver.Inventory {
 	inventory := &driver.Inventory{Location: string(d.history.identity), Digest: d.spec.Materialization.Digest}
 	for _, o := range d.payload.tracked() {

@@ -22,8 +22,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
-// A CustomResourceDefinition describes objects of the whole cluster, and they lose the fields that it drops. Definitions have no
-// version number, so a downgrade is recognized by content, by field ownership and by the record that a rollback leaves.
+// This file protects CustomResourceDefinitions from downgrades. A CRD governs objects in the whole cluster, and they lose the
+// fields that it drops. CRDs have no version number, so a downgrade is recognized from the schema, from field ownership and from
+// an annotation that a rollback leaves.
 
 // supersededAnnotation lists the digests of the definitions that rollbacks did not restore. It protects the live definition
 // after the rollback's hold is lifted.
@@ -31,23 +32,25 @@ const supersededAnnotation = "gitopsctr.io/superseded-definitions"
 
 var versionsPath = fieldpath.MakePathOrDie("spec", "versions")
 
-// leaveDefinition cancels the write of a CustomResourceDefinition that may downgrade the live one, and reports whether it did.
-// result is that of the forced dry run; its object is nil if the server refused it.
-func (v *previewer) leaveDefinition(w *write, result managed.Outcome, p purpose) bool {
-	chart := v.spec.Helm()
+// leaveDefinition cancels the write of a CustomResourceDefinition if it may downgrade the live one, and reports whether it did so.
+// If it lets a chart's CRD through as an upgrade, it sets w.force. result comes from the forced dry run; its Object is nil if the
+// server refused that.
+func (v *previewer) leaveDefinition(w *write, result managed.Outcome, mode purpose) bool {
+	fromChart := v.spec.Helm()
 	added, lost := diff.DefinedFields(w.live, w.object.Content)
 	var reason string
 	switch {
 	case sameDefinition(w, result):
 		return false
 	case len(added) > 0 && len(lost) == 0:
-		w.force = chart
+		w.force = fromChart
 		return false
 	case slices.Contains(supersededDefinitions(w.live), definitionDigest(w.object)):
 		reason = "a rollback has recorded this definition as an older one"
-	case v.rolledBack && (chart || len(lost) > 0):
-		reason, w.superseded = "a rollback never downgrades a definition", true
-	case !chart:
+	case v.rolledBack && (fromChart || len(lost) > 0):
+		reason = "a rollback never downgrades a definition"
+		w.superseded = true
+	case !fromChart:
 		return false
 	case len(lost) > 0 && len(added) == 0:
 		reason = "the chart's definition lacks " + abridge(lost)
@@ -57,19 +60,23 @@ func (v *previewer) leaveDefinition(w *write, result managed.Outcome, p purpose)
 		w.force = true
 		return false
 	}
-	if p != forVerify {
+	if mode != forVerify {
 		v.out.warn("%s stays as it is, since %s; to replace it, use kubectl apply --server-side --force-conflicts", w.ID, reason)
 	}
-	w.Change, w.needed, w.takeover, w.left = diff.Change{ID: w.ID}, false, managed.Takeover{}, true
+	w.Change = diff.Change{ID: w.ID}
+	w.needed = false
+	w.takeover = managed.Takeover{}
+	w.left = true
 	return true
 }
 
+// sameDefinition reports whether the dry run left the spec of the live CRD unchanged.
 func sameDefinition(w *write, result managed.Outcome) bool {
 	return result.Object != nil && reflect.DeepEqual(result.Object.Object["spec"], w.live.Object["spec"])
 }
 
-// shareDefinition drops the labels and annotations in which two releases of a chart disagree about an equal definition, so that
-// both own it. It reports whether there were any.
+// shareDefinition lets two releases of a chart own the same CRD. If they agree on its spec and conflict only in labels or
+// annotations, it removes those fields from the write's manifest. It reports whether it found such conflicts.
 func (v *previewer) shareDefinition(w *write, result managed.Outcome) bool {
 	if !v.spec.Helm() || len(result.Conflicts) == 0 || !sameDefinition(w, result) {
 		return false
@@ -82,11 +89,12 @@ func (v *previewer) shareDefinition(w *write, result managed.Outcome) bool {
 	return true
 }
 
-// writeDefinition writes a chart's definition, and decides again if another Unit or a hook has changed it since the preview.
-func (a *applier) writeDefinition(ctx context.Context, w *write, v *previewer) error {
+// writeDefinition applies a chart's CRD. If another Unit or a hook has changed the live CRD since the preview, it previews the
+// write again and retries.
+func (a *applier) writeDefinition(ctx context.Context, w *write, previewer *previewer) error {
 	return managed.ConcurrentWrites.Do(ctx, func() error {
 		attempt := *w
-		if w.force { // only over the definition that was judged
+		if w.force { // force the write only over the state that the preview saw
 			attempt.object.Content = w.object.Content.DeepCopy()
 			attempt.object.Content.SetResourceVersion(w.live.GetResourceVersion())
 		}
@@ -99,7 +107,7 @@ func (a *applier) writeDefinition(ctx context.Context, w *write, v *previewer) e
 			return err
 		}
 		*w = write{object: w.object, live: live}
-		if err := v.preview(ctx, w, forApply); err != nil || w.left {
+		if err := previewer.preview(ctx, w, forApply); err != nil || w.left {
 			return err
 		}
 		return retry.Transient(conflict)
@@ -114,10 +122,10 @@ func (a *applier) markSuperseded(ctx context.Context, w *write) error {
 		return err
 	}
 	resource, err := a.cluster.Resource(w.ID)
-	if err == nil {
-		_, err = resource.Patch(ctx, w.Name, types.MergePatchType, patch, metav1.PatchOptions{FieldManager: "gitopsctr"})
-	}
 	if err != nil {
+		return cluster.Error("annotate "+w.String(), err)
+	}
+	if _, err := resource.Patch(ctx, w.Name, types.MergePatchType, patch, metav1.PatchOptions{FieldManager: "gitopsctr"}); err != nil {
 		return cluster.Error("annotate "+w.String(), err)
 	}
 	return nil
@@ -127,7 +135,8 @@ func supersededDefinitions(live *unstructured.Unstructured) []string {
 	return strings.Fields(live.GetAnnotations()[supersededAnnotation])
 }
 
-// definitionDigest leaves out the conversion webhook, whose certificate a chart may generate.
+// definitionDigest returns a short hash of a CRD's spec.versions. It leaves out the rest, because a chart may generate the
+// certificate of the conversion webhook.
 func definitionDigest(crd manifest.Object) string {
 	return document.SHA256Hex(fmt.Append(nil, managed.FieldAt(crd.Content.Object, versionsPath)))[:12] // fmt sorts the keys of maps
 }

@@ -4,7 +4,7 @@
 // each object. Plan and Verify report it; Reconcile and Teardown pass it to begin and then execute it. Execution may do
 // less than the changeSet says, but never deletes an object that it does not list.
 //
-// Which objects a Unit owns comes from Git (history.go), as does what other Units declare (peers.go).
+// Git records which objects the Unit owns (history.go) and which objects other Units declare (peers.go).
 package delivery
 
 import (
@@ -75,10 +75,10 @@ func New(u driver.Unit, o Options) (*Delivery, error) {
 // Reconcile runs the hooks, applies the objects, waits and prunes.
 func (d *Delivery) Reconcile(ctx context.Context) (driver.Result, error) {
 	set, err := d.planRelease(ctx, forApply)
-	if err == nil {
-		err = d.release(ctx, set)
-	}
 	if err != nil {
+		return driver.Result{Warnings: d.out.warnings}, err
+	}
+	if err := d.release(ctx, set); err != nil {
 		return driver.Result{Warnings: d.out.warnings}, err
 	}
 	applied := &config.Applied{ManifestDigest: d.spec.Materialization.Digest, Inventory: d.spec.Materialization.Metadata.Inventory}
@@ -93,17 +93,24 @@ func (d *Delivery) Plan(ctx context.Context) (driver.Plan, error) {
 		d.out.warn("its cluster is known only after an apply; if that is replaced, all objects are created in the new one")
 	}
 	set, err := d.planRelease(ctx, forPlan)
-	switch {
-	case err == nil:
-		d.markGenerated(set)
-		d.markUnknown(set)
-		return d.propose(ctx, set.changes())
-	case d.unit.Published == nil || ctx.Err() != nil || errors.As(err, new(*rejectedError)):
-		return driver.Plan{}, err
-	case d.clusterMayChange() && d.unit.Previous == nil:
+	if err != nil {
+		return d.planWithoutCluster(ctx, err)
+	}
+	d.markGenerated(set)
+	d.markUnknown(set)
+	return d.propose(ctx, set.changes())
+}
+
+// planWithoutCluster is the fallback after planning against the cluster has failed with cause. It returns cause if the server
+// rejected the manifests, or if there is no published payload to compare with.
+func (d *Delivery) planWithoutCluster(ctx context.Context, cause error) (driver.Plan, error) {
+	if d.unit.Published == nil || ctx.Err() != nil || errors.As(cause, new(*rejectedError)) {
+		return driver.Plan{}, cause
+	}
+	if d.clusterMayChange() && d.unit.Previous == nil { // the cluster does not exist yet, so all objects are new
 		return d.compareManifests(ctx, nil, d.unit.Payload)
 	}
-	d.out.warn("the cluster was not asked, so this is the difference between the manifests only: %v", err)
+	d.out.warn("the cluster was not asked, so this is the difference between the manifests only: %v", cause)
 	plan, err := d.PlanOffline(ctx)
 	plan.Inexact = "it was planned without access to the cluster"
 	return plan, err
@@ -124,29 +131,38 @@ func (d *Delivery) connect(ctx context.Context) (err error) {
 	if d.cluster, err = d.open(); err != nil {
 		return err
 	}
+	op := "connect to the cluster " + d.spec.Delivery.ClusterName()
 	identity, err := d.cluster.Identify(ctx)
-	if err == nil {
-		err = d.cluster.Discover()
-	}
 	if err != nil {
-		return cluster.Error("connect to the cluster "+d.spec.Delivery.ClusterName(), err)
+		return cluster.Error(op, err)
+	}
+	if err := d.cluster.Discover(); err != nil {
+		return cluster.Error(op, err)
 	}
 	d.place()
-	c, manager := d.cluster, d.peers.manager
-	d.history = &history{cluster: c, identity: identity, owned: map[manifest.Key]record{}, markers: map[marker]bool{}}
-	d.waiter = &waiter{cluster: c, timeout: d.spec.Delivery.Timeout(), out: d.out}
-	conflicts := managed.NewArbiter(c, d.payload.objects, d.prunes, d.unit.RolledBack)
-	d.previewer = &previewer{cluster: c, spec: d.spec, manager: manager, rolledBack: d.unit.RolledBack, arbiter: conflicts,
-		payload: d.payload, history: d.history, peers: d.peers, out: d.out}
-	d.applier = &applier{cluster: c, spec: d.spec, manager: manager, arbiter: conflicts, waiter: d.waiter, out: d.out,
-		applied: map[manifest.Key]*unstructured.Unstructured{}}
-	d.hookRunner = &hookRunner{cluster: c, applier: d.applier, waiter: d.waiter, peers: d.peers, out: d.out}
-	d.pruner.cluster, d.pruner.waiter = c, d.waiter
-	d.peers.cluster, d.peers.identity = c, identity
+	d.attach(identity)
 	if err := d.peers.load(ctx); err != nil {
 		return err
 	}
 	return d.history.load(ctx, d.unit, d.peers)
+}
+
+// attach creates the parts that need the cluster, and passes the cluster to the existing ones.
+func (d *Delivery) attach(identity cluster.Identity) {
+	c := d.cluster
+	manager := d.peers.manager
+	d.history = &history{cluster: c, identity: identity, owned: map[manifest.Key]record{}, markers: map[marker]bool{}}
+	d.waiter = &waiter{cluster: c, timeout: d.spec.Delivery.Timeout(), out: d.out}
+	arbiter := managed.NewArbiter(c, d.payload.objects, d.prunes, d.unit.RolledBack)
+	d.previewer = &previewer{cluster: c, spec: d.spec, manager: manager, rolledBack: d.unit.RolledBack, arbiter: arbiter,
+		payload: d.payload, history: d.history, peers: d.peers, out: d.out}
+	d.applier = &applier{cluster: c, spec: d.spec, manager: manager, arbiter: arbiter, waiter: d.waiter, out: d.out,
+		applied: map[manifest.Key]*unstructured.Unstructured{}}
+	d.hookRunner = &hookRunner{cluster: c, applier: d.applier, waiter: d.waiter, peers: d.peers, out: d.out}
+	d.pruner.cluster = c
+	d.pruner.waiter = d.waiter
+	d.peers.cluster = c
+	d.peers.identity = identity
 }
 
 // place assigns the default namespace to the objects that need one.
@@ -161,10 +177,11 @@ func (d *Delivery) place() {
 			}
 		}
 	}
-	if s := d.spec; len(defaulted) > 0 && s.Helm() && s.Delivery.Namespace == "" && s.Materialize.Namespace != namespace {
+	renderedForOther := d.spec.Helm() && d.spec.Materialize.Namespace != namespace
+	if len(defaulted) > 0 && renderedForOther && d.spec.Delivery.Namespace == "" {
 		d.out.warn("the chart is rendered for namespace %s, but objects without a namespace go to %s (%s); "+
 			"set delivery.namespace to %[2]s to keep them there, or to %[1]s to create them there instead",
-			s.Materialize.Namespace, namespace, abridge(defaulted))
+			d.spec.Materialize.Namespace, namespace, abridge(defaulted))
 	}
 }
 

@@ -11,7 +11,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/generated"
 )
 
-// generatedFields reads the header of a chart's payload. Other payloads start with the user's own text.
+// generatedFields returns the generated fields that the header of a chart's payload lists, by the Place of their object. Other
+// payloads have no header, and their first lines are the user's own text.
 func generatedFields(spec *config.Spec, files map[string][]byte, all manifest.Objects) map[string][]generated.Field {
 	if !spec.Helm() {
 		return nil
@@ -27,7 +28,8 @@ func generatedFields(spec *config.Spec, files map[string][]byte, all manifest.Ob
 	return byPlace
 }
 
-// rendersAgain reports whether this is the plan of a payload that is not published, so that its deployment may have other values.
+// rendersAgain reports whether this is the plan of a payload that is not published yet. The deployment will then render the chart
+// again, and may generate other values.
 func (d *Delivery) rendersAgain() bool {
 	return d.unit.Published != nil && !maps.EqualFunc(d.unit.Published, d.unit.Payload, bytes.Equal)
 }
@@ -45,15 +47,18 @@ func (d *Delivery) markGenerated(set *changeSet) {
 		if len(pointers) == 0 || w.After == nil {
 			continue
 		}
-		if w.Notes = append(w.Notes, "generated in each rendering: "+abridge(pointers)); w.Action == diff.None {
+		w.Notes = append(w.Notes, "generated in each rendering: "+abridge(pointers))
+		if w.Action == diff.None {
 			w.Action = diff.Update
 		}
 	}
 }
 
-// maskGenerated returns the changes in a form that is equal for all renderings of the same chart and values.
+// maskGenerated returns a copy of the changes with digests in place of the generated values. That form is equal for all renderings
+// of the same chart and values, so a review can compare it.
 func (d *Delivery) maskGenerated(changes []diff.Change) []diff.Change {
-	changes, rendersAgain := slices.Clone(changes), d.rendersAgain()
+	changes = slices.Clone(changes)
+	rendersAgain := d.rendersAgain()
 	for _, o := range d.payload.all() {
 		fields := d.payload.generated[o.Place]
 		for i := range changes {
@@ -65,7 +70,8 @@ func (d *Delivery) maskGenerated(changes []diff.Change) []diff.Change {
 			if rendersAgain {
 				kept = nil
 			}
-			if c.After = generated.Mask(o, fields, kept, c.After); c.Before == nil {
+			c.After = generated.Mask(o, fields, kept, c.After)
+			if c.Before == nil {
 				c.Name = c.After.GetName()
 			}
 		}

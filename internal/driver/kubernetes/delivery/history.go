@@ -17,7 +17,7 @@ type history struct {
 	cluster  *cluster.Cluster
 	identity cluster.Identity
 	owned    map[manifest.Key]record
-	// digest is that of the last payload that was delivered here in full, or "".
+	// digest identifies the last payload that was delivered to this cluster in full. It is "" if there is none.
 	digest string
 	// elsewhere is set if the last delivery went to another cluster.
 	elsewhere bool
@@ -27,12 +27,14 @@ type history struct {
 // A record is an object that the Unit owns or may have created.
 type record struct {
 	id manifest.ID
-	// uid is "" for objects of unsuccessful runs and of releases that stored no inventory file.
+	// uid is "" if the object comes from an unsuccessful run, or from a gitopsctr release that stored no inventory file.
 	uid string
 	// delivered is set if the last successful run declared the object.
 	delivered bool
-	// deferred is set if an earlier run wanted to delete the object; inherited, if that was another Unit's run.
-	deferred, inherited bool
+	// deferred is set if an earlier run wanted to delete the object but had to keep it.
+	deferred bool
+	// inherited is set if that run was another Unit's, which passed the deletion to this one.
+	inherited bool
 }
 
 // A marker records the progress of an attempt for the run that resumes it.
@@ -44,25 +46,25 @@ const (
 	preDeleteDone marker = "pre-delete-done"
 )
 
-// attemptEntry ties an encoded ID or a marker to this cluster.
+// attemptEntry returns the journal entry for an encoded ID or a marker. The entry starts with the cluster's identity.
 func (h *history) attemptEntry(value string) string { return string(h.identity) + " " + value }
 
 // load merges the last successful run, the attempts since then and the deletions that other Units deferred.
-func (h *history) load(ctx context.Context, u driver.Unit, ps *peers) error {
-	if err := h.loadLastDelivery(ctx, u, ps); err != nil {
+func (h *history) load(ctx context.Context, u driver.Unit, others *peers) error {
+	if err := h.loadLastDelivery(ctx, u, others); err != nil {
 		return err
 	}
 	attempted, err := u.AttemptedInventory(ctx)
 	for _, entry := range attempted {
 		switch location, value, _ := strings.Cut(entry, " "); {
-		case !h.identity.Same(cluster.Identity(location)):
-		case !strings.Contains(value, "|"):
+		case !h.identity.Same(cluster.Identity(location)): // an attempt in another cluster
+		case !strings.Contains(value, "|"): // only encoded IDs have this separator
 			h.markers[marker(value)] = true
 		default:
 			err = cmp.Or(err, h.rememberStored(value, record{}))
 		}
 	}
-	for _, inventory := range ps.ownership.Inherited {
+	for _, inventory := range others.ownership.Inherited {
 		for _, entry := range inventory.Entries {
 			if h.identity.Same(cluster.Identity(inventory.Location)) {
 				err = cmp.Or(err, h.rememberStored(entry.ID, record{uid: entry.UID, deferred: true, inherited: true}))
@@ -72,15 +74,18 @@ func (h *history) load(ctx context.Context, u driver.Unit, ps *peers) error {
 	return err
 }
 
-func (h *history) loadLastDelivery(ctx context.Context, u driver.Unit, ps *peers) (err error) {
-	receipt, inventory := document.As[config.Result](u.Previous).Applied, ps.ownership.Inventory
+// loadLastDelivery records the objects of the last successful run, unless that run went to another cluster.
+func (h *history) loadLastDelivery(ctx context.Context, u driver.Unit, others *peers) (err error) {
+	receipt := document.As[config.Result](u.Previous).Applied
+	inventory := others.ownership.Inventory
 	if receipt == nil {
 		return nil
 	}
 	if inventory == nil || inventory.Digest != receipt.ManifestDigest { // an older release wrote the Receipt
-		return h.loadReceipt(ctx, receipt, previousDelivery(ctx, u), ps)
+		return h.loadReceipt(ctx, receipt, previousDelivery(ctx, u), others)
 	}
-	if h.elsewhere = !h.identity.Same(cluster.Identity(inventory.Location)); h.elsewhere {
+	h.elsewhere = !h.identity.Same(cluster.Identity(inventory.Location))
+	if h.elsewhere {
 		return nil
 	}
 	h.digest = receipt.ManifestDigest
@@ -90,10 +95,12 @@ func (h *history) loadLastDelivery(ctx context.Context, u driver.Unit, ps *peers
 	return err
 }
 
-// loadReceipt uses the inventory of a Receipt, which names neither the cluster nor the default namespace.
-func (h *history) loadReceipt(ctx context.Context, receipt *config.Applied, previous config.Delivery, ps *peers) error {
-	at := ps.locateContext(ctx, cmp.Or(previous.KubeContext, ps.spec.Delivery.KubeContext))
-	if h.elsewhere = !at.here || at.namespace == ""; h.elsewhere {
+// loadReceipt records the objects that a Receipt lists. The Receipt names neither the cluster nor the default namespace, so both
+// are derived from the previous delivery settings.
+func (h *history) loadReceipt(ctx context.Context, receipt *config.Applied, previous config.Delivery, others *peers) error {
+	at := others.locateContext(ctx, cmp.Or(previous.KubeContext, others.spec.Delivery.KubeContext))
+	h.elsewhere = !at.here || at.namespace == ""
+	if h.elsewhere {
 		return nil
 	}
 	h.digest = receipt.ManifestDigest
@@ -112,11 +119,15 @@ func previousDelivery(ctx context.Context, u driver.Unit) config.Delivery {
 	return config.Decode(u.PreviousSpec(ctx)).Delivery
 }
 
-func (h *history) rememberStored(encodedID string, r record) (err error) {
-	if r.id, err = manifest.DecodeID(encodedID); err == nil {
-		h.remember(r)
+// rememberStored is remember for a record whose ID is still encoded.
+func (h *history) rememberStored(encodedID string, r record) error {
+	id, err := manifest.DecodeID(encodedID)
+	if err != nil {
+		return err
 	}
-	return err
+	r.id = id
+	h.remember(r)
+	return nil
 }
 
 // remember adds a record. An earlier record of the same object wins, but gains a missing UID.

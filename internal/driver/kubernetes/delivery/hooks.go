@@ -25,8 +25,11 @@ type hookRun struct {
 
 // planReleaseHooks adds the install, upgrade or rollback hooks, unless this payload is already completely deployed.
 func (d *Delivery) planReleaseHooks(set *changeSet) {
+	if len(d.payload.hooks) == 0 {
+		return
+	}
 	samePayload := d.history.digest == d.spec.Materialization.Digest && len(d.unit.Unknown) == 0
-	if len(d.payload.hooks) == 0 || samePayload && !d.history.markers[hooksStarted] && len(set.changes()) == 0 {
+	if samePayload && !d.history.markers[hooksStarted] && len(set.changes()) == 0 {
 		return
 	}
 	pre, post := manifest.PreInstall, manifest.PostInstall
@@ -47,9 +50,12 @@ func (d *Delivery) continuesRelease(w *write) bool {
 	if w.live == nil || w.Cascades() || manifest.Protection(w.live) != "" { // these survive an uninstallation
 		return false
 	}
-	return w.live.GetAnnotations()["meta.helm.sh/release-name"] == d.spec.Materialize.ReleaseName ||
-		slices.ContainsFunc(w.takeover.From, d.peers.retired) ||
-		!d.history.markers[hooksStarted] && slices.Contains(managed.Appliers(w.live), d.peers.manager)
+	installedByHelm := w.live.GetAnnotations()["meta.helm.sh/release-name"] == d.spec.Materialize.ReleaseName
+	if installedByHelm || slices.ContainsFunc(w.takeover.From, d.peers.retired) {
+		return true
+	}
+	// After an interrupted installation, the Unit's own objects do not show that the release was installed.
+	return !d.history.markers[hooksStarted] && slices.Contains(managed.Appliers(w.live), d.peers.manager)
 }
 
 func (d *Delivery) planHooks(phase manifest.Phase) []hookRun {
@@ -103,6 +109,7 @@ func (r *hookRunner) runHooks(ctx context.Context, hooks []hookRun) (err error) 
 	return nil
 }
 
+// runHook applies one hook. It waits until a Job or Pod has succeeded, and until the type of a CRD is served.
 func (r *hookRunner) runHook(ctx context.Context, h hookRun) error {
 	if err := r.deleteHook(ctx, h.object, manifest.BeforeCreation); err != nil {
 		return err
@@ -135,7 +142,7 @@ func (r *hookRunner) deleteHook(ctx context.Context, hook manifest.Object, polic
 	if err != nil || live == nil {
 		return err
 	}
-	// A Job or Pod can only run again if it is deleted.
+	// A protected or shared object stays. A Job or Pod is deleted regardless, because it cannot run again otherwise.
 	if !runsToCompletion(hook.ID) && (manifest.Protection(live) != "" || len(r.peers.declaring(ctx, hook.Key())) > 0) {
 		return nil
 	}

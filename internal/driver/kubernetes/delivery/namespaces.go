@@ -9,8 +9,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
-// planNamespaces returns the writes of delivery.createNamespace. As in Helm, the Unit does not own these Namespaces and never
-// deletes them.
+// planNamespaces returns the writes that create the missing Namespaces for delivery.createNamespace. As in Helm, the Unit does not
+// own these Namespaces and never deletes them.
 func (d *Delivery) planNamespaces(ctx context.Context) (writes []*write, _ error) {
 	for _, name := range d.spec.CreatedNamespaces(d.cluster.Namespace) {
 		id := namespaceID(name)

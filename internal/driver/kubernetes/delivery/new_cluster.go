@@ -21,21 +21,26 @@ func (d *Delivery) open() (*cluster.Cluster, error) {
 // clusterMayChange reports whether another Unit of a plan may create or replace the cluster.
 func (d *Delivery) clusterMayChange() bool { return cluster.MayChange(d.unit, config.ClusterPointer) }
 
-// forNewCluster adapts a review to a cluster that need not exist at the time of the plan. The objects of the first delivery to a
-// cluster are compared as written, because the server's defaults are not known. A plan allows that delivery if it may happen.
+// forNewCluster adapts the resources of a review for a Unit with delivery.cluster, whose cluster may not exist when it is planned.
+// Without a server, the defaults of new objects are unknown. So the first delivery to a cluster is reviewed by its manifests as
+// they are written. A plan lists those too if the cluster may be replaced.
 func (d *Delivery) forNewCluster(resources []changeset.Resource) ([]changeset.Resource, error) {
-	first := d.unit.Previous == nil || d.history != nil && d.history.digest == ""
-	if d.spec.Delivery.Cluster == nil || d.unit.DeletionGeneration != 0 || !first && !d.clusterMayChange() {
+	if d.spec.Delivery.Cluster == nil || d.unit.DeletionGeneration != 0 {
 		return resources, nil
 	}
-	if first {
+	firstDelivery := d.unit.Previous == nil || (d.history != nil && d.history.digest == "")
+	if !firstDelivery && !d.clusterMayChange() {
+		return resources, nil
+	}
+	if firstDelivery {
 		resources = slices.DeleteFunc(resources, func(r changeset.Resource) bool { return r.Action == changeset.Create })
 	}
 	objects, err := d.deployable(d.unit.Payload)
 	if err != nil {
 		return nil, err
 	}
-	changes, marked := make([]diff.Change, len(objects)), make([]*diff.Change, len(objects))
+	changes := make([]diff.Change, len(objects))
+	marked := make([]*diff.Change, len(objects))
 	for i, o := range objects {
 		c := diff.Between(o.ID, nil, o.Body())
 		if fields := d.payload.generated[o.Place]; len(fields) > 0 {

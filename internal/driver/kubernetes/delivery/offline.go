@@ -26,6 +26,7 @@ func (d *Delivery) PlanOffline(ctx context.Context) (driver.Plan, error) {
 	return d.compareManifests(ctx, d.unit.Published, d.unit.Payload)
 }
 
+// compareManifests plans the change from one payload to another without a cluster. Either payload may be nil.
 func (d *Delivery) compareManifests(ctx context.Context, before, after map[string][]byte) (driver.Plan, error) {
 	d.peers.cluster = nil
 	if err := d.peers.load(ctx); err != nil {
@@ -44,9 +45,10 @@ func (d *Delivery) compareManifests(ctx context.Context, before, after map[strin
 	}
 	changes := diff.Manifests(old, next)
 	for i, c := range changes {
+		guardedCRD := c.IsCRD() && (d.spec.Helm() || d.unit.RolledBack)
 		switch {
 		case d.spec.External(): // the other controller's rules apply
-		case c.Action == diff.Update && c.IsCRD() && (d.spec.Helm() || d.unit.RolledBack):
+		case c.Action == diff.Update && guardedCRD:
 			changes[i].Notes = []string{"skipped if it would downgrade the live definition"}
 		case c.Action == diff.Update && d.spec.Delivery.Recreate:
 			changes[i].Notes = []string{"replaced instead if a changed field is immutable"}

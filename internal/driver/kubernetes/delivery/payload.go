@@ -27,8 +27,11 @@ func (p *payload) tracked() manifest.Objects {
 
 // outlivesRelease reports whether an object holds data that helm uninstall leaves in place.
 func (p *payload) outlivesRelease(o manifest.Object) bool {
-	return p.spec.Helm() && (o.FromCRDDirectory() ||
-		(o.IsVolume() || o.Cascades()) && o.IsHook())
+	if !p.spec.Helm() {
+		return false
+	}
+	holdsData := o.IsVolume() || o.Cascades()
+	return o.FromCRDDirectory() || (holdsData && o.IsHook())
 }
 
 // manifestProtections returns the reasons for which a teardown keeps objects even if their live state shows none.
@@ -44,7 +47,8 @@ func (p *payload) manifestProtections() map[manifest.Key]string {
 	return reasons
 }
 
-// split separates hooks from regular objects. Only charts have hooks; kubectl and kustomize ignore the annotation too.
+// split separates hooks from regular objects. Only charts have hooks; kubectl and kustomize ignore the annotation too. Test hooks
+// are dropped, unless delivery.wait names one, which makes it a regular object.
 func split(spec *config.Spec, all manifest.Objects) (regular, hooks manifest.Objects) {
 	if !spec.Helm() {
 		return all, nil

@@ -22,8 +22,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/config"
 )
 
-// peers answers questions about the other Units of the environment. When in doubt it assumes that a Unit uses this cluster
-// and any namespace, which can only prevent deletions.
+// peers finds out which objects the environment's other Units need. When in doubt, it assumes that a Unit uses this cluster and
+// any namespace, which can only prevent deletions.
 type peers struct {
 	// unit, spec and manager describe the Unit that asks. cluster is nil in an offline plan.
 	unit     driver.Unit
@@ -40,6 +40,7 @@ type peers struct {
 	locations map[string]location // by kubeconfig context
 }
 
+// A peer is another Unit of the environment, with its decoded spec and the IDs of the objects that it declares.
 type peer struct {
 	driver.Peer
 	spec    config.Spec
@@ -58,7 +59,8 @@ type location struct {
 
 // load reads the current desired state.
 func (ps *peers) load(ctx context.Context) (err error) {
-	ps.all, ps.locations = nil, map[string]location{}
+	ps.all = nil
+	ps.locations = map[string]location{}
 	if ps.unit.Ownership != nil {
 		if ps.ownership, err = ps.unit.Ownership(ctx); err != nil {
 			return err
@@ -103,28 +105,35 @@ func (ps *peers) mayBeIn(ctx context.Context, p *peer, id manifest.ID, namespace
 	return at.here && (namespace == "" || cmp.Or(id.Namespace, at.namespace, namespace) == namespace)
 }
 
-// inside returns the Units that need objects in a Namespace or of a CRD.
+// inside returns the Units that need objects in a Namespace, or of the type that a CRD defines.
 func (ps *peers) inside(ctx context.Context, container *unstructured.Unstructured) []*peer {
-	isCRD, kind, c := manifest.IDOf(container).IsCRD(), manifest.DefinedKind(container), ps.cluster
 	return slices.DeleteFunc(slices.Clone(ps.all), func(p *peer) bool {
-		return p.purging && !p.hasDeleteHooks() || !slices.ContainsFunc(p.ids, func(id manifest.ID) bool {
-			if isCRD {
-				return id.Key().GroupKind == kind && ps.locate(ctx, p).here
-			}
-			if c == nil { // the scope of a type is unknown offline
-				return id.Namespace != "" && ps.mayBeIn(ctx, p, id, container.GetName())
-			}
-			return c.Place(id, container.GetName()).Namespace != "" && ps.mayBeIn(ctx, p, id, container.GetName())
-		})
+		if p.purging && !p.hasDeleteHooks() {
+			return true
+		}
+		return !slices.ContainsFunc(p.ids, func(id manifest.ID) bool { return ps.mayContain(ctx, container, p, id) })
 	})
 }
 
-// unrendered returns the waiting Units to which an object may have moved. Only Units of the same Stack, or direct Units
-// among themselves, count: one stuck preview must not stop the pruning of all others.
+// mayContain reports whether deleting a Namespace or CRD may delete one of a peer's objects.
+func (ps *peers) mayContain(ctx context.Context, container *unstructured.Unstructured, p *peer, id manifest.ID) bool {
+	if manifest.IDOf(container).IsCRD() {
+		return id.Key().GroupKind == manifest.DefinedKind(container) && ps.locate(ctx, p).here
+	}
+	namespaced := id.Namespace != "" // the scope of a type is unknown offline
+	if ps.cluster != nil {
+		namespaced = ps.cluster.Place(id, container.GetName()).Namespace != ""
+	}
+	return namespaced && ps.mayBeIn(ctx, p, id, container.GetName())
+}
+
+// unrendered returns the Units that still wait to be rendered, and to which an object may therefore have moved. Only Units of the
+// same Stack count, or other direct Units for a direct Unit: one stuck preview must not stop the pruning of all others.
 func (ps *peers) unrendered(ctx context.Context) []*peer {
 	stack := path.Dir(ps.unit.QualifiedName)
 	return slices.DeleteFunc(slices.Clone(ps.all), func(p *peer) bool {
-		return !p.Waiting || p.Deleting || path.Dir(p.Name) != stack || !ps.locate(ctx, p).here
+		waitingSibling := p.Waiting && !p.Deleting && path.Dir(p.Name) == stack
+		return !waitingSibling || !ps.locate(ctx, p).here
 	})
 }
 
@@ -136,7 +145,7 @@ func (ps *peers) unpredictable() bool {
 // gaveUp reports whether a field manager is a Unit of this environment that no longer delivers an object.
 func (ps *peers) gaveUp(ctx context.Context, manager string, key manifest.Key) bool {
 	p := ps.byManager(manager)
-	return ps.retired(manager) || p != nil && !ps.declares(ctx, p, key)
+	return ps.retired(manager) || (p != nil && !ps.declares(ctx, p, key))
 }
 
 // retired reports whether a field manager is a Unit of this environment that is deleted or marked for deletion.
@@ -155,13 +164,15 @@ func (ps *peers) byManager(manager string) *peer {
 	return nil
 }
 
+// locate finds out whether a peer delivers to this cluster, and to which default namespace.
 func (ps *peers) locate(ctx context.Context, p *peer) location {
 	at := location{here: true}
 	if p.spec.Kubeconfig() == ps.spec.Kubeconfig() {
 		at = ps.locateContext(ctx, p.spec.Delivery.KubeContext)
 	}
 	// Without access to the Unit's context, its last delivery shows which cluster it uses.
-	if at.namespace == "" && p.Location != "" && !p.spec.External() && ps.cluster != nil {
+	deliveredDirectly := p.Location != "" && !p.spec.External()
+	if at.namespace == "" && deliveredDirectly && ps.cluster != nil {
 		at.here = ps.identity.Same(cluster.Identity(p.Location))
 	}
 	at.namespace = cmp.Or(p.spec.Delivery.Namespace, at.namespace)
@@ -171,11 +182,12 @@ func (ps *peers) locate(ctx context.Context, p *peer) location {
 // identifyTimeout bounds the request that identifies another context's cluster.
 const identifyTimeout = 15 * time.Second
 
+// locateContext finds out whether a kubeconfig context points at this cluster. It caches the answers that need a request.
 func (ps *peers) locateContext(ctx context.Context, name string) location {
 	switch {
 	case name == "":
 		return location{here: true}
-	case ps.cluster == nil: // an offline plan rather shows a deletion too many
+	case ps.cluster == nil: // offline, another context counts as another cluster, so the plan may show too many deletions
 		return location{here: name == ps.spec.Delivery.KubeContext}
 	case name == ps.spec.Delivery.KubeContext:
 		return location{here: true, namespace: ps.cluster.Namespace}
@@ -185,19 +197,27 @@ func (ps *peers) locateContext(ctx context.Context, name string) location {
 	if at, known := ps.locations[name]; known {
 		return at
 	}
-	at := location{here: true}
-	if other, err := ps.options.Clusters.Connect(name, ""); err == nil {
-		ctx, cancel := context.WithTimeout(ctx, identifyTimeout)
-		defer cancel()
-		if identity, err := other.Identify(ctx); err == nil {
-			at = location{here: identity.Same(ps.identity), namespace: other.Namespace}
-		}
-	}
-	ps.locations[name] = at
-	return at
+	ps.locations[name] = ps.identifyContext(ctx, name)
+	return ps.locations[name]
 }
 
-// hasDeleteHooks reports whether the Unit's teardown may still need its Namespace and CRDs.
+// identifyContext asks a context's cluster for its identity. If that fails, it assumes that the cluster is this one.
+func (ps *peers) identifyContext(ctx context.Context, name string) location {
+	other, err := ps.options.Clusters.Connect(name, "")
+	if err != nil {
+		return location{here: true}
+	}
+	ctx, cancel := context.WithTimeout(ctx, identifyTimeout)
+	defer cancel()
+	identity, err := other.Identify(ctx)
+	if err != nil {
+		return location{here: true}
+	}
+	return location{here: identity.Same(ps.identity), namespace: other.Namespace}
+}
+
+// hasDeleteHooks reports whether the Unit has delete hooks, for which its teardown may still need its Namespace and CRDs. An
+// unreadable payload counts as having some.
 func (p *peer) hasDeleteHooks() bool {
 	objects, err := p.objects()
 	_, hooks := split(&p.spec, objects)
@@ -233,7 +253,7 @@ func (ps *peers) foreignUnit(o metav1.Object, except ...string) string {
 		if manager == ps.manager || !strings.HasPrefix(manager, managed.UnitPrefix) || slices.Contains(except, manager) {
 			continue
 		}
-		if p := ps.byManager(manager); p == nil || !p.purging && !p.spec.Delivery.Prune {
+		if p := ps.byManager(manager); p == nil || (!p.purging && !p.spec.Delivery.Prune) {
 			return manager
 		}
 	}

@@ -46,10 +46,15 @@ type write struct {
 	takeover  managed.Takeover
 	// force is set for a chart's CustomResourceDefinition, which no other deployer can claim.
 	force bool
-	// left is set for a CustomResourceDefinition that stays as it is, and superseded if that is because of a rollback.
-	left, superseded bool
+	// left is set for a CustomResourceDefinition that is not written, because that might downgrade it.
+	left bool
+	// superseded is set if it is left because of a rollback.
+	superseded bool
 
-	conflict, dryRunErr error
+	// conflict is the error that conflicts with other field managers would cause.
+	conflict error
+	// dryRunErr is the error of the dry run. judgeDryRuns decides whether it stops the release.
+	dryRunErr error
 }
 
 // owns reports whether the Unit owns a field of the live object after the takeover.
@@ -58,20 +63,23 @@ func (w *write) owns(field fieldpath.Path) bool {
 }
 
 // preview fills in a write from a dry run. It returns an error only if the cluster is inaccessible.
-func (v *previewer) preview(ctx context.Context, w *write, p purpose) error {
-	o, body := w.object, w.object.Body()
+func (v *previewer) preview(ctx context.Context, w *write, mode purpose) error {
+	o := w.object
+	body := w.object.Body()
 	absent := w.live == nil || terminating(w.live)
-	if absent && manifest.SelfDeleting(body) && v.history.digest == v.spec.Materialization.Digest && v.history.owned[o.Key()].delivered {
+	alreadyDelivered := v.history.digest == v.spec.Materialization.Digest && v.history.owned[o.Key()].delivered
+	if absent && manifest.SelfDeleting(body) && alreadyDelivered {
 		w.ID = o.ID // the Job of this payload has already run
 		return nil
 	}
-	w.Change, w.needed = diff.Between(o.ID, nil, body), true
+	w.Change = diff.Between(o.ID, nil, body)
+	w.needed = true
 	switch {
 	case !absent:
-		w.dryRunErr = v.previewUpdate(ctx, w, p)
+		w.dryRunErr = v.previewUpdate(ctx, w, mode)
 	case w.live != nil:
 		w.Notes = append(w.Notes, "the live object is terminating")
-	case p != forVerify: // forced, in case another Unit has created the object meanwhile
+	case mode != forVerify: // forced, in case another Unit has created the object meanwhile
 		_, err := v.cluster.Apply(ctx, body, metav1.ApplyOptions{FieldManager: v.manager, Force: true, DryRun: dryRun})
 		w.dryRunErr = v.validateElsewhere(ctx, o, err)
 	}
@@ -81,26 +89,36 @@ func (v *previewer) preview(ctx context.Context, w *write, p purpose) error {
 	return nil
 }
 
-func (v *previewer) previewUpdate(ctx context.Context, w *write, p purpose) error {
+// previewUpdate fills in the write of an existing object, and returns the error of its dry run.
+func (v *previewer) previewUpdate(ctx context.Context, w *write, mode purpose) error {
 	w.takeover = v.planTakeover(ctx, w.object, w.live)
 	w.object.Content = w.object.Content.DeepCopy()
 	v.arbiter.KeepReplicas(ctx, w.object.Content, w.live, w.takeover)
 	undone := v.arbiter.ReclaimEdits(ctx, w.object.Body(), w.live, &w.takeover)
-	result, err := v.dryRunUpdate(ctx, w, p)
+	result, err := v.dryRunUpdate(ctx, w, mode)
 	if w.IsCRD() && v.shareDefinition(w, result) {
-		result, err = v.dryRunUpdate(ctx, w, p)
+		result, err = v.dryRunUpdate(ctx, w, mode)
 	}
-	if w.IsCRD() && (err == nil || cluster.IsInvalid(err)) && v.leaveDefinition(w, result, p) {
+	serverAnswered := err == nil || cluster.IsInvalid(err)
+	if w.IsCRD() && serverAnswered && v.leaveDefinition(w, result, mode) {
 		return nil
 	}
 	if err != nil {
-		w.Action, w.Before = diff.Update, w.live
+		w.Action = diff.Update
+		w.Before = w.live
 		if cluster.IsImmutable(err) && v.spec.Delivery.Recreate {
 			return v.previewReplace(ctx, w, err)
 		}
 		return err
 	}
-	after, conflicts := result.Object, result.Conflicts
+	v.recordUpdate(w, result, undone)
+	return nil
+}
+
+// recordUpdate sets a write's change, notes and conflict from a successful dry run. undone are the manual edits that it reverts.
+func (v *previewer) recordUpdate(w *write, result managed.Outcome, undone []cluster.Conflict) {
+	after := result.Object
+	conflicts := result.Conflicts
 	w.Change = diff.Between(w.ID, w.live, after)
 	w.needed = w.Action != diff.None || w.takeover.Needed() || !managed.Fields(w.live, v.manager).Equals(managed.Fields(after, v.manager))
 	if len(w.takeover.From) > 0 {
@@ -120,14 +138,13 @@ func (v *previewer) previewUpdate(ctx context.Context, w *write, p purpose) erro
 	default:
 		w.conflict = conflictError(w.ID, conflicts)
 	}
-	return nil
 }
 
 // dryRunUpdate returns the result of a forced apply, with the conflicts that remain after the takeover. A drift check
 // predicts it if the credentials cannot send a dry run.
-func (v *previewer) dryRunUpdate(ctx context.Context, w *write, p purpose) (managed.Outcome, error) {
+func (v *previewer) dryRunUpdate(ctx context.Context, w *write, mode purpose) (managed.Outcome, error) {
 	result, err := v.arbiter.Apply(ctx, w.takeover.DryRunBody(w.object.Body()), metav1.ApplyOptions{FieldManager: v.manager, Force: true, DryRun: dryRun})
-	if p == forVerify && cluster.IsDenied(err) {
+	if mode == forVerify && cluster.IsDenied(err) {
 		body := w.object.Body()
 		result = v.arbiter.Settle(ctx, body, w.live, &w.takeover)
 		result.Object = managed.Predict(body, w.live, managed.Fields(w.live, v.manager))
@@ -136,7 +153,9 @@ func (v *previewer) dryRunUpdate(ctx context.Context, w *write, p purpose) (mana
 	if err != nil {
 		return managed.Outcome{}, err
 	}
-	if result.Object.GetResourceVersion() != w.live.GetResourceVersion() { // do not report a controller's concurrent write as a change
+	// Read the object again if a controller has written it meanwhile, so that its write is not reported as our change. If that
+	// fails, the earlier state will do.
+	if result.Object.GetResourceVersion() != w.live.GetResourceVersion() {
 		if live, err := v.cluster.Get(ctx, w.ID); err == nil && live != nil {
 			w.live = live
 		}
@@ -146,16 +165,21 @@ func (v *previewer) dryRunUpdate(ctx context.Context, w *write, p purpose) (mana
 	return result, err
 }
 
-// previewReplace plans to delete and create an object, provided that this is safe and its replacement is valid.
+// previewReplace plans to delete an object and create it again, because an immutable field changes. It returns immutable, the
+// error of the update, if the object holds data, is protected or is shared with another Unit.
 func (v *previewer) previewReplace(ctx context.Context, w *write, immutable error) error {
-	if w.Cascades() || w.IsVolume() || manifest.Protection(w.live) != "" || manifest.Protection(w.After) != "" ||
-		len(v.peers.declaring(ctx, w.Key())) > 0 || v.peers.foreignUnit(w.live, w.takeover.From...) != "" {
+	holdsData := w.Cascades() || w.IsVolume()
+	if holdsData || manifest.Protection(w.live) != "" || manifest.Protection(w.After) != "" {
+		return immutable
+	}
+	if len(v.peers.declaring(ctx, w.Key())) > 0 || v.peers.foreignUnit(w.live, w.takeover.From...) != "" {
 		return immutable
 	}
 	if err := v.cluster.ValidateNew(ctx, w.object); err != nil {
 		return err
 	}
-	w.Action, w.takeover = diff.Replace, managed.Takeover{}
+	w.Action = diff.Replace
+	w.takeover = managed.Takeover{}
 	w.Notes = append(w.Notes, "an immutable field changes, and delivery.recreate is true")
 	return nil
 }

@@ -30,7 +30,7 @@ type pruner struct {
 	out        *transcript
 }
 
-// A removal is the planned fate of a live object that the Unit owns and no longer declares.
+// A removal is the plan for a live object that the Unit owns and no longer declares. The object may be deleted or kept.
 type removal struct {
 	diff.Change
 	record record
@@ -40,8 +40,11 @@ type removal struct {
 	postponed  bool
 }
 
+// decide stores a verdict and sets the action and notes that a plan shows for it.
 func (r *removal) decide(v verdict) {
-	r.verdict, r.Action, r.Notes = v, v.action, nil
+	r.verdict = v
+	r.Action = v.action
+	r.Notes = nil
 	switch {
 	case v.action == diff.Destroy && terminating(r.Before), v.action != diff.Destroy && r.record.deferred:
 		r.Action = diff.None // an earlier run has reported it
@@ -60,12 +63,14 @@ func (r *removal) postpone(waiting []*peer) {
 	}
 }
 
-// deferredWork describes the postponed deletions, or returns "". Objects that stay because a Unit needs them are not work.
+// deferredWork describes the deletions that wait for another Unit to be rendered, or returns "". It leaves out the objects that
+// stay because another Unit needs them.
 func deferredWork(removals []*removal) string {
 	var objects, units []string
 	for _, r := range removals {
 		if r.postponed {
-			objects, units = append(objects, r.String()), r.verdict.heirs
+			objects = append(objects, r.String())
+			units = r.verdict.heirs
 		}
 	}
 	if len(objects) == 0 {
@@ -74,8 +79,9 @@ func deferredWork(removals []*removal) string {
 	return "pruning of " + abridge(objects) + " is deferred until Unit " + abridge(units) + " is rendered"
 }
 
-// planRemovals judges every owned object that is not declared, in deletion order. With postpone, deferred deletions stay deferred
-// while Units wait, so that repeated runs record no attempt.
+// planRemovals returns a removal for every owned object that exists and is no longer declared, in deletion order. If postpone is
+// set, a deletion that was deferred before stays deferred while other Units wait to be rendered. Repeated runs then record no new
+// attempt.
 func (pr *pruner) planRemovals(ctx context.Context, owned map[manifest.Key]record, postpone bool) ([]*removal, error) {
 	protections := pr.payload.manifestProtections()
 	var removals []*removal
@@ -100,7 +106,8 @@ func (pr *pruner) planRemovals(ctx context.Context, owned map[manifest.Key]recor
 		if err != nil {
 			return nil, err
 		}
-		if r.decide(v); postpone && r.record.deferred {
+		r.decide(v)
+		if postpone && r.record.deferred {
 			r.postpone(pr.peers.unrendered(ctx))
 		}
 	}
@@ -125,6 +132,8 @@ func (pr *pruner) removeAll(ctx context.Context, removals []*removal) error {
 
 func deletes(r *removal) bool { return r.verdict.action == diff.Destroy }
 
+// remove executes one removal. Before a deletion it reads the object and judges it again, since it may have changed after
+// planning.
 func (pr *pruner) remove(ctx context.Context, r *removal, others []*removal) error {
 	if deletes(r) {
 		live, err := pr.cluster.Get(ctx, r.ID)
@@ -164,7 +173,8 @@ func (pr *pruner) remove(ctx context.Context, r *removal, others []*removal) err
 	return nil
 }
 
-// dropFields gives up the Unit's fields of a shared object. The last applier must not do so, since that would empty it.
+// dropFields gives up the Unit's fields of a shared object, by applying a manifest without any. It does nothing if the Unit is the
+// only applier, since that would empty the object.
 func (pr *pruner) dropFields(ctx context.Context, id manifest.ID) error {
 	return managed.ConcurrentWrites.Do(ctx, func() error {
 		live, err := pr.cluster.Get(ctx, id)
@@ -191,6 +201,7 @@ func (pr *pruner) dropFields(ctx context.Context, id manifest.ID) error {
 	})
 }
 
+// removeAndWait executes removals and waits until the deleted objects are gone.
 func (pr *pruner) removeAndWait(ctx context.Context, removals []*removal) error {
 	if err := pr.removeAll(ctx, removals); err != nil {
 		return err
@@ -207,5 +218,8 @@ func (pr *pruner) removeAndWait(ctx context.Context, removals []*removal) error 
 func (d *Delivery) prunes(ctx context.Context, live *unstructured.Unstructured) bool {
 	key := manifest.IDOf(live).Key()
 	_, owned := d.history.owned[key]
-	return owned && d.spec.Delivery.Prune && manifest.Protection(live) == "" && len(d.peers.declaring(ctx, key)) == 0
+	if !owned || !d.spec.Delivery.Prune {
+		return false
+	}
+	return manifest.Protection(live) == "" && len(d.peers.declaring(ctx, key)) == 0
 }

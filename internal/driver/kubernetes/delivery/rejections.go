@@ -20,9 +20,11 @@ type rejectedError struct{ error }
 
 func (e *rejectedError) Unwrap() error { return e.error }
 
-// judgeDryRuns decides which failed dry runs predict a failed apply. The others may only lack an earlier part of the change.
-func (v *previewer) judgeDryRuns(ctx context.Context, set *changeSet, p purpose) error {
-	redefined, relabelled := map[schema.GroupKind]bool{}, map[string]bool{}
+// judgeDryRuns returns a *rejectedError if conflicts or failed dry runs show that the apply would fail. It tolerates a failed dry
+// run if an earlier part of the same change may remove the cause.
+func (v *previewer) judgeDryRuns(ctx context.Context, set *changeSet, mode purpose) error {
+	redefined := map[schema.GroupKind]bool{}
+	relabelled := map[string]bool{}
 	for _, w := range set.writes {
 		switch {
 		case w.IsCRD() && w.Action != diff.None:
@@ -35,7 +37,7 @@ func (v *previewer) judgeDryRuns(ctx context.Context, set *changeSet, p purpose)
 	for _, w := range set.writes {
 		w.redefined = redefined[w.Key().GroupKind]
 		switch {
-		case w.conflict != nil && p == forApply:
+		case w.conflict != nil && mode == forApply:
 			rejections = append(rejections, w.conflict)
 		case w.conflict != nil:
 			v.out.warn("%v", w.conflict)
@@ -43,47 +45,80 @@ func (v *previewer) judgeDryRuns(ctx context.Context, set *changeSet, p purpose)
 		if w.dryRunErr == nil {
 			continue
 		}
-		failure := applyError(v.spec, w.ID, w.dryRunErr)
-		missing := cluster.IsMissingPrerequisite(w.dryRunErr)
-		checkedLate := p == forApply && w.live == nil // see checkLate
-		switch {
-		case w.redefined || missing && p == forVerify || (p == forPlan || checkedLate) && v.prerequisiteComes(ctx, w):
-			w.Notes = append(w.Notes, "not checked: its Namespace or CustomResourceDefinition must be applied first")
-		case p == forVerify, checkedLate && alwaysInvalid(w.ID, w.dryRunErr):
-			rejections = append(rejections, failure)
-		case len(set.preHooks) > 0 && (p == forApply || meta.IsNoMatchError(w.dryRunErr) && missing),
-			missing && v.peers.unpredictable(),
-			w.live == nil && relabelled[w.Namespace] && deniedByPolicy(w.dryRunErr),
-			!missing && !cluster.IsInvalid(w.dryRunErr):
-			if !checkedLate {
-				w.Notes = append(w.Notes, "not checked")
-				v.out.warn("the dry run failed, but an earlier step of the change may resolve this: %v", failure)
-			}
-		default:
-			rejections = append(rejections, failure)
+		if rejection := v.judgeDryRun(ctx, set, w, relabelled[w.Namespace], mode); rejection != nil {
+			rejections = append(rejections, rejection)
 		}
 	}
-	if err := cluster.Join(append(rejections, v.validateHooks(ctx, set, redefined, p)...)); err != nil {
+	if err := cluster.Join(append(rejections, v.validateHooks(ctx, set, redefined, mode)...)); err != nil {
 		return &rejectedError{err}
 	}
 	return nil
 }
 
-// prerequisiteComes reports whether a Unit brings the missing Namespace, or another Unit changes the object's CRD.
+// judgeDryRun returns the error of a write's failed dry run if the apply would fail too. Otherwise it returns nil, and notes that
+// the object was not checked. relabelled says whether the release updates the object's Namespace.
+func (v *previewer) judgeDryRun(ctx context.Context, set *changeSet, w *write, relabelled bool, mode purpose) error {
+	failure := applyError(v.spec, w.ID, w.dryRunErr)
+	missing := cluster.IsMissingPrerequisite(w.dryRunErr)
+	checkedLate := mode == forApply && w.live == nil // see checkLate
+
+	needsPrerequisite := w.redefined || (missing && mode == forVerify)
+	if !needsPrerequisite && (mode == forPlan || checkedLate) {
+		needsPrerequisite = v.prerequisiteComes(ctx, w)
+	}
+	if needsPrerequisite {
+		w.Notes = append(w.Notes, "not checked: its Namespace or CustomResourceDefinition must be applied first")
+		return nil
+	}
+	if mode == forVerify || (checkedLate && alwaysInvalid(w.ID, w.dryRunErr)) {
+		return failure
+	}
+
+	typeMissing := missing && meta.IsNoMatchError(w.dryRunErr)
+	switch {
+	case len(set.preHooks) > 0 && (mode == forApply || typeMissing): // a hook may remove the cause
+	case missing && v.peers.unpredictable(): // another Unit may create the prerequisite
+	case w.live == nil && relabelled && deniedByPolicy(w.dryRunErr): // the new labels may select other policies
+	case !missing && !cluster.IsInvalid(w.dryRunErr): // the failure is not about the manifest
+	default:
+		return failure
+	}
+	if !checkedLate {
+		w.Notes = append(w.Notes, "not checked")
+		v.out.warn("the dry run failed, but an earlier step of the change may resolve this: %v", failure)
+	}
+	return nil
+}
+
+// prerequisiteComes reports whether the cause of a failed dry run will be removed: this or another Unit creates the missing
+// Namespace, or another Unit changes the object's CRD.
 func (v *previewer) prerequisiteComes(ctx context.Context, w *write) bool {
 	if cluster.IsNamespaceMissing(w.dryRunErr) {
-		key := namespaceID(w.Namespace).Key()
-		_, own := v.payload.declared[key]
-		return own || len(v.peers.declaring(ctx, key)) > 0 || slices.ContainsFunc(v.peers.all, func(p *peer) bool {
-			if p.Deleting || !p.spec.Delivery.CreateNamespace {
-				return false
-			}
-			at := v.peers.locate(ctx, p)
-			return at.here && slices.Contains(p.spec.CreatedNamespaces(at.namespace), w.Namespace)
-		})
+		return v.namespaceComes(ctx, w.Namespace)
 	}
+	return v.peerChangesCRD(ctx, w.Key().GroupKind)
+}
+
+// namespaceComes reports whether this Unit or another one declares a Namespace, or creates it with delivery.createNamespace.
+func (v *previewer) namespaceComes(ctx context.Context, name string) bool {
+	key := namespaceID(name).Key()
+	if _, own := v.payload.declared[key]; own || len(v.peers.declaring(ctx, key)) > 0 {
+		return true
+	}
+	return slices.ContainsFunc(v.peers.all, func(p *peer) bool {
+		if p.Deleting || !p.spec.Delivery.CreateNamespace {
+			return false
+		}
+		at := v.peers.locate(ctx, p)
+		return at.here && slices.Contains(p.spec.CreatedNamespaces(at.namespace), name)
+	})
+}
+
+// peerChangesCRD reports whether another Unit will create or change the CRD of a type. A CRD that cannot be read or previewed
+// counts as unchanged.
+func (v *previewer) peerChangesCRD(ctx context.Context, kind schema.GroupKind) bool {
 	for _, p := range v.peers.all {
-		crd, found := p.definition(w.Key().GroupKind)
+		crd, found := p.definition(kind)
 		if !found || !v.peers.locate(ctx, p).here {
 			continue
 		}
@@ -92,7 +127,10 @@ func (v *previewer) prerequisiteComes(ctx context.Context, w *write) bool {
 			continue
 		}
 		after, err := v.cluster.Apply(ctx, crd.Body(), metav1.ApplyOptions{FieldManager: p.manager, Force: true, DryRun: dryRun})
-		if err == nil && diff.Between(crd.ID, before, after).Action != diff.None {
+		if err != nil {
+			continue
+		}
+		if diff.Between(crd.ID, before, after).Action != diff.None {
 			return true
 		}
 	}
@@ -101,18 +139,20 @@ func (v *previewer) prerequisiteComes(ctx context.Context, w *write) bool {
 
 // validateHooks returns the errors of the hooks that the server rejects as invalid. An apply ignores those that an earlier hook
 // may resolve.
-func (v *previewer) validateHooks(ctx context.Context, set *changeSet, redefined map[schema.GroupKind]bool, p purpose) (rejections []error) {
+func (v *previewer) validateHooks(ctx context.Context, set *changeSet, redefined map[schema.GroupKind]bool, mode purpose) (rejections []error) {
 	for _, h := range slices.Concat(set.preHooks, set.postHooks) {
 		err := v.validateElsewhere(ctx, h.object, v.cluster.ValidateNew(ctx, h.object))
-		if p == forPlan && cluster.IsInvalid(err) && !redefined[h.Key().GroupKind] || alwaysInvalid(h.ID, err) {
+		failsPlan := mode == forPlan && cluster.IsInvalid(err) && !redefined[h.Key().GroupKind]
+		if failsPlan || alwaysInvalid(h.ID, err) {
 			rejections = append(rejections, applyError(v.spec, h.ID, err))
 		}
 	}
 	return rejections
 }
 
-// validateElsewhere refines the error of a dry run whose Namespace does not exist yet. The server stops before it validates such an
-// object, so the dry run is repeated in the default namespace, whose policies do not count.
+// validateElsewhere looks for a better error than err, if err only says that the object's Namespace does not exist yet. The server
+// stops before it validates such an object, so the dry run is repeated in the default namespace. That namespace's admission
+// policies are ignored.
 func (v *previewer) validateElsewhere(ctx context.Context, o manifest.Object, err error) error {
 	if !cluster.IsNamespaceMissing(err) {
 		return err

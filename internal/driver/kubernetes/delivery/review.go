@@ -29,12 +29,12 @@ func (d *Delivery) review(ctx context.Context, changes []diff.Change) error {
 	return d.unit.Reviewer.Review(ctx, proposal)
 }
 
-// propose reports the changes of a plan and has them recorded.
+// propose prints the changes of a plan and passes them to the reviewer, which records them.
 func (d *Delivery) propose(ctx context.Context, changes []diff.Change) (driver.Plan, error) {
 	return d.report(changes), d.review(ctx, changes)
 }
 
-// markUnknown adds to a planned release the changes that the Unit's unknown values can cause.
+// markUnknown marks the fields of a planned release that contain one of the Unit's unknown values as known after apply.
 func (d *Delivery) markUnknown(set *changeSet) {
 	var changes []*diff.Change
 	for _, w := range set.writes {

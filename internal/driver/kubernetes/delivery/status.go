@@ -35,7 +35,7 @@ func (c condition) lookup(in *cluster.Cluster, pointer string) (manifest.ID, err
 	return id, nil
 }
 
-// names reports whether the condition is about a Job or Pod. Unlike lookup it needs no cluster.
+// names reports whether the condition is about the given object, which must be a Job or Pod. Unlike lookup, it needs no cluster.
 func (c condition) names(id manifest.ID) bool {
 	typeName, name, _ := strings.Cut(strings.ToLower(c.Resource), "/")
 	typeName, _, _ = strings.Cut(typeName, ".")
@@ -44,12 +44,13 @@ func (c condition) names(id manifest.ID) bool {
 
 // met reports whether the object has the condition. "Current" works for every kind and follows kstatus.
 func (c condition) met(live *unstructured.Unstructured) bool {
-	if live == nil || terminating(live) && !manifest.SelfDeleting(live) {
+	if live == nil || (terminating(live) && !manifest.SelfDeleting(live)) {
 		return false
 	}
 	name, value, _ := strings.Cut(c.Condition, "=")
 	value = cmp.Or(value, "True")
-	id, has := manifest.IDOf(live), conditionMet(live, name, value)
+	id := manifest.IDOf(live)
+	has := conditionMet(live, name, value)
 	switch current := strings.EqualFold(name, "Current"); {
 	case current && id.IsJob(): // kstatus is satisfied as soon as a Job starts
 		return succeeded(live)
@@ -67,7 +68,7 @@ func succeeded(live *unstructured.Unstructured) bool {
 	return live != nil && (conditionMet(live, "Complete", "True") || manifest.String(live, "status", "phase") == "Succeeded")
 }
 
-// failed reports whether further waiting is pointless.
+// failed reports whether an object has failed for good, so that further waiting is pointless.
 func failed(live *unstructured.Unstructured) bool {
 	if live != nil && manifest.IDOf(live).Is("", "Pod") { // an unschedulable or restarting Pod may still succeed
 		return manifest.String(live, "status", "phase") == "Failed"

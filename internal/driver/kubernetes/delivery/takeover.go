@@ -11,7 +11,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
-// planTakeover returns the fields that pass to the Unit before it applies an object.
+// planTakeover returns the fields that pass to the Unit before it applies an object. It takes those of the Units that have given
+// the object up and, at its first delivery, those of kubectl and Helm.
 func (v *previewer) planTakeover(ctx context.Context, o manifest.Object, live *unstructured.Unstructured) managed.Takeover {
 	var tools, from []string
 	delivered := fieldpath.NewSet() // by this Unit or its predecessors
@@ -21,7 +22,7 @@ func (v *previewer) planTakeover(ctx context.Context, o manifest.Object, live *u
 			tools = append(tools, name)
 		case name != v.manager && v.peers.gaveUp(ctx, name, o.Key()):
 			from = append(from, name)
-			fallthrough
+			delivered = delivered.Union(managed.FieldsOf(entry))
 		case name == v.manager:
 			delivered = delivered.Union(managed.FieldsOf(entry))
 		}
@@ -32,7 +33,7 @@ func (v *previewer) planTakeover(ctx context.Context, o manifest.Object, live *u
 		from = append(from, tools...)
 	}
 	t := managed.NewTakeover(v.manager, from, o.Body(), live)
-	if !first && own.uid == "" && len(tools) > 0 { // releases that stored no UIDs delivered without a takeover
+	if !first && own.uid == "" && len(tools) > 0 { // an older gitopsctr, which stored no UIDs, delivered without a takeover
 		delivered = delivered.Union(managed.SecretKeys(delivered))
 		v.redundantFields(ctx, live, delivered, t.From).Iterate(func(p fieldpath.Path) { t.Fields = append(t.Fields, p.Copy()) })
 	}
@@ -47,8 +48,9 @@ func (v *previewer) redundantFields(ctx context.Context, live *unstructured.Unst
 	stripped := live.DeepCopy()
 	managed.RemoveFields(stripped.Object, theirs, delivered.Union(others))
 	// A manager loses the fields that an update changes, so it keeps those that the server restores as defaults.
-	if defaulted, err := v.cluster.DryRunReplace(ctx, stripped); err == nil {
-		return managed.Fields(defaulted, managed.Tools...).Difference(others)
+	defaulted, err := v.cluster.DryRunReplace(ctx, stripped)
+	if err != nil { // the object is not valid without their fields
+		return theirs.Intersection(delivered).Difference(others)
 	}
-	return theirs.Intersection(delivered).Difference(others) // the object is not valid without their fields
+	return managed.Fields(defaulted, managed.Tools...).Difference(others)
 }

@@ -43,23 +43,30 @@ func (d *Delivery) PlanTeardown(ctx context.Context) (driver.Plan, error) {
 	if policy := d.spec.Delivery.DeletionPolicy.Or(true); policy != resource.DeleteResources {
 		changes := diff.Manifests(d.payload.objects, nil)
 		for i := range changes {
-			changes[i].Action, changes[i].Notes = diff.Forget, []string{"it stays, since delivery.deletionPolicy is " + string(policy)}
+			changes[i].Action = diff.Forget
+			changes[i].Notes = []string{"it stays, since delivery.deletionPolicy is " + string(policy)}
 		}
 		return d.propose(ctx, changes)
 	}
-	if !d.spec.External() {
-		if d.spec.Delivery.DeletionPolicy.Or(d.options.DeleteByDefault) != resource.DeleteResources {
-			d.out.warn("the Unit has no delivery.deletionPolicy, so its deletion waits unless the run sets GITOPSCTR_DELETE_OBJECTS=true")
-		}
-		set, err := d.planTeardown(ctx)
-		if err == nil {
-			return d.propose(ctx, set.changes())
-		}
+	if d.spec.External() {
+		return d.planTeardownOffline(ctx)
+	}
+	if d.spec.Delivery.DeletionPolicy.Or(d.options.DeleteByDefault) != resource.DeleteResources {
+		d.out.warn("the Unit has no delivery.deletionPolicy, so its deletion waits unless the run sets GITOPSCTR_DELETE_OBJECTS=true")
+	}
+	set, err := d.planTeardown(ctx)
+	if err != nil {
 		if ctx.Err() != nil || errors.As(err, new(*rejectedError)) {
 			return driver.Plan{}, err
 		}
 		d.out.warn("the cluster was not asked, so this lists the manifests only: %v", err)
+		return d.planTeardownOffline(ctx)
 	}
+	return d.propose(ctx, set.changes())
+}
+
+// planTeardownOffline plans the removal of the payload's manifests without a cluster.
+func (d *Delivery) planTeardownOffline(ctx context.Context) (driver.Plan, error) {
 	d.spec.Delivery.Prune = true
 	return d.compareManifests(ctx, d.unit.Payload, nil)
 }
@@ -84,11 +91,7 @@ func (d *Delivery) planTeardown(ctx context.Context) (*changeSet, error) {
 		return nil, err
 	}
 	set := &changeSet{removals: removals}
-	// A renamed Unit continues the release, so it is not uninstalled.
-	continued := slices.ContainsFunc(d.peers.all, func(p *peer) bool {
-		return !p.Deleting && p.spec.Materialize.ReleaseName == d.spec.Materialize.ReleaseName &&
-			p.spec.Materialize.Namespace == d.spec.Materialize.Namespace && d.spec.Helm() && d.peers.locate(ctx, p).here
-	})
+	continued := d.peerContinuesRelease(ctx)
 	if !deployed || continued {
 		return set, nil
 	}
@@ -97,6 +100,20 @@ func (d *Delivery) planTeardown(ctx context.Context) (*changeSet, error) {
 	}
 	set.postHooks = d.runnable(ctx, d.planHooks(manifest.PostDelete))
 	return set, nil
+}
+
+// peerContinuesRelease reports whether another Unit deploys the same chart release to this cluster, as after a rename. The release
+// then lives on, so its delete hooks must not run.
+func (d *Delivery) peerContinuesRelease(ctx context.Context) bool {
+	if !d.spec.Helm() {
+		return false
+	}
+	ours := d.spec.Materialize
+	return slices.ContainsFunc(d.peers.all, func(p *peer) bool {
+		theirs := p.spec.Materialize
+		sameRelease := theirs.ReleaseName == ours.ReleaseName && theirs.Namespace == ours.Namespace
+		return !p.Deleting && sameRelease && d.peers.locate(ctx, p).here
+	})
 }
 
 // runnable drops the hooks whose Namespace is gone, as it is when a teardown was interrupted at its end.
@@ -126,20 +143,7 @@ func (d *Delivery) uninstall(ctx context.Context, set *changeSet) error {
 			return err
 		}
 	}
-	// Custom resources go first, while the operator that handles their finalizers still runs. Post-delete hooks may need
-	// their Namespace, CRDs and the objects of other hooks.
-	var custom, regular, last []*removal
-	for _, r := range set.removals {
-		group := r.Key().Group
-		switch {
-		case r.Cascades() || slices.ContainsFunc(d.payload.hooks, func(h manifest.Object) bool { return h.Key() == r.Key() }):
-			last = append(last, r)
-		case slices.ContainsFunc(d.payload.objects, func(o manifest.Object) bool { return o.IsCRD() && manifest.DefinedKind(o.Content).Group == group }):
-			custom = append(custom, r)
-		default:
-			regular = append(regular, r)
-		}
-	}
+	custom, regular, last := d.deletionOrder(set.removals)
 	for _, batch := range [][]*removal{custom, regular} {
 		if err := d.pruner.removeAndWait(ctx, batch); err != nil {
 			return err
@@ -148,10 +152,29 @@ func (d *Delivery) uninstall(ctx context.Context, set *changeSet) error {
 	if err := d.hookRunner.runHooks(ctx, set.postHooks); err != nil {
 		return err
 	}
-	for _, h := range slices.Concat(set.preHooks, set.postHooks) {
+	for _, h := range slices.Concat(set.preHooks, set.postHooks) { // also delete the objects that the delete hooks have created
 		if !d.payload.outlivesRelease(h.object) && !slices.ContainsFunc(last, func(r *removal) bool { return r.Key() == h.Key() }) {
 			last = append(last, &removal{Change: diff.Change{ID: h.ID, Before: d.applier.applied[h.Key()]}, verdict: verdict{action: diff.Destroy}})
 		}
 	}
 	return d.pruner.removeAndWait(ctx, last)
+}
+
+// deletionOrder divides the removals of a teardown into three batches. Custom resources go first, while the operator that handles
+// their finalizers still runs. Namespaces, CRDs and the objects of hooks go last, because post-delete hooks may need them.
+func (d *Delivery) deletionOrder(removals []*removal) (custom, regular, last []*removal) {
+	for _, r := range removals {
+		group := r.Key().Group
+		isSameObject := func(hook manifest.Object) bool { return hook.Key() == r.Key() }
+		definesGroup := func(o manifest.Object) bool { return o.IsCRD() && manifest.DefinedKind(o.Content).Group == group }
+		switch {
+		case r.Cascades() || slices.ContainsFunc(d.payload.hooks, isSameObject):
+			last = append(last, r)
+		case slices.ContainsFunc(d.payload.objects, definesGroup):
+			custom = append(custom, r)
+		default:
+			regular = append(regular, r)
+		}
+	}
+	return custom, regular, last
 }

@@ -25,24 +25,29 @@ type verdict struct {
 	reason string
 	// deferred keeps the object in the inventory, so that this Unit or one of the heirs deletes it later.
 	deferred bool
-	heirs    []string
+	// heirs are the Units that still need the object, or may need it.
+	heirs []string
 	// shared is set if another deployer has applied the object, so that the Unit can drop its own fields.
 	shared bool
 }
 
+// keep returns the verdict that an object stays in the cluster, for the formatted reason.
 func keep(format string, args ...any) verdict {
 	return verdict{action: diff.Forget, reason: fmt.Sprintf(format, args...)}
 }
 
+// deferTo returns the verdict with the deletion deferred. This Unit or one of the heirs completes it later.
 func (v verdict) deferTo(heirs []*peer) verdict {
-	v.deferred, v.heirs = true, namesOf(heirs)
+	v.deferred = true
+	v.heirs = namesOf(heirs)
 	return v
 }
 
 // systemNamespaces cannot or must not be deleted.
 var systemNamespaces = []string{"default", "kube-system", "kube-public", "kube-node-lease"}
 
-// judgeDeclarations applies the rules that need no cluster. The object is a live one or a manifest.
+// judgeDeclarations decides about an undeclared object by the rules that need no cluster. object is its live state or its
+// manifest.
 func (pr *pruner) judgeDeclarations(ctx context.Context, id manifest.ID, object *unstructured.Unstructured, prune bool) verdict {
 	if owners := pr.peers.declaring(ctx, id.Key()); len(owners) > 0 {
 		v := verdict{action: diff.Move, reason: "Unit " + abridge(namesOf(owners)) + " declares it"}
@@ -75,16 +80,21 @@ func (pr *pruner) judgeDeclarations(ctx context.Context, id manifest.ID, object 
 	return verdict{action: diff.Destroy, reason: "also deletes all of its objects"}
 }
 
-// judge decides about a live object. others are all removals of the run, of which the non-cascading ones are already judged.
+// judge decides whether to delete the live object of a removal. others are all removals of the run. Those that are not a Namespace
+// or CRD must have been judged before any that is.
 func (pr *pruner) judge(ctx context.Context, r *removal, others []*removal) (verdict, error) {
 	live := r.Before
 	applied := slices.Contains(managed.Appliers(live), pr.manager)
-	// Without a matching UID the name alone proves nothing. An apply of a bare manifest leaves no field manager at all.
-	if r.record.uid != string(live.GetUID()) && !applied && (r.record.uid != "" || len(managed.Entries(live)) > 0) {
+	// The name alone does not prove that the Unit created the object. The proof is the recorded UID or the Unit's field manager.
+	// Without a recorded UID, an object with no field manager counts too, because the apply of a bare manifest leaves none.
+	sameUID := r.record.uid == string(live.GetUID())
+	appliedBare := r.record.uid == "" && len(managed.Entries(live)) == 0
+	if !sameUID && !applied && !appliedBare {
 		return keep("this Unit did not create the live object"), nil
 	}
 	// An heir that does not prune completes only deletions that cannot affect its own objects.
-	prune := pr.spec.Delivery.Prune || r.record.inherited && !applied && !r.Cascades()
+	safeToComplete := r.record.inherited && !applied && !r.Cascades()
+	prune := pr.spec.Delivery.Prune || safeToComplete
 	v := pr.judgeDeclarations(ctx, r.ID, live, prune)
 	if v.action != diff.Destroy {
 		return v, nil
@@ -103,7 +113,8 @@ func (pr *pruner) judge(ctx context.Context, r *removal, others []*removal) (ver
 	return v, nil
 }
 
-// judgeContents keeps a Namespace or CRD if any of its objects must stay, and otherwise lists them.
+// judgeContents decides about a Namespace or CRD by the objects that its deletion would delete too. It is kept if any of them must
+// stay. Otherwise the verdict's reason lists them.
 func (pr *pruner) judgeContents(ctx context.Context, container *unstructured.Unstructured, removals []*removal) (verdict, error) {
 	listed := map[manifest.Key]bool{}
 	for _, r := range removals {

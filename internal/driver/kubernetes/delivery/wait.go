@@ -48,7 +48,16 @@ type goal struct {
 	// reached receives nil if the object does not exist. failed is optional and ends the wait early.
 	reached, failed func(*unstructured.Unstructured) bool
 	timeout         time.Duration
-	pointer, fix    string
+	// pointer and fix go into the error if the wait fails.
+	pointer, fix string
+}
+
+// hasFailed reports whether the wait should end with a failure. Objects other than Jobs and Pods get settleTime to recover.
+func (g goal) hasFailed(live *unstructured.Unstructured, waited time.Duration) bool {
+	if g.failed == nil || !g.failed(live) {
+		return false
+	}
+	return runsToCompletion(g.id) || waited > settleTime
 }
 
 // await polls until the goal is reached, and logs the object's state when it changes.
@@ -66,7 +75,7 @@ func (w *waiter) await(ctx context.Context, g goal) error {
 		switch {
 		case live == nil && g.known != nil && runsToCompletion(g.id):
 			return w.deletedWhileRunning(ctx, g, &state)
-		case g.failed != nil && g.failed(live) && (runsToCompletion(g.id) || time.Since(start) > settleTime):
+		case g.hasFailed(live, time.Since(start)):
 			return errFailed
 		case state != previous || time.Since(logged) > progressEvery:
 			w.out.log("waiting for %s: %s", g.name, state)
@@ -99,6 +108,7 @@ func (w *waiter) awaitAll(ctx context.Context, goals []goal) error {
 	return group.Wait()
 }
 
+// observe reads the goal's object. It retries all errors except a missing permission.
 func (w *waiter) observe(ctx context.Context, g goal) (live *unstructured.Unstructured, err error) {
 	err = outage.Do(ctx, func() error {
 		if live, err = w.cluster.Get(ctx, g.id); cluster.IsDenied(err) {
@@ -109,8 +119,9 @@ func (w *waiter) observe(ctx context.Context, g goal) (live *unstructured.Unstru
 	return live, err
 }
 
-// deletedWhileRunning judges a Job or Pod that disappeared between two polls. A TTL deletes failed Jobs too, so the final
-// state decides if the server still has it.
+// deletedWhileRunning handles a Job or Pod that disappeared between two polls. It returns nil if the object counts as complete,
+// and errFailed otherwise. A TTL deletes failed Jobs too, so the final state decides if the server still has it. It may replace
+// state, the description for the error message.
 func (w *waiter) deletedWhileRunning(ctx context.Context, g goal, state *string) error {
 	final := w.cluster.FinalState(ctx, g.known)
 	switch {

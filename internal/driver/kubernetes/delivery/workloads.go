@@ -42,7 +42,7 @@ func suspended(workload *unstructured.Unstructured) bool {
 	return paused || suspend
 }
 
-// ready excludes a failed Pod, which kstatus counts as current.
+// ready reports whether a workload is rolled out or complete. It excludes a failed Pod, which kstatus counts as current.
 func ready(live *unstructured.Unstructured) bool {
 	return condition{Condition: "Current"}.met(live) && !failed(live)
 }

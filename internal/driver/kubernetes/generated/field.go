@@ -20,10 +20,12 @@ import (
 
 // A Field is a generated part of an object.
 type Field struct {
-	// Object is the position in the payload, since the name may be generated too. Pointer refers to the object's Body.
-	Object  int
+	// Object is the object's index in the payload. Its name cannot be used, since that may be generated too.
+	Object int
+	// Pointer is the field's JSON Pointer in the object's Body.
 	Pointer string
-	Digest  string
+	// Digest is a hash of the field's value with the First stand-ins.
+	Digest string
 	// Pattern is a regular expression for the values that the chart can generate. The header does not store it.
 	Pattern string
 }
@@ -51,16 +53,21 @@ func textOf(id manifest.ID, pointer string, value any) string {
 		encoded, _ := json.Marshal(value) // it was decoded from JSON
 		return string(encoded)
 	}
-	if plain, err := base64.StdEncoding.DecodeString(text); err == nil && id.IsSecret() && strings.HasPrefix(pointer, "/data/") {
-		return strings.ToValidUTF8(string(plain), "?")
+	if !id.IsSecret() || !strings.HasPrefix(pointer, "/data/") {
+		return text
 	}
-	return text
+	plain, err := base64.StdEncoding.DecodeString(text)
+	if err != nil {
+		return text
+	}
+	return strings.ToValidUTF8(string(plain), "?")
 }
 
 // headerLine is specified in docs/spec/drivers.md, section 5.3.
 const headerLine = "# Generated: object %d field %q digest %s\n"
 
-// Header returns the comment lines with which a payload starts. Helm's output starts with a separator, so a chart cannot add any.
+// Header returns the comment lines that list the generated fields at the start of a payload. A chart cannot forge such lines,
+// because Helm's output starts with a document separator.
 func Header(fields []Field) []byte {
 	var header []byte
 	for _, f := range fields {

@@ -9,25 +9,41 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
-// Equivalent reports whether other could be another rendering of the chart that gave payload and fields: the two differ only in
-// the generated parts of those fields. other is untrusted.
+// Equivalent reports whether other could be another rendering of the chart that produced payload. The two may differ only in the
+// given generated fields, and other's values must match their patterns. other is untrusted.
 func Equivalent(payload []byte, fields []Field, other []byte) bool {
 	ours, err := manifest.Read(map[string][]byte{"": payload})
 	theirs, otherErr := manifest.Read(map[string][]byte{"": other})
-	if err != nil || otherErr != nil || len(ours) != len(theirs) || !bytes.Equal(Header(fields), Header(ReadHeader(other))) {
+	if err != nil || otherErr != nil {
 		return false
 	}
-	same := true
-	for i, o := range ours {
-		same = same && o.Template == theirs[i].Template
-		body := theirs[i].Body().Object
-		manifest.Differences("", []any{o.Body().Object, body}, func(pointer string, _ []any) {
-			same = same && slices.ContainsFunc(fields, func(f Field) bool {
-				return f.Object == i && strings.HasPrefix(pointer+"/", f.Pointer+"/") &&
-					matches(f.Pattern, textOf(o.ID, f.Pointer, manifest.ValueAt(body, f.Pointer)))
-			})
+	if len(ours) != len(theirs) || !bytes.Equal(Header(fields), Header(ReadHeader(other))) {
+		return false
+	}
+	for i := range ours {
+		if !equivalentObject(i, ours[i], theirs[i], fields) {
+			return false
+		}
+	}
+	return true
+}
+
+// equivalentObject does the work of Equivalent for the objects at one index of the two payloads.
+func equivalentObject(index int, ours, theirs manifest.Object, fields []Field) bool {
+	if ours.Template != theirs.Template {
+		return false
+	}
+	body := theirs.Body().Object
+	isGenerated := func(pointer string) bool {
+		return slices.ContainsFunc(fields, func(f Field) bool {
+			inField := f.Object == index && strings.HasPrefix(pointer+"/", f.Pointer+"/")
+			return inField && matches(f.Pattern, textOf(ours.ID, f.Pointer, manifest.ValueAt(body, f.Pointer)))
 		})
 	}
+	same := true
+	manifest.Differences("", []any{ours.Body().Object, body}, func(pointer string, _ []any) {
+		same = same && isGenerated(pointer)
+	})
 	return same
 }
 
@@ -36,7 +52,8 @@ func matches(pattern, text string) bool {
 	return matched
 }
 
-// A word includes the characters of base64, so that their chance positions do not split it.
+// The wildcards that a pattern can have in place of generated text, from the strictest to the loosest. A word includes all
+// characters of base64, so that a "+" or "/" in a random value does not split it.
 const (
 	word     = `[A-Za-z0-9+/=]+`
 	line     = `.*`
@@ -45,7 +62,8 @@ const (
 
 var tokens = regexp.MustCompile(word + `|(?s:.)`)
 
-// pattern returns the strictest expression that keeps the text that two stand-in values share and that matches the actual one.
+// pattern returns a regular expression for a generated value. It keeps the text that the two stand-in values share, and replaces
+// the rest with the strictest wildcard for which all three values match.
 func pattern(first, second, actual string) string {
 	a, b := tokens.FindAllString(first, -1), tokens.FindAllString(second, -1)
 	for _, hole := range []string{word, line, anything} {
@@ -59,23 +77,27 @@ func pattern(first, second, actual string) string {
 	return anything
 }
 
-// withHoles quotes the tokens that two lists share, and puts a hole in the place of each run of others.
-func withHoles(a, b []string, hole string) string {
+// withHoles returns a regular expression that matches the tokens that two lists share literally. Each run of differing tokens
+// becomes the wildcard hole.
+func withHoles(first, second []string, hole string) string {
 	var parts []string
-	for len(a) > 0 && len(b) > 0 && (a[0] == b[0] || len(a) == len(b)) {
-		if a[0] == b[0] {
-			parts = append(parts, regexp.QuoteMeta(a[0]))
+	for len(first) > 0 && len(second) > 0 {
+		if first[0] != second[0] && len(first) != len(second) {
+			break
+		}
+		if first[0] == second[0] {
+			parts = append(parts, regexp.QuoteMeta(first[0]))
 		} else if len(parts) == 0 || parts[len(parts)-1] != hole {
 			parts = append(parts, hole)
 		}
-		a, b = a[1:], b[1:]
+		first, second = first[1:], second[1:]
 	}
-	if len(a)+len(b) > 0 { // the lists have different lengths, so only their ends can be aligned
+	if len(first)+len(second) > 0 { // the lists have different lengths, so only their ends can be aligned
 		shared := 0
-		for shared < min(len(a), len(b)) && a[len(a)-1-shared] == b[len(b)-1-shared] {
+		for shared < min(len(first), len(second)) && first[len(first)-1-shared] == second[len(second)-1-shared] {
 			shared++
 		}
-		parts = append(parts, hole, regexp.QuoteMeta(strings.Join(a[len(a)-shared:], "")))
+		parts = append(parts, hole, regexp.QuoteMeta(strings.Join(first[len(first)-shared:], "")))
 	}
 	return strings.Join(parts, "")
 }

@@ -9,13 +9,14 @@ import (
 	"time"
 )
 
-// A StandIns is a fixed replacement for Helm's random and time functions. The results of the First and Second differ in every word.
+// StandIns are deterministic replacements for Helm's random and time functions. There are two sets, First and Second, whose
+// results differ in every word.
 type StandIns struct {
 	letter, digit string
-	// symbol stands for text that need not be a word.
+	// symbol is the character for results that need not be alphanumeric, such as those of randAscii.
 	symbol string
 	time   time.Time
-	// last selects the end of a range in place of its start.
+	// last makes randInt return the highest number of its range instead of the lowest.
 	last bool
 
 	// Used is set once a template has called one of the functions.
@@ -67,12 +68,14 @@ func (s *StandIns) Funcs() template.FuncMap {
 	return funcs
 }
 
+// use records that a template has called a stand-in, and returns result.
 func use[T any](s *StandIns, result T) T {
 	s.Used = true
 	return result
 }
 
-// Ordered returns replacements for the functions that list a dictionary in random order. Sorted is one of their possible results.
+// Ordered returns replacements for the template functions "keys" and "values", which list a dictionary in random order. The
+// replacements sort by key, which is one of the orders that the originals may return.
 func Ordered() template.FuncMap {
 	return template.FuncMap{
 		"keys": func(dictionaries ...map[string]any) []string {

@@ -55,6 +55,8 @@ type repository struct {
 	refusal error
 }
 
+// ReadFile reads a file for kustomize. It refuses files outside the repository and unsupported kustomizations, and adds the Unit's
+// overrides to the top kustomization.
 func (r *repository) ReadFile(name string) ([]byte, error) {
 	target, err := filepath.EvalSymlinks(name)
 	if err != nil {
@@ -110,9 +112,10 @@ func checkSupported(k *types.Kustomization) error {
 func References(tree fs.FS, dir string) []string {
 	for _, name := range konfig.RecognizedKustomizationFileNames() {
 		var k types.Kustomization
-		if data, err := fs.ReadFile(tree, path.Join(dir, name)); err == nil && k.Unmarshal(data) == nil {
-			return references(&k)
+		if data, err := fs.ReadFile(tree, path.Join(dir, name)); err != nil || k.Unmarshal(data) != nil {
+			continue // try the next name; the build reports an invalid file
 		}
+		return references(&k)
 	}
 	return nil
 }

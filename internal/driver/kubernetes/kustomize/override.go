@@ -20,7 +20,8 @@ type overrides struct {
 	} `json:"patches"`
 }
 
-// override has the effect of "kustomize edit set image" and "kustomize edit add patch". k is the parsed original.
+// override adds the Unit's images and patches to a kustomization, as "kustomize edit set image" and "kustomize edit add patch"
+// would. original is the file and k its parsed form. encoded is Request.Overrides.
 func override(original []byte, k *types.Kustomization, encoded []byte) ([]byte, error) {
 	var o overrides
 	if err := json.Unmarshal(encoded, &o); err != nil || len(o.Images)+len(o.Patches) == 0 {
@@ -53,12 +54,14 @@ func override(original []byte, k *types.Kustomization, encoded []byte) ([]byte, 
 	return yaml.Marshal(k)
 }
 
-// splitReference lets newName be a complete image reference, as an Artifact provides it.
+// splitReference moves a tag and a digest from newName to their own fields. newName can thus be a complete image reference, as an
+// Artifact provides it.
 func splitReference(image types.Image) types.Image {
 	name, digest, _ := strings.Cut(image.NewName, "@")
 	if colon := strings.LastIndex(name, ":"); colon > strings.LastIndex(name, "/") {
 		name, image.NewTag = name[:colon], cmp.Or(image.NewTag, name[colon+1:])
 	}
-	image.NewName, image.Digest = name, cmp.Or(image.Digest, digest)
+	image.NewName = name
+	image.Digest = cmp.Or(image.Digest, digest)
 	return image
 }
