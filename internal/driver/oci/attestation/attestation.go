@@ -36,17 +36,18 @@ const (
 
 // Options select the attestations to create and to require.
 type Options struct {
-	// Sign selects the private key that Key returns or, if Keyless, a certificate for the job's identity. "" disables signing.
+	// Sign enables signing unless it is "". The value Keyless signs with a certificate for the job's identity, and any other
+	// value signs with the private key from Key.
 	Sign string
 	// Key returns a private key as cosign generate-key-pair or openssl writes it (PEM), and its password.
 	Key func() (key, password []byte, err error)
-	// Token returns the job's identity (a JWT of OpenID Connect for the audience "sigstore").
+	// Token returns the job's identity: an OpenID Connect token for the audience "sigstore".
 	Token func(ctx context.Context) (string, error)
 	// SBOM and Provenance enable those attestations for new images.
 	SBOM, Provenance bool
-	// Builder is the builder's URI, and Run the URL of the run or "".
+	// Builder and Run are recorded in the provenance: the builder's URI, and the URL of the run or "".
 	Builder, Run string
-	// Require lists the signers of which an image needs one; nil requires no signature.
+	// Require lists the trusted signers. An image needs a signature from one of them. If it is nil, no signature is required.
 	Require *Signers
 	// TrustedRoot and Services are files from cosign trusted-root create and cosign signing-config create. The default is public Sigstore.
 	TrustedRoot, Services string
@@ -59,7 +60,7 @@ const Keyless = "oidc"
 type Signers struct {
 	// Keys returns public keys (PEM), one or more.
 	Keys func() ([]byte, error)
-	// Identities are accepted in certificates.
+	// Identities are the signers that are accepted for keyless signatures.
 	Identities []Identity
 }
 
@@ -74,19 +75,20 @@ type Identity struct {
 // A Policy signs and verifies images. It is safe for concurrent use. A nil Policy signs and requires nothing.
 type Policy struct {
 	options Options
+	// signing and verifying hold the keys and services, which are loaded once, when they are first needed.
 	signing struct {
 		sync.Once
-		by  *signer
-		err error
+		signer *signer
+		err    error
 	}
 	verifying struct {
 		sync.Once
-		by  []verifier
-		err error
+		verifiers []verifier
+		err       error
 	}
 }
 
-// New returns a Policy. Keys and services are read when they are needed first.
+// New returns a Policy. Keys and services are read when they are first needed.
 func New(o Options) *Policy { return &Policy{options: o} }
 
 // Signs reports whether images are signed.
@@ -101,6 +103,7 @@ func (p *Policy) SBOM() bool { return p != nil && p.options.SBOM }
 // Provenance reports whether new images get provenance.
 func (p *Policy) Provenance() bool { return p != nil && p.options.Provenance }
 
+// A statement is an in-toto statement: a typed claim, the predicate, about the subjects.
 type statement struct {
 	Type          string    `json:"_type"`
 	Subject       []subject `json:"subject"`
@@ -112,10 +115,16 @@ type subject struct {
 	Digest map[string]string `json:"digest"`
 }
 
-// State returns an in-toto statement, signed if signing is enabled. predicate is encoded as JSON, and is nil for a Signature.
-func (p *Policy) State(ctx context.Context, digest, kind string, predicate any) (registry.Attached, error) {
+// Attest returns an in-toto statement about the image with a digest, signed if signing is enabled. kind is the predicate type.
+// predicate is encoded as JSON, and is nil for a Signature. An unsigned SBOM is returned as a bare SPDX document.
+func (p *Policy) Attest(ctx context.Context, digest, kind string, predicate any) (registry.Attached, error) {
 	algorithm, sum, _ := strings.Cut(digest, ":")
-	text, err := json.Marshal(statement{"https://in-toto.io/Statement/v1", []subject{{map[string]string{algorithm: sum}}}, kind, predicate})
+	text, err := json.Marshal(statement{
+		Type:          "https://in-toto.io/Statement/v1",
+		Subject:       []subject{{Digest: map[string]string{algorithm: sum}}},
+		PredicateType: kind,
+		Predicate:     predicate,
+	})
 	if err != nil {
 		return registry.Attached{}, err
 	}
@@ -126,68 +135,36 @@ func (p *Policy) State(ctx context.Context, digest, kind string, predicate any) 
 		}
 		return registry.Attached{Type: statementType, Content: text, Annotations: map[string]string{"in-toto.io/predicate-type": kind}}, nil
 	}
-	by, err := p.signer()
+	signer, err := p.signer()
 	if err != nil {
 		return registry.Attached{}, err
 	}
-	bundle, err := by.sign(ctx, &sign.DSSEData{Data: text, PayloadType: statementType})
-	if err == nil {
-		text, err = protojson.Marshal(bundle)
+	fail := func(err error) (registry.Attached, error) {
+		return registry.Attached{}, &driver.Error{Op: "sign " + digest, Detail: err.Error(), Err: err, Fix: signer.fix}
 	}
+	bundle, err := signer.sign(ctx, &sign.DSSEData{Data: text, PayloadType: statementType})
 	if err != nil {
-		return registry.Attached{}, &driver.Error{Op: "sign " + digest, Detail: err.Error(), Err: err, Fix: by.fix}
+		return fail(err)
+	}
+	text, err = protojson.Marshal(bundle)
+	if err != nil {
+		return fail(err)
 	}
 	return registry.Attached{Type: bundleType, Content: text,
 		Annotations: map[string]string{"dev.sigstore.bundle.content": "dsse-envelope", predicateKey: kind}}, nil
 }
 
-// Check is an error unless one of the required signers vouches for an image.
+// Check returns an error if signatures are required and none of the required signers has signed the image.
 func (p *Policy) Check(ctx context.Context, s *registry.Session, r registry.Repository, digest string) error {
 	if !p.Requires() {
 		return nil
 	}
-	by, err := p.verifiers()
+	verifiers, err := p.verifiers()
 	if err != nil {
 		return err
 	}
-	return check(ctx, s, r, digest, by)
-}
-
-// Signed reports whether an image has our signature. For keyless signing, any certificate counts.
-func (p *Policy) Signed(ctx context.Context, s *registry.Session, r registry.Repository, digest string) (bool, error) {
-	by, err := p.signer()
-	if err != nil {
-		return false, err
-	}
-	return found(ctx, s, r, digest, []verifier{by.verifier})
-}
-
-// Enforce applies the policy to a published image. It adds a missing signature only if the image comes from a Receipt or from this run,
-// because anyone may have pushed the others.
-func (p *Policy) Enforce(ctx context.Context, s *registry.Session, r registry.Repository, digest string,
-	trusted bool) (signed bool, err error) {
-	if trusted && p.Signs() {
-		there, err := p.Signed(ctx, s, r, digest)
-		if err != nil {
-			return false, err
-		}
-		if !there {
-			a, err := p.State(ctx, digest, Signature, nil)
-			if err != nil {
-				return false, err
-			}
-			if err := s.Attach(ctx, r, digest, a); err != nil {
-				return false, err
-			}
-			signed = true
-		}
-	}
-	return signed, p.Check(ctx, s, r, digest)
-}
-
-func check(ctx context.Context, s *registry.Session, r registry.Repository, digest string, by []verifier) error {
-	ok, err := found(ctx, s, r, digest, by)
-	if err != nil || ok {
+	signed, err := hasSignature(ctx, s, r, digest, verifiers)
+	if err != nil || signed {
 		return err
 	}
 	return &driver.Error{
@@ -196,22 +173,60 @@ func check(ctx context.Context, s *registry.Session, r registry.Repository, dige
 	}
 }
 
-// found reports whether a verifier accepts one of an image's signatures.
-func found(ctx context.Context, s *registry.Session, r registry.Repository, digest string, by []verifier) (ok bool, err error) {
+// Signed reports whether an image has our signature. For keyless signing, any certificate counts.
+func (p *Policy) Signed(ctx context.Context, s *registry.Session, r registry.Repository, digest string) (bool, error) {
+	signer, err := p.signer()
+	if err != nil {
+		return false, err
+	}
+	return hasSignature(ctx, s, r, digest, []verifier{signer.verifier})
+}
+
+// Enforce applies the policy to a published image, and reports whether it added a signature. It adds a missing one only if the image
+// is trusted, which means that it comes from a Receipt or from this run. Anyone may have pushed any other image.
+func (p *Policy) Enforce(ctx context.Context, s *registry.Session, r registry.Repository, digest string,
+	trusted bool) (signed bool, err error) {
+	if trusted && p.Signs() {
+		signed, err = p.signIfUnsigned(ctx, s, r, digest)
+		if err != nil {
+			return false, err
+		}
+	}
+	return signed, p.Check(ctx, s, r, digest)
+}
+
+// signIfUnsigned signs an image unless it has our signature already, and reports whether it did.
+func (p *Policy) signIfUnsigned(ctx context.Context, s *registry.Session, r registry.Repository, digest string) (bool, error) {
+	alreadySigned, err := p.Signed(ctx, s, r, digest)
+	if err != nil || alreadySigned {
+		return false, err
+	}
+	signature, err := p.Attest(ctx, digest, Signature, nil)
+	if err != nil {
+		return false, err
+	}
+	if err := s.Attach(ctx, r, digest, signature); err != nil {
+		return false, err
+	}
+	return true, nil
+}
+
+// hasSignature reports whether one of the verifiers accepts one of an image's signatures.
+func hasSignature(ctx context.Context, s *registry.Session, r registry.Repository, digest string, verifiers []verifier) (accepted bool, err error) {
 	algorithm, text, _ := strings.Cut(digest, ":")
 	sum, err := hex.DecodeString(text)
 	if err != nil {
 		return false, fmt.Errorf("%q is not a digest: %w", digest, err)
 	}
-	wanted := func(a registry.Attached) bool {
+	maybeSignature := func(a registry.Attached) bool {
 		kind, named := a.Annotations[predicateKey]
 		return strings.HasPrefix(a.Type, "application/vnd.dev.sigstore.bundle") && (!named || kind == Signature)
 	}
-	err = s.EachAttached(ctx, r, digest, wanted, func(a registry.Attached) bool {
-		for _, v := range by {
-			ok = ok || v.accepts(a.Content, algorithm, sum)
+	err = s.EachAttached(ctx, r, digest, maybeSignature, func(a registry.Attached) bool {
+		for _, v := range verifiers {
+			accepted = accepted || v.accepts(a.Content, algorithm, sum)
 		}
-		return !ok
+		return !accepted
 	})
-	return ok, err
+	return accepted, err
 }

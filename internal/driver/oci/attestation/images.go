@@ -12,7 +12,7 @@ type Images struct {
 	Policy *Policy
 }
 
-// Check is an error when an image, REPOSITORY@DIGEST, lacks a signature that is required, or when that cannot be seen.
+// Check returns an error if the image REPOSITORY@DIGEST lacks a required signature, or if its signatures cannot be read.
 func (i Images) Check(ctx context.Context, uri string) error {
 	if !i.Policy.Requires() {
 		return nil

@@ -8,10 +8,11 @@ type Origin struct {
 	Parameters map[string]any
 }
 
-// buildType names the meaning of the Parameters.
+// buildType is the SLSA build type: the URL of the page that documents the Parameters.
 const buildType = "https://github.com/gitopsctr/gitopsctr/blob/main/docs/drivers/ociimages.md#provenance"
 
-type made struct {
+// provenance is the JSON form of SLSA provenance 1.0.
+type provenance struct {
 	Definition struct {
 		Type         string         `json:"buildType"`
 		Parameters   map[string]any `json:"externalParameters"`
@@ -32,15 +33,17 @@ type dependency struct {
 	Digest map[string]string `json:"digest"`
 }
 
-// Made is the predicate of Provenance, in the form of SLSA 1.0.
-func (p *Policy) Made(o Origin) any {
-	var m made
-	m.Definition.Type, m.Definition.Parameters = buildType, o.Parameters
+// ProvenancePredicate returns the predicate for a statement of the type Provenance, in the form of SLSA 1.0.
+func (p *Policy) ProvenancePredicate(o Origin) any {
+	var predicate provenance
+	predicate.Definition.Type = buildType
+	predicate.Definition.Parameters = o.Parameters
 	source := dependency{Digest: map[string]string{"gitCommit": o.Revision}}
 	if o.Repository != "" {
 		source.URI = "git+" + o.Repository + "@" + o.Revision
 	}
-	m.Definition.Dependencies = []dependency{source}
-	m.Run.Builder.ID, m.Run.Metadata.Invocation = p.options.Builder, p.options.Run
-	return m
+	predicate.Definition.Dependencies = []dependency{source}
+	predicate.Run.Builder.ID = p.options.Builder
+	predicate.Run.Metadata.Invocation = p.options.Run
+	return predicate
 }

@@ -2,20 +2,12 @@ package attestation
 
 import (
 	"context"
-	"crypto"
-	"crypto/rand"
-	"crypto/sha256"
-	"crypto/x509"
-	"encoding/base64"
-	"fmt"
 	"time"
 
 	protobundle "github.com/sigstore/protobuf-specs/gen/pb-go/bundle/v1"
-	protocommon "github.com/sigstore/protobuf-specs/gen/pb-go/common/v1"
 	"github.com/sigstore/sigstore-go/pkg/root"
 	"github.com/sigstore/sigstore-go/pkg/sign"
 	"github.com/sigstore/sigstore/pkg/cryptoutils"
-	"github.com/sigstore/sigstore/pkg/signature"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
@@ -29,19 +21,21 @@ type signer struct {
 	fix string
 }
 
+// signer returns the signer that Options.Sign selects. It is created on the first call.
 func (p *Policy) signer() (*signer, error) {
 	p.signing.Do(func() {
 		if p.options.Sign == Keyless {
-			p.signing.by, p.signing.err = p.keyless()
+			p.signing.signer, p.signing.err = p.keylessSigner()
 		} else {
-			p.signing.by, p.signing.err = p.byKey()
+			p.signing.signer, p.signing.err = p.keySigner()
 		}
 	})
-	return p.signing.by, p.signing.err
+	return p.signing.signer, p.signing.err
 }
 
-// byKey signs with a private key. Nothing is written to a public log unless the user names services that have one.
-func (p *Policy) byKey() (*signer, error) {
+// keySigner returns a signer that uses the user's private key. It writes to no transparency log unless Options.Services names
+// one.
+func (p *Policy) keySigner() (*signer, error) {
 	fail := func(err error) error {
 		return &driver.Error{Op: "read the private key of GITOPSCTR_SIGN_IMAGES", Detail: err.Error(), Err: err,
 			Fix: "use a key from cosign generate-key-pair, with its password in COSIGN_PASSWORD"}
@@ -54,7 +48,7 @@ func (p *Policy) byKey() (*signer, error) {
 	if err != nil {
 		return nil, fail(err)
 	}
-	pair, err := newPair(private)
+	pair, err := newKeypair(private)
 	if err != nil {
 		return nil, fail(err)
 	}
@@ -62,26 +56,26 @@ func (p *Policy) byKey() (*signer, error) {
 	if err != nil {
 		return nil, fail(err)
 	}
-	o := sign.BundleOptions{}
+	options := sign.BundleOptions{}
 	if p.options.Services != "" {
 		services, err := p.services()
-		if err == nil {
-			err = addServices(&o, services)
-		}
 		if err != nil {
+			return nil, err
+		}
+		if err := addServices(&options, services); err != nil {
 			return nil, err
 		}
 	}
 	return &signer{verifier: verifier, fix: "look at the services of GITOPSCTR_SIGSTORE_SERVICES",
 		sign: func(ctx context.Context, c sign.Content) (*protobundle.Bundle, error) {
-			o := o
-			o.Context = ctx
-			return sign.Bundle(c, pair, o)
+			options := options // a copy, because several Units may sign at once
+			options.Context = ctx
+			return sign.Bundle(c, pair, options)
 		}}, nil
 }
 
-// keyless signs with an ephemeral key and a certificate for the job's identity.
-func (p *Policy) keyless() (*signer, error) {
+// keylessSigner returns a signer that uses an ephemeral key and a certificate for the job's identity.
+func (p *Policy) keylessSigner() (*signer, error) {
 	services, err := p.services()
 	if err != nil {
 		return nil, err
@@ -91,11 +85,11 @@ func (p *Policy) keyless() (*signer, error) {
 		return nil, &driver.Error{Op: "find who certifies identities", Detail: err.Error(), Err: err,
 			Fix: "name a certificate authority in the file of GITOPSCTR_SIGSTORE_SERVICES"}
 	}
-	var o sign.BundleOptions
-	if err := addServices(&o, services); err != nil {
+	var options sign.BundleOptions
+	if err := addServices(&options, services); err != nil {
 		return nil, err
 	}
-	o.CertificateProvider = sign.NewFulcio(&sign.FulcioOptions{BaseURL: authority.URL, Timeout: serviceTime, Retries: 1})
+	options.CertificateProvider = sign.NewFulcio(&sign.FulcioOptions{BaseURL: authority.URL, Timeout: serviceTimeout, Retries: 1})
 	material, err := p.trustedRoot()
 	if err != nil {
 		return nil, err
@@ -112,15 +106,16 @@ func (p *Policy) keyless() (*signer, error) {
 			if err != nil {
 				return nil, err
 			}
-			o := o
-			o.Context, o.CertificateProviderOptions = ctx, &sign.CertificateProviderOptions{IDToken: token}
-			return sign.Bundle(c, pair, o)
+			options := options // a copy, because several Units may sign at once
+			options.Context = ctx
+			options.CertificateProviderOptions = &sign.CertificateProviderOptions{IDToken: token}
+			return sign.Bundle(c, pair, options)
 		},
 	}, nil
 }
 
-// serviceTime is how long a service of Sigstore may take to answer.
-const serviceTime = 30 * time.Second
+// serviceTimeout limits a request to a Sigstore service.
+const serviceTimeout = 30 * time.Second
 
 // services returns the Sigstore signing configuration.
 func (p *Policy) services() (*root.SigningConfig, error) {
@@ -143,13 +138,13 @@ func addServices(o *sign.BundleOptions, c *root.SigningConfig) error {
 			Fix: "correct the file of GITOPSCTR_SIGSTORE_SERVICES"}
 	}
 	if urls := c.TimestampAuthorityURLs(); len(urls) > 0 {
-		clocks, err := root.SelectServices(urls, c.TimestampAuthorityURLsConfig(), sign.TimestampAuthorityAPIVersions, time.Now())
+		authorities, err := root.SelectServices(urls, c.TimestampAuthorityURLsConfig(), sign.TimestampAuthorityAPIVersions, time.Now())
 		if err != nil {
 			return fail(err)
 		}
-		for _, clock := range clocks {
+		for _, authority := range authorities {
 			o.TimestampAuthorities = append(o.TimestampAuthorities,
-				sign.NewTimestampAuthority(&sign.TimestampAuthorityOptions{URL: clock.URL, Timeout: serviceTime, Retries: 1}))
+				sign.NewTimestampAuthority(&sign.TimestampAuthorityOptions{URL: authority.URL, Timeout: serviceTimeout, Retries: 1}))
 		}
 	}
 	if urls := c.RekorLogURLs(); len(urls) > 0 {
@@ -159,75 +154,8 @@ func addServices(o *sign.BundleOptions, c *root.SigningConfig) error {
 		}
 		for _, log := range logs {
 			o.TransparencyLogs = append(o.TransparencyLogs,
-				sign.NewRekor(&sign.RekorOptions{BaseURL: log.URL, Timeout: 2 * serviceTime, Retries: 1, Version: log.MajorAPIVersion}))
+				sign.NewRekor(&sign.RekorOptions{BaseURL: log.URL, Timeout: 2 * serviceTimeout, Retries: 1, Version: log.MajorAPIVersion}))
 		}
 	}
 	return nil
-}
-
-// A pair is a key of the user's, as the library takes it.
-type pair struct {
-	private crypto.Signer
-	details signature.AlgorithmDetails
-}
-
-func newPair(private crypto.PrivateKey) (*pair, error) {
-	key, ok := private.(crypto.Signer)
-	if !ok {
-		return nil, fmt.Errorf("a key of type %T cannot sign", private)
-	}
-	details, err := signature.GetDefaultAlgorithmDetails(key.Public())
-	return &pair{key, details}, err
-}
-
-// GetHashAlgorithm implements sign.Keypair, as do all that follow.
-func (k *pair) GetHashAlgorithm() protocommon.HashAlgorithm { return k.details.GetProtoHashType() }
-
-// GetSigningAlgorithm names the key's algorithm.
-func (k *pair) GetSigningAlgorithm() protocommon.PublicKeyDetails {
-	return k.details.GetSignatureAlgorithm()
-}
-
-// GetHint is the name of the key: a hash of its public half.
-func (k *pair) GetHint() []byte {
-	der, err := x509.MarshalPKIXPublicKey(k.GetPublicKey())
-	if err != nil {
-		return nil
-	}
-	sum := sha256.Sum256(der)
-	return []byte(base64.StdEncoding.EncodeToString(sum[:]))
-}
-
-// GetKeyAlgorithm names the family of the key.
-func (k *pair) GetKeyAlgorithm() string {
-	switch k.details.GetKeyType() {
-	case signature.ECDSA:
-		return "ECDSA"
-	case signature.RSA:
-		return "RSA"
-	case signature.ED25519:
-		return "ED25519"
-	}
-	return ""
-}
-
-// GetPublicKey returns the public half.
-func (k *pair) GetPublicKey() crypto.PublicKey { return k.private.Public() }
-
-// GetPublicKeyPem returns the public key as PEM.
-func (k *pair) GetPublicKeyPem() (string, error) {
-	text, err := cryptoutils.MarshalPublicKeyToPEM(k.GetPublicKey())
-	return string(text), err
-}
-
-// SignData returns the signature and the signed bytes: data, or its digest if the algorithm uses one.
-func (k *pair) SignData(_ context.Context, data []byte) (signed, what []byte, err error) {
-	hash := k.details.GetHashType()
-	if what = data; hash != 0 {
-		h := hash.New()
-		_, _ = h.Write(data) // never fails
-		what = h.Sum(nil)
-	}
-	signed, err = k.private.Sign(rand.Reader, what, hash)
-	return signed, what, err
 }

@@ -23,27 +23,31 @@ type verifier struct {
 	policy  []verify.PolicyOption
 }
 
-// accepts reports whether a bundle is the signer's Signature of a digest.
+// accepts reports whether text is a valid Sigstore bundle with this signer's Signature of a digest. A bundle that cannot be
+// parsed or verified is simply not accepted.
 func (v verifier) accepts(text []byte, algorithm string, digest []byte) bool {
 	var b bundle.Bundle
-	if b.UnmarshalJSON(text) != nil {
+	if err := b.UnmarshalJSON(text); err != nil {
 		return false
 	}
-	by, err := verify.NewVerifier(v.trusted, v.options...)
+	sigstore, err := verify.NewVerifier(v.trusted, v.options...)
 	if err != nil {
 		return false
 	}
-	result, err := by.Verify(&b, verify.NewPolicy(verify.WithArtifactDigest(algorithm, digest), v.policy...))
-	return err == nil && result.Statement != nil && result.Statement.GetPredicateType() == Signature
+	result, err := sigstore.Verify(&b, verify.NewPolicy(verify.WithArtifactDigest(algorithm, digest), v.policy...))
+	if err != nil {
+		return false
+	}
+	return result.Statement != nil && result.Statement.GetPredicateType() == Signature
 }
 
-// keyVerifier accepts the signatures of a key, without a timestamp.
+// keyVerifier returns a verifier for the signatures of one key. They need no timestamp.
 func keyVerifier(public crypto.PublicKey) (verifier, error) {
-	by, err := signature.LoadDefaultVerifier(public)
+	loaded, err := signature.LoadDefaultVerifier(public)
 	if err != nil {
 		return verifier{}, err
 	}
-	key := root.NewExpiringKey(by, time.Time{}, time.Time{})
+	key := root.NewExpiringKey(loaded, time.Time{}, time.Time{})
 	return verifier{
 		trusted: root.NewTrustedPublicKeyMaterial(func(string) (root.TimeConstrainedVerifier, error) { return key, nil }),
 		options: []verify.VerifierOption{verify.WithNoObserverTimestamps()},
@@ -51,17 +55,17 @@ func keyVerifier(public crypto.PublicKey) (verifier, error) {
 	}, nil
 }
 
-// certificateVerifier accepts certificates that were valid at a verified time. It requires entries in the transparency logs that the
-// trusted root lists.
-func certificateVerifier(trusted root.TrustedMaterial, who ...verify.PolicyOption) verifier {
-	v := verifier{trusted: trusted, options: []verify.VerifierOption{verify.WithObserverTimestamps(1)}, policy: who}
+// certificateVerifier returns a verifier for keyless signatures whose certificate was valid at a verified time. It requires
+// entries in the transparency logs that the trusted root lists. Without identities, it accepts a certificate for any identity.
+func certificateVerifier(trusted root.TrustedMaterial, identities ...verify.PolicyOption) verifier {
+	v := verifier{trusted: trusted, options: []verify.VerifierOption{verify.WithObserverTimestamps(1)}, policy: identities}
 	if len(trusted.RekorLogs()) > 0 {
 		v.options = append(v.options, verify.WithTransparencyLog(1))
 	}
 	if len(trusted.CTLogs()) > 0 {
 		v.options = append(v.options, verify.WithSignedCertificateTimestamps(1))
 	}
-	if len(who) == 0 {
+	if len(identities) == 0 {
 		v.policy = []verify.PolicyOption{verify.WithoutIdentitiesUnsafe()}
 	}
 	return v
@@ -69,11 +73,12 @@ func certificateVerifier(trusted root.TrustedMaterial, who ...verify.PolicyOptio
 
 // verifiers returns a verifier for each required signer.
 func (p *Policy) verifiers() ([]verifier, error) {
-	p.verifying.Do(func() { p.verifying.by, p.verifying.err = p.readVerifiers() })
-	return p.verifying.by, p.verifying.err
+	p.verifying.Do(func() { p.verifying.verifiers, p.verifying.err = p.readVerifiers() })
+	return p.verifying.verifiers, p.verifying.err
 }
 
-func (p *Policy) readVerifiers() (by []verifier, err error) {
+// readVerifiers creates a verifier for each public key and each identity of Options.Require.
+func (p *Policy) readVerifiers() (verifiers []verifier, err error) {
 	fail := func(err error) ([]verifier, error) {
 		return nil, &driver.Error{Op: "read the signers of GITOPSCTR_REQUIRE_SIGNED_IMAGES", Detail: err.Error(), Err: err,
 			Fix: "name files with public keys, or identities as ISSUER=SUBJECT"}
@@ -93,7 +98,7 @@ func (p *Policy) readVerifiers() (by []verifier, err error) {
 			if err != nil {
 				return fail(err)
 			}
-			by = append(by, v)
+			verifiers = append(verifiers, v)
 		}
 	}
 	if len(required.Identities) > 0 {
@@ -101,18 +106,18 @@ func (p *Policy) readVerifiers() (by []verifier, err error) {
 		if err != nil {
 			return nil, err
 		}
-		for _, i := range required.Identities {
-			who, err := verify.NewShortCertificateIdentity(i.Issuer, "", "", "^(?:"+i.Subject+")$")
+		for _, identity := range required.Identities {
+			matcher, err := verify.NewShortCertificateIdentity(identity.Issuer, "", "", "^(?:"+identity.Subject+")$")
 			if err != nil {
-				return fail(fmt.Errorf("%s=%s: %w", i.Issuer, i.Subject, err))
+				return fail(fmt.Errorf("%s=%s: %w", identity.Issuer, identity.Subject, err))
 			}
-			by = append(by, certificateVerifier(trusted, verify.WithCertificateIdentity(who)))
+			verifiers = append(verifiers, certificateVerifier(trusted, verify.WithCertificateIdentity(matcher)))
 		}
 	}
-	if len(by) == 0 {
+	if len(verifiers) == 0 {
 		return fail(errors.New("there is no public key"))
 	}
-	return by, nil
+	return verifiers, nil
 }
 
 // trustedRoot returns the trusted certificate authorities, logs and timestamp authorities.

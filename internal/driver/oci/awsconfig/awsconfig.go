@@ -28,9 +28,10 @@ func Load(ctx context.Context, env []string, options ...func(*config.LoadOptions
 	vars := variables(env)
 	id := vars.identity(process)
 	var assumeRole bool
-	cfg, err := config.LoadDefaultConfig(ctx, append(slices.Clip(options), func(o *config.LoadOptions) error {
+	applyVariables := func(o *config.LoadOptions) error {
 		vars.setLocations(o)
-		if o.SharedConfigProfile != "" || id == variables(nil).identity(process) {
+		sameAsProcess := id == variables(nil).identity(process)
+		if o.SharedConfigProfile != "" || sameAsProcess {
 			return nil
 		}
 		o.SharedConfigProfile = id.profile
@@ -43,11 +44,12 @@ func Load(ctx context.Context, env []string, options ...func(*config.LoadOptions
 			o.SharedConfigProfile = cmp.Or(id.profile, config.DefaultSharedConfigProfile)
 		}
 		return nil
-	})...)
+	}
+	cfg, err := config.LoadDefaultConfig(ctx, append(slices.Clip(options), applyVariables)...)
 	if err != nil {
 		return aws.Config{}, err
 	}
-	cfg.ConfigSources = slices.Insert(cfg.ConfigSources, 0, any(vars))
+	cfg.ConfigSources = slices.Insert(cfg.ConfigSources, 0, any(vars)) // for GetServiceBaseEndpoint
 	if assumeRole {
 		cfg.Credentials = aws.NewCredentialsCache(stscreds.NewWebIdentityRoleProvider(sts.NewFromConfig(cfg), id.role,
 			stscreds.IdentityTokenFile(id.tokenFile), func(o *stscreds.WebIdentityRoleOptions) { o.RoleSessionName = id.session }))
@@ -55,11 +57,13 @@ func Load(ctx context.Context, env []string, options ...func(*config.LoadOptions
 	return cfg, nil
 }
 
+// variables are a Unit's environment variables, as NAME=value.
 type variables []string
 
 // An identity holds the variables that select credentials.
 type identity struct{ keyID, secret, token, tokenFile, role, session, profile string }
 
+// identity returns the values that select credentials. Those that the Unit does not set come from the process.
 func (v variables) identity(process config.EnvConfig) identity {
 	return identity{
 		keyID:     v.get("AWS_ACCESS_KEY_ID", process.Credentials.AccessKeyID),
@@ -72,6 +76,7 @@ func (v variables) identity(process config.EnvConfig) identity {
 	}
 }
 
+// setLocations sets the region, the endpoint and the configuration files from the variables.
 func (v variables) setLocations(o *config.LoadOptions) {
 	o.Region = cmp.Or(o.Region, v.get("AWS_REGION", ""), v.get("AWS_DEFAULT_REGION", ""))
 	o.BaseEndpoint = cmp.Or(o.BaseEndpoint, v.get("AWS_ENDPOINT_URL", ""))
@@ -89,6 +94,7 @@ func (v variables) GetServiceBaseEndpoint(_ context.Context, service string) (st
 	return endpoint, endpoint != "", nil
 }
 
+// get returns the value of a variable, or inherited if the Unit does not set it.
 func (v variables) get(name, inherited string) string {
 	if value, set := driver.Lookup(v, name); set {
 		return value

@@ -7,10 +7,8 @@ import (
 	"crypto/sha256"
 	"encoding/hex"
 	"encoding/json"
-	"fmt"
 	"io"
 	"os"
-	"strings"
 
 	"github.com/google/go-containerregistry/pkg/name"
 	v1 "github.com/google/go-containerregistry/pkg/v1"
@@ -18,7 +16,6 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/static"
 	"github.com/google/go-containerregistry/pkg/v1/types"
 
-	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/oci/registry"
 )
 
@@ -35,7 +32,7 @@ const (
 	titleKey   = "org.opencontainers.image.title"
 )
 
-// maxManifest is the size in bytes of the largest manifest that is taken for one of a bundle.
+// maxManifest is the size in bytes of the largest manifest that Find accepts.
 const maxManifest = 4 << 20
 
 // maxArchive is the size in bytes of the largest archive that is pulled.
@@ -49,6 +46,7 @@ type Origin struct {
 	InputHash string
 }
 
+// A manifest is the OCI manifest of a bundle.
 type manifest struct {
 	SchemaVersion int               `json:"schemaVersion"`
 	MediaType     types.MediaType   `json:"mediaType"`
@@ -58,7 +56,8 @@ type manifest struct {
 	Annotations   map[string]string `json:"annotations,omitempty"`
 }
 
-// A descriptor has its fields in the order in which oras writes them.
+// A descriptor is an OCI descriptor. Its fields are in the order in which oras writes them, because the order affects the
+// manifest's digest.
 type descriptor struct {
 	MediaType   types.MediaType   `json:"mediaType"`
 	Digest      v1.Hash           `json:"digest"`
@@ -76,7 +75,8 @@ func (m taggable) RawManifest() ([]byte, error) { return m, nil }
 // MediaType returns the manifest's media type.
 func (m taggable) MediaType() (types.MediaType, error) { return types.OCIManifestSchema1, nil }
 
-// newManifest is the manifest that oras writes, with a creation time that is always the same.
+// newManifest returns the manifest that oras would write for the archive. Its creation time is fixed, so that the digest is
+// reproducible.
 func newManifest(archive v1.Hash, size int64, o Origin) manifest {
 	config := sha256.Sum256([]byte(emptyBytes))
 	return manifest{
@@ -101,7 +101,7 @@ type Local struct {
 	digest   string
 }
 
-// New makes a bundle of the archive in a file.
+// New returns the bundle for an archive that Pack wrote to a file.
 func New(file string, o Origin) (*Local, error) {
 	layer, err := newFileLayer(file)
 	if err != nil {
@@ -115,15 +115,18 @@ func New(file string, o Origin) (*Local, error) {
 	return &Local{layer: layer, manifest: data, digest: "sha256:" + hex.EncodeToString(sum[:])}, nil
 }
 
-// Digest is the one that the bundle has in every registry.
+// Digest returns the digest of the bundle's manifest, which is the same in every registry.
 func (b *Local) Digest() string { return b.digest }
 
-// Push writes the bundle under a tag: the layers first, so that the tag never names a part of a bundle. With "" it gets none.
+// Push uploads the bundle under a tag, or only by digest if tag is "". The layers go first, so that the tag never names an
+// incomplete bundle.
 func (b *Local) Push(ctx context.Context, s *registry.Session, r registry.Repository, tag string) error {
-	op, options := "push "+r.Tagged(tag), s.Remote(ctx, r)
+	op := "push " + r.Tagged(tag)
+	options := s.Remote(ctx, r)
 	var target name.Reference = r.Tag(tag)
 	if tag == "" {
-		op, target = "push "+r.At(b.digest), r.Digest(b.digest)
+		op = "push " + r.At(b.digest)
+		target = r.Digest(b.digest)
 	}
 	for _, l := range []v1.Layer{b.layer, static.NewLayer([]byte(emptyBytes), emptyType)} {
 		if err := remote.WriteLayer(target.Context(), l, options...); err != nil {
@@ -136,100 +139,7 @@ func (b *Local) Push(ctx context.Context, s *registry.Session, r registry.Reposi
 	return nil
 }
 
-// Tag gives a tag to the bundle.
-func (b *Remote) Tag(ctx context.Context, tag string) error {
-	if err := remote.Put(b.repository.Tag(tag), taggable(b.manifest), b.session.Remote(ctx, b.repository)...); err != nil {
-		return b.session.Error("tag "+b.repository.At(b.digest)+" as "+tag, b.repository, err)
-	}
-	return nil
-}
-
-// A Remote is a bundle in a registry whose manifest was read and checked.
-type Remote struct {
-	session    *registry.Session
-	repository registry.Repository
-	digest     string
-	manifest   []byte
-	archive    descriptor
-}
-
-// Find reads the manifest of a bundle. It fails if the digest names anything else.
-func Find(ctx context.Context, s *registry.Session, r registry.Repository, digest string) (*Remote, error) {
-	op := "read the bundle " + r.At(digest)
-	got, err := remote.Get(r.Digest(digest), s.Remote(ctx, r)...)
-	if err != nil {
-		return nil, s.Error(op, r, err)
-	}
-	var m manifest
-	fail := func(detail string) (*Remote, error) {
-		return nil, &driver.Error{Op: op, Detail: detail,
-			Fix: "name the artifact of a ViteOciBundle Unit, or delete the tag when something else was pushed under it"}
-	}
-	switch {
-	case got.MediaType != types.OCIManifestSchema1:
-		return fail(fmt.Sprintf("it is not a frontend bundle: it has media type %q", got.MediaType))
-	case len(got.Manifest) > maxManifest || json.Unmarshal(got.Manifest, &m) != nil:
-		return fail("its manifest cannot be read")
-	case m.ArtifactType != ArtifactType && (m.ArtifactType != "" || string(m.Config.MediaType) != ArtifactType):
-		kind := m.ArtifactType
-		if kind == "" {
-			kind = string(m.Config.MediaType)
-		}
-		return fail(fmt.Sprintf("it is not a frontend bundle: it has type %q", kind))
-	}
-	for _, l := range m.Layers {
-		if l.Annotations[titleKey] != ArchiveName {
-			continue
-		}
-		if l.Size > maxArchive {
-			return fail(fmt.Sprintf("its archive has %d bytes, more than the %d that are taken", l.Size, int64(maxArchive)))
-		}
-		return &Remote{session: s, repository: r, digest: digest, manifest: got.Manifest, archive: l}, nil
-	}
-	return fail("it holds no " + ArchiveName)
-}
-
-// Size is the size in bytes of the compressed archive.
-func (b *Remote) Size() int64 { return b.archive.Size }
-
-// Pull writes the archive to a file. It is an error when the bytes are not those that the manifest names.
-func (b *Remote) Pull(ctx context.Context, file string) error {
-	op := "pull the bundle " + b.repository.At(b.digest)
-	layer, err := remote.Layer(b.repository.Digest(b.archive.Digest.String()), b.session.Remote(ctx, b.repository)...)
-	if err != nil {
-		return b.session.Error(op, b.repository, err)
-	}
-	from, err := layer.Compressed()
-	if err != nil {
-		return b.session.Error(op, b.repository, err)
-	}
-	defer func() { _ = from.Close() }()
-	to, err := os.OpenFile(file, os.O_CREATE|os.O_WRONLY|os.O_EXCL, 0o600)
-	if err != nil {
-		return &driver.Error{Op: op, Detail: err.Error(), Err: err}
-	}
-	hash := sha256.New()
-	n, err := io.Copy(io.MultiWriter(to, hash), io.LimitReader(from, b.archive.Size+1))
-	closed := to.Close()
-	// The library has no error type for a digest mismatch.
-	altered := err != nil && strings.Contains(err.Error(), "error verifying")
-	switch {
-	case altered, err == nil && (n != b.archive.Size || hex.EncodeToString(hash.Sum(nil)) != b.archive.Digest.Hex):
-		return &driver.Error{
-			Op: op, Detail: "the registry sent other bytes than the manifest names: the archive was tampered with or is damaged",
-			Fix: "look at the registry; nothing of the bundle was used",
-		}
-	case err != nil && ctx.Err() == nil && n <= b.archive.Size:
-		return b.session.Error(op, b.repository, err)
-	case err != nil:
-		return &driver.Error{Op: op, Detail: err.Error(), Err: err}
-	case closed != nil:
-		return &driver.Error{Op: op, Detail: closed.Error(), Err: closed}
-	}
-	return nil
-}
-
-// A fileLayer is an archive in a file as a layer; it is read again for every upload, never held in memory.
+// A fileLayer implements v1.Layer for an archive on disk. The file is read again for every upload, and never held in memory.
 type fileLayer struct {
 	path string
 	hash v1.Hash

@@ -21,21 +21,23 @@ func Pack(ctx context.Context, w io.Writer, dir *os.Root) error {
 		return err
 	}
 	archive := tar.NewWriter(compressed)
-	// The walk goes by name within each directory, which is the order of the lists of path components.
+	// WalkDir sorts each directory by name, so the entries are always in the same order.
 	err = fs.WalkDir(dir.FS(), ".", func(path string, entry fs.DirEntry, err error) error {
 		switch {
 		case err != nil:
 			return err
 		case ctx.Err() != nil:
 			return context.Cause(ctx)
-		case path == ".", entry.Name() == ".git" && entry.Type().IsRegular(): // a build may copy a submodule's
+		case path == ".":
+			return nil
+		case entry.Name() == ".git" && entry.Type().IsRegular(): // a build may copy the .git file of a submodule
 			return nil
 		case !utf8.ValidString(path):
 			return fmt.Errorf("the name %q is not UTF-8", path)
 		case !entry.IsDir() && !entry.Type().IsRegular():
 			return fmt.Errorf("%s is neither a file nor a directory, but %s", path, wording.FileType(entry.Type()))
 		}
-		return pack(archive, dir, path, entry.IsDir())
+		return packEntry(archive, dir, path, entry.IsDir())
 	})
 	if err != nil {
 		return err
@@ -46,10 +48,13 @@ func Pack(ctx context.Context, w io.Writer, dir *os.Root) error {
 	return compressed.Close()
 }
 
-func pack(archive *tar.Writer, dir *os.Root, path string, folder bool) error {
+// packEntry adds a file or a directory to the archive, with a fixed time and normalized permissions.
+func packEntry(archive *tar.Writer, dir *os.Root, path string, isDir bool) error {
 	header := &tar.Header{Name: path, Mode: 0o644, ModTime: time.Unix(0, 0), Typeflag: tar.TypeReg}
-	if folder {
-		header.Name, header.Mode, header.Typeflag = path+"/", 0o755, tar.TypeDir
+	if isDir {
+		header.Name = path + "/"
+		header.Mode = 0o755
+		header.Typeflag = tar.TypeDir
 		return archive.WriteHeader(header)
 	}
 	f, err := dir.Open(path)
@@ -61,7 +66,8 @@ func pack(archive *tar.Writer, dir *os.Root, path string, folder bool) error {
 	if err != nil {
 		return err
 	}
-	if header.Size = info.Size(); info.Mode()&0o111 != 0 {
+	header.Size = info.Size()
+	if info.Mode()&0o111 != 0 {
 		header.Mode = 0o755
 	}
 	if err := archive.WriteHeader(header); err != nil {

@@ -27,7 +27,7 @@ type Attached struct {
 }
 
 const (
-	// maxAttached is how many documents of one image are read, maxAttachedSize how many bytes of one.
+	// maxAttached limits the number of documents that are read for one image, and maxAttachedSize the bytes of each.
 	maxAttached     = 64
 	maxAttachedSize = 32 << 20
 
@@ -35,7 +35,8 @@ const (
 	emptyBytes = "{}"
 )
 
-// Attach attaches a document to an image. Registries without the referrers API get an index under a tag.
+// Attach uploads a document as a referrer of the image with a digest. For a registry without the referrers API, the library
+// lists it in an index under a tag.
 func (s *Session) Attach(ctx context.Context, r Repository, digest string, a Attached) error {
 	fail := func(err error) error { return s.Error("attach "+a.Type+" to "+r.At(digest), r, err) }
 	options := s.Remote(ctx, r)
@@ -43,48 +44,45 @@ func (s *Session) Attach(ctx context.Context, r Repository, digest string, a Att
 	if err != nil {
 		return fail(err)
 	}
-	content, config := static.NewLayer(a.Content, types.MediaType(a.Type)), static.NewLayer([]byte(emptyBytes), emptyType)
+	config, err := uploadBlob(r, static.NewLayer([]byte(emptyBytes), emptyType), options)
+	if err != nil {
+		return fail(err)
+	}
+	content, err := uploadBlob(r, static.NewLayer(a.Content, types.MediaType(a.Type)), options)
+	if err != nil {
+		return fail(err)
+	}
 	m := v1.Manifest{
 		SchemaVersion: 2, MediaType: types.OCIManifestSchema1, ArtifactType: a.Type, Annotations: a.Annotations,
+		Config: config, Layers: []v1.Descriptor{content},
 		Subject: &v1.Descriptor{MediaType: subject.MediaType, Digest: subject.Digest, Size: subject.Size},
-	}
-	for _, l := range []v1.Layer{config, content} {
-		d, err := describe(l)
-		if err == nil {
-			err = remote.WriteLayer(r.remote, l, options...)
-		}
-		if err != nil {
-			return fail(err)
-		}
-		if l == config {
-			m.Config = d
-		} else {
-			m.Layers = []v1.Descriptor{d}
-		}
 	}
 	text, err := json.Marshal(m)
 	if err != nil {
 		return fail(err)
 	}
-	own, _, err := v1.SHA256(strings.NewReader(string(text)))
+	manifestDigest, _, err := v1.SHA256(strings.NewReader(string(text)))
 	if err != nil {
 		return fail(err)
 	}
-	if err := remote.Put(r.Digest(own.String()), rawManifest(text), options...); err != nil {
+	if err := remote.Put(r.Digest(manifestDigest.String()), rawManifest(text), options...); err != nil {
 		return fail(err)
 	}
 	return nil
 }
 
-func describe(l v1.Layer) (d v1.Descriptor, err error) {
+// uploadBlob uploads a blob and returns its descriptor.
+func uploadBlob(r Repository, l v1.Layer, options []remote.Option) (d v1.Descriptor, err error) {
 	if d.MediaType, err = l.MediaType(); err != nil {
 		return d, err
 	}
 	if d.Digest, err = l.Digest(); err != nil {
 		return d, err
 	}
-	d.Size, err = l.Size()
-	return d, err
+	if d.Size, err = l.Size(); err != nil {
+		return d, err
+	}
+	return d, remote.WriteLayer(r.remote, l, options...)
 }
 
 // A rawManifest is an OCI manifest for go-containerregistry.
@@ -96,9 +94,10 @@ func (m rawManifest) RawManifest() ([]byte, error) { return m, nil }
 // MediaType returns the manifest's media type.
 func (m rawManifest) MediaType() (types.MediaType, error) { return types.OCIManifestSchema1, nil }
 
-// EachAttached visits the referrers of an image that wanted selects, until the function returns false.
+// EachAttached calls visit for each referrer of an image that wanted selects, until visit returns false. wanted is also called
+// without Content, to avoid downloads.
 func (s *Session) EachAttached(ctx context.Context, r Repository, digest string, wanted func(Attached) bool,
-	with func(Attached) bool) error {
+	visit func(Attached) bool) error {
 	op := "read the referrers of " + r.At(digest)
 	index, err := remote.Referrers(r.Digest(digest), s.Remote(ctx, r)...)
 	if err != nil {
@@ -110,27 +109,29 @@ func (s *Session) EachAttached(ctx context.Context, r Repository, digest string,
 	}
 	read := 0
 	for _, d := range list.Manifests {
-		// Some registries list the type of the configuration, which is empty.
+		// Some registries list the media type of the empty configuration as the artifact type. Such a referrer has to be read first.
 		if d.ArtifactType != emptyType && !wanted(Attached{Type: d.ArtifactType, Annotations: d.Annotations}) {
 			continue
 		}
-		if read++; read > maxAttached {
+		read++
+		if read > maxAttached {
 			return &driver.Error{Op: op, Detail: fmt.Sprintf("there are more than %d documents of this kind", maxAttached),
 				Fix: "delete the unused ones from the registry"}
 		}
-		a, err := s.attached(ctx, r, r.Digest(d.Digest.String()))
+		a, err := s.readAttached(ctx, r, r.Digest(d.Digest.String()))
 		if err != nil {
 			return s.Error(op, r, err)
 		}
-		if a.Content != nil && wanted(a) && !with(a) {
+		if a.Content != nil && wanted(a) && !visit(a) {
 			return nil
 		}
 	}
 	return nil
 }
 
-// attached reads one document; its Content is nil when it has another form than those of Attach.
-func (s *Session) attached(ctx context.Context, r Repository, name name.Digest) (a Attached, err error) {
+// readAttached reads one referrer. Its Content is nil unless it has a single layer, as those of Attach do, of at most
+// maxAttachedSize bytes.
+func (s *Session) readAttached(ctx context.Context, r Repository, name name.Digest) (a Attached, err error) {
 	got, err := remote.Get(name, s.Remote(ctx, r)...)
 	if err != nil {
 		return a, err

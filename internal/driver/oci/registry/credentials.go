@@ -12,17 +12,20 @@ import (
 // A login holds the credentials for one repository.
 type login struct {
 	auth authn.Authenticator
-	// source describes their origin, without secrets.
-	source  string
+	// source describes where the credentials come from. It contains no secret.
+	source string
+	// secrets are the strings to redact.
 	secrets []string
 }
 
 // A keychain finds logins for the repositories of one operation. It reads each source at most once.
 type keychain struct {
 	client *Client
-	// ecr reports that all credentials come from AWS.
-	ecr     bool
-	byHost  map[string]login // of AWS
+	// ecr reports that the credentials for ECR registries come from AWS.
+	ecr bool
+	// byHost caches the logins from AWS.
+	byHost map[string]login
+	// configs caches the configuration files. It is nil until they are read.
 	configs []*dockerConfig
 }
 
@@ -38,10 +41,11 @@ func (k *keychain) login(ctx context.Context, r Repository) (login, error) {
 			return l, nil
 		}
 		l, err := k.client.ecrLogin(ctx, r.Host)
-		if err == nil {
-			k.byHost[r.Host] = l
+		if err != nil {
+			return l, err
 		}
-		return l, err
+		k.byHost[r.Host] = l
+		return l, nil
 	}
 	options := k.client.options
 	if given, ok := LoginFor(options.Preferred, r.Host); ok {
@@ -58,7 +62,7 @@ func (k *keychain) login(ctx context.Context, r Repository) (login, error) {
 	if given, ok := LoginFor(options.Logins, r.Host); ok {
 		return basicLogin(given.Username, given.Password, given.Source), nil
 	}
-	if googleRegistry(r.Host) {
+	if isGoogleRegistry(r.Host) {
 		if l, ok, err := googleLogin(k.client.options.Env, r.Host); ok || err != nil {
 			return l, err
 		}
@@ -66,7 +70,7 @@ func (k *keychain) login(ctx context.Context, r Repository) (login, error) {
 	return login{auth: authn.Anonymous, source: "no credentials, so anonymous"}, nil
 }
 
-// readConfigs reads Options.ToolConfig and the Docker configuration once, and redacts their secrets.
+// readConfigs reads Options.ToolConfig and the Docker configuration once, and registers their secrets for redaction.
 func (k *keychain) readConfigs() error {
 	if k.configs != nil {
 		return nil
@@ -87,7 +91,7 @@ func (k *keychain) readConfigs() error {
 // LoginFor returns the first login that has a password for a host.
 func LoginFor(logins []Login, host string) (Login, bool) {
 	for _, l := range logins {
-		if hubHost(l.Registry) == hubHost(host) && l.Password != "" {
+		if canonicalHost(l.Registry) == canonicalHost(host) && l.Password != "" {
 			return l, true
 		}
 	}
@@ -102,7 +106,8 @@ func basicLogin(username, password, source string) login {
 	}
 }
 
-// authSecrets returns the credentials as they are, and encoded for basic authentication.
+// authSecrets returns the strings to redact for credentials: the password, the tokens, and the pair USER:PASSWORD of basic
+// authentication.
 func authSecrets(c authn.AuthConfig) []string {
 	var secrets []string
 	for _, s := range []string{c.Password, c.IdentityToken, c.RegistryToken} {
@@ -116,7 +121,7 @@ func authSecrets(c authn.AuthConfig) []string {
 	return secrets
 }
 
-// credentialError is the failure of a source of credentials. Its detail must hold no secret.
-func credentialError(r, detail, fix string, err error) error {
-	return &driver.Error{Op: "log in to " + r, Detail: strings.TrimSpace(detail), Fix: fix, Err: err}
+// credentialError returns the error for a source of credentials that failed. detail must contain no secret.
+func credentialError(host, detail, fix string, err error) error {
+	return &driver.Error{Op: "log in to " + host, Detail: strings.TrimSpace(detail), Fix: fix, Err: err}
 }

@@ -16,8 +16,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-// A dockerConfig holds the credentials of Docker's config.json. The library's reader would pass our whole environment to credential
-// helpers, which are untrusted.
+// A dockerConfig holds the credentials of Docker's config.json. The library's reader is not used, because it would pass our
+// whole environment to credential helpers, which are untrusted.
 type dockerConfig struct {
 	path        string
 	Auths       map[string]authn.AuthConfig `json:"auths"`
@@ -32,17 +32,21 @@ func readDockerConfig(paths []string) (*dockerConfig, error) {
 		if errors.Is(err, fs.ErrNotExist) {
 			continue
 		}
-		c := &dockerConfig{path: path}
-		if err == nil {
-			err = json.Unmarshal(data, c)
-		}
 		if err != nil {
-			return nil, &driver.Error{Op: "read the docker configuration " + path, Detail: err.Error(),
-				Fix: "correct the file, or log in again with docker login", Err: err}
+			return nil, configError(path, err)
+		}
+		c := &dockerConfig{path: path}
+		if err := json.Unmarshal(data, c); err != nil {
+			return nil, configError(path, err)
 		}
 		return c, nil
 	}
 	return &dockerConfig{}, nil
+}
+
+func configError(path string, err error) error {
+	return &driver.Error{Op: "read the docker configuration " + path, Detail: err.Error(),
+		Fix: "correct the file, or log in again with docker login", Err: err}
 }
 
 // secrets returns the secrets for all registries, because a build can read the file and print any of them.
@@ -54,7 +58,7 @@ func (c *dockerConfig) secrets() []string {
 	return secrets
 }
 
-// configPaths returns the places of Docker's configuration, and then of Podman's.
+// configPaths returns the possible paths of Docker's configuration, followed by those of Podman's.
 func configPaths(env []string) []string {
 	var paths []string
 	add := func(variable string, elements ...string) {
@@ -73,11 +77,12 @@ func configPaths(env []string) []string {
 	return paths
 }
 
-// login finds the credentials for a repository: by a helper for its registry, by the common helper, then in the file.
+// login returns the credentials for a repository. It asks the credential helper for the registry, or else the default helper.
+// If that has none, it uses the credentials in the file. ok is false if there are none.
 func (c *dockerConfig) login(ctx context.Context, env []string, r Repository) (_ login, ok bool, err error) {
 	helper := c.CredsStore
 	for key, name := range c.CredHelpers {
-		if configHost(key) == hubHost(r.Host) {
+		if configHost(key) == canonicalHost(r.Host) {
 			helper = name
 		}
 	}
@@ -86,9 +91,10 @@ func (c *dockerConfig) login(ctx context.Context, env []string, r Repository) (_
 			return l, ok, err
 		}
 	}
-	for _, wanted := range []string{strings.Replace(r.Text, r.Host, hubHost(r.Host), 1), hubHost(r.Host)} {
+	// An entry for the repository takes precedence over one for its registry.
+	for _, wanted := range []string{strings.Replace(r.Text, r.Host, canonicalHost(r.Host), 1), canonicalHost(r.Host)} {
 		for key, auth := range c.Auths {
-			auth.Auth = "" // decoded already into the name and the password
+			auth.Auth = "" // it is already decoded into Username and Password
 			if configHost(key) == wanted && auth != (authn.AuthConfig{}) {
 				return login{auth: authn.FromConfig(auth), source: "docker configuration " + c.path, secrets: authSecrets(auth)}, true, nil
 			}
@@ -99,8 +105,8 @@ func (c *dockerConfig) login(ctx context.Context, env []string, r Repository) (_
 
 const dockerHub = "docker.io"
 
-// hubHost gives docker.io one name for its several hosts.
-func hubHost(host string) string {
+// canonicalHost returns docker.io for the other host names of Docker Hub, and any other host unchanged.
+func canonicalHost(host string) string {
 	switch host {
 	case "index.docker.io", "registry-1.docker.io":
 		return dockerHub
@@ -108,13 +114,15 @@ func hubHost(host string) string {
 	return host
 }
 
-// configHost is the registry that a key of the configuration means; old keys are URLs such as https://index.docker.io/v1/.
+// configHost returns the registry, with its path if it has one, that a key of the configuration names. Old keys are URLs such
+// as https://index.docker.io/v1/.
 func configHost(key string) string {
 	key = strings.TrimPrefix(strings.TrimPrefix(key, "https://"), "http://")
 	key = strings.TrimSuffix(key, "/")
 	key = strings.TrimSuffix(strings.TrimSuffix(key, "/v1"), "/v2")
-	host, path, deep := strings.Cut(key, "/")
-	if host = hubHost(host); deep {
+	host, path, hasPath := strings.Cut(key, "/")
+	host = canonicalHost(host)
+	if hasPath {
 		return host + "/" + path
 	}
 	return host
@@ -130,7 +138,7 @@ func runHelper(ctx context.Context, env []string, helper string, r Repository) (
 			"the docker configuration names a credential helper that is not a program", "correct credHelpers or credsStore in it", nil)
 	}
 	server := r.Host
-	if hubHost(server) == dockerHub {
+	if canonicalHost(server) == dockerHub {
 		server = authn.DefaultAuthKey
 	}
 	out := driver.Answer{Most: 1 << 20}
@@ -140,9 +148,9 @@ func runHelper(ctx context.Context, env []string, helper string, r Repository) (
 		Install: "install it, or remove it from the docker configuration",
 	}
 	err = c.Run(ctx)
-	said, large := out.Bytes()
+	output, sizeErr := out.Bytes()
 	if _, exited := driver.ExitCode(err); exited && ctx.Err() == nil {
-		if bytes.Contains(said, []byte("credentials not found")) {
+		if bytes.Contains(output, []byte("credentials not found")) {
 			return login{}, false, nil
 		}
 		return login{}, false, credentialError(r.Host, program+" failed",
@@ -152,7 +160,7 @@ func runHelper(ctx context.Context, env []string, helper string, r Repository) (
 		return login{}, false, err
 	}
 	var answer struct{ Username, Secret string }
-	if large != nil || json.Unmarshal(said, &answer) != nil {
+	if sizeErr != nil || json.Unmarshal(output, &answer) != nil {
 		return login{}, false, credentialError(r.Host, program+" answered no JSON", "look for a newer version of it", nil)
 	}
 	auth := authn.AuthConfig{Username: answer.Username, Password: answer.Secret}

@@ -38,7 +38,7 @@ func parseECRHost(host string) (ecrHost, bool) {
 	return ecrHost{}, false
 }
 
-// ECRRegion returns the AWS region of an ECR registry, false when the host is none.
+// ECRRegion returns the AWS region of an ECR registry. ok is false if host is not an ECR registry.
 func ECRRegion(host string) (region string, ok bool) {
 	h, ok := parseECRHost(host)
 	return h.region, ok
@@ -53,7 +53,7 @@ func (c *Client) loadAWS(ctx context.Context, region string) (aws.Config, error)
 
 // ecrLogin gets a temporary registry password from AWS.
 func (c *Client) ecrLogin(ctx context.Context, host string) (login, error) {
-	h, _ := parseECRHost(host) // checked with the spec
+	h, _ := parseECRHost(host) // the caller has checked that it is an ECR host
 	fail := func(detail string, err error) (login, error) {
 		return login{}, credentialError(host, detail,
 			"give the job AWS credentials that may call ecr:GetAuthorizationToken, for example with aws-actions/configure-aws-credentials", err)
@@ -88,7 +88,7 @@ func (c *Client) ecrLogin(ctx context.Context, host string) (login, error) {
 	return basicLogin(username, password, fmt.Sprintf("aws-ecr via %s (region %s)", awsSource(c.options.Env), h.region)), nil
 }
 
-// awsSource names the credentials that the SDK's default chain takes first.
+// awsSource describes, for the log, the source of credentials that the SDK's default chain uses.
 func awsSource(env []string) string {
 	if profile, _ := driver.Lookup(env, "AWS_PROFILE"); profile != "" {
 		return fmt.Sprintf("AWS_PROFILE %q", profile)

@@ -11,8 +11,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-// googleRegistry reports whether a host is Google's Container Registry or Artifact Registry.
-func googleRegistry(host string) bool {
+// isGoogleRegistry reports whether a host is Google's Container Registry or Artifact Registry.
+func isGoogleRegistry(host string) bool {
 	return host == "gcr.io" || strings.HasSuffix(host, ".gcr.io") || strings.HasSuffix(host, "-docker.pkg.dev")
 }
 
@@ -32,10 +32,10 @@ func googleLogin(env []string, host string) (_ login, ok bool, err error) {
 		Type       string `json:"type"`
 		PrivateKey string `json:"private_key"`
 	}
-	if json.Unmarshal(data, &key) != nil {
-		return login{}, false, nil
+	if err := json.Unmarshal(data, &key); err != nil {
+		return login{}, false, nil // it is no key, so access is anonymous
 	}
-	if key.Type != "service_account" { // named, so that a refusal can be understood
+	if key.Type != "service_account" { // the source explains to the user why the registry may refuse access
 		return login{auth: authn.Anonymous, source: fmt.Sprintf("anonymous: %s is of the type %q, which has to be exchanged first; run gcloud auth configure-docker %s, or log in with docker/login-action",
 			variable, key.Type, host)}, true, nil
 	}

@@ -15,7 +15,8 @@ func (c *Client) Has(ctx context.Context, uri string) (bool, error) {
 	return s.HeadDigest(ctx, r, digest)
 }
 
-// OpenURI returns a Session that is logged in for REPOSITORY@DIGEST.
+// OpenURI parses REPOSITORY@DIGEST, and returns its parts with a Session that is logged in to the repository. For ECR it tries
+// AWS first, and then the other sources of credentials.
 func (c *Client) OpenURI(ctx context.Context, uri string) (s *Session, r Repository, digest string, err error) {
 	text, digest, ok := strings.Cut(uri, "@")
 	r, err = ParseRepository(text)
@@ -25,10 +26,10 @@ func (c *Client) OpenURI(ctx context.Context, uri string) (s *Session, r Reposit
 	_, ecr := ECRRegion(r.Host)
 	s = c.Open(ecr)
 	silent := func(string) {}
-	err = s.LogIn(ctx, []Repository{r}, silent)[r.Text]
+	err = s.LogInTo(ctx, r, silent)
 	if err != nil && ecr {
 		s = c.Open(false) // the docker configuration may have a login for it
-		err = s.LogIn(ctx, []Repository{r}, silent)[r.Text]
+		err = s.LogInTo(ctx, r, silent)
 	}
 	return s, r, digest, err
 }

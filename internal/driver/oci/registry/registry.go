@@ -21,13 +21,14 @@ type Options struct {
 	Env []string
 	// Preferred are used before any other source of credentials.
 	Preferred []Login
-	// ToolConfig is a further file in the format of the Docker configuration, which is searched before that, or "".
+	// ToolConfig is the path of another file in the format of the Docker configuration, or "". It is searched before the Docker
+	// configuration.
 	ToolConfig string
 	// Logins are used where the Docker configuration has no credentials.
 	Logins []Login
-	// AWS returns the SDK's configuration for a region; nil is the SDK's default chain.
+	// AWS returns the AWS SDK's configuration for a region. If it is nil, the SDK's default chain is used.
 	AWS func(ctx context.Context, region string) (aws.Config, error)
-	// Transport does the requests to registries; nil is a transport with time limits.
+	// Transport sends the requests to registries. If it is nil, a transport with timeouts is used.
 	Transport http.RoundTripper
 	// Mask redacts errors. The secrets of logins are added to it.
 	Mask *driver.Masker
@@ -58,7 +59,7 @@ func New(o Options) *Client {
 		o.Mask = driver.NewMasker()
 	}
 	if o.LookupTime == 0 {
-		o.LookupTime = lookupTime
+		o.LookupTime = defaultLookupTimeout
 	}
 	o.Transport = retryTransport{o.Transport}
 	return &Client{options: o}
@@ -80,16 +81,17 @@ type Session struct {
 	secrets *driver.Masker
 }
 
-// Open returns a Session without logins. With ecr, all credentials come from AWS.
+// Open returns a Session that is not logged in yet. If ecr is set, the credentials for ECR registries come from AWS.
 func (c *Client) Open(ecr bool) *Session {
 	return &Session{client: c, keys: c.keychain(ecr), logins: map[string]login{}, secrets: driver.NewMasker()}
 }
 
-// LogIn finds and redacts the credentials for every repository, and logs their origin. It returns the errors by repository.
+// LogIn finds the credentials for each repository, registers them for redaction, and logs where they come from. It returns the
+// errors by Repository.Text.
 func (s *Session) LogIn(ctx context.Context, repositories []Repository, logf func(line string)) (failed map[string]error) {
 	failed = map[string]error{}
 	repositories = slices.SortedFunc(slices.Values(repositories), func(a, b Repository) int { return strings.Compare(a.Text, b.Text) })
-	said := ""
+	lastLine := ""
 	for _, r := range slices.CompactFunc(repositories, func(a, b Repository) bool { return a.Text == b.Text }) {
 		l, err := s.keys.login(ctx, r)
 		if err != nil {
@@ -98,16 +100,21 @@ func (s *Session) LogIn(ctx context.Context, repositories []Repository, logf fun
 		}
 		s.logins[r.Text] = l
 		s.secrets.Add(l.secrets...)
-		s.client.options.Mask.Add(l.secrets...) // so that no error, result or other Unit's transcript shows them either
-		if line := fmt.Sprintf("AUTH    %s: %s", r.Host, l.source); line != said {
+		s.client.options.Mask.Add(l.secrets...) // this also redacts them from errors, results and other Units' logs
+		if line := fmt.Sprintf("AUTH    %s: %s", r.Host, l.source); line != lastLine {
 			logf(line)
-			said = line
+			lastLine = line
 		}
 	}
 	return failed
 }
 
-// Redact redacts a string.
+// LogInTo is LogIn for a single repository.
+func (s *Session) LogInTo(ctx context.Context, r Repository, logf func(line string)) error {
+	return s.LogIn(ctx, []Repository{r}, logf)[r.Text]
+}
+
+// Redact removes the secrets of the logins and of Options.Mask from text.
 func (s *Session) Redact(text string) string {
 	return s.secrets.String(s.client.options.Mask.String(text))
 }

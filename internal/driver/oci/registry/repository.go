@@ -9,9 +9,10 @@ import (
 	"github.com/google/go-containerregistry/pkg/name"
 )
 
-// A Repository is REGISTRY/PATH as authored. The library's names would rewrite docker.io, and place localhost/x on docker.io.
+// A Repository is a parsed REGISTRY/PATH that keeps the user's spelling. The names of go-containerregistry would rewrite
+// docker.io, and would place localhost/x on docker.io.
 type Repository struct {
-	// Text is the whole as it is written, Host the registry with its port.
+	// Text is REGISTRY/PATH as the user wrote it. Host is the registry, with its port.
 	Text, Host string
 	remote     name.Repository
 }
@@ -44,14 +45,14 @@ func ParseRepository(text string) (Repository, error) {
 	return Repository{Text: text, Host: host, remote: registry.Repo(path)}, nil
 }
 
-// At is the URI of an image in the repository.
+// At returns REPOSITORY@DIGEST.
 func (r Repository) At(digest string) string { return r.Text + "@" + digest }
 
-// Tagged is the name of a tag in the repository.
+// Tagged returns REPOSITORY:TAG.
 func (r Repository) Tagged(tag string) string { return r.Text + ":" + tag }
 
-// Tag is a tag of the repository for the library.
+// Tag returns the reference to a tag, for go-containerregistry.
 func (r Repository) Tag(tag string) name.Tag { return r.remote.Tag(tag) }
 
-// Digest is a manifest of the repository for the library.
+// Digest returns the reference to a manifest or a blob, for go-containerregistry.
 func (r Repository) Digest(digest string) name.Digest { return r.remote.Digest(digest) }

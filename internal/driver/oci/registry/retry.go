@@ -1,6 +1,7 @@
 package registry
 
 import (
+	"context"
 	"errors"
 	"net/http"
 	"time"
@@ -25,18 +26,29 @@ func (t retryTransport) RoundTrip(r *http.Request) (*http.Response, error) {
 		if resp, err = t.next.RoundTrip(r); err != nil { //nolint:bodyclose // closed before a retry, or by the caller
 			return err
 		}
-		busy := resp.StatusCode == http.StatusTooManyRequests || resp.StatusCode == http.StatusServiceUnavailable
-		if wait, ok := retry.ParseAfter(resp.Header, time.Now()); busy && ok && wait <= maxWait && retry.CanWait(ctx, wait) {
-			if r, ok = rewind(r); ok {
-				return retry.After(errBusy, wait)
-			}
+		wait, ok := retryDelay(ctx, resp)
+		if !ok {
+			return nil
 		}
-		return nil
+		if r, ok = rewind(r); !ok {
+			return nil
+		}
+		return retry.After(errBusy, wait)
 	})
-	if err == nil || errors.Is(err, errBusy) && ctx.Err() == nil {
-		return resp, nil
+	outOfAttempts := errors.Is(err, errBusy) && ctx.Err() == nil
+	if err != nil && !outOfAttempts {
+		return nil, err
 	}
-	return nil, err
+	return resp, nil
+}
+
+// retryDelay returns the wait that a busy registry asks for. ok is false for any other response, and for a wait that is too long.
+func retryDelay(ctx context.Context, resp *http.Response) (wait time.Duration, ok bool) {
+	if resp.StatusCode != http.StatusTooManyRequests && resp.StatusCode != http.StatusServiceUnavailable {
+		return 0, false
+	}
+	wait, ok = retry.ParseAfter(resp.Header, time.Now())
+	return wait, ok && wait <= maxWait && retry.CanWait(ctx, wait)
 }
 
 // rewind returns the request with a fresh body, or false if the body cannot be read again.
