@@ -3,15 +3,9 @@ package ociimages
 import (
 	"bytes"
 	"context"
-	"encoding/json"
-	"errors"
-	"os"
-	"path/filepath"
 	"strings"
 
 	v1 "github.com/google/go-containerregistry/pkg/v1"
-	"github.com/google/go-containerregistry/pkg/v1/empty"
-	"github.com/google/go-containerregistry/pkg/v1/layout"
 	"github.com/google/go-containerregistry/pkg/v1/remote"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
@@ -19,92 +13,108 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/oci/registry"
 )
 
-// Attestations are attached before an image is tagged, so a tagged image always has all of them.
-
-// A referrer is a document for an image, or for one of its platforms.
-type referrer struct {
+// An attester attaches the attestations of one image (SBOMs, provenance and signature) in each registry that gets the image. It
+// collects them once, for the first registry.
+type attester struct {
+	*session
+	policy *attestation.Policy
+	image  *image
 	digest string
+
+	// collected reports whether referrers and names are filled in.
+	collected bool
+	referrers []referrer
+	// names describe the referrers in the log.
+	names []string
+}
+
+// A referrer is an attestation together with its subject: the digest of the image, or of the image for one of its platforms.
+type referrer struct {
+	subject string
 	registry.Attached
 }
 
-// attest pushes an image by digest and attaches its documents.
-func (s *session) attest(ctx context.Context, i *image, r registry.Repository, digest string) error {
-	if i.from != nil && i.from.Text == r.Text {
-		return nil // already attached
+func (s *session) newAttester(img *image, digest string) *attester {
+	return &attester{session: s, policy: s.driver.options.Attestations, image: img, digest: digest}
+}
+
+// attest pushes the image by digest and attaches its attestations, if it has any. It runs before the image is tagged, so that a
+// tagged image always has all of them.
+func (a *attester) attest(ctx context.Context, r registry.Repository) error {
+	if a.image.from != nil && a.image.from.Text == r.Text {
+		return nil // the image comes from this repository, so they are attached already
 	}
-	if !i.stated {
-		if err := s.state(ctx, i, digest); err != nil {
+	if !a.collected {
+		if err := a.collect(ctx); err != nil {
 			return err
 		}
-		i.stated = true
+		a.collected = true
 	}
-	if len(i.referrers) == 0 {
+	if len(a.referrers) == 0 {
 		return nil
 	}
-	if err := remote.Push(r.Digest(digest), i.content, s.access.Remote(ctx, r)...); err != nil {
-		return s.access.Error("push "+r.At(digest), r, err)
+	if err := remote.Push(r.Digest(a.digest), a.image.content, a.access.Remote(ctx, r)...); err != nil {
+		return a.access.Error("push "+r.At(a.digest), r, err)
 	}
-	for _, b := range i.referrers {
-		if err := s.access.Attach(ctx, r, b.digest, b.Attached); err != nil {
+	for _, referrer := range a.referrers {
+		if err := a.access.Attach(ctx, r, referrer.subject, referrer.Attached); err != nil {
 			return err
 		}
 	}
-	s.logf("ATTEST  %s with %s", r.At(digest), strings.Join(i.statedAs, ", "))
+	a.logf("ATTEST  %s with %s", r.At(a.digest), strings.Join(a.names, ", "))
 	return nil
 }
 
-// state makes the documents of an image: a copy takes those of the original along, which was signed before.
-func (s *session) state(ctx context.Context, i *image, digest string) error {
-	policy := s.driver.options.Attestations
-	add := func(name, about, kind string, predicate any) error {
-		a, err := policy.State(ctx, about, kind, predicate)
-		if err != nil {
-			return err
-		}
-		i.referrers, i.statedAs = append(i.referrers, referrer{about, a}), append(i.statedAs, name)
+// collect creates the attestations of a new image. For a copied image it reads those of the original, and tolerates a failure unless
+// the policy signs images or requires signatures.
+func (a *attester) collect(ctx context.Context) error {
+	if a.image.from == nil {
+		return a.create(ctx)
+	}
+	err := a.readOriginals(ctx)
+	if err != nil && !a.policy.Signs() && !a.policy.Requires() {
+		a.logf("NOTE    only the image is copied: %v", err)
 		return nil
 	}
-	if i.from != nil {
-		err := s.readReferrers(ctx, i, digest)
-		if err != nil && !policy.Signs() && !policy.Requires() {
-			s.logf("NOTE    only the image is copied: %v", err)
-			return nil
+	return err
+}
+
+// create makes the attestations that the policy enables.
+func (a *attester) create(ctx context.Context) error {
+	if a.policy.SBOM() {
+		if err := a.createSBOMs(ctx); err != nil {
+			return err
 		}
+	}
+	if a.policy.Provenance() {
+		if err := a.add(ctx, "its provenance", a.digest, attestation.Provenance, a.policy.ProvenancePredicate(a.origin())); err != nil {
+			return err
+		}
+	}
+	if a.policy.Signs() {
+		return a.add(ctx, "a signature", a.digest, attestation.Signature, nil)
+	}
+	return nil
+}
+
+// add makes one attestation about the digest subject. name describes it in the log.
+func (a *attester) add(ctx context.Context, name, subject, predicateType string, predicate any) error {
+	attached, err := a.policy.Attest(ctx, subject, predicateType, predicate)
+	if err != nil {
 		return err
 	}
-	if policy.SBOM() {
-		contents, err := s.contents(i, digest)
-		if err != nil {
-			return err
-		}
-		for _, c := range contents {
-			list, err := s.listPackages(ctx, c.place)
-			if err != nil {
-				return err
-			}
-			if err := add("an SBOM", c.digest, attestation.SPDX, list); err != nil {
-				return err
-			}
-		}
-	}
-	if policy.Provenance() {
-		if err := add("its provenance", digest, attestation.Provenance, policy.Made(s.origin())); err != nil {
-			return err
-		}
-	}
-	if policy.Signs() {
-		return add("a signature", digest, attestation.Signature, nil)
-	}
+	a.referrers = append(a.referrers, referrer{subject, attached})
+	a.names = append(a.names, name)
 	return nil
 }
 
-// readReferrers reads the documents of a copied image. An SBOM belongs to the image of one platform.
-func (s *session) readReferrers(ctx context.Context, i *image, digest string) error {
-	subjects := []string{digest}
-	if described, ok := i.content.(*remote.Descriptor); ok && described.MediaType.IsIndex() {
+// readOriginals reads the attestations of a copied image. For an index it also reads those of each platform, where the SBOMs are.
+func (a *attester) readOriginals(ctx context.Context) error {
+	subjects := []string{a.digest}
+	if described, ok := a.image.content.(*remote.Descriptor); ok && described.MediaType.IsIndex() {
 		index, err := v1.ParseIndexManifest(bytes.NewReader(described.Manifest))
 		if err != nil {
-			return &driver.Error{Op: "read " + i.from.At(digest), Detail: s.redact(err.Error()), Err: err}
+			return &driver.Error{Op: "read " + a.image.from.At(a.digest), Detail: a.redact(err.Error()), Err: err}
 		}
 		for _, platform := range index.Manifests {
 			subjects = append(subjects, platform.Digest.String())
@@ -112,117 +122,30 @@ func (s *session) readReferrers(ctx context.Context, i *image, digest string) er
 	}
 	all := func(registry.Attached) bool { return true }
 	for _, subject := range subjects {
-		if err := s.access.EachAttached(ctx, *i.from, subject, all, func(a registry.Attached) bool {
-			i.referrers, i.statedAs = append(i.referrers, referrer{subject, a}), []string{"the attestations of the original"}
+		keep := func(attached registry.Attached) bool {
+			a.referrers = append(a.referrers, referrer{subject, attached})
+			a.names = []string{"the attestations of the original"}
 			return true
-		}); err != nil {
+		}
+		if err := a.access.EachAttached(ctx, *a.image.from, subject, all, keep); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (s *session) origin() attestation.Origin {
+// origin returns the inputs of the build, for its provenance.
+func (a *attester) origin() attestation.Origin {
 	origin := attestation.Origin{
-		Repository: s.unit.Repository, Revision: s.spec.Source.Revision,
+		Repository: a.unit.Repository, Revision: a.spec.Source.Revision,
 		Parameters: map[string]any{
-			"unit": s.unit.QualifiedName, "path": s.spec.Source.Path, "inputHash": s.spec.Source.InputHash,
-			"dockerfile": s.spec.Build.Dockerfile, "platform": s.spec.Build.Platform, "target": s.settings.Target,
-			"arguments": append([]string{}, s.settings.Args...),
+			"unit": a.unit.QualifiedName, "path": a.spec.Source.Path, "inputHash": a.spec.Source.InputHash,
+			"dockerfile": a.spec.Build.Dockerfile, "platform": a.spec.Build.Platform, "target": a.settings.Target,
+			"arguments": append([]string{}, a.settings.Args...),
 		},
 	}
-	if s.spec.Build.Context != "" {
-		origin.Parameters["context"] = s.spec.Build.Context
+	if a.spec.Build.Context != "" {
+		origin.Parameters["context"] = a.spec.Build.Context
 	}
 	return origin
-}
-
-// A content is the image of one platform, and where on disk syft finds it.
-type content struct{ digest, place string }
-
-// contents returns the images of all platforms.
-func (s *session) contents(i *image, digest string) ([]content, error) {
-	fail := func(err error) ([]content, error) {
-		return nil, &driver.Error{Op: "read the built image", Detail: s.redact(err.Error()), Err: err}
-	}
-	index, ok := i.content.(v1.ImageIndex)
-	if !ok {
-		if i.archive != "" {
-			return []content{{digest, "docker-archive:" + i.archive}}, nil
-		}
-		return []content{{digest, "oci-dir:" + s.temp("layout")}}, nil
-	}
-	list, err := index.IndexManifest()
-	if err != nil {
-		return fail(err)
-	}
-	var all []content
-	for _, d := range list.Manifests {
-		single, err := index.Image(d.Digest)
-		if err != nil {
-			return fail(err)
-		}
-		dir := s.temp(d.Digest.Hex)
-		to, err := layout.Write(dir, empty.Index)
-		if err == nil {
-			err = to.AppendImage(single)
-		}
-		if err != nil {
-			return fail(err)
-		}
-		all = append(all, content{d.Digest.String(), "oci-dir:" + dir})
-	}
-	return all, nil
-}
-
-// checkAttest looks for the SBOM tool before a build, which may take long.
-func (s *session) checkAttest() error {
-	if !s.driver.options.Attestations.SBOM() {
-		return nil
-	}
-	if _, err := driver.LookPath(s.env(), "syft"); err != nil {
-		return &driver.Error{Op: "make an SBOM", Detail: err.Error(), Err: err, Fix: installSyft}
-	}
-	return nil
-}
-
-const installSyft = "install syft (anchore/sbom-action/download-syft in a workflow), or take sbom out of GITOPSCTR_ATTEST_IMAGES"
-
-// listPackages runs syft to produce an SPDX document.
-func (s *session) listPackages(ctx context.Context, place string) (json.RawMessage, error) {
-	file := filepath.Join(s.unit.TempDir, "sbom.json")
-	c := s.command("syft", "syft", "scan", place, "--quiet", "--output", "spdx-json="+file)
-	c.Env, c.Install = append(c.Env[:len(c.Env):len(c.Env)], "SYFT_CHECK_FOR_APP_UPDATE=false"), installSyft
-	if err := c.Run(ctx); err != nil {
-		return nil, err
-	}
-	list, err := os.ReadFile(file)
-	if err == nil && !json.Valid(list) {
-		err = errors.New("it is not JSON")
-	}
-	if err != nil {
-		return nil, &driver.Error{Op: "read the SBOM of syft", Detail: err.Error(), Err: err}
-	}
-	return list, nil
-}
-
-// checkSigned sees that every registry that has the image has a signature that counts, where one is required.
-func (s *session) checkSigned(ctx context.Context, found []lookup) error {
-	for _, f := range found {
-		if f.digest != "" {
-			if err := s.sign(ctx, f.target.Repository, f.digest, f.recorded == f.digest); err != nil {
-				return err
-			}
-		}
-	}
-	return nil
-}
-
-// sign applies the signing policy to a published image.
-func (s *session) sign(ctx context.Context, r registry.Repository, digest string, trusted bool) error {
-	signed, err := s.driver.options.Attestations.Enforce(ctx, s.access, r, digest, trusted || s.unit.AcceptNewResult)
-	if signed {
-		s.logf("ATTEST  %s with a signature", r.At(digest))
-	}
-	return err
 }

@@ -5,14 +5,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"io/fs"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
-	"strconv"
 	"strings"
+	"time"
 
 	v1 "github.com/google/go-containerregistry/pkg/v1"
 	"github.com/google/go-containerregistry/pkg/v1/tarball"
@@ -20,57 +18,70 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-// A builder is a way of the docker command to make an image. Both build the same.
+// A builder builds a Unit's image with the docker command.
 type builder struct {
-	// name identifies the builder in messages.
-	name  string
-	build func(context.Context) (*image, error)
+	*session
+	// commitTime is the time of the Unit's pinned commit, from which the image's timestamps are derived.
+	commitTime time.Time
+	// workDir receives the files of the built image.
+	workDir string
 }
 
-// build builds the image with the best available builder. It publishes nothing.
-func (s *session) build(ctx context.Context) (*image, error) {
-	file, err := s.prepare(ctx)
+func (s *session) newBuilder() *builder {
+	return &builder{session: s, commitTime: s.unit.SourceTime, workDir: s.unit.TempDir}
+}
+
+func (b *builder) workFile(name string) string { return filepath.Join(b.workDir, name) }
+
+// build builds the image, with buildx if possible and otherwise with docker build. It publishes nothing.
+func (b *builder) build(ctx context.Context) (*image, error) {
+	file, err := b.prepare(ctx)
 	if err != nil {
 		return nil, err
 	}
-	if err := s.redactSecrets(s.settings); err != nil {
+	if err := b.redactSecrets(); err != nil {
 		return nil, err
 	}
-	if s.unit.Unlike != nil {
-		for _, difference := range s.unit.Unlike() {
-			s.logf("NOTE    unlike in a checkout of git, %s", difference)
+	if b.unit.Unlike != nil {
+		for _, difference := range b.unit.Unlike() {
+			b.logf("NOTE    unlike in a checkout of git, %s", difference)
 		}
 	}
-	if s.settings.lacksCacheToken(s.env()) {
-		s.logf("WARN    buildx skips the type=gha cache without the runner's token; use the host variant of the Action with driver-env: %s", cacheVariables)
+	if b.settings.lacksCacheToken(b.env()) {
+		b.logf("WARN    buildx skips the type=gha cache without the runner's token; use the host variant of the Action with driver-env: %s", cacheVariables)
 	}
-	b := s.builder(ctx, file)
-	s.logf("BUILD   %s for %s with %s", s.spec.Build.Dockerfile, s.spec.Build.Platform, b.name)
-	i, err := b.build(ctx)
+	var img *image
+	if kit := b.buildKit(ctx); kit.writesLayouts {
+		b.logf("BUILD   %s for %s with docker buildx", b.spec.Build.Dockerfile, b.spec.Build.Platform)
+		img, err = b.buildLayout(ctx, file, kit)
+	} else {
+		b.logf("BUILD   %s for %s with docker build", b.spec.Build.Dockerfile, b.spec.Build.Platform)
+		img, err = b.buildInEngine(ctx, file)
+	}
 	if err != nil {
-		return nil, s.explainBuild(err)
+		return nil, b.explainBuild(err)
 	}
-	return i, s.checkPlatform(i)
+	return img, b.checkPlatform(img)
 }
 
-// prepare completes the checkout, and returns the Dockerfile's path on disk. No file that the Docker client reads may be a link out
-// of the source.
-func (s *session) prepare(ctx context.Context) (string, error) {
-	if s.unit.Prepare != nil {
-		if err := s.unit.Prepare(ctx); err != nil {
+// prepare completes the checkout, checks the files of the build, and returns the Dockerfile's path on disk. It refuses a
+// Dockerfile, context or companion file that is a link out of the source, because the Docker client would follow it.
+func (b *builder) prepare(ctx context.Context) (string, error) {
+	if b.unit.Prepare != nil {
+		if err := b.unit.Prepare(ctx); err != nil {
 			return "", err
 		}
 	}
-	root, err := os.OpenRoot(s.unit.SourceDir)
+	root, err := os.OpenRoot(b.unit.SourceDir)
 	if err != nil {
 		return "", &driver.Error{Op: "open the source", Detail: err.Error(), Err: err}
 	}
 	defer func() { _ = root.Close() }()
-	info, err := root.Stat(s.spec.Build.Dockerfile)
+	info, err := root.Stat(b.spec.Build.Dockerfile)
 	if err != nil || !info.Mode().IsRegular() {
-		return "", noDockerfile(s.spec.Build.Dockerfile)
+		return "", noDockerfile(b.spec.Build.Dockerfile)
 	}
-	files := s.spec.Build.files()
+	files := b.spec.Build.files()
 	if info, err := root.Stat(files.context); err != nil || !info.IsDir() {
 		return "", noContext(files.context)
 	}
@@ -80,7 +91,7 @@ func (s *session) prepare(ctx context.Context) (string, error) {
 				"replace the link with its target")
 		}
 	}
-	return filepath.Join(s.unit.SourceDir, s.spec.Build.Dockerfile), nil
+	return filepath.Join(b.unit.SourceDir, b.spec.Build.Dockerfile), nil
 }
 
 func noDockerfile(file string) *driver.Error {
@@ -94,31 +105,32 @@ func noContext(dir string) *driver.Error {
 }
 
 // contextDir returns the build context's path on disk.
-func (s *session) contextDir() string {
-	return filepath.Join(s.unit.SourceDir, s.spec.Build.files().context)
+func (b *builder) contextDir() string {
+	return filepath.Join(b.unit.SourceDir, b.spec.Build.files().context)
 }
 
-// common returns the options for both builders. The labels record the origin, which is checked before the image is copied.
-func (s *session) common(buildx bool) []string {
-	args := []string{"--platform", s.spec.Build.Platform}
-	if s.unit.Rebuild {
+// sharedArgs returns the arguments that docker build and docker buildx build both take. The labels record the image's origin,
+// which checkOrigin checks before a later run copies the image.
+func (b *builder) sharedArgs(buildx bool) []string {
+	args := []string{"--platform", b.spec.Build.Platform}
+	if b.unit.Rebuild {
 		args = append(args, "--pull", "--no-cache")
 	}
-	own := s.read(s.spec.Build.Dockerfile)
-	for _, l := range []struct{ key, value string }{
-		{hashLabel, s.spec.Source.InputHash}, {"org.opencontainers.image.revision", s.spec.Source.Revision},
-		{"org.opencontainers.image.source", s.unit.Repository},
+	dockerfile := b.read(b.spec.Build.Dockerfile)
+	for _, label := range []struct{ key, value string }{
+		{hashLabel, b.spec.Source.InputHash}, {"org.opencontainers.image.revision", b.spec.Source.Revision},
+		{"org.opencontainers.image.source", b.unit.Repository},
 	} {
-		if l.value != "" && !bytes.Contains(own, []byte(l.key)) { // an author's own label stays
-			args = append(args, "--label", l.key+"="+l.value)
+		if label.value != "" && !bytes.Contains(dockerfile, []byte(label.key)) { // a label that the Dockerfile sets is kept
+			args = append(args, "--label", label.key+"="+label.value)
 		}
 	}
-	return append(args, s.settings.options(buildx)...)
+	return append(args, b.settings.options(buildx)...)
 }
 
-// read returns a file of the source, or nil. The build reports unreadable files.
-func (s *session) read(name string) []byte {
-	root, err := os.OpenRoot(s.unit.SourceDir)
+// read returns the content of a file of the source, or nil if it cannot be read. The build reports unreadable files.
+func (b *builder) read(name string) []byte {
+	root, err := os.OpenRoot(b.unit.SourceDir)
 	if err != nil {
 		return nil
 	}
@@ -133,161 +145,103 @@ func (s *session) read(name string) []byte {
 // hashLabel is the label with the input hash that an image was built for.
 const hashLabel = "dev.gitopsctr.input-hash"
 
-// builder prefers BuildKit with an OCI layout, which needs no copy in the engine and keeps the exact manifest. It falls back to the
-// engine if buildx is missing or cannot write a layout, or if the user selects the classic builder.
-func (s *session) builder(ctx context.Context, file string) builder {
-	engine := builder{"docker build", func(ctx context.Context) (*image, error) { return s.buildInEngine(ctx, file) }}
-	if kit, ok := driver.Lookup(s.env(), "DOCKER_BUILDKIT"); ok {
-		if on, err := strconv.ParseBool(kit); err == nil && !on {
-			return engine
-		}
-	}
-	d := s.driver
-	d.kit.Lock()
-	defer d.kit.Unlock()
-	key := strings.Join(s.unit.Env, "\x00")
-	if _, asked := d.kit.known[key]; !asked {
-		found := s.findBuildKit(ctx)
-		if ctx.Err() != nil {
-			return engine // whose command will not start
-		}
-		if d.kit.known == nil {
-			d.kit.known = map[string]buildKit{}
-		}
-		d.kit.known[key] = found
-	}
-	kit := d.kit.known[key]
-	if !kit.layouts {
-		return engine
-	}
-	return builder{"docker buildx", func(ctx context.Context) (*image,
-		error) {
-		return s.buildLayout(ctx, file, kit.version, kit.inspected)
-	}}
-}
-
-// A buildKit caches the features of Docker's BuildKit for a run.
-type buildKit struct {
-	// layouts reports that it can write OCI layouts.
-	layouts            bool
-	version, inspected string
-}
-
-func (s *session) findBuildKit(ctx context.Context) (k buildKit) {
-	var ok bool
-	if k.version, ok = s.query(ctx, "buildx", "version"); !ok {
-		return k
-	}
-	if k.inspected, ok = s.query(ctx, "buildx", "inspect"); !ok {
-		return k
-	}
-	k.layouts = true
-	if kind := driverLine.FindStringSubmatch(k.inspected); kind == nil || kind[1] == "docker" {
-		// The engine's own BuildKit writes layouts only when the engine keeps its images in containerd.
-		status, ok := s.query(ctx, "info", "--format", "{{json .DriverStatus}}")
-		k.layouts = ok && strings.Contains(status, "io.containerd.snapshotter")
-	}
-	return k
-}
-
-var (
-	driverLine    = regexp.MustCompile(`(?m)^Driver:\s*(\S+)`)
-	buildxVersion = regexp.MustCompile(`\bv0\.(\d+)\.`)
-	// kitVersion matches the version of the builder behind buildx.
-	kitVersion = regexp.MustCompile(`(?m)^\s*BuildKit(?: version)?:\s*v0\.(\d+)\.`)
-)
-
-// rewritesTimes reports whether a builder can rewrite file timestamps, as BuildKit 0.13 and later do.
-func rewritesTimes(inspected string) bool {
-	found := kitVersion.FindStringSubmatch(inspected)
-	if found == nil {
-		return false
-	}
-	minor, err := strconv.Atoi(found[1])
-	return err == nil && minor >= 13
-}
-
-// buildLayout builds with BuildKit into an OCI layout. Attestations would make the digest differ from build to build.
-func (s *session) buildLayout(ctx context.Context, file, version, inspected string) (*image, error) {
-	archive := s.temp("layout.tar")
-	args := append([]string{"buildx", "build"}, s.common(true)...)
-	if v := buildxVersion.FindStringSubmatch(version); v == nil || len(v[1]) > 1 {
-		args = append(args, "--provenance=false", "--sbom=false") // older ones make none and refuse the flags
+// buildLayout builds with buildx into an OCI layout. That is preferred, because it needs no copy in the Docker engine and keeps
+// the exact manifest. BuildKit's own attestations are disabled, because they would change the digest with every build.
+func (b *builder) buildLayout(ctx context.Context, file string, kit buildKit) (*image, error) {
+	archive := b.workFile("layout.tar")
+	args := append([]string{"buildx", "build"}, b.sharedArgs(true)...)
+	if kit.addsAttestations() {
+		args = append(args, "--provenance=false", "--sbom=false")
 	}
 	output := "type=oci,"
 	// buildx passes SOURCE_DATE_EPOCH as a build argument, and a new value invalidates the cache from the first WORKDIR on. The
 	// commit's time therefore goes only to the exporter.
-	epoch := s.jobTime(fixedTime)
-	if rewritesTimes(inspected) {
+	epoch := b.jobTime(fixedTime)
+	if kit.rewritesTimestamps() {
 		output += "rewrite-timestamp=true,"
-		if !s.sourceTime().Equal(epoch) {
-			output += fmt.Sprintf("source-date-epoch=%d,", s.sourceTime().Unix())
+		if !b.sourceTime().Equal(epoch) {
+			output += fmt.Sprintf("source-date-epoch=%d,", b.sourceTime().Unix())
 		}
 	}
-	args = append(args, "--output", output+"dest="+archive, "--file", file, s.contextDir())
-	c := s.command("docker buildx build", "docker", args...)
+	args = append(args, "--output", output+"dest="+archive, "--file", file, b.contextDir())
+	c := b.command("docker buildx build", "docker", args...)
 	c.Env = slices.Concat(c.Env, []string{fmt.Sprintf("SOURCE_DATE_EPOCH=%d", epoch.Unix())})
-	if err := s.runBuild(ctx, c); err != nil {
+	if err := b.runBuild(ctx, c); err != nil {
 		return nil, err
 	}
-	i, err := readLayout(archive, s.temp("layout"))
+	img, err := readLayout(archive, b.workFile("layout"))
 	if err != nil {
 		return nil, &driver.Error{Op: "read the built image", Detail: err.Error(), Err: err}
 	}
-	return i, nil
+	return img, nil
 }
 
 // buildInEngine runs docker build and exports the image. The tagged image stays in the engine as a cache.
-func (s *session) buildInEngine(ctx context.Context, file string) (*image, error) {
-	c := s.command("docker build", "docker", append(append([]string{"build"}, s.common(false)...), "--file", file, "--tag",
-		s.spec.Local, s.contextDir())...)
-	err := s.runBuild(ctx, c)
-	for again := 0; again < 5 && lostSibling(err) && ctx.Err() == nil; again++ {
-		_, _ = fmt.Fprintln(s.unit.Log, "An image was removed from the engine during the build; building again.")
-		err = s.runBuild(ctx, c)
+func (b *builder) buildInEngine(ctx context.Context, file string) (*image, error) {
+	args := append([]string{"build"}, b.sharedArgs(false)...)
+	args = append(args, "--file", file, "--tag", b.spec.Local, b.contextDir())
+	c := b.command("docker build", "docker", args...)
+	err := b.runBuild(ctx, c)
+	for retries := 0; retries < 5 && cacheImageRemoved(err) && ctx.Err() == nil; retries++ {
+		_, _ = fmt.Fprintln(b.unit.Log, "An image was removed from the engine during the build; building again.") // the log is optional
+		err = b.runBuild(ctx, c)
 	}
 	if err != nil {
 		return nil, err
 	}
-	archive := s.temp("archive.tar")
-	if err := s.command("docker save", "docker", "save", "--output", archive, s.spec.Local).Run(ctx); err != nil {
+	archive := b.workFile("archive.tar")
+	if err := b.command("docker save", "docker", "save", "--output", archive, b.spec.Local).Run(ctx); err != nil {
 		return nil, err
 	}
-	built, err := tarball.ImageFromPath(archive, nil)
-	if err == nil {
-		built, err = timeless(built, s.sourceTime())
-	}
-	if err == nil {
-		built, err = s.portable(ctx, built)
-	}
+	built, err := b.readArchive(ctx, archive)
 	if err != nil {
 		return nil, &driver.Error{Op: "read the built image", Detail: err.Error(), Err: err}
 	}
 	return &image{content: built, single: func() (v1.Image, error) { return built, nil }, archive: archive}, nil
 }
 
-// lostSibling reports whether a build failed because an unrelated image was removed while the classic builder searched its cache.
-func lostSibling(err error) bool {
+// readArchive reads the output of docker save, and makes the image reproducible.
+func (b *builder) readArchive(ctx context.Context, archive string) (v1.Image, error) {
+	built, err := tarball.ImageFromPath(archive, nil)
+	if err != nil {
+		return nil, err
+	}
+	built, err = withoutTimestamps(built, b.sourceTime())
+	if err != nil {
+		return nil, err
+	}
+	return b.reproducibleLayers(ctx, built)
+}
+
+// cacheImageRemoved reports whether a build failed because an unrelated image was removed while the classic builder searched its cache.
+func cacheImageRemoved(err error) bool {
 	var e *driver.Error
 	return errors.As(err, &e) && strings.Contains(e.Detail, `unable to find image "sha256:`)
 }
 
-// command is one of a tool that is shown in the transcript.
-func (s *session) command(name, tool string, args ...string) driver.Command {
-	o := s.driver.options
-	return driver.Command{
-		Name: name, Path: tool, Args: args, Dir: s.unit.SourceDir, Env: s.env(), Log: s.access.Secrets().Writer(s.unit.Log), Mask: o.Mask,
-		Grace: o.Timeouts.Grace, Install: "install " + tool,
+// checkPlatform returns an error if the image was built for another platform than the Unit's. That happens with an engine that
+// lacks emulation, or with a FROM that names a platform. A build for several platforms is not checked.
+func (b *builder) checkPlatform(img *image) error {
+	want, err := v1.ParsePlatform(b.spec.Build.Platform)
+	if err != nil || img.multiple {
+		return nil
 	}
+	single, err := img.single()
+	if err != nil {
+		return &driver.Error{Op: "read the built image", Detail: b.redact(err.Error()), Err: err}
+	}
+	config, err := single.ConfigFile()
+	if err != nil {
+		return &driver.Error{Op: "read the built image", Detail: b.redact(err.Error()), Err: err}
+	}
+	wrongOS := config.OS != "" && config.OS != want.OS
+	wrongArchitecture := config.Architecture != "" && config.Architecture != want.Architecture
+	if wrongOS || wrongArchitecture {
+		return &driver.Error{
+			Op: "spec/build/platform", Pointer: "/build/platform",
+			Detail: fmt.Sprintf("the image is for %s/%s, not for %s; nothing was pushed", config.OS, config.Architecture, b.spec.Build.Platform),
+			Fix:    "take --platform out of the Dockerfile's FROM, or install docker buildx with emulation (docker/setup-qemu-action, docker/setup-buildx-action)",
+		}
+	}
+	return nil
 }
-
-// query runs a read-only docker command. ok is false if it fails.
-func (s *session) query(ctx context.Context, args ...string) (answer string, ok bool) {
-	var out bytes.Buffer
-	c := s.command("docker "+args[0], "docker", args...)
-	c.Log, c.Stdout, c.ReadOnly = io.Discard, &out, true
-	err := c.Run(ctx)
-	return out.String(), err == nil
-}
-
-func (s *session) temp(name string) string { return filepath.Join(s.unit.TempDir, name) }

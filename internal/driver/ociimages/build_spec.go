@@ -38,18 +38,19 @@ func (s *spec) arguments() (args []string) {
 	return args
 }
 
-// shortRevision is the number of digits that Git, GitHub and docker/metadata-action show.
+// shortRevision is the length of {shortRevision}: the number of digits that Git, GitHub and docker/metadata-action show.
 const shortRevision = 7
 
-// withRevision replaces the placeholders for the pinned commit.
+// withRevision replaces {revision} and {shortRevision} in text with the Unit's pinned commit.
 func (s *spec) withRevision(text string) string {
 	revision := s.Source.Revision
-	if revision == "" { // an authored Unit
+	if revision == "" { // an authored Unit has no pinned commit yet
 		revision = strings.Repeat("0", 40)
 	}
 	return strings.NewReplacer("{revision}", revision, "{shortRevision}", revision[:min(shortRevision, len(revision))]).Replace(text)
 }
 
+// missingPlatform returns an error if spec.build has neither platform nor platforms.
 func (s *spec) missingPlatform() *driver.Error {
 	if s.Build == nil || len(s.Build.Platforms) > 0 || !s.node.Path("build", "platform").IsNull() {
 		return nil
@@ -60,22 +61,24 @@ func (s *spec) missingPlatform() *driver.Error {
 // platformPattern matches an operating system, an architecture, or both with an optional variant.
 var platformPattern = regexp.MustCompile(`^[a-zA-Z0-9_.-]+(\([a-zA-Z0-9_.-]+\))?(/[a-zA-Z0-9_.-]+){0,2}$`)
 
+// checkBuild validates spec.build, if there is one.
 func (s *spec) checkBuild() error {
-	b, platformField := s.Build, "/build/platform"
+	build := s.Build
+	platformField := "/build/platform"
 	switch {
-	case b == nil:
+	case build == nil:
 		return nil
-	case !filepath.IsLocal(b.Dockerfile):
-		return driver.Invalid("/build/dockerfile", fmt.Sprintf("%q is outside the repository", b.Dockerfile),
+	case !filepath.IsLocal(build.Dockerfile):
+		return driver.Invalid("/build/dockerfile", fmt.Sprintf("%q is outside the repository", build.Dockerfile),
 			"give the path of the Dockerfile, relative to the root of the repository")
-	case b.Platform == "":
+	case build.Platform == "":
 		return driver.Invalid(platformField, "is empty", "name the platform of the image, for example linux/amd64")
-	case len(b.Platforms) > 0 && !s.node.Path("build", "platform").IsNull():
+	case len(build.Platforms) > 0 && !s.node.Path("build", "platform").IsNull():
 		return driver.Invalid("/build/platforms", "cannot be used together with platform", "keep one of them")
-	case len(b.Platforms) > 0:
+	case len(build.Platforms) > 0:
 		platformField = "/build/platforms"
 	}
-	for platform := range strings.SplitSeq(b.Platform, ",") {
+	for platform := range strings.SplitSeq(build.Platform, ",") {
 		if !platformPattern.MatchString(platform) {
 			return driver.Invalid(platformField, fmt.Sprintf("%q is not a platform", platform),
 				"write OS/ARCHITECTURE, for example linux/amd64; several, separated by commas, need docker buildx")
@@ -84,16 +87,19 @@ func (s *spec) checkBuild() error {
 	return s.checkValues()
 }
 
+// checkValues validates the target, the arguments and the secrets of spec.build.
 func (s *spec) checkValues() error {
 	if strings.HasPrefix(s.Build.Target, "-") {
 		return driver.Invalid("/build/target", fmt.Sprintf("%q is not the name of a stage", s.Build.Target), "use the name after AS in the Dockerfile")
 	}
 	for _, f := range s.Build.Args.Fields() {
 		at := "/build/args/" + document.PointerToken(f.Key)
-		switch kind := f.Value.Kind; {
+		kind := f.Value.Kind
+		allowedKind := kind == document.String || kind == document.Int || kind == document.Bool
+		switch {
 		case !argumentName.MatchString(f.Key):
 			return driver.Invalid(at, fmt.Sprintf("%q is not the name of an argument", f.Key), "use letters, digits and underscores")
-		case kind != document.String && kind != document.Int && kind != document.Bool && !s.pending(at):
+		case !allowedKind && !s.pending(at):
 			return driver.Invalid(at, "is not a string, an integer or a boolean", "put it in quotes")
 		}
 	}
@@ -106,10 +112,10 @@ func (s *spec) checkValues() error {
 	return nil
 }
 
-// buildFiles locates a build by clean paths from the repository root.
+// buildFiles holds the paths of a build's Dockerfile and context. They are clean and relative to the repository root.
 type buildFiles struct {
 	dockerfile, context string
-	// arguments are the build arguments, which may select paths.
+	// arguments are the build arguments by name. The Dockerfile may use them in paths.
 	arguments map[string]string
 }
 
@@ -121,22 +127,25 @@ func (b *buildSpec) files() buildFiles {
 	return buildFiles{dockerfile: path.Clean(b.Dockerfile), context: path.Clean(b.Context), arguments: arguments}
 }
 
-// companions lists the optional files that a build reads with the Dockerfile.
+// companions returns the optional files that a build reads with the Dockerfile: the settings file and the ignore files.
 func (f buildFiles) companions() []string {
 	return []string{f.dockerfile + settingsSuffix, f.dockerfile + ".dockerignore", path.Join(f.context, ".dockerignore")}
 }
 
-// recipe reads the Dockerfile. The paths that it copies are returned from the repository root.
-func (f buildFiles) recipe(tree fs.FS) (recipe, error) {
+// readInputs parses the Dockerfile. The paths in the result are relative to the repository root, not to the build context.
+func (f buildFiles) readInputs(tree fs.FS) (dockerfileInputs, error) {
 	text, err := fs.ReadFile(tree, f.dockerfile)
 	if err != nil {
-		return recipe{}, err
+		return dockerfileInputs{}, err
 	}
-	r, err := readRecipe(text, f.arguments)
-	for _, mentions := range [][]mention{r.Taken, r.Computed} {
-		for i, m := range mentions {
-			mentions[i].Text = strings.TrimPrefix(path.Join("/", f.context, m.Text), "/")
+	inputs, err := parseDockerfile(text, f.arguments)
+	if err != nil {
+		return dockerfileInputs{}, err
+	}
+	for _, sources := range [][]operand{inputs.Sources, inputs.ComputedSources} {
+		for i, source := range sources {
+			sources[i].Text = strings.TrimPrefix(path.Join("/", f.context, source.Text), "/")
 		}
 	}
-	return r, err
+	return inputs, nil
 }

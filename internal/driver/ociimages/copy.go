@@ -13,15 +13,18 @@ import (
 
 // A Unit with spec.copy publishes an existing image. The document names its digest, so no tag or label has to be trusted.
 
+// checkCopy validates spec.copy, if there is one, and sets s.original unless the value is still pending.
 func (s *spec) checkCopy() error {
+	hasSource := s.node.Has("source")
+	namesCommit := func(tag string) bool { return s.withRevision(tag) != tag }
 	switch {
 	case s.node.Get("copy").IsNull():
 		return nil
 	case s.Build != nil:
 		return driver.Invalid("/copy", "cannot be used together with build", "remove build: the Unit publishes the copied image")
-	case !s.node.Has("source") && s.node.Has("prepare"):
+	case !hasSource && s.node.Has("prepare"):
 		return driver.Invalid("/prepare", "runs only before a build", "remove it")
-	case !s.node.Has("source") && s.Publish != nil && slices.ContainsFunc(s.Publish.Tags, func(tag string) bool { return s.withRevision(tag) != tag }):
+	case !hasSource && s.Publish != nil && slices.ContainsFunc(s.Publish.Tags, namesCommit):
 		return driver.Invalid("/publish/tags", "names the pinned commit, but a Unit without source has none",
 			"add the source.path of the Unit that builds the image, or use a reference as the tag")
 	case s.pending("/copy"):
@@ -32,11 +35,11 @@ func (s *spec) checkCopy() error {
 	if err != nil || !registry.IsDigest(digest) {
 		return driver.Invalid("/copy", fmt.Sprintf("%q does not name an image by its digest", s.Copy), "write REGISTRY/PATH@sha256:DIGEST, without a tag")
 	}
-	s.original = &pin{repository, digest}
+	s.original = &imageRef{repository, digest}
 	return nil
 }
 
-// parseCopy is parseSpec for a Unit with spec.copy. Its tag does not depend on its source.
+// parseCopy validates the spec of a Unit with spec.copy, and derives the tag from the digest of the original.
 func (s *spec) parseCopy(unit string) error {
 	if s.Publish == nil {
 		return driver.Invalid("/publish", "is missing", "add publish with targets")
@@ -45,49 +48,57 @@ func (s *spec) parseCopy(unit string) error {
 		return err
 	}
 	hex := strings.TrimPrefix(s.original.digest, "sha256:")
-	s.Tag, s.Local = "digest-"+hex, unit+":"+hex
+	s.Tag = "digest-" + hex
+	s.Local = unit + ":" + hex
 	return nil
 }
 
 var errOriginalGone = errors.New("it is gone from its registry")
 
-// findOriginal returns a repository that has the image: a target that has it already, else the one that spec.copy names, else a
-// target that has lost only its tag.
-func (s *session) findOriginal(ctx context.Context, found []lookup) (*pin, error) {
-	original := s.spec.original
-	if from := existing(found); from != nil {
-		return &pin{from.target.Repository, from.digest}, nil
+// findOriginal returns a place from which the image of spec.copy can be read. It tries the targets that have the tag, then the
+// repository that spec.copy names, then the targets that have the image without the tag.
+func (p *publisher) findOriginal(ctx context.Context) (*imageRef, error) {
+	original := p.spec.original
+	if from := p.firstWithImage(); from != nil {
+		return &imageRef{from.target.Repository, from.digest}, nil
 	}
-	there := false
-	err := s.access.LogIn(ctx, []registry.Repository{original.repository}, func(line string) { s.logf("%s", line) })[original.repository.Text]
-	if err == nil {
-		there, err = s.access.HeadDigest(ctx, original.repository, original.digest)
-	}
-	if there {
+	exists, originalErr := p.originalExists(ctx)
+	if exists {
 		return original, nil
 	}
-	for _, f := range found {
-		if f.err != nil {
-			return nil, f.err // it may have the image
+	for _, l := range p.lookups {
+		if l.err != nil {
+			return nil, l.err // this target may have the image
 		}
-		if untagged, _ := s.access.HeadDigest(ctx, f.target.Repository, original.digest); untagged { // the first error says more
-			return &pin{f.target.Repository, original.digest}, nil
+		// An error here is ignored, because the error about the original's own registry is more useful.
+		if untagged, _ := p.access.HeadDigest(ctx, l.target.Repository, original.digest); untagged {
+			return &imageRef{l.target.Repository, original.digest}, nil
 		}
 	}
-	if err != nil {
-		return nil, err
+	if originalErr != nil {
+		return nil, originalErr
 	}
 	return nil, &driver.Error{Op: "look up " + original.String(), Detail: errOriginalGone.Error(), Err: errOriginalGone, Pointer: "/copy",
 		Fix: "bring it back with gitopsctr reconcile --unit UNIT --reapply in the environment that built it, or promote what is there now"}
 }
 
-func (s *session) copyOriginal(ctx context.Context, found []lookup) (*image, error) {
-	from, err := s.findOriginal(ctx, found)
+// originalExists reports whether the repository that spec.copy names has the image.
+func (p *publisher) originalExists(ctx context.Context) (bool, error) {
+	original := p.spec.original
+	if err := p.access.LogInTo(ctx, original.repository, p.logLine); err != nil {
+		return false, err
+	}
+	return p.access.HeadDigest(ctx, original.repository, original.digest)
+}
+
+// copyOriginal returns the image of spec.copy, after checking that it has the required signature.
+func (p *publisher) copyOriginal(ctx context.Context) (*image, error) {
+	from, err := p.findOriginal(ctx)
 	if err != nil {
 		return nil, err
 	}
-	if err := s.driver.options.Attestations.Check(ctx, s.access, from.repository, from.digest); err != nil {
+	if err := p.driver.options.Attestations.Check(ctx, p.access, from.repository, from.digest); err != nil {
 		return nil, err
 	}
-	return s.copyOf(ctx, from.repository, from.digest)
+	return p.copyOf(ctx, from.repository, from.digest)
 }

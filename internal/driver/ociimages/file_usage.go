@@ -14,19 +14,20 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-// fileUsage describes a build. Docker reads the whole context, but only the paths that the Dockerfile copies matter.
+// fileUsage returns which files of a checkout the build needs. Docker reads the whole context, but only the paths that the
+// Dockerfile copies affect the image.
 func fileUsage(tree driver.Tree, files buildFiles) driver.FileUsage {
-	r, _ := files.recipe(tree) // the build reports a missing or invalid Dockerfile
+	inputs, _ := files.readInputs(tree) // the build reports a missing or invalid Dockerfile
 	ignored := ignoreRules(tree, files)
-	context, _ := tree.Real(files.context)
+	context, _ := tree.Real(files.context) // without a real path, the written one is used
 	incidental := append(files.companions(), files.dockerfile, files.context, cmp.Or(context, files.context))
 	return driver.FileUsage{Incidental: incidental, Needs: func(file driver.LocalFile) driver.Need {
 		switch {
 		case ignored(file.Path):
 			return driver.Unneeded
-		case file.Converted && slices.ContainsFunc(r.Taken, func(m mention) bool { return m.Text == file.Path }):
+		case file.Converted && slices.ContainsFunc(inputs.Sources, func(source operand) bool { return source.Text == file.Path }):
 			return driver.Required
-		case slices.ContainsFunc(r.Taken, func(m mention) bool { return copies(m.Text, file) }):
+		case slices.ContainsFunc(inputs.Sources, func(source operand) bool { return copies(source.Text, file) }):
 			return driver.Optional
 		}
 		return driver.Unneeded
@@ -35,10 +36,11 @@ func fileUsage(tree driver.Tree, files buildFiles) driver.FileUsage {
 
 // copies reports whether a source of COPY, which may have wildcards, selects a file or anything in a directory.
 func copies(pattern string, file driver.LocalFile) bool {
-	return reaches(parts(pattern), parts(file.Path), !file.Dir)
+	return patternSelects(splitPath(pattern), splitPath(file.Path), !file.Dir)
 }
 
-// ignoreRules returns a test for the paths that .dockerignore keeps out of the context.
+// ignoreRules returns a function that reports whether .dockerignore keeps a path out of the build context. As in Docker, the
+// Dockerfile's own ignore file replaces that of the context.
 func ignoreRules(tree fs.FS, files buildFiles) func(string) bool {
 	text, err := fs.ReadFile(tree, files.dockerfile+".dockerignore")
 	if err != nil {

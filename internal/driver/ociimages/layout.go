@@ -45,7 +45,7 @@ func readLayout(archive, dir string) (*image, error) {
 		if err != nil {
 			return nil, err
 		}
-		return &image{content: inner, single: func() (v1.Image, error) { return inner, nil }}, nil
+		return &image{content: inner, layoutDir: dir, single: func() (v1.Image, error) { return inner, nil }}, nil
 	}
 }
 
@@ -64,8 +64,9 @@ func unpack(archive, dir string) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, root.Close()) }()
-	for r := tar.NewReader(f); ; {
-		header, err := r.Next()
+	entries := tar.NewReader(f)
+	for {
+		header, err := entries.Next()
 		if errors.Is(err, io.EOF) {
 			return nil
 		}
@@ -75,7 +76,7 @@ func unpack(archive, dir string) (err error) {
 		if header.Typeflag != tar.TypeReg {
 			continue
 		}
-		if err := bundle.WriteFile(root, path.Clean(header.Name), r); err != nil {
+		if err := bundle.WriteFile(root, path.Clean(header.Name), entries); err != nil {
 			return err
 		}
 	}

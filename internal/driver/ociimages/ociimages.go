@@ -7,11 +7,8 @@ package ociimages
 
 import (
 	"context"
-	"errors"
-	"fmt"
 	"net/http"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/aws/aws-sdk-go-v2/aws"
@@ -28,13 +25,13 @@ type Options struct {
 	Env []string
 	// Logins are used where the Docker configuration has no credentials.
 	Logins []registry.Login
-	// AWS returns the SDK's configuration for a region; nil is the SDK's default chain.
+	// AWS returns the AWS SDK's configuration for a region. If it is nil, the SDK's default chain is used.
 	AWS func(ctx context.Context, region string) (aws.Config, error)
 	// PlanBuild makes Plan build an unpublished image without pushing it.
 	PlanBuild bool
-	// Transport does the requests to registries; nil is a transport with time limits.
+	// Transport sends the requests to registries. If it is nil, a transport with timeouts is used.
 	Transport http.RoundTripper
-	// LookupTime is passed to registry.Options.
+	// LookupTime is the timeout of a tag lookup, as in registry.Options.
 	LookupTime time.Duration
 	// Attestations is the signing policy, or nil.
 	Attestations *attestation.Policy
@@ -45,13 +42,9 @@ type Options struct {
 
 // A Driver reconciles OciImages Units. It is safe for concurrent use with different Units.
 type Driver struct {
-	options  Options
-	registry *registry.Client
-	// kit caches BuildKit's capabilities by the Unit's variables, which may select another builder.
-	kit struct {
-		sync.Mutex
-		known map[string]buildKit
-	}
+	options   Options
+	registry  *registry.Client
+	buildKits buildKitCache
 }
 
 var _ driver.Destroyer = (*Driver)(nil)
@@ -59,7 +52,7 @@ var _ driver.Destroyer = (*Driver)(nil)
 // New returns the driver.
 func New(o Options) *Driver {
 	if o.Mask == nil {
-		o.Mask = driver.NewMasker() // it learns the secrets of the logins
+		o.Mask = driver.NewMasker() // the secrets of the logins are added to it
 	}
 	return &Driver{options: o, registry: registry.New(registry.Options{
 		Env: o.Env, Logins: o.Logins, AWS: o.AWS, Transport: o.Transport, Mask: o.Mask, LookupTime: o.LookupTime,
@@ -79,7 +72,8 @@ func (d *Driver) SecretNeed(op driver.Operation, _ driver.Unit, pointer string) 
 	return driver.BuildNeed(op, pointer, d.options.PlanBuild)
 }
 
-// Plan previews the build and its targets. Plan jobs often cannot read a registry; it then counts as lacking the image.
+// Plan previews the build and the pushes. Plan jobs often have no access to a registry, so one that cannot be read counts as
+// lacking the image.
 func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
 	spec, err := parseSpec(ctx, u)
 	if err != nil {
@@ -93,54 +87,39 @@ func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
 	if err != nil {
 		return driver.Plan{}, err
 	}
-	found := s.lookupAll(ctx)
-	if err := ctx.Err(); err != nil {
-		return driver.Plan{}, &driver.Error{Op: "plan the images", Err: context.Cause(ctx)}
-	}
-	// An error that would fail the converge fails its plan.
-	if err := errors.Join(agree(found), s.checkRecorded(found)); err != nil {
+	p := s.newPublisher(ctx)
+	plan, err := p.preview(ctx)
+	if err != nil {
 		return driver.Plan{}, err
 	}
-	source, unreadable := s.reusable(ctx, found), ""
-	if spec.original != nil {
-		if source, err = s.findOriginal(ctx, found); errors.Is(err, errOriginalGone) {
-			return driver.Plan{}, err
-		} else if err != nil {
-			source, unreadable = spec.original, fmt.Sprintf("  this job cannot read the image, and one that copies it needs access: %s\n", err)
-		}
-	}
-	p := planOf(spec, found, source)
-	p.text += unreadable
-	p.addTags(s.staleTags(ctx, found, s.tags()))
-	if p.build {
-		if _, err := s.prepare(ctx); err != nil {
+	if plan.build {
+		if _, err := s.newBuilder().prepare(ctx); err != nil {
 			return driver.Plan{}, err
 		}
 	}
-	p.text += s.pushNotes(ctx, found)
-	if p.build {
-		p.text += s.settings.text()
-	}
-	if len(bases) > 0 && !p.build {
-		p.text += "  " + unpinnedNote(bases) + "\n"
+	plan.text += p.pushNotes(ctx)
+	if plan.build {
+		plan.text += s.settings.text()
+	} else if len(bases) > 0 {
+		plan.text += "  " + unpinnedNote(bases) + "\n"
 	}
 	for i, note := range notes {
-		notes[i] = s.redact(spec.Build.Dockerfile + ": " + note + "; " + widen)
-		p.text += "  " + notes[i] + "\n"
+		notes[i] = s.redact(spec.Build.Dockerfile + ": " + note + "; " + includeInputsFix)
+		plan.text += "  " + notes[i] + "\n"
 	}
-	for line := range strings.Lines(p.text) {
-		s.logf("%s", strings.TrimSuffix(line, "\n"))
+	for line := range strings.Lines(plan.text) {
+		s.logLine(strings.TrimSuffix(line, "\n"))
 	}
-	if d.options.PlanBuild && p.build {
-		if _, err := s.build(ctx); err != nil {
+	if d.options.PlanBuild && plan.build {
+		if _, err := s.newBuilder().build(ctx); err != nil {
 			return driver.Plan{}, err
 		}
 	}
-	return driver.Plan{Changes: p.changes, Text: s.redact(p.text), Warnings: notes}, nil
+	return driver.Plan{Changes: plan.changes, Text: s.redact(plan.text), Warnings: notes}, nil
 }
 
-// Reconcile makes every target hold the image and returns the artifact "containers", which names one image per target:
-// registries first, each group in the order of the document.
+// Reconcile publishes the image to every target that lacks it. It returns the artifact "containers", which names the image for
+// each target: first the registries and then the local clusters, both in the order of the document.
 func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, error) {
 	spec, err := parseSpec(ctx, u)
 	if err != nil {
@@ -150,54 +129,44 @@ func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, e
 	if _, _, err := s.readSource(); err != nil {
 		return driver.Result{}, err
 	}
-	found := s.lookupAll(ctx)
-	for _, f := range found {
-		if f.err != nil {
-			return driver.Result{}, f.err
+	p := s.newPublisher(ctx)
+	for _, l := range p.lookups {
+		if l.err != nil {
+			return driver.Result{}, l.err
 		}
 	}
-	if u.Rebuild { // whatever the registries have, they lack the new image
-		for i := range found {
-			f := &found[i]
-			f.digest, f.recorded, f.replaces = "", "", f.digest
-		}
+	if u.Rebuild {
+		p.markReplaced()
 	}
-	if err := agree(found); err != nil {
+	if err := p.checkSameDigest(); err != nil {
 		return driver.Result{}, err
 	}
-	if err := s.checkRecorded(found); err != nil {
+	if err := p.checkRecorded(); err != nil {
 		return driver.Result{}, err
 	}
-	if err := s.checkSigned(ctx, found); err != nil {
+	if err := p.checkSigned(ctx); err != nil {
 		return driver.Result{}, err
 	}
-	p := planOf(spec, found, spec.original)
-	stale := s.staleTags(ctx, found, s.tags())
-	p.addTags(stale)
-	changes := p.changes
+	plan := p.plan(spec.original)
+	stale := p.staleTags(ctx, s.tags())
+	plan.addTags(stale)
+	changes := plan.changes
 	if err := u.BeginChange(ctx, driver.Change{Step: "publish the images", Planned: changes}); err != nil {
 		return driver.Result{}, err
 	}
-	if err := s.publish(ctx, found); err != nil {
+	if err := p.publish(ctx); err != nil {
 		return driver.Result{}, err
 	}
-	if err := agree(found); err != nil {
+	if err := p.checkSameDigest(); err != nil {
 		return driver.Result{}, err
 	}
-	warnings, err := s.moveTags(ctx, stale)
+	warnings, err := p.moveTags(ctx, stale)
 	if err != nil {
 		return driver.Result{}, err
 	}
-	var images containers
-	for _, f := range found {
-		images.add(f.target.Name, f.target.Repository.At(f.digest))
-	}
-	for _, l := range spec.Locals {
-		images.add(l.Name, spec.Local)
-	}
 	return driver.Result{
 		Result:    document.NewMap(),
-		Artifacts: map[string]*document.Node{"containers": document.From(images)},
+		Artifacts: map[string]*document.Node{"containers": document.From(p.artifact())},
 		Changes:   changes,
 		Warnings:  warnings,
 	}, nil
@@ -206,25 +175,4 @@ func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, e
 // Destroy retains the images, because they may still be in use.
 func (*Driver) Destroy(_ context.Context, u driver.Unit) (*document.Node, error) {
 	return registry.Retain(u, "images")
-}
-
-// agree is an error unless all registries that hold the tag hold the same image.
-func agree(found []lookup) error {
-	var first *lookup
-	for i := range found {
-		f := &found[i]
-		switch {
-		case f.digest == "":
-		case first == nil:
-			first = f
-		case f.digest != first.digest:
-			return &driver.Error{
-				Op: "compare the registries",
-				Detail: fmt.Sprintf("the tag is %s in one and %s in another, so they hold different images of the same inputs",
-					first.target.Repository.At(first.digest), f.target.Repository.At(f.digest)),
-				Fix: "delete the tag where the image is the wrong one, and run again",
-			}
-		}
-	}
-	return nil
 }

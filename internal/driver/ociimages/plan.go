@@ -1,67 +1,95 @@
 package ociimages
 
 import (
+	"context"
+	"errors"
 	"fmt"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-// A planned describes the work that Reconcile would do.
-type planned struct {
+// A publishPlan describes the work that Reconcile would do.
+type publishPlan struct {
 	changes driver.Changes
 	text    string
-	// build reports that no registry has the image.
+	// build reports that the image is needed and cannot be copied from anywhere.
 	build bool
-	// digest is that of the image, or "" before a build.
+	// digest is the image's digest, or "" if it is known only after a build.
 	digest string
 }
 
-// planOf plans a copy of source, if it is not nil and no target has the image.
-func planOf(spec spec, found []lookup, source *pin) planned {
-	if from := existing(found); from != nil {
-		source = &pin{from.target.Repository, from.digest}
+// preview returns the plan for Driver.Plan. It tolerates registries that this job cannot read, but fails on conflicts that would also
+// fail Reconcile.
+func (p *publisher) preview(ctx context.Context) (publishPlan, error) {
+	if ctx.Err() != nil {
+		return publishPlan{}, &driver.Error{Op: "plan the images", Err: context.Cause(ctx)}
 	}
-	lacking := false
-	var lines []string
-	p := planned{}
-	if source != nil {
-		p.digest = source.digest
+	if err := errors.Join(p.checkSameDigest(), p.checkRecorded()); err != nil {
+		return publishPlan{}, err
 	}
-	add := func(address, line string) {
-		p.changes.Create++
-		p.changes.Resources = append(p.changes.Resources, driver.ResourceChange{Address: address, Action: "create"})
-		lines = append(lines, line)
-	}
-	for _, f := range found {
-		name := f.target.Repository.Tagged(spec.Tag)
-		switch {
-		case f.err != nil:
-			lacking = true
-			add(name, fmt.Sprintf("  push %s, unless it exists: it could not be looked up (%s)", name, f.err))
-		case f.digest == "" && source != nil:
-			lacking = true
-			add(name, fmt.Sprintf("  copy %s to %s", source, name))
-		case f.digest == "":
-			lacking = true
-			add(name, "  push "+name)
-		default:
-			lines = append(lines, fmt.Sprintf("  keep %s, which is %s", name, f.digest))
+	source := p.findEarlier(ctx)
+	accessNote := ""
+	if p.spec.original != nil {
+		var err error
+		source, err = p.findOriginal(ctx)
+		if errors.Is(err, errOriginalGone) {
+			return publishPlan{}, err
+		}
+		if err != nil {
+			source = p.spec.original
+			accessNote = fmt.Sprintf("  this job cannot read the image, and one that copies it needs access: %s\n", err)
 		}
 	}
-	for _, l := range spec.Locals {
-		add(l.String(), fmt.Sprintf("  load %s into %s", spec.Local, l))
-	}
-	p.build = source == nil && (lacking || len(spec.Locals) > 0)
-	first := "The image is published already: nothing to build."
-	if p.build {
-		first = fmt.Sprintf("Would build %s for %s:", spec.Build.Dockerfile, spec.Build.Platform)
-	}
-	p.text = first + "\n" + strings.Join(lines, "\n") + "\n"
-	return p
+	plan := p.plan(source)
+	plan.text += accessNote
+	plan.addTags(p.staleTags(ctx, p.tags()))
+	return plan, nil
 }
 
-func (p *planned) addTags(stale []staleTag) {
+// plan lists the action for each target. The image is copied from a target that has it, or else from source. If source is nil too,
+// the image is built.
+func (p *publisher) plan(source *imageRef) publishPlan {
+	if from := p.firstWithImage(); from != nil {
+		source = &imageRef{from.target.Repository, from.digest}
+	}
+	var plan publishPlan
+	if source != nil {
+		plan.digest = source.digest
+	}
+	var lines []string
+	create := func(address, line string) {
+		plan.changes.Create++
+		plan.changes.Resources = append(plan.changes.Resources, driver.ResourceChange{Address: address, Action: "create"})
+		lines = append(lines, line)
+	}
+	for _, l := range p.lookups {
+		name := l.target.Repository.Tagged(p.spec.Tag)
+		switch {
+		case l.err != nil:
+			create(name, fmt.Sprintf("  push %s, unless it exists: it could not be looked up (%s)", name, l.err))
+		case l.digest == "" && source != nil:
+			create(name, fmt.Sprintf("  copy %s to %s", source, name))
+		case l.digest == "":
+			create(name, "  push "+name)
+		default:
+			lines = append(lines, fmt.Sprintf("  keep %s, which is %s", name, l.digest))
+		}
+	}
+	for _, cluster := range p.spec.Locals {
+		create(cluster.String(), fmt.Sprintf("  load %s into %s", p.spec.Local, cluster))
+	}
+	plan.build = source == nil && plan.changes.Create > 0
+	heading := "The image is published already: nothing to build."
+	if plan.build {
+		heading = fmt.Sprintf("Would build %s for %s:", p.spec.Build.Dockerfile, p.spec.Build.Platform)
+	}
+	plan.text = heading + "\n" + strings.Join(lines, "\n") + "\n"
+	return plan
+}
+
+// addTags adds the stale tags to the plan, except those that already name the image to be published.
+func (p *publishPlan) addTags(stale []staleTag) {
 	for _, t := range stale {
 		if t.digest != "" && t.digest == p.digest {
 			continue
@@ -78,20 +106,10 @@ func (p *planned) addTags(stale []staleTag) {
 	}
 }
 
-// planPending is the plan of a Unit with values that are known only after another Unit's apply.
+// planPending returns the plan of a Unit with values that are known only after another Unit's apply.
 func (s *session) planPending() driver.Plan {
 	const text = "Would publish the image. Some of its settings are known only after an apply, so the registries were not queried."
 	s.logf(text)
 	return driver.Plan{Text: text + "\n", Changes: driver.Changes{Create: 1,
 		Resources: []driver.ResourceChange{{Address: "image", Action: "create"}}}}
-}
-
-// existing is the first registry that has the image, nil when none has.
-func existing(found []lookup) *lookup {
-	for i := range found {
-		if found[i].digest != "" {
-			return &found[i]
-		}
-	}
-	return nil
 }

@@ -6,7 +6,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-// Programs implements driver.ProgramLister. Every job has Docker, but its default builder makes images for one platform only.
+// Programs implements driver.ProgramLister. It lists the tools of local clusters, and buildx for a build with several
+// platforms, which Docker's default builder cannot do. Docker itself is not listed, because every job has it.
 func (*Driver) Programs(s driver.Subject) (programs driver.Programs) {
 	spec := decodeSpec(s.Spec)
 	if spec.Build != nil && strings.Contains(spec.Build.Platform, ",") {

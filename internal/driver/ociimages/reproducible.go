@@ -2,7 +2,6 @@ package ociimages
 
 import (
 	"context"
-	"fmt"
 	"os"
 	"slices"
 	"strconv"
@@ -14,57 +13,72 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-// fixedTime is the date that older releases gave to every image.
+// fixedTime (1980-01-02) is the date that older releases of gitopsctr gave to every image.
 var fixedTime = time.Unix(315619200, 0).UTC()
 
-// jobTime returns the job's SOURCE_DATE_EPOCH, or else fallback.
-func (s *session) jobTime(fallback time.Time) time.Time {
-	text, _ := driver.Lookup(s.env(), "SOURCE_DATE_EPOCH")
-	if seconds, err := strconv.ParseInt(text, 10, 64); err == nil {
-		return time.Unix(seconds, 0).UTC()
+// jobTime returns the job's SOURCE_DATE_EPOCH, or fallback if that is not set to a number.
+func (b *builder) jobTime(fallback time.Time) time.Time {
+	text, _ := driver.Lookup(b.env(), "SOURCE_DATE_EPOCH")
+	seconds, err := strconv.ParseInt(text, 10, 64)
+	if err != nil {
+		return fallback
 	}
-	return fallback
+	return time.Unix(seconds, 0).UTC()
 }
 
-// sourceTime returns the latest time that the image may contain. It is that of the pinned commit, which is the same in every
-// build of a release, and later in the next.
-func (s *session) sourceTime() time.Time {
-	return s.jobTime(time.Unix(max(s.unit.SourceTime.Unix(), fixedTime.Unix()), 0).UTC())
+// sourceTime returns the latest timestamp that the image may contain: SOURCE_DATE_EPOCH, or else the time of the pinned commit,
+// but not before fixedTime. The commit's time is the same in every build of one commit, and grows with later commits.
+func (b *builder) sourceTime() time.Time {
+	return b.jobTime(time.Unix(max(b.commitTime.Unix(), fixedTime.Unix()), 0).UTC())
 }
 
-// buildRecorded builds the image. If that does not reproduce a recorded one, it tries the date that an older release would have used.
-func (s *session) buildRecorded(ctx context.Context, found []lookup) (*image, error) {
-	built, err := s.build(ctx)
-	if err != nil || s.unit.Rebuild || reproduces(built, found) || s.sourceTime().Equal(s.jobTime(fixedTime)) {
+// buildRecorded builds the image, and tries to reproduce the digest that the Receipt recorded. If the digest differs, an older
+// release of gitopsctr may have built the recorded image, so it builds once more with fixedTime. If that does not help, it returns
+// the first build.
+func (b *builder) buildRecorded(ctx context.Context, lookups []lookup) (*image, error) {
+	built, err := b.build(ctx)
+	if err != nil {
 		return built, err
 	}
-	older := *s
-	older.unit.SourceTime, older.unit.TempDir = fixedTime, s.temp("older")
-	if err := os.Mkdir(older.unit.TempDir, 0o700); err != nil {
+	if b.unit.Rebuild || matchesRecorded(built, lookups) {
+		return built, nil
+	}
+	older := &builder{session: b.session, commitTime: fixedTime, workDir: b.workFile("older")}
+	if older.sourceTime().Equal(b.sourceTime()) {
+		return built, nil
+	}
+	if err := os.Mkdir(older.workDir, 0o700); err != nil {
 		return nil, &driver.Error{Op: "make a work directory", Detail: err.Error(), Err: err}
 	}
-	s.logf("NOTE    the digest is not the recorded one; trying the date %s", fixedTime.Format(time.DateOnly))
-	if again, err := older.build(ctx); err == nil && reproduces(again, found) {
-		s.unit.TempDir = older.unit.TempDir // it has the image's files
-		return again, nil
+	b.logf("NOTE    the digest is not the recorded one; trying the date %s", fixedTime.Format(time.DateOnly))
+	rebuilt, err := older.build(ctx)
+	if err != nil || !matchesRecorded(rebuilt, lookups) {
+		return built, nil // the second build was only an attempt, and the caller checks the digest of the first
 	}
-	return built, nil
+	return rebuilt, nil
 }
 
-func reproduces(i *image, found []lookup) bool {
-	digest, err := i.digest()
-	return err == nil && !slices.ContainsFunc(found, func(f lookup) bool { return f.recorded != "" && f.recorded != digest })
+// matchesRecorded reports whether the image has the recorded digest of every target that has one.
+func matchesRecorded(img *image, lookups []lookup) bool {
+	digest, err := img.digest()
+	if err != nil {
+		return false
+	}
+	return !slices.ContainsFunc(lookups, func(l lookup) bool { return l.recorded != "" && l.recorded != digest })
 }
 
-// timeless removes the timestamps and container IDs that differ between builds.
-func timeless(built v1.Image, at time.Time) (v1.Image, error) {
+// withoutTimestamps removes the values that differ between builds from the image's configuration. It limits timestamps to at,
+// and clears the container IDs and the Docker version.
+func withoutTimestamps(built v1.Image, at time.Time) (v1.Image, error) {
 	config, err := built.ConfigFile()
 	if err != nil {
 		return nil, err
 	}
 	config = config.DeepCopy()
 	config.Created = v1.Time{Time: at}
-	config.Container, config.Config.Hostname, config.Config.Image = "", "", ""
+	config.Container = ""
+	config.Config.Hostname = ""
+	config.Config.Image = ""
 	config.DockerVersion = "" //nolint:staticcheck // engines still write it
 	for i := range config.History {
 		if h := &config.History[i]; h.Created.After(at) {
@@ -72,29 +86,4 @@ func timeless(built v1.Image, at time.Time) (v1.Image, error) {
 		}
 	}
 	return mutate.ConfigFile(built, config)
-}
-
-// checkPlatform is an error when a single image was built for another platform than the Unit's: an engine without emulation, or
-// a FROM with a platform of its own, builds for its own. A list of platforms is left to the builder.
-func (s *session) checkPlatform(i *image) error {
-	want, err := v1.ParsePlatform(s.spec.Build.Platform)
-	if err != nil || i.multiple {
-		return nil
-	}
-	single, err := i.single()
-	if err != nil {
-		return &driver.Error{Op: "read the built image", Detail: s.redact(err.Error()), Err: err}
-	}
-	config, err := single.ConfigFile()
-	if err != nil {
-		return &driver.Error{Op: "read the built image", Detail: s.redact(err.Error()), Err: err}
-	}
-	if got := *config; got.OS != "" && got.OS != want.OS || got.Architecture != "" && got.Architecture != want.Architecture {
-		return &driver.Error{
-			Op: "spec/build/platform", Pointer: "/build/platform",
-			Detail: fmt.Sprintf("the image is for %s/%s, not for %s; nothing was pushed", got.OS, got.Architecture, s.spec.Build.Platform),
-			Fix:    "take --platform out of the Dockerfile's FROM, or install docker buildx with emulation (docker/setup-qemu-action, docker/setup-buildx-action)",
-		}
-	}
-	return nil
 }

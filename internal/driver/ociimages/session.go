@@ -1,39 +1,31 @@
 package ociimages
 
 import (
+	"bytes"
 	"context"
 	"fmt"
+	"io"
 	"os"
 	"path"
+	"path/filepath"
+	"runtime"
 	"strings"
 
-	"golang.org/x/sync/errgroup"
+	v1 "github.com/google/go-containerregistry/pkg/v1"
+	"github.com/google/go-containerregistry/pkg/v1/remote"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/oci/registry"
 )
 
-// A session is one operation on one Unit.
+// A session holds the Unit, its parsed spec and its registry logins for one operation. The builder, the publisher and the
+// attester do their work within a session.
 type session struct {
 	driver   *Driver
 	unit     driver.Unit
 	spec     spec
 	settings settings
 	access   *registry.Session
-}
-
-// A lookup is one registry's response for the Unit's tag.
-type lookup struct {
-	target registryTarget
-	// digest is "" while the registry lacks the tag.
-	digest string
-	// recorded is the digest that the last Receipt of the same document has for the target, "" for none.
-	recorded string
-	// replaces is the digest that a new build takes the tag from, "" for none.
-	replaces string
-	// err is set if the request failed.
-	err error
 }
 
 func (d *Driver) open(u driver.Unit, spec spec) *session {
@@ -43,7 +35,7 @@ func (d *Driver) open(u driver.Unit, spec spec) *session {
 // env returns the environment of the Unit's tools.
 func (s *session) env() []string { return s.unit.Env.Apply(s.driver.options.Env) }
 
-// readSource reads the build settings and analyzes the Dockerfile.
+// readSource reads the build settings into the session, and returns the notes and base images of unhashedInputs.
 func (s *session) readSource() (notes, bases []string, err error) {
 	if s.spec.Build == nil {
 		return nil, nil, nil
@@ -57,91 +49,55 @@ func (s *session) readSource() (notes, bases []string, err error) {
 		return nil, nil, err
 	}
 	s.settings = s.settings.with(&s.spec, s.unit.Secrets)
-	notes, bases = recipeNotes(s.spec.Source, s.spec.Build.files(), root.FS())
+	notes, bases = unhashedInputs(s.spec.Source, s.spec.Build.files(), root.FS())
 	return notes, bases, nil
 }
 
-// lookupAll logs in and looks up the tag in all registries concurrently. Errors are returned per registry, because a plan tolerates
-// them.
-func (s *session) lookupAll(ctx context.Context) []lookup {
-	found := make([]lookup, len(s.spec.Registries))
-	failed := s.loginAll(ctx)
-	var group errgroup.Group
-	for i, target := range s.spec.Registries {
-		found[i] = lookup{target: target, recorded: recordedDigest(s.unit, target), err: failed[target.Repository.Text]}
-		if found[i].err == nil {
-			group.Go(func() error {
-				found[i].digest, found[i].err = s.lookup(ctx, target.Repository, found[i].recorded)
-				return nil
-			})
-		}
-	}
-	_ = group.Wait() // the functions return no error
-	for _, f := range found {
-		switch name := f.target.Repository.Tagged(s.spec.Tag); {
-		case f.err != nil:
-		case f.digest == "":
-			s.logf("LOOKUP  %s: absent", name)
-		default:
-			s.logf("LOOKUP  %s: %s", name, f.digest)
-		}
-	}
-	return found
-}
-
-// lookup looks up the tag. A recorded image is also found under the tag without external inputs.
-func (s *session) lookup(ctx context.Context, r registry.Repository, recorded string) (digest string, err error) {
-	digest, err = s.access.Head(ctx, r, s.spec.Tag)
-	if original := s.spec.original; original != nil && digest != original.digest {
-		return "", err
-	}
-	if err == nil && digest == "" && recorded != "" && registry.HashTag(s.spec.Source) != s.spec.Tag {
-		if before, err := s.access.Head(ctx, r, registry.HashTag(s.spec.Source)); err == nil && before == recorded {
-			return before, nil
-		}
-	}
-	return digest, err
-}
-
-// lookAgain repeats the lookups that found nothing, because another run may have published during the build.
-func (s *session) lookAgain(ctx context.Context, found []lookup) error {
-	var group errgroup.Group
-	for i := range found {
-		if f := &found[i]; f.digest == "" {
-			group.Go(func() (err error) {
-				f.digest, err = s.access.Head(ctx, f.target.Repository, s.spec.Tag)
-				return err
-			})
-		}
-	}
-	return group.Wait()
-}
-
-// recordedDigest is the digest that the last Receipt of this document has for a target, "" for none.
-func recordedDigest(u driver.Unit, t registryTarget) string {
-	for _, image := range document.As[containers](u.Recorded["containers"]).Images {
-		if digest, ok := strings.CutPrefix(image.Value.URI, t.Repository.Text+"@"); ok && image.Name == t.Name {
-			return digest
-		}
-	}
-	return ""
-}
-
-// loginAll finds credentials for every repository, and returns the errors by repository.
-func (s *session) loginAll(ctx context.Context) (failed map[string]error) {
-	var repositories []registry.Repository
-	for _, t := range s.spec.Registries {
-		repositories = append(repositories, t.Repository)
-	}
-	return s.access.LogIn(ctx, repositories, func(line string) { s.logf("%s", line) })
-}
-
-// redact redacts a string.
+// redact removes the known secrets from text.
 func (s *session) redact(text string) string {
 	return s.access.Redact(text)
 }
 
-// logf logs one line.
+// logf writes one redacted line to the Unit's log.
 func (s *session) logf(format string, args ...any) {
-	_, _ = fmt.Fprintln(s.unit.Log, s.redact(fmt.Sprintf(format, args...))) // a transcript that is full must not stop the work
+	_, _ = fmt.Fprintln(s.unit.Log, s.redact(fmt.Sprintf(format, args...))) // a full log must not stop the work
+}
+
+// command returns a command that runs a tool in the source directory, with its redacted output in the Unit's log.
+func (s *session) command(name, tool string, args ...string) driver.Command {
+	o := s.driver.options
+	return driver.Command{
+		Name: name, Path: tool, Args: args, Dir: s.unit.SourceDir, Env: s.env(), Log: s.access.Secrets().Writer(s.unit.Log), Mask: o.Mask,
+		Grace: o.Timeouts.Grace, Install: "install " + tool,
+	}
+}
+
+// query runs a read-only docker command and returns its output. ok is false if the command fails.
+func (s *session) query(ctx context.Context, args ...string) (answer string, ok bool) {
+	var out bytes.Buffer
+	c := s.command("docker "+args[0], "docker", args...)
+	c.Log = io.Discard
+	c.Stdout = &out
+	c.ReadOnly = true
+	err := c.Run(ctx)
+	return out.String(), err == nil
+}
+
+// temp returns the path of a file in the Unit's temporary directory.
+func (s *session) temp(name string) string { return filepath.Join(s.unit.TempDir, name) }
+
+// logLine is logf for a line that needs no formatting.
+func (s *session) logLine(line string) { s.logf("%s", line) }
+
+// platform returns the option that selects the Unit's platform when an index is read from a registry. It returns nil if the
+// Unit builds for several platforms.
+func (s *session) platform() []remote.Option {
+	if s.spec.Build == nil {
+		return []remote.Option{remote.WithPlatform(v1.Platform{OS: "linux", Architecture: runtime.GOARCH})} // for a local cluster
+	}
+	p, err := v1.ParsePlatform(s.spec.Build.Platform)
+	if err != nil || strings.Contains(s.spec.Build.Platform, ",") {
+		return nil
+	}
+	return []remote.Option{remote.WithPlatform(*p)}
 }

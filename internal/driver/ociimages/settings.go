@@ -16,7 +16,7 @@ import (
 // settingsSuffix is appended to the Dockerfile's name for the file of build settings. The Python implementation ignores that file.
 const settingsSuffix = ".build.yaml"
 
-// settings are the options of a build.
+// settings are the options of a build. They come from the settings file beside the Dockerfile, and from spec.build.
 type settings struct {
 	// Args are build arguments, NAME=VALUE, in the order of the file.
 	Args []string
@@ -24,33 +24,35 @@ type settings struct {
 	Target string
 	// Secrets pairs the IDs of build secrets with their environment variables.
 	Secrets []secret
-	// SSH, CacheFrom and CacheTo are as docker takes them.
+	// SSH, CacheFrom and CacheTo are the values for docker's --ssh, --cache-from and --cache-to.
 	SSH, CacheFrom, CacheTo []string
 	// Tags are further tags of a published image.
 	Tags []string
 }
 
-// A secret reaches Docker in an environment variable. For a secret of the Unit, value is set and the job lacks the variable.
+// A secret is a build secret, which Docker reads from an environment variable. For a secret from spec.build, value is set and
+// the driver defines the variable. For a secret from the settings file, value is nil and the job must define the variable.
 type secret struct {
 	id, variable string
 	value        *driver.Secret
 }
 
-// with adds the settings of the Unit, which take precedence over those of the file.
+// with returns the settings merged with those of spec.build, which take precedence over those of the file.
 func (s settings) with(unit *spec, values driver.Secrets) settings {
 	for _, arg := range unit.arguments() {
 		name, _, _ := strings.Cut(arg, "=")
-		s.Args = append(slices.DeleteFunc(s.Args, func(other string) bool { return strings.HasPrefix(other, name+"=") }), arg)
+		s.Args = slices.DeleteFunc(s.Args, func(other string) bool { return strings.HasPrefix(other, name+"=") })
+		s.Args = append(s.Args, arg)
 	}
 	s.Target = cmp.Or(unit.Build.Target, s.Target)
 	for i, f := range unit.Build.Secrets {
-		s.Secrets = append(slices.DeleteFunc(s.Secrets, func(other secret) bool { return other.id == f.Name }),
-			secret{f.Name, fmt.Sprintf("GITOPSCTR_BUILD_SECRET_%d", i), new(values[f.Value])})
+		s.Secrets = slices.DeleteFunc(s.Secrets, func(other secret) bool { return other.id == f.Name })
+		s.Secrets = append(s.Secrets, secret{f.Name, fmt.Sprintf("GITOPSCTR_BUILD_SECRET_%d", i), new(values[f.Value])})
 	}
 	return s
 }
 
-// variables returns the environment variables that pass the Unit's secrets to the build, and to no other tool.
+// variables returns the environment variables that hold the Unit's secrets. Only the build command gets them.
 func (s settings) variables() (env []string) {
 	for _, secret := range s.Secrets {
 		if secret.value != nil {
@@ -93,25 +95,27 @@ func readSettings(tree fs.FS, dockerfile string) (settings, error) {
 	return s, nil
 }
 
+// set applies one field of the settings file.
 func (s *settings) set(f document.Field) error {
 	switch f.Key {
 	case "args":
-		return eachPair(f.Value, argumentName, func(name, value string) { s.Args = append(s.Args, name+"="+value) })
+		return eachSettingPair(f.Value, argumentName, func(name, value string) { s.Args = append(s.Args, name+"="+value) })
 	case "secrets":
-		return eachPair(f.Value, secretName, func(id, variable string) { s.Secrets = append(s.Secrets, secret{id: id, variable: variable}) })
+		return eachSettingPair(f.Value, secretName, func(id, variable string) { s.Secrets = append(s.Secrets, secret{id: id, variable: variable}) })
 	case "target":
-		if s.Target = f.Value.Str(); s.Target == "" || strings.HasPrefix(s.Target, "-") {
+		s.Target = f.Value.Str()
+		if s.Target == "" || strings.HasPrefix(s.Target, "-") {
 			return errors.New("names no stage")
 		}
 		return nil
 	case "ssh":
-		return texts(f.Value, &s.SSH)
+		return appendStrings(f.Value, &s.SSH)
 	case "cacheFrom":
-		return texts(f.Value, &s.CacheFrom)
+		return appendStrings(f.Value, &s.CacheFrom)
 	case "cacheTo":
-		return texts(f.Value, &s.CacheTo)
+		return appendStrings(f.Value, &s.CacheTo)
 	case "tags":
-		if err := texts(f.Value, &s.Tags); err != nil {
+		if err := appendStrings(f.Value, &s.Tags); err != nil {
 			return err
 		}
 		for _, tag := range s.Tags {
@@ -124,7 +128,9 @@ func (s *settings) set(f document.Field) error {
 	return errors.New("is not a setting of a build")
 }
 
-func eachPair(n *document.Node, name *regexp.Regexp, add func(name, value string)) error {
+// eachSettingPair calls add for each entry of a mapping. Keys must match name, and values must be strings, integers or
+// booleans.
+func eachSettingPair(n *document.Node, name *regexp.Regexp, add func(name, value string)) error {
 	if n == nil || n.Kind != document.Map {
 		return errors.New("is not a mapping")
 	}
@@ -146,7 +152,8 @@ func eachPair(n *document.Node, name *regexp.Regexp, add func(name, value string
 	return nil
 }
 
-func texts(n *document.Node, to *[]string) error {
+// appendStrings appends the items of a list, which must be strings that are not empty.
+func appendStrings(n *document.Node, to *[]string) error {
 	if n == nil || n.Kind != document.List {
 		return errors.New("is not a list")
 	}
@@ -159,7 +166,7 @@ func texts(n *document.Node, to *[]string) error {
 	return nil
 }
 
-// options returns the arguments for docker. Only buildx writes caches.
+// options returns the settings as arguments for docker. --cache-to needs buildx.
 func (s settings) options(buildx bool) []string {
 	var args []string
 	add := func(option string, values ...string) {
@@ -182,7 +189,7 @@ func (s settings) options(buildx bool) []string {
 	return args
 }
 
-// text describes the settings in a plan, or returns "".
+// text returns the line that describes the settings in a plan, or "" if there is nothing to describe.
 func (s settings) text() string {
 	var parts []string
 	add := func(what string, values []string) {
@@ -206,26 +213,27 @@ func (s settings) text() string {
 	return "  with " + strings.Join(parts, "; ") + "\n"
 }
 
-// redactSecrets redacts the build secrets, and fails if one is missing.
-func (s *session) redactSecrets(given settings) error {
-	for _, secret := range given.Secrets {
+// redactSecrets has the values of the settings file's secrets redacted from logs and errors. It fails if the job lacks the
+// variable of one.
+func (b *builder) redactSecrets() error {
+	for _, secret := range b.settings.Secrets {
 		if secret.value != nil {
 			continue // the controller has resolved and redacted it
 		}
-		value, ok := driver.Lookup(s.env(), secret.variable)
+		value, ok := driver.Lookup(b.env(), secret.variable)
 		if !ok {
 			return &driver.Error{Op: "give the build the secret " + secret.id,
 				Detail: "the environment has no variable " + secret.variable, Pointer: "/build/dockerfile",
 				Fix: "set it in the job; variables that gitopsctr withholds from tools are let through with driver-env"}
 		}
-		s.access.Secrets().Add(value)
-		s.driver.options.Mask.Add(value)
+		b.access.Secrets().Add(value)
+		b.driver.options.Mask.Add(value)
 	}
 	return nil
 }
 
-// cacheVariables configure buildx's type=gha cache. They are withheld by default, because the token can also write the job's
-// artifacts and other caches.
+// cacheVariables are the variables that configure buildx's type=gha cache. Tools do not get them by default, because the token
+// can also write the job's artifacts and other caches.
 const cacheVariables = "ACTIONS_RUNTIME_TOKEN, ACTIONS_RESULTS_URL, ACTIONS_CACHE_URL, ACTIONS_CACHE_SERVICE_V2"
 
 // lacksCacheToken reports whether a type=gha cache has no token, in which case buildx silently ignores it.

@@ -29,16 +29,18 @@ type spec struct {
 	Copy string `json:"copy"`
 
 	// original is the parsed Copy, or nil. check sets it.
-	original *pin
-	// node is the spec as it was decoded.
+	original *imageRef
+	// node is the document from which the spec was decoded.
 	node *document.Node
-	// Tag names the image in registries, and Local in the engine and in local clusters. parseSpec sets them.
+	// Tag is the image's tag in registries. Local is its NAME:TAG in the Docker engine and in local clusters. parseSpec sets
+	// both.
 	Tag, Local string
 	// Registries and Locals are the parsed targets in document order. check sets them.
 	Registries []registryTarget
 	Locals     []localTarget
 }
 
+// A targetSpec is one entry of publish.targets as it is written.
 type targetSpec struct {
 	Type       string `json:"type"`
 	Repository string `json:"repository"`
@@ -46,7 +48,7 @@ type targetSpec struct {
 	Profile    string `json:"profile"`
 }
 
-// containers is the payload of the Unit's Artifact. The result itself is empty.
+// containers is the payload of the Unit's Artifact: the image's URI for each target.
 type containers struct {
 	Images document.Table[imageURI] `json:"images"`
 }
@@ -81,27 +83,32 @@ func (t localTarget) String() string {
 	return "kind cluster " + t.Cluster
 }
 
+// decodeSpec decodes a spec without validating it.
 func decodeSpec(n *document.Node) spec {
 	s := document.As[spec](n)
-	if s.node = n; s.Build != nil && s.Build.Platform == "" {
+	s.node = n
+	if s.Build != nil && s.Build.Platform == "" {
 		s.Build.Platform = strings.Join(s.Build.Platforms, ",")
 	}
 	return s
 }
 
-// pending reports whether the value at a pointer is still a reference, or stands for one in a plan.
+// pending reports whether the value at a JSON pointer is not known yet: it contains a reference, or a plan's placeholder for
+// one.
 func (s *spec) pending(pointer string) bool {
 	n, _ := s.node.At(pointer) // nil if absent
-	return shape.HasReferences(n) || n != nil && len(expression.Placeholders(n)) > 0
+	return shape.HasReferences(n) || (n != nil && len(expression.Placeholders(n)) > 0)
 }
 
-// parseSpec returns the spec of a Unit that can be built.
+// parseSpec decodes and validates the spec of a desired Unit, and computes the image's tag.
 func parseSpec(ctx context.Context, u driver.Unit) (s spec, err error) {
 	s = decodeSpec(u.Spec)
 	if !s.node.Get("copy").IsNull() {
-		return s, s.parseCopy(path.Base(u.QualifiedName))
+		err = s.parseCopy(path.Base(u.QualifiedName))
+		return s, err
 	}
-	switch s.Tag, err = registry.InputTag(ctx, u, s.Source); {
+	s.Tag, err = registry.InputTag(ctx, u, s.Source)
+	switch {
 	case err != nil:
 		return s, err
 	case s.Build == nil:
@@ -109,7 +116,7 @@ func parseSpec(ctx context.Context, u driver.Unit) (s spec, err error) {
 	case s.Publish == nil:
 		return s, driver.Invalid("/publish", "is missing", "add publish with targets")
 	}
-	// The input hash covers neither the values of references nor the commit.
+	// Arguments may contain the values of references and the commit. The input hash covers neither, so the tag gets a hash of them.
 	if args := s.arguments(); len(args) > 0 {
 		s.Tag += "-" + document.SHA256Hex([]byte(strings.Join(args, "\x00")))[:16]
 	}
@@ -132,39 +139,14 @@ func (s *spec) check() error {
 	return s.parseTargets()
 }
 
+// parseTargets validates publish.targets, and fills in Registries and Locals.
 func (s *spec) parseTargets() error {
 	if len(s.Publish.Targets) == 0 {
 		return driver.Invalid("/publish/targets", "is empty", "add a target, for example {type: registry, repository: ghcr.io/OWNER/IMAGE}")
 	}
 	for _, f := range s.Publish.Targets {
-		at := "/publish/targets/" + document.PointerToken(f.Name)
-		if f.Name == "" {
-			return driver.Invalid(at, "has no name", "name the target")
-		}
-		switch kind := f.Value.Type; kind {
-		case "registry":
-			if s.pending(at + "/repository") {
-				continue
-			}
-			r, err := registry.ParseRepository(f.Value.Repository)
-			if err != nil {
-				return driver.Invalid(at+"/repository", err.Error(), "write REGISTRY/PATH in lower case, without tag or digest")
-			}
-			if _, ok := registry.ECRRegion(r.Host); s.Publish.Credentials.ECR() && !ok {
-				return driver.Invalid(at+"/repository",
-					fmt.Sprintf("%s is not an ECR registry, but the credential provider aws-ecr serves all registries of the Unit", r.Host),
-					"use ACCOUNT.dkr.ecr.REGION.amazonaws.com, or publish to other registries with another Unit")
-			}
-			s.Registries = append(s.Registries, registryTarget{f.Name, r})
-		case "kind", "minikube":
-			field := map[string]string{"kind": "cluster", "minikube": "profile"}[kind]
-			name := cmp.Or(f.Value.Cluster, f.Value.Profile)
-			if name == "" || strings.HasPrefix(name, "-") {
-				return driver.Invalid(at+"/"+field, fmt.Sprintf("%q is not a valid name", name), "name the "+field)
-			}
-			s.Locals = append(s.Locals, localTarget{f.Name, kind, name})
-		default:
-			return driver.Invalid(at+"/type", fmt.Sprintf("%q is not a type of target", kind), "use registry, kind or minikube")
+		if err := s.parseTarget(f.Name, f.Value); err != nil {
+			return err
 		}
 	}
 	if s.Build != nil && strings.Contains(s.Build.Platform, ",") && len(s.Locals) > 0 {
@@ -173,6 +155,41 @@ func (s *spec) parseTargets() error {
 	}
 	if s.Publish.Credentials.ECR() && len(s.Locals) == len(s.Publish.Targets) {
 		return driver.Invalid("/publish/credentialProvider", "has no registry to log in to", "remove it, or add a registry target")
+	}
+	return nil
+}
+
+// parseTarget validates one entry of publish.targets and adds it to Registries or Locals. It skips a registry whose repository is
+// still pending.
+func (s *spec) parseTarget(name string, target targetSpec) error {
+	at := "/publish/targets/" + document.PointerToken(name)
+	if name == "" {
+		return driver.Invalid(at, "has no name", "name the target")
+	}
+	switch target.Type {
+	case "registry":
+		if s.pending(at + "/repository") {
+			return nil
+		}
+		r, err := registry.ParseRepository(target.Repository)
+		if err != nil {
+			return driver.Invalid(at+"/repository", err.Error(), "write REGISTRY/PATH in lower case, without tag or digest")
+		}
+		if _, isECR := registry.ECRRegion(r.Host); s.Publish.Credentials.ECR() && !isECR {
+			return driver.Invalid(at+"/repository",
+				fmt.Sprintf("%s is not an ECR registry, but the credential provider aws-ecr serves all registries of the Unit", r.Host),
+				"use ACCOUNT.dkr.ecr.REGION.amazonaws.com, or publish to other registries with another Unit")
+		}
+		s.Registries = append(s.Registries, registryTarget{name, r})
+	case "kind", "minikube":
+		field := map[string]string{"kind": "cluster", "minikube": "profile"}[target.Type]
+		cluster := cmp.Or(target.Cluster, target.Profile)
+		if cluster == "" || strings.HasPrefix(cluster, "-") {
+			return driver.Invalid(at+"/"+field, fmt.Sprintf("%q is not a valid name", cluster), "name the "+field)
+		}
+		s.Locals = append(s.Locals, localTarget{name, target.Type, cluster})
+	default:
+		return driver.Invalid(at+"/type", fmt.Sprintf("%q is not a type of target", target.Type), "use registry, kind or minikube")
 	}
 	return nil
 }

@@ -9,9 +9,10 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/remote"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/oci/registry"
 )
 
-// tags returns publish.tags.
+// tags returns publish.tags, with the placeholders for the commit replaced.
 func (s *spec) tags() (tags []string) {
 	for _, tag := range s.Publish.Tags {
 		tags = append(tags, s.withRevision(tag))
@@ -44,8 +45,9 @@ func checkTag(tag string) error {
 // A staleTag is an additional tag that is not known to name the Unit's image.
 type staleTag struct {
 	name string
-	// in is the registry's lookup, which has the desired digest once the image is published.
-	in *lookup
+	// lookup is the registry's state of the Unit's own tag. Once the image is published, it has the digest that this tag should
+	// name.
+	lookup *lookup
 	// digest is the image that the tag names now, or "". err is set if that is unknown.
 	digest string
 	err    error
@@ -53,17 +55,17 @@ type staleTag struct {
 	optional bool
 }
 
-func (t staleTag) String() string { return t.in.target.Repository.Tagged(t.name) }
+func (t staleTag) String() string { return t.lookup.target.Repository.Tagged(t.name) }
 
-// staleTags looks up tags in the registries that can be read.
-func (s *session) staleTags(ctx context.Context, found []lookup, tags []string) (stale []staleTag) {
-	for i := range found {
+// staleTags returns, for each registry, those of the tags that do not name the Unit's image or cannot be looked up.
+func (p *publisher) staleTags(ctx context.Context, tags []string) (stale []staleTag) {
+	for i := range p.lookups {
 		for _, name := range tags {
-			t := staleTag{name: name, in: &found[i], optional: found[i].digest != "" && !slices.Contains(s.spec.tags(), name)}
-			if t.in.err == nil {
-				t.digest, t.err = s.access.Head(ctx, t.in.target.Repository, name)
+			t := staleTag{name: name, lookup: &p.lookups[i], optional: p.lookups[i].digest != "" && !slices.Contains(p.spec.tags(), name)}
+			if t.lookup.err == nil {
+				t.digest, t.err = p.access.Head(ctx, t.lookup.target.Repository, name)
 			}
-			if t.digest == "" || t.digest != t.in.digest {
+			if t.digest == "" || t.digest != t.lookup.digest {
 				stale = append(stale, t)
 			}
 		}
@@ -71,32 +73,31 @@ func (s *session) staleTags(ctx context.Context, found []lookup, tags []string) 
 	return stale
 }
 
-// moveTags points the tags at the published image.
-func (s *session) moveTags(ctx context.Context, stale []staleTag) (warnings []string, _ error) {
+// moveTags points the stale tags at the published image. If an optional tag cannot be moved, that is only a warning.
+func (p *publisher) moveTags(ctx context.Context, stale []staleTag) (warnings []string, _ error) {
 	for _, t := range stale {
-		if t.digest == t.in.digest {
+		if t.digest == t.lookup.digest {
 			continue
 		}
-		switch err := s.moveTag(ctx, t); {
-		case err == nil:
-			s.logf("TAG     %s", t)
-		case t.optional && ctx.Err() == nil:
-			warnings = append(warnings, s.redact(fmt.Sprintf("%s does not name the Unit's image: %v", t, err)))
-		default:
-			return nil, err
+		repository := t.lookup.target.Repository
+		if err := p.tagImage(ctx, repository, t.lookup.digest, t.name); err != nil {
+			err = p.access.Error("tag "+t.String(), repository, err)
+			if !t.optional || ctx.Err() != nil {
+				return nil, err
+			}
+			warnings = append(warnings, p.redact(fmt.Sprintf("%s does not name the Unit's image: %v", t, err)))
+			continue
 		}
+		p.logf("TAG     %s", t)
 	}
 	return warnings, nil
 }
 
-func (s *session) moveTag(ctx context.Context, t staleTag) error {
-	r := t.in.target.Repository
-	image, err := remote.Get(r.Digest(t.in.digest), s.access.Remote(ctx, r)...)
-	if err == nil {
-		err = remote.Tag(r.Tag(t.name), image, s.access.Remote(ctx, r)...)
-	}
+// tagImage adds a tag to an image that a repository has already.
+func (s *session) tagImage(ctx context.Context, r registry.Repository, digest, tag string) error {
+	manifest, err := remote.Get(r.Digest(digest), s.access.Remote(ctx, r)...)
 	if err != nil {
-		return s.access.Error("tag "+t.String(), r, err)
+		return err
 	}
-	return nil
+	return remote.Tag(r.Tag(tag), manifest, s.access.Remote(ctx, r)...)
 }

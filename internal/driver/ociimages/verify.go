@@ -16,48 +16,48 @@ func (d *Driver) Verify(ctx context.Context, u driver.Unit) (driver.Drift, error
 	if err != nil {
 		return driver.Drift{}, err
 	}
-	s := d.open(u, spec)
-	found := s.lookupAll(ctx)
+	p := d.open(u, spec).newPublisher(ctx)
 	drift := driver.Drift{}
 	var text strings.Builder
-	differ := func(name, action, format string, args ...any) {
+	addDrift := func(name, action, format string, args ...any) {
 		drift.Drifted = true
 		drift.Changes.Resources = append(drift.Changes.Resources, driver.ResourceChange{Address: name, Action: action})
 		line := fmt.Sprintf(format, args...)
-		s.logf("DRIFT   %s", line)
+		p.logf("DRIFT   %s", line)
 		_, _ = fmt.Fprintf(&text, "  %s\n", line) // never fails
 	}
-	for _, f := range found {
-		name := f.target.Repository.Tagged(spec.Tag)
+	for _, l := range p.lookups {
+		name := l.target.Repository.Tagged(spec.Tag)
 		switch {
-		case f.err != nil:
-			return driver.Drift{}, f.err
-		case f.digest == "":
+		case l.err != nil:
+			return driver.Drift{}, l.err
+		case l.digest == "":
 			drift.Changes.Create++
-			differ(name, "create", "%s is gone", name)
-		case f.recorded != "" && f.digest != f.recorded:
+			addDrift(name, "create", "%s is gone", name)
+		case l.recorded != "" && l.digest != l.recorded:
 			drift.Changes.Update++
-			differ(name, "update", "%s is %s, but %s was recorded", name, f.digest, f.recorded)
+			addDrift(name, "update", "%s is %s, but %s was recorded", name, l.digest, l.recorded)
 		}
 	}
-	for _, t := range s.staleTags(ctx, found, spec.tags()) { // not those of the settings file, which environments may share
+	// The tags of the settings file are not checked, because several environments may share them.
+	for _, t := range p.staleTags(ctx, spec.tags()) {
 		switch {
 		case t.err != nil:
 			return driver.Drift{}, t.err
 		case t.digest == "":
 			drift.Changes.Create++
-			differ(t.String(), "create", "%s is gone", t)
-		case t.in.digest != "":
+			addDrift(t.String(), "create", "%s is gone", t)
+		case t.lookup.digest != "":
 			drift.Changes.Update++
-			differ(t.String(), "update", "%s is %s, not %s", t, t.digest, t.in.digest)
+			addDrift(t.String(), "update", "%s is %s, not %s", t, t.digest, t.lookup.digest)
 		}
 	}
-	for _, l := range spec.Locals {
-		drift.Warnings = append(drift.Warnings, fmt.Sprintf("the image in %s is not verified: only registries are checked", l))
+	for _, cluster := range spec.Locals {
+		drift.Warnings = append(drift.Warnings, fmt.Sprintf("the image in %s is not verified: only registries are checked", cluster))
 	}
-	if len(found) == 0 {
+	if len(p.lookups) == 0 {
 		drift.Unchecked = "it publishes to no registry"
 	}
-	drift.Text = s.redact(text.String())
+	drift.Text = p.redact(text.String())
 	return drift, nil
 }

@@ -1,0 +1,98 @@
+package ociimages
+
+import (
+	"cmp"
+	"fmt"
+	"io/fs"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+)
+
+// unhashedInputs returns the inputs of a build that can change without changing the image's tag. notes describes the files that the
+// input hash misses, and bases lists the base images that are not pinned by digest.
+func unhashedInputs(source resource.Source, files buildFiles, tree fs.FS) (notes, bases []string) {
+	inputs, err := files.readInputs(tree)
+	if err != nil {
+		return nil, nil // the build reports a missing or invalid Dockerfile
+	}
+	coverage := hashCoverage{source: source, tree: tree}
+	if missed := coverage.missedFiles(files, inputs); len(missed) > 0 {
+		notes = append(notes, fmt.Sprintf("a change of %s builds no new image: source.path and source.inputs leave it out",
+			strings.Join(missed, ", ")))
+	}
+	return notes, inputs.unpinnedBases()
+}
+
+// A hashCoverage decides which paths of the repository contribute to a Unit's tag.
+type hashCoverage struct {
+	source resource.Source
+	tree   fs.FS
+}
+
+// missedFiles describes the files that the build reads but that do not contribute to the tag.
+func (c hashCoverage) missedFiles(files buildFiles, inputs dockerfileInputs) (missed []string) {
+	for _, file := range c.ownBuildFiles(files) {
+		if !c.covers(file) {
+			missed = append(missed, file+" itself")
+		}
+	}
+	for _, copied := range inputs.Sources {
+		text := fmt.Sprintf("%s (line %d)", cmp.Or(copied.Text, "the whole repository"), copied.Line)
+		if !c.covers(copied.Text) && !slices.Contains(missed, text) {
+			missed = append(missed, text)
+		}
+	}
+	for _, computed := range inputs.ComputedSources {
+		if names := c.missedMatches(computed.Text, inputs); len(names) > 0 {
+			missed = append(missed, fmt.Sprintf("%s (line %d)", wording.Some(names, 3), computed.Line))
+		}
+	}
+	return missed
+}
+
+// ownBuildFiles returns the Dockerfile and those of its companion files that exist. It returns nil for a Dockerfile outside
+// source.path, because these files are then external inputs.
+func (c hashCoverage) ownBuildFiles(files buildFiles) []string {
+	if !isWithin(path.Clean(c.source.Path), files.dockerfile) {
+		return nil
+	}
+	missing := func(name string) bool { return !isFile(c.tree, name) }
+	return append([]string{files.dockerfile}, slices.DeleteFunc(files.companions(), missing)...)
+}
+
+// missedMatches returns the paths that match a pattern and are not in the input hash. It leaves out paths within inputs.Sources,
+// which are checked separately.
+func (c hashCoverage) missedMatches(pattern string, inputs dockerfileInputs) []string {
+	names, _ := fs.Glob(c.tree, cmp.Or(pattern, anyValue)) // the build reports an invalid pattern
+	return slices.DeleteFunc(names, func(name string) bool {
+		containsName := func(copied operand) bool { return copied.Text != "" && isWithin(copied.Text, name) }
+		return c.inInputHash(name) || slices.ContainsFunc(inputs.Sources, containsName)
+	})
+}
+
+// covers reports whether a path contributes to the tag, as an external input or through the input hash.
+func (c hashCoverage) covers(name string) bool {
+	if dir := path.Clean(c.source.Path); dir != "." && isExternal(dir, name) {
+		return true
+	}
+	return c.inInputHash(name)
+}
+
+// inInputHash reports whether source.inputs or source.extraInputs selects a file, or anything in a directory.
+func (c hashCoverage) inInputHash(name string) bool {
+	nameIsFile := isFile(c.tree, name)
+	selectedBy := func(dir string, patterns []string) bool {
+		return slices.ContainsFunc(patterns, func(pattern string) bool {
+			return patternSelects(splitPath(path.Join(dir, pattern)), splitPath(name), nameIsFile)
+		})
+	}
+	inputs := c.source.Inputs
+	if inputs == nil {
+		inputs = []string{"**"}
+	}
+	return selectedBy(c.source.Path, inputs) || selectedBy(".", c.source.ExtraInputs)
+}

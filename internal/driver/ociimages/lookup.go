@@ -1,0 +1,145 @@
+package ociimages
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"golang.org/x/sync/errgroup"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/oci/registry"
+)
+
+// A lookup is the state of the Unit's tag in one target registry.
+type lookup struct {
+	target registryTarget
+	// digest is the image that the tag names, or "" while the registry lacks the tag.
+	digest string
+	// recorded is the digest that the last Receipt of the same document has for the target, "" for none.
+	recorded string
+	// replaces is the image that had the tag before a rebuild, or "".
+	replaces string
+	// err is set if the login or the request failed.
+	err error
+}
+
+// newPublisher logs in to the Unit's registries and looks up its tag in all of them concurrently. Errors are kept in the lookups,
+// because a plan tolerates them.
+func (s *session) newPublisher(ctx context.Context) *publisher {
+	lookups := make([]lookup, len(s.spec.Registries))
+	loginErrors := s.loginAll(ctx)
+	var group errgroup.Group
+	for i, target := range s.spec.Registries {
+		l := &lookups[i]
+		*l = lookup{target: target, recorded: recordedDigest(s.unit, target), err: loginErrors[target.Repository.Text]}
+		if l.err != nil {
+			continue
+		}
+		group.Go(func() error {
+			l.digest, l.err = s.lookUpTag(ctx, target.Repository, l.recorded)
+			return nil
+		})
+	}
+	_ = group.Wait() // the functions return no error
+	for _, l := range lookups {
+		if l.err != nil {
+			continue
+		}
+		s.logf("LOOKUP  %s: %s", l.target.Repository.Tagged(s.spec.Tag), cmp.Or(l.digest, "absent"))
+	}
+	return &publisher{session: s, lookups: lookups}
+}
+
+// lookUpTag returns the digest that the Unit's tag has in a repository, or "" if the tag is absent. For a Unit with spec.copy, a tag
+// on another image counts as absent. The recorded image also counts if it has only the tag of the input hash, without any suffix.
+func (s *session) lookUpTag(ctx context.Context, r registry.Repository, recorded string) (string, error) {
+	digest, err := s.access.Head(ctx, r, s.spec.Tag)
+	if original := s.spec.original; original != nil && digest != original.digest {
+		return "", err
+	}
+	if err != nil || digest != "" {
+		return digest, err
+	}
+	hashTag := registry.HashTag(s.spec.Source)
+	if recorded == "" || hashTag == s.spec.Tag {
+		return "", nil
+	}
+	digest, err = s.access.Head(ctx, r, hashTag)
+	if err != nil || digest != recorded {
+		return "", nil // this lookup is only a fallback, so the answer of the first one stands
+	}
+	return digest, nil
+}
+
+// lookAgain repeats the lookups that found nothing, because another run may have published during the build.
+func (p *publisher) lookAgain(ctx context.Context) error {
+	var group errgroup.Group
+	for i := range p.lookups {
+		if l := &p.lookups[i]; l.digest == "" {
+			group.Go(func() (err error) {
+				l.digest, err = p.access.Head(ctx, l.target.Repository, p.spec.Tag)
+				return err
+			})
+		}
+	}
+	return group.Wait()
+}
+
+// recordedDigest returns the digest that the last Receipt of this document has for a target, or "".
+func recordedDigest(u driver.Unit, t registryTarget) string {
+	for _, image := range document.As[containers](u.Recorded["containers"]).Images {
+		if digest, ok := strings.CutPrefix(image.Value.URI, t.Repository.Text+"@"); ok && image.Name == t.Name {
+			return digest
+		}
+	}
+	return ""
+}
+
+// loginAll finds credentials for every repository, and returns the errors by repository.
+func (s *session) loginAll(ctx context.Context) (failed map[string]error) {
+	var repositories []registry.Repository
+	for _, t := range s.spec.Registries {
+		repositories = append(repositories, t.Repository)
+	}
+	return s.access.LogIn(ctx, repositories, s.logLine)
+}
+
+// checkSameDigest returns an error if the tag names different images in two registries.
+func (p *publisher) checkSameDigest() error {
+	var first *lookup
+	for i := range p.lookups {
+		l := &p.lookups[i]
+		switch {
+		case l.digest == "":
+		case first == nil:
+			first = l
+		case l.digest != first.digest:
+			return &driver.Error{
+				Op: "compare the registries",
+				Detail: fmt.Sprintf("the tag is %s in one and %s in another, so they hold different images of the same inputs",
+					first.target.Repository.At(first.digest), l.target.Repository.At(l.digest)),
+				Fix: "delete the tag where the image is the wrong one, and run again",
+			}
+		}
+	}
+	return nil
+}
+
+// firstWithImage returns the first registry that has the Unit's tag, or nil.
+func (p *publisher) firstWithImage() *lookup {
+	for i := range p.lookups {
+		if p.lookups[i].digest != "" {
+			return &p.lookups[i]
+		}
+	}
+	return nil
+}
+
+// anyLacksImage reports whether some registry is not known to have the Unit's tag.
+func (p *publisher) anyLacksImage() bool {
+	return slices.ContainsFunc(p.lookups, func(l lookup) bool { return l.digest == "" })
+}

@@ -1,0 +1,119 @@
+package ociimages
+
+import (
+	"context"
+	"errors"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/driver/oci/registry"
+)
+
+// obtainImage returns the image to publish. It prefers an existing image to a build, because a copy keeps the digest.
+func (p *publisher) obtainImage(ctx context.Context) (*image, error) {
+	if p.spec.original != nil {
+		return p.copyOriginal(ctx)
+	}
+	if tagged := p.firstWithImage(); tagged != nil {
+		return p.copyTagged(ctx, *tagged)
+	}
+	recorded, err := p.findRecorded(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if recorded != nil {
+		return p.copyTrusted(ctx, *recorded)
+	}
+	if !p.unit.Rebuild {
+		if earlier := p.findEarlier(ctx); earlier != nil {
+			p.logf("SAME    only the targets or tags changed since %s was built", earlier)
+			return p.copyTrusted(ctx, *earlier)
+		}
+	}
+	return p.buildImage(ctx)
+}
+
+// copyTagged returns the image that a registry has under the Unit's tag, and checks its origin.
+func (p *publisher) copyTagged(ctx context.Context, from lookup) (*image, error) {
+	img, err := p.copyOf(ctx, from.target.Repository, from.digest)
+	if err != nil {
+		return nil, err
+	}
+	return img, p.checkOrigin(from, img)
+}
+
+// copyTrusted returns an image that a Receipt names, after applying the signing policy to it.
+func (p *publisher) copyTrusted(ctx context.Context, from imageRef) (*image, error) {
+	if err := p.enforceSigning(ctx, from.repository, from.digest, true); err != nil {
+		return nil, err
+	}
+	return p.copyOf(ctx, from.repository, from.digest)
+}
+
+// findRecorded returns the image of the last Receipt if a target still has it without the tag, or else nil.
+func (p *publisher) findRecorded(ctx context.Context) (*imageRef, error) {
+	for _, l := range p.lookups {
+		if l.recorded == "" {
+			continue
+		}
+		exists, err := p.access.HeadDigest(ctx, l.target.Repository, l.recorded)
+		if err != nil {
+			return nil, err
+		}
+		if exists {
+			return &imageRef{l.target.Repository, l.recorded}, nil
+		}
+		p.logf("GONE    %s, which was recorded, is in the registry no more", l.target.Repository.At(l.recorded))
+	}
+	return nil, nil
+}
+
+// findEarlier returns the image of an earlier document of the Unit that differs only in targets and tags. It returns nil if a target
+// has the image already, or if no readable registry has an earlier one. Errors are ignored, because a build is still possible.
+func (p *publisher) findEarlier(ctx context.Context) *imageRef {
+	if p.unit.Earlier == nil || p.spec.original != nil || p.firstWithImage() != nil {
+		return nil
+	}
+	for _, entry := range document.As[containers](p.unit.Earlier(ctx)["containers"]).Images {
+		text, digest, hasDigest := strings.Cut(entry.Value.URI, "@")
+		r, err := registry.ParseRepository(text)
+		if !hasDigest || err != nil {
+			continue
+		}
+		if err := p.access.LogInTo(ctx, r, p.logLine); err != nil {
+			continue
+		}
+		exists, err := p.access.HeadDigest(ctx, r, digest)
+		if err != nil || !exists {
+			continue
+		}
+		return &imageRef{r, digest}
+	}
+	return nil
+}
+
+// buildImage builds the image. If another run publishes the tag during the build, it returns that run's image instead, unless the
+// user asked for a rebuild.
+func (p *publisher) buildImage(ctx context.Context) (*image, error) {
+	if err := errors.Join(p.checkSBOMTool(), p.checkPush(ctx)); err != nil {
+		return nil, err
+	}
+	img, err := p.newBuilder().buildRecorded(ctx, p.lookups)
+	if err != nil || p.unit.Rebuild {
+		return img, err
+	}
+	if err := p.lookAgain(ctx); err != nil {
+		return nil, err
+	}
+	if err := errors.Join(p.checkSameDigest(), p.checkRecorded()); err != nil {
+		return nil, err
+	}
+	if err := p.checkSigned(ctx); err != nil {
+		return nil, err
+	}
+	if tagged := p.firstWithImage(); tagged != nil {
+		p.logf("ADOPT   another run published %s meanwhile", tagged.target.Repository.At(tagged.digest))
+		return p.copyTagged(ctx, *tagged)
+	}
+	return img, p.checkRebuilt(img)
+}

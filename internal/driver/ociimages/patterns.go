@@ -1,0 +1,48 @@
+package ociimages
+
+import (
+	"path"
+	"slices"
+	"strings"
+)
+
+// patternSelects reports whether a glob pattern selects a file, or anything in a directory. Both paths are given as their components.
+// The root directory counts as selected only if the pattern is empty or starts with "**".
+func patternSelects(pattern, name []string, nameIsFile bool) bool {
+	switch {
+	case len(pattern) == 0:
+		return true // selecting a directory selects its content
+	case len(name) == 0 && nameIsFile:
+		return !slices.ContainsFunc(pattern, func(part string) bool { return part != "**" })
+	case len(name) == 0:
+		return pattern[0] == "**"
+	case pattern[0] == "**":
+		return patternSelects(pattern[1:], name, nameIsFile) || patternSelects(pattern, name[1:], nameIsFile)
+	case !componentMatches(pattern[0], name[0]):
+		return false
+	case len(name) == 1 && !nameIsFile:
+		return true // the rest of the pattern selects something in this directory
+	}
+	return patternSelects(pattern[1:], name[1:], nameIsFile)
+}
+
+// componentMatches reports whether one component of a pattern matches one of a path. A path from a Dockerfile may have wildcards
+// itself, and such a component is assumed to match. Otherwise an invalid pattern matches nothing.
+func componentMatches(pattern, name string) bool {
+	if hasWildcard(name) {
+		return true
+	}
+	matched, err := path.Match(pattern, name)
+	return err == nil && matched
+}
+
+func hasWildcard(name string) bool { return strings.ContainsAny(name, "*?[") }
+
+// splitPath returns the components of a cleaned path, or nil for the root.
+func splitPath(name string) []string {
+	name = strings.Trim(path.Clean("/"+name), "/")
+	if name == "" {
+		return nil
+	}
+	return strings.Split(name, "/")
+}
