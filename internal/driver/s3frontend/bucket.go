@@ -18,17 +18,17 @@ import (
 )
 
 const (
-	// hashKey is the metadata that holds the SHA-256 of an object's content, in hexadecimal digits.
-	hashKey = "gitopsctr-sha256"
-	// rulesKey is the metadata of the index that identifies the header rules that the files were uploaded with.
-	rulesKey = "gitopsctr-headers"
-	// parallel is how many requests to the bucket are under way at the same time.
+	// hashMetadata is the key of the metadata that holds the SHA-256 of an object's content, in hexadecimal digits.
+	hashMetadata = "gitopsctr-sha256"
+	// rulesMetadata is the key of the metadata on index.html that holds the fingerprint of the header rules of the last upload.
+	rulesMetadata = "gitopsctr-headers"
+	// parallel limits the concurrent requests to the bucket.
 	parallel = 16
-	// multipartSize is the size in bytes from which a file is uploaded in parts. The transfer manager takes a buffer of a whole part for
-	// each file, however small, so it gets the large ones only.
+	// multipartSize is the size in bytes from which a file is uploaded in parts. Smaller files bypass the transfer manager,
+	// because it allocates a buffer of a whole part for each file, however small.
 	multipartSize = 16 << 20
-	// progressTime is the interval between progress lines of an upload.
-	progressTime = 10 * time.Second
+	// progressInterval is the interval between progress lines of an upload.
+	progressInterval = 10 * time.Second
 )
 
 // An object is an entry of the bucket.
@@ -37,14 +37,14 @@ type object struct {
 	Size int64
 }
 
-// A listed object is one as the bucket's listing has it.
-type listed struct {
+// A listedObject is an object with its ETag from the bucket's listing. For most objects the ETag is the MD5 of the content.
+type listedObject struct {
 	object
 	etag string
 }
 
-// list lists the bucket. The ETag is the MD5 of most objects.
-func (s *session) list(ctx context.Context) (all []listed, err error) {
+// list returns all objects of the bucket.
+func (s *session) list(ctx context.Context) (all []listedObject, err error) {
 	listing := s3.NewListObjectsV2Paginator(s.s3, &s3.ListObjectsV2Input{Bucket: &s.spec.Inputs.Bucket})
 	for listing.HasMorePages() {
 		page, err := listing.NextPage(ctx)
@@ -52,13 +52,13 @@ func (s *session) list(ctx context.Context) (all []listed, err error) {
 			return nil, s.awsError("list the bucket "+s.spec.Inputs.Bucket, err)
 		}
 		for _, o := range page.Contents {
-			all = append(all, listed{object{aws.ToString(o.Key), aws.ToInt64(o.Size)}, strings.Trim(aws.ToString(o.ETag), `"`)})
+			all = append(all, listedObject{object{aws.ToString(o.Key), aws.ToInt64(o.Size)}, strings.Trim(aws.ToString(o.ETag), `"`)})
 		}
 	}
 	return all, nil
 }
 
-// upload uploads new and changed files, assets before the pages that refer to them.
+// upload uploads the new and changed files stage by stage, so that assets arrive before the pages that refer to them.
 func (s *session) upload(ctx context.Context, d difference) error {
 	files := slices.Concat(d.added, d.changed)
 	s.logf("SYNC    s3://%s: %d to add, %d to change, %d the same, %d to remove", s.spec.Inputs.Bucket, len(d.added), len(d.changed),
@@ -67,20 +67,21 @@ func (s *session) upload(ctx context.Context, d difference) error {
 		o.Concurrency = 4
 		o.RequestChecksumCalculation = s.aws.RequestChecksumCalculation
 	})
-	progress := &progress{logf: s.logf, files: len(files), last: time.Now()}
-	for now := range stages {
+	progress := &progress{logf: s.logf, files: len(files), lastLine: time.Now()}
+	for current := range stageCount {
 		group, ctx := errgroup.WithContext(ctx)
 		group.SetLimit(parallel / 2)
 		for _, f := range files {
-			if f.stage() == now {
-				group.Go(func() error {
-					if err := s.put(ctx, client, f); err != nil {
-						return err
-					}
-					progress.done(f)
-					return nil
-				})
+			if f.stage() != current {
+				continue
 			}
+			group.Go(func() error {
+				if err := s.put(ctx, client, f); err != nil {
+					return err
+				}
+				progress.done(f)
+				return nil
+			})
 		}
 		if err := group.Wait(); err != nil {
 			return err
@@ -89,29 +90,31 @@ func (s *session) upload(ctx context.Context, d difference) error {
 	return nil
 }
 
+// put uploads one file with its headers and metadata.
 func (s *session) put(ctx context.Context, client *transfermanager.Client, f file) error {
 	content, err := s.files.Open(f.Key)
 	if err != nil {
 		return &driver.Error{Op: "upload " + f.Key, Detail: err.Error(), Err: err}
 	}
 	defer func() { _ = content.Close() }()
-	h, metadata := s.spec.Headers.of(f.Key), map[string]string{hashKey: f.SHA256}
-	if f.stage() == index {
-		metadata[rulesKey] = s.spec.Headers.fingerprint()
+	headers := s.spec.Headers.of(f.Key)
+	metadata := map[string]string{hashMetadata: f.SHA256}
+	if f.stage() == stageIndex {
+		metadata[rulesMetadata] = s.spec.Headers.fingerprint()
 	}
-	kind := &h.ContentType
-	var control *string
-	if h.CacheControl != "" {
-		control = &h.CacheControl
+	var cacheControl *string
+	if headers.CacheControl != "" {
+		cacheControl = &headers.CacheControl
 	}
 	if f.Size < multipartSize {
 		_, err = s.s3.PutObject(ctx, &s3.PutObjectInput{
-			Bucket: &s.spec.Inputs.Bucket, Key: &f.Key, Body: content, ContentLength: &f.Size, ContentType: kind,
-			CacheControl: control, Metadata: metadata,
+			Bucket: &s.spec.Inputs.Bucket, Key: &f.Key, Body: content, ContentLength: &f.Size, ContentType: &headers.ContentType,
+			CacheControl: cacheControl, Metadata: metadata,
 		})
 	} else {
 		_, err = client.UploadObject(ctx, &transfermanager.UploadObjectInput{
-			Bucket: &s.spec.Inputs.Bucket, Key: &f.Key, Body: content, ContentType: kind, CacheControl: control, Metadata: metadata,
+			Bucket: &s.spec.Inputs.Bucket, Key: &f.Key, Body: content, ContentType: &headers.ContentType,
+			CacheControl: cacheControl, Metadata: metadata,
 		})
 	}
 	if err != nil {
@@ -125,29 +128,30 @@ type progress struct {
 	logf  func(string, ...any)
 	files int
 
-	mu      sync.Mutex
-	count   int
-	uploads int64
-	last    time.Time
+	mu        sync.Mutex
+	doneFiles int
+	doneBytes int64
+	lastLine  time.Time
 }
 
+// done counts an uploaded file. It logs a line after the last file, and otherwise at most once per progressInterval.
 func (p *progress) done(f file) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.count++
-	p.uploads += f.Size
-	if time.Since(p.last) >= progressTime || p.count == p.files {
-		p.last = time.Now()
-		p.logf("UPLOAD  %d of %d files, %s", p.count, p.files, bytesText(p.uploads))
+	p.doneFiles++
+	p.doneBytes += f.Size
+	if time.Since(p.lastLine) >= progressInterval || p.doneFiles == p.files {
+		p.lastLine = time.Now()
+		p.logf("UPLOAD  %d of %d files, %s", p.doneFiles, p.files, bytesText(p.doneBytes))
 	}
 }
 
-// maxDelete is how many objects S3 removes at once.
-const maxDelete = 1000
+// maxDeleteBatch is the number of objects that S3 deletes in one request.
+const maxDeleteBatch = 1000
 
-// remove removes objects from the bucket.
+// remove deletes objects from the bucket, in batches.
 func (s *session) remove(ctx context.Context, objects []object) error {
-	for batch := range slices.Chunk(objects, maxDelete) {
+	for batch := range slices.Chunk(objects, maxDeleteBatch) {
 		ids := make([]types.ObjectIdentifier, len(batch))
 		for i := range batch {
 			ids[i].Key = &batch[i].Key

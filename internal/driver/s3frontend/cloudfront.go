@@ -13,14 +13,18 @@ import (
 )
 
 const (
-	// invalidationTime is how long an invalidation may take before the driver gives up: 30 looks, 20 seconds apart.
-	invalidationTime = 10 * time.Minute
+	// invalidationTimeout limits the wait for an invalidation. It allows 30 polls, 20 seconds apart.
+	invalidationTimeout = 10 * time.Minute
 	// maxRepeats bounds the invalidations of one desired revision.
 	maxRepeats = 50
 )
 
-// invalidate invalidates the whole site and waits. The caller reference is derived from the Unit and the desired revision, so a
-// repeated run reuses the invalidation. If that has completed and this run changed files, the next reference is used.
+// invalidate invalidates the whole site in CloudFront and waits for that to finish. changed reports whether this run changed
+// files.
+//
+// The caller reference is derived from the Unit and the desired revision, so a repeated run gets the same invalidation back. If
+// that one has completed already, it does not cover the files that this run changed, and the reference gets the next number as
+// a suffix.
 func (s *session) invalidate(ctx context.Context, changed bool) error {
 	if s.spec.Inputs.Distribution == "" {
 		return nil
@@ -45,7 +49,8 @@ func (s *session) invalidate(ctx context.Context, changed bool) error {
 		if out.Invalidation == nil || aws.ToString(out.Invalidation.Id) == "" {
 			return &driver.Error{Op: op, Detail: "AWS returned no id of the invalidation", Fix: "run again"}
 		}
-		if over := aws.ToString(out.Invalidation.Status) == "Completed"; over && changed && repeat < maxRepeats {
+		completed := aws.ToString(out.Invalidation.Status) == "Completed"
+		if completed && changed && repeat < maxRepeats {
 			continue
 		}
 		return s.awaitInvalidation(ctx, client, *out.Invalidation.Id)
@@ -56,16 +61,17 @@ func (s *session) awaitInvalidation(ctx context.Context, client *cloudfront.Clie
 	s.logf("INVALIDATE %s: waiting for %s", s.spec.Inputs.Distribution, id)
 	pause := s.pause(20 * time.Second)
 	waiter := cloudfront.NewInvalidationCompletedWaiter(client, func(o *cloudfront.InvalidationCompletedWaiterOptions) {
-		o.MinDelay, o.MaxDelay = pause, pause
+		o.MinDelay = pause
+		o.MaxDelay = pause
 	})
-	err := waiter.Wait(ctx, &cloudfront.GetInvalidationInput{DistributionId: &s.spec.Inputs.Distribution, Id: &id}, invalidationTime)
+	err := waiter.Wait(ctx, &cloudfront.GetInvalidationInput{DistributionId: &s.spec.Inputs.Distribution, Id: &id}, invalidationTimeout)
 	if err != nil {
 		return s.awsError(fmt.Sprintf("wait for the invalidation %s of CloudFront distribution %s", id, s.spec.Inputs.Distribution), err)
 	}
 	return nil
 }
 
-// pause is the time between two looks.
+// pause returns the interval between two polls: Options.Pause if it is set, or else usual.
 func (s *session) pause(usual time.Duration) time.Duration {
 	if p := s.driver.options.Pause; p > 0 {
 		return p

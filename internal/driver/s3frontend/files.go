@@ -26,62 +26,68 @@ type file struct {
 	MD5, SHA256 string
 }
 
-// listFiles reads every file once.
+// listFiles returns all files below root, with their sizes and hashes.
 func listFiles(ctx context.Context, root *os.Root) (all []file, err error) {
 	err = fs.WalkDir(root.FS(), ".", func(name string, entry fs.DirEntry, err error) error {
-		if err == nil {
-			err = ctx.Err()
-		}
-		if err != nil || entry.IsDir() {
+		if err != nil {
 			return err
 		}
-		f, err := describe(root, name)
+		if err := ctx.Err(); err != nil {
+			return err
+		}
+		if entry.IsDir() {
+			return nil
+		}
+		f, err := hashFile(root, name)
 		all = append(all, f)
 		return err
 	})
 	return all, err
 }
 
-func describe(root *os.Root, name string) (file, error) {
+func hashFile(root *os.Root, name string) (file, error) {
 	f, err := root.Open(name)
 	if err != nil {
 		return file{}, err
 	}
 	defer func() { _ = f.Close() }()
-	m, s := md5.New(), sha256.New()
-	size, err := io.Copy(io.MultiWriter(m, s), f)
-	return file{Key: name, Size: size, MD5: hex.EncodeToString(m.Sum(nil)), SHA256: hex.EncodeToString(s.Sum(nil))}, err
+	md5Hash := md5.New()
+	sha256Hash := sha256.New()
+	size, err := io.Copy(io.MultiWriter(md5Hash, sha256Hash), f)
+	return file{Key: name, Size: size, MD5: hex.EncodeToString(md5Hash.Sum(nil)), SHA256: hex.EncodeToString(sha256Hash.Sum(nil))}, err
 }
 
-// A stage is a group of files that are uploaded together. No file refers to a missing one of a later stage.
+// A stage is a group of files that are uploaded together. The stages are uploaded in order, so that a file arrives after the
+// files that it refers to.
 type stage int
 
 const (
-	assets stage = iota
-	others
-	pages
-	index
-	workers // they cache the index when they are installed
-	runtimeConfig
-	stages
+	stageAssets stage = iota
+	stageOthers
+	stagePages
+	stageIndex
+	stageWorkers // after the index, because service workers cache it when they are installed
+	stageRuntimeConfig
+	stageCount
 )
 
 func (f file) stage() stage {
 	switch {
 	case f.Key == runtimeName:
-		return runtimeConfig
+		return stageRuntimeConfig
 	case f.Key == indexName:
-		return index
+		return stageIndex
 	case isWorker(f.Key):
-		return workers
+		return stageWorkers
 	case isPage(f.Key):
-		return pages
+		return stagePages
 	case strings.HasPrefix(f.Key, "assets/"):
-		return assets
+		return stageAssets
 	}
-	return others
+	return stageOthers
 }
 
+// bytesText formats a size for the log and for plans.
 func bytesText(n int64) string {
 	switch {
 	case n >= 10<<20:

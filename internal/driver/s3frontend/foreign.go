@@ -12,27 +12,33 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-// foreign returns the objects that the Unit did not publish, such as uploads. No rollback restores them, so their removal is destruction.
+// findForeign returns those of the objects that the Unit did not publish, such as uploads. No rollback can restore them, so
+// removing them counts as destructive.
 //
-// A Unit published the files of its last bundle, and the objects with its metadata. It needs both tests: an earlier release may have
-// left assets, and a file that the bucket already had was never uploaded.
-func (s *session) foreign(ctx context.Context, objects []object) ([]object, error) {
+// An object counts as published by the Unit if it is a file of the last bundle or has the Unit's metadata. Both tests are
+// needed: assets of earlier releases are not in the last bundle, and a file that the bucket already had was never uploaded and
+// so lacks the metadata.
+func (s *session) findForeign(ctx context.Context, objects []object) ([]object, error) {
 	last := document.As[result](s.unit.Previous).Published
 	if last.Bundle == "" || len(objects) == 0 {
 		return objects, nil
 	}
-	published := s.lastFiles(ctx, last)
+	published := s.lastReleaseKeys(ctx, last)
 	own := make([]bool, len(objects))
 	group, ctx := errgroup.WithContext(ctx)
 	group.SetLimit(parallel)
 	for i, o := range objects {
-		if own[i] = published[o.Key]; own[i] {
+		if published[o.Key] {
+			own[i] = true
 			continue
 		}
 		group.Go(func() error {
 			head, err := s.head(ctx, o.Key)
-			own[i] = err == nil && head.Metadata[hashKey] != ""
-			return err
+			if err != nil {
+				return err
+			}
+			own[i] = head.Metadata[hashMetadata] != ""
+			return nil
 		})
 	}
 	if err := group.Wait(); err != nil {
@@ -47,13 +53,17 @@ func (s *session) foreign(ctx context.Context, objects []object) ([]object, erro
 	return foreign, nil
 }
 
-// lastFiles returns the keys of the last release. It omits those of a bundle that is the current one, or that the registry no longer has.
-func (s *session) lastFiles(ctx context.Context, last published) map[string]bool {
+// lastReleaseKeys returns the keys that the last release published. It leaves out the files of the last bundle if that cannot
+// be read, or if it is the current bundle, whose files are not removed anyway.
+func (s *session) lastReleaseKeys(ctx context.Context, last published) map[string]bool {
 	keys := map[string]bool{runtimeName: last.RuntimeConfigHash != ""}
 	earlier := &session{driver: s.driver, unit: s.unit, spec: s.spec, access: s.access}
 	defer earlier.close()
-	if last.ArtifactDigest == s.spec.Digest || earlier.spec.setBundle(last.Bundle) != nil {
+	if last.ArtifactDigest == s.spec.Digest {
 		return keys
+	}
+	if err := earlier.spec.setBundle(last.Bundle); err != nil {
+		return keys // the objects' metadata has to suffice
 	}
 	files, err := earlier.pull(ctx)
 	if err != nil {
@@ -65,26 +75,31 @@ func (s *session) lastFiles(ctx context.Context, last published) map[string]bool
 	return keys
 }
 
-// endangered returns the foreign objects that a release removes unless its bundle has them. It is for a plan with unknown inputs, and
-// returns nothing if the bucket is unknown or cannot be read.
-func (d *Driver) endangered(ctx context.Context, u driver.Unit, spec spec) []object {
+// foreignAtRisk returns the foreign objects that a release would remove unless its bundle has them. It serves a plan whose
+// inputs are not all known, and returns nil if the bucket is unknown or cannot be read.
+func (d *Driver) foreignAtRisk(ctx context.Context, u driver.Unit, spec spec) []object {
 	if spec.Inputs.Bucket == "" {
 		return nil
 	}
+	const unknownNote = "NOTE    the objects that would be deleted are unknown: %v"
 	s, diff, err := d.compare(ctx, u, spec)
 	defer s.close()
-	if err == nil {
-		diff.foreign, err = s.foreign(ctx, slices.DeleteFunc(diff.removed, func(o object) bool {
-			return o.Key == indexName || o.Key == runtimeName && !u.Spec.Path("inputs", "runtimeConfig").IsNull()
-		}))
-	}
 	if err != nil {
-		s.logf("NOTE    the objects that would be deleted are unknown: %v", err)
+		s.logf(unknownNote, err)
+		return nil
 	}
-	return diff.foreign
+	hasRuntimeConfig := !u.Spec.Path("inputs", "runtimeConfig").IsNull()
+	inEveryRelease := func(o object) bool { return o.Key == indexName || (o.Key == runtimeName && hasRuntimeConfig) }
+	foreign, err := s.findForeign(ctx, slices.DeleteFunc(diff.removed, inEveryRelease))
+	if err != nil {
+		s.logf(unknownNote, err)
+		return nil
+	}
+	return foreign
 }
 
-// review submits a plan that removes foreign objects for review, and adds a warning about them.
+// review adds a warning to a plan that removes foreign objects. It then passes the plan and these objects, if any, to the
+// Unit's ReviewLosses, which may refuse it.
 func review(ctx context.Context, u driver.Unit, spec spec, foreign []object, plan driver.Plan) (driver.Plan, error) {
 	addresses := make([]string, len(foreign))
 	for i, o := range foreign {

@@ -25,21 +25,28 @@ type headerRules []struct {
 // headers are the HTTP headers of an object. An empty CacheControl leaves caching to the distribution.
 type headers struct{ CacheControl, ContentType string }
 
-// of returns the headers for a key.
+// of returns the headers for an object: the defaults for its name, overridden by the rules that match it.
 func (rules headerRules) of(key string) headers {
 	h := headers{defaultCacheControl(key), cmp.Or(contentTypes[strings.ToLower(path.Ext(key))], "application/octet-stream")}
 	for _, rule := range slices.Backward(rules) {
-		if doublestar.MatchUnvalidated(rule.Path, key) {
-			h = headers{*cmp.Or(rule.CacheControl, &h.CacheControl), *cmp.Or(rule.ContentType, &h.ContentType)}
+		if !doublestar.MatchUnvalidated(rule.Path, key) {
+			continue
+		}
+		if rule.CacheControl != nil {
+			h.CacheControl = *rule.CacheControl
+		}
+		if rule.ContentType != nil {
+			h.ContentType = *rule.ContentType
 		}
 	}
 	return h
 }
 
-// noRules is the fingerprint of the defaults, and of an index that an older release uploaded.
+// noRules is the fingerprint of a Unit without header rules. It also stands in for the missing fingerprint of an index that an
+// older release of gitopsctr uploaded.
 const noRules = "none"
 
-// fingerprint identifies the rules.
+// fingerprint returns a hash of the rules, by which a later run detects that they changed.
 func (rules headerRules) fingerprint() string {
 	if len(rules) == 0 {
 		return noRules
@@ -47,6 +54,7 @@ func (rules headerRules) fingerprint() string {
 	return document.SHA256Hex(document.CanonicalJSON(document.From(rules)))
 }
 
+// isPattern reports whether glob is a valid pattern in the form of a clean relative path.
 func isPattern(glob string) bool {
 	return doublestar.ValidatePattern(glob) && !path.IsAbs(glob) && path.Clean(glob) == glob
 }
@@ -69,9 +77,13 @@ func (rules headerRules) check() error {
 	return nil
 }
 
+// isHeaderValue reports whether value is unset, or is printable ASCII without space at either end.
 func isHeaderValue(value *string) bool {
-	return value == nil || *value == strings.TrimSpace(*value) &&
-		!strings.ContainsFunc(*value, func(r rune) bool { return r > unicode.MaxASCII || unicode.IsControl(r) })
+	if value == nil {
+		return true
+	}
+	forbidden := func(r rune) bool { return r > unicode.MaxASCII || unicode.IsControl(r) }
+	return *value == strings.TrimSpace(*value) && !strings.ContainsFunc(*value, forbidden)
 }
 
 func defaultCacheControl(key string) string {
@@ -101,26 +113,30 @@ var (
 	dottedHash = regexp.MustCompile(`\.([0-9a-f]{8,})(\.chunk)?\.\w+(\.map)?$`)
 	// codeHash matches index-3f2a9c1b.js and index-B4x9Qm1a.js, as Rollup names files.
 	codeHash = regexp.MustCompile(`[-.]([0-9a-f]{8,}|[\w-]{8})\.(m?js|css|wasm)(\.map)?$`)
-	hexHash  = regexp.MustCompile(`^[0-9a-f]*([0-9][a-f]|[a-f][0-9])[0-9a-f]*$`)
+	// hexHash matches hexadecimal numbers that have both digits and letters.
+	hexHash = regexp.MustCompile(`^[0-9a-f]*([0-9][a-f]|[a-f][0-9])[0-9a-f]*$`)
 	// words matches names such as settings, myWidget, SemiBold, UI-theme and 2024-v10.
 	words = regexp.MustCompile(`^([A-Z]?[a-z]{2,}|[A-Z]{2,}|[a-z]?[0-9]+|[-_])+$`)
 )
 
-// hasContentHash reports whether a file's name shows that its content never changes. In doubt it does not: browsers would keep a
-// changed file for a year.
+// hasContentHash reports whether a file's name shows that its content never changes. When in doubt it returns false, because
+// browsers would otherwise cache a changed file for a year.
 func hasContentHash(key string) bool {
 	if m := dottedHash.FindStringSubmatch(key); m != nil && hexHash.MatchString(m[1]) {
 		return true
 	}
 	if m := codeHash.FindStringSubmatch(key); m != nil {
-		if hexHash.MatchString(m[1]) || strings.ToLower(m[1]) != m[1] && !words.MatchString(m[1]) {
+		suffix := m[1]
+		looksRandom := strings.ToLower(suffix) != suffix && !words.MatchString(suffix)
+		if hexHash.MatchString(suffix) || looksRandom {
 			return true
 		}
 	}
 	return hashedDirectory.MatchString(key)
 }
 
-// contentTypes does not depend on the machine, as the table of the standard library does.
+// contentTypes maps file extensions to media types. The standard library's table is not used, because it depends on the
+// machine.
 var contentTypes = map[string]string{
 	".avif": "image/avif", ".bmp": "image/bmp", ".css": "text/css; charset=utf-8", ".csv": "text/csv; charset=utf-8",
 	".eot": "application/vnd.ms-fontobject",

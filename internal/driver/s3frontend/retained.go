@@ -17,10 +17,12 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 )
 
-// A page that is open during a deployment loads the old release's assets later, so they stay in the bucket. A list in the bucket
-// tells them from drift. Only a new release adds or expires entries, so time alone never changes a plan or a drift check.
+// A page that is open during a deployment may load assets of the old release later. These assets are therefore retained in the bucket
+// for spec.keepAssets. A list in the bucket names them, so that they do not count as drift. Only a new release adds entries to the list
+// or lets them expire, so the passing of time alone never changes a plan or a drift check.
 //
-// The list does not prove ownership: it also has foreign assets, such as those of the site that was in the bucket before the Unit.
+// An entry does not prove that the Unit published the asset. The list also has foreign assets, such as those of a site that was in the
+// bucket before the Unit.
 
 const (
 	retainedName      = ".gitopsctr-retained.json"
@@ -31,38 +33,52 @@ const (
 // retained holds the time at which each retained asset was superseded, by key.
 type retained map[string]time.Time
 
-// retain moves the objects that stay from d.removed to d.kept.
+// retain moves the assets that must stay in the bucket from d.removed to d.kept. It also reads the bucket's list into
+// d.storedList.
 func (s *session) retain(ctx context.Context, d *difference) (err error) {
 	if i := slices.IndexFunc(d.removed, func(o object) bool { return o.Key == retainedName }); i >= 0 {
 		d.removed = slices.Delete(d.removed, i, i+1)
-		if d.listed, err = s.readRetained(ctx); err != nil {
+		if d.storedList, err = s.readRetained(ctx); err != nil {
 			return err
 		}
 	}
 	newRelease := s.spec.Digest == "" || document.As[result](s.unit.Previous).Published.ArtifactDigest != s.spec.Digest
-	now, period := time.Now().UTC().Truncate(time.Second), s.spec.keepAssets()
+	now := time.Now().UTC().Truncate(time.Second)
+	period := s.spec.keepAssets()
 	d.kept = retained{}
+	if period <= 0 {
+		return nil
+	}
 	d.removed = slices.DeleteFunc(d.removed, func(o object) bool {
-		since, keep := d.listed[o.Key]
-		if !keep && newRelease {
-			since, keep = now, s.isAsset(o.Key)
+		since, listed := d.storedList[o.Key]
+		if !listed {
+			if !newRelease || !s.isAsset(o.Key) {
+				return false
+			}
+			since = now
 		}
-		if keep = keep && period > 0 && (!newRelease || now.Sub(since) < period); keep {
-			d.kept[o.Key] = since
+		if expired := newRelease && now.Sub(since) >= period; expired {
+			return false
 		}
-		return keep
+		d.kept[o.Key] = since
+		return true
 	})
 	return nil
 }
 
-// isAsset reports whether a page of an earlier release may still load a file. Pages, documents and workers go at once.
+// isAsset reports whether a page of an earlier release may still load a file. Other files, such as pages, documents and service
+// workers, are removed at once.
 func (s *session) isAsset(key string) bool {
-	return !isPage(key) && !isWorker(key) && (strings.HasPrefix(key, "assets/") || hasContentHash(key) ||
-		slices.Contains([]string{".js", ".mjs", ".css", ".wasm"}, path.Ext(key)) ||
-		strings.Contains(s.spec.Headers.of(key).CacheControl, "immutable"))
+	if isPage(key) || isWorker(key) {
+		return false
+	}
+	isCode := slices.Contains([]string{".js", ".mjs", ".css", ".wasm"}, path.Ext(key))
+	isImmutable := hasContentHash(key) || strings.Contains(s.spec.Headers.of(key).CacheControl, "immutable")
+	return strings.HasPrefix(key, "assets/") || isCode || isImmutable
 }
 
-// readRetained never returns nil without an error. A damaged list protects nothing.
+// readRetained reads the list of retained assets from the bucket. For a damaged list it logs a warning and returns an empty
+// map, not nil.
 func (s *session) readRetained(ctx context.Context) (retained, error) {
 	o, err := s.s3.GetObject(ctx, &s3.GetObjectInput{Bucket: &s.spec.Inputs.Bucket, Key: aws.String(retainedName)})
 	if err != nil {
@@ -84,20 +100,21 @@ func (s *session) readRetained(ctx context.Context) (retained, error) {
 // writeRetained updates the list in the bucket.
 func (s *session) writeRetained(ctx context.Context, d difference) error {
 	if len(d.kept) == 0 {
-		if d.listed == nil {
+		if d.storedList == nil {
 			return nil
 		}
 		return s.remove(ctx, []object{{Key: retainedName}})
 	}
 	s.logf("KEEP    %s", d.keptText())
-	if maps.EqualFunc(d.kept, d.listed, time.Time.Equal) {
+	if maps.EqualFunc(d.kept, d.storedList, time.Time.Equal) {
 		return nil
 	}
 	data, err := json.Marshal(d.kept)
-	if err == nil {
-		_, err = s.s3.PutObject(ctx, &s3.PutObjectInput{Bucket: &s.spec.Inputs.Bucket, Key: aws.String(retainedName),
-			Body: bytes.NewReader(data), ContentType: aws.String("application/json"), CacheControl: aws.String("no-store")})
+	if err != nil {
+		return s.awsError("write "+retainedName, err)
 	}
+	_, err = s.s3.PutObject(ctx, &s3.PutObjectInput{Bucket: &s.spec.Inputs.Bucket, Key: aws.String(retainedName),
+		Body: bytes.NewReader(data), ContentType: aws.String("application/json"), CacheControl: aws.String("no-store")})
 	if err != nil {
 		return s.awsError("write "+retainedName, err)
 	}

@@ -26,11 +26,12 @@ type Options struct {
 	// Logins and Transport are passed to registry.Options.
 	Logins    []registry.Login
 	Transport http.RoundTripper
-	// AWS returns the SDK's configuration for a region, "" for that of the environment; nil is the SDK's default chain.
+	// AWS returns the AWS SDK's configuration for a region, or for the environment's region if that is "". If AWS is nil, the
+	// SDK's default chain is used.
 	AWS func(ctx context.Context, region string) (aws.Config, error)
-	// Site does the requests to the published site; nil is a client with time limits.
+	// Site sends the requests to the published site. If it is nil, a client with a timeout is used.
 	Site *http.Client
-	// Pause is how long the driver waits between two looks at the site or at the invalidation; 0 is 5 and 20 seconds.
+	// Pause is the interval between polls. If it is 0, the site is polled every 5 seconds and an invalidation every 20.
 	Pause time.Duration
 	// EmptyBucket makes "delete" the deletion policy of Units that set none.
 	EmptyBucket bool
@@ -80,7 +81,8 @@ func (*Driver) SecretNeed(op driver.Operation, u driver.Unit, _ string) driver.S
 	return driver.SecretRequired
 }
 
-// Plan previews uploads and removals. Plan jobs often cannot read the bundle or the bucket, which then counts as changed.
+// Plan previews uploads and removals. Plan jobs often have no access to the bundle or the bucket. The plan then shows the site
+// as changed, without details.
 func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
 	known, unknown := withoutUnknown(u)
 	spec, err := parseSpec(known)
@@ -88,7 +90,7 @@ func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
 		return driver.Plan{}, err
 	}
 	if len(unknown) > 0 {
-		return d.planUnknown(ctx, u, spec, d.endangered(ctx, u, spec), "known after apply: "+strings.Join(unknown, ", "))
+		return d.planUnknown(ctx, u, spec, d.foreignAtRisk(ctx, u, spec), "known after apply: "+strings.Join(unknown, ", "))
 	}
 	s, diff, err := d.compareRelease(ctx, u, spec)
 	defer s.close()
@@ -100,7 +102,7 @@ func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
 	}
 	changes := diff.changes(spec.Inputs.Bucket)
 	changes.Superseded = changes.Destroy - len(diff.foreign)
-	return review(ctx, u, spec, diff.foreign, driver.Plan{Changes: changes, Text: s.transcribe(diff.text(spec))})
+	return review(ctx, u, spec, diff.foreign, driver.Plan{Changes: changes, Text: s.logText(diff.text(spec))})
 }
 
 // Verify compares the bucket with the bundle.
@@ -117,12 +119,13 @@ func (d *Driver) Verify(ctx context.Context, u driver.Unit) (driver.Drift, error
 	changes := diff.changes(spec.Inputs.Bucket)
 	drift := driver.Drift{Drifted: changes.Any(), Changes: changes}
 	if drift.Drifted {
-		drift.Text = s.transcribe(diff.text(spec))
+		drift.Text = s.logText(diff.text(spec))
 	}
 	return drift, nil
 }
 
-// Reconcile publishes the bundle.
+// Reconcile publishes the bundle. It uploads the files, invalidates the distribution and checks the site, and only then removes
+// obsolete objects.
 func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, error) {
 	spec, err := parseSpec(u.Spec)
 	if err != nil {

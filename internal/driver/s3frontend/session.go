@@ -18,7 +18,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/oci/registry"
 )
 
-// A session is one operation on one Unit: the bundle's files on disk, and access to the bucket.
+// A session holds the state of one operation on one Unit: the bundle's files on disk, and the clients for the registry and the
+// bucket.
 type session struct {
 	driver *Driver
 	unit   driver.Unit
@@ -33,13 +34,13 @@ func (d *Driver) newSession(u driver.Unit, spec spec) *session {
 	return &session{driver: d, unit: u, spec: spec, access: d.registry.WithEnv(u.Env).Open(spec.Pull.Credentials.ECR())}
 }
 
-// compareRelease is compare for a release, which also finds the foreign objects.
+// compareRelease calls compare, and also finds the foreign objects among those that the release would remove.
 func (d *Driver) compareRelease(ctx context.Context, u driver.Unit, spec spec) (*session, difference, error) {
 	s, diff, err := d.compare(ctx, u, spec)
 	if err != nil {
 		return s, diff, err
 	}
-	diff.foreign, err = s.foreign(ctx, diff.removed)
+	diff.foreign, err = s.findForeign(ctx, diff.removed)
 	return s, diff, err
 }
 
@@ -50,16 +51,22 @@ func (d *Driver) compare(ctx context.Context, u driver.Unit, spec spec) (*sessio
 		return s, difference{}, err
 	}
 	var site []file
-	var objects []listed
-	group, both := errgroup.WithContext(ctx)
+	var objects []listedObject
+	group, groupCtx := errgroup.WithContext(ctx)
 	if spec.Inputs.Bundle != "" {
-		group.Go(func() (err error) { site, err = s.pull(both); return err })
+		group.Go(func() (err error) {
+			site, err = s.pull(groupCtx)
+			return err
+		})
 	}
-	group.Go(func() (err error) { objects, err = s.list(both); return err })
+	group.Go(func() (err error) {
+		objects, err = s.list(groupCtx)
+		return err
+	})
 	if err := group.Wait(); err != nil {
 		return s, difference{}, err
 	}
-	diff, err := s.differ(ctx, site, objects)
+	diff, err := s.diff(ctx, site, objects)
 	return s, diff, err
 }
 
@@ -69,19 +76,20 @@ func (s *session) close() {
 	}
 }
 
-// logf logs one line.
+// logf writes one redacted line to the Unit's log.
 func (s *session) logf(format string, args ...any) {
-	_, _ = fmt.Fprintln(s.unit.Log, s.access.Redact(fmt.Sprintf(format, args...))) // a transcript that is full must not stop the work
+	_, _ = fmt.Fprintln(s.unit.Log, s.access.Redact(fmt.Sprintf(format, args...))) // a full log must not stop the work
 }
 
-// transcribe logs a string and returns it.
-func (s *session) transcribe(text string) string {
+// logText logs text line by line, and returns it redacted.
+func (s *session) logText(text string) string {
 	for line := range strings.Lines(text) {
 		s.logf("%s", strings.TrimSuffix(line, "\n"))
 	}
 	return s.access.Redact(text)
 }
 
+// openAWS loads the Unit's AWS configuration and creates the S3 client.
 func (s *session) openAWS(ctx context.Context) (err error) {
 	load := s.driver.options.AWS
 	if load == nil {
@@ -104,10 +112,10 @@ func (s *session) openAWS(ctx context.Context) (err error) {
 	return nil
 }
 
-// pull brings the bundle onto the disk, adds the runtime configuration, and lists the files.
+// pull downloads and extracts the bundle, and returns the files of the site.
 func (s *session) pull(ctx context.Context) ([]file, error) {
 	r := s.spec.Repository
-	if err := s.access.LogIn(ctx, []registry.Repository{r}, func(line string) { s.logf("%s", line) })[r.Text]; err != nil {
+	if err := s.access.LogInTo(ctx, r, func(line string) { s.logf("%s", line) }); err != nil {
 		return nil, err
 	}
 	found, err := bundle.Find(ctx, s.access, r, s.spec.Digest)
@@ -118,38 +126,41 @@ func (s *session) pull(ctx context.Context) ([]file, error) {
 	if err != nil {
 		return nil, &driver.Error{Op: "extract the bundle", Detail: err.Error(), Err: err}
 	}
-	archive, into := filepath.Join(work, bundle.ArchiveName), filepath.Join(work, "distribution")
+	archive := filepath.Join(work, bundle.ArchiveName)
 	s.logf("PULL    %s, %d bytes", s.spec.Inputs.Bundle, found.Size())
 	if err := found.Pull(ctx, archive); err != nil {
 		return nil, err
 	}
-	fail := func(err error) ([]file, error) {
+	site, err := s.extract(ctx, archive, filepath.Join(work, "distribution"))
+	if err != nil {
 		return nil, &driver.Error{Op: "extract the bundle " + s.spec.Inputs.Bundle, Detail: err.Error(),
 			Fix: "build the bundle again; nothing was published", Err: err}
 	}
-	if err := os.Mkdir(into, 0o700); err != nil {
-		return fail(err)
+	return site, nil
+}
+
+// extract unpacks the archive into a new directory, which becomes s.files, and deletes the archive. It adds the runtime configuration
+// and returns the files of the site.
+func (s *session) extract(ctx context.Context, archive, dir string) (site []file, err error) {
+	if err := os.Mkdir(dir, 0o700); err != nil {
+		return nil, err
 	}
-	if s.files, err = os.OpenRoot(into); err != nil {
-		return fail(err)
+	if s.files, err = os.OpenRoot(dir); err != nil {
+		return nil, err
 	}
 	if err := bundle.Unpack(ctx, archive, s.files, bundle.DefaultLimits()); err != nil {
-		return fail(err)
+		return nil, err
 	}
 	if err := os.Remove(archive); err != nil {
-		return fail(err)
+		return nil, err
 	}
 	if config := s.spec.Inputs.Runtime; config != nil {
 		if err := s.files.WriteFile(runtimeName, document.EncodeJSON(config), 0o600); err != nil {
-			return fail(err)
+			return nil, err
 		}
 	}
 	if info, err := s.files.Stat(indexName); err != nil || !info.Mode().IsRegular() {
-		return fail(fmt.Errorf("it has no %s", indexName))
+		return nil, fmt.Errorf("it has no %s", indexName)
 	}
-	site, err := listFiles(ctx, s.files)
-	if err != nil {
-		return fail(err)
-	}
-	return site, nil
+	return listFiles(ctx, s.files)
 }

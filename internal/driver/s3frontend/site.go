@@ -15,10 +15,10 @@ import (
 )
 
 const (
-	// siteLooks is how often the site is looked at before the driver gives up.
-	siteLooks = 7
-	// maxPage is the size in bytes of the largest page that is compared.
-	maxPage = 16 << 20
+	// siteAttempts is the number of requests for a page before the driver gives up.
+	siteAttempts = 7
+	// maxPageSize is the size in bytes of the largest page that is compared.
+	maxPageSize = 16 << 20
 )
 
 var errUnauthorized = errors.New("it requires authentication")
@@ -32,9 +32,7 @@ func (s *session) checkSite(ctx context.Context) error {
 	if err != nil {
 		return &driver.Error{Op: "read " + indexName, Detail: err.Error(), Err: err}
 	}
-	if err = s.checkPage(ctx, s.spec.Inputs.URL, want); err == nil && s.spec.Inputs.Runtime != nil {
-		err = s.checkPage(ctx, strings.TrimSuffix(s.spec.Inputs.URL, "/")+"/"+runtimeName, nil)
-	}
+	err = s.checkPages(ctx, want)
 	switch {
 	case errors.Is(err, errUnauthorized):
 		s.logf("NOTE    %s requires authentication (401), so the served content was not verified", s.spec.Inputs.URL)
@@ -46,9 +44,20 @@ func (s *session) checkSite(ctx context.Context) error {
 	return nil
 }
 
+// checkPages checks that the site serves index, and then that it serves a runtime configuration if the Unit has one.
+func (s *session) checkPages(ctx context.Context, index []byte) error {
+	if err := s.checkPage(ctx, s.spec.Inputs.URL, index); err != nil {
+		return err
+	}
+	if s.spec.Inputs.Runtime == nil {
+		return nil
+	}
+	return s.checkPage(ctx, strings.TrimSuffix(s.spec.Inputs.URL, "/")+"/"+runtimeName, nil)
+}
+
 // checkPage polls a page until it exists and, unless want is nil, has that content.
 func (s *session) checkPage(ctx context.Context, address string, want []byte) error {
-	policy := retry.Policy{Attempts: siteLooks, Delay: s.pause(5 * time.Second), Notify: func(_ int, err error, _ time.Duration) {
+	policy := retry.Policy{Attempts: siteAttempts, Delay: s.pause(5 * time.Second), Notify: func(_ int, err error, _ time.Duration) {
 		s.logf("CHECK   %s: %v; looking again", address, err)
 	}}
 	err := policy.Do(ctx, func() error {
@@ -56,10 +65,13 @@ func (s *session) checkPage(ctx context.Context, address string, want []byte) er
 		if errors.Is(err, errUnauthorized) {
 			return err
 		}
-		if err == nil && want != nil && !bytes.Equal(lines(got), lines(want)) {
-			err = fmt.Errorf("it serves another text than the %s of the bundle", indexName)
+		if err != nil {
+			return retry.Transient(err)
 		}
-		return retry.Transient(err)
+		if want != nil && !bytes.Equal(withLF(got), withLF(want)) {
+			return retry.Transient(fmt.Errorf("it serves another text than the %s of the bundle", indexName))
+		}
+		return nil
 	})
 	if err != nil {
 		return &driver.Error{
@@ -89,10 +101,10 @@ func (s *session) get(ctx context.Context, address string) ([]byte, error) {
 	if response.StatusCode >= http.StatusBadRequest {
 		return nil, fmt.Errorf("it answers %d %s", response.StatusCode, http.StatusText(response.StatusCode))
 	}
-	return io.ReadAll(io.LimitReader(response.Body, maxPage))
+	return io.ReadAll(io.LimitReader(response.Body, maxPageSize))
 }
 
-// lines normalizes line endings.
-func lines(text []byte) []byte {
+// withLF replaces CRLF and CR line endings with LF.
+func withLF(text []byte) []byte {
 	return bytes.ReplaceAll(bytes.ReplaceAll(text, []byte("\r\n"), []byte("\n")), []byte("\r"), []byte("\n"))
 }

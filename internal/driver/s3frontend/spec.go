@@ -40,6 +40,7 @@ type spec struct {
 	Digest     string
 }
 
+// keepAssets returns how long the assets of a replaced release stay in the bucket.
 func (s spec) keepAssets() time.Duration { return *cmp.Or(s.KeepAssets, new(defaultKeepAssets)) }
 
 // keeps reports whether keepPaths protects an object.
@@ -58,10 +59,12 @@ func (s spec) published() published {
 	return p
 }
 
+// result is status.result of a Receipt.
 type result struct {
 	Published published `json:"published"`
 }
 
+// published records the release that the bucket holds.
 type published struct {
 	Bundle            string `json:"bundle"`
 	ArtifactDigest    string `json:"artifactDigest"`
@@ -103,6 +106,7 @@ func parseSpec(n *document.Node) (spec, error) {
 	return s, nil
 }
 
+// setBundle parses REPOSITORY@DIGEST and makes it the spec's bundle.
 func (s *spec) setBundle(uri string) (err error) {
 	at := strings.LastIndex(uri, "@")
 	if at < 0 || !registry.IsDigest(uri[at+1:]) {
@@ -116,15 +120,31 @@ func (s *spec) setBundle(uri string) (err error) {
 		return driver.Invalid("/inputs/bundle", s.Repository.Host+" is not an ECR registry, but the credential provider is aws-ecr",
 			"remove pull.credentialProvider, or take a bundle from ECR")
 	}
-	s.Inputs.Bundle, s.Digest = uri, uri[at+1:]
+	s.Inputs.Bundle = uri
+	s.Digest = uri[at+1:]
 	return nil
 }
 
 func checkURL(text string) error {
-	if u, err := url.Parse(text); err != nil || u.Host == "" || u.Scheme != "https" && u.Scheme != "http" || u.User != nil ||
-		u.RawQuery != "" || u.Fragment != "" {
+	if u, err := url.Parse(text); err != nil || !isSiteURL(u) {
 		return driver.Invalid("/inputs/url", fmt.Sprintf("%q is not a site URL", text),
 			"write https://HOST, without a user, a query or a fragment")
+	}
+	return nil
+}
+
+func isSiteURL(u *url.URL) bool {
+	isHTTP := u.Scheme == "https" || u.Scheme == "http"
+	hasExtras := u.User != nil || u.RawQuery != "" || u.Fragment != ""
+	return isHTTP && u.Host != "" && !hasExtras
+}
+
+// checkRequiredInputs returns an error if inputs is present but lacks the bundle or the bucket.
+func checkRequiredInputs(inputs *document.Node) error {
+	for _, name := range []string{"bundle", "bucket"} {
+		if !inputs.IsNull() && inputs.Get(name).IsNull() {
+			return driver.Invalid("/inputs", fmt.Sprintf("missing field %q", name), "add it: a string or a reference")
+		}
 	}
 	return nil
 }
@@ -132,10 +152,8 @@ func checkURL(text string) error {
 // Analyze implements driver.Driver.
 func (d *Driver) Analyze(s driver.Subject) driver.Analysis {
 	spec, err := parseSpec(s.Spec)
-	for _, name := range []string{"bundle", "bucket"} {
-		if inputs := s.Spec.Get("inputs"); err == nil && !inputs.IsNull() && inputs.Get(name).IsNull() {
-			err = driver.Invalid("/inputs", fmt.Sprintf("missing field %q", name), "add it: a string or a reference")
-		}
+	if err == nil {
+		err = checkRequiredInputs(s.Spec.Get("inputs"))
 	}
 	analysis := driver.Analysis{Invalid: err, ManualTeardown: spec.DeletionPolicy.Or(d.options.EmptyBucket) == resource.DeleteManually,
 		HarmlessTeardown: spec.DeletionPolicy == resource.OrphanResources}
@@ -145,6 +163,7 @@ func (d *Driver) Analyze(s driver.Subject) driver.Analysis {
 	return analysis
 }
 
+// claim returns the Unit's exclusive claim on its bucket.
 func (s spec) claim() driver.Claim {
 	return driver.Claim{Key: "s3 bucket " + s.Inputs.Bucket, Shown: "the S3 bucket " + s.Inputs.Bucket, Pointer: "/inputs/bucket"}
 }

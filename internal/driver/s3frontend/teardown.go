@@ -36,34 +36,36 @@ func (d *Driver) Destroy(ctx context.Context, u driver.Unit) (*document.Node, er
 	if lastBundle(u) == "" || policy == resource.OrphanResources {
 		return teardownEvidence(0), nil
 	}
-	s, t, err := d.compareTeardown(ctx, u, spec)
+	s, site, err := d.compareTeardown(ctx, u, spec)
 	defer s.close()
 	if err != nil {
 		return nil, err
 	}
-	s.transcribe(t.text(spec.Inputs.Bucket))
+	s.logText(site.text(spec.Inputs.Bucket))
 	if err := u.BeginChange(ctx, driver.Change{Step: "remove the site"}); err != nil {
 		return nil, err
 	}
-	for _, objects := range [][]object{t.pages, slices.Concat(t.files, t.retained)} { // no page may refer to a removed file
+	// Pages are removed first, so that no page refers to a removed file.
+	for _, objects := range [][]object{site.pages, slices.Concat(site.files, site.retained)} {
 		if err := s.remove(ctx, objects); err != nil {
 			return nil, err
 		}
 	}
-	if t.hasList {
+	if site.hasList {
 		if err := s.remove(ctx, []object{{Key: retainedName}}); err != nil {
 			return nil, err
 		}
 	}
-	removed := len(t.removed())
+	removed := len(site.removed())
 	if err := s.invalidate(ctx, removed > 0); err != nil {
 		return nil, err
 	}
 	return teardownEvidence(removed), nil
 }
 
-// PlanTeardown previews Destroy. Without a deletion policy it shows the deletions, because the job that runs the teardown may
-// enable them although the job that plans does not. Like Plan, it does not fail if it cannot read the bundle or the bucket.
+// PlanTeardown previews Destroy. For a Unit without a deletion policy it shows the deletions, because the job that runs the
+// teardown may enable them even if the plan job does not. Like Plan, it does not fail if it cannot read the bundle or the
+// bucket.
 func (d *Driver) PlanTeardown(ctx context.Context, u driver.Unit) (driver.Plan, error) {
 	spec, err := parseSpec(u.Spec)
 	if err != nil {
@@ -77,24 +79,25 @@ func (d *Driver) PlanTeardown(ctx context.Context, u driver.Unit) (driver.Plan, 
 	if spec.DeletionPolicy.Or(d.options.EmptyBucket) == resource.DeleteManually {
 		plan.Warnings = []string{"The Unit has no deletionPolicy, so its deletion waits unless the run sets GITOPSCTR_EMPTY_BUCKETS=true."}
 	}
-	s, t, err := d.compareTeardown(ctx, u, spec)
+	s, site, err := d.compareTeardown(ctx, u, spec)
 	defer s.close()
 	if ctx.Err() != nil {
 		return driver.Plan{}, &driver.Error{Op: "plan the teardown", Err: context.Cause(ctx)}
 	}
 	if err != nil {
 		plan.Changes = driver.Changes{Destroy: 1, Resources: []driver.ResourceChange{{Address: "the site in s3://" + bucket, Action: "destroy"}}}
-		plan.Text = s.transcribe(fmt.Sprintf("Would delete the published files from s3://%s. The objects are unknown: %v\n", bucket, err))
+		plan.Text = s.logText(fmt.Sprintf("Would delete the published files from s3://%s. The objects are unknown: %v\n", bucket, err))
 		return plan, nil
 	}
-	plan.Changes = difference{removed: t.removed()}.changes(bucket)
-	plan.Text = s.transcribe(t.text(bucket))
+	plan.Changes = difference{removed: site.removed()}.changes(bucket)
+	plan.Text = s.logText(site.text(bucket))
 	return plan, nil
 }
 
 // lastBundle returns the bundle in the Unit's Receipt, or "" if it has none.
 func lastBundle(u driver.Unit) string { return document.As[result](u.Previous).Published.Bundle }
 
+// teardownEvidence returns the result of Destroy: the number of objects that it removed.
 func teardownEvidence(removed int) *document.Node {
 	return document.NewMap(document.NewField("objectsRemoved", document.NewInt(int64(removed))))
 }
@@ -109,35 +112,37 @@ func (d *Driver) compareTeardown(ctx context.Context, u driver.Unit, spec spec) 
 	if err != nil {
 		return s, teardown{}, err
 	}
-	t := teardown{hasList: diff.listed != nil}
+	site := teardown{hasList: diff.storedList != nil}
 	for _, f := range slices.Concat(diff.same, diff.changed) {
-		if o := (object{Key: f.Key}); isPage(f.Key) {
-			t.pages = append(t.pages, o)
+		o := object{Key: f.Key}
+		if isPage(f.Key) {
+			site.pages = append(site.pages, o)
 		} else {
-			t.files = append(t.files, o)
+			site.files = append(site.files, o)
 		}
 	}
 	var kept []object
 	for _, key := range slices.Sorted(maps.Keys(diff.kept)) {
 		kept = append(kept, object{Key: key})
 	}
-	t.foreign, err = s.foreign(ctx, kept)
-	t.retained = without(kept, t.foreign)
-	return s, t, err
+	site.foreign, err = s.findForeign(ctx, kept)
+	site.retained = without(kept, site.foreign)
+	return s, site, err
 }
 
-// removed returns the objects to remove. The retained assets come first, because a long list is cut and no bundle names them.
+// removed returns the objects to remove. The retained assets come first, because a plan shows only the start of a long list,
+// and the user cannot look them up in a bundle.
 func (t teardown) removed() []object { return slices.Concat(t.retained, t.pages, t.files) }
 
 // text describes the teardown for its plan and its log.
 func (t teardown) text(bucket string) string {
 	var b strings.Builder
 	list := func(format string, objects []object) {
-		for _, o := range first(objects) {
+		for _, o := range firstShown(objects) {
 			fmt.Fprintf(&b, format, o.Key)
 		}
-		if len(objects) > shown {
-			fmt.Fprintf(&b, "    and %d more\n", len(objects)-shown)
+		if len(objects) > maxShown {
+			fmt.Fprintf(&b, "    and %d more\n", len(objects)-maxShown)
 		}
 	}
 	fmt.Fprintf(&b, "The teardown deletes %s from s3://%s:\n", wording.Count(len(t.removed()), "object"), bucket)

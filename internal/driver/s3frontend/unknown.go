@@ -13,20 +13,22 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-// withoutUnknown returns the spec of a plan without the inputs that are known only after an apply, and their names. Last values
-// would compare the old bundle with the old bucket, and find nothing to do.
+// withoutUnknown returns the Unit's spec without the inputs that are known only after another Unit's apply, and the names of
+// these inputs. A plan with their last values would compare the old bundle with the old bucket, and find nothing to do.
 func withoutUnknown(u driver.Unit) (spec *document.Node, unknown []string) {
 	inputs := u.Spec.Get("inputs")
 	for _, pointer := range slices.Concat(u.Unknown, expression.Placeholders(u.Spec)) {
 		below, isInput := strings.CutPrefix(pointer, "/inputs/")
 		if name, _, _ := strings.Cut(below, "/"); isInput && inputs.Has(name) {
-			inputs, unknown = inputs.Without(name), append(unknown, name)
+			inputs = inputs.Without(name)
+			unknown = append(unknown, name)
 		}
 	}
 	return u.Spec.With("inputs", inputs), unknown
 }
 
-// planUnknown is the plan of a site whose files cannot be compared. foreign are the objects that it may remove.
+// planUnknown returns the plan for a site whose files cannot be compared. foreign are the foreign objects that the release may
+// remove.
 func (d *Driver) planUnknown(ctx context.Context, u driver.Unit, spec spec, foreign []object, reason string) (driver.Plan, error) {
 	const unknown = "(known after apply)"
 	site := "s3://" + cmp.Or(spec.Inputs.Bucket, unknown)
@@ -37,6 +39,7 @@ func (d *Driver) planUnknown(ctx context.Context, u driver.Unit, spec spec, fore
 	text = d.options.Mask.String(text)
 	_, _ = io.WriteString(u.Log, text) // a full log must not stop the plan
 	changes := difference{removed: foreign, foreign: foreign}.changes(spec.Inputs.Bucket)
-	changes.Update, changes.Resources = 1, append(changes.Resources, driver.ResourceChange{Address: site, Action: "update"})
+	changes.Update = 1
+	changes.Resources = append(changes.Resources, driver.ResourceChange{Address: site, Action: "update"})
 	return review(ctx, u, spec, foreign, driver.Plan{Text: text, Changes: changes})
 }

@@ -1,0 +1,90 @@
+package s3frontend
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+)
+
+// maxShown is the number of changes that a plan lists for each action.
+const maxShown = 100
+
+func firstShown[T any](list []T) []T { return list[:min(len(list), maxShown)] }
+
+// changes returns the difference as the changes of a plan. The counts are complete, but the lists are cut at maxShown.
+func (d difference) changes(bucket string) driver.Changes {
+	c := driver.Changes{Create: len(d.added), Update: len(d.changed), Destroy: len(d.removed)}
+	add := func(action, key string) {
+		c.Resources = append(c.Resources, driver.ResourceChange{Address: address(bucket, key), Action: action})
+	}
+	for _, o := range slices.Concat(firstShown(d.foreign), firstShown(d.superseded())) {
+		add("destroy", o.Key)
+	}
+	for _, f := range firstShown(d.changed) {
+		add("update", f.Key)
+	}
+	for _, f := range firstShown(d.added) {
+		add("create", f.Key)
+	}
+	return c
+}
+
+func address(bucket, key string) string { return "s3://" + bucket + "/" + key }
+
+// text describes the changes for a plan.
+func (d difference) text(spec spec) string {
+	if len(d.added)+len(d.changed)+len(d.removed) == 0 {
+		return fmt.Sprintf("s3://%s is up to date with %s.\n", spec.Inputs.Bucket, spec.Inputs.Bundle)
+	}
+	var b strings.Builder
+	fmt.Fprintf(&b, "Publication of %s to s3://%s:\n", spec.Inputs.Bundle, spec.Inputs.Bucket)
+	line := func(sign, key string, size int64) { fmt.Fprintf(&b, "  %s %q (%s)\n", sign, key, bytesText(size)) }
+	more := func(all int) {
+		if all > maxShown {
+			fmt.Fprintf(&b, "    and %d more\n", all-maxShown)
+		}
+	}
+	for _, part := range []struct {
+		sign  string
+		files []file
+	}{{"+", d.added}, {"~", d.changed}} {
+		for _, f := range firstShown(part.files) {
+			line(part.sign, f.Key, f.Size)
+		}
+		more(len(part.files))
+	}
+	superseded := d.superseded()
+	for _, o := range firstShown(superseded) {
+		line("-", o.Key, o.Size)
+	}
+	more(len(superseded))
+	b.WriteString(foreignText(d.foreign))
+	if len(d.kept) > 0 {
+		fmt.Fprintf(&b, "  keeps %s\n", d.keptText())
+	}
+	fmt.Fprintf(&b, "  %d files stay as they are", len(d.same))
+	if id := spec.Inputs.Distribution; id != "" {
+		fmt.Fprintf(&b, "; the paths /* of CloudFront distribution %s are invalidated", id)
+	}
+	b.WriteString("\n")
+	return b.String()
+}
+
+// foreignText lists the removed objects that the Unit did not publish.
+func foreignText(foreign []object) string {
+	var b strings.Builder
+	for _, o := range firstShown(foreign) {
+		fmt.Fprintf(&b, "  - %q (%s), not published by this Unit\n", o.Key, bytesText(o.Size))
+	}
+	if len(foreign) > maxShown {
+		fmt.Fprintf(&b, "    and %d more\n", len(foreign)-maxShown)
+	}
+	return b.String()
+}
+
+func (d difference) keptText() string {
+	return wording.Count(len(d.kept), "asset") + " of earlier releases, for pages that are still open"
+}
