@@ -51,14 +51,15 @@ func (*Driver) Analyze(subject driver.Subject) driver.Analysis {
 	if len(analysis.Errors) > 0 {
 		return analysis
 	}
-	_, err := s.variables() // a reference is shorter than the limit, and is checked when the Unit runs
+	// This checks only literal inputs. The value of a reference is checked when the Unit runs.
+	_, err := s.variables()
 	if unusable, ok := errors.AsType[*driver.Error](err); ok {
 		analysis.Warnings = append(analysis.Warnings, unusable)
 	}
 	return analysis
 }
 
-// SecretNeed implements driver.SecretSelector: only a command uses secrets.
+// SecretNeed implements driver.SecretSelector. An operation needs the secrets only if the Unit has a command for it.
 func (*Driver) SecretNeed(op driver.Operation, u driver.Unit, _ string) driver.SecretNeed {
 	c := document.As[spec](u.Spec).Commands
 	scripts := map[driver.Operation]string{driver.OpApply: c.Apply, driver.OpPlan: c.Plan, driver.OpVerify: c.Verify, driver.OpTeardown: c.Destroy}
@@ -98,16 +99,19 @@ func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
 	if err != nil {
 		return driver.Plan{}, err
 	}
-	plan.Text, plan.Outputs = run.transcript.String(), s.plannedOutputs(written)
+	plan.Text = run.transcript.String()
+	plan.Outputs = s.plannedOutputs(written)
 	if !changes {
-		plan.Changes, plan.Warnings = driver.Changes{}, unshownOutput(plan.Text)
+		plan.Changes = driver.Changes{}
+		plan.Warnings = noChangesWarning(plan.Text)
 	}
 	return plan, nil
 }
 
-// unshownOutput returns a warning with the output of a plan command that exited with 0. Reports omit a plan without changes, but
-// most tools also exit with 0 when they list pending ones.
-func unshownOutput(text string) []string {
+// noChangesWarning returns a warning that quotes the output of a plan command that exited with 0, or nil if it printed nothing.
+// Reports omit a plan without changes, but most tools exit with 0 even when they list pending changes, which the user would
+// then not see.
+func noChangesWarning(text string) []string {
 	const maxLines = 30
 	lines := strings.Split(strings.TrimSpace(text), "\n")
 	if lines[0] == "" {
@@ -121,7 +125,7 @@ func unshownOutput(text string) []string {
 func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, error) {
 	s := document.As[spec](u.Spec)
 	if s.skipsRollback(u) && !u.Redeploy {
-		return driver.Result{Result: u.Previous, State: optedOut, Warnings: []string{skippedByRollback}}, nil
+		return driver.Result{Result: u.Previous, State: skipRollbackState, Warnings: []string{skippedByRollback}}, nil
 	}
 	run, err := d.newRun(u, s, "apply", s.Commands.Apply)
 	if err != nil {
@@ -151,7 +155,8 @@ func (d *Driver) Verify(ctx context.Context, u driver.Unit) (driver.Drift, error
 	if s.Commands.Verify == "" {
 		return driver.Drift{}, driver.ErrUnsupported
 	}
-	if s.skipsRollback(u) { // the earlier files would report the later changes as drift, and a repair would apply them
+	if s.skipsRollback(u) {
+		// The restored files would report the effects of the newer ones as drift, and a repair would then run the old apply command.
 		return driver.Drift{Unchecked: "rollbackPolicy is skip, and the rollback's hold lasts", Warnings: []string{skippedByRollback}}, nil
 	}
 	run, err := d.newRun(u, s, "verify", s.Commands.Verify)
@@ -165,7 +170,7 @@ func (d *Driver) Verify(ctx context.Context, u driver.Unit) (driver.Drift, error
 	return driver.Drift{Drifted: true, Changes: applyChange(u), Text: run.transcript.String()}, nil
 }
 
-// PlanTeardown says whether Destroy would run a command.
+// PlanTeardown returns a plan that shows whether Destroy would run a command.
 func (*Driver) PlanTeardown(_ context.Context, u driver.Unit) (driver.Plan, error) {
 	if document.As[spec](u.Spec).Commands.Destroy == "" {
 		return driver.Plan{Text: note(u, "The Unit has no destroy command, so its deletion runs nothing.")}, nil
@@ -186,7 +191,7 @@ func (d *Driver) Destroy(ctx context.Context, u driver.Unit) (*document.Node, er
 	return document.NewMap(), run.change(ctx, destroyChange())
 }
 
-// applyChange describes a run of the apply command, whose effects are opaque, as the change of one resource.
+// applyChange describes a run of the apply command as the change of one resource, because the driver cannot know its effects.
 func applyChange(u driver.Unit) driver.Changes {
 	if u.Previous == nil {
 		return driver.Changes{Create: 1, Resources: []driver.ResourceChange{{Address: "commands.apply", Action: "create"}}}
@@ -201,6 +206,6 @@ func destroyChange() driver.Changes {
 // note logs a sentence and returns it as the text of a plan.
 func note(u driver.Unit, sentence string) string {
 	line := sentence + "\n"
-	_, _ = fmt.Fprint(u.Log, line)
+	_, _ = fmt.Fprint(u.Log, line) // a full log must not stop the plan
 	return line
 }

@@ -12,10 +12,11 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-// maxOutputs limits the outputs file, in bytes. Its content is committed with every Receipt.
-const maxOutputs = 1 << 20
+// maxOutputsSize limits the outputs file, in bytes. Its content is committed with every Receipt.
+const maxOutputsSize = 1 << 20
 
-// outputs reads the object that the command wrote, or nil if it wrote nothing. Errors quote no content, which may be secret.
+// outputs returns the JSON object that the command wrote to $GITOPSCTR_OUTPUTS, or nil if it wrote nothing. Errors do not quote
+// the content, which may be secret.
 func (r *run) outputs() (*document.Node, error) {
 	refuse := func(detail, fix string) error {
 		return &driver.Error{Op: r.command.Name, Detail: "$GITOPSCTR_OUTPUTS " + detail, Fix: fix}
@@ -28,7 +29,7 @@ func (r *run) outputs() (*document.Node, error) {
 		return nil, err
 	case !info.Mode().IsRegular():
 		return nil, refuse("is not a regular file", "write or copy the JSON object to that path")
-	case info.Size() > maxOutputs:
+	case info.Size() > maxOutputsSize:
 		return nil, refuse(fmt.Sprintf("has %d bytes, and the limit is 1 MiB", info.Size()), "output an address or a digest instead of large content")
 	}
 	data, err := os.ReadFile(r.outputsFile)

@@ -18,8 +18,8 @@ const (
 	exitChanges = 2
 	// maxVariable is Linux's limit for one entry of the environment, in bytes.
 	maxVariable = 128<<10 - 1
-	// maxTranscript limits the output that reports show, in bytes. The log has all of it.
-	maxTranscript = 256 << 10
+	// maxTranscriptSize limits the output that reports show, in bytes. The log has all of it.
+	maxTranscriptSize = 256 << 10
 )
 
 // A run is one execution of one of a Unit's commands.
@@ -30,6 +30,8 @@ type run struct {
 	transcript  transcript
 }
 
+// newRun prepares the directory, the files and the environment for a script. name is the script's key in spec.commands. A Unit
+// without a source runs in an empty directory.
 func (d *Driver) newRun(u driver.Unit, s spec, name, script string) (*run, error) {
 	r := &run{unit: u, outputsFile: filepath.Join(u.TempDir, "outputs.json")}
 	variables, err := s.variables()
@@ -44,9 +46,11 @@ func (d *Driver) newRun(u driver.Unit, s spec, name, script string) (*run, error
 	if err := os.WriteFile(previousFile, document.CanonicalJSON(previous), 0o600); err != nil {
 		return nil, err
 	}
-	dir, revision := filepath.Join(u.TempDir, "work"), ""
+	dir := filepath.Join(u.TempDir, "work")
+	revision := ""
 	if s.Source != nil {
-		dir, revision = filepath.Join(u.SourceDir, filepath.FromSlash(s.Source.Path)), s.Source.Revision
+		dir = filepath.Join(u.SourceDir, filepath.FromSlash(s.Source.Path))
+		revision = s.Source.Revision
 	} else if err := os.Mkdir(dir, 0o700); err != nil {
 		return nil, err
 	}
@@ -65,7 +69,7 @@ func (d *Driver) newRun(u driver.Unit, s spec, name, script string) (*run, error
 	return r, nil
 }
 
-// variables returns the inputs as environment variables.
+// variables returns the inputs as environment variables. A string is passed as it is, and any other value as JSON.
 func (s spec) variables() (variables driver.Overrides, err error) {
 	if problems := s.validate(); len(problems) > 0 {
 		return nil, problems[0]
@@ -102,7 +106,8 @@ func (r *run) change(ctx context.Context, planned driver.Changes) error {
 // check runs a command without side effects, and reports whether it found changes.
 func (r *run) check(ctx context.Context) (changes bool, err error) {
 	r.command.ReadOnly = true
-	if r.command.Path == "sh" { // it exits with exitChanges for a syntax error
+	if r.command.Path == "sh" {
+		// sh exits with exitChanges for a syntax error too, so the syntax is checked first.
 		syntax := r.command
 		syntax.Args = append([]string{"-n"}, syntax.Args...)
 		if err := syntax.Run(ctx); err != nil {
@@ -114,14 +119,16 @@ func (r *run) check(ctx context.Context) (changes bool, err error) {
 	if exited && code == exitChanges && ctx.Err() == nil {
 		return true, nil
 	}
-	if failure, ok := errors.AsType[*driver.Error](err); ok && exited && code == 1 && failure.Fix == "" {
+	exitedWithOne := exited && code == 1
+	if failure, ok := errors.AsType[*driver.Error](err); ok && exitedWithOne && failure.Fix == "" {
 		failure.Fix = "if the program reports changes with this code, turn it into exit 2"
 	}
 	return false, err
 }
 
+// execute logs the command's name and runs it.
 func (r *run) execute(ctx context.Context) error {
-	_, _ = fmt.Fprintln(r.unit.Log, "RUN     "+r.command.Name)
+	_, _ = fmt.Fprintln(r.unit.Log, "RUN     "+r.command.Name) // a full log must not stop the command
 	return r.unit.WithGit(ctx, driver.GitInParent, func() error { return r.command.Run(ctx) })
 }
 
@@ -132,7 +139,7 @@ type transcript struct {
 }
 
 func (t *transcript) Write(line []byte) (int, error) {
-	if t.omitted > 0 || t.text.Len()+len(line) > maxTranscript {
+	if t.omitted > 0 || t.text.Len()+len(line) > maxTranscriptSize {
 		t.omitted++
 		return len(line), nil
 	}

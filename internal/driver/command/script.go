@@ -9,8 +9,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-// invocation returns the program and the arguments that run a script: sh -e, unless its first line names an interpreter. The line
-// is split here, so that it may have several arguments and dir need not allow execution.
+// invocation returns the program and the arguments that run a script. The program is sh -e, unless a #! line names an
+// interpreter. The script is then written to a file in dir. The #! line is split here and not by the kernel, so it may have
+// several arguments, and dir need not allow execution.
 func invocation(script, dir string) ([]string, error) {
 	first, _, _ := strings.Cut(script, "\n")
 	line, named := strings.CutPrefix(first, "#!")
@@ -22,10 +23,11 @@ func invocation(script, dir string) ([]string, error) {
 	return append(interpreter, file), os.WriteFile(file, []byte(script), 0o600)
 }
 
-// bashOnly matches the commonest syntax that Debian's and Ubuntu's sh lacks, at the start of a command.
+// bashOnly matches the most common Bash syntax that the sh of Debian and Ubuntu lacks, at the start of a command.
 var bashOnly = regexp.MustCompile(`(?m)(?:^|[;&|]|\b(?:if|while|until|then|do)\b)\s*(\[\[ |source |set -\w*o pipefail)`)
 
-// shellWarnings finds CRLF, and Bash syntax in scripts for sh. There that fails with the exit code for changes, or makes a condition false.
+// shellWarnings warns about CRLF line endings, and about Bash syntax in a script that runs with sh. In sh, such syntax either
+// fails with the exit code that means changes, or makes a condition false.
 func (c commands) shellWarnings() (warnings []*driver.Error) {
 	for _, command := range []struct{ name, script string }{{"apply", c.Apply}, {"plan", c.Plan}, {"verify", c.Verify}, {"destroy", c.Destroy}} {
 		pointer := "/commands/" + command.name

@@ -19,6 +19,7 @@ type spec struct {
 	RollbackPolicy rollbackPolicy                 `json:"rollbackPolicy"`
 }
 
+// commands are the scripts of spec.commands. A script that is not set is "".
 type commands struct {
 	Apply   string `json:"apply"`
 	Plan    string `json:"plan"`
@@ -28,6 +29,7 @@ type commands struct {
 
 type rollbackPolicy string
 
+// skipRollback is the rollbackPolicy of a Unit whose commands do not run for a rollback.
 const skipRollback rollbackPolicy = "skip"
 
 // result is status.result of a Receipt.
@@ -85,18 +87,21 @@ func (s spec) unknownVariables(u driver.Unit) (unknown []string) {
 	return unknown
 }
 
-// optedOut is the recorded state of a Unit that was last deployed with skipRollback. A restored document may be older than the setting.
-const optedOut = "rollbackPolicy=skip"
+// skipRollbackState is the driver state of a Unit that was last deployed with skipRollback. It is recorded, because a rollback
+// may restore a document from before the setting was added.
+const skipRollbackState = "rollbackPolicy=skip"
 
-// skipsRollback reports whether a rollback has restored a Unit that opts out.
+// skipsRollback reports whether a rollback has restored the Unit and its commands must not run. Either the restored document or
+// the last deployment may ask for that.
 func (s spec) skipsRollback(u driver.Unit) bool {
-	return u.RolledBack && u.Previous != nil && (s.RollbackPolicy == skipRollback || u.PreviousState == optedOut)
+	optsOut := s.RollbackPolicy == skipRollback || u.PreviousState == skipRollbackState
+	return u.RolledBack && u.Previous != nil && optsOut
 }
 
 // state returns driver.Result.State for a run of the apply command.
 func (s spec) state(u driver.Unit) string {
 	if s.RollbackPolicy == skipRollback || s.skipsRollback(u) {
-		return optedOut
+		return skipRollbackState
 	}
 	return ""
 }

@@ -13,22 +13,23 @@ import (
 func (*Driver) Analyze(s driver.Subject) driver.Analysis {
 	spec := document.As[spec](s.Spec)
 	analysis := driver.Analysis{Invalid: spec.check(), HarmlessTeardown: true,
-		Files: func() driver.FileUsage { return driver.FileUsage{Needs: needs} }}
+		Files: func() driver.FileUsage { return driver.FileUsage{Needs: fileNeed} }}
 	dir := path.Clean(spec.Source.Path)
 	if s.Tree == nil || !fs.ValidPath(dir) {
 		return analysis
 	}
 	w := workspaceOf(s.Tree, dir)
 	analysis.ExternalInputs = w.externalInputs
-	analysis.Files = func() driver.FileUsage { return driver.FileUsage{Needs: needs, Incidental: w.manifests()} }
+	analysis.Files = func() driver.FileUsage { return driver.FileUsage{Needs: fileNeed, Incidental: w.manifests()} }
 	if spec.Build.Commands == nil {
 		analysis.Broken = w.checkNpm()
 	}
 	return analysis
 }
 
-// needs assumes that ignored files, apart from .env files, are results of a build that the driver repeats.
-func needs(file driver.LocalFile) driver.Need {
+// fileNeed returns whether the build may read a file of the checkout. It assumes that files that Git ignores, apart from .env
+// files, are build results, which the driver's own build creates again.
+func fileNeed(file driver.LocalFile) driver.Need {
 	if file.Converted || strings.HasPrefix(path.Base(file.Path), ".env") || !file.Ignored() {
 		return driver.Optional
 	}

@@ -17,7 +17,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/oci/bundle"
 )
 
-// build builds the site and returns the file of its archive. It publishes nothing.
+// build builds the site and returns the path of its archive. It publishes nothing.
 func (s *session) build(ctx context.Context) (archive string, err error) {
 	source, err := os.OpenRoot(s.unit.SourceDir)
 	if err != nil {
@@ -51,7 +51,8 @@ func (s *session) commands(tree fs.FS, dir string) (commands []driver.Command, e
 	if scripts := s.spec.Build.Commands; scripts != nil {
 		for i, script := range scripts {
 			c := s.command(dir, "sh", "-e", "-c", script)
-			c.Name, c.Install = fmt.Sprintf("build command %d of %d", i+1, len(scripts)), "build.commands needs a POSIX shell in PATH"
+			c.Name = fmt.Sprintf("build command %d of %d", i+1, len(scripts))
+			c.Install = "build.commands needs a POSIX shell in PATH"
 			commands = append(commands, c)
 		}
 		return commands, nil
@@ -64,6 +65,7 @@ func (s *session) commands(tree fs.FS, dir string) (commands []driver.Command, e
 	return []driver.Command{s.command(w.root, "npm", "ci"), s.command(dir, "npm", "run", "build")}, nil
 }
 
+// checkNode returns an error if the Unit sets build.nodeVersion and the node in PATH has another version.
 func (s *session) checkNode(ctx context.Context) error {
 	want := s.spec.nodeVersion()
 	if want == "" {
@@ -71,7 +73,9 @@ func (s *session) checkNode(ctx context.Context) error {
 	}
 	var out bytes.Buffer
 	c := s.command(s.spec.Source.Path, "node", "--version")
-	c.Stdout, c.Log, c.ReadOnly = &out, io.Discard, true
+	c.Stdout = &out
+	c.Log = io.Discard
+	c.ReadOnly = true
 	if err := c.Run(ctx); err != nil {
 		return err
 	}
@@ -82,8 +86,8 @@ func (s *session) checkNode(ctx context.Context) error {
 	return nil
 }
 
-// command runs a tool in a directory of the repository. Vite puts VITE_* variables into the bundle, so only those that the Unit
-// declares are passed.
+// command returns a command that runs a tool in a directory of the repository. It does not inherit the job's VITE_* variables,
+// because Vite would put them into the bundle. Those that the Unit declares are passed.
 func (s *session) command(dir, tool string, args ...string) driver.Command {
 	o := s.driver.options
 	env := slices.DeleteFunc(slices.Clone(o.Env), func(entry string) bool { return strings.HasPrefix(entry, "VITE_") })
@@ -96,7 +100,7 @@ func (s *session) command(dir, tool string, args ...string) driver.Command {
 	}
 }
 
-// pack writes the archive of the output directory.
+// pack writes the archive of the build's output directory, and returns its path.
 func (s *session) pack(ctx context.Context, source *os.Root) (string, error) {
 	output := s.spec.output()
 	dir := path.Join(s.spec.Source.Path, output)
@@ -105,7 +109,8 @@ func (s *session) pack(ctx context.Context, source *os.Root) (string, error) {
 	case errors.Is(err, fs.ErrNotExist):
 		return "", &driver.Error{Op: "pack the bundle", Detail: "the build made no " + output,
 			Fix: "set build.output to the directory that the build writes, such as Vite's build.outDir"}
-	case err == nil && !info.IsDir():
+	case err != nil: // OpenRoot reports it below
+	case !info.IsDir():
 		return "", &driver.Error{Op: "pack the bundle", Detail: output + " is not a directory",
 			Fix: "make the build create a directory, without links"}
 	}
@@ -126,7 +131,7 @@ func (s *session) pack(ctx context.Context, source *os.Root) (string, error) {
 	if err = errors.Join(err, f.Close()); err != nil {
 		return "", &driver.Error{Op: "pack the bundle", Detail: output + ": " + err.Error(), Err: err}
 	}
-	if info, err := os.Stat(archive); err == nil {
+	if info, err := os.Stat(archive); err == nil { // the size is only for the log
 		s.logf("PACKED  %s, %d bytes compressed", output, info.Size())
 	}
 	return archive, nil

@@ -15,10 +15,13 @@ func checkCiphertext(dist fs.FS) error {
 			return err
 		}
 		data, err := fs.ReadFile(dist, name)
-		if err == nil && driver.HasBareCiphertext(data) {
+		if err != nil {
+			return err
+		}
+		if driver.HasBareCiphertext(data) {
 			return &driver.Error{Op: "pack the bundle", Detail: "dist/" + name + " has SOPS ciphertext as a value",
 				Fix: "a bundle is public, so set its VITE_ variables in spec.env or in a plain .env file"}
 		}
-		return err
+		return nil
 	})
 }

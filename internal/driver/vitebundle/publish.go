@@ -7,71 +7,26 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/oci/bundle"
-	"github.com/gitopsctr/gitopsctr/internal/driver/oci/registry"
 )
 
-// A session is one operation on one Unit.
-type session struct {
-	driver *Driver
-	unit   driver.Unit
-	spec   spec
-	access *registry.Session
-	// replaces is the bundle that a new build takes the tag from, "" for none.
-	replaces string
-}
-
-func (d *Driver) open(u driver.Unit, spec spec) *session {
-	return &session{driver: d, unit: u, spec: spec, access: d.registry.WithEnv(u.Env).Open(spec.Publish.Credentials.ECR())}
-}
-
-// logf logs one line.
-func (s *session) logf(format string, args ...any) {
-	_, _ = fmt.Fprintln(s.unit.Log, s.access.Redact(fmt.Sprintf(format, args...))) // a transcript that is full must not stop the work
-}
-
-// transcribe logs a string and returns it.
-func (s *session) transcribe(text string) string {
-	for line := range strings.Lines(text) {
-		s.logf("%s", strings.TrimSuffix(line, "\n"))
-	}
-	return s.access.Redact(text)
-}
-
-// lookup logs in and returns the digest of the Unit's tag, or "".
-func (s *session) lookup(ctx context.Context) (digest string, err error) {
-	r := s.spec.Repository
-	if failed := s.access.LogIn(ctx, []registry.Repository{r}, func(line string) { s.logf("%s", line) }); failed[r.Text] != nil {
-		return "", failed[r.Text]
-	}
-	if digest, err = s.access.Head(ctx, r, s.spec.Tag); err != nil {
-		return "", err
-	}
-	found := digest
-	if found == "" {
-		found = "absent"
-	}
-	s.logf("LOOKUP  %s: %s", r.Tagged(s.spec.Tag), found)
-	return digest, nil
-}
-
-// publish tags the recorded bundle again, or builds and pushes one, and returns its digest. If another run pushes first, its bundle
-// wins.
+// publish makes the Unit's tag name a bundle, and returns its digest. It reuses the recorded bundle if the registry still has
+// it, and otherwise builds one. If another run publishes the tag during the build, that run's bundle is kept, unless the user
+// asked for a rebuild.
 func (s *session) publish(ctx context.Context) (digest string, err error) {
 	if !s.unit.Rebuild {
-		if again, err := s.tagRecorded(ctx); err != nil || again {
-			return s.recorded(), err
+		if retagged, err := s.tagRecorded(ctx); err != nil || retagged {
+			return s.recordedDigest(), err
 		}
 	}
 	archive, err := s.build(ctx)
 	if err != nil {
 		return "", err
 	}
-	made, err := bundle.New(archive, bundle.Origin{Revision: s.spec.Source.Revision, InputHash: s.spec.Source.InputHash})
+	built, err := bundle.New(archive, bundle.Origin{Revision: s.spec.Source.Revision, InputHash: s.spec.Source.InputHash})
 	if err != nil {
 		return "", &driver.Error{Op: "pack the bundle", Detail: err.Error(), Err: err}
 	}
 	r := s.spec.Repository
-	name := r.Tagged(s.spec.Tag)
 	if digest, err = s.access.Head(ctx, r, s.spec.Tag); err != nil {
 		return "", err
 	}
@@ -79,35 +34,67 @@ func (s *session) publish(ctx context.Context) (digest string, err error) {
 		s.logf("ADOPT   another run published %s meanwhile", r.At(digest))
 		return digest, s.checkRecorded(digest)
 	}
-	if err := s.checkRebuilt(made.Digest()); err != nil {
+	if err := s.checkRebuilt(built.Digest()); err != nil {
 		return "", err
 	}
-	if err := s.keepReplaced(ctx, made.Digest()); err != nil {
+	if err := s.keepReplaced(ctx, built.Digest()); err != nil {
 		return "", err
 	}
+	return s.push(ctx, built)
+}
+
+// push uploads a bundle under the Unit's tag, checks that the tag then names it, and returns its digest.
+func (s *session) push(ctx context.Context, built *bundle.Local) (string, error) {
+	r := s.spec.Repository
+	name := r.Tagged(s.spec.Tag)
 	s.logf("PUSH    %s", name)
-	if s.driver.options.Attestations.Signs() { // sign before tagging
-		if err := made.Push(ctx, s.access, r, ""); err != nil {
+	if s.driver.options.Attestations.Signs() { // sign first, so that the tag never names an unsigned bundle
+		if err := built.Push(ctx, s.access, r, ""); err != nil {
 			return "", err
 		}
-		if err := s.sign(ctx, made.Digest(), true); err != nil {
+		if err := s.enforceSigning(ctx, built.Digest(), true); err != nil {
 			return "", err
 		}
 	}
-	if err := made.Push(ctx, s.access, r, s.spec.Tag); err != nil {
+	if err := built.Push(ctx, s.access, r, s.spec.Tag); err != nil {
 		return "", err
 	}
-	switch digest, err = s.access.Head(ctx, r, s.spec.Tag); {
+	digest, err := s.access.Head(ctx, r, s.spec.Tag)
+	switch {
 	case err != nil:
 		return "", err
 	case digest == "":
 		return "", &driver.Error{Op: "push " + name, Detail: "the registry took the bundle, but does not have the tag",
 			Fix: "check the registry's log and tag rules, then run again"}
-	case digest != made.Digest():
+	case digest != built.Digest():
 		return "", &driver.Error{Op: "push " + name,
-			Detail: fmt.Sprintf("%s was pushed, but the tag is %s now, so another push overwrote the bundle", made.Digest(), digest),
+			Detail: fmt.Sprintf("%s was pushed, but the tag is %s now, so another push overwrote the bundle", built.Digest(), digest),
 			Fix:    "run again to use the current bundle"}
 	}
 	s.logf("PUSHED  %s", r.At(digest))
 	return digest, nil
+}
+
+// keepReplaced tags the replaced bundle as digest-HEX. It may still be in use, and registries often delete untagged manifests.
+func (s *session) keepReplaced(ctx context.Context, digest string) error {
+	if s.replaces == "" || s.replaces == digest {
+		return nil
+	}
+	old, err := bundle.Find(ctx, s.access, s.spec.Repository, s.replaces)
+	if err != nil {
+		return err
+	}
+	tag := "digest-" + strings.TrimPrefix(s.replaces, "sha256:")
+	s.logf("KEEP    %s as %s", s.spec.Repository.At(s.replaces), tag)
+	return old.Tag(ctx, tag)
+}
+
+// enforceSigning applies the signing policy to a published bundle. trusted reports that the bundle comes from a Receipt or from
+// this run, so that a missing signature may be added.
+func (s *session) enforceSigning(ctx context.Context, digest string, trusted bool) error {
+	signed, err := s.driver.options.Attestations.Enforce(ctx, s.access, s.spec.Repository, digest, trusted || s.unit.AcceptNewResult)
+	if signed {
+		s.logf("ATTEST  %s with a signature", s.spec.Repository.At(digest))
+	}
+	return err
 }

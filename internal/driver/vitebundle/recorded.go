@@ -10,10 +10,11 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/oci/bundle"
 )
 
-// Consumers pin the recorded digest. A different digest for the same document is refused before any push, unless the user accepts it.
+// Other Units deploy the digest that the Receipt recorded. A different digest for the same document is therefore refused
+// before any push, unless the user accepts it.
 
-// recorded is the digest that the last Receipt of this document has, "" for none.
-func (s *session) recorded() string {
+// recordedDigest returns the digest that the last Receipt of this document has for the repository, or "".
+func (s *session) recordedDigest() string {
 	uri := document.As[frontend](s.unit.Recorded["frontend"]).Bundle.URI
 	if repository, digest, ok := strings.Cut(uri, "@"); ok && repository == s.spec.Repository.Text {
 		return digest
@@ -23,8 +24,10 @@ func (s *session) recorded() string {
 
 // checkRecorded refuses a tag whose digest differs from the recorded one. digest is "" for a missing tag.
 func (s *session) checkRecorded(digest string) error {
-	r, recorded := s.spec.Repository, s.recorded()
-	if recorded == "" || digest == "" || digest == recorded || s.unit.AcceptNewResult {
+	r := s.spec.Repository
+	recorded := s.recordedDigest()
+	overwritten := recorded != "" && digest != "" && digest != recorded
+	if !overwritten || s.unit.AcceptNewResult {
 		return nil
 	}
 	return &driver.Error{
@@ -36,9 +39,9 @@ func (s *session) checkRecorded(digest string) error {
 	}
 }
 
-// checkRebuilt is an error when a bundle that had to be built again came out different. Nothing is pushed by then.
+// checkRebuilt returns an error if the recorded bundle had to be built again and got another digest. It runs before any push.
 func (s *session) checkRebuilt(digest string) error {
-	recorded := s.recorded()
+	recorded := s.recordedDigest()
 	switch {
 	case recorded == "" || recorded == digest:
 		return nil
@@ -55,17 +58,18 @@ func (s *session) checkRebuilt(digest string) error {
 	}
 }
 
-// tagRecorded gives the recorded bundle its tag again, if only that was lost.
+// tagRecorded restores the tag of the recorded bundle if the registry still has the bundle, and reports whether it has.
 func (s *session) tagRecorded(ctx context.Context) (done bool, err error) {
-	r, recorded := s.spec.Repository, s.recorded()
+	r := s.spec.Repository
+	recorded := s.recordedDigest()
 	if recorded == "" {
 		return false, nil
 	}
-	there, err := s.access.HeadDigest(ctx, r, recorded)
+	exists, err := s.access.HeadDigest(ctx, r, recorded)
 	if err != nil {
 		return false, err
 	}
-	if !there {
+	if !exists {
 		s.logf("GONE    %s, which was recorded, is in the registry no more", r.At(recorded))
 		return false, nil
 	}
@@ -75,20 +79,6 @@ func (s *session) tagRecorded(ctx context.Context) (done bool, err error) {
 	}
 	s.logf("TAG     %s as %s", r.At(recorded), s.spec.Tag)
 	return true, b.Tag(ctx, s.spec.Tag)
-}
-
-// keepReplaced tags the replaced bundle as digest-HEX. It may still be in use, and registries often delete untagged manifests.
-func (s *session) keepReplaced(ctx context.Context, digest string) error {
-	if s.replaces == "" || s.replaces == digest {
-		return nil
-	}
-	old, err := bundle.Find(ctx, s.access, s.spec.Repository, s.replaces)
-	if err != nil {
-		return err
-	}
-	tag := "digest-" + strings.TrimPrefix(s.replaces, "sha256:")
-	s.logf("KEEP    %s as %s", s.spec.Repository.At(s.replaces), tag)
-	return old.Tag(ctx, tag)
 }
 
 // Verify checks that the tag has the recorded digest.
@@ -102,7 +92,8 @@ func (d *Driver) Verify(ctx context.Context, u driver.Unit) (driver.Drift, error
 	if err != nil {
 		return driver.Drift{}, err
 	}
-	name, recorded := spec.Repository.Tagged(spec.Tag), s.recorded()
+	name := spec.Repository.Tagged(spec.Tag)
+	recorded := s.recordedDigest()
 	drift := driver.Drift{}
 	switch {
 	case digest == "":
@@ -118,13 +109,4 @@ func (d *Driver) Verify(ctx context.Context, u driver.Unit) (driver.Drift, error
 	s.logf("DRIFT   %s", drift.Text)
 	drift.Text = s.access.Redact("  " + drift.Text + "\n")
 	return drift, nil
-}
-
-// sign applies the signing policy to a published bundle. vouched reports that it comes from a Receipt or from this run.
-func (s *session) sign(ctx context.Context, digest string, trusted bool) error {
-	signed, err := s.driver.options.Attestations.Enforce(ctx, s.access, s.spec.Repository, digest, trusted || s.unit.AcceptNewResult)
-	if signed {
-		s.logf("ATTEST  %s with a signature", s.spec.Repository.At(digest))
-	}
-	return err
 }

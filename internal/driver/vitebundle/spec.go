@@ -14,7 +14,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/oci/registry"
 )
 
-var nodeVersion = regexp.MustCompile(`^[0-9]+(\.[0-9]+){0,2}$`)
+var nodeVersionPattern = regexp.MustCompile(`^[0-9]+(\.[0-9]+){0,2}$`)
 
 // A spec is the spec of a ViteOciBundle Unit (docs/spec/drivers.md, section 3.2).
 type spec struct {
@@ -43,10 +43,11 @@ type frontend struct {
 	} `json:"bundle"`
 }
 
-// parseSpec returns the spec of a Unit that can be built.
+// parseSpec decodes and validates the spec of a desired Unit, and computes the bundle's tag.
 func parseSpec(ctx context.Context, u driver.Unit) (s spec, err error) {
 	s = document.As[spec](u.Spec)
-	switch s.Tag, err = registry.InputTag(ctx, u, s.Source); {
+	s.Tag, err = registry.InputTag(ctx, u, s.Source)
+	switch {
 	case err != nil:
 		return s, err
 	case !filepath.IsLocal(s.Source.Path):
@@ -60,7 +61,7 @@ func parseSpec(ctx context.Context, u driver.Unit) (s spec, err error) {
 func (s *spec) nodeVersion() string { return *cmp.Or(s.Build.NodeVersion, new("")) }
 func (s *spec) output() string      { return cmp.Or(s.Build.Output, "dist") }
 
-// describeBuild says what is built, and how.
+// describeBuild returns the directory and the tools of the build, for the log and for plans.
 func (s *spec) describeBuild() string {
 	text := s.Source.Path + " with npm"
 	if s.Build.Commands != nil {
@@ -72,10 +73,10 @@ func (s *spec) describeBuild() string {
 	return text
 }
 
-// check validates an authored or desired spec.
+// check validates an authored or desired spec, and sets Repository.
 func (s *spec) check() (err error) {
 	switch {
-	case s.Build.NodeVersion != nil && !nodeVersion.MatchString(s.nodeVersion()):
+	case s.Build.NodeVersion != nil && !nodeVersionPattern.MatchString(s.nodeVersion()):
 		return driver.Invalid("/build/nodeVersion", fmt.Sprintf("%q is not a Node.js version", s.nodeVersion()),
 			`write one such as "24" or "22.11", in quotes, or remove it`)
 	case path.IsAbs(s.output()) || !filepath.IsLocal(path.Join(s.Source.Path, s.output())):

@@ -21,7 +21,7 @@ import (
 
 // Options configure the driver.
 type Options struct {
-	// Env is the complete environment of the tools ("NAME=value"), already scrubbed (driver.Environment).
+	// Env is the complete environment of the tools ("NAME=value"), already filtered (driver.Environment).
 	Env []string
 	// Logins, AWS and Transport are passed to registry.Options.
 	Logins    []registry.Login
@@ -67,7 +67,8 @@ func (d *Driver) SecretNeed(op driver.Operation, _ driver.Unit, pointer string) 
 	return driver.BuildNeed(op, pointer, d.options.PlanBuild)
 }
 
-// Plan previews the build. Plan jobs often cannot read the registry; it then counts as lacking the bundle.
+// Plan previews the build. Plan jobs often have no access to the registry, so a registry that cannot be read counts as lacking
+// the bundle.
 func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
 	spec, err := parseSpec(ctx, u)
 	if err != nil {
@@ -79,14 +80,14 @@ func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
 	if ctx.Err() != nil {
 		return driver.Plan{}, &driver.Error{Op: "plan the bundle", Err: context.Cause(ctx)}
 	}
-	if digest != "" && err == nil {
-		return driver.Plan{Text: s.transcribe(fmt.Sprintf("The bundle is published already: nothing to build.\n  keep %s, which is %s\n", name, digest))}, nil
+	if digest != "" {
+		return driver.Plan{Text: s.logText(fmt.Sprintf("The bundle is published already: nothing to build.\n  keep %s, which is %s\n", name, digest))}, nil
 	}
 	text := fmt.Sprintf("Would build %s:\n  push %s", spec.describeBuild(), name)
 	if err != nil {
 		text += fmt.Sprintf(", unless it exists: it could not be looked up (%s)", err)
 	}
-	text = s.transcribe(text + "\n")
+	text = s.logText(text + "\n")
 	if d.options.PlanBuild {
 		if _, err := s.build(ctx); err != nil {
 			return driver.Plan{}, err
@@ -98,7 +99,7 @@ func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
 	}, nil
 }
 
-// Reconcile makes the registry hold the bundle and returns the artifact "frontend", which names it by digest.
+// Reconcile publishes the bundle unless the registry has it, and returns the artifact "frontend", which names it by digest.
 func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, error) {
 	spec, err := parseSpec(ctx, u)
 	if err != nil {
@@ -111,7 +112,8 @@ func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, e
 	}
 	changes := driver.Changes{}
 	if u.Rebuild {
-		s.replaces, digest = digest, ""
+		s.replaces = digest
+		digest = ""
 	}
 	if err := s.checkRecorded(digest); err != nil {
 		return driver.Result{}, err
@@ -126,7 +128,7 @@ func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, e
 			return driver.Result{}, err
 		}
 	}
-	if err := s.sign(ctx, digest, digest == s.recorded()); err != nil {
+	if err := s.enforceSigning(ctx, digest, digest == s.recordedDigest()); err != nil {
 		return driver.Result{}, err
 	}
 	// An existing tag may name something other than a bundle.
@@ -134,7 +136,8 @@ func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, e
 		return driver.Result{}, err
 	}
 	var artifact frontend
-	artifact.Bundle.URI, artifact.Bundle.ArtifactType = spec.Repository.At(digest), bundle.ArtifactType
+	artifact.Bundle.URI = spec.Repository.At(digest)
+	artifact.Bundle.ArtifactType = bundle.ArtifactType
 	return driver.Result{Result: document.NewMap(), Artifacts: map[string]*document.Node{"frontend": document.From(artifact)}, Changes: changes}, nil
 }
 

@@ -16,8 +16,8 @@ import (
 
 const npmLockFile = "package-lock.json"
 
-// managers are the package managers, with their lock files and the commands that errors suggest.
-var managers = []struct{ lockFile, commands string }{
+// packageManagers are the package managers, with their lock files and the commands that errors suggest.
+var packageManagers = []struct{ lockFile, commands string }{
 	{npmLockFile, "[npm ci, npm run build]"},
 	{"pnpm-lock.yaml", "[pnpm install --frozen-lockfile, pnpm run build]"},
 	{"yarn.lock", "[yarn install --frozen-lockfile, yarn run build]"},
@@ -29,7 +29,7 @@ var managers = []struct{ lockFile, commands string }{
 var rootSettings = []string{"package.json", "pnpm-workspace.yaml", ".npmrc", ".pnpmfile.cjs", ".yarnrc", ".yarnrc.yml", ".yarn",
 	"bunfig.toml", "patches", "tsconfig.json", "tsconfig.base.json"}
 
-// A workspace is the set of packages that share a lock file. A package with its own lock file is the root of its own.
+// A workspace is the set of packages that share a lock file. A package with a lock file of its own forms a workspace by itself.
 type workspace struct {
 	tree fs.FS
 	// root and dir are the directories of the lock file and of the Unit's package.
@@ -38,25 +38,27 @@ type workspace struct {
 	members []string
 }
 
-// workspaceOf finds the workspace of the package in dir. Without one, dir is the root.
+// workspaceOf returns the workspace of the package in dir. Its root is the nearest parent directory that has a lock file and declares
+// the package. If there is none, or if the package has a lock file of its own, the root is dir.
 func workspaceOf(tree fs.FS, dir string) workspace {
-	own := workspace{tree: tree, root: dir, dir: dir}
-	for w := own; fs.ValidPath(dir); w.root = path.Dir(w.root) {
-		locked := w.suggestedCommands() != ""
-		if locked && w.root == dir {
-			break
-		}
-		if members := w.packages(); locked && slices.Contains(members, dir) {
-			w.members = slices.DeleteFunc(members, func(member string) bool { return member == dir })
-			return w
-		}
-		if w.root == "." {
-			break
+	standalone := workspace{tree: tree, root: dir, dir: dir}
+	if !fs.ValidPath(dir) || standalone.hasLockFile() {
+		return standalone
+	}
+	candidate := standalone
+	for candidate.root != "." {
+		candidate.root = path.Dir(candidate.root)
+		if members := candidate.packages(); candidate.hasLockFile() && slices.Contains(members, dir) {
+			candidate.members = slices.DeleteFunc(members, func(member string) bool { return member == dir })
+			return candidate
 		}
 	}
-	return own
+	return standalone
 }
 
+func (w workspace) hasLockFile() bool { return w.suggestedCommands() != "" }
+
+// has reports whether the workspace's root has a file or directory.
 func (w workspace) has(name string) bool {
 	_, err := fs.Stat(w.tree, path.Join(w.root, name))
 	return err == nil
@@ -64,7 +66,7 @@ func (w workspace) has(name string) bool {
 
 // suggestedCommands returns the usual build commands for the workspace's lock file, or "" without one.
 func (w workspace) suggestedCommands() string {
-	for _, m := range managers {
+	for _, m := range packageManagers {
 		if w.has(m.lockFile) {
 			return m.commands
 		}
@@ -72,7 +74,8 @@ func (w workspace) suggestedCommands() string {
 	return ""
 }
 
-// read returns a JSON or YAML file, or nil. The package manager reports invalid ones.
+// read parses a JSON or YAML file. Errors are ignored, because the file is optional and the package manager reports an invalid
+// one.
 func (w workspace) read(dir, name string) *document.Node {
 	data, err := fs.ReadFile(w.tree, path.Join(dir, name))
 	if err != nil {
@@ -86,12 +89,16 @@ func (w workspace) read(dir, name string) *document.Node {
 func (w workspace) packages() []string {
 	declared := w.read(w.root, "package.json").Get("workspaces")
 	found := map[string]bool{}
-	for _, pattern := range slices.Concat(declared.Strs(), declared.Get("packages").Strs(), w.read(w.root, "pnpm-workspace.yaml").Get("packages").Strs()) {
+	pnpmPatterns := w.read(w.root, "pnpm-workspace.yaml").Get("packages").Strs()
+	for _, pattern := range slices.Concat(declared.Strs(), declared.Get("packages").Strs(), pnpmPatterns) {
 		pattern, excluded := strings.CutPrefix(pattern, "!")
-		manifests, _ := doublestar.Glob(w.tree, path.Join(w.root, pattern, "package.json"), doublestar.WithNoFollow()) // an invalid one matches nothing
+		// An invalid pattern matches nothing.
+		manifests, _ := doublestar.Glob(w.tree, path.Join(w.root, pattern, "package.json"), doublestar.WithNoFollow())
 		for _, manifest := range manifests {
-			if found[path.Dir(manifest)] = true; excluded {
+			if excluded {
 				delete(found, path.Dir(manifest))
+			} else {
+				found[path.Dir(manifest)] = true
 			}
 		}
 	}
@@ -113,7 +120,7 @@ func (w workspace) externalInputs() (parts []driver.Part) {
 		return nil
 	}
 	names := slices.Clone(rootSettings)
-	for _, m := range managers {
+	for _, m := range packageManagers {
 		names = append(names, m.lockFile)
 	}
 	for _, name := range names {

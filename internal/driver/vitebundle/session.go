@@ -1,0 +1,51 @@
+package vitebundle
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/oci/registry"
+)
+
+// A session holds the Unit, its parsed spec and its registry login for one operation.
+type session struct {
+	driver *Driver
+	unit   driver.Unit
+	spec   spec
+	access *registry.Session
+	// replaces is the digest that the tag had before a rebuild, or "".
+	replaces string
+}
+
+func (d *Driver) open(u driver.Unit, spec spec) *session {
+	return &session{driver: d, unit: u, spec: spec, access: d.registry.WithEnv(u.Env).Open(spec.Publish.Credentials.ECR())}
+}
+
+// logf writes one redacted line to the Unit's log.
+func (s *session) logf(format string, args ...any) {
+	_, _ = fmt.Fprintln(s.unit.Log, s.access.Redact(fmt.Sprintf(format, args...))) // a full log must not stop the work
+}
+
+// logText logs text line by line, and returns it redacted.
+func (s *session) logText(text string) string {
+	for line := range strings.Lines(text) {
+		s.logf("%s", strings.TrimSuffix(line, "\n"))
+	}
+	return s.access.Redact(text)
+}
+
+// lookup logs in and returns the digest of the Unit's tag, or "".
+func (s *session) lookup(ctx context.Context) (digest string, err error) {
+	r := s.spec.Repository
+	if err := s.access.LogInTo(ctx, r, func(line string) { s.logf("%s", line) }); err != nil {
+		return "", err
+	}
+	if digest, err = s.access.Head(ctx, r, s.spec.Tag); err != nil {
+		return "", err
+	}
+	s.logf("LOOKUP  %s: %s", r.Tagged(s.spec.Tag), cmp.Or(digest, "absent"))
+	return digest, nil
+}
