@@ -26,27 +26,29 @@ type Options struct {
 	// Environment is the environment of roots for which nothing else names one.
 	Environment string
 	Answers     Answers
-	// Workflow reports that the Action will run the Units.
+	// Workflow reports that the GitHub Action will run the Units, so notes about the tool that it installs apply.
 	Workflow bool
-	// Existing are the Terraform Units that already have a document.
+	// Existing lists the Terraform Units that already have a document.
 	Existing []ExistingUnit
-	// AtAdoption, if set, returns the tree of the commit that added the first of them, or nil if none is committed.
+	// AtAdoption, if set, returns the tree of the commit that added the first existing Unit. The tree is nil if no Unit is committed.
 	AtAdoption func() (driver.Tree, error)
 	// Unmanaged holds the Project's patterns of directories that get no Unit.
 	Unmanaged []string
 }
 
-// An ExistingUnit is a Unit whose document must stay as it is. Outputs are its observed outputs.
+// An ExistingUnit is a Unit that already has a document. Propose matches it to an instance, and never changes the document.
 type ExistingUnit struct {
 	Environment, Name, SourcePath string
-	Outputs                       []string
-	Spec                          *document.Node
-	// File holds its document, and MarkedExisting reports that it has spec.existing.
-	File           string
+	// Outputs are the names in its terraform.observeOutputs.
+	Outputs []string
+	Spec    *document.Node
+	// File is the path of its document.
+	File string
+	// MarkedExisting reports that the document has spec.existing.
 	MarkedExisting bool
 }
 
-// A Proposal describes a repository as documents.
+// A Proposal is the result of Propose: the Units that describe a repository, and the questions and assumptions for the user.
 type Proposal struct {
 	// Environments are sorted.
 	Environments []string
@@ -61,30 +63,30 @@ type Proposal struct {
 	Notes          []Note
 }
 
-// An adoption is the working state of one call of Propose.
+// An adoption is the working state of one call of Propose. It turns the roots that its rootFinder found into instances.
 type adoption struct {
 	Options
-	*repository
-	notes     notes
-	roots     []*root
+	*rootFinder
 	instances []*instance
-	// byHome and byState index the instances by their root's home, and by the most specific setting of their state.
-	byHome, byState map[string][]*instance
-	tools           toolEvidence
+	// byHome indexes the instances by the home directory of their root.
+	byHome map[string][]*instance
+	// byState indexes the instances by the most specific setting of their state address.
+	byState map[string][]*instance
 }
 
 // Propose finds the root modules of a tree and returns their Units. An unusable answer is an *AnswerError. A problem with a single
 // root is a note, never an error.
 func Propose(tree config.Tree, o Options) (Proposal, error) {
-	a := &adoption{Options: o, repository: newRepository(tree)}
+	a := &adoption{Options: o, rootFinder: newRootFinder(tree, o.Answers.Exclude, o.Unmanaged)}
 	if err := a.findRoots(); err != nil {
 		return Proposal{}, err
 	}
 	a.assignFiles()
 	a.readAtlantis()
-	a.tools = a.readToolEvidence()
-	a.placeRoots()
-	a.aimGeneralAnswers()
+	tools := newToolChooser(a.repository, a.Workflow)
+	a.findEnvironmentDirs()
+	a.targetUnscopedAnswers()
+
 	for _, r := range a.roots {
 		a.instances = append(a.instances, a.instancesOf(r)...)
 	}
@@ -93,13 +95,15 @@ func Propose(tree config.Tree, o Options) (Proposal, error) {
 		return Proposal{}, err
 	}
 	a.nameInstances()
-	a.spellSelections()
+	a.setSelectorValues()
 	a.readTerragrunt()
-	a.indexInstances()
+	a.indexInstances() // readTerragrunt drops excluded instances
+
 	for _, in := range a.instances {
 		if err := a.configure(in); err != nil {
 			return Proposal{}, err
 		}
+		tools.choose(in)
 	}
 	if err := a.markDeployed(); err != nil {
 		return Proposal{}, err
@@ -111,6 +115,8 @@ func Propose(tree config.Tree, o Options) (Proposal, error) {
 	return a.proposal(), nil
 }
 
+// proposal collects the Units and the notes. It first skips the instances whose document would be invalid, and all instances that
+// depend on a skipped one.
 func (a *adoption) proposal() Proposal {
 	for _, in := range a.instances {
 		if _, err := scaffold.Text(in.unit(), "unit.yaml"); err != nil {
@@ -140,7 +146,8 @@ func (a *adoption) proposal() Proposal {
 	slices.SortFunc(p.Units, func(a, b scaffold.TerraformUnit) int {
 		return cmp.Or(strings.Compare(a.Environment, b.Environment), strings.Compare(a.Name, b.Name))
 	})
-	p.Notes, p.Stages = a.notes.distinct(), stages(filter(a.instances, func(in *instance) bool { return !in.skipped() }))
+	p.Notes = a.notes.distinct()
+	p.Stages = stages(filter(a.instances, func(in *instance) bool { return !in.skipped() }))
 	return p
 }
 
@@ -158,6 +165,7 @@ func Unit(tree config.Tree, dir, environment, name string) (scaffold.TerraformUn
 	return in.unit(), true
 }
 
+// appendNew appends item unless the list already contains it.
 func appendNew[T comparable](list []T, item T) []T {
 	if slices.Contains(list, item) {
 		return list
@@ -165,6 +173,7 @@ func appendNew[T comparable](list []T, item T) []T {
 	return append(list, item)
 }
 
+// filter returns a copy of the list with the items for which keep returns true.
 func filter[T comparable](list []T, keep func(T) bool) []T {
 	return slices.DeleteFunc(slices.Clone(list), func(item T) bool { return !keep(item) })
 }

@@ -10,12 +10,12 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 )
 
-// Answers supply facts that the repository does not hold. Each has the form [ROOT[@ENVIRONMENT]:]VALUE, where ROOT is a directory
-// pattern that also covers the roots below it. Exclude holds bare patterns.
+// Answers are the flags of init that supply facts which the repository does not contain. Each has the form
+// [ROOT[@ENVIRONMENT]:]VALUE, where ROOT is a directory pattern that also covers the roots below it. Exclude holds bare patterns.
 type Answers struct {
 	Environments, Workspaces, VarFiles, BackendConfig, Variables, RemoteStates []string
 	Exclude                                                                    []string
-	// Environment repeats Options.Environment if the user chose it.
+	// Environment equals Options.Environment if the user passed it, and is empty if that is a default.
 	Environment string
 }
 
@@ -24,6 +24,7 @@ type AnswerError struct{ Flag, Problem string }
 
 func (e *AnswerError) Error() string { return "--" + e.Flag + ": " + e.Problem }
 
+// An answer is one parsed value of Answers. An empty root or environment means that the answer is not limited to one.
 type answer struct{ root, environment, value string }
 
 func parseAnswer(text string) answer {
@@ -55,16 +56,22 @@ func matches(pattern, dir string) bool {
 
 var placeholder = regexp.MustCompile(`\{(\w+)\}`)
 
-// compare orders answers from broad to narrow: by the depth of the root, then by its wildcards, then by the environment.
+// compare orders answers from broad to narrow.
 func (an answer) compare(other answer) int {
-	rank := func(an answer) []int {
-		if an.root == "" {
-			return []int{0, 0, min(len(an.environment), 1)}
-		}
-		root := path.Clean(an.root)
-		return []int{1 + strings.Count(root, "/"), -strings.Count(root, "*") - strings.Count(root, "?"), min(len(an.environment), 1)}
+	return slices.Compare(an.specificity(), other.specificity())
+}
+
+// specificity returns the sort key of compare. An answer is narrower if its root is deeper, then if its root has fewer wildcards,
+// and then if it names an environment.
+func (an answer) specificity() []int {
+	namesEnvironment := min(len(an.environment), 1)
+	if an.root == "" {
+		return []int{0, 0, namesEnvironment}
 	}
-	return slices.Compare(rank(an), rank(other))
+	root := path.Clean(an.root)
+	depth := 1 + strings.Count(root, "/")
+	wildcards := strings.Count(root, "*") + strings.Count(root, "?")
+	return []int{depth, -wildcards, namesEnvironment}
 }
 
 // broadestFirst parses answers and sorts them, so that the last one wins. Equally narrow ones keep their order.
@@ -83,7 +90,8 @@ func (in *instance) covering(texts []string) (answers []answer) {
 		if !an.covers(in) {
 			continue
 		}
-		if an.value = placeholder.ReplaceAllStringFunc(an.value, in.expand); an.value == "" {
+		an.value = placeholder.ReplaceAllStringFunc(an.value, in.expand)
+		if an.value == "" {
 			answers = filter(answers, func(other answer) bool { return other.compare(an) == 0 })
 		}
 		answers = append(answers, an)
@@ -91,7 +99,7 @@ func (in *instance) covering(texts []string) (answers []answer) {
 	return answers
 }
 
-// answers returns the values of covering.
+// answers returns the values of the answers that apply to the instance, broadest first.
 func (in *instance) answers(texts []string) (values []string) {
 	for _, an := range in.covering(texts) {
 		values = append(values, an.value)
@@ -99,6 +107,8 @@ func (in *instance) answers(texts []string) (values []string) {
 	return values
 }
 
+// expand returns the value of a placeholder, such as {environment}, or {2} for the second element of the root's path. It returns an
+// unknown placeholder unchanged.
 func (in *instance) expand(name string) string {
 	switch name {
 	case "{environment}":
@@ -109,13 +119,14 @@ func (in *instance) expand(name string) string {
 		return path.Base(in.home)
 	}
 	parts := strings.Split(in.home, "/")
-	if n, err := strconv.Atoi(strings.Trim(name, "{}")); err == nil && n >= 1 && n <= len(parts) {
-		return parts[n-1]
+	n, err := strconv.Atoi(strings.Trim(name, "{}"))
+	if err != nil || n < 1 || n > len(parts) {
+		return name
 	}
-	return name
+	return parts[n-1]
 }
 
-// declaredEnvironments returns the names that were given without a root.
+// declaredEnvironments returns the names that --environments gives without a ROOT.
 func (as Answers) declaredEnvironments() (names []string) {
 	for _, text := range as.Environments {
 		if an := parseAnswer(text); an.root == "" {
@@ -127,7 +138,7 @@ func (as Answers) declaredEnvironments() (names []string) {
 	return names
 }
 
-// environmentsOf returns the names that were given for this root. The narrowest answer wins.
+// environmentsOf returns the names that --environments gives for this root, or nil. The narrowest answer wins.
 func (as Answers) environmentsOf(r *root) []string {
 	for _, an := range slices.Backward(broadestFirst(as.Environments)) {
 		if an.root != "" && an.coversRoot(r) {
@@ -142,18 +153,31 @@ func (as Answers) statePerEnvironment(r *root) bool {
 	varies := func(an answer) bool { return an.environment != "" || strings.Contains(an.value, "{environment}") }
 	var workspace answer
 	for _, an := range broadestFirst(as.Workspaces) {
-		if an.coversRoot(r) && (an.root != "" || r.takesWorkspace) {
+		if an.coversRoot(r) && an.maySetWorkspace(r) {
 			workspace = an
 		}
 	}
-	return varies(workspace) || !r.inPlace() && slices.ContainsFunc(broadestFirst(as.BackendConfig), func(an answer) bool {
-		return an.coversRoot(r) && varies(an) && (an.root != "" || r.takesBackend)
+	if varies(workspace) {
+		return true
+	}
+	return slices.ContainsFunc(broadestFirst(as.BackendConfig), func(an answer) bool {
+		return an.coversRoot(r) && an.maySetBackend(r) && varies(an)
 	})
 }
 
-// aimGeneralAnswers finds the roots to which a workspace or backend setting without ROOT applies. Such an answer moves a state,
-// so it goes to the roots that most likely need it: those of the first test that any root passes.
-func (a *adoption) aimGeneralAnswers() {
+// maySetWorkspace reports whether a --workspace answer that covers the root takes effect there.
+func (an answer) maySetWorkspace(r *root) bool { return an.root != "" || r.takesWorkspace }
+
+// maySetBackend reports whether a --backend-config answer that covers the root takes effect there. It never does if Terragrunt
+// configures the backend.
+func (an answer) maySetBackend(r *root) bool {
+	return !r.inPlace() && (an.root != "" || r.takesBackend)
+}
+
+// targetUnscopedAnswers marks the roots to which --workspace and --backend-config apply if they name no ROOT. Such an answer
+// selects another state, so it applies only to the roots that most likely need it. If no root is likely, it applies to all.
+func (a *adoption) targetUnscopedAnswers() {
+	// first returns the roots that pass the first test that any root passes.
 	first := func(tests ...func(*root) bool) []*root {
 		for _, test := range tests {
 			if roots := filter(a.roots, test); len(roots) > 0 {
@@ -171,19 +195,25 @@ func (a *adoption) aimGeneralAnswers() {
 }
 
 func (a *adoption) workspaceAnswers(in *instance) []answer {
-	return filter(in.covering(a.Answers.Workspaces), func(an answer) bool { return an.root != "" || in.takesWorkspace })
+	return filter(in.covering(a.Answers.Workspaces), func(an answer) bool { return an.maySetWorkspace(in.root) })
 }
 
 func (a *adoption) backendAnswers(in *instance) []answer {
-	return filter(in.covering(a.Answers.BackendConfig), func(an answer) bool { return !in.inPlace() && (an.root != "" || in.takesBackend) })
+	return filter(in.covering(a.Answers.BackendConfig), func(an answer) bool { return an.maySetBackend(in.root) })
 }
 
-// accepts reports whether an answer may set a variable. The variables of a remote module are unknown, so it must be named.
+// accepts reports whether an answer may set a variable of the instance. The variables of a remote module are unknown, so such an
+// instance accepts any variable from an answer that names a ROOT.
 func (in *instance) accepts(an answer, variable string) bool {
-	return in.declares(variable) || in.inPlace() && in.terragrunt.Module == "" && an.root != ""
+	if in.declares(variable) {
+		return true
+	}
+	hasRemoteModule := in.inPlace() && in.terragrunt.Module == ""
+	return hasRemoteModule && an.root != ""
 }
 
-// overridden reports whether a file of a narrower answer sets the NAME of a NAME=VALUE answer. Terraform would prefer the latter.
+// overridden reports whether a narrower answer names a file that sets the NAME of a NAME=VALUE answer. The caller then drops the
+// NAME=VALUE answer, because Terraform would prefer it to the file.
 func (in *instance) overridden(an answer, files []answer) bool {
 	name, _, _ := strings.Cut(an.value, "=")
 	return slices.ContainsFunc(files, func(file answer) bool {

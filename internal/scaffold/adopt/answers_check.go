@@ -20,6 +20,7 @@ type question struct {
 	fields []string
 }
 
+// questions lists the flags whose answers can be limited to a ROOT.
 func (a *adoption) questions() []question {
 	return []question{
 		{"environments", a.Answers.Environments, checkEnvironments, nil},
@@ -36,7 +37,8 @@ func (a *adoption) checkAnswers() error {
 	for _, q := range a.questions() {
 		for _, text := range q.texts {
 			an := parseAnswer(text)
-			if an.root+an.environment != "" && !slices.ContainsFunc(a.instances, an.covers) {
+			isScoped := an.root != "" || an.environment != ""
+			if isScoped && !slices.ContainsFunc(a.instances, an.covers) {
 				scope, _, _ := strings.Cut(text, ":")
 				return &AnswerError{q.flag, noSuchRoot(scope)}
 			}
@@ -51,6 +53,7 @@ func (a *adoption) checkAnswers() error {
 	return nil
 }
 
+// checkBackendConfig rejects a --backend-config that covers only units whose backend Terragrunt configures.
 func (a *adoption) checkBackendConfig(an answer) string {
 	covered := filter(a.instances, an.covers)
 	if len(covered) > 0 && !slices.ContainsFunc(covered, func(in *instance) bool { return !in.inPlace() }) {
@@ -76,8 +79,8 @@ func noteKept(flag string) string {
 // reportIgnoredAnswers notes the Units that an answer covers but does not change, and the environments that got no Unit.
 func (a *adoption) reportIgnoredAnswers() {
 	for _, in := range a.instances {
-		if len(in.answers(a.Answers.Workspaces)) > 0 && len(a.workspaceAnswers(in)) == 0 &&
-			slices.ContainsFunc(in.answers(a.Answers.Workspaces), func(name string) bool { return name != defaultWorkspace }) {
+		namesWorkspace := slices.ContainsFunc(in.answers(a.Answers.Workspaces), func(name string) bool { return name != defaultWorkspace })
+		if namesWorkspace && len(a.workspaceAnswers(in)) == 0 {
 			in.remarks.add(noteNoWorkspace, in.home)
 		}
 		if len(in.answers(a.Answers.BackendConfig)) > 0 && len(a.backendAnswers(in)) == 0 {
@@ -94,6 +97,7 @@ func (a *adoption) reportIgnoredAnswers() {
 	}
 }
 
+// compareExisting notes the answers that contradict the document of the instance's existing Unit, which init does not overwrite.
 func (a *adoption) compareExisting(in *instance) {
 	place := in.environment + "/" + in.name
 	if names := a.Answers.environmentsOf(in.root); names != nil && !slices.Contains(names, in.environment) {
@@ -101,14 +105,15 @@ func (a *adoption) compareExisting(in *instance) {
 	}
 	proposed, err := document.Decode("unit.yaml", []byte(in.unit().YAML()))
 	if err != nil {
-		return // it is not written
+		return // the proposed document is never written, so only this comparison is lost
+	}
+	differs := func(pointer string) bool {
+		wanted, _ := proposed.Get("spec").At(pointer) // nil if absent
+		existing, _ := in.existing.Spec.At(pointer)   // nil if absent
+		return !includes(existing, wanted)
 	}
 	for _, q := range a.questions() {
-		if len(in.answers(q.texts)) > 0 && slices.ContainsFunc(q.fields, func(pointer string) bool {
-			wanted, _ := proposed.Get("spec").At(pointer) // nil if absent
-			existing, _ := in.existing.Spec.At(pointer)
-			return !includes(existing, wanted)
-		}) {
+		if len(in.answers(q.texts)) > 0 && slices.ContainsFunc(q.fields, differs) {
 			a.notes.add(noteKept(q.flag), place)
 		}
 	}
@@ -122,8 +127,11 @@ const noteOtherState = "this Unit exists with other backend settings than the re
 
 // includes reports whether an existing value equals the wanted one. A mapping may have further fields.
 func includes(existing, wanted *document.Node) bool {
-	if wanted.IsNull() || wanted.Kind != document.Map {
-		return existing.IsNull() == wanted.IsNull() && (wanted.IsNull() || document.Equal(existing, wanted))
+	if wanted.IsNull() {
+		return existing.IsNull()
+	}
+	if wanted.Kind != document.Map {
+		return !existing.IsNull() && document.Equal(existing, wanted)
 	}
 	return !slices.ContainsFunc(wanted.Fields(), func(f document.Field) bool { return !includes(existing.Get(f.Key), f.Value) })
 }
@@ -166,11 +174,13 @@ func (a *adoption) checkVariable(an answer) string {
 	return ""
 }
 
+// checkProducer checks a --remote-state answer: it must name the root that reads a state, and another root that writes it.
 func (a *adoption) checkProducer(an answer) string {
 	if an.root == "" {
 		return "use the form ROOT:PRODUCER"
 	}
-	if !slices.ContainsFunc(a.instances, func(in *instance) bool { return an.covers(in) && in.home != path.Clean(an.value) }) && an.value != "" {
+	coversOtherRoot := slices.ContainsFunc(a.instances, func(in *instance) bool { return an.covers(in) && in.home != path.Clean(an.value) })
+	if an.value != "" && !coversOtherRoot {
 		return "a root cannot read its own state; use the form ROOT:PRODUCER"
 	}
 	for _, in := range a.instances {

@@ -3,7 +3,6 @@ package adopt
 import (
 	"cmp"
 	"encoding/json"
-	"io/fs"
 	"path"
 	"slices"
 	"strings"
@@ -19,7 +18,7 @@ type atlantisProject struct {
 	DependsOn                      []string `json:"depends_on"`
 	Version                        string   `json:"terraform_version"`
 	Distribution                   string   `json:"terraform_distribution"`
-	// arguments are the extra_args of its workflow's plan stage.
+	// arguments are the extra_args of the plan stage of the project's workflow.
 	arguments []string
 }
 
@@ -27,7 +26,7 @@ type atlantisProject struct {
 func (a *adoption) readAtlantis() {
 	data, err := a.tree.ReadFile(atlantisFile)
 	if err != nil {
-		return
+		return // most repositories have no such file
 	}
 	var file struct {
 		Projects  []atlantisProject
@@ -42,10 +41,12 @@ func (a *adoption) readAtlantis() {
 	for _, p := range file.Projects {
 		workflow, defined := file.Workflows[p.Workflow]
 		arguments, complete := extraArguments(workflow.Plan.Steps)
-		p.Workspace, p.arguments = cmp.Or(p.Workspace, defaultWorkspace), arguments
+		p.Workspace = cmp.Or(p.Workspace, defaultWorkspace)
+		p.arguments = arguments
+		definedOnServer := p.Workflow != "" && !defined
 		for _, r := range filter(a.roots, func(r *root) bool { return r.dir == path.Clean(p.Dir) && r.terragrunt == nil }) {
 			r.atlantis = append(r.atlantis, &p)
-			if p.Workflow != "" && !defined || !complete {
+			if definedOnServer || !complete {
 				a.notes.add("the Atlantis workflow has custom steps or shell variables, or is defined on the server. "+
 					"Pass its arguments with --var-file, --var and --backend-config", r.place(p.Workflow))
 			}
@@ -109,19 +110,23 @@ func (p *atlantisProject) isVariant() bool {
 	return p.Workspace != defaultWorkspace || len(p.variables())+len(p.varFiles())+len(p.backendConfig()) > 0
 }
 
+// sameRun reports whether two projects of one directory run Terraform with the same workspace and arguments.
 func (p *atlantisProject) sameRun(other *atlantisProject) bool {
 	return p.Workspace == other.Workspace && slices.Equal(p.arguments, other.arguments)
 }
 
+// atlantisInstances returns one instance for each distinct way in which Atlantis runs the root.
 func (a *adoption) atlantisInstances(r *root) (instances []*instance) {
 	for i, p := range r.atlantis {
 		if slices.ContainsFunc(r.atlantis[:i], p.sameRun) {
 			continue
 		}
 		in := a.inEnvironments(r, a.atlantisEnvironment(r, p))[0]
-		in.project, in.workspace, in.varFiles = p, p.Workspace, r.resolve(p.varFiles())
+		in.project = p
+		in.workspace = p.Workspace
+		in.varFiles = r.resolve(p.varFiles())
 		automatic := path.Join(r.dir, "env", p.Workspace+".tfvars") // Atlantis passes this file last
-		if _, err := fs.Stat(r.tree, automatic); err == nil {
+		if r.exists(automatic) {
 			in.varFiles = appendNew(in.varFiles, automatic)
 		}
 		instances = append(instances, in)
@@ -129,6 +134,8 @@ func (a *adoption) atlantisInstances(r *root) (instances []*instance) {
 	return instances
 }
 
+// atlantisEnvironment infers the environment of a project from its directory, its workspace, its files or its name, in that order.
+// It returns "" if none of them names an environment.
 func (a *adoption) atlantisEnvironment(r *root, p *atlantisProject) string {
 	if r.dirEnvironment != "" {
 		return r.dirEnvironment
@@ -153,6 +160,7 @@ func (in *instance) projects() []*atlantisProject {
 	return filter(in.atlantis, in.project.sameRun)
 }
 
+// linkAtlantis adds the dependencies that depends_on declares in atlantis.yaml.
 func (a *adoption) linkAtlantis(in *instance) {
 	for _, p := range in.projects() {
 		for _, other := range a.instances {

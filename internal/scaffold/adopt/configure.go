@@ -8,7 +8,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 )
 
-// configure determines the state, the variables and the tool of an instance.
+// configure determines the state and the variables of an instance.
 func (a *adoption) configure(in *instance) error {
 	if err := a.configureBackend(in); err != nil {
 		return err
@@ -24,18 +24,20 @@ func (a *adoption) configure(in *instance) error {
 		in.locateState()
 	}
 	a.configureVariables(in)
-	a.chooseTool(in)
 	return nil
 }
 
+// configureBackend collects the backend settings and backend files of an instance from Terragrunt's rendered file, Atlantis and the
+// answers. Secret settings are kept out of Git: one from an answer is an error, and one from Atlantis gets a note.
 func (a *adoption) configureBackend(in *instance) error {
 	in.settings = document.NewMap()
 	if in.rendered != nil {
 		in.settings = in.rendered.settings
 	}
 	var files []string
-	answers, entries := a.backendAnswers(in), in.project.backendConfig()
-	configured := len(entries)
+	answers := a.backendAnswers(in)
+	entries := in.project.backendConfig()
+	fromAtlantis := len(entries)
 	for _, an := range answers {
 		if !strings.Contains(an.value, "=") || !in.overridden(an, answers) {
 			entries = append(entries, an.value)
@@ -47,18 +49,20 @@ func (a *adoption) configureBackend(in *instance) error {
 			files = append(files, entry)
 		case !isSecretSetting(name, document.NewString(value)):
 			in.settings = in.settings.With(name, document.NewString(value))
-		case i >= configured:
+		case i >= fromAtlantis:
 			return &AnswerError{"backend-config", name + ": " + noteSecretSetting}
 		default:
 			in.remarks.add(noteSecretSetting, in.place(name))
 		}
 	}
-	if in.backendFiles = in.resolve(files); len(files) == 0 {
+	in.backendFiles = in.resolve(files)
+	if len(files) == 0 {
 		in.backendFiles = a.selectFiles(in, true)
 	}
 	return nil
 }
 
+// configureVariables selects the var files of an instance, and assigns the variables that Atlantis and the answers give.
 func (a *adoption) configureVariables(in *instance) {
 	if files := in.answers(a.Answers.VarFiles); len(files) > 0 {
 		in.varFiles = in.resolve(files)
@@ -66,7 +70,8 @@ func (a *adoption) configureVariables(in *instance) {
 		in.varFiles = a.selectFiles(in, false)
 	}
 	if in.rendered != nil {
-		in.varFiles = slices.Concat(a.copiedFiles(in), in.varFiles)
+		a.reportCopiedFiles(in)
+		in.varFiles = slices.Concat(in.copiedVarFiles(), in.varFiles)
 	}
 	for _, file := range in.varFiles {
 		if _, ok := config.ReadVarFile(in.tree, file); !ok {

@@ -19,17 +19,19 @@ import (
 type Coverage struct {
 	Tree    driver.Tree
 	Project *resource.Project
-	// Units are those of all environments.
+	// Units are the Units of all environments.
 	Units []CoveredUnit
-	// Specs are those of further Units, such as the ones in a StackTemplate that no Stack uses yet.
+	// Specs are the specs of further Units, such as those in a StackTemplate that no Stack uses yet.
 	Specs []*document.Node
 }
 
-// A CoveredUnit is a Unit with its qualified name. Producers are the Units that it waits for, each as resource.ExternalName.
+// A CoveredUnit is a Unit of the Project, as Coverage sees it.
 type CoveredUnit struct {
-	Unit              *resource.AuthoredUnit
+	Unit *resource.AuthoredUnit
+	// Environment is the Unit's environment, and Name its qualified name.
 	Environment, Name string
-	Producers         []string
+	// Producers are the Units that it waits for, each in the form of resource.ExternalName.
+	Producers []string
 	// EnvironmentValue is the value of fromEnvironment.
 	EnvironmentValue *document.Node
 }
@@ -50,11 +52,11 @@ func (c Coverage) Adopted() bool {
 // maxRootsShown limits the directories that one warning names.
 const maxRootsShown = 10
 
-// Gaps returns warnings about the roots that have no Unit, and about the Units of the given environments that lack a Terragrunt
-// dependency or a reference to a state that they read, or that Terragrunt excludes.
+// Gaps returns warnings about the roots that have no Unit. It also warns about each Unit of the given environments that lacks a
+// Terragrunt dependency, reads another Unit's state without a reference to it, or is excluded by Terragrunt.
 func (c Coverage) Gaps(environments []string) (gaps []*document.Error) {
-	a := &adoption{Options: Options{Unmanaged: c.Project.Unmanaged}, repository: newRepository(c.Tree)}
-	if dirs := c.rootsWithoutUnit(a); len(dirs) > 0 {
+	finder := newRootFinder(c.Tree, nil, c.Project.Unmanaged)
+	if dirs := c.rootsWithoutUnit(finder); len(dirs) > 0 {
 		line, column := c.Project.Document.Locate("/spec/unmanaged")
 		gaps = append(gaps, &document.Error{File: c.Project.File, Line: line, Column: column,
 			Message: "no Unit deploys the Terraform configuration in " + wording.Some(dirs, maxRootsShown),
@@ -67,10 +69,10 @@ func (c Coverage) Gaps(environments []string) (gaps []*document.Error) {
 	}
 	for _, u := range c.Units {
 		if slices.Contains(environments, u.Environment) && usesTerragrunt(u.Unit.Spec) && u.Unit.Spec.Path("source", "revision").IsNull() {
-			gaps = append(gaps, u.terragruntGaps(a, c.dirOf(u.Unit.Spec), byDir)...)
+			gaps = append(gaps, u.terragruntGaps(finder, c.dirOf(u.Unit.Spec), byDir)...)
 		}
 	}
-	return append(gaps, c.remoteStateGaps(a.repository, environments)...)
+	return append(gaps, c.remoteStateGaps(finder.repository, environments)...)
 }
 
 func usesTerragrunt(spec *document.Node) bool { return !spec.Path("terraform", "terragrunt").IsNull() }
@@ -87,39 +89,58 @@ func (c Coverage) dirOf(spec *document.Node) string {
 	return path.Clean(dir)
 }
 
-func (c Coverage) rootsWithoutUnit(a *adoption) (dirs []string) {
-	specs := slices.Clone(c.Specs)
-	for _, u := range c.Units {
-		specs = append(specs, u.Unit.Spec)
+// rootsWithoutUnit returns the directories of the roots that should have a Unit in this Project, and have none.
+func (c Coverage) rootsWithoutUnit(finder *rootFinder) (dirs []string) {
+	deployed, withoutTerragrunt := c.deployedDirs()
+	if slices.ContainsFunc(c.Units, c.hasMissingSource) {
+		return nil // validation reports the misspelt source.path
 	}
-	deployed, converted := map[string]bool{}, map[string]bool{}
-	for _, spec := range specs {
-		dir := c.dirOf(spec)
-		deployed[dir], converted[dir] = true, converted[dir] || dir != "" && spec.Has("terraform") && !usesTerragrunt(spec)
+	if err := finder.findRoots(); err != nil {
+		return nil // validation of the Units reports an unreadable repository
 	}
-	misplaced := slices.ContainsFunc(c.Units, func(u CoveredUnit) bool {
-		if source := u.Unit.Source(); source != nil && source.Revision == "" && u.Unit.Kind == "Terraform" {
-			_, exists := c.Tree.Real(path.Clean(source.Path))
-			return !exists
-		}
-		return false
-	})
-	if misplaced || a.findRoots() != nil {
-		return nil // the Units report a misspelt source.path, or an unreadable repository
-	}
-	for _, r := range a.roots {
-		excluded := r.terragrunt != nil && (r.terragrunt.Excluded || a.terragruntReader.FilteredBy(r.home) != "")
-		if !deployed[r.home] && !converted[r.moduleDir()] && !excluded && !c.inOtherProject(a, r.home) {
+	for _, r := range finder.roots {
+		// The Unit of a converted Terragrunt unit deploys the directory of its module.
+		hasUnit := deployed[r.home] || withoutTerragrunt[r.moduleDir()]
+		excluded := r.terragrunt != nil && (r.terragrunt.Excluded || finder.terragruntReader.FilteredBy(r.home) != "")
+		if !hasUnit && !excluded && !c.inOtherProject(finder.repository, r.home) {
 			dirs = append(dirs, r.home)
 		}
 	}
 	return dirs
 }
 
-// inOtherProject reports whether the nearest Project above dir is another one.
-func (c Coverage) inOtherProject(a *adoption, dir string) bool {
+// deployedDirs returns the directories that any Unit deploys, and those that a Terraform Unit deploys without Terragrunt.
+func (c Coverage) deployedDirs() (deployed, withoutTerragrunt map[string]bool) {
+	specs := slices.Clone(c.Specs)
+	for _, u := range c.Units {
+		specs = append(specs, u.Unit.Spec)
+	}
+	deployed = map[string]bool{}
+	withoutTerragrunt = map[string]bool{}
+	for _, spec := range specs {
+		dir := c.dirOf(spec)
+		deployed[dir] = true
+		if dir != "" && spec.Has("terraform") && !usesTerragrunt(spec) {
+			withoutTerragrunt[dir] = true
+		}
+	}
+	return deployed, withoutTerragrunt
+}
+
+// hasMissingSource reports whether a Terraform Unit names a directory of this tree that does not exist.
+func (c Coverage) hasMissingSource(u CoveredUnit) bool {
+	source := u.Unit.Source()
+	if source == nil || source.Revision != "" || u.Unit.Kind != "Terraform" {
+		return false
+	}
+	_, exists := c.Tree.Real(path.Clean(source.Path))
+	return !exists
+}
+
+// inOtherProject reports whether the nearest Project file in or above dir belongs to another Project.
+func (c Coverage) inOtherProject(repo *repository, dir string) bool {
 	for ; dir != path.Dir(c.Project.File); dir = path.Dir(dir) {
-		if slices.ContainsFunc(resource.ProjectFileNames(), func(name string) bool { return a.exists(path.Join(dir, name)) }) {
+		if slices.ContainsFunc(resource.ProjectFileNames(), func(name string) bool { return repo.exists(path.Join(dir, name)) }) {
 			return true
 		}
 		if dir == "." {
@@ -130,23 +151,24 @@ func (c Coverage) inOtherProject(a *adoption, dir string) bool {
 }
 
 // terragruntGaps compares a Unit with the Terragrunt configuration in dir. byDir holds all Units by their directory.
-func (u CoveredUnit) terragruntGaps(a *adoption, dir string, byDir map[string][]CoveredUnit) (gaps []*document.Error) {
+func (u CoveredUnit) terragruntGaps(finder *rootFinder, dir string, byDir map[string][]CoveredUnit) (gaps []*document.Error) {
 	warn := func(message, fix string) { gaps = append(gaps, u.warning(message, fix)) }
-	configuration, err := u.readTerragrunt(a.terragruntReader, dir)
+	configuration, err := u.readTerragrunt(finder.terragruntReader, dir)
 	if err != nil {
-		return nil // Terragrunt reports why, if it agrees
+		return nil // if the configuration is really invalid, Terragrunt reports that when it runs
 	}
-	if by := a.terragruntReader.FilteredBy(dir); by != "" || configuration.Excluded {
+	if by := finder.terragruntReader.FilteredBy(dir); by != "" || configuration.Excluded {
 		warn(fmt.Sprintf("%s leaves %s out of terragrunt run --all, but its Unit still deploys it", cmp.Or(by, "skip or an exclude block"), dir),
 			"remove the exclusion, or remove the Unit's document; a Unit without a document stays deployed until it is deleted")
 	}
 	for _, dependency := range configuration.Dependencies {
 		candidates := byDir[dependency]
-		if !a.included(dependency) && len(candidates) == 0 || slices.ContainsFunc(candidates, u.waitsFor) {
+		unmanaged := !finder.included(dependency) && len(candidates) == 0
+		if unmanaged || slices.ContainsFunc(candidates, u.waitsFor) {
 			continue
 		}
 		warn(fmt.Sprintf("the Unit lacks its Terragrunt dependency %s, so it may run too early and does not follow its outputs", dependency),
-			u.linkTo(dependency, candidates))
+			u.dependencyRemedy(dependency, candidates))
 	}
 	return gaps
 }
@@ -165,10 +187,12 @@ func (u CoveredUnit) readTerragrunt(reader *terragrunt.Reader, dir string) (*ter
 	for name := range unit.Variables {
 		env[name] = cmp.Or(env[name], config.Unknown)
 	}
-	if other, err := reader.ReadAny(dir, env); err == nil {
-		unit.Excluded = unit.Excluded && other.Excluded
-		unit.Dependencies = filter(unit.Dependencies, func(dir string) bool { return slices.Contains(other.Dependencies, dir) })
+	other, err := reader.ReadAny(dir, env)
+	if err != nil {
+		return unit, nil // the configuration needs known values, so the result with the defaults stands
 	}
+	unit.Excluded = unit.Excluded && other.Excluded
+	unit.Dependencies = filter(unit.Dependencies, func(dir string) bool { return slices.Contains(other.Dependencies, dir) })
 	return unit, nil
 }
 
@@ -176,9 +200,10 @@ func (u CoveredUnit) waitsFor(other CoveredUnit) bool {
 	return slices.Contains(u.Producers, other.externalName())
 }
 
-// linkTo returns the remedy for a missing dependency on dir, which the candidates deploy.
-func (u CoveredUnit) linkTo(dir string, candidates []CoveredUnit) string {
-	first, producer := "", "unit: NAME"
+// dependencyRemedy returns the remedy for a missing dependency on dir. The candidates are the Units that deploy dir.
+func (u CoveredUnit) dependencyRemedy(dir string, candidates []CoveredUnit) string {
+	first := ""
+	producer := "unit: NAME"
 	if i := slices.IndexFunc(candidates, func(other CoveredUnit) bool { return other.Environment == u.Environment }); i >= 0 {
 		producer = "unit: " + candidates[i].Name
 	} else if len(candidates) > 0 {

@@ -19,14 +19,14 @@ import (
 // instance, and matches states as Propose does.
 type stateReaders struct {
 	instances []*instance
-	// byState indexes them by the most specific setting of their state.
+	// byState indexes the instances by the most specific setting of their state address.
 	byState map[string][]*instance
 	units   map[*instance]CoveredUnit
 	// producers holds CoveredUnit.Producers of all Units, by resource.ExternalName.
 	producers map[string][]string
 }
 
-// remoteStateGaps returns a warning for each state that a Unit of the given environments reads but does not follow.
+// remoteStateGaps returns a warning for each state that a Unit of the given environments reads without a reference to its Unit.
 func (c Coverage) remoteStateGaps(repo *repository, environments []string) (gaps []*document.Error) {
 	if !c.hasStateReaders(repo) {
 		return nil
@@ -49,7 +49,8 @@ func (c Coverage) remoteStateGaps(repo *repository, environments []string) (gaps
 	return gaps
 }
 
-// hasStateReaders reports whether any module reads a state. Most Terragrunt repositories have none, and need not be evaluated again.
+// hasStateReaders reports whether any module has a terraform_remote_state. Most Terragrunt repositories have none, and the check
+// saves evaluating their configurations again.
 func (c Coverage) hasStateReaders(repo *repository) bool {
 	dirs := slices.Collect(maps.Keys(repo.moduleDirs))
 	for _, u := range c.Units {
@@ -68,12 +69,15 @@ func (r *root) readsStates() bool {
 	return slices.ContainsFunc(r.withLocalModules(r.moduleDir()), func(dir string) bool { return r.moduleAt(dir).ReadsStates })
 }
 
+// gapsOf returns one warning for each producer whose state the instance reads without a reference to it.
 func (s stateReaders) gapsOf(in *instance) (gaps []*document.Error) {
-	u, reported := s.units[in], map[*instance]bool{}
+	u := s.units[in]
+	reported := map[*instance]bool{}
+	needsNoWarning := func(producer *instance) bool { return reported[producer] || !s.lacksReference(in, producer) }
 	for _, read := range in.evaluator.StateReads(in.moduleDir(), in.workspace, in.values()) {
 		address := newStateAddress(read.Backend, read.Settings, read.Workspace)
 		producers := in.closest(filter(s.byState[address.parts()[0]], func(other *instance) bool { return other.state.mayBe(address) }))
-		if len(producers) == 0 || slices.ContainsFunc(producers, func(p *instance) bool { return reported[p] || !s.lacksReference(in, p) }) {
+		if len(producers) == 0 || slices.ContainsFunc(producers, needsNoWarning) {
 			continue
 		}
 		producer := producers[0]
@@ -107,11 +111,12 @@ func (s stateReaders) lacksReference(consumer, producer *instance) bool {
 func (s stateReaders) reaches(unit, wanted string, seen map[string]bool) bool {
 	seen[unit] = true
 	return slices.ContainsFunc(s.producers[unit], func(producer string) bool {
-		return producer == wanted || !seen[producer] && s.reaches(producer, wanted, seen)
+		return producer == wanted || (!seen[producer] && s.reaches(producer, wanted, seen))
 	})
 }
 
-// followed returns the producers whose changes make the Unit run, each as resource.ExternalName. dependsOn only orders Units.
+// followed returns the producers whose changes make the Unit run, each in the form of resource.ExternalName. It leaves out
+// dependsOn, which only orders Units.
 func (u CoveredUnit) followed() []string {
 	names := slices.Concat(resource.SettingsOf(u.Unit.Spec).RerunAfter, resource.OutputProducers(u.Unit.Kind, u.Unit.Spec))
 	_ = expression.Walk("", u.Unit.Spec, func(r *expression.Reference) error { // validation reports parse errors
@@ -128,13 +133,15 @@ func (u CoveredUnit) followed() []string {
 	return names
 }
 
-// instance describes the Unit, whose root is in dir. It returns nil unless that is a readable Terraform root of this tree.
+// instance describes the Unit as an instance of the root in dir. It returns nil unless that is a readable Terraform root of this
+// tree.
 func (u CoveredUnit) instance(repo *repository, dir string) *instance {
 	spec := u.Unit.Spec
 	if u.Unit.Kind != "Terraform" || !spec.Path("source", "revision").IsNull() {
 		return nil
 	}
-	settings, env := spec.Get("terraform"), spec.Get("env")
+	settings := spec.Get("terraform")
+	env := spec.Get("env")
 	in := &instance{root: repo.root(dir), environment: u.Environment, name: u.Name, settings: settings.Get("backend"),
 		workspace: cmp.Or(settings.Get("workspace").Str(), env.Get("TF_WORKSPACE").Str(), defaultWorkspace)}
 	in.varFiles = in.resolve(settings.Get("varFiles").Strs())
@@ -142,9 +149,10 @@ func (u CoveredUnit) instance(repo *repository, dir string) *instance {
 	if usesTerragrunt(spec) {
 		configuration, err := u.readTerragrunt(repo.terragruntReader, dir)
 		if err != nil {
-			return nil // Terragrunt reports why, if it agrees
+			return nil // if the configuration is really invalid, Terragrunt reports that when it runs
 		}
-		in.terragrunt, in.configuration = configuration, configuration
+		in.terragrunt = configuration
+		in.configuration = configuration
 		in.module = &config.Module{}
 		if configuration.Module != "" {
 			in.module = repo.moduleAt(configuration.Module)
@@ -157,16 +165,19 @@ func (u CoveredUnit) instance(repo *repository, dir string) *instance {
 	return in
 }
 
-// documentedState returns the state of a Unit that has a document. A required setting that it lacks comes from the job.
+// documentedState returns the state address of a Unit that has a document. A required setting that the document lacks must come
+// from the job, so its value is unknown.
 func (in *instance) documentedState() stateAddress {
-	backend, settings := in.module.Backend.Type, in.backendSettings()
+	backend := in.module.Backend.Type
+	settings := in.backendSettings()
 	for _, name := range backendTypes[backend].required {
 		settings[name] = cmp.Or(settings[name], config.Unknown)
 	}
 	return newStateAddress(backend, settings, in.workspace)
 }
 
-// variables returns the variables that the document sets. Those of spec.env have a lower precedence than the ones in files.
+// variables returns the Terraform variables that the document sets. As in Terraform, a value in a var file (inFiles) overrides a
+// TF_VAR_ entry of spec.env.
 func (u CoveredUnit) variables(inFiles config.Values) (variables []scaffold.Variable) {
 	for _, v := range resource.SettingsOf(u.Unit.Spec).Env {
 		name, isVariable := strings.CutPrefix(v.Name, "TF_VAR_")
@@ -180,7 +191,8 @@ func (u CoveredUnit) variables(inFiles config.Values) (variables []scaffold.Vari
 	return variables
 }
 
-// staticValue resolves the fromEnvironment references in a value. It returns nil, which is unknown, if there are others.
+// staticValue resolves the fromEnvironment references in a value. It returns nil, which stands for an unknown value, if a reference
+// is of another kind or cannot be resolved.
 func (u CoveredUnit) staticValue(value *document.Node) *document.Node {
 	resolved := document.NewMap(document.NewField("value", value))
 	err := expression.Walk("/value", value, func(r *expression.Reference) error {
@@ -188,10 +200,11 @@ func (u CoveredUnit) staticValue(value *document.Node) *document.Node {
 			return errors.ErrUnsupported
 		}
 		found, err := u.EnvironmentValue.At(r.Pointer)
-		if err == nil {
-			resolved = resolved.WithAt(r.At, found)
+		if err != nil {
+			return err
 		}
-		return err
+		resolved = resolved.WithAt(r.At, found)
+		return nil
 	})
 	if err != nil {
 		return nil

@@ -19,15 +19,20 @@ type dependency struct {
 	byTerragrunt bool
 }
 
-// mayMatchLater reports whether the address could match an instance once the question about its state is answered.
+// mayMatchLater reports whether the address could be the state of a skipped instance, once the user has completed that instance's
+// backend settings or workspace.
 func (s stateAddress) mayMatchLater(in *instance) bool {
-	b := in.module.Backend
-	if b == nil || in.inPlace() || !in.skipped() || in.state.backend != "" || isUnknown(s.parts()[0]) {
+	backend := in.module.Backend
+	if backend == nil || in.inPlace() {
 		return false
 	}
-	return newStateAddress(b.Type, b.Settings, "").backend == s.backend &&
-		strings.Contains(s.settings["key"], b.Settings["key"]) &&
-		strings.HasPrefix(s.settings["key"], b.Settings["workspace_key_prefix"])
+	awaitsAnswer := in.skipped() && in.state.backend == ""
+	if !awaitsAnswer || isUnknown(s.parts()[0]) {
+		return false
+	}
+	return newStateAddress(backend.Type, backend.Settings, "").backend == s.backend &&
+		strings.Contains(s.settings["key"], backend.Settings["key"]) &&
+		strings.HasPrefix(s.settings["key"], backend.Settings["workspace_key_prefix"])
 }
 
 // linkInstances completes the variables of all instances and finds the dependencies between them.
@@ -40,7 +45,7 @@ func (a *adoption) linkInstances() {
 			a.readRenderedInputs(in)
 			a.linkRendered(in)
 			in.reportLosses()
-			fallthrough
+			in.completeVariables()
 		default:
 			in.completeVariables()
 		}
@@ -55,7 +60,8 @@ func (a *adoption) linkInstances() {
 // dropExternalOrder removes the edges to other environments that carry no value, because dependsOn cannot express them.
 func (in *instance) dropExternalOrder() {
 	in.dependencies = filter(in.dependencies, func(d *dependency) bool {
-		keep := d.readsState || d.referenced || d.byTerragrunt || in.environmentOf(d.producer) == ""
+		carriesValue := d.readsState || d.referenced || d.byTerragrunt
+		keep := carriesValue || in.environmentOf(d.producer) == ""
 		if !keep {
 			in.remarks.add(noteOtherEnvironment, in.place(d.producer.environment+"/"+d.producer.name))
 		}
@@ -71,6 +77,8 @@ func (in *instance) environmentOf(producer *instance) string {
 	return producer.environment
 }
 
+// linkRemoteStates adds a dependency on each instance whose state this one reads. The producers come from --remote-state, and from
+// matching the addresses of terraform_remote_state data sources.
 func (a *adoption) linkRemoteStates(in *instance) {
 	answers := in.answers(a.Answers.RemoteStates)
 	for _, dir := range answers {
@@ -87,7 +95,7 @@ func (a *adoption) linkRemoteStates(in *instance) {
 		switch {
 		case len(producers) == 1:
 			in.readState(producers[0], read.Outputs)
-		case len(answers) > 0:
+		case len(answers) > 0: // the user has named the producers
 		case slices.ContainsFunc(producers, (*instance).skipped), slices.ContainsFunc(a.instances, address.mayMatchLater):
 			in.skip(askPossibleProducer, in.home)
 		default:
@@ -104,6 +112,7 @@ func (in *instance) closest(candidates []*instance) []*instance {
 	return candidates
 }
 
+// readState adds a dependency on a producer whose state the instance reads, and makes the producer record the outputs that are read.
 func (in *instance) readState(producer *instance, outputs []string) {
 	d := in.dependOn(producer)
 	if d == nil {
@@ -121,7 +130,10 @@ func (in *instance) readState(producer *instance, outputs []string) {
 // canObserve reports whether the instance's Receipt can hold an output.
 func (in *instance) canObserve(output string) bool {
 	o, declared := in.module.Output(output)
-	return declared && !o.Secret && (in.existing == nil || slices.Contains(in.existing.Outputs, output))
+	if !declared || o.Secret {
+		return false
+	}
+	return in.existing == nil || slices.Contains(in.existing.Outputs, output)
 }
 
 // dependOn returns the edge to a producer, adding it if necessary. It returns nil if documents cannot express the edge.
@@ -129,23 +141,24 @@ func (in *instance) dependOn(producer *instance) *dependency {
 	if i := slices.IndexFunc(in.dependencies, func(d *dependency) bool { return d.producer == producer }); i >= 0 {
 		return in.dependencies[i]
 	}
-	switch {
-	case producer == in:
-	case in.consumed && producer.reaches(in, map[*instance]bool{}):
-		in.remarks.add(noteCycle, in.place(producer.name))
-	default:
-		d := &dependency{producer: producer}
-		in.dependencies, producer.consumed = append(in.dependencies, d), true
-		return d
+	if producer == in {
+		return nil
 	}
-	return nil
+	if in.consumed && producer.reaches(in, map[*instance]bool{}) {
+		in.remarks.add(noteCycle, in.place(producer.name))
+		return nil
+	}
+	d := &dependency{producer: producer}
+	in.dependencies = append(in.dependencies, d)
+	producer.consumed = true
+	return d
 }
 
 // reaches reports whether wanted is a direct or indirect producer.
 func (in *instance) reaches(wanted *instance, seen map[*instance]bool) bool {
 	seen[in] = true
 	return slices.ContainsFunc(in.dependencies, func(d *dependency) bool {
-		return d.producer == wanted || !seen[d.producer] && d.producer.reaches(wanted, seen)
+		return d.producer == wanted || (!seen[d.producer] && d.producer.reaches(wanted, seen))
 	})
 }
 
@@ -162,7 +175,8 @@ func (a *adoption) skipDependents() {
 		for _, in := range consumers[pending[0]] {
 			if !seen[in] && !in.skipped() {
 				in.skip(askProducer, in.home)
-				seen[in], pending = true, append(pending, in)
+				seen[in] = true
+				pending = append(pending, in)
 			}
 		}
 	}

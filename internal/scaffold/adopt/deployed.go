@@ -15,13 +15,14 @@ var (
 		.gitlab/ci/* .circleci/* .buildkite/* .azure-pipelines.y*ml .azure-pipelines/* .azuredevops/*.y*ml .pipelines/* .travis.yml .drone.*
 		.woodpecker.y*ml .woodpecker/* .semaphore/* .teamcity/* .harness/* .tekton/* .cirrus.yml .appveyor.yml appveyor.yml
 		codefresh.y*ml bamboo-specs/*`)
-	// servicePatterns match those of Atlantis and other services that run Terraform.
+	// servicePatterns match the configuration files of Atlantis and other services that run Terraform.
 	servicePatterns = strings.Fields("atlantis.y*ml .atlantis.y*ml digger.y*ml env0.y*ml .spacelift/* .terrateam/*")
 )
 
 // isPipeline reports whether a file is a CI configuration that may be in any directory.
 func isPipeline(file string) bool {
-	name, extension := path.Base(file), path.Ext(file)
+	name := path.Base(file)
+	extension := path.Ext(file)
 	if extension != ".yml" && extension != ".yaml" {
 		return strings.HasPrefix(name, "Jenkinsfile") || extension == ".jenkinsfile"
 	}
@@ -33,7 +34,7 @@ func (repo *repository) ciFiles() []string {
 	return slices.Concat(filter(repo.automationFiles, isPipeline), repo.glob(jobPatterns), repo.glob(servicePatterns))
 }
 
-// runsOnlyGitopsctr reports whether a CI configuration is one like the workflow that init writes.
+// runsOnlyGitopsctr reports whether a CI configuration mentions gitopsctr and does not call Terraform or OpenTofu itself.
 func (repo *repository) runsOnlyGitopsctr(file string) bool {
 	data, _ := repo.tree.ReadFile(file) // an unreadable file may run anything
 	text := comment.ReplaceAllString(string(data), "")
@@ -62,8 +63,9 @@ func (a *adoption) hadAutomation() bool {
 		slices.ContainsFunc(a.ciFiles(), func(file string) bool { return !a.runsOnlyGitopsctr(file) })
 }
 
-// predatesAdoption returns a test for the instances that the repository had when it was adopted. That includes the ones which the first
-// init skipped, however late its questions are answered, but not a root or an environment's files that were added since.
+// predatesAdoption returns a function that reports whether the repository already had an instance when its first Unit was
+// committed. That is true for an instance that the first init skipped, however late the user answers its questions. It is false for
+// a root that was added since, and for a new environment whose var files or backend files were added since.
 func (a *adoption) predatesAdoption() (func(*instance) bool, error) {
 	all := func(*instance) bool { return true }
 	if a.AtAdoption == nil {
@@ -73,7 +75,7 @@ func (a *adoption) predatesAdoption() (func(*instance) bool, error) {
 	if tree == nil || err != nil {
 		return all, err
 	}
-	then := &adoption{repository: newRepository(tree)}
+	then := newRootFinder(tree, nil, nil)
 	if err := then.findRoots(); err != nil {
 		return nil, err
 	}

@@ -22,19 +22,26 @@ var (
 		infrastructure iac live stacks roots deployments deployment deploy accounts projects components`))
 )
 
+// oneOf reports whether a list of lower-case words contains word, in any case.
 func oneOf(list []string, word string) bool { return slices.Contains(list, strings.ToLower(word)) }
 
+// isEnvironment reports whether a name is a common name for an environment, or one that the user gave.
 func (a *adoption) isEnvironment(name string) bool {
-	return oneOf(commonEnvironments, name) || oneOf(a.Answers.declaredEnvironments(), name) || name == a.Environment && name != "live"
+	if oneOf(commonEnvironments, name) || oneOf(a.Answers.declaredEnvironments(), name) {
+		return true
+	}
+	return name == a.Environment && name != "live" // a directory named live often contains all environments
 }
 
 // A directoryIndex describes the directories that have roots in or below them.
 type directoryIndex struct {
-	// roots maps each directory to these roots, by their relative paths ("." for itself).
+	// roots maps each directory to the roots in or below it, keyed by their relative paths ("." for the directory itself).
 	roots map[string]map[string]*root
-	// children holds the subdirectories by parent, and suggestive those of them whose names suggest an environment.
-	children, suggestive map[string][]string
-	// listed are the names of the entries of directories such as envs.
+	// children maps each directory to its subdirectories.
+	children map[string][]string
+	// suggestive maps each directory to the subdirectories whose names suggest an environment.
+	suggestive map[string][]string
+	// listed holds the names that occur as entries of a directory such as envs.
 	listed map[string]bool
 }
 
@@ -50,9 +57,10 @@ func (a *adoption) indexDirectories() *directoryIndex {
 		}
 	}
 	for dir := range index.roots {
-		parent, name := path.Dir(dir), path.Base(dir)
+		parent := path.Dir(dir)
+		name := path.Base(dir)
 		index.children[parent] = append(index.children[parent], dir)
-		if a.isEnvironment(name) || !index.isRoot(dir) && slices.ContainsFunc(words(name), a.isEnvironment) {
+		if a.isEnvironment(name) || (!index.isRoot(dir) && slices.ContainsFunc(words(name), a.isEnvironment)) {
 			index.suggestive[parent] = append(index.suggestive[parent], dir)
 		}
 		index.listed[name] = index.listed[name] || isListed(dir)
@@ -67,13 +75,15 @@ func isListed(dir string) bool {
 	return oneOf(environmentParents, path.Base(strings.TrimSuffix(path.Dir(dir), "/"+terragrunt.StackDir)))
 }
 
-// placeRoots finds the directory, if any, that names the environment of each root.
-func (a *adoption) placeRoots() {
+// findEnvironmentDirs finds the directory, if any, that names the environment of each root.
+func (a *adoption) findEnvironmentDirs() {
 	index := a.indexDirectories()
-	rules, parallel := index.rules(), index.parallelTrees()
+	rules := index.rules()
+	parallel := index.parallelTrees()
 	for _, r := range a.roots {
 		r.dirEnvironment = a.environmentDir(r, index, rules)
-		if a.findSelector(r); r.dirEnvironment == "" && !r.hasVariants() && r.selector == "" {
+		a.findSelector(r)
+		if r.dirEnvironment == "" && !r.hasVariants() && r.selector == "" {
 			a.notes.add(noteParallelTrees, filter(ancestry(r.home), func(dir string) bool { return parallel[dir] })...)
 		}
 	}
@@ -82,7 +92,8 @@ func (a *adoption) placeRoots() {
 // A rule reports whether a directory names an environment.
 type rule func(dir string) bool
 
-// environmentDir tries the rules from the most reliable to the least, each from the top of the repository down.
+// environmentDir returns the element of the root's path that names its environment, or "". It tries the rules from the most
+// reliable to the least, and each rule from the top of the repository down.
 func (a *adoption) environmentDir(r *root, index *directoryIndex, others []rule) string {
 	rules := []rule{func(dir string) bool {
 		return a.isEnvironment(path.Base(dir)) && (!index.isRoot(path.Dir(dir)) || !r.hasVariants())
@@ -110,14 +121,17 @@ func (a *adoption) environmentDir(r *root, index *directoryIndex, others []rule)
 	return find(dirs, rules...)
 }
 
-// rules returns the rules for directories whose own name is not enough.
+// rules returns the rules that recognize an environment directory whose name is not a known environment, most reliable first.
 func (index *directoryIndex) rules() []rule {
+	// resembles holds the pairs of siblings that have similar roots, if the name of one suggests an environment.
 	resembles := map[string]bool{}
 	for parent, suggestive := range index.suggestive {
 		for _, dir := range suggestive {
 			for _, other := range index.children[parent] {
-				if other != dir && (!resembles[dir] || !resembles[other]) && index.alike(dir, other) {
-					resembles[dir], resembles[other] = true, true
+				alreadyMarked := resembles[dir] && resembles[other]
+				if other != dir && !alreadyMarked && index.alike(dir, other) {
+					resembles[dir] = true
+					resembles[other] = true
 				}
 			}
 		}
@@ -126,25 +140,27 @@ func (index *directoryIndex) rules() []rule {
 		isListed,
 		func(dir string) bool { return resembles[dir] },
 		func(dir string) bool { return oneOf(groupEnvironments, path.Base(dir)) && !index.isRoot(dir) },
-		func(dir string) bool {
+		func(dir string) bool { // the name is an entry of envs elsewhere, and a sibling suggests an environment
 			return index.listed[path.Base(dir)] && slices.ContainsFunc(index.suggestive[path.Dir(dir)], func(other string) bool { return other != dir })
 		},
-		func(dir string) bool { // non-prod
+		func(dir string) bool { // a common name with separators, such as non-prod
 			return !index.isRoot(dir) && oneOf(commonEnvironments, strings.Join(words(path.Base(dir)), ""))
 		},
 	}
 }
 
-// parallelTrees returns the directories that have several roots, and a sibling with the same ones.
+// parallelTrees returns the directories that contain several roots and have a sibling with roots at the same relative paths.
 func (index *directoryIndex) parallelTrees() map[string]bool {
-	parallel, first := map[string]bool{}, map[string]string{}
+	parallel := map[string]bool{}
+	first := map[string]string{}
 	for dir, roots := range index.roots {
 		if len(roots) < 2 {
 			continue
 		}
 		key := strings.Join(append(slices.Sorted(maps.Keys(roots)), path.Dir(dir)), "\x00")
 		if other, ok := first[key]; ok {
-			parallel[dir], parallel[other] = true, true
+			parallel[dir] = true
+			parallel[other] = true
 		}
 		first[key] = dir
 	}
@@ -163,7 +179,13 @@ func ancestry(dir string) []string {
 func (index *directoryIndex) alike(a, b string) bool {
 	for name, r := range index.roots[a] {
 		other := index.roots[b][name]
-		if other != nil && (name != "." || len(r.module.Calls) > 0 && maps.Equal(r.module.Calls, other.module.Calls)) {
+		if other == nil {
+			continue
+		}
+		if name != "." {
+			return true
+		}
+		if len(r.module.Calls) > 0 && maps.Equal(r.module.Calls, other.module.Calls) {
 			return true
 		}
 	}

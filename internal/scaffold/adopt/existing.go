@@ -32,7 +32,8 @@ func Existing(environment string, units map[string]*resource.AuthoredUnit) (exis
 	return existing
 }
 
-// Fit fits a new Terraform Unit to the module at its source path, if that is readable. Other Units are returned unchanged.
+// Fit adds the variables and outputs of the module at its source path to a new Terraform Unit. It returns the Unit unchanged if it
+// is of another kind, or if the module is not readable.
 func Fit(tree driver.Tree, u scaffold.Unit) scaffold.Document {
 	if _, exists := tree.Real(path.Clean(u.SourcePath)); u.Kind == "Terraform" && exists {
 		if found, ok := Unit(tree, u.SourcePath, u.Environment, u.Name); ok {

@@ -34,10 +34,12 @@ func (l label) includes(other label) bool {
 
 var (
 	valueFileExtensions = strings.Fields(".tfvars .tfbackend .backend .hcl .conf .config")
-	// fillers describe the type of a file, not its environment.
-	fillers = slices.Concat(environmentParents, strings.Fields(`terraform tf tfvars tfbackend json hcl conf config configs
+	// fileTypeWords are words in a path that describe the type of a file, not its environment.
+	fileTypeWords = slices.Concat(environmentParents, strings.Fields(`terraform tf tfvars tfbackend json hcl conf config configs
 		configuration backend backends state var vars variables values params parameters settings inputs workspace auto`))
+	// commonFiles are the names of files that apply to all environments.
 	commonFiles = strings.Fields("common defaults base all")
+	// sampleFiles are words in a path that mark a file as one that no deployment uses.
 	sampleFiles = strings.Fields("example sample template dist tests fixtures tftest")
 )
 
@@ -47,25 +49,7 @@ func (a *adoption) assignFiles() {
 		return
 	}
 	for _, file := range a.valueFiles {
-		dir := path.Dir(file)
-		if a.moduleDirs[dir] && config.IsAutoVarFile(path.Base(file)) || !a.included(dir) {
-			continue
-		}
-		data, _ := a.tree.ReadFile(file) // an unreadable file is reported if an instance selects it
-		keys := config.VariableNames(file, data)
-		base, roots, shared := a.rootsNear(file)
-		name := relative(base, file)
-		if slices.ContainsFunc(words(name), func(word string) bool { return oneOf(sampleFiles, word) }) {
-			continue
-		}
-		for _, r := range roots {
-			f := &valueFile{path: file, keys: keys, shared: shared, label: a.labelOf(name, r), backend: r.isBackendFile(name, keys)}
-			f.selectsEnvironment = len(f.label) > 0 && (f.backend || a.isEnvironment(f.label[0]) ||
-				slices.ContainsFunc(words(path.Dir(name)), func(word string) bool { return oneOf(environmentParents, word) }))
-			if r.mayUse(f) {
-				r.files = append(r.files, f)
-			}
-		}
+		a.assignFile(file)
 	}
 	for _, r := range a.roots {
 		for _, f := range r.files {
@@ -76,6 +60,33 @@ func (a *adoption) assignFiles() {
 	}
 }
 
+// assignFile adds a var file or backend file to the roots near it that may use it.
+func (a *adoption) assignFile(file string) {
+	dir := path.Dir(file)
+	loadedAutomatically := a.moduleDirs[dir] && config.IsAutoVarFile(path.Base(file))
+	if loadedAutomatically || !a.included(dir) {
+		return
+	}
+	data, _ := a.tree.ReadFile(file) // an unreadable file is reported if an instance selects it
+	keys := config.VariableNames(file, data)
+	base, roots, shared := a.rootsNear(file)
+	name := relative(base, file)
+	if slices.ContainsFunc(words(name), func(word string) bool { return oneOf(sampleFiles, word) }) {
+		return
+	}
+	inEnvironmentsDir := slices.ContainsFunc(words(path.Dir(name)), func(word string) bool { return oneOf(environmentParents, word) })
+	for _, r := range roots {
+		f := &valueFile{path: file, keys: keys, shared: shared, label: a.labelOf(name, r), backend: r.isBackendFile(name, keys)}
+		if len(f.label) > 0 {
+			f.selectsEnvironment = f.backend || a.isEnvironment(f.label[0]) || inEnvironmentsDir
+		}
+		if r.mayUse(f) {
+			r.files = append(r.files, f)
+		}
+	}
+}
+
+// specificity ranks a file by the length of its label. Among equals, a root's own file ranks above a shared one.
 func (f *valueFile) specificity() int {
 	if f.shared {
 		return 2 * len(f.label)
@@ -85,21 +96,30 @@ func (f *valueFile) specificity() int {
 
 // isAlternativeTo reports whether two differently labelled files set the same variable.
 func (f *valueFile) isAlternativeTo(other *valueFile) bool {
-	return len(f.label) > 0 && len(other.label) > 0 && f.label[0] != other.label[0] && f.shared == other.shared &&
-		slices.ContainsFunc(f.keys, func(key string) bool { return slices.Contains(other.keys, key) })
+	if len(f.label) == 0 || len(other.label) == 0 {
+		return false
+	}
+	if f.label[0] == other.label[0] || f.shared != other.shared {
+		return false
+	}
+	return slices.ContainsFunc(f.keys, func(key string) bool { return slices.Contains(other.keys, key) })
 }
 
+// mayUse reports whether the root could be run with the file.
 func (r *root) mayUse(f *valueFile) bool {
 	switch {
 	case r.terragrunt != nil:
 		return false
 	case f.backend:
 		return !f.shared || r.hasPartialBackend()
+	case !strings.Contains(path.Base(f.path), ".tfvars"):
+		return false
 	}
-	return strings.Contains(path.Base(f.path), ".tfvars") && (slices.ContainsFunc(f.keys, r.declares) || !f.shared && f.selectsEnvironment)
+	return slices.ContainsFunc(f.keys, r.declares) || (!f.shared && f.selectsEnvironment)
 }
 
-// rootsNear returns the closest directory above a file that contains roots, and those of its roots that may use the file.
+// rootsNear returns the closest directory above a file that contains roots, and those of its roots that may use the file. shared is
+// true if the file is neither inside one of these roots nor named after one.
 func (a *adoption) rootsNear(file string) (base string, roots []*root, shared bool) {
 	for base = path.Dir(file); ; base = path.Dir(base) {
 		if roots = filter(a.roots, func(r *root) bool { return r.dir == base }); len(roots) > 0 {
@@ -125,6 +145,7 @@ func (a *adoption) rootsNear(file string) (base string, roots []*root, shared bo
 	return base, roots, true
 }
 
+// pathElements splits a path at slashes and dots, and normalizes each element to lower-case words joined by hyphens.
 func pathElements(name string) (elements []string) {
 	for _, element := range strings.FieldsFunc(name, func(r rune) bool { return r == '/' || r == '.' }) {
 		elements = append(elements, strings.Join(words(element), "-"))
@@ -132,10 +153,11 @@ func pathElements(name string) (elements []string) {
 	return elements
 }
 
-// withoutRootName removes the name of dir from "vpc", "vpc-prod" and "prod-vpc".
+// withoutRootName removes the name of dir from a path element. For a directory vpc, it turns "vpc" into "", and both "vpc-prod" and
+// "prod-vpc" into "prod".
 func (a *adoption) withoutRootName(element, dir string) string {
 	name := resourceName(path.Base(dir), "")
-	if a.isEnvironment(name) || oneOf(fillers, name) {
+	if a.isEnvironment(name) || oneOf(fileTypeWords, name) {
 		return element
 	}
 	if element == name {
@@ -147,21 +169,27 @@ func (a *adoption) withoutRootName(element, dir string) string {
 	return element
 }
 
-func (a *adoption) labelOf(name string, r *root) (l label) {
+// labelOf returns the label of the file at name: the elements of its path, without the root's name and without words that do not
+// distinguish it from other files. An environment comes first.
+func (a *adoption) labelOf(name string, r *root) (parts label) {
 	for _, element := range pathElements(name) {
-		part := strings.Join(filter(words(a.withoutRootName(element, r.dir)), func(word string) bool { return !oneOf(fillers, word) }), "-")
+		kept := filter(words(a.withoutRootName(element, r.dir)), func(word string) bool { return !oneOf(fileTypeWords, word) })
+		part := strings.Join(kept, "-")
+		isBackendType := r.module.Backend != nil && part == r.module.Backend.Type
 		switch {
-		case part == "", oneOf(commonFiles, part), slices.Contains(l, part), r.module.Backend != nil && part == r.module.Backend.Type:
+		case part == "", oneOf(commonFiles, part), slices.Contains(parts, part), isBackendType:
+			continue
 		case a.isEnvironment(part):
-			l = slices.Insert(l, 0, part)
+			parts = slices.Insert(parts, 0, part)
 		default:
-			l = append(l, part)
+			parts = append(parts, part)
 		}
 	}
-	return l
+	return parts
 }
 
-// isBackendFile looks at the contents as well as the name: backend.tfvars may hold the variables of a service called backend.
+// isBackendFile reports whether a file with these keys holds backend settings of the root. The name alone is not enough:
+// backend.tfvars may hold the variables of a service called backend.
 func (r *root) isBackendFile(name string, keys []string) bool {
 	if r.module.Backend == nil {
 		return false
@@ -169,13 +197,20 @@ func (r *root) isBackendFile(name string, keys []string) bool {
 	if path.Ext(name) == ".tfbackend" {
 		return true
 	}
+	looksLikeVarFile := strings.Contains(name, ".tfvars") && slices.ContainsFunc(keys, r.declares)
 	return slices.ContainsFunc(backendTypes[r.module.Backend.Type].address, func(setting string) bool {
-		return slices.Contains(keys, setting) && (!slices.ContainsFunc(keys, r.declares) || !strings.Contains(name, ".tfvars") ||
-			strings.Contains(name, "backend") && !r.declares(setting))
+		if !slices.Contains(keys, setting) {
+			return false
+		}
+		if looksLikeVarFile {
+			return strings.Contains(name, "backend") && !r.declares(setting)
+		}
+		return true
 	})
 }
 
-// environmentFiles returns the backend files or var files that define the root's environments. Its own take precedence.
+// environmentFiles returns the backend files or the var files that define the root's environments. Shared files count only if the
+// root has none of its own.
 func (r *root) environmentFiles(backend bool) []*valueFile {
 	files := filter(r.files, func(f *valueFile) bool { return f.backend == backend && f.selectsEnvironment })
 	if own := filter(files, func(f *valueFile) bool { return !f.shared }); len(own) > 0 {
@@ -184,25 +219,26 @@ func (r *root) environmentFiles(backend bool) []*valueFile {
 	return files
 }
 
-// selectFiles returns the paths of the backend files or var files that apply to an instance.
+// selectFiles returns the paths of the backend files or the var files that apply to an instance. It skips the instance if it is
+// unclear whether a file applies.
 func (a *adoption) selectFiles(in *instance, backend bool) (paths []string) {
 	question := askVarFile
 	if backend {
 		question = askBackendFile
 	}
 	files := filter(in.files, func(f *valueFile) bool { return f.backend == backend })
-	// Without a file of its own, the instance may be the user of a file that spells its environment differently.
+	// If no file has the instance's label, an unused file may be meant for it and spell its environment differently.
 	hasOwn := slices.ContainsFunc(files, func(f *valueFile) bool { return len(f.label) > 0 && in.label.includes(f.label) })
 	for _, f := range files {
 		switch {
 		case in.label.includes(f.label):
 			paths = append(paths, f.path)
-			if f.shared || !backend && (len(f.label) == 0 || len(files) == 1) {
+			isGuess := !backend && (len(f.label) == 0 || len(files) == 1)
+			if f.shared || isGuess {
 				in.remarks.add(noteAssumedFile, f.path)
 			}
-		case slices.ContainsFunc(a.instances, func(other *instance) bool {
-			return (other.root == in.root || f.shared) && other.label.includes(f.label)
-		}):
+		case a.hasInstanceFor(f, in.root):
+			continue
 		case !f.selectsEnvironment, slices.Contains(in.label, f.label[0]), !hasOwn:
 			in.skip(question, f.path)
 		case !f.shared:
@@ -210,4 +246,11 @@ func (a *adoption) selectFiles(in *instance, backend bool) (paths []string) {
 		}
 	}
 	return paths
+}
+
+// hasInstanceFor reports whether the label of a file selects it for any instance of the root or, if the file is shared, of any root.
+func (a *adoption) hasInstanceFor(f *valueFile, r *root) bool {
+	return slices.ContainsFunc(a.instances, func(in *instance) bool {
+		return (in.root == r || f.shared) && in.label.includes(f.label)
+	})
 }

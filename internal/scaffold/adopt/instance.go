@@ -23,24 +23,28 @@ type instance struct {
 	workspace string
 	// varFiles and backendFiles are relative to the top of the repository.
 	varFiles, backendFiles []string
-	settings               *document.Node
-	variables              []scaffold.Variable
-	state                  stateAddress
-	dependencies           []*dependency
+	// settings are the backend settings that the Unit's document holds.
+	settings     *document.Node
+	variables    []scaffold.Variable
+	state        stateAddress
+	dependencies []*dependency
 	// consumed reports that another instance may depend on this one.
 	consumed bool
 	// observed are the outputs that other instances read.
-	observed               []string
-	tool                   program
+	observed []string
+	tool     program
+	// version and terragruntPin are the versions of the tool and of Terragrunt that the document pins, if any.
 	version, terragruntPin string
-	// configuration is the Terragrunt unit, evaluated with selection as the value of its selector.
+	// configuration is the Terragrunt unit, evaluated with selection as the value of the root's selector variable.
 	configuration *terragrunt.Unit
 	selection     string
-	project       *atlantisProject
-	existing      *ExistingUnit
+	// project is the Atlantis project that the instance was made from, if any.
+	project *atlantisProject
+	// existing is the Unit that already describes the instance, if any.
+	existing *ExistingUnit
 	// deployed reports that another program may have deployed the instance, so that its new Unit is marked as existing.
 	deployed bool
-	// questions prevent the Unit from being written; remarks accompany it.
+	// questions are the reasons why the instance gets no Unit. remarks are printed only if it gets a new one.
 	questions, remarks notes
 }
 
@@ -48,7 +52,7 @@ func (in *instance) skip(question, place string) { in.questions.add(question, pl
 
 func (in *instance) skipped() bool { return len(in.questions) > 0 && in.existing == nil }
 
-// place names the root and details in it, for a note.
+// place returns the root's directory with details in brackets, as a note shows it.
 func (r *root) place(details ...string) string {
 	return fmt.Sprintf("%s (%s)", r.home, strings.Join(details, ", "))
 }
@@ -64,19 +68,30 @@ func (a *adoption) instancesAt(home string) []*instance { return a.byHome[path.C
 
 // usesWorkspaces reports whether the source shows that the root may run outside the default workspace.
 func (r *root) usesWorkspaces() bool {
-	b := r.module.Backend
-	if b == nil || r.terragrunt != nil || b.Settings["workspaces.name"] != "" {
+	backend := r.module.Backend
+	if backend == nil || r.terragrunt != nil || backend.Settings["workspaces.name"] != "" {
 		return false
 	}
-	return b.Type == "cloud" || b.Settings["workspaces.prefix"] != "" || b.Settings["workspace_key_prefix"] != "" ||
-		b.Settings["workspace_dir"] != "" && b.Settings["path"] == "" ||
-		slices.ContainsFunc(r.withLocalModules(r.dir), func(dir string) bool { return r.moduleAt(dir).AsksWorkspace })
+	settings := backend.Settings
+	hasPrefix := settings["workspaces.prefix"] != "" || settings["workspace_key_prefix"] != ""
+	hasOnlyWorkspaceDir := settings["workspace_dir"] != "" && settings["path"] == ""
+	if backend.Type == "cloud" || hasPrefix || hasOnlyWorkspaceDir {
+		return true
+	}
+	return slices.ContainsFunc(r.withLocalModules(r.dir), func(dir string) bool { return r.moduleAt(dir).AsksWorkspace })
 }
 
-// mayUseWorkspaces also covers a root that has var files for several environments and no other way to separate their states.
+// mayUseWorkspaces reports whether the root uses workspaces, or has var files for several environments and no other way to separate
+// their states.
 func (r *root) mayUseWorkspaces() bool {
-	return r.usesWorkspaces() || r.dirEnvironment == "" && len(r.environmentFiles(true)) == 0 && len(r.varFileEnvironments()) > 1 &&
-		r.module.Backend != nil && r.module.Backend.Settings["workspaces.name"] == ""
+	if r.usesWorkspaces() {
+		return true
+	}
+	if r.module.Backend == nil || r.module.Backend.Settings["workspaces.name"] != "" {
+		return false
+	}
+	separatesStates := r.dirEnvironment != "" || len(r.environmentFiles(true)) > 0
+	return !separatesStates && len(r.varFileEnvironments()) > 1
 }
 
 // hasVariants reports whether workspaces or the root's own files select its environment.
@@ -99,7 +114,8 @@ func (a *adoption) instancesOf(r *root) []*instance {
 		return found
 	}
 	if len(names) == 1 && len(found) == 1 { // the only instance moves, and keeps its files
-		found[0].environment, found[0].label = names[0], appendNew(found[0].label, names[0])
+		found[0].environment = names[0]
+		found[0].label = appendNew(found[0].label, names[0])
 		return found
 	}
 	chosen := a.inEnvironments(r, names...)
@@ -111,9 +127,10 @@ func (a *adoption) instancesOf(r *root) []*instance {
 	return chosen
 }
 
-// discoverInstances uses the most reliable evidence that the root has.
+// discoverInstances infers the instances of a root from the most reliable evidence that it has. The cases are in that order.
 func (a *adoption) discoverInstances(r *root) []*instance {
-	declared, answered := a.Answers.declaredEnvironments(), a.Answers.statePerEnvironment(r)
+	declared := a.Answers.declaredEnvironments()
+	answered := a.Answers.statePerEnvironment(r)
 	switch {
 	case slices.ContainsFunc(r.atlantis, (*atlantisProject).isVariant):
 		return a.atlantisInstances(r)
@@ -129,7 +146,8 @@ func (a *adoption) discoverInstances(r *root) []*instance {
 	if workspaces := r.workspaceKeys(); len(workspaces) > 0 {
 		instances := a.inEnvironments(r, workspaces...)
 		for i, in := range instances {
-			if in.workspace = workspaces[i]; !answered {
+			in.workspace = workspaces[i]
+			if !answered {
 				in.remarks.add(noteMapWorkspaces, r.place(workspaces...))
 			}
 		}
@@ -147,6 +165,7 @@ func (a *adoption) discoverInstances(r *root) []*instance {
 	return []*instance{{root: r, environment: a.Environment}}
 }
 
+// inEnvironments returns a new instance of the root for each of the environments.
 func (a *adoption) inEnvironments(r *root, names ...string) (instances []*instance) {
 	for _, name := range names {
 		name = resourceName(name, a.Environment)
@@ -155,7 +174,8 @@ func (a *adoption) inEnvironments(r *root, names ...string) (instances []*instan
 	return instances
 }
 
-// backendFileInstances returns one instance per label, except for labels that another one extends.
+// backendFileInstances returns one instance for each label of the root's backend files. A label that is part of a longer one gets
+// none: with [prod] and [prod eu], both files apply to one instance.
 func (a *adoption) backendFileInstances(r *root) (instances []*instance) {
 	count := map[string]int{}
 	for _, f := range slices.Backward(r.environmentFiles(true)) { // longest labels first
@@ -182,8 +202,8 @@ func (r *root) resolve(files []string) (paths []string) {
 	return paths
 }
 
-// workspaceKeys returns the only workspaces in which the root can run. It returns nil if they include the default workspace,
-// which may or may not be deployed.
+// workspaceKeys returns the keys of the map that the root indexes with terraform.workspace, which are the only workspaces in which
+// it can run. It returns nil if they include the default workspace, which may or may not be deployed.
 func (r *root) workspaceKeys() []string {
 	if !r.usesWorkspaces() {
 		return nil

@@ -19,15 +19,16 @@ const noteSetByJob = "sets Terraform variables that the Units do not, so those m
 var (
 	// passedVariable matches TF_VAR_name and -var name=.
 	passedVariable = regexp.MustCompile(`\bTF_VAR_([\w-]+)|-var[ =]+[\\"']*([\w-]+)=`)
-	// externalWorkflow matches the call of a reusable workflow, and terraformWord a text about the tools.
+	// externalWorkflow matches the call of a reusable workflow in another repository.
 	externalWorkflow = regexp.MustCompile(`\buses:[ \t]*["']?([\w-][\w.-]*/[\w.-]+/\.\w+/workflows/[^\s@"']+)`)
 	terraformWord    = regexp.MustCompile(`(?i)terraform|terragrunt|tofu`)
-	// writesVariables matches a job that writes a var file or gives an action its contents, and assignedVariable a line of those.
-	writesVariables  = regexp.MustCompile(`(>|\btee\b).*\.tfvars|\bvariables: *[|>]`)
+	// writesVariables matches a job that writes a var file, or passes the contents of one to an action.
+	writesVariables = regexp.MustCompile(`(>|\btee\b).*\.tfvars|\bvariables: *[|>]`)
+	// assignedVariable matches an assignment in a var file, in HCL or JSON.
 	assignedVariable = regexp.MustCompile(`(?m)(?:^|["'{,])[ \t]*([\w-]+)(?:[ \t]*=|\\?":)`)
 )
 
-// reportJobVariables names the variables of new Units that get their values from the repository's workflows and scripts.
+// reportJobVariables notes the Terraform variables that the repository's workflows and scripts set, and the new Units do not.
 func (a *adoption) reportJobVariables() {
 	for _, file := range a.jobFiles() {
 		data, _ := a.tree.ReadFile(file) // a missing file sets nothing
@@ -37,19 +38,20 @@ func (a *adoption) reportJobVariables() {
 				a.notes.add(noteExternalWorkflow, match[1])
 			}
 		}
-		names := a.lacked(passedVariable, text, (*instance).mayDeclare)
+		names := a.unsetVariables(passedVariable, text, (*instance).mayDeclare)
 		if writesVariables.MatchString(text) {
-			names = append(names, a.lacked(assignedVariable, text, (*instance).declares)...)
+			names = append(names, a.unsetVariables(assignedVariable, text, (*instance).declares)...)
 		}
-		if slices.Sort(names); len(names) > 0 {
+		slices.Sort(names)
+		if len(names) > 0 {
 			// One note per file, because a note shows only its first places.
 			a.notes.add(fmt.Sprintf(noteSetByJob, wording.List(slices.Compact(names))), file)
 		}
 	}
 }
 
-// lacked returns the variables that a pattern finds in text, and that a new Unit accepts but does not set.
-func (a *adoption) lacked(pattern *regexp.Regexp, text string, accepts func(*instance, string) bool) (names []string) {
+// unsetVariables returns the variables that a pattern finds in text, and that a new Unit accepts but does not set.
+func (a *adoption) unsetVariables(pattern *regexp.Regexp, text string, accepts func(*instance, string) bool) (names []string) {
 	for _, match := range pattern.FindAllStringSubmatch(text, -1) {
 		name := strings.Join(match[1:], "")
 		if slices.ContainsFunc(a.instances, func(in *instance) bool { return in.existing == nil && accepts(in, name) && !in.sets(name) }) {
@@ -59,17 +61,18 @@ func (a *adoption) lacked(pattern *regexp.Regexp, text string, accepts func(*ins
 	return names
 }
 
-// mayDeclare also accepts any variable for a remote module.
+// mayDeclare reports whether the instance's module declares the variable. A remote module cannot be read, so it may declare any.
 func (in *instance) mayDeclare(variable string) bool {
 	return in.moduleDir() == "" || in.declares(variable)
 }
 
-// sets reports whether the document has a value for a variable that an answer or Atlantis gave.
+// sets reports whether the instance's document has a value for the variable.
 func (in *instance) sets(variable string) bool {
 	return slices.ContainsFunc(in.variables, func(v scaffold.Variable) bool { return v.Name == variable && v.Value != nil })
 }
 
-// SuggestsJobVariable reports whether the note sends the user to the job for a value that may be an image or a version.
+// SuggestsJobVariable reports whether the note advises setting a variable in the CI job. Such a variable may hold an image or a
+// version.
 func (n Note) SuggestsJobVariable() bool {
 	setByJob, _, _ := strings.Cut(noteSetByJob, "%s")
 	return n.Text == noteMissingVariable || n.Text == noteJobVariables || strings.HasPrefix(n.Text, setByJob)

@@ -12,10 +12,10 @@ type Note struct {
 	Text   string
 }
 
-// String lists every place.
+// String returns the note with all its places.
 func (n Note) String() string { return wording.List(n.Places) + ": " + n.Text }
 
-// Short lists the first few places.
+// Short returns the note with only its first three places.
 func (n Note) Short() string { return wording.Some(n.Places, 3) + ": " + n.Text }
 
 // notes holds one Note per text. Their places may repeat.

@@ -14,8 +14,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config/terragrunt"
 )
 
-// Only Terragrunt can compute all values of its configuration, so a conversion reads the file that it renders next to each
-// terragrunt.hcl.
+// renderedFile is the file that terragrunt render writes next to each terragrunt.hcl. A unit that has one is converted to plain
+// Terraform. The conversion needs it because only Terragrunt can compute all values of its configuration.
 const renderedFile = "terragrunt.rendered.json"
 
 // A renderedUnit is the rendered configuration of a Terragrunt unit that is converted to plain Terraform.
@@ -25,34 +25,35 @@ type renderedUnit struct {
 	settings *document.Node
 }
 
-// addRenderedRoot adds the root of a rendered unit. Several may share a module.
-func (a *adoption) addRenderedRoot(dir string, unit *terragrunt.Unit) {
-	rendered, err := read(a.tree, path.Join(dir, renderedFile))
+// addRenderedRoot adds the root of the rendered unit in dir, or a note if it cannot be converted. Several units may share a module.
+func (f *rootFinder) addRenderedRoot(dir string, unit *terragrunt.Unit) {
+	rendered, err := read(f.tree, path.Join(dir, renderedFile))
 	if err != nil {
-		a.notes.add(askRender, dir)
+		f.notes.add(askRender, dir)
 		return
 	}
-	a.notes.add("these files contain secrets in plain text. Delete them before you commit", renderedFile)
+	f.notes.add("these files contain secrets in plain text. Delete them before you commit", renderedFile)
 	source := renderedField(rendered, "terraform").Get("source").Str()
-	switch at := moduleOf(a.tree, dir, source); {
-	case at == "":
-		a.notes.add(askExternalModule, dir)
-	case a.moduleAt(at).Complete:
+	switch moduleDir := moduleOf(f.tree, dir, source); {
+	case moduleDir == "":
+		f.notes.add(askExternalModule, dir)
+	case f.moduleAt(moduleDir).Complete:
 		state := renderedField(rendered, "remote_state")
 		settings, secret := backendSettings(state.Get("config"))
-		r := a.root(at)
-		r.home, r.terragrunt = dir, unit
+		r := f.root(moduleDir)
+		r.home = dir
+		r.terragrunt = unit
 		r.rendered = &renderedUnit{document: rendered, backend: state.Get("backend").Str(), settings: settings}
-		a.roots = append(a.roots, r)
+		f.roots = append(f.roots, r)
 		if len(secret) > 0 {
-			a.notes.add(noteSecretSetting, r.place(secret...))
+			f.notes.add(noteSecretSetting, r.place(secret...))
 		}
-	case source != "" || a.moduleDirs[at]:
-		a.notes.add(askUnreadable, at)
+	case source != "" || f.moduleDirs[moduleDir]:
+		f.notes.add(askUnreadable, moduleDir)
 	}
 }
 
-// rendersOtherState reports whether the instance is rendered with another state than an existing converted Unit has.
+// rendersOtherState reports whether the instance's rendered backend settings address another state than those of an existing Unit.
 func (in *instance) rendersOtherState(u ExistingUnit) bool {
 	existing := u.Spec.Path("terraform", "backend")
 	return in.rendered != nil && slices.ContainsFunc(backendTypes[in.rendered.backend].address, func(name string) bool {
@@ -82,12 +83,20 @@ func read(tree config.Tree, file string) (*document.Node, error) {
 func renderedField(n *document.Node, keys ...string) *document.Node {
 	for _, key := range keys {
 		n = n.Get(key)
-		if from := n.Get("metadata"); n.Has("metadata") && n.Has("value") && len(n.Fields()) == 2 &&
-			(from.IsNull() || from.Has("found_in_file")) {
+		if hasMetadataWrapper(n) {
 			n = n.Get("value")
 		}
 	}
 	return n
+}
+
+// hasMetadataWrapper reports whether a node has the form {metadata, value}, which terragrunt render --with-metadata writes.
+func hasMetadataWrapper(n *document.Node) bool {
+	if !n.Has("metadata") || !n.Has("value") || len(n.Fields()) != 2 {
+		return false
+	}
+	metadata := n.Get("metadata")
+	return metadata.IsNull() || metadata.Has("found_in_file")
 }
 
 // moduleOf returns the directory of a unit's module, or "" if it is outside the repository.
@@ -106,7 +115,7 @@ func moduleOf(tree fs.FS, dir, source string) string {
 	return ""
 }
 
-// inTree maps an absolute path, possibly in another clone, to a path in the tree.
+// inTree maps an absolute path, possibly in another clone, to its longest suffix that exists in the tree. It returns "" if none does.
 func inTree(tree fs.FS, name string) string {
 	for rest := strings.Trim(path.Clean(filepath.ToSlash(name)), "/"); rest != ""; _, rest, _ = strings.Cut(rest, "/") {
 		if _, err := fs.Stat(tree, rest); err == nil {
@@ -156,7 +165,7 @@ var terragruntOnly = map[string]bool{
 	"soft_delete_retention_days": true, "allow_blob_public_access": true, "msi_resource_id": true,
 }
 
-// linkRendered preserves the order that dependency and dependencies blocks define.
+// linkRendered adds the dependencies that the dependency and dependencies blocks of a converted unit declare.
 func (a *adoption) linkRendered(in *instance) {
 	rendered := in.rendered.document
 	var paths []string
@@ -181,7 +190,8 @@ func (a *adoption) linkRendered(in *instance) {
 
 // terragruntUnitAt resolves a config_path of a unit. It returns nil if the target is not adopted.
 func (a *adoption) terragruntUnitAt(from *instance, dir string) *instance {
-	if dir = strings.TrimSuffix(dir, "/terragrunt.hcl"); filepath.IsAbs(dir) {
+	dir = strings.TrimSuffix(dir, "/terragrunt.hcl")
+	if filepath.IsAbs(dir) {
 		dir = inTree(a.tree, dir)
 	} else {
 		dir = path.Join(from.home, filepath.ToSlash(dir))

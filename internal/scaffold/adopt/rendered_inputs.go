@@ -25,39 +25,41 @@ const noteFixedInput = "the input is not a plain output of a Unit, so the docume
 	"To follow changes, compute it in the module from a variable or from terraform_remote_state"
 
 // readRenderedInputs converts the inputs that the module declares to variables. Terraform ignored the others.
-func (a *adoption) readRenderedInputs(r *instance) {
-	expressions := map[string]map[string]config.Expression{}
-	overriding := r.values() // Terragrunt passes inputs as TF_VAR_, so var files and --var win
-	inputs := renderedField(r.rendered.document, "inputs")
+func (a *adoption) readRenderedInputs(in *instance) {
+	expressions := map[string]map[string]config.Expression{} // by file, then by input
+	overriding := in.values()                                // Terragrunt passes inputs as TF_VAR_, so var files and --var win
+	inputs := renderedField(in.rendered.document, "inputs")
 	for _, name := range fieldNames(inputs) {
-		declared, ok := r.module.Variable(name)
+		declared, ok := in.module.Variable(name)
 		if _, overridden := overriding[name]; !ok || overridden {
 			continue
 		}
-		file := path.Join(r.home, "terragrunt.hcl")
+		file := path.Join(in.home, "terragrunt.hcl")
 		if from := inputs.Path(name, "metadata", "found_in_file").Str(); from != "" {
-			file = inTree(r.tree, from)
+			file = inTree(in.tree, from)
 		}
 		if expressions[file] == nil {
-			expressions[file] = config.TerragruntInputs(r.tree, file)
+			expressions[file] = config.TerragruntInputs(in.tree, file)
 		}
-		in := inputReader{adoption: a, unit: r}
+		reader := inputReader{adoption: a, unit: in}
 		expression, written := expressions[file][name]
 		if !written {
-			expression = in.mergedOutput(name)
+			expression = reader.mergedOutput(name)
 		}
-		value := in.value(expression, renderedField(inputs, name))
+		value := reader.value(expression, renderedField(inputs, name))
 		if declared.Type == "" && slices.Contains([]document.Kind{document.Bool, document.Int, document.Float}, value.Kind) {
-			value = document.NewString(string(document.CanonicalJSON(value))) // Terragrunt passes TF_VAR_, which is a string for an untyped variable
+			// Terragrunt passes TF_VAR_, which is a string for an untyped variable.
+			value = document.NewString(string(document.CanonicalJSON(value)))
 		}
-		if r.setVariable(name, value, in.secret) && len(in.mixed) > 0 {
-			r.remarks.add(noteFixedInput, r.place(name+" from "+wording.All(in.mixed)))
+		stored := in.setVariable(name, value, reader.secret)
+		if stored && len(reader.mixed) > 0 {
+			in.remarks.add(noteFixedInput, in.place(name+" from "+wording.All(reader.mixed)))
 		}
 	}
 }
 
-// value returns the document value for an expression and its rendered value. Their shapes differ if the file has changed
-// since it was rendered.
+// value returns the rendered value of an expression, with references in place of the parts that are plain outputs of a dependency.
+// The expression and the value differ in shape if the file has changed since it was rendered; the value is then kept.
 func (in *inputReader) value(e config.Expression, value *document.Node) *document.Node {
 	switch {
 	case e.Plain:
@@ -73,13 +75,15 @@ func (in *inputReader) value(e config.Expression, value *document.Node) *documen
 	}
 	for _, steps := range e.References {
 		if len(steps) > 0 && steps[0] == "dependency" {
-			in.secret, in.mixed = in.secret || in.isSecret(steps), appendNew(in.mixed, strings.Join(steps, "."))
+			in.secret = in.secret || in.isSecret(steps)
+			in.mixed = appendNew(in.mixed, strings.Join(steps, "."))
 		}
 	}
 	return value
 }
 
-// mergedOutput explains an input that has no expression of its own. It may come from merging all outputs of a dependency.
+// mergedOutput returns an expression for an input that has none of its own. Such an input may come from merging all outputs of a
+// dependency, so the expression refers to each dependency that has an output of this name.
 func (in *inputReader) mergedOutput(input string) (e config.Expression) {
 	for _, name := range fieldNames(renderedField(in.unit.rendered.document, "dependency")) {
 		if producer := in.dependency(name); producer != nil {
@@ -115,7 +119,8 @@ func (in *inputReader) reference(steps []string) *document.Node {
 	if d == nil {
 		return nil
 	}
-	d.referenced, producer.observed = true, appendNew(producer.observed, steps[3])
+	d.referenced = true
+	producer.observed = appendNew(producer.observed, steps[3])
 	pointer := ""
 	for _, step := range steps[3:] {
 		pointer += "/" + document.PointerToken(step)
@@ -125,8 +130,9 @@ func (in *inputReader) reference(steps []string) *document.Node {
 	if from := in.unit.environmentOf(producer); from != "" {
 		reference = reference.With("environment", document.NewString(from))
 	}
-	if mock, err := renderedField(in.unit.rendered.document, "dependency",
-		steps[1]).Get("mock_outputs").At(pointer); err == nil && !mock.IsNull() {
+	mocks := renderedField(in.unit.rendered.document, "dependency", steps[1]).Get("mock_outputs")
+	mock, _ := mocks.At(pointer) // nil if the output has no mock
+	if !mock.IsNull() {
 		reference = reference.With("dryFallback", mock)
 	}
 	return document.NewMap(document.NewField("fromReceipt", reference))

@@ -30,7 +30,7 @@ const (
 var droppedSettings = strings.Fields(`iam_role iam_web_identity_token prevent_destroy errors retryable_errors engine feature
 	terraform_version_constraint`)
 
-// reportLosses reports everything that Terragrunt does for a converted unit and its Unit does not.
+// reportLosses notes everything that Terragrunt does for a unit and that the converted Unit will not do.
 func (in *instance) reportLosses() {
 	rendered := in.rendered.document
 	in.reportGeneratedFiles()
@@ -74,6 +74,7 @@ func isSet(n *document.Node) bool {
 	return n.Kind != document.String || n.Str() != ""
 }
 
+// reportGeneratedFiles notes the files of generate blocks that the module lacks, or has with other contents.
 func (in *instance) reportGeneratedFiles() {
 	for _, name := range fieldNames(renderedField(in.rendered.document, "generate")) {
 		block := renderedField(in.rendered.document, "generate", name)
@@ -88,7 +89,8 @@ func (in *instance) reportGeneratedFiles() {
 	}
 }
 
-// notesOnFiles returns the list that will be printed, so that the user can repair a module in one go.
+// notesOnFiles returns the list of the instance's notes that will be printed. Notes on files are thus shown even for a skipped
+// instance, so that the user can repair its module in one go.
 func (in *instance) notesOnFiles() *notes {
 	if in.skipped() {
 		return &in.questions
@@ -96,38 +98,52 @@ func (in *instance) notesOnFiles() *notes {
 	return &in.remarks
 }
 
+// squeezed collapses each run of white space to one space.
 func squeezed(text string) string { return strings.Join(strings.Fields(text), " ") }
 
-// copiedFiles sorts the files next to terragrunt.hcl, which Terragrunt copies into the module. It returns the var files that
-// Terraform loads, and reports the others.
-func (a *adoption) copiedFiles(in *instance) (varFiles []string) {
+// reportCopiedFiles reports the files next to terragrunt.hcl that Terragrunt copies into the module, and that the converted Unit
+// would lack. It skips the instance if such a file adds to the module's code or replaces one of its files.
+func (a *adoption) reportCopiedFiles(in *instance) {
+	if in.dir == in.home {
+		return
+	}
 	entries, _ := in.tree.ReadDir(in.home) // index reports unreadable directories
-	for _, e := range entries {
-		name, file := e.Name(), path.Join(in.home, e.Name())
+	for _, entry := range entries {
+		name := entry.Name()
+		file := path.Join(in.home, name)
 		own, _ := in.tree.ReadFile(file) // nil for a directory
 		replaced, err := in.tree.ReadFile(path.Join(in.dir, name))
+		inModule := err == nil
 		switch {
-		case in.dir == in.home, name == terragrunt.ConfigFile, name == renderedFile, err == nil && bytes.Equal(own, replaced):
+		case name == terragrunt.ConfigFile, name == renderedFile, inModule && bytes.Equal(own, replaced):
+			continue
 		case strings.HasPrefix(name, ".") && name != lockFile, path.Ext(name) == ".md", within(in.dir, file):
+			continue
 		case slices.ContainsFunc(a.terragruntDirs, func(dir string) bool { return within(dir, file) }):
-		case config.IsModuleFile(name), err == nil && name != lockFile:
+			continue
+		case config.IsModuleFile(name), inModule && name != lockFile:
 			in.skip(askCopiedFile, file)
-		case config.IsAutoVarFile(name):
-		default:
+		case !config.IsAutoVarFile(name):
 			in.remarks.add(noteCopiedFile, file)
 		}
 	}
-	// The module's own files are listed too, because the tool loads them all in one order.
+}
+
+// copiedVarFiles returns the var files next to terragrunt.hcl that Terraform loads automatically once Terragrunt has copied them
+// into the module. The module's own files that load later are listed too, so that the order of precedence stays the same.
+func (in *instance) copiedVarFiles() (varFiles []string) {
 	names := slices.Concat(config.AutoVarFiles(in.tree, in.home), config.AutoVarFiles(in.tree, in.dir))
 	slices.Sort(names)
 	names = slices.Concat([]string{"terraform.tfvars", "terraform.tfvars.json"}, filter(names, func(name string) bool {
 		return strings.Contains(name, ".auto.")
 	}))
 	for _, name := range names {
-		if file := path.Join(in.home, name); in.dir != in.home && in.exists(file) {
-			varFiles = appendNew(varFiles, file)
-		} else if file = path.Join(in.dir, name); len(varFiles) > 0 && in.exists(file) {
-			varFiles = appendNew(varFiles, file)
+		copied := path.Join(in.home, name)
+		inModule := path.Join(in.dir, name)
+		if in.dir != in.home && in.exists(copied) {
+			varFiles = appendNew(varFiles, copied)
+		} else if len(varFiles) > 0 && in.exists(inModule) {
+			varFiles = appendNew(varFiles, inModule)
 		}
 	}
 	return varFiles

@@ -25,36 +25,45 @@ func noteAssumedSelector(name string) string {
 	return fmt.Sprintf("%s selects the state, and is assumed to be the name of the environment. Check env in the Units", name)
 }
 
-// findSelector looks for the selector of a Terragrunt unit. It outranks a directory whose name only suggests an environment.
+// findSelector sets the selector of a Terragrunt unit, if it has one. A selector takes precedence over a directory whose name only
+// suggests an environment.
 func (a *adoption) findSelector(r *root) {
 	if r.terragrunt == nil {
 		return
 	}
 	for _, name := range slices.Sorted(maps.Keys(r.terragrunt.Variables)) {
-		parts := words(name)
-		if len(parts) > 0 && parts[len(parts)-1] == "name" {
-			parts = parts[:len(parts)-1]
-		}
-		if (len(parts) == 0 || !oneOf(selectorWords, parts[len(parts)-1])) && !a.isEnvironment(r.terragrunt.Variables[name]) {
+		if !suggestsSelector(name) && !a.isEnvironment(r.terragrunt.Variables[name]) {
 			continue
 		}
-		one, other := r.stateWith(name, "dev"), r.stateWith(name, "prod")
-		if one != other {
+		devState := r.stateWith(name, "dev")
+		prodState := r.stateWith(name, "prod")
+		if devState != prodState {
 			r.selector = name
 			break
 		}
 		// The variable may select an account, and with it the state.
-		if r.selector == "" && isUnknown(one) && (r.dirEnvironment == "" || r.dirEnvironment == "live") {
+		lacksEnvironment := r.dirEnvironment == "" || r.dirEnvironment == "live"
+		if r.selector == "" && isUnknown(devState) && lacksEnvironment {
 			r.selector = name
 		}
 	}
-	// A rendered file does not tell for which value it was rendered.
-	if r.selector != "" && !a.isEnvironment(r.dirEnvironment) && (r.inPlace() || a.Answers.Environment != "") {
+	// A rendered file does not record the value with which it was rendered, so the user must name the environment.
+	valueIsKnown := r.inPlace() || a.Answers.Environment != ""
+	if r.selector != "" && !a.isEnvironment(r.dirEnvironment) && valueIsKnown {
 		r.dirEnvironment = ""
 	}
 }
 
-// stateWith describes the state that a Terragrunt unit has with a value of an environment variable.
+// suggestsSelector reports whether the name of a variable ends like TF_ENV or STAGE_NAME.
+func suggestsSelector(name string) bool {
+	parts := words(name)
+	if len(parts) > 0 && parts[len(parts)-1] == "name" {
+		parts = parts[:len(parts)-1]
+	}
+	return len(parts) > 0 && oneOf(selectorWords, parts[len(parts)-1])
+}
+
+// stateWith returns a text that identifies the state of a Terragrunt unit if the environment variable name has the value.
 func (r *root) stateWith(name, value string) string {
 	u, err := r.reread(map[string]string{name: value})
 	switch {
@@ -66,7 +75,8 @@ func (r *root) stateWith(name, value string) string {
 	return strings.Join(newStateAddress(u.Backend.Type, u.Backend.Settings, "").parts(), "\n")
 }
 
-// selectorInstances returns one instance per value of the selector that the user named, or else one for its default.
+// selectorInstances returns one instance per value of the root's selector. The values are the environments that the user named, or
+// else those of the existing Units that set the selector, or else its default.
 func (a *adoption) selectorInstances(r *root) []*instance {
 	if names := a.Answers.declaredEnvironments(); len(names) > 0 {
 		return a.inEnvironments(r, names...)
@@ -92,7 +102,7 @@ func (a *adoption) selectorInstances(r *root) []*instance {
 	return instances
 }
 
-// selectEnvironment sets the selector, and evaluates the unit with it.
+// selectEnvironment evaluates the Terragrunt unit again, with its selector set to the instance's environment.
 func (in *instance) selectEnvironment() {
 	if in.selection == "" {
 		in.selection = in.environment
@@ -103,16 +113,17 @@ func (in *instance) selectEnvironment() {
 	if in.skipped() {
 		return
 	}
-	if u, err := in.reread(map[string]string{in.selector: in.selection}); err != nil {
+	u, err := in.reread(map[string]string{in.selector: in.selection})
+	if err != nil {
 		in.skip(askUnreadableUnit, err.Error())
-	} else {
-		in.configuration = u
+		return
 	}
+	in.configuration = u
 }
 
-// spellSelections gives the selector the spelling that the repository uses for each environment: that of an existing Unit, of the
-// directory, or of the default.
-func (a *adoption) spellSelections() {
+// setSelectorValues sets each instance's selector value to the repository's spelling of its environment, which need not be a valid
+// name. The spelling comes from an existing Unit, or else from the directory, or else from the selector's default.
+func (a *adoption) setSelectorValues() {
 	for _, in := range filter(a.instances, func(in *instance) bool { return in.selector != "" }) {
 		for _, name := range []string{in.terragrunt.Variables[in.selector], in.dirEnvironment} {
 			if resourceName(name, "") == in.environment {

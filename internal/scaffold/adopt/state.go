@@ -12,8 +12,13 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 )
 
-// A backendType lists the settings that address a state, most specific first, and those that have no default or variable.
-type backendType struct{ address, required []string }
+// A backendType describes the settings of one type of Terraform backend.
+type backendType struct {
+	// address lists the settings that identify a state, most specific first.
+	address []string
+	// required lists the settings that have neither a default nor an environment variable.
+	required []string
+}
 
 func backendWith(address, required string) backendType {
 	return backendType{strings.Fields(address), strings.Fields(required)}
@@ -73,31 +78,42 @@ func (s stateAddress) parts() (values []string) {
 	return append(values, s.backend, s.workspace)
 }
 
-// mayBe reports whether the most specific settings are equal and no other setting is known to differ.
+// mayBe reports whether two addresses may name the same state: their most specific settings are known and equal, and no other
+// setting is known to differ.
 func (s stateAddress) mayBe(other stateAddress) bool {
-	a, b := s.parts(), other.parts()
-	return len(backendTypes[s.backend].address) > 0 && a[0] == b[0] && !isUnknown(a[0]) &&
-		slices.EqualFunc(a, b, func(x, y string) bool { return x == y || isUnknown(x) || isUnknown(y) })
-}
-
-func (r *root) hasPartialBackend() bool {
-	b := r.module.Backend
-	if b == nil || r.terragrunt != nil || b.Settings["workspace_dir"] != "" || b.Settings["workspaces.prefix"] != "" {
+	if len(backendTypes[s.backend].address) == 0 {
 		return false
 	}
-	t := backendTypes[b.Type]
-	missing := func(name string) bool { return b.Settings[name] == "" && !b.Unknown[name] }
-	return slices.ContainsFunc(t.required, missing) || len(t.address) > 0 && missing(t.address[0])
+	own := s.parts()
+	others := other.parts()
+	if own[0] != others[0] || isUnknown(own[0]) {
+		return false
+	}
+	return slices.EqualFunc(own, others, func(x, y string) bool { return x == y || isUnknown(x) || isUnknown(y) })
 }
 
-// locateState sets the state address of an instance, or asks for the missing part.
+// hasPartialBackend reports whether the root's backend block leaves out settings that -backend-config must supply.
+func (r *root) hasPartialBackend() bool {
+	backend := r.module.Backend
+	if backend == nil || r.terragrunt != nil {
+		return false
+	}
+	if backend.Settings["workspace_dir"] != "" || backend.Settings["workspaces.prefix"] != "" {
+		return false // the workspace selects the state
+	}
+	kind := backendTypes[backend.Type]
+	missing := func(name string) bool { return backend.Settings[name] == "" && !backend.Unknown[name] }
+	return slices.ContainsFunc(kind.required, missing) || (len(kind.address) > 0 && missing(kind.address[0]))
+}
+
+// locateState sets the state address of an instance. If the state is local or its address is incomplete, it skips the instance.
 func (in *instance) locateState() {
-	b := in.module.Backend
+	backend := in.module.Backend
 	switch {
-	case b == nil && in.rendered != nil && in.rendered.backend != "":
+	case backend == nil && in.rendered != nil && in.rendered.backend != "":
 		in.skip(askGeneratedBackend(in.rendered.backend), in.dir)
 		return
-	case b == nil || b.Type == "inmem":
+	case backend == nil || backend.Type == "inmem":
 		in.skip(askLocalState, in.home)
 		return
 	}
@@ -108,15 +124,17 @@ func (in *instance) locateState() {
 		}
 		in.remarks.add(noteDefaultWorkspace, in.home)
 	}
-	missing := filter(backendTypes[b.Type].required, func(name string) bool { return settings[name] == "" })
+	missing := filter(backendTypes[backend.Type].required, func(name string) bool { return settings[name] == "" })
 	if len(missing) > 0 && settings["workspace_dir"] == "" {
 		in.skip(askBackend, in.place(missing...))
 	}
 	if len(in.questions) > 0 {
 		return
 	}
-	in.state = newStateAddress(b.Type, settings, in.workspace)
-	if file := in.state.settings["path"]; b.Type == "local" && !filepath.IsAbs(file) && !path.IsAbs(file) && !isUnknown(file) {
+	in.state = newStateAddress(backend.Type, settings, in.workspace)
+	file := in.state.settings["path"]
+	isRelative := !filepath.IsAbs(file) && !path.IsAbs(file) && !isUnknown(file)
+	if backend.Type == "local" && isRelative {
 		in.skip(askLocalState, in.home)
 		in.state = stateAddress{}
 	}
@@ -157,6 +175,7 @@ func (a *adoption) skipSharedStates() {
 	}
 }
 
+// sharesState reports whether another instance is known to have the same state.
 func (in *instance) sharesState(other *instance) bool {
 	s := in.state
 	if in == other || !s.mayBe(other.state) || slices.ContainsFunc(append(s.parts(), other.state.parts()...), isUnknown) {
@@ -171,6 +190,7 @@ func (in *instance) sharesState(other *instance) bool {
 const noteSecretSetting = "this backend setting looks like a secret and is kept out of Git. " +
 	"Set the backend's own environment variable in the job"
 
+// isSecretSetting reports whether a backend setting looks like a secret. Settings that address a state do not, despite their names.
 func isSecretSetting(name string, value *document.Node) bool {
 	return !slices.Contains([]string{"key", "workspace_key_prefix", "secret_suffix"}, name) && looksSecret(name, value)
 }

@@ -27,7 +27,7 @@ const (
 	noteNotAdopted = "this dependency has no Unit that matches, so it is not deployed first"
 )
 
-// inPlace reports whether the root is a Terragrunt unit that Terragrunt will keep running.
+// inPlace reports whether the root is a Terragrunt unit whose Unit runs Terragrunt, instead of being converted to plain Terraform.
 func (r *root) inPlace() bool { return r.terragrunt != nil && r.rendered == nil }
 
 // generated reports whether the root runs in place in a directory that a stack generates.
@@ -51,36 +51,39 @@ func (r *root) reread(env map[string]string) (*terragrunt.Unit, error) {
 
 // findTerragruntRoots adds one root per Terragrunt unit: a converted one if the unit is rendered, and otherwise one that runs in
 // place. It returns the directories of the Terraform files that the units use.
-func (a *adoption) findTerragruntRoots() (used map[string]bool) {
-	found := a.terragruntReader.Discover(a.terragruntDirs, a.stackDirs)
+func (f *rootFinder) findTerragruntRoots() (used map[string]bool) {
+	found := f.terragruntReader.Discover(f.terragruntDirs, f.stackDirs)
 	units := map[string]*terragrunt.Unit{}
 	used = map[string]bool{}
 	for _, u := range found.Units {
-		units[u.Dir], used[u.Module] = u, true
+		units[u.Dir] = u
+		used[u.Module] = true
 		for _, file := range filter(u.Files, config.IsModuleFile) {
-			used[path.Dir(file)] = used[path.Dir(file)] || a.moduleAt(path.Dir(file)).Backend == nil || a.root(path.Dir(file)).hasPartialBackend()
+			// A directory with a complete backend is a root of its own, even if a unit reads one of its files.
+			dir := path.Dir(file)
+			used[dir] = used[dir] || f.moduleAt(dir).Backend == nil || f.root(dir).hasPartialBackend()
 		}
 	}
-	dirs := slices.Concat(a.terragruntDirs, slices.Collect(maps.Keys(units)), slices.Collect(maps.Keys(found.Unreadable)))
+	dirs := slices.Concat(f.terragruntDirs, slices.Collect(maps.Keys(units)), slices.Collect(maps.Keys(found.Unreadable)))
 	slices.SortFunc(dirs, func(a, b string) int { return slices.Compare(strings.Split(a, "/"), strings.Split(b, "/")) })
-	a.terragruntDirs = slices.Compact(dirs)
-	for _, dir := range filter(a.terragruntDirs, a.included) {
+	f.terragruntDirs = slices.Compact(dirs)
+	for _, dir := range filter(f.terragruntDirs, f.included) {
 		used[dir] = true
 		switch u := units[dir]; {
-		case a.exists(path.Join(dir, renderedFile)):
-			a.addRenderedRoot(dir, cmp.Or(u, &terragrunt.Unit{Dir: dir}))
+		case f.exists(path.Join(dir, renderedFile)):
+			f.addRenderedRoot(dir, cmp.Or(u, &terragrunt.Unit{Dir: dir}))
 		case found.Unreadable[dir] != nil:
-			a.notes.add(askUnreadableUnit, found.Unreadable[dir].Error())
+			f.notes.add(askUnreadableUnit, found.Unreadable[dir].Error())
 		case u != nil:
-			r := &root{repository: a.repository, dir: cmp.Or(u.Stack, dir), home: dir, module: &config.Module{}, terragrunt: u}
+			r := &root{repository: f.repository, dir: cmp.Or(u.Stack, dir), home: dir, module: &config.Module{}, terragrunt: u}
 			if u.Module != "" {
-				r.module = a.moduleAt(u.Module)
+				r.module = f.moduleAt(u.Module)
 			}
-			a.roots = append(a.roots, r)
+			f.roots = append(f.roots, r)
 		}
 	}
-	for _, dir := range filter(a.stackDirs, a.included) {
-		a.notes.add(askStack, found.Opaque[dir]...)
+	for _, dir := range filter(f.stackDirs, f.included) {
+		f.notes.add(askStack, found.Opaque[dir]...)
 	}
 	return used
 }
@@ -88,7 +91,8 @@ func (a *adoption) findTerragruntRoots() (used map[string]bool) {
 // readTerragrunt evaluates each unit in the environment of its instance, and drops the instances that Terragrunt would not deploy.
 func (a *adoption) readTerragrunt() {
 	a.instances = filter(a.instances, func(in *instance) bool {
-		if in.configuration = in.terragrunt; !in.inPlace() {
+		in.configuration = in.terragrunt
+		if !in.inPlace() {
 			return true
 		}
 		if in.selector != "" {
@@ -128,7 +132,8 @@ func (in *instance) locateTerragruntState() {
 
 const noteTerragruntWorkspace = "the module uses terraform.workspace. If the job selects the workspace, pass --workspace ROOT:NAME"
 
-// linkInPlace adds the dependencies of a unit that runs in place, and notes what its document cannot hold.
+// linkInPlace adds the dependencies of a unit that runs in place. It notes the paths, environment variables and secrets that the
+// Unit's document cannot hold.
 func (a *adoption) linkInPlace(in *instance) {
 	for _, dir := range in.configuration.Dependencies {
 		producers := in.closest(a.instancesAt(dir))
@@ -153,7 +158,8 @@ func (a *adoption) linkInPlace(in *instance) {
 	}
 }
 
-// inPlaceValues returns the variables that Terragrunt passes to the module. One that it may set is unknown.
+// inPlaceValues returns the variables that Terragrunt passes to the module. If the inputs could not be evaluated, all variables of
+// the module are unknown.
 func (in *instance) inPlaceValues() config.Values {
 	values := config.Values{}
 	if in.configuration.Inputs == nil {
@@ -165,10 +171,11 @@ func (in *instance) inPlaceValues() config.Values {
 	return values
 }
 
-// runInPlace completes the document of a unit that runs in place.
+// runInPlace adds the Terragrunt settings to the document of a unit that runs in place.
 func (in *instance) runInPlace(u *scaffold.TerraformUnit) {
 	u.Terragrunt = &scaffold.Terragrunt{Version: in.terragruntPin}
-	u.ExtraInputs, u.OtherOutputs = in.configuration.Files, nil
+	u.ExtraInputs = in.configuration.Files
+	u.OtherOutputs = nil
 	if in.generated() {
 		in.generateFromStack(u)
 	}
@@ -186,8 +193,9 @@ func (in *instance) runInPlace(u *scaffold.TerraformUnit) {
 	})
 }
 
-// generateFromStack names the generated directory. The rest of the stack's directory may hold other units and their templates, so
-// it is an input only if the unit's configuration is unknown.
+// generateFromStack completes the document of a unit that a Terragrunt stack generates. The stack's directory may hold other units
+// and their templates, so normally only the stack file is an input. The whole directory is one if the unit's configuration is
+// unknown.
 func (in *instance) generateFromStack(u *scaffold.TerraformUnit) {
 	u.Terragrunt.Unit = relative(in.dir, in.home)
 	u.ExtraInputs = filter(u.ExtraInputs, func(name string) bool { return name != path.Join(in.dir, terragrunt.StackFile) })

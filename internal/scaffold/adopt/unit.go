@@ -18,7 +18,8 @@ func (in *instance) unit() scaffold.TerraformUnit {
 	if in.workspace != defaultWorkspace {
 		u.Workspace = in.workspace
 	}
-	u.Tool, u.Version = string(in.tool), in.version
+	u.Tool = string(in.tool)
+	u.Version = in.version
 	for _, file := range in.varFiles {
 		u.VarFiles = append(u.VarFiles, relative(in.dir, file))
 	}
@@ -32,7 +33,7 @@ func (in *instance) unit() scaffold.TerraformUnit {
 	}
 	for _, d := range in.dependencies {
 		switch {
-		case d.byTerragrunt:
+		case d.byTerragrunt: // runInPlace adds it
 		case d.readsState:
 			u.RemoteStates = append(u.RemoteStates, scaffold.RemoteState{Environment: in.environmentOf(d.producer),
 				Unit: d.producer.name, Outputs: d.producer.recorded()})
@@ -46,8 +47,8 @@ func (in *instance) unit() scaffold.TerraformUnit {
 	return u
 }
 
-// recorded returns the outputs that the instance's Receipts hold. A reader of its state refers to them all: under equalInputs:
-// carry, a change of a recorded output reaches only the Units that refer to it.
+// recorded returns the outputs that the instance's Receipts hold. A Unit that reads its state refers to all of them, because under
+// equalInputs: carry, a changed output only makes the Units run that refer to it.
 func (in *instance) recorded() []string {
 	if in.existing != nil {
 		return slices.Sorted(slices.Values(in.existing.Outputs))

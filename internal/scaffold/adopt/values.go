@@ -11,6 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/scaffold"
 )
 
+// environmentVariables are the names of Terraform variables that are assumed to hold the name of the environment.
 var environmentVariables = strings.Fields("environment env stage environment_name env_name")
 
 // completeVariables adds the required variables that nothing sets, and notes the variables that need the user's attention.
@@ -89,6 +90,7 @@ func looksSecret(name string, value *document.Node) bool {
 	return len(driver.SecretsFromEnv([]string{"VALUE=" + string(text)})) > 0
 }
 
+// withoutReferences returns a copy of the value with null in place of each fromReceipt reference.
 func withoutReferences(value *document.Node) *document.Node {
 	if value.Has("fromReceipt") {
 		return document.NewNull()
@@ -96,6 +98,7 @@ func withoutReferences(value *document.Node) *document.Node {
 	return rewritten(value, func(_ int, child *document.Node) *document.Node { return withoutReferences(child) })
 }
 
+// rewritten returns a copy of a list or mapping in which change has replaced each child.
 func rewritten(value *document.Node, change func(i int, child *document.Node) *document.Node) *document.Node {
 	out, _ := value.Rewritten(func(i int, child *document.Node) (*document.Node, error) { return change(i, child), nil }) // cannot fail
 	return out

@@ -1,0 +1,157 @@
+package adopt
+
+import (
+	"cmp"
+	"maps"
+	"path"
+	"regexp"
+	"strings"
+)
+
+const lockFile = ".terraform.lock.hcl"
+
+// Notes on the tool of a Unit.
+const (
+	noteUnknownTool = "the repository does not show whether you use Terraform or OpenTofu, so the Action runs OpenTofu. " +
+		"For Terraform, write its version to .terraform-version"
+	noteOldTerragrunt = "the repository uses this version, but gitopsctr needs 0.67 or later. " +
+		"Upgrade it, and set terraform.terragrunt.version in the Units or in .terragrunt-version"
+	noteTerraformVersion = "the Action needs a version to install Terraform. Write it to .terraform-version"
+)
+
+// oldTerragrunt matches the versions before 0.67.
+var oldTerragrunt = regexp.MustCompile(`^0\.([1-5]?\d|6[0-6])\.`)
+
+// A toolChooser decides whether each instance runs with Terraform or with OpenTofu, and which versions its document pins.
+type toolChooser struct {
+	repo *repository
+	// forAction reports that the GitHub Action will run the Units. It installs the tool, so it needs to know which.
+	forAction bool
+	// locks, installs and calls are the evidence of the whole repository: its lock files, the tools that its CI jobs install, and the
+	// commands that they run.
+	locks, installs, calls evidence
+	// pinsByDir caches the results of pinsIn.
+	pinsByDir map[string]pins
+}
+
+// pins are the versions that the files of version managers give.
+type pins struct {
+	// versionFiles come from .tool-versions and from files such as .terraform-version. The driver reads these files in every run, so a
+	// document does not repeat their versions.
+	versionFiles evidence
+	// mise come from mise.toml, which the driver does not read.
+	mise evidence
+}
+
+func newToolChooser(repo *repository, forAction bool) *toolChooser {
+	jobFiles := repo.jobFiles()
+	return &toolChooser{
+		repo:      repo,
+		forAction: forAction,
+		locks:     repo.scan(lockRegistry, repo.lockFiles...),
+		installs:  repo.scan(installedTool, jobFiles...),
+		calls:     repo.scan(calledTool, jobFiles...),
+		pinsByDir: map[string]pins{},
+	}
+}
+
+// choose sets the tool of an instance and the versions that its document pins, and notes what the user must still decide.
+func (c *toolChooser) choose(in *instance) {
+	pinned := c.nearestPins(in.home)
+	configured, version := in.configuredTool()
+	ownLock := c.repo.scan(lockRegistry, path.Join(in.home, lockFile))
+	// The most specific evidence that names only one tool decides.
+	in.tool = cmp.Or(configured, pinned.versionFiles.tool(), pinned.mise.tool(), ownLock.tool(),
+		c.installs.tool(), c.locks.tool(), c.calls.tool())
+
+	in.version = version
+	needsVersion := in.version == "" && !pinned.versionFiles.mentions(in.tool)
+	if in.tool != "" && needsVersion {
+		in.version = c.toolVersion(in.tool, pinned)
+	}
+	c.chooseTerragruntVersion(in, pinned)
+
+	if !c.forAction {
+		return
+	}
+	switch {
+	case in.tool == "":
+		in.remarks.add(noteUnknownTool, in.home)
+	case in.tool == terraformProgram && needsVersion && in.version == "":
+		in.remarks.add(noteTerraformVersion, in.home)
+	}
+}
+
+// configuredTool returns the tool that the instance's own configuration demands, and the version that Atlantis gives. Either may be
+// empty. Files with the extension .tofu take precedence over Atlantis, and Atlantis over Terragrunt's terraform_binary.
+func (in *instance) configuredTool() (tool program, version string) {
+	for _, project := range in.projects() {
+		version = strings.TrimPrefix(project.Version, "v")
+		if project.Distribution != "" || version != "" {
+			tool = cmp.Or(programNamed(project.Distribution), terraformProgram)
+		}
+	}
+	if in.configuration != nil && tool == "" {
+		tool = programNamed(in.configuration.Binary)
+	}
+	if in.tofuDirs[in.dir] || in.tofuDirs[in.moduleDir()] {
+		tool = openTofuProgram
+	}
+	return tool, version
+}
+
+// toolVersion returns the version of Terraform or OpenTofu that mise or the CI jobs install, or "".
+func (c *toolChooser) toolVersion(tool program, pinned pins) string {
+	version := cmp.Or(pinned.mise.version(tool), c.installs.version(tool))
+	if version == "" && tool == c.installs.tool() {
+		return c.installs.version(eitherProgram)
+	}
+	return version
+}
+
+// chooseTerragruntVersion pins the version of Terragrunt unless a version file does, and notes a version that is too old.
+func (c *toolChooser) chooseTerragruntVersion(in *instance, pinned pins) {
+	if !pinned.versionFiles.mentions(terragruntProgram) {
+		in.terragruntPin = cmp.Or(pinned.mise.version(terragruntProgram), c.installs.version(terragruntProgram))
+	}
+	version := cmp.Or(in.terragruntPin, pinned.versionFiles.version(terragruntProgram))
+	if in.inPlace() && oldTerragrunt.MatchString(version) {
+		in.remarks.add(noteOldTerragrunt, "Terragrunt "+version)
+	}
+}
+
+// nearestPins returns, for each program, the pin in the closest directory at or above home.
+func (c *toolChooser) nearestPins(home string) pins {
+	nearest := pins{versionFiles: evidence{}, mise: evidence{}}
+	for _, dir := range append([]string{"."}, ancestry(home)...) {
+		here := c.pinsIn(dir)
+		if here.versionFiles.tool() != "" { // a closer choice of one tool also cancels a pin of the other
+			delete(nearest.versionFiles, terraformProgram)
+			delete(nearest.versionFiles, openTofuProgram)
+		}
+		maps.Copy(nearest.versionFiles, here.versionFiles)
+		maps.Copy(nearest.mise, here.mise)
+	}
+	return nearest
+}
+
+// pinsIn returns the pins of one directory. The result is cached, so callers must not change it.
+func (c *toolChooser) pinsIn(dir string) pins {
+	if cached, ok := c.pinsByDir[dir]; ok {
+		return cached
+	}
+	found := pins{
+		versionFiles: c.repo.scan(pinnedTool, path.Join(dir, ".tool-versions")),
+		mise:         c.repo.scan(pinnedTool, path.Join(dir, "mise.toml"), path.Join(dir, ".mise.toml")),
+	}
+	for _, p := range []program{terraformProgram, openTofuProgram, terragruntProgram} {
+		data, err := c.repo.tree.ReadFile(path.Join(dir, "."+string(p)+"-version"))
+		if err != nil {
+			continue // the file is optional
+		}
+		delete(found.versionFiles, p) // it takes precedence over .tool-versions
+		found.versionFiles.add(p, strings.TrimPrefix(strings.TrimSpace(string(data)), "v"))
+	}
+	c.pinsByDir[dir] = found
+	return found
+}
