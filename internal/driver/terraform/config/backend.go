@@ -15,11 +15,11 @@ type Backend struct {
 	Type string
 	// Settings holds the literal settings. Nested ones have names such as "workspaces.name".
 	Settings map[string]string
-	// Unknown holds the other settings, such as those that use variables in OpenTofu.
+	// Unknown holds the names of the settings that are not literal, such as those that use variables in OpenTofu.
 	Unknown map[string]bool
 }
 
-// readBackend reads the body of a terraform block.
+// readBackend sets the module's Backend from the body of a terraform block.
 func (m *Module) readBackend(body hcl.Body) {
 	content, _, diagnostics := body.PartialContent(&hcl.BodySchema{
 		Blocks: []hcl.BlockHeaderSchema{{Type: "backend", LabelNames: []string{"type"}}, {Type: "cloud"}},
@@ -52,6 +52,7 @@ func (b *Backend) read(prefix string, body hcl.Body) {
 	}
 }
 
+// set records a setting with its value if that is literal, and as unknown otherwise.
 func (b *Backend) set(name string, expression hcl.Expression) {
 	value, diagnostics := expression.Value(nil)
 	if diagnostics.HasErrors() || !value.IsWhollyKnown() {
@@ -65,6 +66,7 @@ func (b *Backend) set(name string, expression hcl.Expression) {
 func flatten(name string, value cty.Value, into map[string]string) {
 	switch t := value.Type(); {
 	case value.IsNull():
+		return
 	case t.IsObjectType() || t.IsMapType():
 		for key, below := range value.AsValueMap() {
 			flatten(name+"."+key, below, into)
@@ -78,9 +80,11 @@ func flatten(name string, value cty.Value, into map[string]string) {
 			flatten(fmt.Sprintf("%s.%d", name, i), below, into)
 		}
 	default:
-		if text, err := convert.Convert(value, cty.String); err == nil && !text.IsNull() {
-			into[name] = text.AsString()
+		text, err := convert.Convert(value, cty.String)
+		if err != nil || text.IsNull() {
+			return // no setting has such a value
 		}
+		into[name] = text.AsString()
 	}
 }
 

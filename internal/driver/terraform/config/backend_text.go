@@ -31,12 +31,14 @@ var (
 	spaces    = regexp.MustCompile(`\s+`)
 )
 
-// nativeBlocks finds the blocks by their braces. An unclosed block extends to the end of the file.
+// nativeBlocks returns the backend and cloud blocks of a file in native syntax. It finds their ends by counting braces, so an
+// unclosed block extends to the end of the file.
 func nativeBlocks(text []byte) []string {
 	text = comments.ReplaceAll(text, []byte("\n"))
 	var blocks []string
 	for _, at := range blockHead.FindAllSubmatchIndex(text, -1) {
-		end, depth := at[1], 1
+		end := at[1]
+		depth := 1
 		for ; end < len(text) && depth > 0; end++ {
 			switch text[end] {
 			case '{':
@@ -51,7 +53,7 @@ func nativeBlocks(text []byte) []string {
 	return blocks
 }
 
-// jsonBlocks returns the whole file if it is not valid JSON.
+// jsonBlocks returns the backend and cloud blocks of a file in JSON syntax, or the whole file if it is not valid JSON.
 func jsonBlocks(text []byte) []string {
 	var module struct{ Terraform any }
 	if err := json.Unmarshal(text, &module); err != nil {

@@ -23,26 +23,28 @@ type Module struct {
 	// Variables and Outputs are sorted by name.
 	Variables []Variable
 	Outputs   []Output
-	// Providers reports a provider block, which suggests a root module.
+	// Providers reports whether the module has a provider block, which suggests that it is a root module.
 	Providers bool
-	// AsksWorkspace reports an expression that uses terraform.workspace.
+	// AsksWorkspace reports whether an expression uses terraform.workspace.
 	AsksWorkspace bool
-	// ReadsStates reports a terraform_remote_state or tfe_outputs data source.
+	// ReadsStates reports whether the module has a terraform_remote_state or tfe_outputs data source.
 	ReadsStates bool
-	// Ephemeral reports a variable whose value is not stored in a plan, and Encryption an OpenTofu encryption block.
-	Ephemeral, Encryption bool
-	// Constants reports a variable with const, which Terraform needs to load the module.
+	// Ephemeral reports whether the module has an ephemeral variable, whose value is not stored in a plan.
+	Ephemeral bool
+	// Encryption reports whether the module has an OpenTofu encryption block.
+	Encryption bool
+	// Constants reports whether a variable has the argument const. Terraform needs its value even to load the module.
 	Constants bool
 	// Calls maps the names of local modules to their sources, such as "../../modules/m".
 	Calls map[string]string
-	// Paths are the files and directories above the module that its strings name.
+	// Paths are the relative paths with ".." in the module's strings. They name files that it may read outside its directory.
 	Paths []Path
 	// Broken is the first syntax error, with file and line, or "".
 	Broken string
 	// Backend is the backend or cloud block, or nil. It is reliable only if the module is Complete.
 	Backend *Backend
 
-	// providerSources is by local name.
+	// providerSources maps the local name of each required provider to its source address.
 	providerSources map[string]string
 }
 
@@ -51,8 +53,12 @@ type Variable struct {
 	Name string
 	// Type is the type constraint as written, or "".
 	Type string
-	// Required reports that it has no default, Secret that it is sensitive, and Ephemeral that plans do not store it.
-	Required, Secret, Ephemeral bool
+	// Required reports that the variable has no default.
+	Required bool
+	// Secret reports that the variable is marked as sensitive.
+	Secret bool
+	// Ephemeral reports that plans do not store the variable's value.
+	Ephemeral bool
 }
 
 // An Output is an output value. Secret reports that it is sensitive.
@@ -80,7 +86,8 @@ func (m *Module) Output(name string) (o Output, declared bool) {
 	return Output{}, false
 }
 
-// ReadModule reads a directory, which may be missing. With tofu, NAME.tofu takes the place of NAME.tf.
+// ReadModule reads the module in a directory, which may be missing. If tofu is true, it reads the files as OpenTofu does: NAME.tofu
+// replaces NAME.tf.
 func ReadModule(tree fs.FS, dir string, tofu bool) *Module {
 	files := listFiles(tree, dir, tofu)
 	m := &Module{Complete: len(files) > 0, Calls: map[string]string{}, providerSources: map[string]string{}}
@@ -92,7 +99,7 @@ func ReadModule(tree fs.FS, dir string, tofu bool) *Module {
 		}
 		m.addFile(f.name, data)
 	}
-	maps.DeleteFunc(m.Calls, func(_, source string) bool { return !local(source) })
+	maps.DeleteFunc(m.Calls, func(_, source string) bool { return !isLocalSource(source) })
 	return m
 }
 
@@ -127,19 +134,22 @@ func (r *Reader) Module(tree Tree, dir string, tofu bool) *Module {
 	return read()
 }
 
-// digest identifies the files of a module. Reading them costs far less than parsing them.
+// digest returns a hash of a module's files, as the cache key for a tree that has no ID. Reading them costs far less than parsing
+// them.
 func digest(tree fs.FS, dir string, tofu bool) string {
 	hash := sha256.New()
 	for _, f := range listFiles(tree, dir, tofu) {
 		data, err := fs.ReadFile(tree, f.path)
-		_, _ = fmt.Fprintf(hash, "%q %t %d %s", f.path, err == nil, len(data), data) // never fails
+		readable := err == nil
+		_, _ = fmt.Fprintf(hash, "%q %t %d %s", f.path, readable, len(data), data) // never fails
 	}
 	return string(hash.Sum(nil))
 }
 
-// local reports whether a module source is a path.
-func local(source string) bool {
-	return source == "." || source == ".." || strings.HasPrefix(source, "./") || strings.HasPrefix(source, "../")
+// isLocalSource reports whether a module source is a path.
+func isLocalSource(source string) bool {
+	first, _, _ := strings.Cut(source, "/")
+	return first == "." || first == ".."
 }
 
 // LocalModules returns the sorted directories of the modules in the tree that root calls, directly or not.

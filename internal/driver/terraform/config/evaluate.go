@@ -11,35 +11,45 @@ import (
 // A scope evaluates the expressions of one module from its variables, its locals and the workspace. Everything else is unknown.
 type scope struct {
 	*moduleSyntax
+	// workspace and each are the values of terraform.workspace and of each.
 	workspace, each cty.Value
 	variables       map[string]cty.Value
-	evaluated       map[string]cty.Value // locals
+	// evaluated caches the local values.
+	evaluated map[string]cty.Value
 }
 
 func newScope(m *moduleSyntax, workspace cty.Value, variables map[string]cty.Value) scope {
 	return scope{moduleSyntax: m, workspace: workspace, each: cty.DynamicVal, variables: variables, evaluated: map[string]cty.Value{}}
 }
 
-// functions are those that commonly build the address of a state.
+// functions are the Terraform functions that a scope evaluates: those that commonly build the address of a state.
 var functions = map[string]function.Function{
 	"format": stdlib.FormatFunc, "join": stdlib.JoinFunc, "split": stdlib.SplitFunc, "lower": stdlib.LowerFunc, "upper": stdlib.UpperFunc,
 	"lookup": stdlib.LookupFunc, "merge": stdlib.MergeFunc, "trimprefix": stdlib.TrimPrefixFunc, "trimsuffix": stdlib.TrimSuffixFunc,
 	"toset": stdlib.MakeToFunc(cty.Set(cty.DynamicPseudoType)),
 }
 
+// evaluate returns the value of an expression. It evaluates only the variables and locals that the expression refers to.
 func (s scope) evaluate(e hcl.Expression) cty.Value {
-	names, variables, locals := map[string]cty.Value{}, map[string]cty.Value{}, map[string]cty.Value{}
+	names := map[string]cty.Value{}
+	variables := map[string]cty.Value{}
+	locals := map[string]cty.Value{}
 	for _, traversal := range e.Variables() {
 		names[traversal.RootName()] = cty.DynamicVal
-		switch steps := stepsOf(traversal); {
-		case len(steps) < 2:
-		case steps[0] == "var":
+		steps := stepsOf(traversal)
+		if len(steps) < 2 {
+			continue
+		}
+		switch steps[0] {
+		case "var":
 			variables[steps[1]] = s.variable(steps[1])
-		case steps[0] == "local":
+		case "local":
 			locals[steps[1]] = s.local(steps[1])
 		}
 	}
-	names["var"], names["local"], names["each"] = cty.ObjectVal(variables), cty.ObjectVal(locals), s.each
+	names["var"] = cty.ObjectVal(variables)
+	names["local"] = cty.ObjectVal(locals)
+	names["each"] = s.each
 	names["terraform"] = cty.ObjectVal(map[string]cty.Value{"workspace": s.workspace})
 	value, _ := e.Value(&hcl.EvalContext{Variables: names, Functions: functions}) // the parts that fail are unknown
 	return value
@@ -90,7 +100,7 @@ func (s scope) repetitions(block hcl.Attributes) (scopes []scope) {
 	return scopes
 }
 
-// stringOf returns "" for null, and Unknown for anything but a known scalar.
+// stringOf converts a scalar to a string. It returns "" for null, and Unknown for an unknown value or a collection.
 func stringOf(value cty.Value) string {
 	if value.IsNull() {
 		return ""
@@ -102,9 +112,12 @@ func stringOf(value cty.Value) string {
 	return text.AsString()
 }
 
-// fieldsOf returns nil for anything but a known map or object.
+// fieldsOf returns the fields of a known map or object, and nil for any other value.
 func fieldsOf(value cty.Value) map[string]cty.Value {
-	if value.IsNull() || !value.IsKnown() || !value.Type().IsObjectType() && !value.Type().IsMapType() {
+	if value.IsNull() || !value.IsKnown() {
+		return nil
+	}
+	if !value.Type().IsObjectType() && !value.Type().IsMapType() {
 		return nil
 	}
 	return value.AsValueMap()

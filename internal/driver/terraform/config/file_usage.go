@@ -26,6 +26,7 @@ func FileUsage(tree fs.FS, dir string, variables map[string]string) driver.FileU
 	return driver.FileUsage{Reads: slices.Compact(a.usage.Reads)}
 }
 
+// An analysis is the working state of one call of FileUsage.
 type analysis struct {
 	tree   fs.FS
 	root   string
@@ -36,7 +37,8 @@ type analysis struct {
 
 // module analyzes one instance of a module. dir is relative to the root module, like path.module.
 func (a *analysis) module(dir string, arguments map[string]string) {
-	if a.calls++; a.calls > maxCalls {
+	a.calls++
+	if a.calls > maxCalls {
 		return
 	}
 	blocks := a.parse(path.Join(a.root, dir))
@@ -62,7 +64,7 @@ func (a *analysis) parse(dir string) []*hclsyntax.Block {
 	if done {
 		return blocks
 	}
-	entries, _ := fs.ReadDir(a.tree, dir)
+	entries, _ := fs.ReadDir(a.tree, dir) // Terraform reports a missing module
 	for _, entry := range entries {
 		if IsNativeFile(entry.Name()) && !strings.HasPrefix(entry.Name(), ".") {
 			blocks = append(blocks, nativeBody(a.tree, path.Join(dir, entry.Name())).Blocks...)
@@ -89,7 +91,8 @@ func (v *visitor) visit(node hclsyntax.Node) hcl.Diagnostics {
 		}
 	case *hclsyntax.Block:
 		// With depends_on, the configuration itself may create the directory during the apply.
-		dir, deferred := n.Body.Attributes["source_dir"], n.Body.Attributes["depends_on"] != nil
+		dir := n.Body.Attributes["source_dir"]
+		deferred := n.Body.Attributes["depends_on"] != nil
 		if dir != nil && !deferred && slices.Contains(n.Labels, "archive_file") {
 			v.read(dir.Expr, "**")
 		}
@@ -103,7 +106,10 @@ var globEscaper = strings.NewReplacer(`\`, `\\`, "*", `\*`, "?", `\?`, "[", `\[`
 // unknown parts is skipped: it usually comes from a fileset, and a wildcard would match unrelated files.
 func (v *visitor) read(expr hclsyntax.Expression, glob string) {
 	name := v.scope.eval(expr)
-	if path.IsAbs(name) || strings.HasPrefix(name, Unknown) || glob == "" && strings.Contains(name, Unknown) {
+	if path.IsAbs(name) || strings.HasPrefix(name, Unknown) {
+		return
+	}
+	if glob == "" && strings.Contains(name, Unknown) {
 		return
 	}
 	pattern := strings.ReplaceAll(path.Join(globEscaper.Replace(path.Join(v.root, name)), glob), Unknown, "*")

@@ -14,7 +14,7 @@ import (
 
 // A moduleFile is a file of a module directory.
 type moduleFile struct {
-	// name spells .tofu as .tf.
+	// name is the file's base name, with the extension .tofu replaced by .tf.
 	name string
 	path string
 }
@@ -28,13 +28,16 @@ func listFiles(tree fs.FS, dir string, tofu bool) []moduleFile {
 	files := make([]moduleFile, 0, len(entries))
 	for _, e := range entries {
 		name, isTofu := terraformName(e.Name())
-		if IsModuleFile(name) && (tofu || !isTofu) && !e.IsDir() && !strings.HasPrefix(name, ".") {
+		if e.IsDir() || strings.HasPrefix(name, ".") || !IsModuleFile(name) {
+			continue
+		}
+		if tofu || !isTofu {
 			files = append(files, moduleFile{name, path.Join(dir, e.Name())})
 		}
 	}
 	slices.SortFunc(files, func(a, b moduleFile) int {
-		if override(a.name) != override(b.name) {
-			if override(b.name) {
+		if isOverrideFile(a.name) != isOverrideFile(b.name) {
+			if isOverrideFile(b.name) {
 				return -1
 			}
 			return 1
@@ -44,7 +47,7 @@ func listFiles(tree fs.FS, dir string, tofu bool) []moduleFile {
 	return slices.CompactFunc(files, func(a, b moduleFile) bool { return a.name == b.name })
 }
 
-// terraformName spells .tofu as .tf, and reports whether it did.
+// terraformName replaces the extension .tofu with .tf, and reports whether the name had it.
 func terraformName(name string) (string, bool) {
 	if stem, ok := strings.CutSuffix(name, ".tofu"); ok {
 		return stem + ".tf", true
@@ -55,8 +58,8 @@ func terraformName(name string) (string, bool) {
 	return name, false
 }
 
-// override reports whether a file's blocks are merged into those of the other files.
-func override(name string) bool {
+// isOverrideFile reports whether a file is an override file, whose blocks are merged into those of the other files.
+func isOverrideFile(name string) bool {
 	stem := strings.TrimSuffix(strings.TrimSuffix(name, ".json"), ".tf")
 	return stem == "override" || strings.HasSuffix(stem, "_override")
 }
@@ -67,7 +70,7 @@ func IsNativeFile(name string) bool { return path.Ext(name) == ".tf" || path.Ext
 // IsModuleFile is like IsNativeFile, but accepts JSON syntax too.
 func IsModuleFile(name string) bool { return IsNativeFile(strings.TrimSuffix(name, ".json")) }
 
-// parse chooses the syntax by the file name. The file is never nil.
+// parse parses a file in native or JSON syntax, depending on its name. The result is not nil even if there are errors.
 func parse(name string, data []byte) (*hcl.File, hcl.Diagnostics) {
 	if strings.HasSuffix(name, ".json") {
 		return hcljson.Parse(data, name)
@@ -87,7 +90,7 @@ func parseFile(tree fs.FS, name string) (hcl.Body, error) {
 	return file.Body, nil
 }
 
-// nativeBody returns an empty body for a file that is unreadable or in JSON syntax.
+// nativeBody parses a file in native syntax. It returns an empty body if the file is unreadable, malformed or in JSON syntax.
 func nativeBody(tree fs.FS, name string) *hclsyntax.Body {
 	body, _ := parseFile(tree, name) // the tool reports the error
 	if native, ok := body.(*hclsyntax.Body); ok {

@@ -10,16 +10,19 @@ import (
 )
 
 const (
-	// unknownIndex is unknown during a plan, and out of range if someone applies that plan.
+	// unknownIndex is an expression for a number that is unknown during a plan. As an index it is out of range, so applying that plan
+	// fails.
 	unknownIndex = "length(timestamp())"
-	// unknownValue is unknown, and so is its type.
+	// unknownValue is an expression whose value and type are both unknown during a plan.
 	unknownValue = "[0][" + unknownIndex + "]"
 )
 
-// A generator writes the local values of a rewritten module. Data is kept out of the expressions, which diagnostics may quote.
+// A generator writes the local values that Rewrite adds to a module. It keeps all data in one JSON list and refers to it by index,
+// because Terraform's diagnostics may quote an expression and so print the data.
 type generator struct {
-	locals  strings.Builder
-	data    []string // JSON
+	locals strings.Builder
+	// data holds the JSON texts of the list, and indexes the position of each text in it.
+	data    []string
 	indexes map[string]int
 }
 
@@ -32,6 +35,7 @@ func (g *generator) define(name, expression string) string {
 
 var stringEscaper = strings.NewReplacer(`\`, `\\`, `"`, `\"`, "$", `\u0024`, "%", `\u0025`, "\n", " ")
 
+// file returns the Terraform file that defines the data and all local values.
 func (g *generator) file() []byte {
 	return fmt.Appendf(nil, "locals {\ngitopsctr_data = jsondecode(\"[%s]\")\n%s}\n", stringEscaper.Replace(strings.Join(g.data, ",")), &g.locals)
 }
@@ -46,9 +50,11 @@ func (g *generator) literal(n *document.Node) string {
 
 func (g *generator) text(s string) string { return g.literal(document.NewString(s)) }
 
+// json adds a JSON text to the data, unless it is there already, and returns an expression that reads it.
 func (g *generator) json(text string) string {
 	if _, known := g.indexes[text]; !known {
-		g.indexes[text], g.data = len(g.data), append(g.data, text)
+		g.indexes[text] = len(g.data)
+		g.data = append(g.data, text)
 	}
 	return fmt.Sprintf("local.gitopsctr_data[%d]", g.indexes[text])
 }
@@ -74,6 +80,7 @@ func (g *generator) value(v cty.Value) string {
 	return g.collection(v)
 }
 
+// collection returns an expression for a known list, set, map, tuple or object that is not null.
 func (g *generator) collection(v cty.Value) string {
 	t := v.Type()
 	keyed := t.IsMapType() || t.IsObjectType()
@@ -109,7 +116,8 @@ func (g *generator) field(key, expression string) string {
 func tupleOf(items []string) string   { return "[" + strings.Join(items, ", ") + "]" }
 func objectOf(fields []string) string { return "{" + strings.Join(fields, ", ") + "}" }
 
-// sample returns a value of a concrete type that has no null or empty collection.
+// sample returns an arbitrary value of a type. It contains no null and no empty collection, so Terraform can infer the whole type
+// from it.
 func sample(t cty.Type) cty.Value {
 	switch {
 	case t == cty.Number:

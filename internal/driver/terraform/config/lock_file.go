@@ -19,7 +19,7 @@ func ReadLockFile(path string) []LockedProvider {
 		Providers []LockedProvider `hcl:"provider,block"`
 		Rest      hcl.Body         `hcl:",remain"`
 	}
-	if hclsimple.DecodeFile(path, nil, &lock) != nil {
+	if err := hclsimple.DecodeFile(path, nil, &lock); err != nil {
 		return nil
 	}
 	return lock.Providers

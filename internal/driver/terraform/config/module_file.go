@@ -44,7 +44,9 @@ func (m *Module) merge(file *tfconfig.Module) {
 			m.Variables = slices.Insert(m.Variables, i, Variable{Name: name, Required: true})
 		}
 		v := &m.Variables[i]
-		v.Type, v.Required, v.Secret = cmp.Or(declared.Type, v.Type), v.Required && declared.Required, v.Secret || declared.Sensitive
+		v.Type = cmp.Or(declared.Type, v.Type)
+		v.Required = v.Required && declared.Required
+		v.Secret = v.Secret || declared.Sensitive
 	}
 	for name, declared := range file.Outputs {
 		i, found := slices.BinarySearchFunc(m.Outputs, name, Output.compare)
@@ -60,14 +62,18 @@ func (m *Module) merge(file *tfconfig.Module) {
 		m.Calls[name] = cmp.Or(call.Source, m.Calls[name])
 	}
 	for name, provider := range file.RequiredProviders {
-		if earlier := m.providerSources[name]; provider.Source != "" {
-			m.Complete = m.Complete && (earlier == "" || earlier == provider.Source)
-			m.providerSources[name] = provider.Source
+		if provider.Source == "" {
+			continue
 		}
+		if earlier := m.providerSources[name]; earlier != "" && earlier != provider.Source {
+			m.Complete = false
+		}
+		m.providerSources[name] = provider.Source
 	}
 }
 
-// readBlocks reads the settings that tfconfig leaves out.
+// readBlocks reads the settings that tfconfig leaves out: ephemeral and constant variables, encryption and the backend. It ignores
+// malformed blocks, which Terraform reports.
 func (m *Module) readBlocks(body hcl.Body) {
 	top, _, _ := body.PartialContent(&hcl.BodySchema{
 		Blocks: []hcl.BlockHeaderSchema{{Type: "terraform"}, {Type: "variable", LabelNames: []string{"name"}}},
@@ -91,8 +97,8 @@ func (m *Module) readBlocks(body hcl.Body) {
 	}
 }
 
-// blocks are the known top-level blocks. Any other is a typo or a newer language feature.
-var blocks = map[string]bool{
+// knownBlocks are the types of top-level blocks. Any other is a typo or a newer language feature.
+var knownBlocks = map[string]bool{
 	"terraform": true, "variable": true, "output": true, "locals": true, "module": true, "resource": true, "data": true, "provider": true,
 	"moved": true, "import": true, "removed": true, "check": true, "ephemeral": true, "action": true, "language": true,
 }
@@ -104,7 +110,7 @@ func understood(body hcl.Body) bool {
 		return true
 	}
 	for _, block := range native.Blocks {
-		if !blocks[block.Type] {
+		if !knownBlocks[block.Type] {
 			return false
 		}
 	}

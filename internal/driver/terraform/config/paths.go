@@ -9,7 +9,7 @@ import (
 	"github.com/zclconf/go-cty/cty"
 )
 
-// A Path is a file or directory above a module that a string names, such as the argument of file().
+// A Path is a relative path with ".." that a string in a module names, such as the argument of file().
 type Path struct {
 	// OfModule reports that Name is relative to the module instead of the root module.
 	OfModule bool
@@ -18,7 +18,7 @@ type Path struct {
 
 // readExpressions collects the paths that a file's expressions name, and whether they use the workspace.
 func (m *Module) readExpressions(body *hclsyntax.Body) {
-	_ = hclsyntax.VisitAll(body, func(n hclsyntax.Node) hcl.Diagnostics {
+	_ = hclsyntax.VisitAll(body, func(n hclsyntax.Node) hcl.Diagnostics { // the visitor returns no diagnostics
 		switch expression := n.(type) {
 		case *hclsyntax.TemplateExpr:
 			if p := pathIn(expression); leadsUp(p.Name) && !slices.Contains(m.Paths, p) {
@@ -31,7 +31,7 @@ func (m *Module) readExpressions(body *hclsyntax.Body) {
 	})
 }
 
-// pathIn reads a string as a path, up to the last directory before an unknown part.
+// pathIn interprets a string template as a path. If a part is computed, the result ends with the last directory before it.
 func pathIn(text *hclsyntax.TemplateExpr) Path {
 	var p Path
 	for i, part := range text.Parts {
@@ -40,7 +40,8 @@ func pathIn(text *hclsyntax.TemplateExpr) Path {
 			continue
 		}
 		if name := nameOf(part); i == 0 && strings.HasPrefix(name, "path.") {
-			p.OfModule, p.Name = name == "path.module", "."
+			p.OfModule = name == "path.module"
+			p.Name = "."
 			continue
 		}
 		p.Name = p.Name[:strings.LastIndex(p.Name, "/")+1]
@@ -49,6 +50,7 @@ func pathIn(text *hclsyntax.TemplateExpr) Path {
 	return p
 }
 
+// leadsUp reports whether a string looks like a relative path that contains "..".
 func leadsUp(name string) bool {
 	return !strings.HasPrefix(name, "/") && !strings.ContainsAny(name, "\n\x00") && slices.Contains(strings.Split(name, "/"), "..")
 }

@@ -11,8 +11,8 @@ import (
 	"github.com/zclconf/go-cty/cty"
 )
 
-// An Evaluator computes expressions from variables, locals and the workspace. It is meant for the user's own repository, and
-// is not safe for concurrent use.
+// An Evaluator computes a module's expressions from its variables, its locals and the workspace. It runs functions and loops
+// without limits, so use it only on the user's own repository. It is not safe for concurrent use.
 type Evaluator struct {
 	tree   Tree
 	reader *Reader
@@ -28,7 +28,7 @@ func NewEvaluator(tree Tree, reader *Reader) *Evaluator {
 type StateRead struct {
 	Name, Backend, Workspace string
 	Settings                 map[string]string
-	// Outputs are those that must exist, because the module reads them unconditionally.
+	// Outputs are the outputs that must exist, because the module reads them unconditionally.
 	Outputs []string
 }
 
@@ -37,7 +37,8 @@ func (e *Evaluator) StateReads(dir, workspace string, variables Values) []StateR
 	return e.stateReads(newScope(e.syntaxOf(dir), cty.StringVal(workspace), variables), []string{dir})
 }
 
-// stateReads evaluates the module whose directory is the last element of stack.
+// stateReads returns the states that one module and its local modules read. stack holds the directories from the root module down
+// to this one, so that a cycle of calls ends.
 func (e *Evaluator) stateReads(s scope, stack []string) (reads []StateRead) {
 	for _, key := range slices.Sorted(maps.Keys(s.states)) {
 		for _, each := range s.repetitions(s.states[key]) {
@@ -63,6 +64,7 @@ func (e *Evaluator) stateReads(s scope, stack []string) (reads []StateRead) {
 	return reads
 }
 
+// stateRead evaluates the arguments of one data source. key has the form TYPE.NAME.
 func (s scope) stateRead(key string, block hcl.Attributes) StateRead {
 	kind, name, _ := strings.Cut(key, ".")
 	read := StateRead{Name: name, Workspace: stringOf(s.argument(block, "workspace")), Settings: map[string]string{}}
@@ -70,7 +72,8 @@ func (s scope) stateRead(key string, block hcl.Attributes) StateRead {
 		read.Outputs = s.outputs[key]
 	}
 	if kind == "tfe_outputs" {
-		read.Backend, read.Settings["organization"] = "remote", cmp.Or(stringOf(s.argument(block, "organization")), Unknown)
+		read.Backend = "remote"
+		read.Settings["organization"] = cmp.Or(stringOf(s.argument(block, "organization")), Unknown)
 		return read
 	}
 	read.Backend = stringOf(s.argument(block, "backend"))

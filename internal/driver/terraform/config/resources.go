@@ -4,7 +4,7 @@ import "github.com/hashicorp/hcl/v2"
 
 // DeclaresResources reports whether a file adds resources or module calls to its module. An override file only changes them.
 func DeclaresResources(name string, data []byte) bool {
-	if spelled, _ := terraformName(name); !IsModuleFile(name) || override(spelled) {
+	if spelled, _ := terraformName(name); !IsModuleFile(name) || isOverrideFile(spelled) {
 		return false
 	}
 	file, _ := parse(name, data) // the blocks before an error count

@@ -16,22 +16,24 @@ type PlannedInputs struct {
 	States    []PlannedState
 	// EmptyState is the path of a state file without outputs.
 	EmptyState string
-	// ShowUnknown plans with unknown values even where last values exist. KeepCounts exempts count and import blocks.
-	ShowUnknown, KeepCounts bool
-	// KeepProviderSources exempts the resources and modules that provider configurations read.
+	// ShowUnknown makes the plan use unknown values even for inputs whose last applied value is known.
+	ShowUnknown bool
+	// KeepCounts exempts count arguments and import blocks from ShowUnknown, because the tool needs known values there.
+	KeepCounts bool
+	// KeepProviderSources exempts the resources and modules that provider configurations read from ShowUnknown.
 	KeepProviderSources bool
 }
 
-// A Rewritten module plans with planned inputs.
+// Rewritten is the result of Rewrite.
 type Rewritten struct {
 	// Files are the changed and added files, by name. Line numbers are preserved.
 	Files map[string][]byte
-	// Inexact names a part of the module that still reads last values, or is "".
+	// Inexact explains which part of the module still reads the last applied values, or is "".
 	Inexact string
 }
 
-// Rewrite makes the module at the root of tree read planned inputs, which the tools have no option for. References to variables
-// and remote states become references to generated local values.
+// Rewrite changes the module at the root of tree so that a plan uses the planned inputs. Terraform and OpenTofu have no option for
+// passing unknown values, so references to variables and remote states are replaced with references to generated local values.
 func Rewrite(tree fs.FS, tofu bool, in PlannedInputs) (Rewritten, error) {
 	r := &rewriter{gen: generator{indexes: map[string]int{}}, sources: map[string][]byte{}, locals: map[string]hcl.Expression{},
 		uses: map[string][]use{}, substitutes: map[string]substitute{}, edits: map[string][]edit{}, inputs: in}
@@ -41,10 +43,10 @@ func Rewrite(tree fs.FS, tofu bool, in PlannedInputs) (Rewritten, error) {
 		if err != nil {
 			return out, err
 		}
-		switch mentioned := in.mentionedIn(data); {
+		switch {
 		case IsNativeFile(f.path):
 			r.addFile(f.path, data)
-		case mentioned:
+		case in.mentionedIn(data):
 			out.Inexact = f.path + " is in JSON syntax, so it is planned with last values"
 		}
 	}
@@ -57,34 +59,44 @@ func Rewrite(tree fs.FS, tofu bool, in PlannedInputs) (Rewritten, error) {
 	if len(r.substitutes) == 0 {
 		return out, nil
 	}
-	switch sources := r.replaceReferences(); {
-	case len(sources) == 0:
-	case in.KeepProviderSources:
-		out.Inexact = "a provider configuration reads " + sources[0] + ", which is therefore planned with last values"
-	default:
-		out.Files["gitopsctr_providers.tf"] = r.providerGuard()
+	if sources := r.replaceReferences(); len(sources) > 0 {
+		if in.KeepProviderSources {
+			out.Inexact = "a provider configuration reads " + sources[0] + ", which is therefore planned with last values"
+		} else {
+			out.Files["gitopsctr_providers.tf"] = r.providerGuard()
+		}
 	}
 	for name, edits := range r.edits {
 		out.Files[name] = edited(r.sources[name], 0, edits)
 	}
-	out.Files["gitopsctr_planned.tf"], out.Files["zzzz_gitopsctr_override.tf"] = r.gen.file(), overrides
+	out.Files["gitopsctr_planned.tf"] = r.gen.file()
+	out.Files["zzzz_gitopsctr_override.tf"] = overrides
 	return out, nil
 }
 
+// mentionedIn reports whether the text of a file may refer to a planned variable or state.
 func (in PlannedInputs) mentionedIn(source []byte) bool {
-	return len(in.States) > 0 && bytes.Contains(source, []byte(remoteState)) ||
-		slices.ContainsFunc(in.Variables, func(v PlannedVariable) bool { return bytes.Contains(source, []byte("var."+v.Name)) })
+	if len(in.States) > 0 && bytes.Contains(source, []byte(remoteState)) {
+		return true
+	}
+	return slices.ContainsFunc(in.Variables, func(v PlannedVariable) bool { return bytes.Contains(source, []byte("var."+v.Name)) })
 }
 
+// A rewriter is the working state of one call of Rewrite. An object is anything that an expression can refer to, and its address is
+// the text of such a reference: var.name, local.name, data.TYPE.NAME or TYPE.NAME.
 type rewriter struct {
-	gen     generator
-	inputs  PlannedInputs
+	gen    generator
+	inputs PlannedInputs
+	// sources and edits hold the text of each file and the changes to it, by file name.
 	sources map[string][]byte
-	edits   map[string][]edit // by file
-	blocks  []*hclsyntax.Block
-	// The other maps are by address, such as local.name.
-	locals      map[string]hcl.Expression
-	uses        map[string][]use
+	edits   map[string][]edit
+	// blocks are the top-level blocks of all files.
+	blocks []*hclsyntax.Block
+	// locals holds the expression of each local value, by address.
+	locals map[string]hcl.Expression
+	// uses holds the references in each object, by its address. All provider blocks share the address "provider".
+	uses map[string][]use
+	// substitutes holds the replacements for references to an object, by its address.
 	substitutes map[string]substitute
 }
 
@@ -92,31 +104,36 @@ type rewriter struct {
 type use struct {
 	address string
 	at      hcl.Range
-	// static is set where the tool needs a known value.
+	// static reports that the reference is in a count argument or an import block, where the tool needs a known value.
 	static bool
 }
 
-// A substitute holds the references that replace one to an object: with unknown values, and with last values.
+// A substitute holds the two expressions that can replace a reference to an object. unknown has the planned value with its unknown
+// parts. last has the last applied values in place of those parts.
 type substitute struct{ unknown, last string }
 
+// An edit replaces a range of a file with text.
 type edit struct {
 	at   hcl.Range
 	text string
 }
 
+// addFile parses a file, and records its blocks and the references in them.
 func (r *rewriter) addFile(name string, data []byte) {
 	file, diagnostics := parse(name, data)
 	body, ok := file.Body.(*hclsyntax.Body)
 	if !ok || diagnostics.HasErrors() {
 		return // the tool reports it
 	}
-	r.sources[name], r.blocks = data, append(r.blocks, body.Blocks...)
+	r.sources[name] = data
+	r.blocks = append(r.blocks, body.Blocks...)
 	for _, block := range body.Blocks {
 		address := strings.Join(append([]string{block.Type}, block.Labels...), ".")
 		switch block.Type {
 		case "locals":
 			for name, attribute := range block.Body.Attributes {
-				r.locals["local."+name], r.uses["local."+name] = attribute.Expr, usesOf(attribute.Expr, false)
+				r.locals["local."+name] = attribute.Expr
+				r.uses["local."+name] = usesOf(attribute.Expr, false)
 			}
 			continue
 		case "terraform", "variable", "moved", "removed":
@@ -129,11 +146,14 @@ func (r *rewriter) addFile(name string, data []byte) {
 	}
 }
 
+// usesIn returns the references in a block and in its nested blocks.
 func usesIn(block *hclsyntax.Block) (uses []use) {
 	for name, attribute := range block.Body.Attributes {
-		if name != "depends_on" && name != "ignore_changes" { // they take no expressions
-			uses = append(uses, usesOf(attribute.Expr, name == "count" && len(block.Labels) > 0 || block.Type == "import")...)
+		if name == "depends_on" || name == "ignore_changes" {
+			continue // they take no expressions
 		}
+		isCount := name == "count" && len(block.Labels) > 0
+		uses = append(uses, usesOf(attribute.Expr, isCount || block.Type == "import")...)
 	}
 	for _, nested := range block.Body.Blocks {
 		uses = append(uses, usesIn(nested)...)
@@ -141,6 +161,7 @@ func usesIn(block *hclsyntax.Block) (uses []use) {
 	return uses
 }
 
+// usesOf returns the references in an expression. Each covers only the address, without the attributes that follow it.
 func usesOf(e hcl.Expression, static bool) (uses []use) {
 	for _, reference := range e.Variables() {
 		length := 2
@@ -154,13 +175,14 @@ func usesOf(e hcl.Expression, static bool) (uses []use) {
 	return uses
 }
 
-// substitute defines the two expressions that replace an object. last may be the object itself.
+// substitute defines local values for the two expressions that replace references to an object. last may be the object's own address.
 func (r *rewriter) substitute(address, unknown, last string) {
 	s := substitute{address, address}
 	if last != address {
 		s.last = r.gen.define("known."+address, last)
 	}
-	if s.unknown = s.last; r.inputs.ShowUnknown && unknown != last {
+	s.unknown = s.last
+	if r.inputs.ShowUnknown && unknown != last {
 		s.unknown = r.gen.define(address, unknown)
 	}
 	if s.unknown != address {
@@ -168,15 +190,18 @@ func (r *rewriter) substitute(address, unknown, last string) {
 	}
 }
 
+// editsOf returns the edits that replace the references to substituted objects. If static is true, all of them get the last values.
 func (r *rewriter) editsOf(uses []use, static bool) (edits []edit) {
 	for _, u := range uses {
-		switch s, substituted := r.substitutes[u.address]; {
-		case !substituted:
-		case static || u.static && r.inputs.KeepCounts:
-			edits = append(edits, edit{u.at, s.last})
-		default:
-			edits = append(edits, edit{u.at, s.unknown})
+		s, substituted := r.substitutes[u.address]
+		if !substituted {
+			continue
 		}
+		text := s.unknown
+		if static || (u.static && r.inputs.KeepCounts) {
+			text = s.last
+		}
+		edits = append(edits, edit{u.at, text})
 	}
 	return edits
 }
@@ -187,7 +212,8 @@ func (r *rewriter) source(e hcl.Expression, static bool) string {
 	return string(edited(at.SliceBytes(r.sources[at.Filename]), at.Start.Byte, r.editsOf(usesOf(e, false), static)))
 }
 
-// edited applies edits to the text that starts at an offset of their file.
+// edited applies edits to text, which starts at the given byte offset of their file. It keeps the number of lines, so that
+// diagnostics still point to the user's source.
 func edited(text []byte, offset int, edits []edit) []byte {
 	slices.SortFunc(edits, func(a, b edit) int { return b.at.Start.Byte - a.at.Start.Byte })
 	for _, e := range slices.Compact(edits) {

@@ -11,8 +11,9 @@ import (
 )
 
 // A provider with unknown settings may fall back to another account or cluster, so its settings must stay known. The variables,
-// local values and data sources that it reads keep their last values. Resources and modules do not, because their changes have to
-// be shown: a cluster that gets a new subnet keeps its endpoint. If a setting becomes unknown that way, the plan fails.
+// local values and data sources that a provider reads therefore keep their last applied values. The resources and modules that it
+// reads still get unknown inputs, because the plan has to show their changes. That is usually harmless: a cluster that gets a new
+// subnet keeps its endpoint. If a provider setting does become unknown, providerGuard makes the plan fail.
 
 // replaceReferences edits all uses of substituted objects. It returns the resources and modules with unknown inputs that a provider
 // configuration reads.
@@ -20,8 +21,10 @@ func (r *rewriter) replaceReferences() (providerSources []string) {
 	forProviders := map[string]bool{}
 	r.markStatic("provider", forProviders)
 	for _, address := range slices.Sorted(maps.Keys(forProviders)) {
+		if !r.readsUnknown(address) {
+			continue
+		}
 		switch {
-		case !r.readsUnknown(address):
 		case strings.HasPrefix(address, "local."):
 			r.copyLocal(address, map[string]bool{})
 		case isManaged(address):
@@ -36,15 +39,18 @@ func (r *rewriter) replaceReferences() (providerSources []string) {
 	return providerSources
 }
 
-// markStatic adds an object and everything that it reads to found, with true for those that keep last values.
+// markStatic adds an object to found, with true if it keeps its last values. If it does, the objects that it reads are added too.
 func (r *rewriter) markStatic(address string, found map[string]bool) {
 	if _, seen := found[address]; seen {
 		return
 	}
-	if found[address] = r.inputs.KeepProviderSources || !isManaged(address); found[address] {
-		for _, u := range r.uses[address] {
-			r.markStatic(u.address, found)
-		}
+	keepsLastValues := r.inputs.KeepProviderSources || !isManaged(address)
+	found[address] = keepsLastValues
+	if !keepsLastValues {
+		return
+	}
+	for _, u := range r.uses[address] {
+		r.markStatic(u.address, found)
 	}
 }
 
@@ -54,7 +60,8 @@ func isManaged(address string) bool {
 	return !slices.Contains([]string{"provider", "var", "local", "data", "ephemeral"}, kind)
 }
 
-// providerGuard returns a resource without instances, whose count is unknown if a provider setting is.
+// providerGuard returns a Terraform file that makes the plan fail if a provider setting is unknown. It holds a resource whose count
+// depends on all settings, and is zero if they are known.
 func (r *rewriter) providerGuard() []byte {
 	var settings []string
 	var add func(*hclsyntax.Block)
@@ -76,9 +83,13 @@ func (r *rewriter) providerGuard() []byte {
 		"count = sha1(jsonencode(%s)) == \"\" ? 1 : 0\n}\n", tupleOf(settings))
 }
 
-// copyLocal gives a local value that a provider reads a second version, with unknown values, for all other readers.
+// copyLocal splits a local value that a provider reads in two. The original keeps the last values for the provider, and all other
+// readers get a copy with the unknown values.
 func (r *rewriter) copyLocal(address string, visited map[string]bool) {
-	if _, done := r.substitutes[address]; done || visited[address] || r.locals[address] == nil || !r.readsUnknown(address) {
+	if _, done := r.substitutes[address]; done || visited[address] {
+		return
+	}
+	if r.locals[address] == nil || !r.readsUnknown(address) {
 		return
 	}
 	visited[address] = true
@@ -99,6 +110,7 @@ func (r *rewriter) reachable(address string, found map[string]bool) map[string]b
 	return found
 }
 
+// readsUnknown reports whether an object reads, directly or not, a value whose unknown and last versions differ.
 func (r *rewriter) readsUnknown(address string) bool {
 	for read := range r.reachable(address, map[string]bool{}) {
 		if s := r.substitutes[read]; s.unknown != s.last {

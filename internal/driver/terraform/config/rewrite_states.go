@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/hashicorp/hcl/v2/hclsyntax"
+	"github.com/zclconf/go-cty/cty"
 	ctyjson "github.com/zclconf/go-cty/cty/json"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
@@ -26,11 +27,11 @@ type PlannedState struct {
 // A StateAddress matches the arguments of a terraform_remote_state data source.
 type StateAddress struct {
 	Backend, Workspace string
-	// Settings holds the accepted values of each setting, without surrounding slashes. "" accepts an unset one.
+	// Settings holds the accepted values of each setting, without surrounding slashes. The value "" accepts a setting that is not set.
 	Settings map[string][]string
 }
 
-// An OutputChange is a changed output.
+// An OutputChange is the planned change of one output of a state.
 type OutputChange struct {
 	Name string
 	// After has placeholders for its unknown parts. It is null if the output is removed.
@@ -40,8 +41,9 @@ type OutputChange struct {
 	Sensitive bool
 }
 
-// substituteStates overlays planned outputs on all remote states, and returns an override file for those that may not exist.
-// The generated expressions compare the addresses, so it does not matter how the module computes them.
+// substituteStates makes the terraform_remote_state data sources return the planned outputs. It returns an override file that
+// redirects the data sources of states that may not exist yet. The generated expressions compare the addresses of the states during
+// the plan, so it does not matter how the module computes them.
 func (r *rewriter) substituteStates(in PlannedInputs) (overrides []byte) {
 	if len(in.States) == 0 {
 		return nil
@@ -57,13 +59,17 @@ func (r *rewriter) substituteStates(in PlannedInputs) (overrides []byte) {
 	}
 	names := slices.Sorted(maps.Keys(sources))
 	for _, name := range names {
-		format, address := "[for d in [%s] : %s][0]", "data."+remoteState+"."+name
+		address := "data." + remoteState + "." + name
+		// format binds d to each instance of the data source.
+		format := "[for d in [%s] : %s][0]"
 		if sources[name]["count"] != nil {
 			format = "[for d in %s : %s]"
 		} else if sources[name]["for_each"] != nil {
 			format = "{for key, d in %s : key => %s}"
 		}
-		r.substitute(address, fmt.Sprintf(format, address, r.gen.overlay(in.States, true)), fmt.Sprintf(format, address, r.gen.overlay(in.States, false)))
+		unknown := fmt.Sprintf(format, address, r.gen.overlay(in.States, true))
+		last := fmt.Sprintf(format, address, r.gen.overlay(in.States, false))
+		r.substitute(address, unknown, last)
 	}
 	if slices.ContainsFunc(in.States, func(s PlannedState) bool { return s.New }) {
 		for _, name := range names {
@@ -73,9 +79,11 @@ func (r *rewriter) substituteStates(in PlannedInputs) (overrides []byte) {
 	return overrides
 }
 
-// redirect returns the arguments that make a data source read the empty state instead of a new one.
+// redirect returns the arguments that make a data source read the empty state file if it addresses a state that is New. Any other
+// address stays as it is.
 func (r *rewriter) redirect(block hclsyntax.Attributes, in PlannedInputs) (arguments string) {
-	names, choices := []string{"backend", "config", "workspace"}, []string{"d"}
+	names := []string{"backend", "config", "workspace"}
+	choices := []string{"d"} // by stateNumber; d stands for the original arguments
 	var original []string
 	for _, name := range names {
 		text := "null"
@@ -97,10 +105,12 @@ func (r *rewriter) redirect(block hclsyntax.Attributes, in PlannedInputs) (argum
 	return arguments
 }
 
-// redirectTag identifies a redirected state through a setting that the default workspace ignores.
+// redirectTag returns the workspace_dir that marks a data source as redirected from state i. The default workspace ignores that
+// setting.
 func redirectTag(i int) string { return fmt.Sprint("gitopsctr-state-", i) }
 
-// stateNumber returns an expression for the state that the data source d reads, counted from 1. It is 0 for any other state.
+// stateNumber returns an expression for the position in states, counted from 1, of the state that a data source reads. The
+// expression refers to the data source as d, and is 0 if it reads none of the states.
 func (g *generator) stateNumber(states []PlannedState) string {
 	table := document.NewList()
 	for i, s := range states {
@@ -123,13 +133,14 @@ func (g *generator) stateNumber(states []PlannedState) string {
 	return fmt.Sprintf("nonsensitive(sensitive(max([for a in %s : %s ? a.number : 0]...)))", g.literal(table), matches)
 }
 
-// overlay returns an expression for the data source d with the planned outputs of its state.
+// overlay returns an expression for a data source, named d, whose outputs are replaced with the planned outputs of its state.
 func (g *generator) overlay(states []PlannedState, showUnknown bool) string {
 	choices := []string{"d.outputs"}
 	for _, s := range states {
 		var changed, fields []string
 		for _, c := range s.Changes {
-			if changed = append(changed, c.Name); !c.After.IsNull() {
+			changed = append(changed, c.Name)
+			if !c.After.IsNull() {
 				fields = append(fields, g.field(c.Name, outputPatch{g, c.Sensitive, showUnknown}.output(c)))
 			}
 		}
@@ -146,21 +157,38 @@ type outputPatch struct {
 	sensitive, showUnknown bool
 }
 
+// output returns the expression for the planned value of an output.
 func (p outputPatch) output(c OutputChange) string {
-	if t, err := ctyjson.UnmarshalType(c.Type); err == nil && !c.Sensitive && len(expression.Placeholders(c.After)) == 0 {
-		if value, err := ctyjson.Unmarshal(document.CanonicalJSON(c.After), t); err == nil {
-			return p.g.value(value)
-		}
+	if value, ok := c.knownValue(); ok {
+		return p.g.value(value)
 	}
 	return p.part(c.Before, c.After, "d.outputs["+p.g.text(c.Name)+"]")
 }
 
-// part returns the expression for after. stored is the expression that reads before.
+// knownValue returns After with its exact type. It returns false if the value is sensitive or partly unknown, or if it has no type
+// that fits.
+func (c OutputChange) knownValue() (cty.Value, bool) {
+	t, err := ctyjson.UnmarshalType(c.Type)
+	if err != nil || c.Sensitive || len(expression.Placeholders(c.After)) > 0 {
+		return cty.NilVal, false
+	}
+	value, err := ctyjson.Unmarshal(document.CanonicalJSON(c.After), t)
+	if err != nil {
+		return cty.NilVal, false
+	}
+	return value, true
+}
+
+// part returns the expression for a part of an output that changes from before to after. stored is the expression that reads that
+// part from the current state.
 func (p outputPatch) part(before, after *document.Node, stored string) string {
 	sameKeys := after.Kind == document.Map && slices.EqualFunc(before.Fields(), after.Fields(), func(a, b document.Field) bool { return a.Key == b.Key })
-	unknown := after.Str() == expression.Placeholder || p.sensitive && !sameKeys
+	unknown := after.Str() == expression.Placeholder || (p.sensitive && !sameKeys)
+	unchanged := before != nil && document.Equal(before, after)
+	usesLastValue := unknown && !p.showUnknown && !before.IsNull()
+	keep := unchanged || usesLastValue
 	var parts []string
-	switch keep := before != nil && document.Equal(before, after) || unknown && !p.showUnknown && !before.IsNull(); {
+	switch {
 	case keep && p.sensitive:
 		return "try(" + stored + ", null)" // it is evaluated for other states too
 	case keep:

@@ -17,19 +17,29 @@ import (
 // A PlannedVariable is a variable whose value is not fully known.
 type PlannedVariable struct {
 	Variable
-	// Value has placeholders for all unknown parts. Given, which the tool receives, has them only where no last value exists.
-	Value, Given *document.Node
+	// Value is the planned value, with placeholders for all its unknown parts.
+	Value *document.Node
+	// Given is the value that the tool receives. It has last applied values in place of the unknown parts, and placeholders only where
+	// no last value exists.
+	Given *document.Node
 }
 
+// substituteVariable defines the expressions that replace the references to a variable.
 func (r *rewriter) substituteVariable(v PlannedVariable) error {
 	unknown, err := r.gen.variable(v.Variable, v.Value)
+	if err != nil {
+		return err
+	}
 	last := "var." + v.Name
-	if err == nil && len(expression.Placeholders(v.Given)) > 0 {
+	if len(expression.Placeholders(v.Given)) > 0 {
 		r.dropConstraints(v.Name)
 		last, err = r.gen.variable(v.Variable, v.Given)
+		if err != nil {
+			return err
+		}
 	}
 	r.substitute("var."+v.Name, unknown, last)
-	return err
+	return nil
 }
 
 // dropConstraints removes the type and the validations that would reject a placeholder.
@@ -50,7 +60,7 @@ func (r *rewriter) dropConstraints(name string) {
 	}
 }
 
-// variable returns an expression for a value after the conversion to a variable's type.
+// variable returns an expression for the value n, converted to the type of the variable and completed with that type's defaults.
 func (g *generator) variable(v Variable, n *document.Node) (string, error) {
 	value := valueOf(n)
 	constraint, defaults := v.constraint()
@@ -67,14 +77,17 @@ func (g *generator) variable(v Variable, n *document.Node) (string, error) {
 	return g.value(value), nil
 }
 
-// constraint returns the variable's type, which is any if it is missing or invalid.
+// constraint returns the variable's type and the defaults of its optional attributes. A missing or invalid type counts as any.
 func (v Variable) constraint() (cty.Type, *typeexpr.Defaults) {
-	if e, diagnostics := hclsyntax.ParseExpression([]byte(v.Type), "", hcl.InitialPos); !diagnostics.HasErrors() {
-		if t, defaults, diagnostics := typeexpr.TypeConstraintWithDefaults(e); !diagnostics.HasErrors() {
-			return t, defaults
-		}
+	parsed, diagnostics := hclsyntax.ParseExpression([]byte(v.Type), "", hcl.InitialPos)
+	if diagnostics.HasErrors() {
+		return cty.DynamicPseudoType, nil
 	}
-	return cty.DynamicPseudoType, nil
+	t, defaults, diagnostics := typeexpr.TypeConstraintWithDefaults(parsed)
+	if diagnostics.HasErrors() {
+		return cty.DynamicPseudoType, nil
+	}
+	return t, defaults
 }
 
 // valueOf converts a JSON value as a var file does. Placeholders become unknown.

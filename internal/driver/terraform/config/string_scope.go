@@ -13,6 +13,7 @@ import (
 const (
 	// Unknown stands for a part of a string that only Terraform can compute. No path contains it.
 	Unknown = "\x00"
+	// maxPath limits the length of an evaluated string, which nested templates could otherwise double at each level.
 	maxPath = 4096
 )
 
@@ -44,6 +45,7 @@ func newStringScope(dir string, blocks []*hclsyntax.Block, arguments map[string]
 	return s
 }
 
+// eval returns the string that an expression yields, with Unknown in place of the parts that it cannot compute.
 func (s *stringScope) eval(expr hclsyntax.Expression) string {
 	switch e := expr.(type) {
 	case *hclsyntax.LiteralValueExpr:
@@ -53,7 +55,8 @@ func (s *stringScope) eval(expr hclsyntax.Expression) string {
 	case *hclsyntax.TemplateExpr:
 		text := ""
 		for _, part := range e.Parts {
-			if text += s.eval(part); len(text) > maxPath {
+			text += s.eval(part)
+			if len(text) > maxPath {
 				return Unknown
 			}
 		}
@@ -90,11 +93,13 @@ func nameOf(e hclsyntax.Expression) string {
 	return ""
 }
 
-// StringVariables returns the strings that a module's automatic var files, and then the given ones, assign.
+// StringVariables returns the string variables that a module's automatic var files and the given ones assign. Later files win.
 func StringVariables(tree fs.FS, dir string, varFiles []string) map[string]string {
-	values, s := map[string]string{}, newStringScope(".", nil, nil)
+	values := map[string]string{}
+	s := newStringScope(".", nil, nil)
 	for _, name := range append(AutoVarFiles(tree, dir), varFiles...) {
-		if name = path.Join(dir, name); path.Ext(name) == ".json" {
+		name = path.Join(dir, name)
+		if path.Ext(name) == ".json" {
 			data, _ := fs.ReadFile(tree, name) // the tool reports an unreadable file
 			_ = json.Unmarshal(data, &values)  // values of other types are not paths
 			continue

@@ -37,9 +37,11 @@ func (e *Evaluator) syntaxOf(dir string) *moduleSyntax {
 		states: map[string]hcl.Attributes{}, outputs: map[string][]string{}}
 	e.syntax[dir] = m
 	for _, f := range listFiles(e.tree, dir, true) {
-		if body, err := parseFile(e.tree, f.path); err == nil {
-			m.add(body)
+		body, err := parseFile(e.tree, f.path)
+		if err != nil {
+			continue // Terraform reports a malformed file
 		}
+		m.add(body)
 	}
 	return m
 }
@@ -69,9 +71,11 @@ func isStateSource(sourceType string) bool {
 	return sourceType == remoteState || sourceType == "tfe_outputs"
 }
 
-// A readFinder collects reads outside conditions. A guarded read may name an output that is null, which cannot be observed.
+// A readFinder collects the outputs of remote states that a module reads unconditionally, and the maps that it indexes by
+// workspace. It skips conditional reads, because they may name an output that is null, and a null output cannot be observed.
 type readFinder struct {
 	module *moduleSyntax
+	// guards counts the enclosing nodes for which isGuard is true.
 	guards int
 }
 
@@ -84,7 +88,7 @@ func (f *readFinder) Enter(node hclsyntax.Node) hcl.Diagnostics {
 	}
 	switch e := node.(type) {
 	case *hclsyntax.ScopeTraversalExpr:
-		if steps := stepsOf(e.Traversal); len(steps) >= 5 && steps[0] == "data" && (steps[3] == "outputs" || strings.HasSuffix(steps[3], "values")) {
+		if steps := stepsOf(e.Traversal); isOutputRead(steps) {
 			name := steps[1] + "." + steps[2]
 			f.module.outputs[name] = append(f.module.outputs[name], steps[4])
 		}
@@ -103,6 +107,16 @@ func (f *readFinder) Exit(node hclsyntax.Node) hcl.Diagnostics {
 	return nil
 }
 
+// isOutputRead reports whether a reference has the form data.TYPE.NAME.outputs.OUTPUT. In place of outputs, tfe_outputs has values
+// and nonsensitive_values.
+func isOutputRead(steps []string) bool {
+	if len(steps) < 5 || steps[0] != "data" {
+		return false
+	}
+	return steps[3] == "outputs" || strings.HasSuffix(steps[3], "values")
+}
+
+// isGuard reports whether the expressions inside a node may never be evaluated, or may fail without an error.
 func isGuard(node hclsyntax.Node) bool {
 	switch n := node.(type) {
 	case *hclsyntax.ConditionalExpr:

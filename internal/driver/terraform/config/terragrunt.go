@@ -9,7 +9,7 @@ import (
 	"github.com/zclconf/go-cty/cty/convert"
 )
 
-// An Expression is the outline of an unevaluated expression.
+// An Expression describes the structure of an expression and the references in it, without evaluating it.
 type Expression struct {
 	// Fields is set for an object constructor, and Items for a list constructor.
 	Fields map[string]Expression
@@ -29,6 +29,7 @@ func TerragruntInputs(tree fs.FS, file string) map[string]Expression {
 	return found
 }
 
+// outline describes an expression as an Expression.
 func outline(expression hclsyntax.Expression) (out Expression) {
 	switch e := expression.(type) {
 	case *hclsyntax.TemplateWrapExpr:
@@ -56,7 +57,11 @@ func collectFields(expression hclsyntax.Expression, found map[string]Expression)
 	switch e := expression.(type) {
 	case *hclsyntax.ObjectConsExpr:
 		for _, item := range e.Items {
-			if key, diagnostics := item.KeyExpr.Value(nil); !diagnostics.HasErrors() && key.Type() == cty.String && key.IsKnown() && !key.IsNull() {
+			key, diagnostics := item.KeyExpr.Value(nil)
+			if diagnostics.HasErrors() || key.Type() != cty.String {
+				continue
+			}
+			if key.IsKnown() && !key.IsNull() {
 				found[key.AsString()] = outline(item.ValueExpr)
 			}
 		}

@@ -23,10 +23,14 @@ type Values map[string]cty.Value
 // Set assigns a variable. A nil value is unknown.
 func (v Values) Set(name string, value *document.Node) {
 	v[name] = cty.DynamicVal
-	var decoded ctyjson.SimpleJSONValue
-	if value != nil && decoded.UnmarshalJSON(document.CanonicalJSON(value)) == nil {
-		v[name] = decoded.Value
+	if value == nil {
+		return
 	}
+	var decoded ctyjson.SimpleJSONValue
+	if err := decoded.UnmarshalJSON(document.CanonicalJSON(value)); err != nil {
+		return // the variable stays unknown
+	}
+	v[name] = decoded.Value
 }
 
 // ReadVarFile evaluates a var file, and reports whether it is valid.
@@ -45,7 +49,7 @@ func ReadVarFile(tree fs.FS, name string) (values Values, ok bool) {
 
 // VariableNames returns the sorted names that a var file assigns, even if it has errors.
 func VariableNames(name string, data []byte) []string {
-	file, _ := parse(name, data)
+	file, _ := parse(name, data) // the tool reports the errors
 	attributes, _ := file.Body.JustAttributes()
 	return slices.Sorted(maps.Keys(attributes))
 }
@@ -82,7 +86,11 @@ func (v Variable) Parse(text string) *document.Node {
 		if diagnostics.HasErrors() {
 			return nil
 		}
-		if value, diagnostics = e.Value(nil); diagnostics.HasErrors() || v.Type != "any" && value.Type().IsPrimitiveType() {
+		value, diagnostics = e.Value(nil)
+		if diagnostics.HasErrors() {
+			return nil
+		}
+		if v.Type != "any" && value.Type().IsPrimitiveType() {
 			return nil
 		}
 	}
@@ -101,12 +109,16 @@ func (v Variable) Parse(text string) *document.Node {
 func (v Variable) IsStringAt(keys []string) bool {
 	at, _ := v.constraint()
 	for _, key := range keys {
-		switch i, err := strconv.Atoi(key); {
+		switch {
 		case at.IsCollectionType():
 			at = at.ElementType()
 		case at.IsObjectType() && at.HasAttribute(key):
 			at = at.AttributeType(key)
-		case at.IsTupleType() && err == nil && i >= 0 && i < at.Length():
+		case at.IsTupleType():
+			i, err := strconv.Atoi(key)
+			if err != nil || i < 0 || i >= at.Length() {
+				return false
+			}
 			at = at.TupleElementType(i)
 		default:
 			return false

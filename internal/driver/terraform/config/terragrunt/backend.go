@@ -11,8 +11,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 )
 
-// backend combines the backend block of the module, the unit's directory or a generated file with the settings of remote_state.
-// Its type is config.Unknown if there may be one that cannot be computed.
+// backend returns the backend of a unit, or nil. It takes the backend block from the module, the unit's directory or a generated
+// file, and adds the settings of remote_state. The type is config.Unknown if the unit may have a backend that cannot be computed.
 func (e *evaluation) backend(merged cty.Value, module string) *config.Backend {
 	var b *config.Backend
 	for _, dir := range []string{module, e.unit} {
@@ -20,7 +20,8 @@ func (e *evaluation) backend(merged cty.Value, module string) *config.Backend {
 			b = &config.Backend{Type: found.Type, Settings: maps.Clone(found.Settings), Unknown: found.Unknown}
 		}
 	}
-	if generated := generatedBackend(field(merged, "generate")); generated != nil && (b == nil || generated.Type != config.Unknown) {
+	generated := generatedBackend(field(merged, "generate"))
+	if generated != nil && (b == nil || generated.Type != config.Unknown) {
 		b = generated
 	}
 	state := field(merged, "remote_state")
@@ -51,15 +52,17 @@ func unknownBackend() *config.Backend {
 var (
 	backendBlock = regexp.MustCompile(`backend(\s+"|\s+\w+\s*\{|"\s*:)`)
 	cloudBlock   = regexp.MustCompile(`cloud(\s*\{|"\s*:)`)
-	// likelyBackend excludes longer names that end in these words.
+	// likelyBackend is stricter: it does not match longer names that end in "backend" or "cloud".
 	likelyBackend = regexp.MustCompile(`\bbackend\s+"|\bcloud\s*\{|"backend"\s*:`)
 )
 
-// mayHaveBackend spares parsing large generated files, such as all variables of a module.
+// mayHaveBackend reports whether a text may contain a backend or cloud block. It saves parsing large generated files that have none.
 func mayHaveBackend(contents string) bool {
 	return backendBlock.MatchString(contents) || cloudBlock.MatchString(contents)
 }
 
+// generatedBackend returns the backend in the files of the generate blocks, or nil. It returns an unknown backend if a file that
+// cannot be computed or parsed may contain one.
 func generatedBackend(generate cty.Value) (b *config.Backend) {
 	if !generate.IsKnown() {
 		return unknownBackend()
@@ -67,7 +70,10 @@ func generatedBackend(generate cty.Value) (b *config.Backend) {
 	blocks := fields(generate)
 	for _, name := range keys(blocks) {
 		contents := field(blocks[name], "contents")
-		if text(field(blocks[name], "disable")) == "true" || contents.IsKnown() && !mayHaveBackend(text(contents)) {
+		if text(field(blocks[name], "disable")) == "true" {
+			continue
+		}
+		if contents.IsKnown() && !mayHaveBackend(text(contents)) {
 			continue
 		}
 		if found := config.BackendIn(text(field(blocks[name], "path")), []byte(text(contents))); found != nil {
@@ -80,15 +86,21 @@ func generatedBackend(generate cty.Value) (b *config.Backend) {
 	return b
 }
 
+// isLocal reports whether a backend keeps the state in the working directory or elsewhere in the repository. Terraform does so if
+// there is no backend.
 func isLocal(b *config.Backend) bool {
-	if b == nil || b.Type != "local" {
-		return b == nil
+	if b == nil {
+		return true
+	}
+	if b.Type != "local" {
+		return false
 	}
 	file := b.Settings["path"]
 	if file == "" {
 		file = b.Settings["workspace_dir"]
 	}
-	if strings.HasPrefix(file, config.Unknown) || b.Unknown["path"] || strings.Index(file, ":") == 1 { // or a Windows drive
+	hasWindowsDrive := strings.Index(file, ":") == 1
+	if strings.HasPrefix(file, config.Unknown) || b.Unknown["path"] || hasWindowsDrive {
 		return false
 	}
 	return !path.IsAbs(file) || strings.HasPrefix(path.Clean(file), top)

@@ -17,17 +17,19 @@ import (
 // An evaluation is one reading of a unit. It records everything that the configuration uses.
 type evaluation struct {
 	*Reader
+	// unit is the unit's directory, and env holds the environment variables that are known.
 	unit string
 	env  map[string]string
-	// ignoreDefaults makes the variables that env lacks unknown.
+	// ignoreDefaults makes get_env return an unknown value, instead of its default, for a variable that env lacks.
 	ignoreDefaults bool
-	// values are those that a stack passes to the unit, or null.
+	// values are the values that a stack passes to the unit, or null.
 	values cty.Value
 
+	// The fields below collect Variables, Files, Data, External, Unresolved and Modules of the Unit.
 	variables                         map[string]string
 	files, data, external, unresolved map[string]bool
-	// moduleDirs become Unit.Modules.
-	moduleDirs map[string]bool
+	moduleDirs                        map[string]bool
+
 	// configurations are the results of read_terragrunt_config, by file.
 	configurations map[string]cty.Value
 }
@@ -58,6 +60,7 @@ type file struct {
 	value     cty.Value
 }
 
+// parsed is the result of parsing a configuration file.
 type parsed struct {
 	body *hclsyntax.Body
 	// calls are the names of the functions that the file calls.
@@ -65,6 +68,7 @@ type parsed struct {
 	err   error
 }
 
+// parse parses a file of the tree, and caches the result.
 func (r *Reader) parse(name string) parsed {
 	name = r.source(name)
 	p, ok := r.syntax[name]
@@ -91,7 +95,7 @@ func parseText(name string, data []byte) (p parsed) {
 	if diagnostics.HasErrors() {
 		return parsed{err: fmt.Errorf("%s line %d: %s", name, diagnostics[0].Subject.Start.Line, diagnostics[0].Summary)}
 	}
-	_ = hclsyntax.VisitAll(p.body, func(n hclsyntax.Node) hcl.Diagnostics {
+	_ = hclsyntax.VisitAll(p.body, func(n hclsyntax.Node) hcl.Diagnostics { // the visitor returns no diagnostics
 		if call, ok := n.(*hclsyntax.FunctionCallExpr); ok {
 			p.calls = append(p.calls, call.Name)
 		}
@@ -100,6 +104,7 @@ func parseText(name string, data []byte) (p parsed) {
 	return p
 }
 
+// open parses a file and records it as read, without evaluating it. dir becomes the result of get_terragrunt_dir in it.
 func (e *evaluation) open(name, dir string) (*file, error) {
 	p := e.parse(name)
 	if p.err != nil {
@@ -144,7 +149,9 @@ func (f *file) evaluateAll() error {
 		if err != nil {
 			return err
 		}
-		included.includer, included.name, included.strategy = f, strings.Join(block.Labels, ""), text(field(settings, "merge_strategy"))
+		included.includer = f
+		included.name = strings.Join(block.Labels, "")
+		included.strategy = text(field(settings, "merge_strategy"))
 		f.includes = append(f.includes, included)
 	}
 	for _, each := range append(slices.Clone(f.includes), f) {
@@ -180,8 +187,10 @@ func (f *file) bodyValue(body *hclsyntax.Body) cty.Value {
 	return cty.ObjectVal(values)
 }
 
+// evaluate returns the value of an expression. The parts that cannot be computed are unknown.
 func (f *file) evaluate(expression hcl.Expression) cty.Value {
-	names, locals := map[string]cty.Value{}, map[string]cty.Value{}
+	names := map[string]cty.Value{}
+	locals := map[string]cty.Value{}
 	for _, traversal := range expression.Variables() {
 		root := traversal.RootName()
 		if _, known := names[root]; !known {
@@ -211,6 +220,7 @@ func (f *file) local(name string) cty.Value {
 	return f.evaluated[name]
 }
 
+// variable returns the value of the first name of a reference, such as include or feature. It is unknown for any other name.
 func (f *file) variable(name string) cty.Value {
 	values := map[string]cty.Value{}
 	switch name {
@@ -240,9 +250,10 @@ func (f *file) variable(name string) cty.Value {
 	return cty.ObjectVal(values)
 }
 
-// features returns the defaults of the feature flags. Those of the including file win.
+// features returns the defaults of the feature flags. A default in the including file overrides one in an included file.
 func (f *file) features() cty.Value {
-	values, root := map[string]cty.Value{}, cmp.Or(f.includer, f)
+	values := map[string]cty.Value{}
+	root := cmp.Or(f.includer, f)
 	for _, each := range append(slices.Clone(root.includes), root) {
 		for _, block := range each.blocks("feature") {
 			value := cty.DynamicVal
@@ -255,14 +266,17 @@ func (f *file) features() cty.Value {
 	return cty.ObjectVal(values)
 }
 
-// readConfig is read_terragrunt_config for an existing file.
+// readConfig returns the merged configuration of an existing file, as read_terragrunt_config does. It caches the result.
 func (e *evaluation) readConfig(name string) cty.Value {
-	if _, ok := e.configurations[name]; !ok {
-		e.configurations[name] = cty.DynamicVal // ends a cycle
-		if f, err := e.load(name); err == nil {
-			e.configurations[name] = f.merged()
-		}
+	if cached, ok := e.configurations[name]; ok {
+		return cached
 	}
+	e.configurations[name] = cty.DynamicVal // ends a cycle
+	f, err := e.load(name)
+	if err != nil {
+		return cty.DynamicVal // Terragrunt reports a malformed file
+	}
+	e.configurations[name] = f.merged()
 	return e.configurations[name]
 }
 
@@ -280,12 +294,13 @@ func (f *file) merged() cty.Value {
 	return result
 }
 
-// inherit completes a configuration with an included one.
+// inherit merges an included configuration into a configuration, whose own settings win. strategy is the merge_strategy.
 func inherit(configuration, included cty.Value, strategy string) cty.Value {
 	values := fields(configuration)
 	for name, inherited := range fields(without(included, "locals")) {
 		switch own, ok := values[name]; {
-		case name == "skip": // a root file sets it to keep itself out of run --all
+		case name == "skip":
+			continue // not inherited: a root file sets it to keep itself out of run --all
 		case !ok:
 			values[name] = inherited
 		case name == "dependencies":

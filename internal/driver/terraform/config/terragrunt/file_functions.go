@@ -14,7 +14,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 )
 
-// readFile computes file, templatefile and read_tfvars_file.
+// readFile implements the functions file, templatefile and read_tfvars_file.
 func (f *file) readFile(function string, arguments []cty.Value) (cty.Value, error) {
 	name := argument(arguments, 0)
 	found := f.read(function, name, path.Dir(f.path), f.dir)
@@ -28,19 +28,22 @@ func (f *file) readFile(function string, arguments []cty.Value) (cty.Value, erro
 		return cty.NilVal, errNoFile
 	}
 	value, err := f.contents(dataFile{f.source(found[0]), function == "read_tfvars_file"})
-	if err == nil && function == "templatefile" {
-		value = render([]byte(value.AsString()), arguments[len(arguments)-1])
+	if err != nil {
+		return value, err
 	}
-	return value, err
+	if function == "templatefile" {
+		return render([]byte(value.AsString()), arguments[len(arguments)-1]), nil
+	}
+	return value, nil
 }
 
-// A dataFile is a file of the underlying tree that a function reads: as text, or as variables in JSON.
+// A dataFile is a file that a function reads. If variables is true, it is a var file, and its contents are converted to JSON.
 type dataFile struct {
 	name      string
 	variables bool
 }
 
-// contents reads each file once, because all units tend to read the same large ones.
+// contents returns the contents of a file as a string value. It caches them, because many units tend to read the same large files.
 func (r *Reader) contents(file dataFile) (cty.Value, error) {
 	if value, ok := r.texts[file]; ok {
 		return value, nil
@@ -60,6 +63,7 @@ func (r *Reader) contents(file dataFile) (cty.Value, error) {
 	return value, nil
 }
 
+// render evaluates the template of templatefile. The result is unknown if that fails.
 func render(template []byte, variables cty.Value) cty.Value {
 	expression, diagnostics := hclsyntax.ParseTemplate(template, "template", hcl.InitialPos)
 	if diagnostics.HasErrors() {
@@ -81,7 +85,8 @@ func (r *Reader) readData(name string) cty.Value {
 	return cty.ObjectVal(values)
 }
 
-// fileSet computes fileset, and records the pattern so that a new file counts as a change.
+// fileSet implements the function fileset. Besides the matches, it records their directory or pattern as read, so that a new file
+// counts as a change.
 func (f *file) fileSet(dir, glob string) cty.Value {
 	base, inside := resolve(path.Dir(f.path), dir)
 	if !inside || isUnknown(dir) || isUnknown(glob) {
@@ -94,7 +99,8 @@ func (f *file) fileSet(dir, glob string) cty.Value {
 	}
 	var names []cty.Value
 	for _, match := range matches {
-		f.files[match], names = true, append(names, cty.StringVal(relative(base, match)))
+		f.files[match] = true
+		names = append(names, cty.StringVal(relative(base, match)))
 	}
 	if fixed, _ := doublestar.SplitPattern(path.Join(base, glob)); !within(f.unit, fixed) {
 		f.files[fixed] = true

@@ -13,7 +13,8 @@ const (
 	filtersFile  = ".terragrunt-filters"
 )
 
-// FilteredBy returns the excludes or filters file above a unit that keeps terragrunt run --all from deploying it, or "".
+// FilteredBy returns the path of the .terragrunt-excludes or .terragrunt-filters file that keeps terragrunt run --all from
+// deploying a unit, or "" if no file above the unit does.
 func (r *Reader) FilteredBy(unit string) string {
 	for dir := unit; dir != "."; {
 		dir = path.Dir(dir)
@@ -44,9 +45,10 @@ func (r *Reader) lines(name string) (lines []string) {
 	return lines
 }
 
-// selects reports whether filters may select a unit. It must match no negated filter and, if there are others, one of those.
+// selects reports whether filters may select a unit. The unit must match no negated filter and, if there are positive filters, at
+// least one of them. A positive filter that cannot be evaluated counts as a match.
 func selects(filters []string, unit string) bool {
-	restricted, selected := false, false
+	var restricted, selected bool
 	for _, filter := range filters {
 		filter, negated := strings.CutPrefix(filter, "!")
 		match, known := matchesFilter(filter, unit)
@@ -54,13 +56,14 @@ func selects(filters []string, unit string) bool {
 			return false
 		}
 		if !negated {
-			restricted, selected = true, selected || match || !known
+			restricted = true
+			selected = selected || match || !known
 		}
 	}
 	return selected || !restricted
 }
 
-// matchesFilter evaluates a filter by name or path. The result of others, such as those by graph or Git history, is not known.
+// matchesFilter evaluates a filter by name or path. known is false for other filters, such as those by graph or Git history.
 func matchesFilter(filter, unit string) (match, known bool) {
 	if strings.ContainsAny(filter, "|[^") || strings.Contains(filter, "...") {
 		return false, false
@@ -80,7 +83,8 @@ func matchesFilter(filter, unit string) (match, known bool) {
 }
 
 func matchesPath(pattern, name string) bool {
-	if pattern = path.Clean(pattern); strings.HasSuffix(pattern, "/**") {
+	pattern = path.Clean(pattern)
+	if strings.HasSuffix(pattern, "/**") {
 		pattern += "/*" // for Terragrunt, the pattern does not match the directory itself
 	}
 	return doublestar.MatchUnvalidated(pattern, name)

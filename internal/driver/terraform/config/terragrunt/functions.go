@@ -36,8 +36,8 @@ var (
 	errNoFile   = errors.New("no such file")
 )
 
-// function returns the function of a name. One that is not implemented returns an unknown value, so that its arguments are
-// still evaluated.
+// function returns the Terragrunt function with this name. For a name that is not implemented, it returns a function with an
+// unknown result, so that the arguments are still evaluated and the files in them recorded.
 func (f *file) function(name string) function.Function {
 	if pure, ok := pureFunctions[name]; ok {
 		return pure
@@ -50,7 +50,7 @@ func (f *file) function(name string) function.Function {
 	}).function()
 }
 
-// location computes the functions that describe where a file is.
+// location implements the functions that return a path, such as get_terragrunt_dir. It returns false for any other function.
 func (f *file) location(name, argument string) (string, bool) {
 	switch name {
 	case "get_terragrunt_dir":
@@ -78,7 +78,8 @@ func (f *file) location(name, argument string) (string, bool) {
 	return "", false
 }
 
-// includedDir returns the directory of the file itself, unless it includes another: the one with the label, or the only one.
+// includedDir returns the directory of the included file that has the label, or of the only included file. If there is none, it
+// returns the directory of f itself.
 func (f *file) includedDir(label string) string {
 	i := slices.IndexFunc(f.includes, func(included *file) bool { return included.name == label || len(f.includes) == 1 })
 	if i < 0 {
@@ -87,7 +88,7 @@ func (f *file) includedDir(label string) string {
 	return path.Dir(f.includes[i].path)
 }
 
-// call computes the functions that read something.
+// call implements the functions that read files, the environment or the outside world, and records what they read.
 func (f *file) call(name string, arguments []cty.Value) (cty.Value, error) {
 	first := argument(arguments, 0)
 	switch name {
@@ -113,7 +114,7 @@ func (f *file) call(name string, arguments []cty.Value) (cty.Value, error) {
 	case "sops_decrypt_file":
 		f.read(name, first, f.dir, path.Dir(f.path))
 	case "run_cmd":
-		f.mentionAll(cty.TupleVal(arguments), f.dir, path.Dir(f.path))
+		f.recordMentions(cty.TupleVal(arguments), f.dir, path.Dir(f.path))
 		for _, word := range arguments { // it runs in the directory of the file
 			if name := text(word); !isUnknown(name) && path.Ext(name) != "" {
 				f.read("", name, path.Dir(f.path))
@@ -131,10 +132,12 @@ func (f *file) call(name string, arguments []cty.Value) (cty.Value, error) {
 	return unknownText, nil
 }
 
+// isUnknown reports whether a string has an unknown part other than the path of the repository.
 func isUnknown(name string) bool {
 	return strings.Contains(strings.TrimPrefix(name, top), config.Unknown)
 }
 
+// getEnv implements get_env, and records the variable with its default.
 func (f *file) getEnv(name, fallback string) cty.Value {
 	if isUnknown(name) {
 		return unknownText
@@ -145,12 +148,13 @@ func (f *file) getEnv(name, fallback string) cty.Value {
 	if value, ok := f.env[name]; ok {
 		return cty.StringVal(value)
 	}
-	if f.ignoreDefaults || fallback == "" { // a job that leaves it empty is unlikely
+	if f.ignoreDefaults || fallback == "" { // without a default, the job most likely sets it
 		return unknownText
 	}
 	return cty.StringVal(fallback)
 }
 
+// findInParents implements find_in_parent_folders.
 func (f *file) findInParents(arguments []cty.Value) (cty.Value, error) {
 	for dir := f.dir; dir != "."; {
 		dir = path.Dir(dir)
@@ -158,7 +162,11 @@ func (f *file) findInParents(arguments []cty.Value) (cty.Value, error) {
 		if name == "" {
 			name = path.Base(f.configIn(dir))
 		}
-		if at, inside := resolve(dir, name); inside && (f.exists(at) || isUnknown(at) && len(f.matches(at)) > 0) {
+		at, inside := resolve(dir, name)
+		if !inside {
+			continue
+		}
+		if f.exists(at) || (isUnknown(at) && len(f.matches(at)) > 0) {
 			return cty.StringVal(absolute(at)), nil
 		}
 	}
@@ -168,8 +176,10 @@ func (f *file) findInParents(arguments []cty.Value) (cty.Value, error) {
 	return cty.NilVal, errNoFile
 }
 
+// readTerragruntConfig implements read_terragrunt_config.
 func (f *file) readTerragruntConfig(arguments []cty.Value) (cty.Value, error) {
-	name, value := argument(arguments, 0), cty.DynamicVal
+	name := argument(arguments, 0)
+	value := cty.DynamicVal
 	found := f.read("read_terragrunt_config", name, f.dir, path.Dir(f.path))
 	for _, at := range found {
 		if inside := f.configIn(at); f.exists(inside) {

@@ -25,19 +25,22 @@ func (r *Reader) ReadGenerated(stackDir, dir string, env map[string]string) (*Un
 	})
 }
 
-// read describes a generated unit with paths of the repository.
+// read describes a generated unit. The paths in the result are those of the committed templates, not of their generated copies.
 func (s *stack) read(c *component) (*evaluation, *Unit, error) {
 	e := s.evaluationOf(c)
 	var u *Unit
-	if name := s.configIn(c.dir); !s.exists(name) {
-		u = s.assume(e, c)
-	} else if root, err := e.load(name); err != nil {
-		return nil, nil, err
-	} else {
+	if name := s.configIn(c.dir); s.exists(name) {
+		root, err := e.load(name)
+		if err != nil {
+			return nil, nil, err
+		}
 		root.autoinclude = field(c.block, "autoinclude")
 		u = e.describe(root)
+	} else {
+		u = s.assume(e, c)
 	}
-	u.Stack, u.Config = s.dir, s.source(u.Config)
+	u.Stack = s.dir
+	u.Config = s.source(u.Config)
 	if module, ok := s.committed(u.Module); ok && u.Module != "" {
 		u.Module = module
 	}
@@ -57,47 +60,46 @@ func (s *stack) read(c *component) (*evaluation, *Unit, error) {
 			e.files[name] = true
 		}
 	}
-	if u.Template = c.template; c.template != "" {
+	u.Template = c.template
+	if c.template != "" {
 		e.files[c.template] = true
 	}
 	return e, u, nil
 }
 
-// conventionalUnit is the part that the units of most catalogs have in common.
+// conventionalUnit is the configuration that is assumed for a unit from a remote catalog. The units of most catalogs contain it.
 const conventionalUnit = `include "root" { path = find_in_parent_folders("root.hcl") }`
 
-// assume describes a unit whose template is not in the repository. It may include root.hcl and read the other configuration
-// files above it, and it depends on the units whose paths it gets as values.
+// assume describes a unit whose template is not in the repository. It assumes that the unit includes root.hcl, may read the other
+// configuration files above it, and depends on the units whose paths the stack passes to it as values.
 func (s *stack) assume(e *evaluation, c *component) *Unit {
 	name := path.Join(c.dir, ConfigFile)
 	root := e.newFile(name, c.dir, parseText(name, []byte(conventionalUnit)))
-	if root.evaluateAll() != nil {
-		root.includes, root.value = nil, cty.EmptyObjectVal
+	if err := root.evaluateAll(); err != nil { // there is no usable root.hcl
+		root.includes = nil
+		root.value = cty.EmptyObjectVal
 	}
 	root.autoinclude = field(c.block, "autoinclude")
 	u := e.describe(root)
-	u.Assumed, u.Config, u.Module, u.Inputs = true, "", "", nil
-	if u.LocalState {
-		u.LocalState, u.Backend = false, unknownBackend()
+	u.Assumed = true
+	u.Config = ""
+	u.Module = ""
+	u.Inputs = nil
+	if u.LocalState { // the remote template may configure a backend
+		u.LocalState = false
+		u.Backend = unknownBackend()
 	}
-	for dir := c.dir; dir != "."; {
-		dir = path.Dir(dir)
-		entries, _ := s.tree.ReadDir(dir) // a generated directory may not exist
-		for _, entry := range entries {
-			if name := entry.Name(); path.Ext(name) == ".hcl" && name != StackFile && name[0] != '.' && !entry.IsDir() {
-				e.files[path.Join(dir, name)] = true
-			}
-		}
-	}
+	s.recordConfigsAbove(e, c.dir)
 	for _, value := range stringsIn(e.values) {
 		dir, inside := resolve(c.dir, text(value))
 		isPath := strings.HasPrefix(text(value), "../") || strings.HasPrefix(text(value), top)
 		switch {
 		case !inside || !isPath || within(c.dir, dir):
+			continue
 		case s.units[dir] != nil, !s.covers(dir) && s.isUnit(dir):
 			u.Dependencies = append(u.Dependencies, dir)
 		default:
-			e.mentionAll(value, c.dir)
+			e.recordMentions(value, c.dir)
 		}
 	}
 	slices.Sort(u.Dependencies)
@@ -105,9 +107,27 @@ func (s *stack) assume(e *evaluation, c *component) *Unit {
 	return u
 }
 
+// recordConfigsAbove records the .hcl files in all directories above dir as read, except for stack files and hidden files.
+func (s *stack) recordConfigsAbove(e *evaluation, dir string) {
+	for dir != "." {
+		dir = path.Dir(dir)
+		entries, _ := s.tree.ReadDir(dir) // a generated directory may not exist
+		for _, entry := range entries {
+			name := entry.Name()
+			isConfig := path.Ext(name) == ".hcl" && name != StackFile && name[0] != '.'
+			if isConfig && !entry.IsDir() {
+				e.files[path.Join(dir, name)] = true
+			}
+		}
+	}
+}
+
 // isUnit reports whether dir is a committed unit, or seems to be one that another stack generates.
 func (s *stack) isUnit(dir string) bool {
-	return s.exists(s.configIn(dir)) || !isUnknown(dir) && !within(dir, path.Join(s.dir, StackDir)) && InStackDir(dir)
+	if s.exists(s.configIn(dir)) {
+		return true
+	}
+	return !isUnknown(dir) && !within(dir, path.Join(s.dir, StackDir)) && InStackDir(dir)
 }
 
 // InStackDir reports whether a path is below a StackDir.
@@ -117,6 +137,7 @@ func InStackDir(name string) bool { return strings.Contains("/"+name, "/"+StackD
 func stringsIn(value cty.Value) (found []cty.Value) {
 	switch {
 	case !value.IsKnown() || value.IsNull():
+		return nil
 	case value.Type() == cty.String:
 		return []cty.Value{value}
 	default:
@@ -127,6 +148,7 @@ func stringsIn(value cty.Value) (found []cty.Value) {
 	return found
 }
 
+// refersToComponents reports whether any of the references starts with unit or stack.
 func refersToComponents(traversals []hcl.Traversal) bool {
 	return slices.ContainsFunc(traversals, func(t hcl.Traversal) bool { return t.RootName() == "unit" || t.RootName() == "stack" })
 }

@@ -9,7 +9,8 @@ import (
 	"github.com/zclconf/go-cty/cty"
 )
 
-// parseJSON converts a configuration in JSON syntax to native syntax. Most blocks become attributes, which evaluate alike.
+// parseJSON converts a configuration in JSON syntax to native syntax. It makes blocks only of the members that the evaluation looks
+// for as blocks. The others become attributes, which yield the same values.
 func parseJSON(name string, data []byte) (*hclsyntax.Body, hcl.Diagnostics) {
 	root, diagnostics := json.ParseExpression(data, name)
 	if diagnostics.HasErrors() {
@@ -23,7 +24,8 @@ func parseJSON(name string, data []byte) (*hclsyntax.Body, hcl.Diagnostics) {
 		}
 		delete(body.Attributes, kind)
 		settings := bodyOf(member.Value)
-		if kind == "locals" || kind == "terraform" || kind == "include" && settings.Attributes["path"] != nil {
+		isBareInclude := kind == "include" && settings.Attributes["path"] != nil
+		if kind == "locals" || kind == "terraform" || isBareInclude { // blocks without a label
 			body.Blocks = append(body.Blocks, &hclsyntax.Block{Type: kind, Body: settings, TypeRange: member.Key.Range()})
 			continue
 		}
@@ -53,14 +55,14 @@ func keyOf(member hcl.KeyValuePair) string {
 func bodyOf(object hcl.Expression) *hclsyntax.Body {
 	body := &hclsyntax.Body{Attributes: hclsyntax.Attributes{}}
 	for _, member := range membersOf(object) {
-		if name := keyOf(member); name != "//" { // a comment
+		if name := keyOf(member); name != "//" { // a member of this name is a comment
 			body.Attributes[name] = &hclsyntax.Attribute{Name: name, Expr: native(member.Value)}
 		}
 	}
 	return body
 }
 
-// native converts an expression, whose strings are templates.
+// native converts a JSON expression to native syntax. Its strings are parsed as templates.
 func native(expression hcl.Expression) hclsyntax.Expression {
 	if members, diagnostics := hcl.ExprMap(expression); !diagnostics.HasErrors() {
 		object := &hclsyntax.ObjectConsExpr{}

@@ -7,10 +7,11 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 )
 
-// mounts maps generated directories to their templates.
+// mounts maps the directories that a stack generates to the templates that Terragrunt copies there.
 type mounts map[string]string
 
-// source returns the path that the innermost mount gives a name, whether or not it exists.
+// source maps a path in a generated directory to the path in its template, whether or not that exists. The innermost generated
+// directory decides. Other paths are returned unchanged.
 func (m mounts) source(name string) string {
 	for dir := name; len(m) > 0 && dir != "." && dir != "/"; dir = path.Dir(dir) {
 		if template, ok := m[dir]; ok {
@@ -20,7 +21,8 @@ func (m mounts) source(name string) string {
 	return name
 }
 
-// withMounts returns a Reader that shares the caches of r, and whose tree shows the mounts that are added to it.
+// withMounts returns a Reader that shares the caches of r and has an empty set of mounts of its own. Its tree shows each mount that
+// is added later.
 func (r *Reader) withMounts() *Reader {
 	mounted := *r
 	mounted.mounts = mounts{}
@@ -28,7 +30,7 @@ func (r *Reader) withMounts() *Reader {
 	return &mounted
 }
 
-// source returns the file of the underlying tree that has the contents of a name.
+// source returns the committed file from which a generated file would be copied, or name itself if there is none.
 func (r *Reader) source(name string) string {
 	if template := r.mounts.source(name); template != name && r.inBase(template) {
 		return template

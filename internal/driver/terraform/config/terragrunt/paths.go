@@ -11,7 +11,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 )
 
-// top is the absolute path of the repository during an evaluation. Its name differs between clones, so it is unknown.
+// top stands for the absolute path of the repository during an evaluation. The real path differs between clones, so top contains
+// config.Unknown.
 const top = "/" + config.Unknown + "repository"
 
 func absolute(name string) string { return path.Join(top, name) }
@@ -29,7 +30,8 @@ func resolve(base, name string) (string, bool) {
 func relative(dir, target string) string {
 	up := "."
 	for !within(target, dir) {
-		dir, up = path.Dir(dir), path.Join(up, "..")
+		dir = path.Dir(dir)
+		up = path.Join(up, "..")
 	}
 	return path.Join(up, strings.TrimPrefix(absolute(target), absolute(dir)))
 }
@@ -40,12 +42,14 @@ func within(name, dir string) bool {
 
 func (r *Reader) exists(name string) bool { return r.inBase(r.source(name)) }
 
-// inBase caches its results, because all units search the same parent directories.
+// inBase reports whether a path exists in the tree without mounts. It caches the result, because all units search the same parent
+// directories.
 func (r *Reader) inBase(name string) bool {
 	found, known := r.present[name]
 	if !known {
 		_, err := fs.Stat(r.base, name)
-		found, r.present[name] = err == nil, err == nil
+		found = err == nil
+		r.present[name] = found
 	}
 	return found
 }
@@ -53,13 +57,14 @@ func (r *Reader) inBase(name string) bool {
 // pattern turns the unknown parts of a path into wildcards, and lets "?" match a literal bracket.
 var pattern = strings.NewReplacer(config.Unknown, "*", "[", "?").Replace
 
-// read records a path that the function or setting `by` reads, and returns the files that match it. The path is relative to any
-// of the bases.
+// read records a path as an input of the unit, and returns the files that match it. The path may be relative to any of the bases.
+// by is the function or setting that reads it, which is recorded as unresolved if too little of the path is known.
 func (e *evaluation) read(by, name string, bases ...string) (found []string) {
 	for _, base := range bases {
 		at, inside := resolve(base, name)
 		switch {
 		case name == "" || !inside:
+			continue
 		case !strings.Contains(at, config.Unknown):
 			if e.exists(at) {
 				e.files[at] = true
@@ -69,19 +74,21 @@ func (e *evaluation) read(by, name string, bases ...string) (found []string) {
 			e.unresolved[by] = true // as a pattern, it would match every unit nearby
 		default:
 			if matches := e.matches(at); len(matches) > 0 {
-				e.files[at], found = true, append(found, matches...)
+				e.files[at] = true
+				found = append(found, matches...)
 			}
 		}
 	}
 	return found
 }
 
-// mentionAll records the words in a value's strings that name something in the repository, such as the script of a hook.
-func (e *evaluation) mentionAll(value cty.Value, bases ...string) {
+// recordMentions records the repository's files that the strings in a value name, such as the script of a hook. It considers the
+// words that start with "../" or with the path of the repository.
+func (e *evaluation) recordMentions(value cty.Value, bases ...string) {
 	if !value.IsKnown() || value.Type() != cty.String {
 		for _, item := range items(value) {
 			if item.IsKnown() {
-				e.mentionAll(item, bases...)
+				e.recordMentions(item, bases...)
 			}
 		}
 		return
@@ -98,7 +105,7 @@ func (e *evaluation) mentionAll(value cty.Value, bases ...string) {
 	}
 }
 
-// useModule records a root module, the local modules that it calls, and the files above them that they name.
+// useModule records as inputs a root module, the local modules that it calls, and the paths outside them that their strings name.
 func (e *evaluation) useModule(root string) {
 	for _, dir := range append([]string{root}, e.modules.LocalModules(e.tree, root, true)...) {
 		e.moduleDirs[dir] = true
@@ -117,37 +124,48 @@ func (e *evaluation) useModule(root string) {
 	}
 }
 
-// useFilesIn records a module above the unit, without the subdirectory that leads to the unit and its siblings.
+// useFilesIn records the contents of a module that is above the unit, without hidden subdirectories and those that contain units.
 func (e *evaluation) useFilesIn(dir string) {
 	entries, _ := e.tree.ReadDir(dir) // it contains the unit, so it is readable
 	for _, entry := range entries {
-		if !entry.IsDir() || !strings.HasPrefix(entry.Name(), ".") && !e.hasUnit(path.Join(dir, entry.Name())) {
-			e.files[path.Join(dir, entry.Name())] = true
+		name := path.Join(dir, entry.Name())
+		if entry.IsDir() && (strings.HasPrefix(entry.Name(), ".") || e.hasUnit(name)) {
+			continue
 		}
+		e.files[name] = true
 	}
 }
 
+// hasUnit reports whether there is a Terragrunt configuration in or below dir.
 func (r *Reader) hasUnit(dir string) (found bool) {
-	_ = fs.WalkDir(struct{ fs.FS }{r.tree}, dir, func(_ string, entry fs.DirEntry, err error) error { // without following links
-		if found = found || err == nil && IsConfigFile(entry.Name()); found {
-			return fs.SkipAll
+	// The wrapper keeps the walk from following links. The callback returns no error.
+	_ = fs.WalkDir(struct{ fs.FS }{r.tree}, dir, func(_ string, entry fs.DirEntry, err error) error {
+		if err != nil || !IsConfigFile(entry.Name()) {
+			return nil
 		}
-		return nil
+		found = true
+		return fs.SkipAll
 	})
 	return found
 }
 
-// outsideFiles returns the recorded paths, except for those that the unit's directory or another path covers. A parent of the
-// unit is only the start of a longer path.
+// outsideFiles returns the recorded paths as patterns, except for those inside the unit's directory or covered by another path. It
+// also drops the parents of the unit, which are recorded only as the known start of a longer path.
 func (e *evaluation) outsideFiles() (patterns []string) {
 	names := slices.DeleteFunc(keys(e.files), func(name string) bool { return within(name, e.unit) || within(e.unit, name) })
 	for _, name := range names {
-		if !slices.ContainsFunc(names, func(other string) bool {
-			matched, _ := path.Match(pattern(other), name)
-			return other != name && (within(name, other) || matched && !strings.Contains(name, config.Unknown))
-		}) {
+		if !slices.ContainsFunc(names, func(other string) bool { return other != name && coversPath(other, name) }) {
 			patterns = append(patterns, pattern(name))
 		}
 	}
 	return patterns
+}
+
+// coversPath reports whether name is inside the recorded path outer, or is fully known and matches it as a pattern.
+func coversPath(outer, name string) bool {
+	if within(name, outer) {
+		return true
+	}
+	matched, _ := path.Match(pattern(outer), name) // a malformed pattern matches nothing
+	return matched && !strings.Contains(name, config.Unknown)
 }

@@ -53,6 +53,7 @@ var try = function.New(&function.Spec{
 	},
 })
 
+// ofStrings returns a function that takes count strings.
 func ofStrings(count int, compute func([]string) cty.Value) function.Function {
 	return function.New(&function.Spec{
 		Params: slices.Repeat([]function.Parameter{{Type: cty.String}}, count),
@@ -67,12 +68,14 @@ func ofStrings(count int, compute func([]string) cty.Value) function.Function {
 	})
 }
 
-// replace treats a substring between slashes as a regular expression.
-func replace(s []string) cty.Value {
-	if len(s[1]) < 2 || s[1][0] != '/' || !strings.HasSuffix(s[1], "/") || strings.HasPrefix(s[1], top) {
-		return cty.StringVal(strings.ReplaceAll(s[0], s[1], s[2]))
+// replace implements Terraform's replace, which treats a search string between slashes as a regular expression.
+func replace(arguments []string) cty.Value {
+	subject, search, replacement := arguments[0], arguments[1], arguments[2]
+	inSlashes := len(search) >= 2 && search[0] == '/' && strings.HasSuffix(search, "/")
+	if !inSlashes || strings.HasPrefix(search, top) {
+		return cty.StringVal(strings.ReplaceAll(subject, search, replacement))
 	}
-	value, err := stdlib.RegexReplace(cty.StringVal(s[0]), cty.StringVal(s[1][1:len(s[1])-1]), cty.StringVal(s[2]))
+	value, err := stdlib.RegexReplace(cty.StringVal(subject), cty.StringVal(search[1:len(search)-1]), cty.StringVal(replacement))
 	if err != nil {
 		return cty.DynamicVal
 	}

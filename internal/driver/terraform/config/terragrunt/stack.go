@@ -15,7 +15,7 @@ import (
 
 // A stack predicts the result of terragrunt stack generate for one committed StackFile, including the stacks that it generates.
 type stack struct {
-	// Reader sees the local templates in the generated directories.
+	// Reader shows the local templates in the generated directories.
 	*Reader
 	dir            string
 	env            map[string]string
@@ -24,7 +24,7 @@ type stack struct {
 	units map[string]*component
 	// generated holds the directories of all units and nested stacks.
 	generated map[string]bool
-	// templates are the directories of the repository from which they come.
+	// templates are the directories of the repository that the stack copies.
 	templates []string
 	// files holds the evaluation of each StackFile, the committed one first.
 	files []*evaluation
@@ -32,23 +32,23 @@ type stack struct {
 	opaque []string
 	// mayBeStale reports that some units are known only from files that Terragrunt generated earlier.
 	mayBeStale bool
-	// broken holds the errors by generated directory.
+	// broken holds the error for each generated directory that cannot be evaluated.
 	broken map[string]error
 }
 
-// A component is a unit or stack block.
+// A component is a unit block or a stack block in a stack file.
 type component struct {
 	// dir is the generated directory, and template its source, or "" if that is not in the repository.
 	dir, template string
 	block         cty.Value
-	// origin holds the evaluations of the stack files that lead to it.
+	// origin holds the evaluations of the stack files that lead to the component, from the committed one to the one that has the block.
 	origin []*evaluation
 }
 
-// maxNesting ends stacks that generate themselves.
+// maxNesting limits the depth of nested stacks, so that a stack which generates itself ends.
 const maxNesting = 8
 
-// stack expands the StackFile in dir. The result is shared.
+// stack expands the StackFile in dir. The result is cached, so callers must not change it.
 func (r *Reader) stack(dir string, env map[string]string, ignoreDefaults bool) *stack {
 	key := fmt.Sprintf("%q %q %t", dir, env, ignoreDefaults)
 	if s, ok := r.stacks[key]; ok {
@@ -85,39 +85,47 @@ func (s *stack) expand(parent *component) {
 	}
 }
 
+// evaluationOf returns a new evaluation for the directory of a component, with the values that its block passes.
 func (s *stack) evaluationOf(c *component) *evaluation {
 	e := s.newEvaluation(c.dir, s.env)
 	e.ignoreDefaults = s.ignoreDefaults
-	if !c.block.IsNull() {
-		if e.values = field(c.block, "values"); e.values.IsNull() {
-			e.values = cty.EmptyObjectVal
-		}
+	if c.block.IsNull() {
+		return e
+	}
+	e.values = field(c.block, "values")
+	if e.values.IsNull() {
+		e.values = cty.EmptyObjectVal
 	}
 	return e
 }
 
-// generatedDir returns the directory of a block in the stack file of dir, or "" if it is not known.
+// generatedDir returns the directory that a block in the stack file of dir generates, or "" if it is unknown or not allowed.
 func generatedDir(dir string, block cty.Value) string {
 	base := path.Join(dir, StackDir)
 	if text(field(block, "no_dot_terragrunt_stack")) == "true" {
 		base = dir
 	}
 	name := text(field(block, "path"))
-	if at := path.Join(base, name); !strings.Contains(name, config.Unknown) && at != dir && fs.ValidPath(at) && within(at, base) {
-		return at
+	if strings.Contains(name, config.Unknown) {
+		return ""
 	}
-	return ""
+	at := path.Join(base, name)
+	if at == dir || !fs.ValidPath(at) || !within(at, base) {
+		return ""
+	}
+	return at
 }
 
-// add records a block, which place describes. Where the repository does not determine the result, it uses the files that
-// Terragrunt has already generated, if there are any.
+// add records a unit block or a stack block. place names the block in messages. If the repository does not determine its result,
+// add uses the files that Terragrunt has already generated, if there are any.
 func (s *stack) add(c *component, kind, place string) {
 	e := c.origin[len(c.origin)-1]
 	if text(field(c.block, "enabled")) == "false" {
 		return
 	}
 	if c.dir == "" {
-		if s.mayBeStale = true; !s.addPresentUnits(path.Join(e.unit, StackDir), c.origin) {
+		s.mayBeStale = true
+		if !s.addPresentUnits(path.Join(e.unit, StackDir), c.origin) {
 			s.opaque = append(s.opaque, place)
 		}
 		return
@@ -130,7 +138,8 @@ func (s *stack) add(c *component, kind, place string) {
 	switch {
 	case kind == "unit" && (c.template == "" || s.exists(s.configIn(c.dir))):
 		s.units[c.dir] = c
-	case kind == "unit": // it only copies files
+	case kind == "unit":
+		return // the template has no configuration, so the block only copies files
 	case len(c.origin) < maxNesting && s.exists(path.Join(c.dir, StackFile)):
 		s.mayBeStale = s.mayBeStale || c.template == ""
 		s.expand(c)
@@ -146,11 +155,14 @@ func (s *stack) mount(c *component, base string) error {
 	at, inside := resolve(base, name)
 	if inside && name != "" && s.exists(at) {
 		if template, committed := s.committed(at); committed {
-			c.template, s.mounts[c.dir], s.templates = template, template, append(s.templates, template)
+			c.template = template
+			s.mounts[c.dir] = template
+			s.templates = append(s.templates, template)
 		}
 		return nil
 	}
-	if inside && !isUnknown(name) && (strings.HasPrefix(name, ".") || strings.HasPrefix(name, top)) {
+	isPath := strings.HasPrefix(name, ".") || strings.HasPrefix(name, top)
+	if inside && !isUnknown(name) && isPath {
 		return fmt.Errorf("its source %s is not in the repository", at)
 	}
 	if _, subdirectory, ok := strings.Cut(strings.Replace(name, "://", "", 1), "//"); ok && s.exists(path.Clean(subdirectory)) {
@@ -161,13 +173,17 @@ func (s *stack) mount(c *component, base string) error {
 
 // addPresentUnits adds the units that exist below dir, and reports whether there are any.
 func (s *stack) addPresentUnits(dir string, origin []*evaluation) (found bool) {
-	_ = fs.WalkDir(struct{ fs.FS }{s.base}, dir, func(name string, entry fs.DirEntry, err error) error { // without following links
+	// The wrapper keeps the walk from following links. The callback returns no error.
+	_ = fs.WalkDir(struct{ fs.FS }{s.base}, dir, func(name string, entry fs.DirEntry, err error) error {
 		switch at := path.Dir(name); {
 		case err != nil:
+			return nil // nothing has been generated there
 		case entry.IsDir() && isToolDir(entry.Name()):
 			return fs.SkipDir
 		case IsConfigFile(entry.Name()):
-			if found, s.generated[at] = true, true; s.units[at] == nil {
+			found = true
+			s.generated[at] = true
+			if s.units[at] == nil {
 				s.units[at] = &component{dir: at, origin: origin}
 			}
 		}
@@ -176,9 +192,11 @@ func (s *stack) addPresentUnits(dir string, origin []*evaluation) (found bool) {
 	return found
 }
 
+// isToolDir reports whether a directory is a hidden one of a tool, such as .terragrunt-cache.
 func isToolDir(name string) bool { return strings.HasPrefix(name, ".") && name != StackDir }
 
-// committed returns the path in the repository from which a path comes, and false if it exists only in a generated directory.
+// committed maps a path to the committed path from which it is copied, if any. It returns false if the path exists only in a
+// generated directory.
 func (s *stack) committed(name string) (string, bool) {
 	name = s.mounts.source(name)
 	for dir := name; dir != "."; dir = path.Dir(dir) {
@@ -200,7 +218,8 @@ func (r *Reader) StackOf(dir string, env map[string]string) string {
 	}
 	outermost := ""
 	for at := dir; at != "." && fs.ValidPath(at); {
-		if at = path.Dir(at); r.exists(path.Join(at, StackFile)) && r.stack(at, env, false).covers(dir) {
+		at = path.Dir(at)
+		if r.exists(path.Join(at, StackFile)) && r.stack(at, env, false).covers(dir) {
 			outermost = at
 		}
 	}
@@ -224,25 +243,28 @@ func (r *Reader) GeneratedUnits(dir string, env map[string]string) ([]string, bo
 	return keys(s.units), len(s.opaque)+len(s.broken) == 0 && !s.mayBeStale
 }
 
-// UnitsAt returns the units for which a dependency on dir stands: those of a stack, or else dir itself.
+// UnitsAt returns the units that a dependency on dir refers to: the units that a stack generates there, or else dir itself.
 func (r *Reader) UnitsAt(dir string, env map[string]string) []string {
 	if r.exists(r.configIn(dir)) {
 		return []string{dir}
 	}
 	units := keys(r.stack(cmp.Or(r.StackOf(dir, env), dir), env, false).units)
-	if units = slices.DeleteFunc(units, func(unit string) bool { return !within(unit, dir) }); len(units) == 0 {
+	units = slices.DeleteFunc(units, func(unit string) bool { return !within(unit, dir) })
+	if len(units) == 0 {
 		return []string{dir}
 	}
 	return units
 }
 
-// StackFiles returns the files, directories and patterns that terragrunt stack generate reads in dir. It also generates the stacks
-// in subdirectories.
+// StackFiles returns the files, directories and patterns that terragrunt stack generate reads in dir. That command also generates
+// the stacks in subdirectories, so their files are included.
 func (r *Reader) StackFiles(dir string, env map[string]string) []string {
 	found := map[string]bool{}
+	// The wrapper keeps the walk from following links. The callback returns no error.
 	_ = fs.WalkDir(struct{ fs.FS }{r.tree}, dir, func(name string, entry fs.DirEntry, err error) error {
 		switch {
 		case err != nil:
+			return nil // Terragrunt reports an unreadable directory
 		case entry.IsDir() && name != dir && isToolDir(entry.Name()):
 			return fs.SkipDir
 		case entry.Name() == StackFile:
@@ -254,6 +276,7 @@ func (r *Reader) StackFiles(dir string, env map[string]string) []string {
 	return keys(found)
 }
 
+// addFiles adds the patterns of the stack's templates, and of the committed files that its stack files read.
 func (s *stack) addFiles(found map[string]bool) {
 	for _, template := range s.mounts {
 		found[pattern(template)] = true
@@ -267,7 +290,8 @@ func (s *stack) addFiles(found map[string]bool) {
 	}
 }
 
-// componentPaths returns the value of unit or stack in a stack file, with which an autoinclude block names its siblings.
+// componentPaths returns the value of the variable unit or stack in a stack file: the generated path of each block of that kind, by
+// label. An autoinclude block uses it to name its siblings.
 func (f *file) componentPaths(kind string) cty.Value {
 	paths := map[string]cty.Value{}
 	for _, block := range f.blocks(kind) {

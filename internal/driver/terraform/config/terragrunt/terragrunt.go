@@ -63,7 +63,7 @@ type Unit struct {
 	Dependencies []string
 	// Variables are the environment variables that the configuration reads, with their defaults.
 	Variables map[string]string
-	// External are the functions that it calls to read from outside the repository, such as run_cmd.
+	// External are the functions that the configuration calls to read from outside the repository, such as run_cmd.
 	External []string
 	// Unresolved names the paths that could not be computed, such as `dependency "vpc"`.
 	Unresolved []string
@@ -73,26 +73,28 @@ type Unit struct {
 	LocalState bool
 	// Inputs are the values of the module's variables. They are nil if even their names are unknown.
 	Inputs config.Values
-	// Binary is terraform_binary.
+	// Binary is the value of terraform_binary.
 	Binary string
 	// Excluded reports that terragrunt run --all apply leaves the unit out.
 	Excluded bool
-	// MayExclude reports a skip attribute or an exclude block, whatever its value.
+	// MayExclude reports whether the configuration has a skip attribute or an exclude block, whatever its value.
 	MayExclude bool
 
+	// generates reports whether the configuration has a generate block.
 	generates bool
 }
 
 // A Reader reads the units of one tree, and parses each file once, so the tree must not change. It is not safe for concurrent use.
 type Reader struct {
-	// tree is base with the mounts.
+	// base is the repository, and tree is the repository with the generated directories of mounts.
 	tree, base config.Tree
 	mounts     mounts
 	modules    *config.Reader
-	syntax     map[string]parsed
-	present    map[string]bool
-	texts      map[dataFile]cty.Value
-	stacks     map[string]*stack
+	// The maps below cache the results of parse, inBase, contents and stack.
+	syntax  map[string]parsed
+	present map[string]bool
+	texts   map[dataFile]cty.Value
+	stacks  map[string]*stack
 }
 
 // NewReader returns a Reader that shares a cache of modules with its caller.
@@ -124,11 +126,13 @@ func (r *Reader) ReadAny(dir string, env map[string]string) (*Unit, error) {
 	return r.Read(dir, env)
 }
 
-// readTwice reads a unit with the defaults of the variables that env lacks, and adds the files of a reading without them.
+// readTwice calls read with the defaults of the environment variables that env lacks. If there are such variables, it calls read
+// again with unknown values for them and adds the files of that reading, so that Files covers any value.
 func readTwice(name string, env map[string]string, read func(ignoreDefaults bool) (*evaluation, *Unit, error)) (u *Unit, err error) {
 	defer func() {
 		if cause := recover(); cause != nil { // cty panics on a value of an unexpected type
-			u, err = nil, fmt.Errorf("%s: cannot be evaluated", name)
+			u = nil
+			err = fmt.Errorf("%s: cannot be evaluated", name)
 		}
 	}()
 	e, u, err := read(false)
@@ -136,17 +140,17 @@ func readTwice(name string, env map[string]string, read func(ignoreDefaults bool
 		return nil, err
 	}
 	if slices.ContainsFunc(keys(u.Variables), func(name string) bool { return env[name] == "" }) {
-		if open, _, _ := read(true); open != nil { // it fails if a variable selects an include
-			maps.Copy(e.files, open.files)
+		if withUnknowns, _, _ := read(true); withUnknowns != nil { // it fails if a variable selects an include
+			maps.Copy(e.files, withUnknowns.files)
 		}
 	}
 	u.Files = e.outsideFiles()
 	return u, nil
 }
 
-// Dependencies is like Read, but reads no module. It returns nothing for a unit that cannot be read.
+// Dependencies returns Unit.Dependencies of the unit in dir without reading its modules. It returns nil if the unit cannot be read.
 func (r *Reader) Dependencies(dir string, env map[string]string) []string {
-	defer func() { _ = recover() }() // as in readTwice
+	defer func() { _ = recover() }() // cty panics on a value of an unexpected type
 	e := r.newEvaluation(dir, env)
 	root, err := e.load(r.configIn(dir))
 	if err != nil {
@@ -161,10 +165,19 @@ func (r *Reader) Dependencies(dir string, env map[string]string) []string {
 // describe interprets the merged configuration, and records the files that its settings name.
 func (e *evaluation) describe(root *file) *Unit {
 	merged := root.merged()
-	u := &Unit{Dir: e.unit, Config: root.path, Module: e.module(field(merged, "terraform", "source")), Variables: e.variables, External: keys(e.external),
-		Inputs: fields(field(merged, "inputs")), Binary: text(field(merged, "terraform_binary")), Excluded: excluded(merged),
-		Data: keys(e.data), MayExclude: !field(merged, "skip").IsNull() || !field(merged, "exclude").IsNull(),
-		generates: len(fields(field(merged, "generate"))) > 0}
+	u := &Unit{
+		Dir:        e.unit,
+		Config:     root.path,
+		Module:     e.module(field(merged, "terraform", "source")),
+		Variables:  e.variables,
+		External:   keys(e.external),
+		Inputs:     fields(field(merged, "inputs")),
+		Binary:     text(field(merged, "terraform_binary")),
+		Excluded:   excluded(merged),
+		Data:       keys(e.data),
+		MayExclude: !field(merged, "skip").IsNull() || !field(merged, "exclude").IsNull(),
+		generates:  len(fields(field(merged, "generate"))) > 0,
+	}
 	if field(merged, "inputs").IsNull() {
 		u.Inputs = config.Values{}
 	}
@@ -174,7 +187,7 @@ func (e *evaluation) describe(root *file) *Unit {
 		}
 	}
 	for _, name := range []string{"terraform", "inputs", "generate"} {
-		e.mentionAll(without(field(merged, name), "source"), e.unit, cmp.Or(u.Module, e.unit))
+		e.recordMentions(without(field(merged, name), "source"), e.unit, cmp.Or(u.Module, e.unit))
 	}
 	e.useModule(e.unit)
 	if u.Module != "" {
@@ -188,7 +201,8 @@ func (e *evaluation) describe(root *file) *Unit {
 	return u
 }
 
-// module resolves terraform.source, which may have the form DIRECTORY//MODULE?QUERY.
+// module returns the directory that terraform.source names, or "" if it is remote, missing or unknown. The source may have the form
+// DIRECTORY//MODULE?QUERY.
 func (e *evaluation) module(source cty.Value) string {
 	if source.IsNull() {
 		return e.unit
@@ -212,7 +226,8 @@ func (e *evaluation) module(source cty.Value) string {
 	return ""
 }
 
-// dependencies includes the dependency blocks of files that were read with read_terragrunt_config, whose outputs the unit may use.
+// dependencies returns the sorted directories of the units that this one depends on. It includes the dependency blocks of files
+// that were read with read_terragrunt_config, because the unit may use their outputs.
 func (e *evaluation) dependencies(merged cty.Value) []string {
 	found := map[string]bool{}
 	add := func(what, base string, target cty.Value) {
@@ -248,9 +263,15 @@ func (e *evaluation) dependencies(merged cty.Value) []string {
 	return keys(found)
 }
 
+// excluded reports whether skip or an exclude block leaves the unit out of terragrunt run --all apply.
 func excluded(merged cty.Value) bool {
-	return text(field(merged, "skip")) == "true" || text(field(merged, "exclude", "if")) == "true" &&
-		slices.ContainsFunc(items(field(merged, "exclude", "actions")), func(action cty.Value) bool {
-			return slices.Contains([]string{"apply", "all", "all_except_output"}, text(action))
-		})
+	if text(field(merged, "skip")) == "true" {
+		return true
+	}
+	if text(field(merged, "exclude", "if")) != "true" {
+		return false
+	}
+	return slices.ContainsFunc(items(field(merged, "exclude", "actions")), func(action cty.Value) bool {
+		return slices.Contains([]string{"apply", "all", "all_except_output"}, text(action))
+	})
 }

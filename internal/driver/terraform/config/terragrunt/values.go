@@ -12,7 +12,10 @@ import (
 
 // fields returns a copy of the fields of a known map or object, and nil for any other value.
 func fields(value cty.Value) map[string]cty.Value {
-	if value.IsNull() || !value.IsKnown() || !value.Type().IsObjectType() && !value.Type().IsMapType() {
+	if value.IsNull() || !value.IsKnown() {
+		return nil
+	}
+	if !value.Type().IsObjectType() && !value.Type().IsMapType() {
 		return nil
 	}
 	found := map[string]cty.Value{}
@@ -51,7 +54,7 @@ func items(value cty.Value) []cty.Value {
 	return value.AsValueSlice()
 }
 
-// text returns "" for null. The part of a string that is not known is config.Unknown.
+// text converts a value to a string. It returns "" for null, and puts config.Unknown in place of the part that is not known.
 func text(value cty.Value) string {
 	if value.IsNull() {
 		return ""
@@ -66,9 +69,10 @@ func text(value cty.Value) string {
 	return converted.AsString()
 }
 
-// overlay merges two objects to the given depth. The second one wins.
+// overlay merges two objects to the given depth. Where both have a field, over wins.
 func overlay(under, over cty.Value, depth int) cty.Value {
-	merged, own := fields(under), fields(over)
+	merged := fields(under)
+	own := fields(over)
 	if depth == 0 || merged == nil || own == nil {
 		return over
 	}
