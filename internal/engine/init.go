@@ -121,7 +121,7 @@ func (co *Checkout) promotionSources(promotions, adopted []string) (sources map[
 		}
 		if sources[target] = append(sources[target], source); slices.Contains(existing, target) {
 			notes = append(notes, adopt.Note{Places: []string{target}, Text: "--promote-from does not change an existing Environment; " +
-				"to overwrite it, run gitopsctr create environment --force --name " + target + " --promote-from " + source})
+				"to overwrite it, run gitopsctr create environment " + target + " --force --promote-from " + source})
 		}
 	}
 	return sources, notes, nil

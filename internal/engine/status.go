@@ -18,8 +18,8 @@ import (
 // A StatusRequest asks for every Unit's state (docs/spec/inspection.md, section 6).
 type StatusRequest struct {
 	environment.Target
-	// Units limits the report; nil is all.
-	Units           []string
+	// Units and Stacks limit the report; both nil is all.
+	Units, Stacks   []string
 	DesiredRevision string
 	Verbose         bool
 	// Strict also checks every document on both branches against its JSON Schema.
@@ -38,6 +38,11 @@ func (e *Engine) Status(ctx context.Context, r StatusRequest) (operation.Outcome
 			return operation.Outcome{}, err
 		}
 	}
+	members, err := environment.UnitsOfStacks(view.Environment, r.Stacks, view.State.Names())
+	if err != nil {
+		return operation.Outcome{}, err
+	}
+	r.Units = slices.Concat(r.Units, members)
 	e.emit(report.RunStarted{Operation: "status", Environment: r.Environment, Unit: strings.Join(r.Units, ", ")})
 	e.report.Refs(view)
 	if r.Strict {

@@ -62,7 +62,14 @@ func unreachable(all *graph.Graph, r DependenciesRequest, unexpanded map[string]
 			return err
 		}
 	}
-	known := slices.DeleteFunc(slices.Clone(r.Units), func(u string) bool { return !all.Has(u) })
+	for _, stack := range r.Stacks {
+		if err := unexpanded[stack]; err != nil {
+			return err
+		}
+	}
+	known := slices.DeleteFunc(all.Nodes(), func(u string) bool {
+		return !slices.Contains(r.Units, u) && !slices.Contains(r.Stacks, resource.StackOf(u))
+	})
 	scope, err := all.Closure(known, r.Depth)
 	if err != nil {
 		return err

@@ -29,7 +29,9 @@ func DependencySources() []string {
 type DependenciesRequest struct {
 	environment.Target
 	Units []string
-	From  DependencySource
+	// Stacks add their Units to Units.
+	Stacks []string
+	From   DependencySource
 	// SourceRevision is the commit to read with FromSource.
 	SourceRevision string
 	// Depth bounds how many edges are followed; graph.All is no bound.
@@ -59,6 +61,11 @@ func (r *Reader) Dependencies(ctx context.Context, asked DependenciesRequest) (D
 	if err != nil {
 		return d, err
 	}
+	members, err := environment.UnitsOfStacks(asked.Environment, asked.Stacks, all.Nodes())
+	if err != nil {
+		return d, err
+	}
+	asked.Units = slices.Concat(asked.Units, members)
 	return d.Select(all, asked.Units, asked.Depth)
 }
 

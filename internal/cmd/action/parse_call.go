@@ -127,7 +127,7 @@ func (in inputs) followUp(first Call) Call {
 		return nil
 	}
 	next := bound(in, params.ConvergeFields)
-	next.Units = nil // a rollback also restores consumers
+	next.Units, next.Stacks = nil, nil // a rollback also restores consumers
 	if c, ok := first.(*engineCall[deletion.Request]); ok {
 		d := c.Request
 		if d.KeepResources || d.TornDownByHand || d.Cancel {

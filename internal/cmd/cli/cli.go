@@ -135,6 +135,10 @@ func newRoot(options *globalOptions, action Action) *cobra.Command {
 		Short: "A GitOps delivery controller that runs inside a CI job",
 		Long: `gitopsctr deploys environments from a CI job, with Git as its only database.
 
+In an empty repository:       gitopsctr create project NAME
+With existing Terraform code: gitopsctr init
+To see an example first:      gitopsctr demo
+
 You describe each deployment as a Unit on the source branch. An environment's
 desired branch stores the resolved Units. Its observed branch stores a Receipt
 for each successful deployment.`,
@@ -149,7 +153,7 @@ for each successful deployment.`,
 		"directory inside the repository (default: $GITOPSCTR_REPOSITORY, else the working directory)")
 	flags.StringVar(&options.remote, "remote", "origin", "Git remote that stores the state branches")
 	flags.BoolVarP(&options.verbose, "verbose", "v", false,
-		"print Unit details, and tool output in plan and verify")
+		"also print branches, commits, Unit details and all tool output")
 	flags.BoolVarP(&options.quiet, "quiet", "q", false, "print only results, warnings and errors")
 	flags.StringVarP(&options.output, "output", "o", "text", "output format: text, json or yaml")
 	root.AddCommand(

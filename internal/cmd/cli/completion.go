@@ -124,7 +124,7 @@ func (o *globalOptions) completeRevisions(c *cobra.Command) (revisions []string)
 	_ = o.withEngine(c, func(ctx context.Context, e *engine.Engine) error {
 		var t environment.Target
 		for _, flag := range []string{"from-environment", "environment"} {
-			if f := c.Flags().Lookup(flag); f != nil && t.Environment == "" {
+			if f := c.Flags().Lookup(flag); f != nil && f.Name == flag && t.Environment == "" { // in promote, the alias names the target
 				t.Environment = f.Value.String()
 			}
 		}

@@ -16,7 +16,7 @@ func newConverge(o *globalOptions) *cobra.Command {
 	var r converge.Request
 	var yes, dryRun bool
 	c := &cobra.Command{
-		Use:   "converge [-e ENVIRONMENT] [-f PATH... | --authored=false] [--unit U... | --partition P]",
+		Use:   "converge [-e ENVIRONMENT] [-f PATH... | --authored=false] [--unit U...] [--stack S...]",
 		Short: "Deploy all changed Units in dependency order",
 		Long: `Converge publishes the desired state from the environment's documents at HEAD,
 then deploys every Unit that is not clean. Producers run before their consumers,
@@ -33,6 +33,7 @@ confirmation. It asks again if unexpected work appears, for example from another
 run. Without a terminal, --yes is required.`,
 		Example: `  gitopsctr converge
   gitopsctr converge -e dev --unit app --yes
+  gitopsctr converge -e dev --stack shop --yes
   gitopsctr converge -e prod --authored=false --yes`,
 		RunE: func(c *cobra.Command, _ []string) error {
 			r.Default = r.SelectsNothing()
@@ -52,6 +53,7 @@ run. Without a terminal, --yes is required.`,
 		},
 	}
 	o.bind(c, params.Converge, params.ConvergeFields(&r))
+	c.Flag("stack").Usage = "only the Units of this Stack and their producers (repeatable)"
 	yesFlag(c, &yes)
 	c.Flags().BoolVar(&dryRun, "dry-run", false, "plan the documents instead of deploying them")
 	for _, name := range []string{"reviewed", "approve", "fail-on-destroy", "repair-drift"} { // a plan would ignore these
@@ -66,5 +68,6 @@ func planConverge(ctx context.Context, c *cobra.Command, e *engine.Engine, r con
 		return operation.Outcome{}, usageError(c,
 			"--dry-run needs documents to plan\npass --authored or --file, or preview a desired Unit with gitopsctr reconcile --dry-run")
 	}
-	return e.Plan(ctx, plan.Request{ApplyRequest: r.ApplyRequest, Units: r.Units, WithoutDependencies: r.WithoutDependencies})
+	return e.Plan(ctx, plan.Request{ApplyRequest: r.ApplyRequest, Units: r.Units, Stacks: r.Stacks,
+		WithoutDependencies: r.WithoutDependencies})
 }

@@ -28,9 +28,16 @@ committed.`,
 	return c
 }
 
+// nameArgument makes a create command take the name of its document as an argument, or with --name.
+func nameArgument(c *cobra.Command, name *string, kind string) {
+	c.Flags().StringVar(name, "name", "", "name of the "+kind+", instead of the argument")
+	c.ValidArgsFunction = cobra.NoFileCompletions
+	c.Args = oneName
+	c.PreRunE = func(c *cobra.Command, args []string) error { return takeName(c, args, name, "the "+kind+" to create") }
+}
+
 // createFlags adds the flags of all create commands. replace names the flag that allows overwriting.
 func createFlags(c *cobra.Command, r *engine.CreateRequest, replace string) {
-	c.Args = noArgs
 	c.Flags().BoolVar(&r.Replace, replace, false, "overwrite an existing document")
 	c.Flags().BoolVar(&r.Dry, "dry-run", false, "print the document and write nothing")
 }
@@ -69,19 +76,16 @@ func newCreateProject(o *globalOptions) *cobra.Command {
 	var r engine.CreateRequest
 	var d scaffold.Project
 	c := &cobra.Command{
-		Use:     "project --name NAME",
+		Use:     "project NAME",
 		Short:   "Write gitopsctr.yaml, the configuration of a repository",
-		Example: `  gitopsctr create project --name shop`,
+		Example: `  gitopsctr create project shop`,
 		RunE: func(c *cobra.Command, _ []string) error {
-			if err := require(c, "name"); err != nil {
-				return err
-			}
 			r.Document = d
 			return o.create(c, r)
 		},
 	}
 	f := c.Flags()
-	f.StringVar(&d.Name, "name", "", "name of the project (required)")
+	nameArgument(c, &d.Name, "project")
 	f.StringVar(&d.WriteFormat, "write-format", "yaml", "format of the documents that are written: yaml or json")
 	f.StringVar(&d.EnvironmentsPath, "environments-path", "", "directory of the environments (default: deployment/environments)")
 	f.StringVar(&d.Desired, "desired-ref-template", "", "branch of the desired state, with {environment}")
@@ -95,19 +99,16 @@ func newCreateEnvironment(o *globalOptions) *cobra.Command {
 	var r engine.CreateRequest
 	var d scaffold.Environment
 	c := &cobra.Command{
-		Use:     "environment --name NAME",
+		Use:     "environment NAME",
 		Short:   "Write the document of a new environment",
-		Example: `  gitopsctr create environment --name prod --promote-from dev`,
+		Example: `  gitopsctr create environment prod --promote-from dev`,
 		RunE: func(c *cobra.Command, _ []string) error {
-			if err := require(c, "name"); err != nil {
-				return err
-			}
 			r.Document = d
 			return o.create(c, r)
 		},
 	}
 	f := c.Flags()
-	f.StringVar(&d.Name, "name", "", "name of the environment (required)")
+	nameArgument(c, &d.Name, "environment")
 	f.StringVar(&d.ChangeGate, "change-gate", "none", "change gate: none or pullRequest")
 	f.StringSliceVar(&d.PromoteFrom, "promote-from", nil, "deploy only what this `environment` has run (repeatable)")
 	createFlags(c, &r, "force")
@@ -119,14 +120,11 @@ func newCreateStackTemplate(o *globalOptions) *cobra.Command {
 	var d scaffold.StackTemplate
 	var file string
 	c := &cobra.Command{
-		Use:   "stacktemplate --name NAME [--file FILE]",
+		Use:   "stacktemplate NAME [--file FILE]",
 		Short: "Write a StackTemplate from an example or a file",
-		Example: `  gitopsctr create stacktemplate --name service
-  gitopsctr create stacktemplate --name service --file service.yaml --or-update`,
+		Example: `  gitopsctr create stacktemplate service
+  gitopsctr create stacktemplate service --file service.yaml --or-update`,
 		RunE: func(c *cobra.Command, _ []string) error {
-			if err := require(c, "name"); err != nil {
-				return err
-			}
 			if file != "" {
 				o.started = true
 				name, err := o.absolute(file)
@@ -142,7 +140,7 @@ func newCreateStackTemplate(o *globalOptions) *cobra.Command {
 		},
 	}
 	f := c.Flags()
-	f.StringVar(&d.Name, "name", "", "name of the template (required)")
+	nameArgument(c, &d.Name, "template")
 	f.StringVar(&file, "file", "", "file to read the template from (default: an example)")
 	createFlags(c, &r, "or-update")
 	return c

@@ -18,19 +18,19 @@ import (
 func newCreateUnit(o *globalOptions) *cobra.Command {
 	var r engine.CreateRequest
 	var d scaffold.Unit
-	var driver string
+	var kindName string
 	c := &cobra.Command{
-		Use:     "unit --environment E --name NAME --driver KIND",
+		Use:     "unit NAME [-e ENVIRONMENT] --kind KIND",
 		Short:   "Write the document of a new Unit",
-		Example: `  gitopsctr create unit -e dev --name network --driver Terraform --source-path infrastructure/network`,
+		Example: `  gitopsctr create unit network -e dev --kind Terraform --source-path infrastructure/network`,
 		RunE: func(c *cobra.Command, _ []string) error {
-			if err := require(c, "environment", "name", "driver"); err != nil {
+			if err := require(c, "environment", "kind"); err != nil {
 				return err
 			}
-			kind, ok := scaffold.KindOf(driver)
+			kind, ok := scaffold.KindOf(kindName)
 			if !ok {
 				o.started = true
-				return unknownDriver(driver)
+				return unknownKind(kindName)
 			}
 			d.Kind = kind
 			r.Document = d
@@ -39,21 +39,24 @@ func newCreateUnit(o *globalOptions) *cobra.Command {
 	}
 	f := c.Flags()
 	addFlags(c, params.Fields{"environment": &d.Environment})
-	f.StringVar(&d.Name, "name", "", "name of the Unit (required)")
-	f.StringVar(&driver, "driver", "", "kind of the Unit: "+strings.Join(resource.UnitKinds(), ", ")+" (required)")
+	nameArgument(c, &d.Name, "Unit")
+	f.StringVar(&kindName, "kind", "", "kind of the Unit: "+strings.Join(resource.UnitKinds(), ", ")+" (required)")
+	f.StringVar(&kindName, "driver", "", "same as --kind")
+	c.MarkFlagsMutuallyExclusive("kind", "driver")
 	f.StringVar(&d.SourcePath, "source-path", ".", "directory of the Unit's files")
 	createFlags(c, &r, "force")
-	_ = c.RegisterFlagCompletionFunc("driver",
-		cobra.FixedCompletions(resource.UnitKinds(), cobra.ShellCompDirectiveNoFileComp)) // it exists
+	for _, flag := range []string{"kind", "driver"} {
+		_ = c.RegisterFlagCompletionFunc(flag, cobra.FixedCompletions(resource.UnitKinds(), cobra.ShellCompDirectiveNoFileComp)) // it exists
+	}
 	return c
 }
 
-func unknownDriver(name string) error {
+func unknownKind(name string) error {
 	hint := ""
 	if near := wording.Nearest(name, resource.UnitKinds()); near != "" {
 		hint = fmt.Sprintf(", did you mean %s?", near)
 	}
-	return fmt.Errorf("no driver %q%s; one of %s", name, hint, strings.Join(resource.UnitKinds(), ", "))
+	return fmt.Errorf("no Unit kind %q%s; one of %s", name, hint, strings.Join(resource.UnitKinds(), ", "))
 }
 
 func newCreateStack(o *globalOptions) *cobra.Command {
@@ -61,12 +64,12 @@ func newCreateStack(o *globalOptions) *cobra.Command {
 	var d scaffold.Stack
 	var units, parameters string
 	c := &cobra.Command{
-		Use:   "stack --environment E --name NAME --template TEMPLATE",
+		Use:   "stack NAME [-e ENVIRONMENT] --template TEMPLATE",
 		Short: "Write the document of a new Stack",
-		Example: `  gitopsctr create stack -e dev --name shop --template service
-  gitopsctr create stack -e dev --name blog --template service --parameters '{"size": "large"}'`,
+		Example: `  gitopsctr create stack shop -e dev --template service
+  gitopsctr create stack blog -e dev --template service --parameters '{"size": "large"}'`,
 		RunE: func(c *cobra.Command, _ []string) error {
-			if err := require(c, "environment", "name", "template"); err != nil {
+			if err := require(c, "environment", "template"); err != nil {
 				return err
 			}
 			o.started = true
@@ -87,7 +90,7 @@ func newCreateStack(o *globalOptions) *cobra.Command {
 	}
 	f := c.Flags()
 	addFlags(c, params.Fields{"environment": &d.Environment})
-	f.StringVar(&d.Name, "name", "", "name of the Stack (required)")
+	nameArgument(c, &d.Name, "Stack")
 	f.StringVar(&d.Template, "template", "", "name of its StackTemplate, which need not exist yet (required)")
 	f.StringVar(&units, "units", "", "comma-separated Units to include from the template (default: all)")
 	f.StringVar(&parameters, "parameters", "", "values of the template's parameters, as a JSON object")

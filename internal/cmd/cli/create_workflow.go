@@ -24,6 +24,7 @@ only with --force, and keeps the steps, jobs and settings that you added, and
 the repository and ref of the Action.`,
 		Example: `  gitopsctr create workflow
   gitopsctr create workflow --dry-run`,
+		Args: noArgs,
 		RunE: func(c *cobra.Command, _ []string) error {
 			o.offline = true // it reads no ref
 			return o.withEngine(c, func(ctx context.Context, e *engine.Engine) error {

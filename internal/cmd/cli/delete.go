@@ -75,13 +75,8 @@ func newDeleteRoot(o *globalOptions, use, kind, what string) *cobra.Command {
 }
 
 func (o *globalOptions) delete(c *cobra.Command, args []string, r *deletion.Request, yes *bool) error {
-	switch {
-	case len(args) == 1 && r.Name != "" && r.Name != args[0]:
-		return usageError(c, fmt.Sprintf("the argument says %s and --name says %s: give one of them", args[0], r.Name))
-	case len(args) == 1:
-		r.Name = args[0]
-	case r.Name == "":
-		return usageError(c, c.CommandPath()+" needs the name of the resource to delete")
+	if err := takeName(c, args, &r.Name, "the resource to delete"); err != nil {
+		return err
 	}
 	return o.publishDeletion(c, r, *yes)
 }
@@ -100,6 +95,20 @@ func (o *globalOptions) publishDeletion(c *cobra.Command, r *deletion.Request, y
 func oneName(c *cobra.Command, args []string) error {
 	if len(args) > 1 {
 		return usageError(c, fmt.Sprintf("%s takes one name, got %d", c.CommandPath(), len(args)))
+	}
+	return nil
+}
+
+// takeName sets name, the value of --name, from the argument. subject describes the named thing in an error.
+func takeName(c *cobra.Command, args []string, name *string, subject string) error {
+	if len(args) == 1 {
+		if *name != "" && *name != args[0] {
+			return usageError(c, fmt.Sprintf("the argument says %s and --name says %s: give one of them", args[0], *name))
+		}
+		*name = args[0]
+	}
+	if *name == "" {
+		return usageError(c, c.CommandPath()+" needs the name of "+subject)
 	}
 	return nil
 }

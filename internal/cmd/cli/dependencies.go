@@ -33,8 +33,11 @@ tree or the desired branch.`,
   gitopsctr dependencies -e dev --unit app --list --depth 1
   gitopsctr dependencies -e dev --unit shop/web --from desired -o mermaid`,
 		RunE: func(c *cobra.Command, _ []string) error {
-			if err := require(c, "environment", "unit"); err != nil {
+			if err := require(c, "environment"); err != nil {
 				return err
+			}
+			if len(r.Units)+len(r.Stacks) == 0 {
+				return missingFlag(c, "unit")
 			}
 			switch {
 			case list:
@@ -70,6 +73,7 @@ tree or the desired branch.`,
 	f := c.Flags()
 	addFlags(c, params.Fields{"environment": &r.Environment})
 	f.StringArrayVar(&r.Units, "unit", nil, "Unit to start from, as NAME or STACK/NAME (repeatable, required)")
+	f.StringSliceVar(&r.Stacks, "stack", nil, "Stack whose Units to start from, in place of --unit (repeatable)")
 	f.StringVar(&from, "from", string(inspect.FromSource), "where to read Units from: "+strings.Join(inspect.DependencySources(), ", "))
 	f.StringVar(&r.SourceRevision, "source-revision", "HEAD", "commit to read with --from source")
 	f.IntVar(&r.Depth, "depth", 0, "follow at most this many references (default: all)")

@@ -15,7 +15,11 @@ const environmentVariable = "GITOPSCTR_ENVIRONMENT"
 // defaultEnvironment sets an omitted --environment from its variable.
 func (o *globalOptions) defaultEnvironment(c *cobra.Command) error {
 	f, all := c.Flags().Lookup("environment"), c.Flags().Lookup("all-environments")
-	if f == nil || f.Changed || f.Value.Type() != "string" || all != nil && all.Changed {
+	if f == nil || f.Value.Type() != "string" {
+		return nil
+	}
+	given := f.Changed || (all != nil && all.Changed)
+	if given || f.Name == "to-environment" { // the variable usually names the source of a promotion
 		return nil
 	}
 	if name := o.io.Getenv(environmentVariable); name != "" {
@@ -48,7 +52,7 @@ func onlyEnvironment(c *cobra.Command, e *engine.Engine) error {
 		if gone := e.Checkout.AbandonedEnvironments(c.Context()); len(gone) > 0 {
 			return errors.Join(gone...)
 		}
-		return usageError(c, "there is no environment yet; create one: gitopsctr create environment --name NAME")
+		return usageError(c, "there is no environment yet; create one: gitopsctr create environment NAME")
 	}
 	return usageError(c, how+"; there are "+wording.Some(names, 10))
 }

@@ -107,11 +107,14 @@ func targetFlags(c *cobra.Command, t *environment.Target) {
 	addFlags(c, fields)
 }
 
-// acceptAliases makes all commands accept --dry, and operations accept the names of their Action inputs.
+// acceptAliases makes all commands accept --dry, operations the names of their Action inputs, and promote --environment.
 func acceptAliases(root *cobra.Command) {
 	for _, c := range root.Commands() {
 		isOperation := slices.Contains(params.Operations, params.Operation(c.Name()))
 		c.SetGlobalNormalizationFunc(func(_ *pflag.FlagSet, name string) pflag.NormalizedName {
+			if c.Name() == string(params.Promote) && name == "environment" {
+				return "to-environment"
+			}
 			if isOperation || name == "dry" {
 				name = cmp.Or(params.Named(name).Flag, name)
 			}

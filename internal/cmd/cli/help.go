@@ -20,7 +20,8 @@ var groups = []struct {
 	title    string
 	commands []string
 }{
-	{"Common commands:", []string{"init", "validate", "plan", "converge", "status"}},
+	{"Get started:", []string{"create", "init", "demo"}},
+	{"Common commands:", []string{"validate", "plan", "converge", "status"}},
 	{"Inspect:", []string{"get", "describe", "diff", "history", "dependencies", "verify", "explain"}},
 	{"Change an environment:", []string{"apply", "reconcile", "promote", "rollback", "hold", "lift-hold", "delete", "exec", "recover"}},
 }

@@ -14,7 +14,7 @@ import (
 func newHold(o *globalOptions) *cobra.Command {
 	var r hold.Request
 	c := &cobra.Command{
-		Use:   "hold --environment E --reason TEXT [--unit U...] [--stack S...]",
+		Use:   "hold [-e ENVIRONMENT] --reason TEXT [--unit U...] [--stack S...]",
 		Short: "Stop changes to Units during an incident or a freeze",
 		Long: `Hold stops pushes, promotions and scheduled runs from changing the selected
 Units until you run lift-hold. Without --unit and --stack it covers the whole
@@ -38,7 +38,7 @@ changes.`,
 func newLiftHold(o *globalOptions) *cobra.Command {
 	var r hold.Request
 	c := &cobra.Command{
-		Use:   "lift-hold --environment E [--unit U...] [--stack S...]",
+		Use:   "lift-hold [-e ENVIRONMENT] [--unit U...] [--stack S...]",
 		Short: "Resume deployments after a rollback or a hold",
 		Long: `A rollback and the hold command keep later runs from changing some Units.
 Lift-hold frees the selected Units, or all of them, and changes nothing else.

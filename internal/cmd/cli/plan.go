@@ -22,7 +22,7 @@ func newPlan(o *globalOptions) *cobra.Command {
 	var markdown string
 	var exitCode, worktree bool
 	c := &cobra.Command{
-		Use:   "plan --environment E [-f PATH...] [--source-revision REV] [--unit U...]",
+		Use:   "plan [-e ENVIRONMENT] [-f PATH...] [--source-revision REV] [--unit U...] [--stack S...]",
 		Short: "Preview the changes that converge would make",
 		Long: `Plan builds the desired state in memory and plans every changed Unit, producers
 first. It writes no branch, takes no state lock and changes no infrastructure.
@@ -76,6 +76,7 @@ The plan goes to standard output, and progress to standard error.`,
 		},
 	}
 	o.bind(c, params.Plan, params.PlanFields(&r))
+	c.Flag("stack").Usage = "only the Units of this Stack and their producers (repeatable)"
 	f := c.Flags()
 	f.StringVar(&markdown, "markdown", "", "write the plan to this file as Markdown")
 	f.BoolVar(&exitCode, "exit-code", false, fmt.Sprintf("exit with %d when something would change, or a Unit waits", ExitDifferent))

@@ -19,11 +19,12 @@ func newPromote(o *globalOptions) *cobra.Command {
 	var r promote.Request
 	var yes, converge bool
 	c := &cobra.Command{
-		Use:   "promote --to-environment E [--unit U...] [--stack S...] [--converge]",
+		Use:   "promote -e ENVIRONMENT [--unit U...] [--stack S...] [--converge]",
 		Short: "Promote a release from one environment to another",
 		Long: `Promote builds the target environment's desired state from its committed
 documents. Their fromPromotion references read the source environment's Units,
-which must be clean.
+which must be clean. -e names the target and has no default, not even
+$GITOPSCTR_ENVIRONMENT.
 
 --converge plans the promotion, asks for confirmation, publishes it and deploys
 it. A Unit that would do more than the plan showed is blocked. Without the flag,
@@ -45,10 +46,10 @@ and, given a forge token, opens a pull request. Nothing is deployed before the
 merge.
 
 The published or proposed commit is printed on standard output.`,
-		Example: `  gitopsctr promote --to-environment staging
-  gitopsctr promote --to-environment prod --stack orders --plan --out plan.json
-  gitopsctr promote --to-environment prod --reviewed plan.json
-  gitopsctr promote --to-environment prod --stack orders --converge`,
+		Example: `  gitopsctr promote -e staging
+  gitopsctr promote -e prod --stack orders --plan --out plan.json
+  gitopsctr promote -e prod --reviewed plan.json
+  gitopsctr promote -e prod --stack orders --converge`,
 		RunE: func(c *cobra.Command, _ []string) error {
 			r.Hotfix = r.SpecificationRevision != ""
 			if err := o.checkApprovals(c, converge); err != nil {

@@ -17,7 +17,7 @@ func newReconcile(o *globalOptions) *cobra.Command {
 	var r reconcile.Request
 	var yes bool
 	c := &cobra.Command{
-		Use:   "reconcile --environment E --unit U",
+		Use:   "reconcile [-e ENVIRONMENT] --unit U",
 		Short: "Deploy one Unit from the desired branch",
 		Long: `Reconcile runs one Unit's driver, or its teardown if it is marked for deletion,
 and publishes the result. On a terminal it asks for confirmation unless --yes or
@@ -50,7 +50,7 @@ func newVerify(o *globalOptions) *cobra.Command {
 	var r reconcile.VerifyRequest
 	var exitCode bool
 	c := &cobra.Command{
-		Use:   "verify --environment E [--unit U...]",
+		Use:   "verify [-e ENVIRONMENT] [--unit U...] [--stack S...]",
 		Short: "Detect drift in the live infrastructure",
 		Long: `Verify compares each desired Unit with the live infrastructure. It changes and
 records nothing. The report goes to standard output, and progress to standard

@@ -42,7 +42,7 @@ func addRecovery(root *cobra.Command, o *globalOptions) {
 func newRecoverEnded(o *globalOptions) *cobra.Command {
 	var r recovery.RecoverLeasesRequest
 	c := &cobra.Command{
-		Use:   "ended-runs --environment E [--unit U]...",
+		Use:   "ended-runs [-e ENVIRONMENT] [--unit U...] [--stack S...]",
 		Short: "Release Units locked by runs that have ended",
 		Long: `A killed run leaves its Units locked by effect leases. Recover releases a lease
 if the forge reports that its workflow run has ended, or if its process on this
@@ -50,8 +50,8 @@ machine is gone. Converge also releases the leases of ended workflow runs, but
 only after a grace period.
 
 Leases of runs that may be active are kept, and the exit code is 0. If a run's
-status is unknown, release its Units with --unit and --confirm-stopped. A run
-that the forge reports as active always keeps its leases.
+status is unknown, release its Units with --confirm-stopped and --unit or
+--stack. A run that the forge reports as active always keeps its leases.
 
 For a Unit that needs state recovery, push the state and pass
 --confirm-dealt-with.`,
@@ -70,7 +70,7 @@ func newRecoverEffectLease(o *globalOptions) *cobra.Command {
 	var r recovery.RecoverRequest
 	var stopped bool
 	c := &cobra.Command{
-		Use:   "effect-lease --environment E --unit U --uid UID --token TOKEN --confirm-stopped",
+		Use:   "effect-lease [-e ENVIRONMENT] --unit U --uid UID --token TOKEN --confirm-stopped",
 		Short: "Remove the lease of a run that was killed",
 		Long: `An effect lease stops two runs from changing a Unit at once. Leases do not
 expire, so a killed run leaves its Unit locked. Make sure that the run and all
@@ -103,7 +103,7 @@ func newConfirmRecovery(o *globalOptions) *cobra.Command {
 	var r recovery.ConfirmRecoveryRequest
 	var done bool
 	c := &cobra.Command{
-		Use:   "state --environment E --unit U --confirm-dealt-with",
+		Use:   "state [-e ENVIRONMENT] --unit U --confirm-dealt-with",
 		Short: "Release a Unit after recovering its Terraform state",
 		Long: `When Terraform cannot write to its backend, it saves the state as
 errored.tfstate. gitopsctr keeps that file and blocks the Unit, because another

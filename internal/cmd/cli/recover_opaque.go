@@ -15,7 +15,7 @@ import (
 func newRecoverOpaqueUnit(o *globalOptions) *cobra.Command {
 	var r deletion.RecoverOpaqueRequest
 	c := &cobra.Command{
-		Use:   "opaque-unit --environment E --unit U --uid UID --source-revision REV",
+		Use:   "opaque-unit [-e ENVIRONMENT] --unit U --uid UID --source-revision REV",
 		Short: "Restore a Unit that an earlier version could not read",
 		Long: `A desired Unit that could not be decoded is stored as an opaque cleanup root.
 This command restores the Unit if this version can decode it. The restored Unit
@@ -43,7 +43,7 @@ func newResolveOpaqueUnit(o *globalOptions) *cobra.Command {
 	var r deletion.ResolveOpaqueRequest
 	var cleaned bool
 	c := &cobra.Command{
-		Use:   "finalize-unit --environment E --unit U --uid UID --deletion-generation N --reason TEXT --confirm-external-cleanup",
+		Use:   "finalize-unit [-e ENVIRONMENT] --unit U --uid UID --deletion-generation N --reason TEXT --confirm-external-cleanup",
 		Short: "Finalize an unreadable Unit after manual cleanup",
 		Long: `An opaque cleanup root that cannot be decoded cannot be torn down automatically.
 Mark it for deletion, remove its resources manually, then run this command. It

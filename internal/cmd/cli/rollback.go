@@ -15,7 +15,7 @@ func newRollback(o *globalOptions) *cobra.Command {
 	var r rollback.Request
 	var yes, converge bool
 	c := &cobra.Command{
-		Use:   "rollback --environment E --to-desired-revision REV --reason TEXT",
+		Use:   "rollback [-e ENVIRONMENT] --to-desired-revision REV --reason TEXT",
 		Short: "Restore an earlier desired state",
 		Long: `Rollback publishes an earlier, fully deployed desired revision as a new commit.
 Without --to-desired-revision, it lists the possible revisions and changes
@@ -59,6 +59,7 @@ the resource changes.`,
 	}
 	o.bind(c, params.Rollback, params.RollbackFields(&r))
 	c.Flag("unit").Usage = "Unit or Stack to roll back with its consumers (repeatable; default: all)"
+	c.Flag("stack").Usage = "Stack to roll back as a whole (repeatable)"
 	convergeFlag(c, &converge, "deploy the rollback too")
 	yesFlag(c, &yes)
 	return c

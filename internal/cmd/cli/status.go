@@ -69,7 +69,7 @@ Unit states affect the exit code only with --exit-code.`,
 }
 
 // singleEnvironmentFlags are the flags of status that do not apply to the table of all environments.
-var singleEnvironmentFlags = []string{"unit", "desired-ref", "desired-revision", "observed-ref", "exit-code", "strict"}
+var singleEnvironmentFlags = []string{"unit", "stack", "desired-ref", "desired-revision", "observed-ref", "exit-code", "strict"}
 
 // soleEnvironment returns the project's only environment. Its error is not a usage error: scripts expect exit code 1 here.
 func (o *globalOptions) soleEnvironment(c *cobra.Command, flag string) (name string, err error) {

@@ -75,6 +75,13 @@ func flagNames(c *cobra.Command) []string {
 	return names
 }
 
+// synonyms maps the commands of other tools to ours, with a line on the difference.
+var synonyms = map[string]struct{ command, explanation string }{
+	"deploy":  {"converge", "converge deploys all changed Units, and promote releases them to another environment"},
+	"destroy": {"delete", "delete marks a Unit or Stack, and the next converge destroys its resources"},
+	"logs":    {"status", "tool output stays in the log of the job; status shows the last failure of each Unit and links to its job"},
+}
+
 func unknownCommand(c *cobra.Command, name string) error {
 	var known []string
 	for _, sub := range c.Commands() {
@@ -87,6 +94,9 @@ func unknownCommand(c *cobra.Command, name string) error {
 		what = fmt.Sprintf("%s has no subcommand %q", c.CommandPath(), name)
 	}
 	hint := suggestion(name, known, "")
+	if synonym, ok := synonyms[name]; ok && !c.HasParent() {
+		hint = fmt.Sprintf("; did you mean %q?\n%s", synonym.command, synonym.explanation)
+	}
 	if hint == "" && c.HasParent() {
 		hint = "; it has " + strings.Join(known, ", ")
 	}

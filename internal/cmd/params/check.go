@@ -46,6 +46,8 @@ func CheckFlags(op Operation, value Values) *Error {
 	switch op {
 	case Plan:
 		c.exclusive("partition", "unit")
+		c.exclusive("partition", "stacks")
+		c.exclusive("replace", "stacks")
 	case Reconcile:
 		c.needs("build-images", "plan")
 		c.needs("refresh", "plan")
@@ -101,6 +103,7 @@ func (c *checker) common(op Operation) {
 	switch op {
 	case Converge:
 		c.exclusive("partition", "unit")
+		c.exclusive("partition", "stacks")
 		if c.value("authored") == "false" || c.has("partition") {
 			c.needs("source-revision", "authored", "files")
 		}
@@ -124,7 +127,9 @@ func (c *checker) common(op Operation) {
 	case Delete:
 		c.exclusive("cancel", "keep-resources", "torn-down-by-hand")
 	case Recover:
-		if !c.has("unit") && (c.has("confirm-stopped") || c.has("confirm-dealt-with")) {
+		c.exclusive("confirm-dealt-with", "stacks") // each Unit has its own state to recover
+		selects := c.has("unit") || c.has("stacks")
+		if !selects && (c.has("confirm-stopped") || c.has("confirm-dealt-with")) {
 			c.fail(Invalid, "unit", "must name the Units that the confirmation applies to")
 		}
 	}

@@ -50,7 +50,7 @@ func ApplyFields(r *apply.Request) Fields {
 // ConvergeFields binds the options of converge.
 func ConvergeFields(r *converge.Request) Fields {
 	return ApplyFields(&r.ApplyRequest).With(Fields{
-		"unit": &r.Units, "with-dependencies": Not{&r.WithoutDependencies}, "max-steps": &r.MaxSteps,
+		"unit": &r.Units, "stacks": &r.Stacks, "with-dependencies": Not{&r.WithoutDependencies}, "max-steps": &r.MaxSteps,
 		"fail-on-repeat": &r.FailOnRepeat, "equal-inputs": (*string)(&r.EqualInputs), "repair-drift": &r.RepairDrift,
 	})
 }
@@ -58,8 +58,8 @@ func ConvergeFields(r *converge.Request) Fields {
 // PlanFields binds the options of plan.
 func PlanFields(r *plan.Request) Fields {
 	return ApplyFields(&r.ApplyRequest).With(Fields{
-		"unit": &r.Units, "with-dependencies": Not{&r.WithoutDependencies}, "documents-only": &r.Static, "replace": &r.Replace,
-		"report": &r.ReportDir,
+		"unit": &r.Units, "stacks": &r.Stacks, "with-dependencies": Not{&r.WithoutDependencies}, "documents-only": &r.Static,
+		"replace": &r.Replace, "report": &r.ReportDir,
 	})
 }
 
@@ -106,17 +106,19 @@ func DeleteFields(r *deletion.Request) Fields {
 
 // VerifyFields binds the options of verify.
 func VerifyFields(r *reconcile.VerifyRequest) Fields {
-	return TargetFields(&r.Target).With(Fields{"unit": &r.Units})
+	return TargetFields(&r.Target).With(Fields{"unit": &r.Units, "stacks": &r.Stacks})
 }
 
 // RecoverFields binds the options of recover.
 func RecoverFields(r *recovery.RecoverLeasesRequest) Fields {
-	return TargetFields(&r.Target).With(Fields{"unit": &r.Units, "confirm-stopped": &r.Stopped, "confirm-dealt-with": &r.DealtWith})
+	return TargetFields(&r.Target).With(Fields{
+		"unit": &r.Units, "stacks": &r.Stacks, "confirm-stopped": &r.Stopped, "confirm-dealt-with": &r.DealtWith,
+	})
 }
 
 // StatusFields binds the options of status.
 func StatusFields(r *engine.StatusRequest) Fields {
-	return TargetFields(&r.Target).With(Fields{"unit": &r.Units, "desired-revision": &r.DesiredRevision})
+	return TargetFields(&r.Target).With(Fields{"unit": &r.Units, "stacks": &r.Stacks, "desired-revision": &r.DesiredRevision})
 }
 
 // GetFields binds the options of get.

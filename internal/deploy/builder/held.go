@@ -65,7 +65,7 @@ func (g *Guards) NotHeld(ctx context.Context, view *environment.View, c *desired
 	case promoting == nil:
 		refusal.Command = "gitopsctr converge --environment " + view.Environment
 	case promoting.Proven != nil:
-		refusal.Command = "gitopsctr promote --to-environment " + view.Environment
+		refusal.Command = "gitopsctr promote --environment " + view.Environment
 	default:
 		return refusal // it cannot select Units
 	}

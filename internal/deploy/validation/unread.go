@@ -32,7 +32,7 @@ func (v *validation) unread(dir string, environments []string) {
 
 // noEnvironment warns about a project without environments, and points to a misplaced one.
 func (v *validation) noEnvironment() {
-	fix := "create one: gitopsctr create environment --name NAME"
+	fix := "create one: gitopsctr create environment NAME"
 	v.eachLikely(".", nil, func(file, kind string) {
 		if stem, _ := authored.Stem(file); kind == "Environment" && stem == "environment" {
 			fix = "there is one in " + path.Dir(path.Dir(file)) + ": correct the path, or move it"

@@ -20,7 +20,7 @@ func (a *Applier) Select(ctx context.Context, view *environment.View, selection 
 		return !a.Documents.StacksOnly && (view.Gated() || held || selection.WithoutDependencies)
 	}
 	lifts := a.Builder.Request.LiftHold && len(view.Holds) > 0
-	if len(selection.Units) == 0 || (!lifts && !limitsDocuments()) {
+	if !selection.ByName() || (!lifts && !limitsDocuments()) {
 		return nil
 	}
 	if err := a.Builder.Expand(ctx, view); err != nil {

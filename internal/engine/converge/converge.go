@@ -38,8 +38,8 @@ type ApplyRequest = apply.Request
 // A Request describes one converge.
 type Request struct {
 	ApplyRequest
-	// Units are the targets, nil for all. Their producers run too, unless WithoutDependencies is set.
-	Units               []string
+	// Units and Stacks are the targets, both nil for all. Their producers run too, unless WithoutDependencies is set.
+	Units, Stacks       []string
 	WithoutDependencies bool
 	// MaxSteps limits the number of driver runs; 0 is unlimited.
 	MaxSteps     int
@@ -54,7 +54,7 @@ type Request struct {
 func (r Request) hasDocuments() bool { return len(r.Files) > 0 || r.Authored }
 
 func (r Request) selection() workset.Selection {
-	return workset.Selection{Units: r.Units, Partition: r.Partition, WithoutDependencies: r.WithoutDependencies}
+	return workset.Selection{Units: r.Units, Stacks: r.Stacks, Partition: r.Partition, WithoutDependencies: r.WithoutDependencies}
 }
 
 func (r Request) check(scope *environment.Scope) error {

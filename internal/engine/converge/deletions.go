@@ -28,10 +28,13 @@ func blockingDeletions(set workset.Set) []string {
 
 // finalizableRoots returns the selected Stacks and StackTemplates that are marked and no longer needed.
 func finalizableRoots(set workset.Set) ([]*observed.Root, error) {
-	if len(set.Units) > 0 {
+	if len(set.Units) > 0 && len(set.Stacks) == 0 {
 		return nil, nil
 	}
 	roots, err := teardown.FinalizableRoots(set.State, "")
+	if set.ByName() {
+		return slices.DeleteFunc(roots, func(r *observed.Root) bool { return r.Kind != "Stack" || !slices.Contains(set.Stacks, r.Name) }), err
+	}
 	return slices.DeleteFunc(roots, func(r *observed.Root) bool { return set.Limited() && r.Metadata.Partition() != set.Partition }), err
 }
 

@@ -107,7 +107,7 @@ func (s *source) chooseMode(ctx context.Context) error {
 			return err
 		}
 	}
-	if !s.view.Gated() || s.request.GateCovers != apply.CoversChain || len(s.request.Units) > 0 {
+	if !s.view.Gated() || s.request.GateCovers != apply.CoversChain || s.request.selection().ByName() {
 		return nil
 	}
 	err := s.resumeChain(ctx)
@@ -269,13 +269,13 @@ func (s *source) units(state *observed.State) workset.Set {
 	return set
 }
 
-// checkSelection refuses a --unit or --partition that selects nothing.
+// checkSelection refuses a --unit, --stack or --partition that selects nothing.
 func (s *source) checkSelection(state *observed.State) error {
 	if s.held != nil {
 		return nil // the selection was checked against the documents, and may name a Unit that the hold keeps out
 	}
 	set := s.units(state)
-	if (s.mode == desiredOnly || s.mode == stacksOnly && s.policy.ByPromotion()) && set.Limited() && len(set.Targets()) == 0 {
+	if (s.mode == desiredOnly || s.mode == stacksOnly && s.policy.ByPromotion()) && set.Partition != "" && len(set.Targets()) == 0 {
 		return s.view.UnknownPartition(set.Partition, state)
 	}
 	return set.CheckUnits(s.view.Scope)
@@ -290,7 +290,7 @@ func (s *source) checkNothingDesired() error {
 		return nil // the applier has reported that there are no Units, or that all of them wait
 	case s.candidate != nil && len(s.candidate.Failed()) > 0:
 		return nil // the result has their errors
-	case s.mode == desiredOnly && len(s.request.Units) == 0 && workset.Empty(s.view):
+	case s.mode == desiredOnly && !s.request.selection().ByName() && workset.Empty(s.view):
 		s.apply.Report.NothingToDo(s.view.Scope, "do")
 		return nil
 	}

@@ -38,7 +38,7 @@ func (p *planning) addNextPromotion(ctx context.Context, run *report.Run) (docum
 
 func (p *planning) planNextPromotion(ctx context.Context, a *apply.Applier) ([]report.UnitResult, error) {
 	r := Request{ApplyRequest: p.request.ApplyRequest, Units: p.request.Units, WithoutDependencies: p.request.WithoutDependencies,
-		Static: p.request.Static}
+		Stacks: p.request.Stacks, Static: p.request.Static}
 	next := p.svc.nested("next-promotion").newPlanning(p.scope, r, a, p.view)
 	next.known.next = p.view.State
 	edited, err := next.editedUnits(ctx)
@@ -131,6 +131,7 @@ func (p *planning) forkPoint(ctx context.Context) (base string, err error) {
 // narrow limits the plan to the edited Units of its selection and their consumers, and reports whether there are any.
 func (p *planning) narrow(edited map[string]bool) bool {
 	p.request.Units = slices.Sorted(maps.Keys(p.withConsumers(edited, func(string, string) bool { return true })))
+	p.request.Stacks = nil
 	return len(p.request.Units) > 0
 }
 

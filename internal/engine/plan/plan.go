@@ -38,8 +38,8 @@ type ApplyRequest = apply.Request
 // A Request asks what a converge of the documents would do.
 type Request struct {
 	ApplyRequest
-	// Units limits the plan to these Units and their producers; none means all.
-	Units []string
+	// Units and Stacks limit the plan to these Units and their producers; none means all.
+	Units, Stacks []string
 	// WithoutDependencies leaves out the producers of the selected Units.
 	WithoutDependencies bool
 	// Replace lists the addresses of resources to replace in the Unit that Units names. It is planned even if it is clean.

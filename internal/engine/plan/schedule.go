@@ -168,6 +168,7 @@ func predict(u *resource.Unit, plan driver.Plan, last *observed.Receipt) *docume
 
 // units returns the selection in the planned state.
 func (p *planning) units() workset.Set {
-	selection := workset.Selection{Units: p.request.Units, Partition: p.request.Partition, WithoutDependencies: p.request.WithoutDependencies}
+	selection := workset.Selection{Units: p.request.Units, Stacks: p.request.Stacks, Partition: p.request.Partition,
+		WithoutDependencies: p.request.WithoutDependencies}
 	return workset.Set{Selection: selection, State: p.known.next, Documents: p.applier.Documents}
 }

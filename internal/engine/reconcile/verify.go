@@ -20,6 +20,8 @@ import (
 type VerifyRequest struct {
 	environment.Target
 	Units []string
+	// Stacks select those of their Units that a run without a selection would verify.
+	Stacks []string
 	// Able skips Units whose kind cannot be verified, instead of failing.
 	Able bool
 }
@@ -37,7 +39,7 @@ func (svc *Service) Verify(ctx context.Context, r VerifyRequest) (operation.Outc
 	if err != nil {
 		return operation.Outcome{}, err
 	}
-	if len(r.Units) == 0 && workset.Empty(view) {
+	if len(r.Units)+len(r.Stacks) == 0 && workset.Empty(view) {
 		svc.Report.NothingToDo(view.Scope, "verify")
 		run := operation.NewRun("verify", view)
 		run.Result = report.RunClean
@@ -51,7 +53,7 @@ func (svc *Service) Verify(ctx context.Context, r VerifyRequest) (operation.Outc
 	if err := observed.CheckSchemas(view.State.Desired, view.State.Observed); err != nil {
 		return operation.Outcome{}, err
 	}
-	names, err := svc.verifiable(view, r.Units, r.Able)
+	names, err := svc.verifiable(view, r)
 	if err != nil {
 		return operation.Outcome{}, err
 	}
@@ -189,21 +191,28 @@ func (svc *Service) unverified(view *environment.View, name string) (result repo
 }
 
 // verifiable checks all selected Units before the first driver runs: known, resolved, of a kind that can be verified.
-func (svc *Service) verifiable(view *environment.View, units []string, able bool) ([]string, error) {
+func (svc *Service) verifiable(view *environment.View, r VerifyRequest) ([]string, error) {
 	if err := view.State.CheckResolved(); err != nil {
 		return nil, err
 	}
-	names := slices.Clone(units)
-	if len(names) == 0 { // skip Units without a drift check, and those that another controller delivers and no driver observes
-		names = slices.DeleteFunc(slices.Clone(view.State.Names()), func(name string) bool {
-			u := view.State.Unit(name)
-			kind, _ := resource.UnitKindOf(u.Kind)
-			return !u.HasReferences() && !kind.Reconciles(u.Spec) || svc.Drivers.Runner.Drivers.Analyze(u.Kind, driver.Subject{Spec: u.Spec}).Unverifiable
-		})
+	names, err := environment.UnitsOfStacks(view.Environment, r.Stacks, view.State.Names())
+	if err != nil {
+		return nil, err
 	}
+	if len(r.Units)+len(r.Stacks) == 0 {
+		names = slices.Clone(view.State.Names())
+	}
+	// Unless they are named, skip Units without a drift check, and those that another controller delivers and no driver observes.
+	names = slices.DeleteFunc(names, func(name string) bool {
+		u := view.State.Unit(name)
+		kind, _ := resource.UnitKindOf(u.Kind)
+		external := !u.HasReferences() && !kind.Reconciles(u.Spec)
+		return external || svc.Drivers.Runner.Drivers.Analyze(u.Kind, driver.Subject{Spec: u.Spec}).Unverifiable
+	})
+	names = append(names, r.Units...)
 	slices.Sort(names)
 	names = slices.Compact(names)
-	if able {
+	if r.Able {
 		names = slices.DeleteFunc(names, func(name string) bool {
 			u := view.State.Unit(name)
 			return u != nil && !svc.Drivers.Runner.Drivers.Verifies(u.Kind, u.Spec)

@@ -18,8 +18,8 @@ import (
 // A RecoverLeasesRequest asks to release abandoned leases.
 type RecoverLeasesRequest struct {
 	environment.Target
-	// Units limits the request; nil is all.
-	Units []string
+	// Units and Stacks limit the request; both nil is all.
+	Units, Stacks []string
 	// Stopped confirms that the runs holding the named Units have stopped.
 	Stopped bool
 	// DealtWith confirms that the unsaved state of the named Units was stored or is not needed.
@@ -30,10 +30,15 @@ type RecoverLeasesRequest struct {
 // as active always keeps its leases.
 func (svc *Service) RecoverLeases(ctx context.Context, r RecoverLeasesRequest) (operation.Outcome, error) {
 	start := svc.Report.Now()
-	if (r.Stopped || r.DealtWith) && len(r.Units) == 0 {
+	limited := len(r.Units)+len(r.Stacks) > 0
+	if (r.Stopped || r.DealtWith) && !limited {
 		return operation.Outcome{}, &operation.UsageError{Message: "confirm-stopped and confirm-dealt-with apply to specific Units: name them with unit"}
 	}
 	view, err := svc.Report.Start(ctx, svc.Environments, r.Target, "recover", "")
+	if err != nil {
+		return operation.Outcome{}, err
+	}
+	members, err := environment.UnitsOfStacks(view.Environment, r.Stacks, view.State.Names())
 	if err != nil {
 		return operation.Outcome{}, err
 	}
@@ -67,7 +72,8 @@ func (svc *Service) RecoverLeases(ctx context.Context, r RecoverLeasesRequest) (
 		}
 	}
 	for _, l := range all {
-		if len(r.Units) > 0 && !slices.Contains(r.Units, l.QualifiedName) {
+		selected := slices.Contains(r.Units, l.QualifiedName) || slices.Contains(members, l.QualifiedName)
+		if limited && !selected {
 			continue
 		}
 		result, err := svc.recoverLease(ctx, view, r, l.EffectLease, l.Ended)

@@ -62,7 +62,7 @@ func (svc *Service) selected(ctx context.Context, r converge.Request) ([]string,
 		return nil, err
 	}
 	set := workset.Set{State: view.State, Documents: &builder.Documents{},
-		Selection: workset.Selection{Units: r.Units, Partition: r.Partition, WithoutDependencies: r.WithoutDependencies}}
+		Selection: workset.Selection{Units: r.Units, Stacks: r.Stacks, Partition: r.Partition, WithoutDependencies: r.WithoutDependencies}}
 	return slices.DeleteFunc(set.Covered(), func(name string) bool {
 		u := view.State.Unit(name)
 		if u == nil || u.Metadata.Deletion != nil {

@@ -17,14 +17,19 @@ import (
 
 // A Selection limits a run to some Units. The zero value selects all.
 type Selection struct {
-	Units     []string
+	Units []string
+	// Stacks select all their Units, also those that the run adds.
+	Stacks    []string
 	Partition string
 	// WithoutDependencies leaves out the producers of the selected Units.
 	WithoutDependencies bool
 }
 
 // Limited reports whether the selection may leave Units out.
-func (s Selection) Limited() bool { return len(s.Units) > 0 || s.Partition != "" }
+func (s Selection) Limited() bool { return s.ByName() || s.Partition != "" }
+
+// ByName reports whether the selection names Units or Stacks.
+func (s Selection) ByName() bool { return len(s.Units) > 0 || len(s.Stacks) > 0 }
 
 // A Set is a selection applied to one state and the documents of a run. Membership changes with each publication, so a Set is
 // made again for each state.
@@ -44,14 +49,18 @@ func (s Set) has(name string) bool {
 	return blocked || s.State.Unit(name) != nil || s.Documents.Given[name]
 }
 
-// CheckUnits refuses selected Units that never existed.
+// CheckUnits refuses selected Units that never existed, and selected Stacks without Units.
 func (s Set) CheckUnits(scope *environment.Scope) error {
 	for _, name := range s.Units {
 		if !s.has(name) && !Finalized(s.State, name) {
 			return scope.UnknownUnit(name, s.Known())
 		}
 	}
-	return nil
+	if len(s.Stacks) == 0 {
+		return nil
+	}
+	_, err := environment.UnitsOfStacks(scope.Environment, s.Stacks, s.Known())
+	return err
 }
 
 // Producers returns the Units that a Unit's desired or authored document reads from, sorted.
@@ -65,6 +74,10 @@ func (s Set) Producers(name string) []string {
 
 // Targets returns the Units of a limited selection, without their producers.
 func (s Set) Targets() []string {
+	if len(s.Stacks) > 0 {
+		members := slices.DeleteFunc(s.Known(), func(name string) bool { return !slices.Contains(s.Stacks, resource.StackOf(name)) })
+		return sorted(append(members, s.Units...))
+	}
 	if len(s.Units) > 0 {
 		return s.Units
 	}

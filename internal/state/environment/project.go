@@ -100,7 +100,7 @@ func (e *missingEnvironmentError) Error() string { return e.problem.Error() }
 func (e *missingEnvironmentError) Unwrap() error { return e.problem }
 
 func missingEnvironment(tree *authored.Tree, p Project, stem, name string) error {
-	fix := "create it: gitopsctr create environment --name " + name
+	fix := "create it: gitopsctr create environment " + name
 	known, err := Names(tree, p)
 	known = slices.DeleteFunc(known, func(other string) bool { return other == name })
 	if err == nil && len(known) > 0 {
