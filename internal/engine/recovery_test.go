@@ -121,7 +121,7 @@ func TestEffectLeaseIsRecoveredOnlyWithItsToken(t *testing.T) {
 	}
 	_, err := release("lease-of-another-run")
 	wantError(t, err, command[0])
-	wantError(t, s.confirmRecovery("net"), "not held for recovery")
+	wantError(t, s.confirmRecovery("net"), "needs no state recovery, but is leased")
 	if _, err := s.recoverLeases(recovery.RecoverLeasesRequest{Stopped: true}); !errors.As(err, new(*operation.UsageError)) {
 		t.Errorf("want a usage error for a confirmation without Units, got %v", err)
 	}
@@ -144,7 +144,7 @@ func TestUnsavedStateBlocksUntilRecoveryIsConfirmed(t *testing.T) {
 			if leases == withLeases {
 				s.config.StateDir = t.TempDir()
 			}
-			wantError(t, s.confirmRecovery("app"), "is not held")
+			wantError(t, s.confirmRecovery("app"), "needs no state recovery")
 			s.wantBlocked()
 			if err := s.confirmRecovery("net"); err != nil {
 				t.Fatal(err)

@@ -172,7 +172,7 @@ func (g *generator) recover(t *testing.T, commands [][]string) {
 func (g *generator) calm(t *testing.T) {
 	var last run
 	for round := 0; ; round++ {
-		last = g.run(t, true, g.convergeArgs()...)
+		last = g.run(t, true, append(g.convergeArgs(), "--verbose")...)
 		commands := recoveries(last.stderr)
 		g.recover(t, commands)
 		for name := range soakUnits {

@@ -166,7 +166,7 @@ func TestFromSourceToBrowser(t *testing.T) {
 	s.says(out, `vite v\d+.* building`, "PUSHED  "+regexp.QuoteMeta(s.registry)+"/acme/frontend@sha256:", `RESULT   CLEAN: 2/2 units; drivers ran for frontend, site$`)
 	s.shows(map[string]string{"dev": "Shop"})
 	first := s.published("dev")
-	s.says(s.converge("dev"), "nothing to do, 2 units clean$")
+	s.says(s.converge("dev"), "CLEAN: 2/2 units; no drivers ran$")
 
 	// Production gets exactly this bundle, and its own configuration.
 	s.promote()

@@ -133,7 +133,7 @@ func TestRecordedEnvironments(t *testing.T) {
 		{"converge", "--environment", "lab", "-f", "deployment/environments/lab/units", "--source-revision", "HEAD", "--yes"},
 		{"converge", "--environment", "lab", "--yes"},
 	} {
-		stdout, stderr, code := program(t, repository, args...)
+		stdout, stderr, code := program(t, repository, append(args, "--verbose")...)
 		if code != 0 || stdout != "" || strings.Contains(stderr, "ACTION") || strings.Contains(stderr, "UPDATE") {
 			t.Errorf("%s: exit code %d, stdout %q, stderr:\n%s", strings.Join(args, " "), code, stdout, stderr)
 		}

@@ -57,7 +57,7 @@ func TestExample(t *testing.T) {
 	if got := c.get(deployments, "shop").GetName(); got != "shop" {
 		t.Errorf("got %s", got)
 	}
-	if out := run(0, converge...); !strings.Contains(out, "nothing to do") {
+	if out := run(0, append(converge, "--verbose")...); !strings.Contains(out, "nothing to do") {
 		t.Errorf("want nothing to do the second time, got:\n%s", out)
 	}
 	run(0, "verify", "--environment", "dev")

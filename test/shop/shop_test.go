@@ -110,7 +110,7 @@ func (s *shop) deployFirst() {
 	s.equal("the subnets of the Ingress", sorted(s.live.subnets()),
 		sorted(strings.Split(ingress.Annotations["alb.ingress.kubernetes.io/subnets"], ",")))
 
-	s.job(0, "converge -e dev --yes", "nothing to do, 8 units clean")
+	s.job(0, "converge -e dev --yes --verbose", "nothing to do, 8 units clean")
 	s.firstRelease, s.firstImage = gittest.Run(s.t, s.remote, "rev-parse", "gitopsctr/desired/dev"), s.live.image("dev")
 	s.passwords = append(s.passwords, s.live.password("dev"))
 }
@@ -130,7 +130,7 @@ func (s *shop) promote() {
 	s.write("migrations/900-untested.sql", "DROP TABLE products;\n")
 	s.push("Start on the next release")
 	plan := filepath.Join(s.t.TempDir(), "plan.json")
-	s.job(0, "promote --to-environment production --plan --out "+plan, "HOLDS.* shop/migrate: .*Start on the next release")
+	s.job(0, "promote --to-environment production --plan --out "+plan, "OMITS.* shop/migrate: .*Start on the next release")
 	s.job(0, "promote --to-environment production --reviewed "+plan)
 	check(s.t, os.Remove(filepath.Join(s.clone, "migrations/900-untested.sql")))
 	s.push("Keep the products")
@@ -229,7 +229,7 @@ func (s *shop) tearDown() {
 
 	s.job(0, "delete removed -e dev --yes")
 	// Without the pull request's plan, only the smoke test goes, because it destroys nothing.
-	s.job(1, "converge -e dev --yes", "--approve", "Finalize deletion of Unit shop/smoke")
+	s.job(1, "converge -e dev --yes --verbose", "--approve", "Finalize deletion of Unit shop/smoke")
 	s.job(0, deploy, "7 deleted")
 	s.job(0, "delete removed -e shared --yes")
 	s.job(0, "converge -e shared --yes", "1 deleted")

@@ -55,7 +55,7 @@ func TestSinkOneAfterTheOther(t *testing.T) {
 ::token-1::
 ::endgroup::
     APPLY    SUCCEEDED: net (1 to create, 1s)
-    UPDATED  Observation o none → abc (Observe net)
+    UPDATE   Observation o none → abc (Observe net)
     WAIT     app: r
 `
 	if diff := cmp.Diff(want, got); diff != "" {

@@ -9,11 +9,13 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	"github.com/gitopsctr/gitopsctr/examples"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
@@ -33,7 +35,8 @@ func newDemo(o *globalOptions) *cobra.Command {
 		Short: "Deploy an example repository offline",
 		Long: `Demo creates an example repository and a bare remote in a new directory, and
 deploys its dev environment with the terraform or tofu on PATH. It needs no
-network and changes nothing outside that directory.`,
+network, ignores your Terraform configuration and TF_ variables, and changes
+nothing outside that directory. --verbose also prints Terraform's output.`,
 		Example: `  gitopsctr demo
   gitopsctr demo --dir ./try`,
 		RunE: func(c *cobra.Command, _ []string) error { return o.demo(c, dir, installTofu) },
@@ -60,30 +63,62 @@ func (o *globalOptions) demo(c *cobra.Command, dir string, installTofu bool) err
 	if err := o.demoGit(ctx, dir, repository); err != nil {
 		return err
 	}
-	o.settings.Directory, o.settings.Terraform = repository, tool
-	request := converge.Request{ApplyRequest: apply.Request{Target: environment.Target{Environment: "dev"},
-		Authored: true, SourceRevision: "HEAD"}}
-	if err := o.run(c, nil, func(ctx context.Context, e *engine.Engine) (operation.Outcome,
-		error) {
-		return e.Converge(ctx, request)
-	}); err != nil {
+	if o.io, err = withoutTerraformSettings(o.io, dir); err != nil {
 		return err
 	}
+	o.settings.Directory, o.settings.Terraform = repository, tool
+	o.brief = true
+	request := converge.Request{ApplyRequest: apply.Request{Target: environment.Target{Environment: "dev"},
+		Authored: true, SourceRevision: "HEAD"}}
+	err = o.run(c, nil, func(ctx context.Context, e *engine.Engine) (operation.Outcome, error) {
+		return e.Converge(ctx, request)
+	})
+	if err != nil || o.structured() {
+		return err
+	}
+	if err := o.printDemoSteps(repository); err != nil {
+		return err
+	}
+	if code := Run(ctx, o.io, []string{"status", "--environment", "dev", "--repository", repository}, o.open, nil); code != ExitOK {
+		return &exitError{code: code}
+	}
+	return nil
+}
+
+// printDemoSteps prints commands to try next, and the command line of the status that follows.
+func (o *globalOptions) printDemoSteps(repository string) error {
 	self, err := os.Executable()
 	if err != nil || strings.Contains(self, "go-build") {
 		self = "gitopsctr"
 	}
 	_, err = fmt.Fprintf(o.io.Out, `
-The environment dev is converged. Look at what was written:
+The environment dev is deployed. Its desired state and Receipts are branches:
 
-  git -C %[1]s/remote.git log --oneline --all            # desired state and evidence are commits
-  git -C %[1]s/remote.git show gitopsctr/observed/dev:units/app.yaml     # a Receipt
+  cd %[1]s
+  git -C ../remote.git log --oneline --all
+  %[2]s get receipt app -e dev -o yaml
 
-Then change something (%[1]s/repository/infrastructure/main.tf, say), commit, push, and run:
+To deploy a change, edit infrastructure/main.tf and run:
 
-  %[2]s --repository %[1]s/repository converge
-`, dir, self)
+  git commit --all --message "Change the network" && git push
+  %[2]s converge
+
+$ gitopsctr status -e dev
+`, wording.ShellWord(repository), wording.ShellWord(self))
 	return err
+}
+
+// withoutTerraformSettings returns a copy of s in which Terraform ignores the user's variables and CLI configuration. It writes an
+// empty configuration into dir.
+func withoutTerraformSettings(s *IO, dir string) (*IO, error) {
+	configuration := filepath.Join(dir, "empty.tfrc")
+	if err := os.WriteFile(configuration, nil, 0o644); err != nil {
+		return nil, fmt.Errorf("write the Terraform configuration of the demo: %w", err)
+	}
+	isolated := *s
+	isolated.Environ = slices.DeleteFunc(slices.Clone(s.Environ), func(entry string) bool { return strings.HasPrefix(entry, "TF_") })
+	isolated.Environ = append(isolated.Environ, "TF_CLI_CONFIG_FILE="+configuration, "CHECKPOINT_DISABLE=1")
+	return &isolated, nil
 }
 
 // demoTool finds terraform or tofu, or builds OpenTofu when asked to.
@@ -173,7 +208,7 @@ func (o *globalOptions) demoGit(ctx context.Context, dir, repository string) err
 		{"-C", repository, "remote", "add", "origin", filepath.Join(dir, "remote.git")},
 		{"-C", repository, "add", "--all"},
 		append(append([]string{"-C", repository}, author...), "commit", "--quiet", "--message=Describe the environment dev"),
-		{"-C", repository, "push", "--quiet", "origin", "main"},
+		{"-C", repository, "push", "--quiet", "--set-upstream", "origin", "main"},
 	} {
 		c := exec.CommandContext(ctx, git, args...)
 		c.Env, c.Stdout = o.io.Environ, io.Discard

@@ -132,6 +132,12 @@ func flagValue(c *cobra.Command, name string) string {
 	return value
 }
 
+// flagIsSet reports whether the command has a boolean flag, and that is true.
+func flagIsSet(c *cobra.Command, name string) bool {
+	value, _ := c.Flags().GetBool(name)
+	return value
+}
+
 // require returns a usage error unless every named flag has a value. The environment can still be inferred later.
 func require(c *cobra.Command, names ...string) error {
 	for _, name := range names {

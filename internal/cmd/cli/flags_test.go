@@ -41,6 +41,35 @@ func TestCommandsHaveTheirOptions(t *testing.T) {
 	}
 }
 
+// A user who knows one command can select environments, Units and Stacks in all the others.
+func TestCommandsShareTheirSelectingFlags(t *testing.T) {
+	t.Parallel()
+	walk(rootCommand(), func(c *cobra.Command) {
+		flags := c.Flags()
+		if f := cmp.Or(flags.Lookup("environment"), flags.Lookup("to-environment")); f != nil {
+			if flags.ShorthandLookup("e") != f || flags.Lookup("environment") != f {
+				t.Errorf("%s: want -e and --environment for --%s", c.CommandPath(), f.Name)
+			}
+		}
+		if f := flags.Lookup("unit"); f != nil && isRepeatable(f) && !isRepeatable(flags.Lookup("stack")) {
+			t.Errorf("%s: want a repeatable --stack beside --unit", c.CommandPath())
+		}
+		if c.HasParent() && c.Parent().Name() == "create" && flags.Lookup("name") != nil {
+			if err := c.ValidateArgs([]string{"shop"}); err != nil {
+				t.Errorf("%s: want the name as an argument: %v", c.CommandPath(), err)
+			}
+		}
+	})
+}
+
+func isRepeatable(f *pflag.Flag) bool {
+	if f == nil {
+		return false
+	}
+	_, isList := f.Value.(pflag.SliceValue)
+	return isList
+}
+
 func TestHelpListsCommonFlagsFirst(t *testing.T) {
 	t.Parallel()
 	c := findCommand(t, "plan")

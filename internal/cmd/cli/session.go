@@ -50,6 +50,7 @@ type globalOptions struct {
 	quiet    bool
 	output   string
 	offline  bool
+	brief    bool // print one line for each Unit, also without a terminal
 	settings params.Settings
 	review   params.Review
 }
@@ -119,7 +120,8 @@ func (o *globalOptions) terminal(c *cobra.Command) *console.Terminal {
 		return console.Colour(o.io.Getenv, isTerminal, isRegular)
 	}
 	t := console.NewTerminal(o.io.Err, colour(o.io.Err))
-	t.Quiet, t.Verbose = o.quiet, o.verbose
+	t.Quiet, t.Verbose, t.Brief = o.quiet, o.verbose, o.brief
+	t.Confirmed, t.ThenConverges = flagIsSet(c, "yes"), flagIsSet(c, "converge")
 	previews := c.Name() == "converge" && c.Flags().Lookup("dry-run").Value.String() == "true" ||
 		(c.Name() == "rollback" || c.Name() == "promote") && c.Flags().Lookup("plan").Value.String() == "true"
 	if (previews || slices.Contains([]string{"status", "plan", "verify"}, c.Name())) && !o.structured() {

@@ -79,7 +79,7 @@ func flagNames(c *cobra.Command) []string {
 var synonyms = map[string]struct{ command, explanation string }{
 	"deploy":  {"converge", "converge deploys all changed Units, and promote releases them to another environment"},
 	"destroy": {"delete", "delete marks a Unit or Stack, and the next converge destroys its resources"},
-	"logs":    {"status", "tool output stays in the log of the job; status shows the last failure of each Unit and links to its job"},
+	"logs":    {"status", "status shows each Unit's last failure and its job, whose log has the tool output"},
 }
 
 func unknownCommand(c *cobra.Command, name string) error {

@@ -165,7 +165,7 @@ func (c *chooser) describeHeld(ctx context.Context, u *unit, notes *findings) er
 		return err
 	}
 	if c.Selection.Setting {
-		notes.add("HOLDS", u.Name(), commits)
+		notes.add("OMITS", u.Name(), commits)
 		return nil
 	}
 	shared, err := c.unprovenFiles(ctx, u, c.given(u))
@@ -173,7 +173,7 @@ func (c *chooser) describeHeld(ctx context.Context, u *unit, notes *findings) er
 	if own := slices.DeleteFunc(files, func(file string) bool { return contains(shared, file) }); len(own) > 0 {
 		text += fmt.Sprintf("; that includes the changes to %s, which only %s uses", wording.Some(own, 3), c.Target.Environment)
 	}
-	notes.add("HOLDS", u.Name(), text)
+	notes.add("OMITS", u.Name(), text)
 	return err
 }
 

@@ -66,7 +66,7 @@ func (c *chooser) checkUsers(t desired.TemplateInput, current *observed.Root, re
 	if len(keeping) > 0 {
 		slices.Sort(keeping)
 		c.release.Complete = false
-		c.release.Notes = append(c.release.Notes, report.Notef("HOLDS", "%s: the text of the template %s stays as it is", wording.Some(keeping, 10), t.Name))
+		c.release.Notes = append(c.release.Notes, report.Notef("OMITS", "%s: the text of the template %s stays as it is", wording.Some(keeping, 10), t.Name))
 	}
 	return nil
 }

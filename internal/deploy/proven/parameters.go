@@ -36,7 +36,7 @@ func (c *chooser) describeParameters(ctx context.Context, tracer *promotion.Trac
 			continue
 		}
 		if c.hasEffect(s, c.templateOf(c.units[member]), name, theirs[name]) {
-			warnings.add("KEEPS", s.Name, fmt.Sprintf("%s has changed the parameter %s to %.100s, and %s keeps its own value; "+
+			warnings.add("IGNORES", s.Name, fmt.Sprintf("%s has changed the parameter %s to %.100s, and %s keeps its own value; "+
 				"to promote it, override the fields that use it with {fromPromotion: {}}",
 				c.From.Environment, name, document.CanonicalJSON(theirs[name]), c.Target.Environment))
 		}

@@ -97,7 +97,7 @@ func (c *chooser) takeProvenText(ctx context.Context, t *desired.TemplateInput, 
 	}
 	if !hasText(text, *t) {
 		*t = t.WithText(text)
-		c.release.Notes = append(c.release.Notes, report.Notef("HOLDS", "the template %s gets the text that %s runs, not that of %s", t.Name, from, t.File))
+		c.release.Notes = append(c.release.Notes, report.Notef("OMITS", "the template %s gets the text that %s runs, not that of %s", t.Name, from, t.File))
 		c.skipUnfit(*t, from)
 	}
 	for _, name := range stacks {

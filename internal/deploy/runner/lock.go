@@ -156,7 +156,7 @@ func (e *Executor) acquireLease(ctx context.Context, t Task, attempt *gitstate.E
 			}
 			ours, err := e.Leases.IsOurs(ctx, desired, held)
 			if ours {
-				e.Emit(report.Notef("RECOVERED", "%s: the lease of %s, a workflow run that has ended and whose grace period has passed",
+				e.Emit(report.Notef("RELEASED", "%s: the lease of %s, a workflow run that has ended and whose grace period has passed",
 					held.QualifiedName, held.Owner))
 			}
 			return ours, err

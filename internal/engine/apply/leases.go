@@ -80,9 +80,9 @@ func (a *Applier) reportLocked() {
 		switch lock := a.Locked[name]; {
 		case a.loggedLocks[name]:
 		case lock.Dependency != "":
-			a.svc.Report.Emit(report.Notef("HELD", "%s: the next run publishes its change, because it depends on %s", name, lock.Dependency))
+			a.svc.Report.Emit(report.Notef("LOCKED", "%s: the next run publishes its change, because it depends on %s", name, lock.Dependency))
 		default:
-			a.svc.Report.Emit(report.Notef("HELD", "%s: it is locked by a lease, so the next run publishes its change: %s", name, lock.Reason))
+			a.svc.Report.Emit(report.Notef("LOCKED", "%s: it is locked by a lease, so the next run publishes its change: %s", name, lock.Reason))
 		}
 		a.loggedLocks[name] = true
 	}

@@ -115,7 +115,7 @@ func (res result) explain(r *report.UnitResult, failedProducer, lockedProducer, 
 	case inReview:
 		r.Outcome = report.Waiting // its reason names the candidate
 	case lock.Reason != "":
-		r.Outcome, r.Reason, r.Stuck = report.Waiting, "its change is held back: "+lock.Reason, lock.Stuck
+		r.Outcome, r.Reason, r.Stuck = report.Waiting, "its change waits for a lock: "+lock.Reason, lock.Stuck
 	case marked(u):
 		r.Reason = teardown.Pending(u.Metadata, teardown.Blockers(res.view.State, r.Unit))
 		if preview := res.ledger.previews[r.Unit]; preview.NeededApproval != "" {

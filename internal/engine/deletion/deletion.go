@@ -248,6 +248,7 @@ func (svc *Service) deleteByHand(ctx context.Context, view *environment.View, r 
 	if err := svc.Runner.FinalizeByHand(ctx, t); err != nil {
 		return err
 	}
+	svc.Report.Emit(report.Notef(string(report.WillFinalize), "%s is recorded as torn down, and its deletion is finished", r.Name))
 	heads, err := svc.Environments.Store.Remote.Fetch(ctx, view.Refs.Desired)
 	if head := heads[view.Refs.Desired]; err == nil && head != nil {
 		err = view.Refresh(ctx, head)

@@ -85,13 +85,13 @@ func (svc *Service) ConfirmRecovery(ctx context.Context, r ConfirmRecoveryReques
 		return "", nil
 	}
 	if held == nil {
-		return "", fmt.Errorf("Unit %s is not held: there is no lease for it on %s", r.Unit, s.Leases.Ref())
+		return "", fmt.Errorf("Unit %s needs no state recovery: there is no lease for it on %s", r.Unit, s.Leases.Ref())
 	}
 	if _, _, kept := lease.Kept(held); !kept {
 		if released { // the lease of a run that was killed, as any other such lease
 			return "", nil
 		}
-		return "", fmt.Errorf("Unit %s is not held for recovery, but leased by %s; gitopsctr status --environment %s shows the next step", r.Unit, held.Owner, s.Environment)
+		return "", fmt.Errorf("Unit %s needs no state recovery, but is leased by %s; gitopsctr status --environment %s shows the next step", r.Unit, held.Owner, s.Environment)
 	}
 	if err := svc.Runner.Leases.RequireOurs(ctx, s, held); err != nil {
 		return "", err

@@ -87,7 +87,7 @@ func wordRole(word, message string) role {
 		return muted
 	case "DONE", "CLEAN", "VALID", "KEEP", "UPDATE", "OBSERVE", "MATERIALIZED", "UP TO DATE", "ADDED", "UPDATED":
 		return success
-	case "WAIT", "REFRESH", "SKIP", "RETRY", "DRY", "MANUAL", "DRIFT", "UNSCOPED", "APPROVE", "WARN":
+	case "WAIT", "REFRESH", "SKIP", "RETRY", "DRY", "MANUAL", "DRIFT", "UNSCOPED", "APPROVE", "WARN", "LOCKED", "UNSAVED":
 		return warning
 	case "FAILED", "ERROR", "INVALID":
 		return failure

@@ -50,8 +50,6 @@ func TestLiveView(t *testing.T) {
 	now = now.Add(75 * time.Second)
 	terminal.Event(report.UnitRunning{Unit: "net"})
 	const head = `
-==> Converge dev
-
 ==> What this converge will do in dev
     APPLY    net
     APPLY    database
@@ -74,9 +72,7 @@ func TestLiveView(t *testing.T) {
     | terraform_data.a: Still creating... [10s elapsed]
     APPLY    FAILED: net: terraform apply: exit status 1: no such zone
 
-==> database · dev
-    CHANGED  new Unit
-    ACTION   APPLY 
+==> Converge dev
     APPLY    SUCCEEDED: database (1 to create, 0s)
 `
 	if diff := cmp.Diff(want, screen(out.String())); diff != "" {

@@ -15,7 +15,6 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
-	"github.com/gitopsctr/gitopsctr/internal/report/reporttest"
 )
 
 var updatePicture = flag.Bool("update-picture", false, "write docs/images/converge.svg anew")
@@ -37,7 +36,6 @@ func TestPictureIsCurrent(t *testing.T) {
 	}
 	terminal.Event(report.RunStarted{Operation: "converge", Environment: "dev"})
 	terminal.Event(report.Preview{Operation: "converge", Environment: "dev", Actions: acts})
-	terminal.Event(report.RefUpdated{Plane: "desired", Ref: "gitopsctr/desired/dev", Old: reporttest.RevA, New: "4f2a91c7d0be5f3a", Message: "Apply to dev"})
 	terminal.Event(report.UnitStarted{Unit: "network", Kind: "Terraform", Action: report.Apply, Reason: "source inputs changed"})
 	now = now.Add(9 * time.Second)
 	terminal.Event(report.UnitFinished{Result: report.UnitResult{Unit: "network", Action: report.Apply, Outcome: report.Applied, Changes: driver.Changes{Update: 1}, Duration: 9 * time.Second}})

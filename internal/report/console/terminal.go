@@ -15,8 +15,14 @@ import (
 type Terminal struct {
 	// Quiet omits everything but results, warnings and errors.
 	Quiet bool
-	// Verbose shows the tool output of plans and drift checks.
+	// Verbose adds branches and commits, and the tool output of plans and drift checks.
 	Verbose bool
+	// Confirmed means that no prompt follows a preview, so Quiet omits that too.
+	Confirmed bool
+	// ThenConverges omits the result of a publication, because the result of its converge follows.
+	ThenConverges bool
+	// Brief writes one line for each successful Unit and tool output only for a failed one, as with a live view.
+	Brief bool
 
 	progress, report stream
 	reports          bool
@@ -25,6 +31,9 @@ type Terminal struct {
 	running          map[string]*activity
 	printed          printed
 	lastUnit         string // the Unit that the last lines are about, "" for none
+	runHeading       []Line // nil if it was written when the run started
+	section          section
+	listedConsumers  bool // a preview has named the Units that wait for their producers
 }
 
 type stream struct {
@@ -59,7 +68,7 @@ func NewTerminal(w io.Writer, colour bool) *Terminal {
 // ReportTo sends the report of status, plan and verify to w, usually stdout. Each Unit is written as a block when it ends.
 func (t *Terminal) ReportTo(w io.Writer, colour bool) { t.report, t.reports = stream{w, colour}, true }
 
-// Watch shows running Units in a live view below the lines. Each is written as a block when it ends.
+// Watch shows running Units in a live view below the lines. It implies Brief.
 func (t *Terminal) Watch(l *Live) { t.live = l }
 
 // Event writes the event. Errors of the writer are ignored: a lost terminal must not end a deployment.
@@ -93,22 +102,19 @@ func (t *Terminal) Event(event report.Event) {
 	case report.RunFinished:
 		t.warn(e.Run.Problems, e.Run.Units...)
 	}
-	if t.live != nil && routine(event) {
+	lines := t.transcript.Lines(event) // also updates the transcript's state
+	if !t.shows(event) {
 		return
 	}
-	if !t.Quiet || essential(event) {
-		t.printed.event(event)
-		t.lines(t.to(event), t.transcript.Lines(event))
-	} else {
-		t.transcript.Lines(event) // updates the transcript's state
-	}
+	t.printed.event(event)
+	t.writeEvent(event, lines)
 	if _, started := event.(report.UnitStarted); !started {
 		t.lastUnit = ""
 	}
 }
 
 // buffers reports whether a Unit's output is buffered until it ends.
-func (t *Terminal) buffers() bool { return t.live != nil || t.reports }
+func (t *Terminal) buffers() bool { return t.live != nil || t.Brief || t.reports }
 
 // to selects the stream for an event.
 func (t *Terminal) to(event report.Event) stream {
@@ -128,30 +134,6 @@ func isStatus(event report.Event) bool {
 	return ok && started.Operation == "status"
 }
 
-// routine reports whether an event is omitted from the live view.
-func routine(event report.Event) bool {
-	switch e := event.(type) {
-	case report.RefKept:
-		return true
-	case report.RefUpdated:
-		return e.Plane == "observed"
-	}
-	return false
-}
-
-// essential reports whether an event is written despite Quiet.
-func essential(event report.Event) bool {
-	switch e := event.(type) {
-	case report.Problem:
-		return e.Severity != report.Notice
-	case report.Note:
-		return isProblem(e)
-	case report.RunFinished, report.UnitState, report.Preview:
-		return true
-	}
-	return false
-}
-
 // finished writes a Unit's buffered output and its result.
 func (t *Terminal) finished(e report.UnitFinished) {
 	a := t.running[e.Result.Unit]
@@ -162,9 +144,13 @@ func (t *Terminal) finished(e report.UnitFinished) {
 		return
 	}
 	to := t.to(e)
-	if a != nil {
+	isPlan := t.reports || (t.buffers() && e.Result.Outcome == report.Planned)
+	showsOutput := failed || t.Verbose
+	if t.buffers() && !isPlan && !showsOutput {
+		t.leaveSection() // its result is its only line
+	} else if a != nil {
 		t.lines(to, a.opening)
-		if failed || t.Verbose {
+		if showsOutput {
 			for _, line := range a.buffered {
 				a.shown = true
 				t.printed.toolLine(e.Result.Unit, line)
@@ -175,7 +161,7 @@ func (t *Terminal) finished(e report.UnitFinished) {
 			e.Result.Err = withoutOutput(e.Result.Err, a.last)
 		}
 	}
-	if t.reports && !t.Verbose && !failed && e.Result.Changes.Any() {
+	if isPlan && !showsOutput && e.Result.Changes.Any() {
 		t.plan(to, e.Result.PlanText)
 	}
 	t.lines(to, t.transcript.Lines(e))
@@ -233,12 +219,6 @@ func (t *Terminal) output(e report.UnitOutput) {
 	for _, line := range sanitize.Lines(e.Line) {
 		t.printed.toolLine(e.Unit, line)
 		t.write(t.progress, prefix+line+"\n")
-	}
-}
-
-func (t *Terminal) lines(to stream, lines []Line) {
-	for _, line := range lines {
-		t.write(to, line.layout(to.paint)+"\n")
 	}
 }
 

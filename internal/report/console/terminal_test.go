@@ -14,10 +14,11 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report/reporttest"
 )
 
-// played returns what a Terminal writes for the events.
+// played returns what a verbose Terminal writes for the events.
 func played(colour bool, events ...report.Event) string {
 	var out bytes.Buffer
 	terminal := NewTerminal(&out, colour)
+	terminal.Verbose = true
 	for _, e := range events {
 		terminal.Event(e)
 	}
@@ -57,7 +58,7 @@ func TestTerminalConverge(t *testing.T) {
     ACTION   APPLY Terraform
     | terraform_data.a: Creating...
     APPLY    SUCCEEDED: net (2 to create, 3.4s)
-    UPDATED  Observation gitopsctr/observed/dev none → cccccccccccc (Observe net)
+    UPDATE   Observation gitopsctr/observed/dev none → cccccccccccc (Observe net)
     APPLY    FAILED: db: Error: no such zone
              ` + "```" + `
              # injected

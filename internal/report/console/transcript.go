@@ -160,7 +160,7 @@ func refUpdated(e report.RefUpdated) Line {
 		return Line{Word: "UPDATE", spans: append([]span{{entity, e.Ref}, {text, " advanced to "}}, after...)}
 	}
 	spans := append([]span{{text, "Observation "}, {entity, e.Ref}, {text, " "}}, described(e.Old, "")...)
-	return Line{Word: "UPDATED", spans: append(append(spans, span{text, " → "}), after...)}
+	return Line{Word: "UPDATE", spans: append(append(spans, span{text, " → "}), after...)}
 }
 
 func unitState(e report.UnitState) []Line {

@@ -195,7 +195,7 @@ func keptReason(environment string, l *resource.EffectLease) string {
 	if !kept {
 		return ""
 	}
-	return fmt.Sprintf("held since the run %s: %s; see that run's report for what to do with it; then: %s", run, why,
+	return fmt.Sprintf("needs state recovery since the run %s: %s; see that run's report for what to do with it; then: %s", run, why,
 		ConfirmCommand(environment, l.QualifiedName))
 }
 

@@ -46,7 +46,7 @@ func TestHolderOfALease(t *testing.T) {
 		"9005-1-host-7": {"leased by 9005-1-host-7 (https://forge.test/o/r/actions/runs/9005)" + command, true, true},
 		"9009-1-host-8": {"leased by 9009-1-host-8 (https://forge.test/o/r/actions/runs/9009)" + wait, false, false},
 		"someone":       {"leased by someone" + wait, false, false},
-		"9004-1-host-7; kept after its run: a state": {"held since the run 9004-1-host-7: a state; see that run's report for what to do with it; then: " +
+		"9004-1-host-7; kept after its run: a state": {"needs state recovery since the run 9004-1-host-7: a state; see that run's report for what to do with it; then: " +
 			"gitopsctr confirm-recovery --environment dev --unit app --confirm-dealt-with", false, true},
 	} {
 		l := &resource.EffectLease{Name: "app", QualifiedName: "app", UID: "d1-1", Token: "lease-1", Owner: owner}

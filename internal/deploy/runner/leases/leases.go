@@ -211,7 +211,11 @@ func (in *Inspector) Report(ctx context.Context, view *environment.View, wanted 
 		if each.Ended {
 			text = fmt.Sprintf("by %s, which left it behind although its effect had ended; the next converge releases it", l.Owner)
 		}
-		in.Emit(report.Notef("LEASED", "%s: %s", l.QualifiedName, text))
+		word := "LOCKED"
+		if _, _, kept := lease.Kept(l); kept {
+			word = "UNSAVED"
+		}
+		in.Emit(report.Notef(word, "%s: %s", l.QualifiedName, text))
 	}
 	return nil
 }

@@ -133,7 +133,7 @@ func (b *Blocks) readLocalBlock(s *environment.Scope, unit string) (*localBlock,
 		err = json.Unmarshal(data, block)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("read why Unit %s is held: %w", unit, err)
+		return nil, fmt.Errorf("read why Unit %s is blocked: %w", unit, err)
 	}
 	return block, nil
 }
@@ -173,7 +173,7 @@ func (b *Blocks) Reason(s *environment.Scope, unit string) (string, error) {
 	if err != nil || block == nil {
 		return "", err
 	}
-	text := fmt.Sprintf("held since %s, when its tool left %s", block.Since.Format(time.RFC3339), strings.Join(block.Files, ", "))
+	text := fmt.Sprintf("needs state recovery since %s, when its tool left %s", block.Since.Format(time.RFC3339), strings.Join(block.Files, ", "))
 	if block.Next != "" {
 		text += "; store it: " + block.Next
 	}
@@ -193,7 +193,7 @@ func (b *Blocks) Report(view *environment.View) error {
 			return err
 		}
 		if reason != "" {
-			b.Emit(report.Notef("HELD", "%s: %s", name, reason))
+			b.Emit(report.Notef("UNSAVED", "%s: %s", name, reason))
 		}
 	}
 	return nil
@@ -210,7 +210,7 @@ func (b *Blocks) Confirm(s *environment.Scope, unit string) (released bool, err 
 	case errors.Is(err, fs.ErrNotExist) && s.Leases != nil:
 		return false, nil
 	case errors.Is(err, fs.ErrNotExist):
-		return false, fmt.Errorf("Unit %s is not held on this machine; this Project has no effect leases, so run this command on the machine where the Unit failed", unit)
+		return false, fmt.Errorf("Unit %s needs no state recovery on this machine; this Project has no effect leases, so run this command on the machine where the Unit failed", unit)
 	case err != nil:
 		return false, fmt.Errorf("release Unit %s: %w", unit, err)
 	}

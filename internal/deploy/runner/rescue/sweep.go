@@ -122,7 +122,7 @@ func (n effectNote) rescue(state string, now time.Time) (report.Problem, error) 
 		if err := (localBlock{n.Unit, n.Environment, n.UID, now.UTC(), []string{kept}, next}).write(n.Block); err != nil {
 			return report.Problem{}, err
 		}
-		fix += "; the Unit is held until then: " + leases.ConfirmCommand(n.Environment, n.Unit)
+		fix += "; the Unit is blocked until then: " + leases.ConfirmCommand(n.Environment, n.Unit)
 	} else {
 		fix += "; do that before another run applies the Unit"
 	}

@@ -1,0 +1,56 @@
+package console
+
+import (
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/report"
+)
+
+// shows reports whether an event is written at the Terminal's level of detail.
+func (t *Terminal) shows(event report.Event) bool {
+	switch {
+	case t.Verbose:
+		return true
+	case t.isDetail(event):
+		return false
+	case t.Quiet:
+		return t.isEssential(event)
+	}
+	return true
+}
+
+// branchOperations print their branches and commits by default, because those are their result. Operations on a single lease start no
+// run, so their name is empty.
+var branchOperations = []string{"", "status", "recover-opaque-unit", "resolve-opaque-unit"}
+
+// isDetail reports whether an event is written only with Verbose: branches, commits, and lines that another line repeats.
+func (t *Terminal) isDetail(event report.Event) bool {
+	if slices.Contains(branchOperations, t.transcript.operation) {
+		return false
+	}
+	switch e := event.(type) {
+	case report.RefRead, report.RefUpdated, report.RefKept:
+		return true
+	case report.Note:
+		repeatsPreview := e.Word == "WAIT" && t.listedConsumers
+		return repeatsPreview || e.Word == "OBSERVED" || e.Word == "LINEAGE"
+	case report.RunFinished:
+		return t.ThenConverges && e.Run.Result == report.RunPublished
+	}
+	return false
+}
+
+// isEssential reports whether an event is written despite Quiet.
+func (t *Terminal) isEssential(event report.Event) bool {
+	switch e := event.(type) {
+	case report.Problem:
+		return e.Severity != report.Notice
+	case report.Note:
+		return isProblem(e)
+	case report.Preview:
+		return !t.Confirmed
+	case report.RunFinished, report.UnitState:
+		return true
+	}
+	return false
+}
