@@ -50,9 +50,11 @@ func (o *globalOptions) create(c *cobra.Command, r engine.CreateRequest) error {
 		}
 		switch d := r.Document.(type) {
 		case scaffold.Unit:
-			d.Environment, r.Document = r.Environment, d
+			d.Environment = r.Environment
+			r.Document = d
 		case scaffold.Stack:
-			d.Environment, r.Document = r.Environment, d
+			d.Environment = r.Environment
+			r.Document = d
 		}
 		file, data, err := e.Checkout.Create(r)
 		if err != nil {
