@@ -20,7 +20,8 @@ func (t *Terminal) writeEvent(event report.Event, lines []Line) {
 	switch e := event.(type) {
 	case report.RunStarted:
 		if !t.Verbose && !t.reports && e.Operation != "status" {
-			t.runHeading, t.section = lines, noSection
+			t.runHeading = lines
+			t.section = noSection
 			return
 		}
 	case report.Preview:
