@@ -12,15 +12,22 @@ import (
 
 // Ignored lists the fields of an authored Unit or Environment that are accepted but have no effect.
 func Ignored(file string, n *document.Node) []*document.Error {
-	kind := n.Get("kind").Str()
-	switch {
-	case n.Get("apiVersion").Str() == UnitAPI && unitKindOf(kind) != nil:
-		return ignored(file, "", unitDocuments[kind].authored, n)
-	case n.Get("apiVersion").Str() == CoreAPI && kind == "Environment":
-		return append(ignored(file, "", environmentShape, n),
-			ignored(file, "/metadata", environmentShape.Field("metadata").Shape, n.Get("metadata"))...)
+	var out []*document.Error
+	for _, f := range ignoredFields(file, n) {
+		out = append(out, f.finding)
 	}
-	return nil
+	return out
+}
+
+// Misplaced lists the fields of Ignored that belong in spec, where they would have an effect.
+func Misplaced(file string, n *document.Node) []*document.Error {
+	var out []*document.Error
+	for _, f := range ignoredFields(file, n) {
+		if f.misplaced {
+			out = append(out, f.finding)
+		}
+	}
+	return out
 }
 
 // CheckPlacement refuses an Environment that asks for a change gate or policy outside spec, where it has no effect. DecodeEnvironment
@@ -48,22 +55,71 @@ func (e *Environment) CheckPlacement() error {
 	return nil
 }
 
-func ignored(file, pointer string, s *shape.Shape, n *document.Node) []*document.Error {
-	if n == nil || n.Kind != document.Map {
-		return nil
+type ignoredField struct {
+	finding   *document.Error
+	misplaced bool
+}
+
+func ignoredFields(file string, n *document.Node) []ignoredField {
+	kind := n.Get("kind").Str()
+	switch {
+	case n.Get("apiVersion").Str() == UnitAPI && unitKindOf(kind) != nil:
+		s := unitDocuments[kind].authored
+		return openDocument{file, s, n}.ignored("", s, n)
+	case n.Get("apiVersion").Str() == CoreAPI && kind == "Environment":
+		doc := openDocument{file, environmentShape, n}
+		return append(doc.ignored("", environmentShape, n), doc.ignored("/metadata", environmentShape.Field("metadata").Shape, n.Get("metadata"))...)
 	}
-	var out []*document.Error
+	return nil
+}
+
+// An openDocument is a document whose shape accepts unknown fields.
+type openDocument struct {
+	file  string
+	shape *shape.Shape
+	node  *document.Node
+}
+
+// ignored returns the unknown fields of the mapping n, which is at a JSON Pointer.
+func (d openDocument) ignored(pointer string, s *shape.Shape, n *document.Node) []ignoredField {
+	var out []ignoredField
 	for _, f := range n.Fields() {
 		if s.Field(f.Key) != nil || f.Key == "labels" || f.Key == "annotations" {
 			continue
 		}
-		names := s.FieldNames()
-		fix := "remove it; known here: " + strings.Join(names, ", ")
-		if near := wording.Nearest(f.Key, names); near != "" {
-			fix = fmt.Sprintf("did you mean %q?", near)
+		finding := &document.Error{File: d.file, Line: f.Line, Column: f.Column, Pointer: pointer + "/" + document.PointerToken(f.Key)}
+		place, found := shape.PlaceOf(d.shape, d.node, &f)
+		misplaced := found && hasEffectAt(place, f.Value)
+		if misplaced {
+			finding.Message = fmt.Sprintf("the field %s is on the wrong level, where it has no effect", shape.Quote(f.Key))
+			finding.Fix = place.Remedy()
+		} else {
+			finding.Message = fmt.Sprintf("the field %s means nothing here", shape.Quote(f.Key))
+			finding.Fix = unknownFieldFix(f.Key, s.FieldNames())
 		}
-		out = append(out, &document.Error{File: file, Line: f.Line, Column: f.Column, Pointer: pointer + "/" + document.PointerToken(f.Key),
-			Message: fmt.Sprintf("the field %s means nothing here", shape.Quote(f.Key)), Fix: fix})
+		out = append(out, ignoredField{finding, misplaced})
 	}
 	return out
+}
+
+// hasEffectAt reports whether a value would change anything in its place.
+func hasEffectAt(place shape.Place, value *document.Node) bool {
+	isCollection := value.Kind == document.Map || value.Kind == document.List
+	isEmpty := isCollection && len(value.Fields())+len(value.Items()) == 0
+	if isEmpty || value.IsNull() || document.Equal(place.Field.Fallback, value) {
+		return false
+	}
+	if place.Field.Name == "name" { // a copy of metadata.name
+		return false
+	}
+	// Deeper fields have common names such as type, which a user's own note may have too.
+	inSpec := len(place.Path) == 1
+	return inSpec || shape.Check("", "", place.Field.Shape, value) == nil
+}
+
+func unknownFieldFix(name string, known []string) string {
+	if near := wording.Nearest(name, known); near != "" {
+		return fmt.Sprintf("did you mean %q?", near)
+	}
+	return "remove it; known here: " + strings.Join(known, ", ")
 }

@@ -17,7 +17,8 @@ var (
 		Doc: "A mapping in which a value, at any depth, may be a reference such as {fromReceipt: {unit: net, pointer: /outputs/id}}."}
 	// stackTemplated is a whole Unit spec in a StackTemplate, where fromParameter may appear anywhere.
 	stackTemplated = &shape.Shape{Kind: shape.BindingsKind, Name: "templatedSpec", AnyKind: true, Reference: newReference(true),
-		Doc: "The spec of the Unit. Everywhere in it a value may be {fromParameter: {name: NAME}}; other references as in a Unit."}
+		SpecOf: func(kind string) *shape.Shape { return shapesOf(kind).authored },
+		Doc:    "The spec of the Unit. Everywhere in it a value may be {fromParameter: {name: NAME}}; other references as in a Unit."}
 )
 
 // newReference builds the shape of a reference expression. Its fallback may hold references again.

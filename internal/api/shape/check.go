@@ -16,7 +16,9 @@ type Checker struct {
 	File string
 	// Path holds the tokens of the JSON Pointer of the value under check, unescaped.
 	Path []string
-	errs document.Errors
+
+	enclosing []enclosingObject // outermost first
+	errs      document.Errors
 }
 
 // Check returns all violations as document.Errors, or nil. base is the node's JSON Pointer, such as "/spec".
@@ -89,6 +91,8 @@ func (c *Checker) object(s *Shape, n *document.Node) {
 	if !c.want(s, n, n.Kind == document.Map) {
 		return
 	}
+	c.enclosing = append(c.enclosing, enclosingObject{shape: s, node: n, depth: len(c.Path)})
+	defer func() { c.enclosing = c.enclosing[:len(c.enclosing)-1] }()
 	for i := range s.Fields {
 		if f := &s.Fields[i]; (f.Presence == IsRequired || f.Unless != "" && !n.Has(f.Unless)) && !n.Has(f.Name) {
 			c.AddError(n, fmt.Sprintf("missing field %q", f.Name), "add it: "+f.Shape.expects())
@@ -122,6 +126,9 @@ func (c *Checker) unknown(s *Shape, f *document.Field) {
 		if near := wording.Nearest(f.Key, names); near != "" {
 			fix = fmt.Sprintf("did you mean %q?", near)
 		}
+	}
+	if place, found := c.placeOf(f); found {
+		fix = place.Remedy()
 	}
 	c.In(f.Key)
 	c.Add(f.Line, f.Column, fmt.Sprintf("unknown field %s", Quote(f.Key)), fix)

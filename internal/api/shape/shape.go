@@ -41,6 +41,8 @@ type Shape struct {
 	Reference *Shape
 	// AnyKind marks the spec of a Unit template, which the caller of Portable checks against the shape of its kind.
 	AnyKind bool
+	// SpecOf returns the shape of a Unit kind's spec, for a shape with AnyKind. It serves to find the place of a misplaced field.
+	SpecOf func(kind string) *Shape
 	// Original is the narrower shape that the Python implementation has in this place, or nil. See Widened.
 	Original *Shape
 }

@@ -177,7 +177,7 @@ func (r *Reader) New(s *environment.Scope, request Request, documents *Documents
 func (b *Builder) Build(ctx context.Context, view *environment.View, values Predictions) (*desired.Candidate, error) {
 	b.Documents.keepSpelling(view.State)
 	candidate, err := b.buildCandidate(ctx, view, values)
-	if err := b.review(ctx, view, err); err != nil {
+	if err := b.review(ctx, view, candidate, err); err != nil {
 		return nil, err
 	}
 	return candidate, nil

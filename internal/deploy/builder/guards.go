@@ -17,6 +17,7 @@ type Guards struct {
 	documents *Documents
 	ancestors map[string]bool // caches inHistory
 	pushed    bool            // the remote is known to have the documents
+	unpulled  string          // see ReportClone
 	seen      *observed.State // as this run last read or published it
 
 	firstHolds holds.List // in force when the run started

@@ -35,6 +35,8 @@ type OlderError struct {
 	Ours, Theirs string
 	// Flag names the override.
 	Flag string
+	// Unpulled reports that the clone's branch is behind the remote, which is the likely cause.
+	Unpulled bool
 }
 
 func (e *OlderError) Error() string {
@@ -42,8 +44,12 @@ func (e *OlderError) Error() string {
 	if e.Unit != "" {
 		what = fmt.Sprintf("Unit %s on %s", e.Unit, e.Ref)
 	}
+	pull := ""
+	if e.Unpulled {
+		pull = "run git pull, or "
+	}
 	return fmt.Sprintf("commit %s is older than the applied commit: %s comes from the newer commit %s; nothing was changed; "+
-		"to go back to that commit on purpose, use %s, or roll back", report.Abbreviate(e.Ours), what, report.Abbreviate(e.Theirs), e.Flag)
+		"%sto go back to that commit on purpose, use %s, or roll back", report.Abbreviate(e.Ours), what, report.Abbreviate(e.Theirs), pull, e.Flag)
 }
 
 // Older describes a deliberate return to an older commit, for the commit trailers.
@@ -111,7 +117,7 @@ func (g *Guards) forcedBack(ctx context.Context) (bool, error) {
 
 // findNewer finds a Unit that the candidate changes and that is from a newer commit, nil when there is none.
 func (g *Guards) findNewer(ctx context.Context, view *environment.View, c *desired.Candidate) (*OlderError, error) {
-	stale := &OlderError{Ref: g.builder.Scope.Refs.Desired, Ours: g.documents.Revision,
+	stale := &OlderError{Ref: g.builder.Scope.Refs.Desired, Ours: g.documents.Revision, Unpulled: g.unpulled != "",
 		Flag: "--allow-older-source (the input allow-older-source)"}
 	if p := g.builder.Promoting; p != nil && p.Proven != nil {
 		return g.findNewerRelease(ctx, view, stale)
@@ -135,7 +141,7 @@ func (g *Guards) findNewer(ctx context.Context, view *environment.View, c *desir
 	if len(units) == 0 || g.builder.Promoting != nil {
 		return nil, nil
 	}
-	newest, err := g.newestApplied(ctx, view)
+	newest, err := g.reader.newestApplied(ctx, view)
 	if err != nil || newest == "" {
 		return nil, err
 	}
@@ -241,9 +247,9 @@ func (g *Guards) inHistory(ctx context.Context, revision string) (bool, error) {
 const maxTrailerSearch = 200
 
 // newestApplied returns the newest applied commit according to the trailers, or "".
-func (g *Guards) newestApplied(ctx context.Context, view *environment.View) (string, error) {
+func (r *Reader) newestApplied(ctx context.Context, view *environment.View) (string, error) {
 	newest := ""
-	err := g.reader.Store.History.Messages(ctx, view.Desired.Revision(), maxTrailerSearch, func(message string) bool {
+	err := r.Store.History.Messages(ctx, view.Desired.Revision(), maxTrailerSearch, func(message string) bool {
 		m := publish.Parse(message)
 		newest = cmp.Or(m.Newest, m.Source)
 		return newest == ""

@@ -23,7 +23,7 @@ func (b *Builder) FetchTemplates(ctx context.Context, view *environment.View) er
 // that were deployed. An old checkout, or another branch, also lacks the documents that were added since.
 func (r *Reader) CheckRemovedAt(ctx context.Context, view *environment.View, revision string, units []string) error {
 	g := &Guards{reader: r, documents: &Documents{Revision: revision}, ancestors: map[string]bool{}}
-	newest, err := g.newestApplied(ctx, view)
+	newest, err := g.reader.newestApplied(ctx, view)
 	if err != nil {
 		return err
 	}

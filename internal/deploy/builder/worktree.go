@@ -14,77 +14,94 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// WarnUncommitted logs uncommitted changes to documents and sources if the checked-out commit is applied.
-func (g *Guards) WarnUncommitted(ctx context.Context) {
+// maxUncommitted is how many files a LOCAL line names.
+const maxUncommitted = 20
+
+// ReportClone logs how the user's clone differs from the run, if the checked-out commit is applied: by uncommitted files that the run
+// leaves out, and by commits that are not pulled. Call it after the Stacks are expanded.
+func (g *Guards) ReportClone(ctx context.Context) {
 	head, known := g.reader.Store.Known(ctx, "HEAD")
 	if !known || head.Revision() != g.documents.Revision || g.documents.Revision == g.reader.Commit {
 		return
 	}
 	committed := authored.Follow(head)
-	changed := slices.DeleteFunc(g.documents.Files(), func(file string) bool {
-		now, nowErr := fs.ReadFile(g.reader.Work, file)
+	var leftOut []string
+	for _, file := range slices.Concat(g.changedDocuments(committed), g.changedSources(ctx)) {
+		if !slices.Contains(leftOut, file) {
+			leftOut = append(leftOut, file)
+		}
+	}
+	if len(leftOut) > 0 {
+		g.reader.Emit(report.Notef("LOCAL", "%s changed in the worktree; commit %s is used instead\n"+
+			"commit and push the changes, or preview them with gitopsctr plan --worktree",
+			wording.Some(leftOut, maxUncommitted), report.Abbreviate(head.Revision())))
+	}
+	if g.unpulled = g.unpulledBranch(ctx); g.unpulled != "" {
+		g.reader.Emit(report.Notef("LOCAL", "%s has commits on %s that this clone lacks; run git pull", g.reader.Environments.Remote, g.unpulled))
+	}
+}
+
+// unpulledBranch returns the checked-out branch if the remote has newer commits on it, or "".
+func (g *Guards) unpulledBranch(ctx context.Context) string {
+	if g.reader.Environments.Offline {
+		return ""
+	}
+	branch := g.reader.Store.Clone.CurrentBranch()
+	heads, err := g.reader.Store.Remote.Branches(ctx, "")
+	if err != nil || heads[branch] == "" || heads[branch] == g.documents.Revision {
+		return ""
+	}
+	// A branch that was amended or rebased lacks the remote's commit too, but needs a push.
+	if behind, err := g.precedes(ctx, g.documents.Revision, heads[branch]); err != nil || !behind {
+		return ""
+	}
+	return branch
+}
+
+// changedDocuments returns the documents of the run that are edited, removed or new in the worktree.
+func (g *Guards) changedDocuments(committed *authored.Tree) []string {
+	scope, work := g.builder.Scope, g.reader.Work
+	files := g.documents.Files()
+	// Other runs take these two from the worktree. Stacks and promotions take them from the commit.
+	if g.documents.context != nil || g.builder.Promoting != nil {
+		files = append(files, scope.Configuration.File, scope.Project.File)
+	}
+	changed := slices.DeleteFunc(files, func(file string) bool {
+		now, nowErr := fs.ReadFile(work, file)
 		then, err := committed.ReadFile(file)
 		return err != nil || nowErr == nil && authored.SameDocument(now, then)
 	})
-	for _, kind := range []string{resource.UnitsPath, resource.StacksPath} {
-		if g.builder.Request.Authored {
-			changed = append(changed, g.reader.untracked(committed, g.builder.Scope, kind)...)
-		}
+	if !g.builder.Request.Authored {
+		return changed
 	}
-	for _, file := range g.changedSources(ctx) {
-		if !slices.Contains(changed, file) {
-			changed = append(changed, file)
-		}
+	for _, dir := range authored.Collections(scope.Project.EnvironmentsPath, scope.Environment) {
+		changed = append(changed, untracked(work, committed, dir)...)
 	}
-	if len(changed) > 0 {
-		g.reader.Emit(report.Notef("LOCAL", "%s changed in the worktree; commit %s is used instead",
-			wording.Some(changed, 5), report.Abbreviate(head.Revision())))
-	}
+	return append(changed, untrackedTemplates(work, committed, scope)...)
 }
 
-// changedSources returns the input files that are modified in the worktree.
-func (g *Guards) changedSources(ctx context.Context) []string {
-	var sources []*resource.Source
-	var dirs []string
-	for _, d := range g.documents.Units {
-		if d.Unit == nil {
-			continue
-		}
-		if src := d.Unit.Source(); src != nil {
-			sources, dirs = append(sources, src), append(dirs, path.Clean(src.Path))
-			if len(src.ExtraInputs) > 0 {
-				dirs = append(dirs, ".")
-			}
-		}
+// untrackedTemplates returns the StackTemplates that exist only in the worktree, and that a Stack of the environment names there.
+func untrackedTemplates(work, committed *authored.Tree, s *environment.Scope) []string {
+	var files []string
+	for _, dir := range authored.TemplatesOf(s.Project.EnvironmentsPath, s.Environment, s.Project.StackTemplatesPath) {
+		files = append(files, untracked(work, committed, dir)...)
 	}
-	slices.Sort(dirs)
-	if dirs = slices.Compact(dirs); len(dirs) == 0 || len(dirs) > maxDirectories || g.documents.Index == nil {
+	if len(files) == 0 {
 		return nil
 	}
-	modified, _ := g.reader.Store.Clone.Modified(ctx, dirs)
-	if len(modified) == 0 {
-		return nil
+	named := map[string]bool{}
+	for _, stack := range authored.Stacks(work, authored.StacksOf(s.Project.EnvironmentsPath, s.Environment)) {
+		named[stack.Spec.Get("template").Str()] = true
 	}
-	selected := map[string]bool{}
-	for _, src := range sources {
-		inputs, err := g.documents.Index.Select(src)
-		if err != nil {
-			continue // reported when the Unit is built
-		}
-		for _, in := range inputs {
-			selected[in.File.Path] = true
-		}
-	}
-	return slices.DeleteFunc(modified, func(file string) bool { return !selected[file] })
+	return slices.DeleteFunc(files, func(file string) bool {
+		name, _ := authored.Stem(file)
+		return !named[name]
+	})
 }
 
-// maxDirectories bounds the arguments of a Git command.
-const maxDirectories = 500
-
-// untracked returns the environment's documents that exist only in the worktree.
-func (r *Reader) untracked(committed *authored.Tree, s *environment.Scope, kind string) []string {
-	dir := path.Join(s.Project.EnvironmentsPath, s.Environment, kind)
-	present, err := authored.Documents(r.Work, dir)
+// untracked returns the documents of a directory that exist only in the worktree.
+func untracked(work, committed *authored.Tree, dir string) []string {
+	present, err := authored.Documents(work, dir)
 	tracked, committedErr := authored.Documents(committed, dir)
 	if err != nil || committedErr != nil {
 		return nil // reported when they are read
@@ -93,4 +110,61 @@ func (r *Reader) untracked(committed *authored.Tree, s *environment.Scope, kind 
 		_, found := slices.BinarySearchFunc(tracked, file, source.ComparePaths)
 		return found
 	})
+}
+
+// changedSources returns the input files that are edited, removed or new in the worktree.
+func (g *Guards) changedSources(ctx context.Context) []string {
+	var sources []*resource.Source
+	for _, d := range g.documents.Declarations {
+		if d.Unit != nil && !d.FixedSource && d.Unit.Source() != nil {
+			sources = append(sources, d.Unit.Source())
+		}
+	}
+	if len(sources) == 0 || g.documents.Index == nil {
+		return nil
+	}
+	changed := g.reader.Store.Clone.Uncommitted(ctx, directoriesOf(sources))
+	if len(changed) == 0 {
+		return nil
+	}
+	selected := map[string]bool{}
+	selectInputs(g.documents.Index, sources, selected)
+	if live, err := g.reader.Worktree(ctx); err == nil {
+		if index, err := source.NewIndex(live); err == nil {
+			selectInputs(index, sources, selected)
+		}
+	}
+	return slices.DeleteFunc(changed, func(file string) bool { return !selected[file] })
+}
+
+// selectInputs adds the input files of sources in a tree to a set.
+func selectInputs(index *source.Index, sources []*resource.Source, selected map[string]bool) {
+	for _, src := range sources {
+		inputs, err := index.Select(src)
+		if err != nil {
+			continue // reported when the Unit is built
+		}
+		for _, in := range inputs {
+			selected[in.File.Path] = true
+		}
+	}
+}
+
+// maxDirectories bounds the arguments of a Git command.
+const maxDirectories = 500
+
+// directoriesOf returns directories that contain all inputs of the sources.
+func directoriesOf(sources []*resource.Source) []string {
+	var dirs []string
+	for _, src := range sources {
+		if len(src.ExtraInputs) > 0 {
+			return []string{"."}
+		}
+		dirs = append(dirs, path.Clean(src.Path))
+	}
+	slices.Sort(dirs)
+	if dirs = slices.Compact(dirs); len(dirs) > maxDirectories {
+		return []string{"."}
+	}
+	return dirs
 }

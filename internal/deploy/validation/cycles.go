@@ -10,38 +10,34 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/graph"
-	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 )
 
-// cycles reports Units that wait for each other, and warns about undefined producers unless their document is merely invalid.
-func (v *validation) cycles(units map[string]*resource.AuthoredUnit, dependsOn map[string][]string, invalid map[string]bool) {
-	producers := map[string][]string{}
-	for _, name := range slices.Sorted(maps.Keys(units)) {
-		producers[name] = slices.Clone(dependsOn[name])
-		for _, p := range desired.Producers(units[name]) {
-			if p == name {
-				continue // reported as a self reference
-			}
-			if units[p] != nil {
-				producers[name] = append(producers[name], p)
-			} else if !strings.Contains(p, "/") && !invalid[p] {
-				v.add(unknownProducer(units[name], p, slices.Collect(maps.Keys(units))))
+// cycles reports Units that wait for each other, and warns about producers that no document can define.
+func (v *validation) cycles(own *unitGraph) {
+	g := &graph.Graph{}
+	for _, name := range slices.Sorted(maps.Keys(own.units)) {
+		producers := slices.Clone(own.dependsOn[name])
+		for _, p := range desired.Producers(own.units[name]) {
+			switch {
+			case p == name: // reported as a self reference
+			case own.units[p] != nil:
+				producers = append(producers, p)
+			case !own.mayDefine(p) && !own.imported[resource.StackOf(name)+"/"+p]:
+				v.add(unknownProducer(own, name, p))
 			}
 		}
-	}
-	g := &graph.Graph{}
-	for name, from := range producers {
-		g.Add(name, from...)
+		g.Add(name, producers...)
 	}
 	for _, cycle := range g.Cycles() {
-		v.fail(cycleError(referenceTo(units[cycle[0]], cycle[1]), cycle))
+		v.fail(CycleError(own.units[cycle[0]], cycle[1], cycle))
 	}
 }
 
-func cycleError(at report.Position, cycle []string) error {
-	return errorAt(at, "Units wait for each other: "+strings.Join(cycle, " -> "), "remove one of the references")
+// CycleError reports a cycle at a Unit's reference to the next Unit in it.
+func CycleError(u *resource.AuthoredUnit, producer string, cycle []string) *document.Error {
+	return errorAt(referenceTo(u, producer), "Units wait for each other: "+strings.Join(cycle, " -> "), "remove one of the references")
 }
 
 func errorAt(at report.Position, message, fix string) *document.Error {
@@ -49,9 +45,10 @@ func errorAt(at report.Position, message, fix string) *document.Error {
 }
 
 // unknownProducer warns at the first reference to a Unit that the environment does not define.
-func unknownProducer(u *resource.AuthoredUnit, producer string, known []string) report.Problem {
-	fix := "correct the name, or ignore this when a Stack provides it"
-	if near := wording.Nearest(producer, known); near != "" {
+func unknownProducer(g *unitGraph, name, producer string) report.Problem {
+	u := g.units[name]
+	fix := "correct the name, or ignore this if that Unit is applied from elsewhere"
+	if near := g.nearest(name, producer); near != "" {
 		fix = fmt.Sprintf("did you mean %q?", near)
 	}
 	return report.Problem{Severity: report.Warning, Unit: u.Name, Position: referenceTo(u, producer),

@@ -10,6 +10,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
+	"github.com/gitopsctr/gitopsctr/internal/project/stack"
 )
 
 // file checks one document that the user named.
@@ -70,7 +71,7 @@ func (v *validation) read(file string) (*document.Node, error) {
 // lint makes the checks that apply to documents of every kind.
 func (v *validation) lint(file string, n *document.Node) {
 	v.linted[file] = true
-	v.warn(slices.Concat(document.Surprises(file, n), document.NoBreakSpaces(file, n), resource.Ignored(file, n))...)
+	v.warn(slices.Concat(document.Surprises(file, n), document.NoBreakSpaces(file, n), resource.Ignored(file, n), stack.Unexpanded(file, n))...)
 	if v.request.Portable {
 		v.failOnce("", resource.CheckPortable(file, n))
 	}
@@ -123,6 +124,9 @@ func (v *validation) eachDocument(dir string, check func(file string, n *documen
 		}
 		files[name] = file
 		n, err := v.read(file)
+		if err == nil {
+			err = v.checkCollection(dir, file, n)
+		}
 		if err == nil {
 			err = check(file, n)
 		}

@@ -24,7 +24,7 @@ func (v *validation) environment(env *resource.Environment) {
 	v.environmentParameters(env, own)
 	v.numbers.addReferences(env, own)
 	v.promotions(env, v.units[env.Name])
-	v.cycles(own.units, own.dependsOn, own.invalid)
+	v.cycles(own)
 	v.externalProducers(own)
 	v.externalCycles(env.Name)
 }
@@ -35,6 +35,8 @@ type unitGraph struct {
 	// dependsOn is the order that templates declare. invalid is true for direct Units with errors.
 	dependsOn map[string][]string
 	invalid   map[string]bool
+	// unexpanded is true for Stacks whose Units are not all known. imported is the set of STACK/UNIT for the Units that Stacks import from.
+	unexpanded, imported map[string]bool
 	// templates has the template of each Stack, or nil if its content is unknown.
 	templates []*stack.Template
 }
@@ -55,7 +57,8 @@ func (v *validation) readUnits(environment string) *unitGraph {
 	for _, u := range direct {
 		u.Spec = resource.LocalizeOutputs(u.Kind, expression.Localize(u.Spec, environment), environment)
 	}
-	g := &unitGraph{units: maps.Clone(direct), dependsOn: map[string][]string{}, invalid: invalid}
+	g := &unitGraph{units: maps.Clone(direct), dependsOn: map[string][]string{}, invalid: invalid,
+		unexpanded: map[string]bool{}, imported: map[string]bool{}}
 	v.stacks(environment, g)
 	return g
 }

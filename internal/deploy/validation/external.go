@@ -72,7 +72,7 @@ func (v *validation) externalCycles(own string) {
 		for i, producer := range cycle[1:] {
 			if slices.Contains(external, graph.Edge{Consumer: cycle[i], Producer: producer}) {
 				from, unit := resource.SplitExternal(cycle[i])
-				v.failOnce("", cycleError(referenceTo(v.graphOf(from).units[unit], producer), cycle))
+				v.failOnce("", CycleError(v.graphOf(from).units[unit], producer, cycle))
 				break
 			}
 		}

@@ -40,12 +40,7 @@ type Document struct {
 // and shared state, which a deployment makes against the remote.
 func Findings(d Deployment) []report.Problem {
 	names := []string{d.Scope.Environment}
-	v := newValidation(d.Tree, d.Drivers, Request{Environments: names})
-	v.project, v.modules, v.skipSchemas = d.Scope.Project, d.Sources.FileSystem(), true
-	v.inputs = func() (inputTrees, error) { return inputTrees{files: d.Sources}, nil }
-	for _, given := range d.Documents {
-		v.decoded[given.File] = given.Node
-	}
+	v := d.validation()
 	v.stackTemplates(v.project.StackTemplatesPath)
 	v.unread(path.Join(v.project.EnvironmentsPath, d.Scope.Environment), names)
 	v.environment(d.Scope.Configuration)
@@ -64,6 +59,16 @@ func Findings(d Deployment) []report.Problem {
 	}
 	v.numbers.add(d.Specs...)
 	return v.numbers.withoutFalseWarnings(v.result.Problems)
+}
+
+func (d Deployment) validation() *validation {
+	v := newValidation(d.Tree, d.Drivers, Request{Environments: []string{d.Scope.Environment}})
+	v.project, v.modules, v.skipSchemas = d.Scope.Project, d.Sources.FileSystem(), true
+	v.inputs = func() (inputTrees, error) { return inputTrees{files: d.Sources}, nil }
+	for _, given := range d.Documents {
+		v.decoded[given.File] = given.Node
+	}
+	return v
 }
 
 // UnauthoredTemplates warns about desired StackTemplates that have no file in the tree and that no Stack uses. Units and Stacks

@@ -6,12 +6,14 @@ import (
 	"fmt"
 	"io/fs"
 	"path"
+	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/project/source"
+	"github.com/gitopsctr/gitopsctr/internal/project/stack"
 )
 
 // inputTrees are the trees from which inputs are selected.
@@ -47,7 +49,9 @@ func (v *validation) sources(u *resource.AuthoredUnit) error {
 		return err
 	}
 	if errors.Is(problem, source.ErrMissing) || errors.Is(problem, source.ErrNoMatch) {
-		v.warn(v.missingSource(u, problem))
+		if !stack.HasExpression(problem.Pattern) { // lint reports the cause
+			v.warn(v.missingSource(u, problem))
+		}
 		return nil
 	}
 	for _, of := range []error{source.ErrLFS, source.ErrSubmodule, source.ErrNotUTF8, source.ErrLeavesTree, source.ErrTooBroad} {
@@ -65,20 +69,38 @@ func (v *validation) missingSource(u *resource.AuthoredUnit, problem *source.Inp
 	at, what, fix := problem.Pointer(), fmt.Sprintf("%q matches no file", problem.Pattern), "correct the pattern, or remove it"
 	if problem.Index == source.NoIndex {
 		at, what, fix = "/source/path", fmt.Sprintf("there is no directory %q", problem.Pattern), "correct the path"
-		var near []string
-		entries, err := fs.ReadDir(v.tree, path.Dir(path.Clean(problem.Pattern)))
-		for _, e := range entries {
-			if e.IsDir() && err == nil {
-				near = append(near, path.Join(path.Dir(path.Clean(problem.Pattern)), e.Name()))
-			}
-		}
-		if meant := wording.Nearest(path.Clean(problem.Pattern), near); meant != "" {
+		if meant := v.nearestDirectory(problem.Pattern); meant != "" {
 			fix = fmt.Sprintf("did you mean %q?", meant)
 		}
 	}
 	line, column := u.Spec.Locate(at)
 	return &document.Error{File: u.File, Line: line, Column: column, Pointer: u.At + "/spec" + at,
 		Message: what + ", and the Unit cannot be applied without it", Fix: fix}
+}
+
+// nearestDirectory corrects each misspelt part of a path. It returns "" if that leads to no directory.
+func (v *validation) nearestDirectory(dir string) string {
+	corrected := "."
+	for part := range strings.SplitSeq(path.Clean(dir), "/") {
+		entries, err := fs.ReadDir(v.tree, corrected)
+		if err != nil {
+			return ""
+		}
+		var names []string
+		for _, e := range entries {
+			if e.IsDir() {
+				names = append(names, e.Name())
+			}
+		}
+		if part = wording.Nearest(part, names); part == "" {
+			return ""
+		}
+		corrected = path.Join(corrected, part)
+	}
+	if corrected == path.Clean(dir) { // it has no file that Git would commit
+		return ""
+	}
+	return corrected
 }
 
 func (c Validator) inputTrees(ctx context.Context) (inputTrees, error) {

@@ -3,11 +3,15 @@ package validation
 import (
 	"errors"
 	"fmt"
+	"maps"
 	"net/url"
+	"path"
+	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/project/stack"
@@ -19,7 +23,7 @@ import (
 // VALID line.
 func (v *validation) stacks(environment string, g *unitGraph) {
 	env := v.configuration(environment)
-	v.eachDocument(authored.StacksOf(v.project.EnvironmentsPath, environment), func(file string, n *document.Node) error {
+	invalid := v.eachDocument(authored.StacksOf(v.project.EnvironmentsPath, environment), func(file string, n *document.Node) error {
 		s, err := resource.AuthoredRootFromNode("Stack", file, n)
 		if err != nil {
 			return err
@@ -28,12 +32,22 @@ func (v *validation) stacks(environment string, g *unitGraph) {
 		g.templates = append(g.templates, template)
 		units, err := v.expand(env, template, s)
 		v.failOnce(s.Name, err)
+		g.unexpanded[s.Name] = template == nil || err != nil
+		for _, entry := range s.Spec.Get("artifactImports").Items() {
+			g.imported[s.Name+"/"+entry.Get("unit").Str()] = true
+		}
 		for _, u := range units {
 			name := s.Name + "/" + u.unit.Name
 			g.units[name], g.dependsOn[name] = u.unit, u.dependsOn
 		}
 		return checkStem(file, s.Name)
 	})
+	for name, isInvalid := range invalid {
+		g.unexpanded[name] = g.unexpanded[name] || isInvalid
+	}
+	for name, isInvalid := range g.invalid { // it may be a Stack among the Units
+		g.unexpanded[name] = g.unexpanded[name] || isInvalid
+	}
 }
 
 // stackFile checks a Stack that the user named, and passes its Units to Request.Expanded.
@@ -89,7 +103,7 @@ func (v *validation) templateOf(environment string, s *resource.AuthoredRoot) *s
 	file, err := authored.FindTemplate(v.tree, v.templateDirs(environment), name.Str())
 	if file == "" {
 		v.warnStack(s, "/spec/template", name, fmt.Sprintf("the StackTemplate %q is not in %s", name.Str(), v.project.StackTemplatesPath),
-			"correct the name, or create it")
+			v.missingTemplateFix(environment, name.Str()))
 	}
 	if err != nil || file == "" {
 		return nil
@@ -98,6 +112,28 @@ func (v *validation) templateOf(environment string, s *resource.AuthoredRoot) *s
 		v.templates[file] = v.readTemplate(file)
 	}
 	return v.templates[file]
+}
+
+// missingTemplateFix suggests a template of a similar name, or one in a directory that is not read.
+func (v *validation) missingTemplateFix(environment, name string) string {
+	var known []string
+	for _, dir := range v.templateDirs(environment) {
+		files, _ := authored.ByName(v.tree, dir) // stackTemplates reports the error
+		known = slices.AppendSeq(known, maps.Keys(files))
+	}
+	if near := wording.Nearest(name, known); near != "" {
+		return fmt.Sprintf("did you mean %q?", near)
+	}
+	fix := "correct the name, or create it"
+	if !v.analyzeFiles { // the search is too slow for deployments
+		return fix
+	}
+	v.eachLikely(".", nil, func(file, kind string) {
+		if stem, _ := authored.Stem(file); kind == "StackTemplate" && stem == name {
+			fix = "there is one in " + path.Dir(file) + ": move it, or correct spec.stackTemplatesPath of the Project"
+		}
+	})
+	return fix
 }
 
 // readTemplate returns nil for an external template, and for an invalid one, which stackTemplates reports.

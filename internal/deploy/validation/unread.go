@@ -90,20 +90,13 @@ func (v *validation) placeOf(file, kind string, environments []string) string {
 			name = first
 		}
 	}
-	to := ""
 	switch kind {
 	case "Project":
 		return "the Project is gitopsctr.yaml at the root of the repository, or in a directory of its own"
 	case "Environment":
 		return "move it to " + path.Join(v.project.EnvironmentsPath, "NAME", "environment.yaml")
-	case "StackTemplate":
-		to = v.project.StackTemplatesPath
-	case "Stack":
-		to = authored.StacksOf(v.project.EnvironmentsPath, name)
-	default:
-		to = authored.UnitsOf(v.project.EnvironmentsPath, name)
 	}
-	return "move it to " + to + "/, with a name that ends in .yaml, .yml or .json"
+	return "move it to " + v.directoryOf(kind, name) + "/, with a name that ends in .yaml, .yml or .json"
 }
 
 // headLength is how much of a file is looked at, in bytes: the kind stands at its beginning.

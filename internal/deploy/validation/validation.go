@@ -102,12 +102,14 @@ type validation struct {
 	analyzed bool
 	// reported holds the positions and messages of errors.
 	reported map[string]bool
-	result   Result
+	// added is the set of the result's Problems. The Stacks of a template have its findings in every environment.
+	added  map[report.Problem]bool
+	result Result
 }
 
 func newValidation(tree *authored.Tree, drivers driver.Registry, r Request) *validation {
 	return &validation{request: r, tree: tree, drivers: drivers, decoded: map[string]*document.Node{},
-		linted: map[string]bool{}, valid: map[string]bool{}, reported: map[string]bool{}, numbers: numberUses{},
+		linted: map[string]bool{}, valid: map[string]bool{}, reported: map[string]bool{}, added: map[report.Problem]bool{}, numbers: numberUses{},
 		units: map[string]map[string]*resource.AuthoredUnit{}, graphs: map[string]*unitGraph{}, templates: map[string]*stack.Template{}}
 }
 
@@ -204,6 +206,10 @@ func (v *validation) add(p report.Problem) {
 	if v.request.FailFast && v.result.Errors > 0 {
 		return
 	}
+	if v.added[p] {
+		return
+	}
+	v.added[p] = true
 	v.result.Problems = append(v.result.Problems, p)
 	if p.Severity == report.Error {
 		v.reported[fmt.Sprint(p.Position, p.Message)] = true

@@ -21,6 +21,8 @@ type Applier struct {
 
 	// OnlyUnitChanges withdraws a candidate in which no Unit changes, waits or stops waiting.
 	OnlyUnitChanges bool
+	// ReportsClone makes the next build log how the user's clone differs from the run. That needs the Units of the Stacks.
+	ReportsClone bool
 	// Chain is the approved change that this applier continues, if any.
 	Chain *Chain
 
@@ -133,6 +135,10 @@ func (a *Applier) Candidate(ctx context.Context, view *environment.View) (*desir
 func (a *Applier) Predict(ctx context.Context, view *environment.View, values builder.Predictions) (*desired.Candidate, error) {
 	values.Payloads = a.proposedPayloads(view)
 	candidate, err := a.Builder.Build(ctx, view, values)
+	if a.ReportsClone { // also after an error, which an uncommitted file may cause
+		a.ReportsClone = false
+		a.Guards.ReportClone(ctx)
+	}
 	if err != nil {
 		return nil, err
 	}

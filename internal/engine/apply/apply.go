@@ -99,7 +99,7 @@ func (svc *Service) Open(ctx context.Context, s *environment.Scope, r Request) (
 		return nil, err
 	}
 	a := svc.New(s, r, in, DocumentsPurpose(s.Environment, in, r.Partition))
-	a.Guards.WarnUncommitted(ctx)
+	a.ReportsClone = true
 	return a, nil
 }
 

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -39,6 +40,9 @@ func (res result) fill(ctx context.Context, run *report.Run, failed bool) {
 	for i := range units {
 		r := &units[i]
 		res.explain(r, failedProducer[r.Unit], lockedProducer[r.Unit], waitingProducer[r.Unit])
+	}
+	res.cycles(units).Fail(units, res.source.candidate)
+	for _, r := range units {
 		delete(gone, r.Unit)
 		waiting = waiting || r.State == report.Wait || r.Outcome == report.Waiting || r.Deferred && r.State == report.Ready
 		failed = failed || r.Outcome == report.Failed || r.Outcome == report.Skipped
@@ -52,6 +56,18 @@ func (res result) fill(ctx context.Context, run *report.Run, failed bool) {
 	default:
 		run.Result = report.RunClean
 	}
+}
+
+// cycles returns the cycles that the documents form among the covered Units.
+func (res result) cycles(units []report.UnitResult) builder.Mistakes {
+	if res.source.candidate == nil { // no documents were applied
+		return nil
+	}
+	names := make([]string, len(units))
+	for i, r := range units {
+		names[i] = r.Unit
+	}
+	return res.source.applier.Builder.Cycles(res.view, names)
 }
 
 // states returns the final state of each covered Unit.

@@ -2,6 +2,7 @@ package plan
 
 import (
 	"context"
+	"errors"
 	"maps"
 	"reflect"
 	"slices"
@@ -14,31 +15,35 @@ import (
 )
 
 // In an environment that changes by promotion, a merge deploys none of its own edits. A second, nested plan of the documents shows
-// what the next promotion will do because of them. It is no review: it has no record, and cannot fail the plan.
+// what the next promotion will do because of them. It is no review: it has no record, and only a mistakeError fails the plan.
 
 // maxBranchCommits bounds the search for the commit at which a change left its branch.
 const maxBranchCommits = 500
 
 // addNextPromotion adds the plan of the next promotion to a run, or a warning if there is none. It returns the documents that wait
 // for it, or nil if they cannot be read.
-func (p *planning) addNextPromotion(ctx context.Context, run *report.Run) (documents *builder.Documents) {
+func (p *planning) addNextPromotion(ctx context.Context, run *report.Run) (documents *builder.Documents, _ error) {
 	a, err := p.readAuthored(ctx, p.scope, p.request.SourceRevision)
 	if a != nil {
 		documents = a.Documents
 	}
 	if err == nil {
+		a.Guards.ReportClone(ctx)
 		run.NextPromotion, err = p.planNextPromotion(ctx, a)
+	}
+	if errors.As(err, new(mistakeError)) {
+		return nil, err
 	}
 	if err != nil {
 		note := report.Notef("NEXT", "the next promotion to %s cannot be planned: %s", p.scope.Environment, err)
 		run.Problems = append(run.Problems, p.svc.Report.Problem(report.Warning, note))
 	}
-	return documents
+	return documents, nil
 }
 
 func (p *planning) planNextPromotion(ctx context.Context, a *apply.Applier) ([]report.UnitResult, error) {
 	r := Request{ApplyRequest: p.request.ApplyRequest, Units: p.request.Units, WithoutDependencies: p.request.WithoutDependencies,
-		Static: p.request.Static}
+		Static: p.request.Static, Unmerged: p.request.Unmerged}
 	next := p.svc.nested("next-promotion").newPlanning(p.scope, r, a, p.view)
 	next.known.next = p.view.State
 	edited, err := next.editedUnits(ctx)
@@ -48,7 +53,7 @@ func (p *planning) planNextPromotion(ctx context.Context, a *apply.Applier) ([]r
 	if err := next.openSession(ctx); err != nil {
 		return nil, err
 	}
-	if err := next.rebuild(ctx); err != nil {
+	if err := next.checkEdits(ctx, edited); err != nil {
 		return nil, err
 	}
 	maps.DeleteFunc(edited, func(name string, _ bool) bool { return next.known.sameAs(&p.initial, name) })

@@ -22,6 +22,11 @@ func (p *planning) outcome(ctx context.Context, run report.Run, start time.Time)
 	if run.Units, err = p.results(ctx, s); err != nil {
 		return operation.Outcome{}, err
 	}
+	mistakes, err := p.mistakes(ctx)
+	if err != nil {
+		return operation.Outcome{}, err
+	}
+	mistakes.Fail(run.Units, p.known.candidate)
 	s.reportCarried(run.Units)
 	s.reportApproximate(run.Units)
 	svc.Inspect.ReportUnauthored(run.Units)

@@ -52,6 +52,8 @@ type Request struct {
 	Candidate string
 	// RolledBack are the Units that Candidate restores, if it previews a rollback.
 	RolledBack []string
+	// Unmerged is set if the documents are those of a pull request. A commit that the source branch lacks counts as one too.
+	Unmerged bool
 }
 
 // Plan previews a converge of the documents. It changes neither branches nor live infrastructure.
@@ -98,7 +100,9 @@ func (svc *Service) Plan(ctx context.Context, r Request) (operation.Outcome, err
 	}
 	documents := a.Documents
 	if unpromoted {
-		documents = p.addNextPromotion(ctx, &run)
+		if documents, err = p.addNextPromotion(ctx, &run); err != nil {
+			return operation.Outcome{Run: svc.Report.Fail(run, start)}, err
+		}
 	}
 	if whole && documents != nil {
 		p.isAuthored = svc.Inspect.AuthoredIn(documents, s, p.known.next)

@@ -89,6 +89,7 @@ func (svc *Service) Promote(ctx context.Context, r Request) (operation.Outcome, 
 			return operation.Outcome{}, err
 		}
 	}
+	a.ReportsClone = true
 	if t.release != nil {
 		t.release.DescribeDigests(a.Builder.Promoting.From)
 	}

@@ -186,6 +186,25 @@ func (c *Clone) Modified(ctx context.Context, dirs []string) (files []string, kn
 	return files, true
 }
 
+// Uncommitted returns the files of Modified and the untracked ones that are not ignored, sorted. It returns none if Git cannot be used.
+func (c *Clone) Uncommitted(ctx context.Context, dirs []string) []string {
+	files, known := c.Modified(ctx, dirs)
+	if !known {
+		return nil
+	}
+	out, err := c.git(ctx, nil, withPaths(dirs, "ls-files", "-z", "--others", "--exclude-standard")...)
+	if err != nil {
+		return files
+	}
+	for name := range bytes.SplitSeq(out, []byte{0}) {
+		if len(name) > 0 {
+			files = append(files, string(name))
+		}
+	}
+	slices.Sort(files)
+	return slices.Compact(files)
+}
+
 // withPaths appends literal pathspecs to a Git command.
 func withPaths(paths []string, args ...string) []string {
 	args = append(args, "--")

@@ -43,6 +43,9 @@ func (e Expansion) Check() ([]Unit, []*document.Error, error) {
 	values := e.values(&errs)
 	selected := e.selection(&errs)
 	e.checkOverrides(selected, &errs, &warnings)
+	if !e.Template.Interpolate {
+		warnings.all = append(warnings.all, UnexpandedInOverrides(e.File, e.Template.Name, e.Overrides)...)
+	}
 	var out []Unit
 	for _, f := range e.Template.UnitTemplates.Fields() {
 		at := "/spec/unitTemplates/" + document.PointerToken(f.Key)

@@ -56,6 +56,11 @@ func (s *substitution) interpolates(text string) bool {
 // text interpolates a string. A string that is one expression takes the type of the value.
 func (s *substitution) text(at string, n *document.Node) *document.Node {
 	if !s.interpolates(n.Text) {
+		for _, name := range variablesIn(n.Text) { // the template lacks interpolate, so it is wrong to advise removing the parameter
+			if parameter, ok := strings.CutPrefix(name, parameterPrefix); ok {
+				s.used[parameter] = true
+			}
+		}
 		return n
 	}
 	segments := s.parse(at, n)

@@ -86,6 +86,23 @@ func (p *Projection) projects(owner *resource.OwnerReference) bool {
 	return s != nil && s.resource.Metadata.UID == owner.UID
 }
 
+// TemplateDependencies returns the dependsOn of the Unit templates by qualified names. The projection may be nil.
+func (p *Projection) TemplateDependencies() map[string][]string {
+	if p == nil {
+		return nil
+	}
+	dependencies := map[string][]string{}
+	for _, s := range p.stacks {
+		prefix := s.resource.Metadata.Name + "/"
+		for _, u := range s.declared {
+			for _, name := range u.DependsOn {
+				dependencies[prefix+u.Name] = append(dependencies[prefix+u.Name], prefix+name)
+			}
+		}
+	}
+	return dependencies
+}
+
 // stack returns a Stack of a projection, which may be nil, or nil.
 func (p *Projection) stack(name string) *projected {
 	if p == nil {

@@ -1,0 +1,95 @@
+package builder
+
+import (
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/expression"
+	"github.com/gitopsctr/gitopsctr/internal/base/graph"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/validation"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// Mistakes holds, by Unit, the errors in the documents that make it wait forever. They do not stop a build: other Units still deploy.
+type Mistakes map[string]*document.Error
+
+// Fail marks the results of the Units as failed, except for those that are deployed as declared. Behind a change gate a Unit can be
+// clean while its new document waits in the candidate c.
+func (m Mistakes) Fail(results []report.UnitResult, c *desired.Candidate) {
+	for i := range results {
+		r := &results[i]
+		mistake := m[r.Unit]
+		if mistake == nil || r.Outcome == report.Failed {
+			continue
+		}
+		d, _ := c.Decision(r.Unit)
+		if pending := r.Outcome == report.Waiting || r.Outcome == report.Planned || len(d.Waits) > 0; !pending {
+			continue
+		}
+		r.Outcome, r.Err, r.Position = report.Failed, mistake.Error(), report.Problems(mistake)[0].Position
+	}
+}
+
+// Cycles returns the cycles among the selected Units, after a build. Only the documents count, because the desired state still has the
+// old direction of a dependency that they reverse. A frozen Unit does not follow its document.
+func (b *Builder) Cycles(view *environment.View, selected []string) Mistakes {
+	declared := b.Documents.byName()
+	frozen := view.Origins().Frozen()
+	templateOrder := b.cache.projection.TemplateDependencies()
+	g := &graph.Graph{}
+	for _, name := range selected {
+		if declared[name] != nil && !slices.Contains(frozen, name) {
+			g.Add(name, slices.Concat(b.Documents.Producers[name], templateOrder[name])...)
+		}
+	}
+	mistakes := Mistakes{}
+	for _, cycle := range g.Cycles() {
+		for i, producer := range cycle[1:] {
+			mistakes[cycle[i]] = validation.CycleError(declared[cycle[i]].Unit, producer, cycle)
+		}
+	}
+	return mistakes
+}
+
+// UndefinedProducers returns the selected Units that wait for a producer which neither the desired state nor any document has. The
+// candidate must be that of a dry run, in which references with a dryFallback or an import wait for no producer.
+func (b *Builder) UndefinedProducers(view *environment.View, c *desired.Candidate, selected []string) Mistakes {
+	if b.Documents.origin == nil || b.Documents.openTree() != nil {
+		return nil
+	}
+	definitions := validation.NewDefinitions(b.deployment())
+	isUndefined := func(w *expression.Unavailable) bool {
+		if w.Producer == "" || w.Reference.Fallback != nil {
+			return false
+		}
+		return !b.Documents.Given[w.Producer] && !isDesired(view.State, w.Producer) && !definitions.MayDefine(w.Producer)
+	}
+	mistakes := Mistakes{}
+	for _, name := range selected {
+		d, _ := c.Decision(name)
+		if i := slices.IndexFunc(d.Waits, isUndefined); i >= 0 && d.Declaration != nil {
+			mistakes[name] = definitions.UndefinedError(d.Declaration.Unit, name, d.Waits[i].Producer)
+		}
+	}
+	return mistakes
+}
+
+// isDesired reports whether a Unit of any environment is published, or waits to be.
+func isDesired(state *observed.State, name string) bool {
+	owner, unit := state.Locate(name)
+	return owner != nil && (owner.Unit(unit) != nil || owner.Blocks[unit] != "")
+}
+
+// byName indexes the authored declarations.
+func (in *Documents) byName() map[string]*desired.Declaration {
+	declared := make(map[string]*desired.Declaration, len(in.Declarations))
+	for i := range in.Declarations {
+		if d := &in.Declarations[i]; d.Unit != nil {
+			declared[d.Name()] = d
+		}
+	}
+	return declared
+}

@@ -1,0 +1,164 @@
+package builder
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/project/authored"
+	"github.com/gitopsctr/gitopsctr/internal/project/stack"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/promoted"
+)
+
+// A MisplacedError refuses a field that is on the wrong level of its document, where it has no effect.
+type MisplacedError struct{ Field *document.Error }
+
+func (e *MisplacedError) Error() string { return e.Field.Error() }
+
+// Unwrap returns the error with the field's position.
+func (e *MisplacedError) Unwrap() error { return e.Field }
+
+// checkPlacement refuses the misplaced fields of the Environment and the direct Units, whose formats accept unknown fields beside spec.
+// A field that the environment is deployed with remains a warning, so that the environment keeps converging.
+func (b *Builder) checkPlacement(ctx context.Context, view *environment.View, c *desired.Candidate) error {
+	if b.Documents.StacksOnly { // its documents were published before
+		return nil
+	}
+	var errs []error
+	for _, doc := range b.openDocuments(view, c) {
+		for _, field := range resource.Misplaced(doc.file, doc.node) {
+			tolerated, err := b.tolerates(ctx, view, doc, field)
+			if err != nil {
+				return err
+			}
+			if !tolerated {
+				errs = append(errs, &MisplacedError{field})
+			}
+		}
+	}
+	return errors.Join(errs...)
+}
+
+// An openDocument is an Environment or a direct Unit.
+type openDocument struct {
+	file string
+	node *document.Node
+	// published reports that the desired state has a version of it, and changes that the candidate replaces that version.
+	published, changes bool
+}
+
+func (b *Builder) openDocuments(view *environment.View, c *desired.Candidate) []openDocument {
+	var docs []openDocument
+	// An Environment that only the worktree has is not among the documents of a commit.
+	if env, file, err := environment.Load(b.Documents.origin, b.Scope.Project, b.Scope.Environment); err == nil {
+		docs = append(docs, openDocument{file: file, node: env.Document, published: view.Desired.Revision() != "", changes: len(c.Edits()) > 0})
+	}
+	for _, d := range b.Documents.Units {
+		if d.Unit == nil {
+			continue
+		}
+		name := d.Name()
+		decision, _ := c.Decision(name)
+		published := view.State.Unit(name) != nil || view.State.Blocks[name] != ""
+		docs = append(docs, openDocument{file: d.File, node: d.Node, published: published, changes: decision.Changed || len(decision.Waits) > 0})
+	}
+	return docs
+}
+
+// tolerates reports whether the environment may be deployed with a misplaced field already. The desired state does not keep such
+// fields, so the answer comes from earlier versions of the document.
+func (b *Builder) tolerates(ctx context.Context, view *environment.View, doc openDocument, field *document.Error) (bool, error) {
+	if !doc.published {
+		return false, nil
+	}
+	hasField := func(data []byte) bool {
+		n, err := document.DecodeAuthored(doc.file, data)
+		return err == nil && slices.ContainsFunc(resource.Misplaced(doc.file, n), func(e *document.Error) bool { return e.Pointer == field.Pointer })
+	}
+	applied, err := appliedCommits(ctx, b.reader, view)
+	if err != nil {
+		return false, err
+	}
+	versions := b.versionsOf(ctx, doc.file, applied)
+	if doc.node.Get("kind").Str() == "Environment" {
+		versions = append(versions, projectedEnvironments(view)...)
+	}
+	if len(versions) == 0 || slices.ContainsFunc(versions, hasField) { // a generated document is in no commit
+		return true, nil
+	}
+	if doc.changes {
+		return false, nil
+	}
+	// A run that changes nothing leaves no record, so an earlier one may have accepted the field. A pull request's field is new.
+	policy, err := b.reader.Environments.Policy(ctx, b.Scope)
+	if err != nil {
+		return false, err
+	}
+	heads, err := b.reader.Store.Remote.Branches(ctx, "")
+	if err != nil {
+		return false, err
+	}
+	merged := b.versionsOf(ctx, doc.file, []string{heads[policy.Branch]})
+	return len(merged) == 0 || hasField(merged[0]), nil
+}
+
+// appliedCommits returns the source commits that the desired state names. Some may be "".
+func appliedCommits(ctx context.Context, r *Reader, view *environment.View) ([]string, error) {
+	newest, err := r.newestApplied(ctx, view)
+	if err != nil {
+		return nil, err
+	}
+	commits := map[string]bool{newest: true}
+	if last, _ := promoted.Last(view.Desired); last != nil { // a promotion replaces an invalid record
+		commits[last.SpecificationRevision] = true
+	}
+	for _, name := range view.State.Names() {
+		origin, err := view.Origins().Of(name)
+		if err != nil {
+			return nil, err
+		}
+		commits[origin.Document] = true
+		isOwnSource := view.State.Roots.SourceRepository(view.State.Unit(name)) == "."
+		if origin.Document == "" && isOwnSource { // promoted files may be newer than the promoted documents
+			commits[origin.Files] = true
+		}
+	}
+	return slices.Sorted(maps.Keys(commits)), nil
+}
+
+// versionsOf returns the content of a file in each commit that has it. Lost commits are skipped.
+func (b *Builder) versionsOf(ctx context.Context, file string, commits []string) (versions [][]byte) {
+	commits = slices.DeleteFunc(slices.Clone(commits), func(commit string) bool { return commit == "" })
+	b.reader.Store.Remote.Prefetch(ctx, commits)
+	for _, commit := range commits {
+		snapshot, err := b.reader.Store.SourceSnapshot(ctx, commit)
+		if err != nil {
+			continue
+		}
+		if data, err := authored.Follow(snapshot).ReadFile(file); err == nil {
+			versions = append(versions, data)
+		}
+	}
+	return versions
+}
+
+// projectedEnvironments returns the Environment documents that the desired Stacks were expanded with.
+func projectedEnvironments(view *environment.View) (versions [][]byte) {
+	stacks, _ := view.State.Roots.Stacks() // the build has read them
+	files := map[string]bool{}
+	for _, s := range stacks {
+		files[stack.ContextPath(s.Spec.Path("structuralProjection", "identity", "projectionContextDigest").Str())] = true
+	}
+	for file := range files {
+		data, _ := view.Desired.ReadFile(file) // a missing record does not decode
+		if stored, err := stack.DecodeContext(file, view.Environment, data); err == nil {
+			versions = append(versions, stored.EnvironmentBytes)
+		}
+	}
+	return versions
+}

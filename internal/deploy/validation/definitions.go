@@ -1,0 +1,92 @@
+package validation
+
+import (
+	"cmp"
+	"fmt"
+	"io/fs"
+	"maps"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/project/authored"
+)
+
+// Definitions looks up producers in all documents of a deployment's tree, also in those that the deployment does not select.
+type Definitions struct {
+	v           *validation
+	environment string
+}
+
+// NewDefinitions returns the definitions of a deployment. It reads documents on demand.
+func NewDefinitions(d Deployment) Definitions {
+	return Definitions{v: d.validation(), environment: d.Scope.Environment}
+}
+
+// MayDefine reports whether a document defines a producer, or may do so when another run applies it.
+func (d Definitions) MayDefine(producer string) bool {
+	from, unit := resource.SplitExternal(producer)
+	from = cmp.Or(from, d.environment)
+	return d.v.graphOf(from).mayDefine(unit) || d.hasLooseDocument(from, unit)
+}
+
+// hasLooseDocument reports whether a Unit or its Stack has a document outside the environments' own directories. A workflow can apply
+// such a document with --file.
+func (d Definitions) hasLooseDocument(environment, unit string) bool {
+	environments := d.v.project.EnvironmentsPath
+	collections := authored.Collections(environments, environment)
+	entries, _ := fs.ReadDir(d.v.tree, environments) // without the directory there is nothing to skip
+	skipped := map[string]bool{}
+	for _, entry := range entries {
+		skipped[path.Join(environments, entry.Name())] = entry.Name() != environment
+	}
+	for _, dir := range collections {
+		skipped[dir] = true
+	}
+	name, isOfStack := strings.CutSuffix(unit, "/"+resource.LocalName(unit))
+	found := false
+	d.v.eachLikely(".", skipped, func(file, kind string) {
+		_, isUnit := resource.UnitKindOf(kind)
+		hasKind := isUnit
+		if isOfStack {
+			hasKind = kind == "Stack"
+		}
+		if n, err := d.v.read(file); hasKind && err == nil {
+			found = found || n.Path("metadata", "name").Str() == name
+		}
+	})
+	return found
+}
+
+// UndefinedError returns the error for the Unit u, of the given qualified name, whose producer does not exist.
+func (d Definitions) UndefinedError(u *resource.AuthoredUnit, name, producer string) *document.Error {
+	from, unit := resource.SplitExternal(producer)
+	fix := "correct the name, or add that Unit"
+	if near := d.v.graphOf(cmp.Or(from, d.environment)).nearest(name, unit); near != "" {
+		fix = fmt.Sprintf("did you mean %q?", near)
+	}
+	return errorAt(referenceTo(u, producer), fmt.Sprintf("neither the documents nor the desired state have the Unit %q", producer), fix)
+}
+
+// mayDefine reports whether the environment has a Unit, or a document for it whose content is unknown.
+func (g *unitGraph) mayDefine(unit string) bool {
+	return g.units[unit] != nil || g.invalid[unit] || g.unexpanded[resource.StackOf(unit)]
+}
+
+// nearest returns the Unit that a consumer probably means by a name, or "". The Units of its own Stack need no prefix.
+func (g *unitGraph) nearest(consumer, name string) string {
+	var known []string
+	for _, other := range slices.Sorted(maps.Keys(g.units)) {
+		if other == consumer {
+			continue
+		}
+		if owner := resource.StackOf(other); owner != "" && owner == resource.StackOf(consumer) {
+			known = append(known, resource.LocalName(other))
+		}
+		known = append(known, other)
+	}
+	return wording.Nearest(name, known)
+}

@@ -1,0 +1,90 @@
+package plan
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+)
+
+// mistakes returns the errors in the documents that fail the plan of some Units.
+func (p *planning) mistakes(ctx context.Context) (builder.Mistakes, error) {
+	selected := p.units().Covered()
+	mistakes := p.applier.Builder.Cycles(p.view, selected)
+	if p.proposed != nil || p.applier.Documents.StacksOnly {
+		return mistakes, nil
+	}
+	undefined, err := p.undefinedProducers(ctx, p.initial.candidate, selected)
+	maps.Copy(mistakes, undefined)
+	return mistakes, err
+}
+
+// undefinedProducers returns the Units that a pull request edits and leaves waiting for a producer that does not exist. Merged
+// documents may wait for one, because a later commit or another run can bring it.
+func (p *planning) undefinedProducers(ctx context.Context, c *desired.Candidate, selected []string) (builder.Mistakes, error) {
+	undefined := p.applier.Builder.UndefinedProducers(p.view, c, selected)
+	if len(undefined) == 0 {
+		return nil, nil
+	}
+	if unmerged, err := p.isUnmerged(ctx); err != nil || !unmerged {
+		return nil, err
+	}
+	edited, err := p.editedUnits(ctx)
+	for name := range undefined {
+		if !edited[name] {
+			delete(undefined, name)
+		}
+	}
+	return undefined, err
+}
+
+// isUnmerged reports whether the plan is that of a pull request: by the request, or because the source branch lacks its commit.
+func (p *planning) isUnmerged(ctx context.Context) (bool, error) {
+	revision := p.applier.Documents.Revision
+	if p.request.Unmerged || revision == "" {
+		return p.request.Unmerged, nil
+	}
+	base, err := p.forkPoint(ctx)
+	return base != revision, err
+}
+
+// A mistakeError holds the mistakes that a pull request makes in the documents of the next promotion.
+type mistakeError struct{ error }
+
+func (e mistakeError) Unwrap() error { return e.error }
+
+// checkEdits builds the first candidate of the next promotion. It returns a mistakeError if a pull request has made mistakes in it.
+func (p *planning) checkEdits(ctx context.Context, edited map[string]bool) error {
+	buildErr := p.rebuild(ctx)
+	if buildErr != nil && !errors.As(buildErr, new(*builder.MisplacedError)) {
+		return buildErr
+	}
+	mistakes := buildErr
+	if buildErr == nil {
+		mistakes = p.endlessWaits(edited)
+	}
+	if mistakes == nil {
+		return nil
+	}
+	if unmerged, err := p.isUnmerged(ctx); err != nil || !unmerged {
+		return errors.Join(err, buildErr)
+	}
+	return mistakeError{mistakes}
+}
+
+// endlessWaits joins the cycles and undefined producers of the edited Units.
+func (p *planning) endlessWaits(edited map[string]bool) error {
+	selected := p.units().Covered()
+	mistakes := p.applier.Builder.Cycles(p.view, selected)
+	maps.Copy(mistakes, p.applier.Builder.UndefinedProducers(p.view, p.known.candidate, selected))
+	var errs []error
+	for _, name := range slices.Sorted(maps.Keys(mistakes)) {
+		if edited[name] {
+			errs = append(errs, mistakes[name])
+		}
+	}
+	return desired.Once(errors.Join(errs...))
+}

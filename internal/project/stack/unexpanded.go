@@ -1,0 +1,106 @@
+package stack
+
+import (
+	"fmt"
+	"strconv"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+)
+
+// Unexpanded returns a warning for each expression in an authored document that nothing expands. Overrides are left to
+// UnexpandedInOverrides, because they depend on the template.
+func Unexpanded(file string, n *document.Node) []*document.Error {
+	spec := n.Get("spec")
+	switch kind := n.Get("kind").Str(); {
+	case n.Get("apiVersion").Str() == resource.UnitAPI:
+		return warnAbout(file, mentionsIn("/spec", spec), "only a StackTemplate expands expressions", "write the value itself, or make this Unit from a template")
+	case kind == "StackTemplate":
+		return UnexpandedInTemplate(file, spec)
+	case kind == "Stack", kind == "Environment":
+		return warnAbout(file, mentionsIn("/spec/parameters", spec.Get("parameters")), "the value of a parameter is not expanded",
+			"write the value itself, or move the expression to the parameter's default in the template")
+	}
+	return nil
+}
+
+// UnexpandedInTemplate warns if a template has expressions but does not interpolate. They have one remedy, so they get one warning.
+func UnexpandedInTemplate(file string, spec *document.Node) []*document.Error {
+	if document.As[bool](spec.Get("interpolate")) {
+		return nil
+	}
+	found := append(mentionsIn("/spec/parameters", spec.Get("parameters")), mentionsIn("/spec/unitTemplates", spec.Get("unitTemplates"))...)
+	if len(found) == 0 {
+		return nil
+	}
+	reason := "the template does not interpolate"
+	if len(found) > 1 {
+		reason += fmt.Sprintf(" any of its %d strings with expressions", len(found))
+	}
+	return warnAbout(file, found[:1], reason, "set spec.interpolate to true, and write $${{ where the text is intended")
+}
+
+// UnexpandedInOverrides warns about the expressions in a Stack's overrides, for a template that does not interpolate.
+func UnexpandedInOverrides(file, template string, overrides *document.Node) []*document.Error {
+	return warnAbout(file, mentionsIn("/spec/overrides", overrides), "StackTemplate "+template+" does not interpolate",
+		"set spec.interpolate to true there, or write the value itself")
+}
+
+// HasExpression reports whether a text contains an expression that a template could expand.
+func HasExpression(text string) bool { return len(variablesIn(text)) > 0 }
+
+// A mention is the first variable in a string or key.
+type mention struct {
+	variable, pointer string
+	line, column      int32
+}
+
+func warnAbout(file string, found []mention, reason, fix string) []*document.Error {
+	var out []*document.Error
+	for _, m := range found {
+		out = append(out, &document.Error{File: file, Line: m.line, Column: m.column, Pointer: m.pointer,
+			Message: fmt.Sprintf("${{ %s }} is deployed as text, because %s", m.variable, reason), Fix: fix})
+	}
+	return out
+}
+
+// mentionsIn searches the strings and keys of the value at a JSON Pointer.
+func mentionsIn(at string, n *document.Node) []mention {
+	var found []mention
+	if variables := variablesIn(n.Str()); len(variables) > 0 {
+		found = append(found, mention{variables[0], at, n.Line, n.Column})
+	}
+	for i, item := range n.Items() {
+		found = append(found, mentionsIn(at+"/"+strconv.Itoa(i), item)...)
+	}
+	for _, f := range n.Fields() {
+		pointer := at + "/" + document.PointerToken(f.Key)
+		if variables := variablesIn(f.Key); len(variables) > 0 {
+			found = append(found, mention{variables[0], pointer, f.Line, f.Column})
+		}
+		found = append(found, mentionsIn(pointer, f.Value)...)
+	}
+	return found
+}
+
+// variablesIn returns the variables that the expressions in a text name. Unlike parseInterpolation, it skips the expressions of other
+// tools, such as GitHub's ${{ github.sha }}.
+func variablesIn(text string) []string {
+	var variables []string
+	for {
+		before, after, found := strings.Cut(text, opening)
+		if !found {
+			return variables
+		}
+		name, _, closed := strings.Cut(after, closing)
+		if !closed {
+			return variables
+		}
+		name = strings.TrimSpace(name)
+		if escaped := strings.HasSuffix(before, "$"); !escaped && isVariable(name) {
+			variables = append(variables, name)
+		}
+		text = after
+	}
+}
