@@ -55,6 +55,7 @@ func (e *Environment) CheckPlacement() error {
 	return nil
 }
 
+// An ignoredField is an unknown field of an open document, with its warning.
 type ignoredField struct {
 	finding   *document.Error
 	misplaced bool

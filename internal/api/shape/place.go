@@ -50,7 +50,8 @@ func (o object) placeOf(f *document.Field) (Place, bool) {
 func (o object) children() []object {
 	var children []object
 	for _, f := range o.shape.Fields {
-		s, n := f.Shape, o.node.Get(f.Name)
+		s := f.Shape
+		n := o.node.Get(f.Name)
 		switch {
 		case s.Kind == UnionKind:
 			s = s.Choose(n)

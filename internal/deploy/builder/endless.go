@@ -29,7 +29,9 @@ func (m Mistakes) Fail(results []report.UnitResult, c *desired.Candidate) {
 		if pending := r.Outcome == report.Waiting || r.Outcome == report.Planned || len(d.Waits) > 0; !pending {
 			continue
 		}
-		r.Outcome, r.Err, r.Position = report.Failed, mistake.Error(), report.Problems(mistake)[0].Position
+		r.Outcome = report.Failed
+		r.Err = mistake.Error()
+		r.Position = report.Problems(mistake)[0].Position
 	}
 }
 

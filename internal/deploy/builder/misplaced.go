@@ -50,13 +50,17 @@ type openDocument struct {
 	node *document.Node
 	// published reports that the desired state has a version of it, and changes that the candidate replaces that version.
 	published, changes bool
+	// traced reports that the desired state itself leads to the published version: by a source commit, or a projection context.
+	traced bool
 }
 
 func (b *Builder) openDocuments(view *environment.View, c *desired.Candidate) []openDocument {
 	var docs []openDocument
 	// An Environment that only the worktree has is not among the documents of a commit.
-	if env, file, err := environment.Load(b.Documents.origin, b.Scope.Project, b.Scope.Environment); err == nil {
-		docs = append(docs, openDocument{file: file, node: env.Document, published: view.Desired.Revision() != "", changes: len(c.Edits()) > 0})
+	if env, file, _ := environment.Load(b.Documents.origin, b.Scope.Project, b.Scope.Environment); env != nil {
+		stacks, _ := view.State.Roots.Stacks() // the build has read them
+		docs = append(docs, openDocument{file: file, node: env.Document, published: view.Desired.Revision() != "",
+			changes: len(c.Edits()) > 0, traced: len(stacks) > 0})
 	}
 	for _, d := range b.Documents.Units {
 		if d.Unit == nil {
@@ -64,8 +68,9 @@ func (b *Builder) openDocuments(view *environment.View, c *desired.Candidate) []
 		}
 		name := d.Name()
 		decision, _ := c.Decision(name)
-		published := view.State.Unit(name) != nil || view.State.Blocks[name] != ""
-		docs = append(docs, openDocument{file: d.File, node: d.Node, published: published, changes: decision.Changed || len(decision.Waits) > 0})
+		current := view.State.Unit(name)
+		docs = append(docs, openDocument{file: d.File, node: d.Node, published: current != nil || view.State.Blocks[name] != "",
+			changes: decision.Changed || len(decision.Waits) > 0, traced: current != nil && current.Source() != nil})
 	}
 	return docs
 }
@@ -78,9 +83,16 @@ func (b *Builder) tolerates(ctx context.Context, view *environment.View, doc ope
 	}
 	hasField := func(data []byte) bool {
 		n, err := document.DecodeAuthored(doc.file, data)
-		return err == nil && slices.ContainsFunc(resource.Misplaced(doc.file, n), func(e *document.Error) bool { return e.Pointer == field.Pointer })
+		if err != nil {
+			return false
+		}
+		return slices.ContainsFunc(resource.Misplaced(doc.file, n), func(e *document.Error) bool { return e.Pointer == field.Pointer })
 	}
-	applied, err := appliedCommits(ctx, b.reader, view)
+	newest, err := b.reader.newestApplied(ctx, view)
+	if err != nil {
+		return false, err
+	}
+	applied, err := appliedCommits(view, newest)
 	if err != nil {
 		return false, err
 	}
@@ -91,10 +103,11 @@ func (b *Builder) tolerates(ctx context.Context, view *environment.View, doc ope
 	if len(versions) == 0 || slices.ContainsFunc(versions, hasField) { // a generated document is in no commit
 		return true, nil
 	}
-	if doc.changes {
+	commitsAreRecorded := b.Promoting != nil || (newest != "" && !view.Gated()) // a candidate does not name its source commit
+	if doc.changes && (doc.traced || commitsAreRecorded) {
 		return false, nil
 	}
-	// A run that changes nothing leaves no record, so an earlier one may have accepted the field. A pull request's field is new.
+	// An earlier run may have accepted the field without a record, as one that changes nothing does. A pull request's field is new.
 	policy, err := b.reader.Environments.Policy(ctx, b.Scope)
 	if err != nil {
 		return false, err
@@ -107,12 +120,8 @@ func (b *Builder) tolerates(ctx context.Context, view *environment.View, doc ope
 	return len(merged) == 0 || hasField(merged[0]), nil
 }
 
-// appliedCommits returns the source commits that the desired state names. Some may be "".
-func appliedCommits(ctx context.Context, r *Reader, view *environment.View) ([]string, error) {
-	newest, err := r.newestApplied(ctx, view)
-	if err != nil {
-		return nil, err
-	}
+// appliedCommits returns the source commits that the desired state names, and the newest of its trailers. Some may be "".
+func appliedCommits(view *environment.View, newest string) ([]string, error) {
 	commits := map[string]bool{newest: true}
 	if last, _ := promoted.Last(view.Desired); last != nil { // a promotion replaces an invalid record
 		commits[last.SpecificationRevision] = true
@@ -140,9 +149,11 @@ func (b *Builder) versionsOf(ctx context.Context, file string, commits []string)
 		if err != nil {
 			continue
 		}
-		if data, err := authored.Follow(snapshot).ReadFile(file); err == nil {
-			versions = append(versions, data)
+		data, err := authored.Follow(snapshot).ReadFile(file)
+		if err != nil {
+			continue
 		}
+		versions = append(versions, data)
 	}
 	return versions
 }
@@ -156,9 +167,11 @@ func projectedEnvironments(view *environment.View) (versions [][]byte) {
 	}
 	for file := range files {
 		data, _ := view.Desired.ReadFile(file) // a missing record does not decode
-		if stored, err := stack.DecodeContext(file, view.Environment, data); err == nil {
-			versions = append(versions, stored.EnvironmentBytes)
+		stored, err := stack.DecodeContext(file, view.Environment, data)
+		if err != nil {
+			continue
 		}
+		versions = append(versions, stored.EnvironmentBytes)
 	}
 	return versions
 }

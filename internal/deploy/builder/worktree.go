@@ -60,16 +60,15 @@ func (g *Guards) unpulledBranch(ctx context.Context) string {
 
 // changedDocuments returns the documents of the run that are edited, removed or new in the worktree.
 func (g *Guards) changedDocuments(committed *authored.Tree) []string {
-	scope, work := g.builder.Scope, g.reader.Work
+	scope := g.builder.Scope
+	work := g.reader.Work
 	files := g.documents.Files()
 	// Other runs take these two from the worktree. Stacks and promotions take them from the commit.
 	if g.documents.context != nil || g.builder.Promoting != nil {
 		files = append(files, scope.Configuration.File, scope.Project.File)
 	}
 	changed := slices.DeleteFunc(files, func(file string) bool {
-		now, nowErr := fs.ReadFile(work, file)
-		then, err := committed.ReadFile(file)
-		return err != nil || nowErr == nil && authored.SameDocument(now, then)
+		return !isEdited(work, committed, file)
 	})
 	if !g.builder.Request.Authored {
 		return changed
@@ -78,6 +77,16 @@ func (g *Guards) changedDocuments(committed *authored.Tree) []string {
 		changed = append(changed, untracked(work, committed, dir)...)
 	}
 	return append(changed, untrackedTemplates(work, committed, scope)...)
+}
+
+// isEdited reports whether a committed document differs in the worktree, or is missing there.
+func isEdited(work, committed *authored.Tree, file string) bool {
+	then, err := committed.ReadFile(file)
+	if err != nil {
+		return false
+	}
+	now, err := fs.ReadFile(work, file)
+	return err != nil || !authored.SameDocument(now, then)
 }
 
 // untrackedTemplates returns the StackTemplates that exist only in the worktree, and that a Stack of the environment names there.
@@ -129,12 +138,23 @@ func (g *Guards) changedSources(ctx context.Context) []string {
 	}
 	selected := map[string]bool{}
 	selectInputs(g.documents.Index, sources, selected)
-	if live, err := g.reader.Worktree(ctx); err == nil {
-		if index, err := source.NewIndex(live); err == nil {
-			selectInputs(index, sources, selected)
-		}
+	if index := g.reader.worktreeIndex(ctx); index != nil { // new files are inputs only there
+		selectInputs(index, sources, selected)
 	}
 	return slices.DeleteFunc(changed, func(file string) bool { return !selected[file] })
+}
+
+// worktreeIndex indexes the worktree, or returns nil if it cannot be read.
+func (r *Reader) worktreeIndex(ctx context.Context) *source.Index {
+	live, err := r.Worktree(ctx)
+	if err != nil {
+		return nil
+	}
+	index, err := source.NewIndex(live)
+	if err != nil {
+		return nil
+	}
+	return index
 }
 
 // selectInputs adds the input files of sources in a tree to a set.

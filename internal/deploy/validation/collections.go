@@ -26,7 +26,8 @@ func (v *validation) checkCollection(dir, file string, n *document.Node) error {
 
 // collectionOf returns "Unit", "Stack" or "StackTemplate" for such a document, and "" for others.
 func collectionOf(n *document.Node) string {
-	api, kind := n.Get("apiVersion").Str(), n.Get("kind").Str()
+	api := n.Get("apiVersion").Str()
+	kind := n.Get("kind").Str()
 	if _, isUnit := resource.UnitKindOf(kind); isUnit && api == resource.UnitAPI {
 		return "Unit"
 	}

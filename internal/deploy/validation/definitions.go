@@ -54,9 +54,11 @@ func (d Definitions) hasLooseDocument(environment, unit string) bool {
 		if isOfStack {
 			hasKind = kind == "Stack"
 		}
-		if n, err := d.v.read(file); hasKind && err == nil {
-			found = found || n.Path("metadata", "name").Str() == name
+		if found || !hasKind {
+			return
 		}
+		n, _ := d.v.read(file) // an invalid file defines nothing
+		found = n.Path("metadata", "name").Str() == name
 	})
 	return found
 }
