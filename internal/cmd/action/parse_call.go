@@ -62,6 +62,7 @@ func (in inputs) call() Call {
 		r := &planCall{Request: *bound(in, params.PlanFields)}
 		r.Default = r.SelectsNothing()
 		r.Authored = len(r.Files) == 0
+		r.Unmerged = (in.event.isPullRequest() && !in.event.Closed) || in.event.Name == "merge_group"
 		if r.SourceRevision == "" && in.event.Candidate.BaseRef != in.event.DefaultBranch {
 			r.PullRequest = in.event.Candidate
 		}

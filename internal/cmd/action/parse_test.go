@@ -77,7 +77,7 @@ func TestParse(t *testing.T) {
 	abc, dev := Trust{TrustedCommits: []string{"abc"}}, environment.Target{Environment: "dev"}
 	repo, elsewhere := params.Settings{Directory: "/repo"}, params.Settings{Directory: "/elsewhere", MaxParallel: 4, LockTimeout: 5 * time.Minute}
 	commit := apply.Request{Target: dev, Authored: true, Default: true, SourceRevision: "abc"}
-	plan := &planCall{Request: plan.Request{ApplyRequest: commit}, UnderReview: underReview{Configured: true}}
+	plan := &planCall{Request: plan.Request{ApplyRequest: commit, Unmerged: true}, UnderReview: underReview{Configured: true}}
 	tests := []struct {
 		name   string
 		inputs map[string]string

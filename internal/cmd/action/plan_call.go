@@ -31,7 +31,6 @@ func (c *planCall) resolve(ctx context.Context, e *engine.Engine) (err error) {
 	case err != nil:
 		return err
 	case name == "":
-		c.Unmerged = c.PullRequest.Head != ""
 		return c.UnderReview.resolve(ctx, e, &c.ApplyRequest)
 	case name != c.Environment:
 		return &InputError{Input: "environment",
