@@ -168,7 +168,7 @@ func Open(ctx context.Context, c Config) (*Engine, error) {
 	}
 	e.analyzer = ownership.NewAnalyzer(e.environments, c.Drivers)
 	store.Externals.SetSourceRepositories(e.environments.SourceRepositories)
-	e.changes = &publish.Publisher{Environments: e.environments, Emit: e.emit, Mask: c.Masker.String, OpenForge: c.OpenForge}
+	e.changes = &publish.Publisher{Environments: e.environments, Emit: e.emit, Mask: c.Masker.String, By: c.Controller.By, OpenForge: c.OpenForge}
 	repository := ""
 	if server, name, ok := publish.ForgeOf(store.Remote.URL()); ok {
 		repository = server.Origin + "/" + name
@@ -181,13 +181,18 @@ func Open(ctx context.Context, c Config) (*Engine, error) {
 	})
 	e.runner.Secrets.InstallSops = c.InstallSops
 	e.environments.OnRead = e.runner.Secrets.DeclareDesired
-	e.wire(&builder.Reader{Store: store, Environments: e.environments, Analyzer: e.analyzer, Drivers: c.Drivers, Runner: e.runner,
-		Masker: c.Masker, Emit: e.emit, Root: e.root, Directory: c.Directory, Work: e.work, Stdin: c.Stdin, Worktree: e.sources,
-		Commit: c.Controller.Revision})
+	e.wire(e.newDocumentReader(e.emit))
 	for _, w := range c.Warnings {
 		e.emit(w)
 	}
 	return e, nil
+}
+
+// newDocumentReader returns a reader of documents that sends its events to emit.
+func (e *Engine) newDocumentReader(emit func(report.Event)) *builder.Reader {
+	return &builder.Reader{Store: e.store, Environments: e.environments, Analyzer: e.analyzer, Drivers: e.Drivers, Runner: e.runner,
+		Masker: e.Masker, Emit: emit, Root: e.root, Directory: e.Directory, Work: e.work, Stdin: e.Stdin, Worktree: e.sources,
+		Commit: e.Controller.Revision}
 }
 
 // directoryWithin returns a directory relative to the worktree that it lies in, with slashes.

@@ -66,7 +66,7 @@ type (
 // wire gives each operation its dependencies.
 func (e *Engine) wire(documents *builder.Reader) {
 	e.Checkout = &Checkout{store: e.store, environments: e.environments, work: e.work, root: e.root, directory: e.Directory, emit: e.emit}
-	e.Inspect = &inspect.Reader{Environments: e.environments, Runner: e.runner, Reviews: e.changes.Reviews, Emit: e.emit,
+	e.Inspect = &inspect.Reader{Environments: e.environments, Runner: e.runner, Reviews: e.changes.Reviews, Emit: e.emit, Previewer: e.newPreviewer(),
 		Inputs: func(commit *gitstate.Snapshot, s *environment.Scope) (*source.Index, error) {
 			return source.NewIndex(builder.OverlaySource(source.OfCommit(commit), authored.Follow(commit).Of(e.work.Home()), s, nil))
 		}}

@@ -2,7 +2,6 @@ package engine
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -39,22 +38,28 @@ func (e *Engine) Status(ctx context.Context, r StatusRequest) (operation.Outcome
 		}
 	}
 	e.emit(report.RunStarted{Operation: "status", Environment: r.Environment, Unit: strings.Join(r.Units, ", ")})
-	e.report.Refs(view)
 	if r.Strict {
 		if err := observed.CheckSchemas(view.State.Desired, view.State.Observed); err != nil {
 			return operation.Outcome{}, err
 		}
 	}
 	run := operation.NewRun("status", view)
-	if run.Units, err = e.Inspect.Status(ctx, view, r.Units, r.Verbose); err != nil {
+	overridden := r.DesiredRevision != "" || r.DesiredRef != "" || r.ObservedRef != ""
+	status, err := e.Inspect.Status(ctx, view, inspect.StatusQuery{Units: r.Units, Verbose: r.Verbose, Earlier: overridden})
+	if err != nil {
 		return operation.Outcome{}, err
+	}
+	run.Units, run.Status = status.Results, &status.Table
+	e.emit(report.StatusTable{EnvironmentStatus: status.Table})
+	if notFetched := e.Offline && view.Observed.Revision() == ""; r.Verbose || notFetched {
+		e.report.Refs(view.WithHolds(nil)) // the table has the holds
+	}
+	for _, note := range status.Notes {
+		e.emit(note)
 	}
 	run.Result = report.RunClean
 	if slices.ContainsFunc(run.Units, func(u report.UnitResult) bool { return u.State == report.Wait }) {
 		run.Result = report.RunWaiting
-	}
-	if err := errors.Join(e.runner.Unsaved.Report(view), e.runner.Leases.Report(ctx, view, func(string) bool { return true }, r.Verbose)); err != nil {
-		return operation.Outcome{}, err
 	}
 	e.Inspect.ReportUnauthored(run.Units)
 	e.report.PinnedInputs(view.State, run.Units)

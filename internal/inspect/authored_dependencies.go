@@ -2,6 +2,7 @@ package inspect
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
@@ -57,6 +58,13 @@ func authoredDependencies(tree *authored.Tree, r DependenciesRequest) (*graph.Gr
 
 // unreachable returns an error if the request needs a Unit of a Stack that could not be expanded.
 func unreachable(all *graph.Graph, r DependenciesRequest, unexpanded map[string]error) error {
+	if len(r.Units) == 0 {
+		for _, name := range slices.Sorted(maps.Keys(unexpanded)) {
+			if err := unexpanded[name]; err != nil {
+				return err
+			}
+		}
+	}
 	for _, u := range r.Units {
 		if err := unexpanded[resource.StackOf(u)]; err != nil {
 			return err

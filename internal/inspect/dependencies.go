@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/graph"
 )
 
@@ -18,10 +19,15 @@ type Dependencies struct {
 	Targets []string
 	Graph   *graph.Graph
 	Depth   int
+	// whole is set if the targets are all Units of the environment.
+	whole bool
 }
 
-// Select returns the Dependencies of targets. Unknown targets and producers are errors.
+// Select returns the Dependencies of targets, or without any those of all Units. Unknown targets and producers are errors.
 func (d Dependencies) Select(all *graph.Graph, targets []string, depth int) (Dependencies, error) {
+	if d.whole = len(targets) == 0; d.whole {
+		targets = slices.DeleteFunc(all.Nodes(), resource.IsExternal)
+	}
 	targets = slices.Sorted(slices.Values(targets))
 	d.Targets, d.Depth = slices.Compact(targets), depth
 	for _, t := range d.Targets {
@@ -53,41 +59,84 @@ func followed(all *graph.Graph, targets []string, depth int) []graph.Edge {
 	return all.Missing(consumers...)
 }
 
-// Tree draws one tree for each target, producers below their consumer. paint colours a name.
+// Tree draws one tree for each target, producers below their consumer. In a whole environment, the trees start at the Units that
+// no other reads, and the producers of each Unit are drawn once. paint colours a name.
 func (d Dependencies) Tree(paint func(string) string) string {
-	var b strings.Builder
-	for i, target := range d.Targets {
-		if i > 0 {
-			b.WriteByte('\n')
-		}
-		b.WriteString(paint(target) + "\n")
-		d.branch(&b, paint, target, "", []string{target})
+	t := &treeDrawing{Dependencies: d, paint: paint, drawn: map[string]bool{}}
+	roots := d.Targets
+	if d.whole {
+		roots = d.consumersFirst()
 	}
-	return b.String()
+	for _, root := range roots {
+		if d.whole && t.drawn[root] {
+			continue
+		}
+		if t.text.Len() > 0 {
+			t.text.WriteByte('\n')
+		}
+		t.text.WriteString(paint(root) + "\n")
+		t.branch(root, "", []string{root})
+	}
+	return t.text.String()
 }
 
-func (d Dependencies) branch(b *strings.Builder, paint func(string) string, node, prefix string, ancestors []string) {
-	if d.Depth >= 0 && len(ancestors) > d.Depth {
+// consumersFirst returns the targets that no Unit reads, followed by those that only a cycle or the depth limit can keep out of
+// their trees.
+func (d Dependencies) consumersFirst() []string {
+	consumers := d.Graph.ConsumersOfAll()
+	var unread, read []string
+	for _, name := range d.Targets {
+		if len(consumers[name]) == 0 {
+			unread = append(unread, name)
+		} else {
+			read = append(read, name)
+		}
+	}
+	return append(unread, read...)
+}
+
+// A treeDrawing is the text of Tree so far.
+type treeDrawing struct {
+	Dependencies
+	paint func(string) string
+	text  strings.Builder
+	// drawn are the Units that the text shows with all their direct producers.
+	drawn map[string]bool
+}
+
+func (t *treeDrawing) branch(node, prefix string, ancestors []string) {
+	producers := t.Graph.Producers(node)
+	if t.Depth >= 0 && len(ancestors) > t.Depth && len(producers) > 0 {
 		return
 	}
-	producers := d.Graph.Producers(node)
+	t.drawn[node] = true
 	for i, p := range producers {
 		joint, below := "├── ", "│   "
 		if i == len(producers)-1 {
 			joint, below = "└── ", "    "
 		}
-		b.WriteString(prefix + joint + paint(p))
-		if slices.Contains(ancestors, p) {
-			b.WriteString(" [cycle]\n")
-			continue
+		t.text.WriteString(prefix + joint + t.paint(p))
+		repeated := t.whole && t.drawn[p] && len(t.Graph.Producers(p)) > 0
+		switch {
+		case slices.Contains(ancestors, p):
+			t.text.WriteString(" [cycle]\n")
+		case repeated:
+			t.text.WriteString(" [see above]\n")
+		default:
+			t.text.WriteByte('\n')
+			t.branch(p, prefix+below, append(ancestors, p))
 		}
-		b.WriteByte('\n')
-		d.branch(b, paint, p, prefix+below, append(ancestors, p))
 	}
 }
 
 // List lists the Units, producers first, one on a line.
-func (d Dependencies) List() string { return strings.Join(d.Graph.Order(), "\n") + "\n" }
+func (d Dependencies) List() string {
+	var b strings.Builder
+	for _, name := range d.Graph.Order() {
+		b.WriteString(name + "\n")
+	}
+	return b.String()
+}
 
 // JSON returns the graph in JSON form.
 func (d Dependencies) JSON() []byte {

@@ -15,6 +15,9 @@ import (
 // mostOfEach limits the lines of each kind in a short explanation.
 const mostOfEach = 5
 
+// noPriorUnit is the explanation of a Unit that has never been deployed.
+const noPriorUnit = "no prior desired unit is available for comparison"
+
 // An explainer lists the fields, commits and files that changed since a ready Unit's Receipt (docs/spec/inspection.md, section 6). It
 // omits data that it cannot read, such as a missing commit.
 type explainer struct {
@@ -59,7 +62,7 @@ func (x *explainer) explainReady(ctx context.Context, status observed.Status) ([
 		prior = x.reader.Environments.UnitAt(ctx, receipt.DesiredRevision, status.Unit)
 	}
 	if prior == nil {
-		return []report.Note{{Word: "CAUSE", Text: "no prior desired unit is available for comparison"}}, nil
+		return []report.Note{{Word: "CAUSE", Text: noPriorUnit}}, nil
 	}
 	before, now := pinnedRevision(prior), pinnedRevision(current.Unit)
 	notes := []report.Note{
@@ -76,10 +79,14 @@ func (x *explainer) explainReady(ctx context.Context, status observed.Status) ([
 	return append(notes, x.lines("FIELD", changedFields("", specification(prior), specification(current.Unit)))...), nil
 }
 
-// lines makes a line of each text, and one that counts those left out.
 func (x *explainer) lines(word string, texts []string) []report.Note {
+	return limited(word, texts, x.verbose)
+}
+
+// limited makes a line of each text, and one that counts those left out.
+func limited(word string, texts []string, verbose bool) []report.Note {
 	shown := len(texts)
-	if !x.verbose && shown > mostOfEach {
+	if !verbose && shown > mostOfEach {
 		shown = mostOfEach
 	}
 	notes := make([]report.Note, 0, shown+1)

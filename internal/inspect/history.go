@@ -1,6 +1,7 @@
 package inspect
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"math"
@@ -10,6 +11,7 @@ import (
 	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -20,7 +22,8 @@ import (
 type Event struct {
 	Revision string    `json:"revision"`
 	Time     time.Time `json:"time"`
-	// By is the author of the source commit or, if the clone lacks that, of the desired commit.
+	// By is the author of the source commit, or the user who requested the change. If neither is known, it is the author of the
+	// desired commit.
 	By string `json:"by"`
 	// Source is the source commit, "" when the change was not made from one.
 	Source string `json:"source,omitempty" document:"nullzero"`
@@ -130,7 +133,8 @@ func (r *Reader) neverResolved(s *environment.Scope, head *gitstate.Snapshot, un
 }
 
 func (r *Reader) event(at, before *gitstate.Snapshot) Event {
-	e := Event{Revision: at.Revision(), Time: at.Time(), By: at.Author(), What: at.Subject(), Units: []string{}}
+	e := Event{Revision: at.Revision(), Time: at.Time(), By: cmp.Or(publish.Requester(at.Message()), at.Author()),
+		What: at.Subject(), Units: []string{}}
 	if m := sourceRevision.FindStringSubmatch(at.Message()); m != nil {
 		e.Source = m[1]
 		if author := r.Environments.Store.History.AuthorOf(m[1]); author != "" {

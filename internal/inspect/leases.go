@@ -3,11 +3,11 @@ package inspect
 import (
 	"context"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/leases"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/lease"
 )
 
 // A LockedUnit is a lease and its holder.
@@ -15,6 +15,9 @@ type LockedUnit struct {
 	Report report.Lease
 	// Reason names the holder and the remedy.
 	Reason string
+	// Running reports that the holder is known to be at work. Release is the command that removes the lease.
+	Running bool
+	Release string
 }
 
 // Leases returns the environment's leases by Unit.
@@ -29,7 +32,11 @@ func (r *Reader) Leases(ctx context.Context, s *environment.Scope, desired, obse
 	out := map[string]LockedUnit{}
 	for _, held := range all {
 		l := held.EffectLease
-		h := LockedUnit{Report: r.leaseReport(ctx, s, l, held.Ended), Reason: r.Runner.Leases.Reason(ctx, s, l, "")}
+		holder, _ := r.Runner.Leases.HolderOf(ctx, l)
+		h := LockedUnit{Report: r.leaseReport(ctx, s, held, holder), Reason: r.Runner.Leases.Reason(ctx, s, l, ""),
+			Release: leases.RecoverCommand(s.Environment, l)}
+		_, _, kept := lease.Kept(l)
+		h.Running = holder == leases.HolderWorks && !kept
 		if held.Ended {
 			h.Reason = "the lease that " + l.Owner + " left behind; its effect had ended"
 		}
@@ -38,8 +45,8 @@ func (r *Reader) Leases(ctx context.Context, s *environment.Scope, desired, obse
 	return out, nil
 }
 
-func (r *Reader) leaseReport(ctx context.Context, s *environment.Scope, l *resource.EffectLease, ended bool) report.Lease {
-	known, _ := r.Runner.Leases.HolderOf(ctx, l)
+func (r *Reader) leaseReport(ctx context.Context, s *environment.Scope, held leases.Lease, known leases.Holding) report.Lease {
+	l, ended := held.EffectLease, held.Ended
 	out := report.Lease{Unit: l.QualifiedName, UID: l.UID, Token: l.Token, Owner: l.Owner, Page: r.Runner.Leases.RunPage(l), Ended: ended,
 		Over: ended || known == leases.HolderOver}
 	ctx, cancel := context.WithTimeout(ctx, leases.LookupTimeout)

@@ -18,7 +18,9 @@ func (q *Query) Write(w io.Writer, list List) error {
 	case q.Output == Name:
 		out = names(list)
 	case q.rows():
-		out = append(q.tables(list), overviewText(list.Overview, time.Now())...)
+		screen := q.Screen
+		screen.Now = time.Now()
+		out = append([]byte(screen.Overview(list.Overview)), q.tables(list)...)
 	case q.Output == CustomColumns:
 		if out, err = q.customTable(list); err != nil {
 			return err

@@ -1,11 +1,8 @@
 package inspect
 
 import (
-	"cmp"
 	"context"
-	"maps"
 	"slices"
-	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/graph"
@@ -21,17 +18,14 @@ func (r *Reader) overview(ctx context.Context, names []string) report.Overview {
 	views, failures := r.Environments.ReadAll(ctx, names)
 	var order graph.Graph
 	var commits []string
-	promotions := map[string]*comparison{}
 	for _, name := range names {
 		order.Add(name)
 		if view := views[name]; view != nil {
 			order.Add(name, view.Configuration.AllowedSources...)
 			commits = append(commits, r.deployedCommits(view.State)...)
-			if c := r.newComparison(view, views); c != nil {
-				promotions[name], commits = c, append(commits, c.commits()...)
-			}
 		}
 	}
+	commits = append(commits, differingCommits(views)...)
 	if !r.Environments.Offline {
 		r.Environments.Store.Remote.Prefetch(ctx, commits)
 	}
@@ -40,13 +34,14 @@ func (r *Reader) overview(ctx context.Context, names []string) report.Overview {
 		var status report.EnvironmentStatus
 		err := failures[name]
 		if err == nil {
-			status, err = r.environmentStatus(ctx, views[name], promotions[name])
+			status, err = r.columnOf(ctx, views[name], views)
 		}
 		if err != nil {
 			status = report.EnvironmentStatus{Name: name, Error: r.redact(err.Error()), Units: []report.UnitStatus{}}
 		}
 		overview = append(overview, status)
 	}
+	r.alignVersions(ctx, overview, views)
 	return overview
 }
 
@@ -64,64 +59,22 @@ func (r *Reader) deployedCommits(state *observed.State) (commits []string) {
 	return commits
 }
 
-// environmentStatus describes one environment. promotion is nil if it has no source.
-func (r *Reader) environmentStatus(ctx context.Context, view *environment.View, promotion *comparison) (report.EnvironmentStatus, error) {
-	out := report.EnvironmentStatus{Name: view.Environment, Units: []report.UnitStatus{}}
-	var reasons []string
-	for _, h := range view.Holds {
-		reasons = append(reasons, cmp.Or(h.Reason, "no reason given"))
-	}
-	out.Hold = r.redact(strings.Join(reasons, "; "))
+// columnOf describes one environment of the overview.
+func (r *Reader) columnOf(ctx context.Context, view *environment.View, views map[string]*environment.View) (report.EnvironmentStatus, error) {
 	files, err := r.UnitFiles(view.Scope)
 	if err != nil {
-		return out, err
+		return report.EnvironmentStatus{}, err
 	}
-	names := slices.Concat(view.State.Names(), view.State.OpaqueRoots(), slices.Collect(maps.Keys(files)), slices.Collect(maps.Keys(view.State.Blocks)))
+	b, err := r.newBoard(ctx, view, r.outlookOf(ctx, view, views[promotionSource(view)]))
+	if err != nil {
+		return report.EnvironmentStatus{}, err
+	}
+	names := slices.Concat(r.unitNames(view, files), view.State.OpaqueRoots(), view.State.Blocks.Units(), b.pushedUnits())
 	slices.Sort(names)
-	names = slices.Compact(names)
-	behind := map[string]bool{}
-	if promotion != nil {
-		if out.Promotion, err = promotion.pending(ctx, names); err != nil {
-			return out, err
-		}
-		for _, change := range out.Promotion.Changes {
-			behind[change.Unit] = true
-		}
+	for _, name := range slices.Compact(names) {
+		b.add(ctx, name, nil)
 	}
-	for _, name := range names {
-		u, err := r.unitStatus(ctx, view.State, name)
-		if err != nil {
-			u = report.UnitStatus{Unit: name, State: report.Invalid, Reason: r.redact(err.Error()), Flags: []report.Flag{report.FlagFailed}}
-		}
-		if view.Origins().Hold(name).Frozen() {
-			u.Flags = append(u.Flags, report.FlagHeld)
-		}
-		if behind[name] {
-			u.Flags = append(u.Flags, report.FlagBehind)
-		}
-		out.Units = append(out.Units, u)
-	}
-	return out, nil
-}
-
-func (r *Reader) unitStatus(ctx context.Context, state *observed.State, name string) (out report.UnitStatus, err error) {
-	status, err := state.Status(name)
-	if err != nil {
-		return out, err
-	}
-	attempt, err := state.Attempt(name)
-	if err != nil {
-		return out, err
-	}
-	out = report.UnitStatus{Unit: name, State: report.State(status.Condition), Reason: r.redact(status.Reason), Flags: []report.Flag{}}
-	u := state.Unit(name)
-	if flag := flagOf(u, status.Condition, attempt); flag != "" {
-		out.Flags = append(out.Flags, flag)
-	}
-	if u != nil {
-		out.Deployed, err = r.deployment(ctx, state, u, status.Condition)
-	}
-	return out, err
+	return b.status, nil
 }
 
 // flagOf classifies a Unit. An attempt at an earlier document counts only if it may have changed the infrastructure.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/report/console"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
@@ -54,6 +55,8 @@ type Query struct {
 	SortBy string
 	// Overview adds the Units by environment to a list of environments.
 	Overview bool
+	// Screen lays out the Overview as text.
+	Screen console.Screen
 	// AsList asks for a ResourceList where one document would be printed.
 	AsList bool
 	// Artifact and Artifacts select the artifacts of a Receipt.

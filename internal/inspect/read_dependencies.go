@@ -28,6 +28,7 @@ func DependencySources() []string {
 // A DependenciesRequest asks which producers some Units need (docs/spec/inspection.md, section 7).
 type DependenciesRequest struct {
 	environment.Target
+	// Units are the targets; none selects all.
 	Units []string
 	From  DependencySource
 	// SourceRevision is the commit to read with FromSource.

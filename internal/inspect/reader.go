@@ -22,4 +22,6 @@ type Reader struct {
 	Emit func(report.Event)
 	// Inputs is the source of a commit as Units hash it, without the documents of the environment.
 	Inputs func(commit *gitstate.Snapshot, s *environment.Scope) (*source.Index, error)
+	// Previewer builds the candidates that status compares with the desired state.
+	Previewer Previewer
 }

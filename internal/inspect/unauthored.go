@@ -4,7 +4,11 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
+	"path"
+	"slices"
 	"strings"
+	"sync"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
@@ -52,6 +56,7 @@ func (r *Reader) AuthoredIn(documents *builder.Documents, s *environment.Scope, 
 func (r *Reader) Authored(ctx context.Context, view *environment.View, unitFiles map[string]string) func(unit string) bool {
 	stacks := authored.StacksOf(view.Project.EnvironmentsPath, view.Environment)
 	stackFiles, stacksErr := authored.ByName(r.Environments.Work, stacks)
+	inHistory := sync.OnceValue(func() map[string]bool { return r.documentsInHistory(view, unitFiles, stackFiles) })
 	return NewPendingMoves(r.Environments.Work, view.Scope, view.State, nil).Or(func(unit string) bool {
 		dir, files := authored.UnitsOf(view.Project.EnvironmentsPath, view.Environment), unitFiles
 		owner := resource.StackOf(unit)
@@ -63,10 +68,44 @@ func (r *Reader) Authored(ctx context.Context, view *environment.View, unitFiles
 			return true // never suggest a deletion because a directory is unreadable
 		case len(files) > 0:
 			return files[name] != ""
+		case r.wasAuthored(ctx, appliedFrom(view, unit), dir, name):
+			return false
 		default:
-			return !r.wasAuthored(ctx, appliedFrom(view, unit), dir, name)
+			return !inHistory()[path.Join(dir, name)]
 		}
 	})
+}
+
+// documentsInHistory returns the documents of Units without a source that HEAD or an earlier commit has, as paths without a suffix.
+// No record says which commit such a Unit came from. It searches only the directories that have no documents now.
+func (r *Reader) documentsInHistory(view *environment.View, unitFiles, stackFiles map[string]string) map[string]bool {
+	wanted := map[string]string{} // the path without a suffix, by file
+	for _, name := range view.State.Names() {
+		stem, present := path.Join(authored.UnitsOf(view.Project.EnvironmentsPath, view.Environment), name), unitFiles
+		if owner := resource.StackOf(name); owner != "" {
+			stem, present = path.Join(authored.StacksOf(view.Project.EnvironmentsPath, view.Environment), owner), stackFiles
+		}
+		if len(present) > 0 || view.State.Unit(name).Source() != nil {
+			continue
+		}
+		for _, file := range resource.Representations(stem) {
+			wanted[file] = stem
+		}
+	}
+	found := map[string]bool{}
+	for len(wanted) > 0 {
+		commit, _ := r.Environments.Store.LastWith(slices.Collect(maps.Keys(wanted))...)
+		if commit == nil {
+			break
+		}
+		for file, stem := range wanted {
+			if _, exists := commit.Blob(file); exists {
+				found[stem] = true
+			}
+		}
+		maps.DeleteFunc(wanted, func(_, stem string) bool { return found[stem] })
+	}
+	return found
 }
 
 // appliedFrom returns the commit that a Unit is pinned to or, for a Unit without source, the commit that was applied last.

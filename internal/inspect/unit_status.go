@@ -1,28 +1,78 @@
 package inspect
 
 import (
-	"cmp"
 	"context"
 	"maps"
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/graph"
+	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// Status returns and emits the state of the given Units, or of all.
-func (r *Reader) Status(ctx context.Context, view *environment.View, units []string, verbose bool) ([]report.UnitResult, error) {
+// A StatusQuery selects the content of a Status.
+type StatusQuery struct {
+	// Units limits the report; nil is all.
+	Units   []string
+	Verbose bool
+	// Earlier is set if the view is not the present state of the environment. It is then not compared with the pushed documents.
+	Earlier bool
+}
+
+// A Status is the state of one environment.
+type Status struct {
+	// Results are the desired Units, and those that the worktree adds. They decide the exit code.
+	Results []report.UnitResult
+	// Table also has the Units that are only pushed.
+	Table report.EnvironmentStatus
+	// Notes describe the leases and holds that the Table does not show.
+	Notes []report.Note
+}
+
+// Status returns the state of the selected Units.
+func (r *Reader) Status(ctx context.Context, view *environment.View, q StatusQuery) (Status, error) {
 	if err := view.State.CheckGraph(); err != nil {
-		return nil, err
+		return Status{}, err
 	}
 	files, err := r.UnitFiles(view.Scope)
 	if err != nil {
-		return nil, err
+		return Status{}, err
 	}
-	names := append(view.State.Names(), slices.Collect(maps.Keys(files))...)
-	slices.Sort(names)
-	names = slices.Compact(names)
+	names := r.unitNames(view, files)
+	for _, name := range q.Units {
+		if !slices.Contains(names, name) {
+			return Status{}, &NotFoundError{Family: observed.UnitFamily, Name: name, Where: "environment " + view.Environment, Known: names}
+		}
+	}
+	results, err := r.explainedResults(ctx, view, names, files, q)
+	if err != nil {
+		return Status{}, err
+	}
+	b, err := r.newBoard(ctx, view, r.selectedOutlook(ctx, view, q))
+	if err != nil {
+		return Status{}, err
+	}
+	b.verbose = q.Verbose
+	explanations := map[string][]report.Note{}
+	for _, name := range b.pushedUnits() {
+		explanations[name] = nil
+	}
+	for i, result := range results {
+		explanations[result.Unit] = shownDetails(result, q.Verbose)
+		results[i].Details = append(result.Details, result.LastFailure.Notes()...)
+	}
+	for _, name := range slices.SortedFunc(maps.Keys(explanations), report.ByStack) {
+		b.add(ctx, name, explanations[name])
+	}
+	return Status{Results: results, Table: b.status, Notes: b.remainingNotes()}, ctx.Err()
+}
+
+// explainedResults returns the results of the selected Units. files are the documents of direct Units.
+func (r *Reader) explainedResults(ctx context.Context, view *environment.View, names []string, files map[string]string,
+	q StatusQuery) (selected []report.UnitResult, err error) {
 	results, err := Results(view.State, names)
 	if err != nil {
 		return nil, err
@@ -32,14 +82,13 @@ func (r *Reader) Status(ctx context.Context, view *environment.View, units []str
 	if err != nil {
 		return nil, err
 	}
-	explainer := r.newExplainer(view, verbose)
+	explainer := r.newExplainer(view, q.Verbose)
 	byName := map[string]report.UnitResult{}
 	for _, result := range results {
 		byName[result.Unit] = result
 	}
-	var out []report.UnitResult
 	for _, status := range statuses {
-		if len(units) > 0 && !slices.Contains(units, status.Unit) {
+		if len(q.Units) > 0 && !slices.Contains(q.Units, status.Unit) {
 			continue
 		}
 		result := byName[status.Unit]
@@ -47,16 +96,97 @@ func (r *Reader) Status(ctx context.Context, view *environment.View, units []str
 		if result.Details, err = explainer.explain(ctx, status); err != nil {
 			return nil, err
 		}
-		result.Details = append(result.Details, result.LastFailure.Notes()...)
 		result.Remedy = r.remedy(view.Scope, view.State, status)
-		out = append(out, result)
-		r.Emit(report.UnitState{Unit: status.Unit, State: report.State(status.Condition),
-			Reason: cmp.Or(result.Err, status.Reason), Details: result.Details})
+		selected = append(selected, result)
 	}
-	for _, name := range units {
-		if !slices.Contains(names, name) {
-			return nil, &NotFoundError{Family: observed.UnitFamily, Name: name, Where: "environment " + view.Environment, Known: names}
+	return selected, nil
+}
+
+// shownDetails returns the explanation of a Unit for the table. The compared commits are shown only on request.
+func shownDetails(result report.UnitResult, verbose bool) []report.Note {
+	if verbose {
+		return result.Details
+	}
+	return slices.DeleteFunc(slices.Clone(result.Details), func(note report.Note) bool {
+		return note.Word == "LAST" || note.Word == "CURRENT" || note.Text == noPriorUnit
+	})
+}
+
+// selectedOutlook returns the outlook of one environment, with the changes of the selected Units.
+func (r *Reader) selectedOutlook(ctx context.Context, view *environment.View, q StatusQuery) outlook {
+	if q.Earlier {
+		return outlook{}
+	}
+	var source *environment.View
+	name := promotionSource(view)
+	var unreadable error
+	if name != "" {
+		views, failures := r.Environments.ReadAll(ctx, []string{name})
+		source, unreadable = views[name], failures[name]
+	}
+	o := r.outlookOf(ctx, view, source)
+	if unreadable != nil {
+		o.promotion = &report.PendingPromotion{Source: name, Unclean: []string{}, Changes: []report.UnitChange{}, Error: r.redact(unreadable.Error())}
+	}
+	unselected := func(change report.UnitChange) bool {
+		concerns := func(unit string) bool { return unit == change.Unit || resource.StackOf(unit) == change.Unit }
+		return len(q.Units) > 0 && !slices.ContainsFunc(q.Units, concerns)
+	}
+	if o.undeployed != nil {
+		o.undeployed.Changes = slices.DeleteFunc(o.undeployed.Changes, unselected)
+	}
+	if o.promotion != nil {
+		o.promotion.Changes = slices.DeleteFunc(o.promotion.Changes, unselected)
+	}
+	return o
+}
+
+// unitNames returns the desired Units and those that wait for their first document, sorted. files are the documents of direct Units.
+func (r *Reader) unitNames(view *environment.View, files map[string]string) []string {
+	waitingMembers := slices.DeleteFunc(view.State.Blocks.Units(), func(name string) bool { return resource.StackOf(name) == "" })
+	names := slices.Concat(view.State.Names(), slices.Collect(maps.Keys(files)), waitingMembers, r.unitsOfNewStacks(view))
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+// stackFiles returns the documents of the environment's Stacks in the worktree, by name. validate reports an unreadable directory.
+func (r *Reader) stackFiles(view *environment.View) map[string]string {
+	files, _ := authored.ByName(r.Environments.Work, authored.StacksOf(view.Project.EnvironmentsPath, view.Environment))
+	return files
+}
+
+// unitsOfNewStacks returns the Units of the worktree's Stacks that are not applied yet. A Stack that the worktree cannot expand,
+// such as one with a template from another repository, is listed under its own name.
+func (r *Reader) unitsOfNewStacks(view *environment.View) (names []string) {
+	roots, err := view.State.Roots.All()
+	if err != nil {
+		return nil // the check of the graph reports it
+	}
+	for name, file := range r.stackFiles(view) {
+		if roots["Stack "+name] != nil {
+			continue
 		}
+		units, err := r.unitsOfStack(view, file)
+		if err != nil {
+			units = []string{name}
+		}
+		names = append(names, units...)
 	}
-	return out, nil
+	return names
+}
+
+func (r *Reader) unitsOfStack(view *environment.View, file string) ([]string, error) {
+	data, err := r.Environments.Work.ReadFile(file)
+	if err != nil {
+		return nil, err
+	}
+	s, err := resource.DecodeAuthoredRoot("Stack", file, data)
+	if err != nil {
+		return nil, err
+	}
+	var units graph.Graph
+	if err := addStack(&units, r.Environments.Work, view.Project, view.Configuration, s); err != nil {
+		return nil, err
+	}
+	return slices.DeleteFunc(units.Nodes(), resource.IsExternal), nil
 }

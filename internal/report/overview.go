@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 )
 
@@ -20,10 +21,17 @@ type EnvironmentStatus struct {
 	// Error is set instead of the other fields if the environment cannot be read.
 	Error string `json:"error,omitzero"`
 	// Hold is the reason of the rollback that holds the environment.
-	Hold      string            `json:"hold,omitzero"`
-	Units     []UnitStatus      `json:"units"`
-	Promotion *PendingPromotion `json:"promotion,omitzero"`
+	Hold  string       `json:"hold,omitzero"`
+	Units []UnitStatus `json:"units"`
+	// Undeployed is nil if the pushed changes belong to the Promotion, or if no branch has the environment.
+	Undeployed *Undeployed       `json:"undeployed,omitzero"`
+	Promotion  *PendingPromotion `json:"promotion,omitzero"`
 }
+
+// A StatusTable reports the Units of one environment.
+type StatusTable struct{ EnvironmentStatus }
+
+func (StatusTable) event() {}
 
 // A UnitStatus is one cell of an Overview.
 type UnitStatus struct {
@@ -33,6 +41,26 @@ type UnitStatus struct {
 	Flags  []Flag `json:"flags"`
 	// Deployed describes the last successful deployment, or the published manifests of a materialized Unit.
 	Deployed *Deployment `json:"deployed,omitzero"`
+	// LastRun is the time of the last driver run, successful or not, in RFC 3339 format.
+	LastRun string `json:"lastRun,omitzero"`
+	// Details explain the flags, and name the next command.
+	Details []Detail `json:"details,omitzero"`
+}
+
+// A Detail is one line below a Unit. Kind is its label, such as "attempt" or "next".
+type Detail struct {
+	Kind string `json:"kind"`
+	Text string `json:"text"`
+}
+
+// Has reports whether the Unit has any of the flags.
+func (u *UnitStatus) Has(flags ...Flag) bool {
+	return slices.ContainsFunc(flags, func(flag Flag) bool { return slices.Contains(u.Flags, flag) })
+}
+
+// NeedsOperator reports whether the Unit's last run went wrong, or something keeps the next one from starting.
+func (u *UnitStatus) NeedsOperator() bool {
+	return !u.Has(FlagRunning) && u.Has(FlagFailed, FlagBlocked, FlagUnfinished, FlagLocked)
 }
 
 // A Deployment identifies the deployed version of a Unit.
@@ -48,7 +76,7 @@ type Deployment struct {
 // A Flag marks a Unit that is not simply deployed and up to date.
 type Flag string
 
-// The flags. A Unit has at most one of them, besides FlagHeld and FlagBehind.
+// The flags. A Unit has at most one of those before FlagHeld.
 const (
 	FlagFailed       Flag = "failed"
 	FlagBlocked      Flag = "blocked"
@@ -59,29 +87,62 @@ const (
 	FlagMaterialized Flag = "materialized"
 	FlagHeld         Flag = "held"
 	FlagBehind       Flag = "behind"
+	FlagUndeployed   Flag = "undeployed"
+	FlagLocked       Flag = "locked"
+	FlagRunning      Flag = "running"
 )
 
-// A PendingPromotion lists the changes that the next promotion would take from its source.
+// Undeployed lists the changes that are pushed, and that no run has applied.
+type Undeployed struct {
+	// Branch and Revision name the pushed commit.
+	Branch   string `json:"branch"`
+	Revision string `json:"revision"`
+	// Error is the reason why its documents cannot be applied or compared.
+	Error   string       `json:"error,omitzero"`
+	Changes []UnitChange `json:"changes"`
+}
+
+// A PendingPromotion lists the changes that the next promotion would make.
 type PendingPromotion struct {
 	Source string `json:"source"`
 	// Unclean lists the Units of the source that prevent the promotion.
-	Unclean []string         `json:"unclean"`
-	Changes []PromotedChange `json:"changes"`
+	Unclean []string     `json:"unclean"`
+	Changes []UnitChange `json:"changes"`
+	// Warnings describe its risks, such as a hotfix that it drops. Each begins with the label that promote gives it.
+	Warnings []string `json:"warnings,omitzero"`
+	// Error is the reason why the promotion would be refused, or cannot be previewed.
+	Error string `json:"error,omitzero"`
 }
 
-// A PromotedChange is one difference between a Unit and the source of its promotion.
-type PromotedChange struct {
+// SourceSubject is the subject of a change to a Unit's files.
+const SourceSubject = "source"
+
+// A UnitChange is one difference between a desired Unit and its next document.
+type UnitChange struct {
 	Unit    string `json:"unit"`
 	Subject string `json:"subject"`
 	// From and To are set only for versions, because other values may be secret.
 	From string `json:"from,omitzero"`
 	To   string `json:"to,omitzero"`
+	// Files are the edited source files, or the document of a direct Unit.
+	Files []string `json:"files,omitzero"`
 }
 
-func (c PromotedChange) String() string {
-	text := c.Unit + ": " + c.Subject
+func (c UnitChange) String() string {
+	if c.Subject != SourceSubject {
+		c.Files = nil // the name of the Unit says where its document is
+	}
+	return c.Unit + ": " + c.Description()
+}
+
+// Description describes the change without naming the Unit.
+func (c UnitChange) Description() string {
+	text := c.Subject
 	if c.To != "" {
 		text += " " + cmp.Or(c.From, "?") + " -> " + c.To
+	}
+	if len(c.Files) > 0 {
+		text += " (" + wording.Some(c.Files, 3) + ")"
 	}
 	return text
 }
@@ -98,13 +159,13 @@ type GridRow struct {
 	Cells []*UnitStatus
 }
 
-// gridColumns is the number of environments that fit side by side.
-const gridColumns = 4
+// GridColumns is the largest number of environments side by side.
+const GridColumns = 4
 
 // Grids lays out the environments that have Units, in as many tables as they need.
-func (o Overview) Grids() (grids []Grid) {
+func (o Overview) Grids(columns int) (grids []Grid) {
 	shown := slices.DeleteFunc(slices.Clone(o), func(e EnvironmentStatus) bool { return len(e.Units) == 0 })
-	for group := range slices.Chunk(shown, gridColumns) {
+	for group := range slices.Chunk(shown, columns) {
 		var grid Grid
 		cells := map[string][]*UnitStatus{}
 		for column, e := range group {
@@ -116,12 +177,17 @@ func (o Overview) Grids() (grids []Grid) {
 				cells[u.Unit][column] = &u
 			}
 		}
-		for _, name := range slices.Sorted(maps.Keys(cells)) {
+		for _, name := range slices.SortedFunc(maps.Keys(cells), ByStack) {
 			grid.Rows = append(grid.Rows, GridRow{name, cells[name]})
 		}
 		grids = append(grids, grid)
 	}
 	return grids
+}
+
+// ByStack orders the names of Units: direct Units first, and then Stack by Stack.
+func ByStack(a, b string) int {
+	return cmp.Or(strings.Compare(resource.StackOf(a), resource.StackOf(b)), strings.Compare(a, b))
 }
 
 // Cell returns the parts of a table cell, each of which may be empty. u may be nil.
@@ -131,23 +197,26 @@ func (u *UnitStatus) Cell(now time.Time) (version, age, flags string) {
 	}
 	if u.Deployed != nil {
 		version = u.Deployed.Version
-		if at, err := time.Parse(time.RFC3339, u.Deployed.Time); err == nil {
-			age = Age(now.Sub(at))
-		}
+	}
+	if at, err := time.Parse(time.RFC3339, u.LastRun); err == nil {
+		age = Age(now.Sub(at))
 	}
 	for _, flag := range u.Flags {
-		flags += "," + string(flag)
+		explainedByLease := u.Has(FlagLocked, FlagRunning) && (flag == FlagUnfinished || flag == FlagPending)
+		if !explainedByLease {
+			flags += "," + string(flag)
+		}
 	}
 	return version, age, strings.TrimPrefix(flags, ",")
 }
 
-// A Remark is a sentence below the tables, with an optional list.
+// A Remark is a sentence below the tables, with an optional list and the warnings about it.
 type Remark struct {
-	Text  string
-	Items []string
+	Text            string
+	Items, Warnings []string
 }
 
-// Remarks describes the unreadable environments, the holds and the pending promotions.
+// Remarks describes the unreadable environments, the holds, the undeployed changes and the pending promotions.
 func (o Overview) Remarks() (remarks []Remark) {
 	for _, e := range o {
 		if e.Error != "" {
@@ -156,21 +225,54 @@ func (o Overview) Remarks() (remarks []Remark) {
 		if e.Hold != "" {
 			remarks = append(remarks, Remark{Text: fmt.Sprintf("%s is on hold (%s). To resume: gitopsctr lift-hold -e %[1]s", e.Name, e.Hold)})
 		}
-		p := e.Promotion
-		if p == nil || len(p.Changes) == 0 {
-			continue
-		}
-		condition := ""
-		if len(p.Unclean) > 0 {
-			condition = fmt.Sprintf(", once %s has deployed %s,", p.Source, wording.Some(p.Unclean, 3))
-		}
-		remark := Remark{Text: fmt.Sprintf("Promoting %s to %s%s would bring:", p.Source, e.Name, condition)}
-		for _, change := range p.Changes {
-			remark.Items = append(remark.Items, change.String())
-		}
-		remarks = append(remarks, remark)
+		remarks = slices.Concat(remarks, e.Undeployed.Remarks(e.Name), e.Promotion.Remarks(e.Name))
 	}
 	return remarks
+}
+
+// Remarks describes the undeployed changes of an environment. u may be nil.
+func (u *Undeployed) Remarks(environment string) []Remark {
+	if u == nil {
+		return nil
+	}
+	pushed := u.Branch + " at " + Abbreviate(u.Revision)
+	switch {
+	case u.Error != "":
+		return []Remark{{Text: fmt.Sprintf("Cannot compare %s with %s:", environment, pushed), Warnings: []string{u.Error}}}
+	case len(u.Changes) > 0:
+		return []Remark{{Text: fmt.Sprintf("Pushed to %s and not deployed to %s:", pushed, environment), Items: changeLines(u.Changes)}}
+	}
+	return nil
+}
+
+// Remarks describes the next promotion to an environment. p may be nil.
+func (p *PendingPromotion) Remarks(environment string) []Remark {
+	switch {
+	case p == nil, len(p.Changes)+len(p.Warnings) == 0 && p.Error == "":
+		return nil
+	case len(p.Changes) == 0 && p.Error != "":
+		return []Remark{{Text: fmt.Sprintf("Cannot preview the promotion of %s to %s:", p.Source, environment), Warnings: []string{p.Error}}}
+	}
+	condition := ""
+	if len(p.Unclean) > 0 {
+		condition = fmt.Sprintf(", once %s has deployed %s,", p.Source, wording.Some(p.Unclean, 3))
+	}
+	remark := Remark{Text: fmt.Sprintf("Promoting %s to %s%s would bring:", p.Source, environment, condition),
+		Items: changeLines(p.Changes), Warnings: slices.Clone(p.Warnings)}
+	if len(p.Changes) == 0 {
+		remark.Items = []string{"no changes"}
+	}
+	if p.Error != "" {
+		remark.Warnings = append(remark.Warnings, "REFUSED "+p.Error)
+	}
+	return []Remark{remark}
+}
+
+func changeLines(changes []UnitChange) (lines []string) {
+	for _, change := range changes {
+		lines = append(lines, change.String())
+	}
+	return lines
 }
 
 // An Endpoint is a URL that a Unit has recorded, under the name of its output.

@@ -65,7 +65,7 @@ type UnitResult struct {
 	Remedy Remedy
 	// Producers are the qualified names of the Units that it reads from, sorted.
 	Producers []string
-	// Details explain a ready Unit in a status, as those of UnitState.
+	// Details explain a ready Unit in a status.
 	Details []Note
 	// DeleteWith is the command that deletes the Unit, if its document was removed.
 	DeleteWith string
@@ -118,6 +118,8 @@ type Run struct {
 	Problems               []Problem
 	// NextPromotion are the planned changes that wait for a promotion. They are no part of the Result.
 	NextPromotion []UnitResult
+	// Status is set by status. Its texts are redacted when they are made.
+	Status *EnvironmentStatus
 	// Leases are sorted by Unit, and read only for machine-readable reports.
 	Leases []Lease
 	// Lineage is set for a promoted environment.

@@ -45,9 +45,13 @@ func (s *step) summaryOf(req Request, done Result, limit int) (text string) {
 		options.Limit, options.WithoutMerge = max(1000, limit-len(text)-1), req.Operation != params.Plan
 		text += markdown.Summary(done.Run, options)
 	}
+	if status := done.Run.Status; status != nil {
+		options.Limit = max(1000, markdown.SummaryLimit-len(text)-1)
+		text += "\n" + markdown.Overview(report.Overview{*status}, time.Now(), options)
+	}
 	if done.Overview != nil {
-		environments, _, _ := strings.Cut(done.Text, "\n\n") // the rest is the overview as text
-		table := "\n" + markdown.CodeBlock(environments)
+		paragraphs := strings.Split(done.Text, "\n\n") // the overview as text, and then the table of environments
+		table := "\n" + markdown.CodeBlock(paragraphs[len(paragraphs)-1])
 		options.Limit = markdown.SummaryLimit - len(table)
 		text += markdown.Overview(done.Overview, time.Now(), options) + table
 	} else if done.Text != "" {

@@ -24,16 +24,17 @@ func newDependencies(o *globalOptions) *cobra.Command {
 	var list, json bool
 	outputs := []string{"tree", "list", "json", "yaml", "mermaid", "dot"}
 	c := &cobra.Command{
-		Use:   "dependencies --environment E --unit U...",
+		Use:   "dependencies --environment E [--unit U]...",
 		Short: "Show the dependency graph of Units",
 		Long: `Dependencies follows fromReceipt, fromArtifact and dependsOn from the given
 Units to their producers. It reads a source commit, or with --from the working
 tree or the desired branch.`,
-		Example: `  gitopsctr dependencies -e dev --unit app
+		Example: `  gitopsctr dependencies -e dev
+  gitopsctr dependencies -e dev --unit app
   gitopsctr dependencies -e dev --unit app --list --depth 1
   gitopsctr dependencies -e dev --unit shop/web --from desired -o mermaid`,
 		RunE: func(c *cobra.Command, _ []string) error {
-			if err := require(c, "environment", "unit"); err != nil {
+			if err := require(c, "environment"); err != nil {
 				return err
 			}
 			switch {
@@ -69,7 +70,7 @@ tree or the desired branch.`,
 	}
 	f := c.Flags()
 	addFlags(c, params.Fields{"environment": &r.Environment})
-	f.StringArrayVar(&r.Units, "unit", nil, "Unit to start from, as NAME or STACK/NAME (repeatable, required)")
+	f.StringArrayVar(&r.Units, "unit", nil, "Unit to start from, as NAME or STACK/NAME (repeatable; default: all)")
 	f.StringVar(&from, "from", string(inspect.FromSource), "where to read Units from: "+strings.Join(inspect.DependencySources(), ", "))
 	f.StringVar(&r.SourceRevision, "source-revision", "HEAD", "commit to read with --from source")
 	f.IntVar(&r.Depth, "depth", 0, "follow at most this many references (default: all)")

@@ -124,6 +124,7 @@ func (o *globalOptions) terminal(c *cobra.Command) *console.Terminal {
 		(c.Name() == "rollback" || c.Name() == "promote") && c.Flags().Lookup("plan").Value.String() == "true"
 	if (previews || slices.Contains([]string{"status", "plan", "verify"}, c.Name())) && !o.structured() {
 		t.ReportTo(o.io.Out, colour(o.io.Out))
+		t.WrapAt(o.statusScreen().Width)
 	}
 	if o.live() {
 		t.Watch(console.NewLive(o.io.Err, colour(o.io.Err), o.screen, time.Now))

@@ -13,6 +13,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/console"
 )
 
 func newStatus(o *globalOptions) *cobra.Command {
@@ -89,7 +90,7 @@ func (o *globalOptions) soleEnvironment(c *cobra.Command, flag string) (name str
 
 // statusOfAll prints the table of all environments.
 func (o *globalOptions) statusOfAll(c *cobra.Command) error {
-	q := inspect.Query{Selector: "environments", Output: inspect.Table, Overview: true}
+	q := inspect.Query{Selector: "environments", Output: inspect.Table, Overview: true, Screen: o.statusScreen()}
 	switch strings.ToLower(o.output) {
 	case "json":
 		q.Output = inspect.JSON
@@ -97,4 +98,14 @@ func (o *globalOptions) statusOfAll(c *cobra.Command) error {
 		q.Output = inspect.YAML
 	}
 	return o.get(c, q)
+}
+
+// statusScreen describes standard output. Only a terminal has a width.
+func (o *globalOptions) statusScreen() console.Screen {
+	isTerminal, isRegular := streamKind(o.io.Out)
+	screen := console.Screen{Colour: console.Colour(o.io.Getenv, isTerminal, isRegular)}
+	if isTerminal {
+		screen.Width, _ = o.screen()
+	}
+	return screen
 }

@@ -98,6 +98,9 @@ type Reader struct {
 	Worktree func(context.Context) (source.Tree, error)
 	// Commit is the workflow's commit, which counts as pushed; "" outside a workflow.
 	Commit string
+	// Inspecting is set if the candidates are only compared with the desired state, and never published. Builds then start no tool:
+	// they render no payloads. They also skip the checks that change no document.
+	Inspecting bool
 
 	// warned is the set of findings that were emitted.
 	warned sync.Map
@@ -177,6 +180,9 @@ func (r *Reader) New(s *environment.Scope, request Request, documents *Documents
 func (b *Builder) Build(ctx context.Context, view *environment.View, values Predictions) (*desired.Candidate, error) {
 	b.Documents.keepSpelling(view.State)
 	candidate, err := b.buildCandidate(ctx, view, values)
+	if b.reader.Inspecting {
+		return candidate, err
+	}
 	if err := b.review(ctx, view, err); err != nil {
 		return nil, err
 	}
@@ -203,7 +209,7 @@ func (b *Builder) buildCandidate(ctx context.Context, view *environment.View, va
 		Projection:   projection,
 		Source: desired.Source{Tree: b.Documents.Index, Revision: b.Documents.Revision, At: b.reader.Analyzer.Index, Hasher: b.cache.hasher,
 			Usable: b.revisionUsable, ExternalInputs: b.changedExternalInputs},
-		Materializer:      b.renderer(),
+		Materializer:      b.materializer(),
 		State:             view.State,
 		Promotion:         from,
 		Partition:         b.Request.Partition,
@@ -227,7 +233,7 @@ func (b *Builder) buildCandidate(ctx context.Context, view *environment.View, va
 	if err = errors.Join(err, analysisErr); err != nil && projection != nil {
 		return nil, desired.Once(err)
 	}
-	if err == nil {
+	if err == nil && !b.reader.Inspecting {
 		err = b.ownership.check(ctx, view, candidate, b.cache.analyses)
 	}
 	if err == nil && slices.ContainsFunc(candidate.Decisions, func(d desired.Decision) bool { return d.Disposition == desired.Marked }) {

@@ -14,6 +14,8 @@ const (
 	olderTrailer  = "Older-Source-Than"
 	// approvedTrailer names the merge that approved the commit's chain.
 	approvedTrailer = "Approved-Change"
+	// requesterTrailer names the user behind a direct commit that no source commit has caused, such as a promotion or a rollback.
+	requesterTrailer = "Requested-By"
 )
 
 // A Message is the commit message of an apply or promotion. The bytes of its subject are specified.
@@ -116,7 +118,7 @@ var rollbackText = regexp.MustCompile(`^Rollback (\S+) to [0-9a-f]{40}\n\nFrom-D
 
 // ParseRollback reads the message of a rollback; ok is false for any other.
 func ParseRollback(text string) (r Rollback, ok bool) {
-	m := rollbackText.FindStringSubmatch(text)
+	m := rollbackText.FindStringSubmatch(requesterLine.ReplaceAllString(text, ""))
 	if m == nil {
 		return Rollback{}, false
 	}
@@ -131,4 +133,28 @@ func ParseRollback(text string) (r Rollback, ok bool) {
 		r.Materialized = strings.Split(m[6], ", ")
 	}
 	return r, true
+}
+
+var requesterLine = regexp.MustCompile(`\n` + requesterTrailer + `: (.+)\n*$`)
+
+// messageBy returns the message of a direct commit that a user has requested. by may be "".
+func (c *Change) messageBy(by string) string {
+	if by == "" || c.Operation == Apply || c.Operation == StackProgress {
+		return c.Message
+	}
+	text := strings.TrimRight(c.Message, "\n") + "\n"
+	if !strings.Contains(text, "\n\n") { // it has no trailers yet
+		text += "\n"
+	}
+	return text + requesterTrailer + ": " + strings.Join(strings.Fields(by), " ")
+}
+
+// Requester returns the user who requested a commit, without the address of the workflow run, or "" if it is not recorded.
+func Requester(message string) string {
+	line := requesterLine.FindStringSubmatch(message)
+	if line == nil {
+		return ""
+	}
+	user, _, _ := strings.Cut(line[1], " in http")
+	return user
 }

@@ -74,6 +74,8 @@ type Publisher struct {
 	Emit         func(report.Event)
 	// Mask redacts text that is sent to or received from a forge.
 	Mask func(string) string
+	// By names the user of this run, and is "" if that is unknown.
+	By string
 	// OpenForge returns the forge for the remote's server and repository; both are "" for a local path. Without a forge, the user opens
 	// pull requests.
 	OpenForge func(server, repository string) (Forge, error)
@@ -121,7 +123,7 @@ func (p *Publisher) Publish(ctx context.Context, view *environment.View, m Maker
 			if withheld = len(edits) == 0; err != nil || withheld {
 				return nil, err
 			}
-			return []gitstate.Change{{Message: c.Message, Edits: edits}}, nil
+			return []gitstate.Change{{Message: c.messageBy(p.By), Edits: edits}}, nil
 		})
 	if err != nil {
 		return Publication{}, err

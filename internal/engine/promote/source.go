@@ -25,7 +25,7 @@ func (t *target) fromScope() *environment.Scope {
 // pinSource chooses the source's desired commit, unless it is pinned. A proven hotfix stays at the last promoted one by default, so that
 // it releases nothing else.
 func (t *target) pinSource(ctx context.Context, r Request, view *environment.View) (err error) {
-	if t.pinned {
+	if t.pinned || t.previews {
 		return nil
 	}
 	revision := r.SourceDesiredRevision

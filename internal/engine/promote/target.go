@@ -38,6 +38,9 @@ type target struct {
 	source   *promotion.Source
 	// pinned is set if a record or a plan has chosen both commits of the source.
 	pinned bool
+	// previews is set if the source need not be clean yet. unclean then collects the Units that are not.
+	previews bool
+	unclean  []string
 	// lateHotfix is set in the replay of a hotfix that was published after the source state of its Units had moved on.
 	lateHotfix bool
 	// reviewed is the plan record that is published with the promotion, or nil.
@@ -156,11 +159,11 @@ func (t *target) applier(ctx context.Context, r Request, view *environment.View)
 	if err := t.choose(ctx, r, request, in, view); err != nil {
 		return nil, err
 	}
-	if err := t.prove(ctx); err != nil {
+	if err := t.tolerateUnclean(t.prove(ctx)); err != nil {
 		return nil, err
 	}
 	if t.release != nil {
-		if err := svc.Sources.ProveValues(ctx, svc.Environments, t.fromScope(), t.source, t.release.Values); err != nil {
+		if err := t.tolerateUnclean(svc.Sources.ProveValues(ctx, svc.Environments, t.fromScope(), t.source, t.release.Values)); err != nil {
 			return nil, err
 		}
 	}

@@ -14,7 +14,7 @@ func (t *Transcript) runFinished(run report.Run) []Line {
 		if run.Result == report.RunFailed {
 			return nil
 		}
-		return append(t.list(), Line{Word: "NEXT", spans: []span{{text, next(run)}}})
+		return []Line{{Word: "NEXT", spans: []span{{text, next(run)}}}}
 	}
 	name := map[string]string{"converge": "Convergence", "verify": "Verification"}[run.Operation]
 	if name == "" {

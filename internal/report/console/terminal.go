@@ -146,7 +146,7 @@ func essential(event report.Event) bool {
 		return e.Severity != report.Notice
 	case report.Note:
 		return isProblem(e)
-	case report.RunFinished, report.UnitState, report.Preview:
+	case report.RunFinished, report.UnitState, report.StatusTable, report.Preview:
 		return true
 	}
 	return false

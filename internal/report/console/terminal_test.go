@@ -124,14 +124,14 @@ func TestTerminalStatus(t *testing.T) {
 	}{
 		{"ready", []report.Event{
 			report.UnitState{Unit: "a", State: report.Ready, Reason: "r"}, report.UnitState{Unit: "b", State: report.Wait, Reason: "w"},
-			report.RunFinished{Run: report.Run{Operation: "status", Units: []report.UnitResult{{Unit: "a", State: report.Ready}, {Unit: "b", State: report.Wait}, {Unit: "c", State: report.Ready}}}},
-		}, "\n==> Reconciliation status for dev\n    READY    a: r\n    WAIT     b: w\n    NEXT     a, c\n"},
+			report.RunFinished{Run: report.Run{Operation: "status", Environment: "dev", Units: []report.UnitResult{{Unit: "a", State: report.Ready}, {Unit: "b", State: report.Wait}, {Unit: "c", State: report.Ready}}}},
+		}, "    READY    a: r\n    WAIT     b: w\n    NEXT     gitopsctr converge -e dev runs a, c\n"},
 		{"waiting", []report.Event{report.RunFinished{Run: report.Run{Operation: "status", Units: []report.UnitResult{{State: report.Materialized}, {State: report.Wait}}}}},
-			"\n==> Reconciliation status for dev\n    NEXT     none ready; waiting for upstream observations\n"},
+			"    NEXT     none ready; waiting for upstream observations\n"},
 		{"materialized", []report.Event{report.RunFinished{Run: report.Run{Operation: "status", Units: []report.UnitResult{{State: report.Clean}, {State: report.Materialized}}}}},
-			"\n==> Reconciliation status for dev\n    NEXT     none; all units are complete\n"},
+			"    NEXT     none; all units are complete\n"},
 		{"no units", []report.Event{report.RunFinished{Run: report.Run{Operation: "status"}}},
-			"\n==> Reconciliation status for dev\n    NEXT     none; all units are clean\n"},
+			"    NEXT     none; all units are clean\n"},
 		{"broken graph", []report.Event{report.RunFinished{Run: report.Run{Operation: "status", Result: report.RunFailed}}}, ""},
 	}
 	for _, tt := range tests {

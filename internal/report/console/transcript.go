@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"strings"
+	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -14,12 +15,12 @@ import (
 // The zero value is ready to use.
 type Transcript struct {
 	operation, environment string
-	listed                 bool // the heading above a status table was written
+	width                  int // of the terminal that shows a status table; 0 for none
 }
 
 // A Line is one heading or one status line of a log.
 type Line struct {
-	// Heading lines have no word.
+	// Heading lines have no word. Neither have the lines of a table, which are laid out already.
 	Heading bool
 	Word    string
 	spans   []span
@@ -60,6 +61,9 @@ func (l Line) layout(paint func(role, string) string) string {
 	if l.Heading {
 		return "\n==> " + paint(heading, b.String())
 	}
+	if l.Word == "" {
+		return b.String()
+	}
 	padding := strings.Repeat(" ", max(8-len(l.Word), 0)+1)
 	return "    " + paint(wordRole(l.Word, l.Text()), l.Word) + padding + b.String()
 }
@@ -74,7 +78,9 @@ func (t *Transcript) Lines(e report.Event) []Line {
 	case report.Preview:
 		return t.preview(e)
 	case report.UnitState:
-		return append(t.list(), unitState(e)...)
+		return unitState(e)
+	case report.StatusTable:
+		return Screen{Width: t.width, Now: time.Now()}.status(e.EnvironmentStatus)
 	case report.RefUpdated:
 		return []Line{refUpdated(e)}
 	case report.RefKept:
@@ -99,7 +105,7 @@ func (t *Transcript) Lines(e report.Event) []Line {
 }
 
 func (t *Transcript) runStarted(e report.RunStarted) []Line {
-	t.operation, t.environment, t.listed = e.Operation, e.Environment, false
+	t.operation, t.environment = e.Operation, e.Environment
 	switch {
 	case e.Operation == "status":
 		return []Line{headline("Deployment status for ", e.Environment)}
@@ -107,15 +113,6 @@ func (t *Transcript) runStarted(e report.RunStarted) []Line {
 		return []Line{t.unitHeading(e.Unit)}
 	}
 	return []Line{headline(wording.Capitalize(e.Operation)+" ", e.Environment)}
-}
-
-// list returns the heading of a status table, once.
-func (t *Transcript) list() []Line {
-	if t.operation != "status" || t.listed {
-		return nil
-	}
-	t.listed = true
-	return []Line{headline("Reconciliation status for ", t.environment)}
 }
 
 func (t *Transcript) unitStarted(e report.UnitStarted) []Line {

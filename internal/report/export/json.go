@@ -43,6 +43,9 @@ func WriteJSON(w io.Writer, run report.Run) error {
 	for _, u := range run.NextPromotion {
 		out.NextPromotion = append(out.NextPromotion, jsonUnitOf(u))
 	}
+	if run.Status != nil {
+		out.Undeployed, out.Promotion = run.Status.Undeployed, run.Status.Promotion
+	}
 	encoder := json.NewEncoder(w)
 	encoder.SetIndent("", "  ")
 	encoder.SetEscapeHTML(false)
@@ -53,20 +56,22 @@ func WriteJSON(w io.Writer, run report.Run) error {
 }
 
 type jsonRun struct {
-	Schema         int              `json:"schema"`
-	Operation      string           `json:"operation"`
-	Environment    string           `json:"environment"`
-	Result         report.Result    `json:"result"`
-	DurationMS     int64            `json:"durationMs"`
-	SourceRevision string           `json:"sourceRevision"`
-	Desired        jsonRef          `json:"desired"`
-	Observed       jsonRef          `json:"observed"`
-	DriversRan     []string         `json:"driversRan"`
-	Lineage        *report.Lineage  `json:"lineage,omitempty"`
-	Units          []jsonUnit       `json:"units"`
-	NextPromotion  []jsonUnit       `json:"nextPromotion,omitempty"`
-	Leases         []jsonLease      `json:"leases"`
-	Problems       []report.Problem `json:"problems"`
+	Schema         int                      `json:"schema"`
+	Operation      string                   `json:"operation"`
+	Environment    string                   `json:"environment"`
+	Result         report.Result            `json:"result"`
+	DurationMS     int64                    `json:"durationMs"`
+	SourceRevision string                   `json:"sourceRevision"`
+	Desired        jsonRef                  `json:"desired"`
+	Observed       jsonRef                  `json:"observed"`
+	DriversRan     []string                 `json:"driversRan"`
+	Lineage        *report.Lineage          `json:"lineage,omitempty"`
+	Units          []jsonUnit               `json:"units"`
+	NextPromotion  []jsonUnit               `json:"nextPromotion,omitempty"`
+	Undeployed     *report.Undeployed       `json:"undeployed,omitempty"`
+	Promotion      *report.PendingPromotion `json:"promotion,omitempty"`
+	Leases         []jsonLease              `json:"leases"`
+	Problems       []report.Problem         `json:"problems"`
 }
 
 type jsonLease struct {

@@ -2,6 +2,7 @@ package markdown
 
 import (
 	"cmp"
+	"slices"
 	"strings"
 	"time"
 
@@ -11,13 +12,13 @@ import (
 // Overview renders the table of Units by environment for a job summary. Rows with flags are omitted last.
 func Overview(overview report.Overview, now time.Time, o SummaryOptions) string {
 	p := page{head: "## Status\n"}
-	for _, grid := range overview.Grids() {
+	for _, grid := range overview.Grids(report.GridColumns) {
 		p.sections = append(p.sections, gridSection(grid, now, newSite(o.ServerURL, o.Repository)))
 	}
 	remarks := section{name: "remark"}
 	for _, remark := range overview.Remarks() {
 		text := "\n" + inline(shorten(remark.Text, 2000)) + "\n"
-		for _, item := range remark.Items {
+		for _, item := range slices.Concat(remark.Warnings, remark.Items) {
 			text += "- " + codeSpan(shorten(item, 1000)) + "\n"
 		}
 		remarks.parts = append(remarks.parts, part{text, rankWaiting})

@@ -1,0 +1,29 @@
+package builder
+
+import (
+	"context"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+)
+
+// materializer returns the renderer of payloads, or a stand-in for candidates that are only inspected.
+func (b *Builder) materializer() desired.Materializer {
+	if b.reader.Inspecting {
+		return unrendered{b.reader.Drivers}
+	}
+	return b.renderer()
+}
+
+// unrendered gives each Unit an empty payload. Only Units with a new document are rendered, so this changes no other Unit.
+type unrendered struct{ drivers driver.Registry }
+
+// Materializes implements desired.Materializer.
+func (u unrendered) Materializes(kind string) bool { return u.drivers.Materializer(kind) != nil }
+
+// Materialize implements desired.Materializer.
+func (unrendered) Materialize(context.Context, desired.Rendering) (desired.Payload, error) {
+	metadata := document.NewMap(document.NewField("renderer", document.NewString("none")), document.NewField("inventory", document.NewList()))
+	return desired.Payload{Files: map[string][]byte{"unrendered": nil}, MediaType: "text/plain", Metadata: metadata}, nil
+}

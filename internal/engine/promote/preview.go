@@ -1,0 +1,113 @@
+package promote
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion"
+	"github.com/gitopsctr/gitopsctr/internal/inspect"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+)
+
+// Preview builds the promotion of all Units from the present state of a source, with the documents of a commit. It differs from
+// Promote in one way: the source need not be clean yet. The result may have a candidate besides an error, if a guard refuses it.
+func (svc *Service) Preview(ctx context.Context, view, source *environment.View, revision string) (inspect.PromotionPreview, error) {
+	r := Request{From: source.Environment, To: view.Environment, Authored: true, SpecificationRevision: revision, AllowUnpushed: true}
+	t, err := svc.openPromotionTarget(ctx, r)
+	if err != nil {
+		return inspect.PromotionPreview{}, err
+	}
+	t.previews = true
+	t.source = &promotion.Source{Environment: t.from, Refs: t.fromRefs, Desired: source.Desired, Observed: source.Observed,
+		Head: source.Desired.Revision()}
+	a, err := t.applier(ctx, r, view)
+	if err != nil {
+		return inspect.PromotionPreview{}, err
+	}
+	slices.Sort(t.unclean)
+	preview := inspect.PromotionPreview{Unclean: slices.Compact(t.unclean)}
+	if preview.Candidate, err = a.WithLastValues(ctx, view); err != nil {
+		return preview, err
+	}
+	if t.release != nil {
+		preview.Warnings = t.release.Warnings
+	}
+	dropped, err := t.dropped(ctx, view, a.Documents, preview.Candidate)
+	for _, note := range dropped {
+		if !slices.Contains(preview.Warnings, note) {
+			preview.Warnings = append(preview.Warnings, note)
+		}
+	}
+	return preview, cmp.Or(a.Admit(ctx, view, preview.Candidate), err)
+}
+
+// tolerateUnclean notes the Units of an *promotion.UncleanError in a preview, and returns any other error.
+func (t *target) tolerateUnclean(err error) error {
+	unclean, ok := errors.AsType[*promotion.UncleanError](err)
+	if !ok || !t.previews {
+		return err
+	}
+	for _, status := range unclean.Units {
+		t.unclean = append(t.unclean, status.Unit)
+	}
+	return nil
+}
+
+// dropped names the commits, such as hotfixes, whose changes a candidate takes from the target's Units. A proven release has listed
+// those that changed files.
+func (t *target) dropped(ctx context.Context, view *environment.View, documents *builder.Documents, c *desired.Candidate) (notes []report.Note, err error) {
+	files := t.svc.Apply.Builder.NewComparer()
+	for _, name := range c.ChangedUnits() {
+		current := view.State.Unit(name)
+		decision, _ := c.Decision(name)
+		if current == nil {
+			continue
+		}
+		lost, err := t.droppedDocuments(ctx, view, documents, name)
+		if err != nil {
+			return notes, err
+		}
+		hasOwnFiles := current.Source() != nil && decision.Source != nil && view.State.Roots.SourceRepository(current) == "."
+		if lost == "" && t.release == nil && hasOwnFiles {
+			from, to := current.Source().Revision, decision.Source.Revision
+			changed, err := files.Changed(ctx, inputs.OfDesired(view.Environment, current.Unit), from, to)
+			if err != nil || len(changed) == 0 {
+				continue // the list of changes says that the source was not compared
+			}
+			if lost, err = t.svc.Sources.Commits(ctx, from, changed, to); err != nil {
+				return notes, err
+			}
+		}
+		if lost != "" {
+			notes = append(notes, report.Notef("DROPS", "%s: %s, which %s has now", name, lost, view.Environment))
+		}
+	}
+	return notes, nil
+}
+
+// droppedDocuments names the commits that changed the promoted documents of a Unit, and that the new documents lack.
+func (t *target) droppedDocuments(ctx context.Context, view *environment.View, documents *builder.Documents, unit string) (string, error) {
+	origin, err := view.Origins().Of(unit)
+	if err != nil || origin.Document == "" || origin.Document == t.revision {
+		return "", err
+	}
+	promoted, err := t.svc.Environments.Store.SourceSnapshot(ctx, origin.Document)
+	if err != nil {
+		return "", ctx.Err() // a commit that is gone cannot be named
+	}
+	now, err := t.svc.Environments.Store.SourceSnapshot(ctx, t.revision)
+	if err != nil {
+		return "", err
+	}
+	edited := slices.DeleteFunc(t.documentsOf(documents, unit), func(file string) bool { return promoted.BlobID(file) == now.BlobID(file) })
+	if len(edited) == 0 {
+		return "", nil
+	}
+	return t.svc.Sources.Commits(ctx, origin.Document, edited, t.revision)
+}

@@ -1,0 +1,237 @@
+package inspect
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// A board collects the rows of one environment. Each row has everything that is known about its Unit: its state, its last run, its
+// lease, its holds and its pushed changes.
+type board struct {
+	reader *Reader
+	view   *environment.View
+	leases map[string]LockedUnit
+	// undeployed and promoted are the changes by Unit, or by Stack for a new one.
+	undeployed, promoted map[string][]report.UnitChange
+	// shownHolds are the IDs of the holds that an earlier row has explained.
+	shownHolds map[string]bool
+	// verbose adds the command that releases a lease whose holder may be at work, and shows all changes.
+	verbose bool
+
+	status report.EnvironmentStatus
+}
+
+func (r *Reader) newBoard(ctx context.Context, view *environment.View, o outlook) (*board, error) {
+	leases, err := r.Leases(ctx, view.Scope, view.Desired, view.Observed)
+	if err != nil {
+		return nil, err
+	}
+	var reasons []string
+	for _, h := range view.Holds {
+		reasons = append(reasons, cmp.Or(h.Reason, "no reason given"))
+	}
+	b := &board{reader: r, view: view, leases: leases, shownHolds: map[string]bool{}, status: report.EnvironmentStatus{Name: view.Environment,
+		Hold: r.redact(strings.Join(reasons, "; ")), Units: []report.UnitStatus{}, Undeployed: o.undeployed, Promotion: o.promotion}}
+	if o.undeployed != nil {
+		b.undeployed = byUnit(o.undeployed.Changes)
+	}
+	if o.promotion != nil {
+		b.promoted = byUnit(o.promotion.Changes)
+	}
+	return b, nil
+}
+
+func byUnit(changes []report.UnitChange) map[string][]report.UnitChange {
+	grouped := map[string][]report.UnitChange{}
+	for _, change := range changes {
+		grouped[change.Unit] = append(grouped[change.Unit], change)
+	}
+	return grouped
+}
+
+// changesTo returns the changes of a Unit, or of its Stack if that is new.
+func changesTo(changes map[string][]report.UnitChange, unit string) []report.UnitChange {
+	return slices.Concat(changes[resource.StackOf(unit)], changes[unit])
+}
+
+// pushedUnits returns the Units with pushed changes, which the worktree may not have. It names a new Stack only in that case.
+func (b *board) pushedUnits() []string {
+	stacks := b.reader.stackFiles(b.view)
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(b.undeployed)), func(name string) bool { return stacks[name] != "" })
+}
+
+// add appends the row of a Unit. explanation has further lines about its state. A Unit whose records are unreadable is INVALID.
+func (b *board) add(ctx context.Context, name string, explanation []report.Note) {
+	row, err := b.row(ctx, name, explanation)
+	if err != nil {
+		row = report.UnitStatus{Unit: name, State: report.Invalid, Reason: err.Error(), Flags: []report.Flag{report.FlagFailed},
+			Details: []report.Detail{{Kind: "reason", Text: err.Error()}}}
+	}
+	row.Reason = b.reader.redact(row.Reason)
+	for i := range row.Details {
+		row.Details[i].Text = b.reader.redact(row.Details[i].Text)
+	}
+	b.status.Units = append(b.status.Units, row)
+}
+
+func (b *board) row(ctx context.Context, name string, explanation []report.Note) (row report.UnitStatus, err error) {
+	state := b.view.State
+	status, err := state.Status(name)
+	if err != nil {
+		return row, err
+	}
+	attempt, err := state.Attempt(name)
+	if err != nil {
+		return row, err
+	}
+	row = report.UnitStatus{Unit: name, State: report.State(status.Condition), Reason: status.Reason, Flags: []report.Flag{}}
+	u := state.Unit(name)
+	if flag := flagOf(u, status.Condition, attempt); flag != "" {
+		row.Flags = append(row.Flags, flag)
+	}
+	if u != nil {
+		if row.Deployed, err = b.reader.deployment(ctx, state, u, status.Condition); err != nil {
+			return row, err
+		}
+	}
+	row.LastRun = lastRun(row.Deployed, attempt)
+	switch status.Condition {
+	case observed.Invalid:
+		explain(&row, "reason", invalidEvidence(state, status))
+	case observed.Ready, observed.Wait:
+		explain(&row, "reason", status.Reason)
+	}
+	for _, note := range slices.Concat(explanation, report.FailureOf(attempt).Notes()) {
+		explain(&row, strings.ToLower(note.Word), note.Text)
+	}
+	b.addChanges(&row)
+	if err := b.addLock(&row); err != nil {
+		return row, err
+	}
+	b.addRetry(&row)
+	b.addHolds(&row)
+	return row, nil
+}
+
+func explain(row *report.UnitStatus, kind, text string) {
+	row.Details = append(row.Details, report.Detail{Kind: kind, Text: text})
+}
+
+// lastRun returns the time of a Unit's Receipt or of a later attempt. Both may be nil.
+func lastRun(deployed *report.Deployment, attempt *resource.Attempt) string {
+	succeeded := ""
+	if deployed != nil {
+		succeeded = deployed.Time
+	}
+	at, _ := time.Parse(time.RFC3339, succeeded) // the zero time without a Receipt
+	if attempt != nil && attempt.Time.After(at) {
+		return attempt.Time.UTC().Format(time.RFC3339)
+	}
+	return succeeded
+}
+
+// addChanges flags a Unit that may not change, and one that the pushed documents or the next promotion would change.
+func (b *board) addChanges(row *report.UnitStatus) {
+	if b.view.Origins().Hold(row.Unit).Frozen() {
+		row.Flags = append(row.Flags, report.FlagHeld)
+	}
+	if len(changesTo(b.promoted, row.Unit)) > 0 {
+		row.Flags = append(row.Flags, report.FlagBehind)
+	}
+	changes := changesTo(b.undeployed, row.Unit)
+	if len(changes) == 0 {
+		return
+	}
+	row.Flags = append(row.Flags, report.FlagUndeployed)
+	var texts []string
+	for _, change := range changes {
+		texts = append(texts, change.Description())
+	}
+	for _, note := range limited("pushed", texts, b.verbose) {
+		explain(row, note.Word, note.Text)
+	}
+}
+
+// addLock flags a Unit that has a lease, or unsaved state on this machine.
+func (b *board) addLock(row *report.UnitStatus) error {
+	unsaved, err := b.reader.Runner.Unsaved.Reason(b.view.Scope, row.Unit)
+	if err != nil {
+		return err
+	}
+	lease, leased := b.leases[row.Unit]
+	flag := report.FlagLocked
+	switch {
+	case !leased && unsaved == "":
+		return nil
+	case lease.Report.Ended && unsaved == "":
+		explain(row, "lease", lease.Reason+", and the next converge releases it")
+		return nil
+	case lease.Running && unsaved == "":
+		flag = report.FlagRunning
+	}
+	row.Flags = append(row.Flags, flag)
+	if leased {
+		explain(row, "lease", b.leaseText(lease))
+	}
+	if unsaved != "" {
+		explain(row, "state", unsaved)
+	}
+	return nil
+}
+
+// leaseText names the holder of a lease and the remedy.
+func (b *board) leaseText(lease LockedUnit) string {
+	if b.verbose && !strings.Contains(lease.Reason, lease.Release) {
+		return lease.Reason + "; once the run and all its processes have stopped: " + lease.Release
+	}
+	return lease.Reason
+}
+
+// addRetry names the command for a Unit whose last run went wrong. The reasons of locked and invalid Units have their own.
+func (b *board) addRetry(row *report.UnitStatus) {
+	if !row.NeedsOperator() || row.Has(report.FlagLocked) || row.State == report.Invalid {
+		return
+	}
+	explain(row, "next", fmt.Sprintf("gitopsctr converge -e %s --unit %s", b.view.Environment, wording.ShellWord(row.Unit)))
+}
+
+// addHolds explains each hold below the first Unit that it freezes.
+func (b *board) addHolds(row *report.UnitStatus) {
+	if !row.Has(report.FlagHeld) {
+		return
+	}
+	freezing := b.view.Origins().Freezing([]string{row.Unit})
+	for i, h := range freezing {
+		if !b.shownHolds[h.ID()] {
+			explain(row, "hold", h.Text())
+			explain(row, "lift", b.view.Holds.LiftCommand(freezing[i:i+1]))
+		}
+		b.shownHolds[h.ID()] = true
+	}
+}
+
+// remainingNotes explains the leases and holds that no row has shown.
+func (b *board) remainingNotes() (notes []report.Note) {
+	for _, name := range slices.Sorted(maps.Keys(b.leases)) {
+		if !slices.ContainsFunc(b.status.Units, func(u report.UnitStatus) bool { return u.Unit == name }) {
+			notes = append(notes, report.Notef("LOCKED", "%s: %s", name, b.leaseText(b.leases[name])))
+		}
+	}
+	for _, h := range b.view.Holds {
+		if !b.shownHolds[h.ID()] {
+			notes = append(notes, report.Notef("HELD", "%s", h.Text()))
+		}
+	}
+	return notes
+}

@@ -1,0 +1,142 @@
+package inspect
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/expression"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// changesOf describes what a candidate changes about the definitions and files of Units. It leaves out new fingerprints and commits
+// with equal content, and the values of producers, which follow from their own changes.
+func (r *Reader) changesOf(ctx context.Context, view *environment.View, c *desired.Candidate) []report.UnitChange {
+	d := &differ{reader: r, view: view, candidate: c, files: r.comparer(view)}
+	roots, _ := view.State.Roots.All() // the build has read them
+	changes := []report.UnitChange{}
+	for _, decision := range c.Decisions {
+		stack := resource.StackOf(decision.Unit)
+		if stack == "" || decision.MovedFrom != "" || roots["Stack "+stack] != nil {
+			changes = append(changes, d.unit(ctx, decision)...)
+			continue
+		}
+		if len(changes) == 0 || changes[len(changes)-1].Unit != stack { // the decisions of a Stack are adjacent
+			changes = append(changes, report.UnitChange{Unit: stack, Subject: "new Stack"})
+		}
+	}
+	return changes
+}
+
+// A differ compares the desired Units of a view with those of a candidate.
+type differ struct {
+	reader    *Reader
+	view      *environment.View
+	candidate *desired.Candidate
+	files     *inputs.Comparer
+}
+
+// unit returns the changes of one Unit.
+func (d *differ) unit(ctx context.Context, decision desired.Decision) []report.UnitChange {
+	current := d.view.State.Unit(cmp.Or(decision.MovedFrom, decision.Unit))
+	_, published := d.view.State.Blocks[decision.Unit]
+	switch {
+	case current != nil && current.Metadata.Deletion != nil:
+		return nil
+	case decision.Disposition == desired.Marked:
+		return []report.UnitChange{d.edit(decision, "marked for deletion")}
+	case decision.Declaration == nil, current == nil && published:
+		return nil
+	case current == nil:
+		return []report.UnitChange{d.edit(decision, "new Unit")}
+	case decision.Disposition == desired.Resolved && d.candidate.Keeps(current):
+		return nil
+	}
+	changes := slices.Concat(d.fields(decision, current), d.source(ctx, decision, current))
+	if decision.MovedFrom != "" {
+		return append(changes, d.edit(decision, "moved from "+decision.MovedFrom))
+	}
+	if len(changes) > 0 || published {
+		return changes
+	}
+	before, next := current.Source(), decision.Source
+	switch {
+	case decision.Err != nil:
+		return []report.UnitChange{d.edit(decision, "fails: "+firstLine(decision.Err))}
+	case decision.Reason != "":
+		return []report.UnitChange{d.edit(decision, "waits: "+decision.Reason)}
+	case before != nil && next != nil && before.InputHash != next.InputHash:
+		return []report.UnitChange{d.edit(decision, "document")}
+	}
+	return nil
+}
+
+// edit returns a change of a Unit's document.
+func (d *differ) edit(decision desired.Decision, subject string) report.UnitChange {
+	change := report.UnitChange{Unit: decision.Unit, Subject: d.reader.redact(subject)}
+	if decision.Declaration != nil && decision.Declaration.Owner == nil {
+		change.Files = []string{decision.Declaration.File}
+	}
+	return change
+}
+
+// fields compares the specs. A Unit that waits has none yet.
+func (d *differ) fields(decision desired.Decision, current *observed.Unit) (changes []report.UnitChange) {
+	next := d.candidate.Unit(decision.Unit)
+	if next == nil || decision.Disposition != desired.Resolved {
+		return nil
+	}
+	before, after := specification(current.Unit).Without("materialization"), specification(next).Without("materialization")
+	for _, ref := range decision.Declaration.References() {
+		if value, err := before.At(ref.At); err == nil && d.follows(current, ref) {
+			after = after.WithAt(ref.At, value)
+		}
+	}
+	for _, pointer := range changedFields("", before, after) {
+		change := d.edit(decision, pointer)
+		if from, to := d.versionAt(before, pointer), d.versionAt(after, pointer); from != to {
+			change.From, change.To = from, to
+		}
+		changes = append(changes, change)
+	}
+	return changes
+}
+
+// follows reports whether a Unit already takes a field from a producer. Older releases recorded only the producer.
+func (d *differ) follows(current *observed.Unit, ref *expression.Reference) bool {
+	if !ref.ReadsProducer() || !slices.Contains(slices.Concat(current.Producers(), current.ExternalProducers()), ref.Unit) {
+		return false
+	}
+	recorded := d.view.Origins().Recorded(current)
+	return recorded == nil || recorded.Has(ref)
+}
+
+func (d *differ) versionAt(spec *document.Node, pointer string) string {
+	value, _ := spec.At(pointer) // nil for a field that only the other spec has
+	return d.reader.versionLabel(value)
+}
+
+// source compares the files of a Unit, its shared modules included.
+func (d *differ) source(ctx context.Context, decision desired.Decision, current *observed.Unit) []report.UnitChange {
+	before, next := current.Source(), decision.Source
+	if before == nil || next == nil || before.Revision == next.Revision {
+		return nil
+	}
+	change := report.UnitChange{Unit: decision.Unit, Subject: report.SourceSubject,
+		From: report.Abbreviate(before.Revision), To: report.Abbreviate(next.Revision)}
+	files, err := d.files.Changed(ctx, inputs.OfDesired(d.view.Environment, current.Unit), before.Revision, next.Revision)
+	switch {
+	case err != nil:
+		change.Subject = "source (not compared)"
+	case len(files) == 0:
+		return nil
+	}
+	change.Files = files
+	return []report.UnitChange{change}
+}

@@ -1,0 +1,74 @@
+package inspect
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/ownership"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+)
+
+// differingCommits lists the source commits of the Units that have another one in some other environment.
+func differingCommits(views map[string]*environment.View) (commits []string) {
+	byUnit := map[string][]string{}
+	for _, view := range views {
+		for _, name := range view.State.Names() {
+			u := view.State.Unit(name)
+			revision := pinnedRevision(u.Unit)
+			if view.State.Roots.SourceRepository(u) == "." && revision != "" && !slices.Contains(byUnit[name], revision) {
+				byUnit[name] = append(byUnit[name], revision)
+			}
+		}
+	}
+	for _, revisions := range byUnit {
+		if len(revisions) > 1 {
+			commits = append(commits, revisions...)
+		}
+	}
+	slices.Sort(commits)
+	return slices.Compact(commits)
+}
+
+// alignVersions gives equal releases equal labels. If a Unit is labelled with its commit, and an earlier environment runs the same
+// files from another commit, it gets that environment's label.
+func (r *Reader) alignVersions(ctx context.Context, overview report.Overview, views map[string]*environment.View) {
+	earlier := map[string][]string{} // the commits that label each Unit
+	for _, e := range overview {
+		view := views[e.Name]
+		if view == nil {
+			continue
+		}
+		files := r.comparer(view)
+		for _, status := range e.Units {
+			d, u := status.Deployed, view.State.Unit(status.Unit)
+			if d == nil || u.Source() == nil || !strings.HasPrefix(d.SourceRevision, d.Version) {
+				continue
+			}
+			same := slices.IndexFunc(earlier[u.Name], func(other string) bool {
+				if other == d.SourceRevision {
+					return true
+				}
+				available := r.commit(ctx, other) != nil && r.commit(ctx, d.SourceRevision) != nil
+				return available && files.Same(ctx, inputs.OfDesired(e.Name, u.Unit), other, d.SourceRevision)
+			})
+			if same >= 0 {
+				d.Version = report.Abbreviate(earlier[u.Name][same])
+			} else {
+				earlier[u.Name] = append(earlier[u.Name], d.SourceRevision)
+			}
+		}
+	}
+}
+
+// comparer returns a Comparer for the files of Units, without the documents of the Project if these can be listed.
+func (r *Reader) comparer(view *environment.View) *inputs.Comparer {
+	all := inputs.NewComparer(r.Environments.Store, ownership.NewAnalyzer(r.Environments, r.Runner.Drivers), r.Runner.Drivers)
+	without, err := all.WithoutDocuments(view.Project, r.Environments.Work)
+	if err != nil {
+		return all
+	}
+	return without
+}

@@ -1,0 +1,134 @@
+package inspect
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
+	"github.com/gitopsctr/gitopsctr/internal/project/authored"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/promoted"
+)
+
+// A Previewer builds candidates with the code that applies and promotes. It starts no tool, logs nothing and publishes nothing.
+// revision is the commit of the documents.
+type Previewer interface {
+	PreviewApply(ctx context.Context, view *environment.View, revision string) (*desired.Candidate, error)
+	PreviewPromotion(ctx context.Context, view, source *environment.View, revision string) (PromotionPreview, error)
+}
+
+// A PromotionPreview is the result that a promotion of all Units would have.
+type PromotionPreview struct {
+	// Candidate is nil if it cannot be built. It may be set although a guard refuses it.
+	Candidate *desired.Candidate
+	// Unclean are the Units that the source must deploy first.
+	Unclean []string
+	// Warnings describe the risks, such as commits that the target would lose.
+	Warnings []report.Note
+}
+
+// An outlook holds the changes that have not reached an environment's desired state. Both parts may be nil.
+type outlook struct {
+	undeployed *report.Undeployed
+	promotion  *report.PendingPromotion
+}
+
+// promotionSource returns the source of an environment's last promotion, or else the first allowed one, or "".
+func promotionSource(view *environment.View) string {
+	allowed := view.Configuration.AllowedSources
+	if last, err := promoted.Last(view.Desired); err == nil && last != nil && slices.Contains(allowed, last.Environment) {
+		return last.Environment
+	}
+	return cmp.Or(allowed...)
+}
+
+// outlookOf previews the pushed documents. source is the view of the promotion's source, or nil. A failed preview is part of the
+// result, because the state of the Units must be shown in any case.
+func (r *Reader) outlookOf(ctx context.Context, view, source *environment.View) (o outlook) {
+	branch, revision := r.pushedCommit(ctx, view)
+	view = view.WithHolds(nil) // the changes are still due after a hold is lifted
+	if source != nil && source.Environment != view.Environment && len(source.State.Names()) > 0 {
+		o.promotion = r.nextPromotion(ctx, view, source, cmp.Or(revision, "HEAD"))
+	}
+	if revision == "" || r.isPromoted(ctx, view) {
+		return o
+	}
+	o.undeployed = &report.Undeployed{Branch: branch, Revision: revision, Changes: []report.UnitChange{}}
+	if candidate, err := r.Previewer.PreviewApply(ctx, view, revision); err != nil {
+		o.undeployed.Error = r.redact(err.Error())
+	} else {
+		o.undeployed.Changes = r.changesOf(ctx, view, candidate)
+	}
+	return o
+}
+
+func (r *Reader) nextPromotion(ctx context.Context, view, source *environment.View, revision string) *report.PendingPromotion {
+	preview, err := r.Previewer.PreviewPromotion(ctx, view, source, revision)
+	p := &report.PendingPromotion{Source: source.Environment, Unclean: append([]string{}, preview.Unclean...), Changes: []report.UnitChange{}}
+	if err != nil {
+		p.Error = r.redact(err.Error())
+	}
+	if preview.Candidate != nil {
+		p.Changes = r.changesOf(ctx, view, preview.Candidate)
+	}
+	for _, note := range preview.Warnings {
+		p.Warnings = append(p.Warnings, r.redact(note.Word+" "+note.Text))
+	}
+	return p
+}
+
+// isPromoted reports whether pushed edits reach an environment with its next promotion.
+func (r *Reader) isPromoted(ctx context.Context, view *environment.View) bool {
+	if len(view.Configuration.AllowedSources) == 0 {
+		return false
+	}
+	if last, _ := promoted.Last(view.Desired); last != nil || len(view.State.Names()) == 0 { // the promotion reports an invalid record
+		return true
+	}
+	policy, err := r.Environments.Policy(ctx, view.Scope)
+	return err == nil && policy.ByPromotion()
+}
+
+// pushedCommit returns the branch that an environment is deployed from, and its head on the remote. That is the default branch,
+// unless only the checked-out branch has the environment, or has the commit that was applied last. Both are "" without such a branch.
+func (r *Reader) pushedCommit(ctx context.Context, view *environment.View) (branch, revision string) {
+	store := r.Environments.Store
+	defaultBranch := cmp.Or(r.Environments.SourceBranch, store.Remote.DefaultBranch(), store.Clone.KnownDefaultBranch(r.Environments.Remote))
+	applied := publish.Parse(view.Desired.Message()).Source
+	branches := slices.Compact([]string{cmp.Or(defaultBranch, store.Clone.CurrentBranch()), cmp.Or(store.Clone.CurrentBranch(), defaultBranch)})
+	for _, name := range branches {
+		head := r.headWith(ctx, view, name)
+		if head == "" {
+			continue
+		}
+		if len(branches) == 1 || applied == "" {
+			return name, head
+		}
+		if contains, err := store.History.IsAncestor(ctx, applied, head); err == nil && contains {
+			return name, head
+		}
+		if revision == "" {
+			branch, revision = name, head
+		}
+	}
+	return branch, revision
+}
+
+// headWith returns the pushed head of a branch, or "" if it cannot be read or does not have the environment.
+func (r *Reader) headWith(ctx context.Context, view *environment.View, branch string) string {
+	if branch == "" {
+		return ""
+	}
+	heads, err := r.Environments.Heads(ctx, branch)
+	if err != nil || heads[branch] == nil {
+		return ""
+	}
+	names, err := environment.Names(authored.Follow(heads[branch]).Of(r.Environments.Work.Home()), view.Project)
+	if err != nil || !slices.Contains(names, view.Environment) {
+		return ""
+	}
+	return heads[branch].Revision()
+}

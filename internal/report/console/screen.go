@@ -1,0 +1,131 @@
+package console
+
+import (
+	"strings"
+	"time"
+	"unicode/utf8"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/report/sanitize"
+)
+
+// A Screen lays out the reports of status (docs/spec/inspection.md, section 6).
+type Screen struct {
+	// Width is the number of columns at which prose wraps. 0 keeps each text on one line, for files and pipes.
+	Width  int
+	Colour bool
+	// Now is the time from which ages are counted.
+	Now time.Time
+}
+
+// WrapAt sets the width of the terminal that shows the report of status.
+func (t *Terminal) WrapAt(width int) { t.transcript.width = width }
+
+// A row is the line of a Unit in a table, and the lines below it.
+type row struct {
+	unit  string
+	cells [][]span
+	below []Line
+}
+
+// A table aligns rows in columns.
+type table struct {
+	head []string
+	rows []row
+}
+
+// columnGap separates two columns.
+const columnGap = 2
+
+// widths returns the width of each column, with the gap after it.
+func (t table) widths() []int {
+	widths := make([]int, len(t.head))
+	for i, name := range t.head {
+		widths[i] = utf8.RuneCountInString(name) + columnGap
+		for _, r := range t.rows {
+			widths[i] = max(widths[i], length(r.cells[i])+columnGap)
+		}
+	}
+	return widths
+}
+
+// width returns the columns that the table needs.
+func (t table) width() (total int) {
+	for _, width := range t.widths() {
+		total += width
+	}
+	return total - columnGap
+}
+
+// lines returns the head and the rows. An empty line sets off each Stack that has several Units.
+func (t table) lines() []Line {
+	var head [][]span
+	for _, name := range t.head {
+		head = append(head, []span{{label, name}})
+	}
+	members := map[string]int{}
+	for _, r := range t.rows {
+		members[resource.StackOf(r.unit)]++
+	}
+	widths := t.widths()
+	lines := []Line{aligned(head, widths)}
+	for i, r := range t.rows {
+		stack, previous := resource.StackOf(r.unit), resource.StackOf(t.rows[max(i-1, 0)].unit)
+		if stack != previous && max(members[stack], members[previous]) > 1 {
+			lines = append(lines, Line{})
+		}
+		lines = append(append(lines, aligned(r.cells, widths)), r.below...)
+	}
+	return lines
+}
+
+func aligned(cells [][]span, widths []int) (line Line) {
+	for i, cell := range cells {
+		line.spans = append(line.spans, cell...)
+		if i < len(cells)-1 {
+			line.spans = append(line.spans, span{text, strings.Repeat(" ", widths[i]-length(cell))})
+		}
+	}
+	return line
+}
+
+func length(spans []span) int { return utf8.RuneCountInString(Line{spans: spans}.Text()) }
+
+// oneLine removes the line breaks and control characters from a text, which may come from a document.
+func oneLine(s string) string {
+	return strings.Join(strings.Fields(strings.Join(sanitize.Lines(s), " ")), " ")
+}
+
+// paragraph returns a text after a lead. Its further lines are aligned below the first.
+func (s Screen) paragraph(lead span, body span) (lines []Line) {
+	indent := utf8.RuneCountInString(lead.text)
+	for _, piece := range s.wrap(oneLine(body.text), indent) {
+		lines = append(lines, Line{spans: []span{lead, {body.role, piece}}})
+		lead = span{text, strings.Repeat(" ", indent)}
+	}
+	return lines
+}
+
+// wrap breaks a text between words. A command that follows a colon is never broken, so that it can be copied.
+func (s Screen) wrap(prose string, indent int) (lines []string) {
+	room := s.Width - indent
+	if s.Width == 0 || utf8.RuneCountInString(prose) <= room || strings.HasPrefix(prose, "gitopsctr ") {
+		return []string{prose}
+	}
+	if before, after, found := strings.Cut(prose, ": gitopsctr "); found {
+		command, rest, hasRest := strings.Cut(after, "; ")
+		lines = append(s.wrap(before+":", indent), "gitopsctr "+command)
+		if hasRest {
+			lines = append(lines, s.wrap(rest, indent)...)
+		}
+		return lines
+	}
+	for _, word := range strings.Fields(prose) {
+		if last := len(lines) - 1; last >= 0 && utf8.RuneCountInString(lines[last]+" "+word) <= room {
+			lines[last] += " " + word
+		} else {
+			lines = append(lines, word)
+		}
+	}
+	return lines
+}
