@@ -49,7 +49,7 @@ func (t *Terminal) isEssential(event report.Event) bool {
 		return isProblem(e)
 	case report.Preview:
 		return !t.Confirmed
-	case report.RunFinished, report.UnitState, report.StatusTable, report.Preview:
+	case report.RunFinished, report.UnitState, report.StatusTable:
 		return true
 	}
 	return false
