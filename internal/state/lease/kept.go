@@ -11,17 +11,18 @@ import (
 // keptMark separates a lease's owner from the reason for keeping it. Other implementations read both as the owner's name.
 const keptMark = "; kept after its run: "
 
-// Keep records in the caller's lease why it must stay until an operator acts.
+// Keep marks the caller's lease as kept for an operator after the run ends, and records the reason. It does nothing if the lease
+// is gone, belongs to another run or is already marked.
 func (s *Store) Keep(ctx context.Context, l *resource.EffectLease, why string) error {
 	_, err := s.git.Publisher.Update(ctx, s.ref, func(current *gitstate.Snapshot) ([]gitstate.Change, error) {
-		held, err := Find(current, l.QualifiedName)
-		if err != nil || held == nil || held.Token != l.Token {
+		stored, err := Find(current, l.QualifiedName)
+		if err != nil || stored == nil || stored.Token != l.Token {
 			return nil, err
 		}
-		if _, _, kept := Kept(held); kept {
+		if _, _, kept := Kept(stored); kept {
 			return nil, nil
 		}
-		kept := *held
+		kept := *stored
 		kept.Owner += keptMark + strings.Join(strings.Fields(why), " ")
 		data, err := kept.Encode()
 		if err != nil {
@@ -35,7 +36,7 @@ func (s *Store) Keep(ctx context.Context, l *resource.EffectLease, why string) e
 	return err
 }
 
-// Kept returns the run that kept a lease for an operator and its reason, or false.
+// Kept returns the run that marked a lease with Keep, and its reason. ok is false for an unmarked lease.
 func Kept(l *resource.EffectLease) (run, why string, ok bool) { return strings.Cut(l.Owner, keptMark) }
 
 func withoutPath(edits []gitstate.Edit, path string) []gitstate.Edit {

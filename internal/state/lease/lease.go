@@ -26,29 +26,31 @@ type Store struct {
 
 // New returns the store on branch ref, which must not be the desired or observed branch. owner is a formatted Owner.
 func New(git *gitstate.Store, ref string, refs resource.Refs, owner string) (*Store, error) {
-	if role := map[string]string{refs.Desired: "desired", refs.Observed: "observed"}[ref]; role != "" { // each lease would move the head that its holder compares
+	// On these branches, taking a lease would move the head that the run expects to stay unchanged.
+	roles := map[string]string{refs.Desired: "desired", refs.Observed: "observed"}
+	if role := roles[ref]; role != "" {
 		return nil, fmt.Errorf("the lease branch %s is also the %s branch of the environment; name another branch in spec.effectLease.store.branch.ref of the Project, "+
 			"for example gitopsctr/leases/{environment}", ref, role)
 	}
 	return &Store{git: git, ref: ref, owner: owner}, nil
 }
 
-// Ref is the short name of the branch.
+// Ref returns the short name of the lease branch.
 func (s *Store) Ref() string { return s.ref }
 
 // A Claim is a request for a lease.
 type Claim struct {
-	// Unit is the qualified name, UID the incarnation.
+	// Unit is the Unit's qualified name. UID distinguishes it from earlier Units of that name.
 	Unit, UID string
 	// DesiredRevision is the commit of the desired branch that the run works on; Snapshot is the Unit there.
 	DesiredRevision string
 	Snapshot        *resource.LeaseSnapshot
-	// Resume adopts a lease of the same incarnation and snapshot that is there already: only for a teardown whose evidence shows that the
-	// effect has ended (docs/spec/reconcile.md, section 6.3).
+	// Resume takes over an existing lease with the same UID and snapshot. Set it only for a teardown whose evidence shows that the
+	// driver has finished (docs/spec/reconcile.md, section 6.3).
 	Resume bool
 	// Ended, if set, reports whether the run behind an existing lease has ended. Such a lease is replaced.
 	Ended func(*resource.EffectLease) (bool, error)
-	// Extra, if set, may join the push that creates the lease.
+	// Extra, if set, is a change to another branch that may be sent in the push that creates the lease.
 	Extra *gitstate.Extra
 }
 
@@ -74,28 +76,28 @@ func (s *Store) Acquire(ctx context.Context, c Claim) (*resource.EffectLease, er
 	if err != nil {
 		return nil, err
 	}
-	got := fresh
+	acquired := fresh
 	_, err = s.git.Publisher.UpdateWith(ctx, s.ref, nil, c.Extra, func(current *gitstate.Snapshot, _ map[string]*gitstate.Snapshot) ([]gitstate.Change, error) {
-		got = fresh
-		held, err := Find(current, c.Unit)
+		acquired = fresh
+		existing, err := Find(current, c.Unit)
 		if err != nil {
 			return nil, fmt.Errorf("read %s: %w", s.ref, err)
 		}
 		var changes []gitstate.Change
 		switch {
-		case held == nil:
-		case held.Token == token: // an earlier push succeeded, but its response was lost
+		case existing == nil:
+		case existing.Token == token: // an earlier push succeeded, but its response was lost
 			return nil, nil
-		case c.Resume && held.UID == c.UID && held.Snapshot != nil && *held.Snapshot == *c.Snapshot:
-			got = held
+		case c.resumes(existing):
+			acquired = existing
 			return nil, nil
 		default:
-			ended, err := c.ended(held)
+			ended, err := c.ended(existing)
 			if err != nil {
 				return nil, err
 			}
 			if !ended {
-				return nil, &LockedError{held}
+				return nil, &LockedError{existing}
 			}
 			changes = append(changes, removal("Release effect lease for "+c.Unit, c.Unit))
 		}
@@ -107,17 +109,26 @@ func (s *Store) Acquire(ctx context.Context, c Claim) (*resource.EffectLease, er
 	if err != nil {
 		return fresh, err
 	}
-	return got, nil
+	return acquired, nil
 }
 
-func (c Claim) ended(held *resource.EffectLease) (bool, error) {
+// resumes reports whether the claim takes over an existing lease of the same Unit incarnation and snapshot.
+func (c Claim) resumes(existing *resource.EffectLease) bool {
+	if !c.Resume || existing.UID != c.UID {
+		return false
+	}
+	return existing.Snapshot != nil && *existing.Snapshot == *c.Snapshot
+}
+
+// ended reports whether the run that took an existing lease is known to have ended.
+func (c Claim) ended(existing *resource.EffectLease) (bool, error) {
 	if c.Ended == nil {
 		return false, nil
 	}
-	return c.Ended(held)
+	return c.Ended(existing)
 }
 
-// newToken is "lease-" and the SHA-256 of 32 random bytes (docs/spec/reconcile.md, section 6.2).
+// newToken returns "lease-" followed by the SHA-256 of 32 random bytes (docs/spec/reconcile.md, section 6.2).
 func newToken() (string, error) {
 	var seed [32]byte
 	if _, err := rand.Read(seed[:]); err != nil {
@@ -127,11 +138,12 @@ func newToken() (string, error) {
 	return "lease-" + hex.EncodeToString(sum[:]), nil
 }
 
+// mark returns the edit that writes the file which identifies a lease branch.
 func mark() gitstate.Edit {
 	return gitstate.Edit{Path: resource.LeaseStorePath, Content: []byte(storeMark)}
 }
 
-// removal is the commit that removes a Unit's lease, in whatever format it is.
+// removal returns a commit that removes a Unit's lease file in every format.
 func removal(message, unit string) gitstate.Change {
 	c := gitstate.Change{Message: message, Edits: []gitstate.Edit{mark()}}
 	for _, path := range resource.Representations(resource.LeasesPath + "/" + unit) {

@@ -14,7 +14,7 @@ const localRun = "local"
 
 // An Owner identifies the holder of a lease (docs/spec/reconcile.md, section 6.2).
 type Owner struct {
-	// Run is the id of the workflow run, "" outside of one; Attempt counts its attempts, "" is the first.
+	// Run is the ID of the workflow run, or "" outside a workflow. Attempt is its attempt number; "" means the first.
 	Run, Attempt string
 	Host         string
 	PID          int
@@ -32,7 +32,7 @@ func (o Owner) String() string {
 	return fmt.Sprintf("%s-%s-%s-%d", run, attempt, o.Host, o.PID)
 }
 
-// ParseOwner reads the written form; false for an owner of another shape, which is valid too.
+// ParseOwner parses the result of Owner.String. It returns false for any other text, which is still a valid owner of a lease.
 func ParseOwner(s string) (Owner, bool) {
 	run, rest, ok := strings.Cut(s, "-")
 	attempt, rest, ok2 := strings.Cut(rest, "-")
@@ -50,7 +50,7 @@ func ParseOwner(s string) (Owner, bool) {
 	return Owner{Run: run, Attempt: attempt, Host: rest[:i], PID: pid}, true
 }
 
-// A Holder is the known state of a lease's owner.
+// A Holder says what is known about the process that owns a lease.
 type Holder string
 
 // The holders.
@@ -68,7 +68,11 @@ func HolderOf(l *resource.EffectLease, self string) Holder {
 	}
 	owner, ok := ParseOwner(l.Owner)
 	us, known := ParseOwner(self)
-	if !ok || !known || owner.Run != "" || us.Run != "" || owner.Host != us.Host {
+	if !ok || !known {
+		return Unknown
+	}
+	bothLocal := owner.Run == "" && us.Run == ""
+	if !bothLocal || owner.Host != us.Host {
 		return Unknown
 	}
 	if platform.Gone(owner.PID) {

@@ -49,6 +49,7 @@ func All(tree Tree) ([]*resource.EffectLease, error) {
 	return out, nil
 }
 
+// read decodes the lease file at path, and checks that it names the given Unit.
 func read(tree Tree, path, unit string) (*resource.EffectLease, error) {
 	data, err := tree.ReadFile(path)
 	if err != nil {
@@ -68,7 +69,7 @@ func read(tree Tree, path, unit string) (*resource.EffectLease, error) {
 // SnapshotOf describes a Unit of the desired branch as leases record it; every field is "" for a Unit that is not there
 // (docs/spec/reconcile.md, section 6.2).
 func SnapshotOf(tree Tree, unit string) (*resource.LeaseSnapshot, error) {
-	s := &resource.LeaseSnapshot{}
+	snapshot := &resource.LeaseSnapshot{}
 	path, err := representation(tree, resource.UnitsPath+"/"+unit)
 	if err != nil {
 		return nil, err
@@ -83,21 +84,24 @@ func SnapshotOf(tree Tree, unit string) (*resource.LeaseSnapshot, error) {
 			return nil, err
 		}
 		kind, _ := resource.UnitKindOf(u.Kind)
-		s.UnitPath, s.GVK, s.Driver = path, u.GVK(), kind.Driver
-		s.UnitBlob, _ = tree.Blob(path)
+		snapshot.UnitPath = path
+		snapshot.GVK = u.GVK()
+		snapshot.Driver = kind.Driver
+		snapshot.UnitBlob, _ = tree.Blob(path)
 		if source := u.Source(); source != nil {
-			s.SourceRevision = source.Revision
+			snapshot.SourceRevision = source.Revision
 		}
 	}
-	if s.CleanupPath, err = representation(tree, resource.CleanupPath+"/"+unit); err != nil {
+	if snapshot.CleanupPath, err = representation(tree, resource.CleanupPath+"/"+unit); err != nil {
 		return nil, err
 	}
-	if s.CleanupPath != "" {
-		s.CleanupBlob, _ = tree.Blob(s.CleanupPath)
+	if snapshot.CleanupPath != "" {
+		snapshot.CleanupBlob, _ = tree.Blob(snapshot.CleanupPath)
 	}
-	return s, nil
+	return snapshot, nil
 }
 
+// representation returns the path of the document with the given stem in whichever format exists, or "".
 func representation(tree Tree, stem string) (string, error) {
 	return resource.Representation(stem, func(path string) bool {
 		_, ok := tree.Blob(path)

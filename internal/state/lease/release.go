@@ -26,7 +26,7 @@ func (s *Store) Release(ctx context.Context, l *resource.EffectLease) error {
 	return err
 }
 
-// Releasing returns the change of Release, to join the push of another branch.
+// Releasing returns the change that Release would push, so that the caller can send it with the push of another branch.
 func (s *Store) Releasing(l *resource.EffectLease) *gitstate.Extra {
 	return &gitstate.Extra{Ref: s.ref, Build: func(current *gitstate.Snapshot, _ map[string]*gitstate.Snapshot) ([]gitstate.Change, error) {
 		return s.remove(current, "Release effect lease for "+l.QualifiedName, l.QualifiedName, l.UID, l.Token)
@@ -39,23 +39,24 @@ func (s *Store) Recover(ctx context.Context, unit, uid, token string) (revision 
 	result, err := s.git.Publisher.Update(ctx, s.ref, func(current *gitstate.Snapshot) ([]gitstate.Change, error) {
 		return s.remove(current, "Recover abandoned effect lease for "+unit, unit, uid, token)
 	})
-	if n := len(result.Commits); err == nil && n > 0 {
-		return result.Commits[n-1], nil
+	if err != nil || len(result.Commits) == 0 {
+		return "", err
 	}
-	return "", err
+	return result.Commits[len(result.Commits)-1], nil
 }
 
+// remove returns the commit that removes a Unit's lease, or none if there is no lease. It refuses another UID or token.
 func (s *Store) remove(current *gitstate.Snapshot, message, unit, uid, token string) ([]gitstate.Change, error) {
-	held, err := Find(current, unit)
+	stored, err := Find(current, unit)
 	switch {
 	case err != nil:
 		return nil, fmt.Errorf("read %s: %w", s.ref, err)
-	case held == nil:
+	case stored == nil:
 		return nil, nil
-	case held.UID != uid:
-		return nil, &MismatchError{s.ref, held, "UID"}
-	case held.Token != token:
-		return nil, &MismatchError{s.ref, held, "token"}
+	case stored.UID != uid:
+		return nil, &MismatchError{s.ref, stored, "UID"}
+	case stored.Token != token:
+		return nil, &MismatchError{s.ref, stored, "token"}
 	}
 	return []gitstate.Change{removal(message, unit)}, nil
 }

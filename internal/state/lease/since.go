@@ -20,7 +20,8 @@ func (s *Store) Since(ctx context.Context, l *resource.EffectLease) (at time.Tim
 	}
 	looked := 0
 	err = s.git.History.Walk(ctx, heads[s.ref].Revision(), func(c *gitstate.Snapshot) (bool, error) {
-		at, looked = c.Time(), looked+1
+		at = c.Time()
+		looked++
 		exact = strings.HasPrefix(c.Message(), "Acquire effect lease for ") && strings.Contains(c.Message(), "("+l.Token+")")
 		return !exact && looked < lookBack, nil
 	})

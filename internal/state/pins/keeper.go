@@ -14,12 +14,12 @@ import (
 type Keeper struct {
 	Store       *gitstate.Store
 	Environment string
-	// Now decides which claims have expired.
+	// Now returns the current time, to decide which claims have expired.
 	Now func() time.Time
 	// Lost is called for each required commit that exists nowhere and cannot be pinned.
 	Lost func(Pin)
 
-	candidates map[string]bool // by commit, whether they may still be merged
+	candidates map[string]bool // caches by commit whether a candidate may still be merged
 }
 
 // A ConflictError reports a pin that was moved away from the commit in its name.
@@ -35,10 +35,13 @@ func (e *ConflictError) Error() string {
 func (k *Keeper) ForPublication(ctx context.Context, branch, revision string, required []Pin) (gitstate.AdditionalRefs, error) {
 	var none gitstate.AdditionalRefs
 	refs, err := k.Store.Remote.Branches(ctx, "")
-	if err != nil || len(required) == 0 && refs[lockRef(branch)] == "" {
+	if err != nil {
 		return none, err
 	}
-	if required, err = k.secured(ctx, refs, required); err != nil {
+	if len(required) == 0 && refs[lockRef(branch)] == "" {
+		return none, nil
+	}
+	if required, err = k.pushable(ctx, refs, required); err != nil {
 		return none, err
 	}
 	var updates []gitstate.RefUpdate
@@ -52,8 +55,12 @@ func (k *Keeper) ForPublication(ctx context.Context, branch, revision string, re
 		}
 	}
 	for _, ref := range slices.Sorted(maps.Keys(refs)) {
-		if o, isOwner := parseOwner(ref); isOwner && o.branch == branch && o.revision == refs[branch] &&
-			o.revision != revision && of(k.Environment, o.pin) {
+		o, isOwner := parseOwner(ref)
+		if !isOwner || !inEnvironment(k.Environment, o.pin) {
+			continue
+		}
+		ofCurrentHead := o.branch == branch && o.revision == refs[branch]
+		if ofCurrentHead && o.revision != revision {
 			updates = append(updates, gitstate.RefUpdate{Ref: ref, Expected: refs[ref]})
 		}
 	}
@@ -65,26 +72,26 @@ func (k *Keeper) ForPublication(ctx context.Context, branch, revision string, re
 	return gitstate.AdditionalRefs{Updates: append(updates, plain), Fallback: []gitstate.RefUpdate{retaining}}, err
 }
 
-// secured returns the pins whose commits the remote has or will be sent, and reports the others as lost.
-func (k *Keeper) secured(ctx context.Context, refs map[string]string, required []Pin) ([]Pin, error) {
-	have := map[string]bool{}
-	for _, at := range refs {
-		have[at] = true
+// pushable returns the pins whose commits the remote already has or can be sent. It calls Lost for the other commits.
+func (k *Keeper) pushable(ctx context.Context, refs map[string]string, required []Pin) ([]Pin, error) {
+	available := map[string]bool{}
+	for _, head := range refs {
+		available[head] = true
 	}
 	var out []Pin
 	for _, pin := range required {
-		known, asked := have[pin.Revision]
-		if !asked {
+		exists, checked := available[pin.Revision]
+		if !checked {
 			var err error
-			if known, err = k.Store.EnsurePushable(ctx, pin.Revision); err != nil {
+			if exists, err = k.Store.EnsurePushable(ctx, pin.Revision); err != nil {
 				return nil, fmt.Errorf("pin the source commit %s: %w", pin.Revision, err)
 			}
-			have[pin.Revision] = known
-			if !known && k.Lost != nil {
+			available[pin.Revision] = exists
+			if !exists && k.Lost != nil {
 				k.Lost(pin)
 			}
 		}
-		if known {
+		if exists {
 			out = append(out, pin)
 		}
 	}

@@ -20,11 +20,11 @@ import (
 
 // The branch prefixes that this package owns.
 const (
-	// Pins are the canonical pins.
+	// Pins is the prefix of the pins themselves: one branch for each Pin, at its commit.
 	Pins = "gitopsctr/pins/"
-	// Owners say which publication needs which pin.
+	// Owners is the prefix of owner refs, which record that a commit of a desired or candidate branch needs a pin.
 	Owners = "gitopsctr/owners/"
-	// Locks change with each publication that has pins, so that a cleanup notices a concurrent publication.
+	// Locks is the prefix of locks. A lock moves with each publication that has pins, so that a cleanup detects the publication.
 	Locks  = "gitopsctr/locks/"
 	claims = Pins + "claims/"
 )
@@ -56,7 +56,7 @@ func Required(environment string, state *observed.State) ([]Pin, error) {
 			need(root.Spec.Path("sourceContext", "revision").Str(), root.Metadata.Name, root.Metadata.UID)
 			continue
 		}
-		of := []string{root.Spec.Path("templateRef", "name").Str(), root.Spec.Path("templateRef", "uid").Str(), "stacks",
+		stackPath := []string{root.Spec.Path("templateRef", "name").Str(), root.Spec.Path("templateRef", "uid").Str(), "stacks",
 			root.Metadata.Name, root.Metadata.UID}
 		var revisions []string // usually one for all Units
 		for _, f := range fields(root.Spec.Path("structuralProjection", "units")) {
@@ -69,7 +69,7 @@ func Required(environment string, state *observed.State) ([]Pin, error) {
 		}
 		slices.Sort(revisions)
 		for _, revision := range slices.Compact(revisions) {
-			need(revision, of...)
+			need(revision, stackPath...)
 		}
 	}
 	out := make([]Pin, 0, len(needed))
@@ -80,6 +80,7 @@ func Required(environment string, state *observed.State) ([]Pin, error) {
 	return out, nil
 }
 
+// fields returns the fields of a node, which may be nil.
 func fields(n *document.Node) []document.Field {
 	if n == nil {
 		return nil
@@ -87,12 +88,12 @@ func fields(n *document.Node) []document.Field {
 	return n.Fields()
 }
 
-// of reports whether a pin's name is one of the environment.
-func of(environment, name string) bool {
+// inEnvironment reports whether the named pin belongs to the environment.
+func inEnvironment(environment, name string) bool {
 	return strings.HasPrefix(name, "stack-templates/"+environment+"/")
 }
 
-// An owner is an owner ref: a publication of a branch needs a pin.
+// An owner is a parsed owner ref. It records that the commit revision of a branch needs the named pin.
 type owner struct{ branch, revision, pin string }
 
 func ownerRef(branch, revision, pin string) string {
@@ -112,10 +113,10 @@ func parseOwner(ref string) (owner, bool) {
 
 var claimName = regexp.MustCompile(`^([0-9]{20})-[0-9a-f]{16}-[0-9a-f]{12}/(.+)$`)
 
-// claimLife is how long a claim counts: the time that a publication may take, and a margin for clocks.
+// claimLife is how long a claim is valid: the time that a publication may take, plus a margin for clock skew.
 const claimLife = (3600 + 900) * time.Second
 
-// parseClaim parses a claim, by which the Python implementation reserves a pin until the returned time.
+// parseClaim parses a claim: a ref by which the Python implementation reserves a pin until the returned time.
 func parseClaim(ref string) (pin string, until time.Time, ok bool) {
 	rest, ok := strings.CutPrefix(ref, claims)
 	found := claimName.FindStringSubmatch(rest)
@@ -126,5 +127,5 @@ func parseClaim(ref string) (pin string, until time.Time, ok bool) {
 	return found[2], time.Unix(seconds, 0).Add(claimLife), err == nil
 }
 
-// escape writes a branch as one part of a ref: all but letters, digits and _.-~ percent-encoded.
+// escape turns a branch name into one component of a ref. It percent-encodes everything but letters, digits and _.-~.
 func escape(branch string) string { return strings.ReplaceAll(url.QueryEscape(branch), "+", "%20") }

@@ -120,10 +120,10 @@ func TestSuperfluousIsExactlyWhatNothingNeeds(t *testing.T) {
 			}
 		}
 		for ref := range refs {
-			if name, ok := strings.CutPrefix(ref, Pins); ok && of("lab", name) && !needed[name] {
+			if name, ok := strings.CutPrefix(ref, Pins); ok && inEnvironment("lab", name) && !needed[name] {
 				t.Errorf("seed %d: the pin %s stays, which nothing needs", seed, name)
 			}
-			if o, ok := parseOwner(ref); ok && of("lab", o.pin) && !needed[o.pin] {
+			if o, ok := parseOwner(ref); ok && inEnvironment("lab", o.pin) && !needed[o.pin] {
 				t.Errorf("seed %d: the owner %s stays", seed, ref)
 			}
 		}

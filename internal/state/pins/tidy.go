@@ -69,9 +69,9 @@ func (k *Keeper) update(
 	ctx context.Context, refs map[string]string, desired string, required []Pin, creations, deletions []gitstate.RefUpdate,
 ) error {
 	push := func(updates []gitstate.RefUpdate) error {
-		updates = append(slices.Clone(updates), still(desired, refs[desired]))
+		updates = append(slices.Clone(updates), assertHead(desired, refs[desired]))
 		if lock := lockRef(desired); refs[lock] != "" {
-			updates = append(updates, still(lock, refs[lock]))
+			updates = append(updates, assertHead(lock, refs[lock]))
 		}
 		return k.Store.Publisher.Push(ctx, updates)
 	}
@@ -79,7 +79,7 @@ func (k *Keeper) update(
 		return err
 	}
 	if len(creations) > 0 {
-		if err := k.retain(ctx, refs, desired, required); err != nil {
+		if err := k.pushRetainingLock(ctx, refs, desired, required); err != nil {
 			return err
 		}
 	}
@@ -91,7 +91,7 @@ func (k *Keeper) update(
 	return nil
 }
 
-// ignoreRace leaves the cleanup to the run that won a race.
+// ignoreRace returns nil if a push failed because a ref had moved, and err otherwise. The run that moved the ref will clean up.
 func ignoreRace(err error) error {
 	var push *transport.PushError
 	if errors.As(err, &push) && push.Kind == transport.Moved {
@@ -100,8 +100,8 @@ func ignoreRace(err error) error {
 	return err
 }
 
-// alive reports whether an owner ref of another branch still counts: the branch is at the owner's commit, and is not a
-// candidate based on an earlier desired head.
+// alive reports whether an owner ref of a candidate branch is still needed: the branch is at the commit that the ref names, and
+// that commit is not based on an earlier desired head.
 func (k *Keeper) alive(ctx context.Context, refs map[string]string, head string, o owner) (bool, error) {
 	if refs[o.branch] != o.revision {
 		return false, nil
@@ -115,13 +115,13 @@ func (k *Keeper) alive(ctx context.Context, refs map[string]string, head string,
 	}
 	alive := true
 	for _, base := range commit.Parents() {
-		former := false
+		outdated := false
 		if base != head {
-			if former, err = k.Store.History.IsAncestor(ctx, base, head); err != nil {
+			if outdated, err = k.Store.History.IsAncestor(ctx, base, head); err != nil {
 				return false, err
 			}
 		}
-		alive = alive && !former
+		alive = alive && !outdated
 	}
 	if k.candidates == nil {
 		k.candidates = map[string]bool{}
@@ -143,41 +143,41 @@ func (k *Keeper) Own(ctx context.Context, branch, candidate string, required []P
 	if err != nil {
 		return err
 	}
-	if open, err := k.unretained(ctx, refs, branch, required); err != nil || len(open) == 0 {
+	if unretained, err := k.unretained(ctx, refs, branch, required); err != nil || len(unretained) == 0 {
 		return err
 	}
-	if err := k.Store.Publisher.Push(ctx, append(additional.Updates, still(branch, candidate))); !transport.Rejected(err) {
+	if err := k.Store.Publisher.Push(ctx, append(additional.Updates, assertHead(branch, candidate))); !transport.Rejected(err) {
 		return err
 	}
-	return k.Store.Publisher.Push(ctx, append(additional.Fallback, still(branch, candidate)))
+	return k.Store.Publisher.Push(ctx, append(additional.Fallback, assertHead(branch, candidate)))
 }
 
-// still returns an update that only asserts the head of a branch.
-func still(branch, at string) gitstate.RefUpdate {
+// assertHead returns a ref update that changes nothing, but makes the push fail unless the branch is at the given commit.
+func assertHead(branch, at string) gitstate.RefUpdate {
 	return gitstate.RefUpdate{Ref: branch, New: at, Expected: at}
 }
 
 // missing returns the updates that create the required pins which neither exist nor are retained by the lock.
 func (k *Keeper) missing(ctx context.Context, refs map[string]string, desired string, required []Pin) ([]gitstate.RefUpdate, error) {
-	var open []Pin
+	var absent []Pin
 	for _, pin := range required {
 		switch at := refs[Pins+pin.Name]; at {
 		case "":
-			open = append(open, pin)
+			absent = append(absent, pin)
 		case pin.Revision:
 		default:
 			return nil, &ConflictError{Ref: Pins + pin.Name, Revision: at, Want: pin.Revision}
 		}
 	}
-	open, err := k.unretained(ctx, refs, desired, open)
+	absent, err := k.unretained(ctx, refs, desired, absent)
 	if err != nil {
 		return nil, err
 	}
-	if open, err = k.secured(ctx, refs, open); err != nil {
+	if absent, err = k.pushable(ctx, refs, absent); err != nil {
 		return nil, err
 	}
 	var updates []gitstate.RefUpdate
-	for _, pin := range open {
+	for _, pin := range absent {
 		updates = append(updates, gitstate.RefUpdate{Ref: Pins + pin.Name, New: pin.Revision})
 	}
 	return updates, nil
@@ -193,39 +193,39 @@ func superfluous(
 		requires[pin.Name] = true
 	}
 	needed := maps.Clone(requires)
-	var out []string
+	var unneeded []string
 	for ref := range refs {
 		o, isOwner := parseOwner(ref)
-		if !isOwner || !of(environment, o.pin) {
+		if !isOwner || !inEnvironment(environment, o.pin) {
 			continue
 		}
-		counts := refs[desired] == o.revision && requires[o.pin]
+		inUse := refs[desired] == o.revision && requires[o.pin]
 		if o.branch != desired {
 			var err error
-			if counts, err = alive(o); err != nil {
+			if inUse, err = alive(o); err != nil {
 				return nil, err
 			}
 		}
-		if counts {
+		if inUse {
 			needed[o.pin] = true
 		} else {
-			out = append(out, ref)
+			unneeded = append(unneeded, ref)
 		}
 	}
 	for ref := range refs {
-		if pin, until, ok := parseClaim(ref); ok && of(environment, pin) {
+		if pin, until, ok := parseClaim(ref); ok && inEnvironment(environment, pin) {
 			if now.Before(until) {
 				needed[pin] = true
 			} else {
-				out = append(out, ref)
+				unneeded = append(unneeded, ref)
 			}
 		}
 	}
 	for ref := range refs {
-		if pin, ok := strings.CutPrefix(ref, Pins); ok && of(environment, pin) && !needed[pin] {
-			out = append(out, ref)
+		if pin, ok := strings.CutPrefix(ref, Pins); ok && inEnvironment(environment, pin) && !needed[pin] {
+			unneeded = append(unneeded, ref)
 		}
 	}
-	slices.Sort(out)
-	return out, nil
+	slices.Sort(unneeded)
+	return unneeded, nil
 }
