@@ -34,6 +34,7 @@ func (c *Checker) Check(ctx context.Context, state *observed.State, origins orig
 	return len(outdated) == 0, err
 }
 
+// find returns the outdated inputs of all Units that are not being deleted.
 func (c *Checker) find(ctx context.Context, state *observed.State, origins origin.Set) (observed.Outdated, error) {
 	outdated := observed.Outdated{}
 	for _, name := range state.Names() {
@@ -61,8 +62,8 @@ func (c *Checker) find(ctx context.Context, state *observed.State, origins origi
 	return outdated, nil
 }
 
-// awaitsRollback reports whether a consumer and its producer are restored, and the producer has not deployed that yet. Its Receipt and
-// Artifacts are then still those of the release that was rolled back.
+// awaitsRollback reports whether a rollback restored both a consumer and its producer, and the producer has not deployed it yet.
+// The producer's Receipt and Artifacts then still belong to the release that was rolled back.
 func awaitsRollback(state *observed.State, origins origin.Set, consumer, producer string) bool {
 	if !origins.Hold(consumer).Restored() || !origins.Hold(producer).Restored() {
 		return false
@@ -71,8 +72,9 @@ func awaitsRollback(state *observed.State, origins origin.Set, consumer, produce
 	return !deployed
 }
 
-// unrecordedChanges returns the producers whose output generation differs from the one that a Unit last ran with.
-// Unreadable Receipts are left to the status of their own Units.
+// unrecordedChanges returns the inputs that have changed since a Unit's last run although no value in its document shows it:
+// unrecorded outputs, secret outputs and rerunAfter. It compares generation numbers. It ignores unreadable Receipts, which the
+// status of their own Units reports.
 func unrecordedChanges(state *observed.State, u *observed.Unit) (found []observed.OutdatedInput) {
 	generations, _ := state.InputGenerations(u)
 	for _, key := range slices.Sorted(maps.Keys(generations)) {
@@ -84,7 +86,8 @@ func unrecordedChanges(state *observed.State, u *observed.Unit) (found []observe
 		if isSecret {
 			change = "the output " + output + " of " + producer + " may have changed"
 		} else if deployed, isRerun := strings.CutSuffix(key, resource.RerunSuffix); isRerun {
-			producer, change = deployed, deployed+" was deployed again"
+			producer = deployed
+			change = deployed + " was deployed again"
 		}
 		found = append(found, observed.OutdatedInput{UnitBlob: u.Blob, Producer: producer, Remedy: observed.Rerun, Change: change})
 	}

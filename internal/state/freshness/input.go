@@ -22,7 +22,7 @@ type input struct {
 	producer, artifact string
 	// fingerprint identifies the version that the consumer read.
 	fingerprint string
-	// current is the part that references read, at the observed commit revision. file is the producer's Receipt.
+	// current is the content that references read, as of the observed commit revision. file is the path of the Receipt.
 	current        *document.Node
 	file, revision string
 }
@@ -31,20 +31,8 @@ type input struct {
 // or invalid has no current value; its own status reports that.
 func replacedInputs(state *observed.State, u *observed.Unit) (replaced []input) {
 	add := func(in input) {
-		owner, name := state.Locate(in.producer)
-		if owner == nil || owner.Unit(name) == nil {
-			return
-		}
-		receipt, _ := owner.Receipt(name)
-		if receipt == nil {
-			return
-		}
-		if d, ok := receipt.Artifact(in.artifact); ok && d.Digest != in.fingerprint {
-			in.current, _ = observed.ArtifactsOf(owner).LastValue(name, in.artifact, d.GVK)
-		} else if in.artifact == "" && receipt.Blob != in.fingerprint {
-			in.file, in.current = receipt.Path, receipt.Result
-		}
-		if in.revision = owner.Observed.Revision; in.current != nil {
+		readReplacement(state, &in)
+		if in.current != nil {
 			replaced = append(replaced, in)
 		}
 	}
@@ -55,6 +43,26 @@ func replacedInputs(state *observed.State, u *observed.Unit) (replaced []input) 
 		add(input{producer: path.Dir(f.Key), artifact: path.Base(f.Key), fingerprint: f.Value.Str()})
 	}
 	return replaced
+}
+
+// readReplacement sets in.current if the producer's Receipt or Artifact no longer has the fingerprint that the consumer read.
+// It ignores errors, which the producer's own status reports.
+func readReplacement(state *observed.State, in *input) {
+	owner, name := state.Locate(in.producer)
+	if owner == nil || owner.Unit(name) == nil {
+		return
+	}
+	receipt, _ := owner.Receipt(name)
+	if receipt == nil {
+		return
+	}
+	if d, ok := receipt.Artifact(in.artifact); ok && d.Digest != in.fingerprint {
+		in.current, _ = observed.ArtifactsOf(owner).LastValue(name, in.artifact, d.GVK)
+	} else if in.artifact == "" && receipt.Blob != in.fingerprint {
+		in.file = receipt.Path
+		in.current = receipt.Result
+	}
+	in.revision = owner.Observed.Revision
 }
 
 // kind returns the kind of the references that read the input.
@@ -83,7 +91,7 @@ func (in input) outdated(u *observed.Unit, record references.Record, change stri
 	return found
 }
 
-// compare describes how an input has changed for a consumer, or returns "". It also returns the references that it went by.
+// compare describes how an input has changed for a consumer, or returns "". It also returns the references that it compared.
 func (c *Checker) compare(ctx context.Context, origins origin.Set, u *observed.Unit, in input) (references.Record, string, error) {
 	if record := origins.Recorded(u); record != nil {
 		return record, in.describeChange(u, record), nil
@@ -118,11 +126,16 @@ func (in input) describeChange(u *observed.Unit, record references.Record) strin
 	return in.producer + " has changed " + wording.Some(parts, 3)
 }
 
-// possibleChange is describeChange for a consumer without a record. It returns "" only if the producer's whole result is the same.
+// possibleChange describes the change of an input for a consumer without a reference record. The fields that it reads are
+// unknown, so the result is "" only if the producer's whole result is unchanged.
 func (c *Checker) possibleChange(ctx context.Context, in input) (string, error) {
 	if in.artifact == "" {
-		if before, err := c.earlierResult(ctx, in); err != nil || before != nil && document.Equal(before, in.current) {
+		before, err := c.earlierResult(ctx, in)
+		if err != nil {
 			return "", err
+		}
+		if before != nil && document.Equal(before, in.current) {
+			return "", nil
 		}
 	}
 	return in.producer + " has a new result, and the fields that read it are not recorded yet", nil
@@ -135,13 +148,14 @@ func (c *Checker) earlierResult(ctx context.Context, in input) (*document.Node, 
 		return result, nil
 	}
 	err := c.Store.History.Walk(ctx, in.revision, func(at *gitstate.Snapshot) (bool, error) {
-		data, missing := at.ReadBlob(in.fingerprint) // any fetched commit may have brought it
-		if missing == nil {
-			if receipt, err := resource.DecodeReceipt(in.file, data); err == nil {
-				result = receipt.Result
-			}
+		data, readErr := at.ReadBlob(in.fingerprint) // any fetched commit may have brought the blob
+		if fetched := readErr == nil; !fetched {
+			return true, nil
 		}
-		return missing != nil, nil
+		if receipt, err := resource.DecodeReceipt(in.file, data); err == nil { // an invalid Receipt counts as missing
+			result = receipt.Result
+		}
+		return false, nil
 	})
 	if err != nil && !c.Offline {
 		return nil, fmt.Errorf("read an earlier version of %s: %w", in.file, err)

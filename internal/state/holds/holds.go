@@ -2,7 +2,7 @@
 // operator lifts it. A rollback places one, and so does the hold command.
 //
 // Holds are on a branch of their own, so that placing one changes no desired state and needs no review. This package knows which
-// Units a hold lists. Package origin decides what that means for them.
+// Units a hold lists. Package origin decides how the holds affect each Unit.
 package holds
 
 import (
@@ -68,7 +68,7 @@ func (h Hold) ID() string {
 	return document.SHA256Hex([]byte(strings.Join(parts, "\x00")))[:16]
 }
 
-// Text says who placed the hold, when and why, and which Units it freezes.
+// Text returns a message that says who placed the hold, when and why, and which Units it freezes.
 func (h Hold) Text() string {
 	event := h.Environment + " was put on hold"
 	if h.IsRollback() {

@@ -22,8 +22,8 @@ var (
 // maxImpliedDepth bounds the history that a run reads to find a rollback.
 const maxImpliedDepth = 200
 
-// Implied returns the holds that the history of a desired branch implies. It is for environments without a hold branch, because
-// release fccebba and the Python implementation roll back without one. Each rollback since the last apply or promotion counts.
+// Implied returns a hold for each rollback on a desired branch since its last apply or promotion. It is for environments without
+// a hold branch: release fccebba and the Python implementation roll back without creating one.
 func Implied(ctx context.Context, store *gitstate.Store, ref string, head *gitstate.Snapshot) (List, error) {
 	var list List
 	for at, depth := head, 0; at != nil && depth < maxImpliedDepth; depth++ {
@@ -36,7 +36,7 @@ func Implied(ctx context.Context, store *gitstate.Store, ref string, head *gitst
 		if len(parents) == 0 || appliesDocuments {
 			break
 		}
-		parent, err := commitAt(ctx, store, parents[len(parents)-1]) // of a merge, the candidate
+		parent, err := commitAt(ctx, store, parents[len(parents)-1]) // a merge's last parent is the candidate
 		if err != nil {
 			return nil, fmt.Errorf("look for a rollback on %s: %w", ref, err)
 		}
@@ -59,6 +59,7 @@ func commitAt(ctx context.Context, store *gitstate.Store, revision string) (comm
 	return commit, err
 }
 
+// reasonOf returns the reason in the message of a rollback commit.
 func reasonOf(rollback *gitstate.Snapshot) string {
 	if reason := rollbackReason.FindStringSubmatch(rollback.Message()); reason != nil {
 		return reason[1]

@@ -66,7 +66,7 @@ func (l List) After(lift Lift) List {
 	return rest
 }
 
-// ChangedBy returns the holds from which a lift frees a frozen Unit.
+// ChangedBy returns the holds in which the lift would unfreeze at least one Unit.
 func (l List) ChangedBy(lift Lift) List {
 	return l.Where(func(h Hold) bool {
 		selected := lift.Units == nil || slices.ContainsFunc(lift.Units, h.Freezes)
@@ -74,7 +74,7 @@ func (l List) ChangedBy(lift Lift) List {
 	})
 }
 
-// LiftCommand returns the command that lifts some of the holds. It selects their Units if other holds must stay.
+// LiftCommand returns the command line that lifts some of the holds in the list. It adds --unit if other Units must stay frozen.
 func (l List) LiftCommand(some List) string {
 	command := "gitopsctr lift-hold --environment " + some[0].Environment
 	coversAll := slices.ContainsFunc(some, func(h Hold) bool { return h.All })

@@ -35,8 +35,8 @@ func InForce(ctx context.Context, store *gitstate.Store, head *gitstate.Snapshot
 	return read(ctx, store, head, desired, begun)
 }
 
-// read returns the stored holds that have reached at least a stage at a desired commit.
-func read(ctx context.Context, store *gitstate.Store, head *gitstate.Snapshot, desired string, least stage) (List, error) {
+// read returns the stored holds whose stage at a desired commit is minStage or later. head is a commit of the hold branch.
+func read(ctx context.Context, store *gitstate.Store, head *gitstate.Snapshot, desired string, minStage stage) (List, error) {
 	if head == nil || head.Revision() == "" {
 		return nil, nil
 	}
@@ -45,7 +45,7 @@ func read(ctx context.Context, store *gitstate.Store, head *gitstate.Snapshot, d
 		return nil, fmt.Errorf("read the hold at %s: %w", head.Revision(), err)
 	}
 	if stored.Holds == nil {
-		return readSingle(ctx, store, head, stored.Hold, desired, least)
+		return readSingle(ctx, store, head, stored.Hold, desired, minStage)
 	}
 	var list List
 	for _, h := range stored.Holds {
@@ -53,15 +53,16 @@ func read(ctx context.Context, store *gitstate.Store, head *gitstate.Snapshot, d
 		if err != nil {
 			return nil, err
 		}
-		if reached >= least {
+		if reached >= minStage {
 			list = append(list, h)
 		}
 	}
 	return list, nil
 }
 
-// readSingle is read for a file with one hold. Until that hold begins, the file of the parent commit applies.
-func readSingle(ctx context.Context, store *gitstate.Store, head *gitstate.Snapshot, h Hold, desired string, least stage) (List, error) {
+// readSingle implements read for a file that has a single hold and no list. Until that hold begins, the holds in the parent
+// commit of the hold branch apply too.
+func readSingle(ctx context.Context, store *gitstate.Store, head *gitstate.Snapshot, h Hold, desired string, minStage stage) (List, error) {
 	if h.Tree == liftedTree {
 		return nil, nil
 	}
@@ -75,11 +76,11 @@ func readSingle(ctx context.Context, store *gitstate.Store, head *gitstate.Snaps
 		if err != nil {
 			return nil, err
 		}
-		if list, err = read(ctx, store, parent, desired, least); err != nil {
+		if list, err = read(ctx, store, parent, desired, minStage); err != nil {
 			return nil, err
 		}
 	}
-	if reached < least {
+	if reached < minStage {
 		return list, nil
 	}
 	return list.With(h), nil
@@ -97,13 +98,13 @@ func decode(head *gitstate.Snapshot) (file, error) {
 	return document.As[file](n), nil
 }
 
-// A stage is the progress of a hold that may have been proposed.
+// A stage says whether a hold is in force. The hold of a gated rollback begins only when its candidate is merged.
 type stage int
 
 const (
 	abandoned stage = iota // the desired branch has moved on without its candidate
 	proposed               // its candidate may still be merged
-	begun
+	begun                  // it is in force
 )
 
 // stageAt returns the stage of a hold at a desired commit, which is "" for a missing branch.

@@ -13,16 +13,16 @@ type Rollback struct {
 	Commit *gitstate.Snapshot
 	// Target is the commit that it restored, which may be abbreviated.
 	Target, Reason string
-	// Units are those that it changed.
+	// Units are the Units that the rollback changed.
 	Units []string
 }
 
-// RollbacksSince returns the rollbacks that a desired branch has got since one of its commits, newest first.
+// RollbacksSince returns the rollbacks on a desired branch after one of its commits, newest first.
 func RollbacksSince(ctx context.Context, store *gitstate.Store, head *gitstate.Snapshot, since string) ([]Rollback, error) {
 	var found []Rollback
 	for at := head; at.Revision() != since && len(at.Parents()) > 0; {
 		parents := at.Parents()
-		parent, err := commitAt(ctx, store, parents[len(parents)-1]) // of a merge, the candidate
+		parent, err := commitAt(ctx, store, parents[len(parents)-1]) // a merge's last parent is the candidate
 		if err != nil {
 			return nil, fmt.Errorf("look for rollbacks since %.12s: %w", since, err)
 		}

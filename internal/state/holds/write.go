@@ -19,7 +19,9 @@ type Branch struct {
 
 // Place adds a hold. It replaces the holds with the given IDs, which earlier attempts of the same operation placed.
 func (b Branch) Place(ctx context.Context, h Hold, replaces ...string) error {
-	h.Environment, h.DesiredRef, h.At = b.Environment, b.DesiredRef, h.At.UTC()
+	h.Environment = b.Environment
+	h.DesiredRef = b.DesiredRef
+	h.At = h.At.UTC()
 	err := b.update(ctx, "Hold "+b.Environment+": "+h.Reason, func(current List) List {
 		return current.After(Lift{IDs: append(replaces, h.ID())}).With(h)
 	})
@@ -49,11 +51,11 @@ const maxDeletions = 5
 // update applies an edit to the stored holds, and deletes the branch if none remains.
 func (b Branch) update(ctx context.Context, message string, edit func(List) List) (err error) {
 	for range maxDeletions {
-		var empty string
-		if empty, err = b.commit(ctx, message, edit); err != nil || empty == "" {
+		var headToDelete string
+		if headToDelete, err = b.commit(ctx, message, edit); err != nil || headToDelete == "" {
 			return err
 		}
-		err = b.Store.Publisher.Push(ctx, []gitstate.RefUpdate{{Ref: Ref(b.DesiredRef), Expected: empty}})
+		err = b.Store.Publisher.Push(ctx, []gitstate.RefUpdate{{Ref: Ref(b.DesiredRef), Expected: headToDelete}})
 		if push, refused := errors.AsType[*transport.PushError](err); !refused || push.Kind != transport.Moved {
 			return err
 		}
@@ -61,8 +63,9 @@ func (b Branch) update(ctx context.Context, message string, edit func(List) List
 	return err
 }
 
-// commit pushes the edited holds. If the branch should be deleted instead, it returns the head that it has read.
-func (b Branch) commit(ctx context.Context, message string, edit func(List) List) (empty string, err error) {
+// commit pushes the edited holds and returns "". If no hold remains and the branch should be deleted, it pushes nothing and
+// returns the head that it has read.
+func (b Branch) commit(ctx context.Context, message string, edit func(List) List) (headToDelete string, err error) {
 	heads, err := b.Store.Remote.Fetch(ctx, b.DesiredRef, Ref(b.DesiredRef))
 	if err != nil {
 		return "", err
@@ -73,14 +76,14 @@ func (b Branch) commit(ctx context.Context, message string, edit func(List) List
 		return "", err
 	}
 	_, err = b.Store.Publisher.Update(ctx, Ref(b.DesiredRef), func(head *gitstate.Snapshot) ([]gitstate.Change, error) {
-		empty = ""
+		headToDelete = ""
 		current, err := b.current(ctx, head, desired, implied)
 		if err != nil {
 			return nil, err
 		}
 		next := edit(current)
 		if len(next) == 0 && len(implied) == 0 { // otherwise a missing branch would bring the implied holds back
-			empty = head.Revision()
+			headToDelete = head.Revision()
 			return nil, nil
 		}
 		content := b.encode(next)
@@ -89,7 +92,7 @@ func (b Branch) commit(ctx context.Context, message string, edit func(List) List
 		}
 		return []gitstate.Change{{Message: message, Edits: []gitstate.Edit{{Path: fileName, Content: content}}}}, nil
 	})
-	return empty, err
+	return headToDelete, err
 }
 
 // current returns the holds that an edit starts from: the stored ones that may still apply, or else the implied ones.
@@ -110,7 +113,7 @@ func (b Branch) encode(list List) []byte {
 	return document.EncodeJSON(document.From(stored).With("schema", document.NewInt(1)))
 }
 
-// summary returns one hold with the Units of all, which keeps them frozen for a release that reads only one.
+// summary merges the holds into one that lists all their Units. Older releases read only this one, and so keep the Units frozen.
 func summary(list List) Hold {
 	if len(list) == 0 {
 		return Hold{Tree: liftedTree}

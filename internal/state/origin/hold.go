@@ -40,7 +40,8 @@ func (s Set) Hold(unit string) Hold {
 	return h
 }
 
-// manuallyFreezes reports whether a manual hold covers a Unit. A new Unit of an existing Stack is covered if all of that Stack is.
+// manuallyFreezes reports whether a manual hold covers a Unit. A new Unit of an existing Stack is covered if the hold freezes
+// all current Units of that Stack.
 func (s Set) manuallyFreezes(h holds.Hold, unit string) bool {
 	if resource.IsExternal(unit) {
 		return false
@@ -74,8 +75,8 @@ func (s Set) Frozen() []string {
 	return slices.DeleteFunc(slices.Clone(s.state.Names()), func(unit string) bool { return !s.Hold(unit).Frozen() })
 }
 
-// Unfinished reports whether a Unit still waits for the values of a change that was published before it was put on hold. That change
-// may be completed, because half of a release is worse than all of it.
+// Unfinished reports whether a Unit still waits for the values of a change that was published before it was put on hold. That
+// change may be completed despite the hold, so that a release is not left half deployed.
 func (s Set) Unfinished(unit string) bool {
 	h := s.Hold(unit)
 	if h.RolledBack || len(h.Manual) == 0 {
@@ -84,14 +85,16 @@ func (s Set) Unfinished(unit string) bool {
 	return s.state.Blocks[unit] != "" && h.Manual[0].Waits(unit)
 }
 
-// Predates reports whether a Unit existed before its first rollback, which otherwise has brought it back.
+// Predates reports whether a restored Unit existed just before its first rollback. It is false for a Unit that the rollback
+// recreated, and for one that no rollback covered.
 func (s Set) Predates(ctx context.Context, unit string) bool {
 	h := s.Hold(unit)
 	return h.Restored() && s.unitAt(ctx, h.Rollbacks[0].From, unit) != nil
 }
 
-// LeftInPlace reports whether the rollback of a producer left a consumer as it was, because the restored state did not have the
-// consumer. The producer may no longer have the outputs that it reads, so only documents give it new values.
+// LeftInPlace reports whether the rollback of a producer left a consumer unchanged because the restored state did not have the
+// consumer. The producer may now lack the outputs that the consumer reads, so the consumer gets new values only when its
+// documents are applied.
 func (s Set) LeftInPlace(ctx context.Context, consumer, producer string) bool {
 	h := s.Hold(producer)
 	if !h.Restored() || s.Hold(consumer).Restored() {

@@ -16,13 +16,15 @@ type Link int
 
 // The links.
 const (
-	// Live takes each new value, under the usual review.
+	// Live means that the consumer takes each new value, under the usual review.
 	Live Link = iota
-	// Restored takes the values that the producer has after its own rollback. They are part of the rollback, and need no review.
+	// Restored means that both Units were restored, and the consumer takes the values that the producer has after its rollback. They
+	// are part of the rollback, and need no review.
 	Restored
-	// Rebuilt keeps an Artifact that was rolled back with its consumer. If the producer built it again, documents may bring the new one.
+	// Rebuilt means that both Units were rolled back, and the consumer keeps the restored Artifact. If the producer builds it again,
+	// applying the documents may bring the new one.
 	Rebuilt
-	// Pinned keeps the value until the hold is lifted.
+	// Pinned means that the consumer keeps its value until the hold is lifted.
 	Pinned
 )
 
@@ -37,17 +39,18 @@ func (s Set) LinkOf(ctx context.Context, consumer *observed.Unit, ref *expressio
 
 // Link returns the link between a consumer and a producer, for references of the kind FromReceipt or FromArtifact.
 func (s Set) Link(ctx context.Context, consumer *observed.Unit, producer string, kind expression.Kind) Link {
-	own, other := s.Hold(consumer.Name), s.Hold(producer)
-	bothRestored := own.Restored() && other.Restored()
-	bothRolledBack := own.RolledBack && other.RolledBack
+	consumerHold := s.Hold(consumer.Name)
+	producerHold := s.Hold(producer)
+	bothRestored := consumerHold.Restored() && producerHold.Restored()
+	bothRolledBack := consumerHold.RolledBack && producerHold.RolledBack
 	switch {
 	case kind == expression.FromReceipt && bothRestored:
 		return Restored
 	case bothRolledBack:
 		return Rebuilt
-	case !s.heldTogether(own.Manual, producer):
+	case !s.heldTogether(consumerHold.Manual, producer):
 		return Pinned
-	case !own.RolledBack, s.takesSharedValue(ctx, consumer, producer):
+	case !consumerHold.RolledBack, s.takesSharedValue(ctx, consumer, producer):
 		return Live
 	}
 	return Pinned
@@ -59,8 +62,9 @@ func (s Set) heldTogether(manual holds.List, producer string) bool {
 	return !slices.ContainsFunc(manual, func(h holds.Hold) bool { return !s.manuallyFreezes(h, producer) })
 }
 
-// takesSharedValue reports whether a rolled-back Unit of a promoted environment follows a producer in another environment. It does
-// unless one of its rollbacks changed such a value, and only after the rollback is deployed, which must not wait for a review.
+// takesSharedValue reports whether a rolled-back Unit takes new values from a producer in another environment. That requires an
+// environment that changes by promotion, and that no rollback of the Unit changed those values. The rollback must also be
+// deployed first, because a new value would make it wait for a review.
 func (s Set) takesSharedValue(ctx context.Context, u *observed.Unit, producer string) bool {
 	if !s.reader.ByPromotion || !resource.IsExternal(producer) {
 		return false
@@ -73,7 +77,8 @@ func (s Set) takesSharedValue(ctx context.Context, u *observed.Unit, producer st
 	return deployed || !kind.Reconciles(u.Spec) || s.tookSharedValue(ctx, u)
 }
 
-// rollbacksKept reports whether the fields that read a producer are recorded, and no rollback of the Unit changed them.
+// rollbacksKept reports whether every rollback of a Unit left its values from a producer unchanged. It is false if the fields
+// that read the producer are not recorded.
 func (s Set) rollbacksKept(ctx context.Context, u *observed.Unit, producer string) bool {
 	fields := s.Recorded(u).From(producer)
 	restored, _ := s.restoredSpec(ctx, u)

@@ -22,9 +22,10 @@ import (
 type Origin struct {
 	// Document is the source commit from which a promotion took the Unit's documents, or "" if none has.
 	Document string
-	// Files is the commit of its files, or "" without a source. For a Unit that waits, it is the commit that it will get.
+	// Files is the commit of its source files, or "" without a source. For a waiting Unit, it is the commit that the Unit will get.
 	Files string
-	// Promotion names the source state of its promoted values. Unproven describes the content that this source has not run, or is "".
+	// Promotion identifies the state of the source environment that supplied its promoted values. Unproven describes the content
+	// that the source environment has not deployed, or is "".
 	Promotion resource.Promotion
 	Unproven  string
 	// References are the fields that it reads from other Units, or nil if they are not recorded.
@@ -42,7 +43,8 @@ type History interface {
 	DeriveReferences(ctx context.Context, state *observed.State, u *observed.Unit, restored string) references.Record
 }
 
-// A Reader returns the origins of the states of one environment, and caches what they share. It is safe for concurrent use.
+// A Reader reads origins for the successive states of one environment, and caches records between them. It is safe for
+// concurrent use.
 type Reader struct {
 	History History
 	// ByPromotion is set if the environment changes only by promotion.
@@ -61,7 +63,8 @@ type Set struct {
 	holds   holds.List
 }
 
-// At returns the origins of a state, which was read from a desired commit, under the holds that are in force.
+// At returns the origins of the Units in a state. desired is the commit that the state was read from, and inForce are the holds
+// that apply at it.
 func (r *Reader) At(desired *gitstate.Snapshot, state *observed.State, inForce holds.List) Set {
 	return Set{reader: r, desired: desired, state: state, holds: inForce}
 }

@@ -27,16 +27,19 @@ func (s Set) promotions() (*promoted.Record, error) {
 		return record, nil
 	}
 	record, err := promoted.Read(s.desired)
-	if err == nil && record == nil {
-		record, err = s.derivePromotions()
-	}
 	if err != nil {
 		return nil, err
+	}
+	if record == nil {
+		if record, err = s.derivePromotions(); err != nil {
+			return nil, err
+		}
 	}
 	return s.reader.promotions.put(s.desired.Revision(), record), nil
 }
 
-// derivePromotions gives a Stack's Unit the promotion of its projection context, and a direct Unit that of the environment.
+// derivePromotions builds the record for a desired commit that has none. A Stack's Unit gets the promotion in the Stack's
+// projection context, and a direct Unit gets the environment's last promotion.
 func (s Set) derivePromotions() (*promoted.Record, error) {
 	record := &promoted.Record{Units: map[string]promoted.Unit{}}
 	roots, err := s.state.Roots.All()
@@ -45,16 +48,16 @@ func (s Set) derivePromotions() (*promoted.Record, error) {
 	}
 	last, _ := promoted.Last(s.desired) // a promotion replaces an invalid record
 	for _, name := range slices.Concat(s.state.Names(), s.state.Blocks.Units()) {
-		p := last
+		promotion := last
 		if root := roots["Stack "+resource.StackOf(name)]; root != nil {
-			p = s.promotionOfStack(root.Spec)
+			promotion = s.promotionOfStack(root.Spec)
 		}
-		if p == nil {
+		if promotion == nil {
 			continue
 		}
-		u := promoted.Unit{Promotion: *p}
+		u := promoted.Unit{Promotion: *promotion}
 		if s.state.Blocks[name] != "" {
-			u.Revision = p.SpecificationRevision
+			u.Revision = promotion.SpecificationRevision
 		}
 		record.Units[name] = u
 	}

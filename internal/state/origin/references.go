@@ -19,7 +19,8 @@ func (s Set) Recorded(u *observed.Unit) references.Record {
 	return s.reader.recorded.put(key, references.Read(s.state.Desired.Tree, u.Name, u.Spec))
 }
 
-// References is Recorded, but derives the record of a Unit that a rollback restored from a state without one.
+// References returns a Unit's reference record, or nil. If a rollback restored the Unit from a state without records, it derives
+// the record from the authored documents.
 func (s Set) References(ctx context.Context, u *observed.Unit) references.Record {
 	if record := s.Recorded(u); record != nil {
 		return record

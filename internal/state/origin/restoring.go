@@ -39,17 +39,18 @@ func (s Set) Restoring(ctx context.Context, unit string) (bool, error) {
 	return s.reader.History.IsAncestor(ctx, receipt.DesiredRevision, from)
 }
 
-// asRestored reports whether a Unit has the document of its rollback, apart from the values of producers that do too. known caches
-// the answers, and ends cycles.
+// asRestored reports whether a Unit still has the document that its rollback restored. Values from producers may differ if the
+// same is true of those producers. known caches the answers, and stops the recursion in a cycle.
 func (s Set) asRestored(ctx context.Context, unit string, known map[string]bool) bool {
 	if restored, seen := known[unit]; seen {
 		return restored
 	}
 	known[unit] = false
-	u, h := s.state.Unit(unit), s.Hold(unit)
+	u := s.state.Unit(unit)
+	h := s.Hold(unit)
 	switch {
 	case u == nil, u.Metadata.Deletion != nil, !h.Restored():
-	case h.RolledBack: // the hold has let nothing else through
+	case h.RolledBack: // it is frozen, so only a value from another environment can have changed it
 		known[unit] = !s.tookSharedValue(ctx, u)
 	default: // documents may have edited it since
 		known[unit] = s.equalsRestored(ctx, u, known)
@@ -57,17 +58,18 @@ func (s Set) asRestored(ctx context.Context, unit string, known map[string]bool)
 	return known[unit]
 }
 
-// equalsRestored is asRestored for a Unit that is not frozen. It compares the document with that of the rollback's target.
+// equalsRestored implements asRestored for a Unit that is not frozen, by comparing its document with the one at the rollback's
+// target.
 func (s Set) equalsRestored(ctx context.Context, u *observed.Unit, known map[string]bool) bool {
-	then, recordedThen := s.restoredSpec(ctx, u)
-	if then == nil || !slices.Equal((&resource.Unit{Kind: u.Kind, Spec: then}).Producers(), u.Producers()) {
+	restored, restoredRecord := s.restoredSpec(ctx, u)
+	if restored == nil || !slices.Equal((&resource.Unit{Kind: u.Kind, Spec: restored}).Producers(), u.Producers()) {
 		return false
 	}
-	if recordedThen == nil {
-		recordedThen = s.derived(ctx, u)
+	if restoredRecord == nil {
+		restoredRecord = s.derived(ctx, u)
 	}
 	present := s.References(ctx, u)
-	return recordedThen.EqualExcept(then, u.Spec, func(ref *expression.Reference) bool {
+	return restoredRecord.EqualExcept(restored, u.Spec, func(ref *expression.Reference) bool {
 		follows := present.Has(ref) && s.LinkOf(ctx, u, ref) == Restored
 		return follows && s.hasCurrentValue(u, ref) && s.asRestored(ctx, ref.Unit, known)
 	})

@@ -18,7 +18,7 @@ func Last(desired *gitstate.Snapshot) (*resource.Promotion, error) {
 	return resource.DecodePromotion(file, data)
 }
 
-// LastFile returns the path and the blob of that document. Both are "" if there is none.
+// LastFile returns the path and blob ID of a desired commit's Promotion document. Both are "" if there is none.
 func LastFile(desired *gitstate.Snapshot) (file, blob string, err error) {
 	file, err = resource.Representation(resource.PromotionStem, func(path string) bool { return desired.BlobID(path) != "" })
 	return file, desired.BlobID(file), err

@@ -27,7 +27,7 @@ const kind = "PromotedUnits"
 
 // A Record holds the last promotion of each Unit.
 type Record struct {
-	// Selection is that of the newest promotion.
+	// Selection is the selection of Units that the newest promotion was asked for.
 	Selection resource.PromotionSelection
 	Units     map[string]Unit
 }
@@ -42,7 +42,7 @@ type Unit struct {
 	Unproven string `json:"unproven,omitzero"`
 }
 
-// stored is the file, in which the Units of a promotion share its document.
+// stored is the file format of a Record. It groups the Units by promotion, so that each Promotion document is written once.
 type stored struct {
 	Schema     int                         `json:"schema"`
 	Kind       string                      `json:"kind"`
@@ -96,7 +96,7 @@ func decode(data []byte) (*Record, error) {
 	return record, nil
 }
 
-// Encode returns the file. Promotions are in the order of their first Units.
+// Encode returns the content of the record's file. Promotions are sorted by the name of their first Unit.
 func (r *Record) Encode() ([]byte, error) {
 	file := stored{Schema: 1, Kind: kind, Selection: r.Selection}
 	groups := map[resource.Promotion]map[string]Unit{}
@@ -126,7 +126,8 @@ func (r *Record) Unit(name string) Unit {
 // Restore gives the named Units the entries that they have in an earlier record, which may be nil.
 func (r *Record) Restore(earlier *Record, units []string) {
 	for _, name := range units {
-		if r.Units[name] = earlier.Unit(name); r.Units[name] == (Unit{}) {
+		r.Units[name] = earlier.Unit(name)
+		if r.Units[name] == (Unit{}) {
 			delete(r.Units, name)
 		}
 	}

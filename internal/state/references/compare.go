@@ -7,13 +7,13 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 )
 
-// EqualExcept reports whether two desired specs have the same definition. They may differ in the fingerprints and the rendering of
-// their inputs, and in the fields of those references of the record for which mayDiffer is true.
+// EqualExcept reports whether two desired specs are equal apart from their input fingerprints and rendered payload. It also
+// ignores the field of each recorded reference for which mayDiffer returns true.
 func (r Record) EqualExcept(a, b *document.Node, mayDiffer func(*expression.Reference) bool) bool {
 	for _, ref := range r {
-		old, missing := a.At(ref.At)
-		value, err := b.At(ref.At)
-		if missing != nil || err != nil {
+		old, errA := a.At(ref.At)
+		value, errB := b.At(ref.At)
+		if errA != nil || errB != nil {
 			continue // the comparison below finds a field that only one has
 		}
 		if !document.Equal(old, value) && mayDiffer(ref) {
@@ -23,16 +23,17 @@ func (r Record) EqualExcept(a, b *document.Node, mayDiffer func(*expression.Refe
 	return document.Equal(definition(a), definition(b))
 }
 
+// definition returns a spec without its input fingerprints and rendered payload.
 func definition(spec *document.Node) *document.Node {
 	return spec.Without("resolvedInputs").Without("materialization")
 }
 
-// SameValues reports whether two specs have all fields of the record, with equal values.
+// SameValues reports whether every field that the record lists exists in both specs and has the same value.
 func (r Record) SameValues(a, b *document.Node) bool {
 	return !slices.ContainsFunc(r, func(ref *expression.Reference) bool {
-		x, missing := a.At(ref.At)
-		y, err := b.At(ref.At)
-		return missing != nil || err != nil || !document.Equal(x, y)
+		valueA, errA := a.At(ref.At)
+		valueB, errB := b.At(ref.At)
+		return errA != nil || errB != nil || !document.Equal(valueA, valueB)
 	})
 }
 

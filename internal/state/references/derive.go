@@ -7,7 +7,7 @@ import (
 )
 
 // Derive returns the references that an authored document declares, for a desired Unit without a record. It returns nil if the Unit
-// cannot have been built from that document, because they differ in a field that is no reference.
+// cannot have been built from that document, because they differ in a field that is not a reference.
 func Derive(authored *resource.AuthoredUnit, u *resource.Unit, renames Renames) Record {
 	if authored.Kind != u.Kind {
 		return nil
@@ -20,7 +20,8 @@ func Derive(authored *resource.AuthoredUnit, u *resource.Unit, renames Renames) 
 			if err != nil {
 				return err
 			}
-			if expected = expected.WithAt(ref.At, value); ref.ReadsProducer() {
+			expected = expected.WithAt(ref.At, value)
+			if ref.ReadsProducer() {
 				record = append(record, ref)
 			}
 			return nil

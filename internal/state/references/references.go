@@ -41,7 +41,10 @@ func Read(tree observed.Tree, unit string, spec *document.Node) Record {
 	var record Record
 	for _, f := range n.Get("references").Fields() {
 		ref, err := expression.Parse(f.Key, f.Value)
-		if _, missing := spec.At(f.Key); err != nil || missing != nil || ref == nil || !ref.ReadsProducer() {
+		if err != nil || ref == nil || !ref.ReadsProducer() {
+			return nil
+		}
+		if _, err := spec.At(f.Key); err != nil {
 			return nil
 		}
 		record = append(record, ref)
@@ -49,7 +52,7 @@ func Read(tree observed.Tree, unit string, spec *document.Node) Record {
 	return record
 }
 
-// Encode returns the file for a desired spec.
+// Encode returns the content of the record's file. It includes the digest of the desired spec that the record describes.
 func (r Record) Encode(spec *document.Node) ([]byte, error) {
 	references := document.NewMap()
 	for _, ref := range r {
@@ -68,10 +71,11 @@ func (r Record) Encode(spec *document.Node) ([]byte, error) {
 // digest identifies the values of a spec. It leaves out the source, which a waiting Unit may change on its own.
 func digest(spec *document.Node) string { return document.Digest(spec.Without("source")) }
 
-// Has reports whether the same field was read from the same place.
+// Has reports whether the record has a reference that fills the same field as ref from the same value of the same producer.
 func (r Record) Has(ref *expression.Reference) bool {
 	return slices.ContainsFunc(r, func(own *expression.Reference) bool {
-		return own.At == ref.At && own.Kind == ref.Kind && own.Unit == ref.Unit && own.Name == ref.Name && own.Pointer == ref.Pointer
+		sameDocument := own.Kind == ref.Kind && own.Unit == ref.Unit && own.Name == ref.Name
+		return own.At == ref.At && sameDocument && own.Pointer == ref.Pointer
 	})
 }
 

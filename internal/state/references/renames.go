@@ -51,11 +51,13 @@ func (r Renames) Spec(kind string, spec *document.Node) *document.Node {
 // Record returns a record with the present names of its producers.
 func (r Renames) Record(record Record) (renamed Record) {
 	for _, ref := range record {
-		own, key := *ref, string(ref.Kind)
+		copied := *ref
+		key := string(ref.Kind)
 		if name := r[ref.Unit]; name != "" {
-			own.Unit, own.Node = name, ref.Node.With(key, ref.Node.Get(key).With("unit", document.NewString(name)))
+			copied.Unit = name
+			copied.Node = ref.Node.With(key, ref.Node.Get(key).With("unit", document.NewString(name)))
 		}
-		renamed = append(renamed, &own)
+		renamed = append(renamed, &copied)
 	}
 	return renamed
 }

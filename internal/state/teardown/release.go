@@ -28,7 +28,7 @@ func ReleaseRoot(root *observed.Root) ([]gitstate.Edit, error) {
 	return []gitstate.Edit{{Path: root.Path, Delete: true}, {Path: tombstone.Path(), Content: data}}, err
 }
 
-// Generation returns the deletion generation of a resource that is removed now, marked or not.
+// Generation returns the deletion generation for the tombstone of a resource: that of its deletion mark, or 1 without a mark.
 func Generation(m resource.Metadata) int64 {
 	if m.Deletion == nil {
 		return 1

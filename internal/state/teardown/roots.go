@@ -1,7 +1,8 @@
 package teardown
 
-// A Stack is deleted with the Units that it owns, and only after them; a StackTemplate after the Stacks that use it
-// (docs/spec/reconcile.md, section 7.3 steps 2 and 9). They have no driver: their finalization is a tombstone in place of the document.
+// A root is a Stack or a StackTemplate. A Stack is deleted after the Units that it owns, and a StackTemplate after the Stacks that
+// use it (docs/spec/reconcile.md, section 7.3 steps 2 and 9). Roots have no driver, so finalizing one only replaces its document
+// with a tombstone.
 
 import (
 	"fmt"
@@ -17,7 +18,10 @@ import (
 // Owns reports whether a Unit belongs to a root.
 func Owns(root *observed.Root, u *observed.Unit) bool {
 	owner := u.Metadata.Owner
-	return owner != nil && owner.Kind == root.Kind && owner.Name == root.Name && owner.UID == root.Metadata.UID
+	if owner == nil {
+		return false
+	}
+	return owner.Kind == root.Kind && owner.Name == root.Name && owner.UID == root.Metadata.UID
 }
 
 // Members returns the Units of a root, sorted by name.
@@ -30,8 +34,8 @@ func Members(state *observed.State, root *observed.Root) (units []*observed.Unit
 	return units
 }
 
-// FinalizableRoots are the marked Stacks and StackTemplates that nothing on the desired tree needs any more, once the Unit
-// named gone is removed; a StackTemplate counts as unused when its last Stack is among them. The order is by kind and name.
+// FinalizableRoots returns the Stacks and StackTemplates that are marked for deletion and no longer needed once the Unit named
+// gone is removed. A StackTemplate is included if all its Stacks are. The result is sorted by kind and name.
 func FinalizableRoots(state *observed.State, gone string) ([]*observed.Root, error) {
 	if len(state.Desired.Tree.Files(resource.StacksPath))+len(state.Desired.Tree.Files(resource.StackTemplatesPath)) == 0 {
 		return nil, nil
@@ -52,6 +56,7 @@ func FinalizableRoots(state *observed.State, gone string) ([]*observed.Root, err
 	return out, nil
 }
 
+// needed reports whether a root still owns a Unit other than gone, or is the template of a Stack in roots.
 func needed(state *observed.State, roots map[string]*observed.Root, root *observed.Root, gone string) bool {
 	for _, name := range state.Names() {
 		if name != gone && Owns(root, state.Unit(name)) {
@@ -98,7 +103,8 @@ func Cascade(tree *gitstate.Snapshot, state *observed.State, u *observed.Unit) (
 	owner := roots[i]
 	for _, root := range roots {
 		uses := root.Kind == "StackTemplate" && owner.Spec.Path("templateRef", "uid").Str() == root.Metadata.UID
-		if root != owner && !uses || root.Metadata.Partition() != owner.Metadata.Partition() {
+		related := root == owner || uses
+		if !related || root.Metadata.Partition() != owner.Metadata.Partition() {
 			continue
 		}
 		more, err := FinalizeRoot(tree, root, u.Name)

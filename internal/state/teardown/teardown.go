@@ -38,7 +38,8 @@ func Blockers(state *observed.State, name string) []string {
 	return slices.Compact(out)
 }
 
-// orderedAfter are the Units that a Stack puts after the named one by dependsOn.
+// orderedAfter returns the Units that depend on the named one, including by dependsOn in their Stack. If a Stack cannot be read,
+// it returns a description of the error instead, which blocks the teardown too.
 func orderedAfter(state *observed.State, name string) []string {
 	edges, err := Edges(state)
 	if err != nil {
@@ -53,7 +54,7 @@ func orderedAfter(state *observed.State, name string) []string {
 	return out
 }
 
-// Edges are the Units that each Unit of a state depends on: those that it was resolved from, and those that its Stack puts before it.
+// Edges returns the dependencies of each Unit: the producers that it was resolved from, and the dependsOn of its Stack binding.
 func Edges(state *observed.State) (map[string][]string, error) {
 	edges := map[string][]string{}
 	for _, name := range state.Names() {
@@ -74,7 +75,7 @@ func Edges(state *observed.State) (map[string][]string, error) {
 	return edges, nil
 }
 
-// Pending says why a marked Unit is still there.
+// Pending returns the status reason of a Unit that is marked for deletion, with the dependents that block its teardown.
 func Pending(m resource.Metadata, blockers []string) string {
 	reason := fmt.Sprintf("deletion pending finalization (UID %s, generation %d)", m.UID, m.Deletion.Generation)
 	if len(blockers) > 0 {
@@ -111,7 +112,7 @@ func Evidence(tree *gitstate.Snapshot, u *observed.Unit) (*resource.TeardownEvid
 	return found, nil
 }
 
-// WithoutBlock removes the transition blocks of finalized Units, which no later apply would do.
+// WithoutBlock returns the edit that removes the transition blocks of finalized Units. No later apply would remove them.
 func WithoutBlock(current *gitstate.Snapshot, units ...string) ([]gitstate.Edit, error) {
 	if current.BlobID(resource.BlocksPath) == "" {
 		return nil, nil
