@@ -15,7 +15,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// ReadConsumers adds the consumers in other environments to the view, unless it has them.
+// ReadConsumers finds the Units in other environments that read this environment's Units, and adds them to the view. It does
+// nothing if they have been read already.
 func (v *View) ReadConsumers(ctx context.Context) error {
 	return v.repository.readConsumers(ctx, v.Scope, v.State)
 }
@@ -93,9 +94,10 @@ func (r *Repository) otherEnvironments(ctx context.Context, s *Scope) (map[strin
 		if err != nil {
 			refs, err = s.Project.Refs(&resource.Environment{Name: name}, resource.RefOverrides{})
 		}
-		if err == nil {
-			others[name] = refs
+		if err != nil {
+			continue // without valid branch names, it has no state to read
 		}
+		others[name] = refs
 	}
 	return others, nil
 }
@@ -117,11 +119,13 @@ func (r *Repository) externalReads(head *gitstate.Snapshot) ([]graph.Edge, error
 		if err != nil {
 			return nil, err
 		}
-		if n, err := document.DecodeLenient(f.Path, data); err == nil {
-			read := resource.Unit{Kind: n.Get("kind").Str(), Spec: n.Get("spec")}
-			for _, producer := range read.ExternalProducers() {
-				reads = append(reads, graph.Edge{Consumer: unit, Producer: producer})
-			}
+		n, err := document.DecodeLenient(f.Path, data)
+		if err != nil {
+			continue // see above: an invalid document must not block a teardown
+		}
+		read := resource.Unit{Kind: n.Get("kind").Str(), Spec: n.Get("spec")}
+		for _, producer := range read.ExternalProducers() {
+			reads = append(reads, graph.Edge{Consumer: unit, Producer: producer})
 		}
 	}
 	r.reads.Store(head.Revision(), reads)

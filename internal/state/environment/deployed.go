@@ -8,7 +8,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// A Deployed is a Unit as its last successful run left it.
+// A Deployed is the last successful deployment of a Unit: the document that ran, and its Receipt.
 type Deployed struct {
 	// Unit is the document that ran, which may be older than the desired one.
 	Unit    *resource.Unit
@@ -29,7 +29,8 @@ func (r *Repository) Deployed(ctx context.Context, s *Scope, environment, name s
 	if err != nil {
 		return nil, err
 	}
-	documents, evidence := orEmpty(heads[refs.Desired]), orEmpty(heads[refs.Observed])
+	documents := orEmpty(heads[refs.Desired])
+	evidence := orEmpty(heads[refs.Observed])
 	if !HasUnit(documents, name) { // an orphaned Unit may leave its Receipt behind
 		return nil, nil
 	}

@@ -18,9 +18,14 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/references"
 )
 
-// ExactReferences is deriveReferences for a Unit whose document is certain, because its Stack or its input hash identifies it.
+// ExactReferences derives the references of a restored Unit that has no reference record. It returns nil unless the Unit's
+// authored document is known for certain, from its Stack's binding or its input hash.
 func (v *View) ExactReferences(ctx context.Context, restored *observed.State, u *observed.Unit) references.Record {
-	if u.Metadata.Owner == nil && u.Source() == nil || u.Metadata.Owner != nil && !stack.IsBound(restored.Roots.StackSpec(u), u.Metadata.Name) {
+	certain := u.Source() != nil
+	if u.Metadata.Owner != nil {
+		certain = stack.IsBound(restored.Roots.StackSpec(u), u.Metadata.Name)
+	}
+	if !certain {
 		return nil
 	}
 	return v.repository.deriveReferences(ctx, v.State, u, restored.Desired.Revision)
@@ -77,8 +82,9 @@ func (r *Repository) documentsOf(ctx context.Context, environment string, state 
 	}
 }
 
-// filesFor returns the document of a Unit in its environment's directory. Without one, --file may have named any document outside
-// the environments.
+// filesFor returns the files that may hold the authored document of a Unit. If its environment's directory has one, that is the
+// only result. Otherwise the Unit may have been applied with --file, so all documents outside other environments' Unit
+// directories are returned.
 func filesFor(tree *authored.Tree, commit *gitstate.Snapshot, environment, unit string) (files []string) {
 	p, err := LoadProject(tree)
 	if err != nil {
@@ -99,7 +105,7 @@ func filesFor(tree *authored.Tree, commit *gitstate.Snapshot, environment, unit 
 	return files
 }
 
-// readUnit returns nil unless the file is an authored Unit.
+// readUnit decodes a file as an authored Unit. It returns nil if the file is unreadable or anything else.
 func readUnit(tree *authored.Tree, file string) *resource.AuthoredUnit {
 	data, err := tree.ReadFile(file)
 	if err != nil || !bytes.Contains(data, []byte(resource.UnitAPI)) {
@@ -130,7 +136,7 @@ func (r *Repository) authoringCommits(ctx context.Context, state *observed.State
 		}
 	}
 	visited := 0
-	_ = r.Store.History.Walk(ctx, state.Desired.Revision, func(at *gitstate.Snapshot) (bool, error) { // without history, the rest remains
+	_ = r.Store.History.Walk(ctx, state.Desired.Revision, func(at *gitstate.Snapshot) (bool, error) { // without history, use the sources below
 		if trailer := sourceTrailer.FindStringSubmatch(at.Message()); trailer != nil {
 			add(trailer[1])
 		}

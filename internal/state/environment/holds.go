@@ -10,7 +10,7 @@ import (
 // HoldRef returns the branch of the environment's holds.
 func (v *View) HoldRef() string { return holds.Ref(v.Refs.Desired) }
 
-// HoldBranch returns the writer of that branch.
+// HoldBranch returns the writer of the environment's hold branch.
 func (v *View) HoldBranch() holds.Branch {
 	return holds.Branch{Store: v.repository.Store, Environment: v.Environment, DesiredRef: v.Refs.Desired}
 }
@@ -53,8 +53,13 @@ func (v *View) readHolds(ctx context.Context, head *gitstate.Snapshot) (err erro
 		return nil
 	}
 	v.Holds, err = v.repository.holdsAt(ctx, v.Refs.Desired, v.Desired, head)
-	v.noImpliedHold = v.noImpliedHold || (v.HoldRevision == "" && len(v.Holds) == 0 && err == nil)
-	return err
+	if err != nil {
+		return err
+	}
+	if v.HoldRevision == "" && len(v.Holds) == 0 {
+		v.noImpliedHold = true
+	}
+	return nil
 }
 
 // holdsAt returns the holds that are in force at the heads of a desired branch and its hold branch.

@@ -12,20 +12,21 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
-// CheckLost is checkLost for callers that read no View. heads holds the branches that they have read.
+// CheckLost returns an error if the desired branch was deleted while the observed branch still refers to it. It is for callers
+// that read no View. heads holds the branches that they have read.
 func (r *Repository) CheckLost(ctx context.Context, s *Scope, heads map[string]*gitstate.Snapshot) error {
 	if heads[s.Refs.Desired] != nil || r.Offline {
 		return nil
 	}
-	seen, read := heads[s.Refs.Observed]
+	observedHead, read := heads[s.Refs.Observed]
 	if !read {
 		others, err := r.Heads(ctx, s.Refs.Observed)
 		if err != nil {
 			return err
 		}
-		seen = others[s.Refs.Observed]
+		observedHead = others[s.Refs.Observed]
 	}
-	v, err := r.ReadAt(s, nil, seen)
+	v, err := r.ReadAt(s, nil, observedHead)
 	if err != nil {
 		return err
 	}
@@ -42,14 +43,17 @@ func (v *View) checkLost(ctx context.Context) error {
 	if err != nil || len(revisions) == 0 {
 		return err
 	}
-	remote, newest, why := v.repository.Remote, revisions[0], "the newest commit that a Receipt names"
+	remote := v.repository.Remote
+	newest := revisions[0]
+	why := "the newest commit that a Receipt names"
 	fetch := fmt.Sprintf("git fetch %s %s && ", remote, newest)
 	if seen, ok := v.repository.Store.Known(ctx, "refs/remotes/"+remote+"/"+v.Refs.Desired); ok {
 		if after, err := v.repository.Store.History.IsAncestor(ctx, newest, seen.Revision()); err == nil && after {
 			if seen.Revision() != newest {
 				why = "where this clone saw it last"
 			}
-			newest, fetch = seen.Revision(), ""
+			newest = seen.Revision()
+			fetch = ""
 		}
 	}
 	for i, revision := range revisions {

@@ -43,8 +43,9 @@ func otherProjects(tree *authored.Tree) []string {
 		}
 		entries, _ := tree.ReadDir(dir) // an unreadable directory has no usable Project
 		for _, entry := range entries {
-			if entry.IsDir() && entry.Type()&fs.ModeSymlink == 0 && !strings.HasPrefix(entry.Name(), ".") &&
-				entry.Name() != "node_modules" {
+			realDir := entry.IsDir() && entry.Type()&fs.ModeSymlink == 0
+			ignored := strings.HasPrefix(entry.Name(), ".") || entry.Name() == "node_modules"
+			if realDir && !ignored {
 				look(path.Join(dir, entry.Name()), depth+1)
 			}
 		}
@@ -53,7 +54,8 @@ func otherProjects(tree *authored.Tree) []string {
 	return found
 }
 
-// NeighbourRefs returns the branches of the repository's other Projects. The top-level Project ignores them: they may be examples.
+// NeighbourRefs returns the branches that the repository's other Projects use. It returns nil for the top-level Project, because
+// Projects below it may only be examples.
 func NeighbourRefs(tree *authored.Tree) []RoleRef {
 	if tree.Home() == "." {
 		return nil
@@ -67,7 +69,7 @@ func NeighbourRefs(tree *authored.Tree) []RoleRef {
 		}
 		names, err := Names(other, p)
 		if err != nil {
-			continue
+			continue // reported when that Project is used
 		}
 		for _, ref := range ConfiguredRefs(other, p, names) {
 			ref.Environment += " in the Project of " + p.File

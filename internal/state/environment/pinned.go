@@ -16,7 +16,7 @@ func (r *Repository) KeepPins(s *Scope, branch string) {
 	r.Store.Publisher.SetAdditionalRefs(branch, func(ctx context.Context, head *gitstate.Snapshot) (gitstate.AdditionalRefs, error) {
 		refs, err := r.pinsOf(ctx, s, branch, head)
 		if len(refs.Updates) > 0 && branch == s.Refs.Desired {
-			r.pinned.Store(branch, true)
+			r.publishedWithPins.Store(branch, true)
 		}
 		return refs, err
 	})
@@ -31,6 +31,7 @@ func (r *Repository) pinsOf(ctx context.Context, s *Scope, branch string, head *
 	return r.keeper(s).ForPublication(ctx, branch, head.Revision(), required)
 }
 
+// requiredPins returns the pins that a commit of a desired or candidate branch needs.
 func (r *Repository) requiredPins(s *Scope, head *gitstate.Snapshot) ([]pins.Pin, error) {
 	if len(head.Files(resource.StackTemplatesPath+"/"))+len(head.Files(resource.StacksPath+"/")) == 0 {
 		return nil, nil // only Stacks need pins
@@ -49,7 +50,7 @@ func (r *Repository) keeper(s *Scope) *pins.Keeper {
 // TidyPins adds missing pins at the end of a run and, if the run published, removes unused ones. An error affects only the pins.
 func (r *Repository) TidyPins(ctx context.Context, v *View) error {
 	desired := v.Refs.Desired
-	if _, published := r.pinned.Load(desired); !published {
+	if _, published := r.publishedWithPins.Load(desired); !published {
 		required, err := pins.Required(v.Environment, v.State)
 		if err != nil {
 			return err

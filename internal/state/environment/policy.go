@@ -40,6 +40,8 @@ func (p *Policy) ByPromotion() bool { return p.ChangesBy == resource.ChangesByPr
 // Proven reports whether a promotion brings the files that its source environment runs.
 func (p *Policy) Proven() bool { return p.Promote == resource.PromoteProven }
 
+// add tightens the policy with that of one more document, and adds its plan check. revision is the commit of the document, or ""
+// for the worktree.
 func (p *Policy) add(next resource.Policy, revision string) {
 	if p.Branch == "" {
 		p.Policy = next
@@ -53,8 +55,8 @@ func (p *Policy) add(next resource.Policy, revision string) {
 	}
 }
 
-// Policy returns the policy in force, which is read once per scope. After a view has been read, that needs the network only if
-// HEAD is not the head of those branches.
+// Policy returns the policy in force, and caches it in the scope. Once a view has been read, it needs the network only if HEAD
+// differs from the head of the default branch or the source branch.
 func (r *Repository) Policy(ctx context.Context, s *Scope) (_ *Policy, err error) {
 	if s.policy == nil {
 		if s.policy, err = r.readPolicy(ctx, s); err != nil {
@@ -64,6 +66,7 @@ func (r *Repository) Policy(ctx context.Context, s *Scope) (_ *Policy, err error
 	return s.policy, nil
 }
 
+// readPolicy combines the policies on the default branch and the source branch with that of the run's own document.
 func (r *Repository) readPolicy(ctx context.Context, s *Scope) (_ *Policy, err error) {
 	var heads map[string]string
 	if !r.Offline { // an offline run deploys nothing
@@ -71,7 +74,8 @@ func (r *Repository) readPolicy(ctx context.Context, s *Scope) (_ *Policy, err e
 			return nil, err
 		}
 	}
-	p, own := &Policy{}, s.Configuration.Policy
+	policy := &Policy{}
+	own := s.Configuration.Policy
 	defaultBranch := cmp.Or(r.Store.Remote.DefaultBranch(), r.Store.Clone.KnownDefaultBranch(r.Remote), r.Store.Clone.CurrentBranch())
 	for _, branch := range slices.Compact([]string{defaultBranch, r.SourceBranch}) {
 		if heads[branch] == "" {
@@ -90,21 +94,22 @@ func (r *Repository) readPolicy(ctx context.Context, s *Scope) (_ *Policy, err e
 			return nil, fmt.Errorf("branch %s: %w", branch, err)
 		}
 		if env != nil {
-			p.add(env.Policy, head.Revision())
-			p.Branch, p.Loosened = branch, env.Policy.LoosenedBy(own)
+			policy.add(env.Policy, head.Revision())
+			policy.Branch = branch
+			policy.Loosened = env.Policy.LoosenedBy(own)
 		}
 	}
 	if s.Revision == "" {
-		p.add(own, "")
-		return p, nil
+		policy.add(own, "")
+		return policy, nil
 	}
 	revision, err := r.Store.Resolve(ctx, s.Revision)
 	if err != nil {
 		return nil, err
 	}
-	p.add(own, revision)
-	p.ChangesBy = own.ChangesBy // the plan of a pull request must show the changes that its merge deploys
-	return p, nil
+	policy.add(own, revision)
+	policy.ChangesBy = own.ChangesBy // the plan of a pull request must show the changes that its merge deploys
+	return policy, nil
 }
 
 // maxInvalid limits the commits with invalid configuration that lastValid skips.
@@ -127,6 +132,7 @@ func (r *Repository) lastValid(ctx context.Context, commit *gitstate.Snapshot, n
 	}
 }
 
+// loadIfPresent returns the named Environment of a tree, or nil if the tree has no Project or no such environment.
 func loadIfPresent(tree *authored.Tree, name string) (*resource.Environment, error) {
 	if _, _, err := resource.FindProject(tree, tree.Home()); errors.Is(err, resource.ErrNoProject) {
 		return nil, nil

@@ -25,18 +25,21 @@ func (r *Repository) ReadExternal(ctx context.Context, s *Scope, state *observed
 	return r.readConsumers(ctx, s, state)
 }
 
+// notify passes a state to OnRead, if that is set.
 func (r *Repository) notify(state *observed.State) {
 	if r.OnRead != nil {
 		r.OnRead(state)
 	}
 }
 
-// CheckInputs finds the outdated inputs of a current state that was read without a View. It fetches the holds only if there are any.
+// CheckInputs finds the outdated inputs of a current state that was read without a View. It fetches the holds only if an input
+// is outdated.
 func (r *Repository) CheckInputs(ctx context.Context, s *Scope, state *observed.State, desired *gitstate.Snapshot) error {
 	if err := r.readProducers(ctx, s, state, state.ExternalProducers()); err != nil {
 		return err
 	}
-	checker, origins := r.newChecker(), r.newOrigins(s)
+	checker := r.newChecker()
+	origins := r.newOrigins(s)
 	current, err := checker.Check(ctx, state, origins.At(desired, state, nil))
 	if err != nil || current {
 		return err
@@ -54,9 +57,10 @@ func (r *Repository) CheckInputs(ctx context.Context, s *Scope, state *observed.
 	return err
 }
 
-// ReadProducers adds the named Units of other environments to the view, unless it has them or is pinned.
+// ReadProducers adds the named Units of other environments to the view, skipping those that it already has. It does nothing
+// after PinProducers.
 func (v *View) ReadProducers(ctx context.Context, names []string) error {
-	if v.pinned {
+	if v.producersPinned {
 		return nil
 	}
 	known := v.State.External().Producers
@@ -66,7 +70,8 @@ func (v *View) ReadProducers(ctx context.Context, names []string) error {
 
 // readProducers reads the environments of the named producers with one fetch.
 func (r *Repository) readProducers(ctx context.Context, s *Scope, state *observed.State, names []string) error {
-	refs, byRefs := map[string]resource.Refs{}, map[resource.Refs][]string{}
+	refs := map[string]resource.Refs{}
+	byRefs := map[resource.Refs][]string{}
 	var branches []string
 	for _, name := range names {
 		environment, _ := resource.SplitExternal(name)
@@ -75,7 +80,8 @@ func (r *Repository) readProducers(ctx context.Context, s *Scope, state *observe
 			if err != nil {
 				return fmt.Errorf("read %s: %w", name, err)
 			}
-			refs[environment], branches = found, append(branches, found.Desired, found.Observed)
+			refs[environment] = found
+			branches = append(branches, found.Desired, found.Observed)
 		}
 		byRefs[refs[environment]] = append(byRefs[refs[environment]], name)
 	}
@@ -83,16 +89,18 @@ func (r *Repository) readProducers(ctx context.Context, s *Scope, state *observe
 	if err != nil {
 		return err
 	}
-	external, producers := state.External(), map[string]*observed.State{}
+	external := state.External()
+	producers := map[string]*observed.State{}
 	maps.Copy(producers, external.Producers)
 	for at, names := range byRefs {
 		if err := cmp.Or(r.NotFetched(at.Desired, heads[at.Desired]), r.NotFetched(at.Observed, heads[at.Observed])); err != nil {
 			return err
 		}
-		d, o := planeOf(at.Desired, heads[at.Desired]), planeOf(at.Observed, heads[at.Observed])
+		desiredPlane := planeOf(at.Desired, heads[at.Desired])
+		observedPlane := planeOf(at.Observed, heads[at.Observed])
 		owner := producers[names[0]]
-		if owner == nil || owner.Desired.Revision != d.Revision || owner.Observed.Revision != o.Revision {
-			if owner, err = observed.Load(d, o, nil); err != nil {
+		if owner == nil || owner.Desired.Revision != desiredPlane.Revision || owner.Observed.Revision != observedPlane.Revision {
+			if owner, err = observed.Load(desiredPlane, observedPlane, nil); err != nil {
 				return err
 			}
 		}
@@ -135,8 +143,8 @@ func PinnedReceipts(commit *gitstate.Snapshot) (resource.ExternalReceipts, error
 	return resource.DecodeExternalReceipts(data)
 }
 
-// PinProducers makes the view see other environments as a candidate did. The candidate is untrusted: a producer counts as
-// deployed only if the pinned Receipt is in the history of its observed branch.
+// PinProducers sets the view's producers in other environments to the Receipts that a candidate was built with. The candidate is
+// untrusted: a producer counts as deployed only if its Receipt is in the history of its observed branch.
 func (v *View) PinProducers(ctx context.Context, candidate *gitstate.Snapshot) error {
 	pinned, err := PinnedReceipts(candidate)
 	if err != nil {
@@ -156,7 +164,7 @@ func (v *View) PinProducers(ctx context.Context, candidate *gitstate.Snapshot) e
 			producers[name] = then
 		}
 	}
-	v.pinned = true
+	v.producersPinned = true
 	v.State.SetExternal(observed.External{Producers: producers})
 	return nil
 }

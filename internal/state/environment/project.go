@@ -35,11 +35,12 @@ func LoadProject(tree *authored.Tree) (Project, error) {
 	if err != nil {
 		return Project{}, err
 	}
-	p.EnvironmentsPath, p.StackTemplatesPath = path.Join(tree.Home(), p.EnvironmentsPath), path.Join(tree.Home(), p.StackTemplatesPath)
+	p.EnvironmentsPath = path.Join(tree.Home(), p.EnvironmentsPath)
+	p.StackTemplatesPath = path.Join(tree.Home(), p.StackTemplatesPath)
 	return Project{Project: p, File: file, tree: tree}, nil
 }
 
-// Load reads the Environment document of name from tree.
+// Load reads the document of the named environment from a tree, and returns it with its file.
 func Load(tree *authored.Tree, p Project, name string) (*resource.Environment, string, error) {
 	if err := resource.CheckName(name); err != nil {
 		return nil, "", fmt.Errorf("environment %q: %w", name, err)
@@ -99,6 +100,7 @@ func (e *missingEnvironmentError) Error() string { return e.problem.Error() }
 // Unwrap returns the error with its position.
 func (e *missingEnvironmentError) Unwrap() error { return e.problem }
 
+// missingEnvironment returns the error for an environment without a document. Its remedy lists the existing environments.
 func missingEnvironment(tree *authored.Tree, p Project, stem, name string) error {
 	fix := "create it: gitopsctr create environment " + name
 	known, err := Names(tree, p)
@@ -110,7 +112,8 @@ func missingEnvironment(tree *authored.Tree, p Project, stem, name string) error
 		Message: fmt.Sprintf("environment %q has no document", name), Fix: fix}}
 }
 
-// notCheckedOut returns an error if a sparse checkout left out the document.
+// notCheckedOut returns an error if the missing document is in the HEAD commit, as after a sparse checkout. It returns nil if
+// HEAD cannot be read, because it only improves a message.
 func (r *Repository) notCheckedOut(ctx context.Context, missing *missingEnvironmentError) error {
 	head, err := r.Store.Resolve(ctx, "HEAD")
 	if err != nil {

@@ -27,12 +27,15 @@ type StateRefError struct {
 }
 
 func (e *StateRefError) Error() string {
-	danger, example := "a run would replace its files", fmt.Sprintf("gitopsctr/%s/%s", e.Role, e.Environment)
+	danger := "a run would replace its files"
+	example := fmt.Sprintf("gitopsctr/%s/%s", e.Role, e.Environment)
 	switch e.Role {
 	case resource.LeaseRole:
-		danger, example = "leases would be written among its files", "gitopsctr/leases"
+		danger = "leases would be written among its files"
+		example = "gitopsctr/leases"
 	case resource.CandidateRole:
-		danger, example = "a proposal needs a branch of its own", "gitopsctr/candidates/"+e.Environment+"/mine"
+		danger = "a proposal needs a branch of its own"
+		example = "gitopsctr/candidates/" + e.Environment + "/mine"
 	}
 	danger = cmp.Or(e.danger, danger)
 	return fmt.Sprintf("the %s ref of %s is %q, %s: %s; name a branch that only gitopsctr writes, for example %s",
@@ -91,21 +94,22 @@ func (s *Scope) stateRefs() []RoleRef {
 	return out
 }
 
-// CheckScope calls CheckRefs for the branches of a scope.
+// CheckScope returns an error if a state branch of the scope is also used for something else, by the clone or by any environment
+// of any Project.
 func (r *Repository) CheckScope(ctx context.Context, tree *authored.Tree, s *Scope) error {
 	names, err := Names(tree, s.Project)
 	if err != nil {
 		return err
 	}
-	if problem := otherRole(s); problem != nil {
+	if problem := checkRoleTemplates(s); problem != nil {
 		return problem
 	}
 	return r.CheckRefs(ctx, s.stateRefs(), slices.Concat(ConfiguredRefs(tree, s.Project, names), NeighbourRefs(tree)))
 }
 
-// otherRole refuses a desired ref that matches only the Project's observed template, and vice versa. It may belong to a future
-// environment.
-func otherRole(s *Scope) error {
+// checkRoleTemplates refuses a desired ref that matches the Project's template for observed refs, and vice versa, because a future
+// environment may need that branch. It allows the ref if the default ref matches that template too.
+func checkRoleTemplates(s *Scope) error {
 	usual, err := s.Project.Refs(&resource.Environment{Name: s.Environment}, resource.RefOverrides{})
 	if err != nil {
 		return nil //nolint:nilerr // the Scope has refs of its own
@@ -132,7 +136,8 @@ func environmentIn(template, ref string) string {
 	before, after, templated := strings.Cut(template, "{environment}")
 	rest, begins := strings.CutPrefix(ref, before)
 	name, ends := strings.CutSuffix(rest, after)
-	if !templated || !begins || !ends || resource.CheckName(name) != nil {
+	matches := templated && begins && ends
+	if !matches || resource.CheckName(name) != nil {
 		return ""
 	}
 	return name
@@ -154,13 +159,15 @@ func (r *Repository) aliasedBranch(ctx context.Context, ref string) string {
 	return ""
 }
 
-// CheckRefs refuses branches that the clone or the configured environments use otherwise. CheckHeads checks the remote.
+// CheckRefs returns a *StateRefError if one of refs is also used for something else: by one of the configured refs, or as a
+// source branch of the clone. CheckHeads checks the remote.
 func (r *Repository) CheckRefs(ctx context.Context, refs, configured []RoleRef) error {
 	for i, own := range refs {
 		problem := &StateRefError{Environment: own.Environment, Role: own.Role, Ref: own.Ref}
 		for _, other := range slices.Concat(refs[:i], configured) {
 			shared := own.Role == resource.LeaseRole && other.Role == resource.LeaseRole // one branch may serve several environments
-			if other.Ref == own.Ref && !shared && (other.Environment != own.Environment || other.Role != own.Role) {
+			sameUse := other.Environment == own.Environment && other.Role == own.Role
+			if other.Ref == own.Ref && !shared && !sameUse {
 				problem.What = fmt.Sprintf("the %s ref of %s", other.Role, other.Environment)
 				return problem
 			}
@@ -185,7 +192,7 @@ func (r *Repository) CheckRefs(ctx context.Context, refs, configured []RoleRef) 
 		}
 		for _, known := range []string{"refs/heads/" + own.Ref, "refs/remotes/" + r.Remote + "/" + own.Ref} {
 			if head, ok := r.Store.Known(ctx, known); ok {
-				if problem.What = holdsProject(head); problem.What != "" {
+				if problem.What = describeProject(head); problem.What != "" {
 					return problem
 				}
 			}
@@ -194,8 +201,9 @@ func (r *Repository) CheckRefs(ctx context.Context, refs, configured []RoleRef) 
 	return nil
 }
 
-// holdsProject describes a source branch, and returns "" for others.
-func holdsProject(tree *gitstate.Snapshot) string {
+// describeProject returns a phrase for a message if the tree has a Project document, and so is a source branch. Otherwise it
+// returns "".
+func describeProject(tree *gitstate.Snapshot) string {
 	for _, name := range resource.ProjectFileNames() {
 		if _, ok := tree.Blob(name); ok {
 			return "which holds the Project document " + name
@@ -222,9 +230,10 @@ func (r *Repository) CheckHeads(refs []RoleRef, heads map[string]*gitstate.Snaps
 	return nil
 }
 
-// foreignContent describes content that does not fit the role, or returns "". One fitting document is enough.
+// foreignContent returns a phrase that describes the files of a branch that do not fit its role. It returns "" if there are
+// none, or if at least one document fits. A branch with a Project document never fits.
 func foreignContent(role resource.Role, head *gitstate.Snapshot) string {
-	if what := holdsProject(head); what != "" {
+	if what := describeProject(head); what != "" {
 		return what
 	}
 	if role == resource.CandidateRole {
@@ -237,7 +246,8 @@ func foreignContent(role resource.Role, head *gitstate.Snapshot) string {
 		case resource.Ours:
 			return ""
 		case resource.MaybeOurs:
-			if probed++; probed <= maxProbed && belongs(role, head, f.Path) {
+			probed++
+			if probed <= maxProbed && belongs(role, head, f.Path) {
 				return ""
 			}
 			foreign = append(foreign, f.Path)
@@ -273,21 +283,26 @@ func belongs(role resource.Role, head *gitstate.Snapshot, file string) bool {
 	return err == nil && resource.Belongs(role, n.Get("apiVersion").Str(), n.Get("kind").Str())
 }
 
-// inDocument returns the error at the field that configures the ref.
+// inDocument returns the error with the position of the field that configures the ref.
 func (e *StateRefError) inDocument(p Project, env *resource.Environment) *document.Error {
 	problem := &document.Error{File: env.File, Message: e.Error(), Pointer: "/spec/refs/" + string(e.Role)}
-	n := env.Document
-	if !n.Path("spec", "refs").Has(string(e.Role)) {
-		problem.File, problem.Pointer, n = p.File, "/spec/environmentDefaults/refs/"+string(e.Role), p.Document
+	root := env.Document
+	if !root.Path("spec", "refs").Has(string(e.Role)) {
+		problem.File = p.File
+		problem.Pointer = "/spec/environmentDefaults/refs/" + string(e.Role)
+		root = p.Document
 	}
 	if e.Role == resource.LeaseRole {
-		problem.File, problem.Pointer, n = p.File, "/spec/effectLease/store/branch/ref", p.Document
+		problem.File = p.File
+		problem.Pointer = "/spec/effectLease/store/branch/ref"
+		root = p.Document
 	}
-	problem.Line, problem.Column = n.Locate(problem.Pointer)
+	problem.Line, problem.Column = root.Locate(problem.Pointer)
 	return problem
 }
 
-// Placed adds the position of a refused ref, unless a flag or input named it.
+// Placed adds to a *StateRefError the position of the field that configures the ref. It returns other errors unchanged, and also
+// the error for a ref that a flag or input named.
 func (s *Scope) Placed(err error) error {
 	var problem *StateRefError
 	if !errors.As(err, &problem) {

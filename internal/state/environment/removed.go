@@ -19,7 +19,8 @@ import (
 // Removing an Environment document destroys nothing and leaves its Units unmanaged. The errors in this file list those Units and
 // explain how to restore or delete them.
 
-// Missing explains an error about a missing Environment: it is not checked out, or was removed while its Units are deployed.
+// Missing replaces the error for a missing Environment with a more specific one if the document is not checked out, or was
+// removed while its Units are deployed. It returns any other error unchanged.
 func (r *Repository) Missing(ctx context.Context, name string, err error) error {
 	var missing *missingEnvironmentError
 	if !errors.As(err, &missing) {
@@ -28,13 +29,14 @@ func (r *Repository) Missing(ctx context.Context, name string, err error) error 
 	if problem := r.notCheckedOut(ctx, missing); problem != nil {
 		return problem
 	}
-	if problem, _ := r.removed(ctx, name, missing); problem != nil {
+	if problem, _ := r.removedError(ctx, name, missing); problem != nil {
 		return problem
 	}
 	return err
 }
 
-// Abandoned returns the errors of removed environments that still have Units on a default desired branch. Offline it finds none.
+// Abandoned returns an error for each removed environment that still has Units on its default desired branch. The search is best
+// effort: it finds none offline, or if the Project or the remote cannot be read.
 func (r *Repository) Abandoned(ctx context.Context) (errs []error) {
 	p, err := LoadProject(r.Work)
 	if err != nil || r.Offline {
@@ -58,7 +60,7 @@ func (r *Repository) Abandoned(ctx context.Context) (errs []error) {
 		if _, _, err := Load(r.Work, p, name); !errors.As(err, &missing) {
 			continue
 		}
-		if problem, had := r.removed(ctx, name, missing); problem != nil && had {
+		if problem, had := r.removedError(ctx, name, missing); problem != nil && had {
 			errs = append(errs, problem)
 		}
 		if len(errs) == maxListed {
@@ -68,11 +70,11 @@ func (r *Repository) Abandoned(ctx context.Context) (errs []error) {
 	return errs
 }
 
-// removed returns the error for an environment with Units but no document, or nil. had reports whether the document was found in the
+// removedError returns the error for an environment with Units but no document, or nil. had reports whether the document was found in the
 // clone's history or in a pinned commit.
 //
 //nolint:revive // the error is the result
-func (r *Repository) removed(ctx context.Context, name string, missing *missingEnvironmentError) (problem error, had bool) {
+func (r *Repository) removedError(ctx context.Context, name string, missing *missingEnvironmentError) (problem error, had bool) {
 	p, err := LoadProject(r.Work)
 	if err != nil {
 		return nil, false
@@ -123,7 +125,8 @@ func (r *Repository) restoreFromPin(ctx context.Context, state *observed.State, 
 		if source == nil || seen[source.Revision] || state.Roots.SourceRepository(state.Unit(name)) != "." {
 			continue
 		}
-		if seen[source.Revision] = true; len(seen) > maxPins {
+		seen[source.Revision] = true
+		if len(seen) > maxPins {
 			break
 		}
 		tree, err := r.Store.SourceSnapshot(ctx, source.Revision)

@@ -36,10 +36,10 @@ type Repository struct {
 	// OnRead, if set, receives the state of each environment that is read, before anything is reported about it.
 	OnRead func(*observed.State)
 
-	// seen is the last state that was read, nil before.
-	seen atomic.Pointer[observed.State]
-	// pinned are the desired branches that this run has published with pins.
-	pinned sync.Map
+	// lastState is the last state that was read, nil before.
+	lastState atomic.Pointer[observed.State]
+	// publishedWithPins are the desired branches that this run has published with pins.
+	publishedWithPins sync.Map
 	// reads caches externalReads by commit, because every teardown checks all other environments.
 	reads sync.Map
 	// loaded is the desired state that LoadDesired read last.
@@ -129,7 +129,7 @@ func (r *Repository) Heads(ctx context.Context, refs ...string) (map[string]*git
 
 // SourceRepositories returns the external repositories that may hold a source commit, the likeliest first.
 func (r *Repository) SourceRepositories(revision string) []string {
-	state := r.seen.Load()
+	state := r.lastState.Load()
 	if state == nil {
 		return nil
 	}
@@ -158,19 +158,18 @@ func (r *Repository) LoadDesired(s *Scope, tree *gitstate.Snapshot) (*observed.S
 	defer r.loaded.mu.Unlock()
 	plane := observed.Plane{Ref: s.Refs.Desired, Revision: tree.Revision(), Tree: tree}
 	none := observed.Plane{Tree: gitstate.EmptySnapshot()}
+	var state *observed.State
 	var err error
 	if r.loaded.state == nil {
-		r.loaded.state, err = observed.Load(plane, none, nil)
+		state, err = observed.Load(plane, none, nil)
 	} else {
-		var next *observed.State
-		if next, err = observed.Next(r.loaded.state, plane, none); err == nil {
-			r.loaded.state = next
-		}
+		state, err = observed.Next(r.loaded.state, plane, none)
 	}
 	if err != nil {
 		return nil, err
 	}
-	return r.loaded.state, nil
+	r.loaded.state = state
+	return state, nil
 }
 
 // A NotFetchedError reports that --offline needs a branch that the clone does not have.
@@ -186,7 +185,7 @@ func (e *NotFetchedError) fetch() string {
 
 // NotFetched returns a *NotFetchedError if a branch is missing offline.
 func (r *Repository) NotFetched(ref string, head *gitstate.Snapshot) error {
-	if !r.Offline || head != nil && head.Revision() != "" {
+	if !r.Offline || (head != nil && head.Revision() != "") {
 		return nil
 	}
 	return &NotFetchedError{Ref: ref, Remote: r.Remote}

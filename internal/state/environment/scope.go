@@ -45,7 +45,8 @@ func (s *Scope) LeaseRef() string {
 	return s.Leases.Ref()
 }
 
-// LeasePins returns the branches that must not move during a publication, so that a newly leased Unit keeps its document.
+// LeasePins returns the lease branch, or nil without leases. A publication requires that it has not moved, so that it cannot
+// change the document of a Unit that was leased meanwhile.
 func (s *Scope) LeasePins() []string {
 	if s.Leases == nil {
 		return nil

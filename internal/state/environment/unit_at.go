@@ -20,7 +20,7 @@ func (r *Repository) UnitAt(ctx context.Context, revision, name string) *resourc
 	return observed.UnitIn(snapshot, name)
 }
 
-// ReceiptIn returns a Unit's Receipt at an observed commit, or nil. Of two representations the first counts.
+// ReceiptIn returns a Unit's Receipt at an observed commit, or nil. If it exists in two formats, the first is used.
 func ReceiptIn(commit *gitstate.Snapshot, name string) (*resource.Receipt, error) {
 	for _, path := range resource.Representations(resource.UnitsPath + "/" + name) {
 		if !hasFile(commit, path) {

@@ -28,10 +28,10 @@ type View struct {
 	repository *Repository
 	origins    *origin.Reader
 	freshness  *freshness.Checker
-	// noImpliedHold saves searching the history again on each refresh.
+	// noImpliedHold is set once the history is known to imply no hold, so that a refresh need not search it again.
 	noImpliedHold bool
-	// pinned is set by PinProducers.
-	pinned bool
+	// producersPinned is set once PinProducers has fixed the producers in other environments.
+	producersPinned bool
 }
 
 // View opens an environment and reads it.
@@ -54,14 +54,16 @@ func (r *Repository) Read(ctx context.Context, s *Scope) (*View, error) {
 
 // ReadAll reads the named environments of the worktree with one fetch. Each has either a view or a failure.
 func (r *Repository) ReadAll(ctx context.Context, names []string) (views map[string]*View, failures map[string]error) {
-	views, failures = map[string]*View{}, map[string]error{}
+	views = map[string]*View{}
+	failures = map[string]error{}
 	var scopes []*Scope
 	var refs []string
 	for _, name := range names {
 		if s, err := r.Open(ctx, Target{Environment: name}); err != nil {
 			failures[name] = err
 		} else {
-			scopes, refs = append(scopes, s), append(refs, s.viewRefs()...)
+			scopes = append(scopes, s)
+			refs = append(refs, s.viewRefs()...)
 		}
 	}
 	slices.Sort(refs)
@@ -69,11 +71,14 @@ func (r *Repository) ReadAll(ctx context.Context, names []string) (views map[str
 	for _, s := range scopes {
 		if err != nil {
 			failures[s.Environment] = err
-		} else if view, err := r.viewOf(ctx, s, heads); err != nil {
-			failures[s.Environment] = err
-		} else {
-			views[s.Environment] = view
+			continue
 		}
+		view, err := r.viewOf(ctx, s, heads)
+		if err != nil {
+			failures[s.Environment] = err
+			continue
+		}
+		views[s.Environment] = view
 	}
 	return views, failures
 }
@@ -86,6 +91,7 @@ func (s *Scope) viewRefs() (refs []string) {
 	return append(refs, holds.Ref(s.Refs.Desired))
 }
 
+// viewOf checks the fetched heads of an environment and builds its view, with holds, external producers and outdated inputs.
 func (r *Repository) viewOf(ctx context.Context, s *Scope, heads map[string]*gitstate.Snapshot) (*View, error) {
 	if err := r.NotFetched(s.Refs.Desired, heads[s.Refs.Desired]); err != nil {
 		return nil, err
@@ -123,12 +129,13 @@ func (v *View) At(desired, hold *gitstate.Snapshot) bool {
 }
 
 // ReadAt returns the view at two commits. A missing branch is nil.
-func (r *Repository) ReadAt(s *Scope, desired, seen *gitstate.Snapshot) (*View, error) {
-	v := &View{Scope: s, Desired: orEmpty(desired), Observed: orEmpty(seen), Cache: observed.NewCache(), repository: r,
+func (r *Repository) ReadAt(s *Scope, desired, observedHead *gitstate.Snapshot) (*View, error) {
+	v := &View{Scope: s, Desired: orEmpty(desired), Observed: orEmpty(observedHead), Cache: observed.NewCache(), repository: r,
 		origins: r.newOrigins(s), freshness: r.newChecker()}
 	return v, v.load()
 }
 
+// orEmpty returns head, or the empty snapshot for a missing branch.
 func orEmpty(head *gitstate.Snapshot) *gitstate.Snapshot {
 	if head == nil {
 		return gitstate.EmptySnapshot()
@@ -149,7 +156,8 @@ func (v *View) Refresh(ctx context.Context, published *gitstate.Snapshot) error 
 	if published == nil {
 		published = heads[v.Refs.Desired]
 	}
-	v.Desired, v.Observed = orEmpty(published), orEmpty(heads[v.Refs.Observed])
+	v.Desired = orEmpty(published)
+	v.Observed = orEmpty(heads[v.Refs.Observed])
 	if err := v.load(); err != nil {
 		return err
 	}
@@ -170,23 +178,23 @@ func (v *View) SetDesired(desired *gitstate.Snapshot) error {
 
 // load updates State from the two heads.
 func (v *View) load() error {
-	d := observed.Plane{Ref: v.Refs.Desired, Revision: v.Desired.Revision(), Tree: v.Desired}
-	o := observed.Plane{Ref: v.Refs.Observed, Revision: v.Observed.Revision(), Tree: v.Observed}
+	desiredPlane := observed.Plane{Ref: v.Refs.Desired, Revision: v.Desired.Revision(), Tree: v.Desired}
+	observedPlane := observed.Plane{Ref: v.Refs.Observed, Revision: v.Observed.Revision(), Tree: v.Observed}
 	var state *observed.State
 	var err error
 	if v.State == nil {
-		if state, err = observed.Load(d, o, v.Cache); err == nil {
+		if state, err = observed.Load(desiredPlane, observedPlane, v.Cache); err == nil {
 			state.ReadReceipts()
 		}
 	} else {
-		state, err = observed.Next(v.State, d, o)
+		state, err = observed.Next(v.State, desiredPlane, observedPlane)
 	}
 	if err != nil {
 		return err
 	}
 	state.Environment = v.Environment
 	v.State = state
-	v.repository.seen.Store(state)
+	v.repository.lastState.Store(state)
 	return nil
 }
 
@@ -204,9 +212,9 @@ func (v *View) Without(gone []string) (*observed.State, error) {
 	for _, name := range gone {
 		paths[v.State.Unit(name).Path] = true
 	}
-	d := v.State.Desired
-	d.Tree = treeWithout{d.Tree, paths}
-	return observed.Next(v.State, d, v.State.Observed)
+	desired := v.State.Desired
+	desired.Tree = treeWithout{desired.Tree, paths}
+	return observed.Next(v.State, desired, v.State.Observed)
 }
 
 // treeWithout hides some files of a tree.

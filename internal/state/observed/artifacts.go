@@ -42,7 +42,8 @@ func (as Artifacts) Check(u *Unit, r *Receipt) error {
 	return nil
 }
 
-// lastReceipt returns a Unit's LastReceipt, and the Unit under the name that this has.
+// lastReceipt returns a Unit and its LastReceipt. The returned Unit has the name in the Receipt, which for a renamed Unit is the
+// earlier one.
 func (as Artifacts) lastReceipt(name string) (*Unit, *Receipt, error) {
 	u := as.state.Unit(name)
 	r, err := as.state.LastReceipt(name)
@@ -55,8 +56,11 @@ func (as Artifacts) lastReceipt(name string) (*Unit, *Receipt, error) {
 // Last returns the payloads of the artifacts of a Unit's last Receipt by name, or nil if one is invalid.
 func (as Artifacts) Last(name string) (map[string]*document.Node, error) {
 	u, r, err := as.lastReceipt(name)
-	if err != nil || u == nil || r == nil || len(r.Artifacts) == 0 {
+	if err != nil {
 		return nil, err
+	}
+	if u == nil || r == nil || len(r.Artifacts) == 0 {
+		return nil, nil
 	}
 	payloads := map[string]*document.Node{}
 	for _, d := range r.Artifacts {
@@ -95,16 +99,16 @@ func (as Artifacts) LastValue(name, artifact string, wanted resource.GVK) (*docu
 }
 
 // checkSet checks that the kind, the Receipt and the files agree on the set of artifacts.
-func (as Artifacts) checkSet(u *Unit, r *Receipt) error {
+func (as Artifacts) checkSet(u *Unit, receipt *Receipt) error {
 	kind, _ := resource.UnitKindOf(u.Kind)
-	if r.Subject.Kind != u.Kind {
-		return mismatch("the Receipt of %s on %s is of kind %s, but the Unit is of kind %s", u.Name, as.state.Observed.Ref, r.Subject.Kind, u.Kind)
+	if receipt.Subject.Kind != u.Kind {
+		return mismatch("the Receipt of %s on %s is of kind %s, but the Unit is of kind %s", u.Name, as.state.Observed.Ref, receipt.Subject.Kind, u.Kind)
 	}
-	if len(kind.Artifacts) == 0 && len(r.Artifacts) == 0 {
+	if len(kind.Artifacts) == 0 && len(receipt.Artifacts) == 0 {
 		return nil
 	}
 	var described, files []string
-	for _, d := range r.Artifacts {
+	for _, d := range receipt.Artifacts {
 		if _, ok := kind.Artifacts[d.Name]; !ok {
 			return mismatch("the Receipt of %s describes the artifact %q, which kind %s does not make", u.Name, d.Name, u.Kind)
 		}
@@ -140,12 +144,12 @@ func (as Artifacts) value(u *Unit, d resource.ArtifactDescriptor) (*document.Nod
 }
 
 // read reads an artifact and checks it against its descriptor only.
-func (as Artifacts) read(u *Unit, d resource.ArtifactDescriptor) (*resource.Artifact, error) {
-	format := document.FormatOf(d.Path)
-	if want := resource.ArtifactPath(u.Name, d.Name, format); d.Path != want || path.Clean(d.Path) != d.Path {
-		return nil, mismatch("its path is %q, not %q", d.Path, want)
+func (as Artifacts) read(u *Unit, descriptor resource.ArtifactDescriptor) (*resource.Artifact, error) {
+	format := document.FormatOf(descriptor.Path)
+	if want := resource.ArtifactPath(u.Name, descriptor.Name, format); descriptor.Path != want || path.Clean(descriptor.Path) != descriptor.Path {
+		return nil, mismatch("its path is %q, not %q", descriptor.Path, want)
 	}
-	data, err := as.state.Observed.Tree.ReadFile(d.Path)
+	data, err := as.state.Observed.Tree.ReadFile(descriptor.Path)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, mismatch("the file does not exist")
 	}
@@ -153,21 +157,26 @@ func (as Artifacts) read(u *Unit, d resource.ArtifactDescriptor) (*resource.Arti
 		return nil, err
 	}
 	kind, _ := resource.UnitKindOf(u.Kind)
-	if d.GVK != kind.Artifacts[d.Name] {
-		return nil, mismatch("its type is %s, not %s", d.GVK, kind.Artifacts[d.Name])
+	if descriptor.GVK != kind.Artifacts[descriptor.Name] {
+		return nil, mismatch("its type is %s, not %s", descriptor.GVK, kind.Artifacts[descriptor.Name])
 	}
-	if want := resource.MediaType(d.GVK.Kind, d.Path); d.MediaType != want {
-		return nil, mismatch("its media type is %q, not %q", d.MediaType, want)
+	if want := resource.MediaType(descriptor.GVK.Kind, descriptor.Path); descriptor.MediaType != want {
+		return nil, mismatch("its media type is %q, not %q", descriptor.MediaType, want)
 	}
-	if resource.ContentHash(data) != d.Digest {
+	if resource.ContentHash(data) != descriptor.Digest {
 		return nil, mismatch("its digest is not the described one")
 	}
-	a, err := resource.DecodeArtifact(d.Path, data)
+	a, err := resource.DecodeArtifact(descriptor.Path, data)
 	if err != nil {
 		first, _, _ := strings.Cut(err.Error(), "\n") // it becomes part of a stored reason
 		return nil, mismatch("it breaks its contract: %s", first)
 	}
 	return a, nil
+}
+
+// madeBy reports whether an artifact names a Unit as its producer, in any version.
+func madeBy(a *resource.Artifact, u *Unit) bool {
+	return a.Producer.Kind == u.Kind && a.Producer.Name == u.Metadata.Name && a.Producer.QualifiedName == u.Name
 }
 
 // authenticate checks the artifacts of a Receipt. For a stale Receipt it compares only the producer's identity.
@@ -180,8 +189,7 @@ func (as Artifacts) authenticate(u *Unit, r *Receipt, observation Observation) e
 	}
 	for _, d := range r.Artifacts {
 		a, err := as.read(u, d)
-		if err == nil && (a.Name != d.Name || a.Producer.Kind != u.Kind || a.Producer.Name != u.Metadata.Name ||
-			a.Producer.QualifiedName != u.Name) {
+		if err == nil && (a.Name != d.Name || !madeBy(a, u)) {
 			err = errors.New("it was made by another Unit")
 		}
 		if err != nil {

@@ -38,5 +38,8 @@ func (s *State) Deployed(name, blob string) (bool, error) {
 		return false, err
 	}
 	attempt, err := s.Attempt(name)
-	return err == nil && !attempt.Invalidates(), err
+	if err != nil {
+		return false, err
+	}
+	return !attempt.Invalidates(), nil
 }

@@ -13,15 +13,16 @@ type ArtifactFile struct {
 	*resource.Artifact
 	// Name is PRODUCER/NAME.
 	Name, Producer, Path string
-	// Authentication is CURRENT, STALE, ORPHAN, or UNKNOWN when its Receipt describes another one.
+	// Authentication is the observation of the Receipt that describes the artifact: CURRENT or STALE. It is UNKNOWN if the
+	// producer's Receipt or artifacts are invalid, and otherwise ORPHAN.
 	Authentication Observation
 }
 
 // Artifacts reads all artifacts. Each has the observation of the Receipt that describes it (docs/spec/inspection.md, section 4.2).
 func (v *Scan) Artifacts() ([]ArtifactFile, []ScanError) {
 	var errs []ScanError
-	worth := map[string]Observation{} // by path
-	broken := map[string]bool{}       // producers
+	observations := map[string]Observation{} // by path
+	broken := map[string]bool{}              // the producers whose Receipt or artifacts are invalid
 	for _, name := range v.ReceiptNames() {
 		observation, err := v.Observation(name)
 		if err != nil || observation == Unknown {
@@ -38,14 +39,14 @@ func (v *Scan) Artifacts() ([]ArtifactFile, []ScanError) {
 			continue
 		}
 		for _, d := range receipt.Artifacts {
-			worth[d.Path] = observation
+			observations[d.Path] = observation
 		}
 	}
 	files, readErrors := v.artifactFiles()
 	for i := range files {
 		f := &files[i]
 		f.Authentication = Orphan
-		if o, ok := worth[f.Path]; ok {
+		if o, ok := observations[f.Path]; ok {
 			f.Authentication = o
 		} else if broken[f.Producer] {
 			f.Authentication = Unknown
@@ -60,7 +61,8 @@ func (v *Scan) artifactFiles() ([]ArtifactFile, []ScanError) {
 	before := len(v.errs)
 	seen := map[string]string{}
 	v.eachFile(ArtifactFamily, v.Observed, resource.ArtifactsPath, func(name, path, _ string) {
-		producer, local := "", resource.LocalName(name)
+		producer := ""
+		local := resource.LocalName(name)
 		if i := strings.LastIndexByte(name, '/'); i >= 0 {
 			producer = name[:i]
 		}

@@ -26,18 +26,24 @@ func (v *Scan) StackObservation(stack *Root) (string, error) {
 	return strings.Join(slices.Compact(out), ","), nil
 }
 
-func (v *Scan) bindingObservation(stack *Root, b *document.Node) (string, error) {
-	broken := func(why string) (string, error) { return fmt.Sprintf("BROKEN(%s:%s)", b.Get("name").Str(), why), nil }
+// bindingObservation returns the observation of the Unit that one of a Stack's bindings names. It returns BROKEN(NAME:CAUSE) if
+// that Unit is missing, has another digest or has another owner.
+func (v *Scan) bindingObservation(stack *Root, binding *document.Node) (string, error) {
+	broken := func(why string) (string, error) {
+		return fmt.Sprintf("BROKEN(%s:%s)", binding.Get("name").Str(), why), nil
+	}
 	known := false
-	for _, u := range v.byUID[b.Get("uid").Str()] {
-		if !binds(b, u) {
+	for _, u := range v.byUID[binding.Get("uid").Str()] {
+		if !binds(binding, u) {
 			continue
 		}
 		known = true
-		if u.BindingDigest() != b.Get("desiredDigest").Str() {
+		if u.BindingDigest() != binding.Get("desiredDigest").Str() {
 			continue
 		}
-		if o := u.Metadata.Owner; o == nil || o.Kind != "Stack" || o.Name != stack.Name || o.UID != stack.Metadata.UID {
+		owner := u.Metadata.Owner
+		ownedByStack := owner != nil && owner.Kind == "Stack"
+		if !ownedByStack || owner.Name != stack.Name || owner.UID != stack.Metadata.UID {
 			return broken("owner")
 		}
 		state, err := v.UnitState(u.Name)

@@ -12,7 +12,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
-// AnyUID accepts the record of a Unit's earlier name, which had another UID.
+// AnyUID makes ReadDeployment accept a record with any UID. A renamed Unit needs this, because it had another UID under its
+// earlier name.
 const AnyUID = ""
 
 // ReadDeployment returns a Unit's deployment record from a tree of the observed branch, or the zero value.
@@ -26,14 +27,15 @@ func ReadDeployment(tree Tree, name, uid string) (resource.Deployment, error) {
 		return resource.Deployment{}, err
 	}
 	d, err := resource.DecodeDeployment(path, data)
-	if err != nil || uid != AnyUID && d.UID != uid {
+	if err != nil || (uid != AnyUID && d.UID != uid) {
 		return resource.Deployment{}, err
 	}
 	return d, nil
 }
 
-// InputGenerations returns the current output generations of the producers whose Receipts a Unit reads, the versions of the
-// outputs that it reads as secrets, and those of the deployments that it reruns after.
+// InputGenerations returns the current version numbers of those inputs of a Unit that its document does not hold: the output
+// generation of each producer whose Receipt it reads, the version of each output that it reads as a secret, and the version of
+// each deployment in rerunAfter.
 func (s *State) InputGenerations(u *Unit) (resource.Generations, error) {
 	generations := resource.Generations{}
 	for _, f := range u.ResolvedInputs().Get("receipts").Fields() {
@@ -102,6 +104,7 @@ func (s *State) deploymentVersion(name string) int64 {
 	return changeVersion(u, receipt.Deployment)
 }
 
+// changeVersion returns the version number of a Unit's last deployment that changed something.
 func changeVersion(u *Unit, d resource.Deployment) int64 {
 	return versionNumber(u, "change "+strconv.FormatInt(d.ChangeGeneration, 10))
 }

@@ -43,7 +43,8 @@ func (s *State) Names() []string {
 func (s *State) Members(stack string) []string {
 	s.derivedMu.Lock()
 	defer s.derivedMu.Unlock()
-	names, prefix := s.sortedNames(), stack+"/"
+	names := s.sortedNames()
+	prefix := stack + "/"
 	first, _ := slices.BinarySearch(names, prefix)
 	end := first
 	for end < len(names) && strings.HasPrefix(names[end], prefix) {
@@ -94,7 +95,8 @@ func (s *State) Consumers(producer string) []string {
 	return s.consumers[producer]
 }
 
-// Touched returns the Units whose documents, evidence or blocks may differ from a predecessor. known is false for any other State.
+// Touched returns the Units whose documents, evidence or blocks may differ from those in since. known is false unless s is
+// since, or was derived from it by a few calls of Next.
 func (s *State) Touched(since *State) (names []string, known bool) {
 	if s == since {
 		return nil, true

@@ -10,12 +10,13 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
-// Evidence serves a State's Receipts and artifacts to references, if they belong to the candidate's version of the producer.
+// Evidence looks up Receipts and artifacts for the references of a candidate that is being built. It returns them only if they
+// belong to the producer's document in that candidate.
 type Evidence struct {
 	State *State
 	// Candidate returns a producer's document and blob ID, if it has one.
 	Candidate func(name string) (u *resource.Unit, blob string, ok bool)
-	// Env is {name, …spec} of the Environment as authored.
+	// Env is the value that fromEnvironment reads: the name and the spec fields of the authored Environment.
 	Env *document.Node
 
 	// checked and artifacts cache successful lookups. A failed one may succeed once the candidate has grown.

@@ -7,7 +7,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
-// External is the part of other environments that concerns a State. Its maps are replaced, never modified.
+// External holds a State's producers and consumers in other environments. Its maps are replaced, never modified.
 type External struct {
 	// Producers holds the state of each producer's environment, by the producer's external name.
 	Producers map[string]*State
@@ -15,7 +15,7 @@ type External struct {
 	Consumers map[string][]string
 }
 
-// External returns the part of other environments that has been read so far.
+// External returns the producers and consumers in other environments that have been read so far.
 func (s *State) External() External {
 	if e := s.external.Load(); e != nil {
 		return *e
@@ -32,7 +32,8 @@ func (s *State) SetExternal(e External) {
 	}
 	s.statusMu.Lock()
 	defer s.statusMu.Unlock()
-	s.statuses, s.lineage = nil, nil
+	s.statuses = nil
+	s.lineage = nil
 }
 
 // Locate returns the state that holds a Unit, and the Unit's name there. The state is nil if its environment has not been read.
@@ -67,7 +68,7 @@ func (s *State) DeployedReceipt(name string) (*Receipt, error) {
 	return owner.Receipt(unit)
 }
 
-// Receipts identifies the Receipts of all deployed producers that have been read.
+// Receipts returns the blob ID of the Receipt of each deployed producer that has been read.
 func (e External) Receipts() (resource.ExternalReceipts, error) {
 	receipts := resource.ExternalReceipts{}
 	for name, owner := range e.Producers {

@@ -46,14 +46,14 @@ func (as Artifacts) ImagePins(name string) []ImagePin {
 	}
 	for _, f := range resolved.Get("artifacts").Fields() {
 		if slash := strings.LastIndexByte(f.Key, '/'); slash > 0 {
-			as.attribute(pins, f.Key[:slash], f.Key[slash+1:])
+			as.setProducer(pins, f.Key[:slash], f.Key[slash+1:])
 		}
 	}
 	return pins
 }
 
-// attribute sets the producer of the pins in an artifact's repositories.
-func (as Artifacts) attribute(pins []ImagePin, producer, artifact string) {
+// setProducer sets Producer and Now on each pin whose repository appears in one of the producer's artifacts.
+func (as Artifacts) setProducer(pins []ImagePin, producer, artifact string) {
 	u := as.state.Unit(producer)
 	r, err := as.state.Receipt(producer)
 	if err != nil || u == nil || r == nil {
@@ -71,7 +71,8 @@ func (as Artifacts) attribute(pins []ImagePin, producer, artifact string) {
 		repository, _, _ := strings.Cut(now, "@")
 		for i := range pins {
 			if p := &pins[i]; pinnedImage.MatchString(now) && strings.HasPrefix(p.URI, repository+"@") {
-				p.Producer, p.Now = producer, now
+				p.Producer = producer
+				p.Now = now
 			}
 		}
 	}

@@ -24,7 +24,7 @@ func (s *State) Predecessors(name string) []string {
 	return s.FormerNames(name)
 }
 
-// LastReceipt is Receipt, but returns that of a predecessor for a renamed Unit. Its subject has the earlier name.
+// LastReceipt returns a Unit's Receipt, or nil. For a renamed Unit that has none yet, it returns the Receipt of an earlier name.
 func (s *State) LastReceipt(name string) (*Receipt, error) {
 	for _, former := range s.Predecessors(name) {
 		receipt, err := s.Receipt(former)
@@ -40,7 +40,7 @@ func (s *State) LastReceipt(name string) (*Receipt, error) {
 	return s.Receipt(name)
 }
 
-// LastAttempt returns the attempt record of the first name that has one: that of a Unit, then those of its predecessors.
+// LastAttempt returns a Unit's attempt record, or else that of the first predecessor that has one, or nil.
 func LastAttempt(tree Tree, name string, predecessors []string) (*resource.Attempt, error) {
 	for _, name := range append([]string{name}, predecessors...) {
 		if attempt, err := ReadAttempt(tree, name); attempt != nil || err != nil {

@@ -19,10 +19,11 @@ type Differing interface {
 // Next returns the State at newer commits. It reads only the changes if they are known, and does not modify before.
 func Next(before *State, desired, observed Plane) (*State, error) {
 	s, err := readChanges(before, desired, observed)
-	if err == nil {
-		s.external.Store(before.external.Load())
+	if err != nil {
+		return nil, err
 	}
-	return s, err
+	s.external.Store(before.external.Load())
+	return s, nil
 }
 
 // A transition builds a State from its predecessor, and collects the Units that differ.
@@ -31,6 +32,7 @@ type transition struct {
 	touched      map[string]bool
 }
 
+// readChanges builds the next State from the files that differ. It falls back to Load if they are not known.
 func readChanges(before *State, desired, observed Plane) (*State, error) {
 	if before.id == nil || before.Desired.Ref != desired.Ref || before.Observed.Ref != observed.Ref {
 		return Load(desired, observed, before.cache)
@@ -65,8 +67,10 @@ func Differences(before, after Tree) (differences []gitstate.Difference, ok bool
 	return a.Since(b), true
 }
 
+// nextDesired applies the changes of the desired branch: to Units, cleanup roots and transition blocks.
 func (t transition) nextDesired(differences []gitstate.Difference) error {
-	control, blocks := false, false
+	cleanupChanged := false
+	blocksChanged := false
 	names := map[string]bool{}
 	for _, d := range differences {
 		if name, ok := resource.QualifiedNameOf(d.Path, resource.UnitsPath); ok {
@@ -74,9 +78,10 @@ func (t transition) nextDesired(differences []gitstate.Difference) error {
 		}
 		touchBelow(t.touched, d.Path, resource.MaterializedPath+"/")
 		if name, ok := resource.QualifiedNameOf(d.Path, resource.CleanupPath); ok {
-			control, t.touched[name] = true, true
+			cleanupChanged = true
+			t.touched[name] = true
 		}
-		blocks = blocks || d.Path == resource.BlocksPath
+		blocksChanged = blocksChanged || d.Path == resource.BlocksPath
 	}
 	if len(names) > 0 {
 		t.next.units = maps.Clone(t.before.units)
@@ -101,28 +106,33 @@ func (t transition) nextDesired(differences []gitstate.Difference) error {
 		}
 	}
 	switch {
-	case control:
+	case cleanupChanged:
 		if err := t.next.loadControl(); err != nil {
 			return err
 		}
-	case blocks:
+	case blocksChanged:
 		if err := t.next.loadBlocks(); err != nil {
 			return err
 		}
 	}
-	if blocks {
-		for name, reason := range t.next.Blocks {
-			if was, ok := t.before.Blocks[name]; !ok || was != reason {
-				t.touched[name] = true
-			}
-		}
-		for name := range t.before.Blocks {
-			if _, ok := t.next.Blocks[name]; !ok {
-				t.touched[name] = true
-			}
-		}
+	if blocksChanged {
+		t.touchChangedBlocks()
 	}
 	return nil
+}
+
+// touchChangedBlocks marks the Units whose transition block was added, changed or removed.
+func (t transition) touchChangedBlocks() {
+	for name, reason := range t.next.Blocks {
+		if was, ok := t.before.Blocks[name]; !ok || was != reason {
+			t.touched[name] = true
+		}
+	}
+	for name := range t.before.Blocks {
+		if _, ok := t.next.Blocks[name]; !ok {
+			t.touched[name] = true
+		}
+	}
 }
 
 // readUnit reads a changed document of a Unit.
@@ -166,6 +176,7 @@ func (t transition) keepUnit(name string, differences []gitstate.Difference) err
 	return nil
 }
 
+// nextObserved applies the changes of the observed branch. It indexes the changed Receipts again, for decoding on first use.
 func (t transition) nextObserved(differences []gitstate.Difference) {
 	names := map[string]bool{}
 	for _, d := range differences {
@@ -181,7 +192,7 @@ func (t transition) nextObserved(differences []gitstate.Difference) {
 		touchBelow(t.touched, d.Path, resource.ArtifactsPath+"/")
 	}
 	maps.Copy(t.touched, names)
-	for name := range t.touched { // which of two representations counts depends on the document too
+	for name := range t.touched { // for a Receipt in two formats, the Unit's document decides which is used
 		if r := t.before.receipts[name]; r != nil && len(r.paths) > 1 {
 			names[name] = true
 		}
@@ -221,23 +232,25 @@ func (t transition) inherit() {
 	t.next.lineage = t.next.lineage[max(0, len(t.next.lineage)-maxLineage):]
 	t.before.derivedMu.Lock()
 	defer t.before.derivedMu.Unlock()
-	came, marks := false, false
+	namesChanged := false
+	touchesMarked := false
 	for name := range t.touched {
 		old, now := t.before.units[name], t.next.units[name]
-		came = came || (old == nil) != (now == nil)
-		marks = marks || old != nil && old.Metadata.Deletion != nil || now != nil && now.Metadata.Deletion != nil
+		namesChanged = namesChanged || (old == nil) != (now == nil)
+		touchesMarked = touchesMarked || isMarked(old) || isMarked(now)
 	}
-	if !came {
+	if !namesChanged {
 		t.next.names = t.before.names
 	}
-	if !marks {
-		t.next.deleting, t.next.marksRead = t.before.deleting, t.before.marksRead
+	if !touchesMarked {
+		t.next.deleting = t.before.deleting
+		t.next.marksRead = t.before.marksRead
 	}
 	if t.before.consumers != nil {
 		t.next.consumers = t.before.consumers
-		own := false
+		copied := false
 		for name := range t.touched {
-			own = t.moveEdges(name, own)
+			copied = t.moveEdges(name, copied)
 		}
 	}
 	t.before.statusMu.Lock()
@@ -248,8 +261,12 @@ func (t transition) inherit() {
 	}
 }
 
-// moveEdges updates the consumer index for one Unit, copying it on the first write. own reports whether it has been copied.
-func (t transition) moveEdges(name string, own bool) bool {
+// isMarked reports whether a Unit, which may be nil, is marked for deletion.
+func isMarked(u *Unit) bool { return u != nil && u.Metadata.Deletion != nil }
+
+// moveEdges updates the consumer index for one Unit. The index is shared with the previous State until the first write copies
+// it. copied says whether that has happened, and the result is its new value.
+func (t transition) moveEdges(name string, copied bool) bool {
 	var old, now []string
 	if u := t.before.units[name]; u != nil {
 		old = u.producers
@@ -258,9 +275,9 @@ func (t transition) moveEdges(name string, own bool) bool {
 		now = u.producers
 	}
 	if slices.Equal(old, now) {
-		return own
+		return copied
 	}
-	if !own {
+	if !copied {
 		t.next.consumers = maps.Clone(t.before.consumers)
 	}
 	for _, p := range old {

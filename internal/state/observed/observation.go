@@ -21,7 +21,7 @@ const (
 	Unknown       Observation = "UNKNOWN" // the Unit, or the evidence, cannot be read or contradicts itself
 )
 
-// Observation compares a Receipt with the desired Unit at its place. A later unsuccessful run makes it stale.
+// Observation compares a Unit's Receipt with its desired document. A Receipt is also stale after a later unsuccessful run.
 func (s *State) Observation(name string) (Observation, error) {
 	receipt, err := s.Receipt(name)
 	if err != nil {

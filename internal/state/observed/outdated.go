@@ -35,8 +35,8 @@ const (
 	LiftHold                     // a hold pins the value, so it is not pending work
 )
 
-// SetOutdated makes Status report outdated inputs. Without it a status only says whether a Unit's own document is deployed,
-// which is the question for historic states.
+// SetOutdated makes Status report outdated inputs. Without it, a status only says whether a Unit's own document is deployed,
+// which is all that matters for a past state.
 func (s *State) SetOutdated(o Outdated) { s.outdated = o }
 
 // OutdatedInputs returns the outdated inputs of a Unit that have one of the remedies.
@@ -59,6 +59,7 @@ var outdatedRules = []struct {
 	{[]Remedy{Rerun}, []Condition{Clean}, Ready, ""},
 }
 
+// withOutdated returns a status as the first matching rule changes it for the Unit's outdated inputs.
 func withOutdated(s *State, status Status) Status {
 	for _, rule := range outdatedRules {
 		var changes []string

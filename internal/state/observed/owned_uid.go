@@ -6,8 +6,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
-// OwnedUID returns the UID for a new Unit of a Stack. A Unit that returns to its Stack gets one that has no tombstone, of any
-// kind (docs/spec/stacks.md, section 5).
+// OwnedUID returns the UID for a new Unit of a Stack. It skips the UIDs that have a tombstone under any kind, so a Unit that
+// returns to its Stack gets a new one (docs/spec/stacks.md, section 5).
 func (p Plane) OwnedUID(owner *resource.OwnerReference, localName string) string {
 	var finalized []string
 	for _, kind := range resource.UnitKinds() {

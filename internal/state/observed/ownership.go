@@ -33,6 +33,7 @@ func (v *Scan) Partition(m resource.Metadata) (string, error) {
 	return m.Partition(), nil
 }
 
+// owner returns the Stack or StackTemplate that owns a resource, or an error if it is missing or has another UID.
 func (v *Scan) owner(m resource.Metadata) (*Root, error) {
 	var root *Root
 	switch m.Owner.Kind {
@@ -81,7 +82,8 @@ func (v *Scan) CheckAddress(u *Unit) error {
 
 // TemplateOf returns the StackTemplate of a Stack, and checks their UIDs and digests (docs/spec/inspection.md, section 4.5).
 func (v *Scan) TemplateOf(stack *Root) (*Root, error) {
-	ref, identity := stack.Spec.Get("templateRef"), stack.Spec.Path("structuralProjection", "identity")
+	ref := stack.Spec.Get("templateRef")
+	identity := stack.Spec.Path("structuralProjection", "identity")
 	template := v.Templates[ref.Get("name").Str()]
 	errorAt := func(pointer, message string) (*Root, error) {
 		return nil, fmt.Errorf("read %s: %w", v.Desired.Ref, &document.Error{File: stack.Path, Pointer: pointer, Message: message})
@@ -104,6 +106,6 @@ func (v *Scan) TemplateOf(stack *Root) (*Root, error) {
 
 // binds reports whether a binding names the Unit.
 func binds(b *document.Node, u *Unit) bool {
-	return b.Get("apiVersion").Str() == resource.UnitAPI && b.Get("kind").Str() == u.Kind &&
-		b.Get("name").Str() == u.Metadata.Name && b.Get("uid").Str() == u.Metadata.UID
+	sameType := b.Get("apiVersion").Str() == resource.UnitAPI && b.Get("kind").Str() == u.Kind
+	return sameType && b.Get("name").Str() == u.Metadata.Name && b.Get("uid").Str() == u.Metadata.UID
 }

@@ -29,9 +29,11 @@ func (p Plane) CheckPayload(u *Unit) (err error) {
 	return err
 }
 
+// payload reads a Unit's rendered files, and checks them against the digest in its document.
 func (p Plane) payload(u *Unit) (map[string][]byte, error) {
 	var hashed []resource.InputFile
-	files, prefix := map[string][]byte{}, resource.MaterializedPath+"/"+u.Name+"/"
+	files := map[string][]byte{}
+	prefix := resource.MaterializedPath + "/" + u.Name + "/"
 	for _, f := range p.Tree.Files(prefix) {
 		data, err := p.Tree.ReadFile(f.Path)
 		if err != nil {

@@ -8,14 +8,16 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 )
 
-// ProvenAt returns the newest observed commit that check accepts, or nil. check returns an unproven Unit, or the zero Status to
-// accept. Commits that leave that Unit's evidence unchanged are skipped.
+// ProvenAt walks the observed branch back from head, and returns the newest commit that check accepts, or nil. check accepts a
+// commit by returning the zero Status, and rejects it with the Status of an unproven Unit. Older commits with the same evidence
+// for that Unit are then skipped.
 func ProvenAt(ctx context.Context, store *gitstate.Store, head *gitstate.Snapshot,
 	check func(at *gitstate.Snapshot) (Status, error)) (*gitstate.Snapshot, error) {
 	var found *gitstate.Snapshot
-	missing, last := "", ""
+	unproven := ""
+	lastEvidence := ""
 	err := store.History.Walk(ctx, head.Revision(), func(at *gitstate.Snapshot) (bool, error) {
-		if missing != "" && receiptBlobs(at, missing) == last {
+		if unproven != "" && receiptBlobs(at, unproven) == lastEvidence {
 			return true, nil
 		}
 		status, err := check(at)
@@ -26,13 +28,14 @@ func ProvenAt(ctx context.Context, store *gitstate.Store, head *gitstate.Snapsho
 			found = at
 			return false, nil
 		}
-		missing, last = status.Unit, receiptBlobs(at, status.Unit)
+		unproven = status.Unit
+		lastEvidence = receiptBlobs(at, status.Unit)
 		return true, nil
 	})
 	return found, err
 }
 
-// receiptBlobs identifies the Receipt of a Unit in an observed tree, in whatever format, with its artifacts and attempt record.
+// receiptBlobs returns a string that changes whenever a Unit's Receipt, artifacts, attempt record or deployment record change.
 func receiptBlobs(at *gitstate.Snapshot, unit string) string {
 	all := []string{at.BlobID(resource.AttemptPath(unit)), at.BlobID(resource.DeploymentPath(unit))}
 	for _, path := range resource.Representations(resource.UnitsPath + "/" + unit) {

@@ -20,6 +20,7 @@ type Receipt struct {
 	Deployment resource.Deployment
 }
 
+// A receiptFile lists the files of one Unit's Receipt, and caches the result of decoding them.
 type receiptFile struct {
 	paths []string // one per representation
 	blobs []string
@@ -47,13 +48,14 @@ func (index receiptIndex) add(name string, f gitstate.File) {
 		r = &receiptFile{}
 		index[name] = r
 	}
-	r.paths, r.blobs = append(r.paths, f.Path), append(r.blobs, f.Blob)
+	r.paths = append(r.paths, f.Path)
+	r.blobs = append(r.blobs, f.Blob)
 }
 
 // ReceiptNames returns the Units that have a Receipt, sorted.
 func (s *State) ReceiptNames() []string { return slices.Sorted(maps.Keys(s.receipts)) }
 
-// Receipt returns a Unit's Receipt, or nil. If an older writer left two representations, the current one counts.
+// Receipt returns a Unit's Receipt, or nil. If an older writer left it in two formats, the one for the desired document is used.
 func (s *State) Receipt(name string) (*Receipt, error) {
 	f := s.receipts[name]
 	if f == nil {
@@ -69,6 +71,7 @@ func (s *State) ReadReceipts() {
 	parallel.Each(len(names), func(i int) { _, _ = s.Receipt(names[i]) })
 }
 
+// decode reads the Receipt and its deployment record into f.
 func (f *receiptFile) decode(s *State, name string) error {
 	for i, path := range f.paths {
 		decoded, err := readReceipt(s, path, f.blobs[i])
@@ -80,7 +83,7 @@ func (f *receiptFile) decode(s *State, name string) error {
 				Message: fmt.Sprintf("names %q, but the file is the Receipt of %q", decoded.Subject.QualifiedName, name)})
 		}
 		u := s.units[name]
-		if i == 0 || u != nil && decoded.UnitBlob == u.Blob {
+		if i == 0 || (u != nil && decoded.UnitBlob == u.Blob) {
 			f.Receipt = &Receipt{Receipt: decoded, Path: path, Blob: f.blobs[i]}
 		}
 	}

@@ -23,8 +23,9 @@ func Versions(producer *Unit, receipt *Receipt) []string {
 	return versions
 }
 
-// ChangedInputs counts the inputs of a document that differ from their producers' current deployments: those that only repairs
-// have changed, and the others. then and now are the generations of the Unit's last run and the current ones.
+// ChangedInputs counts the inputs of a document that differ from their producers' current deployments. repaired counts those
+// that only drift repairs have changed, and others the rest. then holds the input generations of the Unit's last run, and now
+// the current ones.
 func (s *State) ChangedInputs(u *resource.Unit, then, now resource.Generations) (repaired, others int) {
 	count := func(producer, version string) {
 		switch receipt := s.receiptOf(producer); {
@@ -46,7 +47,7 @@ func (s *State) ChangedInputs(u *resource.Unit, then, now resource.Generations) 
 	return repaired, others
 }
 
-// ReadsRepaired reports whether the last run of one of the Units whose Receipts a Unit reads was a repair.
+// ReadsRepaired reports whether a Unit reads the Receipt of a producer whose last run was a drift repair.
 func (s *State) ReadsRepaired(u *Unit) bool {
 	return slices.ContainsFunc(u.ResolvedInputs().Get("receipts").Fields(), func(f document.Field) bool {
 		receipt := s.receiptOf(f.Key)

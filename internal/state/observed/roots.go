@@ -16,10 +16,12 @@ import (
 // Roots holds the Stacks and StackTemplates of a desired commit, which it reads on first use. States with equal roots share it.
 type Roots struct {
 	read func() *rootSet
-	// known holds the roots that this commit, or else a predecessor, has decoded.
+	// known caches decoded roots for the next commit: those of this commit once they are read, and until then those of an earlier
+	// one.
 	known atomic.Pointer[rootSet]
 }
 
+// A rootSet is the result of reading the roots of one commit. err is the first error of any root, and stacksErr that of a Stack.
 type rootSet struct {
 	byName, byFile map[string]*Root
 	stacks         []*Root
@@ -37,18 +39,22 @@ func newRoots(desired Plane, known *rootSet) *Roots {
 	return r
 }
 
+// readRoots decodes the Stacks and StackTemplates of a commit. It reuses those in known whose files are unchanged.
 func readRoots(desired Plane, known *rootSet) *rootSet {
-	v := &Scan{State: &State{Desired: desired}, Stacks: map[string]*Root{}, Templates: map[string]*Root{}, known: known.byFile}
-	if v.checkRoots(StackFamily, resource.StacksPath, v.Stacks); len(v.errs) > 0 {
-		return &rootSet{err: v.errs[0].Err, stacksErr: v.errs[0].Err}
+	scan := &Scan{State: &State{Desired: desired}, Stacks: map[string]*Root{}, Templates: map[string]*Root{}, known: known.byFile}
+	scan.checkRoots(StackFamily, resource.StacksPath, scan.Stacks)
+	if len(scan.errs) > 0 {
+		return &rootSet{err: scan.errs[0].Err, stacksErr: scan.errs[0].Err}
 	}
-	stacks := slices.SortedFunc(maps.Values(v.Stacks), func(a, b *Root) int { return strings.Compare(a.Path, b.Path) })
-	if v.checkRoots(StackTemplateFamily, resource.StackTemplatesPath, v.Templates); len(v.errs) > 0 {
-		return &rootSet{stacks: stacks, err: v.errs[0].Err}
+	stacks := slices.SortedFunc(maps.Values(scan.Stacks), func(a, b *Root) int { return strings.Compare(a.Path, b.Path) })
+	scan.checkRoots(StackTemplateFamily, resource.StackTemplatesPath, scan.Templates)
+	if len(scan.errs) > 0 {
+		return &rootSet{stacks: stacks, err: scan.errs[0].Err}
 	}
 	set := &rootSet{stacks: stacks, byName: map[string]*Root{}, byFile: map[string]*Root{}}
-	for _, root := range append(slices.Collect(maps.Values(v.Templates)), stacks...) {
-		set.byName[root.Kind+" "+root.Name], set.byFile[root.Path+" "+root.Blob] = root, root
+	for _, root := range append(slices.Collect(maps.Values(scan.Templates)), stacks...) {
+		set.byName[root.Kind+" "+root.Name] = root
+		set.byFile[root.Path+" "+root.Blob] = root
 	}
 	return set
 }

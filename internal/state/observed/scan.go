@@ -100,6 +100,7 @@ func (v *Scan) eachFile(family Family, plane Plane, collection string, visit fun
 	}
 }
 
+// checkUnits decodes the desired Units, and records an error for each unreadable one.
 func (v *Scan) checkUnits() {
 	var units []*Unit
 	v.eachFile(UnitFamily, v.Desired, resource.UnitsPath, func(name, path, blob string) {
@@ -127,6 +128,7 @@ func (v *Scan) checkUnits() {
 	}
 }
 
+// checkRoots decodes the Stacks or StackTemplates of a collection into found, and records an error for each unreadable one.
 func (v *Scan) checkRoots(family Family, collection string, found map[string]*Root) {
 	var roots []*Root
 	v.eachFile(family, v.Desired, collection, func(name, path, blob string) {
@@ -175,25 +177,33 @@ func (r *Root) read(family Family, tree Tree) error {
 	return resource.CheckPath(r.Path, r.Name, r.Metadata.Name)
 }
 
+// checkPromotion reads the Promotion document, if there is one, or records its error.
 func (v *Scan) checkPromotion() {
+	promotion, err := readPromotion(v.Desired.Tree)
+	if err != nil {
+		v.addError(PromotionFamily, "", v.Desired, err)
+		return
+	}
+	v.Promotion = promotion
+}
+
+// readPromotion returns the Promotion document of a desired tree, or nil.
+func readPromotion(tree Tree) (*PromotionFile, error) {
 	exists := func(path string) bool {
-		files := v.Desired.Tree.Files(path)
+		files := tree.Files(path)
 		return len(files) == 1 && files[0].Path == path
 	}
 	path, err := resource.Representation(resource.PromotionStem, exists)
 	if err != nil || path == "" {
-		if err != nil {
-			v.addError(PromotionFamily, "", v.Desired, err)
-		}
-		return
+		return nil, err
 	}
-	data, err := v.Desired.Tree.ReadFile(path)
-	if err == nil {
-		var promotion *resource.Promotion
-		if promotion, err = resource.DecodePromotion(path, data); err == nil {
-			v.Promotion = &PromotionFile{promotion, path}
-			return
-		}
+	data, err := tree.ReadFile(path)
+	if err != nil {
+		return nil, err
 	}
-	v.addError(PromotionFamily, "", v.Desired, err)
+	promotion, err := resource.DecodePromotion(path, data)
+	if err != nil {
+		return nil, err
+	}
+	return &PromotionFile{promotion, path}, nil
 }

@@ -20,7 +20,7 @@ func CheckSchemas(desired, observed Plane) error {
 		observed.checkSchemas(resource.NoProfile, resource.ArtifactsPath))
 }
 
-// checkSchemas checks the documents below collections, or with the stem of one document.
+// checkSchemas validates the documents in the given directories. PromotionStem stands for the Promotion document instead.
 func (p Plane) checkSchemas(profile resource.Profile, collections ...string) error {
 	var files []gitstate.File
 	for _, collection := range collections {
@@ -47,10 +47,10 @@ func (p Plane) checkSchema(path string, profile resource.Profile) error {
 		return fmt.Errorf("read %s of %s: %w", path, p.Ref, err)
 	}
 	n, err := document.DecodeLenient(path, data)
-	if err == nil {
-		err = resource.CheckSchema(path, n, profile)
-	}
 	if err != nil {
+		return fmt.Errorf("%s: %w", p.Ref, err)
+	}
+	if err := resource.CheckSchema(path, n, profile); err != nil {
 		return fmt.Errorf("%s: %w", p.Ref, err)
 	}
 	return nil

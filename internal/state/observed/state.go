@@ -28,7 +28,7 @@ type Tree interface {
 	ReadFile(path string) ([]byte, error)
 }
 
-// A Plane is one ref at one commit.
+// A Plane is the desired or the observed branch at one commit.
 type Plane struct {
 	// Ref is the short branch name, Revision the commit, "" when the ref does not exist.
 	Ref, Revision string
@@ -119,6 +119,7 @@ func (s *State) loadUnits() error {
 	return nil
 }
 
+// load decodes the file at u.Path into u. cache may be nil.
 func (u *Unit) load(tree Tree, cache *Cache) error {
 	key := u.Path + "\x00" + u.Blob
 	if cache != nil {
@@ -139,13 +140,15 @@ func (u *Unit) load(tree Tree, cache *Cache) error {
 	if err := resource.CheckPath(u.Path, u.Name, decoded.Metadata.Name); err != nil {
 		return err
 	}
-	u.Unit, u.producers = decoded, decoded.Producers()
+	u.Unit = decoded
+	u.producers = decoded.Producers()
 	if cache != nil {
 		cache.units.Store(key, u)
 	}
 	return nil
 }
 
+// loadControl reads the transition blocks and the names of the opaque cleanup roots.
 func (s *State) loadControl() error {
 	if err := s.loadBlocks(); err != nil {
 		return err

@@ -3,6 +3,7 @@ package observed
 import (
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
@@ -54,17 +55,19 @@ func (s *State) Status(name string) (Status, error) {
 		return withOutdated(s, known), nil
 	}
 	status, err := s.classify(name)
-	if err == nil {
-		s.statusMu.Lock()
-		defer s.statusMu.Unlock()
-		if s.statuses == nil {
-			s.statuses = map[string]Status{}
-		}
-		s.statuses[name] = status
+	if err != nil {
+		return withOutdated(s, status), err
 	}
-	return withOutdated(s, status), err
+	s.statusMu.Lock()
+	defer s.statusMu.Unlock()
+	if s.statuses == nil {
+		s.statuses = map[string]Status{}
+	}
+	s.statuses[name] = status
+	return withOutdated(s, status), nil
 }
 
+// classify computes a Unit's status from its own document and evidence, without regard to outdated inputs.
 func (s *State) classify(name string) (Status, error) {
 	status := func(c Condition, reason string) (Status, error) {
 		return Status{Unit: name, Condition: c, Reason: reason}, nil
@@ -122,29 +125,16 @@ func (s *State) classify(name string) (Status, error) {
 func (s *State) Statuses(names []string) ([]Status, error) {
 	seen := map[string]bool{}
 	var out []Status
-	add := func(name string) error {
+	for _, name := range slices.Concat(names, s.opaque, s.Deleting()) {
 		if seen[name] {
-			return nil
+			continue
 		}
 		seen[name] = true
 		status, err := s.Status(name)
+		if err != nil {
+			return nil, err
+		}
 		out = append(out, status)
-		return err
-	}
-	for _, name := range names {
-		if err := add(name); err != nil {
-			return nil, err
-		}
-	}
-	for _, name := range s.opaque {
-		if err := add(name); err != nil {
-			return nil, err
-		}
-	}
-	for _, name := range s.Deleting() {
-		if err := add(name); err != nil {
-			return nil, err
-		}
 	}
 	return out, nil
 }
