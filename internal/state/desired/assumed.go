@@ -10,32 +10,36 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
-// assuming is a lookup that supplies substitutes, such as the last recorded values, for unavailable evidence.
-type assuming struct {
+// assumingLookup is a lookup that supplies substitutes, such as the last recorded values, for unavailable evidence.
+type assumingLookup struct {
 	expression.Lookup
 	expression.Assumer
 }
 
-// substituting is a lookup that falls back to planned results.
-type substituting struct {
+// plannedLookup is a lookup that falls back to planned results.
+type plannedLookup struct {
 	expression.Lookup
 	receipt func(unit string) (expression.Evidence, bool)
 }
 
 // Receipt implements expression.Lookup.
-func (s substituting) Receipt(unit string) (expression.Evidence, error) {
-	e, err := s.Lookup.Receipt(unit)
+func (s plannedLookup) Receipt(unit string) (expression.Evidence, error) {
+	recorded, err := s.Lookup.Receipt(unit)
 	substitute, planned := s.receipt(unit)
-	// A Receipt stays current if the producer is in another environment, or runs again without a new document.
-	if _, waits := errors.AsType[*expression.Unavailable](err); planned &&
-		(waits || resource.IsExternal(unit) || changesOutputs(e.Document, substitute.Document)) {
-		substitute.Planned = true // a missing output waits
+	if !planned {
+		return recorded, err
+	}
+	_, waits := errors.AsType[*expression.Unavailable](err)
+	// The plan may also replace a current Receipt: that of a producer in another environment, or of one that runs again without a new
+	// document.
+	if waits || resource.IsExternal(unit) || changesOutputs(recorded.Document, substitute.Document) {
+		substitute.Planned = true // a reference to an output that the plan lacks then waits instead of failing
 		return substitute, nil
 	}
-	return e, err
+	return recorded, err
 }
 
-// changesOutputs reports whether a planned result differs in an output that is recorded.
+// changesOutputs reports whether a planned result changes any output of the recorded result.
 func changesOutputs(recorded, planned *document.Node) bool {
 	return slices.ContainsFunc(recorded.Get("outputs").Fields(), func(f document.Field) bool {
 		return !document.Equal(f.Value, planned.Path("outputs", f.Key))
@@ -43,18 +47,19 @@ func changesOutputs(recorded, planned *document.Node) bool {
 }
 
 // Artifact implements expression.Lookup.
-func (s substituting) Artifact(ref *expression.Reference) (expression.Evidence, error) {
+func (s plannedLookup) Artifact(ref *expression.Reference) (expression.Evidence, error) {
 	if _, planned := s.receipt(ref.Unit); planned && resource.IsExternal(ref.Unit) {
 		return expression.Evidence{}, &expression.Unavailable{Cause: expression.NotPlanned, Producer: ref.Unit}
 	}
 	return s.Lookup.Artifact(ref)
 }
 
-// assume resolves a waiting Unit with assumed values. If one is missing or has the wrong type, the Unit keeps waiting and gets a draft
-// instead.
+// assume resolves a waiting Unit again with assumed values. If a value is missing or has the wrong type, the Unit keeps waiting
+// and gets a draft spec with placeholders. Errors are ignored, because they concern values that are only assumed.
 func (r *resolver) assume(ctx context.Context, in *unitInput, lookup expression.Lookup) {
 	attempt := *in
-	attempt.waits, attempt.fallbacks = nil, nil
+	attempt.waits = nil
+	attempt.fallbacks = nil
 	if err := r.fill(ctx, &attempt, lookup); err == nil && len(attempt.waits) == 0 && attempt.refused == nil {
 		*in = attempt
 		return

@@ -12,7 +12,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// A binder writes the projected Stacks with the bindings of their Units (docs/spec/stacks.md, section 7.5).
+// A binder writes the projected Stacks into a candidate. Each Stack gets a binding for each of its Units, which names the Unit's
+// published document (docs/spec/stacks.md, section 7.5).
 type binder struct {
 	*Input
 	candidate *Candidate
@@ -54,85 +55,87 @@ func (b *binder) writeRoot(path string, f File) {
 	b.candidate.Put(path, f)
 }
 
-// boundStack caches the document of a Stack. from is its bindingKey.
+// A boundStack caches the document that was written for a Stack. key is the bindingKey for which it is valid.
 type boundStack struct {
-	from, path string
-	file       File
+	key, path string
+	file      File
 }
 
 // bindingKey identifies the parts of the candidate that determine a Stack's document.
-func (b *binder) bindingKey(s *projected) string {
+func (b *binder) bindingKey(s *projectedStack) string {
 	name := s.resource.Metadata.Name
-	var from strings.Builder
+	var key strings.Builder
 	if was := b.roots["Stack "+name]; was != nil {
-		from.WriteString(was.Path + " " + was.Blob)
+		key.WriteString(was.Path + " " + was.Blob)
 	}
 	for _, u := range s.declared {
-		from.WriteByte('\n')
+		key.WriteByte('\n')
 		if unit := b.units[name+"/"+u.Name].unit; unit != nil {
-			from.WriteString(unit.blob)
+			key.WriteString(unit.blob)
 		}
 		if b.units[name+"/"+u.Name].block != "" {
-			from.WriteString(" waits")
+			key.WriteString(" waits")
 		}
 	}
 	for _, local := range s.leftOver {
 		if unit := b.units[name+"/"+local].unit; unit != nil {
-			from.WriteString("\n" + unit.blob)
+			key.WriteString("\n" + unit.blob)
 		}
 	}
-	return from.String()
+	return key.String()
 }
 
 // bindStack writes one Stack. The cache keeps a rebuild proportional to the Stacks that changed.
-func (b *binder) bindStack(s *projected) error {
-	from := b.bindingKey(s)
-	if s.bound.path != "" && s.bound.from == from {
+func (b *binder) bindStack(s *projectedStack) error {
+	key := b.bindingKey(s)
+	if s.bound.path != "" && s.bound.key == key {
 		b.writeRoot(s.bound.path, s.bound.file)
 		return nil
 	}
 	before := b.replaced
-	err := b.bindUnits(s)
-	if err == nil && b.replaced == before {
-		path := rootPath(resource.StacksPath, s.resource.Metadata.Name, b.Project.WriteFormat)
-		s.bound = boundStack{from, path, b.candidate.Files[path]}
+	if err := b.bindUnits(s); err != nil {
+		return err
 	}
-	return err
+	if b.replaced == before { // a cached document would not replace the outcomes again
+		path := rootPath(resource.StacksPath, s.resource.Metadata.Name, b.Project.WriteFormat)
+		s.bound = boundStack{key, path, b.candidate.Files[path]}
+	}
+	return nil
 }
 
-func (b *binder) bindUnits(s *projected) error {
-	name, structural := s.resource.Metadata.Name, s.resource.Spec.Get("structuralProjection")
+// bindUnits binds each Unit of a Stack and writes the Stack. A resolved Unit gets a new binding. A Unit that waits or is outside the
+// request keeps its previous one. A new Unit is omitted while one of its dependencies has no binding.
+func (b *binder) bindUnits(s *projectedStack) error {
+	name := s.resource.Metadata.Name
+	structural := s.resource.Spec.Get("structuralProjection")
 	var previous *document.Node
 	if was := b.roots["Stack "+name]; was != nil {
 		previous = was.Spec.Get("activeProjection")
 	}
 	previous = b.withMovedUnits(s, previous)
 	var bindings []document.Field
-	waits := ""
+	firstWaiting := ""
 	for _, u := range s.declared {
 		qualified := name + "/" + u.Name
-		if old := previous.Get("units").Get(u.Name); b.Projection.Retains(qualified) {
-			if old != nil && b.Projection.staysBound[qualified] {
-				old = stack.WithProvenance(old, stack.Active(structural, nil))
-			}
-			if old != nil { // a restored Unit may have taken new values
-				bindings = append(bindings, document.NewField(u.Name, old.With("desiredDigest", document.NewString(b.boundUnit(qualified).BindingDigest()))))
+		old := previous.Get("units").Get(u.Name)
+		if b.Projection.Retains(qualified) {
+			if old != nil {
+				bindings = append(bindings, document.NewField(u.Name, b.retainedBinding(qualified, structural, old)))
 			}
 			continue
 		}
 		b.awaitNewDependencies(s, u, previous.Get("units"))
 		if b.units[qualified].block != "" {
-			if waits == "" {
-				waits = qualified
+			if firstWaiting == "" {
+				firstWaiting = qualified
 			}
-			old := previous.Get("units").Get(u.Name)
 			if old == nil {
 				continue
 			}
 			if sameDependencies(old, u) {
 				old = b.stagedBinding(qualified, structural, u, old)
 			} else if !keepsOrder(old, u, s.declared) {
-				return b.incompatible(s, u.Name, waits, previous)
+				return b.avoidDeadlock(s, u.Name, firstWaiting, previous)
 			}
 			bindings = append(bindings, document.NewField(u.Name, old))
 			continue
@@ -150,11 +153,20 @@ func (b *binder) bindUnits(s *projected) error {
 	rest, dropped := stack.DropUnbound(bindings)
 	for _, unit := range dropped {
 		if previous.Get("units").Has(unit) {
-			return b.incompatible(s, unit, waits, previous)
+			return b.avoidDeadlock(s, unit, firstWaiting, previous)
 		}
-		b.omit(name+"/"+unit, waits)
+		b.omit(name+"/"+unit, firstWaiting)
 	}
 	return b.writeStack(s, stack.Active(structural, rest))
+}
+
+// retainedBinding returns the binding of a Unit outside the request. It is the old binding with the digest of the Unit's document,
+// because a restored Unit may have taken new values.
+func (b *binder) retainedBinding(name string, structural, old *document.Node) *document.Node {
+	if b.Projection.staysBound[name] {
+		old = stack.WithProvenance(old, stack.Active(structural, nil))
+	}
+	return old.With("desiredDigest", document.NewString(b.boundUnit(name).BindingDigest()))
 }
 
 // boundUnit returns the document of a resolved or retained Unit, and nil for one that waits.
@@ -168,8 +180,8 @@ func (b *binder) boundUnit(name string) *resource.Unit {
 	return nil
 }
 
-// stagedBinding returns the binding of a Unit that waits, which stays as it is. If the Unit keeps its source revision, the binding
-// names the new projection instead, so that a run without documents keeps that revision too.
+// stagedBinding returns the binding of a waiting Unit, which is normally the old one. If the Unit will keep its source revision,
+// the binding is changed to name the new projection, so that a later run without documents keeps that revision too.
 func (b *binder) stagedBinding(name string, structural *document.Node, u stack.Unit, old *document.Node) *document.Node {
 	if source := b.units[name].Source; source == nil || source.Revision == u.Spec.Path("source", "revision").Str() {
 		return old
@@ -177,47 +189,52 @@ func (b *binder) stagedBinding(name string, structural *document.Node, u stack.U
 	return stack.WithProvenance(old, stack.Active(structural, nil))
 }
 
+// sameDependencies reports whether a binding has the same kind and dependsOn as the declared Unit.
 func sameDependencies(binding *document.Node, u stack.Unit) bool {
-	was, is := binding.Get("dependsOn").Strs(), slices.Clone(u.DependsOn)
+	was := binding.Get("dependsOn").Strs()
+	is := slices.Clone(u.DependsOn)
 	slices.Sort(was)
 	slices.Sort(is)
 	return binding.Get("kind").Str() == u.Kind && slices.Equal(was, is)
 }
 
 // writeStack writes a Stack with an active projection. An equal document keeps its bytes.
-func (b *binder) writeStack(s *projected, active *document.Node) error {
-	d, path := *s.resource, rootPath(resource.StacksPath, s.resource.Metadata.Name, b.Project.WriteFormat)
-	d.Spec = d.Spec.With("activeProjection", active).With("resolvedArtifactImports", b.resolvedImports(s))
-	was := b.roots["Stack "+d.Metadata.Name]
-	if was != nil && was.Path == path && was.Metadata.Equal(d.Metadata) && document.Equal(was.Spec, d.Spec) {
+func (b *binder) writeStack(s *projectedStack, active *document.Node) error {
+	root := *s.resource
+	path := rootPath(resource.StacksPath, s.resource.Metadata.Name, b.Project.WriteFormat)
+	root.Spec = root.Spec.With("activeProjection", active).With("resolvedArtifactImports", b.resolvedImports(s))
+	was := b.roots["Stack "+root.Metadata.Name]
+	samePath := was != nil && was.Path == path
+	if samePath && was.Metadata.Equal(root.Metadata) && document.Equal(was.Spec, root.Spec) {
 		b.writeRoot(path, File{Blob: was.Blob})
 		return nil
 	}
-	data, err := d.Encode(b.Project.WriteFormat)
+	data, err := root.Encode(b.Project.WriteFormat)
 	if err != nil {
-		return fmt.Errorf("Stack %s: %w", d.Metadata.Name, err)
+		return fmt.Errorf("Stack %s: %w", root.Metadata.Name, err)
 	}
-	b.writeRoot(path, written(data))
+	b.writeRoot(path, newFile(data))
 	return nil
 }
 
-// incompatible refuses a change of dependencies that would deadlock. A run without documents keeps the previous bindings instead.
-func (b *binder) incompatible(s *projected, unit, waits string, previous *document.Node) error {
+// avoidDeadlock handles a Stack that changes the dependencies of unit while waitingUnit waits, which would deadlock. It returns
+// an error if the request has documents. Otherwise it writes the Stack with its previous bindings.
+func (b *binder) avoidDeadlock(s *projectedStack, unit, waitingUnit string, previous *document.Node) error {
 	name := s.resource.Metadata.Name
-	if s.asked || b.Projection.moved != nil {
+	if s.asked || b.Projection.affected != nil {
 		reason := ""
-		if waiting := b.units[waits]; waiting != nil {
+		if waiting := b.units[waitingUnit]; waiting != nil {
 			reason = waiting.block
 		}
 		return fmt.Errorf("%s: the Stack %s changes what %s/%s depends on while %s waits (%s), which would deadlock; "+
-			"apply the change without that of the dependencies, converge, and then change the dependencies", s.file, name, name, unit, waits, reason)
+			"apply the change without that of the dependencies, converge, and then change the dependencies", s.file, name, name, unit, waitingUnit, reason)
 	}
 	for _, f := range previous.Get("units").Fields() {
 		b.retain(name + "/" + f.Key)
 	}
 	for _, u := range s.declared {
 		if !previous.Get("units").Has(u.Name) {
-			b.omit(name+"/"+u.Name, waits)
+			b.omit(name+"/"+u.Name, waitingUnit)
 		}
 	}
 	return b.writeStack(s, previous)
@@ -241,7 +258,8 @@ func (b *binder) retain(name string) {
 // replace gives a Unit a new outcome without files, and returns it.
 func (b *binder) replace(name string, disposition Disposition) *outcome {
 	o := &outcome{Decision: b.units[name].Decision, block: b.units[name].block}
-	o.Disposition, o.Changed = disposition, false
+	o.Disposition = disposition
+	o.Changed = false
 	b.units[name] = o
 	b.replaced++
 	return o

@@ -7,7 +7,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/project/stack"
 )
 
-// A Unit that joins or returns to a Stack often becomes a dependency of a bound one. The dependent keeps its document and its
+// When a Unit joins a Stack, an existing Unit often starts to depend on it. The existing Unit then keeps its document and its
 // binding until both can be bound (docs/spec/stacks.md, section 7.5).
 
 // keepsOrder reports whether all dependencies of a Unit's binding still precede it in the new projection. Keeping that binding then
@@ -39,7 +39,7 @@ func dependenciesOf(u stack.Unit, declared []stack.Unit) []string {
 
 // awaitNewDependencies makes a bound Unit wait if it depends on a Unit that waits for its first binding. previous holds the Stack's
 // current bindings.
-func (b *binder) awaitNewDependencies(s *projected, u stack.Unit, previous *document.Node) {
+func (b *binder) awaitNewDependencies(s *projectedStack, u stack.Unit, previous *document.Node) {
 	prefix := s.resource.Metadata.Name + "/"
 	if b.units[prefix+u.Name].block != "" || !keepsOrder(previous.Get(u.Name), u, s.declared) {
 		return

@@ -33,18 +33,19 @@ type Input struct {
 	Partition string
 	// Partial is set if Declarations are a selection of the documents. The others keep their transition blocks, and none is pruned.
 	Partial bool
-	// Frozen are Units that keep their current document and do not wait. Follows has, for some of them, the recorded references
-	// that still get new values.
+	// Frozen are the Units that keep their current document and do not wait. Follows lists, for some of them, the recorded
+	// references that still get new values.
 	Frozen  []string
 	Follows map[string]references.Record
 	// FinishesDeletions is set if the caller carries out deletions. The document of a marked Unit then waits instead of failing.
 	FinishesDeletions bool
-	// Runnable, if set, refuses a replacement that could not run, before the old Unit is deleted. marked reports whether the old Unit is
-	// already marked.
+	// Runnable, if set, returns an error if the replacement of a Unit could not run. It is called before the old Unit is deleted.
+	// marked is true if the old Unit is already marked for deletion.
 	Runnable func(d *Declaration, marked bool) error
 	// Dry resolves with fallbacks, and honours whenUnavailableDuringPlan instead of the apply's policy.
 	Dry bool
-	// Previous is an optional earlier candidate. If it is of the same request, only the Units affected since are resolved.
+	// Previous is an optional earlier candidate. If it was built from the same request, Build resolves only the Units that changes
+	// since then affect.
 	Previous    *Candidate
 	Predictions Predictions
 }
@@ -95,7 +96,7 @@ func Build(ctx context.Context, in Input) (*Candidate, error) {
 		return nil, err
 	}
 	if blocks != nil {
-		c.Put(resource.BlocksPath, written(blocks))
+		c.Put(resource.BlocksPath, newFile(blocks))
 	}
 	c.compare()
 	return c, nil
@@ -107,8 +108,8 @@ type outcome struct {
 	files map[string]File // its document, payload and reference record
 	unit  *candidateUnit  // nil unless the document is resolved
 	block string          // the reason to store, if any
-	// corrects is set if the references differ from the recorded ones although their values are equal.
-	corrects bool
+	// correctsRecord is set if the references differ from the recorded ones although their values are equal.
+	correctsRecord bool
 }
 
 // outcomes are the outcomes of a build by Unit name.
@@ -139,7 +140,8 @@ func (o *outcome) keepAttachments(state *observed.State) {
 	}
 }
 
-// collect adds the outcomes in the order of their names, so a Stack's Unit overrides the payload of a Unit with the Stack's name.
+// collect adds the outcomes to the candidate in the order of their names. If a direct Unit has the name of a Stack, their
+// payload paths overlap, and this order lets the Stack's Units win.
 func (c *Candidate) collect(units outcomes) {
 	sorted := make([]*outcome, 0, len(units))
 	for _, o := range units {
@@ -148,7 +150,8 @@ func (c *Candidate) collect(units outcomes) {
 	slices.SortFunc(sorted, func(x, y *outcome) int { return strings.Compare(x.Unit, y.Unit) })
 	c.Decisions = make([]Decision, len(sorted))
 	for i, o := range sorted {
-		c.Decisions[i], c.corrects = o.Decision, c.corrects || o.corrects
+		c.Decisions[i] = o.Decision
+		c.correctsRecord = c.correctsRecord || o.correctsRecord
 		for path, f := range o.files {
 			c.Put(path, f)
 		}
@@ -175,7 +178,8 @@ func admit(declarations []Declaration) (map[string]*unitInput, error) {
 				Fix:     "remove or rename one of them"})
 			continue
 		}
-		inputs[name], names = newUnitInput(d), append(names, name)
+		inputs[name] = newUnitInput(d)
+		names = append(names, name)
 	}
 	slices.Sort(names)
 	for _, name := range names {

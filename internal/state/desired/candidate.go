@@ -73,14 +73,15 @@ type Candidate struct {
 	Decisions []Decision // sorted by Unit
 	Blocks    resource.TransitionBlocks
 
-	current  observed.Tree
-	units    map[string]*candidateUnit
-	differs  map[string]bool // the paths that differ from the current tree
-	corrects bool            // see outcome
+	current        observed.Tree
+	units          map[string]*candidateUnit
+	differs        map[string]bool // the paths that differ from the current tree
+	correctsRecord bool            // a reference record changes although its values do not, so it must be published
 	// resolved is the resolver that a later build can resume, or nil.
 	resolved *resolver
 }
 
+// A candidateUnit is a resolved Unit and the blob ID of its document.
 type candidateUnit struct {
 	*resource.Unit
 	blob string
@@ -115,7 +116,7 @@ func (c *Candidate) compare() {
 	}
 }
 
-// compareAt updates the comparison for one path.
+// compareAt records whether one path differs from the current tree.
 func (c *Candidate) compareAt(path string) {
 	if c.Files[path].Blob == blobIn(c.current, path) {
 		delete(c.differs, path)
@@ -230,7 +231,8 @@ func (c *Candidate) ChangedUnits() []string {
 	return slices.Compact(out)
 }
 
-// written returns a File with new content.
-func written(content []byte) File { return File{Blob: document.BlobID(content), Content: content} }
+// newFile returns a File with new content.
+func newFile(content []byte) File { return File{Blob: document.BlobID(content), Content: content} }
 
+// carry keeps a file of the current tree in the candidate.
 func (c *Candidate) carry(f gitstate.File) { c.Put(f.Path, File{Blob: f.Blob}) }

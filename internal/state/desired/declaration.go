@@ -29,7 +29,7 @@ type Declaration struct {
 	Promotion *Promotion
 	// Imports are the artifacts that the Unit's Stack takes from that promotion, nil for none.
 	Imports *Imports
-	// Pinning applies to a Unit of a Stack.
+	// Pinning says when a Stack's Unit moves to a new source revision. Direct Units do not set it.
 	Pinning Pinning
 	// FixedSource is set for a Unit of a Stack whose documents choose its commit: by a revision, or by a template of another repository.
 	FixedSource bool
@@ -90,7 +90,8 @@ func (d *Declaration) References() references.Record {
 	return referencesOf(d.Unit)
 }
 
-// hashed returns the form of the Unit that its input hash covers. In a Stack, names inside fallbacks are unqualified there.
+// hashed returns the form of the Unit that its input hash covers. For a Stack's Unit, the names inside fallbacks are unqualified
+// in that form.
 func (d *Declaration) hashed() *resource.AuthoredUnit {
 	if d.Owner == nil || d.Node == nil {
 		return d.Unit

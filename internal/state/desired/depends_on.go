@@ -24,14 +24,17 @@ func (r *resolver) dependencyWaits(ctx context.Context, in *unitInput) []*expres
 	return append(waits, r.outputWaits(ctx, in)...)
 }
 
-// outputWaits is dependencyWaits for the producers of fromOutput. No schedule orders Units across environments, so a producer in
-// another one must be deployed already.
+// outputWaits returns a wait for each producer of a fromOutput that is not ready. A producer in another environment must be
+// deployed already, or planned in a plan, because no schedule orders Units across environments.
 func (r *resolver) outputWaits(ctx context.Context, in *unitInput) (waits []*expression.Unavailable) {
 	for _, use := range resource.OutputsRead(in.doc.Unit.Kind, in.doc.Unit.Spec) {
-		name, cause, ready := use.Output.Producer(), expression.DependencyNotReady, false
+		name := use.Output.Producer()
+		cause := expression.DependencyNotReady
+		ready := false
 		if resource.IsExternal(name) {
 			receipt, _ := r.State.DeployedReceipt(name) // the producer's own environment reports an invalid Receipt
-			cause, ready = expression.NotDeployed, receipt != nil
+			cause = expression.NotDeployed
+			ready = receipt != nil
 			if !ready && r.Predictions.Planned != nil {
 				_, ready = r.Predictions.Planned(name)
 			}

@@ -17,8 +17,10 @@ type editedTree struct {
 
 func (t *editedTree) edit(edits []gitstate.Edit) {
 	for _, e := range edits {
-		if t.files[e.Path] = (File{}); !e.Delete {
-			t.files[e.Path] = written(e.Content)
+		if e.Delete {
+			t.files[e.Path] = File{}
+		} else {
+			t.files[e.Path] = newFile(e.Content)
 		}
 	}
 }

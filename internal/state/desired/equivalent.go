@@ -9,8 +9,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
-// SameInputs reports whether two decisions, made with the promotions ours and theirs, give a Unit the same spec and
-// promoted values; source files are not compared. It needs no resolved document, so it works for a waiting Unit.
+// SameInputs reports whether two decisions give a Unit the same spec and promoted values. ours is the promotion that d was made
+// with, and theirs that of other. Source files are not compared. It needs no resolved document, so it works for a waiting Unit.
 func (d Decision) SameInputs(other Decision, ours, theirs *Promotion) bool {
 	a, b := d.Declaration, other.Declaration
 	switch {
@@ -25,21 +25,22 @@ func (d Decision) SameInputs(other Decision, ours, theirs *Promotion) bool {
 		return false
 	}
 	same := true
-	err := expression.Walk("", a.Unit.Spec, func(r *expression.Reference) error {
-		if r.Kind != expression.FromPromotion {
+	err := expression.Walk("", a.Unit.Spec, func(ref *expression.Reference) error {
+		if ref.Kind != expression.FromPromotion {
 			return nil
 		}
-		x, errX := ours.fingerprint(r, d.Unit)
-		y, errY := theirs.fingerprint(r, d.Unit)
-		same = same && x == y
-		return cmp.Or(errX, errY)
+		ourFingerprint, ourErr := ours.fingerprint(ref, d.Unit)
+		theirFingerprint, theirErr := theirs.fingerprint(ref, d.Unit)
+		same = same && ourFingerprint == theirFingerprint
+		return cmp.Or(ourErr, theirErr)
 	})
 	return same && err == nil
 }
 
 // SamePromoted reports whether a desired Unit was resolved from the same promoted documents as the declaration would be.
 func (d *Declaration) SamePromoted(current *resource.Unit, p *Promotion) bool {
-	same, recorded := true, current.ResolvedInputs().Get("promotions").Fields()
+	same := true
+	recorded := current.ResolvedInputs().Get("promotions").Fields()
 	err := expression.Walk("", d.Unit.Spec, func(r *expression.Reference) error {
 		if r.Kind != expression.FromPromotion {
 			return nil

@@ -18,7 +18,8 @@ func (d *Declaration) Placed(err error) error {
 	return d.Unit.Placed(err)
 }
 
-// typeError reports resolved values of the wrong type. It names both the reference and the origin of the value.
+// typeError rewrites the errors for resolved values of the wrong type, so that each names the reference and where its value came
+// from.
 func (in *unitInput) typeError(err error) error {
 	var all document.Errors
 	if !errors.As(err, &all) {
@@ -29,7 +30,7 @@ func (in *unitInput) typeError(err error) error {
 		placed := *e
 		placed.File = in.doc.File
 		placed.Line, placed.Column = in.doc.position(e.Pointer)
-		if r, below := covering(in.references, e.Pointer); r != nil {
+		if r, below := referenceAt(in.references, e.Pointer); r != nil {
 			placed.Message = fmt.Sprintf("%s: the value is %s", e.Message, in.origin(r, below))
 			placed.Fix = "change that value, or reference another one"
 		}
@@ -60,17 +61,17 @@ func (in *unitInput) refuse(spec *document.Node) bool {
 				walk(at, f.Value)
 				continue
 			}
-			r, below := covering(in.references, at)
-			if r == nil {
+			ref, below := referenceAt(in.references, at)
+			if ref == nil {
 				continue // the decoder reports authored keys
 			}
-			if in.refusedBy == "" {
-				in.refusedBy = refusedReason(r)
+			if in.refusedReason == "" {
+				in.refusedReason = refusedReason(ref)
 			}
 			line, column := in.doc.position(at)
 			errs = append(errs, &document.Error{File: in.doc.File, Line: line, Column: column, Pointer: at,
 				Message: fmt.Sprintf("a desired document cannot hold the key %q: the value is %s", f.Key,
-					in.origin(r, below)), Fix: "rename the key there, or read another value"})
+					in.origin(ref, below)), Fix: "rename the key there, or read another value"})
 		}
 	}
 	walk("/spec", spec)
@@ -89,8 +90,8 @@ func refusedReason(r *expression.Reference) string {
 	return "value cannot be stored: " + r.Unit
 }
 
-// covering returns the reference that supplied the value at pointer, and the remaining pointer within that value.
-func covering(references []*expression.Reference, pointer string) (r *expression.Reference, below string) {
+// referenceAt returns the reference that supplied the value at pointer, and the remaining pointer within that value.
+func referenceAt(references []*expression.Reference, pointer string) (r *expression.Reference, below string) {
 	for _, r := range references {
 		if below, ok := strings.CutPrefix(pointer, "/spec"+r.At); ok && (below == "" || below[0] == '/') {
 			return r, below

@@ -20,10 +20,10 @@ type expansion struct {
 	context  string // the digest of its projection context
 	bound    *boundContext
 	before   *document.Node // the current spec, nil for a new Stack
-	current  *document.Node // the same, or that of the Stack that is renamed to this one
+	current  *document.Node // the current spec of this Stack, or of the Stack that it is renamed from
 
 	units      []stack.Unit
-	made       []expandedUnit // in the order of units
+	authored   []expandedUnit // the authored form of each of units
 	structural *document.Node
 	err        error
 }
@@ -59,22 +59,24 @@ func (p *projector) expandAll() {
 	})
 }
 
+// expand computes the Stack's Units and its structural projection, and records any error in e. within reports whether one commit
+// is in the history of another.
 func (e *expansion) expand(within func(revision, of string) (bool, error)) {
-	t := e.template
-	x := t.content.For(e.bound.configuration, e.file, e.metadata.Name, e.spec)
-	x.Current = e.current
-	x.Revision = t.context.Get("revision").Str()
-	x.Within = func(own string) (bool, error) { return within(own, x.Revision) }
-	e.units, e.err = x.Expand()
+	template := e.template
+	expander := template.content.For(e.bound.configuration, e.file, e.metadata.Name, e.spec)
+	expander.Current = e.current
+	expander.Revision = template.context.Get("revision").Str()
+	expander.Within = func(own string) (bool, error) { return within(own, expander.Revision) }
+	e.units, e.err = expander.Expand()
 	if e.err != nil {
 		return
 	}
-	e.structural = stack.Structural(stack.Identity{StackUID: e.metadata.UID, TemplateUID: t.metadata.UID,
-		TemplateContentDigest: t.digest, ContextDigest: e.context}, e.units)
-	e.made = make([]expandedUnit, len(e.units))
+	e.structural = stack.Structural(stack.Identity{StackUID: e.metadata.UID, TemplateUID: template.metadata.UID,
+		TemplateContentDigest: template.digest, ContextDigest: e.context}, e.units)
+	e.authored = make([]expandedUnit, len(e.units))
 	for i, u := range e.units {
-		made := &e.made[i]
-		if made.unit, made.node, made.err = x.Authored(u, e.units); made.err != nil {
+		made := &e.authored[i]
+		if made.unit, made.node, made.err = expander.Authored(u, e.units); made.err != nil {
 			continue
 		}
 		made.readsPromotion = ReadsPromotion(Declaration{Unit: made.unit})

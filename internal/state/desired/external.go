@@ -19,8 +19,8 @@ func (l unitLookup) Receipt(name string) (expression.Evidence, error) {
 	return l.Evidence.Receipt(name)
 }
 
-// external reads the evidence of a producer in another environment. All waits have one cause, because it is stored and a replay
-// knows only whether the producer was deployed.
+// external reads the evidence of a producer in another environment. It reports every wait as NotDeployed: the cause is stored,
+// and the replay of a gated candidate knows only whether the producer was deployed.
 func (l unitLookup) external(name string, read func(*observed.Evidence, string) (expression.Evidence, error)) (expression.Evidence, error) {
 	notDeployed := &expression.Unavailable{Cause: expression.NotDeployed, Producer: name}
 	if receipt, err := l.State.DeployedReceipt(name); receipt == nil {
@@ -29,7 +29,8 @@ func (l unitLookup) external(name string, read func(*observed.Evidence, string) 
 	owner, unit := l.State.Locate(name)
 	evidence, err := read(evidenceOf(owner, owner.Unit(unit)), unit)
 	if wait, ok := errors.AsType[*expression.Unavailable](err); ok {
-		notDeployed.Detail, notDeployed.Invalid = wait.Detail, wait.Invalid
+		notDeployed.Detail = wait.Detail
+		notDeployed.Invalid = wait.Invalid
 		return evidence, notDeployed
 	}
 	return evidence, err

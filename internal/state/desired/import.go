@@ -27,9 +27,8 @@ func (i *Imports) find(ref *expression.Reference) (*document.Node, error) {
 	}
 	for _, entry := range i.Entries.Items() {
 		unit := entry.Get("unit").Str()
-		if entry.Get("name").Str() != ref.Name || entry.Get("apiVersion").Str() != ref.APIVersion ||
-			entry.Get("kind").Str() != ref.ArtifactKind ||
-			unit != ref.Unit && !strings.HasSuffix(ref.Unit, "--"+unit) {
+		sameUnit := unit == ref.Unit || strings.HasSuffix(ref.Unit, "--"+unit)
+		if !sameUnit || entry.Get("name").Str() != ref.Name || !hasArtifactType(entry, ref) {
 			continue
 		}
 		if found != nil {
@@ -38,6 +37,11 @@ func (i *Imports) find(ref *expression.Reference) (*document.Node, error) {
 		found = entry
 	}
 	return found, nil
+}
+
+// hasArtifactType reports whether an import or its evidence has the apiVersion and kind that a reference asks for.
+func hasArtifactType(n *document.Node, ref *expression.Reference) bool {
+	return n.Get("apiVersion").Str() == ref.APIVersion && n.Get("kind").Str() == ref.ArtifactKind
 }
 
 // Artifact implements expression.Lookup. A Unit of the environment takes precedence over an import.
@@ -74,7 +78,8 @@ func (l unitLookup) Artifact(ref *expression.Reference) (expression.Evidence, er
 
 // artifact returns the evidence of an artifact that a promoted Stack built or imported.
 func (p *Promotion) artifact(entry *document.Node, ref *expression.Reference) (evidence *document.Node, digest string, err error) {
-	name, unit := entry.Path("fromPromotion", "stack").Str(), entry.Get("unit").Str()
+	name := entry.Path("fromPromotion", "stack").Str()
+	unit := entry.Get("unit").Str()
 	state, _, root, err := p.stack(name)
 	if err != nil {
 		return nil, "", err
@@ -113,10 +118,10 @@ func (p *Promotion) artifact(entry *document.Node, ref *expression.Reference) (e
 
 // chained returns the evidence of an artifact that the promoted Stack imported. It still names the original producer.
 func (p *Promotion) chained(root *observed.Root, unit string, ref *expression.Reference) (*document.Node, string, error) {
+	key := unit + "/" + ref.Name
 	for _, f := range root.Spec.Get("resolvedArtifactImports").Fields() {
-		if key := unit + "/" + ref.Name; (f.Key == key || strings.HasSuffix(f.Key, "--"+key)) &&
-			f.Value.Get("artifactName").Str() == ref.Name &&
-			f.Value.Get("apiVersion").Str() == ref.APIVersion && f.Value.Get("kind").Str() == ref.ArtifactKind {
+		sameKey := f.Key == key || strings.HasSuffix(f.Key, "--"+key)
+		if sameKey && f.Value.Get("artifactName").Str() == ref.Name && hasArtifactType(f.Value, ref) {
 			return f.Value, f.Value.Get("artifactDigest").Str(), nil
 		}
 	}
@@ -125,7 +130,7 @@ func (p *Promotion) chained(root *observed.Root, unit string, ref *expression.Re
 }
 
 // resolvedImports returns the import evidence of all Units of a Stack, or a null node.
-func (b *binder) resolvedImports(s *projected) *document.Node {
+func (b *binder) resolvedImports(s *projectedStack) *document.Node {
 	all := document.NewMap()
 	for _, u := range s.declared {
 		unit := b.boundUnit(s.resource.Metadata.Name + "/" + u.Name)

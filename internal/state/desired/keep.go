@@ -58,7 +58,8 @@ func (c *Candidate) keepBinding(name string) {
 			continue
 		}
 		roots, _ := c.resolved.State.Roots.All() // Build has read them
-		was, active := roots["Stack "+owner], next.Spec.Get("activeProjection")
+		was := roots["Stack "+owner]
+		active := next.Spec.Get("activeProjection")
 		bindings := active.Get("units").Without(local)
 		if was != nil { // a new Stack has no earlier binding
 			if old := was.Spec.Path("activeProjection", "units", local); old != nil {
@@ -67,17 +68,17 @@ func (c *Candidate) keepBinding(name string) {
 		}
 		next.Spec = stack.WithBindings(next.Spec, bindings)
 		if data, err := next.Encode(document.FormatOf(path)); err == nil {
-			c.Put(path, written(data))
+			c.Put(path, newFile(data))
 		}
 	}
 }
 
-// OnlyNotesWaits reports whether the candidate only adds or rewords waits, given the current blocks. Approval and reference records and the
-// initial file of a gated branch do not count.
+// OnlyNotesWaits reports whether the candidate's only change is to add or reword the reasons of waiting Units. blocks are the
+// current reasons. Changes to the approval record, reference records and the initial file of a gated branch are ignored.
 func (c *Candidate) OnlyNotesWaits(blocks resource.TransitionBlocks) bool {
 	for path := range c.differs {
-		if path != resource.BlocksPath && path != resource.ApprovalPath && !references.IsPath(path) &&
-			!slices.Contains(resource.Representations("environment"), path) {
+		isRecord := path == resource.BlocksPath || path == resource.ApprovalPath || references.IsPath(path)
+		if !isRecord && !slices.Contains(resource.Representations("environment"), path) {
 			return false
 		}
 	}
@@ -86,7 +87,7 @@ func (c *Candidate) OnlyNotesWaits(blocks resource.TransitionBlocks) bool {
 			return false
 		}
 	}
-	return len(c.differs) > 0 && !c.corrects
+	return len(c.differs) > 0 && !c.correctsRecord
 }
 
 // OnlyNotesFailedRenderings reports whether the candidate changes nothing but the blocks of Units that cannot be rendered. Such a

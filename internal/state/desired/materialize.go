@@ -90,7 +90,8 @@ func (r *resolver) materialization(ctx context.Context, in *unitInput, spec, inp
 		if errors.As(err, new(*document.Error)) {
 			err = in.doc.Placed(in.locate(err))
 		}
-		in.refused, in.refusedBy = err, notRendered
+		in.refused = err
+		in.refusedReason = notRendered
 		return nil, nil
 	}
 	if err != nil {
@@ -117,7 +118,7 @@ func (in *unitInput) writePayload(payload Payload) (*document.Node, error) {
 		if content == nil {
 			content = []byte{} // nil means a carried file
 		}
-		in.out.put(resource.MaterializedPath+"/"+in.name+"/"+path, written(content))
+		in.out.put(resource.MaterializedPath+"/"+in.name+"/"+path, newFile(content))
 		files = append(files, resource.InputFile{Path: path, Mode: "100644", SHA256: document.SHA256Hex(content)})
 	}
 	return document.NewMap(

@@ -34,15 +34,16 @@ func findMoves(in *Input) ([]move, error) {
 			continue
 		}
 		due, err := m.check(in, moves)
-		if errs = append(errs, err); due {
+		errs = append(errs, err)
+		if due {
 			moves = append(moves, m)
 		}
 	}
 	return moves, Once(errs...)
 }
 
-// MovedFrom returns the names that the movedFrom of an authored Unit and that of its Stack may mean, in order of precedence. A local
-// name in a Stack means a sibling, or else a direct Unit.
+// MovedFrom returns the qualified names that an authored Unit may have had before, in order of precedence. ofStack is the
+// movedFrom of its Stack. Within a Stack, the Unit's own movedFrom names another Unit of that Stack, or else a direct Unit.
 func (d *Declaration) MovedFrom(ofStack string) []string {
 	name := d.Unit.Spec.Get("movedFrom").Str()
 	if d.Owner == nil {
@@ -51,18 +52,20 @@ func (d *Declaration) MovedFrom(ofStack string) []string {
 	return []string{ofStack + "/" + d.LocalName(), ofStack + "/" + name, d.Owner.Name + "/" + name, name}
 }
 
-// requestedMove returns the move from the first desired Unit that the movedFrom of a declaration or of its Stack names.
+// requestedMove returns the move that a declaration or its Stack asks for with movedFrom. It returns false if no desired Unit
+// has one of the earlier names.
 func requestedMove(in *Input, d *Declaration) (move, bool) {
 	if d.Unit == nil {
 		return move{}, false
 	}
-	names, own := d.MovedFrom(""), func(message, fix string) error {
+	names := d.MovedFrom("")
+	errorAtUnit := func(message, fix string) error {
 		line, column := d.position("/spec/movedFrom")
 		return d.Placed(&document.Error{File: d.File, Line: line, Column: column, Pointer: "/spec/movedFrom", Message: message, Fix: fix})
 	}
 	if d.Owner != nil {
 		s := in.Projection.stack(d.Owner.Name)
-		if s == nil || !s.asked && in.Projection.moved == nil {
+		if s == nil || (!s.asked && in.Projection.affected == nil) {
 			return move{}, false // it is expanded again without documents, so its moves are done
 		}
 		names = d.MovedFrom(s.movedFrom.Str())
@@ -72,20 +75,22 @@ func requestedMove(in *Input, d *Declaration) (move, bool) {
 	}
 	for _, name := range names {
 		if from := in.State.Unit(name); from != nil && name != d.Name() {
-			return move{from, d, own}, true
+			return move{from, d, errorAtUnit}, true
 		}
 	}
 	return move{}, false
 }
 
-// check reports whether a move is due. It is not once the new name is desired.
+// check reports whether a move still has to be made, or returns an error if it is invalid. A move is done once the desired state
+// has a Unit of the new name. earlier are the moves that were accepted before.
 func (m move) check(in *Input, earlier []move) (due bool, err error) {
 	from, to := m.from.Name, m.to.Name()
 	declared := slices.ContainsFunc(in.Declarations, func(d Declaration) bool { return d.Name() == from })
 	rival := slices.IndexFunc(earlier, func(other move) bool { return other.from == m.from })
+	oldUnitIsSeparate := declared || in.Partial || m.from.Metadata.Deletion != nil
 	switch current := in.State.Unit(to); {
-	case current != nil && (declared || in.Partial || m.from.Metadata.Deletion != nil || len(current.Metadata.FormerNames()) > 0):
-		return false, nil // the name belongs to another Unit now
+	case current != nil && (oldUnitIsSeparate || len(current.Metadata.FormerNames()) > 0):
+		return false, nil // the old name belongs to another Unit now
 	case current != nil:
 		return false, m.errorAt(fmt.Sprintf("%s cannot take over %s, because both Units exist already", to, from),
 			"remove movedFrom, or give this Unit a name that is not in use")
@@ -120,8 +125,8 @@ func (m move) unit(in *Input) *resource.Unit {
 	return m.from.With(metadata.WithFormerNames(former))
 }
 
-// vacatedStacks returns the Stacks that the moves leave and that the request does not declare. They must lose all their Units,
-// because a Stack could not be expanded again without one of them.
+// vacatedStacks returns the Stacks that lose Units by the moves and that the request does not declare. It is an error if such a
+// Stack keeps a Unit, because it could not be expanded again without the moved ones.
 func vacatedStacks(in *Input, moves []move) ([]*observed.Root, error) {
 	stacks, err := in.State.Roots.Stacks()
 	var vacated []*observed.Root
@@ -176,12 +181,12 @@ func applyMoves(in *Input, moves []move) (map[string]File, error) {
 		if err := errors.Join(err, payloadErr); err != nil {
 			return nil, fmt.Errorf("move Unit %s to %s: %w", m.from.Name, m.to.Name(), err)
 		}
-		tree.files[resource.UnitPath(m.to.Name(), in.Project.WriteFormat)] = written(data)
+		tree.files[resource.UnitPath(m.to.Name(), in.Project.WriteFormat)] = newFile(data)
 		if record, err := before.Desired.Tree.ReadFile(references.Path(m.from.Name)); err == nil {
-			tree.files[references.Path(m.to.Name())] = written(record)
+			tree.files[references.Path(m.to.Name())] = newFile(record)
 		}
 		for name, content := range payload {
-			tree.files[resource.MaterializedPath+"/"+m.to.Name()+"/"+name] = written(append([]byte{}, content...))
+			tree.files[resource.MaterializedPath+"/"+m.to.Name()+"/"+name] = newFile(append([]byte{}, content...))
 		}
 	}
 	plane := before.Desired
@@ -199,7 +204,7 @@ func applyMoves(in *Input, moves []move) (map[string]File, error) {
 	return tree.files, nil
 }
 
-// addMoves completes a candidate that was built on the state of applyMoves.
+// addMoves stores the files that applyMoves created in memory, and records each move in its Unit's decision.
 func (c *Candidate) addMoves(moves []move, files map[string]File) {
 	for path, f := range files {
 		if f.Blob != "" && c.Files[path].Blob == f.Blob {
@@ -209,14 +214,17 @@ func (c *Candidate) addMoves(moves []move, files map[string]File) {
 	for _, m := range moves {
 		i := slices.IndexFunc(c.Decisions, func(d Decision) bool { return d.Unit == m.to.Name() })
 		d := &c.Decisions[i]
-		d.MovedFrom, d.Changed, d.Causes = m.from.Name, true, append([]string{"moved from " + m.from.Name}, d.Causes...)
+		d.MovedFrom = m.from.Name
+		d.Changed = true
+		d.Causes = append([]string{"moved from " + m.from.Name}, d.Causes...)
 	}
 }
 
 // withMovedUnits returns a Stack's last active projection as it would be if the moves into and out of the Stack had happened
 // before. A Unit that has moved and waits is then bound like any other.
-func (b *binder) withMovedUnits(s *projected, previous *document.Node) *document.Node {
-	prefix, structural := s.resource.Metadata.Name+"/", s.resource.Spec.Get("structuralProjection")
+func (b *binder) withMovedUnits(s *projectedStack, previous *document.Node) *document.Node {
+	prefix := s.resource.Metadata.Name + "/"
+	structural := s.resource.Spec.Get("structuralProjection")
 	var bindings []document.Field
 	renamed := map[string]string{} // local names by earlier qualified name
 	for _, declared := range s.declared {
@@ -240,6 +248,6 @@ func (b *binder) withMovedUnits(s *projected, previous *document.Node) *document
 	return stack.Active(structural, bindings)
 }
 
-func (s *projected) errorAtMovedFrom(message, fix string) error {
+func (s *projectedStack) errorAtMovedFrom(message, fix string) error {
 	return &document.Error{File: s.file, Line: s.movedFrom.Line, Column: s.movedFrom.Column, Pointer: "/spec/movedFrom", Message: message, Fix: fix}
 }

@@ -36,6 +36,7 @@ func CheckReferences(u *resource.AuthoredUnit, known func(name string) (kind str
 	return errors.Join(c.errs...)
 }
 
+// A referenceChecker collects the errors in the references of one Unit. Its fields are the arguments of CheckReferences.
 type referenceChecker struct {
 	unit   *resource.AuthoredUnit
 	known  func(name string) (kind string, spec *document.Node, ok bool)
@@ -58,43 +59,44 @@ func (c *referenceChecker) visit(r *expression.Reference) error {
 	return expression.Walk(r.At, r.Fallback, c.visit)
 }
 
-func (c *referenceChecker) producer(r *expression.Reference) {
-	gvk := resource.GVK{APIVersion: r.APIVersion, Kind: r.ArtifactKind}
-	if r.Kind == expression.FromArtifact && !isArtifact(gvk) {
-		c.report(r, "kind", fmt.Sprintf("%s is not a supported artifact type", gvk),
+// producer checks a fromReceipt or fromArtifact against the kind and spec of the Unit that it reads.
+func (c *referenceChecker) producer(ref *expression.Reference) {
+	gvk := resource.GVK{APIVersion: ref.APIVersion, Kind: ref.ArtifactKind}
+	if ref.Kind == expression.FromArtifact && !isArtifact(gvk) {
+		c.report(ref, "kind", fmt.Sprintf("%s is not a supported artifact type", gvk),
 			"use ContainerImages or FrontendBundle of "+resource.ArtifactAPI)
 		return
 	}
-	if c.strict && r.Unit == c.unit.Name {
-		c.report(r, "", fmt.Sprintf("Unit %q reads its own evidence", r.Unit), "name another Unit; a Unit cannot wait for itself")
+	if c.strict && ref.Unit == c.unit.Name {
+		c.report(ref, "", fmt.Sprintf("Unit %q reads its own evidence", ref.Unit), "name another Unit; a Unit cannot wait for itself")
 		return
 	}
-	kindName, spec, ok := c.known(r.Unit)
+	kindName, spec, ok := c.known(ref.Unit)
 	if !ok {
 		return
 	}
 	kind, _ := resource.UnitKindOf(kindName)
 	if !kind.Reconciles(spec) {
-		c.report(r, "unit", fmt.Sprintf("Unit %q is only published for external delivery: it never has a Receipt to read",
-			r.Unit), "give it an observer, or read another Unit")
+		c.report(ref, "unit", fmt.Sprintf("Unit %q is only published for external delivery: it never has a Receipt to read",
+			ref.Unit), "give it an observer, or read another Unit")
 		return
 	}
-	if r.Kind == expression.FromArtifact && kind.Artifacts[r.Name] != gvk {
-		c.report(r, "name", fmt.Sprintf("Unit %q (%s) makes no artifact %q of type %s", r.Unit, kindName, r.Name, gvk), artifactsOf(kind))
+	if ref.Kind == expression.FromArtifact && kind.Artifacts[ref.Name] != gvk {
+		c.report(ref, "name", fmt.Sprintf("Unit %q (%s) makes no artifact %q of type %s", ref.Unit, kindName, ref.Name, gvk), artifactsOf(kind))
 		return
 	}
 	if !c.strict && len(kind.Artifacts) > 0 {
 		return // the producer may be changing its kind
 	}
-	if r.Kind == expression.FromArtifact {
-		c.pointer(r, resource.CheckArtifactPointer(gvk, kindName, spec, r.Pointer), "")
+	if ref.Kind == expression.FromArtifact {
+		c.pointer(ref, resource.CheckArtifactPointer(gvk, kindName, spec, ref.Pointer), "")
 		return
 	}
 	fix := ""
 	if len(kind.Artifacts) > 0 {
 		fix = artifactsOf(kind) + ", to be read with fromArtifact"
 	}
-	c.pointer(r, resource.CheckResultPointer(kindName, spec, r.Pointer), fix)
+	c.pointer(ref, resource.CheckResultPointer(kindName, spec, ref.Pointer), fix)
 }
 
 // output checks the producer of a fromOutput.
@@ -129,6 +131,7 @@ func (c *referenceChecker) report(r *expression.Reference, field, message, fix s
 	c.errs = append(c.errs, e)
 }
 
+// artifactsOf returns a hint that names an artifact of a kind, or says that the kind makes none.
 func artifactsOf(kind resource.UnitKind) string {
 	for name, gvk := range kind.Artifacts {
 		return fmt.Sprintf("it makes %q of type %s", name, gvk)

@@ -22,7 +22,7 @@ func CheckEnvironmentReferences(u *resource.AuthoredUnit, env *resource.Environm
 		}
 		if _, err := value.At(r.Pointer); err != nil {
 			e := &document.Error{File: u.File, Pointer: "/spec" + r.At,
-				Message: fmt.Sprintf("%s can never be resolved: %s", r, missing(value, err)),
+				Message: fmt.Sprintf("%s can never be resolved: %s", r, describeMissingKey(value, err)),
 				Fix:     "correct the pointer, or add the value to " + env.File}
 			e.Line, e.Column = r.Node.Line, r.Node.Column
 			errs = append(errs, e)
@@ -31,8 +31,8 @@ func CheckEnvironmentReferences(u *resource.AuthoredUnit, env *resource.Environm
 	return errs
 }
 
-// missing describes a key that the Environment lacks and lists the available ones, the closest first.
-func missing(value *document.Node, err error) string {
+// describeMissingKey describes a key that the Environment lacks and lists the available ones, the closest first.
+func describeMissingKey(value *document.Node, err error) string {
 	var problem *document.PointerError
 	if !errors.As(err, &problem) || problem.Index < 0 {
 		return err.Error()
@@ -70,33 +70,34 @@ type PromotionWarning struct {
 // no kind can have is an error.
 func CheckPromotionReferences(u *resource.AuthoredUnit,
 	sources map[string]map[string]*resource.AuthoredUnit) (errs []*document.Error, warnings []PromotionWarning) {
-	eachReference(u, func(r *expression.Reference) {
-		if r.Kind != expression.FromPromotion {
+	eachReference(u, func(ref *expression.Reference) {
+		if ref.Kind != expression.FromPromotion {
 			return
 		}
-		pointer, unit := r.Pointer, r.Unit
-		if !r.HasPointer {
-			pointer = r.At
+		pointer := ref.Pointer
+		unit := ref.Unit
+		if !ref.HasPointer {
+			pointer = ref.At
 		}
 		if unit == "" {
 			unit = u.Name
 		}
-		if err := inAnySpec(u.Kind, pointer); err != nil && r.Name == "" {
-			e := &document.Error{File: u.File, Pointer: "/spec" + r.At, Message: fmt.Sprintf("%s can never be resolved: %s", r, err),
+		if err := inAnySpec(u.Kind, pointer); err != nil && ref.Name == "" {
+			e := &document.Error{File: u.File, Pointer: "/spec" + ref.At, Message: fmt.Sprintf("%s can never be resolved: %s", ref, err),
 				Fix: "the pointer starts at the promoted Unit's spec"}
-			e.Line, e.Column = r.Node.Line, r.Node.Column
+			e.Line, e.Column = ref.Node.Line, ref.Node.Column
 			errs = append(errs, e)
 			return
 		}
-		if reason := unresolvable(u, r, unit, pointer, sources); reason != "" {
-			warnings = append(warnings, PromotionWarning{r, reason})
+		if reason := unresolvable(u, ref, unit, pointer, sources); reason != "" {
+			warnings = append(warnings, PromotionWarning{ref, reason})
 		}
 	})
 	return errs, warnings
 }
 
 // unresolvable returns why no source can serve the reference, or "" if one can.
-func unresolvable(u *resource.AuthoredUnit, r *expression.Reference, unit, pointer string,
+func unresolvable(u *resource.AuthoredUnit, ref *expression.Reference, unit, pointer string,
 	sources map[string]map[string]*resource.AuthoredUnit) string {
 	if len(sources) == 0 {
 		return "nothing can be promoted into this environment, so the reference waits forever; list the environments to promote from in spec.promotion.allowedSources of the Environment"
@@ -107,9 +108,9 @@ func unresolvable(u *resource.AuthoredUnit, r *expression.Reference, unit, point
 		if from == nil {
 			continue
 		}
-		err := checkPromoted(from, r.Name, pointer)
+		err := checkPromoted(from, ref.Name, pointer)
 		switch {
-		case !r.HasPointer && from.Kind != u.Kind:
+		case !ref.HasPointer && from.Kind != u.Kind:
 			reason = fmt.Sprintf("the Unit %q of environment %s is a %s, this one is a %s; give the pointer into its spec",
 				unit, name, from.Kind, u.Kind)
 		case err != nil:

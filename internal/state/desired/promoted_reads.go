@@ -14,7 +14,8 @@ import (
 type PromotedRead struct {
 	// Unit is a Unit of the source. Pointer starts at its Artifact, or at its spec if Artifact is "".
 	Unit, Artifact, Pointer string
-	// entry and ref are the import and the reference of a declaration's import, and nil otherwise.
+	// entry is the artifactImports entry that serves the value, and ref the fromArtifact that reads it. Only PromotedReads sets
+	// them, and only for an import.
 	entry *document.Node
 	ref   *expression.Reference
 }

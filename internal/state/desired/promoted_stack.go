@@ -20,7 +20,7 @@ func (p *Promotion) state() (*observed.State, error) {
 	return p.loaded, nil
 }
 
-// stack returns a promoted Stack that is not being deleted.
+// stack returns the promoted state, its roots and the named Stack. It is an error if the Stack is missing or is being deleted.
 func (p *Promotion) stack(name string) (*observed.State, map[string]*observed.Root, *observed.Root, error) {
 	state, err := p.state()
 	if err != nil {

@@ -26,6 +26,7 @@ type Promotion struct {
 	loaded *observed.State
 }
 
+// A promotedUnit is the cached result of reading one Unit of the promoted state.
 type promotedUnit struct {
 	unit *resource.Unit
 	blob string
@@ -124,7 +125,8 @@ func (p *Promotion) artifactOf(unit, name string) (expression.Evidence, error) {
 	return found, nil
 }
 
-// fingerprint identifies the promoted document that a fromPromotion of the Unit own reads.
+// fingerprint returns the fingerprint of the promoted document that a fromPromotion reads. own is the Unit that has the
+// reference.
 func (p *Promotion) fingerprint(r *expression.Reference, own string) (string, error) {
 	evidence, err := unitLookup{promotion: p}.Promotion(cmp.Or(r.Unit, own), false)
 	if err == nil && r.Name != "" {

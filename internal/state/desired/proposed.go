@@ -17,7 +17,8 @@ func Proposed(current, next *observed.State, causes func(now, next *resource.Uni
 	changed := c.ChangedUnits()
 	for _, name := range next.Names() {
 		d := Decision{Unit: name, Disposition: Untouched}
-		if _, d.Changed = slices.BinarySearch(changed, name); d.Changed {
+		_, d.Changed = slices.BinarySearch(changed, name)
+		if d.Changed {
 			if now := current.Unit(name); now != nil {
 				d.Causes = causes(now.Unit, next.Unit(name).Unit)
 			} else {

@@ -21,7 +21,8 @@ func Producers(u *resource.AuthoredUnit) []string {
 	return slices.Compact(out)
 }
 
-// readsOf is Producers including fallbacks and other environments.
+// readsOf returns all Units that a document depends on or reads, sorted. Unlike Producers, it includes fallbacks and other
+// environments.
 func readsOf(u *resource.AuthoredUnit) []string {
 	out := append(resource.DependencyNames(u.Spec), resource.OutputProducers(u.Kind, u.Spec)...)
 	eachReference(u, func(r *expression.Reference) {

@@ -13,7 +13,7 @@ import (
 // implementation and this one do not keep rewriting it (docs/spec/apply-references.md, section 6).
 func (r *resolver) reason(in *unitInput) string {
 	if in.refused != nil {
-		return in.refusedBy
+		return in.refusedReason
 	}
 	first := in.waits[0]
 	stored, ok := r.State.Blocks[in.name]
@@ -41,11 +41,12 @@ func describesWait(stored string, wait *expression.Unavailable) bool {
 type causeKind uint8
 
 const (
-	lacking causeKind = iota
-	differs
-	refused // the value cannot be stored
+	lacking causeKind = iota // the evidence is missing, stale or unselected
+	differs                  // an artifact contradicts its Receipt
+	refused                  // the value cannot be stored
 )
 
+// causeOf classifies the cause of a current wait.
 func causeOf(c expression.Cause) causeKind {
 	if c == expression.BadArtifact {
 		return differs
@@ -53,6 +54,8 @@ func causeOf(c expression.Cause) causeKind {
 	return lacking
 }
 
+// causeIn classifies a stored reason, given in lower case. Only the text is stored, and another implementation may have written
+// it.
 func causeIn(words string) causeKind {
 	switch {
 	case strings.Contains(words, "cannot be stored"):
@@ -81,7 +84,7 @@ func (r *resolver) hint(in *unitInput, wait *expression.Unavailable) string {
 		return fmt.Sprintf("no Unit %q is known; correct the name, or apply that Unit", wait.Producer)
 	case producer == nil && current.Metadata.Deletion != nil:
 		return fmt.Sprintf("Unit %q is being deleted", wait.Producer)
-	case producer != nil && producer.refusedBy == notRendered:
+	case producer != nil && producer.refusedReason == notRendered:
 		return fmt.Sprintf("Unit %q cannot be rendered", wait.Producer)
 	case producer != nil && producer.refused != nil:
 		return fmt.Sprintf("Unit %q reads a value that cannot be stored", wait.Producer)
@@ -93,7 +96,14 @@ func (r *resolver) hint(in *unitInput, wait *expression.Unavailable) string {
 
 // mentions reports whether text has name as a whole word.
 func mentions(text, name string) bool {
-	return slices.Contains(strings.FieldsFunc(text, func(r rune) bool {
-		return (r < 'a' || r > 'z') && (r < 'A' || r > 'Z') && (r < '0' || r > '9') && r != '-' && r != '/'
-	}), name)
+	return slices.Contains(strings.FieldsFunc(text, separatesNames), name)
+}
+
+// separatesNames reports whether a character is anything but an ASCII letter, a digit, '-' or '/'.
+func separatesNames(r rune) bool {
+	switch {
+	case 'a' <= r && r <= 'z', 'A' <= r && r <= 'Z', '0' <= r && r <= '9':
+		return false
+	}
+	return r != '-' && r != '/'
 }

@@ -9,7 +9,8 @@ import (
 
 // record adds the reference record of a resolved Unit to its outcome.
 func (r *resolver) record(in *unitInput) error {
-	spec, path := in.out.unit.Spec, references.Path(in.name)
+	spec := in.out.unit.Spec
+	path := references.Path(in.name)
 	record := slices.DeleteFunc(slices.Clone(in.references), func(ref *expression.Reference) bool { return !ref.ReadsProducer() })
 	if len(record) == 0 {
 		return nil
@@ -18,19 +19,19 @@ func (r *resolver) record(in *unitInput) error {
 	if err != nil {
 		return in.locate(err)
 	}
-	file := written(data)
+	file := newFile(data)
 	in.out.put(path, file)
-	in.out.corrects = file.Blob != blobIn(r.State.Desired.Tree, path) && references.Read(r.State.Desired.Tree, in.name, spec) != nil
+	in.out.correctsRecord = file.Blob != blobIn(r.State.Desired.Tree, path) && references.Read(r.State.Desired.Tree, in.name, spec) != nil
 	return nil
 }
 
-// onlyRecords reports whether a candidate differs from the current tree only by reference records that are missing or have
-// expired there. These wait for the next change, so that an upgrade moves no branch.
+// onlyRecords reports whether the candidate would only add reference records or replace expired ones. Such records are published
+// with the next real change, so that upgrading gitopsctr causes no commit.
 func (c *Candidate) onlyRecords() bool {
 	for path := range c.differs {
 		if !references.IsPath(path) {
 			return false
 		}
 	}
-	return !c.corrects
+	return !c.correctsRecord
 }

@@ -12,7 +12,7 @@ import (
 
 // A Unit is blocked while its name is taken by an opaque cleanup root, a Unit of another kind or a marked Unit
 // (docs/spec/apply-references.md, section 4). The replacement is validated in full before the old Unit is marked, so that nothing is
-// destroyed in vain.
+// destroyed for a replacement that cannot be created.
 
 // checkBlocked records why a Unit is blocked. A marked Unit of the same kind is an error, unless the caller finishes deletions.
 func (r *resolver) checkBlocked(in *unitInput, current *observed.Unit) error {
@@ -70,15 +70,16 @@ func (r *resolver) checkCreatable(in *unitInput, current *observed.Unit) error {
 // willResolve reports whether all direct and indirect producers of a blocked Unit exist and are not being deleted.
 func (r *resolver) willResolve(in *unitInput) bool { return r.resolvable(in, map[string]bool{}) }
 
-func (r *resolver) resolvable(in *unitInput, asked map[string]bool) bool {
-	if asked[in.name] || r.State.OpaqueRoot(in.name) {
+// resolvable implements willResolve. visiting holds the Units on the current path, to detect cycles.
+func (r *resolver) resolvable(in *unitInput, visiting map[string]bool) bool {
+	if visiting[in.name] || r.State.OpaqueRoot(in.name) {
 		return false // a cycle, or an operator must act first
 	}
-	asked[in.name] = true
-	defer delete(asked, in.name)
-	return !slices.ContainsFunc(slices.Concat(in.waits, in.ahead), func(w *expression.Unavailable) bool {
+	visiting[in.name] = true
+	defer delete(visiting, in.name)
+	return !slices.ContainsFunc(slices.Concat(in.waits, in.laterWaits), func(w *expression.Unavailable) bool {
 		if producer := r.inputs[w.Producer]; producer != nil {
-			return !r.resolvable(producer, asked)
+			return !r.resolvable(producer, visiting)
 		}
 		current := r.State.Unit(w.Producer)
 		return current == nil || current.Metadata.Deletion != nil
@@ -87,7 +88,8 @@ func (r *resolver) resolvable(in *unitInput, asked map[string]bool) bool {
 
 // staysReason returns the reason to store for a change of kind whose replacement cannot be resolved.
 func (r *resolver) staysReason(in *unitInput) string {
-	because, first := in.blocked+", and stays as long as the new one cannot be made: ", in.ahead[0]
+	because := in.blocked + ", and stays as long as the new one cannot be made: "
+	first := in.laterWaits[0]
 	if stored, ok := strings.CutPrefix(r.State.Blocks[in.name], because); ok && describesWait(stored, first) {
 		return because + stored
 	}

@@ -24,6 +24,7 @@ type resolver struct {
 	evidence *observed.Evidence
 }
 
+// newResolver returns a resolver that resumes the previous build if it can. Otherwise it validates and hashes all declarations.
 func newResolver(ctx context.Context, in Input) (*resolver, error) {
 	r := &resolver{Input: in}
 	r.Previous = nil // it would keep all earlier candidates in memory
@@ -62,12 +63,30 @@ func touchedSincePrevious(in *Input) (touched []string, known bool) {
 	return touched, known && alsoKnown
 }
 
-func sameRequest(a, b *Input) bool {
-	return a.Project == b.Project && a.Environment == b.Environment && a.Projection == b.Projection && a.Promotion == b.Promotion &&
-		a.Source.Tree == b.Source.Tree && a.Source.Revision == b.Source.Revision && a.Partition == b.Partition &&
-		a.FinishesDeletions == b.FinishesDeletions && a.Dry == b.Dry && slices.Equal(a.Frozen, b.Frozen) && len(b.Follows) == 0 &&
-		(a.Predictions.Assumed == nil) == (b.Predictions.Assumed == nil) && (a.Predictions.Planned == nil || b.Predictions.Planned != nil) &&
-		len(a.Declarations) == len(b.Declarations) && (len(a.Declarations) == 0 || &a.Declarations[0] == &b.Declarations[0])
+// sameRequest reports whether the build of next may reuse the outcomes of the build of previous.
+func sameRequest(previous, next *Input) bool {
+	switch {
+	case previous.Project != next.Project, previous.Environment != next.Environment:
+		return false
+	case previous.Projection != next.Projection, previous.Promotion != next.Promotion:
+		return false
+	case previous.Source.Tree != next.Source.Tree, previous.Source.Revision != next.Source.Revision:
+		return false
+	case previous.Partition != next.Partition, previous.FinishesDeletions != next.FinishesDeletions, previous.Dry != next.Dry:
+		return false
+	case !slices.Equal(previous.Frozen, next.Frozen), len(next.Follows) > 0:
+		return false
+	case (previous.Predictions.Assumed == nil) != (next.Predictions.Assumed == nil):
+		return false
+	case previous.Predictions.Planned != nil && next.Predictions.Planned == nil:
+		return false
+	}
+	return sameSlice(previous.Declarations, next.Declarations)
+}
+
+// sameSlice reports whether two slices have the same length and the same backing array. It does not compare their elements.
+func sameSlice(a, b []Declaration) bool {
+	return len(a) == len(b) && (len(a) == 0 || &a[0] == &b[0])
 }
 
 // tombstoned returns the Unit of a tombstone path. Tombstones affect the Unit's next UID.
@@ -85,7 +104,9 @@ func tombstoned(path string) (name string, ok bool) {
 
 // resume takes over the outcomes of the previous build, and marks the Units that are due.
 func (r *resolver) resume(previous *resolver, touched []string) {
-	r.links, r.before, r.inputs = previous.links, previous.inputs, maps.Clone(previous.inputs)
+	r.links = previous.links
+	r.before = previous.inputs
+	r.inputs = maps.Clone(previous.inputs)
 	r.markDue(touched...)
 	for _, name := range slices.Concat(touched, r.Predictions.Changed) {
 		r.markDue(r.readers[name]...)
@@ -146,8 +167,15 @@ func (r *resolver) resolveDue(ctx context.Context) (outcomes, error) {
 // sameForConsumers reports whether two results for a Unit are equal in everything that its consumers can see.
 func (in *unitInput) sameForConsumers(old *unitInput) bool {
 	was, now := old.out.unit, in.out.unit
-	return (was == nil) == (now == nil) && (was == nil || was.blob == now.blob) && old.refusedBy == in.refusedBy &&
-		(len(old.waits) > 0) == (len(in.waits) > 0) && (len(old.ahead) > 0) == (len(in.ahead) > 0) && (old.blocked != "") == (in.blocked != "")
+	if (was == nil) != (now == nil) {
+		return false
+	}
+	if was != nil && was.blob != now.blob {
+		return false
+	}
+	sameWaiting := (len(old.waits) > 0) == (len(in.waits) > 0) && (len(old.laterWaits) > 0) == (len(in.laterWaits) > 0)
+	sameBlocked := (old.blocked != "") == (in.blocked != "")
+	return sameWaiting && sameBlocked && old.refusedReason == in.refusedReason
 }
 
 // links index the dependencies between the declarations.

@@ -10,11 +10,13 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/references"
 )
 
-// resolveFrozen writes a frozen Unit. Its references to restored producers that have run, and those that it follows, get their
-// new values. Everything else stays as it is.
+// resolveFrozen writes the document of a frozen Unit. Two kinds of references get new values: those to restored producers that
+// have run, and those in Input.Follows. Everything else stays unchanged.
 func (r *resolver) resolveFrozen(ctx context.Context, in *unitInput, current *observed.Unit) error {
-	in.source, in.references = current.Source(), references.Read(r.State.Desired.Tree, in.name, current.Spec) // derived ones are not stored
-	spec, fingerprints := current.Spec, current.ResolvedInputs()
+	in.source = current.Source()
+	in.references = references.Read(r.State.Desired.Tree, in.name, current.Spec) // a derived record must not be stored
+	spec := current.Spec
+	fingerprints := current.ResolvedInputs()
 	for _, outdated := range r.State.OutdatedInputs(in.name, observed.ResolveAgain) {
 		receipt, err := r.State.Receipt(outdated.Producer)
 		if err != nil {
@@ -29,7 +31,8 @@ func (r *resolver) resolveFrozen(ctx context.Context, in *unitInput, current *ob
 			fingerprints = fingerprints.WithAt("/receipts/"+document.PointerToken(ref.Unit), document.NewString(receipt.Blob))
 		}
 	}
-	if spec, fingerprints = r.follow(in, spec, fingerprints); len(in.waits) > 0 {
+	spec, fingerprints = r.follow(in, spec, fingerprints)
+	if len(in.waits) > 0 {
 		return nil
 	}
 	if spec == current.Spec || in.refuse(spec) {
@@ -39,12 +42,13 @@ func (r *resolver) resolveFrozen(ctx context.Context, in *unitInput, current *ob
 	return r.complete(ctx, in, spec, fingerprints)
 }
 
-// follow returns a frozen Unit's spec and fingerprints with the present values of the references that it follows. It takes all of
-// them or none. Only in a plan does the Unit wait for one, because a stored wait would stand for a change that is pending.
+// follow returns a frozen Unit's spec and fingerprints with the current values of its references in Input.Follows. If one value
+// is unavailable, it changes nothing. The Unit then waits only in a plan, because a stored wait would look like a pending
+// change.
 func (r *resolver) follow(in *unitInput, spec, fingerprints *document.Node) (_, _ *document.Node) {
 	lookup := r.lookup(in)
 	if r.Predictions.Assumed != nil {
-		lookup = assuming{lookup, r.Predictions.Assumed}
+		lookup = assumingLookup{lookup, r.Predictions.Assumed}
 	}
 	var read expression.Inputs
 	var waits, assumed []*expression.Unavailable
@@ -54,15 +58,17 @@ func (r *resolver) follow(in *unitInput, spec, fingerprints *document.Node) (_, 
 		if err != nil { // an output that is gone must not stop other Units; the status reports it
 			return spec, fingerprints
 		}
-		waits, assumed = append(waits, result.Waits...), append(assumed, result.Assumed...)
-		if read.Merge(result.Inputs); result.Value != nil {
+		waits = append(waits, result.Waits...)
+		assumed = append(assumed, result.Assumed...)
+		read.Merge(result.Inputs)
+		if result.Value != nil {
 			next = next.WithAt(ref.At, result.Value)
 		}
 	}
 	if r.Predictions.Planned != nil {
 		in.waits = waits
 	}
-	if len(waits) > 0 || len(assumed) == 0 && document.Equal(next, spec) {
+	if len(waits) > 0 || (len(assumed) == 0 && document.Equal(next, spec)) {
 		return spec, fingerprints
 	}
 	in.assumed = assumed

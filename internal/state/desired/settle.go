@@ -13,42 +13,32 @@ import (
 // settle records the decision for one Unit. A waiting Unit keeps its previous document (docs/spec/apply-references.md, section 6).
 func (r *resolver) settle(in *unitInput) error {
 	current := r.State.Unit(in.name)
-	for _, w := range slices.Concat(in.waits, in.ahead, in.assumed) {
+	for _, w := range slices.Concat(in.waits, in.laterWaits, in.assumed) {
 		w.Hint = r.hint(in, w)
 	}
-	d := Decision{Unit: in.name, Declaration: in.doc, Source: in.source, Waits: in.waits, Fallbacks: in.fallbacks, Causes: in.causes,
-		Next: in.next, Err: in.refused, Assumed: in.assumed, Draft: in.draft}
-	stored := true
+	decision := Decision{Unit: in.name, Declaration: in.doc, Source: in.source, Waits: in.waits, Fallbacks: in.fallbacks, Causes: in.causes,
+		Next: in.laterSpec, Err: in.refused, Assumed: in.assumed, Draft: in.draft}
+	storeReason := true
 	switch {
 	case in.blocked != "":
-		d.Disposition, d.Reason = Retained, in.blocked
-		switch {
-		case current == nil:
-			d.Disposition = Omitted
-		case current.Metadata.Deletion != nil || r.State.OpaqueRoot(in.name):
-			in.out.keepDocument(current)
-			// The deletion mark explains the wait, but only a stored reason makes a run without documents complete a Stack.
-			stored = current.Kind != in.doc.Kind() || in.doc.Owner != nil
-		case !r.willResolve(in):
-			in.out.keepDocument(current)
-			d.Reason = r.staysReason(in)
-			in.waits, d.Waits = in.ahead, in.ahead
-		default:
-			if err := in.out.markDeleted(current); err != nil {
-				return err
-			}
-			d.Disposition = Marked
+		if err := r.settleBlocked(in, current, &decision); err != nil {
+			return err
 		}
-		in.out.keepAttachments(r.State)
+		if current != nil && r.awaitsDeletion(in, current) {
+			// The deletion mark explains the wait, but only a stored reason makes a run without documents complete a Stack.
+			storeReason = current.Kind != in.doc.Kind() || in.doc.Owner != nil
+		}
 	case len(in.waits) == 0 && in.refused == nil:
-		d.Disposition = Resolved
+		decision.Disposition = Resolved
 	case current == nil:
-		d.Disposition, d.Reason = Omitted, r.reason(in)
+		decision.Disposition = Omitted
+		decision.Reason = r.reason(in)
 	default:
-		d.Disposition, d.Reason = Retained, r.reason(in)
+		decision.Disposition = Retained
+		decision.Reason = r.reason(in)
 		spec := current.Spec
-		if in.moved && carriesForward(current, in) {
-			d.Disposition = CarriedForward
+		if in.revisionLost && carriesForward(current, in) {
+			decision.Disposition = CarriedForward
 			spec = spec.With("source", in.source.Node())
 		}
 		if err := r.write(in, spec); err != nil {
@@ -57,23 +47,57 @@ func (r *resolver) settle(in *unitInput) error {
 		in.out.unit = nil
 		in.out.keepAttachments(r.State)
 	}
-	if d.Reason != "" && stored {
-		in.out.block = d.Reason
+	if decision.Reason != "" && storeReason {
+		in.out.block = decision.Reason
 	}
 	path := resource.UnitPath(in.name, r.Project.WriteFormat)
 	if f, ok := in.out.files[path]; ok {
-		d.Changed = current == nil || current.Path != path || current.Blob != f.Blob
+		decision.Changed = current == nil || current.Path != path || current.Blob != f.Blob
 	}
-	in.out.Decision, in.stage = d, settled
+	in.out.Decision = decision
+	in.stage = settled
 	return nil
+}
+
+// settleBlocked decides on a Unit whose name is taken by a resource that must be deleted first. It marks the current Unit for
+// deletion only if the replacement can be resolved afterwards.
+func (r *resolver) settleBlocked(in *unitInput, current *observed.Unit, decision *Decision) error {
+	decision.Disposition = Retained
+	decision.Reason = in.blocked
+	switch {
+	case current == nil:
+		decision.Disposition = Omitted
+	case r.awaitsDeletion(in, current):
+		in.out.keepDocument(current)
+	case !r.willResolve(in):
+		in.out.keepDocument(current)
+		decision.Reason = r.staysReason(in)
+		in.waits = in.laterWaits
+		decision.Waits = in.laterWaits
+	default:
+		if err := in.out.markDeleted(current); err != nil {
+			return err
+		}
+		decision.Disposition = Marked
+	}
+	in.out.keepAttachments(r.State)
+	return nil
+}
+
+// awaitsDeletion reports whether the resource with a Unit's name is already marked for deletion, or is an opaque cleanup root.
+func (r *resolver) awaitsDeletion(in *unitInput, current *observed.Unit) bool {
+	return current.Metadata.Deletion != nil || r.State.OpaqueRoot(in.name)
 }
 
 // carriesForward reports whether a waiting Unit may move to the new revision: it is resolved, and its source is otherwise equal.
 func carriesForward(current *observed.Unit, in *unitInput) bool {
 	old := current.Source()
-	return old != nil && in.source != nil && old.Path == in.source.Path &&
-		(old.Inputs == nil) == (in.source.Inputs == nil) && slices.Equal(old.Inputs, in.source.Inputs) &&
-		old.InputHash == in.source.InputHash && old.DriverVersion == in.source.DriverVersion && !current.HasReferences()
+	if old == nil || in.source == nil {
+		return false
+	}
+	sameInputs := (old.Inputs == nil) == (in.source.Inputs == nil) && slices.Equal(old.Inputs, in.source.Inputs)
+	sameFiles := old.Path == in.source.Path && sameInputs && old.InputHash == in.source.InputHash
+	return sameFiles && old.DriverVersion == in.source.DriverVersion && !current.HasReferences()
 }
 
 // markDeleted adds a deletion mark to a Unit's current document (docs/spec/reconcile.md, section 7.1).
@@ -82,35 +106,37 @@ func (o *outcome) markDeleted(u *observed.Unit) error {
 	if err != nil {
 		return fmt.Errorf("mark Unit %s for deletion: %w", u.Name, err)
 	}
-	o.put(u.Path, written(data))
+	o.put(u.Path, newFile(data))
 	return nil
 }
 
-// causes describes the differences between the current document and the new spec (docs/spec/inspection.md, section 6).
-func causes(known []string, current *observed.Unit, spec *document.Node) []string {
+// causes appends to found a description of each difference between the current document and the new spec
+// (docs/spec/inspection.md, section 6).
+func causes(found []string, current *observed.Unit, spec *document.Node) []string {
 	if current == nil {
-		return append(known, "new Unit")
+		return append(found, "new Unit")
 	}
 	if changed := document.ChangedKeys(current.Spec.Path("resolvedInputs", "receipts"), spec.Path("resolvedInputs", "receipts")); len(changed) > 0 {
-		known = append(known, "upstream observations changed: "+strings.Join(changed, ", "))
+		found = append(found, "upstream observations changed: "+strings.Join(changed, ", "))
 	}
 	if changed := document.ChangedKeys(current.Spec.Path("resolvedInputs", "artifacts"),
 		spec.Path("resolvedInputs", "artifacts")); len(changed) > 0 {
-		known = append(known, "upstream artifacts changed: "+strings.Join(changed, ", "))
+		found = append(found, "upstream artifacts changed: "+strings.Join(changed, ", "))
 	}
-	if !document.Equal(strip(current.Spec), strip(spec)) {
+	if !document.Equal(withoutInputs(current.Spec), withoutInputs(spec)) {
 		if document.Equal(current.ResolvedInputs(), spec.Get("resolvedInputs")) {
 			// The author changed the spec. That changes the input hash even if no file changed.
-			known = slices.DeleteFunc(known, func(cause string) bool { return cause == "source inputs changed" })
+			found = slices.DeleteFunc(found, func(cause string) bool { return cause == "source inputs changed" })
 		}
-		known = append(known, "unit specification changed")
+		found = append(found, "unit specification changed")
 	}
-	if len(known) == 0 {
-		known = append(known, "desired unit content changed")
+	if len(found) == 0 {
+		found = append(found, "desired unit content changed")
 	}
-	return known
+	return found
 }
 
-func strip(spec *document.Node) *document.Node {
+// withoutInputs returns a spec without its source and input fingerprints.
+func withoutInputs(spec *document.Node) *document.Node {
 	return spec.Without("source").Without("resolvedInputs")
 }

@@ -47,7 +47,9 @@ func (s *Source) pin(ctx context.Context, in *unitInput, current *observed.Unit)
 	}
 	kind, _ := resource.UnitKindOf(in.doc.Unit.Kind)
 	in.source = new(*authored)
-	in.source.Revision, in.source.DriverVersion, in.source.InputHash = revision, int64(kind.DriverVersion), hash
+	in.source.Revision = revision
+	in.source.DriverVersion = int64(kind.DriverVersion)
+	in.source.InputHash = hash
 	if current == nil || current.Source() == nil || current.Source().Revision == "" {
 		return nil
 	}
@@ -73,7 +75,7 @@ func (s *Source) pin(ctx context.Context, in *unitInput, current *observed.Unit)
 	if usable {
 		return s.keepRevision(ctx, in, prior.Revision)
 	}
-	in.moved = in.doc.SourceRevision() == "" // the policy for lost revisions does not cover a commit that a Stack or a promotion chose
+	in.revisionLost = in.doc.SourceRevision() == "" // the policy for lost revisions does not cover a commit that a Stack or a promotion chose
 	in.causes = append(in.causes, "source revision refreshed")
 	return nil
 }
@@ -149,6 +151,7 @@ func (s *Source) hashAll(ctx context.Context, inputs []*unitInput) {
 	})
 }
 
+// sourceError adds the Unit to an error about its source files, with the position in its document if the error names a field.
 func (in *unitInput) sourceError(err error) error {
 	var e *source.InputError
 	if errors.As(err, &e) {

@@ -28,7 +28,7 @@ type StackChange struct {
 func (p *Projection) TemplateChanges(c *Candidate) (sorted []TemplateChange) {
 	affected := map[string]int{}
 	for _, d := range c.Decisions {
-		if d.Changed || d.Declaration != nil && c.Blocks[d.Unit] != "" {
+		if d.Changed || (d.Declaration != nil && c.Blocks[d.Unit] != "") {
 			affected[resource.StackOf(d.Unit)]++
 		}
 	}

@@ -41,8 +41,11 @@ func carryUndeclared(in *Input, c *Candidate, units outcomes) error {
 
 // isControl reports whether a path is a tombstone, a projection context, the promotion or a file that gitopsctr does not manage.
 func isControl(path string) bool {
-	return strings.HasPrefix(path, ".gitopsctr/") && path != resource.BlocksPath && !references.IsPath(path) ||
-		isPromotion(path) || resource.IsForeign(path)
+	rebuilt := path == resource.BlocksPath || references.IsPath(path)
+	if strings.HasPrefix(path, ".gitopsctr/") && !rebuilt {
+		return true
+	}
+	return isPromotion(path) || resource.IsForeign(path)
 }
 
 func isPromotion(path string) bool {
@@ -55,18 +58,21 @@ func carryUnit(in *Input, u *observed.Unit, pruned map[string]bool) (*outcome, e
 	o.keepDocument(u)
 	o.keepAttachments(in.State)
 	if !slices.Contains(in.Frozen, u.Name) {
-		o.Reason, o.block = in.State.Blocks[u.Name], in.State.Blocks[u.Name]
+		o.Reason = in.State.Blocks[u.Name]
+		o.block = in.State.Blocks[u.Name]
 	}
 	if o.Gone == "" {
 		return o, nil
 	}
-	o.Disposition, o.Changed = Marked, true
+	o.Disposition = Marked
+	o.Changed = true
 	return o, o.markDeleted(u)
 }
 
 // deletionReason returns why a Unit without a document is marked for deletion, or "" if it stays.
 func deletionReason(in *Input, u *observed.Unit, pruned map[string]bool) string {
 	owner := u.Metadata.Owner
+	prunes := in.Partition != "" && !in.Partial
 	switch {
 	case u.Metadata.Deletion != nil || in.Projection.Retains(u.Name):
 		return ""
@@ -74,7 +80,7 @@ func deletionReason(in *Input, u *observed.Unit, pruned map[string]bool) string 
 		return "the Stack " + owner.Name + " no longer has it"
 	case owner != nil && pruned["Stack "+owner.Name]:
 		return "its Stack is no longer among the documents of partition " + in.Partition
-	case owner == nil && in.Partition != "" && !in.Partial && u.Metadata.Partition() == in.Partition:
+	case owner == nil && prunes && u.Metadata.Partition() == in.Partition:
 		return "no longer among the documents of partition " + in.Partition
 	}
 	return ""
@@ -103,12 +109,12 @@ func (p *Projection) TemplateDependencies() map[string][]string {
 	return dependencies
 }
 
-// stack returns a Stack of a projection, which may be nil, or nil.
-func (p *Projection) stack(name string) *projected {
+// stack returns the named Stack, or nil if the projection is nil or does not have it.
+func (p *Projection) stack(name string) *projectedStack {
 	if p == nil {
 		return nil
 	}
-	at, found := slices.BinarySearchFunc(p.stacks, name, func(s *projected, name string) int { // they are sorted
+	at, found := slices.BinarySearchFunc(p.stacks, name, func(s *projectedStack, name string) int { // they are sorted
 		return strings.Compare(s.resource.Metadata.Name, name)
 	})
 	if !found {
@@ -126,14 +132,15 @@ func pruneRoots(in *Input, c *Candidate) (map[string]bool, error) {
 	}
 	pruned := map[string]bool{}
 	for name, root := range roots {
-		if root.Metadata.Partition() != in.Partition || root.Metadata.Deletion != nil || in.Projection != nil && in.Projection.given[name] {
+		inRequest := in.Projection != nil && in.Projection.given[name]
+		if root.Metadata.Partition() != in.Partition || root.Metadata.Deletion != nil || inRequest {
 			continue
 		}
 		data, err := root.Marked().Encode(document.FormatOf(root.Path))
 		if err != nil {
 			return nil, fmt.Errorf("mark %s for deletion: %w", name, err)
 		}
-		c.Put(root.Path, written(data))
+		c.Put(root.Path, newFile(data))
 		pruned[name] = true
 	}
 	return pruned, nil

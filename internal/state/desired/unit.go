@@ -14,30 +14,31 @@ import (
 
 // unitInput is the working state of one document during a build.
 type unitInput struct {
-	doc    *Declaration
-	name   string
-	source *resource.Source
-	moved  bool   // the source revision had to be refreshed without a change of inputs
-	hash   string // the input hash, once computed
-	stage  stage
-	waits  []*expression.Unavailable
+	doc          *Declaration
+	name         string
+	source       *resource.Source
+	revisionLost bool   // the source revision had to be refreshed without a change of inputs
+	hash         string // the input hash, once computed
+	stage        stage
+	waits        []*expression.Unavailable
 	// references are those that supply its values, in document order.
 	references []*expression.Reference
 	// blocked is the reason why another resource of this name must be deleted first.
 	blocked string
-	// ahead are the waits that a blocked Unit will have once it is unblocked.
-	ahead []*expression.Unavailable
-	next  *document.Node // its spec at that point, or nil if it will wait
+	// laterWaits are the waits that a blocked Unit will have once it is unblocked.
+	laterWaits []*expression.Unavailable
+	laterSpec  *document.Node // its spec at that point, or nil if it will wait
 	// assumed and draft are copied to the Decision.
 	assumed   []*expression.Unavailable
 	draft     *document.Node
 	fallbacks []*expression.Reference
 	causes    []string
-	// refused becomes Decision.Err, and refusedBy the stored reason.
-	refused   error
-	refusedBy string
-	err       error // the result of resolve
-	out       outcome
+	// refused is the error for a value that cannot be stored or a failed rendering; it becomes Decision.Err. refusedReason is the reason
+	// to store for it.
+	refused       error
+	refusedReason string
+	err           error // the result of resolve
+	out           outcome
 }
 
 func newUnitInput(d *Declaration) *unitInput {
@@ -45,6 +46,7 @@ func newUnitInput(d *Declaration) *unitInput {
 	return &unitInput{doc: d, name: name, out: outcome{Decision: Decision{Unit: name}}}
 }
 
+// A stage is the progress of one Unit in a build.
 type stage uint8
 
 const (
@@ -65,8 +67,11 @@ func (r *resolver) prepare(ctx context.Context, in *unitInput, current *observed
 	if in.doc.Unit == nil {
 		return nil
 	}
-	if err := r.Source.pin(ctx, in, current); err != nil || !in.moved {
+	if err := r.Source.pin(ctx, in, current); err != nil {
 		return err
+	}
+	if !in.revisionLost {
+		return nil
 	}
 	action, verb, field := r.Project.SourceRevisionPolicy.DuringApply, "apply", "whenUnavailableDuringApply"
 	if r.Dry {
@@ -79,7 +84,8 @@ func (r *resolver) prepare(ctx context.Context, in *unitInput, current *observed
 	return nil
 }
 
-// producer returns a Unit as references see it. A declared Unit is resolved on demand, and the Units of a cycle wait.
+// producer returns the document and blob ID that a Unit has in the candidate, or false if it has none. It resolves a declared
+// Unit on demand. The Units of a cycle get false, and so wait.
 func (r *resolver) producer(ctx context.Context, name string) (*resource.Unit, string, bool) {
 	in := r.inputs[name]
 	if in == nil {
@@ -106,6 +112,7 @@ func (r *resolver) resolve(ctx context.Context, in *unitInput) {
 	}
 }
 
+// resolveOnce does the work of resolve: it pins the source, resolves the references and writes the document.
 func (r *resolver) resolveOnce(ctx context.Context, in *unitInput) error {
 	current := r.State.Unit(in.name)
 	if err := r.checkBlocked(in, current); err != nil {
@@ -122,10 +129,12 @@ func (r *resolver) resolveOnce(ctx context.Context, in *unitInput) error {
 	}
 	in.references = referencesOf(in.doc.Unit)
 	lookup := r.lookup(in)
-	if err := r.fill(ctx, in, lookup); err != nil || r.Predictions.Assumed == nil || len(in.waits) == 0 || in.blocked != "" {
+	if err := r.fill(ctx, in, lookup); err != nil {
 		return err
 	}
-	r.assume(ctx, in, assuming{lookup, r.Predictions.Assumed})
+	if r.Predictions.Assumed != nil && len(in.waits) > 0 && in.blocked == "" {
+		r.assume(ctx, in, assumingLookup{lookup, r.Predictions.Assumed})
+	}
 	return nil
 }
 
@@ -134,17 +143,18 @@ func (r *resolver) lookup(in *unitInput) expression.Lookup {
 	evidence := r.evidence
 	if in.doc.Environment != nil {
 		own := *r.evidence
-		own.Env, evidence = in.doc.Environment, &own
+		own.Env = in.doc.Environment
+		evidence = &own
 	}
 	present := unitLookup{Evidence: evidence, promotion: r.promotionOf(in.doc), kind: in.doc.Kind(), imports: in.doc.Imports,
 		known: func(unit string) bool { return r.inputs[unit] != nil || r.State.Unit(unit) != nil }}
 	if r.Predictions.Planned != nil {
-		return substituting{Lookup: present, receipt: r.Predictions.Planned}
+		return plannedLookup{Lookup: present, receipt: r.Predictions.Planned}
 	}
 	return present
 }
 
-// fill resolves the references of one Unit with a lookup.
+// fill resolves a Unit's references with a lookup and records its waits. If nothing waits, it writes the Unit.
 func (r *resolver) fill(ctx context.Context, in *unitInput, lookup expression.Lookup) error {
 	values := map[string]*document.Node{}
 	var inputs expression.Inputs
@@ -166,9 +176,10 @@ func (r *resolver) fill(ctx context.Context, in *unitInput, lookup expression.Lo
 	}
 	in.waits = append(in.waits, r.dependencyWaits(ctx, in)...)
 	if in.blocked != "" {
-		in.ahead, in.waits = in.waits, nil
+		in.laterWaits = in.waits
+		in.waits = nil
 	}
-	if len(in.waits)+len(in.ahead) > 0 {
+	if len(in.waits)+len(in.laterWaits) > 0 {
 		return nil
 	}
 	spec := in.doc.Unit.Substitute(values)
@@ -204,7 +215,8 @@ func (r *resolver) write(in *unitInput, spec *document.Node) error {
 	}
 	metadata = r.withExisting(in, metadata)
 	path := resource.UnitPath(in.name, r.Project.WriteFormat)
-	if in.blocked == "" && current != nil && current.Path == path && current.Says(in.doc.Kind(), metadata, spec) {
+	samePath := current != nil && current.Path == path
+	if in.blocked == "" && samePath && current.Says(in.doc.Kind(), metadata, spec) {
 		in.out.keepDocument(current)
 		in.out.unit = &candidateUnit{Unit: current.Unit, blob: current.Blob}
 		return nil
@@ -214,14 +226,14 @@ func (r *resolver) write(in *unitInput, spec *document.Node) error {
 		return in.locate(err)
 	}
 	if in.blocked != "" {
-		in.next = spec
+		in.laterSpec = spec
 		return nil
 	}
 	data, err := u.Encode(r.Project.WriteFormat)
 	if err != nil {
 		return fmt.Errorf("Unit %s: %w", in.name, err)
 	}
-	in.out.put(path, written(data))
+	in.out.put(path, newFile(data))
 	in.out.unit = &candidateUnit{Unit: u, blob: in.out.files[path].Blob}
 	in.causes = causes(in.causes, current, spec)
 	return nil
@@ -259,6 +271,7 @@ func (r *resolver) metadata(in *unitInput, current *observed.Unit) (resource.Met
 	return m, nil
 }
 
+// writeCanonical writes a Unit that was given in desired form. It refuses the fields that only gitopsctr may set.
 func (r *resolver) writeCanonical(in *unitInput) error {
 	u := in.doc.Canonical
 	for _, forbidden := range []struct {

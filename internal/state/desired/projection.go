@@ -20,7 +20,7 @@ type StackInput struct {
 	Spec *document.Node
 	// Canonical is set if the Stack was given in desired form.
 	Canonical bool
-	// Context, if set, is the record of the configuration to project it in, instead of the request's.
+	// Context, if set, is the projection context to use for this Stack instead of that of the request.
 	Context *document.Node
 }
 
@@ -33,7 +33,8 @@ type ProjectionInput struct {
 	Stacks      []StackInput
 	// SourceRevision is the commit of the request, "" for the worktree.
 	SourceRevision, Partition string
-	// Context is the record of the request's configuration, or nil with StacksOnly.
+	// Context is the request's projection context: the record of the configuration that its Stacks are expanded with. It is nil with
+	// StacksOnly.
 	Context *document.Node
 	// StacksOnly re-expands the desired Stacks without documents (docs/spec/stacks.md, section 7.6). Only, if set, limits them to a
 	// partition.
@@ -58,17 +59,17 @@ type ProjectionInput struct {
 type Projection struct {
 	// Declarations are the Units of the projected Stacks, sorted by Stack and in the template's order.
 	Declarations []Declaration
-	stacks       []*projected
+	stacks       []*projectedStack
 	files        map[string]File
 	given        map[string]bool // the roots that the request names, by kind and name
 	retained     map[string]bool // the Units of the projected Stacks that have no declaration
-	staysBound   map[string]bool // those of them that the new projection declares as the last one did
-	// moved are the Stacks that are expanded only because the request includes their template.
-	moved []string
+	staysBound   map[string]bool // the retained Units whose declaration is the same as in the last projection
+	// affected are the Stacks that are expanded only because the request includes their template.
+	affected []string
 }
 
-// projected is a Stack with a new structural projection. Its Units are bound once they are resolved.
-type projected struct {
+// projectedStack is a Stack with a new structural projection. Its Units are bound once they are resolved.
+type projectedStack struct {
 	resource *resource.Root
 	declared []stack.Unit
 	leftOver []string // the local names of Units that stay without being declared
@@ -82,6 +83,7 @@ type projected struct {
 	bound    boundStack
 }
 
+// A projector holds the working state of one call of Project.
 type projector struct {
 	ProjectionInput
 	roots      map[string]*observed.Root
@@ -103,62 +105,26 @@ func Project(in ProjectionInput) (*Projection, error) {
 		return nil, err
 	}
 	for i := range in.Templates {
-		p.note(p.template(&in.Templates[i]))
+		p.addError(p.registerTemplate(&in.Templates[i]))
 	}
 	if err := errors.Join(p.errs...); err != nil {
 		return nil, err
 	}
 	for i := range in.Templates {
-		p.note(p.recordAcquisition(&in.Templates[i]))
+		p.addError(p.recordAcquisition(&in.Templates[i]))
 	}
-	asked := map[string]*StackInput{}
-	for i := range in.Stacks {
-		s := &in.Stacks[i]
-		if other := asked[s.Name]; other != nil {
-			p.note(fmt.Errorf("%s: the Stack %q is given twice; the other document is %s", s.File, s.Name, other.File))
-		}
-		asked[s.Name] = s
-		p.out.given["Stack "+s.Name] = true
-	}
-	again := map[string]*observed.Root{}
-	for key, root := range p.roots {
-		name, isStack := strings.CutPrefix(key, "Stack ")
-		if !isStack || root.Metadata.Deletion != nil || asked[name] != nil {
-			continue
-		}
-		if in.Partition != "" && root.Metadata.Partition() == in.Partition {
-			continue // it has left the partition and will be deleted
-		}
-		if in.StacksOnly && in.Only != "" && root.Metadata.Partition() != in.Only {
-			continue
-		}
-		if t := p.templates[root.Spec.Path("templateRef", "name").Str()]; in.StacksOnly || t != nil && t.applied {
-			again[name] = root
-		}
-	}
-	for _, name := range slices.Sorted(maps.Keys(asked)) {
-		if p.roots["Stack "+name] == nil {
-			delete(again, asked[name].Spec.Get("movedFrom").Str()) // it is renamed
-		}
-		p.expansions = append(p.expansions, p.applied(asked[name]))
-	}
-	for _, name := range slices.Sorted(maps.Keys(again)) {
-		p.expansions = append(p.expansions, p.again(again[name]))
-		if !in.StacksOnly {
-			p.out.moved = append(p.out.moved, name)
-		}
-	}
+	p.chooseStacks()
 	p.expandAll()
 	for i := range in.Templates {
-		p.note(p.writeTemplate(&in.Templates[i]))
+		p.addError(p.writeTemplate(&in.Templates[i]))
 	}
 	for _, e := range p.expansions {
 		if e.err == nil {
 			e.err = p.project(e)
 		}
-		p.note(e.err)
+		p.addError(e.err)
 	}
-	slices.SortFunc(p.out.stacks, func(a, b *projected) int {
+	slices.SortFunc(p.out.stacks, func(a, b *projectedStack) int {
 		return strings.Compare(a.resource.Metadata.Name, b.resource.Metadata.Name)
 	})
 	if err := Once(p.errs...); err != nil {
@@ -169,12 +135,61 @@ func Project(in ProjectionInput) (*Projection, error) {
 		if err != nil {
 			return nil, err
 		}
-		p.out.files[stack.ContextPath(record.Get("digest").Str())] = written(data)
+		p.out.files[stack.ContextPath(record.Get("digest").Str())] = newFile(data)
 	}
 	return p.out, nil
 }
 
-func (p *projector) note(err error) {
+// chooseStacks adds an expansion for each Stack of the request, and then for each other desired Stack that the request affects.
+func (p *projector) chooseStacks() {
+	asked := map[string]*StackInput{}
+	for i := range p.Stacks {
+		s := &p.Stacks[i]
+		if other := asked[s.Name]; other != nil {
+			p.addError(fmt.Errorf("%s: the Stack %q is given twice; the other document is %s", s.File, s.Name, other.File))
+		}
+		asked[s.Name] = s
+		p.out.given["Stack "+s.Name] = true
+	}
+	affected := p.affectedStacks(asked)
+	for _, name := range slices.Sorted(maps.Keys(asked)) {
+		if p.roots["Stack "+name] == nil {
+			delete(affected, asked[name].Spec.Get("movedFrom").Str()) // it is renamed
+		}
+		p.expansions = append(p.expansions, p.expansionOfRequested(asked[name]))
+	}
+	for _, name := range slices.Sorted(maps.Keys(affected)) {
+		p.expansions = append(p.expansions, p.expansionOfDesired(affected[name]))
+		if !p.StacksOnly {
+			p.out.affected = append(p.out.affected, name)
+		}
+	}
+}
+
+// affectedStacks returns the desired Stacks, by name, that must be expanded again although the request does not name them.
+func (p *projector) affectedStacks(asked map[string]*StackInput) map[string]*observed.Root {
+	affected := map[string]*observed.Root{}
+	for key, root := range p.roots {
+		name, isStack := strings.CutPrefix(key, "Stack ")
+		if !isStack || root.Metadata.Deletion != nil || asked[name] != nil {
+			continue
+		}
+		if p.Partition != "" && root.Metadata.Partition() == p.Partition {
+			continue // it has left the partition and will be deleted
+		}
+		if p.StacksOnly && p.Only != "" && root.Metadata.Partition() != p.Only {
+			continue
+		}
+		template := p.templates[root.Spec.Path("templateRef", "name").Str()]
+		if p.StacksOnly || (template != nil && template.applied) {
+			affected[name] = root
+		}
+	}
+	return affected
+}
+
+// addError collects an error unless it is nil.
+func (p *projector) addError(err error) {
 	if err != nil {
 		p.errs = append(p.errs, err)
 	}
@@ -203,7 +218,8 @@ func Once(errs ...error) error {
 	return errors.Join(out...)
 }
 
-// metadata returns the identity of a root (docs/spec/stacks.md, section 5).
+// metadata returns the metadata of a Stack or StackTemplate: the current one, or a new one with a new UID (docs/spec/stacks.md,
+// section 5). It refuses one that is being deleted or belongs to another partition.
 func (p *projector) metadata(file, kind, name, partition string) (resource.Metadata, error) {
 	errorAt := func(message, fix string) error {
 		return &document.Error{File: file, Pointer: "/metadata/name", Message: message, Fix: fix}
@@ -233,18 +249,19 @@ func (p *projector) finishFirst() string {
 	return "remove its document; or finish the deletion with gitopsctr converge --environment " + p.Environment + " --authored=false, and then apply it again"
 }
 
+// rootPath returns the file of a Stack or StackTemplate in a format.
 func rootPath(collection, name string, f document.Format) string {
 	return collection + strings.TrimPrefix(resource.UnitPath(name, f), resource.UnitsPath)
 }
 
-// applied returns the expansion of a Stack of the request.
-func (p *projector) applied(in *StackInput) *expansion {
+// expansionOfRequested returns the expansion of a Stack of the request.
+func (p *projector) expansionOfRequested(in *StackInput) *expansion {
 	metadata, err := p.metadata(in.File, "Stack", in.Name, p.Partition)
 	if err != nil {
 		return &expansion{err: err}
 	}
 	name := in.Spec.Get("template").Str()
-	t, err := p.templateOf(name)
+	template, err := p.templateOf(name)
 	at := in.Spec.Get("template")
 	errorAt := func(message, fix string) *expansion {
 		return &expansion{err: &document.Error{File: in.File, Line: at.Line, Column: at.Column, Pointer: "/spec/template",
@@ -253,19 +270,19 @@ func (p *projector) applied(in *StackInput) *expansion {
 	switch {
 	case err != nil:
 		return &expansion{err: err}
-	case t == nil:
+	case template == nil:
 		return errorAt(fmt.Sprintf("the StackTemplate %q is neither desired nor among the documents", name),
 			"correct the name, or apply the template too: --file takes several paths")
-	case t.metadata.Deletion != nil:
+	case template.metadata.Deletion != nil:
 		return errorAt(fmt.Sprintf("the StackTemplate %q is being deleted", name), p.finishFirst())
-	case p.Partition != "" && !t.applied && t.metadata.Partition() == p.Partition:
+	case p.Partition != "" && !template.applied && template.metadata.Partition() == p.Partition:
 		return errorAt(fmt.Sprintf("the StackTemplate %q belongs to partition %q and is not among its documents, so that it would be deleted", name, p.Partition), "apply it too")
 	}
-	return &expansion{file: in.File, asked: true, metadata: metadata, template: t, spec: in.Spec, context: p.contextOf(in)}
+	return &expansion{file: in.File, asked: true, metadata: metadata, template: template, spec: in.Spec, context: p.contextOf(in)}
 }
 
-// again returns the expansion of a desired Stack, in its recorded context.
-func (p *projector) again(root *observed.Root) *expansion {
+// expansionOfDesired returns the expansion of a desired Stack that the request does not name, in its recorded context.
+func (p *projector) expansionOfDesired(root *observed.Root) *expansion {
 	t, err := p.templateOf(root.Spec.Path("templateRef", "name").Str())
 	if err == nil && t == nil {
 		err = &document.Error{File: root.Path, Pointer: "/spec/templateRef/name",
@@ -277,7 +294,10 @@ func (p *projector) again(root *observed.Root) *expansion {
 
 // project adds an expanded Stack to the projection.
 func (p *projector) project(e *expansion) error {
-	file, t, spec, name := e.file, e.template, stack.RestoreSpellings(e.spec), e.metadata.Name
+	file := e.file
+	template := e.template
+	spec := stack.RestoreSpellings(e.spec)
+	name := e.metadata.Name
 	owner := &resource.OwnerReference{APIVersion: resource.CoreAPI, Kind: "Stack", Name: name, UID: e.metadata.UID}
 	var imports *Imports
 	if entries := spec.Get("artifactImports"); !entries.IsNull() && len(entries.Items()) > 0 {
@@ -296,7 +316,7 @@ func (p *projector) project(e *expansion) error {
 			p.out.retained[name+"/"+u.Name] = true
 			continue
 		}
-		made := e.made[i]
+		made := e.authored[i]
 		if made.err != nil {
 			errs = append(errs, made.err)
 			continue
@@ -305,9 +325,9 @@ func (p *projector) project(e *expansion) error {
 			errs = append(errs, err)
 			continue
 		}
-		d := Declaration{File: t.content.File, Stored: t.stored, Unit: made.unit, Owner: owner, Node: made.node,
+		d := Declaration{File: template.content.File, Stored: template.stored, Unit: made.unit, Owner: owner, Node: made.node,
 			Environment: e.bound.environment, Imports: imports, Pinning: p.pinning(e, u),
-			FixedSource: u.OwnRevision || t.context.Get("repository").Str() != "."}
+			FixedSource: u.OwnRevision || template.context.Get("repository").Str() != "."}
 		if imports != nil || made.readsPromotion {
 			if d.Promotion, err = p.promotion(e.bound); err != nil {
 				return err
@@ -318,34 +338,51 @@ func (p *projector) project(e *expansion) error {
 	if err := errors.Join(errs...); err != nil {
 		return err
 	}
-	made := &projected{declared: e.units, file: file, asked: e.asked, before: e.before, movedFrom: spec.Get("movedFrom")}
+	made := &projectedStack{declared: e.units, file: file, asked: e.asked, before: e.before, movedFrom: spec.Get("movedFrom")}
 	made.leftOver = p.leftOver(e)
 	for _, local := range made.leftOver {
 		p.out.retained[name+"/"+local] = true
 	}
-	if old := p.roots["StackTemplate "+t.content.Name]; t.applied && old != nil &&
-		(old.Spec.Get("contentDigest").Str() != t.digest || t.movesUnits && !document.Equal(orNull(old.Spec.Get("sourceContext")), t.context)) {
-		made.template = t
+	if p.changesTemplate(template) {
+		made.template = template
 	}
+	made.resource = &resource.Root{Kind: "Stack", Metadata: e.metadata, Spec: e.desiredSpec(spec)}
 	p.out.stacks = append(p.out.stacks, made)
+	return nil
+}
+
+// changesTemplate reports whether the request changes the content of an existing template, or moves its Units to another commit.
+func (p *projector) changesTemplate(t *projectedTemplate) bool {
+	old := p.roots["StackTemplate "+t.content.Name]
+	if !t.applied || old == nil {
+		return false
+	}
+	if old.Spec.Get("contentDigest").Str() != t.digest {
+		return true
+	}
+	return t.movesUnits && !document.Equal(orNull(old.Spec.Get("sourceContext")), t.context)
+}
+
+// desiredSpec returns the spec to store for an expanded Stack. The binder fills in the active projection and the imports later.
+func (e *expansion) desiredSpec(spec *document.Node) *document.Node {
+	template := e.template
 	stored := document.NewMap(
 		document.NewField("templateRef", document.NewMap(
-			document.NewField("name", document.NewString(t.content.Name)),
-			document.NewField("uid", document.NewString(t.metadata.UID)),
-			document.NewField("contentDigest", document.NewString(t.digest)))),
+			document.NewField("name", document.NewString(template.content.Name)),
+			document.NewField("uid", document.NewString(template.metadata.UID)),
+			document.NewField("contentDigest", document.NewString(template.digest)))),
 		document.NewField("parameters", spec.Get("parameters")),
 		document.NewField("units", orNull(spec.Get("units"))),
 		document.NewField("artifactImports", spec.Get("artifactImports")))
 	if overrides := spec.Get("overrides"); !overrides.IsNull() {
 		stored.Add(document.NewField("overrides", overrides))
 	}
-	stored = t.content.RecordSpellings(stored, e.current, e.units)
+	stored = template.content.RecordSpellings(stored, e.current, e.units)
 	stored.Add(
 		document.NewField("resolvedArtifactImports", document.NewNull()),
 		document.NewField("structuralProjection", e.structural),
 		document.NewField("activeProjection", document.NewNull()))
-	made.resource = &resource.Root{Kind: "Stack", Metadata: e.metadata, Spec: stored}
-	return nil
+	return stored
 }
 
 // checkIdentity refuses a Unit whose kind or owner would change (docs/spec/stacks.md, section 5).
@@ -354,13 +391,13 @@ func (p *projector) checkIdentity(file, stackName string, u stack.Unit) error {
 	errorAt := func(message, fix string) error {
 		return &document.Error{File: file, Pointer: "/spec/units", Message: message, Fix: fix}
 	}
-	again := "give the Unit another name, or take it out of the Stack, converge, and then add it again"
+	remedy := "give the Unit another name, or take it out of the Stack, converge, and then add it again"
 	current := p.State.Unit(name)
 	switch {
 	case current != nil && current.Kind != u.Kind:
-		return errorAt(fmt.Sprintf("the Unit %s is desired as %s and cannot become %s", name, current.Kind, u.Kind), again)
+		return errorAt(fmt.Sprintf("the Unit %s is desired as %s and cannot become %s", name, current.Kind, u.Kind), remedy)
 	case current != nil && current.Metadata.Owner == nil:
-		return errorAt(fmt.Sprintf("the Unit %s is desired and belongs to no Stack", name), again)
+		return errorAt(fmt.Sprintf("the Unit %s is desired and belongs to no Stack", name), remedy)
 	}
 	return nil
 }

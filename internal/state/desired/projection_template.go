@@ -24,12 +24,13 @@ type TemplateInput struct {
 	// Implied is set if the request includes the template only through a Stack. It then joins no partition, and keeps its source context
 	// while its content and its Units' files are unchanged, so that nothing is redeployed.
 	Implied bool
-	stored  bool // see WithText
+	stored  bool // the text is that on the desired branch; WithText sets it
 }
 
-// WithText returns an inline template with the text of a desired one.
+// WithText returns a copy of an inline template that has the content of a template on the desired branch.
 func (t TemplateInput) WithText(stored *observed.Root) TemplateInput {
-	t.Spec, t.DocumentDigest = stored.Spec, stored.Spec.Path("acquisition", "documentDigest").Str()
+	t.Spec = stored.Spec
+	t.DocumentDigest = stored.Spec.Path("acquisition", "documentDigest").Str()
 	t.stored = true
 	return t
 }
@@ -59,31 +60,31 @@ type Acquisition struct {
 	Context *document.Node
 }
 
+// A projectedTemplate is a StackTemplate that Stacks are expanded from. It comes from the request or the desired branch.
 type projectedTemplate struct {
 	content  *stack.Template
 	digest   string // of the content
 	metadata resource.Metadata
 	context  *document.Node // sourceContext, null without
-	applied  bool
-	stored   bool // its text is that on the desired branch
+	applied  bool           // the request includes it
+	stored   bool           // its text is that on the desired branch
 	// movesUnits is set if the Units take the source commit even when their inputs are unchanged.
 	movesUnits bool
 	// acquisition is spec.acquisition of an applied template.
 	acquisition *document.Node
 }
 
-// template registers a StackTemplate of the request (docs/spec/stacks.md, section 4.3).
-func (p *projector) template(in *TemplateInput) error {
+// registerTemplate registers a StackTemplate of the request (docs/spec/stacks.md, section 4.3).
+func (p *projector) registerTemplate(in *TemplateInput) error {
 	if p.templates[in.Name] != nil {
 		return fmt.Errorf("%s: the StackTemplate %q is given twice", in.File, in.Name)
 	}
 	current := p.roots["StackTemplate "+in.Name]
 	partition := p.Partition
 	if in.Implied {
+		partition = ""
 		if current != nil {
 			partition = current.Metadata.Partition()
-		} else {
-			partition = ""
 		}
 		if partition != "" && partition != p.Partition && p.Partition != "" {
 			return nil // it belongs to another partition
@@ -117,7 +118,8 @@ func (p *projector) template(in *TemplateInput) error {
 			Message: "a Unit takes files of the repository, but no source revision is given to pin them to",
 			Fix:     "give --source-revision, for example HEAD"}
 	}
-	p.templates[in.Name], p.out.given["StackTemplate "+in.Name] = t, true
+	p.templates[in.Name] = t
+	p.out.given["StackTemplate "+in.Name] = true
 	return nil
 }
 
@@ -127,8 +129,8 @@ func (p *projector) recordAcquisition(in *TemplateInput) error {
 	if t == nil {
 		return nil
 	}
-	requested, resolved := document.NewMap(document.NewField("fromInput", document.NewMap())),
-		document.NewMap(document.NewField("fromInput", document.NewMap()))
+	requested := document.NewMap(document.NewField("fromInput", document.NewMap()))
+	resolved := document.NewMap(document.NewField("fromInput", document.NewMap()))
 	if in.Acquired != nil {
 		requested, resolved = in.Acquired.Requested, in.Acquired.Resolved
 	}
@@ -166,58 +168,69 @@ func (p *projector) writeTemplate(in *TemplateInput) error {
 	if err != nil {
 		return err
 	}
-	p.out.files[rootPath(resource.StackTemplatesPath, in.Name, p.Project.WriteFormat)] = written(data)
+	p.out.files[rootPath(resource.StackTemplatesPath, in.Name, p.Project.WriteFormat)] = newFile(data)
 	return nil
 }
 
 // keepContext keeps a template's source context if the new commit changes no source of the request's Units.
-func (p *projector) keepContext(t *projectedTemplate) error {
-	current := p.roots["StackTemplate "+t.content.Name]
-	if current == nil || current.Spec.Get("contentDigest").Str() != t.digest ||
-		current.Spec.Get("sourceContext").IsNull() || t.context.IsNull() ||
-		current.Spec.Path("sourceContext", "repository").Str() != t.context.Get("repository").Str() ||
-		!document.Equal(current.Spec.Path("acquisition", "requestedSource"), t.acquisition.Get("requestedSource")) {
+func (p *projector) keepContext(template *projectedTemplate) error {
+	current := p.roots["StackTemplate "+template.content.Name]
+	if current == nil || !template.sameApartFromCommit(current) {
 		return nil
 	}
-	from, to := current.Spec.Path("sourceContext", "revision").Str(), t.context.Get("revision").Str()
+	from, to := current.Spec.Path("sourceContext", "revision").Str(), template.context.Get("revision").Str()
 	if from == to {
 		return nil
 	}
 	seen := map[string]bool{}
 	for _, s := range p.Stacks {
-		if s.Spec.Get("template").Str() != t.content.Name {
+		if s.Spec.Get("template").Str() != template.content.Name {
 			continue
 		}
 		bound, err := p.context(p.contextOf(&s))
 		if err != nil {
 			return err
 		}
-		x := t.content.For(bound.configuration, s.File, s.Name, s.Spec)
-		x.Revision = from
-		units, err := x.Expand()
+		expander := template.content.For(bound.configuration, s.File, s.Name, s.Spec)
+		expander.Revision = from
+		units, err := expander.Expand()
 		if err != nil {
 			return nil //nolint:nilerr // reported when the Stack is projected
 		}
 		for _, u := range units {
 			key := u.Kind + " " + document.Digest(u.Spec)
-			if seen[key] || u.OwnRevision || u.Spec.Get("source").IsNull() || !p.selects(s.Name+"/"+u.Name) {
+			followsTemplate := !u.OwnRevision && !u.Spec.Get("source").IsNull()
+			if seen[key] || !followsTemplate || !p.selects(s.Name+"/"+u.Name) {
 				continue
 			}
 			seen[key] = true
-			unit, node, err := x.Authored(u, units)
+			unit, node, err := expander.Authored(u, units)
 			if err != nil {
 				return nil //nolint:nilerr // reported when the Stack is projected
 			}
-			if moved, err := p.Moved(&Declaration{File: t.content.File, Unit: unit, Node: node}, from, to); err != nil || moved {
+			if moved, err := p.Moved(&Declaration{File: template.content.File, Unit: unit, Node: node}, from, to); err != nil || moved {
 				return err
 			}
 		}
 	}
-	t.context = current.Spec.Get("sourceContext")
-	if t.acquisition.Path("resolvedSource", "fromGit") != nil { // both must name the same commit
-		t.acquisition = current.Spec.Get("acquisition")
+	template.context = current.Spec.Get("sourceContext")
+	if template.acquisition.Path("resolvedSource", "fromGit") != nil { // both must name the same commit
+		template.acquisition = current.Spec.Get("acquisition")
 	}
 	return nil
+}
+
+// sameApartFromCommit reports whether the desired template has the same content, requested source and source repository. It is
+// false if either has no source context.
+func (t *projectedTemplate) sameApartFromCommit(current *observed.Root) bool {
+	if current.Spec.Get("contentDigest").Str() != t.digest {
+		return false
+	}
+	if current.Spec.Get("sourceContext").IsNull() || t.context.IsNull() {
+		return false
+	}
+	sameRepository := current.Spec.Path("sourceContext", "repository").Str() == t.context.Get("repository").Str()
+	return sameRepository && document.Equal(current.Spec.Path("acquisition", "requestedSource"), t.acquisition.Get("requestedSource"))
 }
 
 // overridesSource reports whether a Stack of a template, in the request or desired, sets a source in an override.

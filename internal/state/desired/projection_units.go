@@ -7,8 +7,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/project/stack"
 )
 
-// All Stacks of a template are projected with its one text and source commit. This file keeps their Units independent all the same
-// (docs/spec/stacks.md, section 7.7).
+// All Stacks of a template are expanded from the same text and source commit. This file decides which of their Units a request
+// changes, so that they can still be released independently (docs/spec/stacks.md, section 7.7).
 
 // A Pinning says when a Stack's Unit moves to the source revision of its declaration. A changed input hash always moves it.
 type Pinning uint8
@@ -44,7 +44,7 @@ func (p *projector) leftOver(e *expansion) []string {
 func (p *projector) pinning(e *expansion, u stack.Unit) Pinning {
 	selected := p.selects(e.metadata.Name + "/" + u.Name)
 	switch {
-	case u.OwnRevision || selected && e.template.movesUnits:
+	case u.OwnRevision || (selected && e.template.movesUnits):
 		return MoveAlways
 	case selected && e.asked:
 		return MoveIfChanged
@@ -62,30 +62,33 @@ func (p *projector) retained(e *expansion) (map[string]bool, error) {
 	filesChanged := false
 	for i, u := range e.units {
 		name := e.metadata.Name + "/" + u.Name
-		if p.State.Unit(name) == nil || e.made[i].err != nil || p.requests(e, name) {
+		if p.State.Unit(name) == nil || e.authored[i].err != nil || p.requests(e, name) {
 			continue
 		}
 		outdated := !stack.IsBound(e.before, u.Name)
-		was := e.before.Path("structuralProjection", "units", u.Name, "spec")
-		from, to := was.Path("source", "revision").Str(), u.Spec.Path("source", "revision").Str()
-		follows := from != to && from != "" && to != "" && !u.OwnRevision // the commit of its template
-		if follows {
-			was = was.WithAt("/source/revision", document.NewString(to))
+		previousSpec := e.before.Path("structuralProjection", "units", u.Name, "spec")
+		from, to := previousSpec.Path("source", "revision").Str(), u.Spec.Path("source", "revision").Str()
+		otherCommit := from != to && from != "" && to != ""
+		followsTemplate := otherCommit && !u.OwnRevision
+		if followsTemplate {
+			previousSpec = previousSpec.WithAt("/source/revision", document.NewString(to))
 		}
-		if outdated && (p.Selected != nil || p.State.Blocks[name] == "" && stack.IsActive(e.before)) || slices.Contains(p.Frozen, name) {
+		if (outdated && p.staysOutdated(e, name)) || slices.Contains(p.Frozen, name) {
 			retained[u.Name] = true
-			p.out.staysBound[name] = p.PromotedSources && !outdated && !e.asked && document.Equal(was, u.Spec)
+			mayStayBound := p.PromotedSources && !outdated && !e.asked
+			p.out.staysBound[name] = mayStayBound && document.Equal(previousSpec, u.Spec)
 			continue
 		}
 		moved := false
-		if follows && !p.PromotedSources {
+		if followsTemplate && !p.PromotedSources {
 			var err error
-			if moved, err = p.Moved(&Declaration{File: e.template.content.File, Unit: e.made[i].unit}, from, to); err != nil {
+			if moved, err = p.Moved(&Declaration{File: e.template.content.File, Unit: e.authored[i].unit}, from, to); err != nil {
 				return nil, err
 			}
 		}
-		if moved || !document.Equal(was, u.Spec) {
-			changed, filesChanged = append(changed, u.Name), filesChanged || moved
+		if moved || !document.Equal(previousSpec, u.Spec) {
+			changed = append(changed, u.Name)
+			filesChanged = filesChanged || moved
 		}
 	}
 	if p.Selected != nil || filesChanged { // otherwise the Stack follows the new text of its template
@@ -94,6 +97,15 @@ func (p *projector) retained(e *expansion) (map[string]bool, error) {
 		}
 	}
 	return retained, nil
+}
+
+// staysOutdated reports whether a Unit outside the request that is bound to an older projection keeps its document. In a request
+// without a selection, a Unit that waits, or whose Stack is not active, is resolved instead.
+func (p *projector) staysOutdated(e *expansion, unit string) bool {
+	if p.Selected != nil {
+		return true
+	}
+	return p.State.Blocks[unit] == "" && stack.IsActive(e.before)
 }
 
 // Retains reports whether a projection, which may be nil, includes a Unit's Stack but leaves the Unit without a declaration.

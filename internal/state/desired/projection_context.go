@@ -10,7 +10,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/project/stack"
 )
 
-// A boundContext is the configuration that Stacks are bound to.
+// A boundContext is a decoded projection context: the Environment and the promotion that a Stack is expanded with.
 type boundContext struct {
 	configuration *resource.Environment
 	environment   *document.Node // serves fromEnvironment
@@ -18,12 +18,13 @@ type boundContext struct {
 	promotion     *Promotion     // opened on first use
 }
 
-// context reads the record of a digest.
+// context returns the projection context with a digest, from the request or else from the desired branch.
 func (p *projector) context(digest string) (*boundContext, error) {
 	if known := p.contexts[digest]; known != nil {
 		return known, nil
 	}
-	file, record := stack.ContextPath(digest), []byte(nil)
+	file := stack.ContextPath(digest)
+	var record []byte
 	var err error
 	requested := p.requestContexts()
 	if i := slices.IndexFunc(requested, func(record *document.Node) bool { return record.Get("digest").Str() == digest }); i >= 0 {
@@ -46,7 +47,7 @@ func (p *projector) context(digest string) (*boundContext, error) {
 	return p.contexts[digest], nil
 }
 
-// requestContexts returns the records that the documents of the request are projected in.
+// requestContexts returns the projection contexts that the request's documents use.
 func (p *projector) requestContexts() (records []*document.Node) {
 	if p.Context != nil && len(p.Templates)+len(p.Stacks) > 0 {
 		records = append(records, p.Context)
