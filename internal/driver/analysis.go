@@ -33,7 +33,8 @@ type Analysis struct {
 
 	// ExternalInputs returns the parts of the tree that affect the result although the input hash does not cover them.
 	ExternalInputs func() []Part
-	Files          func() FileUsage
+	// Files returns how the tool will use the file system.
+	Files func() FileUsage
 	// Modules returns the directories of the local modules that the tool loads, including those that the tree lacks.
 	Modules func() []string
 	// Loads reports whether the tool reads a file in source.path just because of its name.
@@ -68,9 +69,9 @@ func (r Registry) Analyze(kind string, s Subject) (a Analysis) {
 
 // A Subject is a Unit to analyze, authored or desired.
 type Subject struct {
-	// Environment is the Unit's; Run is the one that this run is about, "" when it is about several.
+	// Environment is the Unit's environment. Run is the environment that this run works on, or "" if it works on several.
 	Environment, Run string
-	// Spec is the Unit's spec. References may stand in it.
+	// Spec is the Unit's spec. It may contain unresolved references.
 	Spec *document.Node
 	// Tree holds the Unit's source, nil when it is not known.
 	Tree Tree

@@ -69,7 +69,7 @@ func (c Command) Run(ctx context.Context) error {
 	log := newLineWriter(c.Log, c.Mask)
 	cmd := &exec.Cmd{
 		Path: path, Args: append([]string{c.Path}, c.Args...), Dir: c.Dir, Env: c.environment(), Stdin: c.Stdin,
-		SysProcAttr: platform.OwnGroup(), WaitDelay: drainTime, ExtraFiles: held(ctx),
+		SysProcAttr: platform.OwnGroup(), WaitDelay: drainTime, ExtraFiles: inheritedFiles(ctx),
 	}
 	streams, err := c.connect(cmd, log)
 	if err != nil {
@@ -89,7 +89,7 @@ func (c Command) Run(ctx context.Context) error {
 	return c.exitError(ctx, cmd.Process.Pid, killed, waitErr, log)
 }
 
-// environment is Env with a PWD that agrees with Dir; never nil, which would mean our own environment.
+// environment returns Env with PWD set to Dir. It never returns nil, which would make the tool inherit our environment.
 func (c Command) environment() []string {
 	env := slices.Clone(c.Env)
 	if c.Dir != "" {
@@ -98,7 +98,7 @@ func (c Command) environment() []string {
 	return append([]string{}, env...)
 }
 
-// supervise waits for the started tool, interrupts it when ctx ends, and clears its process group away.
+// supervise waits for the started tool and interrupts it when ctx ends. It then kills the rest of the process group.
 func (c Command) supervise(ctx context.Context, cmd *exec.Cmd) (killed bool, err error) {
 	group := cmd.Process.Pid
 	ended := make(chan error, 1)
@@ -106,7 +106,8 @@ func (c Command) supervise(ctx context.Context, cmd *exec.Cmd) (killed bool, err
 	select {
 	case err = <-ended:
 	case <-ctx.Done():
-		if killed, err = c.stop(ctx, group, ended); err == nil && c.Script {
+		killed, err = c.stop(ctx, group, ended)
+		if err == nil && c.Script {
 			err = errUnfinished
 		}
 	}
@@ -124,16 +125,17 @@ func (c Command) startError(err error) error {
 	return &Error{Op: c.Name, Detail: fmt.Sprintf("cannot start %s: %v", c.Path, err), Fix: c.Install, Err: err}
 }
 
+// exitError describes a tool that failed or was stopped, with the last lines of its log.
 func (c Command) exitError(ctx context.Context, group int, killed bool, waitErr error, log *lineWriter) error {
 	e := &Error{Op: c.Name, Err: waitErr}
-	what := waitErr.Error()
+	detail := waitErr.Error()
 	var exit *exec.ExitError
 	signalled := errors.As(waitErr, &exit) && exit.ExitCode() < 0
 	switch {
 	case ctx.Err() != nil && killed:
-		what = fmt.Sprintf("killed, since it did not end after SIGINT (%v)", context.Cause(ctx))
+		detail = fmt.Sprintf("killed, since it did not end after SIGINT (%v)", context.Cause(ctx))
 	case ctx.Err() != nil:
-		what = fmt.Sprintf("interrupted (%v), %s", context.Cause(ctx), what)
+		detail = fmt.Sprintf("interrupted (%v), %s", context.Cause(ctx), detail)
 	}
 	if ctx.Err() != nil {
 		e.Err = errors.Join(context.Cause(ctx), waitErr)
@@ -142,15 +144,14 @@ func (c Command) exitError(ctx context.Context, group int, killed bool, waitErr 
 	if c.Script && ctx.Err() != nil {
 		e.EffectUnknown = !c.ReadOnly && platform.GroupRuns(group)
 	}
-	e.Detail = what
+	e.Detail = detail
 	if last := log.last(); len(last) > 0 {
 		e.Detail += ":\n" + strings.Join(last, "\n")
 	}
 	return e
 }
 
-// ExitCode returns the exit status with which the tool behind err ended, and false when err is of another sort or the
-// tool was ended by a signal.
+// ExitCode returns the exit status in the error of a Command. It returns false if err has none or a signal ended the tool.
 func ExitCode(err error) (int, bool) {
 	var exit *exec.ExitError
 	if !errors.As(err, &exit) || exit.ExitCode() < 0 {

@@ -37,8 +37,9 @@ func Environment(parent []string, allow ...string) []string {
 	return out
 }
 
-// CheckAllowed refuses names that no tool ever gets: with them it could set the job's outputs and variables, or read all
-// inputs. Others that are withheld, a token of the forge or the runner's OpenID service, are the user's to give.
+// CheckAllowed checks the names of variables that a user wants to pass to tools. It refuses those with which a tool could
+// set the job's outputs and variables or read all inputs. Other withheld variables, such as a forge token or those of the
+// runner's OpenID service, may be passed.
 func CheckAllowed(names []string) error {
 	for _, name := range names {
 		switch {
@@ -62,12 +63,12 @@ var variableName = regexp.MustCompile(`^[A-Za-z_][A-Za-z0-9_]*$`)
 // matches reports whether a name equals a pattern, or starts with one that ends in "*".
 func matches(patterns []string, name string) bool {
 	return slices.ContainsFunc(patterns, func(p string) bool {
-		start, open := strings.CutSuffix(p, "*")
-		return name == p || open && strings.HasPrefix(name, start)
+		prefix, isPrefix := strings.CutSuffix(p, "*")
+		return name == p || (isPrefix && strings.HasPrefix(name, prefix))
 	})
 }
 
-// Lookup returns the value of a variable of an environment; of several entries the last counts, as for a process.
+// Lookup returns the value of a variable in env. If the variable occurs several times, the last entry wins.
 func Lookup(env []string, name string) (string, bool) {
 	for _, entry := range slices.Backward(env) {
 		if n, value, ok := strings.Cut(entry, "="); ok && n == name {

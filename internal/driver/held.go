@@ -16,11 +16,11 @@ func WithHeld(ctx context.Context, f *os.File) context.Context {
 	if f == nil {
 		return ctx
 	}
-	return context.WithValue(ctx, heldKey{}, append(held(ctx), f))
+	return context.WithValue(ctx, heldKey{}, append(inheritedFiles(ctx), f))
 }
 
-// held returns the files that a tool inherits, from descriptor 3.
-func held(ctx context.Context) []*os.File {
+// inheritedFiles returns the files that a tool inherits, from descriptor 3.
+func inheritedFiles(ctx context.Context) []*os.File {
 	if !platform.Inherits {
 		return nil
 	}

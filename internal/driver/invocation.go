@@ -24,7 +24,9 @@ type Invocation struct {
 // Invoke runs the command on the streams of in.
 func (c Command) Invoke(ctx context.Context, in Invocation) error {
 	stdout, stderr := NewLines(in.Stdout, c.Mask), NewLines(in.Stderr, c.Mask)
-	c.Stdin, c.Stdout, c.Log = in.Stdin, stdout, stderr
+	c.Stdin = in.Stdin
+	c.Stdout = stdout
+	c.Log = stderr
 	if in.Terminal || in.RawStdout {
 		c.Stdout = in.Stdout
 	}
@@ -41,10 +43,15 @@ func (c Command) Invoke(ctx context.Context, in Invocation) error {
 // runInForeground keeps the tool in our process group, because only that group may read the terminal.
 func (c Command) runInForeground(ctx context.Context) error {
 	cmd := exec.CommandContext(ctx, c.Path, c.Args...)
-	cmd.Dir, cmd.Env, cmd.ExtraFiles = c.Dir, c.environment(), held(ctx)
-	cmd.Stdin, cmd.Stdout, cmd.Stderr = c.Stdin, c.Stdout, c.Log
+	cmd.Dir = c.Dir
+	cmd.Env = c.environment()
+	cmd.ExtraFiles = inheritedFiles(ctx)
+	cmd.Stdin = c.Stdin
+	cmd.Stdout = c.Stdout
+	cmd.Stderr = c.Log
 	// The terminal delivers Ctrl-C to the tool, and a second signal would make it abandon its state.
-	cmd.Cancel, cmd.WaitDelay = nil, cmp.Or(c.Grace, DefaultGrace)
+	cmd.Cancel = nil
+	cmd.WaitDelay = cmp.Or(c.Grace, DefaultGrace)
 	if err := cmd.Start(); err != nil {
 		return c.startError(err)
 	}

@@ -19,7 +19,7 @@ func LeftoverOf(err error) *Leftover {
 		if failed.Leftover != nil {
 			return failed.Leftover
 		}
-		err, failed = failed.Err, nil
+		err = failed.Err
 	}
 	return nil
 }

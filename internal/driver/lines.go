@@ -11,15 +11,15 @@ import (
 )
 
 const (
-	// maxLine is the longest line in bytes that is handed on in one piece; longer ones are cut into such pieces.
+	// maxLine is the length in bytes of the longest line that is forwarded whole. Longer lines are split.
 	maxLine = 64 << 10
 	// lastLines and lastBytes limit the log excerpt in an error.
 	lastLines = 20
 	lastBytes = 4 << 10
 )
 
-// lineWriter splits a stream into lines: masked, valid UTF-8, without carriage return at the end, of bounded length, one
-// Write each to the sink. It remembers the last lines for the error.
+// lineWriter splits a stream into lines and writes each to the sink with one Write. Lines are redacted, valid UTF-8, of
+// bounded length and without a trailing carriage return. It remembers the last lines for the error message.
 type lineWriter struct {
 	sink    io.Writer
 	mask    *Masker
@@ -74,11 +74,13 @@ func (w *lineWriter) Write(p []byte) (int, error) {
 		if end >= 0 && len(w.pending)+end <= maxLine {
 			w.pending = append(w.pending, p[:end]...)
 			w.emit(w.mask.String(string(w.pending)))
-			w.pending, p = w.pending[:0], p[end+1:]
+			w.pending = w.pending[:0]
+			p = p[end+1:]
 			continue
 		}
 		take := min(len(p), max(maxLine-len(w.pending), 1))
-		w.pending, p = append(w.pending, p[:take]...), p[take:]
+		w.pending = append(w.pending, p[:take]...)
+		p = p[take:]
 		if len(w.pending) >= maxLine {
 			w.cut()
 		}
@@ -86,8 +88,8 @@ func (w *lineWriter) Write(p []byte) (int, error) {
 	return n, nil
 }
 
-// cut emits the greater part of an over-long line. It masks first and keeps back as much as a secret that continues in
-// the next piece could have begun with.
+// cut emits most of a line that is too long. It redacts first, and keeps the end of the line pending, because a secret may
+// start there and continue in the next write.
 func (w *lineWriter) cut() {
 	masked := w.mask.String(string(w.pending))
 	at := max(len(masked)-max(w.mask.longest(), utf8.UTFMax), len(masked)/2)
@@ -108,14 +110,14 @@ func (w *lineWriter) flush() {
 
 func (w *lineWriter) emit(line string) {
 	line = strings.ToValidUTF8(strings.TrimRight(line, "\r"), "\uFFFD")
-	_, _ = io.WriteString(w.sink, line+"\n")
+	_, _ = io.WriteString(w.sink, line+"\n") // see Write
 	if strings.TrimSpace(line) == "" {
 		return
 	}
 	if len(line) > lastBytes {
 		line = strings.ToValidUTF8(line[:lastBytes], "") + " …"
 	}
-	if _, names := wording.ToolError(line); names && w.firstError == "" {
+	if _, isError := wording.ToolError(line); isError && w.firstError == "" {
 		w.firstError = line
 	}
 	w.tail = append(w.tail, line)
@@ -124,9 +126,11 @@ func (w *lineWriter) emit(line string) {
 	}
 }
 
-// last returns the last lines that were not blank, as many as an error may repeat, behind the one that names the error.
+// last returns the log excerpt for an error: the last non-blank lines that fit the size limit. The tool's first error line
+// is put in front if it is not among them.
 func (w *lineWriter) last() []string {
-	size, from := 0, len(w.tail)
+	size := 0
+	from := len(w.tail)
 	for from > 0 && size+len(w.tail[from-1]) <= lastBytes+8 {
 		from--
 		size += len(w.tail[from])

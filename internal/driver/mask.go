@@ -121,7 +121,7 @@ func (m *Masker) String(s string) string {
 	return s
 }
 
-// Writer returns a writer that masks before it hands on to w. Each Write must be whole lines, as those of Command.Log are.
+// Writer returns a writer that redacts its input and writes it to w. Each Write must be whole lines, as those of Command.Log are.
 func (m *Masker) Writer(w io.Writer) io.Writer {
 	if m == nil {
 		return w

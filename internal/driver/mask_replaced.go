@@ -6,8 +6,9 @@ import (
 	"strings"
 )
 
-// AddReplaced redacts the old value of a rotated secret, which no source has any more but a diff would show. before and after are
-// one attribute. Where after has a known secret, the part of before with the same surroundings is a secret too.
+// AddReplaced redacts the old value of a rotated secret. No secret source has that value any more, but a diff would show it.
+// before and after are the old and new text of one attribute. Wherever after contains a known secret, the text at the same
+// place in before is treated as a secret too.
 func (m *Masker) AddReplaced(before, after string) {
 	redacted := m.String(after)
 	if redacted == after || before == after {
@@ -28,12 +29,14 @@ func (m *Masker) AddReplaced(before, after string) {
 	}
 }
 
-// between returns a pattern that captures the text between the end of left and the start of right. Little of them is compared,
-// because the rest of a line may have changed too. first and last report that they extend to the ends of the line.
+// between returns a pattern that captures the text between left and right. It compares only the last characters of left and
+// the first of right, because the rest of the line may have changed too. first reports that left starts the line, and last
+// that right ends it.
 func between(left, right string, first, last bool) *regexp.Regexp {
 	const leading, trailing = 8, 1
 	l, r := []rune(left), []rune(right)
-	start, end := regexp.QuoteMeta(string(l[max(0, len(l)-leading):])), regexp.QuoteMeta(string(r[:min(len(r), trailing)]))
+	start := regexp.QuoteMeta(string(l[max(0, len(l)-leading):]))
+	end := regexp.QuoteMeta(string(r[:min(len(r), trailing)]))
 	if first && len(l) <= leading {
 		start = "^" + start
 	}

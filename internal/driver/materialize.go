@@ -19,8 +19,9 @@ type Rendering struct {
 	TempDir string
 	// Log receives the transcript, line by line. Never nil.
 	Log io.Writer
-	// Proposed returns the Unit's payloads in candidates under review; it may be nil. A driver whose output varies keeps one that
-	// it could have rendered itself. They are untrusted, and reading them may fetch.
+	// Proposed returns the Unit's payloads in the candidates that are under review. A driver whose output is not reproducible
+	// reuses one of them if it could have rendered it itself. The payloads are untrusted, and reading them may fetch. Proposed
+	// may be nil.
 	Proposed func(ctx context.Context) ([]map[string][]byte, error)
 	// Untrusted is nil for trusted code.
 	Untrusted *Distrust

@@ -48,9 +48,9 @@ type Changes struct {
 	Superseded int `json:"-"`
 	// Outputs counts changed outputs.
 	Outputs int `json:"outputs"`
-	// Resources lists each changed resource once; of a very large plan the first of each action.
+	// Resources lists each changed resource once. For a very large plan it lists only the first ones of each action.
 	Resources []ResourceChange `json:"resources"`
-	// OutputNames are the names of the changed outputs; of very many the first.
+	// OutputNames are the names of the changed outputs. A very long list is truncated.
 	OutputNames []string `json:"outputNames,omitempty"`
 	// External lists the resources that were updated or destroyed outside Git. They are not counted as changes.
 	External []ResourceChange `json:"external,omitempty"`

@@ -2,11 +2,12 @@ package driver
 
 // A ProgramLister names the programs that a job must install for a Unit. It runs no tool and uses no network.
 type ProgramLister interface {
-	// Programs leaves out those that the driver downloads, and the Unit's prepare commands, which every kind treats alike.
+	// Programs returns the programs that the Unit needs. It omits those that the driver downloads, and the prepare commands,
+	// which are the same for every kind.
 	Programs(s Subject) Programs
 }
 
-// Programs are what a Unit expects from the machine that runs it.
+// Programs lists the requirements of a Unit on the machine that runs it.
 type Programs struct {
 	// Named are the programs that the driver starts.
 	Named []Program

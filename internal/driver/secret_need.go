@@ -24,7 +24,8 @@ type SecretNeed int
 const (
 	// SecretUnused is not read.
 	SecretUnused SecretNeed = iota
-	// SecretOptional is read if the job can. The call may not use it, and fails safely if it does and the secret is missing.
+	// SecretOptional is read if the job has access to it. The call might not use it, and fails safely if it does and the secret
+	// is missing.
 	SecretOptional
 	SecretRequired
 )
@@ -36,8 +37,9 @@ type SecretSelector interface {
 	SecretNeed(op Operation, u Unit, pointer string) SecretNeed
 }
 
-// BuildNeed is the SecretNeed of a driver that builds for a registry and retains what it published. Without a build, only the
-// login to the registry may use a variable.
+// BuildNeed implements SecretNeed for a driver that builds for a registry and deletes nothing in a teardown. A build
+// requires every secret. Without a build, only the registry login may use one, from spec.secretEnv. plansBuild reports that
+// a plan builds too.
 func BuildNeed(op Operation, pointer string, plansBuild bool) SecretNeed {
 	switch {
 	case op == OpApply, op == OpPlan && plansBuild:

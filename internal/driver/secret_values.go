@@ -27,7 +27,7 @@ func (s Secret) Text() string {
 	return string(document.CanonicalJSON(s.Value))
 }
 
-// An OutputReader serves fromOutput.
+// An OutputReader is a driver that can read a Unit's outputs for the fromOutput sources of other Units.
 type OutputReader interface {
 	// ReadOutputs returns a mapping of a deployed Unit's current outputs, including sensitive ones. It changes nothing and logs no
 	// value. The job may lack secrets that only a deployment needs, so those that cannot be resolved are left out of u.

@@ -46,18 +46,25 @@ func secretName(name string) bool {
 		}
 	}
 	words := strings.FieldsFunc(name, func(r rune) bool { return r == '_' || r == '-' })
-	return slices.ContainsFunc(words, func(w string) bool {
-		return w == "KEY" || w == "PASS" || w == "PAT" || w == "AUTH" || w == "JWT" || w == "DSN" || w == "PWD" &&
-			len(words) > 1 && name != "OLDPWD"
-	})
+	for _, word := range words {
+		switch word {
+		case "KEY", "PASS", "PAT", "AUTH", "JWT", "DSN":
+			return true
+		case "PWD": // on its own, it is the working directory
+			if len(words) > 1 {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 var (
 	// userInfo matches the credentials of a URL.
 	userInfo = regexp.MustCompile(`[a-zA-Z][a-zA-Z0-9+.-]*://([^\s/?#"'<>]*)@`)
-	// login is "user:password@place", an address without scheme as database drivers and git take it.
+	// login matches "user:password@host", an address without a scheme that database drivers and git accept.
 	login = regexp.MustCompile(`^[^\s:/@]+:([^\s/]+)@[^\s@]+$`)
-	// header is a value as an Authorization header has it.
+	// header matches the credentials in the value of an Authorization header.
 	header = regexp.MustCompile(`(?i)\b(?:basic|bearer)\s+([A-Za-z0-9+/=._~-]{6,})`)
 	// pair is "name=value" in a connection string, a query or a cookie.
 	pair = regexp.MustCompile(`(?:^|[;&?,\s])\s*([A-Za-z][A-Za-z0-9 _.-]*?)\s*=\s*("[^"]*"|'[^']*'|[^;&\s"']+)`)
@@ -84,12 +91,12 @@ func secretsInside(value string) []string {
 		}
 	}
 	for _, m := range userInfo.FindAllStringSubmatch(value, -1) {
-		user, password, both := strings.Cut(m[1], ":")
-		if both {
+		user, password, hasColon := strings.Cut(m[1], ":")
+		if hasColon {
 			add(password)
 		}
 		noPassword := password == "" || password == "x-oauth-basic" //nolint:gosec // a placeholder that accompanies a token
-		if (!both || noPassword) && len(user) >= minToken {
+		if (!hasColon || noPassword) && len(user) >= minToken {
 			add(user)
 		}
 	}
@@ -133,7 +140,7 @@ func secretKey(name string) bool {
 	return false
 }
 
-// secretFields returns the strings under such keys, at any depth.
+// secretFields returns the strings in decoded JSON, at any depth, whose keys suggest a secret.
 func secretFields(value any) []string {
 	var secrets []string
 	switch v := value.(type) {

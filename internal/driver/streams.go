@@ -16,7 +16,7 @@ import (
 // streams are the pipes from one tool and the goroutines that read them.
 type streams struct {
 	pipes   []pipe
-	kept    []*os.File // reading ends that the tool gets too, see outlive
+	shared  []*os.File // reading ends that the tool gets too, see shareReadEnds
 	running sync.WaitGroup
 }
 
@@ -44,15 +44,15 @@ func (c Command) connect(cmd *exec.Cmd, log io.Writer) (*streams, error) {
 	if c.ReadOnly || !platform.Inherits {
 		return s, nil
 	}
-	if err := s.outlive(cmd); err != nil {
+	if err := s.shareReadEnds(cmd); err != nil {
 		s.abandon()
 		return nil, err
 	}
 	return s, nil
 }
 
-// outlive gives the tool the read ends of its own pipes. If we are killed, it gets no SIGPIPE and can still store its state.
-func (s *streams) outlive(cmd *exec.Cmd) error {
+// shareReadEnds gives the tool the read ends of its own pipes. If we are killed, it gets no SIGPIPE and can still store its state.
+func (s *streams) shareReadEnds(cmd *exec.Cmd) error {
 	for _, p := range s.pipes {
 		raw, err := p.read.SyscallConn() // Fd would make the pipe a blocking one for ourselves as well
 		if err != nil {
@@ -67,19 +67,20 @@ func (s *streams) outlive(cmd *exec.Cmd) error {
 			return errors.Join(err, dupErr)
 		}
 		f := os.NewFile(end, "output")
-		s.kept = append(s.kept, f)
+		s.shared = append(s.shared, f)
 		cmd.ExtraFiles = append(cmd.ExtraFiles, f)
 	}
 	return nil
 }
 
-// drop closes our copies of the tool's pipe ends.
-func (s *streams) drop() {
-	for _, f := range s.kept {
+// closeSharedEnds closes our copies of the read ends that the tool inherits.
+func (s *streams) closeSharedEnds() {
+	for _, f := range s.shared {
 		_ = f.Close()
 	}
 }
 
+// open adds a pipe whose content will be copied to a writer, and returns its write end.
 func (s *streams) open(to io.Writer) (*os.File, error) {
 	r, w, err := os.Pipe()
 	if err != nil {
@@ -94,7 +95,7 @@ var buffers = sync.Pool{New: func() any { b := make([]byte, 32<<10); return &b }
 
 // start begins reading. Readers continue after a write error, so that the tool never blocks.
 func (s *streams) start() {
-	s.drop()
+	s.closeSharedEnds()
 	for _, p := range s.pipes {
 		_ = p.write.Close()
 		s.running.Add(1)
@@ -102,7 +103,7 @@ func (s *streams) start() {
 			defer s.running.Done()
 			buffer, _ := buffers.Get().(*[]byte) // the pool has one type
 			defer buffers.Put(buffer)
-			from := struct{ io.Reader }{p.read} // without the file's own way to copy, which takes a new buffer each time
+			from := struct{ io.Reader }{p.read} // hides File.WriteTo, which would allocate its own buffer
 			if _, err := io.CopyBuffer(struct{ io.Writer }{p.to}, from, *buffer); err != nil {
 				_, _ = io.CopyBuffer(struct{ io.Writer }{io.Discard}, from, *buffer)
 			}
@@ -123,7 +124,7 @@ func (s *streams) finish() {
 
 // abandon closes the pipes of a tool that never started.
 func (s *streams) abandon() {
-	s.drop()
+	s.closeSharedEnds()
 	for _, p := range s.pipes {
 		_ = p.read.Close()
 		_ = p.write.Close()
