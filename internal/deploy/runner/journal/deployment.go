@@ -15,16 +15,19 @@ import (
 // maxRepaired limits the versions that a record keeps from earlier repairs. A consumer that has missed more needs a review.
 const maxRepaired = 60
 
-// deploymentEdits updates the deployment record in the commit of a Receipt (docs/spec/deployments.md). last is the Receipt that
-// next replaces. Without one, no consumer has seen the Unit.
+// deploymentEdits returns the edits that update the deployment record in the commit of the Receipt next
+// (docs/spec/deployments.md). last is the Receipt that next replaces. If it is nil, no consumer has seen the Unit, so the
+// generations do not advance.
 func (j *Journal) deploymentEdits(current *gitstate.Snapshot, result driver.Result, last, next *resource.Receipt) ([]gitstate.Edit, error) {
-	name, uid := j.Unit.Name, j.Unit.Metadata.UID
+	name := j.Unit.Name
+	uid := j.Unit.Metadata.UID
 	if last != nil && last.Subject.QualifiedName != name {
-		name, uid = last.Subject.QualifiedName, observed.AnyUID
+		name = last.Subject.QualifiedName
+		uid = observed.AnyUID
 	} else if j.Operation == "" && !j.Repair {
-		return nil, nil // the result is carried over
+		return nil, nil // no driver ran: the last result is recorded for a new document
 	}
-	d, err := observed.ReadDeployment(current, name, uid)
+	record, err := observed.ReadDeployment(current, name, uid)
 	if err != nil {
 		return nil, err
 	}
@@ -32,32 +35,47 @@ func (j *Journal) deploymentEdits(current *gitstate.Snapshot, result driver.Resu
 	if err != nil {
 		return nil, err
 	}
-	before := d
-	if last != nil && (j.unrecordedOutputs || attempt != nil && attempt.UnrecordedOutputs) {
-		d.OutputGeneration++
+	before := record
+	if last != nil {
+		earlierUnrecordedOutputs := attempt != nil && attempt.UnrecordedOutputs
+		if j.unrecordedOutputs || earlierUnrecordedOutputs {
+			record.OutputGeneration++
+		}
+		if result.Changes.Any() || j.followsInvalidation(current) || !document.Equal(effectOf(last), effectOf(next)) {
+			record.ChangeGeneration++
+		}
 	}
-	if last != nil && (result.Changes.Any() || j.repairs(current) || !document.Equal(effectOf(last), effectOf(next))) {
-		d.ChangeGeneration++
-	}
-	d.UID, d.InputGenerations, d.State, d.Deferred = j.Unit.Metadata.UID, j.Generations, result.State, j.recordable(result.Deferred)
+	record.UID = j.Unit.Metadata.UID
+	record.InputGenerations = j.Generations
+	record.State = result.State
+	record.Deferred = j.recordable(result.Deferred)
 	if j.Operation != "" { // a carried result comes from an earlier checkout
-		d.CheckoutVersion = j.Checkout
+		record.CheckoutVersion = j.Checkout
 	}
 	switch {
 	case !j.Repair || last == nil:
-		d.Repaired = nil
-	case last.UnitBlob != next.UnitBlob || d.OutputGeneration != before.OutputGeneration || d.ChangeGeneration != before.ChangeGeneration:
+		record.Repaired = nil
+	case last.UnitBlob != next.UnitBlob || record.OutputGeneration != before.OutputGeneration || record.ChangeGeneration != before.ChangeGeneration:
+		// Keep the versions that this repair replaces, so that consumers can follow it without a review.
 		versions := observed.Versions(j.Unit, &observed.Receipt{Receipt: last, Blob: current.BlobID(last.File), Deployment: before})
-		d.Repaired = append(slices.DeleteFunc(d.Repaired, func(v string) bool { return slices.Contains(versions, v) }), versions...)
-		d.Repaired = d.Repaired[max(0, len(d.Repaired)-len(versions)-maxRepaired):]
+		record.Repaired = append(slices.DeleteFunc(record.Repaired, func(v string) bool { return slices.Contains(versions, v) }), versions...)
+		record.Repaired = record.Repaired[max(0, len(record.Repaired)-len(versions)-maxRepaired):]
 	}
+	return deploymentFileEdits(current, j.Unit.Name, record)
+}
 
-	path := resource.DeploymentPath(j.Unit.Name)
-	data, err := d.Encode()
-	switch stored := current.BlobID(path); {
-	case err != nil, stored == document.BlobID(data), stored == "" && d.Empty():
+// deploymentFileEdits returns the edit that stores a Unit's deployment record, or none if it is unchanged. An empty record has
+// no file.
+func deploymentFileEdits(current *gitstate.Snapshot, unit string, record resource.Deployment) ([]gitstate.Edit, error) {
+	data, err := record.Encode()
+	if err != nil {
 		return nil, err
-	case d.Empty():
+	}
+	path := resource.DeploymentPath(unit)
+	switch stored := current.BlobID(path); {
+	case stored == document.BlobID(data), stored == "" && record.Empty():
+		return nil, nil
+	case record.Empty():
 		return []gitstate.Edit{{Path: path, Delete: true}}, nil
 	}
 	return []gitstate.Edit{{Path: path, Content: data}}, nil
@@ -81,11 +99,14 @@ func Deployed(head *gitstate.Snapshot, u *observed.Unit, generations resource.Ge
 	if attempt, err := observed.ReadAttempt(head, u.Name); err != nil || attempt.Invalidates() {
 		return false, err
 	}
-	d, err := observed.ReadDeployment(head, u.Name, u.Metadata.UID)
-	return err == nil && Complete(d, generations), err
+	record, err := observed.ReadDeployment(head, u.Name, u.Metadata.UID)
+	if err != nil {
+		return false, err
+	}
+	return Complete(record, generations), nil
 }
 
 // Complete reports whether a run deferred nothing and saw the given generations of its producers.
-func Complete(d resource.Deployment, generations resource.Generations) bool {
-	return d.Deferred == "" && maps.Equal(d.InputGenerations, generations)
+func Complete(record resource.Deployment, generations resource.Generations) bool {
+	return record.Deferred == "" && maps.Equal(record.InputGenerations, generations)
 }

@@ -14,8 +14,9 @@ import (
 // BeginChange. If the driver changes nothing, the record that it replaced counts again.
 type earlyRecord struct {
 	push *gitstate.Extra
+	// blob is the blob ID of the pushed record.
 	blob string
-	// replaced is nil if the Unit had no record.
+	// replaced is the Unit's record before the push, and replacedData is its file. Both are nil if there was none.
 	replaced     *resource.Attempt
 	replacedData []byte
 }
@@ -23,14 +24,18 @@ type earlyRecord struct {
 // StartEarly returns the attempt record to push with the Unit's lease. It is written only while the Receipt is for another
 // document, so that it never makes a deployed Unit look stale. The caller must call Withdraw before it releases the lease.
 func (j *Journal) StartEarly() *gitstate.Extra {
-	refs, early := j.Scope.Refs, &earlyRecord{}
+	refs := j.Scope.Refs
+	early := &earlyRecord{}
 	build := func(current *gitstate.Snapshot, heads map[string]*gitstate.Snapshot) ([]gitstate.Change, error) {
 		if _, moved := j.revisionHolding(heads[refs.Desired]); moved || len(j.Predecessors) > 0 {
 			return nil, nil
 		}
 		receipt, err := environment.ReceiptIn(current, j.Unit.Name)
-		if err != nil || receipt != nil && receipt.UnitBlob == j.Unit.Blob {
+		if err != nil {
 			return nil, err
+		}
+		if receipt != nil && receipt.UnitBlob == j.Unit.Blob {
+			return nil, nil
 		}
 		if early.replaced, err = observed.ReadAttempt(current, j.Unit.Name); err != nil {
 			return nil, err
@@ -40,14 +45,14 @@ func (j *Journal) StartEarly() *gitstate.Extra {
 				return nil, err
 			}
 		}
-		a := j.record(early.replaced, resource.AttemptStarted)
-		a.Dirty = true
-		data, err := a.Encode()
+		attempt := j.record(early.replaced, resource.AttemptStarted)
+		attempt.Dirty = true
+		data, err := attempt.Encode()
 		if err != nil {
 			return nil, err
 		}
 		early.blob = document.BlobID(data)
-		return j.change(current, a, "Start")
+		return j.writeAttempt(current, attempt, "Start")
 	}
 	early.push = &gitstate.Extra{Ref: refs.Observed, Others: []string{refs.Desired}, Build: build}
 	j.early = early
@@ -59,15 +64,16 @@ func (j *Journal) startedEarly(current *gitstate.Snapshot) bool {
 	return j.early != nil && j.early.push.Published() && current.BlobID(resource.AttemptPath(j.Unit.Name)) == j.early.blob
 }
 
-// previous returns the Unit's record in current as if this task had not written an early one.
-func (j *Journal) previous(current *gitstate.Snapshot) (*resource.Attempt, error) {
+// previousAttempt returns the Unit's record in current as if this task had not written an early one.
+func (j *Journal) previousAttempt(current *gitstate.Snapshot) (*resource.Attempt, error) {
 	if j.startedEarly(current) {
 		return j.early.replaced, nil
 	}
 	return observed.LastAttempt(current, j.Unit.Name, j.Predecessors)
 }
 
-// Withdraw undoes the early record of a task that ends without a change and without a result. release may join its push.
+// Withdraw undoes the early record of a task that ends without a change and without a result. release is the release of the
+// lease, which is sent in the same push if possible.
 func (j *Journal) Withdraw(ctx context.Context, release *gitstate.Extra) error {
 	if j.early == nil || !j.early.push.Published() || j.begun {
 		return nil

@@ -16,9 +16,12 @@ import (
 // Fail records why the task did not succeed and adds the record to its result. cause is nil if the driver was never called.
 func (j *Journal) Fail(ctx context.Context, cause error, result *report.UnitResult) {
 	if stopped := (*StoppedError)(nil); errors.As(cause, &stopped) && !j.begun {
-		result.Outcome, result.Err, result.Reason = report.Waiting, "", stopped.reason
+		result.Outcome = report.Waiting
+		result.Err = ""
+		result.Reason = stopped.reason
 		if stopped.deployed {
-			result.Outcome, result.State = report.Unchanged, report.Clean
+			result.Outcome = report.Unchanged
+			result.State = report.Clean
 		}
 		return
 	}
@@ -41,24 +44,24 @@ func (j *Journal) Fail(ctx context.Context, cause error, result *report.UnitResu
 			if !environment.HasUnit(heads[refs.Desired], j.Unit.Name) {
 				return nil, nil // the Unit was finalized meanwhile, so no run would remove the record
 			}
-			previous, err := j.previous(current)
+			previous, err := j.previousAttempt(current)
 			if err != nil {
 				return nil, err
 			}
 			record = j.record(previous, outcome)
-			return j.change(current, record, "Record unsuccessful")
+			return j.writeAttempt(current, record, "Record unsuccessful")
 		})
 	result.LastFailure = report.FailureOf(record)
-	if err == nil {
-		j.early = nil
-	}
 	if err != nil {
 		// Only the details are lost: BeginChange has already invalidated the Receipt if that was necessary.
 		j.Emit(report.Problem{Severity: report.Warning, Unit: j.Unit.Name,
 			Message: "the details of its failure were not recorded: " + err.Error()})
+		return
 	}
+	j.early = nil
 }
 
+// outcomeOf classifies the cause of a failure for the attempt record.
 func outcomeOf(ctx context.Context, cause error) resource.AttemptOutcome {
 	switch {
 	case errors.Is(cause, ErrOverlapped):
@@ -77,18 +80,20 @@ func outcomeOf(ctx context.Context, cause error) resource.AttemptOutcome {
 var ErrOverlapped = errors.New("another run worked on the Unit at the same time; " +
 	"run converge again, and set spec.effectLease in the Project to prevent this")
 
-// succeed returns the edits that remove the attempt record in the commit of a Receipt. receipt is the Unit's Receipt in
+// endAttempt returns the edits that remove the attempt record in the commit of a Receipt. receipt is the Unit's Receipt in
 // current, and moved reports that the task's document is no longer the desired one.
-func (j *Journal) succeed(current *gitstate.Snapshot, receipt *resource.Receipt, moved bool) ([]gitstate.Edit, error) {
+func (j *Journal) endAttempt(current *gitstate.Snapshot, receipt *resource.Receipt, moved bool) ([]gitstate.Edit, error) {
 	attempt, err := observed.ReadAttempt(current, j.Unit.Name)
-	switch {
-	case err != nil:
+	if err != nil {
 		return nil, err
+	}
+	hasCurrentReceipt := receipt != nil && receipt.UnitBlob == j.Unit.Blob
+	switch {
 	case moved && !j.begun: // the newer document may have been deployed since the driver looked
 		return nil, j.superseded()
 	case !j.begun && j.overtaken(current, attempt, receipt):
 		return nil, &StoppedError{reason: "another run changed it after its driver had found nothing to do; run converge again"}
-	case attempt == nil && j.begun && (receipt == nil || receipt.UnitBlob != j.Unit.Blob):
+	case attempt == nil && j.begun && !hasCurrentReceipt:
 		return nil, ErrOverlapped // another run removed our record
 	case attempt == nil:
 		return nil, nil
@@ -107,8 +112,10 @@ func (j *Journal) succeed(current *gitstate.Snapshot, receipt *resource.Receipt,
 // overtaken reports whether another run has started an attempt, or deployed a different document, since the task was made.
 func (j *Journal) overtaken(current *gitstate.Snapshot, attempt *resource.Attempt, receipt *resource.Receipt) bool {
 	isNew := func(path string) bool { return j.Unlocked != nil && j.Unlocked.BlobID(path) != current.BlobID(path) }
-	return attempt.Invalidates() && isNew(resource.AttemptPath(j.Unit.Name)) ||
-		receipt != nil && receipt.UnitBlob != j.Unit.Blob && isNew(receipt.File)
+	if attempt.Invalidates() && isNew(resource.AttemptPath(j.Unit.Name)) {
+		return true
+	}
+	return receipt != nil && receipt.UnitBlob != j.Unit.Blob && isNew(receipt.File)
 }
 
 // checkNewest refuses to replace a Receipt that another run wrote since the task was made: its result may be the newer one.
@@ -122,11 +129,14 @@ func (j *Journal) checkNewest(current *gitstate.Snapshot, receipt *resource.Rece
 	return &StoppedError{reason: DeployedElsewhere, deployed: true}
 }
 
-// repairs reports whether the task follows a run that invalidated the Unit's Receipt.
-func (j *Journal) repairs(current *gitstate.Snapshot) bool {
+// followsInvalidation reports whether the task follows a run that invalidated the Unit's Receipt.
+func (j *Journal) followsInvalidation(current *gitstate.Snapshot) bool {
 	if j.begun {
-		return j.found.Invalidates()
+		return j.priorAttempt.Invalidates()
 	}
-	attempt, err := j.previous(current)
-	return err == nil && attempt.Invalidates()
+	attempt, err := j.previousAttempt(current)
+	if err != nil {
+		return false // an unreadable record proves nothing
+	}
+	return attempt.Invalidates()
 }

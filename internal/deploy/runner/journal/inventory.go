@@ -17,13 +17,14 @@ const inventoriesPath = ".gitopsctr/inventories"
 // InventoryPath returns the path of a Unit's inventory.
 func InventoryPath(unit string) string { return inventoriesPath + "/" + unit + ".json" }
 
-// A storedInventory belongs to one incarnation of a Unit: older releases leave the file behind when they delete the Unit.
+// A storedInventory is the content of an inventory file. It includes the Unit's UID, because older releases leave the file
+// behind when they delete a Unit, and a new Unit of the same name must not use it.
 type storedInventory struct {
 	UID string `json:"uid"`
 	driver.Inventory
 }
 
-// inventoryEdits stores a driver's inventory if it has changed. nil keeps the stored one.
+// inventoryEdits returns the edit that stores a driver's inventory, or none if inventory is nil or unchanged.
 func inventoryEdits(tree *gitstate.Snapshot, u *observed.Unit, inventory *driver.Inventory) ([]gitstate.Edit, error) {
 	if inventory == nil {
 		return nil, nil
@@ -39,18 +40,20 @@ func inventoryEdits(tree *gitstate.Snapshot, u *observed.Unit, inventory *driver
 	return []gitstate.Edit{{Path: InventoryPath(u.Name), Content: data}}, nil
 }
 
-// Inventories caches decoded files by blob id, because every Unit reads those of all its peers.
+// Inventories reads inventory files. It caches them by blob ID, because every Unit reads those of all its peers.
 type Inventories struct {
 	mu     sync.Mutex
 	byBlob map[string]*storedInventory
 }
 
-// Read returns the inventory of a Unit or, if it has any, of its predecessors. It returns nil without one.
+// Read returns a Unit's inventory, or nil. If the Unit has no file under its name, the first file of its predecessors is used.
 func (c *Inventories) Read(tree *gitstate.Snapshot, u *observed.Unit, predecessors []string) (*driver.Inventory, error) {
-	file, uid := InventoryPath(u.Name), u.Metadata.UID
+	file := InventoryPath(u.Name)
+	uid := u.Metadata.UID
 	for _, name := range predecessors {
 		if tree.BlobID(file) == "" {
-			file, uid = InventoryPath(name), observed.AnyUID
+			file = InventoryPath(name)
+			uid = observed.AnyUID
 		}
 	}
 	blob := tree.BlobID(file)

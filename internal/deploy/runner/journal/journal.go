@@ -1,4 +1,9 @@
-// Package journal records driver runs on the observed branch: attempts, Receipts, Artifacts, inventories and deployment records.
+// Package journal records driver runs on the observed branch. The runner makes one Journal for each task, which is one
+// action on one Unit.
+//
+// Before the driver's first change, BeginChange pushes an attempt record, so that later runs know about the change even if
+// this run is killed. After a success, Publish commits the Receipt, the Artifacts, the inventory and the deployment record,
+// and removes the attempt record. After a failure, Fail adds the outcome to the attempt record.
 package journal
 
 import (
@@ -26,31 +31,38 @@ type Journal struct {
 	Now          func() time.Time
 	RunURL       string
 
-	Scope       *environment.Scope
-	Unit        *observed.Unit
-	Revision    string // of the desired branch
-	Reapply     bool
+	Scope *environment.Scope
+	Unit  *observed.Unit
+	// Revision is the commit of the desired branch from which Unit was read.
+	Revision string
+	// Reapply is set if the driver must run even though the Unit is already deployed.
+	Reapply bool
+	// Generations are the current output generations of the Unit's producers.
 	Generations resource.Generations
-	// Repair is set if the task deploys no edit.
+	// Repair is set if the task deploys no edit: it reapplies the deployed document, or follows the repair of a producer.
 	Repair bool
 	// Checkout is the version of the driver's checkout.
 	Checkout resource.CheckoutVersion
 	// Predecessors are the earlier names under which the Unit's last runs are recorded.
 	Predecessors []string
-	// Unlocked is the observed head that a task without a lease started from; nil under a lease.
+	// Unlocked detects that another run wrote a Receipt or an attempt record while this task ran without a lease. It is the
+	// head of the observed branch from which the task started, or nil under a lease.
 	Unlocked *gitstate.Snapshot
-	// Operation is "" for a call that must not change anything.
+	// Operation is the operation to record. It is "" if the driver must not change anything.
 	Operation resource.AttemptOperation
 
 	mu sync.Mutex
-	// early is nil without StartEarly, and once the task's outcome is recorded.
+	// early is the record that StartEarly prepared, if any. It is reset to nil when the task's outcome is recorded.
 	early *earlyRecord
-	// begun reports that the driver was allowed to make changes. found is the record that existed before that.
+	// begun reports that BeginChange has allowed the driver to make changes.
 	begun bool
-	found *resource.Attempt
-	// series is the DesiredRevision of our record. It changes if a run for another document comes in between.
+	// priorAttempt is the Unit's attempt record from before the first BeginChange, or nil.
+	priorAttempt *resource.Attempt
+	// series is the DesiredRevision in this task's attempt record. If the stored record has another one when the task ends,
+	// a run for another document came in between.
 	series string
-	// The driver's reports so far.
+
+	// These fields collect the driver's reports for the attempt record. See driver.Change and driver.Unit.Changed.
 	step, planned      string
 	changed, inventory []string
 	unrecordedOutputs  bool
@@ -68,7 +80,7 @@ type StoppedError struct {
 
 func (e *StoppedError) Error() string { return e.reason }
 
-// BeginUnannounced begins the change on behalf of a driver that does not announce its changes.
+// BeginUnannounced calls BeginChange for a driver that does not call it itself. For other drivers it does nothing.
 func (j *Journal) BeginUnannounced(ctx context.Context, d driver.Driver) error {
 	if d.Capabilities().AnnouncesChanges {
 		return nil
@@ -76,7 +88,8 @@ func (j *Journal) BeginUnannounced(ctx context.Context, d driver.Driver) error {
 	return j.BeginChange(ctx, driver.Change{})
 }
 
-// BeginChange implements driver.Journal.
+// BeginChange implements driver.Journal. The first call checks that the work is still needed and pushes the attempt record.
+// Later calls push only if they add inventory or are the first to report unrecorded outputs.
 func (j *Journal) BeginChange(ctx context.Context, c driver.Change) error {
 	if j.Operation == "" {
 		return errors.New("the driver tried to make a change during a read-only call")
@@ -88,14 +101,16 @@ func (j *Journal) BeginChange(ctx context.Context, c driver.Change) error {
 		j.planned = c.Planned.String()
 	}
 	inventory := sortedUnion(j.inventory, c.Inventory)
-	if j.begun && len(inventory) == len(j.inventory) && (j.unrecordedOutputs || !c.UnrecordedOutputs) {
+	addsInventory := len(inventory) != len(j.inventory)
+	addsUnrecordedOutputs := c.UnrecordedOutputs && !j.unrecordedOutputs
+	if j.begun && !addsInventory && !addsUnrecordedOutputs {
 		return nil
 	}
 	j.unrecordedOutputs = j.unrecordedOutputs || c.UnrecordedOutputs
 	refs := j.Scope.Refs
 	_, err := j.Environments.Store.Publisher.UpdateNow(ctx, refs.Observed, []string{refs.Desired},
 		func(current *gitstate.Snapshot, heads map[string]*gitstate.Snapshot) ([]gitstate.Change, error) {
-			previous, err := j.previous(current)
+			previous, err := j.previousAttempt(current)
 			if err != nil {
 				return nil, err
 			}
@@ -103,19 +118,21 @@ func (j *Journal) BeginChange(ctx context.Context, c driver.Change) error {
 				if err := j.checkStillNeeded(heads[refs.Desired], current); err != nil {
 					return nil, err
 				}
-				j.found, j.series = previous, j.seriesAfter(previous)
+				j.priorAttempt = previous
+				j.series = j.seriesAfter(previous)
 			}
 			return j.startChange(current, previous, inventory)
 		})
 	if err != nil {
 		return fmt.Errorf("record the attempt on %s before making changes: %w", refs.Observed, err)
 	}
-	j.begun, j.inventory = true, inventory
+	j.begun = true
+	j.inventory = inventory
 	return nil
 }
 
-// checkStillNeeded stops a driver whose work has become obsolete. A plan can take minutes, and without a lease nothing
-// prevents a rollback or another deployment in the meantime.
+// checkStillNeeded returns a StoppedError if the Unit's desired document has changed or another run has deployed it. A plan
+// can take minutes, and without a lease nothing prevents a rollback or another deployment in the meantime.
 func (j *Journal) checkStillNeeded(desired, current *gitstate.Snapshot) error {
 	if desired == nil || desired.BlobID(j.Unit.Path) != j.Unit.Blob {
 		return j.superseded()
@@ -123,12 +140,17 @@ func (j *Journal) checkStillNeeded(desired, current *gitstate.Snapshot) error {
 	if j.Reapply {
 		return nil
 	}
-	if done, err := Deployed(current, j.Unit, j.Generations); err != nil || !done {
+	deployed, err := Deployed(current, j.Unit, j.Generations)
+	if err != nil {
 		return err
 	}
-	return &StoppedError{reason: DeployedElsewhere, deployed: true}
+	if deployed {
+		return &StoppedError{reason: DeployedElsewhere, deployed: true}
+	}
+	return nil
 }
 
+// superseded returns the StoppedError for a task whose document is no longer the desired one.
 func (j *Journal) superseded() error {
 	return &StoppedError{reason: "its desired document changed on " + j.Scope.Refs.Desired + " before its driver changed anything"}
 }

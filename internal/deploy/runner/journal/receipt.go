@@ -32,10 +32,15 @@ type Published struct {
 }
 
 // A Replacement allows a result to differ from the one recorded for the same desired document.
-type Replacement struct{ Outputs, Anything bool }
+type Replacement struct {
+	// Outputs allows a new result for a Unit without Artifacts.
+	Outputs bool
+	// Anything allows any new result, including new Artifacts.
+	Anything bool
+}
 
-// Publish commits the Unit's Receipt and Artifacts and ends its attempt (docs/spec/reconcile.md, sections 4 and 5). release, which
-// may be nil, joins the push if it can.
+// Publish commits the Unit's Receipt and Artifacts and ends its attempt (docs/spec/reconcile.md, sections 4 and 5). release
+// is the release of the lease, or nil. It is sent in the same push if possible.
 func (j *Journal) Publish(ctx context.Context, evidence driver.Result, controller *document.Node, may Replacement,
 	release *gitstate.Extra) (Published, error) {
 	s := j.Scope
@@ -45,7 +50,7 @@ func (j *Journal) Publish(ctx context.Context, evidence driver.Result, controlle
 	}
 	var out Published
 	var message string
-	var renewed []string
+	var replacedFields []string
 	result, err := j.Environments.Store.Publisher.UpdateWith(ctx, s.Refs.Observed, []string{s.Refs.Desired}, release,
 		func(current *gitstate.Snapshot, heads map[string]*gitstate.Snapshot) ([]gitstate.Change, error) {
 			var revision string
@@ -61,14 +66,14 @@ func (j *Journal) Publish(ctx context.Context, evidence driver.Result, controlle
 			}
 			message = fmt.Sprintf("Observe %s at %s", j.Unit.Name, revision)
 			change := gitstate.Change{Message: message, Together: "Observe %d Units"}
-			if change.Edits, err = j.succeed(current, existing, out.Moved); err != nil {
+			if change.Edits, err = j.endAttempt(current, existing, out.Moved); err != nil {
 				return nil, err
 			}
 			inventory, err := inventoryEdits(current, j.Unit, evidence.Inventory)
 			if err != nil {
 				return nil, err
 			}
-			inherited, vacated, err := j.takeOver(current, heads[s.Refs.Desired])
+			inherited, predecessorRemovals, err := j.takeOver(current, heads[s.Refs.Desired])
 			if err != nil {
 				return nil, err
 			}
@@ -76,11 +81,11 @@ func (j *Journal) Publish(ctx context.Context, evidence driver.Result, controlle
 			if err != nil {
 				return nil, err
 			}
-			change.Edits = slices.Concat(change.Edits, vacated, inventory, deployment)
+			change.Edits = slices.Concat(change.Edits, predecessorRemovals, inventory, deployment)
 			intact := existing != nil && existing.UnitBlob == j.Unit.Blob
 			if intact && len(existing.Artifacts) > 0 {
 				// Modified Artifacts are written again.
-				if intact, err = holdsArtifacts(current, j.Unit.Name, existing); err != nil {
+				if intact, err = artifactsMatch(current, j.Unit.Name, existing); err != nil {
 					return nil, err
 				}
 			}
@@ -92,14 +97,10 @@ func (j *Journal) Publish(ctx context.Context, evidence driver.Result, controlle
 					}
 					return []gitstate.Change{change}, nil
 				}
-				if err := j.checkNewest(current, existing); err != nil && len(artifacts) == 0 {
+				if err := j.checkReplacement(current, existing, may, len(artifacts) > 0); err != nil {
 					return nil, err
 				}
-				// A repair may replace resources and so change outputs. Artifacts are pinned and never change unasked.
-				if !may.Anything && (len(artifacts) > 0 || !may.Outputs && !j.repairs(current)) {
-					return nil, &ConflictError{Unit: j.Unit.Name}
-				}
-				renewed = changedFields(existing.Result, evidence.Result)
+				replacedFields = changedFields(existing.Result, evidence.Result)
 			}
 			data, err := receipt.Encode(s.Project.WriteFormat)
 			if err != nil {
@@ -111,16 +112,36 @@ func (j *Journal) Publish(ctx context.Context, evidence driver.Result, controlle
 	if err != nil {
 		return Published{}, err
 	}
-	j.early, out.Revision = nil, result.After.Revision()
+	j.early = nil
+	out.Revision = result.After.Revision()
 	if n := len(result.Commits); n > 0 {
 		j.Emit(report.RefUpdated{Plane: "observed", Ref: s.Refs.Observed, Old: result.Before.Revision(), New: result.Commits[n-1],
 			Message: message})
-		if len(renewed) > 0 {
+		if len(replacedFields) > 0 {
 			j.Emit(report.Notef("RECORDED", "%s has a new result, which replaces the recorded one: %s; Units that read it get it with the next converge",
-				j.Unit.Name, wording.List(renewed)))
+				j.Unit.Name, wording.List(replacedFields)))
 		}
 	}
 	return out, nil
+}
+
+// checkReplacement returns an error unless a different result may replace the Receipt that exists for the same document.
+func (j *Journal) checkReplacement(current *gitstate.Snapshot, existing *resource.Receipt, may Replacement, hasArtifacts bool) error {
+	if hasArtifacts {
+		// Consumers have pinned the Artifacts, so they change only on request.
+		if may.Anything {
+			return nil
+		}
+		return &ConflictError{Unit: j.Unit.Name}
+	}
+	if err := j.checkNewest(current, existing); err != nil {
+		return err
+	}
+	// A run after a failed attempt may replace resources and so change outputs.
+	if may.Anything || may.Outputs || j.followsInvalidation(current) {
+		return nil
+	}
+	return &ConflictError{Unit: j.Unit.Name}
 }
 
 // revisionHolding returns the desired commit to record: the head if it still has the document, else the task's revision.
@@ -186,8 +207,8 @@ func receiptEdits(tree *gitstate.Snapshot, name, path string, data []byte, artif
 	return edits
 }
 
-// holdsArtifacts reports whether a Unit's Artifact files match its Receipt exactly.
-func holdsArtifacts(tree *gitstate.Snapshot, name string, r *resource.Receipt) (bool, error) {
+// artifactsMatch reports whether a Unit's Artifact files match its Receipt exactly.
+func artifactsMatch(tree *gitstate.Snapshot, name string, r *resource.Receipt) (bool, error) {
 	var described, files []string
 	for _, d := range r.Artifacts {
 		described = append(described, d.Path)

@@ -54,7 +54,8 @@ func (j *Journal) seriesAfter(previous *resource.Attempt) string {
 // startChange returns the commit that precedes the driver's changes. There is none if the early record covers them.
 func (j *Journal) startChange(current *gitstate.Snapshot, previous *resource.Attempt, inventory []string) ([]gitstate.Change, error) {
 	a := j.record(previous, resource.AttemptStarted)
-	a.Dirty, a.Inventory = true, sortedUnion(a.Inventory, inventory)
+	a.Dirty = true
+	a.Inventory = sortedUnion(a.Inventory, inventory)
 	size := 0
 	for _, entry := range a.Inventory {
 		size += len(entry)
@@ -67,10 +68,11 @@ func (j *Journal) startChange(current *gitstate.Snapshot, previous *resource.Att
 	if j.Operation == resource.AttemptApply {
 		stale = j.dropTeardownEvidence(current)
 	}
-	if j.startedEarly(current) && len(stale) == 0 && len(inventory) == 0 && !j.unrecordedOutputs {
+	addsNothing := len(stale) == 0 && len(inventory) == 0 && !j.unrecordedOutputs
+	if j.startedEarly(current) && addsNothing {
 		return nil, nil
 	}
-	return j.change(current, a, "Start", stale...)
+	return j.writeAttempt(current, a, "Start", stale...)
 }
 
 // dropTeardownEvidence removes the evidence of a teardown that finished while its deletion was being cancelled. The next
@@ -86,8 +88,8 @@ func (j *Journal) dropTeardownEvidence(current *gitstate.Snapshot) []gitstate.Ed
 	return edits
 }
 
-// change returns the commit that writes a record.
-func (j *Journal) change(current *gitstate.Snapshot, a *resource.Attempt, verb string,
+// writeAttempt returns the commit that writes an attempt record and makes the edits in more. verb starts its message.
+func (j *Journal) writeAttempt(current *gitstate.Snapshot, a *resource.Attempt, verb string,
 	more ...gitstate.Edit) ([]gitstate.Change, error) {
 	data, err := a.Encode()
 	if err != nil {
