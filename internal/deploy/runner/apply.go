@@ -12,7 +12,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
-// reconcile runs the driver and returns its result and error, without publishing them.
+// reconcile runs the driver's Reconcile and publishes nothing. It returns the result to report, and the driver's own result and error.
 func (w *Session) reconcile(ctx context.Context, t Task) (report.UnitResult, driver.Result, error) {
 	var evidence driver.Result
 	var failure error
@@ -24,7 +24,8 @@ func (w *Session) reconcile(ctx context.Context, t Task) (report.UnitResult, dri
 		if failure = t.journal.BeginUnannounced(ctx, d); failure != nil {
 			return callReport{}, failure
 		}
-		if evidence, failure = d.Reconcile(ctx, u); failure == nil {
+		evidence, failure = d.Reconcile(ctx, u)
+		if failure == nil {
 			failure = w.executor.Secrets.CheckOutputs(d, u, evidence.Result.Get("outputs"))
 		}
 		return callReport{changes: evidence.Changes, text: evidence.Text, warnings: evidence.Warnings}, failure
@@ -47,36 +48,49 @@ func (w *Session) apply(ctx context.Context, t Task) report.UnitResult {
 		e.unlockAfter(ctx, held, t, nil, &result)
 		return result
 	}
-	result, evidence, effect := w.reconcile(driver.WithHeld(ctx, held.file), t)
+	result, evidence, driverErr := w.reconcile(driver.WithHeld(ctx, held.file), t)
 	t.driverEnded()
-	cause := effect
+	cause := driverErr
 	if result.Outcome == report.Applied {
-		rec, err := e.publishReceipt(ctx, t, held, evidence, result.Approval)
-		if err != nil {
-			result.Outcome, cause = report.Failed, &driver.Error{Op: "publish the Receipt", Err: err}
-			result.Err = e.Masker.String(fmt.Sprintf("the driver succeeded, but its Receipt was not published: %s", err))
-			var conflict *journal.ConflictError
-			if errors.As(err, &conflict) {
-				result.Err = conflict.Error()
-			}
-		} else {
-			result.State, result.Receipt, result.ReceiptRevision = report.Clean, rec.Path, rec.Revision
-			if evidence.Deferred != "" {
-				result.State, result.Deferred, result.Reason = report.Ready, true, e.Masker.String(evidence.Deferred)
-			}
-			if rec.Moved {
-				result.State = report.Ready
-				result.Reason += "; its desired document changed while the driver ran, so it will run again"
-			}
+		if err := e.recordSuccess(ctx, t, held, evidence, &result); err != nil {
+			cause = err
 		}
 	}
 	if result.Outcome == report.Failed {
 		t.journal.Fail(ctx, cause, &result)
 	}
-	e.unlockAfter(ctx, held, t, effect, &result)
+	e.unlockAfter(ctx, held, t, driverErr, &result)
 	return result
 }
 
+// recordSuccess publishes the Receipt of a driver that succeeded, and updates result. If that fails, result becomes a failure.
+func (e *Executor) recordSuccess(ctx context.Context, t Task, held *lock, evidence driver.Result, result *report.UnitResult) error {
+	published, err := e.publishReceipt(ctx, t, held, evidence, result.Approval)
+	if err != nil {
+		result.Outcome = report.Failed
+		result.Err = e.Masker.String(fmt.Sprintf("the driver succeeded, but its Receipt was not published: %s", err))
+		var conflict *journal.ConflictError
+		if errors.As(err, &conflict) {
+			result.Err = conflict.Error()
+		}
+		return &driver.Error{Op: "publish the Receipt", Err: err}
+	}
+	result.State = report.Clean
+	result.Receipt = published.Path
+	result.ReceiptRevision = published.Revision
+	if evidence.Deferred != "" {
+		result.State = report.Ready
+		result.Deferred = true
+		result.Reason = e.Masker.String(evidence.Deferred)
+	}
+	if published.Moved {
+		result.State = report.Ready
+		result.Reason += "; its desired document changed while the driver ran, so it will run again"
+	}
+	return nil
+}
+
+// newJournal returns the journal of a task. With the operation "", it refuses to let the driver change anything.
 func (w *Session) newJournal(t Task, operation resource.AttemptOperation) *journal.Journal {
 	e := w.executor
 	j := &journal.Journal{Environments: e.Environments, Masker: e.Masker, Emit: e.Emit, Now: e.Now, RunURL: e.Controller.WorkflowURL,

@@ -45,8 +45,12 @@ func (w *Session) reportCall(ctx context.Context, t Task, call driverCall) repor
 		})
 	})
 	result.Duration = e.Now().Sub(start)
-	result.Changes, result.PlanText, result.Warnings = outcome.changes, outcome.text, append(slices.Compact(warnings), outcome.warnings...)
-	result.CheckOutput, result.Approval, result.Blocked = outcome.checkOutput, outcome.approval, errors.Is(err, review.ErrBlocked)
+	result.Changes = outcome.changes
+	result.PlanText = outcome.text
+	result.Warnings = append(slices.Compact(warnings), outcome.warnings...)
+	result.CheckOutput = outcome.checkOutput
+	result.Approval = outcome.approval
+	result.Blocked = errors.Is(err, review.ErrBlocked)
 	result.NeededApproval = outcome.teardownCode
 	if needed, ok := errors.AsType[*review.ApprovalError](err); ok {
 		result.NeededApproval = needed.Code
@@ -54,27 +58,23 @@ func (w *Session) reportCall(ctx context.Context, t Task, call driverCall) repor
 		result.Approver = e.approver()
 	}
 	if err != nil {
-		result.Outcome, result.Err = report.Failed, err.Error()
+		result.Outcome = report.Failed
+		result.Err = err.Error()
 	}
 	return report.MaskedResult(result, e.Masker.String)
 }
 
-// callDriver prepares the driver.Unit of a task for call. warn collects warnings; if it is nil, the checkout is not watched.
+// callDriver builds the driver.Unit of a task, with its checkout and secrets, and passes it to call. warn collects warnings.
+// If it is nil, the checkout is not checked for missing inputs.
 func (w *Session) callDriver(ctx context.Context, t Task, warn func(string),
 	call func(context.Context, driver.Driver, driver.Unit) error) error {
-	e, action := w.executor, t.action
-	d := e.Drivers[t.Unit.Kind]
-	if d == nil {
-		return fmt.Errorf("this version of gitopsctr has no driver for Units of kind %s; leave the Unit to a version that has one", t.Unit.Kind)
+	e := w.executor
+	action := t.action
+	d, err := e.driverFor(t)
+	if err != nil {
+		return err
 	}
-	if !d.Capabilities().Replaces && len(t.Replace) > 0 {
-		return fmt.Errorf("--replace does not support Units of kind %s", t.Unit.Kind)
-	}
-	kind, _ := resource.UnitKindOf(t.Unit.Kind)
 	src := t.Unit.Source()
-	if src != nil && src.DriverVersion != 0 && src.DriverVersion != int64(kind.DriverVersion) {
-		return fmt.Errorf("the desired Unit was made for version %d of driver %s, but this program has version %d; apply the Unit again", src.DriverVersion, kind.Driver, kind.DriverVersion)
-	}
 	temp, err := e.tempDir("unit-")
 	if err != nil {
 		return err
@@ -88,7 +88,10 @@ func (w *Session) callDriver(ctx context.Context, t Task, warn func(string),
 		Spec: t.Unit.Spec, DesiredRevision: t.revision(), TempDir: temp, ReportDir: t.ReportDir,
 		KeepDir: cmp.Or(t.ReportDir, e.Unsaved.KeepDir(w.scope, t.Unit.Name)), ReportTrees: e.trees(), Log: e.Masker.Writer(log),
 	}
-	u.AcceptNewResult, u.Rebuild, u.Replace, u.Repository = t.Accept, t.Rebuild, t.Replace, e.Repository
+	u.AcceptNewResult = t.Accept
+	u.Rebuild = t.Rebuild
+	u.Replace = t.Replace
+	u.Repository = e.Repository
 	u.Journal = cmp.Or(t.journal, w.newJournal(t, ""))
 	if err := w.attachHistory(t, &u); err != nil {
 		return err
@@ -119,14 +122,14 @@ func (w *Session) callDriver(ctx context.Context, t Task, warn func(string),
 	if err := driver.CheckCiphertext(u.Kind, u.Spec); err != nil && t.Unit.Metadata.Deletion == nil {
 		return err
 	}
-	unresolved, err := e.Secrets.Resolve(ctx, &u, w.outputsFor(t, u.Log, warn), t.secretNeed(d, u))
+	optionalSecretsErr, err := e.Secrets.Resolve(ctx, &u, w.outputsFor(t, u.Log, warn), t.secretNeed(d, u))
 	if err != nil {
 		return err
 	}
 	u.SecretsChanged = action != report.Verify && len(u.Secrets) > 0 && t.inputsChanged()
 	if src != nil {
 		if err := files.Prepare(ctx, t.Unit.Unit, &u); err != nil {
-			return errors.Join(err, unresolved)
+			return errors.Join(err, optionalSecretsErr)
 		}
 	}
 	if action == report.Apply || action == report.Destroy {
@@ -134,13 +137,31 @@ func (w *Session) callDriver(ctx context.Context, t Task, warn func(string),
 			return fmt.Errorf("record the pending driver run: %w", err)
 		}
 	}
-	if err = call(ctx, d, u); err != nil && unresolved != nil {
-		return errors.Join(err, unresolved) // a missing optional secret may be the cause
+	if err = call(ctx, d, u); err != nil && optionalSecretsErr != nil {
+		return errors.Join(err, optionalSecretsErr) // a missing optional secret may be the cause
 	}
 	return err
 }
 
-// secretNeed returns the need of the task's driver call for each secret source. prepare commands get the variables that the job has.
+// driverFor returns the driver of a task's Unit, or an error if this program cannot run the task.
+func (e *Executor) driverFor(t Task) (driver.Driver, error) {
+	d := e.Drivers[t.Unit.Kind]
+	if d == nil {
+		return nil, fmt.Errorf("this version of gitopsctr has no driver for Units of kind %s; leave the Unit to a version that has one", t.Unit.Kind)
+	}
+	if !d.Capabilities().Replaces && len(t.Replace) > 0 {
+		return nil, fmt.Errorf("--replace does not support Units of kind %s", t.Unit.Kind)
+	}
+	kind, _ := resource.UnitKindOf(t.Unit.Kind)
+	src := t.Unit.Source()
+	if src != nil && src.DriverVersion != 0 && src.DriverVersion != int64(kind.DriverVersion) {
+		return nil, fmt.Errorf("the desired Unit was made for version %d of driver %s, but this program has version %d; apply the Unit again", src.DriverVersion, kind.Driver, kind.DriverVersion)
+	}
+	return d, nil
+}
+
+// secretNeed returns a function that reports how much the task's driver call needs a secret source. If the Unit has prepare
+// commands, the sources of spec.secretEnv are at least optional, because those commands may use any variable.
 func (t Task) secretNeed(d driver.Driver, u driver.Unit) func(pointer string) driver.SecretNeed {
 	op := map[report.Action]driver.Operation{report.Plan: driver.OpPlan, report.Verify: driver.OpVerify, report.Destroy: driver.OpTeardown}[t.action]
 	if op == driver.OpPlan && t.Unit.Metadata.Deletion != nil {
@@ -171,7 +192,8 @@ func (w *Session) attachHistory(t Task, u *driver.Unit) error {
 	if t.receipt.Current(t.Unit.Blob) {
 		u.Recorded = artifacts // consumers have pinned them, even if a later run failed
 	}
-	u.Previous, u.PreviousState = t.receipt.Result, t.receipt.Deployment.State
+	u.Previous = t.receipt.Result
+	u.PreviousState = t.receipt.Deployment.State
 	u.WithPrevious = func(ctx context.Context, call func(driver.Unit) error) error { return w.withPrevious(ctx, t, call) }
 	u.Earlier = func(ctx context.Context) map[string]*document.Node {
 		if artifacts == nil || !w.sameBuild(ctx, t) {
@@ -186,7 +208,7 @@ func (w *Session) attachHistory(t Task, u *driver.Unit) error {
 	return err
 }
 
-// previousUnit returns the Unit that the last Receipt is about, or nil if it is unavailable or of another kind.
+// previousUnit returns the last deployed version of the Unit, or nil if it is unavailable or of another kind.
 func (w *Session) previousUnit(ctx context.Context, t Task) *resource.Unit {
 	previous := w.executor.Environments.UnitAt(ctx, t.receipt.DesiredRevision, t.receipt.Subject.QualifiedName)
 	if previous == nil || previous.Kind != t.Unit.Kind {
@@ -197,7 +219,8 @@ func (w *Session) previousUnit(ctx context.Context, t Task) *resource.Unit {
 
 // withPrevious implements driver.Unit.WithPrevious.
 func (w *Session) withPrevious(ctx context.Context, t Task, call func(driver.Unit) error) error {
-	revision, previous := t.receipt.DesiredRevision, w.previousUnit(ctx, t)
+	revision := t.receipt.DesiredRevision
+	previous := w.previousUnit(ctx, t)
 	if previous == nil {
 		return fmt.Errorf("cannot read the Unit at desired revision %s", report.Abbreviate(revision))
 	}
@@ -209,13 +232,14 @@ func (w *Session) withPrevious(ctx context.Context, t Task, call func(driver.Uni
 
 // sameAt implements driver.Unit.SameAt. It fetches, because the branch may have moved since the driver started.
 func (w *Session) sameAt(ctx context.Context, u *observed.Unit, revision string) (bool, error) {
-	store, ref := w.executor.store, w.scope.Refs.Desired
+	store := w.executor.store
+	ref := w.scope.Refs.Desired
 	heads, err := store.Remote.Fetch(ctx, ref)
 	if err != nil || heads[ref] == nil {
 		return false, err
 	}
 	if ours, err := store.History.IsAncestor(ctx, revision, heads[ref].Revision()); err != nil || !ours {
-		return false, nil // a commit that is not known here is not of the ref
+		return false, nil // an unknown commit cannot be on the branch
 	}
 	then, err := store.SourceSnapshot(ctx, revision)
 	if err != nil {
@@ -260,7 +284,8 @@ func (w *Session) movedFrom(ctx context.Context, t Task) string {
 	if before == nil {
 		return ""
 	}
-	then, now := w.checkouts.Claim(ctx, before), w.checkouts.Claim(ctx, t.Unit.Unit)
+	then := w.checkouts.Claim(ctx, before)
+	now := w.checkouts.Claim(ctx, t.Unit.Unit)
 	if then == nil || now == nil || then.Key == now.Key {
 		return ""
 	}

@@ -23,8 +23,8 @@ func (e *Executor) checkoutVersion(ctx context.Context, t Task) resource.Checkou
 	return resource.CurrentCheckout
 }
 
-// hasVersionedCheckout reports whether the versions differ for a Unit. They do not for build contexts and fresh files, whose Units
-// therefore need no record.
+// hasVersionedCheckout reports whether the checkout version affects a Unit's files. It does not for a build context or with
+// Analysis.FreshFiles, so such Units need not record a version.
 func (e *Executor) hasVersionedCheckout(u *resource.Unit) bool {
 	if u.Source() == nil || e.Drivers.Capabilities(u.Kind).BuildContext {
 		return false
@@ -32,8 +32,8 @@ func (e *Executor) hasVersionedCheckout(u *resource.Unit) bool {
 	return !e.Drivers.Analyze(u.Kind, driver.Subject{Spec: u.Spec}).FreshFiles
 }
 
-// deploysChange reports whether a task with a Receipt brings other settings, values or files than the deployed ones, apart from
-// the effects of repairs.
+// deploysChange reports whether a task deploys other settings, values or files than the last run did. Differences that come
+// from the repair of a producer do not count. The task must have a Receipt.
 func (e *Executor) deploysChange(ctx context.Context, t Task) bool {
 	if t.receipt.UnitBlob == t.Unit.Blob || t.Unit.Metadata.Deletion != nil || t.inputs.followsRepair {
 		return false

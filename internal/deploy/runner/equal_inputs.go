@@ -9,9 +9,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// EqualInputs returns the policy if a task's Unit differs from its deployed document only in the fingerprints of its producers'
-// Receipts, and otherwise RunEqual. Units with artifacts always run, because an artifact names its document.
-// A Unit that was only renamed is carried under any policy.
+// EqualInputs decides how a task's Unit is deployed if its values may be unchanged. It returns policy if the Unit differs
+// from its deployed document only in the fingerprints of its producers' Receipts, and CarryEqual if it was only renamed.
+// Otherwise it returns RunEqual. Units with Artifacts always run, because an Artifact names its document.
 func (w *Session) EqualInputs(ctx context.Context, policy EqualInputs, t Task) EqualInputs {
 	u := t.Unit
 	kind, known := resource.UnitKindOf(u.Kind)
@@ -28,8 +28,10 @@ func (w *Session) EqualInputs(ctx context.Context, policy EqualInputs, t Task) E
 		return RunEqual
 	}
 	before := documentOf(ctx, w.executor.store, u.Name, t.receipt)
-	if before == nil || before.Kind != u.Kind || before.Metadata.UID != u.Metadata.UID ||
-		!document.Equal(before.Spec.Without("resolvedInputs"), u.Spec.Without("resolvedInputs")) {
+	if before == nil || before.Kind != u.Kind || before.Metadata.UID != u.Metadata.UID {
+		return RunEqual
+	}
+	if !document.Equal(before.Spec.Without("resolvedInputs"), u.Spec.Without("resolvedInputs")) {
 		return RunEqual
 	}
 	return policy
@@ -42,12 +44,17 @@ func (w *Session) onlyRenamed(ctx context.Context, t Task) bool {
 	if before == nil || w.executor.Drivers.Capabilities(t.Unit.Kind).ProposesChanges {
 		return false
 	}
-	then, now := reviewedFields(before.Spec), reviewedFields(t.Unit.Spec)
+	then := reviewedFields(before.Spec)
+	now := reviewedFields(t.Unit.Spec)
 	for _, field := range resource.DependencyFields { // they may name other renamed Units
-		then, now = then.Without(field), now.Without(field)
+		then = then.Without(field)
+		now = now.Without(field)
 	}
 	files, err := w.changedFiles(ctx, before.Spec, t.Unit.Spec)
-	return err == nil && files == nil && document.Equal(then, now)
+	if err != nil {
+		return false // running the driver is always safe
+	}
+	return files == nil && document.Equal(then, now)
 }
 
 // documentOf returns the desired document of a Receipt, or nil if it is unavailable.

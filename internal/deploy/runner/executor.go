@@ -39,13 +39,14 @@ type Config struct {
 	Images Images
 	// Masker redacts the output of drivers. It may be nil.
 	Masker *driver.Masker
-	// Emit receives the events; they need not be masked.
+	// Emit receives the events. Callers need not redact them.
 	Emit func(report.Event)
 	// Controller describes this program in Receipts.
 	Controller Controller
 	// LeaseOwner is written into effect leases, see lease.Owner.
 	LeaseOwner string
-	// LockDir is where runs of this machine keep each other from running a Unit, in Projects without leases; "" is nowhere.
+	// LockDir holds the lock files that keep two runs on this machine from running the same Unit, in Projects without leases.
+	// "" disables these locks.
 	LockDir string
 	// StateDir stores files that outlive a run on this machine; "" for none.
 	StateDir string
@@ -62,13 +63,14 @@ type Config struct {
 // An Executor calls drivers for the Units of one repository. It may be used concurrently.
 type Executor struct {
 	Config
+	// Leases inspects effect leases, and Unsaved blocks the Units that need state recovery.
 	Leases    *leases.Inspector
 	Unsaved   *rescue.Blocks
 	Secrets   *secrets.Guard
 	store     *gitstate.Store
 	checkouts *checkout.Pool
 	recording recording
-	// head is the worktree's HEAD, read once: Receipts name it.
+	// head caches the worktree's HEAD, which Receipts record.
 	head struct {
 		sync.Once
 		revision string
@@ -93,7 +95,8 @@ func (e *Executor) tempDir(pattern string) (string, error) {
 	return dir, nil
 }
 
-// removeTempDir removes the result of tempDir. Files that stay do not fail the call: the removal of Executor.Temp warns about them.
+// removeTempDir removes a directory that tempDir made. It ignores errors, because the removal of Executor.Temp at the end of
+// the run warns about remaining files.
 func removeTempDir(dir string) { _ = platform.RemoveTree(dir) }
 
 // Controller describes this program in Receipts.

@@ -19,7 +19,7 @@ import (
 type Images interface {
 	// Has reports whether REPOSITORY@DIGEST exists.
 	Has(ctx context.Context, uri string) (bool, error)
-	// Check is an error when it lacks a signature that the run requires, or when that cannot be seen.
+	// Check returns an error if the image lacks a signature that the run requires, or if that cannot be determined.
 	Check(ctx context.Context, uri string) error
 }
 
@@ -30,47 +30,50 @@ func (w *Session) missingImage(ctx context.Context, t Task, log io.Writer) *driv
 	if images == nil {
 		return nil
 	}
-	gone, unsigned := make([]bool, len(t.inputs.images)), make([]error, len(t.inputs.images))
+	gone := make([]bool, len(t.inputs.images))
+	unsigned := make([]error, len(t.inputs.images))
 	var group errgroup.Group
 	group.SetLimit(8)
-	for i, p := range t.inputs.images {
+	for i, pin := range t.inputs.images {
 		group.Go(func() error {
-			there, err := images.Has(ctx, p.URI)
-			if gone[i] = err == nil && !there; err != nil && ctx.Err() == nil {
-				_, _ = fmt.Fprintf(log, "NOTE    cannot check whether %s exists: %v\n", p.URI,
+			exists, err := images.Has(ctx, pin.URI)
+			if err == nil && !exists {
+				gone[i] = true
+				return nil
+			}
+			if err != nil && ctx.Err() == nil {
+				_, _ = fmt.Fprintf(log, "NOTE    cannot check whether %s exists: %v\n", pin.URI,
 					err) // a log error must not stop the run
 			}
-			if !gone[i] {
-				unsigned[i] = images.Check(ctx, p.URI)
-			}
+			unsigned[i] = images.Check(ctx, pin.URI)
 			return nil
 		})
 	}
 	_ = group.Wait() // the functions return no error
-	for i, p := range t.inputs.images {
+	for i, pin := range t.inputs.images {
 		if gone[i] {
-			return &driver.Error{Op: "look up " + p.URI,
+			return &driver.Error{Op: "look up " + pin.URI,
 				Detail: "it is gone from its registry, so the Unit would run without it",
-				Fix:    imageRemedy(w.scope.Environment, t.Unit.Name, p)}
+				Fix:    imageRemedy(w.scope.Environment, t.Unit.Name, pin)}
 		}
 		if err := unsigned[i]; err != nil {
 			var known *driver.Error
 			if errors.As(err, &known) {
 				return known
 			}
-			return &driver.Error{Op: "verify the signature of " + p.URI, Err: err}
+			return &driver.Error{Op: "verify the signature of " + pin.URI, Err: err}
 		}
 	}
 	return nil
 }
 
 // imageRemedy explains how to replace a missing image.
-func imageRemedy(environment, unit string, p observed.ImagePin) string {
+func imageRemedy(environment, unit string, pin observed.ImagePin) string {
 	switch {
-	case p.Producer == "":
+	case pin.Producer == "":
 		return "bring it back with gitopsctr reconcile --unit UNIT --reapply in the environment that it came from, or promote what is there now"
-	case p.Outdated():
-		return fmt.Sprintf("Unit %s has recorded %s since; a converge with the documents gives it to %s", p.Producer, p.Now, unit)
+	case pin.Outdated():
+		return fmt.Sprintf("Unit %s has recorded %s since; a converge with the documents gives it to %s", pin.Producer, pin.Now, unit)
 	}
-	return fmt.Sprintf("bring it back with gitopsctr reconcile --environment %s --unit %s --reapply", environment, p.Producer)
+	return fmt.Sprintf("bring it back with gitopsctr reconcile --environment %s --unit %s --reapply", environment, pin.Producer)
 }

@@ -22,7 +22,7 @@ import (
 // A lock is a Unit's effect lease or, in a Project without leases, its lock on this machine.
 type lock struct {
 	lease *resource.EffectLease // nil without leases
-	// release may join the push that ends the task. It is nil without leases.
+	// release removes the lease, and is sent with the push that ends the task if possible. It is nil without leases.
 	release *gitstate.Extra
 	// journal is set if the task's attempt record may have been pushed with the lease.
 	journal *journal.Journal
@@ -31,63 +31,101 @@ type lock struct {
 }
 
 // token returns the token of the lease, or "" without leases.
-func (h *lock) token() string {
-	if h.lease == nil {
+func (l *lock) token() string {
+	if l.lease == nil {
 		return ""
 	}
-	return h.lease.Token
+	return l.lease.Token
 }
 
 // lock locks the Unit, then checks that its document is still desired and not yet deployed. If the driver must not start, ok is false
 // and the result has the reason. If the task has a journal, its attempt starts with the lease.
-func (e *Executor) lock(ctx context.Context, t Task) (h *lock, result report.UnitResult, ok bool) {
-	s, destroy := t.view.Scope, t.tearsDown()
-	result = report.UnitResult{Unit: t.Unit.Name, Kind: t.Unit.Kind, State: report.Ready, Outcome: report.Waiting,
-		Producers: t.Unit.Producers()}
-	if destroy {
-		result.State = report.Wait
+func (e *Executor) lock(ctx context.Context, t Task) (unitLock *lock, result report.UnitResult, ok bool) {
+	s := t.view.Scope
+	reason, err := e.recoveryReason(ctx, t)
+	if err != nil {
+		return nil, e.lockFailure(ctx, t, err), false
 	}
-	done, waited := false, false
-	reason := ""
-	err := e.Unsaved.Share(ctx, s, t.Unit.Name)
-	for _, name := range append(t.predecessors(), t.Unit.Name) {
-		if err == nil && reason == "" {
-			reason, err = e.Unsaved.Reason(s, name)
-		}
-	}
-	result.Stuck = reason != ""
-	if t.Contended && err == nil && reason == "" {
-		reason, done, err = e.recheck(ctx, t)
-	}
-	if err == nil && reason == "" && t.evidence == nil {
-		err = e.checkRecordable(ctx, s)
-	}
-	if err == nil && reason == "" {
-		h, waited, err = e.lockOrLease(ctx, t)
-	}
-	var held *lease.LockedError
-	if errors.As(err, &held) {
-		result.Reason, result.Stuck = e.Leases.Reason(ctx, s, held.Lease, t.Unit.Metadata.UID), e.Leases.Stuck(ctx, held.Lease)
+	if reason != "" {
+		result = notStarted(t, reason, false)
+		result.Stuck = true
 		return nil, result, false
 	}
-	if err == nil && h != nil && (waited || destroy) {
-		if reason, done, err = e.recheck(ctx, t); err != nil || reason != "" {
-			e.unlock(ctx, s, h)
+	if t.Contended {
+		if result, ok := e.stillNeeded(ctx, t); !ok {
+			return nil, result, false
 		}
 	}
-	switch {
-	case err != nil:
-		result.Outcome, result.Err = report.Failed, e.Masker.String(fmt.Sprintf("nothing was run: %s", err))
-		return nil, result, false
-	case done:
-		result.State, result.Outcome = report.Clean, report.Unchanged
+	if t.evidence == nil {
+		if err := e.checkRecordable(ctx, s); err != nil {
+			return nil, e.lockFailure(ctx, t, err), false
+		}
 	}
-	result.Reason = reason
-	return h, result, reason == ""
+	unitLock, waited, err := e.lockOrLease(ctx, t)
+	if err != nil {
+		return nil, e.lockFailure(ctx, t, err), false
+	}
+	if waited || t.tearsDown() {
+		if result, ok := e.stillNeeded(ctx, t); !ok {
+			e.unlock(ctx, s, unitLock)
+			return nil, result, false
+		}
+	}
+	return unitLock, notStarted(t, "", false), true
 }
 
-// lockOrLease acquires the lease or the local lock. waited reports that the state must be read again.
-func (e *Executor) lockOrLease(ctx context.Context, t Task) (h *lock, waited bool, err error) {
+// recoveryReason returns why the Unit needs state recovery on this machine, under its own or an earlier name, or "".
+func (e *Executor) recoveryReason(ctx context.Context, t Task) (string, error) {
+	if err := e.Unsaved.Share(ctx, t.view.Scope, t.Unit.Name); err != nil {
+		return "", err
+	}
+	for _, name := range append(t.predecessors(), t.Unit.Name) {
+		if reason, err := e.Unsaved.Reason(t.view.Scope, name); err != nil || reason != "" {
+			return reason, err
+		}
+	}
+	return "", nil
+}
+
+// stillNeeded reads the branches again and reports whether the driver should start. If not, the result says why.
+func (e *Executor) stillNeeded(ctx context.Context, t Task) (report.UnitResult, bool) {
+	reason, deployed, err := e.recheck(ctx, t)
+	if err != nil {
+		return e.lockFailure(ctx, t, err), false
+	}
+	return notStarted(t, reason, deployed), reason == ""
+}
+
+// notStarted returns the result of a task whose driver has not run. The Unit waits, unless another run has deployed it.
+func notStarted(t Task, reason string, deployed bool) report.UnitResult {
+	result := report.UnitResult{Unit: t.Unit.Name, Kind: t.Unit.Kind, State: report.Ready, Outcome: report.Waiting,
+		Reason: reason, Producers: t.Unit.Producers()}
+	if t.tearsDown() {
+		result.State = report.Wait
+	}
+	if deployed {
+		result.State = report.Clean
+		result.Outcome = report.Unchanged
+	}
+	return result
+}
+
+// lockFailure returns the result for an error of lock. If another run holds the lease, the Unit waits. Otherwise it has failed.
+func (e *Executor) lockFailure(ctx context.Context, t Task, err error) report.UnitResult {
+	result := notStarted(t, "", false)
+	if locked, ok := errors.AsType[*lease.LockedError](err); ok {
+		result.Reason = e.Leases.Reason(ctx, t.view.Scope, locked.Lease, t.Unit.Metadata.UID)
+		result.Stuck = e.Leases.Stuck(ctx, locked.Lease)
+		return result
+	}
+	result.Outcome = report.Failed
+	result.Err = e.Masker.String(fmt.Sprintf("nothing was run: %s", err))
+	return result
+}
+
+// lockOrLease acquires the lease or, without leases, the local lock. waited reports that another run may have worked on the
+// Unit meanwhile, so that the branches must be read again. That is always so with a lease.
+func (e *Executor) lockOrLease(ctx context.Context, t Task) (unitLock *lock, waited bool, err error) {
 	s := t.view.Scope
 	if s.Leases == nil {
 		f, waited, err := locallock.Acquire(ctx, e.LockDir, locallock.Name(e.Root, s.Environment, t.Unit.Name),
@@ -97,10 +135,11 @@ func (e *Executor) lockOrLease(ctx context.Context, t Task) (h *lock, waited boo
 			})
 		return &lock{file: f}, waited, err
 	}
-	h = &lock{}
+	unitLock = &lock{}
 	var attempt *gitstate.Extra
 	if t.journal != nil && !t.MayRestamp() {
-		h.journal, attempt = t.journal, t.journal.StartEarly()
+		unitLock.journal = t.journal
+		attempt = t.journal.StartEarly()
 	}
 	l, err := e.acquireLease(ctx, t, attempt)
 	var held *lease.LockedError
@@ -110,27 +149,28 @@ func (e *Executor) lockOrLease(ctx context.Context, t Task) (h *lock, waited boo
 		}
 		return nil, false, err
 	}
-	h.lease, h.release = l, s.Leases.Releasing(l)
-	return h, true, nil
+	unitLock.lease = l
+	unitLock.release = s.Leases.Releasing(l)
+	return unitLock, true, nil
 }
 
 // unlock releases a Unit.
-func (e *Executor) unlock(ctx context.Context, s *environment.Scope, h *lock) {
-	if h.journal != nil {
-		e.withdrawAttempt(ctx, h)
+func (e *Executor) unlock(ctx context.Context, s *environment.Scope, unitLock *lock) {
+	if unitLock.journal != nil {
+		e.withdrawAttempt(ctx, unitLock)
 	}
-	if !h.release.Published() {
-		e.releaseLease(ctx, s, h.lease)
+	if !unitLock.release.Published() {
+		e.releaseLease(ctx, s, unitLock.lease)
 	}
-	locallock.Release(h.file)
+	locallock.Release(unitLock.file)
 }
 
 // withdrawAttempt removes the record of a task that did nothing. A failure is only a warning, because the Unit has to run anyway.
-func (e *Executor) withdrawAttempt(ctx context.Context, h *lock) {
+func (e *Executor) withdrawAttempt(ctx context.Context, unitLock *lock) {
 	ctx, cancel := pause.AfterEffect(ctx)
 	defer cancel()
-	if err := h.journal.Withdraw(ctx, h.release); err != nil {
-		e.Emit(report.Problem{Severity: report.Warning, Unit: h.lease.QualifiedName,
+	if err := unitLock.journal.Withdraw(ctx, unitLock.release); err != nil {
+		e.Emit(report.Problem{Severity: report.Warning, Unit: unitLock.lease.QualifiedName,
 			Message: "it was not changed, but its attempt record says that it may have been: " + e.Masker.String(err.Error())})
 	}
 }
@@ -151,8 +191,11 @@ func (e *Executor) acquireLease(ctx context.Context, t Task, attempt *gitstate.E
 		Resume: t.evidence != nil, Extra: attempt,
 		Ended: func(held *resource.EffectLease) (bool, error) {
 			ended, err := e.Leases.EffectEnded(ctx, desired, receipt, held)
-			if err != nil || ended || held.UID != t.Unit.Metadata.UID || !e.Leases.Replaceable(ctx, held) {
+			if err != nil || ended {
 				return ended, err
+			}
+			if held.UID != t.Unit.Metadata.UID || !e.Leases.Replaceable(ctx, held) {
+				return false, nil
 			}
 			ours, err := e.Leases.IsOurs(ctx, desired, held)
 			if ours {
@@ -164,20 +207,23 @@ func (e *Executor) acquireLease(ctx context.Context, t Task, attempt *gitstate.E
 	})
 }
 
-// recheck reads the branches again. A reason means that the driver must not start; done, that another run deployed the Unit.
+// recheck fetches the branches again. It returns a reason if the driver must not start. done reports that another run has
+// deployed the Unit.
 func (e *Executor) recheck(ctx context.Context, t Task) (reason string, done bool, err error) {
-	s, destroy := t.view.Scope, t.tearsDown()
+	s := t.view.Scope
+	destroy := t.tearsDown()
 	heads, err := e.store.Remote.Fetch(ctx, s.Refs.Desired, s.Refs.Observed)
 	if err != nil {
 		return "", false, err
 	}
-	d, o := heads[s.Refs.Desired], heads[s.Refs.Observed]
-	if d == nil || d.BlobID(t.Unit.Path) != t.Unit.Blob {
+	desiredHead := heads[s.Refs.Desired]
+	observedHead := heads[s.Refs.Observed]
+	if desiredHead == nil || desiredHead.BlobID(t.Unit.Path) != t.Unit.Blob {
 		return fmt.Sprintf("its desired document changed on %s before its driver started; the next run works on the new one",
 			s.Refs.Desired), false, nil
 	}
-	if destroy && d.Revision() != t.revision() {
-		state, err := e.Environments.LoadDesired(s, d)
+	if destroy && desiredHead.Revision() != t.revision() {
+		state, err := e.Environments.LoadDesired(s, desiredHead)
 		if err != nil {
 			return "", false, err
 		}
@@ -192,10 +238,10 @@ func (e *Executor) recheck(ctx context.Context, t Task) (reason string, done boo
 		}
 		return "", false, err
 	}
-	if o == nil || t.Reapply {
+	if observedHead == nil || t.Reapply {
 		return "", false, nil
 	}
-	if done, err := journal.Deployed(o, t.Unit, t.inputs.generations); err != nil || !done {
+	if done, err := journal.Deployed(observedHead, t.Unit, t.inputs.generations); err != nil || !done {
 		return "", false, err
 	}
 	return journal.DeployedElsewhere, true, nil
@@ -203,19 +249,19 @@ func (e *Executor) recheck(ctx context.Context, t Task) (reason string, done boo
 
 // unlockAfter releases a Unit after a success or failure. After a killed tool or an unsaved state, the Unit stays blocked and the
 // result explains the recovery (docs/spec/reconcile.md, section 6.6).
-func (e *Executor) unlockAfter(ctx context.Context, h *lock, t Task, effect error, result *report.UnitResult) {
+func (e *Executor) unlockAfter(ctx context.Context, unitLock *lock, t Task, driverErr error, result *report.UnitResult) {
 	s := t.view.Scope
-	if left := driver.LeftoverOf(effect); left != nil && left.Blocks {
-		result.Err += "\n" + e.Masker.String(e.Unsaved.Add(ctx, s, h.lease, t.Unit, left))
-		locallock.Release(h.file)
+	if left := driver.LeftoverOf(driverErr); left != nil && left.Blocks {
+		result.Err += "\n" + e.Masker.String(e.Unsaved.Add(ctx, s, unitLock.lease, t.Unit, left))
+		locallock.Release(unitLock.file)
 		return
 	}
-	if h.lease != nil && effectUnknown(effect) {
-		result.Err += fmt.Sprintf("\nIts changes are unknown, so the Unit stays leased. Once all its processes have stopped: %s", leases.RecoverCommand(s.Environment, h.lease))
-		locallock.Release(h.file)
+	if unitLock.lease != nil && effectUnknown(driverErr) {
+		result.Err += fmt.Sprintf("\nIts changes are unknown, so the Unit stays leased. Once all its processes have stopped: %s", leases.RecoverCommand(s.Environment, unitLock.lease))
+		locallock.Release(unitLock.file)
 		return
 	}
-	e.unlock(ctx, s, h)
+	e.unlock(ctx, s, unitLock)
 }
 
 // releaseLease releases a lease. A failure is only a warning, because the driver's outcome stands.

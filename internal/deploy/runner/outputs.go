@@ -22,6 +22,7 @@ import (
 // errNoOutput marks an output that does not exist yet. A plan treats it as unknown.
 var errNoOutput = errors.New("no such output")
 
+// A missingOutputError is an errNoOutput with its own message.
 type missingOutputError string
 
 func (e missingOutputError) Error() string { return string(e) }
@@ -31,7 +32,7 @@ func (missingOutputError) Unwrap() error   { return errNoOutput }
 type outputReading struct {
 	session     *Session
 	environment string
-	// consumers are the external names of the Unit and of those that wait for its outputs.
+	// consumers detects cycles. It holds the external names of the Unit and of the Units that wait for its outputs.
 	consumers []string
 	log       io.Writer
 }
@@ -108,12 +109,15 @@ func (o *stateOutputs) load(read func() (*document.Node, error)) (*document.Node
 
 // readState calls the producer's driver in a checkout of the deployed source, with the producer's own variables.
 func (r outputReading) readState(ctx context.Context, name string, producer *environment.Deployed) (*document.Node, error) {
-	w, e, id := r.session, r.session.executor, resource.ExternalName(r.environment, name)
-	d, src := e.Drivers[producer.Unit.Kind], producer.Unit.Source()
+	w := r.session
+	e := w.executor
+	id := resource.ExternalName(r.environment, name)
+	d := e.Drivers[producer.Unit.Kind]
+	src := producer.Unit.Source()
 	reader, ok := d.(driver.OutputReader)
 	switch {
 	case !ok || src == nil:
-		return producer.Receipt.Result.Get("outputs"), nil // it has no others
+		return producer.Receipt.Result.Get("outputs"), nil // it has only recorded outputs
 	case slices.Contains(r.consumers, id):
 		return nil, errors.New("its deployed document needs an output of this Unit")
 	}
@@ -137,13 +141,14 @@ func (r outputReading) readState(ctx context.Context, name string, producer *env
 		UID: producer.Unit.Metadata.UID, Spec: producer.Unit.Spec, DesiredRevision: producer.Receipt.DesiredRevision,
 		Previous: producer.Receipt.Result, SourceDir: files.Dir(), TempDir: temp, Log: io.Discard}
 	r.consumers = append(slices.Clip(r.consumers), id)
-	// The lock is taken after this step, which may read further producers.
+	// Resolve may read the outputs of further producers, so it runs before load locks the cache entry.
 	unresolved := errors.Join(e.Secrets.Resolve(ctx, &u, r.read, func(string) driver.SecretNeed { return driver.SecretOptional }))
 	return cached.load(func() (outputs *document.Node, err error) {
 		_, _ = fmt.Fprintln(r.log, "READ    the outputs of "+id)
-		if err = files.Prepare(ctx, producer.Unit, &u); err == nil {
-			outputs, err = reader.ReadOutputs(ctx, u)
+		if err := files.Prepare(ctx, producer.Unit, &u); err != nil {
+			return nil, errors.Join(err, unresolved)
 		}
+		outputs, err = reader.ReadOutputs(ctx, u)
 		if err != nil {
 			return nil, errors.Join(err, unresolved)
 		}

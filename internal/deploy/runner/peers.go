@@ -28,7 +28,7 @@ func (w *Session) Compare(ctx context.Context, t Task) (driver.Plan, error) {
 	return comparer.Compare(ctx, u)
 }
 
-// attachPayload gives a driver the Unit's history, the records of what other Units own, and its rendered files if it has any.
+// attachPayload gives a driver the Unit's previous spec, the ownership records and the rendered files, if the Unit has any.
 func (w *Session) attachPayload(t Task, u *driver.Unit) (err error) {
 	u.RolledBack = t.preview().RolledBack
 	if t.receipt != nil {
@@ -70,39 +70,39 @@ func (w *Session) currentState(ctx context.Context, t Task) (*observed.State, *g
 }
 
 // ownership implements driver.Unit.Ownership.
-func (w *Session) ownership(ctx context.Context, t Task) (o driver.Ownership, err error) {
+func (w *Session) ownership(ctx context.Context, t Task) (result driver.Ownership, err error) {
 	state, records, err := w.currentState(ctx, t)
 	if err != nil {
-		return o, err
+		return result, err
 	}
 	self := t.Unit
-	o.Deleted = func(name string) bool { return len(state.Desired.FinalizedUIDs(self.Kind, name)) > 0 }
-	if o.Inventory, err = w.inventories.Read(records, self, t.predecessors()); err != nil {
-		return o, err
+	result.Deleted = func(name string) bool { return len(state.Desired.FinalizedUIDs(self.Kind, name)) > 0 }
+	if result.Inventory, err = w.inventories.Read(records, self, t.predecessors()); err != nil {
+		return result, err
 	}
 	for _, name := range state.Names() {
 		u := state.Unit(name)
 		if name == self.Name || u.Kind != self.Kind {
 			continue
 		}
-		o.Peers = append(o.Peers, driver.Peer{Name: name, Spec: u.Spec, Deleting: u.Metadata.Deletion != nil, Waiting: state.Blocks[name] != "",
+		result.Peers = append(result.Peers, driver.Peer{Name: name, Spec: u.Spec, Deleting: u.Metadata.Deletion != nil, Waiting: state.Blocks[name] != "",
 			Payload: func() (map[string][]byte, error) { return state.Payload(name) }})
 		inventory, err := w.inventories.Read(records, u, t.view.State.Predecessors(name))
 		if err != nil {
-			return o, err
+			return result, err
 		}
 		if inventory == nil {
 			continue
 		}
-		o.Peers[len(o.Peers)-1].Location = inventory.Location
+		result.Peers[len(result.Peers)-1].Location = inventory.Location
 		for _, entry := range inventory.Entries {
 			if slices.Contains(entry.Heirs, self.Name) {
-				o.Inherited = append(o.Inherited, driver.Inventory{Location: inventory.Location, Entries: []driver.InventoryEntry{entry}})
+				result.Inherited = append(result.Inherited, driver.Inventory{Location: inventory.Location, Entries: []driver.InventoryEntry{entry}})
 			}
 		}
 	}
 	if t.Preview != nil {
-		o.Pending = slices.DeleteFunc(self.Producers(), func(name string) bool {
+		result.Pending = slices.DeleteFunc(self.Producers(), func(name string) bool {
 			status, err := state.Status(name)
 			return err == nil && status.Condition == observed.Clean
 		})
@@ -111,16 +111,16 @@ func (w *Session) ownership(ctx context.Context, t Task) (o driver.Ownership, er
 		if state.Unit(name) != nil {
 			continue
 		}
-		o.Pending = append(o.Pending, name)
+		result.Pending = append(result.Pending, name)
 		if kind, spec := w.declared(t, state, name); kind == "" || kind == self.Kind {
-			o.Peers = append(o.Peers, driver.Peer{Name: name, Spec: spec, Waiting: true, Payload: func() (map[string][]byte, error) { return nil, nil }})
+			result.Peers = append(result.Peers, driver.Peer{Name: name, Spec: spec, Waiting: true, Payload: func() (map[string][]byte, error) { return nil, nil }})
 		}
 	}
-	return o, nil
+	return result, nil
 }
 
-// declared returns the kind and unresolved spec of a new Unit that waits, of which the desired branch may hold only the name.
-// The kind is "" if its document is not found.
+// declared returns the kind and the unresolved spec of a new Unit that waits for a reference. The desired branch may hold
+// only the name of such a Unit. The kind is "" if its document is not found.
 func (w *Session) declared(t Task, state *observed.State, name string) (kind string, spec *document.Node) {
 	if stack := resource.StackOf(name); stack != "" {
 		if roots, err := state.Roots.All(); err == nil && roots["Stack "+stack] != nil {

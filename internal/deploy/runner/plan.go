@@ -9,19 +9,21 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
-// plan previews apply.
+// plan runs the driver's Plan. A missing image, which would fail the apply, is only a warning here.
 func (w *Session) plan(ctx context.Context, t Task) (report.UnitResult, driver.Plan) {
 	var plan driver.Plan
 	result := w.reportCall(ctx, t, func(ctx context.Context, d driver.Driver, u driver.Unit) (_ callReport, err error) {
 		u.Upstream = t.preview().Upstream
-		if plan, err = d.Plan(ctx, u); err == nil {
-			if err = w.executor.Secrets.CheckOutputs(d, u, plan.Outputs); err != nil {
-				plan.Outputs = nil
-			}
-			if missing := w.missingImage(ctx, t, u.Log); missing != nil {
-				plan.Text = strings.TrimPrefix(strings.TrimRight(plan.Text, "\n")+"\nWARN    "+missing.Error()+"\n", "\n")
-				plan.Warnings = append(plan.Warnings, missing.Error())
-			}
+		plan, err = d.Plan(ctx, u)
+		if err != nil {
+			return callReport{changes: plan.Changes, text: plan.Text, warnings: plan.Warnings}, err
+		}
+		if err = w.executor.Secrets.CheckOutputs(d, u, plan.Outputs); err != nil {
+			plan.Outputs = nil
+		}
+		if missing := w.missingImage(ctx, t, u.Log); missing != nil {
+			plan.Text = strings.TrimPrefix(strings.TrimRight(plan.Text, "\n")+"\nWARN    "+missing.Error()+"\n", "\n")
+			plan.Warnings = append(plan.Warnings, missing.Error())
 		}
 		return callReport{changes: plan.Changes, text: plan.Text, warnings: plan.Warnings}, err
 	})

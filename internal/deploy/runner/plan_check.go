@@ -23,7 +23,8 @@ func (w *Session) checkPlan(ctx context.Context, u driver.Unit, p driver.Proposa
 	var failures []error
 	for _, check := range w.policy.Checks {
 		output, err := w.runCheck(ctx, check, u, p)
-		if outputs = append(outputs, output); err != nil {
+		outputs = append(outputs, output)
+		if err != nil {
 			failures = append(failures, err)
 		}
 	}
@@ -39,9 +40,11 @@ func blockedBy(check error) error {
 	return fmt.Errorf("%w by %w", review.ErrBlocked, check)
 }
 
-// runCheck never uses the Unit's own checkout, which is pinned to an older commit with older policies.
+// runCheck runs one plan check on the plan's JSON and returns its output. It runs in the worktree or in a checkout of the
+// check's revision. It never uses the Unit's own checkout, which is pinned to an older commit with older policies.
 func (w *Session) runCheck(ctx context.Context, check environment.PlanCheck, u driver.Unit, p driver.Proposal) (string, error) {
-	e, dir := w.executor, w.executor.Root
+	e := w.executor
+	dir := w.executor.Root
 	if check.Revision != "" {
 		private, err := w.checkouts.Whole(ctx, check.Revision) // checkout.exclude must not hide a policy
 		if err != nil {
@@ -55,10 +58,10 @@ func (w *Session) runCheck(ctx context.Context, check environment.PlanCheck, u d
 		return "", fmt.Errorf("plan-check: %w", err)
 	}
 	defer func() { _ = file.Close() }() // it is removed with TempDir
-	if err = p.JSON(ctx, file); err == nil {
-		_, err = file.Seek(0, io.SeekStart)
+	if err := p.JSON(ctx, file); err != nil {
+		return "", fmt.Errorf("plan-check, which cannot run: %w", err)
 	}
-	if err != nil {
+	if _, err := file.Seek(0, io.SeekStart); err != nil {
 		return "", fmt.Errorf("plan-check, which cannot run: %w", err)
 	}
 	var output checkOutput

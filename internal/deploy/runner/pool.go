@@ -8,7 +8,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
-// minBacklog is the least number of finished drivers whose results may be waiting for a push.
+// minBacklog is the default limit of the backlog: the tasks whose drivers have finished and whose results wait for a push.
 const minBacklog = 64
 
 // A Pool runs the tasks of a Session concurrently. A task frees its worker when its driver exits, so the next driver runs while the
@@ -29,7 +29,7 @@ func (w *Session) NewPool() *Pool {
 	return &Pool{run: w.Run, size: max(1, w.executor.MaxParallel), maxBacklog: minBacklog, freed: make(chan struct{}, 1), done: make(chan Result)}
 }
 
-// Scale raises the backlog in large environments, where each push is slower and their number must not grow too.
+// Scale raises the backlog limit for an environment with many Units. Each push is slower there, so it should carry more results.
 func (p *Pool) Scale(units int) { p.maxBacklog = max(minBacklog, units/16) }
 
 // Start runs a task, even if the pool is full.
@@ -86,6 +86,7 @@ func (p *Pool) Full() bool { return p.Room() <= 0 || p.backlogged() }
 // Saturated reports whether the drivers, not the pushes, limit progress.
 func (p *Pool) Saturated() bool { return p.Room() <= 0 && !p.backlogged() }
 
+// backlogged reports whether too many results are waiting for a push.
 func (p *Pool) backlogged() bool {
 	return p.pending-len(p.finished)-int(p.working.Load()) >= p.maxBacklog
 }
@@ -110,7 +111,8 @@ func (p *Pool) Wait() {
 // Collect returns the results that Wait has received.
 func (p *Pool) Collect() []Result {
 	finished := p.finished
-	p.pending, p.finished = p.pending-len(finished), nil
+	p.pending -= len(finished)
+	p.finished = nil
 	return finished
 }
 

@@ -13,17 +13,22 @@ import (
 // (docs/spec/policy.md). The run then needs no review, unless it destroys or replaces a resource.
 func (t Task) repairs() bool {
 	in := t.inputs
-	return !t.Rebuild && len(t.Replace) == 0 && (in.followsRepair || t.Reapply && (in.clean || in.unedited))
+	if t.Rebuild || len(t.Replace) > 0 {
+		return false
+	}
+	reappliesDeployed := t.Reapply && (in.clean || in.unedited)
+	return in.followsRepair || reappliesDeployed
 }
 
-// compareWithDeployed reports whether a Unit and its inputs are those of its last complete run apart from the effects of repairs,
-// and whether there are such effects.
+// compareWithDeployed compares the task's Unit and its inputs with those of its last complete run. unedited reports that
+// they are equal, apart from the effects of producers' repairs. followsRepair reports that, in addition, there are such effects.
 func (t Task) compareWithDeployed(ctx context.Context, store *gitstate.Store) (unedited, followsRepair bool) {
 	if t.receipt == nil || t.receipt.Deployment.Deferred != "" {
 		return false, false
 	}
-	state, then := t.view.State, t.receipt.Deployment.InputGenerations
-	repaired, others := state.ChangedInputs(t.Unit.Unit, then, t.inputs.generations)
+	state := t.view.State
+	deployedGenerations := t.receipt.Deployment.InputGenerations
+	repaired, others := state.ChangedInputs(t.Unit.Unit, deployedGenerations, t.inputs.generations)
 	if others > 0 || t.receipt.UnitBlob == t.Unit.Blob {
 		return others == 0, others == 0 && repaired > 0
 	}
@@ -35,13 +40,15 @@ func (t Task) compareWithDeployed(ctx context.Context, store *gitstate.Store) (u
 	if deployed == nil || err != nil || deployed.Metadata.UID != t.Unit.Metadata.UID {
 		return false, false
 	}
-	expected, record := deployed.Spec, references.Read(t.view.Desired, t.Unit.Name, t.Unit.Spec)
+	// Give the deployed spec the current values of its fromReceipt references. Any remaining difference is an edit.
+	expected := deployed.Spec
+	record := references.Read(t.view.Desired, t.Unit.Name, t.Unit.Spec)
 	for _, ref := range references.Read(snapshot, t.Unit.Name, deployed.Spec) {
 		if value, err := t.Unit.Spec.At(ref.At); err == nil && ref.Kind == expression.FromReceipt && record.Has(ref) {
 			expected = expected.WithAt(ref.At, value)
 		}
 	}
-	repaired, others = state.ChangedInputs(deployed, then, t.inputs.generations)
+	repaired, others = state.ChangedInputs(deployed, deployedGenerations, t.inputs.generations)
 	follows := repaired > 0 && others == 0 && document.Equal(settingsOf(expected), settingsOf(t.Unit.Spec))
 	return follows, follows
 }

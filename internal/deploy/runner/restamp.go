@@ -21,12 +21,13 @@ const (
 	CarryEqual EqualInputs = "carry" // the last result is recorded for the new document
 )
 
-// MayRestamp reports whether the task's last result may stand for its new document.
+// MayRestamp reports whether the Unit's last result may be recorded for its new document without running the driver.
 func (t Task) MayRestamp() bool {
-	return (t.Equal == PlanEqual || t.Equal == CarryEqual) && t.receipt != nil && !t.resumes()
+	allowed := t.Equal == PlanEqual || t.Equal == CarryEqual
+	return allowed && t.receipt != nil && !t.resumes()
 }
 
-// restamp records the last result of a Unit for its new document, when nothing is to do for it. ok is false when the driver has to run.
+// restamp records the Unit's last result for its new document, if the Unit needs no change. ok is false if the driver has to run.
 func (w *Session) restamp(ctx context.Context, t Task, held *lock) (result report.UnitResult, ok bool) {
 	if !t.MayRestamp() {
 		return result, false
@@ -39,24 +40,30 @@ func (w *Session) restamp(ctx context.Context, t Task, held *lock) (result repor
 		check := t
 		check.action = report.Plan
 		planned := w.Run(ctx, check)
-		if planned.Outcome != report.Planned || planned.Plan.Changes.Any() || !outputsUnchanged(planned.Plan.Outputs, t.receipt.Result.Get("outputs")) {
+		if planned.Outcome != report.Planned || planned.Plan.Changes.Any() {
+			return result, false
+		}
+		if !outputsUnchanged(planned.Plan.Outputs, t.receipt.Result.Get("outputs")) {
 			return result, false
 		}
 		result.Duration = planned.Duration
 	}
 	t.driverEnded()
 	e := w.executor
-	rec, err := e.publishReceipt(ctx, t, held, driver.Result{Result: t.receipt.Result, State: t.receipt.Deployment.State}, "")
+	published, err := e.publishReceipt(ctx, t, held, driver.Result{Result: t.receipt.Result, State: t.receipt.Deployment.State}, "")
 	if stopped := (*journal.StoppedError)(nil); errors.As(err, &stopped) || errors.Is(err, journal.ErrOverlapped) {
 		return result, false // another run has made the last result doubtful
 	}
 	if err != nil {
-		result.Outcome, result.Restamped = report.Failed, false
+		result.Outcome = report.Failed
+		result.Restamped = false
 		result.Err = e.Masker.String(fmt.Sprintf("its result stands, but its Receipt was not published: %s", err))
 		return result, true
 	}
-	result.State, result.Receipt, result.ReceiptRevision = report.Clean, rec.Path, rec.Revision
-	if rec.Moved {
+	result.State = report.Clean
+	result.Receipt = published.Path
+	result.ReceiptRevision = published.Revision
+	if published.Moved {
 		result.State = report.Ready
 	}
 	return result, true

@@ -59,8 +59,11 @@ func retryable(err error, patterns []string) bool {
 		return false
 	}
 	return len(patterns) == 0 || slices.ContainsFunc(patterns, func(pattern string) bool {
-		re, invalid := regexp.Compile(pattern)
-		return invalid == nil && (re.MatchString(err.Error()) || re.MatchString(lineBreak.ReplaceAllString(err.Error(), " ")))
+		re, compileErr := regexp.Compile(pattern)
+		if compileErr != nil {
+			return false // an invalid pattern matches nothing
+		}
+		return re.MatchString(err.Error()) || re.MatchString(lineBreak.ReplaceAllString(err.Error(), " "))
 	})
 }
 

@@ -23,7 +23,8 @@ func (w *Session) Record() *changeset.Record { return w.reviewer.Record() }
 // Policy returns the conditions that the session enforces.
 func (w *Session) Policy() review.Policy { return w.policy }
 
-// reviewed subjects a driver call to the review policy.
+// reviewed wraps a driver call so that its plan is checked against the review policy. A driver that proposes its changes or
+// lists its losses starts the review itself. Any other Unit is reviewed as a whole before the call.
 func (w *Session) reviewed(t Task, call driverCall) driverCall {
 	policy := w.policy
 	needsPlan := policy.Active() || t.Preserve || t.subject().Adopts()
@@ -50,13 +51,17 @@ func (w *Session) reviewed(t Task, call driverCall) driverCall {
 		}
 		switch {
 		case errors.Is(err, review.ErrBlocked):
-			outcome.changes, outcome.text = r.proposal.Changes, r.proposal.Text
+			outcome.changes = r.proposal.Changes
+			outcome.text = r.proposal.Text
 		case err == nil && r.preview:
-			if err = blockedBy(r.failedCheck); err == nil {
+			err = blockedBy(r.failedCheck)
+			if err == nil {
 				w.reviewer.Add(t.subject(), r.proposal)
 			}
 		}
-		outcome.warnings, outcome.checkOutput, outcome.approval = append(outcome.warnings, r.warnings...), r.checkOutput, r.approval
+		outcome.warnings = append(outcome.warnings, r.warnings...)
+		outcome.checkOutput = r.checkOutput
+		outcome.approval = r.approval
 		outcome.teardownCode = r.teardownCode
 		return outcome, err
 	}
@@ -84,23 +89,18 @@ type unitReview struct {
 
 // Review implements driver.Reviewer.
 func (r *unitReview) Review(ctx context.Context, p driver.Proposal) error {
-	e, policy, subject := r.session.executor, r.session.policy, r.task.subject()
+	e := r.session.executor
+	policy := r.session.policy
+	subject := r.task.subject()
 	r.proposal = p
 	r.checkOutput, r.failedCheck = r.session.checkPlan(ctx, r.unit, p)
-	// Without a policy, the exemption lasts as long as the hold. A rollback neither repairs drift nor deletes Units.
-	subject.Rollback = (r.task.restores() || r.task.preview().RolledBack && !policy.Declared) &&
-		!subject.Preserve && r.unit.DeletionGeneration == 0
+	// A rollback needs no review. If the Environment declares no policy, this holds as long as the Unit is frozen after it.
+	// Drift repairs and teardowns never count as rollbacks.
+	exempt := r.task.restores() || (r.task.preview().RolledBack && !policy.Declared)
+	subject.Rollback = exempt && !subject.Preserve && r.unit.DeletionGeneration == 0
 	switch {
 	case r.preview: // the driver finishes its plan, which is shown beside a failed check
-		if p.Incomparable != "" && policy.Mode != review.Off {
-			r.warnings = append(r.warnings, "This plan will not count as reviewed: "+p.Incomparable)
-		}
-		if policy.ForbidDestroy && slices.ContainsFunc(p.Resources, func(c changeset.Resource) bool { return c.Action.Destructive() }) {
-			r.warnings = append(r.warnings, "This plan destroys or replaces resources, so its deployment will need an approval.")
-		}
-		if subject.Adopts() && len(p.Resources) > 0 {
-			r.warnings = append(r.warnings, review.AdoptionWarning)
-		}
+		r.warnInPreview(subject, p)
 		return r.previewApproval(subject, p)
 	case r.failedCheck == nil || policy.Declared:
 		subject.FailedCheck = r.failedCheck
@@ -119,10 +119,25 @@ func (r *unitReview) Review(ctx context.Context, p driver.Proposal) error {
 	if len(verdict.Sources) > 0 {
 		r.log("the plan matches " + strings.Join(verdict.Sources, ", "))
 	}
-	if r.approval = verdict.Approval; r.approval != "" {
+	r.approval = verdict.Approval
+	if r.approval != "" {
 		r.log(r.approval + " approved by " + e.approver())
 	}
 	return err
+}
+
+// warnInPreview adds warnings about the reasons for which the deployment of a plan could be blocked.
+func (r *unitReview) warnInPreview(subject review.Subject, p driver.Proposal) {
+	policy := r.session.policy
+	if p.Incomparable != "" && policy.Mode != review.Off {
+		r.warnings = append(r.warnings, "This plan will not count as reviewed: "+p.Incomparable)
+	}
+	if policy.ForbidDestroy && slices.ContainsFunc(p.Resources, func(c changeset.Resource) bool { return c.Action.Destructive() }) {
+		r.warnings = append(r.warnings, "This plan destroys or replaces resources, so its deployment will need an approval.")
+	}
+	if subject.Adopts() && len(p.Resources) > 0 {
+		r.warnings = append(r.warnings, review.AdoptionWarning)
+	}
 }
 
 // previewApproval finds the code that will approve a teardown.

@@ -17,9 +17,10 @@ import (
 // maxListedFiles limits the size of a plan record. More changed files are compared as one value.
 const maxListedFiles = 100
 
-// reviewWhole reviews a Unit whose driver proposes no changes as one resource. Its attributes are the fields of the spec and,
-// if withFiles is set, the input files. Only those that differ from the deployed Unit are compared, so that pull requests that
-// change different ones can be deployed in any order. losses are further resources, which plan destroys.
+// reviewWhole reviews a Unit as a single resource, for a driver that proposes no changes. The resource's attributes are the
+// fields of the spec and, if withFiles is set, the input files. Only attributes that differ from the deployed Unit are
+// compared, so pull requests that change different ones can be deployed in any order. losses are the addresses of further
+// resources that the plan destroys.
 func (r *unitReview) reviewWhole(ctx context.Context, withFiles bool, losses []string, plan driver.Plan) error {
 	u := r.unit
 	shown := driver.JSONChange{Address: changeset.UnitAddress(u.Kind, u.QualifiedName), Type: u.Kind, Action: changeset.Destroy}
@@ -35,8 +36,10 @@ func (r *unitReview) reviewWhole(ctx context.Context, withFiles bool, losses []s
 	if u.PreviousSpec != nil {
 		deployed = u.PreviousSpec(ctx)
 	}
-	shown.Action, shown.After = changeset.Update, reviewedFields(u.Spec)
-	change.Action, change.After = changeset.Update, changeset.ValueOf(shown.After, u.Unknown...)
+	shown.Action = changeset.Update
+	shown.After = reviewedFields(u.Spec)
+	change.Action = changeset.Update
+	change.After = changeset.ValueOf(shown.After, u.Unknown...)
 	if deployed != nil {
 		change.Before = changeset.ValueOf(reviewedFields(deployed))
 	}
@@ -48,9 +51,10 @@ func (r *unitReview) reviewWhole(ctx context.Context, withFiles bool, losses []s
 		change.After = change.After.With(changeset.FilesAttribute, changeset.ValueOf(files))
 	}
 	proposal := driver.Proposal{Resources: []changeset.Resource{change}, Changes: plan.Changes, Text: plan.Text}
-	if !r.preview && deployed != nil && r.task.view.State.RerunDue(u.QualifiedName) != "" &&
-		document.Equal(deployed.Without("resolvedInputs"), u.Spec.Without("resolvedInputs")) {
-		proposal.Resources = nil // the reviewed document asks for this run, whatever allowed the other Unit's change
+	isRerun := !r.preview && deployed != nil && r.task.view.State.RerunDue(u.QualifiedName) != ""
+	if isRerun && document.Equal(deployed.Without("resolvedInputs"), u.Spec.Without("resolvedInputs")) {
+		// The unchanged document asks to run again after another Unit's change, and that request was reviewed with it.
+		proposal.Resources = nil
 	}
 	listed := []driver.JSONChange{shown}
 	for _, address := range losses {
@@ -119,7 +123,8 @@ func (w *Session) inputFiles(ctx context.Context, spec *document.Node) (map[stri
 
 // isDocument reports whether a path of the repository is in one of the directories of Units, Stacks and StackTemplates.
 func (w *Session) isDocument(name string) bool {
-	project, dir := w.scope.Project, path.Dir(name)
+	project := w.scope.Project
+	dir := path.Dir(name)
 	inEnvironment := path.Dir(path.Dir(dir)) == path.Clean(project.EnvironmentsPath) &&
 		slices.Contains([]string{"units", "stacks", "stack-templates"}, path.Base(dir))
 	_, isDocument := authored.Stem(path.Base(name))

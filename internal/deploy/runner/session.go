@@ -38,7 +38,7 @@ type ClaimChecker interface {
 		predecessors []string) error
 }
 
-// NewSession is for the driver calls of one run on one environment.
+// NewSession returns the Session of one run on one environment. It reads the environment's policy.
 func (e *Executor) NewSession(ctx context.Context, s *environment.Scope, claims ClaimChecker) (*Session, error) {
 	declared, err := e.Environments.Policy(ctx, s)
 	if err != nil {

@@ -15,8 +15,9 @@ func (e *Executor) sources(s *environment.Scope, open func(ctx context.Context, 
 		Exclude: s.Project.CheckoutExclude, Store: e.store, Drivers: e.Drivers, Root: e.Root, Env: e.Env, Masker: e.Masker}
 }
 
-// sourceWarnings returns checkout.Call.Warn for a task. A teardown destroys everything anyway, and the source of a payload
-// was checked when it was rendered.
+// sourceWarnings returns checkout.Call.Warn for a task. It returns nil, which disables the checks of the source, for a
+// teardown and for a Unit with a payload: a teardown destroys everything anyway, and a payload's source was checked when it
+// was rendered.
 func (w *Session) sourceWarnings(t Task, warn func(string)) func(string) {
 	if warn == nil || t.Unit.Metadata.Deletion != nil || w.executor.Drivers.Materializer(t.Unit.Kind) != nil {
 		return nil

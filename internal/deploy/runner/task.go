@@ -76,8 +76,8 @@ type Preview struct {
 	ChangingOutputs []resource.OutputSource
 }
 
-// inputs are the facts that depend on other Units. They are read before the task starts, because a state gains the producers of
-// other environments later.
+// inputs are the facts about a task that depend on other Units. They are read before the task starts, because the state
+// changes while it runs: the producers of other environments are added to it later.
 type inputs struct {
 	// generations are the current output generations of the producers.
 	generations resource.Generations
@@ -134,7 +134,7 @@ func readInputs(ctx context.Context, view *environment.View, action report.Actio
 	return in, err
 }
 
-// reading returns a task that only reads, for the document of the last Receipt. It has no history and no options.
+// reading returns a read-only task for earlier, the last deployed version of the Unit. It has no Receipt and no options.
 func (t Task) reading(earlier *resource.Unit) Task {
 	reading := newTask(&t.view, report.Verify, &observed.Unit{Unit: earlier, Name: t.Unit.Name})
 	reading.checkout = t.receipt.Deployment.CheckoutVersion
@@ -164,19 +164,24 @@ func (t Task) preview() Preview {
 // restores reports whether the task deploys a rollback, and nothing else.
 func (t Task) restores() bool { return t.inputs.restoring && !t.Rebuild && len(t.Replace) == 0 }
 
+// driverEnded frees the worker of the Pool, if the task runs in one.
 func (t Task) driverEnded() {
 	if t.ended != nil {
 		t.ended()
 	}
 }
 
-// resumes reports whether the last successful run deferred work, or saw other unrecorded outputs than this one will.
+// resumes reports whether the Unit's last successful run is incomplete: it deferred work, or its producers' unrecorded
+// outputs have changed since.
 func (t Task) resumes() bool {
 	return t.receipt != nil && !journal.Complete(t.receipt.Deployment, t.inputs.generations)
 }
 
-// inputsChanged reports whether the document or a producer's outputs differ from those of the last successful run, or will.
+// inputsChanged reports whether the document or a producer's outputs differ from those of the last successful run. In a
+// plan, outputs that are about to change count too.
 func (t Task) inputsChanged() bool {
-	return t.receipt == nil || t.receipt.UnitBlob != t.Unit.Blob || len(t.preview().ChangingOutputs) > 0 ||
-		!maps.Equal(t.receipt.Deployment.InputGenerations, t.inputs.generations)
+	if t.receipt == nil || t.receipt.UnitBlob != t.Unit.Blob {
+		return true
+	}
+	return len(t.preview().ChangingOutputs) > 0 || !maps.Equal(t.receipt.Deployment.InputGenerations, t.inputs.generations)
 }

@@ -22,11 +22,13 @@ import (
 // tearDown deletes a marked Unit that has no dependents (docs/spec/reconcile.md, section 7.3). It runs the driver, publishes the
 // teardown evidence and replaces the Unit with a tombstone. An interrupted deletion resumes after its last step.
 func (w *Session) tearDown(ctx context.Context, t Task) report.UnitResult {
-	e, s := w.executor, w.scope
+	e := w.executor
+	s := w.scope
 	result := report.UnitResult{Unit: t.Unit.Name, Kind: t.Unit.Kind, State: report.Wait, Outcome: report.Waiting,
 		Producers: t.Unit.Producers()}
 	if err := errors.Join(s.RequireLiveDesired(), t.Unit.CheckMark()); err != nil {
-		result.Outcome, result.Err = report.Failed, err.Error()
+		result.Outcome = report.Failed
+		result.Err = err.Error()
 		return result
 	}
 	if !e.Drivers.Destroys(t.Unit.Kind, t.Unit.Spec) && t.evidence == nil {
@@ -38,41 +40,54 @@ func (w *Session) tearDown(ctx context.Context, t Task) report.UnitResult {
 		return refused
 	}
 	var details *document.Node
-	var effect error
 	t.journal = w.newJournal(t, resource.AttemptTeardown)
 	if t.evidence == nil {
 		ctx := driver.WithHeld(ctx, held.file)
-		if result, details, effect = w.destroy(ctx, t); result.Outcome == report.Failed {
-			if !errors.Is(effect, driver.ErrUnsupported) && !errors.Is(effect, driver.ErrPostponed) {
-				result, details, effect = w.destroyWithFallback(ctx, t, result, effect)
-			}
+		var driverErr error
+		result, details, driverErr = w.destroy(ctx, t)
+		declined := errors.Is(driverErr, driver.ErrUnsupported) || errors.Is(driverErr, driver.ErrPostponed)
+		if result.Outcome == report.Failed && !declined {
+			result, details, driverErr = w.destroyWithFallback(ctx, t, result, driverErr)
 		}
 		if result.Outcome == report.Failed {
-			if errors.Is(effect, driver.ErrUnsupported) {
-				result.Outcome, result.Err, result.Reason = report.Waiting, "", e.noTeardown(t)
-			} else if errors.Is(effect, driver.ErrPostponed) {
-				result.Outcome, result.Err, result.Reason = report.Waiting, "", result.Err
-			} else {
-				t.journal.Fail(ctx, effect, &result)
-			}
-			if result.Outcome == report.Failed && !result.Blocked && ctx.Err() == nil {
-				result.Err += "\n" + e.teardownRemedies(s, t)
-			}
-			e.unlockAfter(ctx, held, t, effect, &result)
+			w.recordFailedTeardown(ctx, t, driverErr, &result)
+			e.unlockAfter(ctx, held, t, driverErr, &result)
 			return result
 		}
 	}
 	t.driverEnded()
-	free, cancel := pause.AfterEffect(ctx)
+	finishCtx, cancel := pause.AfterEffect(ctx)
 	defer cancel()
-	if err := e.finishTeardown(free, t, e.withApproval(details, result.Approval)); err != nil {
+	if err := e.finishTeardown(finishCtx, t, e.withApproval(details, result.Approval)); err != nil {
 		result.Outcome = report.Failed
 		result.Err = e.Masker.String(fmt.Sprintf("it is torn down, but the deletion was not finished: %s", err))
 	} else {
-		result.State, result.Outcome, result.Reason = "", report.Destroyed, "deleted"
+		result.State = ""
+		result.Outcome = report.Destroyed
+		result.Reason = "deleted"
 	}
 	e.unlockAfter(ctx, held, t, nil, &result)
 	return result
+}
+
+// recordFailedTeardown records the failure of a teardown and adds the remedies to result. If the driver does not support the
+// teardown or has postponed it, nothing is recorded and the Unit waits.
+func (w *Session) recordFailedTeardown(ctx context.Context, t Task, driverErr error, result *report.UnitResult) {
+	switch {
+	case errors.Is(driverErr, driver.ErrUnsupported):
+		result.Outcome = report.Waiting
+		result.Reason = w.executor.noTeardown(t)
+		result.Err = ""
+	case errors.Is(driverErr, driver.ErrPostponed):
+		result.Outcome = report.Waiting
+		result.Reason = result.Err
+		result.Err = ""
+	default:
+		t.journal.Fail(ctx, driverErr, result)
+	}
+	if result.Outcome == report.Failed && !result.Blocked && ctx.Err() == nil {
+		result.Err += "\n" + w.executor.teardownRemedies(w.scope, t)
+	}
 }
 
 // destroy runs the driver's teardown.
@@ -106,7 +121,8 @@ func (e *Executor) FinalizeByHand(ctx context.Context, t Task) error {
 
 // finishTeardown publishes the evidence, if it is not there yet, and the tombstone.
 func (e *Executor) finishTeardown(ctx context.Context, t Task, details *document.Node) error {
-	s, evidence := t.view.Scope, t.evidence
+	s := t.view.Scope
+	evidence := t.evidence
 	if evidence == nil {
 		evidence = &resource.TeardownEvidence{
 			Name: t.Unit.Metadata.Name, QualifiedName: t.Unit.Name, UID: t.Unit.Metadata.UID,
@@ -165,7 +181,7 @@ func (e *Executor) finalize(ctx context.Context, s *environment.Scope, u *observ
 				return nil, err
 			}
 			tombstone.Partition = state.Roots.PartitionOf(u)
-			together = "" // the last Unit of a Stack takes the Stack with it
+			together = "" // a commit of its own, because removing a Stack's last Unit also removes the Stack
 		}
 		data, err := tombstone.Encode()
 		if err != nil {

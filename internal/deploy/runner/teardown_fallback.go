@@ -18,8 +18,8 @@ import (
 // destroyWithFallback retries a failed teardown with the fallback source, if there is one.
 func (w *Session) destroyWithFallback(ctx context.Context, t Task, result report.UnitResult,
 	failure error) (report.UnitResult, *document.Node, error) {
-	if again, ok := w.withFallback(ctx, t, &result, failure); ok {
-		return w.destroy(ctx, again)
+	if retryTask, ok := w.withFallback(ctx, t, &result, failure); ok {
+		return w.destroy(ctx, retryTask)
 	}
 	return result, nil, failure
 }
@@ -27,14 +27,18 @@ func (w *Session) destroyWithFallback(ctx context.Context, t Task, result report
 // withFallback returns the task with its fallback source, if that is worth trying after a failure. If it would be unsafe,
 // the reason is added to result.
 func (w *Session) withFallback(ctx context.Context, t Task, result *report.UnitResult, failure error) (Task, bool) {
-	if t.Fallback == nil || result.Blocked || ctx.Err() != nil || effectUnknown(failure) {
+	if t.Fallback == nil || result.Blocked {
 		return t, false
 	}
-	again := t
-	again.Unit, again.Reason = t.Fallback, "marked for deletion; with the fallback source"
+	if ctx.Err() != nil || effectUnknown(failure) {
+		return t, false
+	}
+	retryTask := t
+	retryTask.Unit = t.Fallback
+	retryTask.Reason = "marked for deletion; with the fallback source"
 	if !document.Equal(t.Unit.Spec.Get("commands"), t.Fallback.Spec.Get("commands")) {
 		w.executor.Emit(report.Notef("MENDED", "%s: its teardown failed and is retried with the destroy command of its document", t.Unit.Name))
-		return again, true
+		return retryTask, true
 	}
 	newer, err := w.checkouts.ID(ctx, t.Fallback.Unit)
 	if err != nil {
@@ -49,7 +53,7 @@ func (w *Session) withFallback(ctx context.Context, t Task, result *report.UnitR
 	}
 	w.executor.Emit(report.Notef("MENDED", "%s: its teardown failed with the source of %s and is retried with the source of %s",
 		t.Unit.Name, report.Abbreviate(t.Unit.Source().Revision), report.Abbreviate(t.Fallback.Source().Revision)))
-	return again, true
+	return retryTask, true
 }
 
 // stateMoved returns a reason if the fallback source may use another state, where it would find nothing to destroy.
@@ -72,7 +76,7 @@ func (w *Session) stateMoved(ctx context.Context, t Task) string {
 	return ""
 }
 
-// teardownRemedies lists the ways out of a failing teardown, starting with those that keep the resources.
+// teardownRemedies lists the remedies for a failing teardown, starting with those that keep the resources.
 func (e *Executor) teardownRemedies(s *environment.Scope, t Task) string {
 	command := fmt.Sprintf("gitopsctr delete unit %s --environment %s", t.Unit.Name, s.Environment)
 	lines := []string{

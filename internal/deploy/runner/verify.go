@@ -25,19 +25,25 @@ func (w *Session) verify(ctx context.Context, t Task) report.UnitResult {
 	})
 	changed, text := changedOutputs(t.receipt, drift.Outputs)
 	switch {
-	case result.Outcome != "":
+	case result.Outcome != "": // the call failed
 	case len(changed) > 0 && !drift.Drifted:
-		result.Outcome, result.Changes, result.PlanText = report.Drifted, driver.Changes{Outputs: len(changed), OutputNames: changed}, text
+		result.Outcome = report.Drifted
+		result.Changes = driver.Changes{Outputs: len(changed), OutputNames: changed}
+		result.PlanText = text
 		for line := range strings.Lines(text) {
 			w.executor.Emit(report.Notef("|", "%s", strings.TrimRight(line, "\n")))
 		}
 		result.Reason = "its recorded outputs are outdated: " + wording.List(changed) + "; reapply records them"
 	case drift.Drifted:
-		result.Outcome, result.Reason = report.Drifted, "live infrastructure differs: "+result.Changes.String()
+		result.Outcome = report.Drifted
+		result.Reason = "live infrastructure differs: " + result.Changes.String()
 	case drift.Unchecked != "":
-		result.Outcome, result.Reason = report.Waiting, "not verified: "+drift.Unchecked
-	default: // reads are not drift
-		result.Outcome, result.Changes, result.PlanText = report.Verified, driver.Changes{}, ""
+		result.Outcome = report.Waiting
+		result.Reason = "not verified: " + drift.Unchecked
+	default: // the plan may still list reads, which are not drift
+		result.Outcome = report.Verified
+		result.Changes = driver.Changes{}
+		result.PlanText = ""
 	}
 	return result
 }

@@ -1,6 +1,6 @@
-// Package checkout gives a driver call a private copy of its source, and reports where that copy and the Unit's inputs fall
-// short of what the tool uses. Before the call it compares the copy with the user's working tree; afterwards it compares the
-// files that were read with the inputs. It knows no Unit kind: a driver's FileUsage only refines these checks.
+// Package checkout gives a driver call a private copy of the Unit's source, and warns about files that the copy lacks or
+// that the Unit's inputs do not cover. Before the call, it compares the copy with the user's working tree. After the call,
+// it compares the files that the tool read with the inputs. It knows no Unit kind: a driver's FileUsage only refines these checks.
 //
 // It also compares sources across revisions.
 package checkout
@@ -42,7 +42,7 @@ type Sources struct {
 
 // A Call is a driver call that needs a source.
 type Call struct {
-	// Unit is the qualified name of a Unit that gets the same path in every run, or "" if the path does not matter.
+	// Unit is the Unit's qualified name, which gives its checkout the same path in every run. It is "" if the path does not matter.
 	Unit   string
 	Kind   string
 	Spec   *document.Node
@@ -93,14 +93,17 @@ func (s *Sources) Open(ctx context.Context, call Call) (context.Context, *Checko
 	c := &Checkout{sources: s, call: call, index: index, date: request.Date}
 	c.analysis = s.Drivers.Analyze(call.Kind, driver.Subject{Environment: s.Environment, Run: s.Environment, Spec: call.Spec,
 		Tree: index.FileSystem()})
-	c.usage, c.inputs = c.analysis.Files(), inputsOf(index, call.Source, c.analysis.ExternalInputs())
+	c.usage = c.analysis.Files()
+	c.inputs = inputsOf(index, call.Source, c.analysis.ExternalInputs())
 	request.Omit = c.omissions()
 	if c.analysis.FreshFiles {
-		// Git reads every file that is as new as its index, which would count as a use. All but the Unit's own are thus a little older.
-		request.Date, request.Fresh = s.Pool.started.Add(-time.Second), append(c.inputs.Sorted(), c.inputs.dir)
+		// Git reads every file that is as new as its index, which would count as a use. So only the Unit's own files are dated
+		// now, and all others a little earlier.
+		request.Date = s.Pool.started.Add(-time.Second)
+		request.Fresh = append(c.inputs.Sorted(), c.inputs.dir)
 	}
 	if ctx.Value(holdingKey{}) != nil {
-		call.Unit = ""
+		call.Unit = "" // a nested call gets a random path, see place
 	}
 	if c.place, err = s.Pool.place(ctx, s.Environment, call.Unit); err != nil {
 		return ctx, nil, err
@@ -120,7 +123,8 @@ func (c *Checkout) release() {
 	_ = c.place.leave() // the next user of the place reports files that cannot be removed
 }
 
-// commitTime dates a build context. Web servers derive ETag and Last-Modified from file times, so a release needs a later one.
+// commitTime returns the time of a commit, which becomes the file time in a build context. Web servers derive ETag and
+// Last-Modified from file times, so each release needs a later one.
 func (s *Sources) commitTime(ctx context.Context, revision string) (time.Time, error) {
 	commit, err := s.Store.SourceSnapshot(ctx, revision)
 	if err != nil {
@@ -159,9 +163,12 @@ func (c *Checkout) Close() {
 	c.suggestExclusions(read)
 }
 
-// Prepare makes the checkout ready for the driver. For a build context, the driver decides when, because most calls build nothing.
+// Prepare sets the fields of u that describe the checkout, runs spec.prepare and checks the working tree. For a build
+// context, the last two steps wait until the driver calls u.Prepare, because most calls build nothing.
 func (c *Checkout) Prepare(ctx context.Context, unit *resource.Unit, u *driver.Unit) error {
-	u.Unlike, u.SourceTime, u.AttachGit = c.files.Unlike, c.date, c.attachGit
+	u.Unlike = c.files.Unlike
+	u.SourceTime = c.date
+	u.AttachGit = c.attachGit
 	u.CheckoutVersion = c.call.Version
 	u.ExternalInputs = func(ctx context.Context) (string, error) { return c.sources.externalInputs(ctx, unit) }
 	u.Incidental = func(paths []string) { c.usage.Incidental = slices.Concat(c.usage.Incidental, paths) }

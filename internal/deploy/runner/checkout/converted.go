@@ -16,7 +16,8 @@ import (
 // checkConverted looks for files that Git converted in the working tree, for example by decrypting them with git-crypt. The
 // checkout has them as they were committed. A filtered file that the tool is known to read is an error.
 func (c *Checkout) checkConverted(ctx context.Context, w worktree) error {
-	attributes, certain := c.index.Attributes(), c.certainReads()
+	attributes := c.index.Attributes()
+	certain := c.certainReads()
 	smudges := map[string]bool{}
 	var optional, required []string
 	for _, name := range pathsOf(c.inputs.Sorted(), certain.Sorted()).Sorted() {
@@ -25,7 +26,8 @@ func (c *Checkout) checkConverted(ctx context.Context, w worktree) error {
 			if _, asked := smudges[conversion.Filter]; !asked && conversion.Filter != "" {
 				smudges[conversion.Filter] = c.sources.Store.Clone.Smudges(ctx, conversion.Filter)
 			}
-			filtered, read := smudges[conversion.Filter], certain.Covers(committed.Path)
+			filtered := smudges[conversion.Filter]
+			read := certain.Covers(committed.Path)
 			if !filtered && (!read || conversion.Builtin == "") {
 				continue
 			}
@@ -83,16 +85,22 @@ func (c *Checkout) certainReads() *source.Paths {
 	return certain
 }
 
-// converted returns the working tree's version of a file if it is neither HEAD's nor the pinned one, and prepare has not
-// replaced the checkout's.
+// converted returns the working tree's version of a committed file. differs reports that its content matches neither HEAD
+// nor the pinned commit, and that spec.prepare has not replaced the file in the checkout.
 func (w worktree) converted(committed source.File) (file driver.LocalFile, differs bool) {
 	file, exists := w.file(committed.Path)
-	if !exists || file.Dir || committed.Symlink() || w.head() == nil || !w.checkout.files.Unchanged(file.Path) {
+	if !exists || file.Dir || committed.Symlink() {
+		return file, false
+	}
+	if w.head() == nil || !w.checkout.files.Unchanged(file.Path) {
 		return file, false
 	}
 	file.Converted = true
 	local, err := file.Read()
-	return file, err == nil && !slices.ContainsFunc([]*source.Index{w.head(), w.checkout.index}, func(index *source.Index) bool {
+	if err != nil {
+		return file, false // an unreadable file cannot be compared
+	}
+	return file, !slices.ContainsFunc([]*source.Index{w.head(), w.checkout.index}, func(index *source.Index) bool {
 		stored, err := index.FileSystem().ReadFile(file.Path)
 		return err != nil || bytes.Equal(local, stored)
 	})

@@ -10,8 +10,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/platform"
 )
 
-// withoutIdleCopies drops the files that were read only because a tool copied a directory around the Unit's inputs and then
-// ignored them, as Terragrunt does with the other modules beside the one that it runs. A file stays if any copy of it was read.
+// withoutIdleCopies removes from missed the files that a tool only copied and never used. Terragrunt, for example, copies a
+// whole directory of modules to run one of them. A file stays if any copy of it was read.
 func (c *Checkout) withoutIdleCopies(missed, read []string) []string {
 	if len(missed) == 0 {
 		return nil
@@ -21,7 +21,8 @@ func (c *Checkout) withoutIdleCopies(missed, read []string) []string {
 		byName[path.Base(file)] = append(byName[path.Base(file)], file)
 	}
 	surrounds := map[treeCopy]bool{}
-	copied, used := map[string]bool{}, map[string]bool{}
+	copied := map[string]bool{}
+	used := map[string]bool{}
 	c.eachNewFile(func(name string, entry fs.DirEntry) {
 		for _, original := range byName[entry.Name()] {
 			tree := copyOf(original, name)
@@ -66,7 +67,8 @@ func copyOf(original, duplicate string) treeCopy {
 	return treeCopy{original, duplicate}
 }
 
-// surroundsInput reports whether the whole directory was read, and an input below it has a counterpart in the copy.
+// surroundsInput reports whether tree is a real copy of a directory that contains an input: the whole directory was read,
+// and the input exists in the copy.
 func (c *Checkout) surroundsInput(tree treeCopy, read []string) bool {
 	return allRead(c.index, tree.from, read) && slices.ContainsFunc(read, func(file string) bool {
 		below, err := filepath.Rel(tree.from, file)

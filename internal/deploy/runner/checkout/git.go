@@ -10,7 +10,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-// attachGit is driver.Unit.AttachGit. The Git directory is written at the first call, beside the checkout.
+// attachGit implements driver.Unit.AttachGit. The Git directory is written at the first call, beside the checkout.
 func (c *Checkout) attachGit(ctx context.Context, at driver.GitLink) (detach func(), err error) {
 	gitDir := c.Dir() + ".git"
 	if !c.exported {
@@ -30,8 +30,9 @@ func (c *Checkout) attachGit(ctx context.Context, at driver.GitLink) (detach fun
 	return func() { _ = os.RemoveAll(link) }, nil // if it stays, it is removed with the other files that the tool left
 }
 
-// gitLink returns the path of the file .git, and the path that it holds. In the checkout that one is relative, so a copy of the
-// checkout does not reach the history. A repository that prepare has created there stays.
+// gitLink returns where to write the file .git, and the path of the Git directory to put in it. Inside the checkout that
+// path is relative, so that a copy of the checkout cannot reach the history. A repository that spec.prepare has created in
+// the checkout is not replaced.
 func (c *Checkout) gitLink(at driver.GitLink, gitDir string) (link, target string) {
 	inRoot := filepath.Join(c.Dir(), ".git")
 	if _, err := os.Lstat(inRoot); at == driver.GitInRoot && errors.Is(err, fs.ErrNotExist) {

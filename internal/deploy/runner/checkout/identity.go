@@ -14,7 +14,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/project/source"
 )
 
-// externalInputs is driver.Unit.ExternalInputs of a desired Unit.
+// externalInputs implements driver.Unit.ExternalInputs for a desired Unit.
 func (s *Sources) externalInputs(ctx context.Context, u *resource.Unit) (string, error) {
 	index, err := s.Index(ctx, u.Source().Revision)
 	if err != nil {
@@ -41,13 +41,13 @@ func (s *Sources) SameInputs(ctx context.Context, a, b *resource.Unit) bool {
 	var external [2]string
 	for i, u := range []*resource.Unit{a, b} {
 		index, err := s.Index(ctx, u.Source().Revision)
-		if err == nil {
-			files[i], err = index.Select(u.Source())
-		}
-		if err == nil {
-			external[i], err = s.externalInputs(ctx, u)
-		}
 		if err != nil {
+			return false
+		}
+		if files[i], err = index.Select(u.Source()); err != nil {
+			return false
+		}
+		if external[i], err = s.externalInputs(ctx, u); err != nil {
 			return false
 		}
 	}
@@ -96,7 +96,8 @@ func (s *Sources) filesAt(ctx context.Context, src *resource.Source) (map[string
 	if err != nil {
 		return nil, err
 	}
-	tree, dir := index.FileSystem(), path.Clean(src.Path)
+	tree := index.FileSystem()
+	dir := path.Clean(src.Path)
 	entries, err := tree.ReadDir(dir)
 	if err != nil {
 		return nil, err

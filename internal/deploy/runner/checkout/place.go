@@ -19,12 +19,14 @@ import (
 
 // A place is the private directory into which a worker's copy of the repository is moved for one driver call.
 //
-// Tools store the path of their files, so a Unit's own place has the same path in every run. It lies beside the run's temporary
-// directory and exists only during the call. Its lock is inherited by the tools, so it also protects those that outlive a killed run.
+// Some tools store the paths of their files, so each Unit has its own place, with the same path in every run. It lies beside the
+// run's temporary directory and exists only during the call. Tools inherit its lock, so the place stays locked while a tool
+// outlives a killed run.
+//
 // A call that already has a checkout gets a place with a random name, so no call waits for one lock while it holds another.
 type place struct {
 	dir string
-	// lock is nil for a random name. It contains the path of the run's temporary directory.
+	// lock is the locked file, whose content is the path of the run's temporary directory. It is nil for a place with a random name.
 	lock *os.File
 	// temp is the run's temporary directory, to which a place moves if it cannot be emptied. It is "" for a place that must stay.
 	temp string
@@ -62,6 +64,7 @@ func (p *Pool) place(ctx context.Context, environment, unit string) (*place, err
 	return &place{dir: dir}, err
 }
 
+// ownPlace locks and empties the place whose path is derived from the Unit's name.
 func (p *Pool) ownPlace(ctx context.Context, environment, unit string) (*place, error) {
 	key := fmt.Sprintf("%d\x00%s\x00%s\x00%s", os.Getuid(), p.address, environment, unit)
 	dir := filepath.Join(filepath.Dir(p.temp), placePrefix+document.SHA256Hex([]byte(key))[:16])
@@ -78,7 +81,7 @@ func (p *Pool) ownPlace(ctx context.Context, environment, unit string) (*place, 
 	if err != nil {
 		return nil, err
 	}
-	if len(rescued) > 0 { // the Unit's hold did not exist yet when this call was admitted
+	if len(rescued) > 0 { // the Unit is blocked now, but was not when this call started
 		return nil, errors.Join(fmt.Errorf("%s; %s", rescued[0].Message, rescued[0].Fix), own.leave())
 	}
 	if err := os.WriteFile(own.lock.Name(), []byte(p.temp), 0o600); err != nil {
@@ -87,7 +90,7 @@ func (p *Pool) ownPlace(ctx context.Context, environment, unit string) (*place, 
 	return own, nil
 }
 
-// lockPlace creates and locks a directory. Its last user removes it, possibly between any two steps.
+// lockPlace creates and locks a directory. It retries if the previous user of the directory removes it between those steps.
 func lockPlace(ctx context.Context, dir string, onWait func()) (*place, error) {
 	for {
 		if err := os.Mkdir(dir, 0o700); err != nil && !errors.Is(err, fs.ErrExist) {
@@ -121,10 +124,13 @@ func lockPrivate(ctx context.Context, dir string, onWait func()) (*place, error)
 
 func checkPrivate(dir string) error {
 	info, err := os.Lstat(dir)
-	if err == nil && !platform.Private(info) {
+	if err != nil {
+		return err
+	}
+	if !platform.Private(info) {
 		return fmt.Errorf("%w: %s is not a directory of this user alone", errUnusable, dir)
 	}
-	return err
+	return nil
 }
 
 // reclaim rescues the unsaved state that a killed run left in a locked place, and empties it. After an error it is unlocked.
@@ -135,7 +141,7 @@ func (p *place) reclaim() (rescued []report.Problem, err error) {
 		}
 	}()
 	// Where tools do not inherit the lock, only time shows that they have ended.
-	if info, err := p.lock.Stat(); !platform.Inherits && err == nil && info.Size() > 0 && time.Since(info.ModTime()) < 24*time.Hour {
+	if !platform.Inherits && p.recentlyUsed() {
 		return nil, fmt.Errorf("%w: a tool of a killed run may still use %s", errUnusable, p.dir)
 	}
 	if rescued, err = rescue.Sweep(p.dir, time.Now()); err != nil {
@@ -149,6 +155,15 @@ func (p *place) reclaim() (rescued []report.Problem, err error) {
 	default:
 		return nil, fmt.Errorf("%w: %w", errUnusable, err)
 	}
+}
+
+// recentlyUsed reports whether a run wrote to the place's lock file within the last day.
+func (p *place) recentlyUsed() bool {
+	info, err := p.lock.Stat()
+	if err != nil {
+		return false
+	}
+	return info.Size() > 0 && time.Since(info.ModTime()) < 24*time.Hour
 }
 
 // empty removes everything but the lock.
@@ -169,7 +184,10 @@ func (p *place) moveAside() (moved bool) {
 		return false
 	}
 	aside, err := os.MkdirTemp(p.temp, "leftover-")
-	return err == nil && os.Rename(p.dir, filepath.Join(aside, filepath.Base(p.dir))) == nil
+	if err != nil {
+		return false
+	}
+	return os.Rename(p.dir, filepath.Join(aside, filepath.Base(p.dir))) == nil
 }
 
 // leave removes and unlocks the place.
@@ -203,7 +221,8 @@ func Sweep(parent string) (warnings []report.Problem, inUse map[string]bool) {
 			continue
 		}
 		rescued, err := left.reclaim()
-		if warnings = append(warnings, rescued...); err == nil {
+		warnings = append(warnings, rescued...)
+		if err == nil {
 			_ = left.leave() // the next run tries again
 		} else if !errors.Is(err, errUnusable) {
 			warnings = append(warnings, report.Problem{Severity: report.Warning, Message: err.Error()})

@@ -21,7 +21,7 @@ type Pool struct {
 	git       *gitstate.Exporter
 	// temp is the run's temporary directory.
 	temp string
-	// address identifies the repository, and name is that of its checkouts.
+	// address identifies the repository, and name is the directory name of its checkouts.
 	address, name string
 	lockWait      time.Duration
 	started       time.Time
@@ -31,8 +31,9 @@ type Pool struct {
 	sized atomic.Bool
 }
 
-// NewPool uses the run's temporary directory, which the caller removes, and creates directories beside it. webAddress is that of
-// the repository, or "". It is preferred to the remote's URL, because it is the same for HTTPS and SSH.
+// NewPool returns the Pool of a run. It works in and beside temp, the run's temporary directory, which the caller removes.
+// webAddress is the repository's web address, or "". It identifies the repository better than the remote's URL, because it
+// is the same for HTTPS and SSH.
 func NewPool(temp string, store *gitstate.Store, webAddress string, emit func(report.Event)) *Pool {
 	address := cmp.Or(webAddress, store.Remote.URL())
 	return &Pool{checkouts: source.NewCheckouts(temp), git: gitstate.NewExporter(store, webAddress), temp: temp,

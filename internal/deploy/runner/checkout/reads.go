@@ -15,13 +15,15 @@ import (
 
 // checkReads warns about the files that were read although a change to them would not redeploy the Unit.
 func (c *Checkout) checkReads(read []string) {
-	src, incidental := c.call.Source, pathsOf(c.usage.Incidental)
+	src := c.call.Source
+	incidental := pathsOf(c.usage.Incidental)
 	if src.Inputs != nil && len(src.Inputs) == 0 { // the user has said that no file of the directory counts
 		incidental.Add(c.inputs.dir)
 	}
 	missed := slices.DeleteFunc(slices.Clone(read), func(file string) bool {
 		_, byPrepare := slices.BinarySearch(c.prepared, file)
-		return c.inputs.Covers(file) || isMetadata(file) || incidental.Covers(file) && !byPrepare
+		harmless := incidental.Covers(file) && !byPrepare
+		return c.inputs.Covers(file) || isMetadata(file) || harmless
 	})
 	if missed = c.withoutIdleCopies(missed, read); len(missed) == 0 {
 		return
@@ -44,7 +46,8 @@ var metadataNames = regexp.MustCompile(`^(\.(git|docker|helm|terraform|npm)ignor
 
 func isMetadata(file string) bool { return metadataNames.MatchString(path.Base(file)) }
 
-// scanned reports whether a tool went through the whole repository. No deployment depends on the Project file.
+// scanned reports whether a tool read the whole repository. No deployment depends on the Project file, so the sign of a scan
+// is that this file and everything in its directory were read.
 func scanned(missed, read []string, index *source.Index) bool {
 	at := slices.IndexFunc(missed, func(file string) bool { return slices.Contains(resource.ProjectFileNames(), path.Base(file)) })
 	return at >= 0 && allRead(index, path.Dir(missed[at]), read)
@@ -55,7 +58,9 @@ func allRead(index *source.Index, dir string, read []string) bool {
 	for file := range index.Below(dir) {
 		_, wasRead := slices.BinarySearch(read, file.Path)
 		hidden := strings.Contains("/"+strings.TrimPrefix(file.Path, dir+"/"), "/.")
-		if !wasRead && !hidden && !isMetadata(file.Path) && !file.Symlink() && file.Mode != source.ModeSubmodule {
+		skippable := hidden || isMetadata(file.Path)
+		regular := !file.Symlink() && file.Mode != source.ModeSubmodule
+		if !wasRead && regular && !skippable {
 			return false
 		}
 	}
@@ -81,7 +86,8 @@ func (c *Checkout) summarize(files, read []string) []string {
 		}
 	}
 	for {
-		paths, deepest := covering.Sorted(), 0
+		paths := covering.Sorted()
+		deepest := 0
 		for _, name := range paths {
 			deepest = max(deepest, strings.Count(name, "/"))
 		}

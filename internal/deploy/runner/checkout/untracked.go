@@ -49,7 +49,8 @@ func (c *Checkout) checkUntracked(w worktree) error {
 var localState = regexp.MustCompile(`^(\..*|node_modules|__pycache__|venv|charts|Chart\.lock|` +
 	`.*\.(log|pyc|swp|bak|orig|tfstate|backup)|.*~|gha-creds-.*\.json)$`)
 
-// needs asks the driver about a file. If it cannot say, any content may matter.
+// needs returns how much a file matters to the tool. The driver decides if it can. Otherwise any file may matter, except
+// untracked caches and local settings.
 func (c *Checkout) needs(file driver.LocalFile) driver.Need {
 	switch name := path.Base(file.Path); {
 	case c.usage.Needs != nil:
@@ -81,11 +82,13 @@ func (c *Checkout) warnUntracked(files []driver.LocalFile) {
 // inputDirs returns the Unit's directory, the directories below it that have inputs, and those that are inputs as a whole.
 func (c *Checkout) inputDirs() []string {
 	within := pathsOf(c.inputs.Sorted(), []string{c.inputs.dir})
-	dirs, seen := []string{c.inputs.dir}, map[string]bool{c.inputs.dir: true}
+	dirs := []string{c.inputs.dir}
+	seen := map[string]bool{c.inputs.dir: true}
 	for _, name := range c.inputs.Sorted() {
 		for file := range c.index.Below(name) {
 			for dir := path.Dir(file.Path); !seen[dir] && within.Covers(dir); dir = path.Dir(dir) {
-				dirs, seen[dir] = append(dirs, dir), true
+				dirs = append(dirs, dir)
+				seen[dir] = true
 			}
 		}
 	}
@@ -116,7 +119,7 @@ func (c *Checkout) checkExpressions(w worktree) (reported *source.Paths, _ error
 	return reported, nil
 }
 
-// remedy lists the ways out of a refusal. It mentions spec.prepare only for kinds that have it.
+// remedy lists the remedies for untracked files. It mentions spec.prepare only for kinds that have it.
 func (c *Checkout) remedy(first, verb string) string {
 	if resource.HasPrepare(c.call.Kind) {
 		first += ", " + verb + " with spec.prepare"

@@ -15,8 +15,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/project/source"
 )
 
-// CheckWorktree names the content of the user's working tree that the tool would use but that the checkout lacks. It returns an
-// error if the result would be wrong without it, and warns otherwise.
+// CheckWorktree looks for files in the user's working tree that the tool would use but that the checkout lacks. It returns
+// an error if the result would be wrong without them, and warns otherwise.
 func (c *Checkout) CheckWorktree(ctx context.Context) error {
 	if c.call.Warn == nil || c.sources.Root == "" {
 		return nil
@@ -81,7 +81,7 @@ func (w worktree) lacking(names []string) (files []driver.LocalFile) {
 	return files
 }
 
-// file describes a regular file or a directory with content.
+// file describes a path of the working tree. exists is true for a regular file and for a directory that is not empty.
 func (w worktree) file(name string) (_ driver.LocalFile, exists bool) {
 	at := filepath.Join(w.root, name)
 	info, err := os.Stat(at)
@@ -92,7 +92,7 @@ func (w worktree) file(name string) (_ driver.LocalFile, exists bool) {
 		Path: name, Dir: info.IsDir(),
 		Read:    func() ([]byte, error) { return os.ReadFile(at) },
 		Ignored: func() bool { return w.unignored() != nil && !w.unignored().Overlaps(name) },
-	}, info.Mode().IsRegular() || info.IsDir() && len(w.entries(name)) > 0
+	}, info.Mode().IsRegular() || (info.IsDir() && len(w.entries(name)) > 0)
 }
 
 // entries returns the paths in a directory.
@@ -106,7 +106,8 @@ func (w worktree) entries(dir string) (names []string) {
 	return names
 }
 
-// named returns the paths, from the repository root, that the words of shell commands would mean in source.path.
+// named guesses the paths that shell commands refer to. It takes each word for a path relative to source.path, and returns
+// the paths from the repository root.
 func (c *Checkout) named(texts []string) (names []string) {
 	for _, text := range texts {
 		for _, word := range strings.FieldsFunc(text, func(r rune) bool { return strings.ContainsRune(" \t\n\"'`;=|&()<>,@", r) }) {
@@ -119,7 +120,7 @@ func (c *Checkout) named(texts []string) (names []string) {
 	return names
 }
 
-// namedBySpec returns the paths that the Unit's own settings may mean.
+// namedBySpec guesses the paths that the strings in the Unit's spec refer to.
 func (c *Checkout) namedBySpec() []string {
 	return c.named(c.call.Spec.Without("source").Without("resolvedInputs").Texts())
 }

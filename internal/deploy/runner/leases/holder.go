@@ -19,8 +19,8 @@ import (
 // LookupTimeout limits a query about a lease's holder.
 const LookupTimeout = 10 * time.Second
 
-// Reason describes the holder of a lease and the remedy. uid is the UID of the waiting Unit, or "". It names the recovery command only
-// if the holder has ended, so that operators do not release an active lease.
+// Reason explains why a lease blocks its Unit, and the remedy. uid is the UID of the waiting Unit, or "". The text names the
+// recovery command only if the holder has ended, so that operators do not release an active lease.
 func (in *Inspector) Reason(ctx context.Context, s *environment.Scope, l *resource.EffectLease, uid string) string {
 	if kept := keptReason(s.Environment, l); kept != "" {
 		return kept
@@ -88,14 +88,14 @@ type Holding string
 
 // The states of a holder.
 const (
-	HolderUnknown Holding = "unknown" // it may be at work
-	HolderWorks   Holding = "works"   // a process or a run that is known to be under way
+	HolderUnknown Holding = "unknown" // it may still be running
+	HolderWorks   Holding = "works"   // its process or its run is known to be running
 	HolderOver    Holding = "over"    // its process or its run has ended
 )
 
-// settled is how long after the end of a run nothing that it started can be at work any more on a machine that stays: the tool of a
-// cancelled job is killed a minute after the job.
-const settled = 5 * time.Minute
+// shutdownTime is the time after the end of a workflow run from which all its processes have stopped, even on a persistent
+// machine. The tool of a cancelled job is killed a minute after the job.
+const shutdownTime = 5 * time.Minute
 
 // HolderOf returns the state of a lease's holder. gone reports that all its processes must have stopped too.
 func (in *Inspector) HolderOf(ctx context.Context, l *resource.EffectLease) (known Holding, gone bool) {
@@ -129,10 +129,13 @@ func (in *Inspector) HolderOf(ctx context.Context, l *resource.EffectLease) (kno
 	case !found.Over:
 		return HolderWorks, false
 	}
-	return HolderOver, found.Vanished || !found.At.IsZero() && in.Now().Sub(found.At) >= settled
+	if found.Vanished {
+		return HolderOver, true
+	}
+	return HolderOver, !found.At.IsZero() && in.Now().Sub(found.At) >= shutdownTime
 }
 
-// runCacheTime is how long an answer of the forge about a run that is under way is good for.
+// runCacheTime is how long the forge's response about a workflow run is cached.
 const runCacheTime = 10 * time.Second
 
 // knownRuns caches the forge's responses, because one run may hold many leases.
@@ -147,6 +150,7 @@ type runAnswer struct {
 	at  time.Time
 }
 
+// workflowRun queries the forge about a run, through the cache.
 func (in *Inspector) workflowRun(ctx context.Context, run int64, attempt int) (forge.Run, error) {
 	in.runs.Lock()
 	defer in.runs.Unlock()
@@ -183,7 +187,7 @@ func (in *Inspector) Replaceable(ctx context.Context, l *resource.EffectLease) b
 	return gone
 }
 
-// RecoverCommand is the one command that removes a lease, with its arguments.
+// RecoverCommand returns the command line that removes a lease.
 func RecoverCommand(environment string, l *resource.EffectLease) string {
 	return fmt.Sprintf("gitopsctr recover-effect-lease --environment %s --unit %s --uid %s --token %s --confirm-stopped",
 		environment, l.QualifiedName, l.UID, l.Token)

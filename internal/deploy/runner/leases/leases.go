@@ -146,7 +146,7 @@ func (in *Inspector) ReleaseAll(ctx context.Context, s *environment.Scope, lease
 	return released, nil
 }
 
-// List reads the environment's lease branch; none when leases are off.
+// List returns all leases on the environment's lease branch, or none if the Project uses no leases.
 func (in *Inspector) List(ctx context.Context, s *environment.Scope) ([]*resource.EffectLease, error) {
 	if s.Leases == nil {
 		return nil, nil
@@ -162,7 +162,7 @@ func (in *Inspector) List(ctx context.Context, s *environment.Scope) ([]*resourc
 	return leases, nil
 }
 
-// A Lease is a lease of one environment.
+// A Lease is an effect lease that was taken for this environment.
 type Lease struct {
 	*resource.EffectLease
 	// Ended is the result of EndedByReceipt.
@@ -193,7 +193,8 @@ func (in *Inspector) Own(ctx context.Context, s *environment.Scope, desired, obs
 	return own, nil
 }
 
-// Report reports the leases of the wanted Units. verbose always adds the recovery command.
+// Report emits a note for the lease of each wanted Unit. With verbose, the note includes the recovery command even if the
+// holder may still be running.
 func (in *Inspector) Report(ctx context.Context, view *environment.View, wanted func(unit string) bool, verbose bool) error {
 	own, err := in.Own(ctx, view.Scope, view.Desired, view.Observed)
 	if err != nil {

@@ -14,7 +14,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/platform"
 )
 
-// pollInterval is how often a lock that another process of this machine has is tried again.
+// pollInterval is the time between attempts to take a lock that another process holds.
 const pollInterval = 200 * time.Millisecond
 
 // Name returns the name of a Unit's lock file. The Python implementation uses the same (docs/spec/reconcile.md, section 3.1).
@@ -24,20 +24,27 @@ func Name(root, environment, unit string) string {
 
 // Release removes and unlocks the file, which may be nil. Waiting runs then create a new one.
 func Release(f *os.File) {
-	if f != nil {
-		if current(f) {
-			_ = os.Remove(f.Name()) // of another user it stays, and on Windows
-		}
-		platform.Unlock(f)
-		_ = f.Close()
+	if f == nil {
+		return
 	}
+	if isAtPath(f) {
+		_ = os.Remove(f.Name()) // this fails for another user's file and on Windows, which is harmless
+	}
+	platform.Unlock(f)
+	_ = f.Close()
 }
 
-// current reports whether a locked file is still at its path; the previous holder may have removed it.
-func current(f *os.File) bool {
-	there, err := os.Lstat(f.Name())
-	own, ownErr := f.Stat()
-	return err == nil && ownErr == nil && os.SameFile(there, own)
+// isAtPath reports whether a locked file is still at its path; the previous holder may have removed it.
+func isAtPath(f *os.File) bool {
+	atPath, err := os.Lstat(f.Name())
+	if err != nil {
+		return false
+	}
+	opened, err := f.Stat()
+	if err != nil {
+		return false
+	}
+	return os.SameFile(atPath, opened)
 }
 
 // Acquire locks a file in dir, and calls onWait once if it must wait. It returns nil if dir is "" or another user owns the file.
@@ -56,12 +63,12 @@ func Acquire(ctx context.Context, dir, name string, onWait func()) (locked *os.F
 			return nil, false, fmt.Errorf("lock the Unit on this machine: %w", err)
 		}
 		err = platform.TryLock(f)
-		if err == nil && current(f) {
+		if err == nil && isAtPath(f) {
 			return f, waited, nil
 		}
 		_ = f.Close()
 		if err == nil {
-			continue
+			continue // the previous holder removed the file, so lock a new one
 		}
 		if !errors.Is(err, platform.ErrLocked) {
 			return nil, false, fmt.Errorf("lock the Unit on this machine: %w", err)

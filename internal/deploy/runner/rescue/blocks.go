@@ -82,7 +82,8 @@ type localBlock struct {
 	Next                   string
 }
 
-// localBlockPath is the file that blocks a Unit on this machine, for every clone of the remote; "" without state directory.
+// localBlockPath returns the path of the file that blocks a Unit on this machine, or "" without a state directory. All
+// clones of the remote share it.
 func (b *Blocks) localBlockPath(s *environment.Scope, unit string) string {
 	if b.StateDir == "" {
 		return ""
@@ -100,7 +101,7 @@ func (b *Blocks) writeLocalBlock(s *environment.Scope, unit, uid string, left *d
 }
 
 func hostname() string {
-	host, _ := os.Hostname()
+	host, _ := os.Hostname() // the name is only for a message
 	return cmp.Or(host, "its machine")
 }
 
@@ -118,7 +119,7 @@ func (l localBlock) write(path string) error {
 	})
 }
 
-// readLocalBlock reads why this machine blocks a Unit, nil when it does not.
+// readLocalBlock returns the Unit's block on this machine, or nil if it has none.
 func (b *Blocks) readLocalBlock(s *environment.Scope, unit string) (*localBlock, error) {
 	path := b.localBlockPath(s, unit)
 	if path == "" {
@@ -128,17 +129,18 @@ func (b *Blocks) readLocalBlock(s *environment.Scope, unit string) (*localBlock,
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil, nil
 	}
-	block := &localBlock{}
-	if err == nil {
-		err = json.Unmarshal(data, block)
-	}
 	if err != nil {
+		return nil, fmt.Errorf("read why Unit %s is blocked: %w", unit, err)
+	}
+	block := &localBlock{}
+	if err := json.Unmarshal(data, block); err != nil {
 		return nil, fmt.Errorf("read why Unit %s is blocked: %w", unit, err)
 	}
 	return block, nil
 }
 
-// Share moves a local block to the lease of the killed run, if that exists, so that every machine sees it.
+// Share moves a Unit's local block to the lease that its killed run left, so that every machine sees the block. It does
+// nothing without such a lease.
 func (b *Blocks) Share(ctx context.Context, s *environment.Scope, unit string) error {
 	if s.Leases == nil {
 		return nil
@@ -182,10 +184,12 @@ func (b *Blocks) Reason(s *environment.Scope, unit string) (string, error) {
 
 // Report notes which Units of the environment this machine blocks.
 func (b *Blocks) Report(view *environment.View) error {
-	if path := b.localBlockPath(view.Scope, ""); path == "" {
+	path := b.localBlockPath(view.Scope, "")
+	if path == "" {
 		return nil
-	} else if _, err := os.Stat(filepath.Dir(path)); errors.Is(err, fs.ErrNotExist) {
-		return nil
+	}
+	if _, err := os.Stat(filepath.Dir(path)); errors.Is(err, fs.ErrNotExist) {
+		return nil // no Unit has been blocked on this machine
 	}
 	for _, name := range view.State.Names() {
 		reason, err := b.Reason(view.Scope, name)

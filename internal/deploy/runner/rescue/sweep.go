@@ -57,8 +57,8 @@ func (b *Blocks) NoteRun(s *environment.Scope, u driver.Unit, src *resource.Sour
 	return os.Rename(path+".new", path) // atomic, in case the run is killed
 }
 
-// Sweep rescues the unsaved states in a directory of a dead run, blocks their Units and returns warnings. The directory holds one checkout,
-// or several in its directories unit-*. After an error it must be kept.
+// Sweep rescues the unsaved states that a killed run left in dir, blocks their Units and returns a warning for each. dir
+// holds one checkout, or several in subdirectories named unit-*. After an error the caller must not remove dir.
 func Sweep(dir string, now time.Time) ([]report.Problem, error) {
 	notes, err := fs.Glob(os.DirFS(dir), "unit-*/"+effectNoteName)
 	if err != nil {
@@ -71,10 +71,10 @@ func Sweep(dir string, now time.Time) ([]report.Problem, error) {
 		if errors.Is(err, fs.ErrNotExist) {
 			continue
 		}
-		if err == nil {
-			err = json.Unmarshal(data, &note)
-		}
 		if err != nil {
+			return problems, fmt.Errorf("read the note of a killed run: %w", err)
+		}
+		if err := json.Unmarshal(data, &note); err != nil {
 			return problems, fmt.Errorf("read the note of a killed run: %w", err)
 		}
 		state := note.findState()
@@ -98,6 +98,7 @@ func (n effectNote) findState() string {
 		return state
 	}
 	found := ""
+	// The callback skips unreadable entries, so the walk returns no error.
 	_ = filepath.WalkDir(filepath.Join(dir, ".terragrunt-cache"), func(path string, entry fs.DirEntry, err error) error {
 		if err == nil && entry.Name() == unsavedState && entry.Type().IsRegular() {
 			found = path
@@ -108,6 +109,7 @@ func (n effectNote) findState() string {
 	return found
 }
 
+// rescue copies an unsaved state to the Keep directory, blocks the Unit and returns the warning with the remedy.
 func (n effectNote) rescue(state string, now time.Time) (report.Problem, error) {
 	if n.Keep == "" {
 		return report.Problem{}, errors.New("there is no directory for the user's state; set HOME or XDG_STATE_HOME")

@@ -19,9 +19,14 @@ func (g *Guard) CheckOutputs(d driver.Driver, u driver.Unit, outputs *document.N
 	for _, s := range g.secretsOf(u) {
 		reveals := s.matcher()
 		for _, output := range document.As[document.Table[*document.Node]](outputs) {
-			if !anyText(output.Value, reveals) || anyText(u.Spec, reveals) || anyText(u.Previous, reveals) ||
-				resource.CheckResultPointer(u.Kind, u.Spec, "/outputs/"+document.PointerToken(output.Name)) != nil { // not observed
+			if !anyText(output.Value, reveals) {
 				continue
+			}
+			if anyText(u.Spec, reveals) || anyText(u.Previous, reveals) {
+				continue // the value is in Git already
+			}
+			if resource.CheckResultPointer(u.Kind, u.Spec, "/outputs/"+document.PointerToken(output.Name)) != nil {
+				continue // the output is not recorded
 			}
 			allowed, err := allowedSecrets(d, u, outputs)
 			if err != nil {
@@ -61,17 +66,24 @@ func (g *Guard) secretsOf(u driver.Unit) (all []secret) {
 func (s secret) matcher() func(string) bool {
 	forms := driver.SecretForms(s.value)
 	return func(text string) bool {
-		return s.whole && text == s.value || slices.ContainsFunc(forms, func(form string) bool { return strings.Contains(text, form) })
+		if s.whole && text == s.value {
+			return true
+		}
+		return slices.ContainsFunc(forms, func(form string) bool { return strings.Contains(text, form) })
 	}
 }
 
 // anyText reports whether a string, an integer or a key in n matches.
 func anyText(n *document.Node, match func(string) bool) bool {
-	return n != nil && (match(n.Text) ||
+	if n == nil {
+		return false
+	}
+	return match(n.Text) ||
 		slices.ContainsFunc(n.Items(), func(item *document.Node) bool { return anyText(item, match) }) ||
-		slices.ContainsFunc(n.Fields(), func(f document.Field) bool { return match(f.Key) || anyText(f.Value, match) }))
+		slices.ContainsFunc(n.Fields(), func(f document.Field) bool { return match(f.Key) || anyText(f.Value, match) })
 }
 
+// allowedSecrets returns the sensitive values among the outputs that the Unit's source allows to be recorded.
 func allowedSecrets(d driver.Driver, u driver.Unit, outputs *document.Node) ([]string, error) {
 	lister, ok := d.(driver.SecretLister)
 	if !ok {

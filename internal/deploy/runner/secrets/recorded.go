@@ -17,8 +17,8 @@ import (
 func (g *Guard) RedactRecorded(ctx context.Context, state *observed.State, names ...string) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	// The producers of the named Units are always looked at, those behind them only through Units that are not known yet: in a
-	// whole run each edge is walked a few times.
+	// The walk stops at Receipts that were redacted before, which keeps the cost of a whole run low. The direct producers of the
+	// named Units are added first, so that they are checked in any case.
 	for _, name := range slices.Clone(names) {
 		if u := state.Unit(name); u != nil {
 			names = append(names, u.Producers()...)
@@ -56,15 +56,21 @@ func (g *Guard) recordedSecrets(ctx context.Context, u *resource.Unit, result *d
 	if !ok || src == nil || len(result.Get("outputs").Texts()) == 0 {
 		return nil
 	}
-	snapshot, err := g.store.SourceSnapshot(ctx, src.Revision)
-	if err == nil {
-		var secrets []string
-		if secrets, err = d.Secrets(snapshot, u.Spec, result); err == nil {
-			return secrets
-		}
-	}
-	if errors.Is(err, fs.ErrNotExist) { // the source has no such directory, and so allows nothing
+	secrets, err := g.listSecrets(ctx, d, u, result)
+	if errors.Is(err, fs.ErrNotExist) { // a missing source directory allows no sensitive output to be recorded
 		return nil
 	}
-	return result.Get("outputs").Texts()
+	if err != nil {
+		return result.Get("outputs").Texts()
+	}
+	return secrets
+}
+
+// listSecrets asks a driver for the secrets in a result, given the Unit's source revision.
+func (g *Guard) listSecrets(ctx context.Context, d driver.SecretLister, u *resource.Unit, result *document.Node) ([]string, error) {
+	snapshot, err := g.store.SourceSnapshot(ctx, u.Source().Revision)
+	if err != nil {
+		return nil, err
+	}
+	return d.Secrets(snapshot, u.Spec, result)
 }

@@ -25,13 +25,15 @@ type Output struct {
 	Unknown bool
 }
 
-// An OutputFunc reads a whole output, whatever the pointer of its source.
+// An OutputFunc reads a producer's whole output. It ignores the source's pointer.
 type OutputFunc func(context.Context, resource.OutputSource) (Output, error)
 
-// Resolve sets u.Secrets, u.Env and u.Sops from u.Spec and the checkout in u.SourceDir. It returns the errors of the optional
-// and of the required sources, and resolves the others. Encrypted files come last, because another source may hold their key.
+// Resolve sets u.Secrets, u.Env and u.Sops from u.Spec and the checkout in u.SourceDir. A source that fails does not stop
+// the others. The errors of optional and of required sources are returned separately. Encrypted files are read last, because
+// another source may hold their key.
 func (g *Guard) Resolve(ctx context.Context, u *driver.Unit, outputs OutputFunc, need func(pointer string) driver.SecretNeed) (optional, required error) {
-	settings, uses := resource.SettingsOf(u.Spec), resource.SecretsOf(u.Kind, u.Spec)
+	settings := resource.SettingsOf(u.Spec)
+	uses := resource.SecretsOf(u.Kind, u.Spec)
 	if err := driver.CheckOverrides(settings); err != nil {
 		return nil, err
 	}
@@ -73,33 +75,38 @@ func (g *Guard) Resolve(ctx context.Context, u *driver.Unit, outputs OutputFunc,
 			return driver.Secret{}, errors.New("fromSops needs spec.source, because its file is relative to source.path")
 		}
 		value, err := tool.read(ctx, u.SourceDir, filepath.FromSlash(u.Spec.Path("source", "path").Str()), source.Sops, documents)
-		if err == nil {
-			g.protect(tool.owner, source.String(), value, nil)
+		if err != nil {
+			return driver.Secret{}, err
 		}
-		return driver.Secret{Value: value}, err
+		g.protect(tool.owner, source.String(), value, nil)
+		return driver.Secret{Value: value}, nil
 	})
 	tool.env = u.Env.Apply(g.job)
 	u.Sops = tool
 	return errors.Join(errs[driver.SecretOptional]...), errors.Join(errs[driver.SecretRequired]...)
 }
 
+// readOutput returns the value of a fromOutput source, and protects it unless the producer's Receipt records it.
 func (g *Guard) readOutput(ctx context.Context, owner string, source resource.SecretSource, read OutputFunc) (driver.Secret, error) {
 	output, err := read(ctx, source.Output)
 	if err != nil {
 		return driver.Secret{}, err
 	}
 	value, err := valueAt(output.Value, source.Output.Pointer, "the output "+source.Output.Name+" of "+source.Output.Producer())
-	switch {
-	case err != nil && output.Unknown:
+	if err != nil && output.Unknown {
 		return driver.Secret{Value: document.NewString(expression.Placeholder), Unknown: true}, nil
-	case err == nil && !output.Recorded:
+	}
+	if err != nil {
+		return driver.Secret{}, err
+	}
+	if !output.Recorded {
 		g.protect(owner, source.String(), value, nil)
 	}
-	return driver.Secret{Value: value, Unknown: output.Unknown}, err
+	return driver.Secret{Value: value, Unknown: output.Unknown}, nil
 }
 
-// valueAt follows a pointer into a secret document. Its error names keys of the top level at most: those of a SOPS file are
-// public, but deeper ones may be data.
+// valueAt returns the value at a pointer in a secret document. Its error names only top-level keys: those of a SOPS file are
+// public, but deeper keys may be secret data.
 func valueAt(n *document.Node, pointer, label string) (*document.Node, error) {
 	if n != nil {
 		if value, err := n.At(pointer); err == nil && !value.IsNull() {
@@ -123,4 +130,5 @@ func fieldName(pointer string) string {
 	return "spec." + strings.Join(tokens, ".")
 }
 
+// ownerOf returns the key of a Unit in Guard.read.
 func ownerOf(u driver.Unit) string { return resource.ExternalName(u.Environment, u.QualifiedName) }

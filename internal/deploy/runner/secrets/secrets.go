@@ -16,7 +16,7 @@ import (
 
 // A Guard knows the secrets of one run. It is safe for concurrent use.
 type Guard struct {
-	// InstallSops may be nil.
+	// InstallSops provides sops for a job that has none in PATH. It may be nil.
 	InstallSops Installer
 
 	job     []string
@@ -49,7 +49,7 @@ type secret struct {
 	whole bool
 }
 
-// Declare adds the variables that an authored or desired spec names as secrets, as far as the job has them.
+// Declare registers the job variables that an authored or desired spec uses as secrets. Unset variables are skipped.
 func (g *Guard) Declare(kind string, spec *document.Node) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -61,7 +61,8 @@ func (g *Guard) Declare(kind string, spec *document.Node) {
 	}
 }
 
-// protect redacts a value that a Unit has read and its further parts, and keeps them out of the Unit's outputs. value may be nil.
+// protect redacts a secret that the Unit owner has read, and keeps it out of that Unit's outputs. The secret consists of
+// value, which may be nil, and the strings in parts.
 func (g *Guard) protect(owner, source string, value *document.Node, parts []string) {
 	g.mu.Lock()
 	defer g.mu.Unlock()
@@ -85,7 +86,7 @@ func scalarsIn(n *document.Node) (values []string) {
 	return values
 }
 
-// DeclareDesired declares all Units of an environment when it is first read.
+// DeclareDesired calls Declare for all desired Units of an environment, once per desired branch.
 func (g *Guard) DeclareDesired(state *observed.State) {
 	if _, done := g.branches.Load(state.Desired.Ref); done {
 		return

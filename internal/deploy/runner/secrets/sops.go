@@ -38,7 +38,7 @@ func (s sops) Decrypt(ctx context.Context, name string, format driver.SopsFormat
 	return plain, nil
 }
 
-// read returns the value of a fromSops source. dir is source.path within the checkout.
+// read returns the value of a fromSops source. dir is source.path within the checkout. documents caches decrypted files by name.
 func (s sops) read(ctx context.Context, checkout, dir string, source resource.SopsSource, documents map[string]*document.Node) (*document.Node, error) {
 	if documents[source.File] == nil || source.Pointer == "" {
 		data, err := readWithin(checkout, filepath.Join(dir, filepath.FromSlash(source.File)))
