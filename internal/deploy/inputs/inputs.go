@@ -20,7 +20,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// A Unit defines input files. Its spec, which may be authored or desired, must have a source.
+// A Unit is the part of a Unit that determines its input files. Its spec, which may be authored or desired, must have a source.
 type Unit struct {
 	Environment, Kind string
 	Spec              *document.Node
@@ -47,7 +47,8 @@ func (u Unit) At(revision string) Unit {
 	return u
 }
 
-// A Comparer compares commits, each pair once. It is not safe for concurrent use.
+// A Comparer compares the inputs of Units between commits. It caches the differences of each pair of commits, and is not
+// safe for concurrent use.
 type Comparer struct {
 	store    *gitstate.Store
 	analyzer *ownership.Analyzer
@@ -105,14 +106,14 @@ func (c *Comparer) Changed(ctx context.Context, u Unit, from, to string) ([]stri
 	return slices.DeleteFunc(slices.Clone(different), func(file string) bool { return !selected.covers(file) }), nil
 }
 
-// Same reports whether the inputs of a Unit are known to be equal at two commits. A commit that is lost proves nothing.
+// Same reports whether the inputs of a Unit are known to be equal at two commits. It returns false if a commit cannot be read.
 func (c *Comparer) Same(ctx context.Context, u Unit, from, to string) bool {
 	changed, err := c.Changed(ctx, u, from, to)
 	return err == nil && len(changed) == 0
 }
 
-// NotRun returns the files of a Unit at a commit that a deployed Unit shares with it and has not run, sorted. The deployed Unit has
-// run those of the revision in its source.
+// NotRun returns the input files that u shares with a deployed Unit and that the deployed Unit has not run yet, sorted.
+// These are the shared files that differ between the deployed Unit's source revision and revision.
 func (c *Comparer) NotRun(ctx context.Context, u Unit, revision string, deployed Unit) ([]string, error) {
 	ours, err := c.Changed(ctx, u, deployed.Source.Revision, revision)
 	if err != nil || len(ours) == 0 {

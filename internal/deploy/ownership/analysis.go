@@ -54,7 +54,7 @@ func (w Worktree) ReadDir(name string) ([]fs.DirEntry, error) {
 	return entries, err
 }
 
-// ID implements driver.Tree: nothing changes while a validation runs.
+// ID implements driver.Tree. The path is enough to identify the content, because no file changes during a validation.
 func (w Worktree) ID(name string) string { return "worktree " + w.Dir + " " + name }
 
 // Real implements driver.Tree.

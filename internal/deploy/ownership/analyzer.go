@@ -13,14 +13,14 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// Analyzer reads the sources of Units without running anything, at any number of revisions; each is read once. It may be used
-// concurrently.
+// An Analyzer finds the claims and external inputs of Units by static analysis of their sources. It reads each revision
+// once, and is safe for concurrent use.
 type Analyzer struct {
 	environments *environment.Repository
 	drivers      driver.Registry
 
 	mu    sync.Mutex
-	trees map[string]*source.Index // by revision, and below it by directory for a part of one
+	trees map[string]*source.Index // by revision and directory
 	// findings caches the claims of desired Units.
 	findings map[desiredFile]finding
 
@@ -35,7 +35,7 @@ func NewAnalyzer(environments *environment.Repository, drivers driver.Registry) 
 		here: map[string]*authoredClaims{}}
 }
 
-// Index is the whole tree of a revision.
+// Index returns the whole tree of a revision.
 func (s *Analyzer) Index(ctx context.Context, revision string) (*source.Index, error) {
 	return s.Part(ctx, revision, ".")
 }
@@ -45,18 +45,19 @@ func (s *Analyzer) Part(ctx context.Context, revision, dir string) (*source.Inde
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	key := revision + " " + dir
-	if x := s.trees[key]; x != nil {
-		return x, nil
+	if index := s.trees[key]; index != nil {
+		return index, nil
 	}
 	snapshot, err := s.environments.Store.SourceSnapshot(ctx, revision)
 	if err != nil {
 		return nil, err
 	}
-	x, err := source.NewIndex(below{source.OfCommit(snapshot), dir})
-	if err == nil {
-		s.trees[key] = x
+	index, err := source.NewIndex(below{source.OfCommit(snapshot), dir})
+	if err != nil {
+		return nil, err
 	}
-	return x, err
+	s.trees[key] = index
+	return index, nil
 }
 
 // below is the part of a source tree at and below a directory.
@@ -83,9 +84,9 @@ func (s *Analyzer) AnalyzeDesired(ctx context.Context, environment, run string, 
 	if len(s.drivers.Analyze(u.Kind, driver.Subject{Spec: u.Spec}).StateFiles) > 0 {
 		dir = "." // the files may be anywhere in the repository
 	}
-	x, err := s.Part(ctx, src.Revision, dir)
+	index, err := s.Part(ctx, src.Revision, dir)
 	if err != nil {
 		return driver.Analysis{}, fmt.Errorf("Unit %s: its source: %w", u.Metadata.Name, err)
 	}
-	return s.drivers.Analyze(u.Kind, driver.Subject{Environment: environment, Run: run, Spec: u.Spec, Tree: x.FileSystem()}), nil
+	return s.drivers.Analyze(u.Kind, driver.Subject{Environment: environment, Run: run, Spec: u.Spec, Tree: index.FileSystem()}), nil
 }

@@ -21,12 +21,27 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// Origin is where desired Units are from, and for whom they are looked at.
+// An Origin says where desired Units come from, and how to analyze them.
 type Origin struct {
+	// Environment and Ref are the Units' environment and desired branch. Run is the environment that this run works on.
 	Environment, Run, Ref string
-	Present               driver.Tree            // the source of the run, nil when it has none
-	Known                 func(name string) bool // Units that the caller knows the claims of, nil for none
-	exact                 string                 // source.path of Units that are looked at in their own revision all the same
+	// Present is the source tree of this run, or nil. Units are analyzed in it first, which saves reading their own revisions.
+	Present driver.Tree
+	// Known, if set, selects the Units to skip because the caller already has their claims.
+	Known func(name string) bool
+	// exact is a source.path, or "". Units with that path are always analyzed at their own revision.
+	exact string
+}
+
+// usesPresent reports whether a Unit is analyzed in the Present tree first.
+func (o Origin) usesPresent(u *resource.Unit) bool {
+	if o.Present == nil {
+		return false
+	}
+	if o.exact == "" {
+		return true
+	}
+	return u.Source() != nil && path.Clean(u.Source().Path) != o.exact
 }
 
 // claimant returns the claim of a desired Unit, or nil. known is false if its source cannot be read.
@@ -41,7 +56,7 @@ func (s *Analyzer) claimant(ctx context.Context, from Origin, name, file string,
 		return analysis.Claim, err
 	}
 	var claim *driver.Claim
-	if from.Present != nil && (from.exact == "" || u.Source() != nil && path.Clean(u.Source().Path) != from.exact) {
+	if from.usesPresent(u) {
 		claim = s.drivers.Analyze(u.Kind, driver.Subject{Environment: from.Environment, Run: from.Run,
 			Spec: u.Spec, Tree: from.Present}).Claim
 		c.Confirm = exact
@@ -60,11 +75,12 @@ func (s *Analyzer) claimant(ctx context.Context, from Origin, name, file string,
 	return c, true
 }
 
-// InOtherEnvironments returns the desired claimants of all environments except but, with one fetch.
-func (s *Analyzer) InOtherEnvironments(ctx context.Context, scope *environment.Scope, but string, present driver.Tree,
+// InOtherEnvironments returns the desired claimants of the other environments, with one fetch. It skips the environment
+// named except. If that is "", the scope's own environment is included. present and exact are described at Origin.
+func (s *Analyzer) InOtherEnvironments(ctx context.Context, scope *environment.Scope, except string, present driver.Tree,
 	exact string) ([]*Claimant, error) {
 	environments := map[string]string{} // desired ref → environment
-	if but == "" {
+	if except == "" {
 		environments[scope.Refs.Desired] = scope.Environment
 	}
 	tree := cmp.Or(scope.Tree, s.environments.Work)
@@ -73,7 +89,7 @@ func (s *Analyzer) InOtherEnvironments(ctx context.Context, scope *environment.S
 		return nil, err
 	}
 	for _, name := range names {
-		if name == but || name == scope.Environment {
+		if name == except || name == scope.Environment {
 			continue
 		}
 		env, _, err := environment.Load(tree, scope.Project, name)
@@ -106,8 +122,8 @@ func (s *Analyzer) InOtherEnvironments(ctx context.Context, scope *environment.S
 	return out, nil
 }
 
-// A desiredFile is the document of a desired Unit, as a run on some environment looks at it. present is the id of the source that its
-// claim was read from, "" when that was the Unit's own revision.
+// A desiredFile is the cache key for the claim of a desired Unit. run is the environment of the run. present is the ID of
+// the source tree in which the claim was found, or "" if that was the Unit's own revision.
 type desiredFile struct{ run, ref, path, blob, present string }
 
 // A finding is the cached claim of a desired Unit.
@@ -130,7 +146,7 @@ func (s *Analyzer) Desired(ctx context.Context, from Origin, tree observed.Tree,
 	group.SetLimit(runtime.GOMAXPROCS(0))
 	for i, f := range files {
 		name, ok := resource.QualifiedNameOf(f.Path, resource.UnitsPath)
-		if !ok || from.Known != nil && from.Known(name) {
+		if !ok || (from.Known != nil && from.Known(name)) {
 			continue
 		}
 		key := desiredFile{run: from.Run, ref: from.Ref, path: f.Path, blob: f.Blob}
@@ -138,40 +154,47 @@ func (s *Analyzer) Desired(ctx context.Context, from Origin, tree observed.Tree,
 			found[i] = known
 			continue
 		}
-		group.Go(func() error {
-			u := decoded(name)
-			if u == nil {
-				data, err := tree.ReadFile(f.Path)
-				if err != nil {
-					return err
-				}
-				if !s.MayClaim(data) {
-					s.keep(key, finding{})
-					return nil
-				}
-				if u, err = resource.DecodeUnit(f.Path, data); err != nil {
-					return nil //nolint:nilerr // an invalid Unit cannot run
-				}
-			}
-			c, known := s.claimant(ctx, from, name, f.Path, u)
-			found[i] = c
-			if c != nil && c.Confirm != nil {
-				c.Confirm = s.confirmFile(from, tree, f.Path)
-				if key.present = present; present == "" {
-					return nil // a source without an ID cannot be cached
-				}
-			}
-			if known && u.Source() != nil {
-				s.keep(key, finding{c, path.Clean(u.Source().Path)})
-			}
-			return nil
+		group.Go(func() (err error) {
+			found[i], err = s.analyzeFile(ctx, from, tree, name, key, present, decoded(name))
+			return err
 		})
 	}
 	err := group.Wait()
 	return slices.DeleteFunc(found, func(c *Claimant) bool { return c == nil }), err
 }
 
-// confirmFile is the Confirm of a Unit that does not stay in memory.
+// analyzeFile returns the claimant of one desired Unit, or nil, and caches the result under key. present is the ID of
+// from.Present. If u is nil, the Unit is read from tree.
+func (s *Analyzer) analyzeFile(ctx context.Context, from Origin, tree observed.Tree, name string, key desiredFile, present string,
+	u *resource.Unit) (*Claimant, error) {
+	if u == nil {
+		data, err := tree.ReadFile(key.path)
+		if err != nil {
+			return nil, err
+		}
+		if !s.MayClaim(data) {
+			s.keep(key, finding{})
+			return nil, nil
+		}
+		if u, err = resource.DecodeUnit(key.path, data); err != nil {
+			return nil, nil //nolint:nilerr // an invalid Unit cannot run
+		}
+	}
+	c, known := s.claimant(ctx, from, name, key.path, u)
+	if c != nil && c.Confirm != nil {
+		c.Confirm = s.confirmFile(from, tree, key.path)
+		if present == "" {
+			return c, nil // a source without an ID cannot be cached
+		}
+		key.present = present
+	}
+	if known && u.Source() != nil {
+		s.keep(key, finding{c, path.Clean(u.Source().Path)})
+	}
+	return c, nil
+}
+
+// confirmFile returns a Claimant.Confirm that reads the Unit's file again, so that the decoded Unit need not stay in memory.
 func (s *Analyzer) confirmFile(from Origin, tree observed.Tree, file string) func(context.Context) (*driver.Claim, error) {
 	return func(ctx context.Context) (*driver.Claim, error) {
 		data, err := tree.ReadFile(file)
@@ -187,7 +210,8 @@ func (s *Analyzer) confirmFile(from Origin, tree observed.Tree, file string) fun
 	}
 }
 
-// found returns a claim that was cached for the Unit's own revision or, unless its path is exact, for the source present.
+// found returns a cached claim. It prefers one from the Unit's own revision. One from the source tree with the ID present
+// counts too, unless the Unit's source.path equals exact.
 func (s *Analyzer) found(d desiredFile, present, exact string) (*Claimant, bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -250,6 +274,7 @@ func (s *Analyzer) documentsHere(scope *environment.Scope) string {
 	return out.String()
 }
 
+// readAuthored returns the claimants among the worktree's Unit documents of all environments.
 func (s *Analyzer) readAuthored(scope *environment.Scope) []*Claimant {
 	names, err := environment.Names(s.environments.Work, scope.Project)
 	if err != nil {

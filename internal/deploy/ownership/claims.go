@@ -13,7 +13,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-// A Claimant is a Unit that claims something.
+// A Claimant is a Unit with its claim.
 type Claimant struct {
 	Environment, Unit, Kind string
 	// Where is the document: a file, or a file on a branch.
@@ -22,9 +22,10 @@ type Claimant struct {
 	Claim driver.Claim
 	// Desired reports that the Unit is on a desired branch, and Deleting that it is marked for deletion.
 	Desired, Deleting bool
-	// Authored is its document in this run, nil for others.
+	// Authored is the Unit's authored document, or nil if this run does not have it.
 	Authored *resource.AuthoredUnit
-	// Confirm looks again where the claim was read from the source of another revision than the Unit's own.
+	// Confirm returns the claim at the Unit's own revision. It is set only if Claim was found in the source of another revision,
+	// and may therefore be wrong.
 	Confirm func(context.Context) (*driver.Claim, error)
 }
 
@@ -46,10 +47,10 @@ func (e *SharedError) Error() string {
 		e.Unit, e.Environment, e.Other, e.Shown, e.Fix)
 }
 
-// Conflict returns the first other Unit that is confirmed to have m's claim, or nil.
-func Conflict(ctx context.Context, m *Claimant, all []*Claimant) (*Claimant, error) {
+// Conflict returns the first other Unit that is confirmed to have claimant's claim, or nil.
+func Conflict(ctx context.Context, claimant *Claimant, all []*Claimant) (*Claimant, error) {
 	for _, c := range all {
-		if c == m || c.Same(m) {
+		if c == claimant || c.Same(claimant) {
 			continue
 		}
 		if c.Confirm == nil {
@@ -57,9 +58,9 @@ func Conflict(ctx context.Context, m *Claimant, all []*Claimant) (*Claimant, err
 		}
 		claim, err := c.Confirm(ctx)
 		if err != nil {
-			return nil, fmt.Errorf("%s seems to have %s, as Unit %s has: %w", c, m.Claim.Shown, m.Unit, err)
+			return nil, fmt.Errorf("%s seems to have %s, as Unit %s has: %w", c, claimant.Claim.Shown, claimant.Unit, err)
 		}
-		if claim != nil && claim.Key == m.Claim.Key {
+		if claim != nil && claim.Key == claimant.Claim.Key {
 			return c, nil
 		}
 	}
@@ -67,27 +68,27 @@ func Conflict(ctx context.Context, m *Claimant, all []*Claimant) (*Claimant, err
 }
 
 // ConflictError returns the error for a Unit whose claim belongs to other.
-func ConflictError(m, other *Claimant) error {
-	message := fmt.Sprintf("%s also has %s: each would destroy the other's resources", other, m.Claim.Shown)
-	fix := Remedy(m, other)
-	if m.Authored == nil {
-		return &SharedError{Unit: m.Unit, Environment: m.Environment, Shown: m.Claim.Shown, Other: other.String(), Fix: fix}
+func ConflictError(claimant, other *Claimant) error {
+	message := fmt.Sprintf("%s also has %s: each would destroy the other's resources", other, claimant.Claim.Shown)
+	fix := Remedy(claimant, other)
+	if claimant.Authored == nil {
+		return &SharedError{Unit: claimant.Unit, Environment: claimant.Environment, Shown: claimant.Claim.Shown, Other: other.String(), Fix: fix}
 	}
-	line, column := m.Authored.Spec.Locate(m.Claim.Pointer)
-	return &document.Error{File: m.Authored.File, Line: line, Column: column,
-		Pointer: m.Authored.At + "/spec" + m.Claim.Pointer, Message: message, Fix: fix}
+	line, column := claimant.Authored.Spec.Locate(claimant.Claim.Pointer)
+	return &document.Error{File: claimant.Authored.File, Line: line, Column: column,
+		Pointer: claimant.Authored.At + "/spec" + claimant.Claim.Pointer, Message: message, Fix: fix}
 }
 
 // Remedy explains how to resolve a shared claim.
-func Remedy(m, other *Claimant) string {
-	own := "give Unit " + m.Unit + " one of its own"
+func Remedy(claimant, other *Claimant) string {
+	own := "give Unit " + claimant.Unit + " one of its own"
 	switch unauthored := other.Desired && other.UID != ""; {
-	case unauthored && other.Environment == m.Environment:
-		return fmt.Sprintf("if %s was renamed, %s; otherwise %s", other.Unit, renameRemedy(m, other), own)
+	case unauthored && other.Environment == claimant.Environment:
+		return fmt.Sprintf("if %s was renamed, %s; otherwise %s", other.Unit, renameRemedy(claimant, other), own)
 	case unauthored:
 		return fmt.Sprintf("if %s was moved from %s to %s, stop managing it there, which destroys nothing, and run this again: %s; otherwise %s",
-			other.Unit, other.Environment, m.Environment, other.releaseCommand(), own)
-	case other.Environment != m.Environment:
+			other.Unit, other.Environment, claimant.Environment, other.releaseCommand(), own)
+	case other.Environment != claimant.Environment:
 		return own + ": a copied document keeps the settings of the one that it was copied from"
 	}
 	return own

@@ -2,6 +2,7 @@ package ownership
 
 import (
 	"context"
+	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
@@ -21,7 +22,7 @@ func LinkTargets(tree *source.Index, src *resource.Source) []driver.Part {
 	return parts
 }
 
-// ChangedParts names the parts whose content in a tree is not as it was at a revision.
+// ChangedParts returns the names of the parts whose content differs between a revision and tree.
 func (s *Analyzer) ChangedParts(ctx context.Context, parts []driver.Part, tree *source.Index, revision string) ([]string, error) {
 	if len(parts) == 0 {
 		return nil, nil
@@ -46,8 +47,12 @@ func Differs(part driver.Part, a, b *source.Index) bool {
 
 // ExternalInputCauses lists the external inputs that changed between two desired documents, if their revisions can be read.
 func (s *Analyzer) ExternalInputCauses(ctx context.Context, environment string, prior, current *resource.Unit) []string {
-	before, now := prior.Source(), current.Source()
-	if before == nil || now == nil || before.Revision == now.Revision || before.Revision == "" {
+	before := prior.Source()
+	now := current.Source()
+	if before == nil || now == nil {
+		return nil
+	}
+	if before.Revision == now.Revision || before.Revision == "" {
 		return nil
 	}
 	tree, err := s.Index(ctx, now.Revision)
@@ -69,7 +74,7 @@ func (s *Analyzer) ExternalInputCauses(ctx context.Context, environment string, 
 
 // IsExternal reports whether a cause comes from ExternalInputCauses.
 func IsExternal(cause string) bool {
+	prefixes := []string{"local module ", "link target ", "Dockerfile ", "build context ", "file ", "directory "}
 	return strings.HasSuffix(cause, " changed") &&
-		(strings.HasPrefix(cause, "local module ") || strings.HasPrefix(cause, "link target ") || strings.HasPrefix(cause, "Dockerfile ") ||
-			strings.HasPrefix(cause, "build context ") || strings.HasPrefix(cause, "file ") || strings.HasPrefix(cause, "directory "))
+		slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(cause, prefix) })
 }

@@ -24,7 +24,7 @@ type Guard struct {
 	claimed map[string]string
 }
 
-// NewGuard is for one run on one environment.
+// NewGuard returns the Guard of one run on one environment.
 func NewGuard(analyzer *Analyzer, s *environment.Scope) *Guard {
 	return &Guard{analyzer: analyzer, scope: s, claimed: map[string]string{}}
 }

@@ -74,7 +74,8 @@ func Candidates(ctx context.Context, store *gitstate.Store, s *environment.Scope
 			if err != nil {
 				return nil, err
 			}
-			if c.Standing = Outdated; merged || at.TreeID() == desired.TreeID() { // a squash has its content
+			c.Standing = Outdated
+			if merged || at.TreeID() == desired.TreeID() { // a squash merge has the candidate's tree
 				c.Standing = Merged
 			}
 		}
@@ -102,6 +103,31 @@ func candidateNames(s *environment.Scope) (*regexp.Regexp, error) {
 
 var objectNames = regexp.MustCompile(`\b[0-9a-f]{12,64}\b`)
 
+// topic returns the candidate's subject without commit and candidate IDs. It is equal for repeated proposals of one change.
+func (c Candidate) topic() string { return objectNames.ReplaceAllString(c.Subject, "") }
+
+// covers reports whether c has the topic of other and changes all its Units, of which there must be at least one.
+func (c Candidate) covers(other Candidate) bool {
+	if c.topic() != other.topic() || len(other.Units) == 0 {
+		return false
+	}
+	return !slices.ContainsFunc(other.Units, func(name string) bool { return !slices.Contains(c.Units, name) })
+}
+
+// obsolete reports whether Tidy deletes the branch of c, which is one of all.
+func (p *Publisher) obsolete(c Candidate, all []Candidate) bool {
+	switch c.Standing {
+	case Open:
+		return slices.ContainsFunc(all, func(other Candidate) bool {
+			return other.Ref == p.proposed && other.Ref != c.Ref && other.covers(c)
+		})
+	case Outdated:
+		return slices.ContainsFunc(all, func(other Candidate) bool { return other.Standing == Open && other.topic() == c.topic() })
+	default:
+		return true
+	}
+}
+
 // Tidy deletes candidate branches that were merged, are outdated and proposed again, or are covered by this run's proposal. A branch
 // that moved meanwhile is kept.
 func (p *Publisher) Tidy(ctx context.Context, view *environment.View) error {
@@ -115,14 +141,8 @@ func (p *Publisher) Tidy(ctx context.Context, view *environment.View) error {
 	if err != nil {
 		return err
 	}
-	about := func(c Candidate) string { return objectNames.ReplaceAllString(c.Subject, "") }
 	for _, c := range all {
-		again := slices.ContainsFunc(all, func(other Candidate) bool { return other.Standing == Open && about(other) == about(c) })
-		replaced := slices.ContainsFunc(all, func(other Candidate) bool {
-			return other.Ref == p.proposed && other.Ref != c.Ref && about(other) == about(c) && len(c.Units) > 0 &&
-				!slices.ContainsFunc(c.Units, func(name string) bool { return !slices.Contains(other.Units, name) })
-		})
-		if c.Standing == Open && !replaced || c.Standing == Outdated && !again {
+		if !p.obsolete(c, all) {
 			continue
 		}
 		err := p.Environments.Store.Publisher.Push(ctx, []gitstate.RefUpdate{{Ref: c.Ref, Expected: c.Revision}})

@@ -24,8 +24,8 @@ func (p *Publisher) CheckMerged(ctx context.Context, view *environment.View) err
 	if err != nil {
 		return err
 	}
-	made := candidate.Parents()
-	if len(made) != 1 || candidate.TreeID() == head.TreeID() {
+	candidateParents := candidate.Parents()
+	if len(candidateParents) != 1 || candidate.TreeID() == head.TreeID() {
 		return nil
 	}
 	paths := managedDifferences(head, candidate)
@@ -40,7 +40,7 @@ func (p *Publisher) CheckMerged(ctx context.Context, view *environment.View) err
 		return nil
 	}
 	why := "it was changed during the merge"
-	if made[0] != parents[0] {
+	if candidateParents[0] != parents[0] {
 		why = "the branch had moved on since the candidate was made"
 	}
 	return fmt.Errorf("%s at %s is a merge of the candidate %s, but its content is not the candidate's (%s): %s; this state is unreviewed, so no driver runs for it: "+
@@ -50,25 +50,26 @@ func (p *Publisher) CheckMerged(ctx context.Context, view *environment.View) err
 
 // mergedCandidate returns the last commit of a merged branch, skipping the merges that updated it from its base.
 func (p *Publisher) mergedCandidate(ctx context.Context, revision string) (*gitstate.Snapshot, error) {
-	const most = 20 // such merges
+	const maxMerges = 20
 	for n := 0; ; n++ {
 		commit, err := p.Environments.Store.SourceSnapshot(ctx, revision)
 		if err != nil {
 			return nil, err
 		}
 		parents := commit.Parents()
-		if len(parents) != 2 || n == most {
+		if len(parents) != 2 || n == maxMerges {
 			return commit, nil
 		}
 		revision = parents[0]
 	}
 }
 
-// forkOf returns the commit at which a linear branch left the accepted state.
+// forkOf returns the commit at which a candidate's branch forked from the history of accepted. It follows only commits with
+// one parent.
 func (p *Publisher) forkOf(ctx context.Context, candidate *gitstate.Snapshot, accepted string) (*gitstate.Snapshot, error) {
-	const most = 50 // commits of one branch
+	const maxCommits = 50
 	at := candidate
-	for n := 0; n < most && len(at.Parents()) == 1; n++ {
+	for n := 0; n < maxCommits && len(at.Parents()) == 1; n++ {
 		before := at.Parents()[0]
 		commit, err := p.Environments.Store.SourceSnapshot(ctx, before)
 		if err != nil {

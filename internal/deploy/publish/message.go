@@ -21,7 +21,8 @@ const (
 // A Message is the commit message of an apply or promotion. The bytes of its subject are specified.
 type Message struct {
 	Subject string
-	// OlderThan is the newer commit that is deliberately replaced, or "". OlderWhy names the override.
+	// OlderThan is set if an older source commit is applied on purpose, and names the newer commit that it replaces. OlderWhy
+	// names the option that allowed this.
 	OlderThan, OlderWhy string
 	// Source is the applied commit, "" if it is not recorded.
 	Source string
@@ -81,10 +82,12 @@ func Parse(text string) Message {
 		}
 	}
 	if line := olderLine.FindStringSubmatch(body); line != nil {
-		m.OlderThan, m.OlderWhy = line[1], line[2]
+		m.OlderThan = line[1]
+		m.OlderWhy = line[2]
 	}
 	if line := approvedLine.FindStringSubmatch(body); line != nil {
-		m.Approved, m.Level = line[1], line[2]
+		m.Approved = line[1]
+		m.Level = line[2]
 	}
 	return m
 }
@@ -102,7 +105,8 @@ type Rollback struct {
 }
 
 func (r Rollback) String() string {
-	proof, requested := r.Proof, strings.Join(r.Requested, ", ")
+	proof := r.Proof
+	requested := strings.Join(r.Requested, ", ")
 	if proof == "" {
 		proof = "None"
 	}
@@ -137,7 +141,8 @@ func ParseRollback(text string) (r Rollback, ok bool) {
 
 var requesterLine = regexp.MustCompile(`\n` + requesterTrailer + `: (.+)\n*$`)
 
-// messageBy returns the message of a direct commit that a user has requested. by may be "".
+// messageBy returns the message of a direct commit, with a trailer that names the user who requested it. Applies and Stack
+// progress get no such trailer, and neither does a change if by is "".
 func (c *Change) messageBy(by string) string {
 	if by == "" || c.Operation == Apply || c.Operation == StackProgress {
 		return c.Message

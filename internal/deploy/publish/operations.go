@@ -2,8 +2,8 @@ package publish
 
 import "slices"
 
-// An Operation is a way to change a desired branch. Every Change names one, and check-candidate replays each of
-// Operations, so nothing can be proposed that cannot be verified.
+// An Operation is a way to change a desired branch. Every Change names one. check-candidate verifies a candidate by
+// replaying the operations that Operations returns, and only those can be proposed.
 type Operation string
 
 // The operations.

@@ -30,7 +30,7 @@ type Change struct {
 	// Message is the commit message. A candidate is reused only if it is identical.
 	Message string
 	Edits   []gitstate.Edit
-	Units   []string // whose files change, sorted
+	Units   []string // the Units whose files change, sorted
 	// Review is the pull request to open; nil leaves that to the calling workflow. Head and Base are filled in here.
 	Review *forge.PullRequest
 }
@@ -87,7 +87,8 @@ type Publisher struct {
 type Maker struct {
 	// Make builds the change for the current view. It is called again for each retry. A change without edits publishes nothing.
 	Make func() (*Change, error)
-	// Admit returns the edits that the pinned lease branch allows. It is not called for proposals.
+	// Admit returns those edits of a change that no lease forbids. pinned holds the heads of the lease and hold branches, which
+	// must not move before the push. Admit is not called for proposals.
 	Admit func(ctx context.Context, pinned map[string]*gitstate.Snapshot, c *Change) ([]gitstate.Edit, error)
 	// Approved lets an already reviewed change pass the gate.
 	Approved bool
@@ -103,7 +104,7 @@ func (p *Publisher) Publish(ctx context.Context, view *environment.View, m Maker
 		return p.propose(ctx, view, m.Make)
 	}
 	var c *Change
-	withheld := false // Admit reports the reason
+	withheld := false // set if Admit allows no edit, in which case it has reported why
 	old := view.Desired.Revision()
 	result, err := p.Environments.Store.Publisher.UpdatePinned(ctx, view.Refs.Desired, append(view.LeasePins(), view.HoldRef()),
 		func(current *gitstate.Snapshot, pinned map[string]*gitstate.Snapshot) (_ []gitstate.Change, err error) {
@@ -120,7 +121,8 @@ func (p *Publisher) Publish(ctx context.Context, view *environment.View, m Maker
 				return nil, err
 			}
 			edits, err := m.Admit(ctx, pinned, c)
-			if withheld = len(edits) == 0; err != nil || withheld {
+			withheld = len(edits) == 0
+			if err != nil || withheld {
 				return nil, err
 			}
 			return []gitstate.Change{{Message: c.messageBy(p.By), Edits: edits}}, nil
@@ -167,7 +169,7 @@ func (p *Publisher) propose(ctx context.Context, view *environment.View, build f
 			return Publication{}, err
 		}
 		publication, err := p.publishCandidate(ctx, view, c)
-		if err == nil || !errors.Is(err, errBaseMoved) {
+		if !errors.Is(err, errBaseMoved) {
 			return publication, err
 		}
 		p.emitMoved(view)
@@ -267,12 +269,15 @@ func (p *Publisher) publishCandidate(ctx context.Context, view *environment.View
 // sameProposal reports whether an existing candidate has the tree, base and message of a change.
 func (p *Publisher) sameProposal(existing, base *gitstate.Snapshot, c *Change) bool {
 	tree, err := p.Environments.Store.Committer.BuildTree(base, Comparable(c.Edits, base, existing))
-	return err == nil && existing.TreeID() == tree.ID() && slices.Equal(existing.Parents(), []string{base.Revision()}) &&
+	if err != nil {
+		return false
+	}
+	return existing.TreeID() == tree.ID() && slices.Equal(existing.Parents(), []string{base.Revision()}) &&
 		strings.TrimRight(existing.Message(), "\n") == strings.TrimRight(c.Message, "\n")
 }
 
-// Comparable returns the edits of base that a candidate must match. Earlier releases write no reference records, so a candidate
-// may lack a record or leave it unchanged.
+// Comparable adjusts edits of base so that their result can be compared with a candidate. Earlier releases write no
+// reference records, so a record that the candidate lacks or leaves unchanged is treated the same way in the edits.
 func Comparable(edits []gitstate.Edit, base, candidate *gitstate.Snapshot) []gitstate.Edit {
 	edits = slices.DeleteFunc(slices.Clone(edits), func(e gitstate.Edit) bool {
 		return references.IsPath(e.Path) && (candidate.BlobID(e.Path) == "" || candidate.BlobID(e.Path) == base.BlobID(e.Path))
@@ -296,10 +301,10 @@ func (p *Publisher) CheckChange(ctx context.Context, view *environment.View, c *
 	}
 	state, err := observed.Load(observed.Plane{Ref: view.Refs.Desired, Revision: commit.Revision(), Tree: commit},
 		observed.Plane{Ref: view.Refs.Observed, Tree: gitstate.EmptySnapshot()}, view.Cache)
-	if err == nil {
-		err = state.CheckGraph()
-	}
 	if err != nil {
+		return fmt.Errorf("the desired state that would be published cannot be read: %w", err)
+	}
+	if err := state.CheckGraph(); err != nil {
 		return fmt.Errorf("the desired state that would be published cannot be read: %w", err)
 	}
 	return nil

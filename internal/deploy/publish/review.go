@@ -34,7 +34,8 @@ const (
 func (p *Publisher) review(ctx context.Context, s *environment.Scope, c *Change, ref string) (status, address string) {
 	pr := forge.PullRequest{Head: ref, Base: s.Refs.Desired, Title: FirstLine(c.Message)}
 	if c.Review != nil {
-		pr.Title, pr.Body = p.Mask(c.Review.Title), p.Mask(c.Review.Body)
+		pr.Title = p.Mask(c.Review.Title)
+		pr.Body = p.Mask(c.Review.Body)
 	}
 	if c.Review != nil {
 		address, created, err := p.ensurePullRequest(ctx, pr)
@@ -74,7 +75,7 @@ func (p *Publisher) forge() (Forge, error) {
 	}
 	server, repository, ok := ForgeOf(p.Environments.Store.Remote.URL())
 	if !ok {
-		server.Host, repository = "", ""
+		return p.OpenForge("", "")
 	}
 	return p.OpenForge(server.Host, repository)
 }
@@ -82,10 +83,13 @@ func (p *Publisher) forge() (Forge, error) {
 // RequireForge returns the remote's forge, or an error that says why it is unavailable.
 func (p *Publisher) RequireForge() (Forge, error) {
 	remote, err := p.forge()
-	if err == nil && remote == nil {
-		err = noForge(p.Environments.Store.Remote.URL())
+	if err != nil {
+		return remote, err
 	}
-	return remote, err
+	if remote == nil {
+		return nil, noForge(p.Environments.Store.Remote.URL())
+	}
+	return remote, nil
 }
 
 // reviewTimeout limits the query for the status of pull requests.
@@ -150,8 +154,8 @@ type Server struct{ Origin, Host string }
 
 // IsGitHub reports whether the host name indicates GitHub.
 func (f Server) IsGitHub() bool {
-	return f.Host == "github.com" || strings.HasPrefix(f.Host, "github.") || strings.Contains(f.Host, ".github.") ||
-		strings.HasSuffix(f.Host, ".ghe.com")
+	enterprise := strings.HasPrefix(f.Host, "github.") || strings.Contains(f.Host, ".github.") || strings.HasSuffix(f.Host, ".ghe.com")
+	return f.Host == "github.com" || enterprise
 }
 
 // ForgeOf parses a remote, given as a URL or as [user@]host:path.
@@ -163,7 +167,8 @@ func ForgeOf(remote string) (server Server, repository string, ok bool) {
 		if err != nil || u.Scheme == "file" {
 			return Server{}, "", false
 		}
-		host, path = u.Hostname(), u.Path
+		host = u.Hostname()
+		path = u.Path
 		server.Origin = "https://" + strings.ToLower(host)
 		if strings.HasPrefix(u.Scheme, "http") {
 			server.Origin = strings.ToLower(u.Scheme + "://" + u.Host)
@@ -179,7 +184,8 @@ func ForgeOf(remote string) (server Server, repository string, ok bool) {
 	server.Host = strings.TrimPrefix(strings.ToLower(host), "www.")
 	repository = strings.TrimSuffix(strings.Trim(path, "/"), ".git")
 	owner, name, found := strings.Cut(repository, "/")
-	return server, repository, server.Host != "" && found && owner != "" && name != ""
+	hasOwnerAndName := found && owner != "" && name != ""
+	return server, repository, server.Host != "" && hasOwnerAndName
 }
 
 func escapeRef(ref string) string {

@@ -28,12 +28,14 @@ func Units(base *gitstate.Snapshot, edits []gitstate.Edit) []report.ProposedUnit
 			names = append(names, name)
 		}
 		if data, err := base.ReadFile(edit.Path); err == nil { // it was readable when the state was loaded; new files are not there
-			v.oldPath, v.old = edit.Path, string(data)
+			v.oldPath = edit.Path
+			v.old = string(data)
 		}
 		if edit.Delete {
 			continue
 		}
-		v.newPath, v.next = edit.Path, string(edit.Content)
+		v.newPath = edit.Path
+		v.next = string(edit.Content)
 		if edit.Blob != "" {
 			if data, err := base.ReadBlob(edit.Blob); err == nil {
 				v.next = string(data)

@@ -12,8 +12,8 @@ func (s Subject) Adopts() bool {
 	return s.Unit.Metadata.Existing() && s.Unit.Metadata.Deletion == nil && s.Receipt == nil
 }
 
-// ApprovesAdoption reports whether an approval is for a Unit of a state that adopts resources. It is then compared with that Unit's plan,
-// even if the policy takes no approvals.
+// ApprovesAdoption reports whether one of the approval codes names a Unit of state that adopts existing resources. Such a
+// code is compared with that Unit's plan even if the policy takes no approvals.
 func (p Policy) ApprovesAdoption(state *observed.State) (bool, error) {
 	for _, code := range p.Approvals {
 		name, _, _ := strings.Cut(code, ":")
@@ -41,7 +41,7 @@ const (
 const AdoptionWarning = "This Unit is marked as existing, but its plan has changes. Its first deployment will be blocked " +
 	"unless they are reviewed or approved.\n" + adoptionCauses + " " + adoptionRemedy
 
-// forAdoption returns an objection to unreviewed changes with the usual causes of changes in a first deployment.
+// forAdoption rewords an objection to unreviewed changes for a Unit that adopts resources, and adds the usual causes and the remedy.
 func (o objection) forAdoption() objection {
 	o.summary = "the Unit is marked as existing, but " + o.summary
 	o.lines = append(o.lines, adoptionCauses, adoptionRemedy)

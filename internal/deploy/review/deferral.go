@@ -28,7 +28,8 @@ func (r *Reviewer) beforeDeferral(ctx context.Context, s Subject) (Subject, []st
 		if err != nil {
 			return false, err
 		}
-		if s.Receipt = nil; receipt != nil {
+		s.Receipt = nil
+		if receipt != nil {
 			s.Receipt = &observed.Receipt{Receipt: receipt}
 		}
 		versions = append(versions, s.deployed())

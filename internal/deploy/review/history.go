@@ -23,12 +23,14 @@ type reviewedPlan struct {
 	changes []changeset.Change
 }
 
+// A lookup is the cached result of PullRequests.Merged.
 type lookup struct {
 	PullRequest
 	err error
 }
 
-// reviewedPlans yields the plans that a Unit has not used yet, and the reasons why others do not count.
+// reviewedPlans yields the reviewed plans that no deployment of the Unit has used yet. For a plan that does not count, it
+// yields an error that says why.
 func (r *Reviewer) reviewedPlans(ctx context.Context, s Subject) iter.Seq2[reviewedPlan, error] {
 	return func(yield func(reviewedPlan, error) bool) {
 		r.mu.Lock()
@@ -51,7 +53,8 @@ func (r *Reviewer) reviewedPlans(ctx context.Context, s Subject) iter.Seq2[revie
 	}
 }
 
-// initial returns the subject with the Receipt that it had before the operation, in which a Unit may run twice.
+// initial returns the subject with the Receipt that it had when this operation started. A Unit may run twice in one
+// operation, and both runs may use the same reviewed plans.
 func (r *Reviewer) initial(s Subject) Subject {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -62,7 +65,8 @@ func (r *Reviewer) initial(s Subject) Subject {
 	return s
 }
 
-// fromFiles accepts the plans that were made while one of the given versions of the Unit was deployed.
+// fromFiles yields the Unit's plans in the plan files. A plan counts only if it was made while one of the given versions of
+// the Unit was deployed.
 func (r *Reviewer) fromFiles(s Subject, versions []string, yield func(reviewedPlan, error) bool) {
 	for _, record := range r.policy.Files {
 		unit, planned := s.planIn(record)
@@ -76,10 +80,11 @@ func (r *Reviewer) fromFiles(s Subject, versions []string, yield func(reviewedPl
 	}
 }
 
-// fromPullRequests searches the desired branch behind a change gate, and otherwise the source branch. A Unit that runs for a
-// secret of another environment has no candidate, so the source branch counts for a deployed document in any case.
+// fromPullRequests yields the Unit's plans from merged pull requests. Behind a change gate it searches the desired branch,
+// and otherwise the source branch. If the Unit's document is already deployed, the source branch is searched behind a gate
+// too: a Unit that runs because a secret of another environment changed has no candidate.
 func (r *Reviewer) fromPullRequests(ctx context.Context, s Subject, yield func(reviewedPlan, error) bool) error {
-	offers := &offers{subject: s, yield: yield, seen: map[int]bool{0: true}}
+	offers := &offers{subject: s, yield: yield, seen: map[int]bool{0: true}} // number 0 is a commit without a pull request
 	deployed := ""
 	if s.Receipt != nil {
 		deployed = s.Receipt.DesiredRevision
@@ -91,11 +96,13 @@ func (r *Reviewer) fromPullRequests(ctx context.Context, s Subject, yield func(r
 		}
 	}
 	head, err := r.reviewedHead(ctx, s)
-	if err == nil && s.Receipt != nil {
-		deployed, err = r.sourceOf(ctx, deployed, s.Receipt.Controller.Get("revision").Str())
-	}
 	if err != nil {
 		return err
+	}
+	if s.Receipt != nil {
+		if deployed, err = r.sourceOf(ctx, deployed, s.Receipt.Controller.Get("revision").Str()); err != nil {
+			return err
+		}
 	}
 	return r.search(ctx, offers, r.policy.SourceBranch, head, deployed)
 }
@@ -119,7 +126,8 @@ func (r *Reviewer) search(ctx context.Context, offers *offers, branch, revision,
 		if pull.err != nil {
 			return pull.err
 		}
-		if offers.enough = !offers.add(ctx, pull.PullRequest); offers.enough || len(commit.Parents()) == 0 {
+		offers.enough = !offers.add(ctx, pull.PullRequest)
+		if offers.enough || len(commit.Parents()) == 0 {
 			return nil
 		}
 		revision = commit.Parents()[0]
@@ -152,14 +160,15 @@ type offers struct {
 	enough  bool // the plans so far cover the proposal
 }
 
-// add yields a pull request's plan if it is new, and reports whether to continue. A pending change gives every later pull
-// request the same plan.
+// add yields a pull request's plan, and reports whether the search should continue. It skips repeated plans, because a
+// change that is not yet deployed appears in the plan of every later pull request.
 func (o *offers) add(ctx context.Context, p PullRequest) bool {
 	if o.seen[p.Number] {
 		return true
 	}
 	o.seen[p.Number] = true
-	plan, problem := reviewedPlan{source: fmt.Sprintf("pull request #%d", p.Number)}, p.Problem
+	plan := reviewedPlan{source: fmt.Sprintf("pull request #%d", p.Number)}
+	problem := p.Problem
 	if p.Record != nil {
 		unit, _ := o.subject.planIn(p.Record)
 		plan.changes = unit.Changes
@@ -192,7 +201,8 @@ func (r *Reviewer) reviewedHead(ctx context.Context, s Subject) (head string, er
 	return r.sourceOf(ctx, s.DesiredRevision, "")
 }
 
-// sourceOf returns the source commit that was last applied at a desired commit. Older releases did not record it.
+// sourceOf returns the source commit that was last applied at a desired commit. It returns fallback if none is recorded, as
+// with older releases.
 func (r *Reviewer) sourceOf(ctx context.Context, desired, fallback string) (string, error) {
 	revision := fallback
 	err := r.store.History.Messages(ctx, desired, maxCommits, func(message string) bool {
@@ -202,10 +212,13 @@ func (r *Reviewer) sourceOf(ctx context.Context, desired, fallback string) (stri
 		}
 		return source == ""
 	})
-	if err == nil && revision == "" {
-		err = fmt.Errorf("the source commit of desired revision %.12s is not recorded", desired)
+	if err != nil {
+		return revision, err
 	}
-	return revision, err
+	if revision == "" {
+		return "", fmt.Errorf("the source commit of desired revision %.12s is not recorded", desired)
+	}
+	return revision, nil
 }
 
 // commit reads a commit through History, which fetches its ancestors in the same round trip.

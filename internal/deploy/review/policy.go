@@ -22,7 +22,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// A Mode says what happens to a change that was not reviewed.
+// A Mode says how a change that was not reviewed is treated.
 type Mode int
 
 // The modes. Plans are recorded in all but Off.
@@ -48,7 +48,7 @@ type Policy struct {
 	Checks []environment.PlanCheck
 	// Declared is set if the Environment has a policy. A failed check can then be approved. Otherwise only a rollback overrides it.
 	Declared bool
-	// Proven blocks the Units of a hotfix whose files the source of the promotion has not run.
+	// Proven blocks a promoted Unit if it has files that the promotion's source environment has not run, as after a hotfix.
 	Proven bool
 }
 
@@ -56,14 +56,16 @@ type Policy struct {
 func (p Policy) Under(declared *environment.Policy) Policy {
 	p.Mode = max(p.Mode, map[string]Mode{resource.ReviewWarn: Warn, resource.ReviewRequire: Require}[declared.ReviewedPlan])
 	p.ForbidDestroy = p.ForbidDestroy || declared.Destroy == resource.DestroyApprove
-	p.Checks, p.Declared = slices.Concat(declared.Checks, p.Checks), declared.Declared()
-	p.SourceBranch, p.Proven = cmp.Or(p.SourceBranch, declared.Branch), declared.Proven()
+	p.Checks = slices.Concat(declared.Checks, p.Checks)
+	p.Declared = declared.Declared()
+	p.SourceBranch = cmp.Or(p.SourceBranch, declared.Branch)
+	p.Proven = declared.Proven()
 	return p
 }
 
 // Active reports whether the policy needs to see plans.
 func (p Policy) Active() bool {
-	return p.Mode != Off || p.ForbidDestroy || p.Proven || len(p.Checks) > 0
+	return p.Mode != Off || len(p.Checks) > 0 || p.TakesApprovals()
 }
 
 // PullRequests finds reviewed plans on a forge. It is not called concurrently.
@@ -101,7 +103,10 @@ var ErrNothingBlocked = errors.New("this run would apply unapproved changes too;
 
 // TakesApprovals reports whether the policy can block a plan until it is approved.
 func (p Policy) TakesApprovals() bool {
-	return p.Mode == Require || p.ForbidDestroy || p.Proven || p.Declared && len(p.Checks) > 0
+	if p.Mode == Require || p.ForbidDestroy || p.Proven {
+		return true
+	}
+	return p.Declared && len(p.Checks) > 0
 }
 
 // ReadFiles reads plan records. Relative names start at dir.
@@ -132,10 +137,10 @@ func WriteFile(dir, name, workspace, environment string, record *changeset.Recor
 		record = changeset.NewRecord(environment)
 	}
 	data, err := record.Encode()
-	if err == nil {
-		err = outfile.Write(platform.Absolute(dir, name), data, 0o644, workspace)
-	}
 	if err != nil {
+		return fmt.Errorf("write the plan record: %w", err)
+	}
+	if err := outfile.Write(platform.Absolute(dir, name), data, 0o644, workspace); err != nil {
 		return fmt.Errorf("write the plan record: %w", err)
 	}
 	return nil

@@ -12,18 +12,21 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/promoted"
 )
 
-// fromPromotions yields the plans that were published with promotions since the Unit's last deployment, while one of the given
-// versions was deployed. It reports whether to continue.
+// fromPromotions yields the plans that were published with promotions since the Unit's last deployment. A plan counts only
+// if it was made while one of the given versions of the Unit was deployed. It reports whether the search should continue.
 func (r *Reviewer) fromPromotions(ctx context.Context, s Subject, versions []string, yield func(reviewedPlan, error) bool) (bool, error) {
 	commit, err := r.commit(ctx, s.DesiredRevision)
-	for n := 0; err == nil && n < maxCommits && commit.BlobID(promoted.PlanPath) != ""; n++ {
+	if err != nil {
+		return true, err
+	}
+	for n := 0; n < maxCommits && commit.BlobID(promoted.PlanPath) != ""; n++ {
 		if s.Receipt != nil && commit.Revision() == s.Receipt.DesiredRevision {
 			break
 		}
 		parent := gitstate.EmptySnapshot()
 		if len(commit.Parents()) > 0 {
 			if parent, err = r.commit(ctx, commit.Parents()[0]); err != nil {
-				break
+				return true, err
 			}
 		}
 		if parent.BlobID(promoted.PlanPath) != commit.BlobID(promoted.PlanPath) {
@@ -38,7 +41,7 @@ func (r *Reviewer) fromPromotions(ctx context.Context, s Subject, versions []str
 		}
 		commit = parent
 	}
-	return true, err
+	return true, nil
 }
 
 // promotionPlan returns the plan record of a desired commit, which it decodes once for all Units.
@@ -58,8 +61,11 @@ func (r *Reviewer) promotionPlan(commit *gitstate.Snapshot) (*changeset.Record, 
 
 // unproven returns an objection if the plan deploys, for the first time, content that the source of a promotion has not run.
 func (r *Reviewer) unproven(ctx context.Context, s Subject, p driver.Proposal) (*objection, error) {
-	if !r.policy.Proven || s.Rollback || s.Unit.Metadata.Deletion != nil || len(p.Resources) == 0 && p.Incomparable == "" {
+	if !r.policy.Proven || s.Rollback || s.tearsDown() {
 		return nil, nil
+	}
+	if len(p.Resources) == 0 && p.Incomparable == "" {
+		return nil, nil // the plan changes nothing
 	}
 	now, err := r.promotedAt(ctx, s.DesiredRevision, s.Unit.Name)
 	if err != nil || now.Unproven == "" {

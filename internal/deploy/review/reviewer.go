@@ -58,7 +58,8 @@ type Subject struct {
 	Receipt *observed.Receipt // nil for none
 	// FormerNames are its earlier names that no other Unit has. A pull request may have been planned before the rename.
 	FormerNames []string
-	// DesiredRevision holds the Unit. SourceRevision is the commit that the run deploys, "" if it applies no documents.
+	// DesiredRevision is the desired commit that holds the Unit. SourceRevision is the source commit that the run deploys, or ""
+	// if it applies no documents.
 	DesiredRevision, SourceRevision string
 	// Repair marks a run that deploys no edit. It needs no review, unless it destroys or replaces resources.
 	Repair bool
@@ -76,6 +77,7 @@ func (s Subject) planIn(record *changeset.Record) (changeset.Unit, bool) {
 
 func (s Subject) tearsDown() bool { return s.Unit.Metadata.Deletion != nil }
 
+// deployed returns the blob ID of the Unit's deployed document, or "" without a Receipt.
 func (s Subject) deployed() string {
 	if s.Receipt == nil {
 		return ""
@@ -155,11 +157,13 @@ func (r *Reviewer) Admit(ctx context.Context, s Subject, p driver.Proposal) (Ver
 			objections = append(objections, *o)
 		}
 	}
-	if o := r.destructive(p); o != nil && s.Preserve {
-		return verdict, fmt.Errorf("%w: a run that repairs drift never destroys or replaces (converge without repair-drift to allow it): %s", ErrBlocked, o)
-	} else if o != nil && r.policy.ForbidDestroy {
-		o.summary += " (destroy: approve, or fail-on: destroy)"
-		objections = append(objections, *o)
+	destructive := r.destructive(p)
+	if destructive != nil && s.Preserve {
+		return verdict, fmt.Errorf("%w: a run that repairs drift never destroys or replaces (converge without repair-drift to allow it): %s", ErrBlocked, destructive)
+	}
+	if destructive != nil && r.policy.ForbidDestroy {
+		destructive.summary += " (destroy: approve, or fail-on: destroy)"
+		objections = append(objections, *destructive)
 	}
 	unproven, err := r.unproven(ctx, s, p)
 	if unproven != nil {
@@ -200,14 +204,16 @@ func (r *Reviewer) compare(ctx context.Context, s Subject, p driver.Proposal) (s
 				notes = append(notes, problem.Error())
 				continue
 			}
-			sources, reviewed = append(sources, plan.source), append(reviewed, plan.changes...)
+			sources = append(sources, plan.source)
+			reviewed = append(reviewed, plan.changes...)
 			if differences = changeset.Compare(p.Resources, reviewed, r.redact); len(differences) == 0 {
 				return sources, nil
 			}
 		}
 	}
 	for _, d := range differences {
-		o.lines, o.changes = append(o.lines, d.String()), append(o.changes, d.Change)
+		o.lines = append(o.lines, d.String())
+		o.changes = append(o.changes, d.Change)
 	}
 	if len(sources) > 0 {
 		o.lines = append(o.lines, "Compared with "+strings.Join(sources, ", ")+".")
@@ -225,7 +231,8 @@ func (r *Reviewer) destructive(p driver.Proposal) *objection {
 	for _, resource := range p.Resources {
 		if resource.Action.Destructive() {
 			c := resource.Change(r.redact)
-			o.lines, o.changes = append(o.lines, string(c.Action)+" "+c.Address), append(o.changes, c)
+			o.lines = append(o.lines, string(c.Action)+" "+c.Address)
+			o.changes = append(o.changes, c)
 		}
 	}
 	if len(o.lines) == 0 && (p.Incomparable == "" || p.Changes.Destroy+p.Changes.Replace == 0) {
@@ -266,7 +273,8 @@ func (r *Reviewer) approval(s Subject, p driver.Proposal, objections []objection
 	var texts []string
 	var changes []changeset.Change
 	for _, o := range objections {
-		texts, changes = append(texts, o.String()), append(changes, o.changes...)
+		texts = append(texts, o.String())
+		changes = append(changes, o.changes...)
 	}
 	if s.tearsDown() {
 		changes = r.changesOf(p)
