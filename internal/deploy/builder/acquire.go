@@ -23,9 +23,11 @@ func (b *Builder) acquire(ctx context.Context, view *environment.View) error {
 	var errs []error
 	var kept []desired.TemplateInput
 	for _, t := range b.Documents.Templates {
-		from, current := t.Spec.Get("source"), roots["StackTemplate "+t.Name]
+		from := t.Spec.Get("source")
+		current := roots["StackTemplate "+t.Name]
 		switch {
 		case from == nil:
+			// An inline template has its content already.
 		case from.Has("fromGit"):
 			g := &gitTemplate{reader: b.reader, view: view, input: &t, from: from.Get("fromGit"), current: current}
 			err = g.read(ctx, b.Request.Untrusted)
@@ -48,10 +50,11 @@ func (b *Builder) acquire(ctx context.Context, view *environment.View) error {
 	return nil
 }
 
-// reuseTemplate reuses the template that the environment already has.
+// reuseTemplate gives t the content and the origin of the template that the environment already has.
 func reuseTemplate(t *desired.TemplateInput, current *observed.Root) {
 	from := current.Spec.Get("acquisition")
-	t.Spec, t.DocumentDigest = current.Spec, from.Get("documentDigest").Str()
+	t.Spec = current.Spec
+	t.DocumentDigest = from.Get("documentDigest").Str()
 	t.Acquired = &desired.Acquisition{File: current.Path, Requested: from.Get("requestedSource"),
 		Resolved: from.Get("resolvedSource"), Context: current.Spec.Get("sourceContext")}
 }
@@ -98,6 +101,8 @@ func fromPromotion(source *desired.Promotion, t *desired.TemplateInput, from *do
 		return &document.Error{File: t.File, Line: at.Line, Column: at.Column, Pointer: "/spec/source/fromPromotion/stack",
 			Message: err.Error(), Fix: "name a Stack of the promoted environment whose template has the same name"}
 	}
-	t.Spec, t.DocumentDigest, t.Acquired = taken.Spec, taken.DocumentDigest, taken.Acquired
+	t.Spec = taken.Spec
+	t.DocumentDigest = taken.DocumentDigest
+	t.Acquired = taken.Acquired
 	return nil
 }

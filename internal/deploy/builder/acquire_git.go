@@ -25,22 +25,23 @@ type gitTemplate struct {
 	from    *document.Node // spec.source.fromGit
 	current *observed.Root // nil for a new template
 
-	identity  string         // of the repository, "." for that of the Project
-	requested *document.Node // the source as it is recorded
-	same      bool           // the current template has the same requested source
-	at        string         // the commit of the current template, "" for a new one
-	known     []string       // at, when it is a commit of this repository
+	identity      string         // identifies the repository; "." is the Project's own
+	requested     *document.Node // the source, in the form of acquisition.requestedSource
+	sameSource    bool           // the current template has the same requested source
+	currentCommit string         // the commit of the current template, "" for a new one
+	knownCommits  []string       // has currentCommit if that is from the same repository
 }
 
-// read reads the template. If that fails, a template that the request does not name keeps its content.
+// read fetches the template into g.input. If the repository cannot be reached, a template that the request does not name keeps its
+// current content.
 func (g *gitTemplate) read(ctx context.Context, untrusted *driver.Distrust) error {
-	t, from, current := g.input, g.from, g.current
+	t := g.input
 	if err := g.identify(); err != nil {
 		return err
 	}
 	if untrusted != nil && g.identity != "." {
-		if g.same {
-			reuseTemplate(t, current)
+		if g.sameSource {
+			reuseTemplate(t, g.current)
 			return nil
 		}
 		return g.errorAt("repository", "untrusted code cannot read an external repository: "+untrusted.Reason,
@@ -48,12 +49,13 @@ func (g *gitTemplate) read(ctx context.Context, untrusted *driver.Distrust) erro
 	}
 	commit, err := g.commit(ctx)
 	var unreachable *transport.FetchError
-	if errors.As(err, &unreachable) && t.Implied && g.same && ctx.Err() == nil {
+	mayKeepCurrent := t.Implied && g.sameSource
+	if errors.As(err, &unreachable) && mayKeepCurrent && ctx.Err() == nil {
 		g.reader.Emit(report.Problem{Severity: report.Warning,
-			Position: report.Position{File: t.File, Line: int(from.Line), Pointer: "/spec/source/fromGit"},
+			Position: report.Position{File: t.File, Line: int(g.from.Line), Pointer: "/spec/source/fromGit"},
 			Message: fmt.Sprintf("StackTemplate %s stays at commit %s, since its repository cannot be read: %s", t.Name,
-				report.Abbreviate(g.at), unreachable)})
-		reuseTemplate(t, current)
+				report.Abbreviate(g.currentCommit), unreachable)})
+		reuseTemplate(t, g.current)
 		return nil
 	}
 	if err != nil {
@@ -72,7 +74,7 @@ func (g *gitTemplate) errorAt(field, message, fix string) error {
 		Message: message, Fix: fix}
 }
 
-// identify resolves the repository's identity.
+// identify resolves the repository's identity, and compares the requested source with that of the current template.
 func (g *gitTemplate) identify() (err error) {
 	if g.identity, err = g.reader.Store.Clone.RepositoryIdentity(g.from.Get("repository").Str()); err != nil {
 		return g.errorAt("repository", err.Error(), "")
@@ -89,10 +91,10 @@ func (g *gitTemplate) identify() (err error) {
 	if g.current == nil {
 		return nil
 	}
-	g.same = document.Equal(g.current.Spec.Path("acquisition", "requestedSource"), g.requested)
-	g.at = g.current.Spec.Path("sourceContext", "revision").Str()
+	g.sameSource = document.Equal(g.current.Spec.Path("acquisition", "requestedSource"), g.requested)
+	g.currentCommit = g.current.Spec.Path("sourceContext", "revision").Str()
 	if g.current.Spec.Path("sourceContext", "repository").Str() == g.identity {
-		g.known = append(g.known, g.at)
+		g.knownCommits = append(g.knownCommits, g.currentCommit)
 	}
 	return nil
 }
@@ -108,14 +110,17 @@ func (g *gitTemplate) commit(ctx context.Context) (*gitstate.Snapshot, error) {
 	if err != nil {
 		return nil, err
 	}
-	commit, err := repository.Commit(ctx, revision, g.known...)
-	if then := g.proposedRevision(ctx, revision); err == nil && then != "" {
-		return repository.Commit(ctx, then, g.known...)
+	commit, err := repository.Commit(ctx, revision, g.knownCommits...)
+	if err != nil {
+		return commit, err
 	}
-	return commit, err
+	if proposed := g.proposedRevision(ctx, revision); proposed != "" {
+		return repository.Commit(ctx, proposed, g.knownCommits...)
+	}
+	return commit, nil
 }
 
-// unreadable locates a fetch error at the field to correct.
+// unreadable converts a fetch error into an error at the field that the user must correct.
 func (g *gitTemplate) unreadable(err error) error {
 	var placed *document.Error
 	var missing *gitstate.MissingRevisionError
@@ -134,7 +139,9 @@ func (g *gitTemplate) unreadable(err error) error {
 
 // take reads the template from a commit.
 func (g *gitTemplate) take(commit *gitstate.Snapshot) error {
-	t, path, revision := g.input, g.from.Get("path").Str(), commit.Revision()
+	t := g.input
+	path := g.from.Get("path").Str()
+	revision := commit.Revision()
 	shown := fmt.Sprintf("%s@%s:%s", g.identity, report.Abbreviate(revision), path)
 	data, err := readDocument(commit, path)
 	if err != nil {
@@ -150,20 +157,22 @@ func (g *gitTemplate) take(commit *gitstate.Snapshot) error {
 	if err != nil {
 		return err
 	}
-	t.Spec, t.DocumentDigest = template.Spec, found
+	t.Spec = template.Spec
+	t.DocumentDigest = found
 	context := document.NewMap(document.NewField("repository", document.NewString(g.identity)),
 		document.NewField("revision", document.NewString(revision)))
 	t.Acquired = &desired.Acquisition{File: shown, Requested: g.requested, Context: context,
 		Resolved: document.NewMap(document.NewField("fromGit", context.With("path", document.NewString(path))))}
 	was := ""
-	if g.same && g.at != revision {
-		was = ", which was at " + report.Abbreviate(g.at)
+	if g.sameSource && g.currentCommit != revision {
+		was = ", which was at " + report.Abbreviate(g.currentCommit)
 	}
 	g.reader.Emit(report.Notef("TEMPLATE", "%s is %s (%s%s)", t.Name, shown, g.from.Get("revision").Str(), was))
 	return nil
 }
 
-// proposedRevision returns the template commit of a replayed candidate if it is an ancestor of now, and otherwise "".
+// proposedRevision returns the template commit that a replayed candidate used. It returns "" if no candidate is being replayed, or if
+// that commit is not an ancestor of the commit now.
 func (g *gitTemplate) proposedRevision(ctx context.Context, now string) string {
 	if g.view.Replayed == nil {
 		return ""

@@ -14,8 +14,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 )
 
-// declareSecrets starts redacting the secrets of documents that have not been analyzed yet. Untrusted documents could use the
-// redaction to test guesses of any job variable.
+// declareSecrets starts redacting the secrets of documents that have not been analyzed yet. It skips untrusted documents, which could
+// use the redaction to test guesses of any job variable.
 func (b *Builder) declareSecrets() {
 	if b.cache.analyses != nil || b.Request.Untrusted != nil {
 		return
@@ -35,11 +35,15 @@ func (b *Builder) analyze(ctx context.Context) error {
 	}
 	b.cache.analyses = make(map[string]driver.Analysis, len(b.Documents.Declarations))
 	// There may be thousands, so use all CPUs. Errors keep the order of the documents.
-	analyses, errs := make([]*driver.Analysis, len(b.Documents.Declarations)), make([]error, len(b.Documents.Declarations))
+	analyses := make([]*driver.Analysis, len(b.Documents.Declarations))
+	errs := make([]error, len(b.Documents.Declarations))
 	trees := make([]*source.Index, len(b.Documents.Declarations))
 	for i := range b.Documents.Declarations {
 		d := &b.Documents.Declarations[i]
-		if d.Unit == nil || d.Unit.Source() == nil || d.Owner == nil && d.Unit.Source().Revision != "" {
+		if d.Unit == nil || d.Unit.Source() == nil {
+			continue
+		}
+		if d.Owner == nil && d.Unit.Source().Revision != "" {
 			continue // desired.Build refuses a direct Unit with a pinned revision
 		}
 		if err := b.Documents.openTree(); err != nil {
@@ -51,10 +55,13 @@ func (b *Builder) analyze(ctx context.Context) error {
 		}
 	}
 	parallel.Each(len(trees), func(i int) {
-		if tree, d := trees[i], &b.Documents.Declarations[i]; tree != nil {
-			analysis := b.reader.Drivers.Analyze(d.Kind(), b.subject(d, tree))
-			analyses[i], errs[i] = &analysis, ownership.ErrorsAt(d.Unit, analysis)
+		if trees[i] == nil {
+			return
 		}
+		d := &b.Documents.Declarations[i]
+		analysis := b.reader.Drivers.Analyze(d.Kind(), b.subject(d, trees[i]))
+		analyses[i] = &analysis
+		errs[i] = ownership.ErrorsAt(d.Unit, analysis)
 	})
 	for i, analysis := range analyses {
 		if analysis != nil {
@@ -68,11 +75,11 @@ func (b *Builder) analyze(ctx context.Context) error {
 // sourceOf returns the unmodified source tree at a declaration's pinned revision, or else at the run's.
 func (b *Builder) sourceOf(ctx context.Context, d *desired.Declaration) (*source.Index, error) {
 	if revision := d.SourceRevision(); revision != "" {
-		x, err := b.reader.Analyzer.Index(ctx, revision)
+		tree, err := b.reader.Analyzer.Index(ctx, revision)
 		if err != nil {
 			return nil, fmt.Errorf("Unit %s: its source: %w", d.Name(), err)
 		}
-		return x, nil
+		return tree, nil
 	}
 	err := b.Documents.openTree()
 	return b.Documents.tree, err

@@ -1,8 +1,9 @@
 // Package builder reads the documents of one request and builds candidates from them: it acquires templates, expands Stacks and
 // analyzes sources. It publishes nothing and runs no driver.
 //
-// A run reads its Documents once. A Builder then builds a candidate for each new view, with a cache that makes the cost proportional
-// to the change, and Guards decide whether it may be published.
+// A candidate is a proposed next commit of the desired branch, and a view is the state of the environment's branches at one moment. A
+// run reads its Documents once. A Builder then builds a candidate for each new view, and Guards decide whether that candidate may be
+// published. The Builder has a cache, so the cost of a later build is proportional to the change.
 package builder
 
 import (
@@ -57,12 +58,12 @@ type Request struct {
 	// GateCovers is the extent of an approval: "step" or "" for one candidate, "chain" for all that follow from the same documents. It
 	// needs a change gate.
 	GateCovers string
-	// Deploys is set if the run also starts the drivers, or predicts such a run. The document of a Unit that is being deleted
-	// then waits instead of failing, and a publication leaves out the Units that a lease locks instead of refusing all.
+	// Deploys is set if the run also starts the drivers, or plans such a run. It has two effects. The document of a Unit that is being
+	// deleted waits instead of failing. A publication leaves out the Units that a lease locks instead of being refused.
 	Deploys bool
 	// MoveUnits is desired.ProjectionInput.MoveUnits, for replaying the candidate of an earlier release.
 	MoveUnits bool
-	// NextPromotion previews the documents as a later promotion will release them, whatever the last one has held back.
+	// NextPromotion previews the documents as a later promotion will release them. It ignores the record of promoted Units.
 	NextPromotion bool
 	// Dry resolves with fallbacks and publishes nothing.
 	Dry bool
@@ -90,16 +91,17 @@ type Reader struct {
 	Runner *runner.Executor
 	Masker *driver.Masker
 	Emit   func(report.Event)
-	// Root is the worktree's directory and Work its files. Relative paths start at Directory.
+	// Root is the worktree's directory. Directory is the directory at which relative paths start.
 	Root, Directory string
-	Work            *authored.Tree
-	Stdin           io.Reader
+	// Work holds the worktree's files.
+	Work  *authored.Tree
+	Stdin io.Reader
 	// Worktree lists the worktree's non-ignored files.
 	Worktree func(context.Context) (source.Tree, error)
 	// Commit is the workflow's commit, which counts as pushed; "" outside a workflow.
 	Commit string
-	// Inspecting is set if the candidates are only compared with the desired state, and never published. Builds then start no tool:
-	// they render no payloads. They also skip the checks that change no document.
+	// Inspecting is set if the candidates are only compared with the desired state, and never published. Builds then render no payloads,
+	// so they start no tool. They also skip the checks that cannot change the candidate.
 	Inspecting bool
 
 	// warned is the set of findings that were emitted.
@@ -113,7 +115,7 @@ func (r *Reader) NewComparer() *inputs.Comparer {
 	return inputs.NewComparer(r.Store, r.Analyzer, r.Drivers)
 }
 
-// Promoting is the promotion that a Builder is made for.
+// Promoting describes the promotion in progress, for a Builder that builds its candidate.
 type Promoting struct {
 	// From is the state that fromPromotion reads.
 	From *desired.Promotion
@@ -159,9 +161,9 @@ type cache struct {
 	readsPromotion bool                          // a direct Unit uses fromPromotion
 	promotions     map[string]*desired.Promotion // by the digest of their document
 
-	promotedUnits *promoted.Record // see readPromotedUnits
-	promotedRead  bool
-	promotedBlob  string
+	promotedUnits *promoted.Record         // see readPromotedUnits
+	promotedRead  bool                     // readPromotedUnits has run
+	promotedBlob  string                   // the blob ID of the desired branch's record at that time
 	overlays      map[string]*source.Index // by revision, see treeToHash
 }
 
@@ -189,6 +191,7 @@ func (b *Builder) Build(ctx context.Context, view *environment.View, values Pred
 	return candidate, nil
 }
 
+// buildCandidate is Build without the review of the documents.
 func (b *Builder) buildCandidate(ctx context.Context, view *environment.View, values Predictions) (*desired.Candidate, error) {
 	from, err := b.promoted(ctx, view)
 	if err != nil {
@@ -230,22 +233,33 @@ func (b *Builder) buildCandidate(ctx context.Context, view *environment.View, va
 		candidate, err = desired.Build(ctx, input)
 		b.cache.last = candidate
 	}
-	if err = errors.Join(err, analysisErr); err != nil && projection != nil {
-		return nil, desired.Once(err)
+	if err := errors.Join(err, analysisErr); err != nil {
+		if projection != nil {
+			return nil, desired.Once(err)
+		}
+		return nil, err
 	}
-	if err == nil && !b.reader.Inspecting {
-		err = b.ownership.check(ctx, view, candidate, b.cache.analyses)
-	}
-	if err == nil && slices.ContainsFunc(candidate.Decisions, func(d desired.Decision) bool { return d.Disposition == desired.Marked }) {
-		err = view.ReadConsumers(ctx)
-	}
-	if err != nil {
+	if err := b.checkCandidate(ctx, view, candidate); err != nil {
 		return nil, err
 	}
 	if projection != nil {
 		b.reportTemplates(projection, candidate)
 	}
 	return candidate, b.recordPromoted(candidate)
+}
+
+// checkCandidate refuses conflicting ownership claims. If the candidate deletes a Unit, it also reads the consumers into the view.
+func (b *Builder) checkCandidate(ctx context.Context, view *environment.View, candidate *desired.Candidate) error {
+	if !b.reader.Inspecting {
+		if err := b.ownership.check(ctx, view, candidate, b.cache.analyses); err != nil {
+			return err
+		}
+	}
+	deletes := slices.ContainsFunc(candidate.Decisions, func(d desired.Decision) bool { return d.Disposition == desired.Marked })
+	if !deletes {
+		return nil
+	}
+	return view.ReadConsumers(ctx)
 }
 
 // declare completes the declarations for a view: it adds the Units of Stacks, and the commits that promotions chose.

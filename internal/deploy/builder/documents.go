@@ -24,8 +24,9 @@ import (
 type Documents struct {
 	// Declarations are all Units to apply, including those of expanded Stacks.
 	Declarations []desired.Declaration
-	// Given are the names of the declarations, Producers the Units that each of them reads from.
-	Given     map[string]bool
+	// Given is the set of the declarations' names.
+	Given map[string]bool
+	// Producers lists, for each declaration, the Units that it reads values from.
 	Producers map[string][]string
 	// Units, Templates and Stacks are the documents as they were read.
 	Units     []desired.Declaration
@@ -35,7 +36,7 @@ type Documents struct {
 	Revision string
 	// Index is the tree for input hashes: the source, with the selected documents in place of the authored ones.
 	Index *source.Index
-	// overlay returns the same for another source.
+	// overlay builds a tree like Index from another source.
 	overlay func(source.Tree) (*source.Index, error)
 	// Snapshot is the unmodified source commit, nil without a revision. tree indexes it; see openTree.
 	Snapshot source.Tree
@@ -44,14 +45,17 @@ type Documents struct {
 	treeErr  error
 	// Source is Snapshot with symbolic links followed.
 	Source *authored.Tree
-	// StacksOnly is set if the Stacks on the desired branch are expanded again instead of reading documents; stacksOf limits them
-	// to a partition. The documents are then at most the consumers of the last promotion, if the environment changes byPromotion.
-	StacksOnly, byPromotion bool
-	stacksOf                string
-	// followed is the blob of the record of promoted Units by which the documents were chosen, if they were.
+	// StacksOnly is set for a build without documents, which expands the Stacks on the desired branch again.
+	StacksOnly bool
+	// byPromotion is set for a StacksOnly build under changesBy: promotion. Units then has the promoted documents of consumers.
+	byPromotion bool
+	// stacksOf is the partition to which a StacksOnly build is limited, or "".
+	stacksOf string
+	// followed is the blob ID of the record of promoted Units, if that record was used to choose the documents.
 	followed string
-	// partial is set if the documents are a selection. selected are its Units; see Builder.Restrict.
-	partial  bool
+	// partial is set if the documents are only a selection.
+	partial bool
+	// selected is the set of Units that Builder.Restrict kept, or nil.
 	selected map[string]bool
 	// external are the Units of other environments that the declarations read.
 	external []string
@@ -64,34 +68,35 @@ type Documents struct {
 	spelled bool
 }
 
-// NoDocuments returns an empty set.
+// NoDocuments returns an empty set of documents.
 func NoDocuments() *Documents {
-	in := &Documents{}
-	in.Set(nil)
-	return in
+	docs := &Documents{}
+	docs.Set(nil)
+	return docs
 }
 
 // Empty reports whether there are no documents.
-func (in *Documents) Empty() bool { return len(in.Units)+len(in.Templates)+len(in.Stacks) == 0 }
+func (docs *Documents) Empty() bool { return len(docs.Units)+len(docs.Templates)+len(docs.Stacks) == 0 }
 
-// ErrNoDocuments refuses paths without documents, which are usually a typo.
+// ErrNoDocuments is returned if the given paths contain no documents, which is usually a typo.
 var ErrNoDocuments = errors.New("no documents: the given paths hold none; an empty set is accepted only with --partition, whose members it then removes")
 
 // Read selects and reads the documents of a request (docs/spec/apply-references.md, section 2). It returns ErrNoDocuments, or an
 // *authored.SelectionError, for paths that select nothing.
-func (r *Reader) Read(ctx context.Context, s *environment.Scope, q Request) (*Documents, error) {
-	in := &Documents{}
+func (r *Reader) Read(ctx context.Context, s *environment.Scope, request Request) (*Documents, error) {
+	docs := &Documents{}
 	var tree source.Tree
-	documents := authored.Selection{Root: r.Root, Directory: r.Directory, Files: q.Files, Own: q.Authored,
+	selection := authored.Selection{Root: r.Root, Directory: r.Directory, Files: request.Files, Own: request.Authored,
 		Collections: authored.Collections(s.Project.EnvironmentsPath, s.Environment), Skipped: r.reportSkipped}
-	if q.SourceRevision == "" {
+	if request.SourceRevision == "" {
 		live, err := r.Worktree(ctx)
 		if err != nil {
 			return nil, err
 		}
-		tree, documents.Tree = live, r.Work
+		tree = live
+		selection.Tree = r.Work
 	} else {
-		revision, err := r.Store.Resolve(ctx, q.SourceRevision)
+		revision, err := r.Store.Resolve(ctx, request.SourceRevision)
 		if err != nil {
 			return nil, err
 		}
@@ -99,59 +104,67 @@ func (r *Reader) Read(ctx context.Context, s *environment.Scope, q Request) (*Do
 		if err != nil {
 			return nil, err
 		}
-		in.Revision, tree = revision, source.OfCommit(snapshot)
-		documents.Tree, documents.Committed = authored.Follow(snapshot).Of(r.Work.Home()), true
+		docs.Revision = revision
+		tree = source.OfCommit(snapshot)
+		selection.Tree = authored.Follow(snapshot).Of(r.Work.Home())
+		selection.Committed = true
 	}
-	documentsRead, ownOnly, err := authored.Read(documents, r.Stdin, func(file string, n *document.Node, data []byte) (requested, error) {
-		d, err := admit(file, n, data)
+	documentsRead, ownOnly, err := authored.Read(selection, r.Stdin, func(file string, n *document.Node, data []byte) (requested, error) {
+		d, err := decodeRequested(file, n, data)
 		d.Document = validation.Document{File: file, Node: n}
 		return d, err
 	})
 	if err != nil {
 		return nil, err
 	}
-	in.origin = documents.Tree
+	docs.origin = selection.Tree
 	for _, d := range documentsRead {
-		in.decoded = append(in.decoded, d.Document)
-		switch {
-		case d.template != nil:
-			in.Templates = append(in.Templates, *d.template)
-		case d.stack != nil:
-			in.Stacks = append(in.Stacks, *d.stack)
-		default:
-			if u := d.unit.Unit; u != nil {
-				u.Spec = resource.LocalizeOutputs(u.Kind, expression.Localize(u.Spec, s.Environment), s.Environment)
-			}
-			in.Units = append(in.Units, d.unit)
-		}
+		docs.add(d, s.Environment)
 	}
-	if q.Authored {
-		if err := in.addOwnTemplates(documents.Tree, s); err != nil {
+	if request.Authored {
+		if err := docs.addImpliedTemplates(selection.Tree, s); err != nil {
 			return nil, err
 		}
 	}
-	if in.Empty() && q.Partition == "" && !ownOnly {
+	if docs.Empty() && request.Partition == "" && !ownOnly {
 		return nil, ErrNoDocuments
 	}
-	if in.Revision != "" {
-		in.Snapshot, in.Source = tree, documents.Tree
+	if docs.Revision != "" {
+		docs.Snapshot = tree
+		docs.Source = selection.Tree
 	}
-	if len(in.Templates)+len(in.Stacks) > 0 {
-		if in.context, err = projectionContext(documents.Tree, s); err != nil {
+	if len(docs.Templates)+len(docs.Stacks) > 0 {
+		if docs.context, err = projectionContext(selection.Tree, s); err != nil {
 			return nil, err
 		}
 	}
-	in.Set(in.Units)
-	units := in.Units // Restrict does not change input hashes
-	in.overlay = func(t source.Tree) (*source.Index, error) {
-		return source.NewIndex(OverlaySource(t, documents.Tree, s, units))
+	docs.Set(docs.Units)
+	units := docs.Units // Restrict does not change input hashes
+	docs.overlay = func(t source.Tree) (*source.Index, error) {
+		return source.NewIndex(OverlaySource(t, selection.Tree, s, units))
 	}
-	in.Index, err = in.overlay(tree)
-	return in, err
+	docs.Index, err = docs.overlay(tree)
+	return docs, err
+}
+
+// add appends a decoded document to the list for its kind.
+func (docs *Documents) add(d requested, environment string) {
+	docs.decoded = append(docs.decoded, d.Document)
+	switch {
+	case d.template != nil:
+		docs.Templates = append(docs.Templates, *d.template)
+	case d.stack != nil:
+		docs.Stacks = append(docs.Stacks, *d.stack)
+	default:
+		if u := d.unit.Unit; u != nil {
+			u.Spec = resource.LocalizeOutputs(u.Kind, expression.Localize(u.Spec, environment), environment)
+		}
+		docs.Units = append(docs.Units, d.unit)
+	}
 }
 
 // Files returns the files of all documents of the request, in order, each once.
-func (in *Documents) Files() []string {
+func (docs *Documents) Files() []string {
 	var out []string
 	seen := map[string]bool{}
 	add := func(file string) {
@@ -160,39 +173,39 @@ func (in *Documents) Files() []string {
 		}
 		seen[file] = true
 	}
-	for i := range in.Units {
-		add(in.Units[i].File)
+	for i := range docs.Units {
+		add(docs.Units[i].File)
 	}
-	for i := range in.Templates {
-		add(in.Templates[i].File)
+	for i := range docs.Templates {
+		add(docs.Templates[i].File)
 	}
-	for i := range in.Stacks {
-		add(in.Stacks[i].File)
+	for i := range docs.Stacks {
+		add(docs.Stacks[i].File)
 	}
 	return out
 }
 
 // Authors reports whether the documents include a Unit, or the Stack that owns it.
-func (in *Documents) Authors(unit string) bool {
+func (docs *Documents) Authors(unit string) bool {
 	if owner := resource.StackOf(unit); owner != "" {
-		return slices.ContainsFunc(in.Stacks, func(s desired.StackInput) bool { return s.Name == owner })
+		return slices.ContainsFunc(docs.Stacks, func(s desired.StackInput) bool { return s.Name == owner })
 	}
-	return in.Given[unit]
+	return docs.Given[unit]
 }
 
 // FirstDesired returns the file of the first document that is in desired form, "" when all are authored.
-func (in *Documents) FirstDesired() string {
-	for _, d := range in.Units {
+func (docs *Documents) FirstDesired() string {
+	for _, d := range docs.Units {
 		if d.Unit == nil {
 			return d.File
 		}
 	}
-	for _, t := range in.Templates {
+	for _, t := range docs.Templates {
 		if t.Canonical {
 			return t.File
 		}
 	}
-	for _, s := range in.Stacks {
+	for _, s := range docs.Stacks {
 		if s.Canonical {
 			return s.File
 		}
@@ -201,29 +214,31 @@ func (in *Documents) FirstDesired() string {
 }
 
 // Set replaces the declarations and indexes them.
-func (in *Documents) Set(documents []desired.Declaration) {
-	in.Declarations, in.external = documents, nil
-	in.Producers, in.Given = make(map[string][]string, len(documents)), make(map[string]bool, len(documents))
+func (docs *Documents) Set(documents []desired.Declaration) {
+	docs.Declarations = documents
+	docs.external = nil
+	docs.Producers = make(map[string][]string, len(documents))
+	docs.Given = make(map[string]bool, len(documents))
 	for i := range documents {
 		name := documents[i].Name()
-		in.Given[name] = true
+		docs.Given[name] = true
 		if documents[i].Unit != nil {
-			in.Producers[name] = desired.Producers(documents[i].Unit)
-			in.external = append(in.external, desired.ExternalProducers(documents[i].Unit)...)
+			docs.Producers[name] = desired.Producers(documents[i].Unit)
+			docs.external = append(docs.external, desired.ExternalProducers(documents[i].Unit)...)
 		}
 	}
 }
 
 // openTree indexes the source on first use.
-func (in *Documents) openTree() error {
-	in.treeOnce.Do(func() {
-		if in.Snapshot == nil { // the worktree
-			in.tree = in.Index
+func (docs *Documents) openTree() error {
+	docs.treeOnce.Do(func() {
+		if docs.Snapshot == nil { // the worktree
+			docs.tree = docs.Index
 			return
 		}
-		in.tree, in.treeErr = source.NewIndex(in.Snapshot)
+		docs.tree, docs.treeErr = source.NewIndex(docs.Snapshot)
 	})
-	return in.treeErr
+	return docs.treeErr
 }
 
 // requested is one document of a request.
@@ -234,10 +249,10 @@ type requested struct {
 	stack    *desired.StackInput
 }
 
-// admit decodes a Unit, Stack or StackTemplate. A document with a UID is in desired form; of such a Stack or template only the authored
+// decodeRequested decodes a Unit, Stack or StackTemplate. A document with a UID is in desired form; of such a Stack or template only the authored
 // fields are used (docs/spec/stacks.md, section 2.3).
-func admit(file string, n *document.Node, data []byte) (requested, error) {
-	kind, metadata := n.Get("kind").Str(), n.Get("metadata")
+func decodeRequested(file string, n *document.Node, data []byte) (requested, error) {
+	kind := n.Get("kind").Str()
 	api := n.Get("apiVersion").Str()
 	switch {
 	case api == resource.CoreAPI && kind == "StackTemplate":
@@ -251,7 +266,7 @@ func admit(file string, n *document.Node, data []byte) (requested, error) {
 		return requested{}, &document.Error{File: file, Line: line, Column: column, Pointer: "/kind",
 			Message: fmt.Sprintf("apply takes Units, Stacks and StackTemplates, not %s", strings.Trim(api+" "+kind, " ")),
 			Fix:     "apply the units directory, not the directory of the environment"}
-	case metadata.Has("uid"):
+	case n.Get("metadata").Has("uid"):
 		u, err := resource.UnitFromNode(file, n)
 		return requested{unit: desired.Declaration{File: file, Node: n, Canonical: u}}, err
 	}

@@ -10,13 +10,15 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 )
 
-// Edited reports for each Unit whether its document, files or values from the Environment differ from those of another commit's Builder.
-// Both must be expanded. Files that cannot be compared count as different.
+// Edited reports for each Unit whether its document, its files or its values from the Environment differ between b and base, the
+// Builder of another commit. Call Expand on both first. Files that cannot be compared count as different.
 func (b *Builder) Edited(ctx context.Context, base *Builder) map[string]bool {
-	edited, before := map[string]bool{}, map[string]*desired.Declaration{}
+	edited := map[string]bool{}
+	before := map[string]*desired.Declaration{}
 	for i := range base.Documents.Declarations {
 		d := &base.Documents.Declarations[i]
-		before[d.Name()], edited[d.Name()] = d, true
+		before[d.Name()] = d
+		edited[d.Name()] = true // stays true for a removed Unit
 	}
 	for i := range b.Documents.Declarations {
 		d := &b.Documents.Declarations[i]
@@ -36,7 +38,10 @@ func (b *Builder) Edited(ctx context.Context, base *Builder) map[string]bool {
 func settings(environment *resource.Environment, d *desired.Declaration) *document.Node {
 	spec := d.Unit.Spec
 	_ = expression.Walk("", d.Unit.Spec, func(r *expression.Reference) error { // the build reports invalid references
-		if value, err := environment.ReferenceValue().At(r.Pointer); r.Kind == expression.FromEnvironment && err == nil {
+		if r.Kind != expression.FromEnvironment {
+			return nil
+		}
+		if value, err := environment.ReferenceValue().At(r.Pointer); err == nil {
 			spec = spec.WithAt(r.At, value)
 		}
 		return nil

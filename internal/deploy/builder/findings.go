@@ -13,8 +13,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// review checks the documents after their first build and reports the findings as warnings. It returns buildErr, or the reason to
-// refuse documents that did build. A build without documents and the replay of a candidate are not reviewed.
+// review checks the documents after their first build and reports the findings as warnings. It returns buildErr if the build failed,
+// and otherwise any error that refuses the documents. Builds without documents and replays of a candidate are not reviewed.
 func (b *Builder) review(ctx context.Context, view *environment.View, c *desired.Candidate, buildErr error) error {
 	if b.reviewed || b.Documents.origin == nil || view.Replayed != nil {
 		return buildErr
@@ -41,21 +41,21 @@ func (b *Builder) review(ctx context.Context, view *environment.View, c *desired
 	return nil
 }
 
-// deployment describes the run to package validation. The tree must be open.
+// deployment returns the input for the checks of package validation. Call Documents.openTree first.
 func (b *Builder) deployment() validation.Deployment {
 	return validation.Deployment{Scope: b.Scope, Drivers: b.reader.Drivers, Tree: b.Documents.origin, Sources: b.Documents.tree,
 		Documents: b.Documents.decoded, Specs: b.Documents.specs(), Preview: b.Request.Dry}
 }
 
 // unexpandedInExternal returns the expressions that external templates leave as text. Validation does not fetch these templates.
-func (in *Documents) unexpandedInExternal() error {
+func (docs *Documents) unexpandedInExternal() error {
 	var found document.Errors
-	for _, t := range in.Templates {
+	for _, t := range docs.Templates {
 		if t.Acquired == nil || document.As[bool](t.Spec.Get("interpolate")) {
 			continue
 		}
 		found = append(found, stack.UnexpandedInTemplate(t.Acquired.File, t.Spec)...)
-		for _, s := range in.Stacks {
+		for _, s := range docs.Stacks {
 			if s.Spec.Get("template").Str() == t.Name {
 				found = append(found, stack.UnexpandedInOverrides(s.File, t.Name, s.Spec.Get("overrides"))...)
 			}
@@ -67,7 +67,7 @@ func (in *Documents) unexpandedInExternal() error {
 	return found
 }
 
-// withoutErrors keeps the warnings that add something to the errors of a failed build.
+// withoutErrors removes the findings that are errors, and those at a position for which a failed build has reported a problem.
 func withoutErrors(findings, reported []report.Problem) []report.Problem {
 	positions := map[report.Position]bool{}
 	for _, p := range reported {
@@ -76,7 +76,8 @@ func withoutErrors(findings, reported []report.Problem) []report.Problem {
 	return slices.DeleteFunc(findings, func(p report.Problem) bool { return p.Severity == report.Error || positions[p.Position] })
 }
 
-// warn emits each finding once per process. An error of validate that did not stop the build does not fail the run either.
+// warn emits each finding as a warning, once per Reader. That includes findings which are errors for validate: they did not stop the
+// build, so they do not fail the run.
 func (r *Reader) warn(findings []report.Problem) {
 	for _, p := range findings {
 		p.Severity = report.Warning

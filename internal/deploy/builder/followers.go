@@ -14,26 +14,34 @@ import (
 // In a promoted environment, a Unit that was rolled back or left out of a promotion has no document until it is promoted again. It
 // takes its producers' values by its reference record instead (docs/spec/deployments.md, "Units without a document").
 
-// addFollowers adds those Units to a build without documents, and the references that they and the frozen Units follow.
+// addFollowers adds the Units without a document to the input of a build. For these Units and for frozen ones, it also sets the
+// recorded references that they follow.
 func (b *Builder) addFollowers(ctx context.Context, view *environment.View, in *desired.Input) {
 	in.Follows = map[string]references.Record{}
 	for _, name := range view.State.Names() {
 		u := view.State.Unit(name)
-		undeclared := b.undeclared(in, u) && view.State.Blocks[name] == "" && u.Metadata.Deletion == nil &&
-			(b.Documents.stacksOf == "" || view.State.Roots.PartitionOf(u) == b.Documents.stacksOf)
+		inPartition := func() bool {
+			return b.Documents.stacksOf == "" || view.State.Roots.PartitionOf(u) == b.Documents.stacksOf
+		}
+		settled := view.State.Blocks[name] == "" && u.Metadata.Deletion == nil
+		undeclared := b.undeclared(in, u) && settled && inPartition()
 		if !undeclared && !view.Origins().Hold(name).Frozen() {
 			continue
 		}
-		if record := b.followed(ctx, view, u); len(record) > 0 {
-			if in.Follows[name] = record; undeclared {
-				freeze(in, u)
-			}
+		record := b.liveReferences(ctx, view, u)
+		if len(record) == 0 {
+			continue
+		}
+		in.Follows[name] = record
+		if undeclared {
+			freeze(in, u)
 		}
 	}
 }
 
-// followed returns the recorded references of a Unit that are live. Those to restored producers follow the rollback instead.
-func (b *Builder) followed(ctx context.Context, view *environment.View, u *observed.Unit) references.Record {
+// liveReferences returns the recorded references of a Unit that take their producers' current values. References to producers that a
+// rollback restored are left out, because they follow the rollback instead.
+func (b *Builder) liveReferences(ctx context.Context, view *environment.View, u *observed.Unit) references.Record {
 	producers := u.ExternalProducers()
 	if b.cache.promotedUnits != nil { // without promote: proven, a promotion that leaves a Unit out also withholds its producers' values
 		producers = append(producers, u.Producers()...)
@@ -51,13 +59,16 @@ func (b *Builder) followed(ctx context.Context, view *environment.View, u *obser
 	return live
 }
 
-// undeclared reports whether a build without documents has no declaration for a Unit, apart from the Stacks that it leaves alone.
+// undeclared reports whether a build without documents lacks a declaration for a Unit. That is so for a direct Unit whose document was
+// not read, and for a Stack's Unit that the projection retains.
 func (b *Builder) undeclared(in *desired.Input, u *observed.Unit) bool {
-	return u.Metadata.Owner == nil && !b.Documents.Given[u.Name] || in.Projection.Retains(u.Name)
+	directWithoutDocument := u.Metadata.Owner == nil && !b.Documents.Given[u.Name]
+	return directWithoutDocument || in.Projection.Retains(u.Name)
 }
 
-// freeze declares a Unit by its desired document.
+// freeze adds a Unit's current desired document to the declarations, and marks the Unit as frozen.
 func freeze(in *desired.Input, u *observed.Unit) {
 	d := desired.Declaration{File: u.Path, Stored: true, Canonical: u.Unit, Owner: u.Metadata.Owner}
-	in.Declarations, in.Frozen = append(slices.Clip(in.Declarations), d), append(in.Frozen, u.Name)
+	in.Declarations = append(slices.Clip(in.Declarations), d)
+	in.Frozen = append(in.Frozen, u.Name)
 }

@@ -6,8 +6,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// Guards decide whether the candidates of one request may be published. All take the same arguments; the candidate is nil if it
-// could not be built.
+// Guards decide whether the candidates of one request may be published. Each guard is a method that takes a view and a candidate, and
+// returns an error to refuse it. The candidate is nil if it could not be built.
 type Guards struct {
 	// Older describes a deliberate return to an older commit.
 	Older Older
@@ -17,10 +17,10 @@ type Guards struct {
 	documents *Documents
 	ancestors map[string]bool // caches inHistory
 	pushed    bool            // the remote is known to have the documents
-	unpulled  string          // see ReportClone
-	seen      *observed.State // as this run last read or published it
+	unpulled  string          // the checked-out branch, if ReportClone found it behind the remote
+	seen      *observed.State // the state as this run last read or published it
 
-	firstHolds holds.List // in force when the run started
+	firstHolds holds.List // the holds in force when the run started
 	selected   []string   // see Select
 }
 

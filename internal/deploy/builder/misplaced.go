@@ -44,16 +44,19 @@ func (b *Builder) checkPlacement(ctx context.Context, view *environment.View, c 
 	return errors.Join(errs...)
 }
 
-// An openDocument is an Environment or a direct Unit.
+// An openDocument is a document whose format accepts unknown fields beside spec: an Environment or a direct Unit.
 type openDocument struct {
 	file string
 	node *document.Node
-	// published reports that the desired state has a version of it, and changes that the candidate replaces that version.
-	published, changes bool
-	// traced reports that the desired state itself leads to the published version: by a source commit, or a projection context.
+	// published is set if the desired state has a version of the document.
+	published bool
+	// changes is set if the candidate replaces that version.
+	changes bool
+	// traced is set if the published version can be found from the desired state, through a source commit or a projection context.
 	traced bool
 }
 
+// openDocuments returns the Environment and the authored direct Units of the request.
 func (b *Builder) openDocuments(view *environment.View, c *desired.Candidate) []openDocument {
 	var docs []openDocument
 	// An Environment that only the worktree has is not among the documents of a commit.
@@ -75,8 +78,8 @@ func (b *Builder) openDocuments(view *environment.View, c *desired.Candidate) []
 	return docs
 }
 
-// tolerates reports whether the environment may be deployed with a misplaced field already. The desired state does not keep such
-// fields, so the answer comes from earlier versions of the document.
+// tolerates reports whether a misplaced field is only a warning, because the environment may already be deployed with it. The desired
+// state does not keep such fields, so tolerates looks at earlier versions of the document.
 func (b *Builder) tolerates(ctx context.Context, view *environment.View, doc openDocument, field *document.Error) (bool, error) {
 	if !doc.published {
 		return false, nil
@@ -107,7 +110,8 @@ func (b *Builder) tolerates(ctx context.Context, view *environment.View, doc ope
 	if doc.changes && (doc.traced || commitsAreRecorded) {
 		return false, nil
 	}
-	// An earlier run may have accepted the field without a record, as one that changes nothing does. A pull request's field is new.
+	// An earlier run may have accepted the field and left no record, for example because it changed nothing. So tolerate a field that is
+	// on the policy's branch. A field that only a pull request has is new.
 	policy, err := b.reader.Environments.Policy(ctx, b.Scope)
 	if err != nil {
 		return false, err
@@ -120,7 +124,7 @@ func (b *Builder) tolerates(ctx context.Context, view *environment.View, doc ope
 	return len(merged) == 0 || hasField(merged[0]), nil
 }
 
-// appliedCommits returns the source commits that the desired state names, and the newest of its trailers. Some may be "".
+// appliedCommits returns the source commits that the desired state names, and newest, the commit from its trailers. Some may be "".
 func appliedCommits(view *environment.View, newest string) ([]string, error) {
 	commits := map[string]bool{newest: true}
 	if last, _ := promoted.Last(view.Desired); last != nil { // a promotion replaces an invalid record

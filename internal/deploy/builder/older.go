@@ -20,8 +20,9 @@ import (
 
 // A queued or repeated run may start after a newer commit was applied. Applying its own commit would be an unintended rollback.
 //
-// A Unit's source revision changes only with its source files, so direct commits also record their source in trailers. Candidates have
-// none, because their messages identify them.
+// A Unit's source revision changes only with its source files, so it is not enough to detect such a run. Commits that are pushed
+// directly to the desired branch therefore record their source in two trailers. Candidates behind a change gate have no trailers,
+// because their messages identify them.
 //
 //	Source-Revision: the applied commit
 //	Newest-Source-Revision: a newer commit that was applied to other Units
@@ -54,9 +55,11 @@ func (e *OlderError) Error() string {
 
 // Older describes a deliberate return to an older commit, for the commit trailers.
 type Older struct {
-	checked bool
-	// Than is the newer commit that is replaced, "" for none. Why names the override.
-	Than, Why string
+	checked bool // NotOlder need not run again
+	// Than is the newer commit that is replaced, "" for none.
+	Than string
+	// Why names the override that allowed it.
+	Why string
 	// Newest is the newest applied commit, unless it is this run's.
 	Newest string
 }
@@ -88,7 +91,8 @@ func (g *Guards) NotOlder(ctx context.Context, view *environment.View, c *desire
 	default:
 		return stale
 	}
-	g.Older.checked, g.Older.Than = true, stale.Theirs
+	g.Older.checked = true
+	g.Older.Than = stale.Theirs
 	g.reader.Emit(g.olderNote())
 	return nil
 }
@@ -115,7 +119,7 @@ func (g *Guards) forcedBack(ctx context.Context) (bool, error) {
 	return head == g.documents.Revision, err
 }
 
-// findNewer finds a Unit that the candidate changes and that is from a newer commit, nil when there is none.
+// findNewer returns an OlderError if the candidate would change a Unit that comes from a newer commit, and otherwise nil.
 func (g *Guards) findNewer(ctx context.Context, view *environment.View, c *desired.Candidate) (*OlderError, error) {
 	stale := &OlderError{Ref: g.builder.Scope.Refs.Desired, Ours: g.documents.Revision, Unpulled: g.unpulled != "",
 		Flag: "--allow-older-source (the input allow-older-source)"}
@@ -130,17 +134,29 @@ func (g *Guards) findNewer(ctx context.Context, view *environment.View, c *desir
 	}
 	units := g.affectedUnits(view, c)
 	for _, name := range slices.Sorted(maps.Keys(units)) {
-		if u := view.State.Unit(name); u != nil && u.Source() != nil && u.Source().Revision != "" && view.State.Roots.SourceRepository(u) == "." {
-			newer, err := g.isOlderThan(ctx, u.Source().Revision)
-			if newer || err != nil {
-				stale.Unit, stale.Theirs = name, u.Source().Revision
-				return stale, err
-			}
+		u := view.State.Unit(name)
+		if u == nil || u.Source() == nil {
+			continue
+		}
+		revision := u.Source().Revision
+		if revision == "" || view.State.Roots.SourceRepository(u) != "." {
+			continue
+		}
+		if newer, err := g.isOlderThan(ctx, revision); newer || err != nil {
+			stale.Unit = name
+			stale.Theirs = revision
+			return stale, err
 		}
 	}
 	if len(units) == 0 || g.builder.Promoting != nil {
 		return nil, nil
 	}
+	return g.findNewerByTrailers(ctx, view, units, stale)
+}
+
+// findNewerByTrailers is the part of findNewer that reads the trailers of the desired branch. units is the result of affectedUnits.
+func (g *Guards) findNewerByTrailers(ctx context.Context, view *environment.View, units map[string][]string,
+	stale *OlderError) (*OlderError, error) {
 	newest, err := g.reader.newestApplied(ctx, view)
 	if err != nil || newest == "" {
 		return nil, err
@@ -157,7 +173,8 @@ func (g *Guards) findNewer(ctx context.Context, view *environment.View, c *desir
 	for _, name := range slices.Sorted(maps.Keys(origins)) {
 		newer, err := g.isOlderThan(ctx, origins[name])
 		if newer || err != nil {
-			stale.Unit, stale.Theirs = name, origins[name]
+			stale.Unit = name
+			stale.Theirs = origins[name]
 			return stale, err
 		}
 	}
@@ -176,12 +193,14 @@ func (g *Guards) findNewerRelease(ctx context.Context, view *environment.View, s
 		if newer, err := g.isOlderThan(ctx, stale.Theirs); newer || err != nil {
 			return stale, err
 		}
-		current, ours := view.State.Unit(stale.Unit), released[stale.Unit].Revision
+		current := view.State.Unit(stale.Unit)
+		ours := released[stale.Unit].Revision
 		if current == nil || current.Source() == nil || ours == "" {
 			continue
 		}
 		if newer, err := g.precedes(ctx, ours, current.Source().Revision); newer || err != nil {
-			stale.Ours, stale.Theirs = ours, current.Source().Revision
+			stale.Ours = ours
+			stale.Theirs = current.Source().Revision
 			return stale, err
 		}
 	}
@@ -218,7 +237,7 @@ func (g *Guards) isOlderThan(ctx context.Context, other string) (bool, error) {
 	return g.precedes(ctx, ours, other)
 }
 
-// precedes reports whether a commit is a proper ancestor of another. A lost commit has none.
+// precedes reports whether ours is a proper ancestor of other. It reports false if a commit no longer exists.
 func (g *Guards) precedes(ctx context.Context, ours, other string) (bool, error) {
 	if other == "" || other == ours {
 		return false, nil
@@ -231,7 +250,7 @@ func (g *Guards) precedes(ctx context.Context, ours, other string) (bool, error)
 	return err == nil && newer, nil
 }
 
-// inHistory reports whether a commit is an ancestor of this run's source. A lost commit is not.
+// inHistory reports whether a commit is an ancestor of this run's source. It reports false if the commit no longer exists.
 func (g *Guards) inHistory(ctx context.Context, revision string) (bool, error) {
 	if _, known := g.ancestors[revision]; !known {
 		within, err := g.reader.Store.History.IsAncestor(ctx, revision, g.documents.Revision)
@@ -281,8 +300,11 @@ func (g *Guards) origins(ctx context.Context, view *environment.View, units map[
 		visited++
 		return len(out) < len(units) && visited < maxTrailerSearch, nil
 	})
-	if err == nil && after != nil && len(after.Parents()) == 0 {
+	if err != nil {
+		return out, err
+	}
+	if after != nil && len(after.Parents()) == 0 {
 		changedBy(after, gitstate.EmptySnapshot())
 	}
-	return out, err
+	return out, nil
 }

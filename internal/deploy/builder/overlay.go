@@ -16,12 +16,12 @@ import (
 type overlay struct {
 	source.Tree
 	files []source.File
-	added map[string]*document.Node // encoded when they are read: few sources hold the authored documents
+	added map[string]*document.Node // by path; encoded only when read, since few sources include these documents
 }
 
-// OverlaySource returns the tree that an apply hashes: the source without the environment's authored units and stacks and without
-// StackTemplates, with each explicit document in their place (docs/spec/apply-references.md, section 2.2). linked is the same
-// source with links followed: the documents of an environment that is a link, or lies in one, are where the link leads.
+// OverlaySource returns the tree from which an apply computes input hashes (docs/spec/apply-references.md, section 2.2). It is the
+// source without the StackTemplates and the environment's units and stacks directories, plus the given documents. linked is the same
+// source with symbolic links followed, and is used to find the real location of those directories.
 func OverlaySource(tree source.Tree, linked *authored.Tree, s *environment.Scope, documents []desired.Declaration) source.Tree {
 	o := &overlay{Tree: tree, added: map[string]*document.Node{}}
 	environment := resolved(linked, path.Join(s.Project.EnvironmentsPath, s.Environment))
@@ -45,12 +45,13 @@ func OverlaySource(tree source.Tree, linked *authored.Tree, s *environment.Scope
 	return o
 }
 
-// resolved returns a directory without links, as it is when it does not exist.
+// resolved returns the path of a directory with symbolic links resolved, or dir itself if that fails.
 func resolved(linked *authored.Tree, dir string) string {
-	if at, err := linked.Resolve(dir); err == nil {
-		return at
+	target, err := linked.Resolve(dir)
+	if err != nil {
+		return dir
 	}
-	return dir
+	return target
 }
 
 func (o *overlay) Files(prefix string) []source.File {

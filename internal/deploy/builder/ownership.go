@@ -26,8 +26,8 @@ type ownershipCheck struct {
 	scope     *environment.Scope
 	documents *Documents
 
-	lastState  *observed.State
-	others     []*ownership.Claimant // of other environments
+	lastState  *observed.State       // the state of the last check that passed
+	others     []*ownership.Claimant // the claims of other environments, once othersRead is set
 	othersRead bool
 }
 
@@ -41,29 +41,19 @@ func (o *ownershipCheck) check(ctx context.Context, view *environment.View, cand
 		return nil
 	}
 	byKey := make(map[string][]*ownership.Claimant, len(analyses))
-	fresh := make(map[string]bool, len(analyses)) // keys that no desired Unit of the same name has
-	mine := make([]*ownership.Claimant, 0, len(analyses))
-	for i := range o.documents.Declarations {
-		d := &o.documents.Declarations[i]
-		c := analyses[d.Name()].Claim
-		if c == nil {
-			continue
-		}
-		m := &ownership.Claimant{Environment: o.scope.Environment, Unit: d.Name(), Kind: d.Kind(), Where: d.File, Claim: *c, Authored: d.Unit}
-		if u := view.State.Unit(m.Unit); u != nil && !o.documents.Authors(m.Unit) { // only its template is among the documents
-			m.Desired, m.UID = true, u.Metadata.UID
-		}
-		mine = append(mine, m)
-		fresh[c.Key] = true
-	}
+	fresh := make(map[string]bool, len(analyses)) // the keys of new claims: no desired Unit of the same name has them
+	mine := o.declaredClaimants(view, analyses)
 	if len(mine) == 0 {
 		return nil
 	}
-	// given are the declared Units with a claim; same are those whose desired document does not change.
-	given, same := make(map[string]bool, len(mine)), make(map[string]bool, len(mine))
+	given := make(map[string]bool, len(mine)) // the declared Units with a claim
+	same := make(map[string]bool, len(mine))  // those whose desired document does not change
 	for _, m := range mine {
 		given[m.Unit] = true
+		fresh[m.Claim.Key] = true
 		byKey[m.Claim.Key] = append(byKey[m.Claim.Key], m)
+	}
+	for _, m := range mine {
 		if u := view.State.Unit(m.Unit); u != nil && u.Metadata.Deletion == nil && candidate.Keeps(u) {
 			same[m.Unit] = true
 			delete(fresh, m.Claim.Key)
@@ -77,7 +67,8 @@ func (o *ownershipCheck) check(ctx context.Context, view *environment.View, cand
 	for _, c := range desiredHere {
 		if name := moves[c.Unit]; name != "" {
 			renamed := *c
-			c, renamed.Unit = &renamed, name
+			renamed.Unit = name
+			c = &renamed
 		}
 		if given[c.Unit] {
 			if slices.ContainsFunc(byKey[c.Claim.Key], c.Same) {
@@ -101,27 +92,60 @@ func (o *ownershipCheck) check(ctx context.Context, view *environment.View, cand
 			}
 		}
 	}
-	var errs []error
-	for _, m := range mine {
-		if other, err := ownership.Conflict(ctx, m, byKey[m.Claim.Key]); err != nil {
-			return err
-		} else if other != nil && (!m.Desired || other.Desired || other.Environment != m.Environment) { // otherwise the other one reports it
-			errs = append(errs, ownership.ConflictError(m, other))
-		}
-	}
-	if err := errors.Join(errs...); err != nil {
+	if err := findConflicts(ctx, mine, byKey); err != nil {
 		return err
 	}
 	o.lastState = view.State
 	return nil
 }
 
+// declaredClaimants returns the claims that the analyses found in the documents.
+func (o *ownershipCheck) declaredClaimants(view *environment.View, analyses map[string]driver.Analysis) []*ownership.Claimant {
+	claimants := make([]*ownership.Claimant, 0, len(analyses))
+	for i := range o.documents.Declarations {
+		d := &o.documents.Declarations[i]
+		claim := analyses[d.Name()].Claim
+		if claim == nil {
+			continue
+		}
+		c := &ownership.Claimant{Environment: o.scope.Environment, Unit: d.Name(), Kind: d.Kind(), Where: d.File, Claim: *claim, Authored: d.Unit}
+		if u := view.State.Unit(c.Unit); u != nil && !o.documents.Authors(c.Unit) { // only its template is among the documents
+			c.Desired = true
+			c.UID = u.Metadata.UID
+		}
+		claimants = append(claimants, c)
+	}
+	return claimants
+}
+
+// findConflicts joins an error for each declared claim that conflicts with another claim of the same key.
+func findConflicts(ctx context.Context, declared []*ownership.Claimant, byKey map[string][]*ownership.Claimant) error {
+	var errs []error
+	for _, c := range declared {
+		other, err := ownership.Conflict(ctx, c, byKey[c.Claim.Key])
+		if err != nil {
+			return err
+		}
+		if other == nil {
+			continue
+		}
+		reportedByOther := c.Desired && !other.Desired && other.Environment == c.Environment
+		if !reportedByOther {
+			errs = append(errs, ownership.ConflictError(c, other))
+		}
+	}
+	return errors.Join(errs...)
+}
+
 // noNewClaims reports whether only declared or deleted Units changed since the last check, as after the run's own publications.
 func (o *ownershipCheck) noNewClaims(view *environment.View) bool {
 	touched, known := view.State.Touched(o.lastState)
 	return known && !slices.ContainsFunc(touched, func(name string) bool {
-		now, before := view.State.Unit(name), o.lastState.Unit(name)
-		return !o.documents.Given[name] && now != nil && (before == nil || before.Blob != now.Blob)
+		before, now := o.lastState.Unit(name), view.State.Unit(name)
+		if o.documents.Given[name] || now == nil {
+			return false
+		}
+		return before == nil || before.Blob != now.Blob
 	})
 }
 
@@ -152,7 +176,8 @@ func (o *ownershipCheck) otherClaimants(ctx context.Context) ([]*ownership.Claim
 	return o.others, nil
 }
 
-// authoredClaimants returns the claims in the documents of other environments. Their own runs report unreadable ones.
+// authoredClaimants returns the claims in the documents of other environments. It skips unreadable documents, which the runs of those
+// environments report.
 func (o *ownershipCheck) authoredClaimants() []*ownership.Claimant {
 	p := o.scope.Project
 	tree := o.documents.tree.FileSystem()

@@ -30,13 +30,15 @@ func (r *Reader) forPromotion(ctx context.Context, s *environment.Scope, view *e
 			return nil, err
 		}
 	}
-	b.Documents.StacksOnly, b.Documents.byPromotion = true, true
-	b.Documents.stacksOf, b.Documents.partial = q.Partition, len(stalled(view)) == 0
+	b.Documents.StacksOnly = true
+	b.Documents.byPromotion = true
+	b.Documents.stacksOf = q.Partition
+	b.Documents.partial = len(stalled(view)) == 0
 	return b, nil
 }
 
-// readConsumers returns a Builder for the named Units. Each has its document from the commit of its own last promotion, which is
-// the commit last unless services are promoted one at a time.
+// readConsumers returns a Builder for the named Units. It reads each Unit's document from the commit that last promoted that Unit.
+// last is the commit of the environment's last promotion; the two differ only if services are promoted one at a time.
 func (r *Reader) readConsumers(ctx context.Context, s *environment.Scope, view *environment.View, q Request, last string,
 	names []string) (*Builder, error) {
 	byCommit := map[string][]string{last: nil}
@@ -51,7 +53,8 @@ func (r *Reader) readConsumers(ctx context.Context, s *environment.Scope, view *
 	var newest *Builder
 	var units []desired.Declaration
 	for _, commit := range slices.Sorted(maps.Keys(byCommit)) {
-		q.Authored, q.SourceRevision = true, commit
+		q.Authored = true
+		q.SourceRevision = commit
 		b, err := r.readPromoted(ctx, *s, view, q, byCommit[commit])
 		if err != nil {
 			return nil, fmt.Errorf("read the promoted documents at commit %.12s: %w", commit, err)
@@ -73,19 +76,25 @@ func (r *Reader) readConsumers(ctx context.Context, s *environment.Scope, view *
 func directConsumers(view *environment.View, partition string) []string {
 	return slices.DeleteFunc(slices.Concat(view.State.Names(), view.State.Blocks.Units()), func(name string) bool {
 		u := view.State.Unit(name)
-		if u == nil || resource.StackOf(name) != "" {
-			return resource.StackOf(name) != ""
+		if resource.StackOf(name) != "" {
+			return true
+		}
+		if u == nil {
+			return false
 		}
 		inputs := u.ResolvedInputs()
 		reads := len(inputs.Get("receipts").Fields())+len(inputs.Get("artifacts").Fields()) > 0
 		needsNoValues := !reads && view.State.Blocks[name] == ""
 		inOtherPartition := partition != "" && u.Metadata.Partition() != partition
-		return needsNoValues || inOtherPartition || u.Metadata.Deletion != nil || view.Origins().Hold(name).RolledBack
+		if needsNoValues || inOtherPartition {
+			return true
+		}
+		return u.Metadata.Deletion != nil || view.Origins().Hold(name).RolledBack
 	})
 }
 
-// readPromoted returns a Builder for those of the named Units that the commit of a request has released. Its other documents may
-// have been left out of the promotion, or rolled back since.
+// readPromoted reads the documents at the request's commit, and returns a Builder for those of the named Units that this commit
+// released. A trial build finds them: the other Units may have been left out of the promotion, or rolled back since.
 func (r *Reader) readPromoted(ctx context.Context, s environment.Scope, view *environment.View, q Request, names []string) (*Builder, error) {
 	commit, err := r.Store.SourceSnapshot(ctx, q.SourceRevision)
 	if err != nil {
@@ -99,12 +108,15 @@ func (r *Reader) readPromoted(ctx context.Context, s environment.Scope, view *en
 	if err != nil {
 		return nil, err
 	}
-	then.ChangeGate, s.Configuration = s.Configuration.ChangeGate, then
+	then.ChangeGate = s.Configuration.ChangeGate
+	s.Configuration = then
 	documents, err := r.Read(ctx, &s, q)
 	if err != nil {
 		return nil, err
 	}
-	q.Authored, documents.context, documents.followed = false, nil, view.Desired.BlobID(promoted.Path)
+	q.Authored = false
+	documents.context = nil
+	documents.followed = view.Desired.BlobID(promoted.Path)
 	trial := r.New(&s, q, documents, nil)
 	trial.Restrict(names)
 	candidate, err := trial.buildCandidate(ctx, view, Predictions{})
@@ -121,7 +133,8 @@ func (r *Reader) readPromoted(ctx context.Context, s environment.Scope, view *en
 	return b, nil
 }
 
-// released reports whether a Unit waits for its document in a candidate, or has it already apart from the values of its producers.
+// released reports whether the document that a candidate declares for a Unit was promoted. That is so if the Unit is waiting, or if
+// its desired document differs from the candidate's only in values from producers.
 func released(view *environment.View, c *desired.Candidate, source *desired.Promotion, name string) bool {
 	current, next := view.State.Unit(name), c.Unit(name)
 	d, _ := c.Decision(name)
@@ -133,10 +146,18 @@ func released(view *environment.View, c *desired.Candidate, source *desired.Prom
 	case d.Declaration.Kind() != current.Kind || !d.Declaration.SamePromoted(current.Unit, cmp.Or(d.Declaration.Promotion, source)):
 		return false
 	}
-	if a, b := d.Source, current.Source(); a != b && (a == nil || b == nil || a.InputHash != b.InputHash || a.Revision != b.Revision) {
+	if !samePin(d.Source, current.Source()) {
 		return false
 	}
 	return next == nil || d.Declaration.References().EqualExcept(current.Spec, next.Spec, (*expression.Reference).ReadsProducer)
+}
+
+// samePin reports whether two sources have the same input hash and revision, or are both nil.
+func samePin(a, b *resource.Source) bool {
+	if a == nil || b == nil {
+		return a == b
+	}
+	return a.InputHash == b.InputHash && a.Revision == b.Revision
 }
 
 // An UnpromotedError refuses documents that no promotion has released.
@@ -150,18 +171,29 @@ func (e *UnpromotedError) Error() string {
 // Promoted refuses, under changesBy: promotion, documents from any commit but that of the last promotion.
 func (g *Guards) Promoted(ctx context.Context, view *environment.View, _ *desired.Candidate) error {
 	policy, err := g.reader.Environments.Policy(ctx, view.Scope)
-	if err != nil || !policy.ByPromotion() || g.builder.Promoting != nil || g.documents.StacksOnly && g.documents.Empty() {
+	if err != nil {
 		return err
 	}
-	switch recorded, err := promoted.Last(view.Desired); {
-	case err != nil:
-		return err
-	case recorded != nil && recorded.SpecificationRevision == g.documents.Revision &&
-		(!g.documents.StacksOnly || g.documents.followed == view.Desired.BlobID(promoted.Path)):
+	withoutDocuments := g.documents.StacksOnly && g.documents.Empty()
+	if !policy.ByPromotion() || g.builder.Promoting != nil || withoutDocuments {
 		return nil
-	case recorded != nil && g.documents.StacksOnly:
-		return &SupersededError{Ref: view.Refs.Desired, Unit: g.documents.Units[0].Name(), Ours: g.documents.Revision,
-			Theirs: recorded.SpecificationRevision}
 	}
-	return &UnpromotedError{view.Environment}
+	recorded, err := promoted.Last(view.Desired)
+	if err != nil {
+		return err
+	}
+	if recorded == nil {
+		return &UnpromotedError{view.Environment}
+	}
+	sameCommit := recorded.SpecificationRevision == g.documents.Revision
+	sameRecord := !g.documents.StacksOnly || g.documents.followed == view.Desired.BlobID(promoted.Path)
+	if sameCommit && sameRecord {
+		return nil
+	}
+	if !g.documents.StacksOnly {
+		return &UnpromotedError{view.Environment}
+	}
+	// The run read its documents from a promotion, and another promotion has been published since.
+	return &SupersededError{Ref: view.Refs.Desired, Unit: g.documents.Units[0].Name(), Ours: g.documents.Revision,
+		Theirs: recorded.SpecificationRevision}
 }

@@ -16,20 +16,26 @@ import (
 )
 
 // Under promote: proven, a Unit takes its files and its promoted values from its own commits (docs/spec/proven-promotions.md).
-// A promotion brings those of the Units that it releases. The record on the desired branch has the others.
+// A promotion in progress supplies these commits for the Units that it releases. The record on the desired branch has them for the
+// other Units.
 
-// readPromotedUnits updates the record that the builds follow. There is none for documents that no proven promotion has released.
+// readPromotedUnits loads the record of promoted Units into the cache, unless it is unchanged. The cached record is nil for documents
+// that no proven promotion has released.
 func (b *Builder) readPromotedUnits(view *environment.View) (err error) {
 	blob := view.Desired.BlobID(promoted.Path)
 	if b.cache.promotedRead && b.cache.promotedBlob == blob {
 		return nil
 	}
 	first := !b.cache.promotedRead
-	b.cache.promotedRead, b.cache.promotedBlob, b.cache.promotedUnits, b.cache.projection = true, blob, nil, nil
+	b.cache.promotedRead = true
+	b.cache.promotedBlob = blob
+	b.cache.promotedUnits = nil
+	b.cache.projection = nil
 	switch {
 	case b.Promoting != nil && b.Promoting.Proven != nil:
 		b.cache.promotedUnits, err = b.withReleased(view)
 	case b.Promoting != nil || b.Request.NextPromotion || blob == "":
+		// No record applies.
 	case b.Documents.StacksOnly || b.Documents.followed != "":
 		b.cache.promotedUnits, err = promoted.Read(view.Desired)
 	default:
@@ -38,8 +44,8 @@ func (b *Builder) readPromotedUnits(view *environment.View) (err error) {
 	return err
 }
 
-// repeatPromotion limits the documents of the last promoted commit to the Units and the template texts that it released. An approved
-// chain reads them again.
+// repeatPromotion handles documents that are read again from the last promoted commit, as in an approved chain. It loads the record of
+// promoted Units. If restrict is set, it also limits the documents to the Units and template texts that the promotion released.
 func (b *Builder) repeatPromotion(view *environment.View, restrict bool) error {
 	last, err := promoted.Last(view.Desired)
 	if err != nil || last == nil || last.SpecificationRevision != b.Documents.Revision {
@@ -82,7 +88,8 @@ func (b *Builder) withReleased(view *environment.View) (*promoted.Record, error)
 	return record, nil
 }
 
-// pinPromoted gives the declarations their commits from the record. A Unit without one keeps its current files.
+// pinPromoted pins each declaration to the commits in the record of promoted Units. A Unit without a recorded commit keeps its current
+// files.
 func (b *Builder) pinPromoted(ctx context.Context, view *environment.View) (err error) {
 	if b.cache.promotedUnits == nil {
 		return nil
@@ -106,7 +113,8 @@ func (b *Builder) pinPromoted(ctx context.Context, view *environment.View) (err 
 			if files.Tree, err = b.treeToHash(ctx, d, u.Revision); err != nil {
 				return fmt.Errorf("Unit %s: its promoted source: %w", d.Name(), err)
 			}
-			files.Revision, d.Pinning = u.Revision, desired.MoveIfChanged
+			files.Revision = u.Revision
+			d.Pinning = desired.MoveIfChanged
 		}
 		d.Promoted = files
 	}
@@ -132,7 +140,8 @@ func (b *Builder) treeToHash(ctx context.Context, d *desired.Declaration, revisi
 	return b.cache.overlays[revision], err
 }
 
-// recordPromoted writes the record of a proven promotion into its candidate. Any other documents end the record.
+// recordPromoted writes the record of promoted Units into the candidate of a proven promotion. It removes the record from a candidate
+// whose documents do not follow it.
 func (b *Builder) recordPromoted(c *desired.Candidate) error {
 	if b.cache.promotedUnits == nil && !b.Documents.Empty() {
 		c.Remove(promoted.Path)
@@ -151,8 +160,9 @@ func (b *Builder) recordPromoted(c *desired.Candidate) error {
 		}
 	}
 	data, err := record.Encode()
-	if err == nil {
-		c.Put(promoted.Path, desired.File{Blob: document.BlobID(data), Content: data})
+	if err != nil {
+		return err
 	}
-	return err
+	c.Put(promoted.Path, desired.File{Blob: document.BlobID(data), Content: data})
+	return nil
 }

@@ -15,7 +15,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// NotEmpty refuses an empty set of documents that deletes something, unless that was asked for.
+// NotEmpty refuses an empty set of documents that would delete the Units of a partition, unless the request has AllowEmpty.
 func (g *Guards) NotEmpty(_ context.Context, view *environment.View, _ *desired.Candidate) error {
 	if !g.documents.Empty() || g.builder.Request.Partition == "" || g.builder.Request.AllowEmpty {
 		return nil
@@ -40,7 +40,10 @@ func (g *Guards) NotEmpty(_ context.Context, view *environment.View, _ *desired.
 // Pushed refuses documents that the remote does not have. The commit of a workflow is exempt: it may be the merge commit of a pull
 // request.
 func (g *Guards) Pushed(ctx context.Context, _ *environment.View, c *desired.Candidate) error {
-	if g.pushed || g.builder.Request.AllowUnpushed || g.builder.Request.Dry || c == nil || len(c.Edits()) == 0 {
+	if g.pushed || g.builder.Request.AllowUnpushed || g.builder.Request.Dry {
+		return nil
+	}
+	if c == nil || len(c.Edits()) == 0 {
 		return nil
 	}
 	const problem = "other runs could not read the source"

@@ -20,7 +20,10 @@ func (b *Builder) checkQuoting(ctx context.Context, state *observed.State) error
 			continue
 		}
 		for _, scalar := range document.LossyScalars(d.Unit.Spec) {
-			if u := state.Unit(d.Name()); keepsSpelling(scalar) || u != nil && hasValue(u.Spec, scalar) {
+			if keepsSpelling(scalar) {
+				continue
+			}
+			if u := state.Unit(d.Name()); u != nil && hasValue(u.Spec, scalar) {
 				continue
 			}
 			tree, err := b.sourceOf(ctx, d)

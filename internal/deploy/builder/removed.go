@@ -10,8 +10,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// FetchTemplates gives the documents the text of their StackTemplates from Git, without expanding any Stack. It drops those that only
-// a promotion can supply.
+// FetchTemplates fetches the content of the documents' StackTemplates from Git, without expanding any Stack. It drops the templates
+// that only a promotion can supply.
 func (b *Builder) FetchTemplates(ctx context.Context, view *environment.View) error {
 	b.Documents.Templates = slices.DeleteFunc(b.Documents.Templates, func(t desired.TemplateInput) bool {
 		return t.Spec.Get("source").Has("fromPromotion")
@@ -19,8 +19,8 @@ func (b *Builder) FetchTemplates(ctx context.Context, view *environment.View) er
 	return b.acquire(ctx, view)
 }
 
-// CheckRemovedAt refuses to conclude from a commit that the documents of Units were removed, unless it descends from the commits
-// that were deployed. An old checkout, or another branch, also lacks the documents that were added since.
+// CheckRemovedAt returns an error unless revision descends from the deployed commits. Only then does a missing document mean that its
+// Unit was removed: an old checkout, or another branch, also lacks the documents that were added since.
 func (r *Reader) CheckRemovedAt(ctx context.Context, view *environment.View, revision string, units []string) error {
 	g := &Guards{reader: r, documents: &Documents{Revision: revision}, ancestors: map[string]bool{}}
 	newest, err := g.reader.newestApplied(ctx, view)
@@ -37,9 +37,11 @@ func (r *Reader) CheckRemovedAt(ctx context.Context, view *environment.View, rev
 		if other == "" || other == revision {
 			continue
 		}
-		if within, err := g.inHistory(ctx, other); err != nil {
+		within, err := g.inHistory(ctx, other)
+		if err != nil {
 			return err
-		} else if !within {
+		}
+		if !within {
 			return fmt.Errorf("HEAD (%s) does not contain the deployed commit %s, so it may lack documents that were never removed; "+
 				"check out the newest commit of the deployed branch, or delete the Units by name", report.Abbreviate(revision), report.Abbreviate(other))
 		}

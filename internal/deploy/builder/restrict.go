@@ -32,11 +32,14 @@ func (b *Builder) Authored(ctx context.Context, view *environment.View) (map[str
 // Restrict drops all documents but those of the named Units, their Stacks and the templates of those. The other Units of
 // Stacks keep their desired documents. Input hashes stay those of the full set. Call it before the first Build.
 func (b *Builder) Restrict(units []string) {
-	names, stacks, templates := map[string]bool{}, map[string]bool{}, map[string]bool{}
+	names := map[string]bool{}
+	stacks := map[string]bool{}
+	templates := map[string]bool{}
 	docs := b.Documents
 	for _, name := range units {
 		if docs.selected == nil || docs.selected[name] {
-			names[name], stacks[resource.StackOf(name)] = true, true
+			names[name] = true
+			stacks[resource.StackOf(name)] = true
 		}
 	}
 	docs.Units = slices.DeleteFunc(slices.Clone(docs.Units), func(d desired.Declaration) bool { return !names[d.Name()] })
@@ -46,5 +49,7 @@ func (b *Builder) Restrict(units []string) {
 	}
 	docs.Templates = slices.DeleteFunc(slices.Clone(docs.Templates), func(t desired.TemplateInput) bool { return !templates[t.Name] })
 	docs.Set(docs.Units)
-	docs.partial, docs.selected, b.cache.projection = true, names, nil
+	docs.partial = true
+	docs.selected = names
+	b.cache.projection = nil
 }

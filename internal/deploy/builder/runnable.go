@@ -10,8 +10,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 )
 
-// runnable refuses a Unit that has no driver or is certain to fail, so that its predecessor is not deleted in vain. If that is
-// already marked, the deletion continues and the source can still be fixed.
+// runnable returns an error if a replacement Unit has no driver or is certain to fail, so that the Unit it replaces is not deleted in
+// vain. marked is set if that Unit is already marked for deletion. A broken source is then accepted: the deletion continues, and the
+// source can still be fixed.
 func (b *Builder) runnable(d *desired.Declaration, marked bool) error {
 	line, column := validation.KindPosition(d.Node)
 	if b.reader.Drivers[d.Kind()] == nil {

@@ -8,12 +8,12 @@ import (
 
 // keepSpelling applies resource.AsWritten to the direct Units and the text of inline templates. The expansion of a Stack does the
 // same for parameters and overrides. Only the first call has an effect.
-func (in *Documents) keepSpelling(state *observed.State) {
-	if in.spelled {
+func (docs *Documents) keepSpelling(state *observed.State) {
+	if docs.spelled {
 		return
 	}
-	in.spelled = true
-	for _, d := range in.Units {
+	docs.spelled = true
+	for _, d := range docs.Units {
 		var current *document.Node
 		if u := state.Unit(d.Name()); u != nil {
 			current = u.Spec
@@ -23,14 +23,14 @@ func (in *Documents) keepSpelling(state *observed.State) {
 		}
 	}
 	roots, _ := state.Roots.All() // the build reports an unreadable root
-	for i, t := range in.Templates {
-		in.Templates[i] = t.AsWritten(roots["StackTemplate "+t.Name])
+	for i, t := range docs.Templates {
+		docs.Templates[i] = t.AsWritten(roots["StackTemplate "+t.Name])
 	}
 }
 
 // specs returns the authored specs of the declarations.
-func (in *Documents) specs() (specs []*document.Node) {
-	for _, d := range in.Declarations {
+func (docs *Documents) specs() (specs []*document.Node) {
+	for _, d := range docs.Declarations {
 		if d.Unit != nil {
 			specs = append(specs, d.Unit.Spec)
 		}

@@ -29,14 +29,16 @@ func (b *Builder) TemplateNotices() []report.Problem { return b.templateNotices 
 
 // templateNote lists the Stacks whose Units a changed template runs again.
 func templateNote(c desired.TemplateChange) report.Note {
-	change, units := "has a new source commit", 0
+	change := "has a new source commit"
 	if c.Content {
 		change = "changes"
 	}
+	units := 0
 	stacks := make([]string, len(c.Stacks))
 	for i, s := range c.Stacks {
 		units += s.Units
-		if stacks[i] = fmt.Sprintf("%s (%d)", s.Name, s.Units); !s.Asked {
+		stacks[i] = fmt.Sprintf("%s (%d)", s.Name, s.Units)
+		if !s.Asked {
 			stacks[i] = fmt.Sprintf("%s (%d, not among the documents)", s.Name, s.Units)
 		}
 	}

@@ -11,13 +11,13 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// addOwnTemplates adds the StackTemplates that the environment's Stacks name, from its own directory or the Project's.
-func (in *Documents) addOwnTemplates(tree *authored.Tree, s *environment.Scope) error {
+// addImpliedTemplates adds the StackTemplates that the environment's Stacks name, from its own directory or the Project's.
+func (docs *Documents) addImpliedTemplates(tree *authored.Tree, s *environment.Scope) error {
 	wanted := map[string]bool{}
-	for _, st := range in.Stacks {
+	for _, st := range docs.Stacks {
 		wanted[st.Spec.Get("template").Str()] = true
 	}
-	for _, t := range in.Templates {
+	for _, t := range docs.Templates {
 		delete(wanted, t.Name)
 	}
 	if len(wanted) == 0 {
@@ -46,14 +46,17 @@ func (in *Documents) addOwnTemplates(tree *authored.Tree, s *environment.Scope) 
 			return err
 		}
 		n, err := document.DecodeAuthored(file, data)
-		if err == nil {
-			var t *desired.TemplateInput
-			if t, err = templateInput(file, n, data); err == nil {
-				t.Implied = true
-				in.Templates = append(in.Templates, *t)
-			}
+		if err != nil {
+			errs = append(errs, err)
+			continue
 		}
-		errs = append(errs, err)
+		t, err := templateInput(file, n, data)
+		if err != nil {
+			errs = append(errs, err)
+			continue
+		}
+		t.Implied = true
+		docs.Templates = append(docs.Templates, *t)
 	}
 	return errors.Join(errs...)
 }

@@ -24,18 +24,21 @@ func templateInput(file string, n *document.Node, data []byte) (*desired.Templat
 		if err != nil {
 			return nil, err
 		}
-		in.Name, in.Spec, in.Canonical = t.Metadata.Name, t.Spec, true
-		return in, canonicalRoot(file, t.Metadata)
+		in.Name = t.Metadata.Name
+		in.Spec = t.Spec
+		in.Canonical = true
+		return in, checkDesiredRoot(file, t.Metadata)
 	}
 	t, err := resource.AuthoredRootFromNode("StackTemplate", file, n)
 	if err != nil {
 		return nil, err
 	}
-	in.Name, in.Spec = t.Name, t.Spec
+	in.Name = t.Name
+	in.Spec = t.Spec
 	return in, nil
 }
 
-// stackInput reads a Stack of a request.
+// stackInput decodes an authored or desired Stack.
 func stackInput(file string, n *document.Node, data []byte) (*desired.StackInput, error) {
 	if n.Get("metadata").Has("uid") {
 		s, err := resource.DecodeRoot("Stack", file, data)
@@ -43,7 +46,7 @@ func stackInput(file string, n *document.Node, data []byte) (*desired.StackInput
 			return nil, err
 		}
 		return &desired.StackInput{File: file, Name: s.Metadata.Name, Canonical: true,
-			Spec: s.Spec.With("template", s.Spec.Path("templateRef", "name"))}, canonicalRoot(file, s.Metadata)
+			Spec: s.Spec.With("template", s.Spec.Path("templateRef", "name"))}, checkDesiredRoot(file, s.Metadata)
 	}
 	s, err := resource.AuthoredRootFromNode("Stack", file, n)
 	if err != nil {
@@ -52,7 +55,8 @@ func stackInput(file string, n *document.Node, data []byte) (*desired.StackInput
 	return &desired.StackInput{File: file, Name: s.Name, Spec: s.Spec}, nil
 }
 
-func canonicalRoot(file string, m resource.Metadata) error {
+// checkDesiredRoot refuses a document in desired form that has an owner or is being deleted.
+func checkDesiredRoot(file string, m resource.Metadata) error {
 	if m.Deletion == nil && m.Owner == nil {
 		return nil
 	}
@@ -83,13 +87,16 @@ func projectionContext(tree *authored.Tree, s *environment.Scope) (*stack.Contex
 
 // project expands the Stacks into declarations. The result is cached until the desired roots change.
 func (b *Builder) project(ctx context.Context, view *environment.View) (*desired.Projection, error) {
-	in := b.Documents
-	if !b.Documents.StacksOnly && len(in.Templates)+len(in.Stacks) == 0 {
+	docs := b.Documents
+	if !b.Documents.StacksOnly && len(docs.Templates)+len(docs.Stacks) == 0 {
 		return nil, nil
 	}
 	key, err := projectionKey(view)
-	if err != nil || b.cache.projection != nil && b.cache.projectedFor == key {
+	if err != nil {
 		return b.cache.projection, err
+	}
+	if b.cache.projection != nil && b.cache.projectedFor == key {
+		return b.cache.projection, nil
 	}
 	if err := b.acquire(ctx, view); err != nil {
 		return nil, err
@@ -99,23 +106,26 @@ func (b *Builder) project(ctx context.Context, view *environment.View) (*desired
 		return nil, err
 	}
 	input := desired.ProjectionInput{
-		Project: b.Scope.Project.Project, Environment: b.Scope.Environment, State: view.State, Templates: in.Templates, Stacks: in.Stacks,
-		SourceRevision: in.Revision, Partition: b.Request.Partition, Context: record, StacksOnly: b.Documents.StacksOnly, Only: b.Documents.stacksOf,
+		Project: b.Scope.Project.Project, Environment: b.Scope.Environment, State: view.State, Templates: docs.Templates, Stacks: docs.Stacks,
+		SourceRevision: docs.Revision, Partition: b.Request.Partition, Context: record, StacksOnly: docs.StacksOnly, Only: docs.stacksOf,
 		Promotion: func(document *document.Node) (*desired.Promotion, error) { return b.openRecorded(ctx, document) },
 		Moved:     func(d *desired.Declaration, from, to string) (bool, error) { return b.sourceMoved(ctx, d, from, to) },
 		Within:    func(revision, of string) (bool, error) { return b.reader.Store.History.IsAncestor(ctx, revision, of) },
 		MoveUnits: b.Request.MoveUnits, PromotedSources: b.cache.promotedUnits != nil,
 	}
 	if !b.Documents.StacksOnly { // such a build freezes the held Units instead
-		input.Selected, input.Frozen = b.Documents.selected, view.Origins().Frozen()
+		input.Selected = b.Documents.selected
+		input.Frozen = view.Origins().Frozen()
 	}
 	projection, err := desired.Project(input)
 	if err != nil {
 		return nil, err
 	}
-	b.cache.projection, b.cache.projectedFor = projection, key
-	in.Set(append(slices.Clone(in.Units), projection.Declarations...))
-	b.cache.analyses, b.cache.analysisErr = nil, nil
+	b.cache.projection = projection
+	b.cache.projectedFor = key
+	docs.Set(append(slices.Clone(docs.Units), projection.Declarations...))
+	b.cache.analyses = nil
+	b.cache.analysisErr = nil
 	return projection, nil
 }
 
@@ -137,7 +147,8 @@ func (b *Builder) contextRecord(view *environment.View) (*document.Node, error) 
 	if err != nil {
 		return nil, err
 	}
-	// A change of policy keeps the record. A new one would rebind all Stacks, which behind a change gate needs a pull request.
+	// Reuse the stored record if only the policy has changed. A new record would rebind all Stacks, and behind a change gate that needs a
+	// pull request.
 	bound := map[string]bool{}
 	for _, s := range stacks {
 		if slices.ContainsFunc(b.Documents.Stacks, func(given desired.StackInput) bool { return given.Name == s.Name }) {
@@ -208,30 +219,34 @@ func projectionKey(view *environment.View) (string, error) {
 
 // ForStacks returns a Builder that re-expands the desired Stacks without documents (docs/spec/stacks.md, section 7.6). It is nil
 // if there is no live Stack, rollback or promotion to advance.
-func (r *Reader) ForStacks(ctx context.Context, s *environment.Scope, view *environment.View, q Request) (*Builder, error) {
+func (r *Reader) ForStacks(ctx context.Context, s *environment.Scope, view *environment.View, request Request) (*Builder, error) {
 	roots, err := view.State.Roots.All()
 	if err != nil {
 		return nil, err
 	}
 	alive := false
 	for _, root := range roots {
-		alive = alive || root.Kind == "Stack" && root.Metadata.Deletion == nil &&
-			(q.Partition == "" || root.Metadata.Partition() == q.Partition)
+		inPartition := request.Partition == "" || root.Metadata.Partition() == request.Partition
+		if root.Kind == "Stack" && root.Metadata.Deletion == nil && inPartition {
+			alive = true
+		}
 	}
 	policy, err := r.Environments.Policy(ctx, s)
 	if err != nil {
 		return nil, err
 	}
 	if policy.ByPromotion() {
-		return r.forPromotion(ctx, s, view, q)
+		return r.forPromotion(ctx, s, view, request)
 	}
 	idle := !alive && len(stalled(view)) == 0
 	if idle && !restoresConsumers(view) {
 		return nil, nil
 	}
-	only := q.Partition
-	q.Partition = ""
-	b := r.New(s, q, NoDocuments(), nil)
-	b.Documents.StacksOnly, b.Documents.stacksOf, b.Documents.partial = true, only, idle
+	only := request.Partition
+	request.Partition = ""
+	b := r.New(s, request, NoDocuments(), nil)
+	b.Documents.StacksOnly = true
+	b.Documents.stacksOf = only
+	b.Documents.partial = idle
 	return b, nil
 }

@@ -45,15 +45,17 @@ func (g *Guards) NotSuperseded(ctx context.Context, view *environment.View, _ *d
 			continue
 		}
 		before, now := g.seen.Unit(name), view.State.Unit(name)
-		if before != nil && before.Metadata.Deletion == nil &&
-			(now == nil && view.State.Blocks[name] == "" || now != nil && now.Metadata.Deletion != nil) {
+		wasLive := before != nil && before.Metadata.Deletion == nil
+		gone := now == nil && view.State.Blocks[name] == ""
+		marked := now != nil && now.Metadata.Deletion != nil
+		if wasLive && (gone || marked) {
 			refusal.Unit = name
 			return refusal
 		}
 	}
 	for _, name := range changed {
 		u, before := view.State.Unit(name), g.seen.Unit(name)
-		if u == nil || before != nil && before.Blob == u.Blob {
+		if u == nil || (before != nil && before.Blob == u.Blob) {
 			continue
 		}
 		src := u.Source()
@@ -65,7 +67,8 @@ func (g *Guards) NotSuperseded(ctx context.Context, view *environment.View, _ *d
 			return err
 		}
 		if newer {
-			refusal.Unit, refusal.Theirs = name, src.Revision
+			refusal.Unit = name
+			refusal.Theirs = src.Revision
 			return refusal
 		}
 	}

@@ -25,8 +25,11 @@ func (b *Builder) unprovenSources(ctx context.Context, view *environment.View) [
 	var warnings []report.Problem
 	for i := range b.Documents.Declarations {
 		d := &b.Documents.Declarations[i]
-		current, revision := view.State.Unit(d.Name()), cmp.Or(d.SourceRevision(), b.Documents.Revision)
-		if current == nil || current.Source() == nil || d.Unit == nil || d.Unit.Source() == nil || revision == "" {
+		current := view.State.Unit(d.Name())
+		revision := cmp.Or(d.SourceRevision(), b.Documents.Revision)
+		hadSource := current != nil && current.Source() != nil
+		hasSource := d.Unit != nil && d.Unit.Source() != nil
+		if !hadSource || !hasSource || revision == "" {
 			continue
 		}
 		dir := d.Unit.Source().Path

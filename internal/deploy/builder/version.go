@@ -20,19 +20,20 @@ type Version struct {
 }
 
 // ReadVersion reads the documents of a request with the Project and the Environment of its source revision, a full commit ID.
-func (r *Reader) ReadVersion(ctx context.Context, s *environment.Scope, q Request) (*Version, error) {
-	commit, err := r.Store.SourceSnapshot(ctx, q.SourceRevision)
+func (r *Reader) ReadVersion(ctx context.Context, s *environment.Scope, request Request) (*Version, error) {
+	commit, err := r.Store.SourceSnapshot(ctx, request.SourceRevision)
 	if err != nil {
 		return nil, err
 	}
-	tree, then := authored.Follow(commit).Of(r.Work.Home()), *s
+	tree := authored.Follow(commit).Of(r.Work.Home())
+	then := *s
 	if then.Project, err = environment.LoadProject(tree); err != nil {
 		return nil, err
 	}
 	if then.Configuration, _, err = environment.Load(tree, then.Project, s.Environment); err != nil {
 		return nil, err
 	}
-	documents, err := r.Read(ctx, &then, q)
+	documents, err := r.Read(ctx, &then, request)
 	if err != nil {
 		return nil, err
 	}
@@ -89,46 +90,48 @@ func (v *Version) StackSettings(name string) *document.Node {
 }
 
 // AdoptUnit replaces or adds the document of a direct Unit with that of another version, which must have it.
-func (in *Documents) AdoptUnit(from *Version, name string) {
+func (docs *Documents) AdoptUnit(from *Version, name string) {
 	d := *from.Unit(name)
 	d.Environment = from.Environment.ReferenceValue()
-	in.DropUnit(name)
-	in.Units = append(in.Units, d)
-	in.Set(in.Units)
+	docs.DropUnit(name)
+	docs.Units = append(docs.Units, d)
+	docs.Set(docs.Units)
 }
 
 // AdoptStack is AdoptUnit for a Stack, which is then projected in the context of that version and of a promotion. It also adds the
 // Stack's template, unless the documents have one of that name.
-func (in *Documents) AdoptStack(from *Version, name string, p resource.Promotion) (err error) {
-	s, projection := *from.Stack(name), *from.Documents.context
+func (docs *Documents) AdoptStack(from *Version, name string, p resource.Promotion) (err error) {
+	s := *from.Stack(name)
+	projection := *from.Documents.context
 	projection.Promotion = p.Node()
 	if s.Context, err = projection.Record(); err != nil {
 		return err
 	}
-	in.DropStack(name)
-	in.Stacks = append(in.Stacks, s)
-	if in.context == nil {
-		in.context = from.Documents.context
+	docs.DropStack(name)
+	docs.Stacks = append(docs.Stacks, s)
+	if docs.context == nil {
+		docs.context = from.Documents.context
 	}
 	template := from.Template(s.Spec.Get("template").Str())
-	if template != nil && !slices.ContainsFunc(in.Templates, func(t desired.TemplateInput) bool { return t.Name == template.Name }) {
-		in.Templates = append(in.Templates, *template)
+	if template != nil && !slices.ContainsFunc(docs.Templates, func(t desired.TemplateInput) bool { return t.Name == template.Name }) {
+		docs.Templates = append(docs.Templates, *template)
 	}
 	return nil
 }
 
 // DropUnit removes the document of a direct Unit. Input hashes stay those of the full set.
-func (in *Documents) DropUnit(name string) {
-	in.Units = slices.DeleteFunc(slices.Clone(in.Units), func(d desired.Declaration) bool { return d.Name() == name })
-	in.Set(in.Units)
+func (docs *Documents) DropUnit(name string) {
+	docs.Units = slices.DeleteFunc(slices.Clone(docs.Units), func(d desired.Declaration) bool { return d.Name() == name })
+	docs.Set(docs.Units)
 }
 
 // DropStack removes the document of a Stack.
-func (in *Documents) DropStack(name string) {
-	in.Stacks = slices.DeleteFunc(slices.Clone(in.Stacks), func(s desired.StackInput) bool { return s.Name == name })
+func (docs *Documents) DropStack(name string) {
+	docs.Stacks = slices.DeleteFunc(slices.Clone(docs.Stacks), func(s desired.StackInput) bool { return s.Name == name })
 }
 
-// KeepTemplate gives a template the text of a desired one, and its origin if that is outside the documents.
+// KeepTemplate replaces the text of t with that of the stored template. If the stored template came from Git or a promotion, t also
+// takes its recorded origin.
 func KeepTemplate(t *desired.TemplateInput, stored *observed.Root) {
 	if stored.Spec.Path("acquisition", "requestedSource").Has("fromInput") {
 		*t = t.WithText(stored)

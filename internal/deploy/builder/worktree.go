@@ -17,8 +17,8 @@ import (
 // maxUncommitted is how many files a LOCAL line names.
 const maxUncommitted = 20
 
-// ReportClone logs how the user's clone differs from the run, if the checked-out commit is applied: by uncommitted files that the run
-// leaves out, and by commits that are not pulled. Call it after the Stacks are expanded.
+// ReportClone logs how the user's clone differs from the applied commit: it names uncommitted files that the run leaves out, and a
+// branch that needs a pull. It logs nothing unless the run applies the checked-out commit. Call it after the Stacks are expanded.
 func (g *Guards) ReportClone(ctx context.Context) {
 	head, known := g.reader.Store.Known(ctx, "HEAD")
 	if !known || head.Revision() != g.documents.Revision || g.documents.Revision == g.reader.Commit {
@@ -63,7 +63,8 @@ func (g *Guards) changedDocuments(committed *authored.Tree) []string {
 	scope := g.builder.Scope
 	work := g.reader.Work
 	files := g.documents.Files()
-	// Other runs take these two from the worktree. Stacks and promotions take them from the commit.
+	// Runs with Stacks and promotions read the Environment and the Project from the commit. Other runs read them from the worktree, so
+	// they leave out no edit.
 	if g.documents.context != nil || g.builder.Promoting != nil {
 		files = append(files, scope.Configuration.File, scope.Project.File)
 	}

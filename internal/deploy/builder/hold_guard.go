@@ -19,14 +19,15 @@ import (
 // A HeldError reports that documents were not applied because they would change frozen Units. It does not fail the run.
 type HeldError struct {
 	Ref string
-	// Units are the frozen Units that would change, and Holds freeze them.
+	// Units are the frozen Units that would change. Holds are the holds that freeze them.
 	Units []string
 	Holds holds.List
 	// Others are the other Units that would change and can be deployed on their own. Command selects them.
 	Others  []string
 	Command string
-	// Remedy is the command that lifts the Holds. Lifting is set if the run has --lift-hold, which did not cover them.
-	Remedy  string
+	// Remedy is the command that lifts the Holds.
+	Remedy string
+	// Lifting is set if the run has --lift-hold, but that did not cover the Holds.
 	Lifting bool
 }
 
@@ -48,7 +49,8 @@ func (e *HeldError) Error() string {
 	return fmt.Sprintf("%s; to deploy the other changes: %s --unit %s (the input units)", text, e.Command, strings.Join(e.Others, ","))
 }
 
-// NotHeld refuses documents that would change frozen Units. Without documents, Build has left such changes out.
+// NotHeld refuses documents that would change frozen Units. It accepts any build without documents, because Build leaves such changes
+// out of those.
 func (g *Guards) NotHeld(ctx context.Context, view *environment.View, c *desired.Candidate) error {
 	if c == nil || g.documents.StacksOnly {
 		return nil
@@ -67,16 +69,17 @@ func (g *Guards) NotHeld(ctx context.Context, view *environment.View, c *desired
 	case promoting.Proven != nil:
 		refusal.Command = "gitopsctr promote --environment " + view.Environment
 	default:
-		return refusal // it cannot select Units
+		return refusal // only a proven promotion can select Units
 	}
 	refusal.Others = g.independentChanges(view, c, units)
 	return refusal
 }
 
-// independentChanges returns the free Units that a candidate changes or lets wait, unless they depend on a refused one. A selection
-// includes the producers of its Units and removes the Units that leave their Stacks, and would be refused again.
+// independentChanges returns the changed or waiting Units that could be deployed without the refused ones. It leaves out frozen Units,
+// and those whose selection would be refused again: selecting a Unit also selects its producers, and deletes the Units that have left
+// its Stack.
 func (g *Guards) independentChanges(view *environment.View, c *desired.Candidate, refused []string) (names []string) {
-	shrinking := map[string]bool{}
+	shrinking := map[string]bool{} // the Stacks that would lose a refused Unit
 	for _, name := range refused {
 		if d, _ := c.Decision(name); d.Disposition == desired.Marked && resource.StackOf(name) != "" {
 			shrinking[resource.StackOf(name)] = true

@@ -13,11 +13,12 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// Mistakes holds, by Unit, the errors in the documents that make it wait forever. They do not stop a build: other Units still deploy.
+// Mistakes maps the name of a Unit to an error in the documents that makes the Unit wait forever. Such errors do not stop a build, so
+// other Units still deploy.
 type Mistakes map[string]*document.Error
 
-// Fail marks the results of the Units as failed, except for those that are deployed as declared. Behind a change gate a Unit can be
-// clean while its new document waits in the candidate c.
+// Fail marks the result of each Unit with a mistake as failed, unless the Unit is deployed as declared. It also consults the candidate
+// c, because behind a change gate a Unit can be clean while its new document waits there.
 func (m Mistakes) Fail(results []report.UnitResult, c *desired.Candidate) {
 	for i := range results {
 		r := &results[i]
@@ -35,8 +36,8 @@ func (m Mistakes) Fail(results []report.UnitResult, c *desired.Candidate) {
 	}
 }
 
-// Cycles returns the cycles among the selected Units, after a build. Only the documents count, because the desired state still has the
-// old direction of a dependency that they reverse. A frozen Unit does not follow its document.
+// Cycles returns the dependency cycles among the selected Units. Call it after Build. It looks only at the documents: if they reverse
+// a dependency, the desired state still has the old direction. It skips frozen Units, which do not follow their documents.
 func (b *Builder) Cycles(view *environment.View, selected []string) Mistakes {
 	declared := b.Documents.byName()
 	frozen := view.Origins().Frozen()
@@ -86,10 +87,10 @@ func isDesired(state *observed.State, name string) bool {
 }
 
 // byName indexes the authored declarations.
-func (in *Documents) byName() map[string]*desired.Declaration {
-	declared := make(map[string]*desired.Declaration, len(in.Declarations))
-	for i := range in.Declarations {
-		if d := &in.Declarations[i]; d.Unit != nil {
+func (docs *Documents) byName() map[string]*desired.Declaration {
+	declared := make(map[string]*desired.Declaration, len(docs.Declarations))
+	for i := range docs.Declarations {
+		if d := &docs.Declarations[i]; d.Unit != nil {
 			declared[d.Name()] = d
 		}
 	}

@@ -12,8 +12,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/origin"
 )
 
-// buildFrozen builds without documents while a hold is in force. A frozen Unit whose Stack would change it keeps its document, and
-// takes only the values that its links allow.
+// buildFrozen builds a candidate without documents while a hold is in force. A frozen Unit keeps its desired document even if its
+// Stack would change it, and takes only the values that its links allow (see origin.Link). The build is repeated until it changes no
+// further frozen Unit.
 func (b *Builder) buildFrozen(ctx context.Context, view *environment.View, in desired.Input) (*desired.Candidate, error) {
 	for _, name := range view.State.Names() {
 		switch u := view.State.Unit(name); {
@@ -54,7 +55,8 @@ func restoresConsumers(view *environment.View) bool {
 	})
 }
 
-// stalled returns the frozen Units outside Stacks that wait for documents which the hold keeps out. They stop waiting.
+// stalled returns the frozen direct Units that wait for documents which their hold will not let in. A build without documents ends
+// their wait.
 func stalled(view *environment.View) []string {
 	origins := view.Origins()
 	var names []string
@@ -106,7 +108,7 @@ func (b *Builder) keepsFrozen(ctx context.Context, view *environment.View, c *de
 	if next == nil {
 		return true // it waits; its values are compared when they are known
 	}
-	// An equal input hash proves that the references are those of the current document, and so does a stored Stack.
+	// The references are known to be those of the current document if the input hash is equal, or if they come from a stored Stack.
 	sameReferences := current.Source() != nil || b.Documents.StacksOnly
 	return d.Declaration.References().EqualExcept(current.Spec.Without("source"), next.Spec.Without("source"), func(r *expression.Reference) bool {
 		known := sameReferences || origins.Recorded(current).Has(r)
