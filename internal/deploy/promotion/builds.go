@@ -18,7 +18,8 @@ import (
 // A Unit that copies an image or imports an Artifact has none of the application's files. They belong to the Unit that built the
 // Artifact, one or more promotions earlier. This file finds that Unit from the recorded references.
 
-// Files are the input files of a desired Unit at one commit. For a Unit that publishes an Artifact, they are the code in it.
+// Files identifies the input files of a desired Unit at one commit. If the Unit publishes an Artifact, that was built from these
+// files.
 type Files struct {
 	// Name is the Unit's name in the environment of its Inputs.
 	Name   string
@@ -28,7 +29,7 @@ type Files struct {
 // Revision returns the commit of the files.
 func (f Files) Revision() string { return f.Inputs.Source.Revision }
 
-// VersionOf returns the commit that a list has for the same kind and directory as a Unit, or "".
+// VersionOf returns the commit of the entry in list that has the same kind and source directory as u, or "".
 func VersionOf(u inputs.Unit, list []Files) string {
 	for _, f := range list {
 		if f.Inputs.Kind == u.Kind && path.Clean(f.Inputs.Source.Path) == path.Clean(u.Source.Path) {
@@ -38,7 +39,8 @@ func VersionOf(u inputs.Unit, list []Files) string {
 	return ""
 }
 
-// filesOf returns the files of a Unit, or nothing without a source. For a Unit that waits, they are those that it will get.
+// filesOf returns the files of a Unit as a list of one, or nil if it has no source. For a waiting Unit it returns the files that it
+// was promoted with.
 func (s *Stage) filesOf(u *observed.Unit) []Files {
 	if u.Source() == nil {
 		return nil
@@ -58,7 +60,7 @@ func (t *Tracer) Runs(ctx context.Context, s *Stage, unit string) ([]Files, erro
 	return append(w.found, s.filesOf(u)...), err
 }
 
-// Behind returns the files from which the Artifacts among some values of a Stage were built.
+// Behind returns the files from which Artifacts were built, for the Artifacts that the given reads take from a Stage.
 func (t *Tracer) Behind(ctx context.Context, s *Stage, reads ...desired.PromotedRead) ([]Files, error) {
 	w := walk{Tracer: t}
 	for _, read := range reads {
@@ -69,7 +71,8 @@ func (t *Tracer) Behind(ctx context.Context, s *Stage, reads ...desired.Promoted
 	return w.found, nil
 }
 
-// A walk collects builds. It ends because references have no cycles, and each promotion leads to an earlier commit.
+// A walk follows references and promotions back to the Units that built Artifacts, and collects their files. It terminates because
+// references have no cycles, and each promotion leads to an earlier commit.
 type walk struct {
 	*Tracer
 	found []Files
@@ -122,7 +125,7 @@ func (w *walk) imported(ctx context.Context, s *Stage, read desired.PromotedRead
 	return nil
 }
 
-// producer adds a Unit that builds its Artifacts, and follows one that copies them.
+// producer collects the files of a Unit that builds its Artifacts. If the Unit copies them, it follows the Unit's inputs instead.
 func (w *walk) producer(ctx context.Context, s *Stage, u *observed.Unit) error {
 	if !u.Spec.Get("copy").IsNull() {
 		return w.consumer(ctx, s, u)

@@ -36,7 +36,11 @@ func (r Reader) Commits(ctx context.Context, head string, files []string, known 
 			return wording.List(append(found[:min(len(found), listedCommits)], "commits before "+report.Abbreviate(commit.Revision()))), nil
 		}
 		var parent *gitstate.Snapshot
-		if err := r.Store.History.Walk(ctx, commit.Parents()[0], func(s *gitstate.Snapshot) (bool, error) { parent = s; return false, nil }); err != nil {
+		takeFirst := func(s *gitstate.Snapshot) (bool, error) {
+			parent = s
+			return false, nil
+		}
+		if err := r.Store.History.Walk(ctx, commit.Parents()[0], takeFirst); err != nil {
 			return "", err
 		}
 		if slices.ContainsFunc(commit.Since(parent), isListed) {

@@ -21,7 +21,7 @@ func (r Reader) Lineage(ctx context.Context, environment string, head *gitstate.
 	}
 	l := &report.Lineage{Environment: environment, Source: p.Environment, SourceRevision: p.DesiredRevision,
 		SpecificationRevision: p.SpecificationRevision}
-	if record, _ := promoted.Read(head); record != nil {
+	if record, _ := promoted.Read(head); record != nil { // an unreadable record only leaves the selection out
 		l.Selected = slices.Concat(record.Selection.Stacks, record.Selection.Units)
 	}
 	heads, err := r.Store.Remote.Fetch(ctx, p.DesiredRef)
@@ -39,7 +39,8 @@ func (r Reader) Lineage(ctx context.Context, environment string, head *gitstate.
 	return l
 }
 
-// commitsSince counts the commits from since to head. It returns -1 if since is not an ancestor.
+// commitsSince counts the commits from since to head. It returns -1 if since is not an ancestor. atLeast is set if the count stopped
+// before it reached since.
 func (r Reader) commitsSince(ctx context.Context, head, since string) (n int, atLeast bool, err error) {
 	if head == since {
 		return 0, false, nil

@@ -8,18 +8,21 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 )
 
-// Rebuilt describes the Units that a promotion makes build an image which the source environment has already built and tested.
+// Rebuilt returns a message for each Unit of a candidate that would build an image which the source environment has already built and
+// tested.
 func (s *Source) Rebuilt(c *desired.Candidate) ([]string, error) {
 	state, err := s.State()
 	if err != nil {
 		return nil, err
 	}
 	var out []string
-	changed, names := c.ChangedUnits(), state.Names()
+	changed := c.ChangedUnits()
+	names := state.Names()
 	for _, d := range c.Decisions {
+		authored := d.Declaration != nil && d.Declaration.Unit != nil
 		promoted := c.Unit(d.Unit)
 		switch {
-		case d.Declaration == nil || d.Declaration.Unit == nil || d.Source == nil || !d.Declaration.Unit.Spec.Has("build"):
+		case !authored || d.Source == nil || !d.Declaration.Unit.Spec.Has("build"):
 			continue
 		case len(d.Waits) > 0:
 			promoted = &resource.Unit{Kind: d.Declaration.Kind(), Metadata: resource.Metadata{Name: d.Declaration.LocalName()},

@@ -42,7 +42,9 @@ func (r Reader) Open(ctx context.Context, recorded *resource.Promotion) (*desire
 	if err != nil {
 		return nil, err
 	}
-	promotion.Tree, promotion.DesiredRef, promotion.DesiredRevision = snapshot, recorded.DesiredRef, recorded.DesiredRevision
+	promotion.Tree = snapshot
+	promotion.DesiredRef = recorded.DesiredRef
+	promotion.DesiredRevision = recorded.DesiredRevision
 	evidence := gitstate.EmptySnapshot()
 	if recorded.ObservedRevision != "" {
 		if evidence, err = r.Store.SourceSnapshot(ctx, recorded.ObservedRevision); err != nil {

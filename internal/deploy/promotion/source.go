@@ -94,16 +94,19 @@ func (r Reader) Pin(ctx context.Context, from *environment.Scope, revision strin
 	return s, nil
 }
 
-// Prove returns an *UncleanError unless the needed Units are clean. For an older desired commit, it moves the source to the newest
-// observed commit at which they were (docs/spec/promotion-git-action.md, section 3.1 step 7).
+// Prove returns an *UncleanError unless the needed Units are clean. If s is pinned to an older desired commit, Prove also searches the
+// observed history, and sets s.Observed to the newest commit at which the Units were clean (docs/spec/promotion-git-action.md, section
+// 3.1 step 7).
 func (r Reader) Prove(ctx context.Context, repository *environment.Repository, from *environment.Scope, s *Source) error {
 	cache := observed.NewCache()
 	state, err := s.load(s.Observed, cache)
-	if err == nil && s.Desired.Revision() == s.Head {
-		err = repository.CheckInputs(ctx, from, state, s.Desired)
-	}
 	if err != nil {
 		return err
+	}
+	if s.Desired.Revision() == s.Head {
+		if err := repository.CheckInputs(ctx, from, state, s.Desired); err != nil {
+			return err
+		}
 	}
 	units, err := s.unclean(state)
 	if err != nil || len(units) == 0 {
@@ -151,6 +154,7 @@ func (s *Source) Unclean(at *gitstate.Snapshot, cache *observed.Cache) ([]observ
 // State returns the pinned state.
 func (s *Source) State() (*observed.State, error) { return s.load(s.Observed, observed.NewCache()) }
 
+// needed returns the names of the Units that must be clean.
 func (s *Source) needed(state *observed.State) []string {
 	if s.Needed == nil {
 		return state.Names()
@@ -158,12 +162,14 @@ func (s *Source) needed(state *observed.State) []string {
 	return s.Needed
 }
 
+// load returns the state of the pinned desired commit with the Receipts of the observed commit at.
 func (s *Source) load(at *gitstate.Snapshot, cache *observed.Cache) (*observed.State, error) {
 	return observed.Load(
 		observed.Plane{Ref: s.Refs.Desired, Revision: s.Desired.Revision(), Tree: s.Desired},
 		observed.Plane{Ref: s.Refs.Observed, Revision: at.Revision(), Tree: at}, cache)
 }
 
+// unclean returns the statuses that prevent a promotion from a state.
 func (s *Source) unclean(state *observed.State) ([]observed.Status, error) {
 	if len(state.Names()) == 0 {
 		return nil, fmt.Errorf("environment %s has no Units at %s, so there is nothing to promote; apply its Units first",
@@ -189,7 +195,10 @@ func (s *Source) dependsOn(unit string) bool {
 
 // Promotable reports whether a Unit's status meets the minimum evidence of its environment.
 func Promotable(source *resource.Environment, u observed.Status) bool {
-	return u.Condition == observed.Clean || u.Condition == observed.Materialized && source.MinimumEvidence == resource.MaterializedEvidence
+	if u.Condition == observed.Materialized {
+		return source.MinimumEvidence == resource.MaterializedEvidence
+	}
+	return u.Condition == observed.Clean
 }
 
 var immutableImage = regexp.MustCompile(`@sha256:[0-9a-f]{64}$`)

@@ -20,8 +20,8 @@ type Stage struct {
 	promotions  *promoted.Record
 }
 
-// documentsOf returns the commit of a Unit's documents, or "". Without a record of promoted Units, an apply may have followed the last
-// promotion.
+// documentsOf returns the commit that a Unit's documents come from, or "". Without a record of promoted Units, an apply may have
+// followed the last promotion, so the trailer of the desired commit takes precedence.
 func (s *Stage) documentsOf(unit string) string {
 	last := s.promotions.Unit(unit).Promotion.SpecificationRevision
 	if s.Desired.BlobID(promoted.Path) != "" {
@@ -59,7 +59,7 @@ func (t *Tracer) Stage(environment string, desired *gitstate.Snapshot) (*Stage, 
 	return s, nil
 }
 
-// SourceOf returns the Stage that a promotion was made from. It is nil for the zero value, and if the promotion has lapsed.
+// SourceOf returns the Stage that a promotion was made from. It returns nil if p is the zero value or has lapsed (see Reader.Open).
 func (t *Tracer) SourceOf(ctx context.Context, p resource.Promotion) (*Stage, error) {
 	if p.DesiredRevision == "" {
 		return nil, nil

@@ -20,13 +20,13 @@ type Upstream struct {
 
 type sourceKey struct{ kind, dir string }
 
-// Deploys reports whether a Unit of a kind has run a directory.
+// Deploys reports whether the upstream environment has run a Unit with the given kind and source directory.
 func (u *Upstream) Deploys(kind, dir string) bool {
 	return len(u.revisions[sourceKey{kind, path.Clean(dir)}]) > 0
 }
 
-// Ran reports whether a Unit with the kind and the directory of another has run all files that the other has at a commit. A commit
-// that is lost proves nothing.
+// Ran reports whether the upstream environment has run all files that unit has at revision, in a Unit of the same kind and source
+// directory. A commit that cannot be read counts as not run.
 func (u *Upstream) Ran(ctx context.Context, files *inputs.Comparer, unit inputs.Unit, revision string) bool {
 	return slices.ContainsFunc(u.revisions[sourceKey{unit.Kind, path.Clean(unit.Source.Path)}], func(ran string) bool {
 		notRun, err := files.NotRun(ctx, unit, revision, unit.At(ran))
@@ -63,6 +63,7 @@ func (r Reader) Upstream(ctx context.Context, target *gitstate.Snapshot) (*Upstr
 	return upstream, upstream.add(head(recorded.DesiredRef), head(recorded.ObservedRef))
 }
 
+// add records the source revisions of the Units that are clean or materialized in a state.
 func (u *Upstream) add(desired, receipts observed.Plane) error {
 	state, err := observed.Load(desired, receipts, observed.NewCache())
 	if err != nil {

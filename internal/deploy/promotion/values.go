@@ -10,8 +10,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// ProveValues returns an *UncleanError if a Unit of the pinned source has not run with the current values of one of the producers that
-// are listed for it. A Unit that was rolled back is clean although it keeps earlier values.
+// ProveValues returns an *UncleanError if a Unit of the pinned source has not run with the current values of its producers. producers
+// lists the producers to check, by Unit. Prove does not cover this, because a Unit that was rolled back is clean although it keeps
+// earlier values.
 func (r Reader) ProveValues(ctx context.Context, repository *environment.Repository, from *environment.Scope, s *Source,
 	producers map[string][]string) error {
 	if len(producers) == 0 {

@@ -18,8 +18,8 @@ type Waiting struct {
 	Planned, Now, After *Stage
 }
 
-// Drops describes the commits that a Unit has got since the plan and would lose again, or returns "". documents are the files that
-// declare the Unit, sorted.
+// Drops describes the commits that were deployed to a Unit since the plan and that the promotion would undo. It returns "" if there
+// are none. documents are the files that declare the Unit, sorted.
 func (w Waiting) Drops(ctx context.Context, unit string, documents []string) (string, error) {
 	if lost, err := w.dropsFiles(ctx, unit); lost != "" || err != nil {
 		return lost, err
@@ -29,6 +29,7 @@ func (w Waiting) Drops(ctx context.Context, unit string, documents []string) (st
 	})
 }
 
+// dropsFiles is Drops for the files that a Unit runs.
 func (w Waiting) dropsFiles(ctx context.Context, unit string) (string, error) {
 	planned, err := w.Tracer.Runs(ctx, w.Planned, unit)
 	if err != nil {
@@ -57,8 +58,9 @@ func (w Waiting) dropsFiles(ctx context.Context, unit string) (string, error) {
 	return "", nil
 }
 
-// lost lists the commits of now that neither planned nor after has, and that changed a file which after changes again. planned is ""
-// for content that the target did not have.
+// lost lists the commits that a promotion would undo. planned, now and after are the source commits of the same content in the three
+// Stages; planned is "" if the target did not have it then. A commit is undone if only the history of now has it, and it changed a
+// file that differs again in after. changed returns the files that differ between two commits.
 func (w Waiting) lost(ctx context.Context, planned, now, after string, changed func(from, to string) ([]string, error)) (string, error) {
 	unaffected := now == planned || now == after
 	if unaffected || now == "" || after == "" {
@@ -83,6 +85,7 @@ func (w Waiting) lost(ctx context.Context, planned, now, after string, changed f
 	return w.Tracer.reader.Commits(ctx, now, files, known...)
 }
 
+// changedDocuments returns those of the documents that differ between two commits.
 func (w Waiting) changedDocuments(ctx context.Context, documents []string, from, to string) ([]string, error) {
 	var commits [2]*gitstate.Snapshot
 	for i, revision := range []string{from, to} {

@@ -12,8 +12,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/holds"
 )
 
-// Withdrawn describes a rollback by which the source has left a release that the promotion brings, or returns "". since is the head of
-// the source's desired branch when the plan was made.
+// Withdrawn describes a rollback in the source environment that undid a release which this promotion would deploy. It returns "" if
+// there is none. since is the head of the source's desired branch when the plan was made.
 func (w Waiting) Withdrawn(ctx context.Context, source *Source, since string) (string, error) {
 	store := w.Tracer.reader.Store
 	heads, err := store.Remote.Fetch(ctx, source.Refs.Desired)
@@ -44,8 +44,8 @@ func (w Waiting) Withdrawn(ctx context.Context, source *Source, since string) (s
 	return "", nil
 }
 
-// withdrawnBy returns the needed Units that a rollback took back to before their pinned version. It leaves out those that have this
-// version again at the head, and those whose version the target has already.
+// withdrawnBy returns the needed Units that a rollback returned to a version older than the pinned one. It leaves out Units that have
+// the pinned version again at the source's head, and those whose pinned version the target already has.
 func (w Waiting) withdrawnBy(ctx context.Context, rollback holds.Rollback, needed []string, pinned, head *Stage) ([]string, error) {
 	store := w.Tracer.reader.Store
 	target, err := store.ResolveIn(ctx, rollback.Commit.Revision(), rollback.Target)
@@ -75,8 +75,8 @@ func (w Waiting) withdrawnBy(ctx context.Context, rollback holds.Rollback, neede
 	return units, nil
 }
 
-// released reports whether an earlier promotion has brought the pinned version of a Unit of the source: that of the target's Unit with
-// its name, or else any.
+// released reports whether an earlier promotion already brought the pinned version of a source Unit to the target. It checks the
+// promotion of the target's Unit with the same name, or those of all Units if the target has no such Unit.
 func (w Waiting) released(ctx context.Context, unit string, pinned *Stage) (bool, error) {
 	names := []string{unit}
 	if w.After.State.Unit(unit) == nil && w.After.State.Blocks[unit] == "" {
