@@ -14,17 +14,18 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 )
 
-// An image or a bundle that the target takes from the source is a promoted value. The application's files are then those of the Unit
-// that built it, so a promotion lists their commits, and a hotfix cannot change them.
+// An image or a bundle that the target takes from the source environment is a promoted value. The application's files then belong to
+// the Unit that built it, not to the Unit that deploys it. A promotion lists the commits of those files, and a hotfix cannot change
+// them.
 
-// reads returns the values that a Unit takes from its promotion.
-func (c *chooser) reads(u *unit) []desired.PromotedRead {
+// promotedReads returns the values that a Unit takes from its promotion.
+func (c *chooser) promotedReads(u *unit) []desired.PromotedRead {
 	return u.PromotedReads(func(name string) bool { return c.units[name] != nil || c.Target.State.Unit(name) != nil })
 }
 
 // promotedBuilds returns the files of the Artifacts that a released Unit will take from its promotion.
 func (c *chooser) promotedBuilds(ctx context.Context, tracer *promotion.Tracer, u *unit) ([]promotion.Files, error) {
-	reads := c.reads(u)
+	reads := c.promotedReads(u)
 	if len(reads) == 0 {
 		return nil, nil
 	}
@@ -49,8 +50,8 @@ func (c *chooser) running(ctx context.Context, tracer *promotion.Tracer, name st
 	return tracer.Runs(ctx, target, name)
 }
 
-// proveOwnBuild marks a Unit of a hotfix as unproven if it builds other code than the source runs in a promoted Artifact. It then has no
-// counterpart with files.
+// proveOwnBuild marks a Unit of a hotfix as unproven if it builds code that the source runs only as a promoted Artifact, and in
+// another version. Such a Unit has no counterpart with files, so chooseFiles could not compare them.
 func (c *chooser) proveOwnBuild(ctx context.Context, tracer *promotion.Tracer, u *unit) error {
 	compared := u.counterpart != nil && u.counterpart.Source() != nil
 	if !c.Selection.Hotfix || !u.newFiles || compared {
@@ -75,8 +76,9 @@ func (c *chooser) proveOwnBuild(ctx context.Context, tracer *promotion.Tracer, u
 	return nil
 }
 
-// checkFixedCode refuses a hotfix that changes the files of an Artifact which a Unit takes from the source, itself or through a
-// producer that is not released.
+// checkFixedCode refuses a hotfix that changes the files of an Artifact built in another environment, because the fix would not be
+// deployed. It checks builds, the Artifacts that the Unit takes from the source, and the Artifacts of its producers that are not
+// released.
 func (c *chooser) checkFixedCode(ctx context.Context, tracer *promotion.Tracer, u *unit, builds []promotion.Files) error {
 	for _, ref := range u.References() {
 		if _, released := c.release.Units[ref.Unit]; released || ref.Kind != expression.FromArtifact {
@@ -106,8 +108,8 @@ func (c *chooser) checkFixedCode(ctx context.Context, tracer *promotion.Tracer, 
 	return nil
 }
 
-// missingFix returns the files of a build that the hotfix has changed, and that the build has in another version. Changes that the
-// commit of the Unit's documents had already are not the hotfix's.
+// missingFix returns the input files of a build that the hotfix has changed and that the build has in another version. It ignores
+// changes that were already in the commit of the Unit's documents.
 func (c *chooser) missingFix(ctx context.Context, u *unit, build promotion.Files) ([]string, error) {
 	if !c.files.Exist(ctx, build.Inputs.Source, build.Revision()) {
 		return nil, nil
@@ -134,11 +136,12 @@ func (c *chooser) missingFix(ctx context.Context, u *unit, build promotion.Files
 	return slices.DeleteFunc(missing, func(file string) bool { return c.deploysBelow(build.Inputs.Source.Path, file) }), nil
 }
 
-// deploysBelow reports whether a file is in the directory of a Unit of the target that lies below another directory. An image that is
-// built from the root of the repository has every chart and module among its inputs, but their hotfixes are not meant for it.
+// deploysBelow reports whether a file belongs to a Unit of the target whose directory is below dir. An image that is built from the
+// root of the repository has every chart and module among its inputs, but a hotfix of those is not meant for the image.
 func (c *chooser) deploysBelow(dir, file string) bool {
 	isBelow := func(parent, child string) bool {
-		parent, child = path.Clean(parent), path.Clean(child)
+		parent = path.Clean(parent)
+		child = path.Clean(child)
 		return parent != child && (parent == "." || strings.HasPrefix(child, parent+"/"))
 	}
 	return slices.ContainsFunc(c.Target.State.Names(), func(name string) bool {
@@ -147,15 +150,15 @@ func (c *chooser) deploysBelow(dir, file string) bool {
 	})
 }
 
-// promotedValues are the values that a released Unit reads from the pinned source, and the strings of its present spec.
+// promotedValues holds the data that DescribeDigests needs about one released Unit.
 type promotedValues struct {
 	unit  string
-	reads []desired.PromotedRead
-	has   []string
+	reads []desired.PromotedRead // the values that it reads from the pinned source
+	has   []string               // the strings in its current spec
 }
 
-// DescribeDigests adds notes with the digests that the Units get from the source. Call it once the source is proven, because that can
-// move it to other Receipts.
+// DescribeDigests adds notes with the new digests that the Units get from the source. Call it after promotion.Reader.Prove, which may
+// move the source to other Receipts.
 func (r *Release) DescribeDigests(source *desired.Promotion) {
 	var notes findings
 	for _, v := range r.promotedValues {

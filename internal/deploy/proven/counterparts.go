@@ -13,16 +13,18 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// findCounterpart sets a Unit's counterpart: the source's Unit with its name, or else with its kind and path. If the source has a
-// document for it that it has not deployed, the result says so. Otherwise it is "".
+// findCounterpart sets a Unit's counterpart: the source's Unit with the same name, or else with the same kind and path. If the source
+// has not yet deployed the counterpart or a Unit that u reads, it returns a message that says so. Otherwise it returns "".
 func (c *chooser) findCounterpart(ctx context.Context, u *unit) (pending string) {
-	name, key := u.Name(), declaredKey(u.Declaration)
+	name := u.Name()
+	key := declaredKey(u.Declaration)
 	for _, read := range desired.PromotedUnits(u.Declaration) {
 		if c.deployed(read) == nil && c.authoredUnits(ctx)[read] != nil {
 			return c.notDeployed(read)
 		}
 	}
-	if u.counterpart = c.deployed(name); u.counterpart != nil && deployedKey(u.counterpart) == key {
+	u.counterpart = c.deployed(name)
+	if u.counterpart != nil && deployedKey(u.counterpart) == key {
 		return ""
 	}
 	authored := c.authoredUnits(ctx)

@@ -11,8 +11,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
-// describe adds the notes and warnings about the files of the released Units. Units with the same text share one. It refuses a hotfix
-// that would not bring its code.
+// describe adds the notes and warnings about the files of the released Units. Units with the same message share one note. It also
+// refuses a hotfix whose code would not be deployed.
 func (c *chooser) describe(ctx context.Context) error {
 	var notes, warnings findings
 	tracer := c.history().NewTracer()
@@ -33,18 +33,19 @@ func (c *chooser) describe(ctx context.Context) error {
 		if err := c.describeBrought(ctx, tracer, u, &notes, &warnings); err != nil {
 			return err
 		}
-		if err := c.describeHeld(ctx, u, &notes); err != nil {
+		if err := c.describeOmitted(ctx, u, &notes); err != nil {
 			return err
 		}
 	}
-	if !c.patches() {
+	if !c.isPatch() {
 		for _, s := range c.documents.Stacks {
 			if err := c.describeParameters(ctx, tracer, s, &warnings); err != nil {
 				return err
 			}
 		}
 	}
-	c.release.Notes, c.release.Warnings = append(c.release.Notes, notes.notes()...), append(c.release.Warnings, warnings.notes()...)
+	c.release.Notes = append(c.release.Notes, notes.notes()...)
+	c.release.Warnings = append(c.release.Warnings, warnings.notes()...)
 	return nil
 }
 
@@ -64,7 +65,7 @@ func (c *chooser) describeBuilds(ctx context.Context, tracer *promotion.Tracer, 
 	if u.choice.Promotion.Environment != "" { // it keeps its values
 		return nil
 	}
-	values := promotedValues{unit: u.Name(), reads: c.reads(u)}
+	values := promotedValues{unit: u.Name(), reads: c.promotedReads(u)}
 	if u.current != nil {
 		values.has = u.current.Spec.Texts()
 	}
@@ -85,8 +86,8 @@ func (c *chooser) describeBuilds(ctx context.Context, tracer *promotion.Tracer, 
 	return nil
 }
 
-// runningVersion returns the commit of some files that a Unit runs in the target, as its own or in an Artifact. It is "" if there is
-// none that can be read.
+// runningVersion returns the commit at which a Unit of the target runs the given files, as its own source or in an Artifact. It
+// returns "" if the Unit does not run them, or the commit cannot be read.
 func (c *chooser) runningVersion(ctx context.Context, tracer *promotion.Tracer, u *unit, files inputs.Unit) (string, error) {
 	if u.current == nil {
 		return "", nil
@@ -101,7 +102,8 @@ func (c *chooser) runningVersion(ctx context.Context, tracer *promotion.Tracer, 
 	return "", nil
 }
 
-// describeBrought lists the commits that a Unit gains and loses, and the files that the documents' commit has reverted since.
+// describeBrought lists the commits that a Unit's own files gain and lose. It warns if the promotion brings changes that the commit of
+// the documents has since reverted.
 func (c *chooser) describeBrought(ctx context.Context, tracer *promotion.Tracer, u *unit, notes, warnings *findings) (err error) {
 	current := c.currentRevision(ctx, u)
 	if current == "" { // it may have copied what it now builds
@@ -117,16 +119,16 @@ func (c *chooser) describeBrought(ctx context.Context, tracer *promotion.Tracer,
 	if err != nil || len(brought) == 0 {
 		return err
 	}
-	pending, err := c.files.Changed(ctx, c.inputsOf(u), current, c.given(u))
+	pending, err := c.files.Changed(ctx, c.inputsOf(u), current, c.requestedRevision(u))
 	if reverted := without(brought, pending); len(reverted) > 0 {
 		warnings.add("RESTORES", u.Name(), fmt.Sprintf("this brings changes to %s that commit %s no longer has", wording.Some(reverted, 5),
-			report.Abbreviate(c.given(u))))
+			report.Abbreviate(c.requestedRevision(u))))
 	}
 	return err
 }
 
-// describeMove lists the commits that are gained and lost when files move from their commit to another. If any are gained, it returns
-// the files that change.
+// describeMove lists the commits that are gained and lost when input files move from their commit to the chosen one. If any commit
+// is gained, it returns the files that change.
 func (c *chooser) describeMove(ctx context.Context, u *unit, has inputs.Unit, chosen string, notes, warnings *findings) ([]string, error) {
 	current := has.Source.Revision
 	files, err := c.files.Changed(ctx, has, current, chosen)
@@ -151,16 +153,17 @@ func (c *chooser) describeMove(ctx context.Context, u *unit, has inputs.Unit, ch
 	return files, nil
 }
 
-// describeHeld lists the commits that a Unit does not get, and the target's own files among their changes.
-func (c *chooser) describeHeld(ctx context.Context, u *unit, notes *findings) error {
+// describeOmitted lists the commits that the promotion holds back from a Unit, and names the files among their changes that only the
+// target uses.
+func (c *chooser) describeOmitted(ctx context.Context, u *unit, notes *findings) error {
 	if c.Selection.Hotfix { // it brings all of its own commits
 		return nil
 	}
-	files, err := c.files.Changed(ctx, c.inputsOf(u), u.choice.Revision, c.given(u))
+	files, err := c.files.Changed(ctx, c.inputsOf(u), u.choice.Revision, c.requestedRevision(u))
 	if err != nil || len(files) == 0 {
 		return err
 	}
-	commits, err := c.history().Commits(ctx, c.given(u), files, u.choice.Revision)
+	commits, err := c.history().Commits(ctx, c.requestedRevision(u), files, u.choice.Revision)
 	if err != nil {
 		return err
 	}
@@ -168,7 +171,7 @@ func (c *chooser) describeHeld(ctx context.Context, u *unit, notes *findings) er
 		notes.add("OMITS", u.Name(), commits)
 		return nil
 	}
-	shared, err := c.unprovenFiles(ctx, u, c.given(u))
+	shared, err := c.unprovenFiles(ctx, u, c.requestedRevision(u))
 	text := fmt.Sprintf("%s, because %s does not run that version of %s", commits, c.From.Environment, wording.Some(shared, 3))
 	if own := slices.DeleteFunc(files, func(file string) bool { return contains(shared, file) }); len(own) > 0 {
 		text += fmt.Sprintf("; that includes the changes to %s, which only %s uses", wording.Some(own, 3), c.Target.Environment)
@@ -180,7 +183,7 @@ func (c *chooser) describeHeld(ctx context.Context, u *unit, notes *findings) er
 // maxCommits limits the search for a commit with some content.
 const maxCommits = 200
 
-// findings collects texts about Units, in the order of their first use.
+// findings collects messages about Units, in the order in which they were first added. Units with the same message share an entry.
 type findings []finding
 
 type finding struct {
@@ -188,14 +191,18 @@ type finding struct {
 	units      []string
 }
 
-// add records a text, unless it is empty.
+// add records a message about a Unit, unless the text is empty. word is the label of the log line.
 func (f *findings) add(word, unit, text string) {
-	switch i := slices.IndexFunc(*f, func(other finding) bool { return other.word == word && other.text == text }); {
-	case text == "":
-	case i < 0:
+	if text == "" {
+		return
+	}
+	i := slices.IndexFunc(*f, func(other finding) bool { return other.word == word && other.text == text })
+	if i < 0 {
 		*f = append(*f, finding{word, text, []string{unit}})
-	case !slices.Contains((*f)[i].units, unit):
-		(*f)[i].units = append((*f)[i].units, unit)
+		return
+	}
+	if entry := &(*f)[i]; !slices.Contains(entry.units, unit) {
+		entry.units = append(entry.units, unit)
 	}
 }
 

@@ -14,7 +14,7 @@ import (
 // chooseFiles chooses the commit of a Unit's files, or skips the Unit.
 func (c *chooser) chooseFiles(ctx context.Context, u *unit) error {
 	pending := c.findCounterpart(ctx, u)
-	if !c.patches() {
+	if !c.isPatch() {
 		return c.chooseProvenFiles(ctx, u, pending)
 	}
 	choose := c.chooseSettingFiles
@@ -30,7 +30,7 @@ func (c *chooser) chooseFiles(ctx context.Context, u *unit) error {
 	return c.completePatch(u)
 }
 
-// chooseProvenFiles chooses the files that the source runs. It skips a Unit that is pending there.
+// chooseProvenFiles chooses the files that the source runs. It skips the Unit if pending, the result of findCounterpart, is set.
 func (c *chooser) chooseProvenFiles(ctx context.Context, u *unit, pending string) error {
 	switch {
 	case pending != "":
@@ -39,25 +39,27 @@ func (c *chooser) chooseProvenFiles(ctx context.Context, u *unit, pending string
 	case u.Unit.Source() == nil:
 		return nil
 	case u.FixedSource:
-		return c.takeGivenFiles(ctx, u, c.given(u))
+		return c.takeGivenFiles(ctx, u, c.requestedRevision(u))
 	}
 	u.needsProof = true
 	return c.takeProvenFiles(ctx, u)
 }
 
-// takeProvenFiles chooses the first commit with the shared files that the counterpart runs: that of the documents, the Unit's
-// current one, or the counterpart's.
+// takeProvenFiles chooses a commit at which the shared files are those that the counterpart runs. It tries the commit of the
+// documents, then the Unit's current commit, and then the counterpart's.
 func (c *chooser) takeProvenFiles(ctx context.Context, u *unit) error {
-	revisions := []string{c.given(u)}
+	revisions := []string{c.requestedRevision(u)}
 	if current := c.currentRevision(ctx, u); current != "" && c.files.Exist(ctx, u.Unit.Source(), current) {
 		revisions = append(revisions, current)
 	}
-	for _, u.choice.Revision = range revisions {
-		if unproven, err := c.unprovenFiles(ctx, u, u.choice.Revision); err != nil || len(unproven) == 0 {
+	for _, revision := range revisions {
+		u.choice.Revision = revision
+		if unproven, err := c.unprovenFiles(ctx, u, revision); err != nil || len(unproven) == 0 {
 			return err
 		}
 	}
-	if u.choice.Revision = u.counterpart.Source().Revision; !c.files.Exist(ctx, u.Unit.Source(), u.choice.Revision) {
+	u.choice.Revision = u.counterpart.Source().Revision
+	if !c.files.Exist(ctx, u.Unit.Source(), u.choice.Revision) {
 		u.skipped = fmt.Sprintf("%s runs commit %s, which does not have all of its inputs", c.From.Environment, report.Abbreviate(u.choice.Revision))
 	}
 	return nil
@@ -65,13 +67,14 @@ func (c *chooser) takeProvenFiles(ctx context.Context, u *unit) error {
 
 // takeGivenFiles chooses the files of a commit, and records whether the source has run them.
 func (c *chooser) takeGivenFiles(ctx context.Context, u *unit, revision string) error {
-	has := c.filesOf(ctx, u)
+	has := c.filesRevision(ctx, u)
 	sameInputs := c.canKeep(ctx, u, has)
 	if sameInputs && c.files.Same(ctx, c.inputsOf(u), has, revision) {
 		c.keepFiles(u, has)
 		return nil
 	}
-	u.choice.Revision, u.newFiles = revision, true
+	u.choice.Revision = revision
+	u.newFiles = true
 	unproven, err := c.unprovenFiles(ctx, u, revision)
 	if err != nil {
 		return err
@@ -89,8 +92,10 @@ func (c *chooser) takeGivenFiles(ctx context.Context, u *unit, revision string) 
 	return err
 }
 
-// given returns the commit that a Unit's documents take its files from.
-func (c *chooser) given(u *unit) string { return cmp.Or(u.SourceRevision(), c.documents.Revision) }
+// requestedRevision returns the commit that a Unit's documents take its files from.
+func (c *chooser) requestedRevision(u *unit) string {
+	return cmp.Or(u.SourceRevision(), c.documents.Revision)
+}
 
 // currentRevision returns the commit of the files that a Unit has in the target, or "" if there is none that can be read.
 func (c *chooser) currentRevision(ctx context.Context, u *unit) string {
@@ -103,7 +108,8 @@ func (c *chooser) currentRevision(ctx context.Context, u *unit) string {
 	return u.current.Source().Revision
 }
 
-// unprovenFiles returns the inputs of both a Unit and its counterpart that differ, at a commit, from those that the counterpart runs.
+// unprovenFiles returns the files that a Unit shares with its counterpart and that the counterpart does not run in the version of the
+// given commit.
 func (c *chooser) unprovenFiles(ctx context.Context, u *unit, revision string) ([]string, error) {
 	if u.counterpart == nil || u.counterpart.Source() == nil {
 		return nil, nil
@@ -111,7 +117,7 @@ func (c *chooser) unprovenFiles(ctx context.Context, u *unit, revision string) (
 	return c.sharedChanges(ctx, u, u.counterpart.Source().Revision, revision)
 }
 
-// sharedChanges returns the inputs of both a Unit and its counterpart that differ between two commits.
+// sharedChanges returns the files that a Unit shares with its counterpart and that differ between two commits.
 func (c *chooser) sharedChanges(ctx context.Context, u *unit, from, to string) ([]string, error) {
 	if u.counterpart == nil || u.counterpart.Source() == nil {
 		return nil, nil

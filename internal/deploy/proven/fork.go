@@ -12,11 +12,12 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/promoted"
 )
 
-// findFork sets the fork point of a hotfix: the newest commit that it shares with the documents or files of a selected Unit, and
-// since which it changes one of them. The second condition finds a fix that an earlier promotion of its branch has held back.
+// findFork sets the fork point of a hotfix, the commit against which its changes are measured. The candidates are the merge bases of
+// the hotfix with the commits of the selected Units' documents and files. The fork point is the newest one since which the hotfix
+// changes a selected Unit. That condition finds a fix which an earlier promotion of the same branch held back.
 //
-// There is none if the Units are new, or if one of them is from a descendant of the hotfix. They then get all of its content, which in
-// the second case needs --allow-older-source.
+// c.fork stays "" if the Units are new, or if one of them comes from a descendant of the hotfix. The Units then get all of its
+// content, which in the second case needs --allow-older-source.
 func (c *chooser) findFork(ctx context.Context, names []string) error {
 	hotfix := c.documents.Revision
 	bases := map[string]bool{}
@@ -119,8 +120,8 @@ func (c *chooser) lastSpecification() string {
 	return last.SpecificationRevision
 }
 
-// mergeBase returns the newest commit in the histories of both the request and another commit. It is "" if there is none, and if the
-// other commit is "" or lost.
+// mergeBase returns the newest commit in the histories of both the request and another commit. It returns "" if there is none, or if
+// the other commit is "" or no longer exists.
 func (c *chooser) mergeBase(ctx context.Context, other string) (string, error) {
 	if base, known := c.bases[other]; known || other == "" {
 		return base, nil
@@ -141,10 +142,15 @@ func mergeBase(ctx context.Context, history *gitstate.History, a, b string) (str
 	if contained {
 		return b, nil
 	}
-	ofB, base := map[string]bool{}, ""
-	if err := history.Ancestors(ctx, b, func(commit string) bool { ofB[commit] = true; return true }); err != nil {
+	ofB := map[string]bool{}
+	collect := func(commit string) bool {
+		ofB[commit] = true
+		return true
+	}
+	if err := history.Ancestors(ctx, b, collect); err != nil {
 		return "", err
 	}
+	base := ""
 	err = history.Ancestors(ctx, a, func(commit string) bool {
 		if ofB[commit] {
 			base = commit
@@ -154,20 +160,25 @@ func mergeBase(ctx context.Context, history *gitstate.History, a, b string) (str
 	return base, err
 }
 
-// startedFrom reports whether the history of the request has a commit, or the same content. A squashed or cherry-picked fix has other
-// commits. The content depends only on the given files.
+// startedFrom reports whether the history of the request contains commit, or a commit with the same content, as after a squash or a
+// cherry-pick. The function same compares the content, and must depend only on the given files.
 func (c *chooser) startedFrom(ctx context.Context, commit string, files []string, same func(*gitstate.Snapshot) (bool, error)) (bool, error) {
-	if base, err := c.mergeBase(ctx, commit); err != nil || base == commit {
-		return err == nil, err
+	base, err := c.mergeBase(ctx, commit)
+	if err != nil {
+		return false, err
+	}
+	if base == commit {
+		return true, nil
 	}
 	found, err := c.search(ctx, c.documents.Revision, files, same)
 	return found != "", err
 }
 
-// search returns the newest commit in the history of another that matches, or "". Of those with the same versions of the files, it
-// tries only one.
+// search returns the newest commit in the history of from that matches, or "". Among commits that have the same versions of the files,
+// it tries only the newest. It visits at most maxCommits.
 func (c *chooser) search(ctx context.Context, from string, files []string, matches func(*gitstate.Snapshot) (bool, error)) (found string, err error) {
-	tried, visited := map[string]bool{}, 0
+	tried := map[string]bool{}
+	visited := 0
 	err = c.reader.Store.History.Walk(ctx, from, func(at *gitstate.Snapshot) (bool, error) {
 		visited++
 		key := ""

@@ -12,8 +12,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// checkOtherStacks lets the Stacks that are not released keep their text of a template. Their Units stay bound to the earlier
-// projection, which is possible only if the new text declares the same Units and dependencies.
+// checkOtherStacks checks that the Stacks which are not released can keep their text of a template that changes. Their Units stay
+// bound to the earlier projection, which is possible only if the new text declares the same Units and dependencies.
 func (c *chooser) checkOtherStacks() error {
 	released := map[string]bool{}
 	for name := range c.release.Units {
@@ -33,7 +33,8 @@ func (c *chooser) checkOtherStacks() error {
 	return nil
 }
 
-// checkUsers checks the desired Stacks of a template whose text changes.
+// checkUsers is checkOtherStacks for one template whose text changes from current to t. It adds a note about the Stacks that keep
+// their text.
 func (c *chooser) checkUsers(t desired.TemplateInput, current *observed.Root, released map[string]bool) error {
 	var regrouped, keeping []string
 	stacks, _ := c.Target.State.Roots.Stacks() // storedInTarget has read them
@@ -42,7 +43,7 @@ func (c *chooser) checkUsers(t desired.TemplateInput, current *observed.Root, re
 			continue
 		}
 		environment := environmentOf(c.Target.State, s, c.Target.Configuration)
-		before, _ := expand(t.WithText(current), environment, s.Path, s.Name, s.Spec)
+		before, _ := expand(t.WithText(current), environment, s.Path, s.Name, s.Spec) // a text that does not fit declares nothing
 		after, err := expand(t, environment, s.Path, s.Name, s.Spec)
 		switch {
 		case released[s.Name]:
@@ -73,10 +74,11 @@ func (c *chooser) checkUsers(t desired.TemplateInput, current *observed.Root, re
 
 // followsTemplate reports whether a Stack without a document gets the new text of its template, as it does when everything is released.
 func (c *chooser) followsTemplate(name string) bool {
-	return !c.Selection.Limited() && !c.patches() && c.skippedStacks[name] == "" && c.members[name] == nil
+	releasesAll := !c.Selection.Limited() && !c.isPatch()
+	return releasesAll && c.skippedStacks[name] == "" && c.members[name] == nil
 }
 
-// firstWaiting returns a Unit of a Stack that is not released, waits, and differs between two expansions, or "".
+// firstWaiting returns the first waiting Unit of a Stack that is not released and differs between two expansions, or "".
 func (c *chooser) firstWaiting(owner string, before, after []stack.Unit) string {
 	for _, u := range after {
 		name := owner + "/" + u.Name

@@ -14,8 +14,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 )
 
-// describeParameters warns about the parameters that the source has changed since a Stack's last promotion, while the target keeps its
-// own value. That is right for a size, but a surprise for an image or a version.
+// describeParameters warns about parameters that the source has changed since a Stack's last promotion, while the target keeps its own
+// value. Keeping it is right for a size, but a surprise for an image or a version.
 func (c *chooser) describeParameters(ctx context.Context, tracer *promotion.Tracer, s desired.StackInput, warnings *findings) error {
 	i := slices.IndexFunc(c.members[s.Name], func(name string) bool {
 		_, released := c.release.Units[name]
@@ -29,8 +29,10 @@ func (c *chooser) describeParameters(ctx context.Context, tracer *promotion.Trac
 	if last == nil {
 		return err
 	}
-	earlier, theirs := parametersAt(last.Desired, s.Name), parametersAt(c.Source.Desired, s.Name)
-	has, gets := parametersAt(c.Target.Desired, s.Name), parametersOf(c.Target.Configuration.Parameters(), s.Spec)
+	earlier := parametersAt(last.Desired, s.Name)
+	theirs := parametersAt(c.Source.Desired, s.Name)
+	has := parametersAt(c.Target.Desired, s.Name)
+	gets := parametersOf(c.Target.Configuration.Parameters(), s.Spec)
 	for _, name := range slices.Sorted(maps.Keys(theirs)) {
 		if sameValue(earlier[name], theirs[name]) || !sameValue(has[name], gets[name]) {
 			continue

@@ -12,6 +12,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
+// A hotfix is a promotion for which the user names the specification revision. A setting is a promotion with
+// --source-desired-revision last, which releases the target's own changes and keeps the source state that was promoted last.
+//
 // A hotfix and a setting are patches: they change the Units that the target runs, instead of replacing them with the source's. A Unit
 // has three parts, each of which comes from one commit: its documents, its template text and its files. It keeps every part that
 // the patch has not changed. This file puts the documents and texts together before they are expanded; patch_files.go has the files.
@@ -22,9 +25,11 @@ type patch struct {
 	requested *builder.Version
 	// fork is the fork point of a hotfix, or "" if its Units get all of its content.
 	fork string
-	dues map[string]*due
-	// adopted has the roots that keep their documents, and keptTexts the templates that keep a text.
-	adopted   map[root]*builder.Version
+	// decisions has the decision for each patched Unit.
+	decisions map[string]*decision
+	// adopted has the version of each root that keeps its documents.
+	adopted map[root]*builder.Version
+	// keptTexts has, by template, the stored text that it keeps.
 	keptTexts map[string]*observed.Root
 	// partial is set if documents were dropped.
 	partial bool
@@ -34,26 +39,31 @@ type patch struct {
 }
 
 func newPatch() patch {
-	return patch{dues: map[string]*due{}, adopted: map[root]*builder.Version{}, keptTexts: map[string]*observed.Root{},
+	return patch{decisions: map[string]*decision{}, adopted: map[root]*builder.Version{}, keptTexts: map[string]*observed.Root{},
 		versions: map[string]*builder.Version{}, bases: map[string]string{}}
 }
 
-// A due holds the documents and the template text that a patch owes to a Unit of the target.
-type due struct {
+// A decision records which documents and which template text a patch must give to a Unit of the target.
+type decision struct {
 	// kept is the version that the Unit keeps, or nil if it gets the documents of the request.
 	kept *builder.Version
-	// template names the template of its Stack. text is the text that it keeps, or nil if it gets the request's.
+	// template names the template of the Unit's Stack.
 	template string
-	text     *observed.Root
-	// edited is set if the patch changes its documents or its text, and fixed if a hotfix changes its files.
-	edited, fixed bool
-	// conflict names a Unit that needs another version of the same Stack or template, and has got it.
+	// text is the template text that the Unit keeps, or nil if it gets that of the request.
+	text *observed.Root
+	// edited is set if the patch changes the Unit's documents or its template text.
+	edited bool
+	// fixed is set if a hotfix changes the Unit's files.
+	fixed bool
+	// conflict names another Unit that needs a different version of the same Stack or template, and whose version was chosen.
 	conflict string
 }
 
-func (d *due) changes() bool { return d.edited || d.fixed }
+// changes reports whether the patch changes any part of the Unit.
+func (d *decision) changes() bool { return d.edited || d.fixed }
 
-func (c *chooser) patches() bool { return c.Selection.Hotfix || c.Selection.Setting }
+// isPatch reports whether the promotion is a hotfix or a setting.
+func (c *chooser) isPatch() bool { return c.Selection.Hotfix || c.Selection.Setting }
 
 // compose replaces the documents that a patch has not changed with those that the target has.
 func (c *chooser) compose(ctx context.Context) (err error) {
@@ -77,7 +87,7 @@ func (c *chooser) compose(ctx context.Context) (err error) {
 	}
 	byRoot := map[root][]string{}
 	for _, name := range names {
-		if c.dues[name], err = c.judge(ctx, name); err != nil {
+		if c.decisions[name], err = c.decide(ctx, name); err != nil {
 			return fmt.Errorf("%s cannot be promoted: %w", name, err)
 		}
 		byRoot[rootOf(name)] = append(byRoot[rootOf(name)], name)
@@ -102,7 +112,7 @@ func (c *chooser) patchedUnits() []string {
 		if u := state.Unit(name); u != nil && u.Metadata.Deletion != nil {
 			return true
 		}
-		selected := !c.Selection.Limited() || c.named(name)
+		selected := !c.Selection.Limited() || c.isNamed(name)
 		return !selected || (onlyGivenFiles && rootOf(name).settings(c.requested) == nil)
 	})
 }
@@ -115,11 +125,12 @@ func (c *chooser) selects(r root) bool {
 	case r.stack:
 		return c.selectsIn(r.name)
 	}
-	return c.named(r.name)
+	return c.isNamed(r.name)
 }
 
-// dropUnaffected removes the documents of other Stacks, and those that the target lacks and the hotfix has not changed. Its commit may
-// be old, so they need not be valid for the target any more.
+// dropUnaffected removes the documents that a hotfix does not need. With a selection, these are the Stacks outside it. Without one,
+// they are the documents that the target lacks and the hotfix has not changed. The hotfix's commit may be old, so these documents may
+// no longer be valid for the target.
 func (c *chooser) dropUnaffected(ctx context.Context) error {
 	fork, err := c.version(ctx, c.fork)
 	if err != nil {
@@ -175,25 +186,28 @@ func (c *chooser) inTarget(r root) bool {
 	return slices.ContainsFunc(c.Target.State.Names(), belongs) || slices.ContainsFunc(c.Target.State.Blocks.Units(), belongs)
 }
 
-// chooseDocument chooses the one document of the Units of a root.
+// chooseDocument chooses one version of a root's document for all of its Units, the members. A member that needs another version gets
+// a conflict.
 func (c *chooser) chooseDocument(members []string) error {
-	r, leader := rootOf(members[0]), c.leaderOf(members)
+	r := rootOf(members[0])
+	leader := c.leaderOf(members)
 	version := func(name string) *builder.Version {
-		if kept := c.dues[name].kept; kept != nil {
+		if kept := c.decisions[name].kept; kept != nil {
 			return kept
 		}
 		return c.requested
 	}
-	kept := c.dues[leader].kept
+	kept := c.decisions[leader].kept
 	for _, name := range members {
 		if !sameSettings(r.settings(version(name)), r.settings(version(leader))) {
-			c.dues[name].conflict = leader
+			c.decisions[name].conflict = leader
 		}
 	}
 	if kept == nil {
 		return nil
 	}
-	c.release.Keeps, c.adopted[r] = true, kept
+	c.release.Keeps = true
+	c.adopted[r] = kept
 	if r.stack {
 		return c.documents.AdoptStack(kept, r.name, c.origin(leader).Promotion)
 	}
@@ -201,11 +215,11 @@ func (c *chooser) chooseDocument(members []string) error {
 	return nil
 }
 
-// chooseTexts chooses the one text of each template.
+// chooseTexts chooses one text of each template for all of its Units. A Unit that needs another text gets a conflict.
 func (c *chooser) chooseTexts(names []string) {
 	users := map[string][]string{}
 	for _, name := range names {
-		if d := c.dues[name]; d.template != "" && d.conflict == "" {
+		if d := c.decisions[name]; d.template != "" && d.conflict == "" {
 			users[d.template] = append(users[d.template], name)
 		}
 	}
@@ -216,56 +230,60 @@ func (c *chooser) chooseTexts(names []string) {
 				leader = name
 			}
 		}
-		c.keptTexts[template] = c.dues[leader].text
+		c.keptTexts[template] = c.decisions[leader].text
 		for _, name := range users[template] {
 			if !c.acceptsText(name, leader) {
-				c.dues[name].conflict = leader
+				c.decisions[name].conflict = leader
 			}
 		}
 	}
 }
 
-// allAccept reports whether the text of a Unit serves all of some Units that the patch changes.
+// allAccept reports whether each of the named Units that the patch changes accepts the template text of the Unit other.
 func (c *chooser) allAccept(names []string, other string) bool {
-	return !slices.ContainsFunc(names, func(name string) bool { return c.dues[name].changes() && !c.acceptsText(name, other) })
+	return !slices.ContainsFunc(names, func(name string) bool { return c.decisions[name].changes() && !c.acceptsText(name, other) })
 }
 
-// acceptsText reports whether a Unit gets what it is due from the text of another.
+// acceptsText reports whether the template text decided for the Unit other is equivalent, for the Unit name, to its own.
 func (c *chooser) acceptsText(name, other string) bool {
-	ours, theirs := c.dues[name].text, c.dues[other].text
+	ours := c.decisions[name].text
+	theirs := c.decisions[other].text
 	if ours != nil && theirs != nil {
 		return sameWith(c.Target.State, c.Target.Configuration, name, ours, theirs)
 	}
-	requested := digestOf(c.requested.Template(c.dues[name].template), cmp.Or(ours, theirs))
+	requested := digestOf(c.requested.Template(c.decisions[name].template), cmp.Or(ours, theirs))
 	return cmp.Or(textDigest(ours), requested) == cmp.Or(textDigest(theirs), requested)
 }
 
-// leaderOf returns the Unit that decides for several: the first that the patch changes, or else the first that has the present
-// projection of its Stack.
+// leaderOf returns the Unit whose version is used for a group of Units. That is the first Unit that the patch changes, or else the
+// first that has the current projection of its Stack, or else the first of all.
 func (c *chooser) leaderOf(names []string) string {
-	if i := slices.IndexFunc(names, func(name string) bool { return c.dues[name].changes() }); i >= 0 {
+	if i := slices.IndexFunc(names, func(name string) bool { return c.decisions[name].changes() }); i >= 0 {
 		return names[i]
 	}
 	return names[max(0, slices.IndexFunc(names, func(name string) bool { return followsStack(c.Target.State, name) }))]
 }
 
-// completePatch records the commits that a Unit keeps, once its files are chosen. It leaves out a Unit that the patch cannot build
-// and does not change.
+// completePatch records the commits that a Unit keeps, once its files are chosen. A Unit with a conflict is left out if the patch does
+// not change it, and is an error otherwise.
 func (c *chooser) completePatch(u *unit) error {
-	previous, d := c.origin(u.formerName()), c.dues[u.Name()]
+	previous := c.origin(u.formerName())
+	d := c.decisions[u.Name()]
 	if d != nil && d.conflict != "" {
 		if d.edited || u.newFiles {
 			return fmt.Errorf("it runs another version of its Stack or template than %s, and one promotion brings one version; "+
 				"promote them one after the other, with --stack or --unit", d.conflict)
 		}
-		u.omitted, c.release.Keeps = true, true
+		u.omitted = true
+		c.release.Keeps = true
 		return nil
 	}
 	kept := c.adopted[rootOf(u.Name())]
 	if c.keepsValues(u) {
 		otherState := previous.Promotion.DesiredRevision != c.Source.Desired.Revision()
 		if kept != nil || (otherState && readsPromotion(u)) {
-			u.choice.Promotion, c.release.Keeps = previous.Promotion, true
+			u.choice.Promotion = previous.Promotion
+			c.release.Keeps = true
 		}
 	}
 	u.choice.Promotion.SpecificationRevision = ""
@@ -275,13 +293,13 @@ func (c *chooser) completePatch(u *unit) error {
 	return nil
 }
 
-// keepsValues reports whether a Unit keeps the source state that its promoted values come from. That state may not prove a Unit
-// that it did not read before.
+// keepsValues reports whether a Unit keeps taking its promoted values from the source state of its last promotion. It does not if it
+// now reads a source Unit that it did not read before, because that state may not prove the Unit.
 func (c *chooser) keepsValues(u *unit) bool {
 	if !c.KeepValues || c.origin(u.formerName()).Promotion.Environment != c.From.Environment {
 		return false
 	}
-	if d := c.dues[u.Name()]; d != nil && !d.edited {
+	if d := c.decisions[u.Name()]; d != nil && !d.edited {
 		return true
 	}
 	if u.current == nil {
@@ -293,12 +311,13 @@ func (c *chooser) keepsValues(u *unit) bool {
 
 func readsPromotion(u *unit) bool { return u.Imports != nil || desired.ReadsPromotion(*u.Declaration) }
 
-// A MergeError refuses a patch that would undo a part of a Unit, because its commit started from other content.
+// A MergeError refuses a patch that changes a part of a Unit, but did not start from the version that the target runs. The patch would
+// undo that version.
 type MergeError struct {
 	Environment string
 	// Part is the content that both have changed.
 	Part string
-	// Ours is the commit of the patch, and Theirs the one that the Unit has the part from.
+	// Ours is the commit of the patch. Theirs is the commit that the Unit's current part comes from.
 	Ours, Theirs string
 }
 

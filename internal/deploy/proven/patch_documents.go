@@ -15,13 +15,13 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// judge decides which documents and which template text a Unit of the target gets from a patch.
-func (c *chooser) judge(ctx context.Context, name string) (*due, error) {
-	d := &due{}
-	if err := c.judgeDocuments(ctx, name, d); err != nil {
+// decide decides which documents and which template text a Unit of the target gets from a patch.
+func (c *chooser) decide(ctx context.Context, name string) (*decision, error) {
+	d := &decision{}
+	if err := c.decideDocuments(ctx, name, d); err != nil {
 		return nil, err
 	}
-	if err := c.judgeText(ctx, name, d); err != nil {
+	if err := c.decideText(ctx, name, d); err != nil {
 		return nil, err
 	}
 	if !c.Selection.Hotfix {
@@ -32,9 +32,11 @@ func (c *chooser) judge(ctx context.Context, name string) (*due, error) {
 	return d, err
 }
 
-// judgeDocuments compares a Unit's documents. It gets those of the request if its own are not known, as before its first promotion.
-func (c *chooser) judgeDocuments(ctx context.Context, name string, d *due) error {
-	r, commit := rootOf(name), c.origin(name).Document
+// decideDocuments decides whether a Unit keeps its documents, and records that in d. The Unit gets the documents of the request if its
+// own are not known, as before its first promotion.
+func (c *chooser) decideDocuments(ctx context.Context, name string, d *decision) error {
+	r := rootOf(name)
+	commit := c.origin(name).Document
 	own, err := c.version(ctx, commit)
 	if err != nil {
 		return err
@@ -63,8 +65,8 @@ func (c *chooser) judgeDocuments(ctx context.Context, name string, d *due) error
 	return c.checkDocuments(ctx, r, own)
 }
 
-// checkDocuments refuses a patch whose history lacks the version of a root's document, or of the Environment, that the target has. A
-// squash may have brought them in different commits.
+// checkDocuments refuses a patch whose history lacks the target's version of a root's document or of the Environment. It searches for
+// each separately, because a squash may have brought them in different commits.
 func (c *chooser) checkDocuments(ctx context.Context, r root, own *builder.Version) error {
 	commit := own.Documents.Revision
 	for _, part := range []struct {
@@ -104,8 +106,8 @@ func (c *chooser) changesDocuments(ctx context.Context, r, former root, fork str
 	return !sameSettings(r.settings(before), r.settings(c.requested)), nil
 }
 
-// judgeText compares the template text of a Stack's Unit.
-func (c *chooser) judgeText(ctx context.Context, name string, d *due) error {
+// decideText decides whether a Stack's Unit keeps its template text, and records that in d.
+func (c *chooser) decideText(ctx context.Context, name string, d *decision) error {
 	from := c.requested
 	if d.kept != nil {
 		from = d.kept
@@ -137,7 +139,7 @@ func (c *chooser) judgeText(ctx context.Context, name string, d *due) error {
 	return c.checkText(ctx, name, t, current)
 }
 
-// stackFor returns the document of a Stack of the target, which it may rename, or nil.
+// stackFor returns the document in v for a Stack of the target: the one with its name, or the one that renames it. It may be nil.
 func (c *chooser) stackFor(v *builder.Version, name string) *desired.StackInput {
 	if s := v.Stack(name); s != nil || name == "" {
 		return s
@@ -175,11 +177,12 @@ func (c *chooser) ownsTemplate(t *desired.TemplateInput) bool {
 // changesText reports whether the request has changed the document of a template since a fork point.
 func (c *chooser) changesText(ctx context.Context, template, fork string) (bool, error) {
 	before, err := c.version(ctx, fork)
-	was, is := before.Template(template), c.requested.Template(template)
+	was := before.Template(template)
+	is := c.requested.Template(template)
 	return is != nil && (was == nil || !document.Equal(was.Spec, is.Spec)), err
 }
 
-// checkText refuses a hotfix that has edited a template, but not the text that a Unit has.
+// checkText refuses a hotfix that edits a template without having started from the text that a Unit currently has.
 func (c *chooser) checkText(ctx context.Context, name string, t *desired.TemplateInput, current *observed.Root) error {
 	commit := c.origin(name).Document
 	if commit == "" {
@@ -195,7 +198,8 @@ func (c *chooser) checkText(ctx context.Context, name string, t *desired.Templat
 	return c.mergeError("template "+t.Name, commit)
 }
 
-// version returns the documents of the request at a commit. It is nil for "", and if the commit is lost or its documents are invalid.
+// version returns the documents of the request as they are at a commit. It returns nil if the commit is "" or no longer exists, or if
+// its documents are invalid.
 func (c *chooser) version(ctx context.Context, commit string) (*builder.Version, error) {
 	if v, known := c.versions[commit]; known || commit == "" {
 		return v, nil
@@ -210,7 +214,7 @@ func (c *chooser) version(ctx context.Context, commit string) (*builder.Version,
 	return v, nil
 }
 
-// unreachable reports whether an error says nothing about the commit that was to be read.
+// unreachable reports whether an error is a failed fetch or a cancellation, and so does not prove that a commit is missing.
 func unreachable(ctx context.Context, err error) bool {
 	return err != nil && (errors.As(err, new(*transport.FetchError)) || ctx.Err() != nil)
 }

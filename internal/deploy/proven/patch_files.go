@@ -19,7 +19,7 @@ func (c *chooser) chooseHotfixFiles(ctx context.Context, u *unit, pending string
 			return err
 		}
 	}
-	if d := c.dues[u.Name()]; d == nil || d.edited || u.newFiles {
+	if d := c.decisions[u.Name()]; d == nil || d.edited || u.newFiles {
 		u.choice.Unproven = cmp.Or(u.choice.Unproven, pending)
 	}
 	return nil
@@ -27,7 +27,8 @@ func (c *chooser) chooseHotfixFiles(ctx context.Context, u *unit, pending string
 
 // takeFixedFiles chooses the files of a hotfix if it has changed them, and otherwise those that the Unit has.
 func (c *chooser) takeFixedFiles(ctx context.Context, u *unit) error {
-	given, has := c.given(u), c.filesOf(ctx, u)
+	given := c.requestedRevision(u)
+	has := c.filesRevision(ctx, u)
 	if u.FixedSource {
 		return c.takeGivenFiles(ctx, u, given)
 	}
@@ -63,7 +64,7 @@ func (c *chooser) takeFixedFiles(ctx context.Context, u *unit) error {
 	return c.takeGivenFiles(ctx, u, given)
 }
 
-// checkMoved refuses a hotfix of a Unit's files at a place from which they have been moved since. The fix would be lost.
+// checkMoved refuses a hotfix that changes a Unit's files in a directory which the Unit no longer uses. The fix would be lost.
 func (c *chooser) checkMoved(ctx context.Context, u *unit, has string) error {
 	then, found := c.requestedInputs(u)
 	if !found || keyOf(then.Kind, then.Source) == declaredKey(u.Declaration) {
@@ -103,11 +104,11 @@ func (c *chooser) requestedInputs(u *unit) (_ inputs.Unit, found bool) {
 	return inputs.Unit{}, false
 }
 
-// chooseSettingFiles chooses the files of a Unit in a setting. One that the target does not have yet is promoted as usual, if the user
-// has named it or only the target has its document.
+// chooseSettingFiles chooses the files of a Unit in a setting. A Unit that the target does not have yet is promoted as usual if the
+// user has named it, or if only the target has its document. Otherwise a new service is left out.
 func (c *chooser) chooseSettingFiles(ctx context.Context, u *unit, pending string) error {
 	exists := u.current != nil || c.Target.State.Blocks[u.Name()] != ""
-	has := c.filesOf(ctx, u)
+	has := c.filesRevision(ctx, u)
 	newService := !exists && u.counterpart != nil && !c.inTarget(rootOf(u.Name()))
 	switch {
 	case newService && !c.Selection.Limited():
@@ -119,7 +120,9 @@ func (c *chooser) chooseSettingFiles(ctx context.Context, u *unit, pending strin
 	case has == "" && c.origin(u.formerName()).Unproven != "":
 		return fmt.Errorf("commit %s, which has its hotfix, is lost; push it to a branch again, or release the Unit from %s",
 			report.Abbreviate(c.origin(u.formerName()).Files), c.From.Environment)
-	case has == "" || u.FixedSource || (pending != "" && c.moves(u)):
+	}
+	needsSourceFiles := has == "" || u.FixedSource
+	if needsSourceFiles || (pending != "" && c.moves(u)) {
 		return c.chooseProvenFiles(ctx, u, pending)
 	}
 	c.keepFiles(u, has)
@@ -132,13 +135,17 @@ func (c *chooser) chooseSettingFiles(ctx context.Context, u *unit, pending strin
 	return nil
 }
 
-// takeOwnFiles moves a Unit to a commit that has the shared files of another, and the request's version of the files that only the
-// target uses. Without a known counterpart, every file may be shared.
+// takeOwnFiles applies a setting to the files that only the target uses. It moves a Unit to a commit that has the request's version of
+// those files, and the same shared files as the Unit's current commit, has. It does nothing while the counterpart is pending and
+// unknown, because every file may then be shared.
 func (c *chooser) takeOwnFiles(ctx context.Context, u *unit, has string, pending bool) error {
-	given := c.given(u)
+	given := c.requestedRevision(u)
 	differing, err := c.files.Changed(ctx, c.inputsOf(u), has, given)
-	if err != nil || len(differing) == 0 || (pending && u.counterpart == nil) {
+	if err != nil || len(differing) == 0 {
 		return err
+	}
+	if pending && u.counterpart == nil {
+		return nil
 	}
 	shared, err := c.sharedChanges(ctx, u, has, given)
 	if err != nil {
@@ -170,7 +177,8 @@ func (c *chooser) takeOwnFiles(ctx context.Context, u *unit, has string, pending
 	if found == "" {
 		return c.noCommitError(common(own, edited), shared, base, has)
 	}
-	u.choice.Revision, u.newFiles = found, true
+	u.choice.Revision = found
+	u.newFiles = true
 	return nil
 }
 
@@ -190,6 +198,7 @@ func (c *chooser) checkOwnHotfix(ctx context.Context, u *unit, own []string, bas
 	return c.mergeError("files", has)
 }
 
+// noCommitError returns the error for a setting for which takeOwnFiles finds no commit.
 func (c *chooser) noCommitError(own, shared []string, base, has string) error {
 	remedy := fmt.Sprintf("make that change on a branch from commit %s, and promote the branch with --specification-revision", report.Abbreviate(has))
 	if base != has {
@@ -199,8 +208,9 @@ func (c *chooser) noCommitError(own, shared []string, base, has string) error {
 		wording.Some(own, 3), wording.Some(shared, 3), c.Target.Environment, remedy)
 }
 
-// filesOf returns the commit of the files that a Unit has in the target, or for which it waits. It is "" if that commit is lost.
-func (c *chooser) filesOf(ctx context.Context, u *unit) string {
+// filesRevision returns the commit of the files that a Unit has in the target, or for which it waits. It returns "" if there is no such
+// commit, or it cannot be read.
+func (c *chooser) filesRevision(ctx context.Context, u *unit) string {
 	has := c.origin(u.formerName()).Files
 	if has == "" || u.Unit.Source() == nil {
 		return ""
@@ -216,21 +226,25 @@ func (c *chooser) canKeep(ctx context.Context, u *unit, has string) bool {
 	return has != "" && !c.moves(u) && c.files.Exist(ctx, u.Unit.Source(), has)
 }
 
-// moves reports whether the documents give a Unit another kind or directory. One that waits may have got that already.
+// moves reports whether the documents give a Unit another kind or directory. It reports false for a waiting Unit, which may have been
+// promoted with that change already.
 func (c *chooser) moves(u *unit) bool {
 	waits := c.Target.State.Blocks[u.formerName()] != ""
 	return !waits && u.current != nil && deployedKey(u.current) != declaredKey(u.Declaration)
 }
 
+// keepFiles lets a Unit keep the files of its current commit, and its record of unproven content.
 func (c *chooser) keepFiles(u *unit, has string) {
-	u.choice.Revision, u.choice.Unproven = has, c.origin(u.formerName()).Unproven
+	u.choice.Revision = has
+	u.choice.Unproven = c.origin(u.formerName()).Unproven
 }
 
-// common returns the files of a that are also in b, and without those that are not. b is sorted.
+// common returns the files of a that are also in b, which must be sorted.
 func common(a, b []string) []string {
 	return slices.DeleteFunc(slices.Clone(a), func(file string) bool { return !contains(b, file) })
 }
 
+// without returns the files of a that are not in b, which must be sorted.
 func without(a, b []string) []string {
 	return slices.DeleteFunc(slices.Clone(a), func(file string) bool { return contains(b, file) })
 }

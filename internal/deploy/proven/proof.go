@@ -12,10 +12,10 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// requireProof lists the Units of the source that must be clean, and the values that they must have run with.
+// requireProof sets Release.Needed and Release.Values: the source's Units that must be clean, and the values they must have run with.
 func (c *chooser) requireProof(ctx context.Context, selected []string) error {
 	var consumers []string
-	if !c.patches() {
+	if !c.isPatch() {
 		if err := c.followValues(ctx); err != nil {
 			return err
 		}
@@ -29,10 +29,12 @@ func (c *chooser) requireProof(ctx context.Context, selected []string) error {
 	return nil
 }
 
-// needed returns the Units of the source that prove the selected ones, sorted: their counterparts, the Units whose values they
-// take, the producers of those, the given consumers, and the rerunAfter tests of all. Content that a Unit keeps needs no proof.
+// needed returns the Units of the source that must be clean for the selected Units to be released, sorted. These are the counterparts,
+// the Units whose values are promoted, the producers of both, the given consumers, and the Units that test any of them through
+// rerunAfter. Content that a Unit keeps needs no proof.
 func (c *chooser) needed(selected, consumers []string) []string {
-	needed, tests := []string{}, []string(nil)
+	needed := []string{} // not nil, which would mean all Units
+	var tests []string
 	add := func(names ...string) {
 		for _, name := range names {
 			if c.deployed(name) != nil && !slices.Contains(needed, name) {
@@ -46,10 +48,11 @@ func (c *chooser) needed(selected, consumers []string) []string {
 			tests = append(tests, name) // it has never run
 		case u.skipped != "" || u.omitted:
 		case c.keepsValues(u) && !u.needsProof:
-		case u.counterpart != nil && u.Unit.Spec.Has("rerunAfter") && !c.named(name):
+		case u.counterpart != nil && u.Unit.Spec.Has("rerunAfter") && !c.isNamed(name):
 			tests = append(tests, u.counterpart.Name) // its other producers belong to other services
 		default:
-			if add(desired.PromotedUnits(u.Declaration)...); u.counterpart != nil {
+			add(desired.PromotedUnits(u.Declaration)...)
+			if u.counterpart != nil {
 				add(u.counterpart.Name)
 			}
 		}
@@ -59,9 +62,9 @@ func (c *chooser) needed(selected, consumers []string) []string {
 	}
 	add(consumers...) // their other producers bring nothing new
 	for _, name := range c.source.Names() {
-		if u := c.deployed(name); u != nil && slices.ContainsFunc(u.Spec.Get("rerunAfter").Strs(), func(producer string) bool {
-			return slices.Contains(needed, producer)
-		}) {
+		u := c.deployed(name)
+		isNeeded := func(producer string) bool { return slices.Contains(needed, producer) }
+		if u != nil && slices.ContainsFunc(u.Spec.Get("rerunAfter").Strs(), isNeeded) {
 			tests = append(tests, name)
 		}
 	}
@@ -70,8 +73,9 @@ func (c *chooser) needed(selected, consumers []string) []string {
 	return slices.Compact(needed)
 }
 
-// followValues finds the Units of the target that may get new values, because a released producer gets new content from the source.
-// They take those values whether they are released or not, and may pass new ones on.
+// followValues sets Release.Values. It finds the Units of the target that may get new values because a released producer gets new
+// content from the source. Such Units take the values whether they are released or not, and may pass new values to their own
+// consumers.
 func (c *chooser) followValues(ctx context.Context) error {
 	state := c.Target.State
 	var changing []string
@@ -107,7 +111,7 @@ func (c *chooser) followValues(ctx context.Context) error {
 	return nil
 }
 
-// getsNewContent reports whether a released Unit gets other shared files, promoted values or template text than it has.
+// getsNewContent reports whether the promotion changes a released Unit's shared files, promoted values or template text.
 func (c *chooser) getsNewContent(ctx context.Context, u *unit) (bool, error) {
 	otherState := c.origin(u.current.Name).Promotion.DesiredRevision != c.Source.Desired.Revision()
 	if (u.Imports != nil && otherState) || !u.SamePromoted(u.current.Unit, c.Trial.Promoting.From) {

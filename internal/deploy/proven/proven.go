@@ -1,8 +1,10 @@
 // Package proven chooses the content of a promotion under promote: proven (docs/spec/proven-promotions.md). It builds and publishes
 // nothing.
 //
-// The target keeps its own documents. Each of its Units has a counterpart in the source environment, and takes its files from a
-// commit at which the inputs that both share are those that the counterpart runs. Shared templates have the source's text.
+// A promotion goes from a source environment to a target. The target keeps its own documents. Each of its Units has a counterpart in
+// the source, and the input files that both use are its shared files. The Unit takes its files from a commit at which the shared files
+// are those that the counterpart runs. Templates that both environments use get the source's text.
+//
 // A hotfix and a setting start from the content that the target runs instead; see patch.go.
 package proven
 
@@ -27,19 +29,22 @@ import (
 // A Request is one promotion.
 type Request struct {
 	Selection resource.PromotionSelection
-	// Source is pinned, but not proven yet. From is its environment.
+	// Source is the source's state. It is pinned, but not yet checked to be clean.
 	Source *promotion.Source
-	From   *environment.Scope
-	// Target is the present state of the target. Trial expands the target's documents, and must not build afterwards.
+	// From is the source environment.
+	From *environment.Scope
+	// Target is the current state of the target.
 	Target *environment.View
-	Trial  *builder.Builder
-	// KeepValues is set if Source is the state that the Units of a hotfix or setting were last promoted from. Each then keeps its own.
+	// Trial expands the target's documents. It must not be used for a build afterwards.
+	Trial *builder.Builder
+	// KeepValues is set if Source is the state that the Units of a hotfix or setting were last promoted from. Each Unit then keeps the
+	// promoted values of its own last promotion.
 	KeepValues bool
 }
 
 // A Release is the content of a promotion.
 type Release struct {
-	// Units are the released Units. Their Promotion has only the commits that they keep; see Promoted.
+	// Units are the released Units. The Promotion field of each has only the commits that the Unit keeps; Promoted fills in the rest.
 	Units map[string]promoted.Unit
 	// Complete is set if no document is left out.
 	Complete bool
@@ -47,9 +52,9 @@ type Release struct {
 	Needed []string
 	// Values has, for each Unit of the source, the producers whose current values it must have run with.
 	Values map[string][]string
-	// Fork is the fork point of a hotfix, if it has one. Keeps is set if a Unit keeps documents, files or values that differ from
-	// those of the hotfix.
-	Fork  string
+	// Fork is the fork point of a hotfix, if it has one.
+	Fork string
+	// Keeps is set if a Unit keeps documents, files or values that differ from those of the hotfix.
 	Keeps bool
 	// Notes describe the commits that the promotion brings and holds back. Warnings describe its risks.
 	Notes, Warnings []report.Note
@@ -88,7 +93,7 @@ type chooser struct {
 	units map[string]*unit
 	// members are the Units of each Stack among the documents, sorted.
 	members map[string][]string
-	// skippedStacks has the reasons of the Stacks that cannot be released.
+	// skippedStacks maps each Stack that cannot be released to the reason.
 	skippedStacks map[string]string
 	// shared has the source's copies of the templates that both environments take from the same file.
 	shared map[string]*observed.Root
@@ -102,18 +107,23 @@ type chooser struct {
 	release Release
 }
 
-// A unit is a Unit of the target.
+// A unit is a declared Unit of the target, with the choices made for it.
 type unit struct {
 	*desired.Declaration
-	// current is its desired document, which has another name before a rename. counterpart is the source's. Both may be nil.
-	current, counterpart *observed.Unit
+	// current is its desired document in the target, or nil. Before a rename it has another name.
+	current *observed.Unit
+	// counterpart is the corresponding Unit of the source, or nil.
+	counterpart *observed.Unit
 	// skipped is the reason why it cannot be released, or "".
 	skipped string
 	// omitted is set if a patch has nothing for it, and leaves it out.
 	omitted bool
-	choice  promoted.Unit
-	// newFiles is set if a patch changes its files, and needsProof if it gets content because its counterpart runs it.
-	newFiles, needsProof bool
+	// choice is its entry in Release.Units.
+	choice promoted.Unit
+	// newFiles is set if a patch changes its files.
+	newFiles bool
+	// needsProof is set if it gets content because its counterpart runs it. The counterpart must then be clean.
+	needsProof bool
 }
 
 // formerName returns the name that the Unit has in the target, which differs before a rename.
@@ -137,7 +147,7 @@ func Choose(ctx context.Context, reader *builder.Reader, r Request) (_ *Release,
 	if c.files, err = reader.NewComparer().WithoutDocuments(r.Target.Project, c.documents.Source); err != nil {
 		return nil, err
 	}
-	if c.patches() {
+	if c.isPatch() {
 		if err := c.compose(ctx); err != nil {
 			return nil, err
 		}
@@ -193,7 +203,7 @@ func (c *chooser) collect(selected []string) error {
 		case u.omitted:
 		case u.skipped == "":
 			c.release.Units[name] = u.choice
-		case c.named(name):
+		case c.isNamed(name):
 			return fmt.Errorf("%s cannot be promoted: %s", name, u.skipped)
 		default:
 			c.release.Warnings = append(c.release.Warnings, report.Notef("SKIPS", "%s is not promoted: %s", name, u.skipped))

@@ -20,7 +20,7 @@ func (c *chooser) selectUnits() ([]string, error) {
 	if err := c.checkNames(all); err != nil {
 		return nil, err
 	}
-	selected := slices.DeleteFunc(slices.Clone(all), func(name string) bool { return !c.named(name) })
+	selected := slices.DeleteFunc(slices.Clone(all), func(name string) bool { return !c.isNamed(name) })
 	add := func(name, why string) {
 		if c.units[name] != nil && !slices.Contains(selected, name) {
 			selected = append(selected, name)
@@ -33,7 +33,7 @@ func (c *chooser) selectUnits() ([]string, error) {
 	tested := slices.Clone(selected) // a test of several services must not release the others, so tests have no companions
 	for _, name := range all {
 		for _, producer := range c.units[name].Unit.Spec.Get("rerunAfter").Strs() {
-			if slices.Contains(tested, producer) && !c.patches() && !c.regroups(resource.StackOf(name)) {
+			if slices.Contains(tested, producer) && !c.isPatch() && !c.changesMembers(resource.StackOf(name)) {
 				add(name, "it tests "+producer)
 			}
 		}
@@ -42,11 +42,12 @@ func (c *chooser) selectUnits() ([]string, error) {
 	return selected, nil
 }
 
-// addCompanions adds the Units that are released with a Unit. A hotfix leaves out its producers, and a setting those that exist.
+// addCompanions adds the Units that must be released with a Unit: its producers, its consumers if it is renamed, and its whole Stack
+// if that gains or loses Units. A hotfix adds no producers, and a setting only new ones.
 func (c *chooser) addCompanions(u *unit, add func(name, why string)) {
 	for _, producer := range desired.Producers(u.Unit) {
 		isNew := c.Target.State.Unit(producer) == nil
-		if !c.patches() || (c.Selection.Setting && isNew) {
+		if !c.isPatch() || (c.Selection.Setting && isNew) {
 			add(producer, u.Name()+" depends on it")
 		}
 	}
@@ -55,29 +56,37 @@ func (c *chooser) addCompanions(u *unit, add func(name, why string)) {
 			add(consumer, "it reads "+u.Name()+", which is renamed")
 		}
 	}
-	if stack := resource.StackOf(u.Name()); c.regroups(stack) {
+	if stack := resource.StackOf(u.Name()); c.changesMembers(stack) {
 		for _, sibling := range c.members[stack] {
 			add(sibling, "its Stack gains or loses Units")
 		}
 	}
 }
 
-// regroups reports whether the documents give a Stack other Units than it has. It can then be released only as a whole.
-func (c *chooser) regroups(stack string) bool {
-	return stack != "" && !slices.Equal(c.members[stack], slices.DeleteFunc(slices.Clone(c.Target.State.Names()), func(name string) bool {
+// changesMembers reports whether the documents add Units to a Stack or remove some. The Stack can then be released only as a whole.
+func (c *chooser) changesMembers(stack string) bool {
+	if stack == "" {
+		return false
+	}
+	current := slices.DeleteFunc(slices.Clone(c.Target.State.Names()), func(name string) bool {
 		return resource.StackOf(name) != stack || c.Target.State.Unit(name).Metadata.Deletion != nil
-	}))
+	})
+	return !slices.Equal(c.members[stack], current)
 }
 
-// named reports whether the user selected a Unit or its Stack.
-func (c *chooser) named(unit string) bool {
+// isNamed reports whether the user selected a Unit or its Stack.
+func (c *chooser) isNamed(unit string) bool {
 	return slices.Contains(c.Selection.Units, unit) || c.namedStack(resource.StackOf(unit))
 }
 
-// namedStack reports whether the user selected a Stack. It may be named as a Unit, so that one input selects any service.
+// namedStack reports whether the user selected a Stack. The Stack's name may also be given in the list of Units, so that one input can
+// select any service.
 func (c *chooser) namedStack(name string) bool {
-	return slices.Contains(c.Selection.Stacks, name) || slices.Contains(c.Selection.Units, name) &&
-		!slices.ContainsFunc(c.documents.Units, func(d desired.Declaration) bool { return d.Name() == name })
+	if slices.Contains(c.Selection.Stacks, name) {
+		return true
+	}
+	hasName := func(d desired.Declaration) bool { return d.Name() == name }
+	return slices.Contains(c.Selection.Units, name) && !slices.ContainsFunc(c.documents.Units, hasName)
 }
 
 // checkNames refuses a name that selects nothing.
@@ -110,18 +119,21 @@ func (c *chooser) checkNames(units []string) error {
 // skipDependents skips the selected Units that need a skipped one.
 func (c *chooser) skipDependents(selected []string) {
 	isSkipped := func(name string) bool {
-		return c.units[name] != nil && c.units[name].skipped != "" || c.skippedStacks[resource.StackOf(name)] != ""
+		unitSkipped := c.units[name] != nil && c.units[name].skipped != ""
+		return unitSkipped || c.skippedStacks[resource.StackOf(name)] != ""
 	}
 	for again := true; again; {
 		again = false
 		for _, name := range selected {
-			u, stack := c.units[name], resource.StackOf(name)
+			u := c.units[name]
+			stack := resource.StackOf(name)
 			needs := desired.Producers(u.Unit)
-			if slices.ContainsFunc(c.members[stack], isSkipped) && c.regroups(stack) {
+			if slices.ContainsFunc(c.members[stack], isSkipped) && c.changesMembers(stack) {
 				needs = append(needs, c.members[stack]...)
 			}
 			if i := slices.IndexFunc(needs, isSkipped); i >= 0 && u.skipped == "" {
-				u.skipped, again = fmt.Sprintf("it needs %s, which is not promoted", needs[i]), true
+				u.skipped = fmt.Sprintf("it needs %s, which is not promoted", needs[i])
+				again = true
 			}
 		}
 	}

@@ -15,7 +15,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// chooseTemplates gives the templates the text that the source runs, or that a patch keeps. It drops the Stacks that cannot have it.
+// chooseTemplates gives each template the text that the source runs, or that a patch keeps. It drops the Stacks that cannot be
+// released with that text.
 func (c *chooser) chooseTemplates(ctx context.Context) error {
 	for i := range c.documents.Templates {
 		t := &c.documents.Templates[i]
@@ -66,14 +67,15 @@ func (c *chooser) storedInSource(t *desired.TemplateInput) (*observed.Root, erro
 		return nil, err
 	}
 	origin := stored.Spec.Path("acquisition", "requestedSource")
-	if origin.Has("fromGit") || file != "" && file != t.File && !origin.Has("fromPromotion") {
+	usesOtherFile := file != "" && file != t.File && !origin.Has("fromPromotion")
+	if origin.Has("fromGit") || usesOtherFile {
 		return nil, nil
 	}
 	return stored, nil
 }
 
-// takeProvenText replaces the text of a template with the source's: the stored one, unless the first selected Stack runs another
-// there. It skips the Stacks that do not run that text.
+// takeProvenText replaces the text of a template with the source's. It uses the source's stored text, unless the first selected Stack
+// runs an earlier one there. It skips the Stacks that do not run the chosen text in the source.
 func (c *chooser) takeProvenText(ctx context.Context, t *desired.TemplateInput, stored *observed.Root) error {
 	runs, err := c.textsInSource(ctx, t.Name, stored)
 	if err != nil {
@@ -87,7 +89,9 @@ func (c *chooser) takeProvenText(ctx context.Context, t *desired.TemplateInput, 
 		}
 		return true
 	}
-	from, text, stacks := c.From.Environment, stored, slices.Sorted(maps.Keys(runs))
+	from := c.From.Environment
+	text := stored
+	stacks := slices.Sorted(maps.Keys(runs))
 	if i := slices.IndexFunc(stacks, c.selectsIn); i >= 0 {
 		for _, unit := range slices.Sorted(maps.Keys(runs[stacks[i]])) {
 			if own := runs[stacks[i]][unit]; own != nil && own.Name == t.Name && !runsText(stacks[i], text) {
@@ -120,7 +124,8 @@ func (c *chooser) textsInSource(ctx context.Context, template string, stored *ob
 		if texts == nil || c.deployed(name) == nil {
 			continue
 		}
-		if texts[name] = stored; followsStack(c.source, name) {
+		texts[name] = stored
+		if followsStack(c.source, name) {
 			continue
 		}
 		var err error
@@ -142,7 +147,7 @@ func (c *chooser) keepText(t *desired.TemplateInput, kept *observed.Root) {
 	c.skipUnfit(*t, c.Target.Environment)
 }
 
-// skipUnfit skips the Stacks that cannot be expanded with the text that a template has got from an environment.
+// skipUnfit skips the Stacks that cannot be expanded with the text of t. from names the environment that the text comes from.
 func (c *chooser) skipUnfit(t desired.TemplateInput, from string) {
 	for _, s := range c.stacksOf(t.Name) {
 		environment := c.Target.Configuration

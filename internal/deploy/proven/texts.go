@@ -38,7 +38,8 @@ func (c *chooser) textOf(ctx context.Context, state *observed.State, unit string
 // followsStack reports whether a Unit has the present projection of its Stack, or gets it once its producers have run.
 func followsStack(state *observed.State, unit string) bool {
 	roots, _ := state.Roots.All() // the build reports an unreadable root
-	owner, local := roots["Stack "+resource.StackOf(unit)], path.Base(unit)
+	owner := roots["Stack "+resource.StackOf(unit)]
+	local := path.Base(unit)
 	if owner == nil || state.Blocks[unit] != "" {
 		return true
 	}
@@ -64,8 +65,8 @@ func (c *chooser) findText(ctx context.Context, head, name, projection string) (
 	return text, err
 }
 
-// sameWith reports whether a Unit of a state that has one text would be the same with another. An edit that does not affect a Unit
-// binds it to the new text, while the other Units of its Stack may keep the earlier one.
+// sameWith reports whether a Unit expands to the same result with the template texts own and other. Comparing the texts is not enough:
+// an edit that does not affect a Unit binds it to the new text, while the other Units of its Stack may keep the earlier one.
 func sameWith(state *observed.State, environment *resource.Environment, unit string, own, other *observed.Root) bool {
 	if own == nil || other == nil {
 		return false
@@ -103,13 +104,13 @@ func environmentOf(state *observed.State, s *observed.Root, present *resource.En
 	return environment
 }
 
-// fileIn returns the path of a root in a desired commit, or "".
+// fileIn returns the path of a Stack or StackTemplate in a desired commit, or "".
 func fileIn(at *gitstate.Snapshot, collection, name string) string {
 	file, _ := resource.Representation(collection+"/"+name, func(file string) bool { return at.BlobID(file) != "" }) // several count as none
 	return file
 }
 
-// rootIn returns a root of a desired commit, or nil if it cannot be read.
+// rootIn returns a Stack or StackTemplate of a desired commit, or nil if it cannot be read.
 func rootIn(at *gitstate.Snapshot, kind, file string) *observed.Root {
 	data, err := at.ReadFile(file)
 	if err != nil {
@@ -148,6 +149,7 @@ func hasText(stored *observed.Root, t desired.TemplateInput) bool {
 	return stored != nil && textDigest(stored) == digestOf(&t, stored)
 }
 
+// expand returns the Units that a template declares for the Stack with the given file, name and spec.
 func expand(t desired.TemplateInput, environment *resource.Environment, file, name string, spec *document.Node) ([]stack.Unit, error) {
 	content, err := stack.NewTemplate(t.File, t.Name, t.Spec)
 	if err != nil {
