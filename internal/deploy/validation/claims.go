@@ -13,35 +13,37 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// analyze compares a Unit's document with the declarations in its source.
+// analyze runs the driver's static analysis, which compares a Unit's document with the declarations in its source. It skips a Unit
+// with a pinned revision, whose source is not in this tree.
 func (v *validation) analyze(u *resource.AuthoredUnit) error {
 	if !u.Spec.Path("source", "revision").IsNull() {
 		return nil
 	}
 	v.analyzed = v.analyzed || v.drivers.Capabilities(u.Kind).Claims
-	analysis := v.drivers.Analyze(u.Kind, driver.Subject{Run: v.run(), Spec: u.Spec, Tree: v.modules})
+	analysis := v.drivers.Analyze(u.Kind, driver.Subject{Run: v.onlyEnvironment(), Spec: u.Spec, Tree: v.modules})
 	warnings := analysis.Warnings
 	if analysis.Broken != nil {
 		warnings = append(warnings, analysis.Broken)
 	}
 	for _, w := range warnings {
 		line, column := u.Spec.Locate(w.Pointer)
-		v.warn(&document.Error{File: u.File, Line: line, Column: column, Pointer: u.At + "/spec" + w.Pointer,
+		v.problems.warn(&document.Error{File: u.File, Line: line, Column: column, Pointer: u.At + "/spec" + w.Pointer,
 			Message: w.Detail, Fix: w.Fix})
 	}
 	return ownership.ErrorsAt(u, analysis)
 }
 
-// run returns the validated environment, or "" if there are several.
-func (v *validation) run() string {
+// onlyEnvironment returns the validated environment, or "" if there are several.
+func (v *validation) onlyEnvironment() string {
 	if len(v.request.Environments) == 1 {
 		return v.request.Environments[0]
 	}
 	return ""
 }
 
-// claims refuses Units that share state. It compares all environments, but reports only the selected documents.
-func (v *validation) claims() error {
+// checkClaims returns an error for Units that manage the same thing, such as one Terraform state. It compares all environments, but reports
+// only conflicts that involve a selected document.
+func (v *validation) checkClaims() error {
 	if !v.analyzed {
 		return nil
 	}
@@ -49,6 +51,24 @@ func (v *validation) claims() error {
 	if err != nil {
 		return err
 	}
+	var errs []error
+	first := map[string]*ownership.Claimant{}
+	for _, c := range v.claimants(names) {
+		other := first[c.Claim.Key]
+		switch {
+		case other == nil:
+			first[c.Claim.Key] = c
+		case v.isSelected(c):
+			errs = append(errs, ownership.ConflictError(c, other))
+		case v.isSelected(other):
+			errs = append(errs, ownership.ConflictError(other, c))
+		}
+	}
+	return errors.Join(errs...)
+}
+
+// claimants returns the claims of the direct Units of the named environments.
+func (v *validation) claimants(names []string) []*ownership.Claimant {
 	var all []*ownership.Claimant
 	for _, environment := range names {
 		units := v.units[environment]
@@ -60,32 +80,17 @@ func (v *validation) claims() error {
 			if !u.Spec.Path("source", "revision").IsNull() {
 				continue
 			}
-			if c := v.drivers.Analyze(u.Kind, driver.Subject{Environment: environment, Run: v.run(), Spec: u.Spec,
+			if c := v.drivers.Analyze(u.Kind, driver.Subject{Environment: environment, Run: v.onlyEnvironment(), Spec: u.Spec,
 				Tree: v.modules}).Claim; c != nil {
 				all = append(all, &ownership.Claimant{Environment: environment, Unit: name, Kind: u.Kind,
 					Where: u.File, Claim: *c, Authored: u})
 			}
 		}
 	}
-	var errs []error
-	first := map[string]*ownership.Claimant{}
-	for _, c := range all {
-		other := first[c.Claim.Key]
-		if other == nil {
-			first[c.Claim.Key] = c
-			continue
-		}
-		if !v.asked(c) {
-			c, other = other, c
-		}
-		if v.asked(c) {
-			errs = append(errs, ownership.ConflictError(c, other))
-		}
-	}
-	return errors.Join(errs...)
+	return all
 }
 
-// asked reports whether a Unit's document was selected.
-func (v *validation) asked(c *ownership.Claimant) bool {
+// isSelected reports whether a Unit's document was selected.
+func (v *validation) isSelected(c *ownership.Claimant) bool {
 	return v.valid[path.Clean(c.Where)] || v.units[c.Environment] != nil
 }

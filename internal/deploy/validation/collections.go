@@ -37,7 +37,7 @@ func collectionOf(n *document.Node) string {
 	return ""
 }
 
-// collectionAt is collectionOf for the documents that a directory is meant for.
+// collectionAt returns the kind of documents that a directory is meant for: "Unit", "Stack" or "StackTemplate".
 func (v *validation) collectionAt(dir string) string {
 	environment := path.Base(path.Dir(dir))
 	switch dir {

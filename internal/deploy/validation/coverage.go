@@ -10,10 +10,10 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// coverage warns about the parts of a Terraform repository that the Units do not follow, such as a new directory. It reads all
-// environments, and reports on the Units of the selected ones. A Project without Terraform Units gets no warning.
-func (v *validation) coverage(selected []string) {
-	if v.result.Errors > 0 { // an invalid document may be the one that covers a directory
+// checkCoverage warns about the parts of a Terraform repository that no Unit covers, such as a new directory. It reads all environments,
+// and reports on the Units of the selected ones. A Project without Terraform Units gets no warning.
+func (v *validation) checkCoverage(selected []string) {
+	if v.problems.errors > 0 { // an invalid document may be the one that covers a directory
 		return
 	}
 	c := adopt.Coverage{Project: v.project.Project}
@@ -44,5 +44,5 @@ func (v *validation) coverage(selected []string) {
 			c.Specs = append(c.Specs, template.Value.Get("spec"))
 		}
 	}
-	v.warn(c.Gaps(selected)...)
+	v.problems.warn(c.Gaps(selected)...)
 }

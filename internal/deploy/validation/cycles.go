@@ -14,8 +14,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 )
 
-// cycles reports Units that wait for each other, and warns about producers that no document can define.
-func (v *validation) cycles(own *unitGraph) {
+// checkCycles reports Units that wait for each other, and warns about producers that no document can define.
+func (v *validation) checkCycles(own *unitGraph) {
 	g := &graph.Graph{}
 	for _, name := range slices.Sorted(maps.Keys(own.units)) {
 		producers := slices.Clone(own.dependsOn[name])
@@ -25,17 +25,17 @@ func (v *validation) cycles(own *unitGraph) {
 			case own.units[p] != nil:
 				producers = append(producers, p)
 			case !own.mayDefine(p) && !own.imported[resource.StackOf(name)+"/"+p]:
-				v.add(unknownProducer(own, name, p))
+				v.problems.add(unknownProducer(own, name, p))
 			}
 		}
 		g.Add(name, producers...)
 	}
 	for _, cycle := range g.Cycles() {
-		v.fail(CycleError(own.units[cycle[0]], cycle[1], cycle))
+		v.problems.fail(CycleError(own.units[cycle[0]], cycle[1], cycle))
 	}
 }
 
-// CycleError reports a cycle at a Unit's reference to the next Unit in it.
+// CycleError returns the error for a dependency cycle, located at the reference of u to producer, the next Unit in the cycle.
 func CycleError(u *resource.AuthoredUnit, producer string, cycle []string) *document.Error {
 	return errorAt(referenceTo(u, producer), "Units wait for each other: "+strings.Join(cycle, " -> "), "remove one of the references")
 }
@@ -44,7 +44,7 @@ func errorAt(at report.Position, message, fix string) *document.Error {
 	return &document.Error{File: at.File, Line: int32(at.Line), Column: int32(at.Column), Pointer: at.Pointer, Message: message, Fix: fix}
 }
 
-// unknownProducer warns at the first reference to a Unit that the environment does not define.
+// unknownProducer returns a warning at a Unit's first reference to a producer that the environment does not define.
 func unknownProducer(g *unitGraph, name, producer string) report.Problem {
 	u := g.units[name]
 	fix := "correct the name, or ignore this if that Unit is applied from elsewhere"
@@ -60,19 +60,24 @@ func referenceTo(u *resource.AuthoredUnit, producer string) report.Position {
 	at := report.Position{File: u.File}
 	for _, d := range resource.Dependencies(u.Spec) {
 		if d.Unit == producer && at.Line == 0 {
-			at.Line, at.Column, at.Pointer = int(d.Node.Line), int(d.Node.Column), u.At+"/spec"+d.At
+			at = positionIn(u, d.Node, d.At)
 		}
 	}
 	_ = expression.Walk("", u.Spec, func(r *expression.Reference) error { // parsed before
 		if r.Unit == producer && at.Line == 0 && r.Node != nil {
-			at.Line, at.Column, at.Pointer = int(r.Node.Line), int(r.Node.Column), u.At+"/spec"+r.At
+			at = positionIn(u, r.Node, r.At)
 		}
 		return nil
 	})
 	for _, use := range resource.OutputsRead(u.Kind, u.Spec) {
 		if use.Output.Producer() == producer && at.Line == 0 {
-			at.Line, at.Column, at.Pointer = int(use.Node.Line), int(use.Node.Column), u.At+"/spec"+use.At
+			at = positionIn(u, use.Node, use.At)
 		}
 	}
 	return at
+}
+
+// positionIn returns the position of a node of a Unit's spec. pointer is relative to the spec.
+func positionIn(u *resource.AuthoredUnit, n *document.Node, pointer string) report.Position {
+	return report.Position{File: u.File, Line: int(n.Line), Column: int(n.Column), Pointer: u.At + "/spec" + pointer}
 }

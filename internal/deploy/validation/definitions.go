@@ -15,7 +15,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 )
 
-// Definitions looks up producers in all documents of a deployment's tree, also in those that the deployment does not select.
+// Definitions looks up producers among all documents of a deployment's tree, including the documents that the deployment does not
+// select.
 type Definitions struct {
 	v           *validation
 	environment string
@@ -48,7 +49,7 @@ func (d Definitions) hasLooseDocument(environment, unit string) bool {
 	}
 	name, isOfStack := strings.CutSuffix(unit, "/"+resource.LocalName(unit))
 	found := false
-	d.v.eachLikely(".", skipped, func(file, kind string) {
+	d.v.eachLikelyDocument(".", skipped, func(file, kind string) {
 		_, isUnit := resource.UnitKindOf(kind)
 		hasKind := isUnit
 		if isOfStack {

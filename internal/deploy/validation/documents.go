@@ -13,8 +13,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/project/stack"
 )
 
-// file checks one document that the user named.
-func (v *validation) file(file string) error {
+// checkFile checks one document that the user named.
+func (v *validation) checkFile(file string) error {
 	data, err := v.tree.ReadFile(file)
 	var placed *document.Error
 	if err != nil && !errors.As(err, &placed) {
@@ -26,32 +26,35 @@ func (v *validation) file(file string) error {
 	}
 	switch kind := n.Get("kind").Str(); {
 	case kind == "Project":
-		_, err = resource.DecodeProject(file, data)
+		_, err := resource.DecodeProject(file, data)
+		return err
 	case kind == "Environment":
-		var env *resource.Environment
-		if env, err = resource.DecodeEnvironment(file, data, path.Base(path.Dir(file))); err == nil {
-			err = env.CheckPlacement()
+		env, err := resource.DecodeEnvironment(file, data, path.Base(path.Dir(file)))
+		if err != nil {
+			return err
 		}
+		return env.CheckPlacement()
 	case n.Get("apiVersion").Str() == resource.UnitAPI:
-		if _, err = v.unit(file, n); err == nil {
-			err = v.supported(file, n)
+		if _, err := v.checkUnit(file, n); err != nil {
+			return err
 		}
+		return v.checkKind(file, n)
 	case kind == "Stack":
-		err = v.stackFile(file, n)
+		return v.checkStackFile(file, n)
 	case kind == "StackTemplate":
-		var t *resource.AuthoredRoot
-		if t, err = resource.AuthoredRootFromNode("StackTemplate", file, n); err == nil {
-			err = v.checkTemplate(t)
+		template, err := resource.AuthoredRootFromNode("StackTemplate", file, n)
+		if err != nil {
+			return err
 		}
+		return v.checkTemplate(template)
 	default:
-		err = &document.Error{File: file, Pointer: "/kind",
+		return &document.Error{File: file, Pointer: "/kind",
 			Message: fmt.Sprintf("documents of kind %q are not validated on their own", kind),
 			Fix:     "name Project, Environment, Unit, Stack or StackTemplate files"}
 	}
-	return err
 }
 
-// read decodes and lints a file, each at most once.
+// read returns the decoded document of a file. It decodes and lints each file only once.
 func (v *validation) read(file string) (*document.Node, error) {
 	if v.decoded[file] == nil {
 		data, err := v.tree.ReadFile(file)
@@ -71,20 +74,23 @@ func (v *validation) read(file string) (*document.Node, error) {
 // lint makes the checks that apply to documents of every kind.
 func (v *validation) lint(file string, n *document.Node) {
 	v.linted[file] = true
-	v.warn(slices.Concat(document.Surprises(file, n), document.NoBreakSpaces(file, n), resource.Ignored(file, n), stack.Unexpanded(file, n))...)
+	warnings := slices.Concat(document.Surprises(file, n), document.NoBreakSpaces(file, n), resource.Ignored(file, n), stack.Unexpanded(file, n))
+	v.problems.warn(warnings...)
 	if v.request.Portable {
-		v.failOnce("", resource.CheckPortable(file, n))
+		v.problems.failOnce("", resource.CheckPortable(file, n))
 	}
 }
 
-// unit checks a direct Unit by itself.
-func (v *validation) unit(file string, n *document.Node) (*resource.AuthoredUnit, error) {
+// checkUnit checks a direct Unit by itself.
+func (v *validation) checkUnit(file string, n *document.Node) (*resource.AuthoredUnit, error) {
 	u, err := resource.AuthoredUnitFromNode(file, n)
-	if err == nil && !v.skipSchemas {
-		err = resource.CheckSchema(file, n, resource.Authored)
-	}
 	if err != nil {
 		return nil, err
+	}
+	if !v.skipSchemas {
+		if err := resource.CheckSchema(file, n, resource.Authored); err != nil {
+			return nil, err
+		}
 	}
 	if name, ok := authored.Stem(file); ok && name != u.Name {
 		line, column := n.Locate("/metadata/name")
@@ -93,44 +99,50 @@ func (v *validation) unit(file string, n *document.Node) (*resource.AuthoredUnit
 	}
 	u.Spec = resource.AsWritten(u.Kind, u.Spec, nil)
 	v.numbers.add(u.Spec)
-	return u, errors.Join(u.CheckDirect(), v.deployable(u))
+	return u, errors.Join(u.CheckDirect(), v.checkDeployable(u))
 }
 
-// deployable checks a Unit against its driver and its source.
-func (v *validation) deployable(u *resource.AuthoredUnit) error {
-	return errors.Join(CheckDriver(v.drivers, u.File, u), v.analyze(u), v.sources(u))
+// checkDeployable checks a Unit against its driver and its source.
+func (v *validation) checkDeployable(u *resource.AuthoredUnit) error {
+	return errors.Join(CheckDriver(v.drivers, u.File, u), v.analyze(u), v.checkSource(u))
 }
 
-// eachDocument checks the documents of a collection, and returns the names of those with errors.
+// eachDocument calls check for each document in a directory of Units, Stacks or StackTemplates, and reports the errors. The result
+// maps the name of each document to whether it has an error.
 func (v *validation) eachDocument(dir string, check func(file string, n *document.Node) error) (invalid map[string]bool) {
 	listing, err := authored.List(v.tree, dir)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
 	}
 	if text := Skipped(dir, listing.Skipped); text != "" {
-		v.warn(&document.Error{File: dir, Message: text})
+		v.problems.warn(&document.Error{File: dir, Message: text})
 	}
-	v.fail(err)
-	files, invalid := map[string]string{}, map[string]bool{}
+	v.problems.fail(err)
+	files := map[string]string{} // by document name
+	invalid = map[string]bool{}
+	checkOne := func(file string) error {
+		n, err := v.read(file)
+		if err != nil {
+			return err
+		}
+		if err := v.checkCollection(dir, file, n); err != nil {
+			return err
+		}
+		return check(file, n)
+	}
 	for _, file := range listing.Documents {
 		if authored.Hidden(dir, file) {
-			v.warn(&document.Error{File: file, Line: 1, Column: 1, Message: "is in a hidden folder or file, but is deployed like any other document",
+			v.problems.warn(&document.Error{File: file, Line: 1, Column: 1, Message: "is in a hidden folder or file, but is deployed like any other document",
 				Fix: "remove the leading dot, or move it out of " + dir})
 		}
 		name, _ := authored.Stem(file)
 		if other := files[name]; other != "" {
-			v.fail(duplicate(other, file))
+			v.problems.fail(duplicate(other, file))
 			continue
 		}
 		files[name] = file
-		n, err := v.read(file)
-		if err == nil {
-			err = v.checkCollection(dir, file, n)
-		}
-		if err == nil {
-			err = check(file, n)
-		}
-		v.fail(err)
+		err := checkOne(file)
+		v.problems.fail(err)
 		invalid[name] = err != nil
 	}
 	return invalid

@@ -8,7 +8,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-// CheckDriver reports values of a spec that would otherwise fail only when the driver runs.
+// CheckDriver returns an error for a value of a spec that would otherwise fail only when the driver runs.
 func CheckDriver(drivers driver.Registry, file string, u *resource.AuthoredUnit) error {
 	err := driver.CheckOverrides(resource.SettingsOf(u.Spec))
 	if err == nil {

@@ -11,19 +11,23 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// graphOf returns the Units of any environment. Its own findings are reported only if it is selected.
+// graphOf returns the Units of any environment. It reads an environment that was not checked yet with a separate validation, and
+// discards the findings of that one.
 func (v *validation) graphOf(name string) *unitGraph {
 	if v.graphs[name] == nil {
 		silent := newValidation(v.tree, v.drivers, Request{})
-		silent.project, silent.modules, silent.inputs, silent.decoded = v.project, v.modules, v.inputs, v.decoded
+		silent.project = v.project
+		silent.modules = v.modules
+		silent.inputs = v.inputs
+		silent.decoded = v.decoded
 		silent.skipSchemas = true
 		v.graphs[name] = silent.readUnits(name)
 	}
 	return v.graphs[name]
 }
 
-// externalProducers reports references to unknown environments, and warns about Units that no document there defines.
-func (v *validation) externalProducers(own *unitGraph) {
+// checkExternalProducers reports references to unknown environments, and warns about Units that no document there defines.
+func (v *validation) checkExternalProducers(own *unitGraph) {
 	known, err := environment.Names(v.tree, v.project)
 	if err != nil {
 		return // reported where the environments are listed
@@ -34,24 +38,25 @@ func (v *validation) externalProducers(own *unitGraph) {
 			at := referenceTo(own.units[name], producer)
 			switch other := v.graphOf(from); {
 			case !slices.Contains(known, from):
-				v.failOnce("", errorAt(at, fmt.Sprintf("there is no environment %q to read %s from", from, unit),
+				v.problems.failOnce("", errorAt(at, fmt.Sprintf("there is no environment %q to read %s from", from, unit),
 					environment.DidYouMean(from, known)+"correct the name, or create the environment"))
 			case other.units[unit] == nil && !other.invalid[unit] && resource.StackOf(unit) == "":
-				v.warn(errorAt(at, fmt.Sprintf("no document of environment %s defines the Unit %q", from, unit),
+				v.problems.warn(errorAt(at, fmt.Sprintf("no document of environment %s defines the Unit %q", from, unit),
 					environment.DidYouMean(unit, slices.Sorted(maps.Keys(other.units)))+"correct the name, or create the Unit"))
 			}
 		}
 	}
 }
 
-// externalCycles reports the cycles across environments that the Units of one environment are part of or wait for.
+// checkExternalCycles reports the cycles across environments that the Units of one environment are part of or wait for.
 // Environments may read each other as long as their Units form no cycle.
-func (v *validation) externalCycles(own string) {
+func (v *validation) checkExternalCycles(own string) {
 	var queue []string
 	for _, u := range v.graphOf(own).units {
 		queue = append(queue, desired.ExternalProducers(u)...)
 	}
-	all, external := &graph.Graph{}, []graph.Edge{}
+	all := &graph.Graph{}
+	var external []graph.Edge // the references that cross environments
 	for ; len(queue) > 0; queue = queue[1:] {
 		from, unit := resource.SplitExternal(queue[0])
 		g := v.graphOf(from)
@@ -72,7 +77,7 @@ func (v *validation) externalCycles(own string) {
 		for i, producer := range cycle[1:] {
 			if slices.Contains(external, graph.Edge{Consumer: cycle[i], Producer: producer}) {
 				from, unit := resource.SplitExternal(cycle[i])
-				v.failOnce("", CycleError(v.graphOf(from).units[unit], producer, cycle))
+				v.problems.failOnce("", CycleError(v.graphOf(from).units[unit], producer, cycle))
 				break
 			}
 		}

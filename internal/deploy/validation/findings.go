@@ -24,7 +24,7 @@ type Deployment struct {
 	Sources *source.Index
 	// Documents were read already. They may come from outside the environment's directories, or from standard input.
 	Documents []Document
-	// Specs are those of the Units as they are deployed. They show which numbers arrive as written.
+	// Specs are the specs of the Units as they are deployed. They show which numbers reach a Unit exactly as written.
 	Specs []*document.Node
 	// Preview adds the checks that read the whole repository, which are too slow for every deployment.
 	Preview bool
@@ -41,9 +41,9 @@ type Document struct {
 func Findings(d Deployment) []report.Problem {
 	names := []string{d.Scope.Environment}
 	v := d.validation()
-	v.stackTemplates(v.project.StackTemplatesPath)
-	v.unread(path.Join(v.project.EnvironmentsPath, d.Scope.Environment), names)
-	v.environment(d.Scope.Configuration)
+	v.checkTemplates(v.project.StackTemplatesPath)
+	v.checkUnread(path.Join(v.project.EnvironmentsPath, d.Scope.Environment), names)
+	v.checkEnvironment(d.Scope.Configuration)
 	for _, given := range slices.DeleteFunc(slices.Clone(d.Documents), func(given Document) bool { return v.linted[given.File] }) {
 		if given.Node.Get("metadata").Has("uid") {
 			continue // a desired document
@@ -51,19 +51,22 @@ func Findings(d Deployment) []report.Problem {
 		v.lint(given.File, given.Node)
 		if u, err := resource.AuthoredUnitFromNode(given.File, given.Node); err == nil {
 			u.Spec = resource.AsWritten(u.Kind, u.Spec, nil)
-			v.fail(v.deployable(u))
+			v.problems.fail(v.checkDeployable(u))
 		}
 	}
 	if d.Preview {
-		v.coverage(names)
+		v.checkCoverage(names)
 	}
 	v.numbers.add(d.Specs...)
-	return v.numbers.withoutFalseWarnings(v.result.Problems)
+	return v.numbers.withoutFalseWarnings(v.problems.all)
 }
 
+// validation returns a validation of the deployment's tree that reuses the decoded documents.
 func (d Deployment) validation() *validation {
 	v := newValidation(d.Tree, d.Drivers, Request{Environments: []string{d.Scope.Environment}})
-	v.project, v.modules, v.skipSchemas = d.Scope.Project, d.Sources.FileSystem(), true
+	v.project = d.Scope.Project
+	v.modules = d.Sources.FileSystem()
+	v.skipSchemas = true
 	v.inputs = func() (inputTrees, error) { return inputTrees{files: d.Sources}, nil }
 	for _, given := range d.Documents {
 		v.decoded[given.File] = given.Node
@@ -71,8 +74,8 @@ func (d Deployment) validation() *validation {
 	return v
 }
 
-// UnauthoredTemplates warns about desired StackTemplates that have no file in the tree and that no Stack uses. Units and Stacks
-// without a document are marked in a run's results, and members of a partition are deleted with it.
+// UnauthoredTemplates warns about desired StackTemplates that have no file in the tree and that no Stack uses. It skips members of a
+// partition, which are deleted with it. Units and Stacks without a document need no warning, because a run's results mark them.
 func UnauthoredTemplates(tree *authored.Tree, view *environment.View) []report.Problem {
 	roots, err := view.State.Roots.All()
 	if err != nil {
@@ -86,7 +89,10 @@ func UnauthoredTemplates(tree *authored.Tree, view *environment.View) []report.P
 	var warnings []report.Problem
 	for _, key := range slices.Sorted(maps.Keys(roots)) {
 		root := roots[key]
-		if root.Kind != "StackTemplate" || used[root.Name] || root.Metadata.Deletion != nil || root.Metadata.Partition() != "" {
+		if root.Kind != "StackTemplate" || used[root.Name] {
+			continue
+		}
+		if root.Metadata.Deletion != nil || root.Metadata.Partition() != "" {
 			continue
 		}
 		if file, err := authored.FindTemplate(tree, dirs, root.Name); file == "" && err == nil {

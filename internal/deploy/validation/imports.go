@@ -9,13 +9,14 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/project/stack"
 )
 
-// artifactImports warns about a Stack's imports that are unused, or that name a Unit of the environment.
-func (v *validation) artifactImports(environment string, s *resource.AuthoredRoot, units []stack.Unit) {
+// checkArtifactImports warns about a Stack's imports that are unused, or that name a Unit of the environment.
+func (v *validation) checkArtifactImports(environment string, s *resource.AuthoredRoot, units []stack.Unit) {
 	entries := s.Spec.Get("artifactImports")
 	if entries.IsNull() {
 		return
 	}
-	read, made := map[string]bool{}, map[string]bool{}
+	read := map[string]bool{} // the Artifacts that the Stack's Units read, by key
+	made := map[string]bool{} // the Stack's own Units
 	key := func(unit, name, apiVersion, kind string) string {
 		return unit + "/" + name + " " + apiVersion + " " + kind
 	}
@@ -31,7 +32,7 @@ func (v *validation) artifactImports(environment string, s *resource.AuthoredRoo
 	for i, entry := range entries.Items() {
 		text := func(field string) string { return entry.Get(field).Str() }
 		warn := func(message, fix string) {
-			v.warn(&document.Error{File: s.File, Line: entry.Line, Column: entry.Column,
+			v.problems.warn(&document.Error{File: s.File, Line: entry.Line, Column: entry.Column,
 				Pointer: fmt.Sprintf("/spec/artifactImports/%d", i), Message: message, Fix: fix})
 		}
 		switch {

@@ -15,11 +15,11 @@ import (
 type Inventory struct {
 	Environment *resource.Environment
 	Units       map[string]*resource.AuthoredUnit
-	// dependsOn is the order that templates declare.
+	// dependsOn has, for each Unit of a Stack, the Units that its template orders before it.
 	dependsOn map[string][]string
 }
 
-// Producers returns the Units that one waits for, each as resource.ExternalName.
+// Producers returns the Units that a Unit waits for, each in the form of resource.ExternalName.
 func (in Inventory) Producers(unit string) []string {
 	producers := desired.ExternalProducers(in.Units[unit])
 	for _, local := range slices.Concat(desired.Producers(in.Units[unit]), in.dependsOn[unit]) {
@@ -37,12 +37,14 @@ func (c Validator) Inventories(ctx context.Context) (all []Inventory) {
 	if v.project, err = environment.LoadProject(v.tree); err != nil {
 		return nil
 	}
-	names, _ := environment.Names(v.tree, v.project)
+	names, _ := environment.Names(v.tree, v.project) // Validate reports the error
 	for _, name := range names {
-		if env, _, err := environment.Load(v.tree, v.project, name); err == nil {
-			g := v.graphOf(name)
-			all = append(all, Inventory{env, g.units, g.dependsOn})
+		env, _, err := environment.Load(v.tree, v.project, name)
+		if err != nil {
+			continue
 		}
+		g := v.graphOf(name)
+		all = append(all, Inventory{env, g.units, g.dependsOn})
 	}
 	return all
 }

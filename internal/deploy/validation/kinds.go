@@ -8,8 +8,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 )
 
-// supported refuses a kind that apply refuses, and warns about a kind without a driver.
-func (v *validation) supported(file string, n *document.Node) error {
+// checkKind refuses a kind that apply refuses, and warns about a kind without a driver.
+func (v *validation) checkKind(file string, n *document.Node) error {
 	name := n.Get("kind").Str()
 	kind, _ := resource.UnitKindOf(name)
 	line, column := KindPosition(n)
@@ -19,7 +19,7 @@ func (v *validation) supported(file string, n *document.Node) error {
 		problem.Line, problem.Column = line, column
 		return problem
 	case v.drivers[name] == nil:
-		v.warn(&document.Error{File: file, Line: line, Column: column, Pointer: "/kind",
+		v.problems.warn(&document.Error{File: file, Line: line, Column: column, Pointer: "/kind",
 			Message: fmt.Sprintf("this version of gitopsctr has no driver for Units of kind %s: apply takes the Unit, but plan and converge fail on it", name),
 			Fix:     "leave the Unit to a version that has one"})
 	}

@@ -8,7 +8,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
-// numberUses records for each number such as 1.10 whether every Unit that uses it gets it as written. Positions have no pointer.
+// numberUses records, for each number such as 1.10 that YAML would change, whether every Unit that uses it gets it as written. The
+// keys are the positions of the numbers, without Pointer.
 type numberUses map[report.Position]bool
 
 // add records the uses in the specs of Units.
@@ -35,7 +36,7 @@ func (uses numberUses) addReferences(env *resource.Environment, g *unitGraph) {
 	}
 }
 
-// withoutFalseWarnings drops the warnings that YAML changes a number where every Unit gets that number as written.
+// withoutFalseWarnings drops the warning that YAML changes a number, if every Unit gets that number as written.
 func (uses numberUses) withoutFalseWarnings(problems []report.Problem) []report.Problem {
 	return slices.DeleteFunc(problems, func(p report.Problem) bool {
 		at := p.Position

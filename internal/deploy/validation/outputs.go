@@ -10,8 +10,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-// undeclaredOutputs reports each fromOutput of a Unit whose producer's source is known to lack the output.
-func (v *validation) undeclaredOutputs(environment string, u *resource.AuthoredUnit) error {
+// checkOutputs reports each fromOutput of a Unit whose producer's source is known to lack the output.
+func (v *validation) checkOutputs(environment string, u *resource.AuthoredUnit) error {
 	var errs []error
 	for _, use := range resource.OutputsRead(u.Kind, u.Spec) {
 		producer := v.graphOf(cmp.Or(use.Output.Environment, environment)).units[use.Output.Unit]
@@ -24,7 +24,7 @@ func (v *validation) undeclaredOutputs(environment string, u *resource.AuthoredU
 			Fix:     "correct the name, or declare the output"}
 		if _, hasState := v.drivers[producer.Kind].(driver.OutputReader); !hasState && lacksInReceipt(producer, use.Output.Name) {
 			finding.Fix = "correct the name, or add it to that Unit's observeOutputs, which are committed to Git"
-			v.warn(finding)
+			v.problems.warn(finding)
 			continue
 		}
 		if !producer.Spec.Path("source", "revision").IsNull() {
@@ -38,7 +38,7 @@ func (v *validation) undeclaredOutputs(environment string, u *resource.AuthoredU
 	return errors.Join(errs...)
 }
 
-// lacksInReceipt reports whether a Unit's Receipt has outputs, but never this one.
+// lacksInReceipt reports whether a Unit's Receipt records outputs, but can never have the given one.
 func lacksInReceipt(u *resource.AuthoredUnit, output string) bool {
 	return resource.CheckResultPointer(u.Kind, u.Spec, "/outputs") == nil &&
 		resource.CheckResultPointer(u.Kind, u.Spec, "/outputs/"+document.PointerToken(output)) != nil

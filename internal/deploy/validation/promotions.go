@@ -13,9 +13,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// promotions checks fromPromotion references. A pointer that no Unit can have is an error; a value that the source environments
+// checkPromotions checks fromPromotion references. A pointer that no Unit can have is an error; a value that the source environments
 // lack today is a warning.
-func (v *validation) promotions(env *resource.Environment, units map[string]*resource.AuthoredUnit) {
+func (v *validation) checkPromotions(env *resource.Environment, units map[string]*resource.AuthoredUnit) {
 	sources := map[string]map[string]*resource.AuthoredUnit{}
 	for _, name := range slices.Sorted(maps.Keys(units)) {
 		u := units[name]
@@ -27,25 +27,25 @@ func (v *validation) promotions(env *resource.Environment, units map[string]*res
 				sources[source] = v.authoredUnits(source)
 			}
 			if len(env.AllowedSources) > 0 && len(sources) == 0 {
-				return // allowedSources reports them
+				return // checkAllowedSources reports them
 			}
 		}
 		errs, doubts := desired.CheckPromotionReferences(u, sources)
 		for _, problem := range errs {
-			v.fail(problem)
+			v.problems.fail(problem)
 		}
 		for _, d := range doubts {
 			at := report.Position{File: u.File, Pointer: "/spec" + d.Reference.At}
 			if n := d.Reference.Node; n != nil {
 				at.Line, at.Column = int(n.Line), int(n.Column)
 			}
-			v.add(report.Problem{Severity: report.Warning, Unit: name, Position: at, Message: d.Reason})
+			v.problems.add(report.Problem{Severity: report.Warning, Unit: name, Position: at, Message: d.Reason})
 		}
 	}
 }
 
-// allowedSources warns of environments that may be promoted from and do not exist.
-func (v *validation) allowedSources(env *resource.Environment) {
+// checkAllowedSources warns about entries of promotion.allowedSources that name no environment.
+func (v *validation) checkAllowedSources(env *resource.Environment) {
 	known, err := environment.Names(v.tree, v.project)
 	if err != nil {
 		return // reported where the environments are listed
@@ -56,7 +56,7 @@ func (v *validation) allowedSources(env *resource.Environment) {
 		}
 		pointer := fmt.Sprintf("/spec/promotion/allowedSources/%d", i)
 		line, column := env.Document.Locate(pointer)
-		v.warn(&document.Error{File: env.File, Line: line, Column: column, Pointer: pointer,
+		v.problems.warn(&document.Error{File: env.File, Line: line, Column: column, Pointer: pointer,
 			Message: fmt.Sprintf("there is no environment %q to promote from", source),
 			Fix:     environment.DidYouMean(source, known) + "correct the name, or create the environment"})
 	}

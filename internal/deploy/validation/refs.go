@@ -8,8 +8,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// refs checks that an environment's branches are well formed, have one purpose each and are not source branches.
-func (v *validation) refs(ctx context.Context, repository *environment.Repository, env *resource.Environment) error {
+// checkRefs checks that an environment's branches are well formed, have one purpose each and are not source branches.
+func (v *validation) checkRefs(ctx context.Context, repository *environment.Repository, env *resource.Environment) error {
 	refs, err := v.project.Refs(env, resource.RefOverrides{})
 	if err != nil {
 		return &document.Error{File: env.File, Pointer: "/spec/refs", Message: err.Error()}

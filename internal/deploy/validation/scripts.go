@@ -13,11 +13,11 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/project/source"
 )
 
-// scriptFiles warns about files that a Unit's shell commands start but that cannot run.
-func (v *validation) scriptFiles(u *resource.AuthoredUnit, tree *source.Index) {
+// checkScripts warns about files that a Unit's shell commands start, if they are not executable or have CRLF line endings.
+func (v *validation) checkScripts(u *resource.AuthoredUnit, tree *source.Index) {
 	warn := func(message, fix string) {
 		line, column := u.Spec.Locate("/source/path")
-		v.warn(&document.Error{File: u.File, Line: line, Column: column, Pointer: u.At + "/spec/source/path", Message: message, Fix: fix})
+		v.problems.warn(&document.Error{File: u.File, Line: line, Column: column, Pointer: u.At + "/spec/source/path", Message: message, Fix: fix})
 	}
 	scripts := resource.SettingsOf(u.Spec).Prepare
 	if lister, ok := v.drivers[u.Kind].(driver.ProgramLister); ok {
@@ -38,7 +38,8 @@ func (v *validation) scriptFiles(u *resource.AuthoredUnit, tree *source.Index) {
 			}
 			first, _, _ := bytes.Cut(data, []byte("\n"))
 			convertedByGit := tree.Attributes().Of(name).Builtin != ""
-			if bytes.HasSuffix(first, []byte("\r")) && (started.byShell || bytes.HasPrefix(first, []byte("#!"))) && !convertedByGit {
+			isScript := started.byShell || bytes.HasPrefix(first, []byte("#!"))
+			if isScript && bytes.HasSuffix(first, []byte("\r")) && !convertedByGit {
 				warn("a command starts "+name+", which has CRLF line endings", "commit it with LF line endings")
 			}
 		}
@@ -52,7 +53,8 @@ type startedFile struct {
 }
 
 var (
-	// unfollowed matches the place in a script after which words may not be commands, or paths may start elsewhere.
+	// unfollowed matches a here-document or a change of directory. The search stops there, because later words may not be commands, and
+	// later paths may be relative to another directory.
 	unfollowed = regexp.MustCompile(`<<|\b(cd|pushd)\s`)
 	// commandStart matches the start of a simple command. It captures the shell, if it starts one, and the first other word.
 	commandStart = regexp.MustCompile(`(?m)(?:^|[;&|])[ \t]*(?:(?:if|then|else|do|exec|!|\w+=\S*)[ \t]+)*` +
@@ -63,7 +65,8 @@ var (
 func startedFiles(script string) (files []startedFile) {
 	script = unfollowed.Split(strings.ReplaceAll(script, "\\\n", " "), 2)[0]
 	for _, match := range commandStart.FindAllStringSubmatch(script, -1) {
-		if shell, name := match[1], match[2]; shell != "" || strings.Contains(name, "/") {
+		shell, name := match[1], match[2]
+		if shell != "" || strings.Contains(name, "/") {
 			files = append(files, startedFile{name, shell != ""})
 		}
 	}

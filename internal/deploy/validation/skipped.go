@@ -8,10 +8,10 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 )
 
-// maxSkippedNames is how many files a note about skipped ones names.
+// maxSkippedNames limits the number of files that Skipped names.
 const maxSkippedNames = 10
 
-// Skipped names the files in dir that are not documents, or returns "".
+// Skipped returns a message that names the skipped files of dir, which are not documents. It returns "" if there are none.
 func Skipped(dir string, skipped []string) string {
 	if len(skipped) == 0 {
 		return ""

@@ -23,9 +23,9 @@ type inputTrees struct {
 	committed *source.Index
 }
 
-// sources refuses inputs that no apply can have: files that Git LFS or a submodule keeps elsewhere, names that are not UTF-8,
-// links that leave the repository. A path that does not exist may be right in another commit, so it is warned of.
-func (v *validation) sources(u *resource.AuthoredUnit) error {
+// checkSource returns an error for inputs that no apply can use: files in Git LFS or a submodule, names that are not UTF-8, and links that
+// leave the repository. A path that does not exist is only a warning, because another commit may have it.
+func (v *validation) checkSource(u *resource.AuthoredUnit) error {
 	s := u.Source()
 	if s == nil || s.Revision != "" { // a pinned source is not in this tree
 		return nil
@@ -34,28 +34,34 @@ func (v *validation) sources(u *resource.AuthoredUnit) error {
 	if err != nil {
 		return err
 	}
-	var problem *source.InputError
-	err = trees.check(s)
-	if err == nil {
-		analysis := v.drivers.Analyze(u.Kind, driver.Subject{Spec: u.Spec, Tree: trees.files.FileSystem()})
-		v.unhashed(u, analysis, trees.files)
-		v.submodules(u, analysis, trees.files)
-		if v.analyzeFiles {
-			v.fileUsage(u, analysis, trees.files)
-			v.scriptFiles(u, trees.files)
-		}
+	if err := trees.check(s); err != nil {
+		return v.inputError(u, err)
 	}
+	analysis := v.drivers.Analyze(u.Kind, driver.Subject{Spec: u.Spec, Tree: trees.files.FileSystem()})
+	v.checkExcludedFiles(u, analysis, trees.files)
+	v.checkSubmodules(u, analysis, trees.files)
+	if v.analyzeFiles {
+		v.checkFileUsage(u, analysis, trees.files)
+		v.checkScripts(u, trees.files)
+	}
+	return nil
+}
+
+// inputError converts an error from selecting a Unit's inputs into an error at the field. For a missing path it reports a warning and
+// returns nil.
+func (v *validation) inputError(u *resource.AuthoredUnit, err error) error {
+	var problem *source.InputError
 	if !errors.As(err, &problem) {
 		return err
 	}
 	if errors.Is(problem, source.ErrMissing) || errors.Is(problem, source.ErrNoMatch) {
 		if !stack.HasExpression(problem.Pattern) { // lint reports the cause
-			v.warn(v.missingSource(u, problem))
+			v.problems.warn(v.missingSource(u, problem))
 		}
 		return nil
 	}
-	for _, of := range []error{source.ErrLFS, source.ErrSubmodule, source.ErrNotUTF8, source.ErrLeavesTree, source.ErrTooBroad} {
-		if errors.Is(problem, of) {
+	for _, fatal := range []error{source.ErrLFS, source.ErrSubmodule, source.ErrNotUTF8, source.ErrLeavesTree, source.ErrTooBroad} {
+		if errors.Is(problem, fatal) {
 			pointer := "/spec" + problem.Pointer()
 			line, column := u.Spec.Locate(problem.Pointer())
 			return &document.Error{File: u.File, Line: line, Column: column, Pointer: pointer, Message: problem.Error()}
@@ -64,11 +70,15 @@ func (v *validation) sources(u *resource.AuthoredUnit) error {
 	return nil
 }
 
-// missingSource reports a missing source and suggests a similar directory.
+// missingSource returns the warning for a missing source directory or input, and suggests a similar directory.
 func (v *validation) missingSource(u *resource.AuthoredUnit, problem *source.InputError) *document.Error {
-	at, what, fix := problem.Pointer(), fmt.Sprintf("%q matches no file", problem.Pattern), "correct the pattern, or remove it"
+	at := problem.Pointer()
+	what := fmt.Sprintf("%q matches no file", problem.Pattern)
+	fix := "correct the pattern, or remove it"
 	if problem.Index == source.NoIndex {
-		at, what, fix = "/source/path", fmt.Sprintf("there is no directory %q", problem.Pattern), "correct the path"
+		at = "/source/path"
+		what = fmt.Sprintf("there is no directory %q", problem.Pattern)
+		fix = "correct the path"
 		if meant := v.nearestDirectory(problem.Pattern); meant != "" {
 			fix = fmt.Sprintf("did you mean %q?", meant)
 		}
@@ -103,6 +113,7 @@ func (v *validation) nearestDirectory(dir string) string {
 	return corrected
 }
 
+// inputTrees indexes the worktree, and also HEAD if the worktree uses Git LFS.
 func (c Validator) inputTrees(ctx context.Context) (inputTrees, error) {
 	var trees inputTrees
 	worktree, err := c.Sources(ctx)
@@ -118,13 +129,17 @@ func (c Validator) inputTrees(ctx context.Context) (inputTrees, error) {
 	return trees, err
 }
 
+// check returns an error if the inputs of a source cannot be selected, or include Git LFS pointer files.
 func (c inputTrees) check(s *resource.Source) error {
 	selected, err := c.files.Select(s)
-	if err == nil {
-		err = c.files.CheckPointers(selected)
-	}
-	if err != nil || c.committed == nil {
+	if err != nil {
 		return err
+	}
+	if err := c.files.CheckPointers(selected); err != nil {
+		return err
+	}
+	if c.committed == nil {
+		return nil
 	}
 	selected, err = c.committed.Select(s)
 	if err != nil {

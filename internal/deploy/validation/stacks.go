@@ -19,9 +19,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// stacks checks the Stacks of an environment and adds their Units to its graph. Stacks and templates do not count as documents in the
+// checkStacks checks the Stacks of an environment and adds their Units to its graph. Stacks and templates do not count as documents in the
 // VALID line.
-func (v *validation) stacks(environment string, g *unitGraph) {
+func (v *validation) checkStacks(environment string, g *unitGraph) {
 	env := v.configuration(environment)
 	invalid := v.eachDocument(authored.StacksOf(v.project.EnvironmentsPath, environment), func(file string, n *document.Node) error {
 		s, err := resource.AuthoredRootFromNode("Stack", file, n)
@@ -31,14 +31,15 @@ func (v *validation) stacks(environment string, g *unitGraph) {
 		template := v.templateOf(environment, s)
 		g.templates = append(g.templates, template)
 		units, err := v.expand(env, template, s)
-		v.failOnce(s.Name, err)
+		v.problems.failOnce(s.Name, err)
 		g.unexpanded[s.Name] = template == nil || err != nil
 		for _, entry := range s.Spec.Get("artifactImports").Items() {
 			g.imported[s.Name+"/"+entry.Get("unit").Str()] = true
 		}
 		for _, u := range units {
 			name := s.Name + "/" + u.unit.Name
-			g.units[name], g.dependsOn[name] = u.unit, u.dependsOn
+			g.units[name] = u.unit
+			g.dependsOn[name] = u.dependsOn
 		}
 		return checkStem(file, s.Name)
 	})
@@ -50,8 +51,8 @@ func (v *validation) stacks(environment string, g *unitGraph) {
 	}
 }
 
-// stackFile checks a Stack that the user named, and passes its Units to Request.Expanded.
-func (v *validation) stackFile(file string, n *document.Node) error {
+// checkStackFile checks a Stack that the user named, and passes its Units to Request.Expanded.
+func (v *validation) checkStackFile(file string, n *document.Node) error {
 	s, err := resource.AuthoredRootFromNode("Stack", file, n)
 	if err != nil {
 		return err
@@ -69,7 +70,7 @@ func (v *validation) stackFile(file string, n *document.Node) error {
 	return err
 }
 
-// configuration returns an Environment. One that cannot be read, which is reported elsewhere, has only its name.
+// configuration loads an Environment. If that fails, which is reported elsewhere, it returns one that has only the name.
 func (v *validation) configuration(name string) *resource.Environment {
 	env, _, err := environment.Load(v.tree, v.project, name)
 	if err != nil {
@@ -78,8 +79,8 @@ func (v *validation) configuration(name string) *resource.Environment {
 	return env
 }
 
-// stackTemplates checks the StackTemplates of a directory.
-func (v *validation) stackTemplates(dir string) {
+// checkTemplates checks the StackTemplates of a directory.
+func (v *validation) checkTemplates(dir string) {
 	v.eachDocument(dir, func(file string, n *document.Node) error {
 		template, err := resource.AuthoredRootFromNode("StackTemplate", file, n)
 		if err != nil {
@@ -118,7 +119,7 @@ func (v *validation) templateOf(environment string, s *resource.AuthoredRoot) *s
 func (v *validation) missingTemplateFix(environment, name string) string {
 	var known []string
 	for _, dir := range v.templateDirs(environment) {
-		files, _ := authored.ByName(v.tree, dir) // stackTemplates reports the error
+		files, _ := authored.ByName(v.tree, dir) // checkTemplates reports the error
 		known = slices.AppendSeq(known, maps.Keys(files))
 	}
 	if near := wording.Nearest(name, known); near != "" {
@@ -128,7 +129,7 @@ func (v *validation) missingTemplateFix(environment, name string) string {
 	if !v.analyzeFiles { // the search is too slow for deployments
 		return fix
 	}
-	v.eachLikely(".", nil, func(file, kind string) {
+	v.eachLikelyDocument(".", nil, func(file, kind string) {
 		if stem, _ := authored.Stem(file); kind == "StackTemplate" && stem == name {
 			fix = "there is one in " + path.Dir(file) + ": move it, or correct spec.stackTemplatesPath of the Project"
 		}
@@ -136,7 +137,8 @@ func (v *validation) missingTemplateFix(environment, name string) string {
 	return fix
 }
 
-// readTemplate returns nil for an external template, and for an invalid one, which stackTemplates reports.
+// readTemplate returns the template in a file. It returns nil for an external template, and for an invalid one, which checkTemplates
+// reports.
 func (v *validation) readTemplate(file string) *stack.Template {
 	n, err := v.read(file)
 	if err != nil {
@@ -150,7 +152,7 @@ func (v *validation) readTemplate(file string) *stack.Template {
 	return content
 }
 
-// expand checks each Unit of a Stack at its position in the template. Without a template, the Units are unknown.
+// expand returns the Units of a Stack and checks each, with errors located in the template. It returns nothing if the template is nil.
 func (v *validation) expand(env *resource.Environment, template *stack.Template, s *resource.AuthoredRoot) ([]stackUnit, error) {
 	if template == nil {
 		return nil, nil
@@ -160,8 +162,8 @@ func (v *validation) expand(env *resource.Environment, template *stack.Template,
 	if err != nil {
 		return nil, err
 	}
-	v.warn(warnings...)
-	v.artifactImports(env.Name, s, units)
+	v.problems.warn(warnings...)
+	v.checkArtifactImports(env.Name, s, units)
 	var out []stackUnit
 	var errs []error
 	for _, u := range units {
@@ -175,29 +177,29 @@ func (v *validation) expand(env *resource.Environment, template *stack.Template,
 			continue
 		}
 		out = append(out, made)
-		if err := v.deployable(made.unit); err != nil {
+		if err := v.checkDeployable(made.unit); err != nil {
 			errs = append(errs, made.unit.Placed(err))
 		} else if v.request.Portable { // a parameter may supply an added field
-			v.failOnce(s.Name, (&resource.AuthoredUnit{At: made.unit.At}).Placed(resource.CheckPortable(template.File, made.node)))
+			v.problems.failOnce(s.Name, (&resource.AuthoredUnit{At: made.unit.At}).Placed(resource.CheckPortable(template.File, made.node)))
 		}
 	}
 	return out, errors.Join(errs...)
 }
 
-// A stackUnit is a Unit that a Stack makes, with the qualified names of those that its template puts before it.
+// A stackUnit is a Unit of an expanded Stack. dependsOn has the qualified names of the Units that its template orders before it.
 type stackUnit struct {
 	unit      *resource.AuthoredUnit
 	node      *document.Node
 	dependsOn []string
 }
 
-// warnStack warns of a place in a Stack.
+// warnStack reports a warning at a node of a Stack's document. The node may be nil.
 func (v *validation) warnStack(s *resource.AuthoredRoot, pointer string, at *document.Node, message, fix string) {
 	position := report.Position{File: s.File, Pointer: pointer}
 	if at != nil {
 		position.Line, position.Column = int(at.Line), int(at.Column)
 	}
-	v.add(report.Problem{Severity: report.Warning, Position: position, Message: message, Fix: fix})
+	v.problems.add(report.Problem{Severity: report.Warning, Position: position, Message: message, Fix: fix})
 }
 
 // checkTemplate checks a StackTemplate's own content. Plan and apply check external templates.
@@ -214,10 +216,11 @@ func (v *validation) checkTemplate(t *resource.AuthoredRoot) error {
 	}
 	specs, warnings, err := content.Check()
 	v.numbers.add(specs...)
-	v.warn(warnings...)
+	v.problems.warn(warnings...)
 	return err
 }
 
+// checkStem returns an error if a document's name differs from the name of its file.
 func checkStem(file, name string) error {
 	stem, _ := authored.Stem(file)
 	return resource.CheckPath(file, stem, name)

@@ -13,8 +13,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 )
 
-// unread warns about documents below dir that no run reads, such as a Unit next to environment.yaml.
-func (v *validation) unread(dir string, environments []string) {
+// checkUnread warns about documents below dir that no run reads, such as a Unit next to environment.yaml.
+func (v *validation) checkUnread(dir string, environments []string) {
 	read := map[string]bool{}
 	for _, name := range environments {
 		read[authored.UnitsOf(v.project.EnvironmentsPath, name)] = true
@@ -22,36 +22,36 @@ func (v *validation) unread(dir string, environments []string) {
 		read[v.templateDirs(name)[0]] = true
 	}
 	read[path.Clean(v.project.StackTemplatesPath)] = true
-	v.eachLikely(dir, read, func(file, kind string) {
+	v.eachLikelyDocument(dir, read, func(file, kind string) {
 		if v.decoded[file] == nil && !v.isRead(file, kind, environments) {
-			v.warn(&document.Error{File: file, Line: 1, Column: 1,
-				Message: "looks like a document of kind " + kind + ", and is not read here", Fix: v.placeOf(file, kind, environments)})
+			v.problems.warn(&document.Error{File: file, Line: 1, Column: 1,
+				Message: "looks like a document of kind " + kind + ", and is not read here", Fix: v.placementFix(file, kind, environments)})
 		}
 	})
 }
 
-// noEnvironment warns about a project without environments, and points to a misplaced one.
-func (v *validation) noEnvironment() {
+// warnNoEnvironment warns about a project without environments, and points to a misplaced one.
+func (v *validation) warnNoEnvironment() {
 	fix := "create one: gitopsctr create environment NAME"
-	v.eachLikely(".", nil, func(file, kind string) {
+	v.eachLikelyDocument(".", nil, func(file, kind string) {
 		if stem, _ := authored.Stem(file); kind == "Environment" && stem == "environment" {
 			fix = "there is one in " + path.Dir(path.Dir(file)) + ": correct the path, or move it"
 		}
 	})
 	line, column := v.project.Document.Locate("/spec/environmentsPath")
-	v.warn(&document.Error{File: v.project.File, Line: line, Column: column, Pointer: "/spec/environmentsPath",
+	v.problems.warn(&document.Error{File: v.project.File, Line: line, Column: column, Pointer: "/spec/environmentsPath",
 		Message: "there is no environment in " + v.project.EnvironmentsPath, Fix: fix})
 }
 
-// eachLikely calls found for the files below a directory that seem to hold documents; those in skipped are left out.
-func (v *validation) eachLikely(dir string, skipped map[string]bool, found func(file, kind string)) {
+// eachLikelyDocument calls found for each file below dir that looks like a document. It does not enter the directories in skipped.
+func (v *validation) eachLikelyDocument(dir string, skipped map[string]bool, found func(file, kind string)) {
 	_ = fs.WalkDir(v.tree, path.Clean(dir), func(file string, entry fs.DirEntry, err error) error {
 		switch {
 		case err != nil:
 			return nil //nolint:nilerr // reported if the file is needed
 		case entry.IsDir() && (skipped[file] || isToolDirectory(entry.Name())):
 			return fs.SkipDir
-		case entry.IsDir() || !entry.Type().IsRegular() || !looksRead(file):
+		case entry.IsDir() || !entry.Type().IsRegular() || !hasDocumentName(file):
 			return nil
 		}
 		if kind, is := v.kindOfFile(file); is {
@@ -66,8 +66,8 @@ func isToolDirectory(name string) bool {
 	return slices.Contains([]string{".git", ".terraform", ".terragrunt-cache", ".venv", "node_modules"}, name)
 }
 
-// looksRead reports whether a file has the name of a document, or of one that was saved with a wrong suffix.
-func looksRead(file string) bool {
+// hasDocumentName reports whether a file is named like a document, or like one that was saved as .txt by mistake.
+func hasDocumentName(file string) bool {
 	return authored.IsDocument(file) || strings.EqualFold(path.Ext(file), ".txt")
 }
 
@@ -78,12 +78,14 @@ func (v *validation) isRead(file, kind string, environments []string) bool {
 	}
 	dir := path.Dir(file)
 	stem, _ := authored.Stem(file)
-	return kind == "Environment" && path.Dir(dir) == path.Clean(v.project.EnvironmentsPath) && stem == "environment" &&
-		slices.Contains(environments, path.Base(dir))
+	if kind != "Environment" || stem != "environment" {
+		return false
+	}
+	return path.Dir(dir) == path.Clean(v.project.EnvironmentsPath) && slices.Contains(environments, path.Base(dir))
 }
 
-// placeOf returns the remedy for a misplaced document.
-func (v *validation) placeOf(file, kind string, environments []string) string {
+// placementFix returns the remedy for a misplaced document.
+func (v *validation) placementFix(file, kind string, environments []string) string {
 	name := "ENVIRONMENT"
 	if rest, below := strings.CutPrefix(file, path.Clean(v.project.EnvironmentsPath)+"/"); below {
 		if first, _, _ := strings.Cut(rest, "/"); slices.Contains(environments, first) {
@@ -99,10 +101,10 @@ func (v *validation) placeOf(file, kind string, environments []string) string {
 	return "move it to " + v.directoryOf(kind, name) + "/, with a name that ends in .yaml, .yml or .json"
 }
 
-// headLength is how much of a file is looked at, in bytes: the kind stands at its beginning.
+// headLength is the number of bytes that kindOfFile reads. A document's kind is near its beginning.
 const headLength = 2000
 
-// kindOfFile is the kind of a document that the file seems to hold.
+// kindOfFile returns the kind of the document that a file seems to hold, without decoding it.
 func (v *validation) kindOfFile(file string) (kind string, is bool) {
 	f, err := v.tree.Open(file)
 	if err != nil {

@@ -7,10 +7,8 @@ package validation
 
 import (
 	"context"
-	"fmt"
 	"path"
 	"slices"
-	"strings"
 	"sync"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
@@ -65,24 +63,25 @@ func (c Validator) Validate(ctx context.Context, r Request) Result {
 	v.modules = ownership.Worktree{FS: v.tree, Dir: c.Root}
 	v.inputs = sync.OnceValues(func() (inputTrees, error) { return c.inputTrees(ctx) })
 	v.analyzeFiles = true
-	v.checkout(ctx, c.Repository)
+	v.checkAll(ctx, c.Repository)
 	v.result.Documents = len(v.valid)
-	v.result.Problems = v.numbers.withoutFalseWarnings(v.result.Problems)
+	v.result.Errors = v.problems.errors
+	v.result.Problems = v.numbers.withoutFalseWarnings(v.problems.all)
 	return v.result
 }
 
-// A validation collects the findings about one tree.
+// A validation runs the checks on one tree, and caches the documents that they share.
 type validation struct {
 	request Request
 	drivers driver.Registry
 	project environment.Project
-	// tree, modules and inputs are the same files as documents, for static analysis and for selecting inputs.
+	// tree, modules and inputs are three views of the same files: for reading documents, for static analysis, and for selecting inputs.
 	tree    *authored.Tree
 	modules driver.Tree
 	inputs  func() (inputTrees, error)
 	// skipSchemas leaves documents to the decoders, which apply the same rules much faster.
 	skipSchemas bool
-	// analyzeFiles enables fileUsage, which parses every module again and is too slow for deployments.
+	// analyzeFiles enables the checks that are too slow for deployments, such as checkFileUsage, which parses every module again.
 	analyzeFiles bool
 
 	// decoded caches documents by file. linted and valid are sets of files.
@@ -98,121 +97,92 @@ type validation struct {
 	graphs map[string]*unitGraph
 	// numbers collects the uses of numbers in all Units.
 	numbers numberUses
-	// analyzed reports whether any Unit went through static analysis.
+	// analyzed is set once a Unit whose driver makes ownership claims has been analyzed.
 	analyzed bool
-	// reported holds the positions and messages of errors.
-	reported map[string]bool
-	// added is the set of the result's Problems. The Stacks of a template have its findings in every environment.
-	added  map[report.Problem]bool
+
+	problems *problemList
+	// result is completed by Validate, which adds the problems.
 	result Result
 }
 
 func newValidation(tree *authored.Tree, drivers driver.Registry, r Request) *validation {
 	return &validation{request: r, tree: tree, drivers: drivers, decoded: map[string]*document.Node{},
-		linted: map[string]bool{}, valid: map[string]bool{}, reported: map[string]bool{}, added: map[report.Problem]bool{}, numbers: numberUses{},
+		linted: map[string]bool{}, valid: map[string]bool{}, problems: newProblemList(r.FailFast), numbers: numberUses{},
 		units: map[string]map[string]*resource.AuthoredUnit{}, graphs: map[string]*unitGraph{}, templates: map[string]*stack.Template{}}
 }
 
-// checkout runs the checks of the validate command.
-func (v *validation) checkout(ctx context.Context, repository *environment.Repository) {
-	var err error
-	if v.project, err = environment.LoadProject(v.tree); err == nil {
-		err = resource.CheckSchema(v.project.File, v.project.Document, resource.NoProfile)
-	}
-	if err != nil {
-		v.fail(err)
+// checkAll runs the checks of the validate command.
+func (v *validation) checkAll(ctx context.Context, repository *environment.Repository) {
+	if err := v.loadProject(); err != nil {
+		v.problems.fail(err)
 		return
 	}
 	v.lint(v.project.File, v.project.Document)
 	for _, file := range v.request.Files {
-		v.record(path.Clean(file), v.file(path.Clean(file)))
+		v.record(path.Clean(file), v.checkFile(path.Clean(file)))
 	}
 	names := slices.Compact(slices.Sorted(slices.Values(v.request.Environments)))
 	for _, name := range names {
-		v.unread(path.Join(v.project.EnvironmentsPath, name), names)
+		v.checkUnread(path.Join(v.project.EnvironmentsPath, name), names)
 	}
 	if len(v.request.Files) == 0 && len(names) == 0 {
-		names = v.wholeProject()
+		names = v.checkProjectFiles()
 	}
 	for _, name := range names {
 		v.result.Environments++
-		env, file, err := environment.Load(v.tree, v.project, name)
-		if err == nil {
-			err = resource.CheckSchema(file, env.Document, resource.NoProfile)
+		env, file, err := v.loadEnvironment(name)
+		v.record(file, err)
+		if err != nil {
+			continue
 		}
-		if v.record(file, err); err == nil {
-			v.fail(v.refs(ctx, repository, env))
-			v.environment(env)
-			v.recommendProven(env)
-		}
+		v.problems.fail(v.checkRefs(ctx, repository, env))
+		v.checkEnvironment(env)
+		v.recommendProven(env)
 	}
-	v.fail(v.claims())
+	v.problems.fail(v.checkClaims())
 	if len(names) > 0 {
-		v.coverage(names)
+		v.checkCoverage(names)
 	}
 }
 
-// wholeProject checks the files that belong to no environment, and returns the names of all environments.
-func (v *validation) wholeProject() []string {
+// loadProject sets v.project and checks it against its schema.
+func (v *validation) loadProject() (err error) {
+	if v.project, err = environment.LoadProject(v.tree); err != nil {
+		return err
+	}
+	return resource.CheckSchema(v.project.File, v.project.Document, resource.NoProfile)
+}
+
+// loadEnvironment reads an Environment and checks it against its schema.
+func (v *validation) loadEnvironment(name string) (env *resource.Environment, file string, err error) {
+	env, file, err = environment.Load(v.tree, v.project, name)
+	if err != nil {
+		return nil, file, err
+	}
+	return env, file, resource.CheckSchema(file, env.Document, resource.NoProfile)
+}
+
+// checkProjectFiles checks the files that belong to no environment, and returns the names of all environments.
+func (v *validation) checkProjectFiles() []string {
 	v.valid[v.project.File] = true
-	v.stackTemplates(v.project.StackTemplatesPath)
+	v.checkTemplates(v.project.StackTemplatesPath)
 	names, err := environment.Names(v.tree, v.project)
 	switch {
 	case err != nil:
-		v.fail(err)
+		v.problems.fail(err)
 	case len(names) == 0:
-		v.noEnvironment()
+		v.warnNoEnvironment()
 	default:
-		v.unread(v.project.EnvironmentsPath, names)
+		v.checkUnread(v.project.EnvironmentsPath, names)
 	}
 	return names
 }
 
 // record reports the errors of a file, or counts it as valid.
 func (v *validation) record(file string, err error) {
-	if v.fail(err); err == nil {
-		v.valid[file] = true
-	}
-}
-
-// fail reports the errors in err, which may be nil.
-func (v *validation) fail(err error) {
-	for _, p := range report.Problems(err) {
-		v.add(p)
-	}
-}
-
-// failOnce is fail without repeats: every Stack of a template has the template's errors.
-func (v *validation) failOnce(stack string, err error) {
-	for _, p := range report.Problems(err) {
-		unqualified := fmt.Sprint(p.Position, strings.ReplaceAll(p.Message, stack+"/", ""))
-		if stack != "" && v.reported[unqualified] || v.reported[fmt.Sprint(p.Position, p.Message)] {
-			continue
-		}
-		v.reported[unqualified] = true
-		v.add(p)
-	}
-}
-
-// warn reports input that is valid but probably unintended.
-func (v *validation) warn(findings ...*document.Error) {
-	for _, p := range report.Problems(document.Errors(findings)) {
-		p.Severity = report.Warning
-		v.add(p)
-	}
-}
-
-func (v *validation) add(p report.Problem) {
-	if v.request.FailFast && v.result.Errors > 0 {
+	if err != nil {
+		v.problems.fail(err)
 		return
 	}
-	if v.added[p] {
-		return
-	}
-	v.added[p] = true
-	v.result.Problems = append(v.result.Problems, p)
-	if p.Severity == report.Error {
-		v.reported[fmt.Sprint(p.Position, p.Message)] = true
-		v.result.Errors++
-	}
+	v.valid[file] = true
 }
