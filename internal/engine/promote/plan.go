@@ -13,18 +13,20 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// plan shows the resource changes of a promotion and of the converge that deploys it. The record of a successful plan pins the
-// promotion.
+// plan previews the resource changes of a promotion and of the converge that deploys it. A successful plan's record
+// names the promotion's commits, so that a later run can publish exactly the reviewed promotion.
 func (t *target) plan(ctx context.Context, r Request, run report.Run, a *apply.Applier, view *environment.View) (operation.Outcome, error) {
-	svc, start := t.svc, t.svc.Report.Now()
+	svc := t.svc
+	start := t.svc.Report.Now()
 	candidate, err := a.Check(ctx, view, view)
-	if err == nil {
-		err = t.checkProven(ctx, r, candidate)
-	}
 	if err != nil {
 		return svc.Apply.Abort(run, start, err)
 	}
-	run.Operation, run.Problems = "plan", slices.Concat(run.Problems, t.reportUntested(), a.Findings())
+	if err := t.checkProven(ctx, r, candidate); err != nil {
+		return svc.Apply.Abort(run, start, err)
+	}
+	run.Operation = "plan"
+	run.Problems = slices.Concat(run.Problems, t.reportUntested(), a.Findings())
 	if err := apply.Unstorable(&run, candidate); err != nil {
 		for _, name := range candidate.Failed() {
 			d, _ := candidate.Decision(name)
@@ -48,21 +50,35 @@ func (t *target) plan(ctx context.Context, r Request, run report.Run, a *apply.A
 		return operation.Outcome{}, err
 	}
 	outcome, err := svc.Plan(ctx, run, view, after, a, t.affected(r, after))
-	if outcome.Promotion = t.preview(); outcome.Record != nil && err == nil {
-		outcome.Record.Promotion = &changeset.Promotion{Source: r.From, DesiredRevision: t.source.Desired.Revision(),
-			ObservedRevision: t.source.Observed.Revision(), SpecificationRevision: t.revision, Base: view.Desired.Revision(), Selection: svc.selection(r),
-			LiftsHolds: lifted.IDs()}
-		if t.source.Head != t.source.Desired.Revision() {
-			outcome.Record.Promotion.SourceHead = t.source.Head
-		}
-		if t.release != nil {
-			outcome.Record.Promotion.Fork = t.release.Fork
-		}
+	outcome.Promotion = t.preview()
+	if err != nil || outcome.Record == nil {
+		return outcome, err
 	}
-	return outcome, err
+	outcome.Record.Promotion = t.planned(r, view, lifted.IDs())
+	return outcome, nil
 }
 
-// commit returns the desired commit of a candidate, which is never published.
+// planned returns the description of the promotion that a plan record stores. liftsHolds are the IDs of the holds that it lifts.
+func (t *target) planned(r Request, view *environment.View, liftsHolds []string) *changeset.Promotion {
+	planned := &changeset.Promotion{
+		Source:                r.From,
+		DesiredRevision:       t.source.Desired.Revision(),
+		ObservedRevision:      t.source.Observed.Revision(),
+		SpecificationRevision: t.revision,
+		Base:                  view.Desired.Revision(),
+		Selection:             t.svc.selection(r),
+		LiftsHolds:            liftsHolds,
+	}
+	if t.source.Head != t.source.Desired.Revision() {
+		planned.SourceHead = t.source.Head
+	}
+	if t.release != nil {
+		planned.Fork = t.release.Fork
+	}
+	return planned
+}
+
+// commit writes a candidate as a local commit on top of the desired branch. The commit is never pushed.
 func (t *target) commit(ctx context.Context, view *environment.View, c *desired.Candidate) (*gitstate.Snapshot, error) {
 	committer := t.svc.Environments.Store.Committer
 	tree, err := committer.BuildTree(view.Desired, c.Edits())
@@ -89,12 +105,17 @@ func (t *target) after(ctx context.Context, a *apply.Applier, view *environment.
 	return after, after.CheckInputs(ctx)
 }
 
-// deployment returns the converge that deploys a published promotion, and so the one that its plan showed.
+// deployment describes the converge that deploys a published promotion. It is the converge that plan previews.
 func (t *target) deployment(r Request, published *environment.View) *operation.Deployment {
 	d := &operation.Deployment{Request: apply.Request{Target: environment.Target{Environment: r.To}}, Units: t.affected(r, published)}
 	if !t.policy.ByPromotion() { // it applies the same documents
-		d.Request.Files, d.Request.Authored, d.Request.Partition, d.Request.SourceRevision = r.Files, r.Authored, r.Partition, t.revision
-		d.Request.AllowOlderSource, d.Request.AllowEmpty, d.Request.AllowUnpushed = r.AllowOlderSource, r.AllowEmpty, r.AllowUnpushed
+		d.Request.Files = r.Files
+		d.Request.Authored = r.Authored
+		d.Request.Partition = r.Partition
+		d.Request.SourceRevision = t.revision
+		d.Request.AllowOlderSource = r.AllowOlderSource
+		d.Request.AllowEmpty = r.AllowEmpty
+		d.Request.AllowUnpushed = r.AllowUnpushed
 	}
 	return d
 }

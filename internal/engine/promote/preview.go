@@ -15,15 +15,16 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// Preview builds the promotion of all Units from the present state of a source, with the documents of a commit. It differs from
-// Promote in one way: the source need not be clean yet. The result may have a candidate besides an error, if a guard refuses it.
+// Preview builds the promotion of all Units from the current state of the source environment, with the documents at
+// revision. Unlike Promote, it accepts a source that is not clean yet. If a guard refuses the candidate, Preview
+// returns both the candidate and the error.
 func (svc *Service) Preview(ctx context.Context, view, source *environment.View, revision string) (inspect.PromotionPreview, error) {
 	r := Request{From: source.Environment, To: view.Environment, Authored: true, SpecificationRevision: revision, AllowUnpushed: true}
 	t, err := svc.openPromotionTarget(ctx, r)
 	if err != nil {
 		return inspect.PromotionPreview{}, err
 	}
-	t.previews = true
+	t.allowsUnclean = true
 	t.source = &promotion.Source{Environment: t.from, Refs: t.fromRefs, Desired: source.Desired, Observed: source.Observed,
 		Head: source.Desired.Revision()}
 	a, err := t.applier(ctx, r, view)
@@ -47,10 +48,11 @@ func (svc *Service) Preview(ctx context.Context, view, source *environment.View,
 	return preview, cmp.Or(a.Admit(ctx, view, preview.Candidate), err)
 }
 
-// tolerateUnclean notes the Units of an *promotion.UncleanError in a preview, and returns any other error.
+// tolerateUnclean lets a preview continue after a *promotion.UncleanError: it records the unclean Units and returns
+// nil. It returns other errors, and all errors outside a preview, unchanged.
 func (t *target) tolerateUnclean(err error) error {
 	unclean, ok := errors.AsType[*promotion.UncleanError](err)
-	if !ok || !t.previews {
+	if !ok || !t.allowsUnclean {
 		return err
 	}
 	for _, status := range unclean.Units {
@@ -59,8 +61,8 @@ func (t *target) tolerateUnclean(err error) error {
 	return nil
 }
 
-// dropped names the commits, such as hotfixes, whose changes a candidate takes from the target's Units. A proven release has listed
-// those that changed files.
+// dropped returns a warning for each Unit that would lose commits, such as a hotfix, if the candidate were published.
+// For a proven promotion it checks only the documents, because the release already warns about source files.
 func (t *target) dropped(ctx context.Context, view *environment.View, documents *builder.Documents, c *desired.Candidate) (notes []report.Note, err error) {
 	files := t.svc.Apply.Builder.NewComparer()
 	for _, name := range c.ChangedUnits() {
@@ -91,7 +93,8 @@ func (t *target) dropped(ctx context.Context, view *environment.View, documents 
 	return notes, nil
 }
 
-// droppedDocuments names the commits that changed the promoted documents of a Unit, and that the new documents lack.
+// droppedDocuments describes the commits that changed a Unit's currently promoted documents and that are missing from
+// the specification revision. It returns "" if there are none.
 func (t *target) droppedDocuments(ctx context.Context, view *environment.View, documents *builder.Documents, unit string) (string, error) {
 	origin, err := view.Origins().Of(unit)
 	if err != nil || origin.Document == "" || origin.Document == t.revision {

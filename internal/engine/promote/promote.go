@@ -1,4 +1,6 @@
-// Package promote applies documents with values that another environment has deployed successfully.
+// Package promote implements the promote operation. It builds the desired state of a target environment from the
+// target's own documents and the values that a source environment has deployed successfully, and publishes it through
+// package apply. A later converge deploys it.
 package promote
 
 import (
@@ -21,7 +23,8 @@ type Service struct {
 	Apply        *apply.Service
 	Sources      promotion.Reader
 	Report       operation.Reporter
-	// Plan plans the unpublished commit of a promotion, which after has, and the levels that the Applier builds on it.
+	// Plan previews a promotion. The view after contains its unpublished desired commit, and the Applier builds the
+	// later dependency levels on that commit.
 	Plan func(ctx context.Context, run report.Run, view, after *environment.View, a *apply.Applier, units []string) (operation.Outcome, error)
 }
 
@@ -46,16 +49,17 @@ type Request struct {
 	CandidateRef string
 	// AllowOlderSource accepts a specification revision older than that of the last promotion.
 	AllowOlderSource bool
-	// AllowEmpty and AllowUnpushed are those of ApplyRequest.
+	// AllowEmpty and AllowUnpushed have the same meaning as in apply.Request.
 	AllowEmpty, AllowUnpushed bool
-	// ForcedBranch is the branch that a push set back to SpecificationRevision, see ApplyRequest.
+	// ForcedBranch is the branch that a force push reset to SpecificationRevision; see apply.Request.
 	ForcedBranch string
-	// LiftHold is that of ApplyRequest. liftOnly limits it to the holds that a reviewed plan has shown.
+	// LiftHold has the same meaning as in apply.Request. liftOnly limits it to the holds that a reviewed plan has
+	// shown.
 	LiftHold bool
 	liftOnly []string
 	// RequireProvenSource refuses source files that the source environment has not run.
 	RequireProvenSource bool
-	// GateCovers is that of ApplyRequest.
+	// GateCovers has the same meaning as in apply.Request.
 	GateCovers string
 	// Dry shows what would change and publishes nothing.
 	Dry bool
@@ -67,7 +71,8 @@ type Request struct {
 // which error wins when several things are wrong (docs/spec/promotion-git-action.md, section 3.1).
 func (svc *Service) Promote(ctx context.Context, r Request) (operation.Outcome, error) {
 	start := svc.Report.Now()
-	r.Authored, r.Dry = r.Authored || len(r.Files) == 0, r.Dry && !r.Plan
+	r.Authored = r.Authored || len(r.Files) == 0
+	r.Dry = r.Dry && !r.Plan
 	t, err := svc.open(ctx, &r)
 	if err != nil {
 		return operation.Outcome{}, err
@@ -94,7 +99,8 @@ func (svc *Service) Promote(ctx context.Context, r Request) (operation.Outcome, 
 		t.release.DescribeDigests(a.Builder.Promoting.From)
 	}
 	run := operation.NewRun("promote", view)
-	run.SourceRevision, run.Problems = t.revision, t.reportRelease()
+	run.SourceRevision = t.revision
+	run.Problems = t.reportRelease()
 	if r.Plan {
 		return t.plan(ctx, r, run, a, view)
 	}
@@ -112,11 +118,13 @@ func (svc *Service) Promote(ctx context.Context, r Request) (operation.Outcome, 
 		return approve(ctx, view, c)
 	}
 	candidate, publication, err := a.Apply(ctx, view, confirm)
-	if err == nil && r.Dry { // a dry run confirms nothing
-		err = check(ctx, view, candidate)
-	}
 	if err != nil {
 		return svc.Apply.Abort(run, start, err)
+	}
+	if r.Dry { // Apply does not call confirm in a dry run
+		if err := check(ctx, view, candidate); err != nil {
+			return svc.Apply.Abort(run, start, err)
+		}
 	}
 	if err := a.Conclude(ctx, &run, view, candidate, publication); err != nil {
 		return operation.Outcome{}, err

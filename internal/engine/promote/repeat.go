@@ -15,18 +15,20 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// A promotion is repeated from its commits and its selection: to publish the one that was planned, and to verify a candidate.
+// This file repeats a promotion from its recorded commits and selection. That is needed to publish a reviewed plan,
+// and to verify a candidate behind a change gate.
 
-// open returns the target of a request, and completes the request: with the planned promotion if the run has a reviewed plan, and
-// with the source.
+// open returns the target of a request and fills in the request's source environment. If the run has a reviewed plan,
+// it also copies the planned commits and selection into the request.
 func (svc *Service) open(ctx context.Context, r *Request) (*target, error) {
 	reviewed := svc.Apply.Runner.Review.Files
 	if len(reviewed) == 0 {
 		t, err := svc.openPromotionTarget(ctx, *r)
-		if err == nil {
-			r.From = t.from.Name
+		if err != nil {
+			return t, err
 		}
-		return t, err
+		r.From = t.from.Name
+		return t, nil
 	}
 	planned := reviewed[0].Promotion
 	if len(reviewed) > 1 || planned == nil {
@@ -35,10 +37,12 @@ func (svc *Service) open(ctx context.Context, r *Request) (*target, error) {
 	if option := svc.contradiction(ctx, *r, planned); option != "" {
 		return nil, &operation.UsageError{Message: fmt.Sprintf("the reviewed plan was made with %s; leave that out, or plan again", option)}
 	}
-	r.From, r.SpecificationRevision = planned.Source, planned.SpecificationRevision
+	r.From = planned.Source
+	r.SpecificationRevision = planned.SpecificationRevision
 	svc.selectAgain(r, planned.Selection)
 	if !r.LiftHold && len(planned.LiftsHolds) > 0 {
-		r.LiftHold, r.liftOnly = true, planned.LiftsHolds
+		r.LiftHold = true
+		r.liftOnly = planned.LiftsHolds
 	}
 	t, err := svc.openPromotionTarget(ctx, *r)
 	if err != nil {
@@ -83,9 +87,14 @@ func (svc *Service) selection(r Request) resource.PromotionSelection {
 	return s
 }
 
-// selectAgain is the inverse of selection.
+// selectAgain copies a stored selection into a request. It is the inverse of selection.
 func (svc *Service) selectAgain(r *Request, s resource.PromotionSelection) {
-	r.Files, r.Authored, r.Partition, r.Units, r.Stacks, r.Hotfix = nil, s.Authored, s.Partition, s.Units, s.Stacks, s.Hotfix
+	r.Files = nil
+	r.Authored = s.Authored
+	r.Partition = s.Partition
+	r.Units = s.Units
+	r.Stacks = s.Stacks
+	r.Hotfix = s.Hotfix
 	r.SourceDesiredRevision = "" // the source is pinned
 	if s.Setting {
 		r.SourceDesiredRevision = LastPromoted
@@ -102,7 +111,7 @@ func (svc *Service) Recorded(ctx context.Context, to string, recorded *resource.
 	if err != nil {
 		return nil, apply.Purpose{}, err
 	}
-	if err := t.prove(ctx); err != nil {
+	if err := t.checkSourceClean(ctx); err != nil {
 		return nil, apply.Purpose{}, err
 	}
 	if !slices.Contains(t.scope.Configuration.AllowedSources, recorded.Environment) {
@@ -112,8 +121,9 @@ func (svc *Service) Recorded(ctx context.Context, to string, recorded *resource.
 	return t.scope, purpose, err
 }
 
-// RecordedProven returns the Applier that replays a proven promotion on a view. gateCovers is that of the Request. late is for
-// a hotfix from a plan whose source state was the last one when it was made, and no longer is.
+// RecordedProven returns the Applier that replays a recorded proven promotion on a view. gateCovers is the value for
+// Request.GateCovers. late is set for a planned hotfix whose source state was the last promoted one when it was
+// planned, but no longer was when it was published.
 func (svc *Service) RecordedProven(ctx context.Context, view *environment.View, recorded *resource.Promotion,
 	selection resource.PromotionSelection, gateCovers string, late bool) (*apply.Applier, error) {
 	r := Request{From: recorded.Environment, To: view.Environment, SpecificationRevision: recorded.SpecificationRevision, GateCovers: gateCovers}
@@ -127,6 +137,7 @@ func (svc *Service) RecordedProven(ctx context.Context, view *environment.View, 
 	return t.applier(ctx, r, view)
 }
 
+// openRecorded returns the target of a request, with the source pinned to the commits of a recorded promotion.
 func (svc *Service) openRecorded(ctx context.Context, r Request, recorded *resource.Promotion) (*target, error) {
 	t, err := svc.openPromotionTarget(ctx, r)
 	if err != nil {

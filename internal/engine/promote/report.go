@@ -102,9 +102,12 @@ func (t *target) record(p publish.Publication) (*operation.Promotion, error) {
 	record.Images = images
 	out := &operation.Promotion{SourceDesiredRevision: t.source.Desired.Revision()}
 	if p.CandidateRef != "" {
-		record.CandidateRef, record.CandidateRevision, out.CandidateRevision = p.CandidateRef, p.Revision, p.Revision
+		record.CandidateRef = p.CandidateRef
+		record.CandidateRevision = p.Revision
+		out.CandidateRevision = p.Revision
 	} else {
-		record.PublishedRef, record.PublishedRevision = p.TargetRef, p.Revision
+		record.PublishedRef = p.TargetRef
+		record.PublishedRevision = p.Revision
 	}
 	out.Summary = markdown.PromotionSummary(record)
 	return out, nil

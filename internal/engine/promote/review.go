@@ -12,9 +12,10 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/promoted"
 )
 
-// avoidNeedlessReview returns the promotion to run behind a change gate. A promotion records its commits, so each push
-// would otherwise open or replace a pull request even if no Unit changes. If an open pull request deploys the same Units,
-// the result is that pull request's promotion, which finds its own candidate again.
+// avoidNeedlessReview returns the target and Applier to use behind a change gate. A promotion records its commits, so
+// each push would otherwise open or replace a pull request even if no Unit changes. If an open pull request deploys
+// the same Units, the function returns the promotion of that pull request, so that the run builds the same candidate
+// and keeps it.
 func (t *target) avoidNeedlessReview(ctx context.Context, r Request, a *apply.Applier,
 	view *environment.View) (*target, *apply.Applier, error) {
 	if recorded := recordedIn(view.Desired); recorded != nil && recorded.Environment == r.From {
@@ -40,8 +41,9 @@ func (t *target) avoidNeedlessReview(ctx context.Context, r Request, a *apply.Ap
 		if err != nil {
 			return nil, nil, err
 		}
-		if earlier, b := t.reopen(ctx, r, view, recordedIn(head)); b != nil && t.equivalent(ctx, a, earlier, b, view, head) {
-			return earlier, b, nil
+		earlier, earlierApplier := t.reopen(ctx, r, view, recordedIn(head))
+		if earlierApplier != nil && t.equivalent(ctx, a, earlier, earlierApplier, view, head) {
+			return earlier, earlierApplier, nil
 		}
 	}
 	return t, a, nil
@@ -56,8 +58,8 @@ func recordedIn(tree *gitstate.Snapshot) *resource.Promotion {
 	return recorded
 }
 
-// reopen prepares the request with the commits of an earlier promotion. It returns nil if that is not possible; the record
-// comes from a branch that nobody has reviewed.
+// reopen returns the target and Applier for the request at the commits of an earlier promotion, or nil if that is not
+// possible. It ignores errors, because the record comes from an unreviewed branch and must not fail the run.
 func (t *target) reopen(ctx context.Context, r Request, view *environment.View, recorded *resource.Promotion) (*target, *apply.Applier) {
 	if recorded == nil || recorded.Environment != r.From || document.Equal(recorded.Node(), t.promotion().Node()) {
 		return nil, nil
@@ -77,15 +79,16 @@ func (t *target) reopen(ctx context.Context, r Request, view *environment.View, 
 	return earlier, a
 }
 
-// equivalent reports whether the earlier promotion builds exactly the open candidate, deploys the same Units as this one,
-// and was as well proven. After an error the answer is no, and the promotion itself reports it.
-func (t *target) equivalent(ctx context.Context, a *apply.Applier, earlier *target, b *apply.Applier,
+// equivalent reports whether the earlier promotion builds exactly the open candidate, deploys the same Units as this
+// one, and has as many unproven sources. It returns false on an error; the promotion that then runs reports its own
+// errors.
+func (t *target) equivalent(ctx context.Context, a *apply.Applier, earlier *target, earlierApplier *apply.Applier,
 	view *environment.View, open *gitstate.Snapshot) bool {
 	ours, err := a.Check(ctx, view, view)
 	if err != nil {
 		return false
 	}
-	theirs, err := b.Check(ctx, view, view)
+	theirs, err := earlierApplier.Check(ctx, view, view)
 	if err != nil {
 		return false
 	}
@@ -93,7 +96,14 @@ func (t *target) equivalent(ctx context.Context, a *apply.Applier, earlier *targ
 	if tree, err := t.svc.Environments.Store.Committer.BuildTree(view.Desired, edits); err != nil || tree.ID() != open.TreeID() {
 		return false
 	}
-	return a.Builder.SameUnits(ctx, ours, b.Builder, theirs) &&
-		t.checkProven(ctx, Request{}, ours) == nil && earlier.checkProven(ctx, Request{}, theirs) == nil &&
-		len(earlier.unproven) == len(t.unproven)
+	if !a.Builder.SameUnits(ctx, ours, earlierApplier.Builder, theirs) {
+		return false
+	}
+	if err := t.checkProven(ctx, Request{}, ours); err != nil {
+		return false
+	}
+	if err := earlier.checkProven(ctx, Request{}, theirs); err != nil {
+		return false
+	}
+	return len(earlier.unproven) == len(t.unproven)
 }

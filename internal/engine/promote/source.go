@@ -15,26 +15,31 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// LastPromoted is the SourceDesiredRevision that names the state which the selected Units were last promoted from.
+// LastPromoted is a special value of Request.SourceDesiredRevision. It selects the source commit from which the
+// selected Units were last promoted.
 const LastPromoted = "last"
 
+// fromScope returns the scope of the source environment, which is the environment that is promoted from.
 func (t *target) fromScope() *environment.Scope {
 	return &environment.Scope{Target: environment.Target{Environment: t.from.Name}, Project: t.scope.Project, Configuration: t.from, Refs: t.fromRefs}
 }
 
-// pinSource chooses the source's desired commit, unless it is pinned. A proven hotfix stays at the last promoted one by default, so that
-// it releases nothing else.
+// pinSource chooses the commits of the source environment to promote from, and stores them in t.source. It does
+// nothing if a record, a plan or a preview has already chosen them. A hotfix under `promote: proven` defaults to the
+// last promoted commits, so that it releases nothing but the fix.
 func (t *target) pinSource(ctx context.Context, r Request, view *environment.View) (err error) {
-	if t.pinned || t.previews {
+	if t.pinned || t.allowsUnclean {
 		return nil
 	}
 	revision := r.SourceDesiredRevision
 	var last resource.Promotion
-	if revision == LastPromoted || (revision == "" && r.Hotfix && t.policy.Proven()) {
+	hotfixByDefault := revision == "" && r.Hotfix && t.policy.Proven()
+	if revision == LastPromoted || hotfixByDefault {
 		if last, err = t.lastPromoted(ctx, r, view); err != nil {
 			return err
 		}
-		if revision = last.DesiredRevision; revision == "" && r.SourceDesiredRevision != "" {
+		revision = last.DesiredRevision
+		if revision == "" && r.SourceDesiredRevision == LastPromoted {
 			return fmt.Errorf("the selected Units of %s have not been promoted from %s yet; leave out --source-desired-revision", r.To, r.From)
 		}
 	}
@@ -51,22 +56,24 @@ func (t *target) pinSource(ctx context.Context, r Request, view *environment.Vie
 	return nil
 }
 
-// pinReceipts moves the source to the observed commit of an earlier promotion, if there is one and the branch still has it. The
-// promoted Artifacts then stay the same, whatever the source has built since.
+// pinReceipts makes the promotion read the source's Receipts at revision, the observed commit of an earlier
+// promotion. The promoted Artifacts then stay the same even if the source has built newer ones. It does nothing if
+// revision is empty or is no longer on the observed branch.
 func (t *target) pinReceipts(ctx context.Context, revision string) error {
 	store, head := t.svc.Environments.Store, t.source.Observed.Revision()
 	if revision == "" || head == "" {
 		return nil
 	}
-	kept, err := store.History.IsAncestor(ctx, revision, head)
-	if err != nil || !kept {
+	onBranch, err := store.History.IsAncestor(ctx, revision, head)
+	if err != nil || !onBranch {
 		return err
 	}
 	t.source.Observed, err = store.SourceSnapshot(ctx, revision)
 	return err
 }
 
-// lastPromoted returns the promotion of the selected Units that has the newest desired commit of the source, or the zero value.
+// lastPromoted looks at the last promotion of each selected Unit, and returns the one that used the newest desired
+// commit of the source environment. It returns the zero value if no selected Unit was promoted from there.
 func (t *target) lastPromoted(ctx context.Context, r Request, view *environment.View) (newest resource.Promotion, err error) {
 	record, err := view.Origins().Promotions()
 	if err != nil {
@@ -74,26 +81,29 @@ func (t *target) lastPromoted(ctx context.Context, r Request, view *environment.
 	}
 	selected := slices.Concat(r.Units, r.Stacks)
 	for _, name := range slices.Sorted(maps.Keys(record.Units)) {
-		p := record.Units[name].Promotion
+		last := record.Units[name].Promotion
 		isSelected := len(selected) == 0 || slices.Contains(selected, name) || slices.Contains(selected, resource.StackOf(name))
-		if !isSelected || p.Environment != r.From || p.DesiredRevision == newest.DesiredRevision {
+		if !isSelected || last.Environment != r.From || last.DesiredRevision == newest.DesiredRevision {
 			continue
 		}
-		newer := newest.DesiredRevision == ""
-		if !newer {
-			if newer, err = t.svc.Environments.Store.History.IsAncestor(ctx, newest.DesiredRevision, p.DesiredRevision); err != nil {
-				return newest, err
-			}
+		if newest.DesiredRevision == "" {
+			newest = last
+			continue
+		}
+		newer, err := t.svc.Environments.Store.History.IsAncestor(ctx, newest.DesiredRevision, last.DesiredRevision)
+		if err != nil {
+			return newest, err
 		}
 		if newer {
-			newest = p
+			newest = last
 		}
 	}
 	return newest, nil
 }
 
-// keepsValues reports whether each Unit keeps the source state of its own last promotion. In a hotfix it does, unless the user has
-// chosen another state than the last. For a plan, that is judged on the desired commit that it was made for.
+// keepsValues reports whether each Unit keeps the values of its own last promotion instead of taking new ones from
+// t.source. That is the case if the user asks for LastPromoted, and in a hotfix whose source commit is the last
+// promoted one. With a reviewed plan, "last" refers to the target's desired commit at the time of the plan.
 func (t *target) keepsValues(ctx context.Context, r Request, view *environment.View) (bool, error) {
 	if !r.Hotfix {
 		return r.SourceDesiredRevision == LastPromoted, nil
@@ -117,7 +127,8 @@ func (t *target) keepsValues(ctx context.Context, r Request, view *environment.V
 	return last.DesiredRevision == t.source.Desired.Revision(), err
 }
 
-// pinRecorded opens the source of a recorded promotion. Both commits must be on the source's branches.
+// pinRecorded sets t.source to the desired and observed commits of a recorded promotion. It fails unless both are
+// still on the branches of the source environment.
 func (t *target) pinRecorded(ctx context.Context, recorded *resource.Promotion) error {
 	if recorded.DesiredRef != t.fromRefs.Desired || recorded.ObservedRef != t.fromRefs.Observed {
 		return fmt.Errorf("the recorded branches are not those of %s", recorded.Environment)
@@ -130,16 +141,22 @@ func (t *target) pinRecorded(ctx context.Context, recorded *resource.Promotion) 
 		return errors.New(opened.Lapsed)
 	}
 	store := t.svc.Environments.Store
-	t.source, t.pinned = &promotion.Source{Environment: t.from, Refs: t.fromRefs, Observed: gitstate.EmptySnapshot()}, true
-	if t.source.Desired, err = store.SourceSnapshot(ctx, recorded.DesiredRevision); err != nil || recorded.ObservedRevision == "" {
+	t.source = &promotion.Source{Environment: t.from, Refs: t.fromRefs, Observed: gitstate.EmptySnapshot()}
+	t.pinned = true
+	t.source.Desired, err = store.SourceSnapshot(ctx, recorded.DesiredRevision)
+	if err != nil {
 		return err
+	}
+	if recorded.ObservedRevision == "" {
+		return nil
 	}
 	t.source.Observed, err = store.SourceSnapshot(ctx, recorded.ObservedRevision)
 	return err
 }
 
-// prove returns a *promotion.UncleanError unless the source's Units that the promotion needs are clean.
-func (t *target) prove(ctx context.Context) error {
+// checkSourceClean checks that the source environment has successfully deployed the Units that the promotion needs. It returns a
+// *promotion.UncleanError if it has not. A pinned source is checked against its pinned observed commit only.
+func (t *target) checkSourceClean(ctx context.Context) error {
 	if !t.pinned {
 		err := t.svc.Sources.Prove(ctx, t.svc.Environments, t.fromScope(), t.source)
 		if unclean, ok := errors.AsType[*promotion.UncleanError](err); ok {
@@ -148,8 +165,8 @@ func (t *target) prove(ctx context.Context) error {
 		return err
 	}
 	unclean, err := t.source.Unclean(t.source.Observed, observed.NewCache())
-	if err == nil && len(unclean) > 0 {
-		err = &promotion.UncleanError{Environment: t.from.Name, Revision: t.source.Desired.Revision(), Units: unclean, Proven: t.release != nil}
+	if err != nil || len(unclean) == 0 {
+		return err
 	}
-	return err
+	return &promotion.UncleanError{Environment: t.from.Name, Revision: t.source.Desired.Revision(), Units: unclean, Proven: t.release != nil}
 }

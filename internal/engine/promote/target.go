@@ -24,7 +24,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/promoted"
 )
 
-// A target holds both environments of a promotion, as configured at the specification revision.
+// A target is the state of one promotion in progress. It has the target environment (scope) and the source
+// environment (from), both as configured at the specification revision.
 type target struct {
 	svc   *Service
 	scope *environment.Scope
@@ -38,14 +39,15 @@ type target struct {
 	source   *promotion.Source
 	// pinned is set if a record or a plan has chosen both commits of the source.
 	pinned bool
-	// previews is set if the source need not be clean yet. unclean then collects the Units that are not.
-	previews bool
-	unclean  []string
-	// lateHotfix is set in the replay of a hotfix that was published after the source state of its Units had moved on.
+	// allowsUnclean is set if the source need not be clean yet. unclean then collects the Units that are not.
+	allowsUnclean bool
+	unclean       []string
+	// lateHotfix is set when replaying a planned hotfix whose Units were promoted again between the plan and its
+	// publication.
 	lateHotfix bool
 	// reviewed is the plan record that is published with the promotion, or nil.
 	reviewed *changeset.Record
-	// release is the content under promote: proven, and nil otherwise.
+	// release lists the Units, files and values to promote under the policy `promote: proven`. It is nil otherwise.
 	release *proven.Release
 	// unproven describes the candidate's source files that the source environment has not run.
 	unproven []string
@@ -88,10 +90,11 @@ func (svc *Service) openPromotionTarget(ctx context.Context, r Request) (*target
 	if err != nil {
 		return nil, err
 	}
-	if r.From == "" && len(to.AllowedSources) != 1 {
-		return nil, &operation.UsageError{Message: fmt.Sprintf("name the source with --from-environment (the input from-environment); %s allows: %s",
-			r.To, wording.OrNone(to.AllowedSources))}
-	} else if r.From == "" {
+	if r.From == "" {
+		if len(to.AllowedSources) != 1 {
+			return nil, &operation.UsageError{Message: fmt.Sprintf("name the source with --from-environment (the input from-environment); %s allows: %s",
+				r.To, wording.OrNone(to.AllowedSources))}
+		}
 		r.From = to.AllowedSources[0]
 	}
 	if t.from, _, err = environment.Load(tree, p, r.From); err != nil {
@@ -120,7 +123,8 @@ func (svc *Service) openPromotionTarget(ctx context.Context, r Request) (*target
 	return t, t.scope.Placed(svc.Environments.CheckScope(ctx, tree, t.scope))
 }
 
-// applier returns the promotion's Applier. It checks the documents, then the permission, then the source.
+// applier returns the Applier that builds and publishes the promotion. It first checks the documents, then that the
+// target allows the source, and then that the source is clean.
 func (t *target) applier(ctx context.Context, r Request, view *environment.View) (*apply.Applier, error) {
 	svc := t.svc
 	request := apply.Request{Target: t.scope.Target, Files: r.Files, Authored: r.Authored, SourceRevision: t.revision,
@@ -156,10 +160,10 @@ func (t *target) applier(ctx context.Context, r Request, view *environment.View)
 	if err := t.pinSource(ctx, r, view); err != nil {
 		return nil, err
 	}
-	if err := t.choose(ctx, r, request, in, view); err != nil {
+	if err := t.chooseRelease(ctx, r, request, in, view); err != nil {
 		return nil, err
 	}
-	if err := t.tolerateUnclean(t.prove(ctx)); err != nil {
+	if err := t.tolerateUnclean(t.checkSourceClean(ctx)); err != nil {
 		return nil, err
 	}
 	if t.release != nil {
@@ -178,13 +182,15 @@ func (t *target) applier(ctx context.Context, r Request, view *environment.View)
 	return a, nil
 }
 
-// choose decides the content of a proven promotion, and puts its template texts into the documents.
-func (t *target) choose(ctx context.Context, r Request, request apply.Request, in *builder.Documents, view *environment.View) error {
+// chooseRelease sets t.release to the content of a proven promotion, and puts the release's template texts into the
+// documents. Under another policy it only refuses a selection of Units or Stacks.
+func (t *target) chooseRelease(ctx context.Context, r Request, request apply.Request, in *builder.Documents, view *environment.View) error {
 	if !t.policy.Proven() && t.svc.selection(r).Limited() {
 		return &document.Error{File: t.scope.Configuration.File, Pointer: "/spec/policy/promote",
 			Message: "must be proven to promote single Units or Stacks; otherwise they would get files that " + r.From + " has not run",
 			Fix:     "set it, or promote all Units"}
-	} else if !t.policy.Proven() {
+	}
+	if !t.policy.Proven() {
 		return nil
 	}
 	purpose, err := t.purpose(r)
@@ -210,8 +216,8 @@ func (t *target) choose(ctx context.Context, r Request, request apply.Request, i
 	return nil
 }
 
-// checkProven finds source files that the source environment has not run, and refuses them on request. It also finds
-// the images that would be built again.
+// checkProven sets t.unproven to the source files that the source environment has not run, and t.rebuilt to the
+// images that the target would build again. It fails on unproven files if the request has RequireProvenSource.
 func (t *target) checkProven(ctx context.Context, r Request, c *desired.Candidate) (err error) {
 	if t.rebuilt, err = t.source.Rebuilt(c); err != nil {
 		return err
@@ -224,13 +230,17 @@ func (t *target) checkProven(ctx context.Context, r Request, c *desired.Candidat
 	} else {
 		t.unproven, err = t.unprovenAtHead(ctx, c)
 	}
-	if err == nil && r.RequireProvenSource && len(t.unproven) > 0 {
+	if err != nil {
+		return err
+	}
+	if r.RequireProvenSource && len(t.unproven) > 0 {
 		return &promotion.UnprovenError{From: r.From, Units: t.unproven}
 	}
-	return err
+	return nil
 }
 
-// unprovenAtHead describes the files of a candidate that the source has not run, without promote: proven.
+// unprovenAtHead describes the files of a candidate that the source environment has not run. It is used when the
+// policy is not `promote: proven`.
 func (t *target) unprovenAtHead(ctx context.Context, c *desired.Candidate) ([]string, error) {
 	files, err := t.svc.Apply.Builder.NewComparer().WithoutDocuments(t.scope.Project, t.tree)
 	if err != nil {
@@ -276,7 +286,8 @@ func (t *target) purpose(r Request) (apply.Purpose, error) {
 	return purpose, err
 }
 
-// subject names what is promoted, so that the history tells releases, single services and hotfixes apart.
+// subject describes the promoted content for the commit message, so that the history distinguishes full releases,
+// single services and hotfixes.
 func (t *target) subject(r Request) string {
 	origin := t.from.Name
 	if r.Hotfix && t.release != nil {

@@ -16,8 +16,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// checkReviewed refuses a planned promotion that no longer does what its reviewer read: it would drop a commit that the target has got
-// since, or bring a release that the source has rolled back since.
+// checkReviewed refuses a reviewed plan that has become outdated. A plan is outdated if it would drop a commit that
+// the target received after the plan, or deploy a release that the source has since rolled back.
 func (t *target) checkReviewed(ctx context.Context, a *apply.Applier, view *environment.View, c *desired.Candidate) error {
 	if t.reviewed == nil {
 		return nil
@@ -54,7 +54,8 @@ func (t *target) checkReviewed(ctx context.Context, a *apply.Applier, view *envi
 		"merge them into the branch that %s runs, then plan and promote again", t.scope.Environment, strings.Join(drops, "; "), t.from.Name)
 }
 
-// waiting returns the states of the target that a reviewed promotion is judged by.
+// waiting returns the three states of the target that checkReviewed compares: at the time of the plan, now, and after
+// the promotion.
 func (t *target) waiting(ctx context.Context, a *apply.Applier, view *environment.View, c *desired.Candidate) (w promotion.Waiting, err error) {
 	base := gitstate.EmptySnapshot()
 	if revision := t.reviewed.Promotion.Base; revision != "" {
