@@ -11,9 +11,10 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// An Applier builds and publishes the candidates of one request, again whenever new Receipts resolve more of it.
+// An Applier builds and publishes the desired state for one request. A converge calls it repeatedly, because new
+// Receipts resolve the references of further Units.
 type Applier struct {
-	// Scope and Documents are those of Builder.
+	// Scope and Documents are shortcuts to the same fields of Builder.
 	Scope     *environment.Scope
 	Documents *builder.Documents
 	Builder   *builder.Builder
@@ -21,12 +22,13 @@ type Applier struct {
 
 	// OnlyUnitChanges withdraws a candidate in which no Unit changes, waits or stops waiting.
 	OnlyUnitChanges bool
-	// ReportsClone makes the next build log how the user's clone differs from the run. That needs the Units of the Stacks.
+	// ReportsClone makes the next build log how the user's clone differs from the documents that the run uses. The
+	// report waits for a build because it needs the expanded Stacks.
 	ReportsClone bool
 	// Chain is the approved change that this applier continues, if any.
 	Chain *Chain
 
-	// Locked are the Units that the last publication left out.
+	// Locked has the Units that the last publication left out because of a lease.
 	Locked map[string]Lock
 	// Reported maps waiting Units to the reason that was last logged.
 	Reported map[string]string
@@ -81,18 +83,23 @@ func (a *Applier) Apply(ctx context.Context, view *environment.View, confirm Gua
 	return candidate, publication, nil
 }
 
-// prepare returns the checked and confirmed candidate for a view.
+// prepare builds the candidate for a view and runs the guards. Except in a dry run, it then asks for confirmation and
+// lifts the holds that the request lifts.
 func (a *Applier) prepare(ctx context.Context, view *environment.View, confirm Guard) (*desired.Candidate, error) {
 	candidate, err := a.Check(ctx, view, view)
 	a.Locked = map[string]Lock{}
-	if err == nil && !a.Builder.Request.Dry && confirm != nil && len(candidate.Edits()) > 0 {
-		err = confirm(ctx, view, candidate)
-	}
-	if err == nil && !a.Builder.Request.Dry {
-		_, err = a.svc.LiftHolds(ctx, view, a.Guards.Lift(view))
-	}
 	if err != nil {
 		return nil, err
+	}
+	if !a.Builder.Request.Dry {
+		if confirm != nil && len(candidate.Edits()) > 0 {
+			if err := confirm(ctx, view, candidate); err != nil {
+				return nil, err
+			}
+		}
+		if _, err := a.svc.LiftHolds(ctx, view, a.Guards.Lift(view)); err != nil {
+			return nil, err
+		}
 	}
 	a.ReportWaits(candidate)
 	return candidate, nil
@@ -101,7 +108,7 @@ func (a *Applier) prepare(ctx context.Context, view *environment.View, confirm G
 // Check builds the candidate on base and runs the guards against view. The two differ only in a preview that assumes deletions.
 func (a *Applier) Check(ctx context.Context, view, base *environment.View) (*desired.Candidate, error) {
 	candidate, err := a.Candidate(ctx, base)
-	// Outdated documents often fail to build. That they are outdated is the more useful answer.
+	// Outdated documents often fail to build. The guard's error then explains more, so it takes precedence.
 	return candidate, cmp.Or(a.Admit(ctx, view, candidate), err)
 }
 
@@ -146,11 +153,19 @@ func (a *Applier) Predict(ctx context.Context, view *environment.View, values bu
 	if err := a.recordApproval(view, candidate); err != nil {
 		return nil, err
 	}
-	idle := a.OnlyUnitChanges && len(candidate.ChangedUnits())+len(candidate.Blocks)+len(view.State.Blocks) == 0
-	if idle || candidate.OnlyNotesFailedRenderings(view.State.Blocks) || view.Gated() && candidate.OnlyNotesWaits(view.State.Blocks) {
-		candidate.Withdraw() // there is nothing to deploy or review
+	if a.hasNoEffect(view, candidate) {
+		candidate.Withdraw()
 	}
 	return candidate, pinProducers(view, candidate)
+}
+
+// hasNoEffect reports whether a candidate has nothing to deploy or review.
+func (a *Applier) hasNoEffect(view *environment.View, c *desired.Candidate) bool {
+	blocks := view.State.Blocks
+	if a.OnlyUnitChanges && len(c.ChangedUnits())+len(c.Blocks)+len(blocks) == 0 {
+		return true
+	}
+	return c.OnlyNotesFailedRenderings(blocks) || (view.Gated() && c.OnlyNotesWaits(blocks))
 }
 
 // Proposes reports whether candidates need a pull request.

@@ -78,8 +78,8 @@ func (svc *Service) Apply(ctx context.Context, r Request) (operation.Outcome, er
 	return operation.Outcome{Run: run, Publication: publication}, err
 }
 
-// Unstorable fails a run with Units that cannot be rendered, or that read values which a desired document cannot store. Other Units
-// are not affected.
+// Unstorable marks a run as failed and returns an error if the candidate has Units that cannot be rendered, or that
+// read values which a desired document cannot store. The other Units are not affected.
 func Unstorable(run *report.Run, c *desired.Candidate) error {
 	units := c.Failed()
 	if len(units) == 0 {
@@ -122,20 +122,25 @@ func (svc *Service) ReadDocuments(ctx context.Context, s *environment.Scope, r R
 		return nil, &operation.UsageError{Message: selection.Message}
 	case errors.Is(err, builder.ErrNoDocuments):
 		return nil, &operation.UsageError{Message: err.Error()}
-	case err == nil && in.Empty() && r.Partition == "":
+	case err != nil:
+		return in, err
+	}
+	if in.Empty() && r.Partition == "" {
 		svc.Report.NothingToDo(s, "apply")
 	}
-	return in, err
+	return in, nil
 }
 
-// StacksOnly returns an Applier that needs no documents, or nil if it would have nothing to do.
+// StacksOnly returns an Applier for a run without documents of its own. It advances the Stacks, rollback or promotion
+// that are already on the desired branch. It returns nil if there is nothing to advance.
 func (svc *Service) StacksOnly(ctx context.Context, s *environment.Scope, view *environment.View, r Request) (*Applier, error) {
 	in, err := svc.Builder.ForStacks(ctx, s, view, r)
 	if in == nil || err != nil {
 		return nil, err
 	}
 	purpose := DocumentsPurpose(s.Environment, in.Documents, "")
-	purpose.Operation, purpose.Message = publish.StackProgress, "Advance durable Stack projections in "+s.Environment
+	purpose.Operation = publish.StackProgress
+	purpose.Message = "Advance durable Stack projections in " + s.Environment
 	if stacks, _ := view.State.Roots.Stacks(); len(stacks) == 0 { // ForStacks has returned the error
 		purpose.Message = "Advance the rollback of " + s.Environment
 	}
@@ -160,10 +165,8 @@ func (svc *Service) readWithView(ctx context.Context, s *environment.Scope,
 	if a, err = read(); err != nil {
 		stop() // report a broken document without waiting for the remote
 	}
-	if refsErr := group.Wait(); err == nil {
-		err = refsErr
-	}
-	return a, view, err
+	refsErr := group.Wait()
+	return a, view, cmp.Or(err, refsErr)
 }
 
 // Tidy cleans up the hold, candidate branches and source pins at the end of a run. Failures are only logged; the next run retries.
@@ -182,7 +185,7 @@ func (svc *Service) Tidy(ctx context.Context, view *environment.View) {
 	}
 }
 
-// ReportLineage puts the lineage into a run and into the log.
+// ReportLineage logs the chain of promotions that led to a desired commit, and stores it in the run's report.
 func (svc *Service) ReportLineage(ctx context.Context, run *report.Run, head *gitstate.Snapshot) {
 	promotions := promotion.Reader{Store: svc.Environments.Store, Emit: svc.Report.Emit}
 	if run.Lineage = promotions.Lineage(ctx, run.Environment, head); run.Lineage != nil {

@@ -39,7 +39,8 @@ type Chain struct {
 	Blob string
 	// Merge is the commit that added the record to the desired branch. Before is its parent, or nil.
 	Merge, Before *gitstate.Snapshot
-	// Refused is set if the desired branch refuses direct pushes. Each run then proposes one level, with proof of the approval.
+	// Refused is set if the desired branch rejects direct pushes. Each run then opens a pull request for one level,
+	// with proof of the approval.
 	Refused bool
 	// Over is set when all levels are published, or the rest needs its own approval.
 	Over bool
@@ -58,52 +59,64 @@ func Uncovered(format string, arguments ...any) error {
 // recordApproval adds the approval record to a candidate, or removes an obsolete one.
 func (a *Applier) recordApproval(view *environment.View, c *desired.Candidate) error {
 	current := view.Desired.BlobID(resource.ApprovalPath)
-	waits := slices.ContainsFunc(c.Decisions, func(d desired.Decision) bool { return d.Reason != "" && d.Disposition != desired.Untouched })
+	waits := slices.ContainsFunc(c.Decisions, leavesWaiting)
 	switch {
 	case waits && a.Chain != nil:
 		return nil // the record is kept
-	case waits && view.Gated() && a.Builder.Request.GateCovers == CoversChain && a.Documents.Revision != "" && a.selected == nil:
+	case waits && a.mayStartChain(view):
 		approval := &resource.Approval{SourceRevision: a.Documents.Revision, ObservedRevision: view.Observed.Revision(),
 			Partition: a.Builder.Request.Partition, Levels: a.levels(c)}
 		if len(a.Builder.Request.Files) > 0 {
 			approval.Files = slices.Sorted(slices.Values(a.Documents.Files()))
 		}
 		data, err := approval.Encode()
-		if err == nil {
-			c.Put(resource.ApprovalPath, desired.File{Blob: document.BlobID(data), Content: data})
+		if err != nil {
+			return err
 		}
-		return err
+		c.Put(resource.ApprovalPath, desired.File{Blob: document.BlobID(data), Content: data})
 	case current != "" && !a.Documents.StacksOnly:
 		c.Remove(resource.ApprovalPath)
 	}
 	return nil
 }
 
+// mayStartChain reports whether one merge may approve all levels of the change. The documents must come from a commit, and must
+// not be limited to selected Units.
+func (a *Applier) mayStartChain(view *environment.View) bool {
+	coversChain := view.Gated() && a.Builder.Request.GateCovers == CoversChain
+	return coversChain && a.Documents.Revision != "" && a.selected == nil
+}
+
+// leavesWaiting reports whether a candidate covers a Unit and gives a reason why it has to wait.
+func leavesWaiting(d desired.Decision) bool {
+	return d.Reason != "" && d.Disposition != desired.Untouched
+}
+
 // levels groups the changed Units and their transitive consumers by dependency depth.
 func (a *Applier) levels(c *desired.Candidate) [][]string {
-	at := map[string]int{}
+	depth := map[string]int{} // 1 for changed Units, 0 for Units outside the change
 	for _, name := range c.ChangedUnits() {
-		at[name] = 1
+		depth[name] = 1
 	}
 	for _, d := range c.Decisions {
-		if d.Reason != "" && d.Disposition != desired.Untouched {
-			at[d.Unit] = 2
+		if leavesWaiting(d) {
+			depth[d.Unit] = 2
 		}
 	}
 	var levels [][]string
 	for _, name := range schedule.New(a.Documents.Producers).Order() {
 		for _, producer := range a.Documents.Producers[name] {
-			if above := at[producer]; above > 0 && at[name] != 1 {
-				at[name] = max(at[name], above+1)
+			if above := depth[producer]; above > 0 && depth[name] != 1 {
+				depth[name] = max(depth[name], above+1)
 			}
 		}
-		if at[name] == 0 {
+		if depth[name] == 0 {
 			continue
 		}
-		for len(levels) < at[name] {
+		for len(levels) < depth[name] {
 			levels = append(levels, nil)
 		}
-		levels[at[name]-1] = append(levels[at[name]-1], name)
+		levels[depth[name]-1] = append(levels[depth[name]-1], name)
 	}
 	for _, name := range c.ChangedUnits() { // deleted Units have no document
 		if !a.Documents.Given[name] {
@@ -134,18 +147,24 @@ func (a *Applier) CheckCovered(_ context.Context, view *environment.View, c *des
 		}
 	}
 	for _, name := range c.ChangedUnits() {
-		var then string
-		for _, path := range resource.Representations(resource.UnitsPath + "/" + name) {
-			then += merge.BlobID(path)
-		}
-		now := view.State.Unit(name)
-		switch {
-		case now != nil && now.Blob == then, now == nil && (then == "" || wasMarked(merge, name)):
-		case !onlyReferencesChange(view, c, name):
+		if !unchangedSince(merge, view, name) && !onlyReferencesChange(view, c, name) {
 			return Uncovered("%s was changed since the merge of %s", name, report.Abbreviate(merge.Revision()))
 		}
 	}
 	return checkApprovedProducers(view, c, merge)
+}
+
+// unchangedSince reports whether a Unit's desired document is the same as at a merge. Finishing a deletion that the merge had
+// marked does not count as a change.
+func unchangedSince(merge *gitstate.Snapshot, view *environment.View, name string) bool {
+	var mergedBlob string
+	for _, path := range resource.Representations(resource.UnitsPath + "/" + name) {
+		mergedBlob += merge.BlobID(path)
+	}
+	if current := view.State.Unit(name); current != nil {
+		return current.Blob == mergedBlob
+	}
+	return mergedBlob == "" || wasMarked(merge, name)
 }
 
 // LevelText returns the level of some Units, such as "level 2 of 5".
@@ -160,7 +179,8 @@ func (c *Chain) Status(blocks resource.TransitionBlocks) report.Note {
 	var waiting []string
 	for _, name := range blocks.Units() {
 		if level := c.Approval.LevelOf([]string{name}); level > 0 {
-			done, waiting = min(done, level-1), append(waiting, name)
+			done = min(done, level-1)
+			waiting = append(waiting, name)
 		}
 	}
 	follow := "without another review"
@@ -190,7 +210,10 @@ func (a *Applier) advanceChain(view *environment.View, c *desired.Candidate, p p
 // protected reports whether a direct push was refused by the branch's protection.
 func protected(err error) bool {
 	var push *transport.PushError
-	return errors.As(err, &push) && (push.Kind == transport.Protected || push.Kind == transport.HookDeclined || push.Kind == transport.Denied)
+	if !errors.As(err, &push) {
+		return false
+	}
+	return push.Kind == transport.Protected || push.Kind == transport.HookDeclined || push.Kind == transport.Denied
 }
 
 // wasMarked reports whether a Unit was marked for deletion at a commit.

@@ -64,14 +64,25 @@ func editedActs(base *gitstate.Snapshot, c *publish.Change) []report.PlannedActi
 		if err != nil || u.Metadata.Deletion == nil {
 			continue
 		}
-		if data, err := base.ReadFile(edit.Path); err == nil {
-			if before, err := resource.DecodeUnit(edit.Path, data); err == nil && before.Metadata.Deletion != nil {
-				continue
-			}
+		if markedAtPath(base, edit.Path) {
+			continue
 		}
 		acts = append(acts, report.PlannedAction{Verb: report.WillMark, On: name, Kind: u.Kind, Reason: "the next converge destroys its resources"})
 	}
 	return acts
+}
+
+// markedAtPath reports whether a commit has a Unit at path that is marked for deletion. A missing or unreadable one is not marked.
+func markedAtPath(commit *gitstate.Snapshot, path string) bool {
+	data, err := commit.ReadFile(path)
+	if err != nil {
+		return false
+	}
+	u, err := resource.DecodeUnit(path, data)
+	if err != nil {
+		return false
+	}
+	return u.Metadata.Deletion != nil
 }
 
 // ConfirmAll returns a guard that asks the user to confirm each publication.
@@ -107,7 +118,7 @@ func summarize(c *desired.Candidate) string {
 	}
 	waiting := 0
 	for _, d := range c.Decisions {
-		if d.Reason != "" && d.Disposition != desired.Untouched && d.Disposition != desired.Marked {
+		if leavesWaiting(d) && d.Disposition != desired.Marked {
 			waiting++
 		}
 	}
@@ -117,7 +128,7 @@ func summarize(c *desired.Candidate) string {
 	return text
 }
 
-// MarkActs returns the Units that a candidate marks for deletion.
+// MarkActs returns an action with the given verb for each Unit that a candidate marks for deletion.
 func MarkActs(verb report.Verb, view *environment.View, c *desired.Candidate) []report.PlannedAction {
 	var acts []report.PlannedAction
 	for _, d := range c.Decisions {
@@ -126,7 +137,8 @@ func MarkActs(verb report.Verb, view *environment.View, c *desired.Candidate) []
 		}
 		a := report.PlannedAction{Verb: verb, On: d.Unit, Reason: d.Gone}
 		if u := view.State.Unit(d.Unit); u != nil {
-			a.Kind, a.Reason = u.Kind, MarkReason(u, d)
+			a.Kind = u.Kind
+			a.Reason = MarkReason(u, d)
 		}
 		acts = append(acts, a)
 	}

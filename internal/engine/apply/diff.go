@@ -24,21 +24,18 @@ func ProposedUnits(base *gitstate.Snapshot, c *desired.Candidate) []report.Propo
 	}
 	for _, d := range c.Decisions {
 		i, changed := at[d.Unit]
-		if !changed {
-			i = -1
-		}
-		waits := d.Reason != "" && d.Disposition != desired.Untouched
+		waits := leavesWaiting(d)
 		switch {
-		case i < 0 && !waits:
+		case !changed && !waits:
 			continue
-		case i < 0:
+		case !changed:
 			units = append(units, report.ProposedUnit{Unit: d.Unit, Change: "waits", Reason: waitReason(d)})
 		case waits:
 			units[i].Reason = waitReason(d)
 		default:
 			units[i].Reason = strings.Join(d.Causes, ", ")
 		}
-		if i >= 0 && d.Disposition == desired.Marked {
+		if changed && d.Disposition == desired.Marked {
 			units[i].Change = "marked for deletion"
 		}
 	}
@@ -46,10 +43,11 @@ func ProposedUnits(base *gitstate.Snapshot, c *desired.Candidate) []report.Propo
 	return units
 }
 
-// PlannedBlob is the fingerprint of planned outputs. No Git blob has this ID.
+// PlannedBlob is the placeholder fingerprint of outputs that are planned but have no Receipt yet. No Git blob has
+// this ID.
 const PlannedBlob = "0000000000000000000000000000000000000000"
 
-// DraftDiff compares a desired Unit with its authored spec while some values are unknown.
+// DraftDiff returns the diff from a desired Unit to its draft spec, in which some values are still unknown.
 func (a *Applier) DraftDiff(view *environment.View, d *desired.Decision) (text string, changed bool) {
 	current := view.State.Unit(d.Unit)
 	encode := func(u *resource.Unit, spec *document.Node) []byte {
@@ -62,12 +60,16 @@ func (a *Applier) DraftDiff(view *environment.View, d *desired.Decision) (text s
 		return data
 	}
 	path := resource.UnitPath(d.Unit, a.Scope.Project.WriteFormat)
-	from, old := "/dev/null", []byte(nil)
+	from := "/dev/null"
+	var old []byte
 	like := &resource.Unit{}
 	if current != nil {
-		like, from, old = current.Unit, current.Path, encode(current.Unit, current.Spec)
+		like = current.Unit
+		from = current.Path
+		old = encode(current.Unit, current.Spec)
 	} else if d.Declaration != nil {
-		like.Kind, like.Metadata.Name = d.Declaration.Kind(), d.Declaration.LocalName()
+		like.Kind = d.Declaration.Kind()
+		like.Metadata.Name = d.Declaration.LocalName()
 	}
 	return DocumentDiff(from, old, path, encode(like, d.Draft))
 }

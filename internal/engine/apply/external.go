@@ -9,8 +9,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// pinProducers records in a gated candidate the Receipts that it read in other environments. The record alone never causes a
-// proposal.
+// pinProducers records in a gated candidate which Receipts of other environments it has read. It leaves a candidate
+// without edits alone, so that the record never causes a pull request by itself.
 func pinProducers(view *environment.View, c *desired.Candidate) error {
 	if !view.Gated() || len(c.Edits()) == 0 {
 		return nil
@@ -20,7 +20,9 @@ func pinProducers(view *environment.View, c *desired.Candidate) error {
 		return err
 	}
 	data, err := receipts.Encode()
-	switch current, blob := c.Files[resource.ExternalReceiptsPath].Blob, document.BlobID(data); {
+	current := c.Files[resource.ExternalReceiptsPath].Blob
+	blob := document.BlobID(data)
+	switch {
 	case len(receipts) == 0 && current != "":
 		c.Remove(resource.ExternalReceiptsPath)
 	case len(receipts) > 0 && current != blob:
@@ -29,8 +31,9 @@ func pinProducers(view *environment.View, c *desired.Candidate) error {
 	return err
 }
 
-// checkApprovedProducers refuses a level of a chain that would carry a later deployment of another environment past the gate.
-// A producer that the approved change was waiting for is covered.
+// checkApprovedProducers refuses a level of a chain if a producer in another environment was deployed again after the
+// change was proposed, because its new values would bypass the gate. Producers that had no Receipt then are accepted:
+// the approved change was waiting for them.
 func checkApprovedProducers(view *environment.View, c *desired.Candidate, merge *gitstate.Snapshot) error {
 	approved, err := environment.PinnedReceipts(merge)
 	if err != nil {

@@ -10,7 +10,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/holds"
 )
 
-// LiftHolds ends holds of a view, and reports whether that freed a Unit.
+// LiftHolds lifts holds on the hold branch and in the view, and reports whether any Unit was unfrozen.
 func (svc *Service) LiftHolds(ctx context.Context, view *environment.View, lift holds.Lift) (bool, error) {
 	lifted := view.Holds.ChangedBy(lift)
 	if len(lifted) == 0 {
@@ -31,12 +31,12 @@ func (svc *Service) LiftHolds(ctx context.Context, view *environment.View, lift 
 	return true, nil
 }
 
-// liftDeleted lifts the holds of Units that were deleted since, so that a reopened preview starts unfrozen. A hold on the whole
-// environment goes on keeping them out.
+// liftDeleted removes deleted Units from their holds, so that a preview environment that is created again is not
+// frozen. A hold on the whole environment stays, and still prevents their creation.
 func (svc *Service) liftDeleted(ctx context.Context, view *environment.View) error {
 	for _, h := range view.Holds {
 		deleted := slices.DeleteFunc(slices.Clone(h.Units), func(name string) bool {
-			// A Unit that was missing before the hold too is about to be restored or created.
+			// A Unit that did not exist before the hold either is not deleted: it is about to be restored or created.
 			return view.State.Unit(name) != nil || svc.Environments.UnitAt(ctx, h.From, name) == nil
 		})
 		if h.All || len(deleted) == 0 {

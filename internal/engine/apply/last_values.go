@@ -36,5 +36,8 @@ func (l lastValues) Assume(ref *expression.Reference) (expression.Evidence, bool
 		return expression.Evidence{}, false
 	}
 	value, err := recorded.At(ref.Pointer)
-	return expression.Evidence{Document: value, Fingerprint: PlannedBlob}, err == nil
+	if err != nil {
+		return expression.Evidence{}, false
+	}
+	return expression.Evidence{Document: value, Fingerprint: PlannedBlob}, true
 }

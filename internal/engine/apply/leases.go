@@ -19,11 +19,12 @@ type Lock struct {
 	Reason string
 	// Stuck is set if only an operator can release the lease.
 	Stuck bool
-	// Dependency is set if the lease is not on the Unit itself, but on this Unit that it depends on.
+	// Dependency names the leased Unit if the lease is on a dependency, not on the locked Unit itself.
 	Dependency string
 }
 
-// unlockedEdits returns the edits of a candidate that leases allow. Unless the request deploys, one locked Unit refuses all.
+// unlockedEdits returns the edits of a candidate that no lease blocks. A request that deploys leaves out the locked
+// Units. Any other request fails if one Unit is locked.
 func (a *Applier) unlockedEdits(ctx context.Context, view *environment.View, pinned map[string]*gitstate.Snapshot,
 	c *desired.Candidate) ([]gitstate.Edit, error) {
 	if !a.Builder.Request.Deploys {
@@ -63,7 +64,9 @@ func (a *Applier) keepLocked(view *environment.View, c *desired.Candidate) error
 	edited := editedUnits(c.Edits())
 	for name, dependency := range order.Behind(func(name string) bool { return a.Locked[name].Reason != "" }) {
 		_, changes := slices.BinarySearch(edited, name)
-		if u := next.Unit(name); changes && name != dependency && u != nil && u.Metadata.Deletion == nil {
+		u := next.Unit(name)
+		stays := u != nil && u.Metadata.Deletion == nil
+		if changes && name != dependency && stays {
 			lock := a.Locked[dependency]
 			a.Locked[name] = Lock{Reason: "it depends on " + dependency + ", which is " + lock.Reason, Stuck: lock.Stuck, Dependency: dependency}
 		}

@@ -32,8 +32,9 @@ func (svc *Service) Read(ctx context.Context, s *environment.Scope, r Request) (
 	return a, view, nil
 }
 
-// ReportPolicy logs and returns the effects of the policy that a user may not expect: a looser one in the run's own Environment
-// document is not in force, and edited documents wait for a promotion. The Applier may be nil.
+// ReportPolicy logs and returns two effects of the policy that a user may not expect: that a looser policy in the
+// run's own Environment document is not in force yet, and that edited documents wait for a promotion. The Applier may
+// be nil.
 func (svc *Service) ReportPolicy(ctx context.Context, s *environment.Scope, a *Applier) (problems []report.Problem, err error) {
 	policy, err := svc.Environments.Policy(ctx, s)
 	if err != nil {

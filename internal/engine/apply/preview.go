@@ -17,7 +17,8 @@ func (a *Applier) preview(ctx context.Context, view *environment.View, c *desire
 		return nil, err
 	}
 	next := *view
-	next.State, after.Environment = after, view.Environment
+	next.State = after
+	after.Environment = view.Environment
 	if err := next.CheckInputs(ctx); err != nil {
 		return nil, err
 	}
@@ -46,11 +47,14 @@ func MarkPlanned(results []report.UnitResult, after *observed.State, units []rep
 	for i := range results {
 		r := &results[i]
 		u, changed := changes[r.Unit]
-		if !changed || u.Change == "waits" || r.Outcome == report.Failed ||
-			after.Blocks[r.Unit] != "" && after.Unit(r.Unit).Metadata.Deletion == nil {
+		if !changed || u.Change == "waits" || r.Outcome == report.Failed {
 			continue
 		}
-		r.Outcome, r.Reason = report.Planned, "its desired document would be "+u.Change
+		if waitsForValue := after.Blocks[r.Unit] != "" && after.Unit(r.Unit).Metadata.Deletion == nil; waitsForValue {
+			continue
+		}
+		r.Outcome = report.Planned
+		r.Reason = "its desired document would be " + u.Change
 		if u.Reason != "" {
 			r.Reason += ": " + u.Reason
 		}

@@ -11,8 +11,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// proposedPayloads offers the payloads of candidates to drivers whose renderings vary. A replay can then reproduce its candidate,
-// and a repeated run keeps its pull request and the approvals on it.
+// proposedPayloads returns a function that reads a Unit's rendered files from the candidates under review. Drivers
+// whose output varies between renderings reuse them. A replay can then reproduce its candidate, and a repeated run
+// keeps its pull request and its approvals.
 func (a *Applier) proposedPayloads(view *environment.View) desired.ProposedPayloads {
 	return func(ctx context.Context, unit string) (payloads []map[string][]byte, _ error) {
 		candidates, err := a.underReview(ctx, view)
@@ -33,7 +34,8 @@ func (a *Applier) proposedPayloads(view *environment.View) desired.ProposedPaylo
 	}
 }
 
-// underReview returns the candidate that is replayed, or else the open ones. A change that nobody reviews takes nothing from them.
+// underReview returns the candidate that is being replayed, or else the open candidates. It returns none for a change
+// that is published without review, which must not reuse unreviewed files.
 func (a *Applier) underReview(ctx context.Context, view *environment.View) (open []*gitstate.Snapshot, _ error) {
 	if view.Replayed != nil {
 		return []*gitstate.Snapshot{view.Replayed}, nil

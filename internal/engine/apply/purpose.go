@@ -40,7 +40,7 @@ func (u Purpose) record(c *desired.Candidate, base string) {
 	if u.Promotion == nil {
 		return
 	}
-	if base == "" && !holdsResources(c) {
+	if base == "" && !hasResources(c) {
 		c.Clear()
 		return
 	}
@@ -53,7 +53,8 @@ func (u Purpose) record(c *desired.Candidate, base string) {
 	}
 }
 
-func holdsResources(c *desired.Candidate) bool {
+// hasResources reports whether a candidate contains a Unit, Stack or StackTemplate.
+func hasResources(c *desired.Candidate) bool {
 	for path := range c.Files {
 		for _, collection := range []string{resource.UnitsPath, resource.StacksPath, resource.StackTemplatesPath} {
 			if strings.HasPrefix(path, collection+"/") {
@@ -95,7 +96,7 @@ func (a *Applier) change(ctx context.Context, view *environment.View, c *desired
 		out.Message = a.message(out.Units)
 		return out, nil
 	}
-	out.Message = a.proposal(out.Units).String()
+	out.Message = a.candidateMessage(out.Units).String()
 	review := a.review
 	if a.purpose.Review != nil {
 		review = a.purpose.Review
@@ -110,19 +111,21 @@ func (a *Applier) change(ctx context.Context, view *environment.View, c *desired
 
 // message returns the message of a direct commit.
 func (a *Applier) message(units []string) string {
-	m := a.proposal(units)
+	m := a.candidateMessage(units)
 	if a.Builder.Promoting == nil {
-		m.Source, m.Newest = a.Documents.Revision, a.Guards.Older.Newest
+		m.Source = a.Documents.Revision
+		m.Newest = a.Guards.Older.Newest
 	}
 	return m.String()
 }
 
-// proposal returns the message of a candidate. The Python implementation recognizes candidates by it, so it normally has no
-// trailers.
-func (a *Applier) proposal(units []string) publish.Message {
+// candidateMessage returns the commit message of a candidate. The Python implementation recognizes candidates by their
+// message, so it normally has no trailers.
+func (a *Applier) candidateMessage(units []string) publish.Message {
 	m := publish.Message{Subject: a.purpose.Message, OlderThan: a.Guards.Older.Than, OlderWhy: a.Guards.Older.Why}
 	if a.Chain != nil {
-		m.Approved, m.Level = a.Chain.Merge.Revision(), a.Chain.LevelText(units)
+		m.Approved = a.Chain.Merge.Revision()
+		m.Level = a.Chain.LevelText(units)
 	}
 	return m
 }

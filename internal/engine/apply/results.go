@@ -20,7 +20,8 @@ import (
 // Conclude completes the report of a run that has published a candidate, or previewed it.
 func (a *Applier) Conclude(ctx context.Context, run *report.Run, view *environment.View, c *desired.Candidate, p publish.Publication) (err error) {
 	run.Problems = slices.Concat(run.Problems, a.Findings(), a.ReportReverted(view))
-	run.DesiredRevision, run.Result = view.Desired.Revision(), report.RunUnchanged
+	run.DesiredRevision = view.Desired.Revision()
+	run.Result = report.RunUnchanged
 	if a.Builder.Request.Dry {
 		if len(c.Edits()) > 0 {
 			run.Result = report.RunPlanned
@@ -52,11 +53,12 @@ func (a *Applier) Results(view *environment.View, c *desired.Candidate) ([]repor
 		if d.Declaration != nil && out[i].Kind == "" {
 			out[i].Kind = d.Declaration.Kind()
 		}
-		if d.Reason != "" && d.Disposition != desired.Untouched {
+		if leavesWaiting(d) {
 			out[i].Reason = waitReason(d)
 		}
 		if d.Err != nil {
-			out[i].Outcome, out[i].Err = report.Failed, d.Err.Error()
+			out[i].Outcome = report.Failed
+			out[i].Err = d.Err.Error()
 		}
 		if len(out[i].Producers) == 0 && d.Declaration != nil && d.Declaration.Unit != nil {
 			out[i].Producers = slices.Clone(a.Documents.Producers[out[i].Unit])
@@ -92,7 +94,8 @@ func waitReason(d desired.Decision) string {
 	parts := make([]string, len(d.Waits))
 	for i, w := range d.Waits {
 		parts[i] = fmt.Sprintf("%s (/spec%s, %s)", w.Error(), w.Reference.At, w.Reference)
-		if n := w.Reference.Node; n != nil && n.Line > 0 && d.Declaration != nil && !d.Declaration.Stored {
+		inAuthoredFile := d.Declaration != nil && !d.Declaration.Stored
+		if n := w.Reference.Node; n != nil && n.Line > 0 && inAuthoredFile {
 			parts[i] += fmt.Sprintf(" at %s:%d", d.Declaration.File, n.Line)
 		}
 		if w.Hint != "" {
@@ -116,7 +119,8 @@ func (a *Applier) ReportWaits(c *desired.Candidate) {
 		}
 		if willResolve(c, d.Unit, known) {
 			if !a.loggedConsumers[d.Unit] {
-				a.loggedConsumers[d.Unit], consumers = true, append(consumers, d.Unit)
+				a.loggedConsumers[d.Unit] = true
+				consumers = append(consumers, d.Unit)
 			}
 			continue
 		}
@@ -140,16 +144,21 @@ func (a *Applier) ReportWaits(c *desired.Candidate) {
 
 // willResolve reports whether a Unit is resolved, or will be once other Units of the candidate have run. known caches the answers.
 func willResolve(c *desired.Candidate, unit string, known map[string]bool) bool {
-	if _, visited := known[unit]; !visited {
-		known[unit] = false // a cycle never resolves
-		d, _ := c.Decision(unit)
-		stuck := func(w *expression.Unavailable) bool {
-			producer, _ := c.Decision(w.Producer)
-			published := producer.Disposition == desired.Untouched && producer.Reason == "" && w.Hint == ""
-			return w.Invalid || !published && !willResolve(c, w.Producer, known)
-		}
-		known[unit] = d.Disposition == desired.Resolved || d.Err == nil && len(d.Waits) > 0 && !slices.ContainsFunc(d.Waits, stuck)
+	if resolves, visited := known[unit]; visited {
+		return resolves
 	}
+	known[unit] = false // a cycle never resolves
+	stuck := func(w *expression.Unavailable) bool {
+		if w.Invalid {
+			return true
+		}
+		producer, _ := c.Decision(w.Producer)
+		published := producer.Disposition == desired.Untouched && producer.Reason == "" && w.Hint == ""
+		return !published && !willResolve(c, w.Producer, known)
+	}
+	d, _ := c.Decision(unit)
+	onlyWaits := d.Err == nil && len(d.Waits) > 0
+	known[unit] = d.Disposition == desired.Resolved || (onlyWaits && !slices.ContainsFunc(d.Waits, stuck))
 	return known[unit]
 }
 

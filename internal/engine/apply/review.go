@@ -15,7 +15,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// addCoverage makes a pull request show the whole chain that it approves, or the proof of an earlier approval.
+// addCoverage extends the text of a pull request that belongs to a chain. The first pull request lists all the levels
+// that its merge approves. A later one names the merge that approved it.
 func (a *Applier) addCoverage(ctx context.Context, view *environment.View, c *desired.Candidate, text *report.Proposal) error {
 	if a.Chain != nil {
 		a.addProof(c, text)

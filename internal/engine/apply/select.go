@@ -12,15 +12,22 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// Select limits --lift-hold and the documents to the selected Units, so that a hotfix releases nothing else. The documents are limited
-// behind a change gate, while a hold remains, and wherever producers are left out. Other runs publish all and limit only the drivers.
+// Select limits --lift-hold to the selected Units. It also limits the documents to them in three cases: behind a
+// change gate, while a hold remains, and if the selection leaves out producers. A hotfix then releases nothing else.
+// In other runs all documents are published, and the selection limits only the drivers.
 func (a *Applier) Select(ctx context.Context, view *environment.View, selection workset.Selection) error {
 	limitsDocuments := func() bool {
 		held := len(view.Holds.After(a.Guards.Lift(view))) > 0
-		return !a.Documents.StacksOnly && (view.Gated() || held || selection.WithoutDependencies)
+		if a.Documents.StacksOnly {
+			return false
+		}
+		return view.Gated() || held || selection.WithoutDependencies
 	}
 	lifts := a.Builder.Request.LiftHold && len(view.Holds) > 0
-	if !selection.ByName() || (!lifts && !limitsDocuments()) {
+	if !selection.ByName() {
+		return nil
+	}
+	if !lifts && !limitsDocuments() {
 		return nil
 	}
 	if err := a.Builder.Expand(ctx, view); err != nil {

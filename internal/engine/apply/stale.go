@@ -21,7 +21,7 @@ func Declined(err error) report.Result {
 	return ""
 }
 
-// Stop records in a run why its documents were declined.
+// Stop sets the result of a run whose documents were declined, and logs and records the cause.
 func (svc *Service) Stop(run *report.Run, cause error) {
 	if run.Result = Declined(cause); run.Result == report.RunHeld {
 		run.Problems = append(run.Problems, svc.Report.Problem(report.Warning, report.Notef("HELD", "%s", cause)))
