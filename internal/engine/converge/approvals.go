@@ -8,8 +8,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
-// previewWaitingTeardowns plans the teardowns that wait for one which needs an approval. The run then reports the codes of all of
-// them, and not one level of dependencies at a time. A plan that fails leaves its Unit waiting without a code.
+// previewWaitingTeardowns plans the teardowns that are queued behind a teardown that needs an approval. The run can
+// then report all approval codes at once, instead of one dependency level per run. If a plan fails, its Unit waits
+// without a code.
 func (l *loop) previewWaitingTeardowns(ctx context.Context) error {
 	if !l.ledger.teardownNeedsApproval() {
 		return nil
@@ -24,7 +25,8 @@ func (l *loop) previewWaitingTeardowns(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		t.Reason, t.Fallback = "marked for deletion; previewing its teardown", l.source.fallback(t.Unit)
+		t.Reason = "marked for deletion; previewing its teardown"
+		t.Fallback = l.source.fallback(t.Unit)
 		tasks = append(tasks, t)
 	}
 	l.ledger.previews = l.workers.RunAll(ctx, tasks)

@@ -24,6 +24,7 @@ type confirmation struct {
 	postponed bool
 }
 
+// covers reports whether all the actions are already confirmed.
 func (c *confirmation) covers(acts ...report.PlannedAction) bool { return len(c.Missing(acts...)) == 0 }
 
 // try asks for the actions if that is possible now, and reports whether all are confirmed.
@@ -31,8 +32,10 @@ func (c *confirmation) try(ctx context.Context, acts ...report.PlannedAction) (b
 	if c.Interactive() && !c.workers.Idle() {
 		return c.covers(acts...), nil
 	}
-	err := c.Ask(ctx, acts...)
-	return err == nil, err
+	if err := c.Ask(ctx, acts...); err != nil {
+		return false, err
+	}
+	return true, nil
 }
 
 // guard returns the guard that confirms the publications of an applier.

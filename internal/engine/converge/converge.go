@@ -73,10 +73,10 @@ func (r Request) check(scope *environment.Scope) error {
 func (svc *Service) Converge(ctx context.Context, r Request) (operation.Outcome, error) {
 	start := svc.Report.Now()
 	scope, err := svc.Environments.Open(ctx, r.Target)
-	if err == nil {
-		err = r.check(scope)
-	}
 	if err != nil {
+		return operation.Outcome{}, err
+	}
+	if err := r.check(scope); err != nil {
 		return operation.Outcome{}, err
 	}
 	svc.Report.Emit(report.RunStarted{Operation: "converge", Environment: r.Environment})

@@ -14,21 +14,26 @@ func (l *ledger) deferred(name string) bool {
 	return r != nil && r.result.Deferred && r.blob == l.blob(name)
 }
 
-// resumable returns a Unit whose deferred work may be possible now, or "". Work is deferred for documents that wait, so each
-// further try needs a new desired commit.
+// resumable returns a Unit whose deferred work may be possible now, or "". A driver defers work while other documents
+// wait, so a Unit is retried only after the desired branch has a new commit.
 func (l *ledger) resumable() string {
 	for _, name := range l.driversRan {
 		if !l.deferred(name) || l.records[name].desired == l.view.Desired.Revision() {
 			continue
 		}
-		if status, err := l.view.State.Status(name); err == nil && status.Condition == observed.Ready && !l.locked(name, status) {
+		status, err := l.view.State.Status(name)
+		if err != nil {
+			continue // a Unit with an unreadable state cannot resume
+		}
+		if status.Condition == observed.Ready && !l.locked(name, status) {
 			return name
 		}
 	}
 	return ""
 }
 
-// combine adds the changes of a task to the result of the task that resumed it. For a resource in both, the later action counts.
+// combine merges the result of a task into the result of the task that resumed its deferred work. If both changed a
+// resource, the later action is reported.
 func combine(first, resumed report.UnitResult) report.UnitResult {
 	c := &resumed.Changes
 	counters := map[string]*int{"create": &c.Create, "update": &c.Update, "replace": &c.Replace, "destroy": &c.Destroy,
@@ -43,7 +48,8 @@ func combine(first, resumed report.UnitResult) report.UnitResult {
 			c.Resources = append(c.Resources, r)
 		}
 	}
-	resumed.Action, resumed.Approval = first.Action, cmp.Or(resumed.Approval, first.Approval)
+	resumed.Action = first.Action
+	resumed.Approval = cmp.Or(resumed.Approval, first.Approval)
 	resumed.Duration += first.Duration
 	resumed.PlanText = first.PlanText + resumed.PlanText
 	resumed.Warnings = slices.Compact(slices.Sorted(slices.Values(slices.Concat(first.Warnings, resumed.Warnings))))

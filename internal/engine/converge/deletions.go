@@ -10,6 +10,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
+// marked reports whether a Unit exists and is marked for deletion.
 func marked(u *observed.Unit) bool { return u != nil && u.Metadata.Deletion != nil }
 
 // pendingDeletions returns the marked Units that a run may destroy.
@@ -44,9 +45,11 @@ type deletionQueue struct {
 	names []string
 }
 
+// due returns the deletions that may start now. It computes them again only when the state has changed.
 func (q *deletionQueue) due(set workset.Set, l *ledger) []string {
 	if q.state != set.State {
-		q.state, q.names = set.State, dueDeletions(pendingDeletions(set), l)
+		q.state = set.State
+		q.names = dueDeletions(pendingDeletions(set), l)
 	}
 	for len(q.names) > 0 && l.tried(q.names[0]) {
 		q.names = q.names[1:]
@@ -59,8 +62,8 @@ func dueDeletions(names []string, l *ledger) []string {
 	return slices.DeleteFunc(names, func(name string) bool { return l.tried(name) || len(teardown.Blockers(l.view.State, name)) > 0 })
 }
 
-// withDependents returns the marked targets and their marked dependents in the same partition, sorted by kind and name.
-// A partition is an authority boundary.
+// withDependents returns the marked targets and their marked dependents in the same partition, sorted by kind and
+// name. Dependents in other partitions are left out, because a run has no authority over them.
 func withDependents(state *observed.State, targets []string) []string {
 	chosen := map[string]bool{}
 	var choose func(name string)
@@ -84,7 +87,8 @@ func withDependents(state *observed.State, targets []string) []string {
 	return out
 }
 
-// completable keeps the deletions whose dependents are all deleted too.
+// completable returns the deletions among names that can finish, because all their transitive dependents are among
+// names too.
 func completable(state *observed.State, names []string) []string {
 	left := map[string]bool{}
 	for _, name := range names {

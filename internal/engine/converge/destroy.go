@@ -11,8 +11,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
-// startDeletions starts due deletions and reports whether any are running or waiting. Deletions and applies never overlap in one
-// run: the old and the new Unit may manage the same resource under two names, and only the tool could tell.
+// startDeletions starts due deletions and reports whether any are running or waiting. Deletions and applies never
+// overlap in one run, because an old and a new Unit may manage the same resource, and the controller cannot detect
+// that.
 func (l *loop) startDeletions(ctx context.Context, due []string) (deleting bool, err error) {
 	if l.workers.Pending() > l.ledger.destroying {
 		return len(due) > 0, nil
@@ -46,8 +47,8 @@ func (l *loop) startDestroy(ctx context.Context, u *observed.Unit) error {
 	return nil
 }
 
-// destroyBlocking finishes the blocking deletions, so that the first publication recreates those Units. If one fails, only that
-// Unit waits.
+// destroyBlocking tears down the Units whose names the documents reuse, so that the first publication can recreate
+// them. If a teardown fails, only that Unit waits.
 func (l *loop) destroyBlocking(ctx context.Context) error {
 	for {
 		started, err := l.startDeletions(ctx, dueDeletions(blockingDeletions(l.source.units(l.view.State)), l.ledger))
@@ -61,7 +62,8 @@ func (l *loop) destroyBlocking(ctx context.Context) error {
 	}
 }
 
-// finalizeRoots replaces marked roots without Units by tombstones. Other roots are finalized with their last Unit.
+// finalizeRoots replaces Stacks and StackTemplates that are marked for deletion and have no Units with tombstones.
+// Those with Units are finalized together with their last Unit.
 func (l *loop) finalizeRoots(ctx context.Context) error {
 	roots, err := finalizableRoots(l.source.units(l.view.State))
 	if err != nil || len(roots) == 0 {
@@ -94,8 +96,8 @@ func (l *loop) finalizeRoots(ctx context.Context) error {
 	return nil
 }
 
-// fallback returns a marked Unit with the source of this run, for a teardown whose pinned source is broken. It is nil if there is
-// no other source that may be used without review.
+// fallback returns a copy of a marked Unit that uses the source files of this run. A teardown uses it if the Unit's
+// pinned source is broken. It returns nil if there is no other source that may be used without review.
 func (s *source) fallback(u *observed.Unit) *observed.Unit {
 	if s.proposes() {
 		return nil

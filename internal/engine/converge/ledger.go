@@ -35,11 +35,11 @@ type ledger struct {
 
 // A record describes the last task of a Unit.
 type record struct {
-	blob              string             // of the desired document
+	blob              string             // the blob ID of the desired document
 	desired           string             // the desired commit when the task started
 	resumes           *report.UnitResult // the result whose deferred work the task continues
-	times             int
-	waitingUnits      int // in the environment, when the task started
+	times             int                // how often the Unit has run
+	waitingUnits      int                // how many Units of the environment were waiting when the task started
 	running, destroys bool
 	result            report.UnitResult
 }
@@ -58,7 +58,8 @@ func (l *ledger) begin(u *observed.Unit) {
 		r.times += last.times
 	}
 	if last := l.records[u.Name]; l.deferred(u.Name) { // both tasks count as one step
-		r.times, r.resumes = last.times, &last.result
+		r.times = last.times
+		r.resumes = &last.result
 	} else {
 		l.steps++
 		l.driversRan = append(l.driversRan, u.Name)
@@ -70,9 +71,12 @@ func (l *ledger) begin(u *observed.Unit) {
 // settle records the results of tasks.
 func (l *ledger) settle(finished []runner.Result) {
 	for _, c := range finished {
-		name, result, r := c.Unit, c.UnitResult, l.records[c.Unit]
+		name := c.Unit
+		result := c.UnitResult
+		r := l.records[c.Unit]
 		l.tracker.Touch(name)
-		r.running, r.result = false, result
+		r.running = false
+		r.result = result
 		if r.destroys {
 			l.destroying--
 		}
@@ -90,10 +94,12 @@ func (l *ledger) settle(finished []runner.Result) {
 		}
 		switch {
 		case result.Outcome == report.Destroyed:
-			l.progressed, l.destroyed[name] = true, result
+			l.progressed = true
+			l.destroyed[name] = result
 			delete(l.records, name) // a later Unit of this name is a different one
 		case result.Outcome == report.Applied || result.Restamped:
-			l.progressed, l.observed = true, cmp.Or(result.ReceiptRevision, l.observed)
+			l.progressed = true
+			l.observed = cmp.Or(result.ReceiptRevision, l.observed)
 		}
 	}
 }
@@ -113,39 +119,53 @@ func (l *ledger) schedule(set workset.Set) (*schedule.Schedule, error) {
 // stateOf classifies one Unit. Ready and busy Units block their consumers.
 func (l *ledger) stateOf(name string) (schedule.State, error) {
 	status, err := l.view.State.Status(name)
+	if err != nil {
+		return schedule.Settled, err
+	}
 	switch r := l.records[name]; {
-	case err != nil:
 	case r != nil && r.running, l.failed(name, status), l.locked(name, status):
 		return schedule.Busy, nil
 	case l.waitingDependency(name, status) != "":
 		l.tracker.Touch(name) // the dependency may stop waiting while this Unit stays the same
 		return schedule.Busy, nil
-	case l.deferred(name): // its consumers may be the cause, so it must not block them
+	case l.deferred(name): // it may be waiting for its consumers, so it must not block them
 	case status.Condition == observed.Ready, r == nil && l.reapplies(name, status):
 		return schedule.Ready, nil
 	}
-	return schedule.Settled, err
+	return schedule.Settled, nil
 }
 
 // failed reports whether a Unit failed in this run or has an invalid Receipt.
 func (l *ledger) failed(name string, status observed.Status) bool {
+	if status.Condition == observed.Invalid {
+		return true
+	}
 	r := l.records[name]
-	return status.Condition == observed.Invalid ||
-		r != nil && r.result.Outcome == report.Failed && (status.Condition != observed.Ready || r.blob == l.blob(name))
+	if r == nil || r.result.Outcome != report.Failed {
+		return false
+	}
+	hasNewDocument := status.Condition == observed.Ready && r.blob != l.blob(name)
+	return !hasNewDocument
 }
 
-// locked reports whether another run works on a ready Unit: it holds the lease, or started an attempt after this run's success.
+// locked reports whether another run works on a ready Unit. That run either has the lease, or started a new attempt
+// after this run had applied the Unit.
 func (l *ledger) locked(name string, status observed.Status) bool {
 	r := l.records[name]
-	if r == nil || r.result.Outcome == report.Failed || status.Condition != observed.Ready || r.blob != l.blob(name) {
+	if r == nil || r.result.Outcome == report.Failed {
+		return false
+	}
+	if status.Condition != observed.Ready || r.blob != l.blob(name) {
 		return false
 	}
 	attempt, err := l.view.State.Attempt(name)
-	return r.result.Outcome == report.Waiting || err == nil && attempt.Invalidates()
+	attemptedAgain := err == nil && attempt.Invalidates() // an unreadable attempt is no evidence of another run
+	return r.result.Outcome == report.Waiting || attemptedAgain
 }
 
-// waitingDependency returns a Unit that a ready Unit must follow by its template's dependsOn, and that waits for its own document, or "".
-// The format publishes the dependent's document regardless, unlike with spec.dependsOn.
+// waitingDependency returns a dependency of a ready Unit that still waits for its new document, or "". It checks only
+// the dependsOn of the Unit's StackTemplate. Unlike spec.dependsOn, that does not delay the publication of the
+// dependent's document, so the loop has to delay its driver.
 func (l *ledger) waitingDependency(name string, status observed.Status) string {
 	if status.Condition != observed.Ready {
 		return ""
@@ -162,10 +182,14 @@ func (l *ledger) waitingDependency(name string, status observed.Status) string {
 // tried reports whether a Unit is running or has already run with its current document.
 func (l *ledger) tried(name string) bool {
 	r := l.records[name]
-	if r != nil && r.result.Action == report.Destroy && r.result.Outcome == report.Waiting && len(l.view.State.Blocks) < r.waitingUnits {
-		return false // its driver postponed the teardown, and a Unit has stopped waiting since
+	if r == nil {
+		return false
 	}
-	return r != nil && (r.running || r.blob == l.blob(name))
+	teardownPostponed := r.result.Action == report.Destroy && r.result.Outcome == report.Waiting
+	if teardownPostponed && len(l.view.State.Blocks) < r.waitingUnits {
+		return false // a Unit has stopped waiting since, so the teardown may be possible now
+	}
+	return r.running || r.blob == l.blob(name)
 }
 
 // blockedBy maps each ready Unit to a transitive producer for which blocks is true.
@@ -181,6 +205,7 @@ func (l *ledger) blockedBy(blocks func(string, observed.Status) bool) map[string
 	return producers
 }
 
+// blob returns the blob ID of a Unit's desired document, or "" if it has none.
 func (l *ledger) blob(name string) string {
 	if u := l.view.State.Unit(name); u != nil {
 		return u.Blob

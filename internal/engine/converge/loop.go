@@ -26,7 +26,7 @@ type loop struct {
 	throttle  workset.Throttle
 }
 
-// run starts drivers and takes in their results until nothing is ready.
+// run starts drivers and collects their results until no Unit is ready.
 func (l *loop) run(ctx context.Context) error {
 	defer l.drain()
 	for {
@@ -97,8 +97,11 @@ func (l *loop) converge(ctx context.Context) (err error) {
 // confirmRun previews the run and asks for confirmation before anything changes. It returns the leases that finished runs left.
 func (l *loop) confirmRun(ctx context.Context) (abandoned []*resource.EffectLease, err error) {
 	p, err := l.source.preview(ctx)
-	if err != nil || p.candidate == nil && l.view.Desired.Revision() == "" {
+	if err != nil {
 		return nil, err
+	}
+	if p.candidate == nil && l.view.Desired.Revision() == "" {
+		return nil, nil
 	}
 	if err := l.source.checkSelection(p.next.State); err != nil {
 		return nil, err
@@ -113,16 +116,20 @@ func (l *loop) confirmRun(ctx context.Context) (abandoned []*resource.EffectLeas
 	return abandoned, l.confirm.Ask(ctx, acts...)
 }
 
-// lockstep reports whether each result has to be taken in at once.
+// lockstep reports whether each result must be processed as soon as it arrives, without batching. That is needed
+// under --max-steps and while another run competes for the Units.
 func (l *loop) lockstep() bool { return l.request.MaxSteps > 0 || l.ledger.contended }
 
-// refreshDue reports whether to take in finished tasks now. A refresh costs a publication, so it is throttled while there is
-// other work.
+// refreshDue reports whether to collect finished tasks now. A refresh costs a publication, so it is throttled while
+// there is other work.
 func (l *loop) refreshDue() bool {
-	return l.workers.HasResults() && (!l.workers.Saturated() || l.lockstep() || l.throttle.Due())
+	if !l.workers.HasResults() {
+		return false
+	}
+	return !l.workers.Saturated() || l.lockstep() || l.throttle.Due()
 }
 
-// refresh takes in finished tasks, reads the branches again and publishes the documents that no longer wait.
+// refresh records finished tasks, reads the branches again and publishes the documents that no longer wait.
 func (l *loop) refresh(ctx context.Context) error {
 	defer l.throttle.Done(time.Now())
 	l.ledger.settle(l.workers.Collect())
@@ -133,12 +140,13 @@ func (l *loop) refresh(ctx context.Context) error {
 	return l.source.advance(ctx)
 }
 
-// drain waits for all tasks and takes in their results.
+// drain waits for all tasks and records their results.
 func (l *loop) drain() {
 	l.batchReceipts(false)
 	l.ledger.settle(l.workers.Drain())
 }
 
+// batchReceipts turns the batching of pushes to the observed branch on or off.
 func (l *loop) batchReceipts(on bool) {
 	l.svc.Environments.Store.Publisher.Gather(l.view.Refs.Observed, on)
 }

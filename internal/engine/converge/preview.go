@@ -21,7 +21,7 @@ type preview struct {
 	view *environment.View
 	// candidate is nil if drivers run on the current desired state.
 	candidate *desired.Candidate
-	// next is the selection in the state that drivers will run on.
+	// next has the selected Units in the state that the drivers will run on.
 	next workset.Set
 	// blocking are the Units that are destroyed before the candidate is published.
 	blocking []string
@@ -92,7 +92,7 @@ func (p preview) destroys(tearsDown func(*observed.Unit) bool) ([]report.Planned
 	var acts []report.PlannedAction
 	for _, name := range names {
 		state := p.next.State
-		if !marked(state.Unit(name)) { // it goes before the candidate is published, whose dependents need its successor
+		if !marked(state.Unit(name)) { // it is destroyed before the publication, so the current dependents count
 			state = p.view.State
 		}
 		u := state.Unit(name)

@@ -29,14 +29,17 @@ type result struct {
 func (res result) fill(ctx context.Context, run *report.Run, failed bool) {
 	run.DesiredRevision = res.view.Desired.Revision()
 	run.ObservedRevision = cmp.Or(res.ledger.observed, res.view.Observed.Revision())
-	run.DriversRan, run.Result = res.ledger.driversRan, report.RunFailed
+	run.DriversRan = res.ledger.driversRan
+	run.Result = report.RunFailed
 	units, err := res.states(ctx)
 	if err != nil {
-		return
+		return // the run is reported as failed, without Units
 	}
-	failedProducer, lockedProducer := res.ledger.blockedBy(res.ledger.failed), res.ledger.blockedBy(res.ledger.locked)
+	failedProducer := res.ledger.blockedBy(res.ledger.failed)
+	lockedProducer := res.ledger.blockedBy(res.ledger.locked)
 	waitingProducer := res.ledger.blockedBy(func(name string, s observed.Status) bool { return res.ledger.waitingDependency(name, s) != "" })
-	gone, waiting := maps.Clone(res.ledger.destroyed), false
+	gone := maps.Clone(res.ledger.destroyed)
+	waiting := false
 	for i := range units {
 		r := &units[i]
 		res.explain(r, failedProducer[r.Unit], lockedProducer[r.Unit], waitingProducer[r.Unit])
@@ -44,7 +47,10 @@ func (res result) fill(ctx context.Context, run *report.Run, failed bool) {
 	res.cycles(units).Fail(units, res.source.candidate)
 	for _, r := range units {
 		delete(gone, r.Unit)
-		waiting = waiting || r.State == report.Wait || r.Outcome == report.Waiting || r.Deferred && r.State == report.Ready
+		resumesLater := r.Deferred && r.State == report.Ready
+		if r.State == report.Wait || r.Outcome == report.Waiting || resumesLater {
+			waiting = true
+		}
 		failed = failed || r.Outcome == report.Failed || r.Outcome == report.Skipped
 	}
 	run.Units = slices.AppendSeq(units, maps.Values(gone))
@@ -93,14 +99,19 @@ func (res result) states(ctx context.Context) (units []report.UnitResult, err er
 	case src.request.WholeEnvironment():
 		inspect.MarkUnauthored(units, state, res.view.Environment, res.svc.Inspect.AuthoredIn(set.Documents, res.view.Scope, state))
 	case !src.request.hasDocuments() && !set.Limited():
-		if files, err := res.svc.Inspect.UnitFiles(res.view.Scope); err == nil && (len(files) == 0 || src.policy.ByPromotion()) {
+		files, err := res.svc.Inspect.UnitFiles(res.view.Scope)
+		if err != nil {
+			break // the marks are only hints, and this run did not need the documents
+		}
+		if len(files) == 0 || src.policy.ByPromotion() {
 			inspect.MarkUnauthored(units, state, res.view.Environment, res.svc.Inspect.Authored(ctx, res.view, files))
 		}
 	}
 	return units, nil
 }
 
-// explain adds to a Unit's state what the run did with it, or why it did nothing.
+// explain adds this run's result to the final state of a Unit, or the reason why the Unit did not run. The producer
+// arguments name a transitive producer that blocks the Unit in that way, or are empty.
 func (res result) explain(r *report.UnitResult, failedProducer, lockedProducer, waitingProducer string) {
 	u := res.view.State.Unit(r.Unit)
 	_, inReview := slices.BinarySearch(res.source.proposed, r.Unit)
@@ -117,12 +128,17 @@ func (res result) explain(r *report.UnitResult, failedProducer, lockedProducer, 
 	case record != nil:
 		final := *r
 		*r = record.result
-		r.State, r.Producers, r.Position, r.SourceDir, r.DeleteWith = final.State, final.Producers, final.Position, final.SourceDir, final.DeleteWith
+		r.State = final.State
+		r.Producers = final.Producers
+		r.Position = final.Position
+		r.SourceDir = final.SourceDir
+		r.DeleteWith = final.DeleteWith
 		if r.Outcome == report.Applied && (final.State == report.Wait || inReview) {
 			r.Reason += "; now waits: " + final.Reason
 		}
 		if r.Outcome != report.Waiting && res.ledger.locked(r.Unit, status) {
-			r.Outcome, r.Reason = report.Waiting, status.Reason
+			r.Outcome = report.Waiting
+			r.Reason = status.Reason
 		}
 		if inReview && r.Outcome != report.Failed {
 			r.State = report.Wait
@@ -131,24 +147,34 @@ func (res result) explain(r *report.UnitResult, failedProducer, lockedProducer, 
 	case inReview:
 		r.Outcome = report.Waiting // its reason names the candidate
 	case lock.Reason != "":
-		r.Outcome, r.Reason, r.Stuck = report.Waiting, "its change waits for a lock: "+lock.Reason, lock.Stuck
+		r.Outcome = report.Waiting
+		r.Reason = "its change waits for a lock: " + lock.Reason
+		r.Stuck = lock.Stuck
 	case marked(u):
 		r.Reason = teardown.Pending(u.Metadata, teardown.Blockers(res.view.State, r.Unit))
 		if preview := res.ledger.previews[r.Unit]; preview.NeededApproval != "" {
-			r.NeededApproval, r.Changes, r.PlanText = preview.NeededApproval, preview.Changes, preview.PlanText
+			r.NeededApproval = preview.NeededApproval
+			r.Changes = preview.Changes
+			r.PlanText = preview.PlanText
 		}
 	case res.ledger.records[failedProducer] != nil && res.ledger.records[failedProducer].result.Blocked:
-		r.Outcome, r.Reason = report.Waiting, "the plan of its producer "+failedProducer+" is blocked"
+		r.Outcome = report.Waiting
+		r.Reason = "the plan of its producer " + failedProducer + " is blocked"
 	case failedProducer != "":
-		r.Outcome, r.Reason = report.Skipped, "its producer "+failedProducer+" failed"
+		r.Outcome = report.Skipped
+		r.Reason = "its producer " + failedProducer + " failed"
 	case lockedProducer != "":
-		r.Outcome, r.Reason = report.Waiting, "its producer "+lockedProducer+" is leased by another run"
+		r.Outcome = report.Waiting
+		r.Reason = "its producer " + lockedProducer + " is leased by another run"
 	case dependency != "":
-		r.Outcome, r.Reason = report.Waiting, "its dependency "+dependency+" waits for its new document"
+		r.Outcome = report.Waiting
+		r.Reason = "its dependency " + dependency + " waits for its new document"
 	case waitingProducer != "":
-		r.Outcome, r.Reason = report.Waiting, "its producer "+waitingProducer+" waits for a dependency"
+		r.Outcome = report.Waiting
+		r.Reason = "its producer " + waitingProducer + " waits for a dependency"
 	case r.State == report.Ready:
-		r.Outcome, r.Reason = report.Skipped, "the run ended before it started"
+		r.Outcome = report.Skipped
+		r.Reason = "the run ended before it started"
 	}
 	if u != nil {
 		r.Template = inspect.TemplateOf(res.view.State, u)
@@ -163,8 +189,8 @@ func (res result) emit(units []report.UnitResult) {
 			continue
 		}
 		// The applier logs waits too, but does not know which dependents block a deletion.
-		if res.source.mode == desiredOnly || res.source.applier.Reported[r.Unit] == "" ||
-			marked(state.Unit(r.Unit)) && len(teardown.Blockers(state, r.Unit)) > 0 {
+		logged := res.source.mode != desiredOnly && res.source.applier.Reported[r.Unit] != ""
+		if !logged || (marked(state.Unit(r.Unit)) && len(teardown.Blockers(state, r.Unit)) > 0) {
 			res.svc.Report.Emit(report.UnitState{Unit: r.Unit, State: report.Wait, Reason: r.Reason})
 		}
 	}
@@ -177,7 +203,8 @@ func (res result) emit(units []report.UnitResult) {
 	}
 }
 
-// emitIdleLeases logs leases on clean Units. They will block the next change, and their holder may be dead.
+// emitIdleLeases logs the leases of other runs on clean Units. Such a lease will block the next change, and the run
+// that took it may have died.
 func (res result) emitIdleLeases(ctx context.Context, units []report.UnitResult) {
 	if !res.ledger.foreignLeases {
 		return

@@ -30,7 +30,8 @@ const (
 	superseded                // nowhere any more: another run applied a newer commit
 )
 
-// A source publishes new desired state as Receipts arrive.
+// A source supplies the desired state of a converge. It publishes further documents whenever new Receipts resolve
+// their references. Its mode says where the documents come from.
 type source struct {
 	apply   *apply.Service
 	gate    *gate.Service
@@ -39,9 +40,9 @@ type source struct {
 	view    *environment.View
 	policy  *environment.Policy
 
-	mode     mode
-	applier  *apply.Applier // nil in desiredOnly
-	deferred *apply.Applier // in approvedChain, the applier to return to
+	mode       mode
+	applier    *apply.Applier // nil in desiredOnly
+	afterChain *apply.Applier // in approvedChain, the applier that continues once the chain is complete
 
 	candidate   *desired.Candidate // the last one applied
 	initial     *desired.Candidate // built before blocking deletions, if there were any
@@ -74,7 +75,10 @@ func (s *source) open(ctx context.Context, scope *environment.Scope) (err error)
 	s.request.Deploys = true
 	if s.request.hasDocuments() {
 		a, s.view, err = s.apply.Read(ctx, scope, s.request.ApplyRequest)
-	} else if s.view, err = s.apply.Environments.Read(ctx, scope); err == nil {
+	} else {
+		if s.view, err = s.apply.Environments.Read(ctx, scope); err != nil {
+			return err
+		}
 		a, err = s.apply.StacksOnly(ctx, scope, s.view, s.request.ApplyRequest)
 	}
 	if err != nil {
@@ -85,7 +89,8 @@ func (s *source) open(ctx context.Context, scope *environment.Scope) (err error)
 	}
 	s.use(a)
 	options := s.policy.WithOptions(resource.Policy{GateCovers: s.request.GateCovers, EqualInputs: string(s.request.EqualInputs)})
-	s.request.GateCovers, s.request.EqualInputs = options.GateCovers, runner.EqualInputs(options.EqualInputs)
+	s.request.GateCovers = options.GateCovers
+	s.request.EqualInputs = runner.EqualInputs(options.EqualInputs)
 	s.request.Authored = s.request.Authored && s.mode == documents
 	s.problems, err = s.apply.ReportPolicy(ctx, scope, a)
 	return err
@@ -118,28 +123,33 @@ func (s *source) chooseMode(ctx context.Context) error {
 	return err
 }
 
-// setAside continues without documents, which deploys a rollback and other published work.
+// setAside drops the request's documents because a hold refuses them. The run still deploys a rollback and other
+// published work.
 func (s *source) setAside(ctx context.Context, held *builder.HeldError) error {
-	s.held, s.candidate, s.initial = held, nil, nil
+	s.held = held
+	s.candidate = nil
+	s.initial = nil
 	a, err := s.apply.StacksOnly(ctx, s.view.Scope, s.view, apply.Request{Target: s.request.Target, Partition: s.request.Partition, Deploys: true})
 	s.use(a)
 	return err
 }
 
+// resumeChain switches to the documents of an approved chain, if one is in progress. It returns an
+// *apply.UncoveredError if the chain cannot be continued.
 func (s *source) resumeChain(ctx context.Context) error {
 	chain, err := s.gate.OpenChain(ctx, s.view.Scope, s.view)
 	if chain == nil || err != nil {
 		return err
 	}
 	a, err := s.gate.ChainApplier(ctx, s.view.Scope, chain, true)
-	if err == nil {
-		_, err = a.Check(ctx, s.view, s.view)
-	}
 	if err != nil {
 		return cmp.Or(ctx.Err(), apply.Uncovered("%s", err))
 	}
+	if _, err := a.Check(ctx, s.view, s.view); err != nil {
+		return cmp.Or(ctx.Err(), apply.Uncovered("%s", err))
+	}
 	s.apply.Report.Emit(chain.Status(s.view.State.Blocks))
-	s.deferred = s.applier
+	s.afterChain = s.applier
 	s.use(a)
 	return nil
 }
@@ -147,7 +157,8 @@ func (s *source) resumeChain(ctx context.Context) error {
 // proposes reports whether new desired state needs a review.
 func (s *source) proposes() bool { return s.mode != desiredOnly && s.applier.Proposes() }
 
-// proposesLast reports whether the accepted state is deployed first. Otherwise every Receipt would open another pull request.
+// proposesLast reports whether the run deploys the already merged state first and opens its pull request at the end.
+// Otherwise every Receipt would open another pull request.
 func (s *source) proposesLast() bool { return s.proposes() && s.view.Desired.Revision() != "" }
 
 // advance publishes the desired state that the current Receipts resolve.
@@ -171,15 +182,17 @@ func (s *source) propose(ctx context.Context) error {
 	if chain := s.applier.Chain; !chain.Over && s.view.Desired.BlobID(resource.ApprovalPath) == chain.Blob {
 		s.note(report.Notice, chain.Status(s.view.State.Blocks))
 	}
-	if s.deferred == nil || s.publication.CandidateRef != "" {
+	if s.afterChain == nil || s.publication.CandidateRef != "" {
 		return nil
 	}
-	s.use(s.deferred)
+	s.use(s.afterChain)
 	return s.publish(ctx)
 }
 
+// publish builds the next candidate and publishes or proposes it, unless the mode has nothing more to publish.
 func (s *source) publish(ctx context.Context) error {
-	if s.mode == desiredOnly || s.mode == superseded || s.mode == approvedChain && s.applier.Chain.Over {
+	chainOver := s.mode == approvedChain && s.applier.Chain.Over
+	if s.mode == desiredOnly || s.mode == superseded || chainOver {
 		return nil
 	}
 	candidate, publication, err := s.applier.Apply(ctx, s.view, s.confirm.guard(s.applier))
@@ -208,7 +221,8 @@ func (s *source) refused(ctx context.Context, err error) error {
 		return s.advance(ctx)
 	}
 	if newer, ok := errors.AsType[*builder.SupersededError](err); ok {
-		s.mode, s.candidate = superseded, nil
+		s.mode = superseded
+		s.candidate = nil
 		s.apply.Report.Emit(report.Notef("STALE", "%s", newer))
 		return nil
 	}
@@ -275,13 +289,15 @@ func (s *source) checkSelection(state *observed.State) error {
 		return nil // the selection was checked against the documents, and may name a Unit that the hold keeps out
 	}
 	set := s.units(state)
-	if (s.mode == desiredOnly || s.mode == stacksOnly && s.policy.ByPromotion()) && set.Partition != "" && len(set.Targets()) == 0 {
+	withoutDocuments := s.mode == desiredOnly || (s.mode == stacksOnly && s.policy.ByPromotion())
+	if withoutDocuments && set.Partition != "" && len(set.Targets()) == 0 {
 		return s.view.UnknownPartition(set.Partition, state)
 	}
 	return set.CheckUnits(s.view.Scope)
 }
 
-// checkNothingDesired decides whether a missing desired branch is an error.
+// checkNothingDesired returns the error for a missing desired branch, or nil if the run has a valid reason not to
+// create one.
 func (s *source) checkNothingDesired() error {
 	switch {
 	case s.held != nil:

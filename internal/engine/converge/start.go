@@ -91,14 +91,16 @@ func (l *loop) checkRepeat(set workset.Set, name string, limit int) error {
 	return nil
 }
 
-// newTask returns the part of a task that applies and deletions share. It fails at the limit of driver runs.
+// newTask returns a task with the options that applies and deletions share. It fails if --max-steps is reached.
 func (l *loop) newTask(ctx context.Context, action report.Action, name, reason string) (runner.Task, error) {
 	if limit := l.request.MaxSteps; limit > 0 && l.ledger.steps >= limit && !l.ledger.deferred(name) {
 		return runner.Task{}, fmt.Errorf("the limit of %d driver runs is reached with work left (next: %s); raise --max-steps or run converge again", limit, name)
 	}
 	t, err := l.svc.Drivers.Runner.NewTask(ctx, l.view, action, name)
 	documents := l.source.units(l.view.State).Documents
-	t.Reason, t.Preserve, t.Declarations = reason, l.request.RepairDrift, documents.Declarations
+	t.Reason = reason
+	t.Preserve = l.request.RepairDrift
+	t.Declarations = documents.Declarations
 	if !l.source.policy.ByPromotion() { // otherwise it is the promoted commit, and later pull requests count too
 		t.SourceRevision = documents.Revision
 	}
@@ -110,9 +112,12 @@ func (l *loop) startApply(ctx context.Context, name, reason string) error {
 	if err != nil {
 		return err
 	}
-	t.Contended, t.Equal = l.ledger.contended, l.session.EqualInputs(ctx, l.request.EqualInputs, t)
+	t.Contended = l.ledger.contended
+	t.Equal = l.session.EqualInputs(ctx, l.request.EqualInputs, t)
 	if slices.Contains(l.ledger.drifted, name) {
-		t.Reapply, t.Accept, t.Equal = true, true, runner.RunEqual
+		t.Reapply = true
+		t.Accept = true
+		t.Equal = runner.RunEqual
 	}
 	l.ledger.begin(t.Unit)
 	l.workers.Start(ctx, t)
