@@ -2,7 +2,8 @@ package plan
 
 import "github.com/gitopsctr/gitopsctr/internal/report"
 
-// approvals finds the Units whose deployment the record of a plan will not cover.
+// approvals finds the Units that may need an approval at deployment, because the plan record does not show all their
+// changes.
 type approvals struct {
 	known *forecast
 	// reviewedLater is set if the Units that wait get pull requests of their own.
@@ -10,7 +11,8 @@ type approvals struct {
 	reasons       map[string]string // by Unit
 }
 
-// approvalWarnings tells reviewers which Units will need approval after the merge, and why. order has producers first.
+// approvalWarnings logs and returns a warning for each Unit that will need an approval after the merge. order lists
+// the Units with producers first.
 func (s *summary) approvalWarnings(units []report.UnitResult, order []string, reviewedLater bool) (warnings []report.Problem) {
 	if !s.known.recorded {
 		return nil
@@ -31,11 +33,13 @@ func (s *summary) approvalWarnings(units []report.UnitResult, order []string, re
 	return warnings
 }
 
-// reason explains why a Unit may do more than its plan shows, or returns "". Its producers must have been checked.
+// reason explains why a Unit may do more than its plan shows, or returns "". The reasons of its producers must be set
+// already.
 func (a approvals) reason(u report.UnitResult) string {
-	known, f := a.known, u.Forecast
+	known := a.known
+	f := u.Forecast
 	switch plan := known.plans[u.Unit]; {
-	case f == nil || u.Outcome == report.Failed || f.Teardown && !f.Remade:
+	case f == nil, u.Outcome == report.Failed, f.Teardown && !f.Remade:
 		return ""
 	case plan != nil && plan.inexact != "":
 		return plan.inexact

@@ -10,15 +10,18 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 )
 
-// A Unit that waits for an unknown value may still replace a database. After all exact plans, such Units are planned with assumed
-// values and reported as approximate. Candidates with assumed values are never published.
+// A Unit that waits for an unknown value may still make a dangerous change, such as replacing a database. So after
+// all exact plans, these Units are planned with assumed values and reported as approximate. Candidates with assumed
+// values are never published.
 
 // approximate rebuilds the candidate with assumed values, once, and reports whether there is more to plan.
 func (p *planning) approximate(ctx context.Context) (bool, error) {
 	if p.known.assumed != nil || !p.known.anyWaits(p.units().Covered()) {
 		return false, nil
 	}
-	p.certain, p.certainNext, p.known.assumed = p.known.candidate, p.known.next, map[string]*document.Node{}
+	p.certain = p.known.candidate
+	p.certainNext = p.known.next
+	p.known.assumed = map[string]*document.Node{}
 	p.tracker.Touch(p.units().Covered()...) // waiting Units no longer block their consumers
 	if err := p.rebuild(ctx); err != nil {
 		if ctx.Err() != nil {

@@ -14,13 +14,17 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// Under equalInputs: carry, a converge does not run a consumer whose values stay the same, so its plan is skipped too. Any doubt
-// means a plan: a Unit that runs without one would be blocked by reviewedPlan: require.
+// Under `equalInputs: carry`, a converge does not run a consumer whose input values stay the same. It carries the
+// last result over to the new document, so the plan skips that Unit too. When in doubt the Unit is planned, because
+// `reviewedPlan: require` would block a Unit that runs without a plan.
 
 // carries reports whether a converge will record a Unit's last result for its new document.
 func (p *planning) carries(ctx context.Context, t runner.Task) bool {
 	name := t.Unit.Name
-	if p.replaces(name) || p.known.approximates(name) || len(t.Preview.Unknown) > 0 || p.known.rereadReason(name) != "" {
+	if p.replaces(name) || p.known.approximates(name) {
+		return false
+	}
+	if len(t.Preview.Unknown) > 0 || p.known.rereadReason(name) != "" {
 		return false
 	}
 	for _, read := range t.Unit.ResolvedInputs().Get("receipts").Fields() {
@@ -28,27 +32,31 @@ func (p *planning) carries(ctx context.Context, t runner.Task) bool {
 			return false
 		}
 	}
-	t.Equal = p.work.EqualInputs(ctx, p.equalInputs, t)
+	t.Equal = p.session.EqualInputs(ctx, p.equalInputs, t)
 	return t.Equal == runner.CarryEqual && t.MayRestamp()
 }
 
-// mayChangeUnrecordedOutputs reports whether a producer may start a new output generation, which reruns its consumers.
+// mayChangeUnrecordedOutputs reports whether a producer may change outputs that its Receipt does not record, such as
+// secrets. That starts a new output generation, which reruns its consumers.
 func (k *forecast) mayChangeUnrecordedOutputs(producer string) bool {
 	plan := k.plans[producer]
 	if e, changed := k.external[producer]; changed && (!e.planned || e.inexact) {
 		return true
-	} else if plan == nil {
+	}
+	if plan == nil {
 		return false
 	}
 	owner, unit := k.locate(producer)
 	if owner == nil || plan.result.Outcome != report.Planned || plan.inexact != "" {
 		return true
 	}
-	if attempt, err := observed.LastAttempt(owner.Observed.Tree, unit, owner.Predecessors(unit)); err != nil || attempt != nil && attempt.UnrecordedOutputs {
+	attempt, err := observed.LastAttempt(owner.Observed.Tree, unit, owner.Predecessors(unit))
+	if err != nil || (attempt != nil && attempt.UnrecordedOutputs) {
 		return true
 	}
 	receipt, _ := owner.LastReceipt(unit) // the producer's own status reports an invalid one
-	changes, planned := plan.result.Changes, assumption{k}.result(producer).Get("outputs")
+	changes := plan.result.Changes
+	planned := assumption{k}.result(producer).Get("outputs")
 	return receipt == nil || changes.Outputs > len(changes.OutputNames) ||
 		slices.ContainsFunc(changes.OutputNames, func(name string) bool { return !planned.Has(name) })
 }
@@ -64,8 +72,10 @@ func (p *planning) carry(t runner.Task) {
 // the producer's state may refer to nothing else, and could not be carried while it is unknown.
 func withAppliedPath(predicted *document.Node, u *resource.Unit, plan driver.Plan) *document.Node {
 	path := resource.AppliedPath(u.Spec)
-	if predicted.Has("applied") || plan.Changes.Outputs > 0 || plan.Inexact != "" || path == "" ||
-		resource.CheckResultPointer(u.Kind, nil, "/applied/path") != nil {
+	if predicted.Has("applied") || plan.Changes.Outputs > 0 || plan.Inexact != "" {
+		return predicted
+	}
+	if path == "" || resource.CheckResultPointer(u.Kind, nil, "/applied/path") != nil {
 		return predicted
 	}
 	if predicted == nil {

@@ -23,7 +23,7 @@ import (
 
 // An externalProducer is a Unit of another environment that the planned commit would deploy.
 type externalProducer struct {
-	// planned is false if its last recorded values stand in for planned ones.
+	// planned is false if the Unit was not planned and its last recorded values are used instead.
 	planned bool
 	// inexact is set if its apply may change outputs that its plan does not show.
 	inexact bool
@@ -39,7 +39,8 @@ func (p *planning) planExternal(ctx context.Context) error {
 	set := p.units()
 	set.State = p.view.State
 	covered := set.Covered()
-	read, needed := map[string][]string{}, map[string][]string{} // by environment
+	read := map[string][]string{}   // the Units that any document reads, by environment
+	needed := map[string][]string{} // those that the selected Units read
 	producers := map[string][]string{}
 	for _, name := range p.view.State.Names() { // a Unit reads its secrets, and may follow its values, even without a document
 		producers[name] = p.view.State.Unit(name).ExternalProducers()
@@ -53,7 +54,8 @@ func (p *planning) planExternal(ctx context.Context) error {
 		_, selected := slices.BinarySearch(covered, name)
 		for _, producer := range producers[name] {
 			env, unit := resource.SplitExternal(producer)
-			if read[env] = append(read[env], unit); selected {
+			read[env] = append(read[env], unit)
+			if selected {
 				needed[env] = append(needed[env], unit)
 			}
 		}
@@ -66,7 +68,8 @@ func (p *planning) planExternal(ctx context.Context) error {
 	return ctx.Err()
 }
 
-// planEnvironment predicts the Units of one environment that the documents read. Only those that the selection needs are planned.
+// planEnvironment predicts the outputs of the Units that the documents read in another environment. It plans only
+// those in needed, which the selected Units read. Changed Units without a plan keep their last values.
 func (p *planning) planEnvironment(ctx context.Context, env string, read, needed []string) error {
 	unplanned := read
 	if len(p.callers) > 0 {
@@ -77,7 +80,8 @@ func (p *planning) planEnvironment(ctx context.Context, env string, read, needed
 		if nested == nil || err != nil {
 			return ctx.Err() // that environment's own plan reports errors in its documents
 		}
-		if nested.request.Units = needed; len(needed) == 0 || nested.planUnits(ctx) == nil {
+		nested.request.Units = needed
+		if len(needed) == 0 || nested.planUnits(ctx) == nil { // after a failed plan, all Units keep their last values
 			unplanned = slices.DeleteFunc(slices.Clone(unplanned), func(unit string) bool {
 				return p.adopt(nested, unit) || !nested.known.leavesUnplanned(unit, slices.Contains(needed, unit))
 			})
@@ -113,23 +117,29 @@ func (p *planning) openNested(ctx context.Context, env string, units []string, k
 
 // nested returns the Service for a plan whose drivers are reported under a prefix, and whose record is not used.
 func (svc *Service) nested(prefix string) *Service {
-	nested, config := *svc, svc.Drivers.Runner.Config
-	config.Emit, config.Review = renaming(prefix, config.Emit), review.Policy{Mode: review.Warn} // a mode that keeps values unknown
-	nested.Drivers.Runner, nested.Report.Emit = runner.New(config), renaming(prefix, svc.Report.Emit)
+	nested := *svc
+	config := svc.Drivers.Runner.Config
+	config.Emit = withExternalNames(prefix, config.Emit)
+	config.Review = review.Policy{Mode: review.Warn} // a mode that keeps values unknown
+	nested.Drivers.Runner = runner.New(config)
+	nested.Report.Emit = withExternalNames(prefix, svc.Report.Emit)
 	return &nested
 }
 
-// adopt takes over a Unit's outputs from a nested plan, and reports whether that has planned it.
+// adopt copies a Unit's planned outputs from a nested plan. It returns false if the nested plan has no successful
+// plan for it.
 func (p *planning) adopt(nested *planning, unit string) bool {
 	plan := nested.known.plans[unit]
 	if plan == nil || plan.result.Outcome != report.Planned {
 		return false
 	}
 	name := resource.ExternalName(nested.scope.Environment, unit)
-	p.known.plans[name], p.known.predicted[name] = plan, cmp.Or(assumption{nested.known}.result(unit), document.NewMap())
+	p.known.plans[name] = plan
+	p.known.predicted[name] = cmp.Or(assumption{nested.known}.result(unit), document.NewMap())
 	p.known.external[name] = externalProducer{planned: true, states: nested.known.upstream(nested.units(), unit).States,
 		inexact: slices.ContainsFunc(withProducers(nested.units(), unit), func(producer string) bool {
-			return nested.known.plans[producer] != nil && nested.known.plans[producer].inexact != "" || nested.known.externalGap(producer) != ""
+			plan := nested.known.plans[producer]
+			return (plan != nil && plan.inexact != "") || nested.known.externalGap(producer) != ""
 		})}
 	return true
 }
@@ -137,7 +147,13 @@ func (p *planning) adopt(nested *planning, unit string) bool {
 // leavesUnplanned reports whether a converge may deploy a Unit for which there is no successful plan.
 func (k *forecast) leavesUnplanned(unit string, selected bool) bool {
 	d := k.decision(unit)
-	return k.plans[unit] != nil || k.recreated(unit) || d != nil && (len(d.Waits) > 0 || d.Changed && !selected)
+	if k.plans[unit] != nil || k.recreated(unit) {
+		return true
+	}
+	if d == nil {
+		return false
+	}
+	return len(d.Waits) > 0 || (d.Changed && !selected)
 }
 
 // keepLastValues lets consumers read the last recorded values of a producer that was not planned. Other values are unknown.
@@ -147,7 +163,9 @@ func (k *forecast) keepLastValues(ctx context.Context, name string) error {
 	}
 	owner, unit := k.view.State.Locate(name)
 	receipt, err := owner.Receipt(unit)
-	if k.external[name], k.predicted[name] = (externalProducer{}), document.NewMap(); receipt != nil {
+	k.external[name] = externalProducer{}
+	k.predicted[name] = document.NewMap()
+	if receipt != nil {
 		k.predicted[name] = receipt.Result
 	}
 	return err
@@ -175,8 +193,9 @@ func (k *forecast) externalGap(name string) string {
 	return ""
 }
 
-// renaming reports the driver runs of another environment under their external names. A failure there does not fail this plan.
-func renaming(env string, emit func(report.Event)) func(report.Event) {
+// withExternalNames wraps emit so that the driver runs of another environment are reported under their external names. It
+// reports a failure as skipped, because a failure there does not fail this plan.
+func withExternalNames(env string, emit func(report.Event)) func(report.Event) {
 	name := func(unit string) string {
 		if resource.IsExternal(unit) { // from a plan that is nested deeper
 			return unit
@@ -201,4 +220,5 @@ func renaming(env string, emit func(report.Event)) func(report.Event) {
 	}
 }
 
+// distinct returns the names sorted and without duplicates.
 func distinct(names []string) []string { return slices.Compact(slices.Sorted(slices.Values(names))) }

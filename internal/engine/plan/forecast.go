@@ -12,7 +12,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// A forecast is the knowledge of a plan so far: the candidate, the finished plans and the values that they predict. It runs no driver.
+// A forecast holds the results of a plan so far: the candidate, the finished Unit plans and the values that they
+// predict. It runs no driver.
 type forecast struct {
 	view    *environment.View // the published state
 	drivers driver.Registry
@@ -30,7 +31,7 @@ type forecast struct {
 
 // unitPlan tracks the plan of one Unit.
 type unitPlan struct {
-	// unit and receipt are those that a driver plans with.
+	// unit and receipt are the desired document and the last Receipt that the driver was given.
 	unit    *resource.Unit
 	receipt *observed.Receipt
 	running bool
@@ -50,7 +51,8 @@ func (k *forecast) decision(name string) *desired.Decision {
 // recreated reports whether a Unit is destroyed and created again.
 func (k *forecast) recreated(name string) bool {
 	u, d := k.next.Unit(name), k.decision(name)
-	return u != nil && u.Metadata.Deletion != nil && d != nil && d.Declaration != nil
+	marked := u != nil && u.Metadata.Deletion != nil
+	return marked && d != nil && d.Declaration != nil
 }
 
 // current returns the published document of a Unit, which has another name if the candidate renames it, or nil.
@@ -61,7 +63,8 @@ func (k *forecast) current(name string) *observed.Unit {
 	return k.view.State.Unit(name)
 }
 
-// locate returns the state with a producer's records, and its name there. Only the candidate knows the Units that it renames.
+// locate returns the state that has a producer's records, and the producer's name in it. For a renamed Unit that is
+// the candidate's state, since the published one lacks the new name.
 func (k *forecast) locate(producer string) (*observed.State, string) {
 	if k.next != nil && len(k.next.Predecessors(producer)) > 0 {
 		return k.next, producer

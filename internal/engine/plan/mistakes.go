@@ -51,12 +51,14 @@ func (p *planning) isUnmerged(ctx context.Context) (bool, error) {
 	return base != revision, err
 }
 
-// A mistakeError holds the mistakes that a pull request makes in the documents of the next promotion.
+// A mistakeError wraps the document errors that a pull request would bring into the next promotion. It fails the
+// plan.
 type mistakeError struct{ error }
 
 func (e mistakeError) Unwrap() error { return e.error }
 
-// checkEdits builds the first candidate of the next promotion. It returns a mistakeError if a pull request has made mistakes in it.
+// checkEdits builds the first candidate of the next promotion. It returns a mistakeError if the documents of an
+// unmerged pull request are misplaced, form a cycle or read an undefined producer.
 func (p *planning) checkEdits(ctx context.Context, edited map[string]bool) error {
 	buildErr := p.rebuild(ctx)
 	if buildErr != nil && !errors.As(buildErr, new(*builder.MisplacedError)) {
@@ -75,7 +77,7 @@ func (p *planning) checkEdits(ctx context.Context, edited map[string]bool) error
 	return mistakeError{mistakes}
 }
 
-// endlessWaits joins the cycles and undefined producers of the edited Units.
+// endlessWaits returns the errors of edited Units that would wait forever: on a cycle, or on an undefined producer.
 func (p *planning) endlessWaits(edited map[string]bool) error {
 	selected := p.units().Covered()
 	mistakes := p.applier.Builder.Cycles(p.view, selected)

@@ -14,14 +14,15 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// In an environment that changes by promotion, a merge deploys none of its own edits. A second, nested plan of the documents shows
-// what the next promotion will do because of them. It is no review: it has no record, and only a mistakeError fails the plan.
+// In an environment that changes by promotion, merging an edit deploys nothing. A second, nested plan shows the
+// effect of the edits on the next promotion. That plan is only informative: it has no record, and only a mistakeError
+// fails the run.
 
 // maxBranchCommits bounds the search for the commit at which a change left its branch.
 const maxBranchCommits = 500
 
-// addNextPromotion adds the plan of the next promotion to a run, or a warning if there is none. It returns the documents that wait
-// for it, or nil if they cannot be read.
+// addNextPromotion adds the plan of the next promotion to a run, or a warning if it cannot be planned. It returns the
+// documents that wait for that promotion, or nil if they cannot be read.
 func (p *planning) addNextPromotion(ctx context.Context, run *report.Run) (documents *builder.Documents, _ error) {
 	a, err := p.readAuthored(ctx, p.scope, p.request.SourceRevision)
 	if a != nil {
@@ -41,6 +42,8 @@ func (p *planning) addNextPromotion(ctx context.Context, run *report.Run) (docum
 	return documents, nil
 }
 
+// planNextPromotion plans the Units that the commit has edited and their consumers, and returns the results that
+// change something.
 func (p *planning) planNextPromotion(ctx context.Context, a *apply.Applier) ([]report.UnitResult, error) {
 	r := Request{ApplyRequest: p.request.ApplyRequest, Units: p.request.Units, WithoutDependencies: p.request.WithoutDependencies,
 		Stacks: p.request.Stacks, Static: p.request.Static, Unmerged: p.request.Unmerged}
@@ -61,23 +64,28 @@ func (p *planning) planNextPromotion(ctx context.Context, a *apply.Applier) ([]r
 		return nil, nil
 	}
 	p.svc.Report.Emit(report.Notef("NEXT", "planning the next promotion to %s", p.scope.Environment))
-	defer next.hideChanged(ctx)
+	defer next.redactChanged(ctx)
 	if err := next.planUnits(ctx); err != nil {
 		return nil, err
 	}
 	next.planTeardowns(ctx)
 	results, err := next.results(ctx, next.newSummary())
-	// Producers, and consumers whose values stay, were planned with their older changes. Those are not this commit's doing.
+	// Producers, and consumers whose values stay the same, may have older unpromoted changes. This commit did not
+	// cause those, so they are not listed.
 	listed := next.withConsumers(edited, next.known.passesOn)
 	return slices.DeleteFunc(results, func(u report.UnitResult) bool {
-		return !listed[u.Unit] || u.Outcome == report.Unchanged && !u.Teardown()
+		return !listed[u.Unit] || (u.Outcome == report.Unchanged && !u.Teardown())
 	}), err
 }
 
 // readAuthored returns the Applier for the environment's documents at a commit, with their Stacks expanded.
 func (p *planning) readAuthored(ctx context.Context, s *environment.Scope, revision string) (*apply.Applier, error) {
 	r := p.request.ApplyRequest
-	r.Authored, r.Default, r.Deploys, r.NextPromotion, r.SourceRevision = true, false, true, true, revision
+	r.Authored = true
+	r.Default = false
+	r.Deploys = true
+	r.NextPromotion = true
+	r.SourceRevision = revision
 	documents, err := p.svc.Apply.Builder.Read(ctx, s, r)
 	if err != nil {
 		return nil, err
@@ -89,16 +97,13 @@ func (p *planning) readAuthored(ctx context.Context, s *environment.Scope, revis
 // editedUnits returns the Units that the planned commit has edited since it left the source branch. For a commit of that branch,
 // or one whose base has no valid documents, these are all Units.
 func (p *planning) editedUnits(ctx context.Context) (map[string]bool, error) {
-	target := p.scope.Target
 	base, err := p.forkPoint(ctx)
 	if err != nil {
 		return nil, err
 	}
-	if target.Revision = base; base != "" && base != p.applier.Documents.Revision {
-		if scope, err := p.svc.Environments.Open(ctx, target); err == nil {
-			if before, err := p.readAuthored(ctx, scope, base); err == nil {
-				return p.applier.Builder.Edited(ctx, before.Builder), nil
-			}
+	if base != "" && base != p.applier.Documents.Revision {
+		if before := p.authoredAt(ctx, base); before != nil {
+			return p.applier.Builder.Edited(ctx, before.Builder), nil
 		}
 	}
 	all := map[string]bool{}
@@ -106,6 +111,21 @@ func (p *planning) editedUnits(ctx context.Context) (map[string]bool, error) {
 		all[name] = true
 	}
 	return all, ctx.Err()
+}
+
+// authoredAt returns the Applier for the environment's documents at an earlier commit, or nil if they are invalid or missing there.
+func (p *planning) authoredAt(ctx context.Context, revision string) *apply.Applier {
+	target := p.scope.Target
+	target.Revision = revision
+	scope, err := p.svc.Environments.Open(ctx, target)
+	if err != nil {
+		return nil
+	}
+	a, err := p.readAuthored(ctx, scope, revision)
+	if err != nil {
+		return nil
+	}
+	return a
 }
 
 // forkPoint returns the newest commit of the source branch that the planned commit contains, or "".
@@ -125,7 +145,8 @@ func (p *planning) forkPoint(ctx context.Context) (base string, err error) {
 	}
 	visited := 0
 	err = store.History.Ancestors(ctx, revision, func(commit string) bool {
-		if visited++; slices.Contains(branch, commit) {
+		visited++
+		if slices.Contains(branch, commit) {
 			base = commit
 		}
 		return base == "" && visited < maxBranchCommits
@@ -142,7 +163,8 @@ func (p *planning) narrow(edited map[string]bool) bool {
 
 // withConsumers returns the edited Units of the selection, and those that their changes reach.
 func (p *planning) withConsumers(edited map[string]bool, reaches func(producer, consumer string) bool) map[string]bool {
-	set, found := p.units(), map[string]bool{}
+	set := p.units()
+	found := map[string]bool{}
 	for _, name := range set.Schedule().Order() {
 		if edited[name] || slices.ContainsFunc(set.Producers(name), func(producer string) bool { return found[producer] && reaches(producer, name) }) {
 			found[name] = true
@@ -156,11 +178,19 @@ func (k *forecast) sameAs(other *forecast, name string) bool {
 	a, _ := k.candidate.Decision(name)
 	b, _ := other.candidate.Decision(name)
 	if len(a.Waits) > 0 || a.Err != nil {
-		return len(a.Waits) > 0 && len(b.Waits) > 0 && reflect.DeepEqual(a.Source, b.Source) && a.Declaration.Unit != nil && b.Declaration.Unit != nil &&
-			document.Equal(a.Declaration.Unit.Spec.Without("source"), b.Declaration.Unit.Spec.Without("source"))
+		if len(a.Waits) == 0 || len(b.Waits) == 0 || !reflect.DeepEqual(a.Source, b.Source) {
+			return false
+		}
+		if a.Declaration.Unit == nil || b.Declaration.Unit == nil {
+			return false
+		}
+		return document.Equal(a.Declaration.Unit.Spec.Without("source"), b.Declaration.Unit.Spec.Without("source"))
 	}
 	ours, theirs := k.next.Unit(name), other.next.Unit(name)
-	return ours == theirs || ours != nil && theirs != nil && ours.Blob == theirs.Blob
+	if ours == nil || theirs == nil {
+		return ours == theirs
+	}
+	return ours.Blob == theirs.Blob
 }
 
 // passesOn reports whether the deployment of a producer may give a consumer other values, or makes it run again.

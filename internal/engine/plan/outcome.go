@@ -13,7 +13,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
-// outcome builds the report.
+// outcome builds the report of the finished plan, logs its findings and ends the run.
 func (p *planning) outcome(ctx context.Context, run report.Run, start time.Time) (operation.Outcome, error) {
 	svc := p.svc
 	s := p.newSummary()
@@ -34,18 +34,7 @@ func (p *planning) outcome(ctx context.Context, run report.Run, start time.Time)
 	p.dropReviewableCodes(run.Units)
 	run.DriversRan = p.ran
 	run = report.MaskedRun(run, svc.Drivers.Runner.Masker.String)
-	run.Result = report.RunClean
-	for _, u := range run.Units {
-		switch {
-		case u.Outcome == report.Failed:
-			run.Result = report.RunFailed
-		case run.Result == report.RunFailed:
-		case u.Outcome == report.Planned, u.Restamped, u.Teardown():
-			run.Result = report.RunPlanned
-		case u.Outcome == report.Waiting && run.Result == report.RunClean:
-			run.Result = report.RunWaiting
-		}
-	}
+	run.Result = runResult(run.Units)
 	published := cmp.Or(p.certain, p.known.candidate)
 	if p.proposed != nil {
 		published = p.proposed.candidate
@@ -63,8 +52,24 @@ func (p *planning) outcome(ctx context.Context, run report.Run, start time.Time)
 	}
 	run.Problems = append(run.Problems, p.applier.Findings()...)
 	svc.Report.Finish(&run, start)
-	return operation.Outcome{Run: run, Record: p.work.Record(), RecordRequired: p.work.Policy().Mode == review.Require,
+	return operation.Outcome{Run: run, Record: p.session.Record(), RecordRequired: p.session.Policy().Mode == review.Require,
 		Declined: p.declined}, operation.DriversFailed(run.Units)
+}
+
+// runResult returns the most significant result of the Units: failed, then planned, waiting and clean.
+func runResult(units []report.UnitResult) report.Result {
+	result := report.RunClean
+	for _, u := range units {
+		switch {
+		case u.Outcome == report.Failed:
+			return report.RunFailed
+		case u.Outcome == report.Planned, u.Restamped, u.Teardown():
+			result = report.RunPlanned
+		case u.Outcome == report.Waiting && result == report.RunClean:
+			result = report.RunWaiting
+		}
+	}
+	return result
 }
 
 func (p *planning) newSummary() *summary {
@@ -99,11 +104,12 @@ func (p *planning) results(ctx context.Context, s *summary) ([]report.UnitResult
 	return results, nil
 }
 
-// hideChanged registers for redaction the recorded secrets that document diffs may show.
-func (p *planning) hideChanged(ctx context.Context) {
+// redactChanged registers the recorded secrets of the changed Units and their producers for redaction, because document
+// diffs may show them.
+func (p *planning) redactChanged(ctx context.Context) {
 	for _, name := range p.units().Covered() {
 		old, next := p.known.current(name), p.known.next.Unit(name)
-		if next == nil || old != nil && old.Blob == next.Blob {
+		if next == nil || (old != nil && old.Blob == next.Blob) {
 			continue
 		}
 		p.svc.Drivers.Runner.Secrets.RedactRecorded(ctx, p.view.State, append(p.units().Producers(name), cmp.Or(old, next).Name)...)

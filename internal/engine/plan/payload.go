@@ -12,20 +12,24 @@ import (
 // disabled.
 func (p *planning) completePayload(ctx context.Context, r *report.UnitResult, documentsOnly bool) {
 	status, err := p.known.next.Status(r.Unit)
-	if err != nil || p.known.next.Unit(r.Unit) == nil || status.Condition != observed.Materialized && !documentsOnly {
+	if err != nil || p.known.next.Unit(r.Unit) == nil {
+		return // the Unit's own result reports an invalid status
+	}
+	if status.Condition != observed.Materialized && !documentsOnly {
 		return
 	}
 	t, err := p.newTask(ctx, r.Unit)
 	if err != nil {
-		return
+		return // the document diff is still shown
 	}
-	plan, err := p.work.Compare(ctx, t)
+	plan, err := p.session.Compare(ctx, t)
 	r.Warnings = append(r.Warnings, plan.Warnings...)
 	if err != nil || !plan.Changes.Any() { // the document diff is still shown
 		return
 	}
 	svc := p.svc
-	r.Changes, r.PlanText = plan.Changes, svc.Drivers.Runner.Masker.String(plan.Text)
+	r.Changes = plan.Changes
+	r.PlanText = svc.Drivers.Runner.Masker.String(plan.Text)
 	if !documentsOnly {
 		r.Outcome, r.Action, r.Reason = report.Planned, report.Plan, "published for the controller that delivers it"
 	}

@@ -35,7 +35,7 @@ type Service struct {
 // ApplyRequest selects the documents.
 type ApplyRequest = apply.Request
 
-// A Request asks what a converge of the documents would do.
+// A Request selects the documents and Units to plan.
 type Request struct {
 	ApplyRequest
 	// Units and Stacks limit the plan to these Units and their producers; none means all.
@@ -117,11 +117,12 @@ type planning struct {
 	request Request
 	applier *apply.Applier
 	view    *environment.View // never refreshed
-	// isAuthored reports whether a Unit still has a document, promoted or not. It is nil unless the whole environment is planned.
+	// isAuthored reports whether a Unit still has a document, promoted or not. It is nil unless the whole environment
+	// is planned.
 	isAuthored func(unit string) bool
 	// proposed is the existing candidate to plan; nil if documents are planned.
 	proposed *proposal
-	work     *runner.Session
+	session  *runner.Session
 	workers  *runner.Pool
 	// equalInputs is the environment's policy.
 	equalInputs runner.EqualInputs
@@ -167,26 +168,32 @@ func (p *planning) prepare(ctx context.Context) error {
 	p.initial = *p.known
 	if p.proposed == nil { // a proposed candidate has passed them already
 		p.declined = p.applier.Admit(ctx, p.view, p.known.candidate)
-		if p.declined != nil && apply.Declined(p.declined) == "" && !errors.As(p.declined, new(*apply.SelectionError)) &&
-			!errors.As(p.declined, new(*builder.UnpromotedError)) {
+		if p.declined != nil && !canPlanDespite(p.declined) {
 			return p.declined
 		}
 	}
 	return p.units().CheckUnits(p.scope)
 }
 
+// canPlanDespite reports whether documents that a guard refused can still be planned. The plan then warns that a converge would stop.
+func canPlanDespite(refusal error) bool {
+	return apply.Declined(refusal) != "" ||
+		errors.As(refusal, new(*apply.SelectionError)) ||
+		errors.As(refusal, new(*builder.UnpromotedError))
+}
+
 // openSession prepares the driver runs and, if they are recorded, plans the producers in other environments.
 func (p *planning) openSession(ctx context.Context) (err error) {
-	if p.work, err = p.svc.Drivers.OpenSession(ctx, p.scope); err != nil {
+	if p.session, err = p.svc.Drivers.OpenSession(ctx, p.scope); err != nil {
 		return err
 	}
-	p.workers = p.work.NewPool()
+	p.workers = p.session.NewPool()
 	policy, err := p.svc.Environments.Policy(ctx, p.scope)
 	if err != nil {
 		return err
 	}
 	p.equalInputs = runner.EqualInputs(policy.EqualInputs)
-	p.known.recorded = !p.request.Static && len(p.request.RolledBack) == 0 && p.work.Record() != nil
+	p.known.recorded = !p.request.Static && len(p.request.RolledBack) == 0 && p.session.Record() != nil
 	if !p.known.recorded || p.proposed != nil { // a proposed candidate pins the Receipts that it read
 		return nil
 	}
@@ -198,7 +205,7 @@ func (p *planning) run(ctx context.Context) error {
 	if err := p.prepare(ctx); err != nil {
 		return err
 	}
-	defer p.hideChanged(ctx)
+	defer p.redactChanged(ctx)
 	if err := p.planUnits(ctx); err != nil {
 		return err
 	}
@@ -207,22 +214,37 @@ func (p *planning) run(ctx context.Context) error {
 }
 
 // planUnits plans the Units whose values are known, then those whose values can be assumed.
-func (p *planning) planUnits(ctx context.Context) (err error) {
-	for again := true; again && err == nil; {
-		if err = p.planReady(ctx); err == nil {
-			again, err = p.approximate(ctx)
+func (p *planning) planUnits(ctx context.Context) error {
+	for {
+		if err := p.planReady(ctx); err != nil {
+			return err
+		}
+		again, err := p.approximate(ctx)
+		if err != nil || !again {
+			return err
 		}
 	}
-	return err
 }
 
-// planReady runs plans until none can start.
-func (p *planning) planReady(ctx context.Context) (err error) {
-	for err == nil {
-		switch err = errors.Join(p.startReady(ctx), ctx.Err()); {
-		case err != nil:
+// planReady runs plans until none can start. After an error it waits for the running plans.
+func (p *planning) planReady(ctx context.Context) error {
+	if err := p.runUntilIdle(ctx); err != nil {
+		p.collect(p.workers.Drain())
+		return err
+	}
+	return nil
+}
+
+func (p *planning) runUntilIdle(ctx context.Context) error {
+	for {
+		if err := errors.Join(p.startReady(ctx), ctx.Err()); err != nil {
+			return err
+		}
+		switch {
 		case len(p.newOutputs) > 0 && (!p.workers.Full() || p.throttle.Due()):
-			err = p.useOutputs(ctx)
+			if err := p.useOutputs(ctx); err != nil {
+				return err
+			}
 		case p.workers.Idle():
 			return nil
 		default:
@@ -230,8 +252,6 @@ func (p *planning) planReady(ctx context.Context) (err error) {
 			p.collect(p.workers.Collect())
 		}
 	}
-	p.collect(p.workers.Drain())
-	return err
 }
 
 // useOutputs rebuilds the candidate with new planned outputs. Until then their plans count as running, which blocks consumers.
@@ -267,7 +287,8 @@ func (p *planning) rebuild(ctx context.Context) error {
 		return err
 	}
 	p.proposed.addCauses(candidate)
-	p.known.candidate, p.known.next = candidate, next
+	p.known.candidate = candidate
+	p.known.next = next
 	return nil
 }
 

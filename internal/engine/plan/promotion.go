@@ -9,20 +9,19 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// PlanPromotion plans a promotion and the converge that follows it. after is the environment with the unpublished commit of the
-// promotion, and a builds its later levels. units limits the plan; nil plans all.
+// PlanPromotion plans a promotion and the converge that follows it. The view after contains the unpublished commit of
+// the promotion, and the Applier builds the later dependency levels on it. units limits the plan; nil plans all.
 func (svc *Service) PlanPromotion(ctx context.Context, run report.Run, view, after *environment.View, a *apply.Applier,
 	units []string) (operation.Outcome, error) {
 	start := svc.Report.Now()
 	p := svc.newPlanning(view.Scope, Request{ApplyRequest: apply.Request{Target: view.Target, Dry: true}, Units: units,
 		WithoutDependencies: true}, a, view)
-	err := p.startFrom(ctx, after.Desired)
-	if err == nil {
-		after.State.SetExternal(p.known.next.External())
-		p.proposed.chainView = after
-		err = p.run(ctx)
+	if err := p.startFrom(ctx, after.Desired); err != nil {
+		return operation.Outcome{Run: svc.Report.Fail(run, start)}, err
 	}
-	if err != nil {
+	after.State.SetExternal(p.known.next.External())
+	p.proposed.chainView = after
+	if err := p.run(ctx); err != nil {
 		return operation.Outcome{Run: svc.Report.Fail(run, start)}, err
 	}
 	if units == nil {
@@ -31,8 +30,9 @@ func (svc *Service) PlanPromotion(ctx context.Context, run report.Run, view, aft
 	return p.outcome(ctx, run, start)
 }
 
-// authoredAtHead returns the test for documents that delete removed uses, or nil if it does not apply. The promotion's own commit may
-// be a hotfix that lacks newer documents.
+// authoredAtHead returns a function that reports whether a Unit has a document at HEAD, or nil unless the environment
+// changes by promotion. It reads HEAD, as `delete removed` does, because the promoted commit may be a hotfix that
+// lacks newer documents.
 func (p *planning) authoredAtHead(ctx context.Context) func(unit string) bool {
 	policy, err := p.svc.Environments.Policy(ctx, p.scope)
 	if err != nil || !policy.ByPromotion() {

@@ -86,7 +86,7 @@ func (p *planning) startFrom(ctx context.Context, commit *gitstate.Snapshot) err
 
 // restores reports whether the plan previews a rollback of a Unit, before it is published or in its pull request.
 func (p *planning) restores(name string) bool {
-	return slices.Contains(p.request.RolledBack, name) || p.proposed != nil && slices.Contains(p.proposed.restored, name)
+	return slices.Contains(p.request.RolledBack, name) || (p.proposed != nil && slices.Contains(p.proposed.restored, name))
 }
 
 // followChain switches to the documents that the candidate approves, as the converge after its merge will. The approval is
@@ -105,15 +105,16 @@ func (p *planning) followChain(ctx context.Context, commit *gitstate.Snapshot) e
 		return err
 	}
 	a, err := p.svc.Gate.ChainApplier(ctx, p.scope, chain, true)
-	if err == nil {
-		_, err = a.Check(ctx, merged, merged)
-	}
 	if err != nil {
+		return cmp.Or(ctx.Err(), apply.Uncovered("%s", err))
+	}
+	if _, err := a.Check(ctx, merged, merged); err != nil {
 		return cmp.Or(ctx.Err(), apply.Uncovered("%s", err))
 	}
 	a.Builder.Request.Dry = true
 	p.view.State.SetExternal(merged.State.External())
-	p.applier, p.proposed.chainView = a, merged
+	p.applier = a
+	p.proposed.chainView = merged
 	return nil
 }
 

@@ -14,7 +14,8 @@ import (
 // leadWithOwnChange starts a Unit's reason with the fields and the file that its author changed, ahead of upstream changes.
 func (s *summary) leadWithOwnChange(ctx context.Context, r *report.UnitResult, d *desired.Decision, spec *document.Node) {
 	old := s.known.current(r.Unit)
-	if old == nil || d.Declaration == nil || d.Declaration.Unit == nil || r.Teardown() {
+	hasDocument := d.Declaration != nil && d.Declaration.Unit != nil
+	if old == nil || !hasDocument || r.Teardown() {
 		return
 	}
 	var own []string
@@ -41,9 +42,9 @@ func (s *summary) leadWithOwnChange(ctx context.Context, r *report.UnitResult, d
 	r.Reason = strings.Join(causes, "; ") + rest
 }
 
-// editedFields returns the paths at which next differs from old by a literal of the authored document, not by a reference.
+// editedFields returns the paths of the fields that differ between old and next because the user edited a literal
+// value. It leaves out fields whose new value comes from a reference.
 func editedFields(path string, old, next, authored *document.Node) []string {
-	isMap := func(n *document.Node) bool { return n != nil && n.Kind == document.Map }
 	switch {
 	case document.Equal(old, next):
 		return nil
@@ -66,3 +67,5 @@ func editedFields(path string, old, next, authored *document.Node) []string {
 	}
 	return paths
 }
+
+func isMap(n *document.Node) bool { return n != nil && n.Kind == document.Map }

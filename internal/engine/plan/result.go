@@ -29,13 +29,14 @@ type summary struct {
 	teardowns map[string]report.UnitResult
 	// certain is the state of the candidate before any value was assumed.
 	certain *observed.State
-	// unverified is described at proposal.
+	// unverified is set if the planned candidate claims to approve later levels, but they cannot be planned.
 	unverified bool
 	// changedLine finds the first line that differs in a Unit's source files.
 	changedLine func(ctx context.Context, before, now string, u *resource.Unit) (file string, line int)
 }
 
-// addPlan adds a Unit's plan, if it has one, to its result, and returns the certainty of that plan by itself.
+// addPlan copies a Unit's plan, if it has one, into its result. It returns the plan's own certainty, which complete
+// may lower because of the Unit's inputs.
 func (s *summary) addPlan(r *report.UnitResult) report.Certainty {
 	plan := s.known.plans[r.Unit]
 	if plan == nil {
@@ -43,8 +44,13 @@ func (s *summary) addPlan(r *report.UnitResult) report.Certainty {
 	}
 	known := *r
 	*r = plan.result
-	r.State, r.Receipt, r.ReceiptRevision = known.State, known.Receipt, known.ReceiptRevision
-	r.Position, r.Producers, r.Template, r.SourceDir = known.Position, known.Producers, known.Template, known.SourceDir
+	r.State = known.State
+	r.Receipt = known.Receipt
+	r.ReceiptRevision = known.ReceiptRevision
+	r.Position = known.Position
+	r.Producers = known.Producers
+	r.Template = known.Template
+	r.SourceDir = known.SourceDir
 	if r.Forecast == nil {
 		return report.Exact
 	}
@@ -61,16 +67,24 @@ func (s *summary) complete(ctx context.Context, r *report.UnitResult, certainty 
 	}
 	d := s.known.decision(r.Unit)
 	if d != nil && d.Err != nil { // even if its published document could be planned
-		r.Outcome, r.Err = report.Failed, d.Err.Error()
+		r.Outcome = report.Failed
+		r.Err = d.Err.Error()
 	}
 	if f.Teardown {
 		f.Remade = d != nil && d.Declaration != nil
 		r.Reason = s.teardownReason(r.Unit, d)
 		if plan, ok := s.teardowns[r.Unit]; ok {
-			r.Changes, r.PlanText, r.Warnings, r.Tool = plan.Changes, plan.PlanText, plan.Warnings, plan.Tool
-			r.CheckOutput, r.Blocked, r.NeededApproval = plan.CheckOutput, plan.Blocked, plan.NeededApproval
+			r.Changes = plan.Changes
+			r.PlanText = plan.PlanText
+			r.Warnings = plan.Warnings
+			r.Tool = plan.Tool
+			r.CheckOutput = plan.CheckOutput
+			r.Blocked = plan.Blocked
+			r.NeededApproval = plan.NeededApproval
 			if plan.Outcome == report.Failed {
-				r.Outcome, r.Action, r.Err = plan.Outcome, plan.Action, plan.Err
+				r.Outcome = plan.Outcome
+				r.Action = plan.Action
+				r.Err = plan.Err
 			}
 		}
 	}
@@ -86,11 +100,12 @@ func (s *summary) complete(ctx context.Context, r *report.UnitResult, certainty 
 	}
 	switch {
 	case len(d.Waits) > 0:
-		f.Certainty, f.Awaited = report.Deferred, s.known.awaited(d.Waits)
+		f.Certainty = report.Deferred
+		f.Awaited = s.known.awaited(d.Waits)
 		r.Reason = "waits on " + awaitedValues(f.Awaited)
 		if d.Draft != nil {
 			f.Diff, f.Changed = s.applier.DraftDiff(s.known.view, d)
-			s.place(ctx, r, d, d.Draft)
+			s.setPosition(ctx, r, d, d.Draft)
 			s.leadWithOwnChange(ctx, r, d, d.Draft)
 		}
 	case len(d.Assumed) > 0:
@@ -104,7 +119,7 @@ func (s *summary) complete(ctx context.Context, r *report.UnitResult, certainty 
 		f.Certainty = report.ExactPlanned
 	}
 	if r.Outcome == report.Planned && f.Changed {
-		s.place(ctx, r, d, s.known.next.Unit(r.Unit).Spec)
+		s.setPosition(ctx, r, d, s.known.next.Unit(r.Unit).Spec)
 		s.leadWithOwnChange(ctx, r, d, s.known.next.Unit(r.Unit).Spec)
 	}
 }
@@ -115,7 +130,8 @@ func (s *summary) completeApproximate(r *report.UnitResult) {
 	switch {
 	case f.Certainty == report.DocumentOnly:
 	case r.Outcome == report.Failed && !r.Blocked:
-		r.Outcome, f.Certainty = report.Waiting, report.Deferred
+		r.Outcome = report.Waiting
+		f.Certainty = report.Deferred
 		r.Reason = "waits on " + awaitedValues(f.Awaited) + "; it cannot be planned with " + assumedValues(s.known.recorded)
 	default:
 		f.Certainty = report.Approximate
@@ -127,6 +143,7 @@ func (s *summary) completeApproximate(r *report.UnitResult) {
 	}
 }
 
+// assumedValues names the kind of values that an approximate plan has used.
 func assumedValues(unknown bool) string {
 	if unknown {
 		return "unknown values"
@@ -166,6 +183,7 @@ func valueName(r *expression.Reference) string {
 	return strings.Join(parts, ".")
 }
 
+// awaitedValues lists the awaited values with their causes, without duplicates.
 func awaitedValues(awaited []report.Awaited) string {
 	var names []string
 	for _, a := range awaited {
@@ -176,8 +194,9 @@ func awaitedValues(awaited []report.Awaited) string {
 	return strings.Join(names, ", ")
 }
 
-// raw returns the bytes of a Unit's document, which was readable when the state was loaded.
-func raw(state *observed.State, u *observed.Unit) []byte {
+// documentBytes returns the bytes of a Unit's document. It ignores read errors, since the file was read when the state was
+// loaded.
+func documentBytes(state *observed.State, u *observed.Unit) []byte {
 	data, err := state.Desired.Tree.ReadFile(u.Path)
 	if err != nil {
 		return nil
@@ -188,22 +207,28 @@ func raw(state *observed.State, u *observed.Unit) []byte {
 // diff shows how a Unit's desired document would change.
 func (s *summary) diff(name string) (text string, changed bool) {
 	before, after := s.known.current(name), s.known.next.Unit(name)
-	if before == nil && after == nil || before != nil && after != nil && before.Path == after.Path && before.Blob == after.Blob {
+	if before == nil && after == nil {
+		return "", false
+	}
+	inBoth := before != nil && after != nil
+	if inBoth && before.Path == after.Path && before.Blob == after.Blob {
 		return "", false
 	}
 	oldName, newName := "/dev/null", "/dev/null"
 	var old, next []byte
 	if before != nil {
-		oldName, old = before.Path, raw(s.known.view.State, before)
+		oldName = before.Path
+		old = documentBytes(s.known.view.State, before)
 	}
 	if after != nil {
-		newName, next = after.Path, bytes.ReplaceAll(raw(s.known.next, after), []byte(expression.Placeholder), []byte("(known after apply)"))
+		newName = after.Path
+		next = bytes.ReplaceAll(documentBytes(s.known.next, after), []byte(expression.Placeholder), []byte("(known after apply)"))
 	}
 	return apply.DocumentDiff(oldName, old, newName, next)
 }
 
-// place sets the position of a changed Unit: its first changed field, else its first changed source line, else spec.source.
-func (s *summary) place(ctx context.Context, r *report.UnitResult, d *desired.Decision, spec *document.Node) {
+// setPosition sets the position of a changed Unit: its first changed field, else its first changed source line, else spec.source.
+func (s *summary) setPosition(ctx context.Context, r *report.UnitResult, d *desired.Decision, spec *document.Node) {
 	if d.Declaration == nil || d.Declaration.Unit == nil {
 		return
 	}
@@ -232,7 +257,10 @@ func (s *summary) place(ctx context.Context, r *report.UnitResult, d *desired.De
 // changedSource returns the first changed line in a Unit's source files, or the zero value if it is unknown.
 func (s *summary) changedSource(ctx context.Context, name string) report.Position {
 	old, next := s.known.current(name), s.known.next.Unit(name)
-	if old == nil || next == nil || old.Source() == nil || next.Source() == nil {
+	if old == nil || next == nil {
+		return report.Position{}
+	}
+	if old.Source() == nil || next.Source() == nil {
 		return report.Position{}
 	}
 	file, line := s.changedLine(ctx, old.Source().Revision, next.Source().Revision, next.Unit)
@@ -241,7 +269,7 @@ func (s *summary) changedSource(ctx context.Context, name string) report.Positio
 
 // firstDifference returns the pointer of the first field of next that differs from old.
 func firstDifference(at string, old, next *document.Node) string {
-	if old == nil || next == nil || old.Kind != document.Map || next.Kind != document.Map {
+	if !isMap(old) || !isMap(next) {
 		return at
 	}
 	for _, f := range next.Fields() {

@@ -46,22 +46,28 @@ func (p *planning) startReady(ctx context.Context) error {
 	return nil
 }
 
-// stateOf classifies one Unit. It blocks its consumers until it is planned.
+// stateOf returns the scheduling state of a Unit. A Unit blocks its consumers until it is planned.
 func (p *planning) stateOf(name string) (schedule.State, error) {
-	if plan := p.known.plans[name]; plan != nil && plan.running {
-		return schedule.Busy, nil
-	} else if plan != nil {
+	if plan := p.known.plans[name]; plan != nil {
+		if plan.running {
+			return schedule.Busy, nil
+		}
 		return schedule.Settled, nil
 	}
-	if d := p.known.decision(name); p.known.recorded && p.known.assumed == nil && d != nil && len(d.Waits) > 0 {
+	d := p.known.decision(name)
+	waits := d != nil && len(d.Waits) > 0
+	if waits && p.known.recorded && p.known.assumed == nil {
 		return schedule.Busy, nil // a consumer with a dryFallback must wait for its planned outputs too
 	}
 	status, err := p.known.next.Status(name)
-	if err == nil && (status.Condition == observed.Ready ||
-		status.Condition == observed.Clean && (p.replaces(name) || p.known.rereadReason(name) != "")) {
+	if err != nil {
+		return schedule.Settled, err
+	}
+	runsAlthoughClean := status.Condition == observed.Clean && (p.replaces(name) || p.known.rereadReason(name) != "")
+	if status.Condition == observed.Ready || runsAlthoughClean {
 		return schedule.Ready, nil
 	}
-	return schedule.Settled, err
+	return schedule.Settled, nil
 }
 
 // replaces reports whether the request asks to replace resources of the Unit.
@@ -93,12 +99,15 @@ func (p *planning) start(ctx context.Context, name string, status observed.Statu
 		return err
 	}
 	t.Preview.Upstream = p.known.upstream(p.units(), name)
-	t.Preview.Unknown, t.Preview.ChangingOutputs = p.known.unknownValues(name), p.known.changingOutputs(name)
-	if t.Reason = workset.Reason(p.known.candidate, name, status); status.Condition == observed.Clean {
+	t.Preview.Unknown = p.known.unknownValues(name)
+	t.Preview.ChangingOutputs = p.known.changingOutputs(name)
+	t.Reason = workset.Reason(p.known.candidate, name, status)
+	if status.Condition == observed.Clean {
 		t.Reason = p.known.rereadReason(name)
 	}
 	if p.replaces(name) {
-		t.Replace, t.Reason = p.request.Replace, "replacing "+strings.Join(p.request.Replace, ", ")
+		t.Replace = p.request.Replace
+		t.Reason = "replacing " + strings.Join(p.request.Replace, ", ")
 	}
 	if p.known.approximates(name) {
 		t.Reason += "; with " + assumedValues(p.known.recorded)
@@ -124,8 +133,10 @@ func (p *planning) collect(results []runner.Result) {
 	for _, r := range results {
 		plan := p.known.plans[r.Unit]
 		var predicted *document.Node
-		if plan.result = r.UnitResult; r.Outcome == report.Planned {
-			predicted, plan.inexact = predict(plan.unit, r.Plan, plan.receipt), r.Plan.Inexact
+		plan.result = r.UnitResult
+		if r.Outcome == report.Planned {
+			predicted = predict(plan.unit, r.Plan, plan.receipt)
+			plan.inexact = r.Plan.Inexact
 			if p.equalInputs == runner.CarryEqual {
 				predicted = withAppliedPath(predicted, plan.unit, r.Plan)
 			}

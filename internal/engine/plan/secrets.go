@@ -11,7 +11,8 @@ import (
 // A Unit that reads an output with fromOutput runs again after its producer has changed outputs, although its own document stays
 // the same. It is therefore planned too, with the changing outputs unknown.
 
-// An outputFate says what a producer's apply will do to a consumer of one output.
+// An outputFate is the effect of a producer's apply on one of its outputs, as a consumer sees it. The values are
+// ordered by impact.
 type outputFate int
 
 const (
@@ -21,7 +22,8 @@ const (
 	outputChanges
 )
 
-// fateOf judges an output by its producer's plan. A producer without a successful plan is taken as it is deployed.
+// fateOf derives the fate of an output from its producer's plan. Without a successful plan, the output stays as
+// deployed.
 func (k *forecast) fateOf(source resource.OutputSource) outputFate {
 	producer := source.Producer()
 	plan := k.plans[producer]
@@ -37,9 +39,10 @@ func (k *forecast) fateOf(source resource.OutputSource) outputFate {
 		return outputChanges
 	}
 	attempt, _ := owner.Attempt(unit)
-	recorded, changes := receipt.Result.Get("outputs"), plan.result.Changes
+	recorded := receipt.Result.Get("outputs")
+	changes := plan.result.Changes
 	planned := assumption{k}.result(producer).Get("outputs")
-	unlisted := changes.Outputs > len(changes.OutputNames) || plan.inexact != "" && changes.Any()
+	unlisted := changes.Outputs > len(changes.OutputNames) || (plan.inexact != "" && changes.Any())
 	switch {
 	case recorded.Has(source.Name) && changes.Any() && !document.Equal(recorded.Get(source.Name), planned.Get(source.Name)),
 		!recorded.Has(source.Name) && (unlisted || slices.Contains(changes.OutputNames, source.Name)):
@@ -82,8 +85,10 @@ func (k *forecast) willChange(name string) bool {
 		return false
 	}
 	attempt, _ := k.next.Attempt(name) // its own status reports an invalid one
-	return plan.result.Changes.Any() || plan.inexact != "" || plan.receipt == nil || attempt.Invalidates() ||
-		!k.drivers.Capabilities(plan.result.Kind).ProposesChanges
+	if plan.result.Changes.Any() || plan.inexact != "" {
+		return true
+	}
+	return plan.receipt == nil || attempt.Invalidates() || !k.drivers.Capabilities(plan.result.Kind).ProposesChanges
 }
 
 // changingOutputs returns the sources that a Unit's plan treats as unknown.
@@ -96,7 +101,8 @@ func (k *forecast) changingOutputs(name string) (sources []resource.OutputSource
 
 // completeSecrets marks a plan with unknown secrets as approximate, or as deferred if it failed.
 func (s *summary) completeSecrets(r *report.UnitResult) {
-	f, plan := r.Forecast, s.known.plans[r.Unit]
+	f := r.Forecast
+	plan := s.known.plans[r.Unit]
 	uses := s.known.outputsRead(r.Unit, outputChanges)
 	if len(uses) == 0 || plan == nil || f.Certainty == report.Deferred {
 		return
@@ -108,7 +114,8 @@ func (s *summary) completeSecrets(r *report.UnitResult) {
 	}
 	f.Awaited = append(f.Awaited, awaited...)
 	if r.Outcome == report.Failed && !r.Blocked {
-		r.Outcome, f.Certainty = report.Waiting, report.Deferred
+		r.Outcome = report.Waiting
+		f.Certainty = report.Deferred
 		r.Reason = "waits on " + awaitedValues(f.Awaited) + "; it cannot be planned with " + assumedValues(true)
 		return
 	}

@@ -29,8 +29,10 @@ func (svc *Service) Shards(ctx context.Context, r apply.Request, n int) ([][]str
 		svc.Report.Emit(report.Problem{Severity: report.Warning, Message: "new Units of Stacks are in no shard: " + err.Error(),
 			Fix: "correct the Stack, or set template-token for prepare too"})
 	}
-	set, producers := workset.Set{State: view.State, Documents: a.Documents}, map[string][]string{}
-	templateOf, first := map[string]string{}, map[string]string{}
+	set := workset.Set{State: view.State, Documents: a.Documents}
+	producers := map[string][]string{}
+	templateOf := map[string]string{}
+	first := map[string]string{}
 	for _, stack := range a.Documents.Stacks {
 		templateOf[stack.Name] = stack.Spec.Get("template").Str()
 	}
@@ -71,14 +73,16 @@ func needReview(ctx context.Context, a *apply.Applier, view *environment.View) (
 	var names []string
 	for _, d := range c.Decisions {
 		waits := d.Reason != "" || view.State.Blocks[d.Unit] != ""
-		if d.Declaration != nil && (d.Changed || waits || editedStacks[resource.StackOf(d.Unit)]) {
+		changes := d.Changed || waits || editedStacks[resource.StackOf(d.Unit)]
+		if d.Declaration != nil && changes {
 			names = append(names, d.Unit)
 		}
 	}
 	return names, nil
 }
 
-// components returns the connected components of the graph of Units and their producers: sorted names, sorted by the first.
+// components returns the connected components of the graph of Units and their producers. Each component is sorted,
+// and the components are ordered by their first name.
 func components(producers map[string][]string) [][]string {
 	neighbours := map[string][]string{}
 	for name, from := range producers {

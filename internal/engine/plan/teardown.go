@@ -27,17 +27,18 @@ func (p *planning) planTeardowns(ctx context.Context) {
 		drivers := p.svc.Drivers.Runner.Drivers
 		_, plans := drivers[u.Kind].(driver.DestroyPlanner)
 		namesLosses := plans && (u.Source() != nil || drivers.Capabilities(u.Kind).ListsLosses)
-		if namesLosses || p.work.Policy().Active() { // other kinds are reviewed as a whole
+		if namesLosses || p.session.Policy().Active() { // other kinds are reviewed as a whole
 			names = append(names, name)
 		}
 	}
 	p.teardowns = p.planDestroys(ctx, names, "marked for deletion")
 }
 
-// planRemovals runs the destroy plans of Units whose documents were removed, so that the pull request covers a later delete and has
-// its approval codes. The merge itself destroys nothing, so they neither count as changes nor fail the plan.
+// planRemovals runs the destroy plans of Units whose documents were removed. The review of the pull request then
+// covers a later delete, and shows its approval codes. The merge itself destroys nothing, so these plans neither
+// count as changes nor fail the run.
 func (p *planning) planRemovals(ctx context.Context, results []report.UnitResult) {
-	needsApproval := p.work.Policy().ForbidDestroy && !p.request.Static
+	needsApproval := p.session.Policy().ForbidDestroy && !p.request.Static
 	if !p.known.recorded && !needsApproval {
 		return
 	}
@@ -60,16 +61,17 @@ func (p *planning) planRemovals(ctx context.Context, results []report.UnitResult
 		case plan.Outcome == report.Failed:
 			r.Warnings = append(r.Warnings, "Its teardown will need approval, because the destroy plan failed:\n"+plan.Err)
 		default:
-			r.PlanText, r.NeededApproval = plan.PlanText, plan.NeededApproval
+			r.PlanText = plan.PlanText
+			r.NeededApproval = plan.NeededApproval
 		}
 	}
 }
 
-// dropReviewableCodes removes the approval codes from the results unless the policy requires them despite a review. They are then
-// only logged, for an operator whose plan has no record.
+// dropReviewableCodes removes the approval codes from the results if a reviewed plan makes them unnecessary. It still
+// logs them, for an operator whose plan has no record.
 func (p *planning) dropReviewableCodes(results []report.UnitResult) {
 	failedCheck := slices.ContainsFunc(results, func(r report.UnitResult) bool { return r.Blocked && r.NeededApproval != "" })
-	if p.work.Policy().ForbidDestroy || failedCheck {
+	if p.session.Policy().ForbidDestroy || failedCheck {
 		return
 	}
 	if codes := report.TeardownApproval(report.Run{Units: results}); codes != "" {
@@ -80,7 +82,8 @@ func (p *planning) dropReviewableCodes(results []report.UnitResult) {
 	}
 }
 
-// asMarked returns a Unit as delete would publish it. An approval code depends on its blob.
+// asMarked returns a Unit with the deletion mark that delete would publish. An approval code depends on the blob ID
+// of that document.
 func asMarked(u *observed.Unit) (*observed.Unit, error) {
 	if u.Metadata.Deletion != nil {
 		return u, nil

@@ -14,21 +14,22 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// assumption supplies the values that a producer's plan does not know in full.
+// An assumption is an expression.Assumer for approximate plans. It supplies values that a producer's plan knows only
+// in part.
 type assumption struct{ known *forecast }
 
 // Assume implements expression.Assumer. It returns the planned value, with last or fallback values for its unknown parts. Only a
 // recorded plan accepts placeholders for the rest.
 func (a assumption) Assume(ref *expression.Reference) (expression.Evidence, bool) {
 	wholeResult := ref.Kind == expression.FromReceipt && strings.Count(ref.Pointer, "/") < 2
-	if !a.survives(ref.Unit) || wholeResult && !a.known.recorded {
+	if !a.survives(ref.Unit) || (wholeResult && !a.known.recorded) {
 		return expression.Evidence{}, false
 	}
 	last := a.last(ref)
 	value := fillPlaceholders(a.planned(ref), last)
 	switch {
 	case len(expression.Placeholders(value)) == 0:
-	case !a.known.recorded || !a.willExist(ref) || ref.Fallback != nil && value.Str() == expression.Placeholder:
+	case !a.known.recorded, !a.willExist(ref), ref.Fallback != nil && value.Str() == expression.Placeholder:
 		value = last
 	case isLiteral(ref.Fallback):
 		value = fillPlaceholders(value, ref.Fallback)
@@ -44,7 +45,11 @@ func (a assumption) result(unit string) *document.Node {
 // planned returns the value of a reference as far as its producer's plan knows it.
 func (a assumption) planned(ref *expression.Reference) *document.Node {
 	value := expression.PlannedAt(a.result(ref.Unit), ref.Pointer)
-	if ref.Kind != expression.FromReceipt || value == nil || ref.Pointer == "/applied" || ref.Pointer == "/outputs" && len(value.Fields()) == 0 {
+	if ref.Kind != expression.FromReceipt || value == nil {
+		return document.NewString(expression.Placeholder)
+	}
+	noOutputs := ref.Pointer == "/outputs" && len(value.Fields()) == 0
+	if ref.Pointer == "/applied" || noOutputs {
 		return document.NewString(expression.Placeholder)
 	}
 	return value
@@ -58,10 +63,11 @@ func (a assumption) last(ref *expression.Reference) *document.Node {
 		payload, _ := observed.ArtifactsOf(owner).LastValue(local, ref.Name, kind) // nil if unreadable
 		return partOf(payload, ref.Pointer)
 	}
-	if receipt, err := owner.LastReceipt(local); err == nil && receipt != nil {
-		return partOf(receipt.Result, ref.Pointer)
+	receipt, err := owner.LastReceipt(local)
+	if err != nil || receipt == nil {
+		return nil // the producer's own status reports an invalid Receipt
 	}
-	return nil
+	return partOf(receipt.Result, ref.Pointer)
 }
 
 // survives reports whether a producer still exists after the converge.
@@ -74,7 +80,7 @@ func (a assumption) survives(unit string) bool {
 		return false
 	}
 	u := owner.Unit(local)
-	return u != nil && u.Metadata.Deletion == nil || a.known.recreated(unit)
+	return (u != nil && u.Metadata.Deletion == nil) || a.known.recreated(unit)
 }
 
 // willExist reports whether the producer was planned, and its plan does not rule out the value.
@@ -83,12 +89,12 @@ func (a assumption) willExist(ref *expression.Reference) bool {
 		return true // its document is all that is known
 	}
 	plan, result := a.known.plans[ref.Unit], a.result(ref.Unit)
-	absent := ref.Kind == expression.FromReceipt && strings.HasPrefix(ref.Pointer, "/outputs/") &&
-		len(result.Get("outputs").Fields()) > 0 && expression.PlannedAt(result, ref.Pointer) == nil
+	readsOutput := ref.Kind == expression.FromReceipt && strings.HasPrefix(ref.Pointer, "/outputs/")
+	absent := readsOutput && len(result.Get("outputs").Fields()) > 0 && expression.PlannedAt(result, ref.Pointer) == nil
 	return plan != nil && plan.result.Outcome == report.Planned && !absent
 }
 
-// fillPlaceholders replaces the placeholders for which another value has a corresponding part.
+// fillPlaceholders replaces each placeholder in value with the part of from at the same pointer, if there is one.
 func fillPlaceholders(value, from *document.Node) *document.Node {
 	for _, pointer := range expression.Placeholders(value) {
 		if part := partOf(from, pointer); part != nil {
@@ -106,6 +112,7 @@ func partOf(n *document.Node, pointer string) *document.Node {
 	return part
 }
 
+// isLiteral reports whether a value is valid and contains no reference.
 func isLiteral(template *document.Node) bool {
 	literal := true
 	err := expression.Walk("", template, func(*expression.Reference) error {
@@ -136,13 +143,17 @@ func (k *forecast) unknownValues(name string) []string {
 	return pointers
 }
 
-// plannedCommits returns the places in a spec that hold a producer's new source commit. A merge replaces that commit by another.
+// plannedCommits returns the pointers in a spec that read a producer's new source commit. Their values count as
+// unknown, because the merge will create a different commit.
 func (k *forecast) plannedCommits(u *resource.AuthoredUnit) (pointers []string) {
 	for _, template := range u.Templates() {
 		_ = expression.Walk(template.Pointer, template.Node, func(ref *expression.Reference) error { // the build has parsed it
 			below, holdsCommit := strings.CutPrefix("/applied/sourceRevision", ref.Pointer)
-			if a := (assumption{k}); holdsCommit && ref.Kind == expression.FromReceipt && a.result(ref.Unit) != nil &&
-				!document.Equal(a.planned(ref), a.last(ref)) {
+			if !holdsCommit || ref.Kind != expression.FromReceipt {
+				return nil
+			}
+			a := assumption{k}
+			if a.result(ref.Unit) != nil && !document.Equal(a.planned(ref), a.last(ref)) {
 				pointers = append(pointers, ref.At+below)
 			}
 			return nil
