@@ -14,7 +14,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// OpenChain returns the verified chain in progress, or nil. An *apply.UncoveredError explains an invalid approval record.
+// OpenChain returns the approved chain that is in progress on the desired branch, or nil. It verifies the approval
+// record first, and returns an *apply.UncoveredError if the record is invalid.
 func (svc *Service) OpenChain(ctx context.Context, s *environment.Scope, view *environment.View) (*apply.Chain, error) {
 	c, err := svc.recordedChain(ctx, view)
 	if c == nil || err != nil {
@@ -78,7 +79,8 @@ func (svc *Service) introducedBy(ctx context.Context, head *gitstate.Snapshot, f
 	return since, before, err
 }
 
-// proveChain replays the candidate that introduced the approval record.
+// proveChain verifies an approval record by replaying the candidate that introduced it, with the documents and
+// Receipts that the record names. It returns an *apply.UncoveredError unless the replay reproduces the merged tree.
 func (svc *Service) proveChain(ctx context.Context, s *environment.Scope, view *environment.View, c *apply.Chain) error {
 	heads, err := svc.Environments.Store.Remote.Heads(ctx, "")
 	if err != nil {
@@ -130,7 +132,8 @@ func (svc *Service) proveChain(ctx context.Context, s *environment.Scope, view *
 	return apply.Uncovered("the merge %s differs from its proposal%s", report.Abbreviate(c.Merge.Revision()), mismatch.difference())
 }
 
-// ChainApplier returns an Applier for the approved documents. deploys is that of apply.Request.
+// ChainApplier returns an Applier for the documents that a chain approves. deploys is the value for
+// apply.Request.Deploys.
 func (svc *Service) ChainApplier(ctx context.Context, s *environment.Scope, c *apply.Chain, deploys bool) (*apply.Applier, error) {
 	snapshot, err := svc.Environments.Store.SourceSnapshot(ctx, c.Approval.SourceRevision)
 	if err != nil {
@@ -146,7 +149,8 @@ func (svc *Service) ChainApplier(ctx context.Context, s *environment.Scope, c *a
 		return nil, err
 	}
 	scope := *s
-	scope.Project, scope.Configuration = then.Project, then.Configuration
+	scope.Project = then.Project
+	scope.Configuration = then.Configuration
 	request := svc.approvedRequest(s.Target, c.Approval)
 	request.Deploys = deploys
 	a, err := svc.Apply.Open(ctx, &scope, request)

@@ -77,7 +77,8 @@ func (svc *Service) CheckCandidate(ctx context.Context, c CandidateCheck) error 
 			return &operation.UsageError{Message: fmt.Sprintf("the %s revision must be a full commit id, not %q", name, revision)}
 		}
 	}
-	c.Head, c.Base = strings.ToLower(c.Head), strings.ToLower(c.Base)
+	c.Head = strings.ToLower(c.Head)
+	c.Base = strings.ToLower(c.Base)
 	checkedOut, err := svc.Environments.Store.Resolve(ctx, "HEAD")
 	if err != nil {
 		return err
@@ -99,10 +100,10 @@ func (svc *Service) CheckCandidate(ctx context.Context, c CandidateCheck) error 
 	}
 	state, err := observed.Load(observed.Plane{Ref: cmp.Or(c.HeadRef, report.Abbreviate(c.Head)), Revision: c.Head,
 		Tree: head}, observed.Plane{Tree: gitstate.EmptySnapshot()}, nil)
-	if err == nil {
-		err = state.CheckGraph()
-	}
 	if err != nil {
+		return fmt.Errorf("the candidate cannot be read: %w", err)
+	}
+	if err := state.CheckGraph(); err != nil {
 		return fmt.Errorf("the candidate cannot be read: %w", err)
 	}
 	made, err := svc.replay(ctx, head, base, c)
@@ -114,8 +115,9 @@ func (svc *Service) CheckCandidate(ctx context.Context, c CandidateCheck) error 
 	return nil
 }
 
-// environmentOf finds the environment whose accepted state the base is, and reads its configuration from the remote's default
-// branch: the checkout is the candidate's, which has none.
+// environmentOf returns the environment whose desired branch is the candidate's base, and the heads of all remote
+// branches. It reads the configuration from the remote's default branch, because the checked-out candidate contains
+// none.
 func (svc *Service) environmentOf(ctx context.Context, c CandidateCheck) (*environment.Scope, map[string]string, error) {
 	heads, err := svc.Environments.Store.Remote.Heads(ctx, "")
 	if err != nil {
@@ -171,7 +173,9 @@ func (svc *Service) candidateBranches(ctx context.Context, s *environment.Scope,
 		prefix, _, _ = strings.Cut(ref, id)
 	}
 	for ref, at := range heads {
-		if ref == c.HeadRef || slices.Contains(commits, at) || c.HeadRef == "" && prefix != "" && strings.HasPrefix(ref, prefix) {
+		// A merge queue's commit has no branch name, so every candidate branch may be its origin.
+		mayBeQueued := c.HeadRef == "" && prefix != "" && strings.HasPrefix(ref, prefix)
+		if ref == c.HeadRef || slices.Contains(commits, at) || mayBeQueued {
 			refs = append(refs, ref)
 		}
 	}
@@ -204,8 +208,9 @@ func CheckParent(ctx context.Context, store *gitstate.Store, head *gitstate.Snap
 	return nil
 }
 
-// EnvironmentBehind returns the environment of a desired branch, or "", and the default branch's commit that configures it. The
-// checkout of a candidate has no configuration.
+// EnvironmentBehind returns the name of the environment that has the given desired branch, or "". It also returns the
+// commit of the default branch that configures the environment, because the checkout of a candidate contains no
+// configuration.
 func (svc *Service) EnvironmentBehind(ctx context.Context, branch string) (name, revision string, err error) {
 	heads, err := svc.Environments.Store.Remote.Heads(ctx, "")
 	if err != nil || heads[svc.Environments.Store.Remote.DefaultBranch()] == "" || branch == svc.Environments.Store.Remote.DefaultBranch() {
@@ -234,9 +239,11 @@ func (svc *Service) scopesAt(commit *gitstate.Snapshot) (scopes []*environment.S
 	}
 	names, err := environment.Names(tree, p)
 	for _, name := range names {
-		if s, err := environment.OpenAt(tree, p, name); err == nil {
-			scopes = append(scopes, s)
+		s, err := environment.OpenAt(tree, p, name)
+		if err != nil {
+			continue
 		}
+		scopes = append(scopes, s)
 	}
 	return scopes, err
 }

@@ -24,7 +24,9 @@ type changedResource struct {
 	opaque *resource.OpaqueRoot
 }
 
-// eachResource tries an operation on each changed resource. The operation returns no edits if it does not apply.
+// eachResource replays an operation on each changed resource. If one replay reproduces the candidate, it returns a
+// description that starts with what; otherwise it returns "". The operation returns no edits for a resource that it
+// does not apply to.
 func (r *replay) eachResource(ctx context.Context, what string,
 	operation func(context.Context, changedResource) ([]gitstate.Edit, error)) (string, error) {
 	resources, err := r.changedResources()
@@ -39,9 +41,9 @@ func (r *replay) eachResource(ctx context.Context, what string,
 		edits, err := operation(ctx, c)
 		same := false
 		if err != nil {
-			err = r.missed(ctx, description, err)
+			err = r.recordFailure(ctx, description, err)
 		} else if len(edits) > 0 {
-			same, err = r.gives(ctx, edits)
+			same, err = r.reproduces(ctx, edits)
 		}
 		if err != nil || same {
 			return description, err
@@ -50,6 +52,8 @@ func (r *replay) eachResource(ctx context.Context, what string,
 	return "", nil
 }
 
+// changedResources returns the Stacks, StackTemplates, Units and opaque cleanup roots of the base that the candidate
+// changes.
 func (r *replay) changedResources() ([]changedResource, error) {
 	var out []changedResource
 	add := func(kind, name, uid, path string, opaque *resource.OpaqueRoot) {
@@ -94,9 +98,13 @@ func (r *replay) isMarked(path string) bool {
 		return false
 	}
 	n, err := document.DecodeLenient(path, data)
-	return err == nil && !n.Path("metadata", "deletion").IsNull()
+	if err != nil {
+		return false
+	}
+	return !n.Path("metadata", "deletion").IsNull()
 }
 
+// mark replays the deletion of a resource.
 func (r *replay) mark(_ context.Context, c changedResource) (edits []gitstate.Edit, err error) {
 	if c.marked {
 		edits, _, err = deletion.MarkEdits(r.view, c.Request)
@@ -104,7 +112,7 @@ func (r *replay) mark(_ context.Context, c changedResource) (edits []gitstate.Ed
 	return edits, err
 }
 
-// markAll tries the deletion of all marked root resources at once, as delete removed proposes it.
+// markAll replays `delete removed`, which marks several root resources in one commit.
 func (r *replay) markAll(ctx context.Context) (string, error) {
 	resources, err := r.changedResources()
 	if err != nil {
@@ -114,7 +122,8 @@ func (r *replay) markAll(ctx context.Context) (string, error) {
 	var names []string
 	for _, c := range resources {
 		if c.marked && c.opaque == nil && resource.StackOf(c.Name) == "" {
-			requests, names = append(requests, c.Request), append(names, c.Name)
+			requests = append(requests, c.Request)
+			names = append(names, c.Name)
 		}
 	}
 	if len(requests) < 2 {
@@ -123,21 +132,24 @@ func (r *replay) markAll(ctx context.Context) (string, error) {
 	description := "the deletion of " + wording.List(names)
 	edits, _, err := deletion.MarkAllEdits(r.view, requests)
 	if err != nil {
-		return "", r.missed(ctx, description, err)
+		return "", r.recordFailure(ctx, description, err)
 	}
-	if same, err := r.gives(ctx, edits); err != nil || !same {
+	if same, err := r.reproduces(ctx, edits); err != nil || !same {
 		return "", err
 	}
 	return description, nil
 }
 
+// orphan replays `delete --keep-resources`.
 func (r *replay) orphan(_ context.Context, c changedResource) (edits []gitstate.Edit, err error) {
-	if c.removed && c.Kind != "StackTemplate" && resource.StackOf(c.Name) == "" && c.opaque == nil {
+	unitOrStack := c.Kind != "StackTemplate" && c.opaque == nil
+	if c.removed && unitOrStack && resource.StackOf(c.Name) == "" {
 		_, edits, err = deletion.OrphanEdits(r.view, c.Request)
 	}
 	return edits, err
 }
 
+// cancel replays `delete --cancel`.
 func (r *replay) cancel(_ context.Context, c changedResource) ([]gitstate.Edit, error) {
 	if c.removed || c.marked || c.opaque != nil {
 		return nil, nil
@@ -151,17 +163,20 @@ func (r *replay) cancel(_ context.Context, c changedResource) ([]gitstate.Edit, 
 
 // readable returns the Unit inside an opaque cleanup root, or nil if it still cannot be read.
 func (c changedResource) readable() *resource.Unit {
-	if u, err := resource.UnitFromNode(c.path, c.opaque.Payload); err == nil {
-		return u
+	u, err := resource.UnitFromNode(c.path, c.opaque.Payload)
+	if err != nil {
+		return nil
 	}
-	return nil
+	return u
 }
 
+// recoverOpaque replays recover-opaque-unit.
 func (r *replay) recoverOpaque(ctx context.Context, c changedResource) ([]gitstate.Edit, error) {
 	if c.opaque == nil || c.readable() == nil {
 		return nil, nil
 	}
-	u, repository := c.readable(), r.svc.Environments
+	u := c.readable()
+	repository := r.svc.Environments
 	kind, err := deletion.AuthoredKind(ctx, repository, r.scope, r.heads[repository.Store.Remote.DefaultBranch()], c.Name)
 	if err != nil {
 		return nil, err
@@ -171,6 +186,7 @@ func (r *replay) recoverOpaque(ctx context.Context, c changedResource) ([]gitsta
 	return append(edits, blocks...), errors.Join(err, blocksErr)
 }
 
+// resolveOpaque replays resolve-opaque-unit.
 func (r *replay) resolveOpaque(_ context.Context, c changedResource) ([]gitstate.Edit, error) {
 	if c.opaque == nil || c.opaque.Metadata.Deletion == nil || c.readable() != nil {
 		return nil, nil

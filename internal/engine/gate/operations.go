@@ -60,20 +60,22 @@ func (r *replay) promotion(ctx context.Context) (string, error) {
 	return "the promotion of " + recorded.Environment + " to " + r.scope.Environment, nil
 }
 
-// promotesHead searches for the documents that a promotion was given.
+// promotesHead reports whether a promotion without `promote: proven` reproduces the candidate. The record does not
+// say which documents the promotion was given, so the likely selections are tried.
 func (r *replay) promotesHead(ctx context.Context, recorded *resource.Promotion) (bool, error) {
 	scope, purpose, err := r.svc.Promote.Recorded(ctx, r.scope.Environment, recorded)
 	if err != nil {
-		return false, r.missed(ctx, "promote", err)
+		return false, r.recordFailure(ctx, "promote", err)
 	}
 	return r.builds(ctx, scope, recorded.SpecificationRevision, purpose)
 }
 
-// promotesProven repeats a promotion with the selection that the candidate records. It chooses the Units' commits again.
+// promotesProven reports whether a proven promotion with the recorded selection reproduces the candidate. It does not
+// trust the recorded commits of the Units, and chooses them again.
 func (r *replay) promotesProven(ctx context.Context, recorded *resource.Promotion) (bool, error) {
 	record, err := promoted.Read(r.head)
 	if record == nil {
-		return false, r.missed(ctx, "promote", cmp.Or(err, errors.New("the candidate was not made under promote: proven; promote again")))
+		return false, r.recordFailure(ctx, "promote", cmp.Or(err, errors.New("the candidate was not made under promote: proven; promote again")))
 	}
 	ok, err := r.repeatsProven(ctx, recorded, record.Selection, false)
 	if ok || err != nil || !record.Selection.Hotfix {
@@ -82,7 +84,8 @@ func (r *replay) promotesProven(ctx context.Context, recorded *resource.Promotio
 	return r.repeatsProven(ctx, recorded, record.Selection, true)
 }
 
-// repeatsProven reports whether a proven promotion gives the candidate. late is that of promote.Service.RecordedProven.
+// repeatsProven replays a proven promotion once and reports whether it reproduces the candidate. See
+// promote.Service.RecordedProven for late.
 func (r *replay) repeatsProven(ctx context.Context, recorded *resource.Promotion, selection resource.PromotionSelection, late bool) (bool, error) {
 	covers := apply.CoversStep
 	if r.approval != nil {
@@ -90,16 +93,16 @@ func (r *replay) repeatsProven(ctx context.Context, recorded *resource.Promotion
 	}
 	a, err := r.svc.Promote.RecordedProven(ctx, r.view, recorded, selection, covers, late)
 	if err != nil {
-		return false, r.missed(ctx, "promote", err)
+		return false, r.recordFailure(ctx, "promote", err)
 	}
 	candidate, err := a.Candidate(ctx, r.view)
 	if err != nil {
-		return false, r.missed(ctx, "promote", err)
+		return false, r.recordFailure(ctx, "promote", err)
 	}
-	if ok, err := r.gives(ctx, candidate.Edits()); ok || err != nil {
+	if ok, err := r.reproduces(ctx, candidate.Edits()); ok || err != nil {
 		return ok, err
 	}
-	return false, r.missed(ctx, "promote", errors.New("the recorded promotion now has another result, as after an upgrade: promote again"))
+	return false, r.recordFailure(ctx, "promote", errors.New("the recorded promotion now has another result, as after an upgrade: promote again"))
 }
 
 // progress replays the re-expansion of the desired Stacks.
@@ -111,9 +114,9 @@ func (r *replay) progress(ctx context.Context) (string, error) {
 		}
 		candidate, err := a.Candidate(ctx, r.view)
 		if err != nil {
-			return "", r.missed(ctx, "progress of Stacks", err)
+			return "", r.recordFailure(ctx, "progress of Stacks", err)
 		}
-		if ok, err := r.gives(ctx, candidate.Edits()); err != nil || ok {
+		if ok, err := r.reproduces(ctx, candidate.Edits()); err != nil || ok {
 			return "the progress of its Stacks", err
 		}
 	}

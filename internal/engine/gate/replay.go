@@ -32,10 +32,12 @@ type replay struct {
 	changed []string
 	// refs and messages are untrusted hints; see candidateBranches.
 	refs, messages []string
-	heads          map[string]string
+	// heads maps the remote's branches to their commits.
+	heads map[string]string
 	// nearest are the differing files of the closest attempt so far.
 	nearest []string
-	why     []string
+	// why collects the errors of failed attempts for the final message.
+	why []string
 	// approval is the candidate's approval record, if any.
 	approval *resource.Approval
 }
@@ -78,7 +80,8 @@ func (svc *Service) replay(ctx context.Context, head, base *gitstate.Snapshot, c
 	return "", &CandidateContentError{Head: head.Revision(), Base: base.Revision(), Paths: r.nearest, Why: r.why}
 }
 
-// recordedEvidence returns a candidate's approval record and the observed commit that it names, or else the current one.
+// recordedEvidence returns a candidate's new approval record and the observed commit that the record names. Without a
+// new record it returns nil and the present observed commit.
 func (svc *Service) recordedEvidence(ctx context.Context, head, base,
 	present *gitstate.Snapshot) (*resource.Approval, *gitstate.Snapshot, error) {
 	blob := head.BlobID(resource.ApprovalPath)
@@ -108,28 +111,28 @@ func (r *replay) followUp(ctx context.Context) (string, error) {
 	if r.approval != nil {
 		return "", nil
 	}
-	on, err := r.svc.OpenChain(ctx, r.scope, r.view)
-	if on == nil && err == nil {
+	chain, err := r.svc.OpenChain(ctx, r.scope, r.view)
+	if err != nil {
+		return "", r.recordFailure(ctx, "the next level of an approved change", err)
+	}
+	if chain == nil {
 		return "", nil
 	}
-	if err != nil {
-		return "", r.missed(ctx, "the next level of an approved change", err)
-	}
 	for _, deploys := range []bool{true, false} {
-		a, err := r.svc.ChainApplier(ctx, r.scope, on, deploys)
+		a, err := r.svc.ChainApplier(ctx, r.scope, chain, deploys)
 		if err != nil {
-			return "", r.missed(ctx, "the next level of an approved change", err)
+			return "", r.recordFailure(ctx, "the next level of an approved change", err)
 		}
 		candidate, err := a.Candidate(ctx, r.view)
-		if err == nil {
-			err = a.CheckCovered(ctx, r.view, candidate)
-		}
 		if err != nil {
-			return "", r.missed(ctx, "the next level of an approved change", err)
+			return "", r.recordFailure(ctx, "the next level of an approved change", err)
 		}
-		if ok, err := r.gives(ctx, candidate.Edits()); err != nil || ok {
+		if err := a.CheckCovered(ctx, r.view, candidate); err != nil {
+			return "", r.recordFailure(ctx, "the next level of an approved change", err)
+		}
+		if ok, err := r.reproduces(ctx, candidate.Edits()); err != nil || ok {
 			return fmt.Sprintf("%s of the change that was approved by the merge of %s",
-				on.LevelText(candidate.ChangedUnits()), report.Abbreviate(on.Merge.Revision())), err
+				chain.LevelText(candidate.ChangedUnits()), report.Abbreviate(chain.Merge.Revision())), err
 		}
 	}
 	return "", nil
@@ -140,8 +143,8 @@ func (r *replay) proposedState() (*observed.State, error) {
 	return observed.Load(observed.Plane{Revision: r.head.Revision(), Tree: r.head}, observed.Plane{Tree: gitstate.EmptySnapshot()}, r.view.Cache)
 }
 
-// gives reports whether edits of the base produce the candidate's tree, and records the closest mismatch.
-func (r *replay) gives(ctx context.Context, edits []gitstate.Edit) (bool, error) {
+// reproduces reports whether edits of the base produce the candidate's tree, and records the closest mismatch.
+func (r *replay) reproduces(ctx context.Context, edits []gitstate.Edit) (bool, error) {
 	made, err := r.svc.Environments.Store.Committer.Draft(ctx, r.view.Desired, publish.Comparable(edits, r.view.Desired, r.head))
 	if err != nil {
 		return false, err
@@ -155,8 +158,10 @@ func (r *replay) gives(ctx context.Context, edits []gitstate.Edit) (bool, error)
 	return false, nil
 }
 
-// missed records why a replay failed. Only cancellation and fetch errors abort the check.
-func (r *replay) missed(ctx context.Context, what string, err error) error {
+// recordFailure records the error of a failed attempt and returns nil, so that the search continues. It returns an error
+// only for a cancellation or a failed fetch, which abort the check. An attempt without a description (what) is not
+// recorded.
+func (r *replay) recordFailure(ctx context.Context, what string, err error) error {
 	if ctx.Err() != nil {
 		return ctx.Err()
 	}
@@ -169,12 +174,13 @@ func (r *replay) missed(ctx context.Context, what string, err error) error {
 	return nil
 }
 
-// builds replays the documents of a commit: all, those of the changed Units, and those of each partition.
+// builds reports whether applying the documents of a commit reproduces the candidate. It tries all documents, those
+// of the changed Units, those of each partition, and finally the Units that --unit may have selected.
 func (r *replay) builds(ctx context.Context, s *environment.Scope, revision string, p apply.Purpose) (bool, error) {
 	svc := r.svc
 	all, err := svc.Apply.ReadDocuments(ctx, s, apply.Request{Target: s.Target, Authored: true, SourceRevision: revision})
 	if err != nil {
-		return false, r.missed(ctx, "", err)
+		return false, r.recordFailure(ctx, "", err)
 	}
 	roots := r.changedRoots(all, s)
 	files := func(wanted func(name, partition string) bool) []string {
@@ -205,10 +211,11 @@ func (r *replay) builds(ctx context.Context, s *environment.Scope, revision stri
 		if !request.Authored && len(request.Files) == 0 && request.Partition == "" {
 			continue
 		}
-		request.Target, request.SourceRevision = s.Target, revision
+		request.Target = s.Target
+		request.SourceRevision = revision
 		in, err := svc.Apply.ReadDocuments(ctx, s, request)
 		if err != nil {
-			if err := r.missed(ctx, "", err); err != nil {
+			if err := r.recordFailure(ctx, "", err); err != nil {
 				return false, err
 			}
 			continue
@@ -233,17 +240,22 @@ func (r *replay) builds(ctx context.Context, s *environment.Scope, revision stri
 	return false, nil
 }
 
-// applies reports whether an applier builds the candidate, as apply or as converge. They differ only if Units are being deleted.
-// Releases up to a7ca6196 also moved all Units of a template together.
+// applies reports whether an Applier reproduces the candidate. It tries the variants that can give different trees:
+// apply and converge, which differ only if Units are being deleted, and the behavior of releases up to a7ca6196,
+// which moved all Units of a template together.
 func (r *replay) applies(ctx context.Context, request apply.Request, newApplier func(apply.Request) *apply.Applier) (bool, error) {
 	for _, variant := range []struct{ finishes, moveUnits bool }{{false, false}, {true, false}, {false, true}, {true, true}} {
-		if variant.finishes && len(r.view.State.Deleting()) == 0 || variant.moveUnits && len(r.head.Files(resource.StackTemplatesPath)) == 0 {
+		if variant.finishes && len(r.view.State.Deleting()) == 0 {
 			continue
 		}
-		request.Deploys, request.MoveUnits = variant.finishes, variant.moveUnits
+		if variant.moveUnits && len(r.head.Files(resource.StackTemplatesPath)) == 0 {
+			continue
+		}
+		request.Deploys = variant.finishes
+		request.MoveUnits = variant.moveUnits
 		candidate, err := newApplier(request).Candidate(ctx, r.view)
 		if err != nil {
-			if err := r.missed(ctx, "", err); err != nil {
+			if err := r.recordFailure(ctx, "", err); err != nil {
 				return false, err
 			}
 			continue
@@ -252,21 +264,24 @@ func (r *replay) applies(ctx context.Context, request apply.Request, newApplier 
 			if d.Err == nil {
 				continue
 			}
-			if err := r.missed(ctx, "apply", d.Err); err != nil {
+			if err := r.recordFailure(ctx, "apply", d.Err); err != nil {
 				return false, err
 			}
 		}
-		if ok, err := r.gives(ctx, candidate.Edits()); err != nil || ok {
+		if ok, err := r.reproduces(ctx, candidate.Edits()); err != nil || ok {
 			return ok, err
 		}
 	}
 	return false, nil
 }
 
-// selections returns the Units that a run may have selected: all those of the changed Stacks, and then only those that show a sign
-// of it. The second is a subset, because Restrict edits the documents.
+// selections returns up to two guesses at the Units that a run selected with --unit. The wide guess has the changed
+// Units and all Units of the changed Stacks. The narrow one has only those whose document, waiting reason or Stack
+// inputs changed. It must come second and be a subset, because Restrict removes documents for good.
 func (r *replay) selections() [][]string {
-	before, wide, narrow := r.view.State, slices.Clone(r.changed), slices.Clone(r.changed)
+	before := r.view.State
+	wide := slices.Clone(r.changed)
+	narrow := slices.Clone(r.changed)
 	after, err := r.proposedState()
 	if err != nil {
 		return [][]string{wide}
@@ -277,10 +292,12 @@ func (r *replay) selections() [][]string {
 		old, next := was["Stack "+resource.StackOf(name)], is["Stack "+resource.StackOf(name)]
 		switch {
 		case before.Blocks[name] != after.Blocks[name]:
-			wide, narrow = append(wide, name), append(narrow, name)
+			wide = append(wide, name)
+			narrow = append(narrow, name)
 		case old == nil || next == nil || old.Blob == next.Blob:
 		case stack.IsBound(next.Spec, path.Base(name)) && !stack.SameInputs(old.Spec, next.Spec):
-			wide, narrow = append(wide, name), append(narrow, name)
+			wide = append(wide, name)
+			narrow = append(narrow, name)
 		default:
 			wide = append(wide, name)
 		}
@@ -288,7 +305,7 @@ func (r *replay) selections() [][]string {
 	return slices.CompactFunc([][]string{wide, narrow}, slices.Equal)
 }
 
-// changedRoots returns the files of the Stacks and StackTemplates that the candidate changes, where the source has them.
+// changedRoots returns the paths of the authored files of the Stacks and StackTemplates that the candidate changes.
 func (r *replay) changedRoots(in *builder.Documents, s *environment.Scope) []string {
 	changes := func(collection, name string) bool {
 		for _, path := range resource.Representations(collection + "/" + name) {

@@ -34,7 +34,7 @@ func (r *replay) apply(ctx context.Context) (string, error) {
 	for _, revision := range revisions {
 		snapshot, err := r.svc.Environments.Store.SourceSnapshot(ctx, revision)
 		if err != nil {
-			if err := r.missed(ctx, "", err); err != nil {
+			if err := r.recordFailure(ctx, "", err); err != nil {
 				return "", err
 			}
 			continue
@@ -106,7 +106,8 @@ func (r *replay) revisions(ctx context.Context) ([]string, error) {
 	return unique, nil
 }
 
-// matchesID returns a test of whether applying a commit gives the ID in a candidate's branch name.
+// matchesID returns a function that reports whether applying a source commit would give the candidate ID that is in
+// one of the candidate's branch names.
 func (r *replay) matchesID() func(revision string) bool {
 	var ids []string
 	for _, ref := range r.refs {
@@ -149,13 +150,13 @@ func (r *replay) rollback(ctx context.Context) (string, error) {
 	for _, request := range requests {
 		variants, err := r.svc.Rollbacks.Replay(ctx, r.view, request)
 		if err != nil {
-			if err := r.missed(ctx, "rollback to "+report.Abbreviate(request.ToDesiredRevision), err); err != nil {
+			if err := r.recordFailure(ctx, "rollback to "+report.Abbreviate(request.ToDesiredRevision), err); err != nil {
 				return "", err
 			}
 			continue
 		}
 		for _, edits := range variants {
-			if ok, err := r.gives(ctx, edits); err != nil || ok {
+			if ok, err := r.reproduces(ctx, edits); err != nil || ok {
 				return "the rollback to " + report.Abbreviate(request.ToDesiredRevision), err
 			}
 		}
@@ -163,7 +164,8 @@ func (r *replay) rollback(ctx context.Context) (string, error) {
 	return "", nil
 }
 
-// earlier returns full and partial rollbacks to the earlier states that contain one of the candidate's changed documents.
+// earlier guesses the rollbacks that may have produced the candidate. It returns a full and a partial rollback to
+// each earlier desired commit that contains one of the candidate's changed documents.
 func (r *replay) earlier(ctx context.Context) ([]rollback.Selection, error) {
 	var wanted []string
 	for _, f := range r.head.Files("units") {
@@ -178,12 +180,12 @@ func (r *replay) earlier(ctx context.Context) ([]rollback.Selection, error) {
 	n := 0
 	err := r.svc.Environments.Store.History.Walk(ctx, r.view.Desired.Revision(), func(at *gitstate.Snapshot) (bool, error) {
 		n++
-		holds := slices.ContainsFunc(wanted, func(path string) bool {
+		contains := slices.ContainsFunc(wanted, func(path string) bool {
 			blob, ok := at.Blob(path)
 			want, _ := r.head.Blob(path)
 			return ok && blob == want
 		})
-		if holds && at.Revision() != r.view.Desired.Revision() {
+		if contains && at.Revision() != r.view.Desired.Revision() {
 			out = append(out, rollback.Selection{ToDesiredRevision: at.Revision()},
 				rollback.Selection{ToDesiredRevision: at.Revision(), Units: r.changed})
 		}
