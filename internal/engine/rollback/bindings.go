@@ -11,12 +11,15 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// rebind returns a current Stack's spec with bindings for its restored Units. They name the historic projection, so that a run without
-// documents leaves the Units as they are (docs/spec/stacks.md, section 7.7).
+// rebind returns the spec of a current Stack (is) with new bindings for its restored Units. The bindings name the
+// projection of the earlier Stack (was), so that a run without documents does not undo the rollback
+// (docs/spec/stacks.md, section 7.7).
 func (b *Candidate) rebind(is, was *observed.Root) *document.Node {
-	bindings, imports := is.Spec.Path("activeProjection", "units"), is.Spec.Get("resolvedArtifactImports")
+	bindings := is.Spec.Path("activeProjection", "units")
+	imports := is.Spec.Get("resolvedArtifactImports")
 	for _, f := range bindings.Fields() {
-		name, old := is.Name+"/"+f.Key, was.Spec.Path("activeProjection", "units", f.Key)
+		name := is.Name + "/" + f.Key
+		old := was.Spec.Path("activeProjection", "units", f.Key)
 		if !b.restores(name) {
 			continue
 		}

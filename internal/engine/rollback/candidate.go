@@ -33,31 +33,35 @@ type Builder struct {
 	Runner *runner.Executor
 }
 
-// A Candidate holds the inputs of a rollback: the present state, the historic one, and the evidence for it.
+// A Candidate is a rollback that is being built. It has the present desired state, the earlier one to restore (the
+// target), the Units to restore, and the proof that they were once deployed.
 type Candidate struct {
 	Builder
 	scope   *environment.Scope
 	request Selection
 	// Head is the present desired state, Target the historic one.
-	Head, Target    *gitstate.Snapshot
-	current, proven *observed.State
-	// files and historic are the target with the present names of its Units. translated are the Stacks in which that changes a Unit.
-	files      *gitstate.Snapshot
-	historic   *observed.State
-	renames    references.Renames
+	Head, Target *gitstate.Snapshot
+	// current is the state at Head. atTarget is the state at Target, with the names that its Units had then.
+	current, atTarget *observed.State
+	// files and historic are the tree and the state of the target, with its Units under their present names.
+	files    *gitstate.Snapshot
+	historic *observed.State
+	// renames maps the names at the target to the present ones.
+	renames references.Renames
+	// translated has the Stacks in which a rename changes a Unit.
 	translated map[string]bool
 	// stacks and templates are restored with their Units, sorted. A full rollback needs them only if regrouped is set.
 	stacks, templates []string
-	// rebound are the other Stacks of restored Units, which only get new bindings.
+	// rebound are the Stacks of restored Units that keep their present document and only get new bindings.
 	rebound []string
 	// materialized are the Units whose documents are taken from history, sorted.
 	materialized []string
-	// derived are the encoded reference records that the target lacks for them.
+	// derived are the encoded reference records of restored Units for which the target has none.
 	derived map[string][]byte
 	// leftOut are the Units that the rollback cannot cover, each with the reason. They keep their documents, or stay deleted.
 	leftOut map[string]omission
-	// regrouped is set in a full rollback if Stacks, templates or Units of Stacks have come or gone since the target, or Units were
-	// renamed. Its Stacks are then restored one by one.
+	// regrouped is set in a full rollback if Stacks, templates or Units of Stacks were added or removed since the
+	// target, or Units were renamed. The Stacks are then restored one by one.
 	regrouped bool
 	// proof is the observed commit at which the target was clean, "" if none of its Units has a driver run. provenWhole is set if it
 	// covers all Units, and not only the selected ones and their producers.
@@ -100,7 +104,8 @@ func (b *Candidate) choose(ctx context.Context, view *environment.View) error {
 	return b.deriveRecords(ctx, view)
 }
 
-// Replay returns the edits that this release and earlier ones propose for a rollback. Leases do not affect them.
+// Replay returns the edits of a rollback in each variant that this release or an earlier one would propose. Package
+// gate compares them with a candidate. Leases are not checked, because they do not affect the edits.
 func (m Builder) Replay(ctx context.Context, view *environment.View, r Selection) ([][]gitstate.Edit, error) {
 	variants, err := m.begin(view, r).replay(ctx, view)
 	if err != nil || len(r.Units) == 0 {
@@ -140,7 +145,7 @@ func (b *Candidate) openTarget(ctx context.Context, view *environment.View) erro
 	if b.Target, err = b.Store.SourceSnapshot(ctx, full); err != nil {
 		return err
 	}
-	b.proven, err = observed.Load(observed.Plane{Ref: s.Refs.Desired, Revision: full, Tree: b.Target}, view.State.Observed, view.Cache)
+	b.atTarget, err = observed.Load(observed.Plane{Ref: s.Refs.Desired, Revision: full, Tree: b.Target}, view.State.Observed, view.Cache)
 	if err != nil {
 		return err
 	}

@@ -75,7 +75,8 @@ func checkInventory(state *observed.State, units []string) error {
 	return nil
 }
 
-// checkKind refuses to restore a Unit that has another kind now. why says what selected it, and is "" for a requested Unit.
+// checkKind refuses to restore a Unit whose kind has changed since the target. why is the reason that the Unit was
+// added to the rollback, or "" if the user requested it.
 func (b *Candidate) checkKind(name, why string) error {
 	now, then := b.current.Unit(name), b.historic.Unit(name)
 	if now == nil || now.Kind == then.Kind {

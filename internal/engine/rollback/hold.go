@@ -12,9 +12,10 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// A holder places the hold of one rollback. The hold comes first: if the run dies in between, it leaves a needless hold, which
-// explains how to lift it, and not a rollback that the next push undoes.
-type holder struct {
+// A holdPlacer places the hold of one rollback. The hold is pushed before the rollback. A run that dies in between then
+// leaves only a needless hold, which is easy to lift. The other order would leave a rollback that the next push
+// undoes.
+type holdPlacer struct {
 	svc  *Service
 	view *environment.View
 	// at and nonce identify the rollback in all its attempts.
@@ -25,10 +26,12 @@ type holder struct {
 }
 
 // place pushes the hold, unless an earlier attempt did and nothing has changed since.
-func (h *holder) place(ctx context.Context, b *Candidate, c *publish.Change) error {
+func (h *holdPlacer) place(ctx context.Context, b *Candidate, c *publish.Change) error {
 	view := h.view
 	hold := b.hold(c)
-	hold.At, hold.By, hold.Nonce = h.at, h.svc.Runner.Controller.By, h.nonce
+	hold.At = h.at
+	hold.By = h.svc.Runner.Controller.By
+	hold.Nonce = h.nonce
 	when := ""
 	if view.Gated() {
 		tree, err := b.Store.Committer.BuildTree(view.Desired, c.Edits)
@@ -51,9 +54,10 @@ func (h *holder) place(ctx context.Context, b *Candidate, c *publish.Change) err
 	return nil
 }
 
-// withdraw removes the hold of a failed rollback. If the desired branch has moved, the push may have succeeded despite the error, so
-// the hold stays. So does that of a proposal, which has no effect without a merge.
-func (h *holder) withdraw(ctx context.Context) error {
+// withdraw removes the hold of a failed rollback. It keeps the hold if the desired branch has moved, because the push
+// may have succeeded despite the error. It also keeps the hold of a proposed rollback, which has no effect until the
+// merge.
+func (h *holdPlacer) withdraw(ctx context.Context) error {
 	if h.placed == "" || h.view.Gated() {
 		return nil
 	}
@@ -71,7 +75,8 @@ func (b *Candidate) hold(c *publish.Change) holds.Hold {
 		Units: c.Units, Unchanged: unchanged}
 }
 
-// preview returns the state after the rollback, in which the restored values are compared with the live ones.
+// preview returns the state that the rollback and its hold would give. It is used to compare the restored values with
+// the live ones.
 func (b *Candidate) preview(ctx context.Context, view *environment.View, c *publish.Change) (*observed.State, error) {
 	tree, err := b.Store.Committer.BuildTree(view.Desired, c.Edits)
 	if err != nil {

@@ -12,8 +12,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/references"
 )
 
-// restorePromoted gives the restored Units the commits that they were promoted with at the target. A run without documents would
-// otherwise release them again once the hold is lifted.
+// restorePromoted resets the restored Units in the record of promoted Units to the commits that they had at the
+// target. Otherwise a run without documents would deploy the newer commits again once the hold is lifted.
 func (b *Candidate) restorePromoted(t tree) error {
 	t.replace(b.Head, promoted.PlanPath) // an earlier plan must not count a second time
 	record, err := promoted.Read(b.Head)
@@ -45,7 +45,7 @@ func (b *Candidate) deriveRecords(ctx context.Context, view *environment.View) (
 		if b.files.BlobID(references.Path(name)) != "" || len(u.Producers())+len(u.ExternalProducers()) == 0 {
 			continue
 		}
-		if record := view.ExactReferences(ctx, b.proven, u); record != nil {
+		if record := view.ExactReferences(ctx, b.atTarget, u); record != nil {
 			if b.derived[name], err = record.Encode(u.Spec); err != nil {
 				return err
 			}
@@ -54,14 +54,18 @@ func (b *Candidate) deriveRecords(ctx context.Context, view *environment.View) (
 	return nil
 }
 
-// onlyFilesDiffer reports whether a Stack still declares a restored Unit as it did at the target, and the record of promoted Units
-// keeps its files. The Unit can then stay bound, and goes on taking new values from its producers.
+// onlyFilesDiffer reports whether a restored Unit differs from its present declaration only in its source files, and
+// the record of promoted Units pins those. Such a Unit can stay bound to the present Stack, and keeps receiving new
+// values from its producers.
 func (b *Candidate) onlyFilesDiffer(is, was *observed.Root, unit string) bool {
 	declared := func(root *observed.Root) *document.Node {
 		return root.Spec.Path("structuralProjection", "units", unit)
 	}
 	now, then := declared(is), declared(was)
-	if b.Head.BlobID(promoted.Path) == "" || b.translated[is.Name] || !stack.IsBound(was.Spec, unit) || !stack.IsActive(is.Spec) {
+	if b.Head.BlobID(promoted.Path) == "" || b.translated[is.Name] {
+		return false
+	}
+	if !stack.IsBound(was.Spec, unit) || !stack.IsActive(is.Spec) {
 		return false
 	}
 	if revision := now.Path("spec", "source", "revision"); revision != nil && then.Path("spec", "source", "revision") != nil {
@@ -72,5 +76,8 @@ func (b *Candidate) onlyFilesDiffer(is, was *observed.Root, unit string) bool {
 		same = same && r.Kind != expression.FromEnvironment // the Stack has the present Environment
 		return nil
 	})
-	return same && err == nil
+	if err != nil {
+		return false // an invalid reference cannot be compared
+	}
+	return same
 }

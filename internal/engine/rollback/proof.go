@@ -15,8 +15,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
-// A rollback restores only documents that were deployed. The evidence is a commit of the observed branch at which they all were
-// (docs/spec/promotion-git-action.md, section 4.1). The functions of this file take the names that the Units had at the target.
+// A rollback restores only documents that were deployed. The proof is a commit of the observed branch that has valid
+// Receipts for all of them (docs/spec/promotion-git-action.md, section 4.1). The functions in this file use the names
+// that the Units had at the target.
 
 // An undeployedError reports that no observed commit proves some Units of the target.
 type undeployedError struct{ target, observedRef, unit string }
@@ -26,7 +27,8 @@ func (e *undeployedError) Error() string {
 		"choose a revision that history --complete lists for your selection", report.Abbreviate(e.target), e.observedRef, e.unit)
 }
 
-// proveService finds the evidence for some Units and their producers. The state of other services does not count.
+// proveService sets b.proof to an observed commit at which the given Units and their producers were deployed. Other
+// Units need not have been.
 func (b *Candidate) proveService(ctx context.Context, view *environment.View, units []string) error {
 	needed, err := b.withProducers(units)
 	if err != nil {
@@ -35,15 +37,17 @@ func (b *Candidate) proveService(ctx context.Context, view *environment.View, un
 	if b.proof, err = b.prove(ctx, view, needed); err != nil {
 		return err
 	}
-	if checkInventory(b.proven, b.proven.Names()) != nil {
+	if checkInventory(b.atTarget, b.atTarget.Names()) != nil {
 		return nil //nolint:nilerr // the problem is that of another service
 	}
-	// The commit message names the evidence for the whole state if there is any, as that of the Python implementation does.
-	whole, err := b.prove(ctx, view, b.proven.Names())
+	// If the whole state was deployed, the commit message names that proof instead, as the Python implementation
+	// does.
+	whole, err := b.prove(ctx, view, b.atTarget.Names())
 	if _, partial := errors.AsType[*undeployedError](err); partial {
 		return nil
 	}
-	b.proof, b.provenWhole = whole, true
+	b.proof = whole
+	b.provenWhole = true
 	return err
 }
 
@@ -52,25 +56,28 @@ func (b *Candidate) wasDeployed(ctx context.Context, view *environment.View, uni
 	if b.provenWhole {
 		return true, nil
 	}
-	if checkInventory(b.proven, []string{unit}) != nil {
+	if checkInventory(b.atTarget, []string{unit}) != nil {
 		return false, nil //nolint:nilerr // such a document cannot be restored
 	}
 	_, err := b.prove(ctx, view, []string{unit})
 	if _, undeployed := errors.AsType[*undeployedError](err); undeployed {
 		return false, nil
 	}
-	return err == nil, err
+	if err != nil {
+		return false, err
+	}
+	return true, nil
 }
 
 // withProducers returns Units of the target with their transitive producers, sorted.
 func (b *Candidate) withProducers(units []string) ([]string, error) {
-	edges, err := teardown.Edges(b.proven)
+	edges, err := teardown.Edges(b.atTarget)
 	if err != nil {
 		return nil, err
 	}
 	found := map[string]bool{}
 	for queue := slices.Clone(units); len(queue) > 0; queue = queue[1:] {
-		if name := queue[0]; !found[name] && b.proven.Unit(name) != nil {
+		if name := queue[0]; !found[name] && b.atTarget.Unit(name) != nil {
 			found[name] = true
 			queue = append(queue, edges[name]...)
 		}
@@ -81,10 +88,10 @@ func (b *Candidate) withProducers(units []string) ([]string, error) {
 // prove returns the newest observed commit with valid Receipts for Units of the target, or an *undeployedError. It returns "" if no
 // driver deploys any of them.
 func (b *Candidate) prove(ctx context.Context, view *environment.View, units []string) (string, error) {
-	if err := checkInventory(b.proven, units); err != nil {
+	if err := checkInventory(b.atTarget, units); err != nil {
 		return "", err
 	}
-	reconciled := slices.DeleteFunc(slices.Clone(units), func(name string) bool { return !reconciles(b.proven.Unit(name)) })
+	reconciled := slices.DeleteFunc(slices.Clone(units), func(name string) bool { return !reconciles(b.atTarget.Unit(name)) })
 	if len(reconciled) == 0 {
 		return "", nil
 	}
@@ -107,7 +114,7 @@ func (b *Candidate) prove(ctx context.Context, view *environment.View, units []s
 
 // unprovenAt returns one of the Units that an observed commit does not prove, or "" if it proves all.
 func (b *Candidate) unprovenAt(at *gitstate.Snapshot, units []string, cache *observed.Cache) (string, error) {
-	state, err := observed.Load(b.proven.Desired, observed.Plane{Ref: b.scope.Refs.Observed, Revision: at.Revision(), Tree: at}, cache)
+	state, err := observed.Load(b.atTarget.Desired, observed.Plane{Ref: b.scope.Refs.Observed, Revision: at.Revision(), Tree: at}, cache)
 	if err != nil {
 		return "", err
 	}

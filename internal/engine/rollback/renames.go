@@ -16,53 +16,61 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/references"
 )
 
-// A rollback restores content, not identity. The target is therefore translated to the present names of its Units, and then restored
-// like any other state (docs/spec/moves.md).
+// A rollback restores the content of Units but keeps their present names. So the target is first translated to the
+// present names, and then restored like any other state (docs/spec/moves.md).
 
-// findRenames returns the Units of the target that have another name now. UIDs tell a renamed Unit from one that took its name.
+// findRenames maps the names that Units had at the target to their present names. It compares UIDs to distinguish a
+// renamed Unit from a new one that took its name.
 func (b *Candidate) findRenames() (references.Renames, error) {
-	lives := func(name string) bool {
-		then, now := b.proven.Unit(name), b.current.Unit(name)
+	keptName := func(name string) bool {
+		then, now := b.atTarget.Unit(name), b.current.Unit(name)
 		return then != nil && now != nil && then.Metadata.UID == now.Metadata.UID
 	}
-	renames, matched := references.Renames{}, map[string]bool{}
+	renames := references.Renames{}
+	matched := map[string]bool{}
 	for _, name := range b.current.Names() {
 		for _, former := range b.current.Unit(name).Metadata.FormerNames() {
-			if lives(name) || lives(former) || b.proven.Unit(former) == nil {
+			if keptName(name) || keptName(former) || b.atTarget.Unit(former) == nil {
 				continue
 			}
 			if other := renames[former]; other != "" {
 				return nil, b.ambiguous(fmt.Sprintf("both %s and %s were once named %s", other, name, former))
 			}
-			renames[former], matched[name] = name, true
+			renames[former] = name
+			matched[name] = true
 			break
 		}
 	}
-	for _, name := range b.proven.Names() {
-		if now := b.current.Unit(name); now != nil && !lives(name) && renames[name] == "" && !matched[name] && len(now.Metadata.FormerNames()) > 0 {
+	for _, name := range b.atTarget.Names() {
+		now := b.current.Unit(name)
+		if now == nil || keptName(name) {
+			continue
+		}
+		unmatched := renames[name] == "" && !matched[name]
+		if unmatched && len(now.Metadata.FormerNames()) > 0 {
 			renames[name] = name // it had another name in between, and so has a new UID
 		}
 	}
 	b.addFormerMembers(renames)
-	for _, former := range b.proven.Names() {
-		if name := renames[former]; name != "" && b.proven.Unit(name) != nil && renames[name] == "" {
+	for _, former := range b.atTarget.Names() {
+		if name := renames[former]; name != "" && b.atTarget.Unit(name) != nil && renames[name] == "" {
 			return nil, b.ambiguous(fmt.Sprintf("%s is named %s now, which was the name of another Unit", former, name))
 		}
 	}
 	return renames, nil
 }
 
-// addFormerMembers adds the Units that have left a Stack after it was renamed. No present Unit lists their earlier names, so they
-// follow the other Units of their Stack.
+// addFormerMembers adds renames for Units that left a Stack after the Stack was renamed. No present Unit lists their
+// earlier names, so they get the new Stack name of the other members.
 func (b *Candidate) addFormerMembers(renames references.Renames) {
 	for _, former := range slices.Sorted(maps.Keys(renames)) {
 		was, is := resource.StackOf(former), resource.StackOf(renames[former])
 		if was == "" || is == "" || b.liveStack(was) != nil {
 			continue
 		}
-		for _, member := range b.proven.Members(was) {
+		for _, member := range b.atTarget.Members(was) {
 			name := is + "/" + path.Base(member)
-			if renames[member] == "" && b.proven.Unit(name) == nil {
+			if renames[member] == "" && b.atTarget.Unit(name) == nil {
 				renames[member] = name
 			}
 		}
@@ -74,9 +82,10 @@ func (b *Candidate) ambiguous(why string) error {
 		report.Abbreviate(b.Target.Revision()), why)
 }
 
-// translate sets the state to restore: the target with the present names.
+// translate sets b.files and b.historic to the target with the present names of its Units.
 func (b *Candidate) translate(ctx context.Context, cache *observed.Cache) (err error) {
-	b.files, b.historic = b.Target, b.proven
+	b.files = b.Target
+	b.historic = b.atTarget
 	if b.renames, err = b.findRenames(); err != nil || len(b.renames) == 0 {
 		return err
 	}
@@ -87,24 +96,27 @@ func (b *Candidate) translate(ctx context.Context, cache *observed.Cache) (err e
 		delete(t, references.Path(former))
 	}
 	b.translated = map[string]bool{}
-	for _, name := range b.proven.Names() {
-		if err := b.translateUnit(t, b.proven.Unit(name)); err != nil {
+	for _, name := range b.atTarget.Names() {
+		if err := b.translateUnit(t, b.atTarget.Unit(name)); err != nil {
 			return fmt.Errorf("Unit %s: %w", name, err)
 		}
 	}
 	if b.files, err = b.Store.Committer.Draft(ctx, b.Target, t.edits(b.Target)); err != nil {
 		return err
 	}
-	plane := b.proven.Desired
+	plane := b.atTarget.Desired
 	plane.Tree = b.files
-	b.historic, err = observed.Load(plane, b.proven.Observed, cache)
+	b.historic, err = observed.Load(plane, b.atTarget.Observed, cache)
 	return err
 }
 
-// translateUnit writes the files of a Unit that was renamed or names a renamed one. adopt gives it the present metadata later.
+// translateUnit writes the files of a Unit that was renamed or refers to a renamed one. Its present metadata is added
+// later, by adopt.
 func (b *Candidate) translateUnit(t tree, u *observed.Unit) error {
-	name, renamed := b.renames.Of(u.Name), u.With(u.Metadata)
-	renamed.Metadata.Name, renamed.Spec = path.Base(name), b.renames.Spec(u.Kind, u.Spec)
+	name := b.renames.Of(u.Name)
+	renamed := u.With(u.Metadata)
+	renamed.Metadata.Name = path.Base(name)
+	renamed.Spec = b.renames.Spec(u.Kind, u.Spec)
 	if b.renames[u.Name] == "" && document.Equal(renamed.Spec, u.Spec) {
 		return nil
 	}

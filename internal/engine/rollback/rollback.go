@@ -71,30 +71,31 @@ func (svc *Service) Rollback(ctx context.Context, r Request) (operation.Outcome,
 	svc.Report.Refs(view)
 	run := operation.NewRun("rollback", view)
 	base := view.Desired
-	var b *Candidate
-	var c *publish.Change
+	var rollback *Candidate
+	var change *publish.Change
 	var restored *observed.State
 	var older olderSecrets
 	build := func() (_ *publish.Change, err error) {
-		if b, err = svc.Rollbacks.Prepare(ctx, view, r.Selection); err != nil {
+		if rollback, err = svc.Rollbacks.Prepare(ctx, view, r.Selection); err != nil {
 			return nil, err
 		}
-		if c, err = b.Change(); err != nil {
+		if change, err = rollback.Change(); err != nil {
 			return nil, err
 		}
-		if restored, err = b.preview(ctx, view, c); err != nil {
+		if restored, err = rollback.preview(ctx, view, change); err != nil {
 			return nil, err
 		}
-		older = svc.findOlderSecrets(ctx, b)
-		c.Review = b.review(publish.Units(b.Head, c.Edits), restored, older)
-		return c, svc.Apply.Publisher.CheckChange(ctx, view, c)
+		older = svc.findOlderSecrets(ctx, rollback)
+		change.Review = rollback.review(publish.Units(rollback.Head, change.Edits), restored, older)
+		return change, svc.Apply.Publisher.CheckChange(ctx, view, change)
 	}
 	outcome := operation.Outcome{}
 	if r.Dry || r.Plan {
 		_, err = build()
 	} else {
-		hold := holder{svc: svc, view: view, at: start, nonce: rand.Text()}
-		outcome.Publication, err = svc.Apply.PublishChange(ctx, view, build, func(c *publish.Change) error { return hold.place(ctx, b, c) })
+		hold := holdPlacer{svc: svc, view: view, at: start, nonce: rand.Text()}
+		placeHold := func(c *publish.Change) error { return hold.place(ctx, rollback, c) }
+		outcome.Publication, err = svc.Apply.PublishChange(ctx, view, build, placeHold)
 		if err != nil {
 			err = errors.Join(err, hold.withdraw(context.WithoutCancel(ctx)))
 		}
@@ -102,14 +103,14 @@ func (svc *Service) Rollback(ctx context.Context, r Request) (operation.Outcome,
 	if err != nil {
 		return operation.Outcome{Run: svc.Report.Fail(run, start)}, err
 	}
-	notices := b.omissionNotices()
+	notices := rollback.omissionNotices()
 	for _, notice := range notices {
 		svc.Report.Emit(notice)
 	}
 	run.Problems = append(run.Problems, notices...)
-	preview := &report.RollbackPreview{Target: b.Target.Revision(), Reason: r.Reason, Units: publish.Units(base, c.Edits)}
+	preview := &report.RollbackPreview{Target: rollback.Target.Revision(), Reason: r.Reason, Units: publish.Units(base, change.Edits)}
 	if r.Plan {
-		outcome, err = svc.Plan(ctx, r.Target, restored.Desired.Revision, c.Units)
+		outcome, err = svc.Plan(ctx, r.Target, restored.Desired.Revision, change.Units)
 		outcome.Run.Problems = append(outcome.Run.Problems, notices...)
 		svc.Report.PinnedInputs(restored, outcome.Run.Units)
 		svc.warnAboutSecrets(older, outcome.Run.Units)
@@ -118,16 +119,19 @@ func (svc *Service) Rollback(ctx context.Context, r Request) (operation.Outcome,
 	if !r.Dry {
 		svc.Apply.Tidy(ctx, view)
 	}
-	outcome.Provenance = document.EncodeJSON(b.Provenance())
+	outcome.Provenance = document.EncodeJSON(rollback.Provenance())
 	run.DesiredRevision = view.Desired.Revision()
 	run.Result = report.RunUnchanged
-	state, units := view.State, []report.ProposedUnit(nil)
+	state := view.State
+	var units []report.ProposedUnit
 	switch {
 	case r.Dry:
-		state, units, outcome.Rollback = restored, preview.Units, preview
+		state = restored
+		units = preview.Units
+		outcome.Rollback = preview
 		svc.Report.Diffs(units)
 		svc.Report.Emit(report.Notef("DRY", "%s would go back to %s: %s",
-			s.Refs.Desired, report.Abbreviate(b.Target.Revision()), describeUnits(units)))
+			s.Refs.Desired, report.Abbreviate(rollback.Target.Revision()), describeUnits(units)))
 		run.Result = report.RunPlanned
 	case outcome.Publication.Revision != "":
 		run.Result = outcome.Publication.Result()

@@ -12,7 +12,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// olderSecrets lists, by Unit, the SOPS files of which a rollback restores another version. Their secrets may have been revoked.
+// olderSecrets lists, by Unit, the SOPS files that a rollback resets to an earlier version. The secrets in them may
+// have been revoked.
 type olderSecrets map[string][]string
 
 func (svc *Service) findOlderSecrets(ctx context.Context, b *Candidate) olderSecrets {
@@ -28,7 +29,10 @@ func (svc *Service) findOlderSecrets(ctx context.Context, b *Candidate) olderSec
 // changedSopsFiles returns the encrypted files of the restored Unit that differ in the present one's source. It returns none if a
 // source cannot be read, which must not stop a rollback.
 func (svc *Service) changedSopsFiles(ctx context.Context, restored, present *observed.Unit) []string {
-	if present == nil || present.Source() == nil || restored.Source() == nil || present.Source().Revision == restored.Source().Revision {
+	if present == nil || present.Source() == nil || restored.Source() == nil {
+		return nil
+	}
+	if present.Source().Revision == restored.Source().Revision {
 		return nil
 	}
 	then, err := svc.Analyzer.Index(ctx, restored.Source().Revision)
@@ -47,9 +51,11 @@ func (svc *Service) changedSopsFiles(ctx context.Context, restored, present *obs
 	})
 }
 
-// namedFiles returns the paths that a Unit may read by name, sorted. Its directory may also hold the files of other environments.
+// namedFiles returns the paths that a Unit's spec names or that its tool loads, sorted. It does not list the whole
+// source directory, which may also contain the files of other environments.
 func namedFiles(u *observed.Unit, analysis driver.Analysis, tree driver.Tree) []string {
-	dir, files := path.Clean(u.Source().Path), map[string]bool{}
+	dir := path.Clean(u.Source().Path)
+	files := map[string]bool{}
 	for _, text := range u.Spec.Without("source").Texts() {
 		files[path.Join(dir, text)] = true
 	}

@@ -50,14 +50,14 @@ func (b *Candidate) selectRequested(ctx context.Context, view *environment.View)
 	return b.selectRoots()
 }
 
-// expandRequest replaces the Stacks of the request with their Units, including those that have left them since the target. Such a Unit
-// returns only with its whole Stack.
+// expandRequest replaces the Stacks in the request with their Units, including Units that have left the Stack since
+// the target. Requesting such a Unit selects its whole Stack, because it cannot be restored alone.
 func (b *Candidate) expandRequest(view *environment.View) error {
 	stacks := slices.Clone(b.request.Stacks)
 	var units []string
 	for _, name := range b.request.Units {
 		switch now := b.current.Unit(name); {
-		case b.returns(name):
+		case b.canReturn(name):
 			stacks = append(stacks, resource.StackOf(name))
 		case now == nil && len(b.current.Members(name)) > 0:
 			stacks = append(stacks, name)
@@ -78,12 +78,14 @@ func (b *Candidate) expandRequest(view *environment.View) error {
 		}
 		units = slices.Concat(units, b.members(name), b.returning(name))
 	}
-	b.request.Units, b.request.Stacks = units, nil
+	b.request.Units = units
+	b.request.Stacks = nil
 	return nil
 }
 
-// withConsumers returns the requested Units and their present transitive consumers, each with the reason to restore it. A consumer
-// that did not work at the target is left out, and so are those that it alone connects.
+// withConsumers returns the requested Units and their present transitive consumers, each with the reason to restore
+// it. It leaves out a consumer whose document at the target was never deployed, and the Units that are reached only
+// through that consumer.
 func (b *Candidate) withConsumers(ctx context.Context, view *environment.View) (map[string]string, error) {
 	edges, err := teardown.Edges(b.current)
 	if err != nil {
@@ -95,7 +97,8 @@ func (b *Candidate) withConsumers(ctx context.Context, view *environment.View) (
 			consumers[producer] = append(consumers[producer], name)
 		}
 	}
-	selected, queue := map[string]string{}, b.requested()
+	selected := map[string]string{}
+	queue := b.requested()
 	for _, name := range queue {
 		selected[name] = ""
 	}
@@ -135,7 +138,7 @@ func (b *Candidate) withConsumers(ctx context.Context, view *environment.View) (
 
 // selectAll chooses the Units of a full rollback: all of the target, apart from the services that were deleted since.
 func (b *Candidate) selectAll(ctx context.Context, view *environment.View) (err error) {
-	if b.proof, err = b.prove(ctx, view, b.proven.Names()); err != nil {
+	if b.proof, err = b.prove(ctx, view, b.atTarget.Names()); err != nil {
 		return err
 	}
 	if err := b.leaveOutDeletedStacks(); err != nil {
@@ -190,7 +193,7 @@ func (b *Candidate) accept(view *environment.View, selected map[string]string) e
 		if err := b.checkKind(name, selected[name]); err != nil {
 			return err
 		}
-		if b.returns(name) {
+		if b.canReturn(name) {
 			if err := b.checkReturns(view, name); err != nil {
 				return err
 			}

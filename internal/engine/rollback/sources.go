@@ -35,6 +35,7 @@ func (b *Candidate) checkSources(ctx context.Context) error {
 	return nil
 }
 
+// checkSource returns an error if the source commit of a Unit cannot be fetched.
 func (b *Candidate) checkSource(ctx context.Context, u *observed.Unit) error {
 	revision := u.Source().Revision
 	if b.historic.Roots.SourceRepository(u) != "." {

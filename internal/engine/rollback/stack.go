@@ -11,14 +11,16 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// A Stack is selected through its Units, which commits list as in the Python implementation. An environment stores one text and one
-// source commit per template, so a Stack's own document is restored only where that affects no other Unit. Otherwise only its bindings are.
+// A rollback selects a Stack through its Units, because commit messages list Units, as in the Python implementation.
+// An environment stores only one text and one source commit per template. So a Stack's own document is restored only
+// if that affects no Unit outside the rollback. Otherwise only the Stack's bindings are restored.
 
 // roots returns the current and the historic Stacks and StackTemplates.
 func (b *Candidate) roots() (now, then map[string]*observed.Root, err error) {
-	if now, err = b.current.Roots.All(); err == nil {
-		then, err = b.historic.Roots.All()
+	if now, err = b.current.Roots.All(); err != nil {
+		return now, nil, err
 	}
+	then, err = b.historic.Roots.All()
 	return now, then, err
 }
 
@@ -36,8 +38,9 @@ func (b *Candidate) members(stack string) []string {
 	return slices.DeleteFunc(b.current.Members(stack), func(name string) bool { return b.current.Unit(name).Metadata.Deletion != nil })
 }
 
-// returns reports whether a Unit of the target has left a Stack that still exists. Its deletion may be pending.
-func (b *Candidate) returns(unit string) bool {
+// canReturn reports whether a rollback would bring a Unit back: it exists at the target, and has since left a Stack
+// that still exists. Its deletion may still be pending.
+func (b *Candidate) canReturn(unit string) bool {
 	stack := resource.StackOf(unit)
 	if stack == "" || b.historic.Unit(unit) == nil || b.liveStack(stack) == nil {
 		return false
@@ -48,7 +51,7 @@ func (b *Candidate) returns(unit string) bool {
 
 // returning returns the Units that have left a Stack since the target, sorted.
 func (b *Candidate) returning(stack string) []string {
-	return slices.DeleteFunc(b.historic.Members(stack), func(name string) bool { return !b.returns(name) })
+	return slices.DeleteFunc(b.historic.Members(stack), func(name string) bool { return !b.canReturn(name) })
 }
 
 // broughtBack returns the Units that have left a Stack and that this rollback restores, sorted.
@@ -153,7 +156,8 @@ func (b *Candidate) selectRoots() error {
 	return nil
 }
 
-// selectRoot is selectRoots for one Stack. A Unit that has left the Stack returns only with the document that declares it.
+// selectRoot decides whether one Stack gets its earlier document or only new bindings. It fails if a Unit has to
+// return to the Stack and the earlier document, which declares that Unit, cannot be restored.
 func (b *Candidate) selectRoot(name string, now, then map[string]*observed.Root) error {
 	returning := b.broughtBack(name)
 	obstacle := b.documentObstacle(name, now, then)
@@ -180,6 +184,7 @@ func (b *Candidate) selectRoot(name string, now, then map[string]*observed.Root)
 	return nil
 }
 
+// sameText reports whether two versions of a StackTemplate exist and have the same content.
 func sameText(is, was *observed.Root) bool {
 	return is != nil && was != nil && document.Equal(is.Spec.Get("contentDigest"), was.Spec.Get("contentDigest"))
 }

@@ -62,7 +62,8 @@ func (svc *Service) RollbackTargets(ctx context.Context, r Request, limit int) (
 			break
 		}
 		if isTarget {
-			targets, states = append(targets, event), append(states, state)
+			targets = append(targets, event)
+			states = append(states, state)
 			newer = state
 		} else if len(targets) > 0 {
 			mergeEarlier(&targets[len(targets)-1], event, r.limited())
@@ -80,20 +81,24 @@ func (s Selection) covers(unit string) bool {
 	return !s.limited() || slices.Contains(named, unit) || slices.Contains(named, resource.StackOf(unit))
 }
 
-// mergeEarlier adds an earlier commit to a change, which its first commit names. For a selection, the commits of other services do
-// not count, although one of them may be the final state.
+// mergeEarlier folds an earlier commit into a change, which takes its description from its earliest commit. If
+// selective is set, commits that touch no selected Unit are ignored, although one of them may be the change's final
+// state.
 func mergeEarlier(change *inspect.Event, earlier inspect.Event, selective bool) {
 	if selective && len(earlier.Units) == 0 {
 		return
 	}
 	if len(change.Units) == 0 && selective {
-		change.Time, change.By = earlier.Time, earlier.By
+		change.Time = earlier.Time
+		change.By = earlier.By
 	}
-	change.What, change.Source = earlier.What, earlier.Source
+	change.What = earlier.What
+	change.Source = earlier.Source
 	change.Units = slices.Compact(slices.Sorted(slices.Values(slices.Concat(change.Units, earlier.Units))))
 }
 
-// restorable reports whether a selection was complete in a state, and a rollback to it would pass all checks but that of the leases.
+// restorable reports whether a state is a valid rollback target: none of the selected Units was waiting in it, and a
+// rollback to it passes all checks. Leases are not checked.
 func (svc *Service) restorable(ctx context.Context, view *environment.View, s Selection, state *gitstate.Snapshot) (bool, error) {
 	if !s.limited() && state.BlobID(resource.BlocksPath) != "" {
 		return false, nil
@@ -107,7 +112,7 @@ func (svc *Service) restorable(ctx context.Context, view *environment.View, s Se
 	if err != nil {
 		return false, nil //nolint:nilerr // a refused state is no target
 	}
-	return len(b.materialized) > 0 && !slices.ContainsFunc(b.proven.Blocks.Units(), s.covers), nil
+	return len(b.materialized) > 0 && !slices.ContainsFunc(b.atTarget.Blocks.Units(), s.covers), nil
 }
 
 // rehearse builds a rollback and checks it, without publishing it.

@@ -36,7 +36,7 @@ func (b *Candidate) provenanceOf(from, target string) *document.Node {
 		document.NewField("materializedUnits", document.NewStrings(b.materialized)))
 }
 
-// message returns the commit message, whose bytes are specified.
+// message returns the commit message. The specification fixes its exact format.
 func (b *Candidate) message() string {
 	return publish.Rollback{
 		Environment: b.scope.Environment, From: b.Head.Revision(), Target: b.Target.Revision(), Proof: b.proof,
@@ -46,7 +46,8 @@ func (b *Candidate) message() string {
 
 // review returns the pull request.
 func (b *Candidate) review(units []report.ProposedUnit, restored *observed.State, older olderSecrets) *forge.PullRequest {
-	proof, requested := b.proof, strings.Join(b.requested(), ", ")
+	proof := b.proof
+	requested := strings.Join(b.requested(), ", ")
 	if proof == "" {
 		proof = "none: its Units have no Receipts"
 	}

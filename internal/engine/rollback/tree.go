@@ -116,7 +116,8 @@ func (b *Candidate) Change() (*publish.Change, error) {
 	return c, nil
 }
 
-// keepLeftOut gives the Units that a full rollback leaves out their present files. The Stacks are then restored one by one.
+// keepLeftOut puts back the present files of the Units that a full rollback leaves out. If b.regrouped is set, it
+// also puts back the present Stacks and templates, which replaceRoots then restores one by one.
 func (b *Candidate) keepLeftOut(t tree) {
 	for name := range b.leftOut {
 		t.replaceUnit(b.Head, name)
@@ -131,16 +132,12 @@ func (b *Candidate) keepLeftOut(t tree) {
 
 // keepCleanup preserves current deletions and leases (step 10). It returns the Units that keep their current documents.
 func (b *Candidate) keepCleanup(t tree) map[string]bool {
-	for _, prefix := range []string{resource.TombstonesPath, resource.CleanupPath, leasesDir} {
-		if prefix == resource.TombstonesPath {
-			t.copyFrom(b.Head, prefix)
-			continue
-		}
-		t.replace(b.Head, prefix)
-	}
+	t.copyFrom(b.Head, resource.TombstonesPath)
+	t.replace(b.Head, resource.CleanupPath)
+	t.replace(b.Head, leasesDir)
 	kept := map[string]bool{}
 	for _, name := range b.current.Names() {
-		comesBack := b.returns(name) && b.restores(name)
+		comesBack := b.canReturn(name) && b.restores(name)
 		if b.current.Unit(name).Metadata.Deletion != nil && !comesBack {
 			t.replaceUnit(b.Head, name)
 			kept[name] = true
@@ -155,8 +152,9 @@ const leasesDir = ".gitopsctr/effect-leases"
 // keepBlocks drops the transition blocks of the restored Units, so that they run, and keeps the others (step 10).
 func (b *Candidate) keepBlocks(t tree, kept map[string]bool) error {
 	blocks := resource.TransitionBlocks{}
+	restoresAllStacks := len(b.request.Units) == 0 && !b.regrouped
 	for name, reason := range b.current.Blocks {
-		if of := resource.StackOf(name); of != "" && (len(b.request.Units) == 0 && !b.regrouped || slices.Contains(b.stacks, of)) {
+		if stack := resource.StackOf(name); stack != "" && (restoresAllStacks || slices.Contains(b.stacks, stack)) {
 			continue
 		}
 		if b.keepWaiting && b.current.Unit(name) != nil {
