@@ -45,7 +45,8 @@ func (svc *Service) cancelDeletion(ctx context.Context, view *environment.View, 
 	return publish.Publication{}, nil
 }
 
-// CancelChange removes the mark of a resource. For a Stack it includes the marks of its Units and of its StackTemplate.
+// CancelChange returns the change that removes the deletion mark of a resource. For a Stack it also removes the marks
+// of its Units and of its StackTemplate.
 func CancelChange(view *environment.View, r Request) (*publish.Change, error) {
 	kind := cmp.Or(r.Kind, "Unit")
 	switch uid, err := presentUID(view, r); {

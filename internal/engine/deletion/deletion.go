@@ -95,12 +95,7 @@ func (svc *Service) Delete(ctx context.Context, r Request) (operation.Outcome, e
 	case r.KeepResources:
 		publication, err = svc.deleteKeepingResources(ctx, view, r)
 	default:
-		if r.Kind == "" || r.Kind == "Unit" {
-			err = svc.checkMark(ctx, view, r)
-		}
-		if err == nil {
-			publication, err = svc.markForDeletion(ctx, view, r)
-		}
+		publication, err = svc.checkAndMark(ctx, view, r)
 	}
 	if err != nil {
 		return operation.Outcome{Run: svc.Report.Fail(run, start)}, err
@@ -108,7 +103,8 @@ func (svc *Service) Delete(ctx context.Context, r Request) (operation.Outcome, e
 	if !r.Dry {
 		svc.Apply.Tidy(ctx, view)
 	}
-	run.Result, run.DesiredRevision = report.RunUnchanged, view.Desired.Revision()
+	run.Result = report.RunUnchanged
+	run.DesiredRevision = view.Desired.Revision()
 	if publication.Revision != "" {
 		run.Result = publication.Result()
 	}
@@ -121,6 +117,16 @@ func (svc *Service) Delete(ctx context.Context, r Request) (operation.Outcome, e
 	return operation.Outcome{Run: run, Publication: publication}, nil
 }
 
+// checkAndMark marks a resource for deletion. For a Unit it first checks that its teardown would be allowed.
+func (svc *Service) checkAndMark(ctx context.Context, view *environment.View, r Request) (publish.Publication, error) {
+	if r.Kind == "" || r.Kind == "Unit" {
+		if err := svc.checkMark(ctx, view, r); err != nil {
+			return publish.Publication{}, err
+		}
+	}
+	return svc.markForDeletion(ctx, view, r)
+}
+
 // presentUID returns the UID of the resource that has the name now, "" when there is none.
 func presentUID(view *environment.View, r Request) (string, error) {
 	if r.Kind == "" || r.Kind == "Unit" {
@@ -130,10 +136,13 @@ func presentUID(view *environment.View, r Request) (string, error) {
 		return "", nil
 	}
 	roots, err := view.State.Roots.All()
-	if root := roots[r.Kind+" "+r.Name]; err == nil && root != nil {
+	if err != nil {
+		return "", err
+	}
+	if root := roots[r.Kind+" "+r.Name]; root != nil {
 		return root.Metadata.UID, nil
 	}
-	return "", err
+	return "", nil
 }
 
 // deletable returns the requested Unit if it may be deleted directly.
@@ -171,10 +180,10 @@ func (svc *Service) markForDeletion(ctx context.Context, view *environment.View,
 		return svc.Apply.PublishChange(ctx, view, build)
 	}
 	c, err := build()
-	if err == nil {
-		err = view.ReadConsumers(ctx)
-	}
 	if err != nil {
+		return publish.Publication{}, err
+	}
+	if err := view.ReadConsumers(ctx); err != nil {
 		return publish.Publication{}, err
 	}
 	if len(c.Edits) == 0 {
@@ -194,7 +203,8 @@ func wouldMark(name, ref string, dependents []string) report.Note {
 	return note
 }
 
-// MarkEdits returns the edits that mark a resource and its Units, and the names of those. There are none if it is already marked.
+// MarkEdits returns the edits that mark a resource and its Units for deletion, and the names of those Units. It
+// returns no edits if the resource is already marked.
 func MarkEdits(view *environment.View, r Request) (edits []gitstate.Edit, units []string, err error) {
 	if r.Kind != "" && r.Kind != "Unit" {
 		return markRoot(view, r)
@@ -250,10 +260,13 @@ func (svc *Service) deleteByHand(ctx context.Context, view *environment.View, r 
 	}
 	svc.Report.Emit(report.Notef(string(report.WillFinalize), "%s is recorded as torn down, and its deletion is finished", r.Name))
 	heads, err := svc.Environments.Store.Remote.Fetch(ctx, view.Refs.Desired)
-	if head := heads[view.Refs.Desired]; err == nil && head != nil {
-		err = view.Refresh(ctx, head)
+	if err != nil {
+		return err
 	}
-	return err
+	if head := heads[view.Refs.Desired]; head != nil {
+		return view.Refresh(ctx, head)
+	}
+	return nil
 }
 
 // checkMark refuses to mark a Unit for deletion whose teardown would be refused.
@@ -267,9 +280,9 @@ func (svc *Service) checkMark(ctx context.Context, view *environment.View, r Req
 		return nil //nolint:nilerr // without its source it cannot be torn down either
 	}
 	present, err := svc.Analyzer.Index(ctx, u.Source().Revision)
-	if err == nil {
-		err = ownership.NewGuard(svc.Analyzer, view.Scope).Check(ctx, r.Name, report.Destroy, *analysis.Claim, present.FileSystem(),
-			path.Clean(u.Source().Path), nil)
+	if err != nil {
+		return err
 	}
-	return err
+	return ownership.NewGuard(svc.Analyzer, view.Scope).Check(ctx, r.Name, report.Destroy, *analysis.Claim, present.FileSystem(),
+		path.Clean(u.Source().Path), nil)
 }

@@ -35,7 +35,7 @@ type RecoverOpaqueRequest struct {
 type ResolveOpaqueRequest struct {
 	environment.Target
 	Unit, UID string
-	// Generation is that of the deletion mark.
+	// Generation must match the generation of the deletion mark.
 	Generation int64
 	// Reason is kept in the commit message.
 	Reason string
@@ -149,7 +149,8 @@ func (svc *Service) ResolveOpaqueUnit(ctx context.Context, r ResolveOpaqueReques
 
 var safeAPIVersion, safeKind = regexp.MustCompile(`^[a-z0-9][a-z0-9.-]*/[a-z0-9]+$`), regexp.MustCompile(`^[A-Z][A-Za-z0-9]*$`)
 
-// tombstoneKind returns the kind for the tombstone of a document that cannot be read. It becomes a path, so it must look like one.
+// tombstoneKind returns the API version and kind for the tombstone of an unreadable document. They become part of a
+// file path, so unsafe values are replaced by OpaqueUnit.
 func tombstoneKind(payload *document.Node) resource.GVK {
 	gvk := resource.GVK{APIVersion: payload.Get("apiVersion").Str(), Kind: payload.Get("kind").Str()}
 	if safeAPIVersion.MatchString(gvk.APIVersion) && safeKind.MatchString(gvk.Kind) {
@@ -183,11 +184,14 @@ func (svc *Service) changeOpaque(ctx context.Context, t environment.Target, name
 		return operation.Outcome{Run: svc.Report.Fail(run, start)}, err
 	}
 	svc.Apply.Tidy(ctx, view)
-	run.Result, run.DesiredRevision, run.Duration = publication.Result(), view.Desired.Revision(), svc.Report.Now().Sub(start)
+	run.Result = publication.Result()
+	run.DesiredRevision = view.Desired.Revision()
+	run.Duration = svc.Report.Now().Sub(start)
 	svc.Report.Emit(report.RunFinished{Run: run})
 	return operation.Outcome{Run: run, Publication: publication}, nil
 }
 
+// opaqueChange returns a change with the given edits that also removes the Unit's transition block.
 func opaqueChange(view *environment.View, operation publish.Operation, message, unit string, identity []document.Field,
 	edits ...gitstate.Edit) (*publish.Change, error) {
 	blocks, err := teardown.WithoutBlock(view.Desired, unit)

@@ -37,13 +37,14 @@ func (svc *Service) deleteKeepingResources(ctx context.Context, view *environmen
 		return c, err
 	}
 	if r.Dry {
-		_, err := build()
-		if err == nil {
-			svc.Report.Emit(report.Notef("DRY", "%s would be removed from %s; its resources would be kept", r.Name, view.Refs.Desired))
+		if _, err := build(); err != nil {
+			return publish.Publication{}, err
 		}
-		return publish.Publication{}, err
+		svc.Report.Emit(report.Notef("DRY", "%s would be removed from %s; its resources would be kept", r.Name, view.Refs.Desired))
+		return publish.Publication{}, nil
 	}
-	desiredRevision, before := view.Desired.Revision(), view.State
+	desiredRevision := view.Desired.Revision()
+	before := view.State
 	publication, err := svc.Apply.PublishChange(ctx, view, build)
 	if err != nil || view.Configuration.ChangeGate == resource.PullRequestGate {
 		return publication, err

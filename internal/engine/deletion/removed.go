@@ -56,6 +56,8 @@ func (svc *Service) readHead(ctx context.Context, view *environment.View) (*buil
 	return documents, svc.Apply.Builder.New(view.Scope, r, documents, nil).FetchTemplates(ctx, view)
 }
 
+// removalChange returns the change that marks the Units and Stacks without a document for deletion. It has no edits
+// if there are none.
 func (svc *Service) removalChange(ctx context.Context, view *environment.View, documents *builder.Documents) (*publish.Change, error) {
 	var requests []Request
 	isAuthored := svc.Apply.Inspect.AuthoredIn(documents, view.Scope, view.State)
@@ -92,7 +94,8 @@ func MarkAllEdits(view *environment.View, requests []Request) (edits []gitstate.
 		if err != nil {
 			return nil, nil, fmt.Errorf("mark %s %s: %w", cmp.Or(r.Kind, "Unit"), r.Name, err)
 		}
-		edits, units = append(edits, own...), append(units, names...)
+		edits = append(edits, own...)
+		units = append(units, names...)
 	}
 	return edits, units, nil
 }

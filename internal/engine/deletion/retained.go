@@ -5,8 +5,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// retainedAlready reports whether a request to finish a deletion without a driver is for a Unit that is gone, after a teardown that
-// destroyed nothing. Scripts for releases in which such a Unit waited send that request after their converge.
+// retainedAlready reports whether a --keep-resources or --torn-down-by-hand request names a Unit that is already
+// deleted and whose artifacts were retained. In older releases such a Unit waited for that request, so existing
+// scripts still send it after their converge, and it must not fail.
 func retainedAlready(view *environment.View, r Request) bool {
 	if !r.KeepResources && !r.TornDownByHand {
 		return false
@@ -20,7 +21,11 @@ func retainedAlready(view *environment.View, r Request) bool {
 			continue // the request is then refused as for any unknown Unit
 		}
 		evidence, err := resource.DecodeTeardownEvidence(f.Path, data)
-		if err == nil && evidence.QualifiedName == r.Name && (r.UID == "" || r.UID == evidence.UID) && evidence.Details.Has("artifactsRetained") {
+		if err != nil {
+			continue
+		}
+		sameUnit := evidence.QualifiedName == r.Name && (r.UID == "" || r.UID == evidence.UID)
+		if sameUnit && evidence.Details.Has("artifactsRetained") {
 			return true
 		}
 	}

@@ -10,9 +10,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
-// A Stack is deleted with the Units that it owns, and only after them; a StackTemplate after the Stacks that use it
-// (docs/spec/reconcile.md, section 7.3 steps 2 and 9). They have no driver: their finalization is a tombstone in place of the
-// document.
+// A Stack is deleted together with its Units, and is finalized after them. A StackTemplate is finalized after the
+// Stacks that use it (docs/spec/reconcile.md, section 7.3 steps 2 and 9). Neither has a driver, so finalizing one
+// only replaces its document with a tombstone.
 
 // requestedRoot returns the Stack or StackTemplate of a request.
 func requestedRoot(view *environment.View, r Request) (*observed.Root, error) {
@@ -50,7 +50,8 @@ func markRoot(view *environment.View, r Request) (edits []gitstate.Edit, units [
 		if err != nil {
 			return nil, nil, err
 		}
-		edits, units = append(edits, edit), append(units, u.Name)
+		edits = append(edits, edit)
+		units = append(units, u.Name)
 	}
 	return edits, units, nil
 }

@@ -50,7 +50,10 @@ func (svc *Service) Hold(ctx context.Context, r Request) (operation.Outcome, err
 		return operation.Outcome{}, err
 	}
 	h := newHold(view, units)
-	h.Reason, h.At, h.By, h.Nonce = reason, start, svc.Runner.Controller.By, rand.Text()
+	h.Reason = reason
+	h.At = start
+	h.By = svc.Runner.Controller.By
+	h.Nonce = rand.Text()
 	run := operation.NewRun("hold", view)
 	if err := view.HoldBranch().Place(ctx, h); err != nil {
 		return operation.Outcome{Run: svc.Report.Fail(run, start)}, err

@@ -13,8 +13,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// reportPublishedWork logs and returns warnings about the changes that a new hold does not stop: those that are desired and not
-// deployed, and those in open pull requests. The hold is in place already, so a failure here is only a warning too.
+// reportPublishedWork logs and returns warnings about changes that a new hold does not stop: published changes that
+// are not deployed yet, and open pull requests. The hold is already in place, so an error is also reported as a
+// warning.
 func (svc *Service) reportPublishedWork(ctx context.Context, view *environment.View, h holds.Hold) (warnings []report.Problem) {
 	warn := func(format string, arguments ...any) {
 		warnings = append(warnings, svc.Report.Problem(report.Warning, report.Notef("PENDING", format, arguments...)))

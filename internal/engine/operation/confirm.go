@@ -12,7 +12,8 @@ import (
 type Confirmer struct {
 	// Prompt asks the user; an error is a refusal. A nil Prompt confirms everything.
 	Prompt func(context.Context, report.Preview) error
-	// MayPush fails if the run cannot publish, so that the user is not asked in vain.
+	// MayPush returns an error if the run cannot publish. It is called before the prompt, to avoid a pointless
+	// question.
 	MayPush func() error
 	Emit    func(report.Event)
 }
@@ -38,7 +39,8 @@ func (c *Confirmation) Missing(acts ...report.PlannedAction) []report.PlannedAct
 	return slices.DeleteFunc(slices.Clone(acts), func(a report.PlannedAction) bool { return c.confirmed[a.Key()] })
 }
 
-// Ask previews the missing actions and asks for confirmation. Releasing the lease of a finished run needs none.
+// Ask previews the actions that are not confirmed yet and asks the user to confirm them. It does not prompt if they
+// only release leases of finished runs.
 func (c *Confirmation) Ask(ctx context.Context, acts ...report.PlannedAction) error {
 	if acts = c.Missing(acts...); len(acts) == 0 {
 		return nil

@@ -10,7 +10,7 @@ type NoTargetError struct {
 	Listing string
 }
 
-// Naming returns the message for an entry point that takes the revision in the given option.
+// Naming returns the error message with the name of the flag or input that takes the revision.
 func (e *NoTargetError) Naming(option string) string {
 	return "a rollback needs a target revision: " + option + e.Listing
 }

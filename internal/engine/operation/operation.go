@@ -32,13 +32,13 @@ func (d Drivers) OpenSession(ctx context.Context, s *environment.Scope) (*runner
 type Outcome struct {
 	Run         report.Run
 	Publication publish.Publication
-	// Reconciled reports whether something was run or finalized; nil when the operation does not say.
+	// Reconciled reports whether anything was run or finalized. It is nil for operations without that output.
 	Reconciled *bool
 	// Provenance is the record of a rollback, as JSON.
 	Provenance []byte
 	// Rollback is set by the dry run and the plan of a rollback.
 	Rollback *report.RollbackPreview
-	// Promotion is set by promote, but not by its dry run.
+	// Promotion holds the outputs of promote. After a dry run or plan it has at most a summary.
 	Promotion *Promotion
 	// Deployment is set by a promotion that was neither declined nor a preview.
 	Deployment *Deployment
@@ -92,7 +92,7 @@ func (e *UsageError) Error() string { return e.Message }
 type Promotion struct {
 	// CandidateRevision is "" without a change gate.
 	CandidateRevision, SourceDesiredRevision string
-	// Summary is Markdown for the job summary; "" when nothing was published.
+	// Summary is Markdown for the job summary, or "" if there is none.
 	Summary string
 }
 
@@ -104,17 +104,21 @@ type DriverError struct {
 }
 
 func (e *DriverError) Error() string {
-	text, of := fmt.Sprintf("Unit %s failed", e.Units[0]), ": "
 	if len(e.Units) > 1 {
-		text, of = fmt.Sprintf("%d Units failed: %s", len(e.Units), wording.List(e.Units)), "; "+e.Units[0]+": "
-	}
-	if e.Cause == "" {
+		text := fmt.Sprintf("%d Units failed: %s", len(e.Units), wording.List(e.Units))
+		if e.Cause != "" {
+			text += "; " + e.Units[0] + ": " + e.Cause
+		}
 		return text
 	}
-	return text + of + e.Cause
+	text := fmt.Sprintf("Unit %s failed", e.Units[0])
+	if e.Cause != "" {
+		text += ": " + e.Cause
+	}
+	return text
 }
 
-// DriversFailed returns the error of a run in which these Units failed, nil for none.
+// DriversFailed returns a *DriverError that names the failed Units among the results, or nil if none failed.
 func DriversFailed(results []report.UnitResult) error {
 	var e *DriverError
 	for _, r := range results {

@@ -99,7 +99,8 @@ func NewRun(operation string, view *environment.View) report.Run {
 
 // Fail finishes a failed run.
 func (rep Reporter) Fail(run report.Run, start time.Time) report.Run {
-	run.Result, run.Duration = report.RunFailed, rep.Now().Sub(start)
+	run.Result = report.RunFailed
+	run.Duration = rep.Now().Sub(start)
 	rep.Emit(report.RunFinished{Run: run})
 	return run
 }

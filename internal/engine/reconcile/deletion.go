@@ -10,7 +10,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
-// reconcileDeletion is reconcile for a Unit that is marked for deletion (docs/spec/reconcile.md, section 3.1 step 6).
+// reconcileDeletion tears down a Unit that is marked for deletion, and reports whether it was destroyed
+// (docs/spec/reconcile.md, section 3.1 step 6). head is the newest desired commit.
 func (svc *Service) reconcileDeletion(ctx context.Context, view *environment.View, r Request,
 	head string) (report.UnitResult, bool, error) {
 	u := view.State.Unit(r.Unit)
@@ -34,7 +35,7 @@ func (svc *Service) reconcileDeletion(ctx context.Context, view *environment.Vie
 		return report.UnitResult{}, false, err
 	}
 	t.Reason = "marked for deletion"
-	w, err := svc.Drivers.OpenSession(ctx, view.Scope)
+	session, err := svc.Drivers.OpenSession(ctx, view.Scope)
 	if err != nil {
 		return report.UnitResult{}, false, err
 	}
@@ -47,7 +48,7 @@ func (svc *Service) reconcileDeletion(ctx context.Context, view *environment.Vie
 			return report.UnitResult{}, false, err
 		}
 	}
-	result := w.Run(ctx, t).UnitResult
+	result := session.Run(ctx, t).UnitResult
 	return result, result.Outcome == report.Destroyed, failure(result)
 }
 

@@ -40,7 +40,8 @@ func (svc *Service) dryCandidate(ctx context.Context, view *environment.View, un
 		}
 		return a.Builder.Build(ctx, view, builder.Predictions{})
 	}
-	r.Authored, r.SourceRevision = true, "HEAD"
+	r.Authored = true
+	r.SourceRevision = "HEAD"
 	documents, err := svc.Apply.Builder.Read(ctx, view.Scope, r)
 	if err != nil || !documents.Given[unit] {
 		return nil, err

@@ -35,7 +35,7 @@ type Request struct {
 	DesiredRevision string
 	Plan            bool
 	Reapply         bool
-	// AcceptNewResult lets a Reapply record a result that differs from the recorded one of the same desired document.
+	// AcceptNewResult lets a Reapply record a result that differs from the Receipt of the same desired document.
 	AcceptNewResult bool
 	// Rebuild rebuilds the Unit and records the new result.
 	Rebuild   bool
@@ -48,7 +48,8 @@ type Request struct {
 func (svc *Service) Reconcile(ctx context.Context, r Request) (operation.Outcome, error) {
 	start := svc.Report.Now()
 	if r.Rebuild || len(r.Replace) > 0 {
-		r.Reapply, r.AcceptNewResult = true, true
+		r.Reapply = true
+		r.AcceptNewResult = true
 	}
 	view, err := svc.Report.Start(ctx, svc.Environments, r.Target, "reconcile", r.Unit)
 	if err != nil {
@@ -97,7 +98,8 @@ func (svc *Service) Reconcile(ctx context.Context, r Request) (operation.Outcome
 		run.Result = report.RunPlanned
 	case report.Applied, report.Destroyed:
 		run.Result = report.RunClean
-		if result.Deferred || result.State == report.Wait && result.Outcome == report.Applied {
+		waitsAgain := result.State == report.Wait && result.Outcome == report.Applied
+		if result.Deferred || waitsAgain {
 			run.Result = report.RunWaiting
 		}
 	default:
@@ -123,6 +125,8 @@ func (svc *Service) advanceStacks(ctx context.Context, view *environment.View) e
 	return nil
 }
 
+// reconcileUnit plans, applies or tears down the requested Unit, or reports why its driver does not run. The boolean
+// result is set if it changed something. head is the newest desired commit.
 func (svc *Service) reconcileUnit(ctx context.Context, view *environment.View, r Request,
 	head string) (report.UnitResult, bool, error) {
 	none := report.UnitResult{}
@@ -149,7 +153,8 @@ func (svc *Service) reconcileUnit(ctx context.Context, view *environment.View, r
 		if err != nil {
 			return none, false, err
 		}
-		view, preview = next, &runner.Preview{RolledBack: view.Origins().Hold(r.Unit).RolledBack}
+		preview = &runner.Preview{RolledBack: view.Origins().Hold(r.Unit).RolledBack}
+		view = next
 	}
 	status, err := view.State.Status(r.Unit)
 	if err != nil {
@@ -166,14 +171,16 @@ func (svc *Service) reconcileUnit(ctx context.Context, view *environment.View, r
 		kind, _ = resource.UnitKindOf(u.Kind)
 	}
 	hasState := svc.Drivers.Runner.Drivers.Capabilities(kind.Kind).Stateful
-	if u != nil && r.Rebuild && len(kind.Artifacts) == 0 && !hasState {
+	rebuildable := len(kind.Artifacts) > 0 || hasState
+	if u != nil && r.Rebuild && !rebuildable {
 		return none, false, fmt.Errorf("Unit %s is of kind %s, which has nothing to rebuild; omit --rebuild", r.Unit, u.Kind)
 	}
-	clean := status.Condition == observed.Clean
-	forced := status.Outdated && (r.Reapply || r.Plan) && kind.Reconciles(u.Spec)
+	rerunRequested := r.Reapply || r.Plan
+	forced := status.Outdated && rerunRequested && kind.Reconciles(u.Spec)
+	plansWhenClean := r.Plan && len(kind.Artifacts) == 0
+	staysClean := status.Condition == observed.Clean && !r.Reapply && !plansWhenClean
 	switch {
-	case status.Condition == observed.Wait && !forced, status.Condition == observed.Materialized,
-		clean && !r.Reapply && (!r.Plan || len(kind.Artifacts) > 0):
+	case status.Condition == observed.Wait && !forced, status.Condition == observed.Materialized, staysClean:
 		svc.Report.Emit(report.UnitState{Unit: r.Unit, State: report.State(status.Condition), Reason: status.Reason})
 		return result, false, nil
 	case status.Condition == observed.Invalid && !r.Reapply && !r.Plan:
@@ -204,9 +211,14 @@ func (svc *Service) runDriver(ctx context.Context, view *environment.View, r Req
 	if err != nil {
 		return report.UnitResult{}, err
 	}
-	t.Reason, t.ReportDir, t.Preview = reason, r.ReportDir, preview
-	t.Reapply, t.Rebuild, t.Replace, t.Accept = r.Reapply, r.Rebuild, r.Replace, r.AcceptNewResult
-	w, err := svc.Drivers.OpenSession(ctx, view.Scope)
+	t.Reason = reason
+	t.ReportDir = r.ReportDir
+	t.Preview = preview
+	t.Reapply = r.Reapply
+	t.Rebuild = r.Rebuild
+	t.Replace = r.Replace
+	t.Accept = r.AcceptNewResult
+	session, err := svc.Drivers.OpenSession(ctx, view.Scope)
 	if err != nil {
 		return report.UnitResult{}, err
 	}
@@ -216,7 +228,7 @@ func (svc *Service) runDriver(ctx context.Context, view *environment.View, r Req
 			return report.UnitResult{}, err
 		}
 	}
-	return w.Run(ctx, t).UnitResult, nil
+	return session.Run(ctx, t).UnitResult, nil
 }
 
 // failure returns the error of a run whose only Unit failed.
@@ -224,6 +236,7 @@ func failure(r report.UnitResult) error {
 	return operation.DriversFailed([]report.UnitResult{r})
 }
 
+// runReason returns the reason for running the driver that the log and the confirmation show.
 func runReason(status observed.Status, r Request) string {
 	switch {
 	case r.Plan:

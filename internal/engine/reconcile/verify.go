@@ -20,7 +20,7 @@ import (
 type VerifyRequest struct {
 	environment.Target
 	Units []string
-	// Stacks select those of their Units that a run without a selection would verify.
+	// Stacks selects the Units of these Stacks, except those that a run without a selection would skip.
 	Stacks []string
 	// Able skips Units whose kind cannot be verified, instead of failing.
 	Able bool
@@ -31,8 +31,8 @@ type DriftError struct{ Units []string }
 
 func (e *DriftError) Error() string { return "drift: " + wording.List(e.Units) }
 
-// Verify compares the live infrastructure with the desired Units; nothing is written (docs/spec/reconcile.md, section 9.1). Units
-// are checked in parallel, in no particular order: none changes anything.
+// Verify compares the live infrastructure with the desired Units (docs/spec/reconcile.md, section 9.1). It changes
+// nothing, so it checks the Units in parallel and ignores their dependencies.
 func (svc *Service) Verify(ctx context.Context, r VerifyRequest) (operation.Outcome, error) {
 	start := svc.Report.Now()
 	view, err := svc.Report.Start(ctx, svc.Environments, r.Target, "verify", "")
@@ -57,12 +57,12 @@ func (svc *Service) Verify(ctx context.Context, r VerifyRequest) (operation.Outc
 	if err != nil {
 		return operation.Outcome{}, err
 	}
-	w, err := svc.Drivers.OpenSession(ctx, view.Scope)
+	session, err := svc.Drivers.OpenSession(ctx, view.Scope)
 	if err != nil {
 		return operation.Outcome{}, err
 	}
 	run := operation.NewRun("verify", view)
-	if err := svc.verifyUnits(ctx, w, view, names, &run); err != nil {
+	if err := svc.verifyUnits(ctx, session, view, names, &run); err != nil {
 		return operation.Outcome{}, err
 	}
 	if err := svc.discardOvertaken(ctx, view, run.Units); err != nil {
@@ -82,9 +82,11 @@ func WithVerdict(run report.Run) (_ report.Run, err error) {
 	run.Result = report.RunClean
 	switch {
 	case len(report.Named(run, report.Failed))+len(report.Named(run, report.Skipped)) > 0:
-		run.Result, err = report.RunFailed, operation.DriversFailed(run.Units)
+		run.Result = report.RunFailed
+		err = operation.DriversFailed(run.Units)
 	case len(report.Named(run, report.Drifted)) > 0:
-		run.Result, err = report.RunDrifted, &DriftError{Units: report.Named(run, report.Drifted)}
+		run.Result = report.RunDrifted
+		err = &DriftError{Units: report.Named(run, report.Drifted)}
 	case len(report.Named(run, report.Waiting)) > 0:
 		run.Result = report.RunWaiting
 	}
@@ -92,14 +94,15 @@ func WithVerdict(run report.Run) (_ report.Run, err error) {
 }
 
 // verifyUnits verifies the named Units in parallel and stores the results in the run, in order.
-func (svc *Service) verifyUnits(ctx context.Context, w *runner.Session, view *environment.View, names []string, run *report.Run) error {
+func (svc *Service) verifyUnits(ctx context.Context, session *runner.Session, view *environment.View, names []string, run *report.Run) error {
 	var tasks []runner.Task
 	for _, name := range names {
 		result, pending, err := svc.unverified(view, name)
 		if err != nil {
 			return err
 		}
-		if run.Units = append(run.Units, result); pending {
+		run.Units = append(run.Units, result)
+		if pending {
 			continue
 		}
 		t, err := svc.Drivers.Runner.NewTask(ctx, view, report.Verify, name)
@@ -108,17 +111,19 @@ func (svc *Service) verifyUnits(ctx context.Context, w *runner.Session, view *en
 		}
 		tasks = append(tasks, t)
 	}
-	results := w.NewPool().RunAll(ctx, tasks)
+	results := session.NewPool().RunAll(ctx, tasks)
 	for i, name := range names {
 		if result, ran := results[name]; ran {
-			run.Units[i], run.DriversRan = result, append(run.DriversRan, name)
+			run.Units[i] = result
+			run.DriversRan = append(run.DriversRan, name)
 		}
 	}
 	return nil
 }
 
-// discardOvertaken withdraws the findings about Units that another run began to deploy during the check. They compare the new
-// infrastructure with the old document, and so are not drift.
+// discardOvertaken turns drifted and failed results into waiting ones if another run changed the Unit's desired
+// document during the check. The check may have compared the new infrastructure with the old document, which is not
+// drift.
 func (svc *Service) discardOvertaken(ctx context.Context, view *environment.View, units []report.UnitResult) error {
 	found := func(u report.UnitResult) bool { return u.Outcome == report.Drifted || u.Outcome == report.Failed }
 	if ctx.Err() != nil || !slices.ContainsFunc(units, found) {
@@ -141,7 +146,8 @@ func (svc *Service) discardOvertaken(ctx context.Context, view *environment.View
 	return nil
 }
 
-// completeVerified adds the locations of each Unit's document and Receipt.
+// completeVerified sets the final state of each verified Unit, and adds the locations of each Unit's document and
+// Receipt.
 func (svc *Service) completeVerified(view *environment.View, units []report.UnitResult) error {
 	files, _ := svc.Inspect.UnitFiles(view.Scope) // validate reports unreadable files
 	for i := range units {
@@ -150,7 +156,9 @@ func (svc *Service) completeVerified(view *environment.View, units []report.Unit
 			u.State = report.Clean
 			// The infrastructure matches the document, but the document may be outdated or its work deferred.
 			if status, err := view.State.Status(u.Unit); err == nil && (status.Outdated || status.Condition == observed.Ready) {
-				u.State, u.Outcome, u.Reason = report.State(status.Condition), report.Waiting, status.Reason
+				u.State = report.State(status.Condition)
+				u.Outcome = report.Waiting
+				u.Reason = status.Reason
 				svc.Report.Emit(report.UnitState{Unit: u.Unit, State: u.State, Reason: u.Reason})
 			}
 		}
@@ -162,14 +170,15 @@ func (svc *Service) completeVerified(view *environment.View, units []report.Unit
 			return err
 		}
 		if receipt != nil {
-			u.Receipt, u.ReceiptRevision = receipt.Path, view.Observed.Revision()
+			u.Receipt = receipt.Path
+			u.ReceiptRevision = view.Observed.Revision()
 		}
 	}
 	return nil
 }
 
-// unverified returns the result of a Unit whose driver does not run. pending is set if the Unit is not deployed yet, so that a
-// difference would not be drift.
+// unverified returns the result that a Unit has if its driver does not run. pending is set if the Unit's document is
+// not deployed yet. Such a Unit must not be verified, because a difference would not be drift.
 func (svc *Service) unverified(view *environment.View, name string) (result report.UnitResult, pending bool, err error) {
 	u := view.State.Unit(name)
 	if deployed, err := view.State.Deployed(name, u.Blob); err != nil || deployed {
@@ -190,7 +199,8 @@ func (svc *Service) unverified(view *environment.View, name string) (result repo
 	return result, true, nil
 }
 
-// verifiable checks all selected Units before the first driver runs: known, resolved, of a kind that can be verified.
+// verifiable returns the Units to verify, sorted. It fails before any driver runs if a selected Unit is unknown,
+// unresolved or has no drift check.
 func (svc *Service) verifiable(view *environment.View, r VerifyRequest) ([]string, error) {
 	if err := view.State.CheckResolved(); err != nil {
 		return nil, err

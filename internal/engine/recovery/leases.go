@@ -42,7 +42,8 @@ func (svc *Service) RecoverLeases(ctx context.Context, r RecoverLeasesRequest) (
 	if err != nil {
 		return operation.Outcome{}, err
 	}
-	s, run := view.Scope, operation.NewRun("recover", view)
+	s := view.Scope
+	run := operation.NewRun("recover", view)
 	run.Result = report.RunUnchanged
 	if s.Leases == nil {
 		for _, unit := range r.Units {
@@ -61,7 +62,8 @@ func (svc *Service) RecoverLeases(ctx context.Context, r RecoverLeasesRequest) (
 	if err != nil {
 		return operation.Outcome{}, err
 	}
-	released, left := false, false
+	released := false
+	left := false
 	if r.DealtWith {
 		for _, unit := range r.Units {
 			here, err := svc.Runner.Unsaved.Confirm(s, unit)
@@ -99,7 +101,8 @@ func (svc *Service) RecoverLeases(ctx context.Context, r RecoverLeasesRequest) (
 	return operation.Outcome{Run: run, Reconciled: &released}, nil
 }
 
-// recoverLease releases one lease if its holder has finished. ended is described at leases.Lease.
+// recoverLease releases one lease if the run that took it has finished, and returns the Unit's result. ended is the
+// value of leases.Lease.Ended.
 func (svc *Service) recoverLease(ctx context.Context, view *environment.View, r RecoverLeasesRequest,
 	l *resource.EffectLease, ended bool) (*report.UnitResult, error) {
 	result := &report.UnitResult{Unit: l.QualifiedName, Outcome: report.Waiting, State: report.Wait}
@@ -137,7 +140,9 @@ func (svc *Service) recoverLease(ctx context.Context, view *environment.View, r 
 	}
 	owner, _, _ := lease.Kept(l)
 	svc.Report.Emit(report.Notef("RELEASED", "%s: the lease of %s; %s", l.QualifiedName, owner, why))
-	result.Outcome, result.State, result.Reason = report.Unchanged, report.Ready, "released: "+why
+	result.Outcome = report.Unchanged
+	result.State = report.Ready
+	result.Reason = "released: " + why
 	return result, nil
 }
 

@@ -1,4 +1,5 @@
-// Package recovery releases Units that a dead run left locked, or that needed state recovery.
+// Package recovery implements the operations that unblock Units after a failed run. They release the leases of runs
+// that died, and confirm that unsaved state was recovered.
 package recovery
 
 import (
@@ -97,9 +98,10 @@ func (svc *Service) ConfirmRecovery(ctx context.Context, r ConfirmRecoveryReques
 		return "", err
 	}
 	revision, err = s.Leases.Recover(ctx, r.Unit, held.UID, held.Token)
-	if err == nil {
-		svc.Report.Emit(report.RefUpdated{Plane: "lease", Ref: s.Leases.Ref(), New: revision,
-			Message: "Recover abandoned effect lease for " + r.Unit})
+	if err != nil {
+		return revision, err
 	}
-	return revision, err
+	svc.Report.Emit(report.RefUpdated{Plane: "lease", Ref: s.Leases.Ref(), New: revision,
+		Message: "Recover abandoned effect lease for " + r.Unit})
+	return revision, nil
 }

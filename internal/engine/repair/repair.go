@@ -1,8 +1,8 @@
 // Package repair corrects drift. It checks the deployed Units, reapplies the drifted ones in a converge, which also updates their
 // consumers, and checks the applied Units again.
 //
-// The whole converge may not destroy or replace. A blocked consumer stays ready, and the next scheduled run could not tell it
-// from an ordinary pending change.
+// No Unit of that converge may destroy or replace resources, not even a consumer. A blocked consumer stays ready, and
+// the next scheduled run could not distinguish it from an ordinary pending change.
 package repair
 
 import (
@@ -29,7 +29,8 @@ type Service struct {
 	Reconcile    *reconcile.Service
 }
 
-// Repair returns the outcome of the converge, with the remaining drift.
+// Repair reapplies the drifted Units that the request selects. It returns the outcome of that converge, with the
+// drift that remains.
 func (svc *Service) Repair(ctx context.Context, r converge.Request) (operation.Outcome, error) {
 	names, err := svc.selected(ctx, r)
 	if err != nil {
@@ -93,23 +94,29 @@ func fatal(err error) bool {
 	return err != nil && !errors.As(err, new(*operation.DriverError)) && !errors.As(err, new(*reconcile.DriftError))
 }
 
-// repairable reports whether a reapply is worth starting; the runner checks the actual plan again. Artifacts are left alone,
-// because a rebuild may replace the digest that consumers have pinned.
+// repairable reports whether a Unit has drifted and can be reapplied without losing resources. The runner checks the
+// actual plan again. Units with Artifacts are not repaired, because a rebuild may replace a digest that consumers
+// have pinned.
 func repairable(u report.UnitResult) bool {
 	kind, _ := resource.UnitKindOf(u.Kind)
 	return u.Outcome == report.Drifted && u.Losses() == 0 && len(kind.Artifacts) == 0
 }
 
-// remaining combines the checks with the changes that the converge could not make.
+// remaining returns a verify run with the drift that is left. It adds the failed repairs and the blocked destructive
+// updates of the converge to the checked results.
 func remaining(converged report.Run, checked map[string]report.UnitResult) report.Run {
 	for _, u := range converged.Units {
 		switch drifted := checked[u.Unit]; {
 		case u.Blocked && u.Losses() > 0:
-			u.Outcome, u.Action, u.Err, u.Blocked = report.Drifted, report.Verify, "", false
+			u.Outcome = report.Drifted
+			u.Action = report.Verify
+			u.Err = ""
+			u.Blocked = false
 			u.Reason = "its pending update is destructive; converge without repair-drift to apply it"
 			checked[u.Unit] = u
 		case u.Outcome == report.Failed && drifted.Outcome == report.Drifted:
-			drifted.Reason, drifted.Err = "the repair failed", u.Err
+			drifted.Reason = "the repair failed"
+			drifted.Err = u.Err
 			checked[u.Unit] = drifted
 		}
 	}

@@ -8,8 +8,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// Named returns the Units of a view that --unit and --stack name, sorted, or nil if both are empty. A Stack stands for its Units. It
-// may also be named as a Unit, so that one input selects any service. Units count if they are desired, wait or are listed by a hold.
+// Named returns the Units of a view that --unit and --stack name, sorted, or nil if both are empty. A Stack stands
+// for its Units. --unit accepts a Stack too, so that one input can select any service. A Unit can be named if it is
+// desired, waits for its first document or is listed by a hold.
 func Named(view *environment.View, units, stacks []string) ([]string, error) {
 	known := sorted(slices.Concat(view.State.Names(), view.State.Blocks.Units(), view.Holds.Units()))
 	members := map[string][]string{}

@@ -8,7 +8,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// A Tracker keeps a schedule up to date at a cost proportional to the change.
+// A Tracker keeps a schedule up to date. It evaluates only the Units that have changed, to keep large environments
+// fast.
 type Tracker struct {
 	// Schedule is nil before the first Update.
 	Schedule *schedule.Schedule
@@ -16,7 +17,7 @@ type Tracker struct {
 	touched  []string
 }
 
-// Touch notes Units that the next Update has to evaluate, such as those whose driver started or finished.
+// Touch marks Units for evaluation by the next Update, for example because their driver started or finished.
 func (t *Tracker) Touch(names ...string) { t.touched = append(t.touched, names...) }
 
 // Update evaluates the Units that changed since the last call, or all of them if membership or dependencies changed.
@@ -24,11 +25,7 @@ func (t *Tracker) Update(set Set, stateOf func(name string) (schedule.State, err
 	changed, known := set.State.Touched(t.state)
 	names := slices.Concat(changed, t.touched)
 	t.touched = nil // stateOf may touch a Unit for the next call
-	rewired := func(name string) bool {
-		has := set.has(name)
-		return has != t.Schedule.Has(name) || has && !t.Schedule.SameProducers(name, set.Producers(name))
-	}
-	if t.Schedule == nil || !known || len(changed) > 0 && set.Limited() || slices.ContainsFunc(changed, rewired) {
+	if !known || t.needsNewSchedule(set, changed) {
 		t.Schedule = set.Schedule()
 		names = t.Schedule.Order()
 	}
@@ -45,6 +42,20 @@ func (t *Tracker) Update(set Set, stateOf func(name string) (schedule.State, err
 	}
 	t.state = set.State
 	return nil
+}
+
+// needsNewSchedule reports whether the changed Units may have altered the members or the dependencies of the schedule.
+func (t *Tracker) needsNewSchedule(set Set, changed []string) bool {
+	if t.Schedule == nil || (len(changed) > 0 && set.Limited()) {
+		return true
+	}
+	return slices.ContainsFunc(changed, func(name string) bool {
+		member := set.has(name)
+		if member != t.Schedule.Has(name) {
+			return true
+		}
+		return member && !t.Schedule.SameProducers(name, set.Producers(name))
+	})
 }
 
 // A Throttle limits rebuilding the desired state to a tenth of the time of a run that has other work.

@@ -18,7 +18,7 @@ import (
 // A Selection limits a run to some Units. The zero value selects all.
 type Selection struct {
 	Units []string
-	// Stacks select all their Units, also those that the run adds.
+	// Stacks selects all Units of these Stacks, including Units that the run adds.
 	Stacks    []string
 	Partition string
 	// WithoutDependencies leaves out the producers of the selected Units.
@@ -134,7 +134,8 @@ func Empty(view *environment.View) bool {
 	return view.Desired.Revision() == "" && !authored.HasDocuments(view.Tree, view.Project.EnvironmentsPath, view.Environment)
 }
 
-// Reason explains why a Unit runs: by the changes of the candidate, which may be nil, or else by its status.
+// Reason returns why a Unit runs: the changes that the candidate makes to it, or else the reason of its status. The
+// candidate may be nil.
 func Reason(c *desired.Candidate, name string, status observed.Status) string {
 	if d, _ := c.Decision(name); len(d.Causes) > 0 {
 		return strings.Join(d.Causes, ", ")
