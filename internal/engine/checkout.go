@@ -50,7 +50,8 @@ func (co *Checkout) HasDocuments(name string) bool {
 	return authored.HasDocuments(co.work, p.EnvironmentsPath, name)
 }
 
-// DefaultRevision returns the request's revision, or else HEAD. It returns "", the worktree, for standard input and uncommitted files.
+// DefaultRevision returns the revision to read documents from: the request's own, or else HEAD. It returns "", which
+// selects the worktree, if a file argument is standard input or differs from HEAD.
 func (co *Checkout) DefaultRevision(ctx context.Context, r apply.Request) string {
 	if r.SourceRevision != "" {
 		return r.SourceRevision
@@ -88,7 +89,7 @@ func (co *Checkout) DefaultRevision(ctx context.Context, r apply.Request) string
 // Root returns the directory of the worktree.
 func (co *Checkout) Root() string { return co.root }
 
-// reportDirectory returns the absolute form of the directory that the user named, "" for none.
+// reportDirectory returns the absolute path of a report directory that the user named, or "" if dir is empty.
 func (co *Checkout) reportDirectory(dir string) string {
 	if dir == "" || filepath.IsAbs(dir) {
 		return dir
@@ -102,12 +103,14 @@ func (co *Checkout) fromRoot(file string) string {
 	if real, err := filepath.EvalSymlinks(filepath.Dir(absolute)); err == nil {
 		absolute = filepath.Join(real, filepath.Base(absolute))
 	}
-	if within, ok := authored.Within(co.root, absolute); ok {
-		if _, err := os.Lstat(absolute); err == nil {
-			return within
-		}
+	within, inside := authored.Within(co.root, absolute)
+	if !inside {
+		return file
 	}
-	return file
+	if _, err := os.Lstat(absolute); err != nil {
+		return file
+	}
+	return within
 }
 
 // KnownNames lists the branches and tags that the clone knows, without asking the remote.

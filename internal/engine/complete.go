@@ -10,7 +10,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// Complete adds the revisions and leases to a run's report, even if it failed early. Anything unreadable is left out.
+// Complete adds the current revisions and leases to a run's report, even if the run failed early. It ignores read
+// errors, so that the report is still written.
 func (e *Engine) Complete(ctx context.Context, run *report.Run) {
 	if run.Environment == "" || ctx.Err() != nil {
 		return
@@ -21,8 +22,12 @@ func (e *Engine) Complete(ctx context.Context, run *report.Run) {
 	}
 	if run.DesiredRef == "" {
 		now := operation.NewRun(run.Operation, view)
-		run.DesiredRef, run.DesiredBefore, run.DesiredRevision = now.DesiredRef, now.DesiredBefore, now.DesiredRevision
-		run.ObservedRef, run.ObservedBefore, run.ObservedRevision = now.ObservedRef, now.ObservedBefore, now.ObservedRevision
+		run.DesiredRef = now.DesiredRef
+		run.DesiredBefore = now.DesiredBefore
+		run.DesiredRevision = now.DesiredRevision
+		run.ObservedRef = now.ObservedRef
+		run.ObservedBefore = now.ObservedBefore
+		run.ObservedRevision = now.ObservedRevision
 	}
 	held, err := e.Inspect.Leases(ctx, view.Scope, view.Desired, view.Observed)
 	if err != nil {

@@ -28,7 +28,8 @@ type WorkflowFile struct {
 // A WorkflowRequest asks to write or update the workflow. It uses only Replace and Dry of the CreateRequest.
 type WorkflowRequest struct {
 	CreateRequest
-	// Action is "OWNER/REPO@REF", or "" for that of the existing file or of this binary's release.
+	// Action is "OWNER/REPO@REF". If it is empty, the Action of the existing file or of this binary's release is
+	// used.
 	Action string
 }
 
@@ -42,7 +43,7 @@ func (e *Engine) CreateWorkflow(ctx context.Context, r WorkflowRequest) (file Wo
 	if dir == "" {
 		return file, &operation.UsageError{Message: "the forge is unknown; create the directory .github, .gitea or .forgejo"}
 	}
-	// The needs of an invalid Unit would be missing.
+	// Refuse invalid documents, because the workflow would lack the steps that an invalid Unit needs.
 	var invalid document.Errors
 	for _, p := range e.validator().Validate(ctx, validation.Request{}).Problems {
 		if at := p.Position; p.Severity == report.Error {
@@ -66,7 +67,8 @@ func (e *Engine) CreateWorkflow(ctx context.Context, r WorkflowRequest) (file Wo
 	if file.Data, file.Warnings, err = w.Update(existing); err != nil {
 		return file, fmt.Errorf("cannot update %s: %w; correct it, or remove it to start again", file.Path, err)
 	}
-	file.Warnings, file.Setup = append(file.Warnings, w.Warnings()...), w.Setup()
+	file.Warnings = append(file.Warnings, w.Warnings()...)
+	file.Setup = w.Setup()
 	switch {
 	case r.Dry, bytes.Equal(existing, file.Data):
 		return file, nil
@@ -85,10 +87,11 @@ func parseAction(text string) (scaffold.Action, error) {
 	return action, nil
 }
 
-// workflowPath returns the Project's file in a forge's workflow directory. A Project in a subdirectory has its own name, unless the
-// team has pointed gitopsctr.yml at it.
+// workflowPath returns the path of the Project's workflow in a forge's workflow directory. A Project in a
+// subdirectory gets a file named after that directory, unless gitopsctr.yml already uses it as its working-directory.
 func (e *Engine) workflowPath(dir string) string {
-	file, home := path.Join(dir, "gitopsctr.yml"), e.work.Home()
+	file := path.Join(dir, "gitopsctr.yml")
+	home := e.work.Home()
 	existing, _ := e.work.ReadFile(file) // it may be missing
 	if home == "." || regexp.MustCompile(`(?m)working-directory: ["']?`+regexp.QuoteMeta(home)+`/?(["',}]|\s*$)`).Match(existing) {
 		return file
@@ -114,11 +117,16 @@ func (e *Engine) workflowEnvironments(ctx context.Context) (all []scaffold.Workf
 // newWorkflow returns the workflow for a forge's workflow directory.
 func (e *Engine) newWorkflow(dir string, environments []scaffold.WorkflowEnvironment) scaffold.Workflow {
 	w := scaffold.NewWorkflow(ownership.Worktree{FS: e.work, Dir: e.root}, e.Drivers, environments)
-	w.Branch, w.Gitea = e.Checkout.trunk(), path.Dir(dir) != ".github"
+	w.Branch = e.Checkout.trunk()
+	w.Gitea = path.Dir(dir) != ".github"
 	w.SelfHosted = w.Gitea || isSelfHosted(e.store.Remote.URL())
-	w.Layout, w.Leases = defaultLayout, true // of the Project that init is about to write
+	// Without a Project, use the settings of the one that init is about to write.
+	w.Layout = defaultLayout
+	w.Leases = true
 	if p, err := environment.LoadProject(e.work); err == nil {
-		w.EnvironmentsPath, w.StackTemplatesPath, w.Leases = p.EnvironmentsPath, p.StackTemplatesPath, p.LeaseTemplate != ""
+		w.EnvironmentsPath = p.EnvironmentsPath
+		w.StackTemplatesPath = p.StackTemplatesPath
+		w.Leases = p.LeaseTemplate != ""
 	}
 	if home := e.work.Home(); home != "." {
 		w.Directory = home

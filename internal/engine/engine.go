@@ -53,7 +53,7 @@ type Config struct {
 	Env []string
 	// Images queries registries; nil disables that.
 	Images runner.Images
-	// InstallSops serves jobs that have no sops in PATH. It may be nil.
+	// InstallSops installs sops in jobs that do not have it in PATH. It may be nil.
 	InstallSops secrets.Installer
 	// Sink receives the events.
 	Sink report.Sink
@@ -65,7 +65,7 @@ type Config struct {
 	Stdin io.Reader
 	// Masker hides secret values in driver output, errors and plan texts; nil hides nothing.
 	Masker *driver.Masker
-	// OpenForge is described at [publish.Publisher].
+	// OpenForge connects to the forge that hosts a repository; see [publish.Publisher].
 	OpenForge func(server, repository string) (publish.Forge, error)
 	// LeaseOwner is written into effect leases, see lease.Owner.
 	LeaseOwner string
@@ -113,10 +113,11 @@ type Engine struct {
 	// changes publishes to desired branches.
 	changes *publish.Publisher
 	root    string
-	// dir is the worktree's directory, and work the files in it: nothing outside can be reached through them.
+	// dir is the worktree's directory, and work has the files in it. Neither gives access to paths outside the
+	// worktree.
 	dir  *os.Root
 	work *authored.Tree
-	// worktree is the list of its non-ignored files, nil until it is asked for (see sources).
+	// worktree lists the files that Git does not ignore. It is nil until sources is first called.
 	worktree *gitstate.Worktree
 	// warned collects the emitted warnings.
 	warned warned
@@ -195,7 +196,7 @@ func (e *Engine) newDocumentReader(emit func(report.Event)) *builder.Reader {
 		Commit: e.Controller.Revision}
 }
 
-// directoryWithin returns a directory relative to the worktree that it lies in, with slashes.
+// directoryWithin returns dir as a slash-separated path relative to root, or "." if it is outside root.
 func directoryWithin(root, dir string) string {
 	if real, err := filepath.EvalSymlinks(dir); err == nil { // as the worktree's own path
 		dir = real
@@ -227,6 +228,7 @@ func (e *Engine) sources(ctx context.Context) (source.Tree, error) {
 	return source.OfWorktree(e.worktree), nil
 }
 
+// emit redacts an event, records it if it is a warning, and sends it to the Sink.
 func (e *Engine) emit(event report.Event) {
 	event = report.Masked(event, e.Masker.String)
 	e.warned.note(event)

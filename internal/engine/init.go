@@ -21,7 +21,8 @@ import (
 
 // An InitRequest asks for the documents of an existing Terraform repository.
 type InitRequest struct {
-	// Project is the name of the project. Environment applies to roots for which nothing else names one.
+	// Project is the name of the project. Environment is the default for root modules whose environment cannot be
+	// inferred.
 	Project, Environment string
 	Answers              adopt.Answers
 	// Promotions have the form TARGET=SOURCE.
@@ -88,7 +89,8 @@ func (e *Engine) Init(ctx context.Context, r InitRequest) (InitResult, error) {
 			"use gitopsctr create for single documents and the workflow, or gitopsctr demo for an example"}
 	}
 	sources, notes, err := co.promotionSources(r.Promotions, proposal.Environments)
-	if result.Notes = append(result.Notes, notes...); err != nil {
+	result.Notes = append(result.Notes, notes...)
+	if err != nil {
 		return result, err
 	}
 	if result.Files, err = co.proposedFiles(r, proposal, layout, sources); err != nil {
@@ -112,14 +114,16 @@ func (e *Engine) Init(ctx context.Context, r InitRequest) (InitResult, error) {
 // promotionSources returns the sources of each promotion target, and a note for each target that exists already.
 func (co *Checkout) promotionSources(promotions, adopted []string) (sources map[string][]string, notes []adopt.Note, err error) {
 	existing, _ := co.EnvironmentNames() // there are none without a Project
-	known, sources := slices.Compact(slices.Sorted(slices.Values(slices.Concat(adopted, existing)))), map[string][]string{}
+	known := slices.Compact(slices.Sorted(slices.Values(slices.Concat(adopted, existing))))
+	sources = map[string][]string{}
 	for _, promotion := range promotions {
 		target, source, _ := strings.Cut(promotion, "=")
 		if !slices.Contains(known, target) || !slices.Contains(known, source) {
 			return nil, nil, &operation.UsageError{Message: fmt.Sprintf(
 				"--promote-from %q must have the form TARGET=SOURCE, with two of the environments %s", promotion, wording.List(known))}
 		}
-		if sources[target] = append(sources[target], source); slices.Contains(existing, target) {
+		sources[target] = append(sources[target], source)
+		if slices.Contains(existing, target) {
 			notes = append(notes, adopt.Note{Places: []string{target}, Text: "--promote-from does not change an existing Environment; " +
 				"to overwrite it, run gitopsctr create environment " + target + " --force --promote-from " + source})
 		}
@@ -127,6 +131,7 @@ func (co *Checkout) promotionSources(promotions, adopted []string) (sources map[
 	return sources, notes, nil
 }
 
+// proposedFiles returns the files for the Project, the Environments and the Units of a proposal.
 func (co *Checkout) proposedFiles(r InitRequest, proposal adopt.Proposal, layout scaffold.Layout,
 	sources map[string][]string) (files []WrittenFile, err error) {
 	documents := []scaffold.Document{scaffold.Project{Name: r.Project, Unmanaged: r.Answers.Exclude}}

@@ -10,8 +10,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/scaffold/adopt"
 )
 
-// treeAtAdoption implements adopt.Options.AtAdoption. It follows first parents for as long as they have a document of the Units. In a
-// shallow clone it may stop at a later commit, so that more Units are marked as existing.
+// treeAtAdoption implements adopt.Options.AtAdoption: it returns the files of the commit that first added one of the
+// Units' documents, or nil. It follows first parents while they contain such a document. In a shallow clone it may
+// stop at a later commit, and more Units are then marked as existing.
 func (co *Checkout) treeAtAdoption(ctx context.Context, units []adopt.ExistingUnit) (driver.Tree, error) {
 	var oldest *gitstate.Snapshot
 	commit, known := co.store.Known(ctx, "HEAD")

@@ -16,34 +16,41 @@ import (
 
 var defaultLayout = scaffold.Layout{EnvironmentsPath: "deployment/environments", StackTemplatesPath: "deployment/stack-templates"}
 
-// addWorkflow adds the workflow to the result, unless the file exists. stages order the adopted environments.
+// addWorkflow adds a new workflow to the result. If the file exists, it is listed as kept. stages is the deployment
+// order of the adopted environments.
 func (e *Engine) addWorkflow(ctx context.Context, result *InitResult, r InitRequest, stages [][]string, promoted []string) error {
 	action, err := parseAction(r.Action)
 	if err != nil {
 		return err
 	}
 	file := WrittenFile{Path: e.workflowPath(r.Workflow)}
-	if _, missing := fs.Stat(e.work, file.Path); missing != nil {
-		w := e.newWorkflow(r.Workflow, withProposed(e.workflowEnvironments(ctx), result.Files))
-		// Adoption knows dependencies that no reference shows, but not the environments that were written by hand.
-		if !slices.ContainsFunc(slices.Concat(w.Stages...), func(name string) bool { return !slices.Contains(result.Environments, name) }) {
-			w.Stages = stages
-		}
-		w.Promoted = slices.Compact(slices.Sorted(slices.Values(append(w.Promoted, promoted...))))
-		w.Action = action
-		file.Data, result.Warnings, err = w.Update(nil)
-	} else {
-		file.Kept = true
-		if r.Action != "" {
-			result.Warnings = []string{"init does not change an existing workflow; run gitopsctr create workflow --force --action " + r.Action}
-		}
-		if slices.ContainsFunc(result.Files, func(f WrittenFile) bool { return !f.Kept && path.Base(f.Path) == "environment.yaml" }) {
-			result.Notes = append(result.Notes, adopt.Note{Places: []string{file.Path},
-				Text: "add the new environments to this workflow with gitopsctr create workflow --force"})
-		}
+	if _, err := fs.Stat(e.work, file.Path); err == nil {
+		keepWorkflow(result, r, file.Path)
+		return nil
 	}
+	w := e.newWorkflow(r.Workflow, withProposed(e.workflowEnvironments(ctx), result.Files))
+	// The stages from adoption include dependencies that no reference shows. They lack environments that were written by hand, so
+	// they are used only if there are none.
+	if !slices.ContainsFunc(slices.Concat(w.Stages...), func(name string) bool { return !slices.Contains(result.Environments, name) }) {
+		w.Stages = stages
+	}
+	w.Promoted = slices.Compact(slices.Sorted(slices.Values(append(w.Promoted, promoted...))))
+	w.Action = action
+	file.Data, result.Warnings, err = w.Update(nil)
 	result.Files = append(result.Files, file)
 	return err
+}
+
+// keepWorkflow lists an existing workflow as kept, and says how to update it if the request would have changed it.
+func keepWorkflow(result *InitResult, r InitRequest, file string) {
+	if r.Action != "" {
+		result.Warnings = []string{"init does not change an existing workflow; run gitopsctr create workflow --force --action " + r.Action}
+	}
+	if slices.ContainsFunc(result.Files, func(f WrittenFile) bool { return !f.Kept && path.Base(f.Path) == "environment.yaml" }) {
+		result.Notes = append(result.Notes, adopt.Note{Places: []string{file},
+			Text: "add the new environments to this workflow with gitopsctr create workflow --force"})
+	}
+	result.Files = append(result.Files, WrittenFile{Path: file, Kept: true})
 }
 
 // withProposed adds the Units that Init is about to write to the existing environments.
@@ -56,7 +63,8 @@ func withProposed(environments []scaffold.WorkflowEnvironment, files []WrittenFi
 		name := path.Base(path.Dir(path.Dir(f.Path)))
 		i := slices.IndexFunc(environments, func(env scaffold.WorkflowEnvironment) bool { return env.Name == name })
 		if i < 0 {
-			i, environments = len(environments), append(environments, scaffold.WorkflowEnvironment{Name: name, Units: map[string]scaffold.WorkflowUnit{}})
+			i = len(environments)
+			environments = append(environments, scaffold.WorkflowEnvironment{Name: name, Units: map[string]scaffold.WorkflowUnit{}})
 		}
 		environments[i].Units[u.Name] = scaffold.WorkflowUnit{AuthoredUnit: u, Producers: desired.ExternalProducers(u)}
 	}

@@ -24,7 +24,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// The Engine embeds these interfaces. They select the methods of each Service that are operations; the others serve only Services.
+// The Engine embeds these interfaces to expose the operations of each Service. A Service's other methods are only for
+// other Services, and stay hidden.
 type (
 	applies interface {
 		Apply(context.Context, apply.Request) (operation.Outcome, error)
@@ -97,7 +98,11 @@ func (e *Engine) wire(documents *builder.Reader) {
 		}}
 	e.holding = &hold.Service{Environments: e.environments, Apply: applier, Runner: e.runner, Report: e.report}
 	e.recoveries = &recovery.Service{Environments: e.environments, Runner: e.runner, Report: e.report}
-	e.applies, e.promotions, e.shards, e.candidates, e.driverCalls = applier, promoter, e.plan, e.gate, e.reconcile
+	e.applies = applier
+	e.promotions = promoter
+	e.shards = e.plan
+	e.candidates = e.gate
+	e.driverCalls = e.reconcile
 }
 
 // Converge runs drivers until nothing is left to do.

@@ -12,14 +12,16 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// Enforce adds the review options of a run to the policy of its environment, which applies in any case. Call it before an
-// operation. It returns review.ErrNothingBlocked for approvals that neither of them, nor a Unit marked as existing, would ask for.
+// Enforce sets the review options of a run; call it before an operation. The options add to the environment's policy,
+// which always applies. It returns review.ErrNothingBlocked if the options contain approvals although nothing would
+// ask for one: neither the options, nor the policy, nor a Unit that is marked as existing.
 func (e *Engine) Enforce(ctx context.Context, name string, options review.Policy) error {
 	if options.PullRequests == nil {
 		options.PullRequests = notify.Notifier{Open: e.remoteForge, Environment: name, Directory: e.work.Home(), Pause: pause.For,
 			Log: func(text string) { e.emit(report.Problem{Severity: report.Notice, Message: text}) }}.ReviewedPlans("")
 	}
-	e.runner.Review, e.environments.SourceBranch = options, options.SourceBranch
+	e.runner.Review = options
+	e.environments.SourceBranch = options.SourceBranch
 	if len(options.Approvals) == 0 || options.TakesApprovals() {
 		return nil
 	}

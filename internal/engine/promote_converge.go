@@ -13,8 +13,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
-// PromoteAndConverge plans a promotion, publishes it once confirm has accepted the plan, and deploys it with that plan as its review.
-// If the run has a reviewed plan already, that one takes the place of the first step.
+// PromoteAndConverge plans a promotion, publishes it once confirm has accepted the plan, and deploys it with that
+// plan as its review. If the run already has a reviewed plan, it uses that one and does not plan again.
 func (e *Engine) PromoteAndConverge(ctx context.Context, r promote.Request, confirm func(context.Context) error) (operation.Outcome, error) {
 	e.runner.Review.Mode = review.Require
 	if len(e.runner.Review.Files) == 0 {
@@ -53,7 +53,8 @@ func (e *Engine) deploy(ctx context.Context, published operation.Outcome, r conv
 		return published, nil
 	}
 	outcome, err := e.Converge(ctx, r)
-	outcome.Publication, outcome.Promotion = published.Publication, published.Promotion
+	outcome.Publication = published.Publication
+	outcome.Promotion = published.Promotion
 	for _, problem := range published.Run.Problems {
 		if !slices.ContainsFunc(outcome.Run.Problems, func(p report.Problem) bool { return p.Message == problem.Message }) {
 			outcome.Run.Problems = append(outcome.Run.Problems, problem)

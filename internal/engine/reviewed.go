@@ -33,7 +33,7 @@ func (co *Checkout) Reviewed(ctx context.Context, r Review) (string, error) {
 		if ctx.Err() != nil {
 			return "", err
 		}
-		if err == nil {
+		if err == nil { // a merge that cannot be fetched is no error: the head is planned instead
 			at, err := co.store.SourceSnapshot(ctx, merge)
 			if err != nil {
 				return "", err

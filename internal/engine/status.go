@@ -54,7 +54,8 @@ func (e *Engine) Status(ctx context.Context, r StatusRequest) (operation.Outcome
 	if err != nil {
 		return operation.Outcome{}, err
 	}
-	run.Units, run.Status = status.Results, &status.Table
+	run.Units = status.Results
+	run.Status = &status.Table
 	e.emit(report.StatusTable{EnvironmentStatus: status.Table})
 	if notFetched := e.Offline && view.Observed.Revision() == ""; r.Verbose || notFetched {
 		e.report.Refs(view.WithHolds(nil)) // the table has the holds

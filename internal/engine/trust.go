@@ -16,26 +16,28 @@ const mergeQueues = "gh-readonly-queue/"
 // Trusts reports whether HEAD and the revisions are trusted, and if not, why. A commit is trusted if it is in the history of a given
 // commit or of the default branch, or is the head of another remote branch, which needs write access. Anything else is untrusted.
 func (co *Checkout) Trusts(ctx context.Context, given []string, revisions ...string) (trusted bool, reason string, err error) {
-	var good []string
-	for _, v := range given {
-		if id, err := co.store.Resolve(ctx, v); err == nil {
-			good = append(good, id)
+	var trustedIDs []string
+	for _, revision := range given {
+		id, err := co.store.Resolve(ctx, revision)
+		if err != nil {
+			continue // an unknown commit makes nothing trusted
 		}
+		trustedIDs = append(trustedIDs, id)
 	}
-	var open []string
-	for _, r := range append([]string{"HEAD"}, revisions...) {
-		if r == "" {
+	var unchecked []string
+	for _, revision := range append([]string{"HEAD"}, revisions...) {
+		if revision == "" {
 			continue
 		}
-		id, err := co.store.Resolve(ctx, r)
+		id, err := co.store.Resolve(ctx, revision)
 		if err != nil {
 			return false, "", err
 		}
-		if !slices.Contains(good, id) && !slices.Contains(open, id) {
-			open = append(open, id)
+		if !slices.Contains(trustedIDs, id) && !slices.Contains(unchecked, id) {
+			unchecked = append(unchecked, id)
 		}
 	}
-	if len(open) == 0 {
+	if len(unchecked) == 0 {
 		return true, "", nil
 	}
 	heads, err := co.store.Remote.Heads(ctx, "")
@@ -44,11 +46,11 @@ func (co *Checkout) Trusts(ctx context.Context, given []string, revisions ...str
 	}
 	for name, id := range heads {
 		if !strings.HasPrefix(name, mergeQueues) {
-			good = append(good, id)
+			trustedIDs = append(trustedIDs, id)
 		}
 	}
-	for _, id := range open {
-		if slices.Contains(good, id) {
+	for _, id := range unchecked {
+		if slices.Contains(trustedIDs, id) {
 			continue
 		}
 		if !inHistoryOf(ctx, co.store, id, append(known(heads[co.store.Remote.DefaultBranch()]), given...)) {
@@ -58,6 +60,7 @@ func (co *Checkout) Trusts(ctx context.Context, given []string, revisions ...str
 	return true, "", nil
 }
 
+// known returns a list with the revision, or an empty list if the revision is "".
 func known(revision string) []string {
 	if revision == "" {
 		return nil
@@ -65,6 +68,8 @@ func known(revision string) []string {
 	return []string{revision}
 }
 
+// inHistoryOf reports whether a commit is in the history of one of the revisions. A revision that cannot be read does
+// not count.
 func inHistoryOf(ctx context.Context, store *gitstate.Store, id string, revisions []string) bool {
 	return slices.ContainsFunc(revisions, func(r string) bool {
 		head, err := store.Resolve(ctx, r)

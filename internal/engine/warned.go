@@ -13,6 +13,7 @@ type warned struct {
 	problems []report.Problem
 }
 
+// note records an event if it is a warning or a notice.
 func (w *warned) note(event report.Event) {
 	problem, ok := event.(report.Problem)
 	if !ok || problem.Severity == report.Error { // errors are those of the run, or of one of its Units
