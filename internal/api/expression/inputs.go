@@ -2,7 +2,8 @@ package expression
 
 import "github.com/gitopsctr/gitopsctr/internal/api/document"
 
-// Fingerprints maps each piece of evidence to the version that was read, in the order of first use.
+// Fingerprints records which version of each referenced document was read, such as the blob ID of a Receipt. Entries are in the order
+// of first use.
 type Fingerprints struct {
 	fields []document.Field
 	places map[string]int // key → index in fields

@@ -12,7 +12,7 @@ const Placeholder = "gitopsctr-known-after-apply"
 
 // An Assumer supplies values for references that would wait. A Lookup may implement it.
 type Assumer interface {
-	// Assume returns the reference's value as the evidence's document, or false if it has to wait.
+	// Assume returns evidence whose Document is the value of the reference itself. It returns false if the reference has to wait.
 	Assume(ref *Reference) (Evidence, bool)
 }
 
@@ -24,20 +24,26 @@ func Placeholders(n *document.Node) []string {
 // PlannedAt follows a pointer into a planned result, and returns nil if it leads nowhere. Any part of a placeholder is a placeholder.
 func PlannedAt(result *document.Node, pointer string) *document.Node {
 	for at := pointer; result != nil && at != ""; at = at[:strings.LastIndexByte(at, '/')] {
-		if value, err := result.At(at); err == nil && (at == pointer || value.Str() == Placeholder) {
+		value, err := result.At(at)
+		if err != nil {
+			continue // a parent may be a placeholder
+		}
+		if at == pointer || value.Str() == Placeholder {
 			return value
 		}
 	}
 	return nil
 }
 
-// awaitPlanned returns the wait for a planned value that is not fully known, or nil.
+// awaitPlanned returns the reason to wait if a producer's plan does not fully know the value at a pointer. Otherwise it returns nil.
 func awaitPlanned(e Evidence, pointer, producer string) *Unavailable {
 	value := PlannedAt(e.Document, pointer)
-	if value != nil && strings.Count(pointer, "/") >= 2 && len(Placeholders(value)) == 0 {
+	withinOutput := strings.Count(pointer, "/") >= 2 // as in /outputs/id
+	if value != nil && withinOutput && len(Placeholders(value)) == 0 {
 		return nil
 	}
-	return &Unavailable{Cause: NotPlanned, Producer: producer, partial: e.KeepPartial && len(value.Items())+len(value.Fields()) > 0}
+	hasChildren := len(value.Items())+len(value.Fields()) > 0
+	return &Unavailable{Cause: NotPlanned, Producer: producer, partial: e.KeepPartial && hasChildren}
 }
 
 // assume returns the value that the lookup assumes for a waiting reference, or nil.
@@ -48,7 +54,10 @@ func (r *resolver) assume(wait *Unavailable) *document.Node {
 		return nil
 	}
 	e, ok := assumer.Assume(ref)
-	if !ok || r.draft && len(Placeholders(e.Document)) > 0 {
+	if !ok {
+		return nil
+	}
+	if r.draft && len(Placeholders(e.Document)) > 0 {
 		return nil
 	}
 	if ref.Kind == FromReceipt {

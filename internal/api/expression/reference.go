@@ -7,6 +7,7 @@ package expression
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -27,7 +28,7 @@ const (
 	FromParameter   Kind = "fromParameter"
 )
 
-// fieldsOf lists the target's fields of each kind in the order in which they are written.
+// fieldsOf lists the fields of each kind of reference, in the order in which they are written.
 var fieldsOf = map[Kind][]string{
 	FromReceipt:     {"environment", "unit", "pointer", "dryFallback"},
 	FromArtifact:    {"environment", "unit", "name", "apiVersion", "kind", "pointer", "dryFallback"},
@@ -36,6 +37,7 @@ var fieldsOf = map[Kind][]string{
 	FromParameter:   {"name"},
 }
 
+// requiredOf lists the required fields of each kind of reference.
 var requiredOf = map[Kind][]string{
 	FromReceipt:   {"unit"},
 	FromArtifact:  {"unit", "name", "apiVersion", "kind"},
@@ -88,13 +90,14 @@ func (r *Reference) String() string {
 	return strings.Join(parts, " ")
 }
 
-// Origin describes the referenced value: "/outputs/api_url of the Receipt of Unit infrastructure". own is the consumer's name, and
-// below is appended to the pointer.
-func (r *Reference) Origin(own, below string) string {
-	unit, pointer := r.Unit, r.Pointer
+// Origin describes the referenced value for messages: "/outputs/api_url of the Receipt of Unit infrastructure". consumer is the name
+// of the Unit that has the reference, and below is appended to the pointer.
+func (r *Reference) Origin(consumer, below string) string {
+	unit := r.Unit
+	pointer := r.Pointer
 	if r.Kind == FromPromotion {
 		if unit == "" {
-			unit = own
+			unit = consumer
 		}
 		if !r.HasPointer {
 			pointer = r.At
@@ -173,6 +176,7 @@ func referenceKind(n *document.Node) Kind {
 	return ""
 }
 
+// set validates one field of a reference and stores it in r.
 func (r *Reference) set(at string, f document.Field) error {
 	at += "/" + f.Key
 	if f.Key == "dryFallback" {
@@ -210,11 +214,12 @@ func (r *Reference) set(at string, f document.Field) error {
 		}
 	case "kind":
 		r.ArtifactKind = text
-		if !upperCamel(text) {
+		if !upperCamel.MatchString(text) {
 			return errorAt(at, f.Value, fmt.Sprintf("%q is not a kind", text), "start with a capital letter, then letters and digits")
 		}
 	case "pointer":
-		r.Pointer, r.HasPointer = text, true
+		r.Pointer = text
+		r.HasPointer = true
 		if _, err := document.ParsePointer(text); err != nil {
 			return errorAt(at, f.Value, err.Error(), "start with '/'; write '~' as '~0' and '/' inside a key as '~1'")
 		}
@@ -228,7 +233,7 @@ func Walk(at string, n *document.Node, visit func(*Reference) error) error {
 	return walk([]string{at}, n, visit)
 }
 
-// walk keeps the pointer as a list of tokens, because only references need it joined.
+// walk implements Walk. It keeps the pointer as a list of tokens, and joins them only when it finds a reference.
 func walk(at []string, n *document.Node, visit func(*Reference) error) error {
 	if referenceKind(n) != "" {
 		ref, err := Parse(strings.Join(at, "/"), n)
@@ -251,8 +256,9 @@ func childToken(n *document.Node, i int) string {
 	return strconv.Itoa(i)
 }
 
-// Normal returns the form of a template that is hashed and stored: fields are ordered and defaults omitted. In typed positions an
-// empty pointer is written too (docs/spec/apply-references.md, section 5.1).
+// Normal returns the form of a template that is hashed and stored: the fields of each reference are ordered, and defaults are omitted.
+// typed is set if the reference replaces a field with a declared type. An empty pointer is then written too
+// (docs/spec/apply-references.md, section 5.1).
 func Normal(n *document.Node, typed bool) (*document.Node, error) {
 	ref, err := Parse("", n)
 	if err != nil {
@@ -269,8 +275,7 @@ func (r *Reference) normal(typed bool) (*document.Node, error) {
 	text := map[string]string{"name": r.Name, "artifact": r.Name, "apiVersion": r.APIVersion, "kind": r.ArtifactKind, "pointer": r.Pointer}
 	text["environment"], text["unit"] = resource.SplitExternal(r.Unit)
 	for _, name := range fieldsOf[r.Kind] {
-		switch {
-		case name == "dryFallback":
+		if name == "dryFallback" {
 			if r.Fallback != nil {
 				fallback, err := Normal(r.Fallback, false)
 				if err != nil {
@@ -279,9 +284,8 @@ func (r *Reference) normal(typed bool) (*document.Node, error) {
 				target.Add(document.NewField(name, fallback))
 			}
 			continue
-		case r.Kind == FromPromotion && name == "pointer" && !r.HasPointer,
-			(name == "unit" || name == "environment" || name == "artifact") && text[name] == "",
-			r.Kind != FromPromotion && name == "pointer" && r.Pointer == "" && !typed:
+		}
+		if r.omits(name, text[name], typed) {
 			continue
 		}
 		field := document.NewField(name, document.NewString(text[name]))
@@ -297,6 +301,20 @@ func (r *Reference) normal(typed bool) (*document.Node, error) {
 	return normal, nil
 }
 
+// omits reports whether the normal form leaves out a field, because the field has its default value.
+func (r *Reference) omits(field, value string, typed bool) bool {
+	switch field {
+	case "unit", "environment", "artifact":
+		return value == ""
+	case "pointer":
+		if r.Kind == FromPromotion {
+			return !r.HasPointer
+		}
+		return value == "" && !typed
+	}
+	return false
+}
+
 // Localize removes the field environment from the references that name the given one. This lets the producer's environment share
 // a StackTemplate with its consumers.
 func Localize(n *document.Node, environment string) *document.Node {
@@ -306,6 +324,7 @@ func Localize(n *document.Node, environment string) *document.Node {
 	return n.Mapped(func(child *document.Node) *document.Node { return Localize(child, environment) })
 }
 
+// errorAt returns an error at the position of n, which may be nil. at is its JSON Pointer below spec.
 func errorAt(at string, n *document.Node, message, fix string) *document.Error {
 	e := &document.Error{Pointer: "/spec" + at, Message: message, Fix: fix}
 	if n != nil {
@@ -314,6 +333,7 @@ func errorAt(at string, n *document.Node, message, fix string) *document.Error {
 	return e
 }
 
+// orElse returns n if it has a source position, and otherwise other.
 func orElse(n, other *document.Node) *document.Node {
 	if n == nil || n.Line == 0 {
 		return other
@@ -328,12 +348,5 @@ func kindOf(n *document.Node) string {
 	return n.Kind.String()
 }
 
-func upperCamel(s string) bool {
-	for i := range len(s) {
-		upper, other := s[i] >= 'A' && s[i] <= 'Z', s[i] >= 'a' && s[i] <= 'z' || s[i] >= '0' && s[i] <= '9'
-		if !upper && (i == 0 || !other) {
-			return false
-		}
-	}
-	return s != ""
-}
+// upperCamel matches the name of a kind, such as ContainerImages.
+var upperCamel = regexp.MustCompile(`^[A-Z][A-Za-z0-9]*$`)

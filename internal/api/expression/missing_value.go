@@ -1,0 +1,54 @@
+package expression
+
+import (
+	"errors"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+)
+
+// valueAt follows a pointer into evidence.
+func valueAt(n *document.Node, pointer string) (*document.Node, error) {
+	value, err := n.At(pointer)
+	var problem *document.PointerError
+	if errors.As(err, &problem) {
+		return nil, &missingValueError{problem, n}
+	}
+	return value, err
+}
+
+// A missingValueError reports a pointer that does not resolve in the evidence.
+type missingValueError struct {
+	*document.PointerError
+	in *document.Node
+}
+
+// fix returns the remedy: a list of the keys of the mapping in which the pointer failed, or "" if it failed elsewhere. It never shows
+// values.
+func (e *missingValueError) fix() string {
+	tokens, err := document.ParsePointer(e.Pointer)
+	if err != nil || e.Index < 0 || e.Index >= len(tokens) {
+		return ""
+	}
+	at := e.in
+	for _, token := range tokens[:e.Index] {
+		if at, err = at.At("/" + document.PointerToken(token)); err != nil {
+			return ""
+		}
+	}
+	if at == nil || at.Kind != document.Map {
+		return ""
+	}
+	if len(at.Fields()) == 0 {
+		return "that mapping is empty"
+	}
+	const most = 12
+	var keys []string
+	for _, f := range at.Fields()[:min(len(at.Fields()), most)] {
+		keys = append(keys, f.Key)
+	}
+	if len(at.Fields()) > most {
+		keys = append(keys, "…")
+	}
+	return "available keys: " + strings.Join(keys, ", ")
+}
