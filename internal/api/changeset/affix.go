@@ -17,11 +17,14 @@ func affixOf(text string) Affix { return Affix{Length: len(text), Digest: digest
 // redaction is the text with which a Redactor replaces a secret.
 const redaction = "***"
 
-// aroundSecrets returns the parts of a string before its first and after its last secret, or nil if it has to match any value.
-// Everyday words become secrets too, for example in a SOPS file, and must not exempt a whole image from the review. A longer text
-// may hold values that are derived from the secret, so it has no such parts.
+// aroundSecrets returns the prefix of a string before its first secret and the suffix after its last, so that a review still covers
+// those parts. Everyday words can become secrets, for example in a SOPS file, and must not exempt a whole image name from the review.
+// It returns nil if there are no such parts, and for text with white space, which may hold values derived from the secret.
 func aroundSecrets(v Value, redact Redactor) *[2]Affix {
-	if v.unknown || v.sensitive || v.scalar == nil || strings.ContainsFunc(v.scalar.Text, unicode.IsSpace) {
+	if v.unknown || v.sensitive || v.scalar == nil {
+		return nil
+	}
+	if strings.ContainsFunc(v.scalar.Text, unicode.IsSpace) {
 		return nil
 	}
 	// The characters next to an encoded secret depend on it.
@@ -29,18 +32,22 @@ func aroundSecrets(v Value, redact Redactor) *[2]Affix {
 	text := redact(v.scalar.Text)
 	prefix, _, _ := strings.Cut(text, redaction)
 	suffix := text[strings.LastIndexByte(text, '*')+1:]
-	prefix, suffix = strings.TrimRightFunc(prefix, encoding), strings.TrimLeftFunc(suffix, encoding)
+	prefix = strings.TrimRightFunc(prefix, encoding)
+	suffix = strings.TrimLeftFunc(suffix, encoding)
 	if prefix == "" && suffix == "" {
 		return nil
 	}
 	return &[2]Affix{affixOf(prefix), affixOf(suffix)}
 }
 
-// matchesAround compares the ends of a value in clear, because the run that applies a plan may know other secrets.
+// matchesAround reports whether a value has the recorded prefix and suffix. It does not redact the value first, because the run that
+// applies a plan may know other secrets than the run that recorded it.
 func matchesAround(ends [2]Affix, v Value) bool {
 	if v.scalar == nil {
 		return false
 	}
-	text, prefix, suffix := v.scalar.Text, ends[0].Length, ends[1].Length
-	return min(prefix, suffix) >= 0 && prefix <= len(text)-suffix && ends == [2]Affix{affixOf(text[:prefix]), affixOf(text[len(text)-suffix:])}
+	text := v.scalar.Text
+	prefix, suffix := ends[0].Length, ends[1].Length
+	fits := min(prefix, suffix) >= 0 && prefix <= len(text)-suffix
+	return fits && ends == [2]Affix{affixOf(text[:prefix]), affixOf(text[len(text)-suffix:])}
 }

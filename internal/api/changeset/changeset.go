@@ -23,10 +23,13 @@ const (
 // Destructive reports whether the action deletes a live resource.
 func (a Action) Destructive() bool { return a == Destroy || a == Replace }
 
-// includes reports whether b does at most what a does. A replacement becomes an update if an unknown value turns out to be
-// unchanged, and a creation if it was interrupted.
+// includes reports whether a review of action a also allows action b. A replacement becomes an update if an unknown value turns out to
+// be unchanged, and a creation if it was interrupted.
 func (a Action) includes(b Action) bool {
-	return a == b || a == Replace && (b == Update || b == Create)
+	if a == b {
+		return true
+	}
+	return a == Replace && (b == Update || b == Create)
 }
 
 // An Order says which half of a replacement comes first. It is empty for other actions, and if the driver has no choice.
@@ -44,7 +47,7 @@ const OutputPrefix = "output."
 // UnitAddress returns the address of a Unit that is reviewed as a whole.
 func UnitAddress(kind, name string) string { return kind + " " + name }
 
-// FilesAttribute holds the changed input files of a Unit that is reviewed as a whole.
+// FilesAttribute is the name of the attribute that lists the changed input files of a Unit that is reviewed as a whole.
 const FilesAttribute = "(files)"
 
 // A Resource is one planned action. A resource that is moved and updated appears twice.
@@ -53,8 +56,8 @@ type Resource struct {
 	Action        Action
 	Order         Order
 	Before, After Value
-	// LeftoverOf is the address of the resource whose failed creation or replacement left this object behind, or "".
-	// A tainted object has that address itself, and a deposed one has its own.
+	// LeftoverOf is the address of the resource whose failed creation or replacement left this object behind, or "". For a tainted
+	// Terraform object it equals Address. A deposed object has an Address of its own.
 	LeftoverOf string
 }
 

@@ -40,12 +40,16 @@ func Compare(plan []Resource, reviewed []Change, redact Redactor) []Difference {
 		if reviewedAction {
 			paths = shown.unreviewed(r)
 		}
-		if r.LeftoverOf != "" && (!reviewedAction || len(paths) > 0) && reviewOf(r.LeftoverOf).leaves(r) {
-			if reviewedAction, paths = true, nil; r.Action == Replace {
+		allowed := reviewedAction && len(paths) == 0
+		if !allowed && r.LeftoverOf != "" && reviewOf(r.LeftoverOf).allowsCleanup(r) {
+			// Removing the leftover is allowed, but an object that replaces it must still match the review.
+			paths = nil
+			if r.Action == Replace {
 				paths = shown.unreviewed(r.creation())
 			}
+			allowed = len(paths) == 0
 		}
-		if !reviewedAction || len(paths) > 0 {
+		if !allowed {
 			differences = append(differences, Difference{Change: r.Change(redact), Unreviewed: paths})
 		}
 	}
@@ -63,8 +67,8 @@ func (v review) has(action Action, order Order) bool {
 	return slices.ContainsFunc(v.changes, func(c Change) bool { return c.Action == action && (c.Order == "" || c.Order == order) })
 }
 
-// leaves reports whether the removal of a leftover only finishes a reviewed change that failed.
-func (v review) leaves(r Resource) bool {
+// allowsCleanup reports whether the leftover object r may be removed, because that only finishes a reviewed change that failed.
+func (v review) allowsCleanup(r Resource) bool {
 	switch {
 	case r.Action == Forget:
 		return v.has(Create, "")
@@ -97,10 +101,11 @@ func (v review) unreviewed(r Resource) []string {
 	return names
 }
 
-// omitted returns the attributes that a new object lacks although every review showed them. Leaving one out is not doing less:
-// it selects a default that nobody saw.
+// omitted returns the attributes that a new object lacks although every review showed them. Such an omission needs a review too,
+// because it selects a default that the reviewer did not see.
 func (v review) omitted(r Resource) []string {
-	reviews, count := 0, map[string]int{}
+	reviews := 0
+	count := map[string]int{}
 	for _, c := range v.changes {
 		if c.Action.includes(r.Action) {
 			reviews++

@@ -26,7 +26,8 @@ func (r Resource) creation() Resource {
 	return Resource{Address: r.Address, Action: Create, After: r.After}
 }
 
-// diff descends into objects and single nested blocks. Any other list is one attribute, because its indexes are not stable.
+// diff adds the differences between two values at a path. It descends into objects and single nested blocks. Any other list counts as
+// one attribute, because its indexes are not stable.
 func (changed edits) diff(path string, before, after Value) {
 	switch {
 	case equal(before, after):
@@ -62,13 +63,14 @@ func (e edit) items(path string) edits {
 	return changed
 }
 
-// byName indexes a list whose items have distinct names that are not sensitive. Each item gets the name of its predecessor as
-// a field, so that a new order is a change.
+// byName returns the items of a list by their field "name", or nil if a name is missing, repeated or sensitive. Each item gets the
+// name of its predecessor as an extra field, so that reordering the list counts as a change.
 func (v Value) byName() map[string]Value {
 	named := map[string]Value{}
 	for i, item := range v.items {
 		name := item.fields["name"]
-		if name.scalar == nil || v.sensitive || item.sensitive || name.sensitive {
+		sensitive := v.sensitive || item.sensitive || name.sensitive
+		if name.scalar == nil || sensitive {
 			return nil
 		}
 		if i > 0 {

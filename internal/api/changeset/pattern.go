@@ -7,30 +7,30 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 )
 
-// digestSize is short because a record has to fit into a comment.
+// digestSize is the length of a value's digest in bytes. It is short because a record has to fit into a pull request comment.
 const digestSize = 9
 
 // A Pattern is the stored form of a Value. Exactly one field is set; the zero Pattern matches nothing.
 type Pattern struct {
 	// Any stands for an unknown or sensitive value.
 	Any bool `json:"any,omitempty"`
-	// Digest identifies a value without such parts.
+	// Digest identifies a value that has no unknown or sensitive parts.
 	Digest string `json:"digest,omitempty"`
 	// Around identifies a string such as an image or a URL by its parts before and after the secrets in it.
 	Around *[2]Affix `json:"around,omitempty"`
-	// Fields and Items describe an object or list that has such parts.
+	// Fields and Items describe an object or list that has unknown or sensitive parts.
 	Fields map[string]Pattern `json:"fields,omitempty"`
 	Items  []Pattern          `json:"items,omitempty"`
 }
 
 func patternOf(v Value, redact Redactor) Pattern {
-	open := func(part Value) bool { return part.unknown || part.secret(redact) }
+	hidden := func(part Value) bool { return part.unknown || part.secret(redact) }
 	var p Pattern
 	switch {
-	case open(v):
+	case hidden(v):
 		p.Around = aroundSecrets(v, redact)
 		p.Any = p.Around == nil
-	case !v.contains(open):
+	case !v.contains(hidden):
 		p.Digest = digestOf(v)
 	case v.fields != nil:
 		p.Fields = map[string]Pattern{}
@@ -78,8 +78,8 @@ func (p Pattern) matchesFields(fields map[string]Value) bool {
 	return true
 }
 
-// matchesItems pairs each item with a pattern of its own, by augmenting paths. Order is ignored because Terraform prints sets
-// as lists and sorts them again once their values are known.
+// matchesItems reports whether each item can be paired with a different pattern (bipartite matching by augmenting paths). Order is
+// ignored because Terraform prints sets as lists and sorts them again once their values are known.
 func (p Pattern) matchesItems(items []Value) bool {
 	paired := map[int]int{} // pattern to item
 	var pair func(item int, tried map[int]bool) bool

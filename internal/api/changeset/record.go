@@ -34,7 +34,7 @@ type Record struct {
 
 // A Promotion pins the commits and the selection of a planned promotion.
 type Promotion struct {
-	// Source is the environment to promote from. The next two revisions are of its branches.
+	// Source is the environment to promote from. DesiredRevision and ObservedRevision are commits of its branches.
 	Source                string `json:"source"`
 	DesiredRevision       string `json:"desiredRevision"`
 	ObservedRevision      string `json:"observedRevision,omitempty"`
@@ -52,7 +52,7 @@ type Promotion struct {
 
 // A Unit is the stored plan of one Unit.
 type Unit struct {
-	// Deployed is the desired document of the Unit's Receipt when it was planned, as a blob ID; "" without a Receipt.
+	// Deployed is the blob ID of the desired document that was deployed when the plan was made. It is "" if the Unit had no Receipt.
 	Deployed string   `json:"deployed,omitempty"`
 	Changes  []Change `json:"changes"`
 }
@@ -75,7 +75,8 @@ func (r *Record) Of(kind, name string, formerNames []string) (Unit, bool) {
 	unit, planned := r.Units[name]
 	for _, former := range formerNames {
 		if earlier, found := r.Units[former]; found && !planned {
-			unit, planned = Unit{Deployed: earlier.Deployed, Changes: slices.Clone(earlier.Changes)}, true
+			unit = Unit{Deployed: earlier.Deployed, Changes: slices.Clone(earlier.Changes)}
+			planned = true
 			if i := slices.IndexFunc(unit.Changes, func(c Change) bool { return c.Address == UnitAddress(kind, former) }); i >= 0 {
 				unit.Changes[i].Address = UnitAddress(kind, name)
 			}
@@ -97,6 +98,7 @@ func (r Resource) Change(redact Redactor) Change {
 	return c
 }
 
+// store adds a pattern for each changed attribute, and for the changed items of lists of named objects.
 func (c Change) store(changed edits, redact Redactor) {
 	for path, e := range changed {
 		redacted := redactPath(path, redact)
@@ -148,8 +150,9 @@ func Decode(from io.Reader) (*Record, error) {
 func (r *Record) allowUnrecorded() {
 	for name, unit := range r.Units {
 		for i, c := range unit.Changes {
+			updatesOutput := c.Action == Update && strings.HasPrefix(c.Address, OutputPrefix)
 			switch {
-			case c.Attributes == nil && (c.Action == Run || c.Action == Update && strings.HasPrefix(c.Address, OutputPrefix)):
+			case c.Attributes == nil && (c.Action == Run || updatesOutput):
 				unit.Changes[i].Attributes = map[string]Pattern{"": {Any: true}}
 			case c.Attributes != nil && !r.ListsFiles && c.Address == UnitAddress("Command", name):
 				c.Attributes["/"+FilesAttribute] = Pattern{Any: true}

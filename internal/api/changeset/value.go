@@ -97,12 +97,13 @@ func (v Value) at(path string) Value {
 	return v
 }
 
-// lacks reports whether the part at a path is null. The path comes from a record, and may be malformed.
+// lacks reports whether the part at a path is null. It returns false for a malformed path, which may come from a record.
 func (v Value) lacks(path string) bool {
 	_, err := document.ParsePointer(path)
 	return err == nil && v.at(path).null()
 }
 
+// contains reports whether the value or any part of it matches.
 func (v Value) contains(matches func(Value) bool) bool {
 	for _, field := range v.fields {
 		if field.contains(matches) {
@@ -119,13 +120,13 @@ func (v Value) secret(redact Redactor) bool {
 			return true
 		}
 	}
-	return v.sensitive || v.scalar != nil && redact(v.scalar.Text) != v.scalar.Text
+	return v.sensitive || (v.scalar != nil && redact(v.scalar.Text) != v.scalar.Text)
 }
 
 // equal reports whether two values are known to be the same.
 func equal(a, b Value) bool { return a.Known() && b.Known() && document.Equal(a.node(), b.node()) }
 
-// node returns the value in clear, with null for its unknown parts.
+// node returns the value as a document, without redaction and with null for its unknown parts.
 func (v Value) node() *document.Node {
 	switch {
 	case v.scalar != nil:
