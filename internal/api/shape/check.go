@@ -94,7 +94,9 @@ func (c *Checker) object(s *Shape, n *document.Node) {
 	c.enclosing = append(c.enclosing, enclosingObject{shape: s, node: n, depth: len(c.Path)})
 	defer func() { c.enclosing = c.enclosing[:len(c.enclosing)-1] }()
 	for i := range s.Fields {
-		if f := &s.Fields[i]; (f.Presence == IsRequired || f.Unless != "" && !n.Has(f.Unless)) && !n.Has(f.Name) {
+		f := &s.Fields[i]
+		required := f.Presence == IsRequired || (f.Unless != "" && !n.Has(f.Unless))
+		if required && !n.Has(f.Name) {
 			c.AddError(n, fmt.Sprintf("missing field %q", f.Name), "add it: "+f.Shape.expects())
 		}
 	}
@@ -119,6 +121,7 @@ func (c *Checker) object(s *Shape, n *document.Node) {
 	}
 }
 
+// unknown adds an error for a field that the object does not declare, with the most specific remedy that it can find.
 func (c *Checker) unknown(s *Shape, f *document.Field) {
 	fix := "remove it; no fields are known here"
 	if names := s.FieldNames(); len(names) > 0 {
@@ -182,6 +185,7 @@ func (c *Checker) list(s *Shape, n *document.Node) {
 	c.count(s, n, len(n.Items()), "item", "items")
 }
 
+// count checks the number of items or entries against MinItems and MaxItems. one and many are the nouns for the message.
 func (c *Checker) count(s *Shape, n *document.Node, have int, one, many string) {
 	if s.MinItems > 0 && have < s.MinItems {
 		c.AddError(n, fmt.Sprintf("needs at least %s", wording.Plural(s.MinItems, one, many)), "")
@@ -204,18 +208,28 @@ func (c *Checker) text(s *Shape, n *document.Node) {
 }
 
 func (c *Checker) integer(s *Shape, n *document.Node) {
-	whole := n.Kind == document.Int || n.Kind == document.Float && n.Float() == math.Trunc(n.Float())
+	whole := n.Kind == document.Int || (n.Kind == document.Float && n.Float() == math.Trunc(n.Float()))
 	if !c.want(s, n, whole) {
 		return
 	}
 	value, fits := n.Int64()
-	negative := n.Kind == document.Int && strings.HasPrefix(n.Text, "-") || n.Kind == document.Float && n.Float() < 0
 	switch {
 	case s.Exactly != nil && (!fits || value != *s.Exactly):
 		c.AddError(n, "must be "+s.expects(), "")
-	case s.AtLeast != nil && (fits && value < *s.AtLeast || !fits && negative):
+	case s.AtLeast != nil && isBelow(n, *s.AtLeast):
 		c.AddError(n, "must be "+s.expects(), "")
 	}
+}
+
+// isBelow reports whether the whole number n is less than limit. If n does not fit an int64, its sign decides.
+func isBelow(n *document.Node, limit int64) bool {
+	if value, fits := n.Int64(); fits {
+		return value < limit
+	}
+	if n.Kind == document.Float {
+		return n.Float() < 0
+	}
+	return strings.HasPrefix(n.Text, "-")
 }
 
 func (c *Checker) union(s *Shape, n *document.Node) {
@@ -244,11 +258,12 @@ func (c *Checker) union(s *Shape, n *document.Node) {
 	c.Out()
 }
 
-// want reports a node of the wrong type.
+// want adds an error that n has the wrong type, unless ok is set. It returns ok.
 func (c *Checker) want(s *Shape, n *document.Node, ok bool) bool {
 	if !ok {
 		fix := ""
-		if s.Kind == TextKind && (n.Kind == document.Int || n.Kind == document.Float || n.Kind == document.Bool) {
+		unquoted := n.Kind == document.Int || n.Kind == document.Float || n.Kind == document.Bool
+		if s.Kind == TextKind && unquoted {
 			fix = "put it in quotes"
 		}
 		c.AddError(n, "must be "+s.expects()+", not "+article(n.Kind), fix)

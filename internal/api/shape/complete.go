@@ -9,16 +9,17 @@ import (
 // Complete returns the normal form of a checked node: fields in declared order, with defaults and nulls. A node that is already normal is
 // returned as it is, and nil counts as null.
 func Complete(s *Shape, n *document.Node) *document.Node {
-	done, _ := completion{}.node(s, n)
+	done, _ := completion{}.node(s, n) // only a rewriter can fail
 	return done
 }
 
-// Normalize is Complete with a hook that rewrites each template or, with typed, each expression in a typed position.
+// Normalize is like Complete, but also replaces each value that may contain references with the result of the function reference.
+// typed is set if the value is a reference in place of a field with a declared type (see Either).
 func Normalize(s *Shape, n *document.Node, reference func(n *document.Node, typed bool) (*document.Node, error)) (*document.Node, error) {
 	return completion{rewriter: reference}.node(s, n)
 }
 
-// A completion is one run of complete.
+// A completion computes normal forms for Complete and Normalize.
 type completion struct {
 	// rewriter is the hook of Normalize, or nil.
 	rewriter func(n *document.Node, typed bool) (*document.Node, error)
@@ -36,7 +37,7 @@ func (c completion) node(s *Shape, n *document.Node) (*document.Node, error) {
 	}
 	switch s.Kind {
 	case ObjectKind, TableKind, ListKind:
-		n = n.Unshared() // typed parts are copied when they are written
+		n = n.Unshared() // values with a declared shape are written in full, never as YAML aliases
 	}
 	switch s.Kind {
 	case ObjectKind:
@@ -77,27 +78,29 @@ func (c completion) rewrite(n *document.Node, typed bool) (*document.Node, error
 	return c.rewriter(n, typed)
 }
 
+// object returns the normal form of a mapping with declared fields. It copies the fields only once one of them differs, so that a
+// mapping in normal form is returned as it is.
 func (c completion) object(s *Shape, n *document.Node) (*document.Node, error) {
 	same := 0 // the number of leading fields that are unchanged
 	var out []document.Field
-	differ := func() {
+	startCopy := func() {
 		if out == nil {
 			out = append(make([]document.Field, 0, len(s.Fields)), n.Fields()[:same]...)
 		}
 	}
 	for i := range s.Fields {
 		f := &s.Fields[i]
-		have := n.Field(f.Name)
+		present := n.Field(f.Name)
 		switch {
-		case f.Presence == IsDropped, have != nil && f.Presence == IsOmitted && have.Value.IsNull():
-			if have != nil {
-				differ()
+		case f.Presence == IsDropped, present != nil && f.Presence == IsOmitted && present.Value.IsNull():
+			if present != nil {
+				startCopy()
 			}
 			continue
-		case have == nil && f.Presence == IsOmitted:
+		case present == nil && f.Presence == IsOmitted:
 			continue
-		case have == nil:
-			differ()
+		case present == nil:
+			startCopy()
 			value := f.Fallback
 			if value == nil {
 				value = document.NewNull()
@@ -105,22 +108,22 @@ func (c completion) object(s *Shape, n *document.Node) (*document.Node, error) {
 			out = append(out, document.NewField(f.Name, value))
 			continue
 		}
-		value, err := c.node(f.Shape, have.Value)
+		value, err := c.node(f.Shape, present.Value)
 		if err != nil {
 			return nil, err
 		}
-		if out == nil && value == have.Value && n.Fields()[same].Key == f.Name {
+		if out == nil && value == present.Value && n.Fields()[same].Key == f.Name {
 			same++
 			continue
 		}
-		differ()
-		done := *have
+		startCopy()
+		done := *present
 		done.Value = value
 		out = append(out, done)
 	}
 	if out == nil && same == len(n.Fields()) {
 		return n, nil
 	}
-	differ()
+	startCopy()
 	return n.WithFields(out), nil
 }

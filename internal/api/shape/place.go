@@ -7,14 +7,14 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 )
 
-// A Place is an object that declares a field which a document has elsewhere.
+// A Place is the mapping in which a misplaced field belongs. Errors use it to suggest where to move the field.
 type Place struct {
 	// Path holds the keys of the object, from the root of the document.
 	Path  []string
 	Field *Field
 }
 
-// Remedy tells the user where to move the field.
+// Remedy returns the advice to move the field to this place.
 func (p Place) Remedy() string {
 	if len(p.Path) == 0 {
 		return "move it to the top level of the document"
@@ -22,8 +22,8 @@ func (p Place) Remedy() string {
 	return "move it under " + strings.Join(p.Path, ".")
 }
 
-// PlaceOf finds the place of a field in the document n of shape s. It prefers outer objects, and searches neither lists nor mappings
-// with free keys. An object that has the field's value already is not its place.
+// PlaceOf finds the mapping that declares the misplaced field f, in the document n of shape s. It prefers outer mappings, and searches
+// neither lists nor mappings with free keys. It skips a mapping in which the field is set already and f would add nothing.
 func PlaceOf(s *Shape, n *document.Node, f *document.Field) (Place, bool) {
 	return object{shape: s, node: n}.placeOf(f)
 }
@@ -67,7 +67,7 @@ func (o object) children() []object {
 	return children
 }
 
-// includes reports whether a field that is set makes another one of its name redundant: it has all keys or items of the other.
+// includes reports whether the value set is not null and has all keys or items of other, which makes other redundant.
 func includes(set, other *document.Node) bool {
 	if set.IsNull() {
 		return false
@@ -89,7 +89,7 @@ func (c *Checker) placeOf(f *document.Field) (Place, bool) {
 	return Place{}, false
 }
 
-// An enclosingObject is one that a Checker has entered. Its path is the first depth tokens of the Checker's.
+// An enclosingObject is a mapping that a Checker has entered and not yet left. Its path is Checker.Path[:depth].
 type enclosingObject struct {
 	shape *Shape
 	node  *document.Node

@@ -6,8 +6,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 )
 
-// Portable reports the fields that the Python implementation lacks.
-// It tolerates nodes that do not fit the shape, because a template may have a parameter anywhere.
+// Portable adds an error for each setting in n that the Python implementation does not support. It tolerates nodes that do not fit the
+// shape, because a template may have a parameter anywhere.
 func (c *Checker) Portable(s *Shape, n *document.Node) {
 	if s == nil || n.IsNull() {
 		return
@@ -55,12 +55,13 @@ func (c *Checker) Portable(s *Shape, n *document.Node) {
 	}
 }
 
-// fitsOriginal reports the parts of a value that only a widened shape accepts.
+// fitsOriginal reports whether n fits the narrower shape of the Python implementation, and adds an error for each violation.
 func (c *Checker) fitsOriginal(s *Shape, n *document.Node) bool {
 	before := len(c.errs)
 	c.Check(s.Original, n)
 	for _, e := range c.errs[before:] {
-		e.Message, e.Fix = "not portable: for the Python implementation, "+e.Message, "change it, or validate without --portable"
+		e.Message = "not portable: for the Python implementation, " + e.Message
+		e.Fix = "change it, or validate without --portable"
 	}
 	return len(c.errs) == before
 }

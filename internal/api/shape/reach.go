@@ -7,19 +7,20 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 )
 
-// Reach checks that a JSON Pointer leads to a place that the shape allows.
+// Reach returns an error if no document of this shape can have a value at the JSON Pointer.
 func (s *Shape) Reach(pointer string) error {
 	tokens, err := document.ParsePointer(pointer)
 	if err != nil {
 		return err
 	}
-	at := []*Shape{s} // more than one behind a union
+	at := []*Shape{s} // the possible shapes at the current token; a union has several
 	for i, token := range tokens {
 		var next []*Shape
 		var known []string
 		for _, s := range at {
 			below, names := s.step(token)
-			next, known = append(next, below...), append(known, names...)
+			next = append(next, below...)
+			known = append(known, names...)
 		}
 		if len(next) == 0 {
 			return &document.PointerError{Pointer: pointer, Token: token, Index: i, Reason: nothingThere(known)}
@@ -29,7 +30,8 @@ func (s *Shape) Reach(pointer string) error {
 	return nil
 }
 
-// step returns the shapes that one token leads to, and the names that are known when it leads nowhere.
+// step returns the shapes that one pointer token can select. If the token selects nothing, known lists valid tokens for the error
+// message.
 func (s *Shape) step(token string) (below []*Shape, known []string) {
 	switch s.Kind {
 	case ObjectKind:
@@ -52,7 +54,8 @@ func (s *Shape) step(token string) (below []*Shape, known []string) {
 	case UnionKind:
 		for _, v := range s.Variants {
 			more, names := v.Shape.step(token)
-			below, known = append(below, more...), append(known, names...)
+			below = append(below, more...)
+			known = append(known, names...)
 		}
 	}
 	return below, known
@@ -68,7 +71,7 @@ func nothingThere(known []string) string {
 
 // isIndex reports whether a reference token can be a list index.
 func isIndex(token string) bool {
-	if token == "" || len(token) > 1 && token[0] == '0' {
+	if token == "" || (len(token) > 1 && token[0] == '0') {
 		return false
 	}
 	return !strings.ContainsFunc(token, func(r rune) bool { return r < '0' || r > '9' })

@@ -31,11 +31,13 @@ func HasReferenceKey(n *document.Node) bool {
 // HasReferences reports whether the node contains a reference.
 func HasReferences(n *document.Node) bool { return n.Contains(HasReferenceKey) }
 
-// Template returns the shape of values that may hold this reference.
+// Template returns the shape of a value that may contain references. s must be the shape of a reference, whose dryFallback is such a
+// value.
 func (s *Shape) Template() *Shape {
 	return s.Variants[0].Shape.Fields[0].Shape.Field("dryFallback").Shape
 }
 
+// templated checks a free-form value and the references in it.
 func (c *Checker) templated(s *Shape, n *document.Node) {
 	switch {
 	case HasReferenceKey(n):
@@ -60,6 +62,7 @@ func (c *Checker) templated(s *Shape, n *document.Node) {
 	}
 }
 
+// bindings checks a mapping whose values may contain references, but which must not be a reference itself.
 func (c *Checker) bindings(s *Shape, n *document.Node) {
 	if !c.want(s, n, n.Kind == document.Map) {
 		return
@@ -71,9 +74,13 @@ func (c *Checker) bindings(s *Shape, n *document.Node) {
 	c.templated(s.Reference.Template(), n)
 }
 
-// misspeltReference returns the reference key that a mapping probably misspells, or "". A typo would be deployed as a literal.
+// misspeltReference returns the reference key that a mapping probably misspells, or "". Without this check, a misspelt reference would
+// be deployed as plain data.
 func misspeltReference(n *document.Node) string {
-	if n == nil || n.Kind != document.Map || len(n.Fields()) != 1 || n.Fields()[0].Value == nil || n.Fields()[0].Value.Kind != document.Map {
+	if n == nil || n.Kind != document.Map || len(n.Fields()) != 1 {
+		return ""
+	}
+	if value := n.Fields()[0].Value; value == nil || value.Kind != document.Map {
 		return ""
 	}
 	key := n.Fields()[0].Key

@@ -5,25 +5,31 @@ import (
 	"regexp"
 )
 
-// A Rule restricts a string. The JSON Schemas have its pattern, and decoding calls OK, which may be faster.
+// A Rule restricts a string. The published JSON Schemas use its patterns. The decoders call OK instead, which may be a faster
+// equivalent.
 type Rule struct {
-	// Pattern must match and not must not match: ECMA 262 syntax without lookaround, "" is no restriction.
+	// A valid string matches Pattern and does not match Not. Both use ECMA 262 syntax without lookaround, and "" is no restriction.
 	Pattern, Not string
 	// Longest bounds the length in characters, 0 is no bound.
 	Longest int
-	// Says completes the sentence "… is not …".
+	// Says describes a valid string for error messages. It completes the sentence "VALUE is not …".
 	Says string
 	OK   func(string) bool
 }
 
-// Pattern makes a rule for values that are read once a run.
+// Pattern returns a rule that checks a regular expression. Values that are checked often in a run should have a handwritten OK
+// instead.
 func Pattern(pattern, says string) *Rule { return Compiled(Rule{Pattern: pattern, Says: says}) }
 
-// Compiled returns a rule whose OK checks its own restrictions.
+// Compiled returns r with an OK function that checks Pattern, Not and Longest.
 func Compiled(r Rule) *Rule {
-	must, mustNot := regexp.MustCompile(r.Pattern), regexp.MustCompile(r.Not)
+	must := regexp.MustCompile(r.Pattern)
+	mustNot := regexp.MustCompile(r.Not)
 	r.OK = func(s string) bool {
-		return (r.Longest == 0 || len(s) <= r.Longest) && must.MatchString(s) && (r.Not == "" || !mustNot.MatchString(s))
+		if r.Longest != 0 && len(s) > r.Longest {
+			return false
+		}
+		return must.MatchString(s) && (r.Not == "" || !mustNot.MatchString(s))
 	}
 	return &r
 }

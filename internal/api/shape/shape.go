@@ -16,13 +16,13 @@ type Shape struct {
 	Doc  string
 	// Nullable allows null for a field that is not optional.
 	Nullable bool
-	// Fields of an object in written order; AtLeastOne refuses one without fields.
+	// Fields are the fields of an object, in written order. AtLeastOne refuses an empty object.
 	Fields     []Field
 	AtLeastOne bool
 	// Open accepts fields that are not declared, and drops them.
 	Open bool
-	// Elem is the shape of a list's items or of a table's values, or the string that a union accepts too. Keys is the rule for a
-	// table's keys.
+	// Elem is the shape of a list's items or of a table's values. For TypedKind it is the shape of the literal value, and for a union
+	// that of a string which is accepted instead of a mapping. Keys is the rule for a table's keys.
 	Elem *Shape
 	Keys *Rule
 	// MinItems and MaxItems bound a list or a table, 0 is no bound; Unique refuses equal items of a list.
@@ -54,17 +54,17 @@ type Kind uint8
 const (
 	ObjectKind   Kind = iota // the declared fields and no others
 	TableKind                // any keys, values of one shape; key order is kept
-	ListKind                 //
-	TextKind                 //
+	ListKind                 // items of one shape
+	TextKind                 // a string
 	FlagKind                 // true or false
 	IntegerKind              // 2.0 is read as 2
-	ScalarKind               // text, number or flag; integers and floats stay what they are
+	ScalarKind               // a string, number or boolean, kept as it is
 	ValueKind                // any value, kept as it is
 	FreeKind                 // any mapping, kept as it is
 	ResolvedKind             // any mapping that holds no reference expression at any depth
 	TemplateKind             // any value that may contain references
 	BindingsKind             // a mapping of templates that is not itself a reference
-	TypedKind                // elem, or a reference expression in its place
+	TypedKind                // a value of the shape Elem, or a reference expression in its place
 	UnionKind                // one of several objects
 )
 
@@ -84,7 +84,7 @@ type Presence uint8
 const (
 	IsRequired Presence = iota
 	IsOptional          // null is the same as absent; written as the default, or else as null
-	IsOmitted           // not written
+	IsOmitted           // may be absent, and is then not written
 	IsDropped           // accepted, never written
 )
 
@@ -94,7 +94,8 @@ type Field struct {
 	Shape    *Shape
 	Doc      string
 	Presence Presence
-	// Fallback is written when an optional field is absent; with one, null is refused. nil is null.
+	// Fallback is the default of an optional field. A field with a default must not be null. Without one, an absent field is written
+	// as null.
 	Fallback *document.Node
 	// Added marks a field that the Python implementation does not have.
 	Added bool
@@ -104,7 +105,7 @@ type Field struct {
 
 // AllowsNull reports whether the field may be null.
 func (f *Field) AllowsNull() bool {
-	return f.Shape.Nullable || f.Presence == IsOptional && f.Fallback == nil
+	return f.Shape.Nullable || (f.Presence == IsOptional && f.Fallback == nil)
 }
 
 // Object returns the shape of a mapping with declared fields.
@@ -129,7 +130,7 @@ func OneOf(allowed ...string) *Shape { return &Shape{Kind: TextKind, Allowed: al
 // Either returns the shape of a value that may be replaced by a reference.
 func Either(elem, ref *Shape) *Shape { return &Shape{Kind: TypedKind, Elem: elem, Reference: ref} }
 
-// Integer restricts an integer to one value, or to those from a least one; 0 is no restriction.
+// Integer returns the shape of an integer that must equal exactly, or be at least atLeast. An argument of 0 sets no restriction.
 func Integer(exactly, atLeast int64) *Shape {
 	s := &Shape{Kind: IntegerKind}
 	if exactly != 0 {
@@ -158,7 +159,7 @@ var (
 	NoMembers  = Object("")
 )
 
-// OrNull returns a copy of the shape that allows null where the field itself must be there.
+// OrNull returns a copy of the shape that also accepts null. A required field of this shape must still be present.
 func OrNull(s *Shape) *Shape {
 	c := *s
 	c.Nullable = true
@@ -172,8 +173,8 @@ func Open(s *Shape) *Shape {
 	return &c
 }
 
-// Widened returns a copy of a shape that replaces a narrower one. Values that fit the original keep its normal form, and so their
-// digests. Other values are not portable.
+// Widened returns a copy of s that records original, the narrower shape that the Python implementation has in its place. Values that
+// fit original keep its normal form, and therefore their digests. Other values are not portable.
 func Widened(original, s *Shape) *Shape {
 	c := *s
 	c.Original = original
@@ -192,19 +193,21 @@ func Required(name string, s *Shape, doc string) Field {
 	return Field{Name: name, Shape: s, Doc: doc, Presence: IsRequired}
 }
 
-// Optional returns a field that is null where it is absent.
+// Optional returns a field that may be absent, and is then written as null.
 func Optional(name string, s *Shape, doc string) Field {
 	return Field{Name: name, Shape: s, Doc: doc, Presence: IsOptional}
 }
 
-// Omitted returns a field that is not written where it is absent.
+// Omitted returns a field that may be absent, and is then not written.
 func Omitted(name string, s *Shape, doc string) Field {
 	return Field{Name: name, Shape: s, Doc: doc, Presence: IsOmitted}
 }
 
-// RequiredUnless returns a required field that may be omitted if the mapping has another one.
+// RequiredUnless returns a copy of f that is required unless the mapping has the field other.
 func RequiredUnless(other string, f Field) Field {
-	f.Presence, f.Unless, f.Doc = IsOmitted, other, f.Doc+" Required without "+other+"."
+	f.Presence = IsOmitted
+	f.Unless = other
+	f.Doc += " Required without " + other + "."
 	return f
 }
 
@@ -228,7 +231,7 @@ func (s *Shape) Field(name string) *Field {
 	return nil
 }
 
-// Choose returns the variant that the node takes, nil when it takes none.
+// Choose returns the variant of a union that applies to n, or nil if none does.
 func (s *Shape) Choose(n *document.Node) *Shape {
 	var fallback *Shape
 	selector := n.Get(s.By)
@@ -247,7 +250,7 @@ func (s *Shape) Choose(n *document.Node) *Shape {
 	return fallback
 }
 
-// Selectors are the names of a union's variants.
+// Selectors returns the names of a union's variants.
 func (s *Shape) Selectors() []string {
 	var names []string
 	for _, v := range s.Variants {

@@ -7,7 +7,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 )
 
-// expects names the shape's type, with its article.
+// expects describes the values that the shape accepts, for error messages: "a list", "an integer of at least 1".
 func (s *Shape) expects() string {
 	switch s.Kind {
 	case ListKind:
