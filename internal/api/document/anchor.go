@@ -2,10 +2,11 @@ package document
 
 import "fmt"
 
-// Share returns a copy of n whose lists and mappings have an identity. If one occurs several times in a YAML document, it is
-// written with an anchor and aliases (docs/spec/documents.md, section 4). With and Without drop the identity.
+// Share returns a copy of n in which each list and mapping has an identity. A value with an identity that occurs several times in a
+// YAML document is written once with an anchor, and then as aliases (docs/spec/documents.md, section 4). With and Without drop the
+// identity.
 func (n *Node) Share() *Node {
-	if n == nil || n.Kind != List && n.Kind != Map {
+	if n == nil || (n.Kind != List && n.Kind != Map) {
 		return n
 	}
 	c := n.with(parts{})
@@ -20,7 +21,7 @@ func (n *Node) Share() *Node {
 	return c
 }
 
-// Unshared drops the identity of n, but not those of its children.
+// Unshared returns n without the identity that Share gave it. Its children keep theirs.
 func (n *Node) Unshared() *Node {
 	if n == nil || n.object() == nil {
 		return n

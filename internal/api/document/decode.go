@@ -1,9 +1,6 @@
 package document
 
-import (
-	"strconv"
-	"strings"
-)
+import "strings"
 
 // Decode reads one mapping in the format of the file's suffix (docs/spec/documents.md, section 2). It refuses duplicate keys,
 // unknown tags, several documents and values that JSON cannot represent. The error is an *Error.
@@ -11,8 +8,8 @@ func Decode(file string, data []byte) (*Node, error) {
 	return decode(file, data, false)
 }
 
-// DecodeLenient is Decode for stored documents and tool output. It does not limit the number of values, and a duplicate key
-// replaces the earlier value in its place.
+// DecodeLenient is like Decode, but for stored documents and tool output. It does not limit the number of values, and if a key occurs
+// twice, the later value replaces the earlier one.
 func DecodeLenient(file string, data []byte) (*Node, error) {
 	return decode(file, data, true)
 }
@@ -69,33 +66,6 @@ func withArticle(k Kind) string {
 		return "an " + k.String()
 	}
 	return "a " + k.String()
-}
-
-// trail is the path from the root to the current value.
-type trail []trailStep
-
-// trailStep is one key, or when key is "" and index is at least 0, one list index.
-type trailStep struct {
-	key   string
-	index int
-}
-
-func (t *trail) pushKey(key string)  { *t = append(*t, trailStep{key: key, index: -1}) }
-func (t *trail) pushIndex(index int) { *t = append(*t, trailStep{index: index}) }
-func (t *trail) pop()                { *t = (*t)[:len(*t)-1] }
-
-// pointer returns the JSON Pointer of the trail.
-func (t trail) pointer() string {
-	var b strings.Builder
-	for _, step := range t {
-		b.WriteByte('/')
-		if step.index >= 0 {
-			b.WriteString(strconv.Itoa(step.index))
-		} else {
-			b.WriteString(PointerToken(step.key))
-		}
-	}
-	return b.String()
 }
 
 // fieldBuilder collects the fields of a mapping in document order.

@@ -14,7 +14,7 @@ func decodeJSON(file string, data []byte, lenient bool) (*Node, error) {
 		return nil, err
 	}
 	d := &jsonDecoder{file: file, data: string(data), line: 1, lenient: lenient}
-	d.space()
+	d.skipSpace()
 	if d.pos == len(d.data) {
 		return nil, d.fail("the document is empty", "")
 	}
@@ -22,7 +22,7 @@ func decodeJSON(file string, data []byte, lenient bool) (*Node, error) {
 	if err != nil {
 		return nil, err
 	}
-	d.space()
+	d.skipSpace()
 	if d.pos < len(d.data) {
 		return nil, d.fail("text after the end of the document", "a file holds exactly one document")
 	}
@@ -39,18 +39,21 @@ type jsonDecoder struct {
 	data    string
 	lenient bool
 
-	pos, values int
-	// line is the current line, lineStart where it starts.
+	pos    int // offset of the next byte in data
+	values int // number of values read so far
+	// line is the number of the current line, and lineStart the offset of its first byte.
 	line, lineStart int
-	// counted is the number of characters between lineStart and countedTo; it keeps here linear in the file's size.
+	// counted caches the number of characters between the offsets lineStart and countedTo, so that position does not count a long line
+	// again for each value.
 	counted, countedTo int
 	trail              trail
 }
 
-// here is the position of the byte at pos; columns are counted in characters.
-func (d *jsonDecoder) here() (line, column int32) {
+// position returns the line and column of the byte at pos. Columns are counted in characters.
+func (d *jsonDecoder) position() (line, column int32) {
 	if d.countedTo < d.lineStart || d.countedTo > d.pos {
-		d.counted, d.countedTo = 0, d.lineStart
+		d.counted = 0
+		d.countedTo = d.lineStart
 	}
 	d.counted += utf8.RuneCountInString(d.data[d.countedTo:d.pos])
 	d.countedTo = d.pos
@@ -58,7 +61,7 @@ func (d *jsonDecoder) here() (line, column int32) {
 }
 
 func (d *jsonDecoder) fail(message, fix string) error {
-	line, column := d.here()
+	line, column := d.position()
 	return d.failAt(line, column, message, fix)
 }
 
@@ -78,7 +81,7 @@ func (d *jsonDecoder) unexpected(wanted string) error {
 	return d.fail(fmt.Sprintf("%q where %s should be", r, wanted), "")
 }
 
-func (d *jsonDecoder) space() {
+func (d *jsonDecoder) skipSpace() {
 	for d.pos < len(d.data) {
 		switch d.data[d.pos] {
 		case '\n':
@@ -100,11 +103,12 @@ func (d *jsonDecoder) peek() byte {
 }
 
 func (d *jsonDecoder) value() (*Node, error) {
-	if d.values++; d.values > maxValues && !d.lenient {
+	d.values++
+	if d.values > maxValues && !d.lenient {
 		return nil, tooManyValues(d.file, maxValues)
 	}
 	n := &Node{}
-	n.Line, n.Column = d.here()
+	n.Line, n.Column = d.position()
 	var err error
 	switch c := d.peek(); {
 	case c == '{':
@@ -115,11 +119,11 @@ func (d *jsonDecoder) value() (*Node, error) {
 		err = d.array(n)
 	case c == '"':
 		n.Kind = String
-		n.Text, err = d.str()
+		n.Text, err = d.quotedString()
 	case c == '-' || isDigit(c):
 		err = d.number(n)
 	default:
-		err = d.word(n)
+		err = d.keyword(n)
 	}
 	if err != nil {
 		return nil, err
@@ -127,14 +131,16 @@ func (d *jsonDecoder) value() (*Node, error) {
 	return n, nil
 }
 
-func (d *jsonDecoder) word(n *Node) error {
+// keyword reads null, true or false into n.
+func (d *jsonDecoder) keyword(n *Node) error {
 	rest := d.data[d.pos:]
 	for _, w := range []struct {
 		text string
 		node Node
 	}{{"null", Node{Kind: Null}}, {"true", Node{Kind: Bool, Bool: true}}, {"false", Node{Kind: Bool}}} {
 		if strings.HasPrefix(rest, w.text) {
-			n.Kind, n.Bool = w.node.Kind, w.node.Bool
+			n.Kind = w.node.Kind
+			n.Bool = w.node.Bool
 			d.pos += len(w.text)
 			return nil
 		}
@@ -153,7 +159,7 @@ func (d *jsonDecoder) open() error {
 		return d.fail(fmt.Sprintf("values nest deeper than %d levels", maxDepth), "")
 	}
 	d.pos++
-	d.space()
+	d.skipSpace()
 	return nil
 }
 
@@ -167,27 +173,27 @@ func (d *jsonDecoder) object(n *Node) error {
 			return d.unexpected("a key in double quotes")
 		}
 		var f Field
-		f.Line, f.Column = d.here()
+		f.Line, f.Column = d.position()
 		var err error
-		if f.Key, err = d.str(); err != nil {
+		if f.Key, err = d.quotedString(); err != nil {
 			return err
 		}
 		d.trail.pushKey(f.Key)
 		if _, duplicate := b.index[f.Key]; duplicate && !d.lenient {
 			return d.failAt(f.Line, f.Column, fmt.Sprintf("duplicate key %q", f.Key), "keep one of the two")
 		}
-		d.space()
+		d.skipSpace()
 		if d.peek() != ':' {
 			return d.unexpected(`":"`)
 		}
 		d.pos++
-		d.space()
+		d.skipSpace()
 		if f.Value, err = d.value(); err != nil {
 			return err
 		}
 		d.trail.pop()
 		b.put(f)
-		d.space()
+		d.skipSpace()
 		if d.peek() == '}' {
 			break
 		}
@@ -195,7 +201,7 @@ func (d *jsonDecoder) object(n *Node) error {
 			return d.unexpected(`"," or "}"`)
 		}
 		d.pos++
-		d.space()
+		d.skipSpace()
 	}
 	d.pos++
 	n.own().fields = b.fields
@@ -214,7 +220,7 @@ func (d *jsonDecoder) array(n *Node) error {
 		}
 		d.trail.pop()
 		n.Append(item)
-		d.space()
+		d.skipSpace()
 		if d.peek() == ']' {
 			break
 		}
@@ -222,7 +228,7 @@ func (d *jsonDecoder) array(n *Node) error {
 			return d.unexpected(`"," or "]"`)
 		}
 		d.pos++
-		d.space()
+		d.skipSpace()
 	}
 	d.pos++
 	return nil
@@ -238,7 +244,7 @@ func (d *jsonDecoder) number(n *Node) error {
 	}
 	if d.peek() == '-' {
 		if strings.HasPrefix(d.data[d.pos:], "-Infinity") {
-			return d.word(n)
+			return d.keyword(n)
 		}
 		d.pos++
 	}
@@ -267,7 +273,8 @@ func (d *jsonDecoder) number(n *Node) error {
 	}
 	text := d.data[start:d.pos]
 	if n.Kind == Int {
-		if n.Text = text; text == "-0" {
+		n.Text = text
+		if text == "-0" {
 			n.Text = "0"
 		}
 		return nil

@@ -8,8 +8,8 @@ import (
 	"unicode/utf8"
 )
 
-// str reads a string; without escapes it is a part of the input.
-func (d *jsonDecoder) str() (string, error) {
+// quotedString reads a string. If it has no escapes, the result shares memory with the input.
+func (d *jsonDecoder) quotedString() (string, error) {
 	d.pos++
 	start := d.pos
 	var text []byte
@@ -50,13 +50,13 @@ func (d *jsonDecoder) escape() (rune, error) {
 	if c != 'u' {
 		return 0, d.unexpected(`an escape such as \n`)
 	}
-	r, err := d.unit()
+	r, err := d.codeUnit()
 	if err != nil || !utf16.IsSurrogate(r) {
 		return r, err
 	}
 	if strings.HasPrefix(d.data[d.pos:], `\u`) {
 		d.pos++
-		low, err := d.unit()
+		low, err := d.codeUnit()
 		if err != nil {
 			return 0, err
 		}
@@ -67,8 +67,8 @@ func (d *jsonDecoder) escape() (rune, error) {
 	return 0, d.fail("half a surrogate pair is not a character", "")
 }
 
-// unit reads the u of an escape and its four hexadecimal digits.
-func (d *jsonDecoder) unit() (rune, error) {
+// codeUnit reads the u of an escape and its four hexadecimal digits.
+func (d *jsonDecoder) codeUnit() (rune, error) {
 	d.pos++
 	digits := d.data[d.pos:min(d.pos+4, len(d.data))]
 	if len(digits) < 4 || strings.Trim(digits, "0123456789abcdefABCDEF") != "" {

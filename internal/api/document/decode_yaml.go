@@ -22,7 +22,7 @@ func decodeYAML(file string, data []byte, lenient bool) (*Node, error) {
 	// A stray "---" starts a document without content.
 	roots = slices.DeleteFunc(roots, func(root *yaml.Node) bool { return isEmptyDocument(root) && root.Value == "" })
 	switch {
-	case len(roots) == 0 || len(roots) == 1 && isEmptyDocument(roots[0]):
+	case len(roots) == 0, len(roots) == 1 && isEmptyDocument(roots[0]):
 		return nil, &Error{File: file, Line: 1, Column: 1, Message: "the document is empty"}
 	case len(roots) > 1:
 		return nil, &Error{
@@ -33,7 +33,7 @@ func decodeYAML(file string, data []byte, lenient bool) (*Node, error) {
 	return convertYAML(file, roots[0], lenient)
 }
 
-// convertYAML turns the parser's tree of one document into ours.
+// convertYAML converts the parser's tree of one document into a Node.
 func convertYAML(file string, root *yaml.Node, lenient bool) (*Node, error) {
 	d := &yamlDecoder{file: file, lenient: lenient}
 	n, err := d.value(root)
@@ -64,7 +64,7 @@ func height(n *Node, depth int) int {
 	return deepest
 }
 
-// yamlDecoder turns the parser's nodes into ours.
+// A yamlDecoder converts the parser's nodes into Nodes and expands aliases.
 type yamlDecoder struct {
 	file    string
 	lenient bool
@@ -76,7 +76,7 @@ type yamlDecoder struct {
 	count, aliased int
 }
 
-// anchored is the target of aliases.
+// An anchored is a value that has an anchor, so that aliases can refer to it.
 type anchored struct {
 	// node is nil while the value is being read, which detects recursive aliases.
 	node *Node
@@ -100,7 +100,8 @@ func (d *yamlDecoder) value(y *yaml.Node) (*Node, error) {
 		return nil, d.fail(y, fmt.Sprintf("the anchor &%s is set twice", y.Anchor), "give each anchor a name of its own")
 	}
 	if d.names == nil {
-		d.names, d.anchors = map[string]bool{}, map[*yaml.Node]*anchored{}
+		d.names = map[string]bool{}
+		d.anchors = map[*yaml.Node]*anchored{}
 	}
 	d.names[y.Anchor] = true
 	a := &anchored{}
@@ -110,7 +111,8 @@ func (d *yamlDecoder) value(y *yaml.Node) (*Node, error) {
 	if err != nil {
 		return nil, err
 	}
-	a.node, a.size = n, d.count-before
+	a.node = n
+	a.size = d.count - before
 	return n, nil
 }
 
@@ -130,6 +132,7 @@ func (d *yamlDecoder) alias(y *yaml.Node) (*Node, error) {
 	return &n, nil
 }
 
+// content reads a scalar, list or mapping, and ignores its anchor.
 func (d *yamlDecoder) content(y *yaml.Node) (*Node, error) {
 	d.count++
 	if len(d.trail) > maxDepth {
@@ -171,8 +174,9 @@ func (d *yamlDecoder) list(y *yaml.Node) (*Node, error) {
 
 // checkFlowColon refuses {a:} and [a:, b]. The parser reads "a:" as a string there, and the specification as a key.
 func (d *yamlDecoder) checkFlowColon(parent, child *yaml.Node) error {
-	if parent.Style&yaml.FlowStyle != 0 && child.Kind == yaml.ScalarNode && child.Style&^yaml.TaggedStyle == 0 &&
-		strings.HasSuffix(child.Value, ":") {
+	inBrackets := parent.Style&yaml.FlowStyle != 0
+	isPlain := child.Kind == yaml.ScalarNode && child.Style&^yaml.TaggedStyle == 0
+	if inBrackets && isPlain && strings.HasSuffix(child.Value, ":") {
 		return d.fail(child, fmt.Sprintf("%q is ambiguous between brackets", child.Value), "write a space after the colon, or quotes")
 	}
 	return nil
@@ -201,7 +205,8 @@ func (d *yamlDecoder) scalar(y *yaml.Node) (*Node, error) {
 	ok := true
 	switch tag {
 	case tagString:
-		n.Kind, n.Text = String, y.Value
+		n.Kind = String
+		n.Text = y.Value
 		if !d.lenient && hasLoneSurrogate(y.Value) {
 			return nil, d.loneSurrogate(y)
 		}

@@ -32,7 +32,8 @@ func (d *yamlDecoder) mapping(y *yaml.Node) (*Node, error) {
 		}
 		d.trail.pushKey(key)
 		if isMerge {
-			if merges++; merges > 1 && !d.lenient {
+			merges++
+			if merges > 1 && !d.lenient {
 				return nil, d.fail(keyNode, "duplicate merge key <<", "merge a list of mappings: <<: [*a, *b]")
 			}
 			fields, err := d.merge(valueNode)
@@ -45,7 +46,8 @@ func (d *yamlDecoder) mapping(y *yaml.Node) (*Node, error) {
 			if err != nil {
 				return nil, err
 			}
-			if own.put(Field{Key: key, Value: value, Line: int32(keyNode.Line), Column: int32(keyNode.Column)}) && !d.lenient {
+			duplicate := own.put(Field{Key: key, Value: value, Line: int32(keyNode.Line), Column: int32(keyNode.Column)})
+			if duplicate && !d.lenient {
 				return nil, d.fail(keyNode, fmt.Sprintf("duplicate key %q", key), "keep one of the two")
 			}
 		}

@@ -111,7 +111,7 @@ func appendJSONString(b []byte, s string) []byte {
 	start := 0
 	for i := 0; i < len(s); {
 		c := s[i]
-		if c >= 0x20 && c < 0x7f && c != '"' && c != '\\' {
+		if !needsEscape(rune(c)) {
 			i++
 			continue
 		}
@@ -123,6 +123,12 @@ func appendJSONString(b []byte, s string) []byte {
 	}
 	b = append(b, s[start:]...)
 	return append(b, '"')
+}
+
+// needsEscape reports whether a character is escaped between double quotes, in both JSON and YAML.
+func needsEscape(r rune) bool {
+	printable := r >= 0x20 && r <= 0x7e
+	return !printable || r == '"' || r == '\\'
 }
 
 func appendJSONEscape(b []byte, r rune) []byte {

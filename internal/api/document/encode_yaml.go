@@ -67,7 +67,13 @@ func (e *yamlEncoder) root(n *Node) {
 
 // isBlock reports whether n is written over several lines: a mapping or list that is not empty.
 func isBlock(n *Node) bool {
-	return n != nil && (n.Kind == Map && len(n.Fields()) > 0 || n.Kind == List && len(n.Items()) > 0)
+	switch {
+	case n == nil:
+		return false
+	case n.Kind == Map:
+		return len(n.Fields()) > 0
+	}
+	return n.Kind == List && len(n.Items()) > 0
 }
 
 // block writes a non-empty mapping or list. The current line is already indented to column.
@@ -86,30 +92,43 @@ func (e *yamlEncoder) block(n *Node, column int) {
 		if i > 0 {
 			e.newline(column)
 		}
-		if !isSimpleKey(f.Key) {
-			e.write("? ")
-			e.text(f.Key, column+2, true)
-			e.newline(column)
-			e.write(": ")
-			if anchor, alias := e.anchors.of(f.Value); anchor+alias != "" {
-				e.write(anchor + alias)
-				if alias == "" {
-					e.fieldValue(f.Value, column)
-				}
-				continue
-			}
-			e.sameLine(f.Value, column+2)
-			continue
+		if isSimpleKey(f.Key) {
+			e.simpleField(f, column)
+		} else {
+			e.explicitField(f, column)
 		}
-		e.text(f.Key, column+2, false)
-		e.write(":")
-		if anchor, alias := e.anchors.of(f.Value); anchor+alias != "" {
-			e.write(" " + anchor + alias)
-			if alias != "" {
-				continue
-			}
-		}
+	}
+}
+
+// simpleField writes a field as "key: value".
+func (e *yamlEncoder) simpleField(f Field, column int) {
+	e.text(f.Key, column+2, false)
+	e.write(":")
+	anchor, alias := e.anchors.of(f.Value)
+	if alias != "" {
+		e.write(" " + alias)
+		return
+	}
+	if anchor != "" {
+		e.write(" " + anchor)
+	}
+	e.fieldValue(f.Value, column)
+}
+
+// explicitField writes a field whose key is empty, long or has line breaks: "? key", and ": value" on the next line.
+func (e *yamlEncoder) explicitField(f Field, column int) {
+	e.write("? ")
+	e.text(f.Key, column+2, true)
+	e.newline(column)
+	e.write(": ")
+	switch anchor, alias := e.anchors.of(f.Value); {
+	case alias != "":
+		e.write(alias)
+	case anchor != "":
+		e.write(anchor)
 		e.fieldValue(f.Value, column)
+	default:
+		e.sameLine(f.Value, column+2)
 	}
 }
 

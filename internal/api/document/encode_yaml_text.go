@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// foldWidth is the column beyond which a scalar is folded at the next chance.
+// foldWidth is the column after which a long string continues on the next line, at the next place that allows a break.
 const foldWidth = 80
 
 // textStyle is how a string is written in YAML.
@@ -17,8 +17,8 @@ const (
 	doubleStyle
 )
 
-// text writes a string in the style that docs/spec/documents.md, section 4 chooses; continuation lines start at the column
-// indent. Without fold (in a simple key) it stays on one line.
+// text writes a string in the style that docs/spec/documents.md, section 4 prescribes. If fold is set, a long string continues on
+// further lines, which start at the column indent. Simple keys are written without fold.
 func (e *yamlEncoder) text(s string, indent int, fold bool) {
 	switch styleOf(s) {
 	case plainStyle:
@@ -36,17 +36,20 @@ func (e *yamlEncoder) text(s string, indent int, fold bool) {
 func styleOf(s string) textStyle {
 	plain := s != "" && s[0] != ' ' && s[len(s)-1] != ' '
 	for i := 0; i < len(s); i++ {
+		afterSpace := i > 0 && s[i-1] == ' '
+		beforeSpace := i+1 < len(s) && s[i+1] == ' '
+		endsWord := beforeSpace || i+1 == len(s)
 		switch c := s[i]; {
 		case c == '\n':
-			if i > 0 && s[i-1] == ' ' || i+1 < len(s) && s[i+1] == ' ' {
+			if afterSpace || beforeSpace {
 				return doubleStyle
 			}
 			plain = false
 		case c < 0x20 || c > 0x7e:
 			return doubleStyle
-		case c == ':' && i > 0 && (i+1 == len(s) || s[i+1] == ' '):
+		case c == ':' && i > 0 && endsWord:
 			plain = false
-		case c == '#' && i > 0 && s[i-1] == ' ':
+		case c == '#' && afterSpace:
 			plain = false
 		}
 	}
@@ -71,8 +74,8 @@ func startsPlain(s string) bool {
 	return true
 }
 
-// folded writes the content of a plain or single-quoted scalar. A single space may become a line break, a run of line
-// feeds becomes one line break more than it has.
+// folded writes the content of a plain or single-quoted scalar. A single space may become a line break. A run of n line feeds is
+// written as n+1 line breaks, because YAML drops the first when it reads them.
 func (e *yamlEncoder) folded(s string, indent int, fold bool) {
 	for i := 0; i < len(s); {
 		end := i + 1
@@ -81,7 +84,8 @@ func (e *yamlEncoder) folded(s string, indent int, fold bool) {
 			for end < len(s) && s[end] == ' ' {
 				end++
 			}
-			if fold && end == i+1 && i > 0 && end < len(s) && e.column() > foldWidth {
+			singleInnerSpace := end == i+1 && i > 0 && end < len(s)
+			if fold && singleInnerSpace && e.column() > foldWidth {
 				e.newline(indent)
 			} else {
 				e.write(s[i:end])
@@ -104,8 +108,8 @@ func (e *yamlEncoder) folded(s string, indent int, fold bool) {
 	}
 }
 
-// escaped writes a double-quoted scalar. Literal characters wait in a pending run (s[start:i]) since the place of a fold is
-// decided by the column that they will reach.
+// escaped writes a double-quoted scalar. Characters that need no escape are buffered as s[start:i], and count towards the width that
+// decides where the line is folded.
 func (e *yamlEncoder) escaped(s string, indent int, fold bool) {
 	e.write(`"`)
 	start := 0
@@ -113,7 +117,7 @@ func (e *yamlEncoder) escaped(s string, indent int, fold bool) {
 	index := 0
 	for i := 0; i < len(s); index++ {
 		r, size := decodeChar(s[i:])
-		literal := r >= 0x20 && r <= 0x7e && r != '"' && r != '\\'
+		literal := !needsEscape(r)
 		if !literal {
 			e.write(s[start:i])
 			e.out = appendYAMLEscape(e.out, r)
@@ -124,7 +128,9 @@ func (e *yamlEncoder) escaped(s string, indent int, fold bool) {
 		if !literal {
 			width--
 		}
-		if fold && 0 < index && index < last && (r == ' ' || i == start) && width > foldWidth {
+		inner := 0 < index && index < last
+		canFold := inner && (r == ' ' || i == start)
+		if fold && canFold && width > foldWidth {
 			e.write(s[start:i])
 			start = i
 			e.write(`\`)

@@ -67,5 +67,9 @@ func Encode(f Format, n *Node) ([]byte, error) {
 
 // isControl reports whether r is unsafe in the schema comment.
 func isControl(r rune) bool {
-	return r < 0x20 || r >= 0x7f && r < 0xa0 || r == '\u2028' || r == '\u2029' || r == '\ufeff' || r == 0xfffe || r == 0xffff
+	switch r {
+	case '\u2028', '\u2029', '\ufeff', 0xfffe, 0xffff:
+		return true
+	}
+	return r < 0x20 || (r >= 0x7f && r < 0xa0)
 }

@@ -43,6 +43,7 @@ type Node struct {
 	Bool bool
 }
 
+// parts holds the fields of a Node that most scalars do not need.
 type parts struct {
 	items  []*Node
 	fields []Field
@@ -53,7 +54,7 @@ type parts struct {
 	object *Node
 }
 
-// Items are the elements of a List node.
+// Items returns the elements of a List node.
 func (n *Node) Items() []*Node {
 	if n == nil || n.parts == nil {
 		return nil
@@ -69,7 +70,7 @@ func (n *Node) Fields() []Field {
 	return n.parts.fields
 }
 
-// Float is the value of a Float node.
+// Float returns the value of a Float node.
 func (n *Node) Float() float64 {
 	if n.parts == nil {
 		return 0
@@ -104,6 +105,7 @@ func (n *Node) with(p parts) *Node {
 	return &c
 }
 
+// object returns the identity that Share gave n, or nil.
 func (n *Node) object() *Node {
 	if n.parts == nil {
 		return nil
@@ -215,7 +217,8 @@ func (n *Node) Strs() []string {
 	return out
 }
 
-// Int64 returns the value of an integer node (or of a float without fraction) and whether it is one that fits.
+// Int64 returns the value of an integer, or of a float without a fraction. It returns false for other nodes, and for numbers that are
+// too large.
 func (n *Node) Int64() (int64, bool) {
 	switch {
 	case n == nil:

@@ -5,7 +5,8 @@ import (
 	"strings"
 )
 
-// With returns a copy of the mapping n in which key has the given value: in its old place, else appended.
+// With returns a copy of the mapping n in which key has the given value. An existing key keeps its position, and a new one is
+// appended.
 func (n *Node) With(key string, value *Node) *Node {
 	fields := make([]Field, len(n.Fields()), len(n.Fields())+1)
 	copy(fields, n.Fields())
@@ -31,7 +32,8 @@ func (n *Node) Without(key string) *Node {
 // WithFields returns a copy of the mapping n with other fields.
 func (n *Node) WithFields(fields []Field) *Node { return n.with(parts{fields: fields}) }
 
-// Rewritten applies change to each child of a list or mapping. It returns n itself if no child changes.
+// Rewritten returns a copy of a list or mapping in which each child is replaced by the result of change. It returns n itself if no
+// child changes.
 func (n *Node) Rewritten(change func(i int, child *Node) (*Node, error)) (*Node, error) {
 	if n == nil {
 		return nil, nil
@@ -66,7 +68,7 @@ func (n *Node) Rewritten(change func(i int, child *Node) (*Node, error)) (*Node,
 
 // Mapped is Rewritten for a change that cannot fail.
 func (n *Node) Mapped(change func(child *Node) *Node) *Node {
-	out, _ := n.Rewritten(func(_ int, child *Node) (*Node, error) { return change(child), nil })
+	out, _ := n.Rewritten(func(_ int, child *Node) (*Node, error) { return change(child), nil }) // never fails
 	return out
 }
 
@@ -98,7 +100,8 @@ func (n *Node) PlacedAt(line, column int32) *Node {
 		return &c
 	}
 	p := *n.parts
-	p.items, p.fields = slices.Clone(p.items), slices.Clone(p.fields)
+	p.items = slices.Clone(p.items)
+	p.fields = slices.Clone(p.fields)
 	for i := range p.items {
 		p.items[i] = p.items[i].PlacedAt(line, column)
 	}

@@ -7,8 +7,8 @@ import (
 
 func isFinite(f float64) bool { return !math.IsNaN(f) && !math.IsInf(f, 0) }
 
-// appendFloat appends the shortest digits that read back as f, in the layout of docs/spec/documents.md, section 3: exponent
-// form if and only if the decimal exponent is below -4 or at least 16, otherwise always with a point. A finite f only.
+// appendFloat appends the shortest digits that read back as f, which must be finite. It uses an exponent if the decimal exponent is
+// below -4 or at least 16, and otherwise always writes a decimal point (docs/spec/documents.md, section 3).
 func appendFloat(b []byte, f float64) []byte {
 	if abs := math.Abs(f); f != 0 && (abs < 1e-4 || abs >= 1e16) {
 		return strconv.AppendFloat(b, f, 'e', -1, 64)

@@ -10,8 +10,8 @@ import (
 type PointerError struct {
 	// Pointer is the whole pointer as given.
 	Pointer string
-	// Token is the unescaped token that failed; Index is its place in the pointer (0 is the first), -1 when the pointer as a
-	// whole is malformed.
+	// Token is the unescaped token that failed, and Index its position in the pointer, from 0. Index is -1 if the pointer as a whole
+	// is malformed.
 	Token  string
 	Index  int
 	Reason string
@@ -47,16 +47,16 @@ func ParsePointer(pointer string) ([]string, error) {
 
 func unescapeToken(t string) (string, bool) {
 	for i := 0; i < len(t); i++ {
-		if t[i] == '~' && (i+1 == len(t) || t[i+1] != '0' && t[i+1] != '1') {
+		if t[i] == '~' && !strings.HasPrefix(t[i:], "~0") && !strings.HasPrefix(t[i:], "~1") {
 			return "", false
 		}
 	}
 	return strings.ReplaceAll(strings.ReplaceAll(t, "~1", "/"), "~0", "~"), true
 }
 
-// At returns the node below n that a JSON Pointer leads to, by the rules of docs/spec/apply-references.md, section 5.3: exact
-// keys (the empty one included), array indexes without sign, leading zero or any other leniency, and no "-". A null that is
-// present is a result. The error is a *PointerError.
+// At returns the node below n that a JSON Pointer selects, or a *PointerError (docs/spec/apply-references.md, section 5.3). Keys must
+// match exactly, and may be empty. List indexes must be digits without a sign or leading zero, so "-" is refused. A null that is
+// present is a valid result.
 func (n *Node) At(pointer string) (*Node, error) {
 	tokens, err := ParsePointer(pointer)
 	if err != nil {
@@ -98,12 +98,13 @@ func (n *Node) step(token string) (*Node, string) {
 	return nil, fmt.Sprintf("cannot step into %s", withArticle(n.Kind))
 }
 
-// arrayIndex reads 0|[1-9][0-9]*; an index beyond any list reads as the largest int.
+// arrayIndex parses a list index: digits without a leading zero. An index that overflows becomes the largest int.
 func arrayIndex(token string) (int, bool) {
-	if token == "" || token[0] == '0' && len(token) > 1 || span(token, isDigit) < len(token) {
+	leadingZero := len(token) > 1 && token[0] == '0'
+	if token == "" || leadingZero || span(token, isDigit) < len(token) {
 		return 0, false
 	}
-	i, _ := strconv.Atoi(token) // saturates
+	i, _ := strconv.Atoi(token) // the only possible error is an overflow, which yields the largest int
 	return i, true
 }
 
@@ -138,8 +139,10 @@ func (n *Node) WithAt(pointer string, value *Node) *Node {
 		return value
 	}
 	token, _, _ := strings.Cut(pointer[1:], "/")
-	out, _ := n.Rewritten(func(i int, child *Node) (*Node, error) {
-		if n.Kind == Map && PointerToken(n.Fields()[i].Key) == token || n.Kind == List && strconv.Itoa(i) == token {
+	out, _ := n.Rewritten(func(i int, child *Node) (*Node, error) { // never fails
+		isKey := n.Kind == Map && PointerToken(n.Fields()[i].Key) == token
+		isIndex := n.Kind == List && strconv.Itoa(i) == token
+		if isKey || isIndex {
 			return child.WithAt(pointer[1+len(token):], value), nil
 		}
 		return child, nil

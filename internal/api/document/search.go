@@ -8,8 +8,12 @@ import (
 
 // Contains reports whether n or any value below it matches. It visits them in document order, and stops at the first match.
 func (n *Node) Contains(match func(*Node) bool) bool {
-	return n != nil && (match(n) || slices.ContainsFunc(n.Items(), func(item *Node) bool { return item.Contains(match) }) ||
-		slices.ContainsFunc(n.Fields(), func(f Field) bool { return f.Value.Contains(match) }))
+	if n == nil {
+		return false
+	}
+	return match(n) ||
+		slices.ContainsFunc(n.Items(), func(item *Node) bool { return item.Contains(match) }) ||
+		slices.ContainsFunc(n.Fields(), func(f Field) bool { return f.Value.Contains(match) })
 }
 
 // Values yields n and all values below it, in document order.

@@ -6,8 +6,9 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// A Spelling is the text of a number where it differs from the canonical JSON, as 1.10 does from 1.1. It stays with the value when
-// that is copied or joined, so that a tool which receives text can get the author's. Encoders and Equal ignore it.
+// A Spelling is the source text of a number that differs from its canonical JSON, as 1.10 does from 1.1. It stays with the value when
+// the value is copied or joined, so that a tool that takes strings can receive the text that the author wrote. Encoders and Equal
+// ignore it.
 type Spelling struct {
 	Text string
 	// File, Line and Column locate the text. They are unset after WithSpelling.
@@ -38,7 +39,8 @@ func (n *Node) spellings() []Spelling {
 	return n.parts.written.spellings
 }
 
-// WithSpelling returns the number n as if it had been read from text. It returns n itself if the text is another value.
+// WithSpelling returns the number n as if it had been read from the given text. It returns n itself if the text means a different
+// value.
 func (n *Node) WithSpelling(text string) *Node {
 	parsed, err := new(yamlDecoder).scalar(&yaml.Node{Kind: yaml.ScalarNode, Value: text})
 	if err != nil || !Equal(parsed, n) {
@@ -91,7 +93,7 @@ func (u SpellingUse) AsWritten() bool {
 	return u.Value.Kind == String && u.Value.Text == u.Value.literal()
 }
 
-// SpellingUses returns the uses in n, in document order.
+// SpellingUses returns the values in n that were made from a number with a Spelling, in document order.
 func SpellingUses(n *Node) []SpellingUse {
 	var uses []SpellingUse
 	new(trail).walk(n, func(at trail, n *Node) {

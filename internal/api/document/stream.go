@@ -8,8 +8,8 @@ const streamName = "-"
 // Part is one document of a YAML stream.
 type Part struct {
 	Node *Node
-	// Offset and End bound the part's bytes in the stream: the parts are contiguous, the first starts at 0, each later one at
-	// its root value, the last ends with the stream (docs/spec/apply-references.md, section 2.1).
+	// Offset and End are the range of the part's bytes in the stream. The parts cover the whole stream without gaps: the first starts
+	// at 0, and each later one at its root value (docs/spec/apply-references.md, section 2.1).
 	Offset, End int
 }
 

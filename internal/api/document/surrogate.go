@@ -11,7 +11,10 @@ import (
 
 // isSurrogate reports whether s starts with a surrogate.
 func isSurrogate(s string) bool {
-	return len(s) >= 3 && s[0] == 0xed && s[1] >= 0xa0 && s[1] <= 0xbf && s[2]&0xc0 == 0x80
+	if len(s) < 3 || s[0] != 0xed {
+		return false
+	}
+	return s[1] >= 0xa0 && s[1] <= 0xbf && s[2]&0xc0 == 0x80
 }
 
 // decodeChar is utf8.DecodeRuneInString with support for surrogates.
@@ -70,7 +73,8 @@ func JoinSurrogates(s string) string {
 		r, size := decodeChar(s[i:])
 		if r >= 0xd800 && r <= 0xdbff {
 			if low, more := decodeChar(s[i+size:]); low >= 0xdc00 && low <= 0xdfff {
-				r, size = 0x10000+(r-0xd800)<<10+(low-0xdc00), size+more
+				r = 0x10000 + (r-0xd800)<<10 + (low - 0xdc00)
+				size += more
 			}
 		}
 		if r == utf8.RuneError && size == 1 {

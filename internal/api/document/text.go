@@ -35,7 +35,13 @@ func checkYAMLText(file string, data []byte) error {
 }
 
 func isYAMLControl(r rune) bool {
-	return r < 0x20 && r != '\n' && r != '\r' && r != '\t' || r >= 0x7f && r < 0xa0 && r != 0x85 || r == 0xfffe || r == 0xffff
+	switch r {
+	case '\n', '\r', '\t', 0x85:
+		return false
+	case 0xfffe, 0xffff:
+		return true
+	}
+	return r < 0x20 || (r >= 0x7f && r < 0xa0)
 }
 
 // textError is an Error at the byte with the given index.

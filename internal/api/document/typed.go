@@ -44,7 +44,7 @@ var (
 	tableType    = reflect.TypeFor[interface{ table() }]()
 )
 
-// decodeValue reports whether n has the type of v.
+// decodeValue stores n in v, and reports whether n had a matching type.
 func decodeValue(n *Node, v reflect.Value) bool {
 	switch t := v.Type(); {
 	case n.IsNull():
@@ -102,9 +102,9 @@ func decodeValue(n *Node, v reflect.Value) bool {
 	return true
 }
 
-// From encodes a value that As can decode, with fields in the order of their declaration. A nil pointer is null, a nil slice, map or
-// Table is empty, and maps are sorted. A field that has its zero value is omitted with the option omitzero, and null with the tag
-// document:"nullzero". It panics for other types.
+// From encodes a value of a type that As can decode, and panics for other types. Struct fields are written in the order of their
+// declaration, and maps are sorted. A nil pointer becomes null, and a nil slice, map or Table becomes empty. A field with its zero
+// value is omitted if it has the json option omitzero, and becomes null if it has the tag document:"nullzero".
 func From[T any](v T) *Node { return encodeValue(reflect.ValueOf(v)) }
 
 func encodeValue(v reflect.Value) *Node {

@@ -7,13 +7,15 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// A slashEscape replaces the JSON escape \/, which the parser lacks, with an escape that the document does not use.
+// A slashEscape is a substitute for the JSON escape \/, which the YAML parser does not support. Before parsing, \/ is replaced with an
+// escape that the document does not use, such as \a. Afterwards restore puts the slashes back.
 type slashEscape struct {
 	// letter is the substitute's letter and char its value. Both are 0 if nothing was replaced.
 	letter, char byte
 }
 
-// isUsedIn reports whether data may hold the character of the stand-in, which can only be written as an escape.
+// isUsedIn reports whether data may already contain the substitute character. It looks for escapes only, because YAML does not allow
+// the character itself.
 func (s slashEscape) isUsedIn(data []byte) bool {
 	for _, spelling := range []string{`\` + string(rune(s.letter)), `\x0`, `\x1`, `\u000`, `\u001`, `\U0000000`, `\U0000001`} {
 		if bytes.Contains(data, []byte(spelling)) {

@@ -8,8 +8,8 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// checkLexis refuses text that only the parser allows: tabs as separators or indentation, the escape \', and a comment directly
-// after a block scalar's header.
+// checkLexis refuses text that the parser accepts but the specification does not: tabs as separators or indentation, the escape \',
+// and a comment directly after a block scalar's header.
 func checkLexis(file string, data []byte, roots []*yaml.Node) error {
 	if bytes.IndexByte(data, '\t') < 0 && !bytes.Contains(data, []byte(`\'`)) && !gluedComment.Match(data) {
 		return nil
@@ -34,12 +34,13 @@ func checkLexis(file string, data []byte, roots []*yaml.Node) error {
 	return nil
 }
 
-// lexisScan marks the bytes of a file where tabs are allowed.
+// A lexisScan compares the parsed tree with its source text for checkLexis. It marks in allowed the bytes where a tab may stand: in
+// quoted strings, block scalars and comments.
 type lexisScan struct {
 	data    []byte
 	lines   []int
 	allowed []bool
-	// blockStart is where the content of the last block scalar starts; it lasts until the next value. 0 means none.
+	// blockStart is the offset of the content of the current block scalar, which extends to the next value. It is 0 outside one.
 	blockStart int
 	// badEscape is the index of the first \', -1 when there is none.
 	badEscape int
@@ -89,6 +90,7 @@ func (s *lexisScan) visit(y *yaml.Node) {
 	}
 }
 
+// scalar scans a quoted or block scalar that begins at the offset start. It ignores plain scalars.
 func (s *lexisScan) scalar(style yaml.Style, start int) {
 	var opening string
 	switch {
@@ -124,7 +126,8 @@ func (s *lexisScan) scalar(style yaml.Style, start int) {
 	s.allow(start, end)
 	for i := start; s.data[start] == '"' && i < end && s.badEscape < 0; i++ {
 		if s.data[i] == '\\' {
-			if i++; s.data[i] == '\'' {
+			i++
+			if s.data[i] == '\'' {
 				s.badEscape = i - 1
 			}
 		}
@@ -148,6 +151,7 @@ func quoteEnd[T string | []byte](data T, start int) int {
 	return len(data)
 }
 
+// closeBlock ends the current block scalar, if any, at the offset end, and allows tabs in it.
 func (s *lexisScan) closeBlock(end int) {
 	if s.blockStart > 0 {
 		s.allow(s.blockStart, end)
@@ -161,10 +165,14 @@ func (s *lexisScan) allow(from, to int) {
 	}
 }
 
-// allowComments marks from each "#" that starts a comment to the end of its line.
+// allowComments allows tabs in comments, from the "#" to the end of the line.
 func (s *lexisScan) allowComments() {
 	for i, c := range s.data {
-		if c != '#' || s.allowed[i] || i > 0 && !s.allowed[i-1] && bytes.IndexByte([]byte(" \t\r\n"), s.data[i-1]) < 0 {
+		if c != '#' || s.allowed[i] {
+			continue
+		}
+		insideWord := i > 0 && !s.allowed[i-1] && bytes.IndexByte([]byte(" \t\r\n"), s.data[i-1]) < 0
+		if insideWord {
 			continue
 		}
 		for j := i; j < len(s.data) && s.data[j] != '\n'; j++ {

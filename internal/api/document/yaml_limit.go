@@ -8,8 +8,8 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// tokensPerValue is the most that one value takes: a key and a value, each with an indicator, an anchor and a tag, a closing
-// bracket and a comma.
+// tokensPerValue is the largest number of parser tokens that one value can need: a key and a value, each with an indicator, an anchor
+// and a tag, and then a closing bracket and a comma.
 const tokensPerValue = 10
 
 var errTooManyTokens = errors.New("too many tokens")
@@ -26,19 +26,20 @@ type limitedInput struct {
 	text     io.Reader
 	decoder  *yaml.Decoder
 	limit    parseLimit
-	start    int // tokens that do not count
+	start    int // the number of tokens in earlier documents, if the limit is per document
 	exceeded bool
 }
 
 func (in *limitedInput) Read(p []byte) (int, error) {
-	if in.exceeded = in.limit.values > 0 && in.tokens()-in.start > tokensPerValue*in.limit.values; in.exceeded {
+	in.exceeded = in.limit.values > 0 && in.tokens()-in.start > tokensPerValue*in.limit.values
+	if in.exceeded {
 		return 0, errTooManyTokens
 	}
 	return in.text.Read(p)
 }
 
-// tokens reads a private counter, because the library has neither a limit nor an event API, and a second scanner could
-// disagree with it. The tests fail if an upgrade renames the field.
+// tokens returns the number of tokens parsed so far. It reads a private field of the library, which has neither a limit nor an event
+// API; a second scanner could disagree with it. The tests fail if an upgrade renames the field.
 func (in *limitedInput) tokens() int {
 	parser := reflect.ValueOf(in.decoder).Elem().FieldByName("parser").Elem().FieldByName("parser")
 	return int(parser.FieldByName("tokens_parsed").Int())

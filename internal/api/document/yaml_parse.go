@@ -19,12 +19,14 @@ func parseYAML(file string, data []byte, limit parseLimit) (roots []*yaml.Node, 
 	}
 	defer func() {
 		if r := recover(); r != nil {
-			roots, err = nil, &Error{File: file, Message: fmt.Sprintf("the YAML parser cannot read this: %v", r)}
+			roots = nil
+			err = &Error{File: file, Message: fmt.Sprintf("the YAML parser cannot read this: %v", r)}
 		}
 	}()
 	text, refused := replaceRefused(normalizeVersion(data))
 	text, slashes := replaceSlashEscapes(text)
 	roots, err = runParser(text, limit)
+	// The parser refuses a tab at the start of a block scalar, and has no error types. Try again with stand-ins for those tabs.
 	if err != nil && strings.Contains(err.Error(), "a tab") {
 		if tabs, found := refused.replaceTabs(text); found {
 			if again, againErr := runParser(tabs, limit); againErr == nil || errors.Is(againErr, errTooManyTokens) {
@@ -34,7 +36,8 @@ func parseYAML(file string, data []byte, limit parseLimit) (roots []*yaml.Node, 
 	}
 	if errors.Is(err, errTooManyTokens) {
 		return nil, tooManyValues(file, limit.values)
-	} else if err != nil {
+	}
+	if err != nil {
 		return nil, locateError(parserError(file, err), text)
 	}
 	for _, root := range roots {

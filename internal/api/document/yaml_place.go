@@ -16,31 +16,32 @@ func locateError(invalid *Error, text []byte) *Error {
 	if m := unknownAnchor.FindStringSubmatch(invalid.Message); m != nil {
 		return locateAlias(invalid, lines, m[1])
 	}
-	named := int(invalid.Line)
-	if named < 1 || named > len(lines) {
+	reported := int(invalid.Line)
+	if reported < 1 || reported > len(lines) {
 		return invalid
 	}
 	if strings.HasSuffix(invalid.Message, "found character that cannot start any token") || strings.Contains(invalid.Message, "tab character") {
-		for i := named - 1; i < min(named+1, len(lines)); i++ { // the parser may name the line before
+		for i := reported - 1; i < min(reported+1, len(lines)); i++ { // the parser may name the line before
 			indent := lines[i][:len(lines[i])-len(bytes.TrimLeft(lines[i], " \t"))]
 			if at := bytes.IndexByte(indent, '\t'); at >= 0 {
-				invalid.Line, invalid.Column, invalid.Message, invalid.Fix = int32(i+1), int32(at+1),
-					"not valid YAML: a tab in the indentation", "use spaces"
+				invalid.Line, invalid.Column = int32(i+1), int32(at+1)
+				invalid.Message = "not valid YAML: a tab in the indentation"
+				invalid.Fix = "use spaces"
 				break
 			}
 		}
 		return invalid
 	}
 	const noKey, noItem = "did not find expected key", "did not find expected '-' indicator"
-	what := "mapping"
+	collection := "mapping"
 	switch {
 	case strings.HasSuffix(invalid.Message, noItem):
-		what = "list"
+		collection = "list"
 	case !strings.HasSuffix(invalid.Message, noKey):
 		return invalid
 	}
-	if line := firstBroken(lines, invalid); line > named {
-		invalid.Message += fmt.Sprintf(": this line does not continue the %s above it", what)
+	if line := firstBroken(lines, invalid); line > reported {
+		invalid.Message += fmt.Sprintf(": this line does not continue the %s above it", collection)
 		invalid.Fix = "correct its indentation"
 		invalid.Line = int32(line)
 	}
@@ -73,7 +74,8 @@ func firstBroken(lines [][]byte, invalid *Error) int {
 		return 0
 	}
 	_, message, _ := strings.Cut(invalid.Message, "not valid YAML: ")
-	low, high := int(invalid.Line), len(lines) // fails with high lines, not with low
+	// Invariant: lines[:high] cause the error, and lines[:low] do not.
+	low, high := int(invalid.Line), len(lines)
 	for low+1 < high {
 		middle := (low + high) / 2
 		if failsWith(bytes.Join(lines[:middle], nil), message) {
@@ -85,6 +87,7 @@ func firstBroken(lines [][]byte, invalid *Error) int {
 	return high
 }
 
+// failsWith reports whether parsing text fails with the given message. A panic of the parser counts as a different failure.
 func failsWith(text []byte, message string) (fails bool) {
 	defer func() {
 		if recover() != nil {

@@ -18,20 +18,23 @@ func yamlBool(s string) (value, ok bool) {
 	return false, false
 }
 
-// yamlInt returns the decimal digits of an integer scalar; it fails for text that is none, or has no digits ("0x_").
+// yamlInt converts a YAML 1.1 integer, in any base, to decimal digits. It returns false if s is not an integer or has no digits, like
+// "0x_".
 func yamlInt(s string) (string, bool) {
 	if !intPattern.MatchString(s) {
 		return "", false
 	}
 	s = strings.ReplaceAll(s, "_", "")
-	sign, digits := "", trimSign(s)
+	digits := trimSign(s)
+	sign := ""
 	if s[0] == '-' {
 		sign = "-"
 	}
 	if digits[0] != '0' && span(digits, isDigit) == len(digits) {
 		return sign + digits, true
 	}
-	value, ok := new(big.Int), true
+	value := new(big.Int)
+	ok := true
 	switch {
 	case strings.HasPrefix(digits, "0b"):
 		value, ok = value.SetString(digits[2:], 2)
@@ -79,7 +82,8 @@ func yamlFloat(s string) (float64, bool) {
 		return math.NaN(), true
 	}
 	parts := strings.Split(digits, ":")
-	total, base := 0.0, 1.0
+	total := 0.0
+	base := 1.0
 	for i := len(parts) - 1; i >= 0; i-- {
 		value, ok := decimalFloat(parts[i])
 		if !ok {
@@ -109,16 +113,17 @@ func decimalFloat(s string) (float64, bool) {
 func yamlSurprise(s string, tag scalarTag) string {
 	switch tag {
 	case tagBool:
-		if c := s[0] | 0x20; c != 't' && c != 'f' {
+		if c := s[0] | 0x20; c != 't' && c != 'f' { // neither true nor false, in any case
 			value, _ := yamlBool(s)
 			return "plain " + s + " is read as the boolean " + strconv.FormatBool(value)
 		}
 	case tagInt:
 		digits := trimSign(s)
+		leadingZero := len(digits) > 1 && digits[0] == '0'
 		switch {
 		case strings.Contains(s, ":"):
 			return "plain " + s + " is read as a base 60 number"
-		case len(digits) > 1 && digits[0] == '0' && digits[1] != 'x' && digits[1] != 'b':
+		case leadingZero && digits[1] != 'x' && digits[1] != 'b':
 			return "plain " + s + " is read as an octal number"
 		}
 		if value, ok := yamlInt(s); ok && value != s {
@@ -128,8 +133,11 @@ func yamlSurprise(s string, tag scalarTag) string {
 		if strings.Contains(s, ":") {
 			return "plain " + s + " is read as a base 60 number"
 		}
-		if value, ok := yamlFloat(s); ok && isFinite(value) && string(appendFloat(nil, value)) != s &&
-			string(appendYAMLFloat(nil, value)) != s {
+		value, ok := yamlFloat(s)
+		if !ok || !isFinite(value) {
+			return ""
+		}
+		if string(appendFloat(nil, value)) != s && string(appendYAMLFloat(nil, value)) != s {
 			return "plain " + s + " is read as the number " + string(appendFloat(nil, value))
 		}
 	case tagString:

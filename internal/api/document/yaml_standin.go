@@ -12,12 +12,14 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// standIns hide text that the parser refuses but the Python implementation accepts: surrogate escapes, U+FEFF in values, and a
-// tab at the start of a block scalar. Each is replaced by an unused private-use character, which preserves positions.
+// standIns hides text from the parser that it refuses but the Python implementation accepts: surrogate escapes, U+FEFF in values, and
+// a tab at the start of a block scalar. Before parsing, each is replaced by an unused private-use character, which preserves
+// positions. Afterwards restore puts the original text back.
 type standIns struct {
 	used map[rune]bool
 	next rune
-	// escapes are keyed by spelling, such as "ud83d". mark and tab replace U+FEFF and the tab, and are 0 if unused.
+	// escapes maps each surrogate escape, such as "ud83d", to its stand-in. mark and tab are the stand-ins for U+FEFF and the tab, or
+	// 0.
 	escapes   map[string]rune
 	mark, tab rune
 }
@@ -128,7 +130,7 @@ func (s *standIns) restore(y *yaml.Node) (bad *yaml.Node) {
 	var escaped, text []string // replacement pairs for double-quoted strings, and for all others
 	for spelling, stand := range s.escapes {
 		digits := len(spelling) - 4
-		half, _ := strconv.ParseUint(spelling[digits:], 16, 32)
+		half, _ := strconv.ParseUint(spelling[digits:], 16, 32) // surrogateEscape has matched these digits
 		escaped = append(escaped, string(stand), string(appendChar(nil, rune(half))))
 		text = append(text, `\`+spelling[:digits]+fmt.Sprintf("%04x", stand), `\`+spelling)
 	}
@@ -140,6 +142,7 @@ func (s *standIns) restore(y *yaml.Node) (bad *yaml.Node) {
 	return r.visit(y)
 }
 
+// A restorer replaces the stand-ins in a parsed tree. It uses escaped for double-quoted strings, and text for all others.
 type restorer struct {
 	tab           rune
 	escaped, text *strings.Replacer
