@@ -6,14 +6,15 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/shape"
 )
 
-// An Approval records a gated change that one merge approves as a whole, although some of its Units still wait. It exists until the last of
-// them has its document. Other implementations ignore it and drop it with their next apply.
+// An Approval records that one merge approved a whole change behind the change gate, including Units that still wait for their
+// producers. It exists until the last of those Units has its desired document. Other implementations ignore it, and drop it with their
+// next apply.
 type Approval struct {
 	// SourceRevision is the commit whose documents are approved.
 	SourceRevision string `json:"sourceRevision"`
 	// ObservedRevision is the observed commit that the proposal was built from, or "".
 	ObservedRevision string `json:"observedRevision" document:"nullzero"`
-	// Files are the documents, sorted. Empty means all documents of the environment.
+	// Files are the paths of the approved documents, sorted. Empty means all documents of the environment.
 	Files []string `json:"files" document:"nullzero"`
 	// Partition is the partition that the documents define, or "".
 	Partition string `json:"partition" document:"nullzero"`

@@ -31,7 +31,8 @@ type Producer struct {
 // noRevision is Git's ID for no commit.
 const noRevision = "0000000000000000000000000000000000000000"
 
-// ProducerOf returns the Producer that artifacts of the Unit must name. Without a source, its spec is its only input.
+// ProducerOf returns the Producer that artifacts of the Unit must name. For a Unit without a source, the input hash covers only its
+// spec.
 func ProducerOf(u *Unit, qualified string) (Producer, error) {
 	source := u.Source()
 	if source == nil {
@@ -197,10 +198,12 @@ var descriptorShape = shape.Object("Where an artifact is.",
 	shape.Required("digest", shape.Text(sha256Digest), "Digest of the file's bytes."),
 	shape.Required("mediaType", shape.AnyText, "Media type of the file."))
 
+// descriptorOf returns the shape of a descriptor that accepts only one type of artifact.
 func descriptorOf(gvk GVK) *shape.Shape {
 	s := *descriptorShape
 	s.Fields = append([]shape.Field(nil), s.Fields...)
-	s.Fields[0].Shape, s.Fields[1].Shape = shape.OneOf(gvk.APIVersion), shape.OneOf(gvk.Kind)
+	s.Fields[0].Shape = shape.OneOf(gvk.APIVersion)
+	s.Fields[1].Shape = shape.OneOf(gvk.Kind)
 	return &s
 }
 

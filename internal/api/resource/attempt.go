@@ -16,7 +16,7 @@ func AttemptPath(qualified string) string { return AttemptsPath + "/" + qualifie
 // An Attempt records the driver runs of a Unit since its last success (docs/spec/attempts.md). Dirty, Changed and Inventory
 // cover all of those runs; the other fields describe the latest.
 type Attempt struct {
-	// UnitBlob is the desired document of the run, and DesiredRevision a commit that contains it.
+	// UnitBlob is the blob ID of the desired document that the run used, and DesiredRevision a commit that contains it.
 	UnitBlob        string           `json:"unitBlob"`
 	DesiredRevision string           `json:"desiredRevision"`
 	Operation       AttemptOperation `json:"operation"`
@@ -84,7 +84,7 @@ func (a *Attempt) Encode() ([]byte, error) {
 // Invalidates reports whether the Unit's Receipt no longer describes its infrastructure. It is false for a nil Attempt.
 func (a *Attempt) Invalidates() bool { return a != nil && a.Dirty }
 
-// attemptShape accepts unknown fields and outcomes, so that a later version's record does not stop this one.
+// attemptShape accepts unknown fields and outcomes, so that this release can read the records of later ones.
 var attemptShape = shape.Open(shape.Object("", needSchemaOne,
 	shape.Required("kind", shape.OneOf("UnitAttempt"), ""),
 	shape.Required("unitBlob", shape.Text(objectID), ""),

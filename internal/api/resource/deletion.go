@@ -6,11 +6,12 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 )
 
-// firstGeneration is that of a resource's first deletion mark, the only one that a controller writes.
+// firstGeneration is the generation of a resource's first deletion mark. The controller never writes a later one.
 const firstGeneration = 1
 
-// TeardownSpec returns the spec for the retry of a failed teardown. It keeps the fields that locate the Unit's resources. It takes the
-// destroy command from the Unit's authored spec, and Terraform's variables from next, the resolved spec of its successor, which may be nil.
+// TeardownSpec returns the spec with which a failed teardown is retried. It is the Unit's own spec, so that it locates the same
+// resources, with one possible update. A Terraform Unit takes its variables from next, the resolved spec of its successor, which may
+// be nil. A Command Unit takes its destroy command from the authored spec.
 func TeardownSpec(u *Unit, authored, next *document.Node) *document.Node {
 	if variables := next.Path("terraform", "variables"); variables != nil && !u.Spec.Get("terraform").IsNull() {
 		return u.Spec.With("terraform", u.Spec.Get("terraform").With("variables", variables))
@@ -21,14 +22,15 @@ func TeardownSpec(u *Unit, authored, next *document.Node) *document.Node {
 	return u.Spec
 }
 
-// Marked returns the Unit with a deletion mark over its present content (docs/spec/reconcile.md, section 7.1). From then on it is frozen.
+// Marked returns a copy of the Unit that is marked for deletion (docs/spec/reconcile.md, section 7.1). The mark holds a digest of the
+// Unit's content, which must not change afterwards.
 func (u *Unit) Marked() *Unit {
 	m := u.Metadata
 	m.Deletion = &Deletion{Generation: firstGeneration, ResourceDigest: ContentDigest(u.Node())}
 	return u.With(m)
 }
 
-// Marked returns the Stack or StackTemplate with a deletion mark over its present content.
+// Marked returns a copy of the Stack or StackTemplate that is marked for deletion. The mark holds a digest of its content.
 func (r Root) Marked() Root {
 	r.Metadata.Deletion = &Deletion{Generation: firstGeneration, ResourceDigest: ContentDigest(r.Node())}
 	return r

@@ -26,7 +26,8 @@ func (p DeletionPolicy) Or(deleteByDefault bool) DeletionPolicy {
 	return DeleteManually
 }
 
-// deletionPolicyField declares the field. variable is the environment variable that changes its default.
+// deletionPolicyField returns the declaration of the field deletionPolicy. variable is the environment variable that changes its
+// default.
 func deletionPolicyField(variable string) shape.Field {
 	return shape.Added("deletionPolicy", shape.OneOf(string(DeleteResources), string(OrphanResources), string(DeleteManually)),
 		"When the Unit is deleted: delete its objects, orphan them, or wait for manual removal. Default: manual, or delete if "+variable+" is true.")

@@ -29,9 +29,9 @@ type Deployment struct {
 	State string
 	// Deferred is the reason why part of the work was postponed, or "".
 	Deferred string
-	// Repaired are the versions of the Unit that repairs have superseded since its last other run.
+	// Repaired lists the versions of the Unit that drift repairs have superseded since its last run that was not a repair.
 	Repaired []string
-	// CheckoutVersion is the version of the checkout that the run had.
+	// CheckoutVersion identifies how the source files were checked out for the run.
 	CheckoutVersion CheckoutVersion
 }
 
@@ -40,22 +40,23 @@ type CheckoutVersion int64
 
 // The versions of a checkout.
 const (
-	// FirstCheckout has a fixed file date without a fraction of a second, and no Git repository for plain Terraform.
+	// FirstCheckout gives files a fixed modification time in whole seconds, and has no Git repository for plain Terraform.
 	FirstCheckout CheckoutVersion = iota
-	// CurrentCheckout has both the fraction and the repository.
+	// CurrentCheckout adds a fraction of a second to the modification time, and has the Git repository.
 	CurrentCheckout
 )
 
 // Generations maps producers to their output generations. Generation 0 is left out.
 type Generations map[string]int64
 
-// RerunSuffix follows the name of a Unit of rerunAfter in a key of Generations.
+// RerunSuffix is appended to a Unit's name in a key of Generations if the Unit is listed in rerunAfter.
 const RerunSuffix = "@changes"
 
-// Empty reports whether the record says no more than a missing one.
+// Empty reports whether all fields except UID are unset, which makes the record equivalent to a missing one.
 func (d Deployment) Empty() bool {
-	return d.OutputGeneration == 0 && d.ChangeGeneration == 0 && len(d.InputGenerations) == 0 && d.State == "" && d.Deferred == "" &&
-		len(d.Repaired) == 0 && d.CheckoutVersion == FirstCheckout
+	noGenerations := d.OutputGeneration == 0 && d.ChangeGeneration == 0 && len(d.InputGenerations) == 0
+	noDetails := d.State == "" && d.Deferred == "" && len(d.Repaired) == 0
+	return noGenerations && noDetails && d.CheckoutVersion == FirstCheckout
 }
 
 // DecodeDeployment reads a deployment record.
@@ -66,6 +67,7 @@ func DecodeDeployment(file string, data []byte) (Deployment, error) {
 	}
 	d := Deployment{UID: n.Get("uid").Str(), State: n.Get("state").Str(), Deferred: n.Get("deferred").Str(), InputGenerations: Generations{}}
 	d.Repaired = n.Get("repaired").Strs()
+	// The shape check has ensured that these fields are integers or absent.
 	d.OutputGeneration, _ = n.Get("outputGeneration").Int64()
 	d.ChangeGeneration, _ = n.Get("changeGeneration").Int64()
 	version, _ := n.Get("checkoutVersion").Int64()
@@ -98,7 +100,7 @@ func (d Deployment) Encode() ([]byte, error) {
 	return encodeControl(fields...)
 }
 
-// deploymentShape accepts unknown fields, so that a later version's record does not stop this one.
+// deploymentShape accepts unknown fields, so that this release can read the records of later ones.
 var deploymentShape = shape.Open(shape.Object("", needSchemaOne,
 	shape.Required("kind", shape.OneOf("UnitDeployment"), ""),
 	shape.Required("uid", shape.AnyText, ""),

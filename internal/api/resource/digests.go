@@ -13,7 +13,8 @@ import (
 // ContentHash returns the digest of a file's bytes.
 func ContentHash(data []byte) string { return "sha256:" + document.SHA256Hex(data) }
 
-// ContentDigest returns the digest that a deletion mark freezes: that of the document with "$schema" and without the mark.
+// ContentDigest returns the digest that a deletion mark records. It covers the whole document, including "$schema", except for the
+// mark itself.
 func ContentDigest(doc *document.Node) string {
 	if metadata := doc.Get("metadata"); metadata.Has("deletion") {
 		doc = doc.With("metadata", metadata.Without("deletion"))
@@ -21,7 +22,7 @@ func ContentDigest(doc *document.Node) string {
 	return document.Digest(doc)
 }
 
-// BindingDigest returns the digest by which a Stack binds a Unit: its kind, local name and spec.
+// BindingDigest returns the digest that a Stack's active projection records for the Unit. It covers the kind, local name and spec.
 func (u *Unit) BindingDigest() string {
 	return document.Digest(document.NewMap(
 		document.NewField("apiVersion", document.NewString(UnitAPI)),
@@ -60,7 +61,8 @@ func ProjectionContextDigest(record *document.Node) string {
 	return document.Digest(record.Without("digest"))
 }
 
-// withSortedDependencies sorts dependsOn of every entry; absent counts as empty.
+// withSortedDependencies returns a copy of a mapping of Units in which each dependsOn is sorted. A missing dependsOn becomes an empty
+// list.
 func withSortedDependencies(units *document.Node) *document.Node {
 	out := document.NewMap()
 	if units == nil {
@@ -92,7 +94,7 @@ func (f InputFile) node() *document.Node {
 	return document.NewMap(append(fields, document.NewField("contentHash", document.NewString(f.SHA256)))...)
 }
 
-// filesNode lists files; the order is part of digests.
+// filesNode returns the files as a sorted list. The order affects the digests that are computed from it.
 func filesNode(files []InputFile, order func(a, b InputFile) int) *document.Node {
 	n := document.NewList()
 	for _, f := range slices.SortedStableFunc(slices.Values(files), order) {

@@ -83,10 +83,12 @@ func errorAt(file string, n *document.Node, message, fix string, keys ...string)
 	return c.Err()
 }
 
-// checkLocalName checks that the qualified name in the mapping below the keys ends in the local name there.
+// checkLocalName checks that a qualifiedName ends in the local name next to it. keys is the path of the mapping that has both, and
+// name is the key of the local name.
 func checkLocalName(file string, n *document.Node, name string, keys ...string) error {
 	at := n.Path(keys...)
-	local, qualified := at.Get(name).Str(), at.Get("qualifiedName").Str()
+	local := at.Get(name).Str()
+	qualified := at.Get("qualifiedName").Str()
 	if LocalName(qualified) == local {
 		return nil
 	}

@@ -1,6 +1,8 @@
 package resource
 
 import (
+	"cmp"
+
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/shape"
 )
@@ -18,7 +20,7 @@ type Environment struct {
 	AllowedSources []string
 	// MinimumEvidence is the state that a source environment must reach before a promotion.
 	MinimumEvidence MinimumEvidence
-	// Policy is this document's own. Runs also obey that of the source branch.
+	// Policy is the policy in this document. Runs also obey the policy that the Environment has on the source branch.
 	Policy Policy
 	// Document is the whole document as authored.
 	Document *document.Node
@@ -69,12 +71,12 @@ func DecodeEnvironment(file string, data []byte, dirName string) (*Environment, 
 	e := &Environment{
 		File:              file,
 		Name:              dirName,
-		ChangeGate:        ChangeGate(or(spec.Get("changeGate").Str(), string(NoGate))),
+		ChangeGate:        ChangeGate(cmp.Or(spec.Get("changeGate").Str(), string(NoGate))),
 		DesiredRef:        refs.Get("desired").Str(),
 		ObservedRef:       refs.Get("observed").Str(),
 		CandidateTemplate: refs.Get("candidate").Str(),
 		AllowedSources:    spec.Path("promotion", "allowedSources").Strs(),
-		MinimumEvidence:   MinimumEvidence(or(spec.Path("promotionPolicy", "minimumEvidence").Str(), string(ReconciledEvidence))),
+		MinimumEvidence:   MinimumEvidence(cmp.Or(spec.Path("promotionPolicy", "minimumEvidence").Str(), string(ReconciledEvidence))),
 		Policy:            policyOf(spec.Get("policy")),
 		Document:          n,
 	}
@@ -95,8 +97,8 @@ func DecodeEnvironment(file string, data []byte, dirName string) (*Environment, 
 // Parameters returns the values that the Environment gives to its Stacks, or nil.
 func (e *Environment) Parameters() *document.Node { return e.Document.Path("spec", "parameters") }
 
-// ReferenceValue returns the value that fromEnvironment reads: {name, …spec}, without defaults and the policy. A node that is read twice
-// is shared, and so written with an anchor (docs/spec/documents.md, section 4).
+// ReferenceValue returns the value that fromEnvironment reads: the name and the authored fields of spec, except policy. All callers
+// get the same nodes, so a list or mapping that a Unit reads twice is written with a YAML anchor (docs/spec/documents.md, section 4).
 func (e *Environment) ReferenceValue() *document.Node {
 	if e.value != nil {
 		return e.value

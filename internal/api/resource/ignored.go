@@ -39,14 +39,17 @@ func (e *Environment) CheckPlacement() error {
 			return err
 		}
 		if e.Policy == (Policy{}) && path.Base(field.Pointer) == "policy" && policyOf(value) != (Policy{}) {
-			field.Message, field.Fix = "policy is outside spec, so it would not be enforced", "indent it under spec"
+			field.Message = "policy is outside spec, so it would not be enforced"
+			field.Fix = "indent it under spec"
 			return field
 		}
 		if e.ChangeGate == PullRequestGate {
 			continue
 		}
 		isGate := strings.EqualFold(strings.TrimSpace(path.Base(field.Pointer)), "changeGate")
-		if isGate && value.Str() != string(NoGate) || value.Get("changeGate").Str() == string(PullRequestGate) {
+		setsGate := isGate && value.Str() != string(NoGate)
+		containsGate := value.Get("changeGate").Str() == string(PullRequestGate)
+		if setsGate || containsGate {
 			field.Message = "changeGate is outside spec, so changes would be deployed without review"
 			field.Fix = "indent it under spec with ordinary spaces"
 			return field
@@ -103,7 +106,7 @@ func (d openDocument) ignored(pointer string, s *shape.Shape, n *document.Node) 
 	return out
 }
 
-// hasEffectAt reports whether a value would change anything in its place.
+// hasEffectAt reports whether a misplaced value would have an effect if it were moved to place.
 func hasEffectAt(place shape.Place, value *document.Node) bool {
 	isCollection := value.Kind == document.Map || value.Kind == document.List
 	isEmpty := isCollection && len(value.Fields())+len(value.Items()) == 0

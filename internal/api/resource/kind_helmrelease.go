@@ -6,7 +6,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/shape"
 )
 
-// helmRelease is the kind of docs/spec/helm-release.md.
+// helmRelease describes the Unit kind HelmRelease (docs/spec/helm-release.md).
 var helmRelease = UnitKind{
 	Kind: "HelmRelease", Driver: "helm-release", DriverVersion: 1, added: true,
 	shapes: unitShapes{
@@ -49,7 +49,8 @@ var helmRelease = UnitKind{
 `},
 }
 
-// helmFields takes the shapes of a string, the values and the cluster, which accept references in an authored Unit.
+// helmFields returns the fields that the authored and the desired spec share. The arguments are the shapes that differ between them,
+// because only an authored spec accepts references.
 func helmFields(str, values, cluster *shape.Shape) []shape.Field {
 	return []shape.Field{
 		shape.Omitted("chart", helmChart(str), "A published chart. Default: the chart at source.path."),

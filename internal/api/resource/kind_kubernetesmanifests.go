@@ -7,7 +7,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/shape"
 )
 
-// kubernetesManifests is the kind of docs/spec/drivers.md, section 5.
+// kubernetesManifests describes the Unit kind KubernetesManifests (docs/spec/drivers.md, section 5).
 var kubernetesManifests = UnitKind{
 	Kind: "KubernetesManifests", Driver: "kubernetes-manifests", DriverVersion: 1,
 	shapes: unitShapes{
@@ -85,7 +85,8 @@ var kubernetesManifests = UnitKind{
 `},
 }
 
-// kubernetesMaterialize takes the shapes of a mapping, a string and any value, which accept references in an authored Unit.
+// kubernetesMaterialize returns the shape of spec.materialize. The arguments are the shapes of a mapping, a string and any value,
+// which accept references in an authored Unit.
 func kubernetesMaterialize(values, str, value *shape.Shape) *shape.Shape {
 	allowSecrets := shape.Default("allowSecrets", shape.AnyFlag, document.NewBool(false),
 		"Allow Secret objects. They are then readable on the desired ref.")
@@ -117,7 +118,8 @@ func kubernetesMaterialize(values, str, value *shape.Shape) *shape.Shape {
 	)
 }
 
-// kubernetesDelivery takes the shape of a cluster, which accepts references in an authored Unit.
+// kubernetesDelivery returns the shape of spec.delivery. cluster is the shape of its cluster, which accepts references in an authored
+// Unit.
 func kubernetesDelivery(cluster *shape.Shape) *shape.Shape {
 	direct := func(where shape.Field) *shape.Shape {
 		return shape.Object("Applied by gitopsctr.",

@@ -8,7 +8,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/shape"
 )
 
-// ociImages is the kind of docs/spec/drivers.md, section 3.1.
+// ociImages describes the Unit kind OciImages (docs/spec/drivers.md, section 3.1).
 var ociImages = UnitKind{
 	Kind: "OciImages", Driver: "oci-images", DriverVersion: 1, TextValues: "/build/args",
 	Artifacts: map[string]GVK{"containers": {ArtifactAPI, "ContainerImages"}},
@@ -110,8 +110,8 @@ func imageCopyField(uri *shape.Shape) shape.Field {
 		"An image to publish instead of building one: REPOSITORY@sha256:DIGEST, usually a fromPromotion reference. Excludes build.")
 }
 
-// RebuildsImage reports whether promoted builds again the image that tested has, although it could copy it. Its spec may be
-// authored or desired.
+// RebuildsImage reports whether the Unit promoted would build the image of the Unit tested again, although it could copy that image.
+// The spec of promoted may be authored or desired.
 func RebuildsImage(tested, promoted *Unit) bool {
 	build := promoted.Spec.Get("build")
 	if tested.Kind != ociImages.Kind || promoted.Kind != ociImages.Kind || build.IsNull() {

@@ -33,17 +33,17 @@ func IsForeign(file string) bool {
 	return true
 }
 
-// A Mark is the evidence that a file gives about the role of its branch.
+// A Mark says how strongly the path of a file indicates that gitopsctr uses its branch in a given role.
 type Mark int
 
 // The marks.
 const (
-	NoMark    Mark = iota // common on any branch
-	MaybeOurs             // decided by Belongs
+	NoMark    Mark = iota // the file could be on any branch
+	MaybeOurs             // the path fits the role; Belongs decides by the type of the document
 	Ours                  // written only by gitopsctr, on a branch of this role
 )
 
-// MarkOf returns the evidence that a file gives for a role.
+// MarkOf returns how strongly the path of a file indicates that its branch has the given role.
 func MarkOf(role Role, file string) Mark {
 	below := func(prefixes ...string) bool {
 		return slices.ContainsFunc(prefixes, func(p string) bool { return file == p || strings.HasPrefix(file, p+"/") })
@@ -77,7 +77,8 @@ func MarkOf(role Role, file string) Mark {
 	return NoMark
 }
 
-// Belongs reports whether a document type fits a role: Receipts are observed, and all other types desired.
+// Belongs reports whether documents of a type belong on a branch of the given role. Receipts belong on the observed branch, and the
+// other core and Unit types do not.
 func Belongs(role Role, apiVersion, kind string) bool {
 	if apiVersion != CoreAPI && apiVersion != UnitAPI {
 		return false

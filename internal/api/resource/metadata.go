@@ -14,9 +14,9 @@ const PartitionLabel = "gitopsctr.io/partition"
 type Metadata struct {
 	// Name is the local name: the last segment of the qualified name.
 	Name string
-	// UID is the identity of this incarnation.
+	// UID distinguishes the resource from earlier, deleted resources of the same name.
 	UID string
-	// Labels in written order; nil when there are none. An empty list that was read stays.
+	// Labels are in written order. They are nil if the document has no labels field, and empty if it has an empty one.
 	Labels []Label
 	// Owner is the Stack that owns the Unit, nil for a root resource.
 	Owner *OwnerReference
@@ -90,17 +90,27 @@ func (m Metadata) Node() *document.Node {
 	return document.NewMap(fields...)
 }
 
-// Equal reports whether both have the same written form, but for the order of labels.
+// Equal reports whether m and other have the same written form, ignoring the order of labels.
 func (m Metadata) Equal(other Metadata) bool {
-	return m.Name == other.Name && m.UID == other.UID && pointAtEqual(m.Owner, other.Owner) && pointAtEqual(m.Deletion, other.Deletion) &&
-		(slices.Equal(m.Labels, other.Labels) && (m.Labels == nil) == (other.Labels == nil) || document.Equal(m.Node(), other.Node()))
+	if m.Name != other.Name || m.UID != other.UID {
+		return false
+	}
+	if !pointAtEqual(m.Owner, other.Owner) || !pointAtEqual(m.Deletion, other.Deletion) {
+		return false
+	}
+	identicalLabels := slices.Equal(m.Labels, other.Labels) && (m.Labels == nil) == (other.Labels == nil)
+	return identicalLabels || document.Equal(m.Node(), other.Node())
 }
 
+// pointAtEqual reports whether two pointers are both nil or point at equal values.
 func pointAtEqual[T comparable](a, b *T) bool {
-	return a == b || a != nil && b != nil && *a == *b
+	if a == nil || b == nil {
+		return a == b
+	}
+	return *a == *b
 }
 
-// metadataOf reads checked metadata.
+// metadataOf decodes metadata that has passed its shape check.
 func metadataOf(n *document.Node) Metadata {
 	m := Metadata{Name: n.Get("name").Str(), UID: n.Get("uid").Str()}
 	if labels := n.Get("labels"); labels != nil {

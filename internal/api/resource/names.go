@@ -61,7 +61,8 @@ func isName(s string) bool {
 		return false
 	}
 	for i := range len(s) {
-		if c := s[i]; (c < 'a' || c > 'z') && (c < '0' || c > '9') && c != '-' {
+		isLetter := s[i] >= 'a' && s[i] <= 'z'
+		if !isLetter && !isDigit(s[i]) && s[i] != '-' {
 			return false
 		}
 	}
@@ -81,12 +82,15 @@ func isQualifiedName(s string) bool {
 
 func isHex(s string) bool {
 	for i := range len(s) {
-		if c := s[i]; (c < '0' || c > '9') && (c < 'a' || c > 'f') {
+		isHexLetter := s[i] >= 'a' && s[i] <= 'f'
+		if !isHexLetter && !isDigit(s[i]) {
 			return false
 		}
 	}
 	return true
 }
+
+func isDigit(c byte) bool { return c >= '0' && c <= '9' }
 
 func isDigest(s string) bool {
 	hex, ok := strings.CutPrefix(s, "sha256:")

@@ -53,7 +53,8 @@ func (e *DuplicateRepresentationError) Error() string {
 	return fmt.Sprintf("one document in several files: %s; remove all but one", strings.Join(e.Paths, ", "))
 }
 
-// Representation returns the one path of a document that exists, "" when none does.
+// Representation returns the path under which a document exists, or "" if it does not exist. stem is the path without a suffix. It
+// returns a *DuplicateRepresentationError if the document exists with several suffixes.
 func Representation(stem string, exists func(path string) bool) (string, error) {
 	var found []string
 	for _, p := range Representations(stem) {
@@ -88,7 +89,7 @@ func QualifiedNameOf(path, collection string) (string, bool) {
 // LocalName returns the last segment of a qualified name.
 func LocalName(qualified string) string { return qualified[strings.LastIndexByte(qualified, '/')+1:] }
 
-// StackOf returns the Stack that a qualified Unit name belongs to, "" for a Unit of its own.
+// StackOf returns the Stack in a qualified Unit name, or "" for a Unit outside a Stack.
 func StackOf(qualified string) string {
 	stack, _, owned := strings.Cut(qualified, "/")
 	if !owned {

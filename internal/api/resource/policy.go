@@ -26,8 +26,10 @@ const (
 // A policyRule is a field of the Policy whose values are ordered.
 type policyRule struct {
 	name string
-	of   func(*Policy) *string
-	// values start with the loosest. fallback applies if neither the policy nor an option sets the field.
+	// of returns the rule's field in a Policy.
+	of func(*Policy) *string
+	// values are the allowed values, from the loosest to the strictest. fallback applies if neither the policy nor an option sets the
+	// field.
 	values   []string
 	fallback string
 	doc      string
@@ -96,7 +98,8 @@ func policyOf(n *document.Node) Policy {
 	return p
 }
 
-// acceptUnquotedOff restores "reviewedPlan: off" in an Environment, because YAML 1.1 reads that word as false.
+// acceptUnquotedOff changes "reviewedPlan: false" in an Environment to the string "off", in place. YAML 1.1 reads an unquoted off as
+// false.
 func acceptUnquotedOff(environment *document.Node) {
 	fields := environment.Path("spec", "policy").Fields()
 	for i, f := range fields {

@@ -1,6 +1,7 @@
 package resource
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -20,7 +21,7 @@ type Project struct {
 	WriteFormat document.Format
 	// EnvironmentsPath and StackTemplatesPath are clean paths relative to the repository root.
 	EnvironmentsPath, StackTemplatesPath string
-	// The ref templates hold {environment}; the candidate's also {id} and {operation}.
+	// The templates of branch names contain {environment}. CandidateTemplate may also contain {id} and {operation}.
 	DesiredTemplate, ObservedTemplate, CandidateTemplate string
 	SourceRevisionPolicy                                 SourceRevisionPolicy
 	// LeaseTemplate is the ref template of the lease store, "" when leases are off.
@@ -73,10 +74,12 @@ func FindProject(root fs.FS, dir string) (*Project, string, error) {
 	for _, name := range ProjectFileNames() {
 		name = path.Join(dir, name)
 		switch info, err := fs.Stat(root, name); {
-		case err == nil && !info.IsDir():
-			found = append(found, name)
-		case err != nil && !errors.Is(err, fs.ErrNotExist):
+		case errors.Is(err, fs.ErrNotExist):
+			continue
+		case err != nil:
 			return nil, "", fmt.Errorf("looking for the Project file: %w", err)
+		case !info.IsDir():
+			found = append(found, name)
 		}
 	}
 	switch len(found) {
@@ -107,33 +110,27 @@ func DecodeProject(file string, data []byte) (*Project, error) {
 		return nil, err
 	}
 	spec := shape.Complete(projectShape, n).Get("spec")
-	refs, policy := spec.Path("environmentDefaults", "refs"), spec.Get("sourceRevisionPolicy")
+	refs := spec.Path("environmentDefaults", "refs")
+	policy := spec.Get("sourceRevisionPolicy")
 	return &Project{
 		File:               file,
 		Name:               n.Path("metadata", "name").Str(),
 		WriteFormat:        document.Format(spec.Get("writeFormat").Str()),
 		EnvironmentsPath:   path.Clean(spec.Get("environmentsPath").Str()),
 		StackTemplatesPath: path.Clean(spec.Get("stackTemplatesPath").Str()),
-		DesiredTemplate:    or(refs.Get("desired").Str(), "gitopsctr/desired/{environment}"),
-		ObservedTemplate:   or(refs.Get("observed").Str(), "gitopsctr/observed/{environment}"),
-		CandidateTemplate:  or(refs.Get("candidate").Str(), "gitopsctr/candidates/{environment}/{id}"),
+		DesiredTemplate:    cmp.Or(refs.Get("desired").Str(), "gitopsctr/desired/{environment}"),
+		ObservedTemplate:   cmp.Or(refs.Get("observed").Str(), "gitopsctr/observed/{environment}"),
+		CandidateTemplate:  cmp.Or(refs.Get("candidate").Str(), "gitopsctr/candidates/{environment}/{id}"),
 		SourceRevisionPolicy: SourceRevisionPolicy{
-			UnavailableWhen: UnavailableWhen(or(policy.Get("unavailableWhen").Str(), string(OutsideCandidateHistory))),
-			DuringApply:     WhenUnavailable(or(policy.Get("whenUnavailableDuringApply").Str(), string(Refresh))),
-			DuringPlan:      WhenUnavailable(or(policy.Get("whenUnavailableDuringPlan").Str(), string(Refuse))),
+			UnavailableWhen: UnavailableWhen(cmp.Or(policy.Get("unavailableWhen").Str(), string(OutsideCandidateHistory))),
+			DuringApply:     WhenUnavailable(cmp.Or(policy.Get("whenUnavailableDuringApply").Str(), string(Refresh))),
+			DuringPlan:      WhenUnavailable(cmp.Or(policy.Get("whenUnavailableDuringPlan").Str(), string(Refuse))),
 		},
 		LeaseTemplate:   spec.Path("effectLease", "store", "branch", "ref").Str(),
 		CheckoutExclude: document.As[[]string](spec.Path("checkout", "exclude")),
 		Unmanaged:       document.As[[]string](spec.Get("unmanaged")),
 		Document:        n,
 	}, nil
-}
-
-func or(s, fallback string) string {
-	if s == "" {
-		return fallback
-	}
-	return s
 }
 
 var projectShape = envelopeShape(GVK{CoreAPI, "Project"}, "Configuration of a repository whose environments gitopsctr delivers.",

@@ -30,7 +30,7 @@ type PromotionSelection struct {
 	Stacks []string `json:"stacks,omitzero"`
 	// Hotfix is set if the user named the specification revision.
 	Hotfix bool `json:"hotfix,omitzero"`
-	// Setting is set if the user asked for the source state that was promoted last, and for no hotfix.
+	// Setting is set if the user asked to promote the same source state as the last promotion, without a hotfix.
 	Setting bool `json:"setting,omitzero"`
 }
 
@@ -79,8 +79,8 @@ func (p *Promotion) Node() *document.Node {
 // Encode writes the document.
 func (p *Promotion) Encode(f document.Format) ([]byte, error) { return document.Encode(f, p.Node()) }
 
-// CandidateContext identifies the promotion in a candidate id. It keeps an older "$schema", so that ids stay stable
-// (docs/spec/promotion-git-action.md, section 2.3).
+// CandidateContext returns the value that represents the promotion in a candidate ID. It keeps an older "$schema", so that IDs stay
+// stable (docs/spec/promotion-git-action.md, section 2.3).
 func (p *Promotion) CandidateContext() *document.Node {
 	return document.NewMap(append([]document.Field{
 		document.NewField(shape.SchemaKey, document.NewString(SchemaRoot+"/core/v1/promotion.schema.json"))}, p.spec()...)...)

@@ -9,7 +9,8 @@ import (
 // These functions check a JSON Pointer against the shape of a document that does not exist yet. They return a *document.PointerError that
 // lists the valid names.
 
-// CheckResultPointer checks a pointer into the Receipt's status.result, against the kind and, unless nil, the producer's spec.
+// CheckResultPointer checks that a pointer can exist in status.result of a Receipt of the given Unit kind. If spec, the producer's
+// spec, is not nil, it also checks the pointer against it, for example against observeOutputs.
 func CheckResultPointer(kind string, spec *document.Node, pointer string) error {
 	if err := shapesOf(kind).result.Reach(pointer); err != nil {
 		return err
@@ -35,10 +36,14 @@ func CheckArtifactPointer(gvk GVK, kind string, spec *document.Node, pointer str
 	return nil
 }
 
+// checkDeclared runs a kind's own check of a pointer, unless there is no check or spec, or the pointer is empty.
 func checkDeclared(check func(*document.Node, string, []string) error, spec *document.Node, pointer string) error {
 	tokens, err := document.ParsePointer(pointer)
-	if err != nil || len(tokens) == 0 || check == nil || spec == nil {
+	if err != nil {
 		return err
+	}
+	if len(tokens) == 0 || check == nil || spec == nil {
+		return nil
 	}
 	return check(spec, pointer, tokens)
 }

@@ -15,11 +15,12 @@ type Receipt struct {
 	File string
 	// Subject is the Unit.
 	Subject Subject
-	// UnitBlob is the blob id of the desired document that was applied. The Receipt is current while the Unit has it.
+	// UnitBlob is the blob ID of the desired document that was applied. The Receipt is current as long as the desired Unit has this
+	// ID.
 	UnitBlob string
-	// DesiredRevision is the commit of the desired ref that held it, "" when it was not recorded.
+	// DesiredRevision is the commit of the desired branch that contained the document, or "" if it was not recorded.
 	DesiredRevision string
-	// ResolvedInputs are those of the Unit without nulls, nil for none.
+	// ResolvedInputs is the Unit's spec.resolvedInputs without its null fields, or nil.
 	ResolvedInputs *document.Node
 	// Controller describes the run that wrote it; any mapping.
 	Controller *document.Node
@@ -45,7 +46,7 @@ type Controller struct {
 	ObservedAt        time.Time
 	// WorkflowURL is the CI run, "" outside of CI.
 	WorkflowURL string
-	// Lease is the token of the effect lease that was held, "" without: it proves that the effect behind that lease ended.
+	// Lease is the token of the effect lease that the run held, or "". It proves that the run which took the lease has ended.
 	Lease string
 }
 
@@ -97,7 +98,8 @@ func ReceiptFromNode(file string, n *document.Node) (*Receipt, error) {
 }
 
 func receiptOf(file string, n *document.Node) *Receipt {
-	spec, status := n.Get("spec"), n.Get("status")
+	spec := n.Get("spec")
+	status := n.Get("status")
 	desired := spec.Get("desired")
 	return &Receipt{
 		File:            file,
@@ -111,7 +113,7 @@ func receiptOf(file string, n *document.Node) *Receipt {
 	}
 }
 
-// NewReceipt makes the Receipt of a Unit. The result is checked and completed as the kind says.
+// NewReceipt returns the Receipt of a Unit. It checks the result against the shape of the Unit's kind, and adds its defaults.
 func NewReceipt(u *Unit, qualified, unitBlob, desiredRevision string, controller, result *document.Node,
 	artifacts []ArtifactDescriptor) (*Receipt, error) {
 	r := &Receipt{
@@ -217,7 +219,8 @@ func receiptDocument(doc string, subject, result, artifacts *shape.Shape) *shape
 	}
 	resolved := shape.Object("Fingerprints of the referenced documents.")
 	for _, f := range resolvedInputsShape.Fields {
-		f.Shape, f.Presence = shape.OrNull(f.Shape), shape.IsOmitted
+		f.Shape = shape.OrNull(f.Shape)
+		f.Presence = shape.IsOmitted
 		resolved.Fields = append(resolved.Fields, f)
 	}
 	return envelopeShape(GVK{CoreAPI, "Receipt"}, doc, authoredMetadata(localName),

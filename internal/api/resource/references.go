@@ -21,7 +21,8 @@ var (
 		Doc:    "The spec of the Unit. Everywhere in it a value may be {fromParameter: {name: NAME}}; other references as in a Unit."}
 )
 
-// newReference builds the shape of a reference expression. Its fallback may hold references again.
+// newReference returns the shape of a reference, whose dryFallback may contain further references. With parameters, it also accepts
+// fromParameter and ${{ }}, as a StackTemplate does.
 func newReference(parameters bool) *shape.Shape {
 	text := shape.Text
 	if parameters {
@@ -69,7 +70,8 @@ func newReference(parameters bool) *shape.Shape {
 	return ref
 }
 
-// interpolated is shape.Text for a StackTemplate. The rule applies to a string with ${{ }} once that is expanded.
+// interpolated is like shape.Text, but also accepts any string with ${{ }}. In a StackTemplate, such a string is checked after
+// expansion.
 func interpolated(rule *shape.Rule) *shape.Shape {
 	return shape.Text(&shape.Rule{Pattern: rule.Pattern + `|\$\{\{`, Says: rule.Says,
 		OK: func(s string) bool { return rule.OK(s) || strings.Contains(s, "${{") }})

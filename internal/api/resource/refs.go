@@ -1,6 +1,7 @@
 package resource
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -15,14 +16,14 @@ type Refs struct{ Desired, Observed string }
 // RefOverrides are branches that the caller asks for; "" is no override.
 type RefOverrides struct{ Desired, Observed, Candidate string }
 
-// Refs resolves the branches of an environment: override, then the Environment's, then the Project's template (docs/spec/documents.md,
-// section 5).
+// Refs returns the branches of an environment. An override takes precedence over the Environment's setting, and that over the
+// Project's template (docs/spec/documents.md, section 5).
 func (p *Project) Refs(e *Environment, o RefOverrides) (Refs, error) {
-	desired, err := CanonicalRef(or(or(o.Desired, e.DesiredRef), expand(p.DesiredTemplate, e.Name)))
+	desired, err := CanonicalRef(cmp.Or(o.Desired, e.DesiredRef, expand(p.DesiredTemplate, e.Name)))
 	if err != nil {
 		return Refs{}, fmt.Errorf("desired ref of %s: %w", e.Name, err)
 	}
-	observed, err := CanonicalRef(or(or(o.Observed, e.ObservedRef), expand(p.ObservedTemplate, e.Name)))
+	observed, err := CanonicalRef(cmp.Or(o.Observed, e.ObservedRef, expand(p.ObservedTemplate, e.Name)))
 	if err != nil {
 		return Refs{}, fmt.Errorf("observed ref of %s: %w", e.Name, err)
 	}
@@ -36,7 +37,7 @@ func (p *Project) Refs(e *Environment, o RefOverrides) (Refs, error) {
 func (p *Project) CandidateRef(e *Environment, o RefOverrides, operation, id string) (string, error) {
 	ref := o.Candidate
 	if ref == "" {
-		ref = expand(or(e.CandidateTemplate, p.CandidateTemplate), e.Name)
+		ref = expand(cmp.Or(e.CandidateTemplate, p.CandidateTemplate), e.Name)
 		ref = strings.ReplaceAll(ref, "{operation}", operation)
 		ref = strings.ReplaceAll(ref, "{id}", id)
 	}
@@ -67,8 +68,8 @@ func expand(template, environment string) string {
 	return strings.ReplaceAll(template, "{environment}", environment)
 }
 
-// CanonicalRef returns the short branch name of a ref that is read and written: without refs/heads/, valid for Git, not
-// reserved (docs/spec/documents.md, section 5).
+// CanonicalRef returns a branch name without refs/heads/. It returns an error if the name is not a valid Git branch, or is reserved
+// for gitopsctr (docs/spec/documents.md, section 5).
 func CanonicalRef(name string) (string, error) {
 	short := strings.TrimPrefix(name, "refs/heads/")
 	switch {
@@ -90,7 +91,7 @@ func CanonicalRef(name string) (string, error) {
 	return short, nil
 }
 
-// refError says which rule of git check-ref-format a branch name breaks, "" for none.
+// refError returns the rule of git check-ref-format that a branch name breaks, or "".
 func refError(name string) string {
 	if !utf8.ValidString(name) {
 		return "it is not valid UTF-8"
@@ -119,7 +120,7 @@ func refError(name string) string {
 	return ""
 }
 
-// literalRef is the rule for the refs of an Environment: no template, and a branch that CanonicalRef takes.
+// literalRef is the rule for the desired and observed branch names of an Environment, which must not contain placeholders.
 var literalRef = &shape.Rule{Pattern: `^[^{}]*$`, Says: "a branch name (placeholders are only for the Project's refs and for candidate)",
 	OK: func(s string) bool { return !strings.ContainsAny(s, "{}") }}
 

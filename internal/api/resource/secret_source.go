@@ -108,7 +108,7 @@ func OutputProducers(kind string, spec *document.Node) (names []string) {
 	return slices.Compact(names)
 }
 
-// RenameProducers returns a spec in which each fromOutput names the producer that rename returns for its own.
+// RenameProducers returns a copy of spec in which the producer of each fromOutput is replaced by the result of rename.
 func RenameProducers(kind string, spec *document.Node, rename func(environment, unit string) (string, string)) *document.Node {
 	for _, use := range OutputsRead(kind, spec) {
 		environment, unit := rename(use.Output.Environment, use.Output.Unit)
@@ -118,7 +118,8 @@ func RenameProducers(kind string, spec *document.Node, rename func(environment, 
 		target := use.Node.Get("fromOutput")
 		renamed := *target.Get("unit")
 		renamed.Text = unit
-		if target = target.With("unit", &renamed); environment == "" {
+		target = target.With("unit", &renamed)
+		if environment == "" {
 			target = target.Without("environment")
 		}
 		spec = spec.WithAt(use.At, use.Node.With("fromOutput", target))
@@ -136,8 +137,8 @@ func LocalizeOutputs(kind string, spec *document.Node, own string) *document.Nod
 	})
 }
 
-// eachSecret tolerates nodes that do not fit the shape, because a template may have a parameter anywhere. It runs for every
-// Unit of every state, so the path is joined only for a match.
+// eachSecret calls visit for each secret source in n. It tolerates nodes that do not fit the shape, because a template may have a
+// parameter anywhere. It runs for every Unit of every state, so it passes the path as tokens instead of joining them.
 func eachSecret(s *shape.Shape, at []string, n *document.Node, visit func(at []string, n *document.Node)) {
 	switch {
 	case s == nil || n.IsNull():

@@ -12,8 +12,9 @@ func TextValuesOf(kindName string, spec *document.Node) *document.Node {
 	return values
 }
 
-// AsWritten returns a Unit's spec in which each text value has the text that its author wrote: 1.10 would otherwise arrive as 1.1.
-// current is the desired spec, or nil. A value that it has already stays, so that an upgrade deploys nothing.
+// AsWritten returns a Unit's spec in which the numbers among its text values (see TextValuesOf) are the strings that their author
+// wrote. Otherwise the tool would receive 1.10 as 1.1. current is the Unit's desired spec, or nil. A number that current has already
+// is kept, so that an upgrade deploys nothing.
 func AsWritten(kindName string, spec, current *document.Node) *document.Node {
 	kind, _ := UnitKindOf(kindName)
 	desired := TextValuesOf(kindName, current)

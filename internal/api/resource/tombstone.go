@@ -14,7 +14,7 @@ type Tombstone struct {
 	QualifiedName      string `json:"qualifiedName"`
 	UID                string `json:"uid"`
 	DeletionGeneration int64  `json:"deletionGeneration"`
-	// Partition is that of the managing root, "" for none.
+	// Partition is the partition of the resource, or of the root resource that owned it. It is "" for none.
 	Partition string `json:"partition,omitzero"`
 	// EffectLeaseRef is the branch of the lease that the teardown held, "" for none.
 	EffectLeaseRef string `json:"effectLeaseRef" document:"nullzero"`

@@ -14,7 +14,7 @@ type UnitProvenance struct {
 	Source *Source
 	// SourceRevision is the applied commit, "" for none.
 	SourceRevision string
-	// FinalizedUIDs are those of the tombstones of the same kind and qualified name, in any order.
+	// FinalizedUIDs are the UIDs of deleted Units with the same kind and qualified name, from their tombstones, in any order.
 	FinalizedUIDs []string
 }
 
@@ -52,7 +52,7 @@ func OwnedUID(name, stack, stackUID string) string {
 		document.NewField("stackUid", document.NewString(stackUID))))
 }
 
-// SuccessorUID returns the UID of a Unit that returns to its Stack, given the finalized UID that it had.
+// SuccessorUID returns the UID of a Unit that is added to its Stack again after its deletion. finalized is the UID that it had before.
 func SuccessorUID(finalized string) string {
 	return document.UID(canonical(document.NewField("successorOf", document.NewString(finalized))))
 }

@@ -51,7 +51,7 @@ func NewUnit(kind string, metadata Metadata, spec *document.Node) (*Unit, error)
 	return UnitFromNode("", u.Node())
 }
 
-// Says reports whether the Unit has this kind, metadata and spec.
+// Says reports whether the Unit has exactly this kind, metadata and spec.
 func (u *Unit) Says(kind string, metadata Metadata, spec *document.Node) bool {
 	return u.Kind == kind && u.Metadata.Equal(metadata) && document.Equal(u.Spec, spec)
 }
@@ -98,10 +98,12 @@ func (u *Unit) ExternalProducers() []string {
 	return slices.Compact(names)
 }
 
+// reads returns the Units whose Receipts, artifacts or secret outputs the Unit reads, unsorted and with duplicates.
 func (u *Unit) reads() []string {
 	return append(producersIn(u.ResolvedInputs()), OutputProducers(u.Kind, u.Spec)...)
 }
 
+// producersIn returns the Units whose Receipts or artifacts are listed in spec.resolvedInputs.
 func producersIn(inputs *document.Node) (names []string) {
 	for _, f := range inputs.Get("receipts").Fields() {
 		names = append(names, f.Key)
@@ -134,10 +136,11 @@ func (s *Source) Node() *document.Node {
 	if s == nil {
 		return document.NewNull()
 	}
-	version, inputs := document.NewNull(), document.NewNull()
+	version := document.NewNull()
 	if s.DriverVersion != 0 {
 		version = document.NewInt(s.DriverVersion)
 	}
+	inputs := document.NewNull()
 	if s.Inputs != nil {
 		inputs = document.NewStrings(s.Inputs)
 	}
@@ -157,7 +160,8 @@ func (s *Source) Node() *document.Node {
 var unitDocuments = func() map[string]unitShapes {
 	all := map[string]unitShapes{}
 	for _, kind := range UnitKinds() {
-		gvk, spec := GVK{UnitAPI, kind}, shapesOf(kind)
+		gvk := GVK{UnitAPI, kind}
+		spec := shapesOf(kind)
 		all[kind] = unitShapes{
 			authored: shape.Open(envelopeShape(gvk, spec.authored.Doc, authoredMetadata(localName),
 				shape.Required("spec", unitKindOf(kind).withInstructions(spec.authored), "The Unit's configuration."))),

@@ -11,12 +11,12 @@ type AuthoredUnit struct {
 	File string
 	// At is its JSON Pointer in File: "" for the whole document, or that of a Unit template.
 	At string
-	// Origins are the values that a Stack has inserted into its template, in order.
+	// Origins say where the values that a Stack inserted into the Unit's template came from, in order.
 	Origins []Origin
 	Kind    string
 	// Name is metadata.name, a local name.
 	Name string
-	// Spec is as authored: checked, nothing added, references in their places.
+	// Spec is validated but otherwise as authored: it has no defaults, and its references are not resolved.
 	Spec *document.Node
 }
 
@@ -97,9 +97,9 @@ func (u *AuthoredUnit) Substitute(resolved map[string]*document.Node) *document.
 	return spec
 }
 
-// Normal returns the identity of the authored spec, S of docs/spec/apply-references.md, section 3.3: complete, without source.revision,
-// references in normal form. The hook normalizes what may hold references: a value of a template, or (typed) a single expression in a typed
-// position, where the normal form keeps an empty pointer. A nil hook keeps them as authored.
+// Normal returns the form of the authored spec that enters the input hash (S in docs/spec/apply-references.md, section 3.3). It has
+// defaults filled in, and no source.revision. normalize rewrites each value that may contain references; see shape.Normalize. If it is
+// nil, references stay as authored.
 func (u *AuthoredUnit) Normal(normalize func(n *document.Node, typed bool) (*document.Node, error)) (*document.Node, error) {
 	spec, err := shape.Normalize(shapesOf(u.Kind).authored, u.Spec, normalize)
 	if err != nil {

@@ -26,7 +26,7 @@ type UnitKind struct {
 	// added marks a kind that the Python implementation does not have.
 	added  bool
 	shapes unitShapes
-	// instructions are the kind's own fields for withInstructions.
+	// instructions are fields of the authored spec, such as existing, that only direct the builder. See withInstructions.
 	instructions []shape.Field
 	// templates are the places of the authored spec that may hold references, in the order in which they are resolved.
 	templates []templatePlace
@@ -34,7 +34,8 @@ type UnitKind struct {
 	materializes bool
 	// publishedOnly reports whether a spec is never reconciled; nil if the kind always is.
 	publishedOnly func(spec *document.Node) bool
-	// checkResult and checkArtifact, if set, check a non-empty pointer that the shapes allow against the producer's spec.
+	// checkResult and checkArtifact, if set, check a reference's pointer against the producer's spec. They are called only for a
+	// non-empty pointer that the shape of the result or artifact allows.
 	checkResult   func(spec *document.Node, pointer string, tokens []string) error
 	checkArtifact func(spec *document.Node, pointer string, tokens []string) error
 }
@@ -43,7 +44,8 @@ type UnitKind struct {
 // registry and the path that the repository publishes below, DOCKERFILE for the Dockerfile in the Unit's source, and BUNDLE for the Unit
 // that makes its bundle. MANIFESTS is the prefix of Kubernetes manifests below the source.
 type Scaffold struct {
-	// Inputs is the pattern of the files that decide whether the Unit is new, "" for a kind without source.
+	// Inputs is the glob for source.inputs, which selects the files whose changes redeploy the Unit. It is "" for a kind without a
+	// source.
 	Inputs string
 	// Spec holds the lines after spec.source, indented by two spaces.
 	Spec string
@@ -52,7 +54,7 @@ type Scaffold struct {
 // unitShapes are the shapes of one Unit kind: its authored and desired spec, and the result in its Receipts.
 type unitShapes struct{ authored, desired, result *shape.Shape }
 
-// A templatePlace is the path of a template in an authored spec and, for typed positions, its shape.
+// A templatePlace is a part of an authored spec that may contain references. typed is its shape, or nil if it is free-form.
 type templatePlace struct {
 	path  []string
 	typed *shape.Shape
@@ -61,7 +63,7 @@ type templatePlace struct {
 // unitKinds are the installed kinds in code point order.
 var unitKinds = []*UnitKind{&command, &frontendS3Cloudfront, &helmRelease, &kubernetesManifests, &ociImages, &terraform, &viteOciBundle}
 
-// UnitKindOf returns the facts about an installed Unit kind.
+// UnitKindOf returns the description of a Unit kind, or false if the kind is unknown.
 func UnitKindOf(kind string) (UnitKind, bool) {
 	if k := unitKindOf(kind); k != nil {
 		return *k, true
@@ -87,7 +89,7 @@ func UnitKinds() []string {
 	return names
 }
 
-// Reconciles reports whether a Unit of this kind and spec is ever run and observed. One that is not is published only: its state is
+// Reconciles reports whether a driver runs for a Unit of this kind and spec. Otherwise the Unit is only published: its state is
 // MATERIALIZED and it never has a Receipt (docs/spec/reconcile.md, section 2.1).
 func (k UnitKind) Reconciles(spec *document.Node) bool {
 	return k.publishedOnly == nil || !k.publishedOnly(spec)
@@ -96,8 +98,8 @@ func (k UnitKind) Reconciles(spec *document.Node) bool {
 // Materializes reports whether the kind publishes a payload tree beside its desired document.
 func (k UnitKind) Materializes() bool { return k.materializes }
 
-// withInstructions adds the instructions to the builder, such as movedFrom, to the shape of an authored spec. They are part of neither
-// the input hash nor the desired spec, so that adding or removing one deploys nothing.
+// withInstructions returns the shape of an authored spec with the fields that only direct the builder, such as movedFrom. They are
+// part of neither the input hash nor the desired spec, so that adding or removing one deploys nothing.
 func (k UnitKind) withInstructions(spec *shape.Shape) *shape.Shape {
 	extended := *spec
 	extended.Fields = slices.Concat(spec.Fields, k.instructions, []shape.Field{movedFromField})
@@ -111,7 +113,7 @@ func shapesOf(kind string) unitShapes {
 	return unitShapes{authored: shape.NoMembers, desired: shape.NoMembers, result: shape.NoMembers}
 }
 
-// place finds a template in a spec.
+// node returns the value at this place of a spec. If the place has a shape, the value is in normal form.
 func (t templatePlace) node(spec *document.Node) *document.Node {
 	n := spec.Path(t.path...)
 	if t.typed != nil && !n.IsNull() {
@@ -122,7 +124,7 @@ func (t templatePlace) node(spec *document.Node) *document.Node {
 
 func (t templatePlace) pointer() string { return "/" + strings.Join(t.path, "/") }
 
-// replaced returns n with the value at a path of fields, all of which are there.
+// replaced returns a copy of n in which the value at a path of keys is replaced. The path must exist.
 func replaced(n *document.Node, path []string, value *document.Node) *document.Node {
 	if len(path) == 0 {
 		return value
@@ -130,7 +132,8 @@ func replaced(n *document.Node, path []string, value *document.Node) *document.N
 	return n.With(path[0], replaced(n.Get(path[0]), path[1:], value))
 }
 
-// declared checks that the second token is one of the names that a producer's spec lists.
+// declared checks that the second token of a pointer, such as id in /outputs/id, is one of the names that a producer's spec lists.
+// otherwise is the start of the error message.
 func declared(pointer string, tokens, names []string, otherwise string) error {
 	if len(tokens) < 2 || slices.Contains(names, tokens[1]) {
 		return nil

@@ -10,13 +10,14 @@ import (
 
 // An Origin says where a value in a Stack's Unit comes from, such as a parameter or an override.
 type Origin struct {
-	// Pointer locates the value in the StackTemplate.
+	// Pointer locates the value in the StackTemplate, and Text describes its origin for error messages.
 	Pointer, Text string
 	// Shallow limits the origin to the mapping at Pointer, without its values.
 	Shallow bool
 }
 
-// Placed moves the errors of a Stack's Unit to their position in the StackTemplate, and adds the origins of their values.
+// Placed rewrites the errors of a Stack's Unit so that they point into the StackTemplate and name the origins of the invalid values.
+// For other Units it returns err unchanged.
 func (u *AuthoredUnit) Placed(err error) error {
 	if u.At == "" {
 		return err
@@ -59,11 +60,13 @@ func (u *AuthoredUnit) originOf(pointer string) string {
 	var texts []string
 	last := ""
 	for _, o := range u.Origins {
-		if o.Pointer != pointer && (o.Shallow || !strings.HasPrefix(pointer, o.Pointer+"/")) {
+		covers := o.Pointer == pointer || (!o.Shallow && strings.HasPrefix(pointer, o.Pointer+"/"))
+		if !covers {
 			continue
 		}
 		if o.Pointer != last {
-			texts, last = nil, o.Pointer
+			texts = nil
+			last = o.Pointer
 		}
 		if !slices.Contains(texts, o.Text) {
 			texts = append(texts, o.Text)

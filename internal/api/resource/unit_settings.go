@@ -65,7 +65,7 @@ func Dependencies(spec *document.Node) (all []Dependency) {
 	return all
 }
 
-// DependencyNames returns the Units of Dependencies.
+// DependencyNames returns the names in dependsOn and rerunAfter.
 func DependencyNames(spec *document.Node) (names []string) {
 	for _, field := range DependencyFields {
 		names = append(names, spec.Get(field).Strs()...)
@@ -101,7 +101,8 @@ func unitSpec(doc string, fields ...shape.Field) *shape.Shape {
 	)...)
 }
 
-// prepareField is for kinds whose driver works in a writable checkout and has no build step of its own.
+// prepareField returns the declaration of spec.prepare, for kinds whose driver works in a writable checkout and has no build step of
+// its own.
 func prepareField() shape.Field {
 	return shape.Added("prepare", shape.List(shape.Text(nonEmpty)),
 		"Shell commands that run in source.path before every operation, for example to build a zip file.")

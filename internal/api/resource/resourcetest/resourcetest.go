@@ -38,11 +38,14 @@ func CheckTypes[Spec, Result any](t testing.TB, kind string) {
 	check("receipt", reflect.TypeFor[Result](), nil, "status", "result")
 }
 
+// A comparison compares Go types with one JSON Schema, whose $defs are in defs.
 type comparison struct {
 	t    testing.TB
 	defs *document.Node
 }
 
+// compare fails the test where typ differs from the alternative schemas of the value at pointer. The fields in optional may be missing
+// on either side.
 func (c comparison) compare(pointer string, typ reflect.Type, alternatives []*document.Node, optional ...string) {
 	all := c.expand(alternatives)
 	declared := properties(all)
@@ -109,6 +112,7 @@ func (c comparison) expand(schemas []*document.Node) []*document.Node {
 	return all
 }
 
+// keyword returns the values of a JSON Schema keyword in those schemas that have it.
 func keyword(schemas []*document.Node, name string) []*document.Node {
 	var values []*document.Node
 	for _, s := range schemas {
@@ -119,6 +123,7 @@ func keyword(schemas []*document.Node, name string) []*document.Node {
 	return values
 }
 
+// properties returns the schemas of all declared properties, by name.
 func properties(schemas []*document.Node) map[string][]*document.Node {
 	all := map[string][]*document.Node{}
 	for _, n := range keyword(schemas, "properties") {
@@ -129,6 +134,7 @@ func properties(schemas []*document.Node) map[string][]*document.Node {
 	return all
 }
 
+// fieldsOf returns the types of a struct's fields, by their JSON names.
 func fieldsOf(typ reflect.Type) map[string]reflect.Type {
 	fields := map[string]reflect.Type{}
 	for _, f := range reflect.VisibleFields(typ) {
