@@ -10,7 +10,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report/export"
 )
 
-// commentFromFile implements the operation comment: it posts a plan that a run without permission to comment left as an artifact.
+// commentFromFile implements the comment operation. It posts the plan that another run, which had no permission to comment, saved
+// as an artifact.
 func (s *step) commentFromFile(ctx context.Context, req Request) (url string, err error) {
 	planned := s.event.Run
 	if planned.ID == 0 {
@@ -21,7 +22,8 @@ func (s *step) commentFromFile(ctx context.Context, req Request) (url string, er
 		return "", err
 	}
 	n := s.notifier(req)
-	n.RunID, n.Attempt = planned.ID, planned.Attempt
+	n.RunID = planned.ID
+	n.Attempt = planned.Attempt
 	return n.PostUntrustedPlan(ctx, planned.HeadOwner, planned.HeadBranch, planned.HeadSHA, run)
 }
 

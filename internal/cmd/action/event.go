@@ -18,9 +18,9 @@ type Event struct {
 	Name string // "push", "pull_request", ...
 	// SHA is the commit that the workflow runs on. On pull requests it is a merge commit of no branch.
 	SHA string
-	// ServerURL and Repository ("owner/name") make links.
+	// ServerURL and Repository ("owner/name") are used to build links.
 	ServerURL, Repository string
-	// Ref is what the workflow runs on, such as "refs/heads/main".
+	// Ref is the Git ref that the workflow runs on, such as "refs/heads/main".
 	Ref string
 	// Forced reports a force-push.
 	Forced bool
@@ -67,10 +67,13 @@ func (e Event) deployedBranch() string {
 	return cmp.Or(e.Candidate.BaseRef, e.DefaultBranch)
 }
 
-// behind returns a warning if a pull request is behind its base and has no merge commit, as on Gitea and Forgejo.
+// behind returns a warning if a pull request is behind its base and has no merge commit, as on Gitea and Forgejo. Otherwise it
+// returns "".
 func (e Event) behind() string {
 	base := e.Candidate
-	if e.Name != "pull_request" || e.MergeBase == "" || base.Base == "" || e.MergeBase == base.Base || e.SHA != base.Head {
+	baseMoved := e.MergeBase != "" && base.Base != "" && e.MergeBase != base.Base
+	runsOnHead := e.SHA == base.Head
+	if e.Name != "pull_request" || !baseMoved || !runsOnHead {
 		return ""
 	}
 	return fmt.Sprintf("the branch lacks the changes to %s since %.12s, so this plan shows them as reverted: update the branch", base.BaseRef, e.MergeBase)
@@ -90,7 +93,9 @@ func readEvent(gh *githubactions.Action) (Event, error) {
 		event.Forced, _ = valueAt(facts.Event, "forced").(bool)
 		event.Deleted, _ = valueAt(facts.Event, "deleted").(bool)
 		after, _ := valueAt(facts.Event, "after").(string)
-		event.Deleted = event.Deleted || after != "" && strings.Trim(after, "0") == "" // Gitea has no other sign
+		if after != "" && strings.Trim(after, "0") == "" { // Gitea reports a deletion only by a commit ID of zeros
+			event.Deleted = true
+		}
 	}
 	event.DefaultBranch, _ = valueAt(facts.Event, "repository", "default_branch").(string)
 	if event.Name == "workflow_dispatch" {
@@ -120,13 +125,13 @@ func numberOf(value any) int {
 	case float64:
 		return int(n)
 	case string:
-		number, _ := strconv.Atoi(n)
+		number, _ := strconv.Atoi(n) // text that is not a number gives 0
 		return number
 	}
 	return 0
 }
 
-// candidateOf reads a pull request or a merge group; the zero value when the event is about neither.
+// candidateOf returns the head and base of the payload's pull request or merge group, or the zero value if it has neither.
 func candidateOf(payload map[string]any) gate.CandidateCheck {
 	text := func(keys ...string) string {
 		s, _ := valueAt(payload, keys...).(string)
@@ -146,6 +151,8 @@ func (e Event) isPullRequest() bool {
 	return slices.Contains([]string{"pull_request", "pull_request_target", "pull_request_review", "pull_request_review_comment"}, e.Name)
 }
 
+func (e Event) hasOpenPullRequest() bool { return e.PullRequest != 0 && !e.Closed }
+
 func workflowRun(payload map[string]any) WorkflowRun {
 	text := func(keys ...string) string {
 		s, _ := valueAt(payload, append([]string{"workflow_run"}, keys...)...).(string)
@@ -162,7 +169,7 @@ func workflowRun(payload map[string]any) WorkflowRun {
 	}
 }
 
-// valueAt follows keys into decoded JSON; nil when there is nothing.
+// valueAt returns the value at a path of keys in decoded JSON, or nil if there is none.
 func valueAt(value any, keys ...string) any {
 	for _, key := range keys {
 		object, _ := value.(map[string]any)
@@ -171,7 +178,7 @@ func valueAt(value any, keys ...string) any {
 	return value
 }
 
-// defaults are the operations of a step that names none.
+// defaults returns the operations to run if the step's operation input is empty.
 func (e Event) defaults() ([]params.Operation, error) {
 	switch e.Name {
 	case "push", "workflow_dispatch":
@@ -190,22 +197,28 @@ func (e Event) defaults() ([]params.Operation, error) {
 	return nil, &InputError{"operation", fmt.Sprintf("is empty, and the event %q has no default operation", e.Name), cmp.Or(fix, "set it")}
 }
 
-// idle returns the reason to skip this event, or "". Default operations run only on the source branch; explicit ones on any.
+// idle returns the reason to skip this event, or "". byEvent reports that the operations are the event's defaults. After a push,
+// those run only on the source branch, whereas explicit operations run on any.
 func (e Event) idle(operations []params.Operation, byEvent bool, sourceBranch string) string {
 	follows := cmp.Or(strings.TrimPrefix(sourceBranch, "refs/heads/"), e.DefaultBranch)
 	branch, isBranch := strings.CutPrefix(e.Ref, "refs/heads/")
-	reads := slices.ContainsFunc(operations, func(op params.Operation) bool {
-		return op == params.Apply || op == params.Converge || op == params.Promote || op == params.Plan
-	})
+	readsDocuments := slices.ContainsFunc(operations, func(op params.Operation) bool { return appliesDocuments(op) || op == params.Plan })
+	defaultOnPush := e.Name == "push" && byEvent
+	otherBranch := follows != "" && isBranch && branch != follows
 	switch {
-	case e.Name == "push" && e.Deleted && reads:
+	case e.Name == "push" && e.Deleted && readsDocuments:
 		return "the push deleted " + e.Ref + ", so there are no documents to apply"
-	case e.Name == "push" && byEvent && e.Ref != "" && !isBranch:
+	case defaultOnPush && e.Ref != "" && !isBranch:
 		return e.Ref + " is not a branch; to converge anyway, set operation to converge"
-	case e.Name == "push" && byEvent && follows != "" && isBranch && branch != follows:
+	case defaultOnPush && otherBranch:
 		return "the push was to " + branch + ", and environments follow " + follows + "; if this one follows " + branch + ", set source-branch to it"
 	case e.Closed && slices.Contains(operations, params.Plan):
 		return fmt.Sprintf("pull request #%d is closed, so there is nothing to plan; to deploy the merged change, set operation to converge", e.PullRequest)
 	}
 	return ""
+}
+
+// appliesDocuments reports whether an operation publishes desired state from the documents of a commit.
+func appliesDocuments(op params.Operation) bool {
+	return op == params.Apply || op == params.Converge || op == params.Promote
 }

@@ -12,10 +12,11 @@ import (
 // FailOn selects the outcomes that fail the step although the operation succeeded. The input fail-on describes them.
 type FailOn struct {
 	Unpublished, Stuck, Stale, Waiting, Drift, Destroy, Unplanned bool
-	// Idle fails a manual run that could only wait.
+	// Idle fails a manual run that deployed and proposed nothing because Units are waiting.
 	Idle bool
 }
 
+// failOn parses the fail-on input.
 func (in inputs) failOn() (f FailOn) {
 	outcomes := map[string]*bool{"failed": new(bool), "unpublished": &f.Unpublished, "stuck": &f.Stuck, "waiting": &f.Waiting,
 		"stale": &f.Stale, "drift": &f.Drift, "destroy": &f.Destroy, "unplanned": &f.Unplanned}
@@ -37,7 +38,7 @@ func (in inputs) failOn() (f FailOn) {
 	return f
 }
 
-// forbidden returns the outcomes of a successful run that fail-on forbids.
+// forbidden returns an error-level problem for each outcome of a successful run that fail-on forbids.
 func forbidden(done Result, failOn FailOn) []report.Problem {
 	run := done.Run
 	var out []report.Problem
@@ -51,12 +52,13 @@ func forbidden(done Result, failOn FailOn) []report.Problem {
 		return out
 	}
 	stuck := unitsThat(run, func(u report.UnitResult) bool { return u.Stuck && u.Outcome == report.Waiting })
+	onlyWaited := run.Result == report.RunWaiting && len(run.DriversRan) == 0 && done.Publication.CandidateRef == ""
 	switch waiting := report.Named(run, report.Waiting); {
 	case failOn.Waiting && run.Result == report.RunWaiting:
 		add("units that wait fail this step: %s", strings.Join(waiting, ", "))
 	case failOn.Stuck && len(stuck) > 0:
 		add("units that need manual recovery fail this step: %s", strings.Join(stuck, ", "))
-	case failOn.Idle && run.Result == report.RunWaiting && len(run.DriversRan) == 0 && done.Publication.CandidateRef == "":
+	case failOn.Idle && onlyWaited:
 		out = append(out, report.Problem{Severity: report.Error, Message: "nothing was deployed, because units wait: " + strings.Join(waiting, ", ")})
 	}
 	if failOn.Drift && run.Result == report.RunDrifted {
@@ -82,7 +84,8 @@ func planForbidden(run report.Run, failOn FailOn) string {
 	if waiting := report.Named(run, report.Waiting); failOn.Waiting && len(waiting) > 0 {
 		parts = append(parts, "units wait: "+strings.Join(waiting, ", "))
 	}
-	if units := unitsThat(run, func(u report.UnitResult) bool { return u.Losses() > u.Changes.Superseded || u.Teardown() }); failOn.Destroy && len(units) > 0 {
+	destroys := func(u report.UnitResult) bool { return u.Losses() > u.Changes.Superseded || u.Teardown() }
+	if units := unitsThat(run, destroys); failOn.Destroy && len(units) > 0 {
 		parts = append(parts, "the plan destroys or replaces resources of "+strings.Join(units, ", "))
 	}
 	if units := unitsThat(run, report.UnitResult.Unplanned); failOn.Unplanned && len(units) > 0 {
@@ -91,10 +94,11 @@ func planForbidden(run report.Run, failOn FailOn) string {
 	return strings.Join(parts, "; ")
 }
 
-func unitsThat(run report.Run, holds func(report.UnitResult) bool) []string {
+// unitsThat returns the names of the run's Units that match.
+func unitsThat(run report.Run, matches func(report.UnitResult) bool) []string {
 	var names []string
 	for _, u := range run.Units {
-		if holds(u) {
+		if matches(u) {
 			names = append(names, u.Unit)
 		}
 	}

@@ -46,7 +46,7 @@ func (s *step) notifier(req Request) notify.Notifier {
 // beginComment starts the comment of a plan, or returns nil if it gets none.
 func (s *step) beginComment(ctx context.Context, req Request) *notify.PlanComment {
 	e := s.event
-	if req.Operation != params.Plan || e.PullRequest == 0 || req.CommentMode == "off" || !s.hasForge() {
+	if req.Operation != params.Plan || e.PullRequest == 0 || !s.commentsEnabled(req) {
 		return nil
 	}
 	comment, err := s.notifier(req).BeginPlan(ctx, notify.PullRequest{Number: e.PullRequest, Head: e.HeadSHA,
@@ -55,16 +55,31 @@ func (s *step) beginComment(ctx context.Context, req Request) *notify.PlanCommen
 	return comment
 }
 
+// commentsEnabled reports whether the request allows comments and the job has a forge to post them on.
+func (s *step) commentsEnabled(req Request) bool { return req.CommentMode != "off" && s.hasForge() }
+
+// postsOutcome reports whether the request's outcome is added to the pull requests that it deploys.
 func (s *step) postsOutcome(req Request) bool {
-	return req.Operation == params.Converge && req.CommentMode != "off" && s.hasForge() && req.Token != "" &&
-		(!s.event.isPullRequest() || s.event.Proposal.Merged)
+	if req.Operation != params.Converge || !s.commentsEnabled(req) || req.Token == "" {
+		return false
+	}
+	return !s.event.isPullRequest() || s.event.Proposal.Merged
 }
 
-// postPlan finishes the comment, which may be nil. It returns an error only if the merge needs a record that is now lost.
+// needsRecordInComment reports whether the deployment after the merge will look for this plan's review record in a comment.
+func (s *step) needsRecordInComment(req Request, done Result) bool {
+	hasRecord := done.Record != nil && len(done.Record.Units) > 0
+	if !done.RecordRequired || !hasRecord || req.PlanOut != "" {
+		return false
+	}
+	return s.event.hasOpenPullRequest() && s.hasForge() && !s.event.Origin().Fork
+}
+
+// postPlan finishes the plan's comment, which may be nil. It returns an error only if the deployment after the merge needs the
+// plan's review record and that could not be stored.
 func (s *step) postPlan(ctx context.Context, req Request, comment *notify.PlanComment, done Result) (err error) {
 	e := s.event
-	needed := done.RecordRequired && done.Record != nil && len(done.Record.Units) > 0 && req.PlanOut == "" &&
-		e.PullRequest != 0 && s.hasForge() && !e.Closed && !e.Origin().Fork
+	needed := s.needsRecordInComment(req, done)
 	const unreviewed = "the plan was not stored, so it will not count as reviewed"
 	switch {
 	case comment != nil:
@@ -100,8 +115,9 @@ func (s *step) post(ctx context.Context, req Request, done Result) {
 		s.warnOf(err, "cannot add the outcome to its pull request")
 	case req.DriftIssue && s.hasForge():
 		call, _ := req.Call.(*engineCall[reconcile.VerifyRequest])
-		check := notify.DriftCheck{Run: done.Run, Workspace: s.gh.Getenv("GITHUB_WORKSPACE"),
-			Partial: call != nil && len(call.Request.Units) > 0 || s.repair.Drift != nil && s.gh.GetInput("partition") != ""}
+		selectsUnits := call != nil && len(call.Request.Units) > 0
+		repairedPartition := s.repair.Drift != nil && s.gh.GetInput("partition") != ""
+		check := notify.DriftCheck{Run: done.Run, Workspace: s.gh.Getenv("GITHUB_WORKSPACE"), Partial: selectsUnits || repairedPartition}
 		if len(s.repair.Repaired) > 0 {
 			check.Repaired = slices.DeleteFunc(slices.Clone(s.repair.Run.Units), func(u report.UnitResult) bool { return u.Outcome != report.Applied })
 		}
@@ -111,16 +127,18 @@ func (s *step) post(ctx context.Context, req Request, done Result) {
 
 // hasOutcome reports whether a converge changed something or left work undone.
 func hasOutcome(run report.Run) bool {
-	return moved(run) || run.Result != report.RunClean && run.Result != report.RunUnchanged
+	return moved(run) || (run.Result != report.RunClean && run.Result != report.RunUnchanged)
 }
 
 // maxDelivered limits the search for pull requests that one run delivered, in commits per branch.
 const maxDelivered = 30
 
-// listCommits sets r.Commits. A failure only makes a warning, because the deployment is done.
+// listCommits sets r.Commits to the recent commits that the run may have deployed. A failure is only a warning, because the
+// deployment is done.
 func (r *Result) listCommits(ctx context.Context, e *engine.Engine) {
 	list := func(revision string) []string {
-		if revision == "" || !hasOutcome(r.Run) || r.Run.Result == report.RunStale || ctx.Err() != nil {
+		delivered := hasOutcome(r.Run) && r.Run.Result != report.RunStale
+		if revision == "" || !delivered || ctx.Err() != nil {
 			return nil
 		}
 		commits, err := e.Checkout.FirstParents(ctx, revision, maxDelivered)
@@ -130,7 +148,8 @@ func (r *Result) listCommits(ctx context.Context, e *engine.Engine) {
 		}
 		return commits
 	}
-	if r.Commits.Source = list(r.Run.SourceRevision); r.Gated {
+	r.Commits.Source = list(r.Run.SourceRevision)
+	if r.Gated {
 		r.Commits.Desired = list(r.Run.DesiredBefore)
 	}
 }

@@ -47,7 +47,7 @@ func formOf(payload map[string]any) form {
 
 // followsStages reports whether the run deploys all stages in order, as a push does.
 func (f form) followsStages() bool {
-	return len(f) == 0 || f["operation"] == "converge" && f["environment"] == allStages
+	return len(f) == 0 || (f["operation"] == "converge" && f["environment"] == allStages)
 }
 
 // deploysCommit reports whether the run applies the documents of its commit.
@@ -55,7 +55,8 @@ func (f form) deploysCommit() bool { return len(f) == 0 || f["operation"] == "co
 
 // check refuses a form with a field that its operation would ignore.
 func (f form) check() error {
-	op, all := f["operation"], f["environment"] == allStages
+	op := f["operation"]
+	all := f["environment"] == allStages
 	used, known := formFields[op]
 	switch {
 	case len(f) == 0:
@@ -75,7 +76,7 @@ func (f form) check() error {
 	return nil
 }
 
-// A preset is one operation, as values that replace the inputs of the step.
+// A preset describes one operation by input values that override those of the step.
 type preset map[string]string
 
 // deployment returns the operations of the job that changes an environment.
@@ -86,21 +87,31 @@ func (f form) deployment(environment string) []preset {
 		p["operation"] = string(params.Converge)
 	case "promote":
 		// Whatever the policy says, the approvers have seen only the plan of the promotion.
-		p["operation"], p["units"], p["reviewed-plan"] = string(params.Converge), "", "require"
+		p["operation"] = string(params.Converge)
+		p["units"] = ""
+		p["reviewed-plan"] = "require"
 		return []preset{{"operation": string(params.Promote), "to-environment": environment, "reviewed": promotionRecord}, p}
 	case "rollback":
-		p["stacks"], p["rollback-revision"], p["reason"] = f["stack"], f["revision"], f["reason"]
+		p["stacks"] = f["stack"]
+		p["rollback-revision"] = f["revision"]
+		p["reason"] = f["reason"]
 	case "hold", "lift-hold":
-		p["stacks"], p["reason"] = f["stack"], f["reason"]
+		p["stacks"] = f["stack"]
+		p["reason"] = f["reason"]
 	case "reapply":
-		p["operation"], p["reapply"], p["accept-new-result"] = string(params.Reconcile), "true", "true"
+		p["operation"] = string(params.Reconcile)
+		p["reapply"] = "true"
+		p["accept-new-result"] = "true"
 	case "delete":
-		p["units"], p["name"] = "", f["unit"]
+		p["units"] = ""
+		p["name"] = f["unit"]
 		if f["stack"] != "" {
-			p["kind"], p["name"] = "stack", f["stack"]
+			p["kind"] = "stack"
+			p["name"] = f["stack"]
 		}
 	case "delete-removed":
-		p["operation"], p["kind"] = string(params.Delete), "removed"
+		p["operation"] = string(params.Delete)
+		p["kind"] = "removed"
 	}
 	return []preset{p}
 }
@@ -110,7 +121,8 @@ func (f form) preview() []preset {
 	p := f.deployment(strings.TrimSuffix(f["environment"], allStages))[0]
 	switch params.Operation(p["operation"]) {
 	case params.Rollback, params.Delete:
-		p["dry"], p["approve"] = "true", ""
+		p["dry"] = "true"
+		p["approve"] = ""
 	case params.Status:
 	default:
 		return nil
@@ -126,7 +138,8 @@ func (f form) promotionPlan() []preset {
 		"units": f["unit"], "stacks": f["stack"]}}
 }
 
-// over returns a lookup of the preset's inputs. The step's own inputs apply where the operation uses them.
+// over returns an input lookup that prefers the preset's values. It falls back to get for the other inputs that the preset's
+// operation uses.
 func (p preset) over(get func(string) string) func(string) string {
 	return func(name string) string {
 		if value, set := p[name]; set || !params.Named(name).InputOf(params.Operation(p["operation"])) {

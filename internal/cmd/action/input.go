@@ -11,7 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 )
 
-// An InputError is a wrong input; the step exits with 2.
+// An InputError reports an invalid input. It makes the step exit with 2.
 type InputError struct {
 	Input   string
 	Problem string
@@ -27,7 +27,7 @@ func (e *InputError) Error() string {
 	return s
 }
 
-// inputs reads the inputs of one operation. Those that it does not use are empty.
+// inputs reads the inputs of one operation. Inputs that the operation does not use read as empty.
 type inputs struct {
 	*parser
 	op params.Operation
@@ -54,7 +54,8 @@ func bound[R any](in inputs, fields func(*R) params.Fields) *R {
 func (in inputs) bind(fields params.Fields) {
 	for _, o := range params.Inputs {
 		value := in.text(o.Name)
-		if value == "" || o.InPolicy && value == o.Default {
+		yieldsToPolicy := o.InPolicy && value == o.Default
+		if value == "" || yieldsToPolicy {
 			continue
 		}
 		var err error
@@ -79,6 +80,7 @@ func (in inputs) bind(fields params.Fields) {
 	}
 }
 
+// list splits an input into values according to its list syntax.
 func (p *parser) list(o params.Option) (values []string) {
 	value := p.get(o.Name)
 	switch {
@@ -120,6 +122,7 @@ func (p *parser) names(name, value string) []string {
 	return names
 }
 
+// boolean reports whether an input is "true". It records an error for any value other than "true", "false" and "".
 func (p *parser) boolean(name string) bool {
 	value := p.get(name)
 	if value != "" && value != "true" && value != "false" {
@@ -130,11 +133,12 @@ func (p *parser) boolean(name string) bool {
 
 // reject records a validation error, if there is one.
 func (in inputs) reject(err *params.Error) {
-	switch {
-	case err == nil:
-	case err.Kind == params.Missing:
-		in.fail(err.Option, fmt.Sprintf("is required by the operation %s", in.op), "set it")
-	default:
-		in.fail(err.Option, err.Problem, "")
+	if err == nil {
+		return
 	}
+	if err.Kind == params.Missing {
+		in.fail(err.Option, fmt.Sprintf("is required by the operation %s", in.op), "set it")
+		return
+	}
+	in.fail(err.Option, err.Problem, "")
 }

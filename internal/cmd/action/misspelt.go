@@ -12,8 +12,8 @@ import (
 // inputPrefix starts the environment variables that hold inputs.
 const inputPrefix = "INPUT_"
 
-// misspelt refuses an unknown input that resembles a strict one, because ignoring it would widen the operation. Other unknown
-// inputs may be variables of the job.
+// misspelt returns an error for an unknown input whose name resembles a strict input, such as unit. Ignoring the typo would widen
+// the operation. Other unknown inputs are accepted, because they may be variables of the job.
 func misspelt(environ []string) error {
 	var all, strict []string
 	for _, in := range params.Inputs {

@@ -62,13 +62,19 @@ func (o Engine) Run(ctx context.Context, req Request, sink report.Sink) (result 
 		err = export.WriteJSON(text, result.Run)
 		result.JSON = text.String()
 	}
-	if errors.As(err, new(*operation.DriverError)) || errors.As(err, new(*reconcile.DriftError)) || errors.As(err, new(*engine.InvalidError)) {
-		err = nil // the Run has the details
+	if describedByRun(err) {
+		return result, nil
 	}
 	return result, err
 }
 
-// A resolver is a Call that needs the repository to find out which commit it is about.
+// describedByRun reports whether err is a failure whose details the Run already contains.
+func describedByRun(err error) bool {
+	return errors.As(err, new(*operation.DriverError)) || errors.As(err, new(*reconcile.DriftError)) ||
+		errors.As(err, new(*engine.InvalidError))
+}
+
+// A resolver is a Call that must read the repository to determine its commit before it runs.
 type resolver interface {
 	resolve(ctx context.Context, e *engine.Engine) error
 }
@@ -114,7 +120,8 @@ func resultOf(outcome operation.Outcome, err error) (Result, error) {
 	return Result{Outcome: outcome}, err
 }
 
-// run reports unreadable documents as problems of a failed run, and still lists the rest.
+// run lists resources as a table and as JSON. Unreadable documents become problems of a failed run, and the rest are still
+// listed.
 func (c *getCall) run(ctx context.Context, e *engine.Engine, sink report.Sink) (Result, error) {
 	table := inspect.Query(*c)
 	result := Result{Outcome: operation.Outcome{Run: report.Run{Operation: string(params.Get), Environment: table.Environment,
@@ -130,7 +137,8 @@ func (c *getCall) run(ctx context.Context, e *engine.Engine, sink report.Sink) (
 		sink.Event(note)
 	}
 	if len(list.Errors) > 0 {
-		result.Run.Result, result.Run.Problems = report.RunFailed, report.Problems(errors.Join(list.Errors...))
+		result.Run.Result = report.RunFailed
+		result.Run.Problems = report.Problems(errors.Join(list.Errors...))
 	}
 	if result.Text, err = inForm(table, list); err != nil {
 		return Result{}, err
@@ -145,6 +153,7 @@ func (c *getCall) run(ctx context.Context, e *engine.Engine, sink report.Sink) (
 	return result, err
 }
 
+// inForm renders a list in the query's output format.
 func inForm(query inspect.Query, list inspect.List) (string, error) {
 	text := &strings.Builder{}
 	err := query.Write(text, list)

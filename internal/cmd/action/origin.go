@@ -69,7 +69,9 @@ func proposalOf(payload map[string]any) Proposal {
 	}
 }
 
+// origin trusts a pull request if it is merged or comes from a branch of this repository.
 func (p Proposal) origin(e Event) Origin {
+	foreignBase := e.Repository != "" && !sameRepository(p.Base, e.Repository)
 	switch {
 	case p.Merged:
 		return Origin{Commits: known(e.SHA, p.Merge)}
@@ -77,7 +79,7 @@ func (p Proposal) origin(e Event) Origin {
 		return Origin{Untrusted: &driver.Distrust{Reason: "the pull request's repository is gone"}, Fork: true}
 	case p.Head == "" || p.Base == "":
 		return Origin{Untrusted: &driver.Distrust{Reason: "the event " + e.Name + " does not say which repository the pull request comes from"}}
-	case !sameRepository(p.Head, p.Base) || e.Repository != "" && !sameRepository(p.Base, e.Repository):
+	case !sameRepository(p.Head, p.Base) || foreignBase:
 		return Origin{Untrusted: &driver.Distrust{Reason: "the pull request comes from another repository, " + p.Head}, Fork: true}
 	case !isBranch(p.Ref):
 		return Origin{Untrusted: &driver.Distrust{Reason: "the pull request's head is not a branch of this repository, so its author may not be allowed to write here"}, Fork: true}
@@ -105,6 +107,7 @@ func isBranch(ref string) bool {
 	return ref != "" && !strings.HasPrefix(strings.ToLower(strings.TrimLeft(ref, "/")), "refs/")
 }
 
+// known returns the commits that are not empty.
 func known(commits ...string) []string {
 	return slices.DeleteFunc(commits, func(c string) bool { return c == "" })
 }

@@ -4,83 +4,18 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
-	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/stepfile"
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
-	"github.com/gitopsctr/gitopsctr/internal/report"
 )
-
-// A tally sums up the operations of a step.
-type tally struct {
-	result                        report.Result
-	waiting, failed, drifted, ran []string
-	reconciled                    bool // an operation moved a branch or changed live infrastructure
-	changed                       []string
-	destroys                      int // resources that a plan destroys or replaces, and Units that it deletes
-	changes                       driver.Changes
-	planJSON, commentURL          string
-}
-
-// severity orders results from best to worst. A step reports its worst.
-var severity = []report.Result{
-	"", report.RunUnchanged, report.RunClean, report.RunPlanned, report.RunPublished, report.RunProposed, report.RunStale,
-	report.RunHeld, report.RunWaiting, report.RunDrifted, report.RunFailed,
-}
-
-func (t *tally) add(run report.Run) {
-	deployed := t.result == report.RunPublished && run.Operation == string(params.Converge) // the follow-up of a rollback or deletion
-	if deployed || slices.Index(severity, run.Result) > slices.Index(severity, t.result) {
-		t.result = run.Result
-	}
-	t.waiting = union(t.waiting, report.Named(run, report.Waiting))
-	t.failed = union(t.failed, report.Named(run, report.Failed))
-	t.drifted = union(t.drifted, report.Named(run, report.Drifted))
-	t.ran = union(t.ran, run.DriversRan)
-	t.changed = union(t.changed, changedUnits(run))
-	slices.Sort(t.changed)
-	t.reconciled = t.reconciled || moved(run)
-	t.destroys += report.CountPlan(run).Destroys()
-	for _, u := range run.Units {
-		if u.Outcome == report.Planned || u.Outcome == report.Applied || u.Outcome == report.Destroyed || u.Teardown() {
-			t.changes = sum(t.changes, u.Changes)
-		}
-	}
-}
-
-func sum(a, b driver.Changes) driver.Changes {
-	return driver.Changes{
-		Create: a.Create + b.Create, Update: a.Update + b.Update, Replace: a.Replace + b.Replace, Destroy: a.Destroy + b.Destroy,
-		Forget: a.Forget + b.Forget, Move: a.Move + b.Move, Import: a.Import + b.Import,
-	}
-}
 
 // counts returns changes as one line of JSON.
 func counts(c driver.Changes) string {
 	return fmt.Sprintf(`{"create":%d,"update":%d,"replace":%d,"destroy":%d,"forget":%d,"move":%d,"import":%d}`, c.Create,
 		c.Update, c.Replace, c.Destroy, c.Forget, c.Move, c.Import)
-}
-
-// moved reports whether a run moved a branch or changed live infrastructure.
-func moved(run report.Run) bool {
-	if run.DesiredRevision != run.DesiredBefore || run.ObservedRevision != run.ObservedBefore {
-		return true
-	}
-	return slices.ContainsFunc(run.Units, func(u report.UnitResult) bool {
-		return u.Outcome == report.Applied || u.Outcome == report.Destroyed
-	})
-}
-
-func union(names, more []string) []string {
-	for _, name := range more {
-		if !slices.Contains(names, name) {
-			names = append(names, name)
-		}
-	}
-	return names
 }
 
 // outputsOf returns the applicable outputs, starting with those of docs/spec/promotion-git-action.md, section 8.4.
@@ -97,7 +32,7 @@ func outputsOf(result Result, t tally) []stepfile.Output {
 	}
 	out = append(out, result.Published()...)
 	add("reconciled", fmt.Sprint(t.reconciled))
-	for _, o := range out {
+	for _, o := range out { // each name with underscores also exists with hyphens
 		if twin := strings.ReplaceAll(o.Name, "_", "-"); twin != o.Name {
 			add(twin, o.Value)
 		}
@@ -139,7 +74,7 @@ func outputsOf(result Result, t tally) []stepfile.Output {
 	return out
 }
 
-// maxJSON is how long an output may be: a job's outputs are limited to 1 MB together.
+// maxJSON is the maximum length in bytes of the json output. A job's outputs are limited to 1 MB together.
 const maxJSON = 900_000
 
 // oneLine compacts JSON.
@@ -151,7 +86,7 @@ func oneLine(text string) string {
 	return out.String()
 }
 
-// list is a JSON list on one line.
+// list encodes names as a JSON array on one line.
 func list(names []string) string {
 	text, err := json.Marshal(append([]string{}, names...))
 	if err != nil {

@@ -15,6 +15,7 @@ import (
 // dir. It returns the first *InputError in the order of docs/spec/promotion-git-action.md, section 8.2.
 func Parse(get func(name string) string, event Event, dir string) (Job, error) {
 	p := &parser{get: get, event: event}
+	// Check the boolean inputs first. Only the first error is kept, so these three take precedence.
 	for _, name := range []string{"dry", "plan", "reapply"} {
 		p.boolean(name)
 	}
@@ -47,7 +48,8 @@ func Parse(get func(name string) string, event Event, dir string) (Job, error) {
 		p.applyEvent(&req, byEvent)
 		job.Requests = append(job.Requests, req)
 		if next := in.followUp(req.Call); next != nil {
-			req.Operation, req.Call = params.Converge, next
+			req.Operation = params.Converge
+			req.Call = next
 			job.Requests = append(job.Requests, req)
 		}
 	}
@@ -68,14 +70,18 @@ type parser struct {
 
 // checkUsed refuses, or warns about, an input that is set although no operation of the step uses it.
 func (p *parser) checkUsed(in params.Option, operations []params.Operation) {
-	if value := p.get(in.Name); value == "" || value == in.Default || len(operations) == 0 || in.InputOf(operations...) {
+	value := p.get(in.Name)
+	isSet := value != "" && value != in.Default
+	if !isSet || len(operations) == 0 || in.InputOf(operations...) {
 		return
 	}
 	users := slices.Concat(in.For, in.ActionOnly)
-	why, fix := fmt.Sprintf("the operation %s does not use it", operations[0]), "it is for "+oneOf(users)
+	why := fmt.Sprintf("the operation %s does not use it", operations[0])
+	fix := "it is for " + oneOf(users)
 	switch {
 	case len(users) == 0:
-		why, fix = "this version of the action does not use it", "remove it, and test github.ref in the job's if condition"
+		why = "this version of the action does not use it"
+		fix = "remove it, and test github.ref in the job's if condition"
 	case in.Name == "environment" && operations[0] == params.Promote:
 		fix = "promote takes from-environment and to-environment"
 	}
@@ -97,22 +103,25 @@ func oneOf(operations []params.Operation) string {
 // applyEvent adjusts a request to the event: its trust, and the commit under review.
 func (p *parser) applyEvent(req *Request, byEvent bool) {
 	op := req.Operation
-	req.Trust, req.Queued = p.trust(op), p.event.queuedRun(op)
+	req.Trust = p.trust(op)
+	req.Queued = p.event.queuedRun(op)
 	switch c := req.Call.(type) {
 	case *planCall:
 		c.UnderReview = p.review(op, &c.ApplyRequest)
 		c.ForcedBranch = p.forcedBranch(c.SourceRevision)
 		// An unplanned Unit might destroy anything. But a merge queue runs no drivers, and its pull requests were planned already.
 		queued := p.event.Name == "merge_group" && req.Untrusted != nil
-		req.FailOn.Unplanned = req.FailOn.Unplanned || req.FailOn.Destroy && !queued
+		if req.FailOn.Destroy && !queued {
+			req.FailOn.Unplanned = true
+		}
 	case *prepareCall:
 		if c.Shards > 0 {
 			c.UnderReview = p.review(op, &c.Request)
-			c.Dry = p.event.PullRequest != 0 && !p.event.Closed || p.event.Name == "merge_group" // these shards only plan
+			c.Dry = p.event.hasOpenPullRequest() || p.event.Name == "merge_group" // these shards only plan
 		}
 	case *engineCall[converge.Request]:
 		c.Request.RepairDrift = p.repairsDrift()
-		req.ListEndpoints = p.event.PullRequest != 0 && !p.event.Closed
+		req.ListEndpoints = p.event.hasOpenPullRequest()
 	case *engineCall[reconcile.VerifyRequest]:
 		req.FailOn.Drift = req.FailOn.Drift || !byEvent
 	case *getCall:
@@ -120,7 +129,8 @@ func (p *parser) applyEvent(req *Request, byEvent bool) {
 	}
 }
 
-// repairsDrift reports whether the step's converge repairs drift. A step that follows its event still deploys pushes in full.
+// repairsDrift reports whether the step's converge repairs drift. Without an explicit operation, only scheduled runs do, so that
+// pushes are still deployed in full.
 func (p *parser) repairsDrift() bool {
 	return p.boolean("repair-drift") && (p.get("operation") != "" || p.event.Name == "schedule")
 }
@@ -133,6 +143,7 @@ func (p *parser) forcedBranch(revision string) string {
 	return strings.TrimPrefix(p.event.Ref, "refs/heads/")
 }
 
+// fail records an InputError, unless an earlier error was recorded.
 func (p *parser) fail(name, problem, fix string) {
 	if p.err == nil {
 		p.err = &InputError{name, problem, fix}

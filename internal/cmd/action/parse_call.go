@@ -14,6 +14,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/deletion"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
@@ -31,66 +32,35 @@ func (in inputs) request(dir string) Request {
 	if err := driver.CheckAllowed(r.DriverEnv); err != nil {
 		in.fail("driver-env", "cannot be used: "+err.Error(), "")
 	}
-	r.Directory, r.FailOn = platform.Absolute(dir, r.Directory), in.failOn()
+	r.Directory = platform.Absolute(dir, r.Directory)
+	r.FailOn = in.failOn()
 	r.Review = in.reviewPolicy(r)
 	return r
 }
 
-// call binds the operation's own request, and adds the defaults that come from the event.
+// call builds the operation's Call from the inputs and the event's defaults. It returns nil for comment and for unknown
+// operations.
 func (in inputs) call() Call {
 	target := *bound(in, params.TargetFields)
 	switch in.op {
 	case params.Prepare:
-		r := &prepareCall{Request: apply.Request{Target: target, Authored: true, Default: true}}
-		in.bind(params.Fields{"desired-revision": &r.DesiredRevision, "shards": &r.Shards})
-		if r.Shards > maxShards {
-			in.fail("shards", fmt.Sprintf("is %d", r.Shards), fmt.Sprintf("a matrix has at most %d jobs", maxShards))
-		}
-		return r
+		return in.callPrepare(target)
 	case params.Apply:
 		r := bound(in, params.ApplyFields)
 		in.selectRevision(r, r.Authored)
 		return callOf((*engine.Engine).Apply, r)
 	case params.Converge:
-		// A step deploys its own commit by default. The commit of a pull request's event may be on a desired branch instead.
-		r := bound(in, params.ConvergeFields)
-		r.Default = r.SelectsNothing()
-		r.Authored = r.Authored || len(r.Files) == 0 && in.text("authored") == "" && !in.event.isPullRequest()
-		in.selectRevision(&r.ApplyRequest, r.Authored || len(r.Files) > 0)
-		return callOf((*engine.Engine).Converge, r)
+		return in.callConverge()
 	case params.Plan:
-		r := &planCall{Request: *bound(in, params.PlanFields)}
-		r.Default = r.SelectsNothing()
-		r.Authored = len(r.Files) == 0
-		r.Unmerged = (in.event.isPullRequest() && !in.event.Closed) || in.event.Name == "merge_group"
-		if r.SourceRevision == "" && in.event.Candidate.BaseRef != in.event.DefaultBranch {
-			r.PullRequest = in.event.Candidate
-		}
-		return r
+		return in.callPlan()
 	case params.Promote:
-		r := bound(in, params.PromoteFields)
-		r.SourceDesiredRevision = cmp.Or(r.SourceDesiredRevision, in.text("source-revision"))
-		r.Hotfix, r.SpecificationRevision = r.SpecificationRevision != "", cmp.Or(r.SpecificationRevision, in.event.SHA)
-		r.ForcedBranch = in.forcedBranch(r.SpecificationRevision)
-		return callOf((*engine.Engine).Promote, r)
+		return in.callPromote()
 	case params.Reconcile:
-		r, units := bound(in, params.ReconcileFields), in.units()
-		if r.Unit = cmp.Or(units...); len(units) > 1 {
-			in.fail("units", "names more than one Unit, and reconcile runs one", "use converge for several")
-		}
-		return callOf((*engine.Engine).Reconcile, r)
+		return in.callReconcile()
 	case params.Rollback:
 		return callOf((*engine.Engine).Rollback, bound(in, params.RollbackFields))
 	case params.Delete:
-		r, kind := bound(in, params.DeleteFields), cmp.Or(in.text("kind"), "unit")
-		r.Kind, r.Removed = map[string]string{"stack": "Stack", "stacktemplate": "StackTemplate"}[kind], kind == "removed"
-		if r.Kind == "" && !r.Removed && kind != "unit" {
-			in.fail("kind", fmt.Sprintf("is %q", kind), "use unit, stack, stacktemplate or removed")
-		}
-		if r.UID == "" && !r.Removed && in.event.Name != "workflow_dispatch" { // starting a manual run is the confirmation
-			in.reject(&params.Error{Kind: params.Missing, Option: "uid"})
-		}
-		return callOf((*engine.Engine).Delete, r)
+		return in.callDelete()
 	case params.Verify:
 		r := bound(in, params.VerifyFields)
 		r.Able = len(r.Units) == 0 // the CLI refuses Units that cannot be verified
@@ -122,35 +92,111 @@ func (in inputs) call() Call {
 	return nil
 }
 
-// followUp returns the converge that deploys a rollback or deletion, or nil. It applies no documents, which would undo the change.
+func (in inputs) callPrepare(target environment.Target) Call {
+	r := &prepareCall{Request: apply.Request{Target: target, Authored: true, Default: true}}
+	in.bind(params.Fields{"desired-revision": &r.DesiredRevision, "shards": &r.Shards})
+	if r.Shards > maxShards {
+		in.fail("shards", fmt.Sprintf("is %d", r.Shards), fmt.Sprintf("a matrix has at most %d jobs", maxShards))
+	}
+	return r
+}
+
+func (in inputs) callConverge() Call {
+	// A step deploys its own commit by default. The commit of a pull request's event may be on a desired branch instead.
+	r := bound(in, params.ConvergeFields)
+	r.Default = r.SelectsNothing()
+	if len(r.Files) == 0 && in.text("authored") == "" && !in.event.isPullRequest() {
+		r.Authored = true
+	}
+	in.selectRevision(&r.ApplyRequest, r.Authored || len(r.Files) > 0)
+	return callOf((*engine.Engine).Converge, r)
+}
+
+func (in inputs) callPlan() Call {
+	r := &planCall{Request: *bound(in, params.PlanFields)}
+	r.Default = r.SelectsNothing()
+	r.Authored = len(r.Files) == 0
+	r.Unmerged = (in.event.isPullRequest() && !in.event.Closed) || in.event.Name == "merge_group"
+	if r.SourceRevision == "" && in.event.Candidate.BaseRef != in.event.DefaultBranch {
+		r.PullRequest = in.event.Candidate
+	}
+	return r
+}
+
+func (in inputs) callPromote() Call {
+	r := bound(in, params.PromoteFields)
+	r.SourceDesiredRevision = cmp.Or(r.SourceDesiredRevision, in.text("source-revision"))
+	r.Hotfix = r.SpecificationRevision != ""
+	r.SpecificationRevision = cmp.Or(r.SpecificationRevision, in.event.SHA)
+	r.ForcedBranch = in.forcedBranch(r.SpecificationRevision)
+	return callOf((*engine.Engine).Promote, r)
+}
+
+func (in inputs) callReconcile() Call {
+	r := bound(in, params.ReconcileFields)
+	units := in.units()
+	r.Unit = cmp.Or(units...)
+	if len(units) > 1 {
+		in.fail("units", "names more than one Unit, and reconcile runs one", "use converge for several")
+	}
+	return callOf((*engine.Engine).Reconcile, r)
+}
+
+func (in inputs) callDelete() Call {
+	r := bound(in, params.DeleteFields)
+	kind := cmp.Or(in.text("kind"), "unit")
+	r.Kind = map[string]string{"stack": "Stack", "stacktemplate": "StackTemplate"}[kind]
+	r.Removed = kind == "removed"
+	if r.Kind == "" && !r.Removed && kind != "unit" {
+		in.fail("kind", fmt.Sprintf("is %q", kind), "use unit, stack, stacktemplate or removed")
+	}
+	if r.UID == "" && !r.Removed && in.event.Name != "workflow_dispatch" { // starting a manual run is the confirmation
+		in.reject(&params.Error{Kind: params.Missing, Option: "uid"})
+	}
+	return callOf((*engine.Engine).Delete, r)
+}
+
+// followUp returns the converge that deploys a rollback or deletion, or nil. That converge applies no documents, because they
+// would undo the change.
 func (in inputs) followUp(first Call) Call {
-	if !params.Named("converge").InputOf(in.op) || in.boolean("dry") || in.boolean("plan") || in.text("converge") == "false" {
+	if !params.Named("converge").InputOf(in.op) {
+		return nil
+	}
+	previews := in.boolean("dry") || in.boolean("plan")
+	if previews || in.text("converge") == "false" {
 		return nil
 	}
 	next := bound(in, params.ConvergeFields)
-	next.Units, next.Stacks = nil, nil // a rollback also restores consumers
+	// Drop the selection, because a rollback also restores the consumers of the selected Units.
+	next.Units = nil
+	next.Stacks = nil
 	if c, ok := first.(*engineCall[deletion.Request]); ok {
 		d := c.Request
 		if d.KeepResources || d.TornDownByHand || d.Cancel {
 			return nil
 		}
-		if next.WithoutDependencies = true; d.Kind == "" && !d.Removed {
+		next.WithoutDependencies = true
+		if d.Kind == "" && !d.Removed {
 			next.Units = []string{d.Name}
 		}
 	}
 	return callOf((*engine.Engine).Converge, next)
 }
 
+// query builds the Call that lists the resources of a selector.
 func (in inputs) query(selector string) Call {
 	if err := inspect.CheckSelector(selector); err != nil {
 		in.fail("kind", "cannot be used: "+err.Error(), "")
 	}
 	q := bound(in, params.GetFields)
-	q.Selector, q.Output, q.Overview = selector, inspect.Table, in.op == params.Status
+	q.Selector = selector
+	q.Output = inspect.Table
+	q.Overview = in.op == params.Status
 	return (*getCall)(q)
 }
 
-// selectRevision completes the source of a request. With atEvent, it defaults to the commit of the event.
+// selectRevision sets the request's source revision and force-pushed branch. With atEvent, the revision defaults to the event's
+// commit.
 func (in inputs) selectRevision(r *apply.Request, atEvent bool) {
 	if atEvent {
 		r.SourceRevision = cmp.Or(r.SourceRevision, in.event.SHA)
@@ -158,6 +204,7 @@ func (in inputs) selectRevision(r *apply.Request, atEvent bool) {
 	r.ForcedBranch = in.forcedBranch(r.SourceRevision)
 }
 
+// reviewPolicy builds the conditions for applying plans from the review inputs.
 func (in inputs) reviewPolicy(r Request) review.Policy {
 	options := params.Review{ForbidDestroy: in.op != params.Plan && r.FailOn.Destroy}
 	in.bind(options.Fields())

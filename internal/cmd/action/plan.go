@@ -15,25 +15,29 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report/markdown"
 )
 
-// changedUnits are the Units that a run changed, or would change.
+// changedUnits returns the Units that a run changed, or would change.
 func changedUnits(run report.Run) []string {
-	var names []string
-	for _, u := range run.Units {
-		f := u.Forecast
-		switch {
-		case u.Outcome == report.Applied, u.Outcome == report.Destroyed,
-			u.Outcome == report.Planned && (f == nil || u.Changes.Any() || f.Changed || f.Certainty == report.DocumentOnly),
-			f != nil && (f.Teardown || f.Certainty == report.Deferred):
-			names = append(names, u.Unit)
-		}
+	return unitsThat(run, func(u report.UnitResult) bool { return wasChanged(u) || wouldChange(u) })
+}
+
+// wouldChange reports whether a plan expects a Unit to change.
+func wouldChange(u report.UnitResult) bool {
+	forecast := u.Forecast
+	switch {
+	case forecast == nil:
+		return u.Outcome == report.Planned
+	case forecast.Teardown, forecast.Certainty == report.Deferred:
+		return true
+	case u.Outcome != report.Planned:
+		return false
 	}
-	return names
+	return u.Changes.Any() || forecast.Changed || forecast.Certainty == report.DocumentOnly
 }
 
 // planFiles writes a plan as JSON and Markdown to the report directory. It returns the JSON file's path, or "". The path is
 // relative to the workspace if possible, so that it works outside the container.
 func (s *step) planFiles(req Request, run report.Run) string {
-	if req.ReportDir == "" || req.Operation != params.Plan && req.Operation != params.Verify {
+	if req.ReportDir == "" || (req.Operation != params.Plan && req.Operation != params.Verify) {
 		return ""
 	}
 	dir := platform.Absolute(req.Directory, req.ReportDir)
@@ -63,7 +67,7 @@ func writePlanFiles(stem string, run report.Run, trees ...string) error {
 	)
 }
 
-// keepRecord stores the record of a plan in the file of plan-out and in the comment, which may be nil.
+// keepRecord stores a plan's review record in the file that plan-out names and in the comment, which may be nil.
 func (s *step) keepRecord(req Request, comment *notify.PlanComment, done *Result) (err error) {
 	if req.PlanOut != "" {
 		err = review.WriteFile(req.Directory, req.PlanOut, s.process.Dir, req.Environment, done.Record)

@@ -21,6 +21,7 @@ type planCall struct {
 	PullRequest gate.CandidateCheck
 }
 
+// resolve selects the candidate if the pull request goes into a desired branch, and otherwise the commit under review.
 func (c *planCall) resolve(ctx context.Context, e *engine.Engine) (err error) {
 	var name, configuration string
 	base := c.PullRequest.BaseRef
@@ -40,10 +41,13 @@ func (c *planCall) resolve(ctx context.Context, e *engine.Engine) (err error) {
 		return &InputError{Input: "files", Fix: "remove files and partition",
 			Problem: "cannot be planned on a pull request into " + base + ", which already contains the desired state"}
 	}
-	c.Candidate, c.Revision, c.Authored = c.PullRequest.Head, configuration, false
+	c.Candidate = c.PullRequest.Head
+	c.Revision = configuration
+	c.Authored = false
 	return nil
 }
 
+// run makes the plan. For untrusted code it only compares documents and runs no driver.
 func (c *planCall) run(ctx context.Context, e *engine.Engine, sink report.Sink) (Result, error) {
 	if c.Untrusted == nil {
 		return resultOf(e.Plan(ctx, c.Request))

@@ -9,10 +9,12 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
-// listEndpoints sets r.Endpoints after a converge. A failure only makes a warning, because the deployment is done.
+// listEndpoints sets r.Endpoints to the URLs that a converge deployed, if the request asks for them. A failure is only a warning,
+// because the deployment is done.
 func (r *Result) listEndpoints(ctx context.Context, e *engine.Engine, req Request) {
 	call, converged := req.Call.(*engineCall[converge.Request])
-	if !converged || !req.ListEndpoints || len(r.Run.Units) == 0 || ctx.Err() != nil {
+	requested := converged && req.ListEndpoints
+	if !requested || len(r.Run.Units) == 0 || ctx.Err() != nil {
 		return
 	}
 	var err error
@@ -24,7 +26,8 @@ func (r *Result) listEndpoints(ctx context.Context, e *engine.Engine, req Reques
 // postPreview reports a converge on the pull request that started it.
 func (s *step) postPreview(ctx context.Context, req Request, done Result) {
 	call, converged := req.Call.(*engineCall[converge.Request])
-	if !converged || s.event.PullRequest == 0 || req.CommentMode == "off" || !s.hasForge() || req.Token == "" || ctx.Err() != nil {
+	canComment := s.event.PullRequest != 0 && s.commentsEnabled(req) && req.Token != ""
+	if !converged || !canComment || ctx.Err() != nil {
 		return
 	}
 	s.warnOf(s.notifier(req).PostPreview(ctx, notify.Preview{PullRequest: s.event.PullRequest, Head: s.event.HeadSHA,

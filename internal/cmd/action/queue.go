@@ -10,8 +10,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
-// A QueuedRun is a run that deploys a commit of a branch. A forge keeps only the last job that joined a concurrency group, so a
-// re-run or a late run may have cancelled the job of a newer commit. The zero value is any other run.
+// A QueuedRun identifies a run that deploys a commit of a branch. It is the zero value for all other runs. A forge keeps only the
+// last job that joined a concurrency group, so a re-run or a late run may have cancelled the job of a newer commit.
 type QueuedRun struct {
 	Branch, Commit string
 	Rerun          bool
@@ -19,15 +19,17 @@ type QueuedRun struct {
 
 func (e Event) queuedRun(op params.Operation) QueuedRun {
 	branch, ok := strings.CutPrefix(e.Ref, "refs/heads/")
-	if !ok || op != params.Converge && op != params.Apply && op != params.Promote {
+	if !ok || !appliesDocuments(op) {
 		return QueuedRun{}
 	}
 	return QueuedRun{Branch: branch, Commit: e.SHA, Rerun: e.Attempt > 1}
 }
 
-// warnings names the commit whose job this run may have cancelled.
+// warnings returns a warning if this is a re-run or a stale run and the branch has another head, whose job this run may have
+// cancelled.
 func (q QueuedRun) warnings(ctx context.Context, e *engine.Engine, run report.Run) []report.Problem {
-	if q.Commit == "" || !q.Rerun && run.Result != report.RunStale || ctx.Err() != nil {
+	late := q.Rerun || run.Result == report.RunStale
+	if q.Commit == "" || !late || ctx.Err() != nil {
 		return nil
 	}
 	head, exists, err := e.Checkout.RemoteHead(ctx, q.Branch)

@@ -11,7 +11,7 @@ import (
 // A Request is one validated operation of a step.
 type Request struct {
 	Operation params.Operation
-	// Environment is the one that reports name: the target, in a promotion.
+	// Environment names the environment in reports. In a promotion it is the target.
 	Environment string
 	// Call is nil for comment, which needs no engine.
 	Call Call
@@ -23,7 +23,7 @@ type Request struct {
 	Trust
 }
 
-// Reporting says what the step does with a result.
+// Reporting holds the options that control how the step reports a result.
 type Reporting struct {
 	FailOn FailOn
 	// CommentMode is update, changes, recreate or off.
@@ -63,7 +63,7 @@ type Result struct {
 	Commits notify.RecentCommits
 }
 
-// A Job holds the Requests of a step, in order. A failure skips the rest, except a drift check.
+// A Job holds the Requests of a step, in order. After a failure the remaining Requests are skipped, except for a drift check.
 type Job struct {
 	Requests []Request
 	// Idle is the reason why there are no Requests, or "".

@@ -17,17 +17,23 @@ import (
 
 // reviews reports whether a plan on this event is for a proposed change.
 func (e Event) reviews() bool {
-	return e.isPullRequest() || e.Name == "merge_group" || e.Name == "workflow_run" || e.Name == "issue_comment" && e.PullRequest != 0
+	switch e.Name {
+	case "merge_group", "workflow_run":
+		return true
+	}
+	return e.isPullRequest() || e.isPullRequestComment()
 }
+
+func (e Event) isPullRequestComment() bool { return e.Name == "issue_comment" && e.PullRequest != 0 }
 
 // review returns the commit under review, or the zero value if it is the event's own. It fails if the commit is unknown.
 func (e Event) review() (engine.Review, error) {
 	switch {
 	case e.Name == "pull_request_target" && e.Proposal.SHA == "":
 		return engine.Review{}, errors.New("the event pull_request_target does not name the pull request's commit")
-	case e.Name == "issue_comment" && e.PullRequest != 0 && e.Proposal.SHA == "":
+	case e.isPullRequestComment() && e.Proposal.SHA == "":
 		return engine.Review{}, cmp.Or(e.lookupErr, errors.New("the pull request's head commit is unknown"))
-	case e.Name == "pull_request_target", e.Name == "issue_comment" && e.PullRequest != 0:
+	case e.Name == "pull_request_target", e.isPullRequestComment():
 		return engine.Review{PullRequest: e.PullRequest, Head: e.Proposal.SHA, Merge: e.Proposal.Merge}, nil
 	case e.Name == "workflow_run" && e.Run.HeadSHA == "":
 		return engine.Review{}, errors.New("the event workflow_run does not name its run's commit")
@@ -61,11 +67,11 @@ func (p *parser) review(op params.Operation, req *apply.Request) (u underReview)
 	return u
 }
 
-// lookUpPullRequest completes a comment event, which names a pull request but not its commit.
+// lookUpPullRequest asks the forge for the head of the pull request that a comment is on. The comment's event has only the
+// number.
 func (s *step) lookUpPullRequest(ctx context.Context) error {
 	e := &s.event
-	if e.Name != "issue_comment" || e.PullRequest == 0 || s.gh.GetInput("source-revision") != "" ||
-		s.gh.GetInput("operation") != string(params.Plan) {
+	if !e.isPullRequestComment() || s.gh.GetInput("source-revision") != "" || s.gh.GetInput("operation") != string(params.Plan) {
 		return nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, notify.Timeout)
@@ -80,6 +86,7 @@ func (s *step) lookUpPullRequest(ctx context.Context) error {
 	}
 	e.Proposal = Proposal{Head: found.HeadRepository, Base: found.BaseRepository, Ref: found.HeadRef, SHA: found.HeadSHA,
 		Merge: found.Merge, Merged: found.Merged}
-	e.Closed, e.HeadSHA = e.Closed || found.Closed, found.HeadSHA
+	e.Closed = e.Closed || found.Closed
+	e.HeadSHA = found.HeadSHA
 	return nil
 }

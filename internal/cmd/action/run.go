@@ -86,10 +86,10 @@ type step struct {
 
 func (s *step) run(ctx context.Context, ops Operations) int {
 	event, err := readEvent(s.gh)
-	if err == nil {
-		err = misspelt(s.process.Environ)
-	}
 	if err != nil {
+		return s.end(report.RunFailed, err)
+	}
+	if err := misspelt(s.process.Environ); err != nil {
 		return s.end(report.RunFailed, err)
 	}
 	s.event = event
@@ -104,7 +104,8 @@ func (s *step) run(ctx context.Context, ops Operations) int {
 	return s.runJob(ctx, ops, job, err)
 }
 
-// runJob runs the Requests of a Job, or reports the error of its parsing.
+// runJob runs the Requests of a Job and returns the exit code. If err, the error from parsing the Job, is not nil, it reports
+// that instead.
 func (s *step) runJob(ctx context.Context, ops Operations, job Job, err error) int {
 	for _, w := range job.Warnings {
 		s.all.Problems = append(s.all.Problems, report.Problem{Severity: report.Warning, Message: w})
@@ -119,92 +120,29 @@ func (s *step) runJob(ctx context.Context, ops Operations, job Job, err error) i
 	code := exitOK
 	for _, req := range job.Requests {
 		// A failed deployment must not hide the drift of other Units.
-		if s.tally.result == report.RunFailed && (req.Operation != params.Verify || code == exitUsage || ctx.Err() != nil) {
+		runsAfterFailure := req.Operation == params.Verify && code != exitUsage && ctx.Err() == nil
+		if s.tally.result == report.RunFailed && !runsAfterFailure {
 			break
 		}
 		s.all.Environment = req.Environment
 		result := s.do(ctx, req, len(job.Requests), ops)
 		code = max(code, result)
-		if req.Operation != params.Converge && s.tally.result == report.RunProposed { // to be merged first
+		if req.Operation != params.Converge && s.tally.result == report.RunProposed { // the follow-up must wait for the merge
 			break
 		}
 	}
 	return code
 }
 
-// do runs one Request and reports its result.
-func (s *step) do(ctx context.Context, req Request, of int, ops Operations) int {
-	if req.Operation == params.Comment {
-		url, err := s.commentFromFile(ctx, req)
-		return s.end(report.RunPublished, err, stepfile.Output{Name: "comment-url", Value: url})
-	}
-	sink := newSink(s.log)
-	bus := report.Serial(sink)
-	comment := s.beginComment(ctx, req)
-	if comment != nil {
-		bus = report.Serial(sink, comment)
-	}
-	stop := bus.Heartbeat(ctx, heartbeat)
-	req.Review.PullRequests = s.notifier(req).ReviewedPlans(req.PlanAuthor)
-	req.ListCommits = s.postsOutcome(req)
-	done, err := s.runOnce(ctx, req, bus, ops)
-	err = errors.Join(err, s.keepRecord(req, comment, &done))
-	run := done.Run
-	s.tally.changed = union(s.tally.changed, done.Publication.Units)
-	s.tally.reconciled = s.tally.reconciled || done.Reconciled != nil && *done.Reconciled
-	stop()
-	sink.Close()
-	if run.Operation == "" { // it failed before it began
-		run.Operation, run.Environment = string(req.Operation), req.Environment
-	}
-
-	if text := s.event.behind(); text != "" && req.Operation == params.Plan {
-		behind := report.Problem{Severity: report.Warning, Message: text}
-		run.Problems = append(run.Problems, behind)
-		bus.Event(behind)
-	}
-	if plan, ok := req.Call.(*planCall); ok && plan.Static && done.RecordRequired && s.event.PullRequest != 0 && report.CountPlan(run).Unplanned > 0 {
-		run.Problems = append(run.Problems, report.Unreviewed())
-	}
-	s.all.Problems = append(s.all.Problems, run.Problems...)
-	s.all.Units = append(s.all.Units, run.Units...)
+// end writes the outputs of a step that ends without an engine result, and returns the exit code. If err is not nil, the result
+// is failed.
+func (s *step) end(result report.Result, err error, outputs ...stepfile.Output) int {
+	bus := report.Serial(newSink(s.log))
 	code := exitOK
 	if err != nil {
-		run.Result, done = report.RunFailed, Result{}
-		if errors.As(err, &done.NoTarget) {
-			err = errors.New(done.NoTarget.Naming("the input " + s.revisionInput()))
-		}
-		run.Problems = append(run.Problems, problemsOf(err)...)
+		result = report.RunFailed
+		outputs = nil
 		code = s.fail(bus, err)
-	} else if run.Result == report.RunFailed {
-		code = exitFailed
-	} else if problems := forbidden(done, req.FailOn); len(problems) > 0 {
-		code = exitFailed
-		run.Problems = append(run.Problems, problems...)
-		s.raise(bus, problems...)
-	}
-	s.printText(done.Text)
-	done.Run = run
-	if err := s.postPlan(ctx, req, comment, done); err != nil {
-		done.Run.Result, done.Run.Problems = report.RunFailed, append(done.Run.Problems, problemsOf(err)...)
-		code = max(code, s.fail(bus, err))
-	}
-	s.tally.add(done.Run)
-	s.tally.planJSON = s.planFiles(req, done.Run)
-	s.post(ctx, req, done)
-	if err := s.files().Outputs(outputsOf(done, s.tally)); err != nil {
-		code = max(code, s.fail(bus, err))
-	}
-	s.postPreview(ctx, req, done)
-	s.summarize(req, done, of)
-	return code
-}
-
-// end finishes a step that did not open the engine. An error replaces the result.
-func (s *step) end(result report.Result, err error, outputs ...stepfile.Output) int {
-	bus, code := report.Serial(newSink(s.log)), exitOK
-	if err != nil {
-		result, outputs, code = report.RunFailed, nil, s.fail(bus, err)
 	}
 	if err := s.files().Outputs(append(outputsOf(Result{}, tally{result: result}), outputs...)); err != nil {
 		code = max(code, s.fail(bus, err))
@@ -215,7 +153,7 @@ func (s *step) end(result report.Result, err error, outputs ...stepfile.Output) 
 // fail reports an error and returns its exit code.
 func (s *step) fail(bus *report.Bus, err error) int {
 	s.raise(bus, problemsOf(err)...)
-	if usage := (*InputError)(nil); errors.As(err, &usage) {
+	if errors.As(err, new(*InputError)) {
 		return exitUsage
 	}
 	return exitFailed
@@ -255,18 +193,6 @@ func (s silent) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// runOnce runs a request. The drift check after a repair reuses the checks of the repair.
-func (s *step) runOnce(ctx context.Context, req Request, sink report.Sink, ops Operations) (done Result, err error) {
-	if req.Operation == params.Verify && s.repair.Drift != nil {
-		done.Run = *s.repair.Drift
-		return done, nil
-	}
-	if done, err = ops.Run(ctx, req, sink); done.Drift != nil {
-		s.repair = done
-	}
-	return done, err
-}
-
 // warnOf adds a warning annotation if err is not nil.
 func (s *step) warnOf(err error, consequence string) {
 	if err != nil {
@@ -274,6 +200,7 @@ func (s *step) warnOf(err error, consequence string) {
 	}
 }
 
+// note writes a NOTE line to the log.
 func (s *step) note(text string) {
 	s.log.resume()
 	for _, line := range (&console.Transcript{}).Lines(report.Note{Word: "NOTE", Text: text}) {

@@ -22,26 +22,28 @@ var colours = map[report.Outcome]string{
 // dependencyGraph returns a Mermaid graph of the affected Units and their neighbours, and its number of nodes. It returns "" if
 // there are no edges.
 func dependencyGraph(run report.Run) (text string, size int) {
-	outcomes, shown := map[string]report.Outcome{}, map[string]bool{}
+	outcomes := map[string]report.Outcome{}
+	shown := map[string]bool{}
 	for _, u := range run.Units {
 		outcomes[u.Unit] = u.Outcome
 	}
-	moves := func(unit string) bool { return colours[outcomes[unit]] != "" }
+	affected := func(unit string) bool { return colours[outcomes[unit]] != "" }
 	for _, u := range run.Units {
 		for _, producer := range u.Producers {
-			if moves(u.Unit) || moves(producer) {
-				shown[u.Unit], shown[producer] = true, true
+			if affected(u.Unit) || affected(producer) {
+				shown[u.Unit] = true
+				shown[producer] = true
 			}
 		}
 	}
 	g := &graph.Graph{}
 	for _, u := range run.Units {
-		if !shown[u.Unit] && !moves(u.Unit) {
+		if !shown[u.Unit] && !affected(u.Unit) {
 			continue
 		}
 		var producers []string
 		for _, producer := range u.Producers {
-			if moves(u.Unit) || moves(producer) {
+			if affected(u.Unit) || affected(producer) {
 				producers = append(producers, producer)
 			}
 		}

@@ -74,6 +74,7 @@ func (s *sink) start(e report.UnitStarted, lines []console.Line) {
 	s.write(s.running[0])
 }
 
+// add buffers driver output for a Unit, and writes it at once if that Unit is the streamed one.
 func (s *sink) add(unit string, e entry) {
 	for i, u := range s.running {
 		if u.unit == unit {
@@ -128,7 +129,8 @@ func (s *sink) write(u *unitLog) {
 			title += " (continued)"
 		}
 		s.log.group(title)
-		u.open, u.begun = true, true
+		u.open = true
+		u.begun = true
 	}
 	if u.dropped > 0 {
 		s.log.quote(fmt.Sprintf("... %d earlier lines left out", u.dropped))
@@ -140,9 +142,12 @@ func (s *sink) write(u *unitLog) {
 			s.log.status(e.ours)
 		}
 	}
-	u.entries, u.size, u.dropped = nil, 0, 0
+	u.entries = nil
+	u.size = 0
+	u.dropped = 0
 }
 
+// end closes the Unit's group if it is open.
 func (s *sink) end(u *unitLog) {
 	if u.open {
 		s.log.endGroup()

@@ -13,22 +13,23 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// A stageWork says what a converge of one environment would do.
+// A stageWork describes the work that a converge of one environment would do.
 type stageWork struct {
-	// pending reports that it would publish or run something. A failed plan counts, so that the converge reports the error.
+	// pending reports that the converge would publish or run something. A failed plan counts, so that the converge reports the error.
 	pending bool
-	// declined is the reason why it would refuse the documents and do nothing else, or nil.
+	// declined is the reason why the converge would refuse the documents and do nothing else, or nil.
 	declined error
-	// plan compares the documents.
+	// plan is the documents-only plan that these fields are derived from.
 	plan report.Run
 }
 
-// findWork compares an environment with the documents of a commit, or of the run's own commit for "". It runs no driver.
+// findWork compares an environment with the documents of a commit. An empty commit means the run's own. No driver runs.
 func (s *step) findWork(ctx context.Context, ops Operations, name, commit string) stageWork {
 	p := preset{"operation": string(params.Plan), "environment": name, "documents-only": "true"}
 	subject := name
 	if commit != "" {
-		p["source-revision"], subject = commit, name+" at "+report.Abbreviate(commit)
+		p["source-revision"] = commit
+		subject = name + " at " + report.Abbreviate(commit)
 	}
 	plan, err := s.query(ctx, ops, p, func(req *Request) {
 		if call, ok := req.Call.(*planCall); ok && commit != "" {
@@ -50,12 +51,14 @@ func (s *step) findWork(ctx context.Context, ops Operations, name, commit string
 	if err != nil || slices.ContainsFunc(status.Run.Units, func(u report.UnitResult) bool { return u.State == report.Ready }) {
 		return work
 	}
-	work.pending, work.declined = false, plan.Declined
+	work.pending = false
+	work.declined = plan.Declined
 	return work
 }
 
-// declineReverted fails a job whose changes were reverted while it waited for an approver, a timer or a runner. The run of the revert
-// found no work in the environment, so no job would undo them. If the branch's head does have work, its own run follows this one.
+// declineReverted fails a job whose changes were reverted while it waited for an approver, a timer or a runner. The revert's own
+// run found no work in the environment, so nothing would undo the changes if this job deployed them. If the branch's head does
+// have work, this job proceeds, because the head's run follows it.
 func (s *step) declineReverted(ctx context.Context, ops Operations, name string) int {
 	branch, onBranch := strings.CutPrefix(s.event.Ref, "refs/heads/")
 	choosesCommit := s.gh.GetInput("source-revision") != "" || s.gh.GetInput("allow-older-source") == "true"
@@ -89,8 +92,9 @@ func (s *step) declineReverted(ctx context.Context, ops Operations, name string)
 // A branchHeadCall finds out whether a branch has moved on from the run's own commit.
 type branchHeadCall struct {
 	branch, own, environment string
-	// moved receives the branch's head if that is another commit, and hasEnvironment whether it may still have the environment.
-	moved          string
+	// moved is set to the branch's head if that is not the run's own commit.
+	moved string
+	// hasEnvironment is set unless that head is known to lack the environment.
 	hasEnvironment bool
 }
 
@@ -103,15 +107,17 @@ func (c *branchHeadCall) run(ctx context.Context, e *engine.Engine, _ report.Sin
 	if err != nil {
 		return Result{}, err
 	}
-	c.moved, c.hasEnvironment = head, true
-	if project, err := environment.LoadProject(tree); err == nil { // the plan reports invalid documents
+	c.moved = head
+	c.hasEnvironment = true
+	// Errors are ignored here, because the plan that follows reports invalid documents.
+	if project, err := environment.LoadProject(tree); err == nil {
 		names, err := environment.Names(tree, project)
 		c.hasEnvironment = err != nil || slices.Contains(names, c.environment)
 	}
 	return Result{}, nil
 }
 
-// query runs a read-only operation without reporting it. adjust completes its request.
+// query runs a read-only operation without reporting its result. It calls adjust on the request first.
 func (s *step) query(ctx context.Context, ops Operations, p preset, adjust func(*Request)) (Result, error) {
 	job, err := s.parsePresets([]preset{p})
 	if err != nil || len(job.Requests) == 0 {

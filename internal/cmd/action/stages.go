@@ -15,8 +15,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report/markdown"
 )
 
-// The jobs of the generated workflow pass on one token, the output next: the number of the stage that may start. A job that
-// fails, is displaced or leaves work undone passes none, and a stage without work is passed over, so its approvers are not asked.
+// Each job of the generated workflow sets its "next" output to the number of the stage that may start. A job that fails, is
+// replaced in its queue or leaves work undone does not set it. Stages without work are skipped, so their approvers are not asked.
 
 // stagesVariable lists the stages, separated by spaces, and the environments of each, separated by commas.
 const stagesVariable = "GITOPSCTR_STAGES"
@@ -41,35 +41,48 @@ func (all stages) indexOf(environment, job string) int {
 	return slices.IndexFunc(all, func(stage []string) bool { return slices.Contains(stage, environment) })
 }
 
-// route is the first job. It checks a manual run before anyone is asked to approve it, and starts the first stage.
+// route implements the first job of the generated workflow. It checks a manual run before anyone is asked to approve it, and
+// starts the first stage.
 func (s *step) route(ctx context.Context, ops Operations) int {
-	f, all := s.event.Form, parseStages(s.gh.Getenv(stagesVariable))
-	direct := !slices.Contains([]string{"status", "plan-promotion", "promote"}, f["operation"]) // the environment's job comes next
-	err := f.check()
-	switch branch := cmp.Or(s.gh.GetInput("source-branch"), s.event.DefaultBranch); {
-	case s.event.Ref != "refs/heads/"+strings.TrimPrefix(branch, "refs/heads/"):
-		err = fmt.Errorf("the run is for %s, but only %s is deployed; start it on that branch", s.event.Ref, branch)
-	case len(all) == 0:
-		err = errors.New(stagesVariable + " is not set; run gitopsctr create workflow --force")
-	case err == nil && f.followsStages():
-		return s.passOn(ctx, ops, all, -1)
-	case err == nil && direct:
-		_, err = s.parsePresets(f.deployment(f["environment"]))
-	}
-	if err != nil {
+	form := s.event.Form
+	all := parseStages(s.gh.Getenv(stagesVariable))
+	direct := !slices.Contains([]string{"status", "plan-promotion", "promote"}, form["operation"]) // the environment's job comes next
+	if err := s.checkRoute(all); err != nil {
 		return s.end(report.RunFailed, err)
 	}
-	if code := s.runPresets(ctx, ops, f.preview()); code != exitOK || !direct {
+	if form.followsStages() {
+		return s.passOn(ctx, ops, all, -1)
+	}
+	if direct {
+		if _, err := s.parsePresets(form.deployment(form["environment"])); err != nil {
+			return s.end(report.RunFailed, err)
+		}
+	}
+	if code := s.runPresets(ctx, ops, form.preview()); code != exitOK || !direct {
 		return code
 	}
 	return s.startSelected(all)
 }
 
-// deliver is a job with credentials: the plan of a promotion, or a stage.
+// checkRoute checks the run's branch, the list of stages and the form.
+func (s *step) checkRoute(all stages) error {
+	branch := cmp.Or(s.gh.GetInput("source-branch"), s.event.DefaultBranch)
+	if s.event.Ref != "refs/heads/"+strings.TrimPrefix(branch, "refs/heads/") {
+		return fmt.Errorf("the run is for %s, but only %s is deployed; start it on that branch", s.event.Ref, branch)
+	}
+	if len(all) == 0 {
+		return errors.New(stagesVariable + " is not set; run gitopsctr create workflow --force")
+	}
+	return s.event.Form.check()
+}
+
+// deliver implements the jobs that have credentials. It plans a promotion, or deploys one environment of a stage.
 func (s *step) deliver(ctx context.Context, ops Operations) int {
-	f, all, environment := s.event.Form, parseStages(s.gh.Getenv(stagesVariable)), s.gh.GetInput("environment")
+	form := s.event.Form
+	all := parseStages(s.gh.Getenv(stagesVariable))
+	environment := s.gh.GetInput("environment")
 	if s.gh.GetInput("plan") == "true" {
-		if code := s.runPresets(ctx, ops, f.promotionPlan()); code != exitOK || f["operation"] != "promote" {
+		if code := s.runPresets(ctx, ops, form.promotionPlan()); code != exitOK || form["operation"] != "promote" {
 			return code
 		}
 		return s.startSelected(all)
@@ -78,13 +91,13 @@ func (s *step) deliver(ctx context.Context, ops Operations) int {
 	switch {
 	case own < 0:
 		return s.end(report.RunFailed, errNoStage(environment))
-	case !f.followsStages() && f["environment"] != environment: // Gitea starts all jobs of a matrix
-		return s.runJob(ctx, ops, Job{Idle: "the run is for " + f["environment"]}, nil)
+	case !form.followsStages() && form["environment"] != environment: // Gitea starts all jobs of a matrix
+		return s.runJob(ctx, ops, Job{Idle: "the run is for " + form["environment"]}, nil)
 	}
 	if code := s.declineReverted(ctx, ops, environment); code != exitOK {
 		return code
 	}
-	if code := s.runPresets(ctx, ops, f.deployment(environment)); code != exitOK || !f.followsStages() || own == len(all)-1 {
+	if code := s.runPresets(ctx, ops, form.deployment(environment)); code != exitOK || !form.followsStages() || own == len(all)-1 {
 		return code
 	}
 	return s.passOn(ctx, ops, all, own)
@@ -94,6 +107,8 @@ func errNoStage(environment string) error {
 	return &InputError{"environment", fmt.Sprintf("is %q, which is not in %s", environment, stagesVariable), "run gitopsctr create workflow --force"}
 }
 
+// parsePresets parses the presets into one Job. Its requests fail on a stale commit, and in a manual run for one environment also
+// if they only wait.
 func (s *step) parsePresets(presets []preset) (all Job, err error) {
 	for _, p := range presets {
 		job, err := Parse(p.over(s.gh.GetInput), s.event, s.process.Dir)
@@ -101,10 +116,12 @@ func (s *step) parsePresets(presets []preset) (all Job, err error) {
 			return all, err
 		}
 		for _, req := range job.Requests {
-			req.FailOn.Stale, req.FailOn.Idle = true, !s.event.Form.followsStages() && req.Operation != params.Status
+			req.FailOn.Stale = true
+			req.FailOn.Idle = !s.event.Form.followsStages() && req.Operation != params.Status
 			all.Requests = append(all.Requests, req)
 		}
-		all.Idle, all.Warnings = job.Idle, append(all.Warnings, job.Warnings...)
+		all.Idle = job.Idle
+		all.Warnings = append(all.Warnings, job.Warnings...)
 	}
 	return all, nil
 }
@@ -114,7 +131,8 @@ func (s *step) runPresets(ctx context.Context, ops Operations, presets []preset)
 	return s.runJob(ctx, ops, job, err)
 }
 
-// passOn starts the first stage with work after own, which is -1 in the first job. It starts none while own has work left.
+// passOn starts the next stage that has work. own is the index of this job's stage, or -1 in the route job. No stage starts while
+// this job's stage has work left.
 func (s *step) passOn(ctx context.Context, ops Operations, all stages, own int) int {
 	for i := max(own, 0); i < len(all); i++ {
 		var pending []string
@@ -123,7 +141,8 @@ func (s *step) passOn(ctx context.Context, ops Operations, all stages, own int) 
 		for _, name := range all[i] {
 			switch work := s.findWork(ctx, ops, name, ""); {
 			case work.pending, work.declined != nil && i == own:
-				pending, plans = append(pending, name), append(plans, work.plan)
+				pending = append(pending, name)
+				plans = append(plans, work.plan)
 			case work.declined != nil:
 				refusal = fmt.Errorf("%s cannot be deployed, so no later stage starts: %w", name, work.declined)
 			}
@@ -158,8 +177,8 @@ func (s *step) startSelected(all stages) int {
 	return s.end(report.RunFailed, errNoStage(environment))
 }
 
-// start sets the outputs that start a stage. The runner drops a job output that contains a secret or one of its lines, which for JSON
-// include single brackets. So next is a number, and next-environments a list without brackets.
+// start sets the outputs that start a stage. The runner drops a job output that contains any line of a secret, and a JSON secret
+// may have lines that are a single bracket. So next is a number, and next-environments is a list without brackets.
 func (s *step) start(stage int, environments []string) int {
 	s.note("next: " + strings.Join(environments, ", "))
 	err := s.files().Outputs([]stepfile.Output{{Name: "next", Value: strconv.Itoa(stage + 1)},

@@ -10,8 +10,8 @@ import (
 )
 
 // summarize appends the result of one of a step's requests to the job summary. A failure is only a warning.
-func (s *step) summarize(req Request, done Result, of int) {
-	text := s.summaryOf(req, done, markdown.SummaryLimit/of)
+func (s *step) summarize(req Request, done Result, requestCount int) {
+	text := s.summaryOf(req, done, markdown.SummaryLimit/requestCount)
 	if text != "" {
 		text += "\n"
 	}
@@ -42,7 +42,8 @@ func (s *step) summaryOf(req Request, done Result, limit int) (text string) {
 	}
 	if req.Operation != params.Prepare && req.Operation != params.CheckCandidate && req.Operation != params.Get {
 		options.Graph, options.GraphSize = dependencyGraph(done.Run)
-		options.Limit, options.WithoutMerge = max(1000, limit-len(text)-1), req.Operation != params.Plan
+		options.Limit = max(1000, limit-len(text)-1)
+		options.WithoutMerge = req.Operation != params.Plan
 		text += markdown.Summary(done.Run, options)
 	}
 	if status := done.Run.Status; status != nil {
@@ -64,7 +65,8 @@ func (s *step) summaryOptions() markdown.SummaryOptions {
 	return markdown.SummaryOptions{ServerURL: s.event.ServerURL, Repository: s.event.Repository}
 }
 
-// revisionInput returns the input in which the user gives the target of a rollback: the form's in the generated workflow.
+// revisionInput returns the name of the input that holds a rollback's target. The form of the generated workflow has its own name
+// for it.
 func (s *step) revisionInput() string {
 	if op := params.Operation(s.gh.GetInput("operation")); op == params.Route || op == params.Deliver {
 		return "revision"

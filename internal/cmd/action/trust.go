@@ -15,13 +15,13 @@ import (
 
 // Trust says whether the code of a request may run drivers and publish.
 type Trust struct {
-	// Untrusted is set if the event shows that it may not.
+	// Untrusted is set if the event shows that the code is untrusted.
 	Untrusted *driver.Distrust
 	// TrustedCommits limits trust to these commits, their history and the repository's branches. Empty means no limit.
 	TrustedCommits []string
 }
 
-// trust judges the event, and refuses operations that untrusted code could misuse.
+// trust returns the Trust for an operation on this event. It records an error if the operation must not run on untrusted code.
 func (p *parser) trust(op params.Operation) Trust {
 	origin := p.event.Origin()
 	if origin.Untrusted != nil {
@@ -39,20 +39,24 @@ func (p *parser) trust(op params.Operation) Trust {
 	return Trust{}
 }
 
-// enforceTrust checks the commits that a request reads. With untrusted code it restricts read-only operations and refuses the rest.
+// enforceTrust checks whether the commit that a request reads is trusted. If not, it marks a read-only request as untrusted and
+// refuses any other.
 func enforceTrust(ctx context.Context, e *engine.Engine, req Request) error {
 	var revision string
 	var readOnly *apply.Request
 	switch c := req.Call.(type) {
 	case *planCall:
-		revision, readOnly = c.SourceRevision, &c.ApplyRequest
+		revision = c.SourceRevision
+		readOnly = &c.ApplyRequest
 		if c.Candidate != "" {
 			req.TrustedCommits = nil // the checkout of a candidate is not read
 		}
 	case *prepareCall:
-		revision, readOnly = c.SourceRevision, &c.Request
+		revision = c.SourceRevision
+		readOnly = &c.Request
 	case *engineCall[apply.Request]:
-		if revision = c.Request.SourceRevision; c.Request.Dry {
+		revision = c.Request.SourceRevision
+		if c.Request.Dry {
 			readOnly = c.Request
 		}
 	case *engineCall[converge.Request]:
@@ -81,7 +85,9 @@ func enforceTrust(ctx context.Context, e *engine.Engine, req Request) error {
 
 // admit refuses operations that would publish untrusted code or run drivers with it.
 func (p *parser) admit(op params.Operation, origin Origin) {
-	if slices.Contains([]params.Operation{params.Prepare, params.Plan, params.Comment, params.CheckCandidate, params.Status, params.Get, params.Validate}, op) || op == params.Apply && p.boolean("dry") {
+	harmless := []params.Operation{params.Prepare, params.Plan, params.Comment, params.CheckCandidate, params.Status, params.Get,
+		params.Validate}
+	if slices.Contains(harmless, op) || (op == params.Apply && p.boolean("dry")) {
 		return
 	}
 	fix := "use plan, or run it when the pull request is merged"

@@ -61,7 +61,8 @@ func (w *workflow) annotate(a export.Annotation) {
 			}
 		}
 	}
-	at, message := w.gh.WithFieldsMap(fields), strings.Join(sanitize.EscapedLines(a.Message), "\n")
+	at := w.gh.WithFieldsMap(fields)
+	message := strings.Join(sanitize.EscapedLines(a.Message), "\n")
 	switch a.Level {
 	case report.Error:
 		at.Errorf("%s", message)
@@ -89,6 +90,7 @@ func (w *workflow) quote(line string) {
 
 func (w *workflow) print(line string) { _, _ = fmt.Fprintln(w.out, line) }
 
+// stop suspends workflow commands until resume is called.
 func (w *workflow) stop() {
 	if w.stopped == "" {
 		w.stopped = w.newToken()

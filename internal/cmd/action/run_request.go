@@ -1,0 +1,117 @@
+package action
+
+import (
+	"context"
+	"errors"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/stepfile"
+	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
+	"github.com/gitopsctr/gitopsctr/internal/notify"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+)
+
+// do runs one of the step's requestCount Requests, reports its result and returns its exit code.
+func (s *step) do(ctx context.Context, req Request, requestCount int, ops Operations) int {
+	if req.Operation == params.Comment {
+		url, err := s.commentFromFile(ctx, req)
+		return s.end(report.RunPublished, err, stepfile.Output{Name: "comment-url", Value: url})
+	}
+	sink := newSink(s.log)
+	bus := report.Serial(sink)
+	comment := s.beginComment(ctx, req)
+	if comment != nil {
+		bus = report.Serial(sink, comment)
+	}
+	stop := bus.Heartbeat(ctx, heartbeat)
+	req.Review.PullRequests = s.notifier(req).ReviewedPlans(req.PlanAuthor)
+	req.ListCommits = s.postsOutcome(req)
+	done, err := s.runOnce(ctx, req, bus, ops)
+	err = errors.Join(err, s.keepRecord(req, comment, &done))
+	run := done.Run
+	s.tally.changed = union(s.tally.changed, done.Publication.Units)
+	if done.Reconciled != nil && *done.Reconciled {
+		s.tally.reconciled = true
+	}
+	stop()
+	sink.Close()
+	if run.Operation == "" { // it failed before it began
+		run.Operation = string(req.Operation)
+		run.Environment = req.Environment
+	}
+
+	run.Problems = append(run.Problems, s.planWarnings(req, done, bus)...)
+	s.all.Problems = append(s.all.Problems, run.Problems...)
+	s.all.Units = append(s.all.Units, run.Units...)
+	code := exitOK
+	if err != nil {
+		run.Result = report.RunFailed
+		done = Result{}
+		if errors.As(err, &done.NoTarget) {
+			err = errors.New(done.NoTarget.Naming("the input " + s.revisionInput()))
+		}
+		run.Problems = append(run.Problems, problemsOf(err)...)
+		code = s.fail(bus, err)
+	} else if run.Result == report.RunFailed {
+		code = exitFailed
+	} else if problems := forbidden(done, req.FailOn); len(problems) > 0 {
+		code = exitFailed
+		run.Problems = append(run.Problems, problems...)
+		s.raise(bus, problems...)
+	}
+	done.Run = run
+	return max(code, s.reportResult(ctx, req, done, comment, bus, requestCount))
+}
+
+// planWarnings returns the warnings that the event adds to a plan: the branch is behind its base, or the plan cannot count as the
+// review because no driver ran. It also logs the first.
+func (s *step) planWarnings(req Request, done Result, bus *report.Bus) []report.Problem {
+	var warnings []report.Problem
+	if text := s.event.behind(); text != "" && req.Operation == params.Plan {
+		behind := report.Problem{Severity: report.Warning, Message: text}
+		warnings = append(warnings, behind)
+		bus.Event(behind)
+	}
+	plan, isPlan := req.Call.(*planCall)
+	documentsOnly := isPlan && plan.Static
+	needsReview := done.RecordRequired && s.event.PullRequest != 0
+	if documentsOnly && needsReview && report.CountPlan(done.Run).Unplanned > 0 {
+		warnings = append(warnings, report.Unreviewed())
+	}
+	return warnings
+}
+
+// reportResult writes a Request's result to the log, the forge, the step's outputs and the job summary. It returns a non-zero exit
+// code if the outputs or a required review record could not be stored.
+func (s *step) reportResult(ctx context.Context, req Request, done Result, comment *notify.PlanComment, bus *report.Bus,
+	requestCount int) int {
+	code := exitOK
+	s.printText(done.Text)
+	if err := s.postPlan(ctx, req, comment, done); err != nil {
+		done.Run.Result = report.RunFailed
+		done.Run.Problems = append(done.Run.Problems, problemsOf(err)...)
+		code = max(code, s.fail(bus, err))
+	}
+	s.tally.add(done.Run)
+	s.tally.planJSON = s.planFiles(req, done.Run)
+	s.post(ctx, req, done)
+	if err := s.files().Outputs(outputsOf(done, s.tally)); err != nil {
+		code = max(code, s.fail(bus, err))
+	}
+	s.postPreview(ctx, req, done)
+	s.summarize(req, done, requestCount)
+	return code
+}
+
+// runOnce runs a request. For the drift check that follows a repair, it returns the repair's own findings instead of checking
+// again.
+func (s *step) runOnce(ctx context.Context, req Request, sink report.Sink, ops Operations) (done Result, err error) {
+	if req.Operation == params.Verify && s.repair.Drift != nil {
+		done.Run = *s.repair.Drift
+		return done, nil
+	}
+	done, err = ops.Run(ctx, req, sink)
+	if done.Drift != nil {
+		s.repair = done
+	}
+	return done, err
+}

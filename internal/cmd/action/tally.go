@@ -1,0 +1,76 @@
+package action
+
+import (
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+)
+
+// A tally sums up the operations of a step.
+type tally struct {
+	result                        report.Result
+	waiting, failed, drifted, ran []string
+	reconciled                    bool // an operation moved a branch or changed live infrastructure
+	changed                       []string
+	destroys                      int // resources that a plan destroys or replaces, and Units that it deletes
+	changes                       driver.Changes
+	planJSON, commentURL          string
+}
+
+// severity orders results from best to worst. A step reports its worst.
+var severity = []report.Result{
+	"", report.RunUnchanged, report.RunClean, report.RunPlanned, report.RunPublished, report.RunProposed, report.RunStale,
+	report.RunHeld, report.RunWaiting, report.RunDrifted, report.RunFailed,
+}
+
+func (t *tally) add(run report.Run) {
+	deployed := t.result == report.RunPublished && run.Operation == string(params.Converge) // the follow-up of a rollback or deletion
+	if deployed || slices.Index(severity, run.Result) > slices.Index(severity, t.result) {
+		t.result = run.Result
+	}
+	t.waiting = union(t.waiting, report.Named(run, report.Waiting))
+	t.failed = union(t.failed, report.Named(run, report.Failed))
+	t.drifted = union(t.drifted, report.Named(run, report.Drifted))
+	t.ran = union(t.ran, run.DriversRan)
+	t.changed = union(t.changed, changedUnits(run))
+	slices.Sort(t.changed)
+	t.reconciled = t.reconciled || moved(run)
+	t.destroys += report.CountPlan(run).Destroys()
+	for _, u := range run.Units {
+		if u.Outcome == report.Planned || wasChanged(u) || u.Teardown() {
+			t.changes = sum(t.changes, u.Changes)
+		}
+	}
+}
+
+func sum(a, b driver.Changes) driver.Changes {
+	return driver.Changes{
+		Create: a.Create + b.Create, Update: a.Update + b.Update, Replace: a.Replace + b.Replace, Destroy: a.Destroy + b.Destroy,
+		Forget: a.Forget + b.Forget, Move: a.Move + b.Move, Import: a.Import + b.Import,
+	}
+}
+
+// moved reports whether a run moved a branch or changed live infrastructure.
+func moved(run report.Run) bool {
+	if run.DesiredRevision != run.DesiredBefore || run.ObservedRevision != run.ObservedBefore {
+		return true
+	}
+	return slices.ContainsFunc(run.Units, wasChanged)
+}
+
+// wasChanged reports whether a Unit was applied or destroyed.
+func wasChanged(u report.UnitResult) bool {
+	return u.Outcome == report.Applied || u.Outcome == report.Destroyed
+}
+
+// union appends the elements of more that names does not contain yet.
+func union(names, more []string) []string {
+	for _, name := range more {
+		if !slices.Contains(names, name) {
+			names = append(names, name)
+		}
+	}
+	return names
+}
