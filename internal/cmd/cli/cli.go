@@ -53,7 +53,8 @@ func (s *IO) Getenv(name string) string {
 	return ""
 }
 
-// escaped returns a copy whose streams escape workflow commands. Output to a regular file is unchanged.
+// escaped returns a copy of s whose output streams escape GitHub workflow commands. Standard output is left alone if it is a
+// regular file.
 func (s *IO) escaped() *IO {
 	out := *s
 	out.Err = sanitize.NewWriter(s.Err)
@@ -66,7 +67,7 @@ func (s *IO) escaped() *IO {
 // An Action runs the GitHub Action entry point and returns its exit code.
 type Action func(ctx context.Context) int
 
-// exitError carries an exit code that was already explained to the user.
+// exitError carries the exit code of a command that has already printed its result. Run prints nothing for it.
 type exitError struct{ code int }
 
 func (e *exitError) Error() string { return fmt.Sprintf("exit code %d", e.code) }
@@ -88,7 +89,8 @@ func Run(ctx context.Context, s *IO, args []string, open Open, action Action) in
 	err := root.ExecuteContext(ctx)
 	var exit *exitError
 	var usage *operation.UsageError
-	if err != nil && !options.started && !errors.As(err, &usage) && !errors.As(err, &exit) { // refused before any command ran
+	isOurs := errors.As(err, &usage) || errors.As(err, &exit)
+	if err != nil && !options.started && !isOurs { // cobra refused the command line
 		err = parseError(root, args, err)
 	}
 	switch {

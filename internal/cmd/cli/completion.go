@@ -14,14 +14,13 @@ import (
 
 // completeGet completes the selector, then resource names. Like all completion, it works offline.
 func (o *globalOptions) completeGet(c *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
-	switch len(args) {
-	case 0:
+	if len(args) == 0 {
 		return inspect.Selectors(), cobra.ShellCompDirectiveNoFileComp
 	}
 	return o.completeNames(c, args[0]), cobra.ShellCompDirectiveNoFileComp
 }
 
-// completeName completes a single resource name.
+// completeName returns the completion for a command whose only argument is a resource name.
 func (o *globalOptions) completeName(selector string) cobra.CompletionFunc {
 	return func(c *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
 		if len(args) > 0 {
@@ -50,7 +49,7 @@ func (o *globalOptions) completeNames(c *cobra.Command, selector string) []strin
 	return names
 }
 
-// Flags by their source of completions. A flag's name has the same meaning in every command.
+// These tables group the flags by the values that complete them. A flag's name has the same meaning in every command.
 var (
 	flagsOfFamilies = map[string]string{
 		"environment": "environments", "from-environment": "environments", "to-environment": "environments", "promote-from": "environments",
@@ -66,15 +65,15 @@ var (
 )
 
 // completeFlags registers the flag completions of a command and its subcommands.
-func (o *globalOptions) completeFlags(root *cobra.Command) {
-	for _, c := range root.Commands() {
-		o.completeFlags(c)
+func (o *globalOptions) completeFlags(command *cobra.Command) {
+	for _, sub := range command.Commands() {
+		o.completeFlags(sub)
 	}
 	complete := func(flag string, candidates func(c *cobra.Command) []string) {
-		if root.Flags().Lookup(flag) == nil && root.PersistentFlags().Lookup(flag) == nil {
+		if command.Flags().Lookup(flag) == nil && command.PersistentFlags().Lookup(flag) == nil {
 			return
 		}
-		_ = root.RegisterFlagCompletionFunc(flag, func(c *cobra.Command, _ []string, _ string) ([]string, cobra.ShellCompDirective) {
+		_ = command.RegisterFlagCompletionFunc(flag, func(c *cobra.Command, _ []string, _ string) ([]string, cobra.ShellCompDirective) {
 			return candidates(c), cobra.ShellCompDirectiveNoFileComp
 		}) // fails only if one is registered already
 	}
@@ -113,7 +112,7 @@ func (o *globalOptions) completeFlags(root *cobra.Command) {
 		return []string{"text", "json", "yaml"}
 	})
 	complete("from", func(*cobra.Command) []string { return inspect.DependencySources() })
-	if root.Name() == "delete" || root.HasParent() && root.Parent().Name() == "delete" {
+	if command.Name() == "delete" || (command.HasParent() && command.Parent().Name() == "delete") {
 		complete("name", func(c *cobra.Command) []string { return o.completeNames(c, c.Name()+"s") })
 	}
 }
@@ -121,7 +120,7 @@ func (o *globalOptions) completeFlags(root *cobra.Command) {
 // completeRevisions returns recent desired commits with their descriptions.
 func (o *globalOptions) completeRevisions(c *cobra.Command) (revisions []string) {
 	o.offline = true
-	_ = o.withEngine(c, func(ctx context.Context, e *engine.Engine) error {
+	_ = o.withEngine(c, func(ctx context.Context, e *engine.Engine) error { // completion prints no errors
 		var t environment.Target
 		for _, flag := range []string{"from-environment", "environment"} {
 			if f := c.Flags().Lookup(flag); f != nil && f.Name == flag && t.Environment == "" { // in promote, the alias names the target
@@ -144,10 +143,10 @@ func (o *globalOptions) completeRevisions(c *cobra.Command) (revisions []string)
 	return revisions
 }
 
-// knownNames are the branches and tags of the clone.
+// knownNames returns the branches and tags of the clone.
 func (o *globalOptions) knownNames(c *cobra.Command) (branches, tags []string) {
 	o.offline = true
-	_ = o.withEngine(c, func(_ context.Context, e *engine.Engine) error {
+	_ = o.withEngine(c, func(_ context.Context, e *engine.Engine) error { // completion prints no errors
 		branches, tags = e.Checkout.KnownNames()
 		return nil
 	})

@@ -18,7 +18,7 @@ import (
 // A prompt asks for confirmation on the terminal.
 type prompt struct {
 	io *IO
-	// unattended is the result without a terminal. It is nil if the arguments name exactly what will change.
+	// unattended is the error to return if there is no terminal. It is nil if the arguments already name the exact change.
 	unattended error
 	lines      *bufio.Reader
 }
@@ -60,7 +60,7 @@ func (c *prompt) ask(ctx context.Context, preview report.Preview) error {
 	return c.confirm(ctx, preview.Question())
 }
 
-// confirm asks a question. Only y and yes approve, unless the prompt is nil.
+// confirm asks a question and returns nil if the user answers y or yes. A nil prompt approves without asking.
 func (c *prompt) confirm(ctx context.Context, question string) error {
 	if c == nil {
 		return nil

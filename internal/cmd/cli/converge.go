@@ -37,9 +37,9 @@ run. Without a terminal, --yes is required.`,
   gitopsctr converge -e prod --authored=false --yes`,
 		RunE: func(c *cobra.Command, _ []string) error {
 			r.Default = r.SelectsNothing()
-			own := !c.Flags().Changed("authored") && len(r.Files) == 0 && r.Partition == ""
+			usesDefaultDocuments := !c.Flags().Changed("authored") && len(r.Files) == 0 && r.Partition == ""
 			return o.run(c, o.prompt(yes, errNoTerminal), func(ctx context.Context, e *engine.Engine) (operation.Outcome, error) {
-				if own {
+				if usesDefaultDocuments {
 					r.Authored = e.Checkout.HasDocuments(r.Environment)
 				}
 				if r.Authored || len(r.Files) > 0 {

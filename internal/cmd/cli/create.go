@@ -42,6 +42,7 @@ func createFlags(c *cobra.Command, r *engine.CreateRequest, replace string) {
 	c.Flags().BoolVar(&r.Dry, "dry-run", false, "print the document and write nothing")
 }
 
+// create writes the request's document and prints its path. A dry run prints the document instead.
 func (o *globalOptions) create(c *cobra.Command, r engine.CreateRequest) error {
 	o.offline = true // it reads no ref
 	return o.withEngine(c, func(_ context.Context, e *engine.Engine) error {

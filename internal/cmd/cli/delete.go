@@ -51,7 +51,7 @@ refuses a HEAD that does not contain the deployed commits.`,
 	return c
 }
 
-// newDeleteRoot is delete for the kinds that have no driver.
+// newDeleteRoot returns the delete subcommand for a kind without a driver: Stack or StackTemplate.
 func newDeleteRoot(o *globalOptions, use, kind, what string) *cobra.Command {
 	r := deletion.Request{Kind: kind}
 	var yes bool
@@ -81,6 +81,7 @@ func (o *globalOptions) delete(c *cobra.Command, args []string, r *deletion.Requ
 	return o.publishDeletion(c, r, *yes)
 }
 
+// publishDeletion asks for confirmation and publishes the deletion mark.
 func (o *globalOptions) publishDeletion(c *cobra.Command, r *deletion.Request, yes bool) error {
 	var unattended error
 	if r.UID == "" && !r.Dry {
@@ -99,7 +100,8 @@ func oneName(c *cobra.Command, args []string) error {
 	return nil
 }
 
-// takeName sets name, the value of --name, from the argument. subject describes the named thing in an error.
+// takeName copies the command's argument into name, which holds the value of --name. It fails if they differ or both are missing.
+// subject describes the named resource in the error.
 func takeName(c *cobra.Command, args []string, name *string, subject string) error {
 	if len(args) == 1 {
 		if *name != "" && *name != args[0] {

@@ -66,7 +66,8 @@ func (o *globalOptions) demo(c *cobra.Command, dir string, installTofu bool) err
 	if o.io, err = withoutTerraformSettings(o.io, dir); err != nil {
 		return err
 	}
-	o.settings.Directory, o.settings.Terraform = repository, tool
+	o.settings.Directory = repository
+	o.settings.Terraform = tool
 	o.brief = true
 	request := converge.Request{ApplyRequest: apply.Request{Target: environment.Target{Environment: "dev"},
 		Authored: true, SourceRevision: "HEAD"}}
@@ -85,7 +86,7 @@ func (o *globalOptions) demo(c *cobra.Command, dir string, installTofu bool) err
 	return nil
 }
 
-// printDemoSteps prints commands to try next, and the command line of the status that follows.
+// printDemoSteps prints commands to try next. Its last line introduces the status output that the demo prints afterwards.
 func (o *globalOptions) printDemoSteps(repository string) error {
 	self, err := os.Executable()
 	if err != nil || strings.Contains(self, "go-build") {
@@ -137,7 +138,9 @@ func (o *globalOptions) demoTool(ctx context.Context, install bool) (string, err
 	}
 	_, _ = fmt.Fprintf(o.io.Err, "    INSTALL  go install %s (this takes some minutes)\n", openTofu)
 	build := exec.CommandContext(ctx, goTool, "install", openTofu)
-	build.Env, build.Stdout, build.Stderr = o.io.Environ, o.io.Err, o.io.Err
+	build.Env = o.io.Environ
+	build.Stdout = o.io.Err
+	build.Stderr = o.io.Err
 	if err := build.Run(); err != nil {
 		return "", fmt.Errorf("go install %s: %w", openTofu, err)
 	}
@@ -152,6 +155,7 @@ func (o *globalOptions) demoTool(ctx context.Context, install bool) (string, err
 	return filepath.Join(lines[1], "bin", "tofu"), nil
 }
 
+// demoDirectory creates the demo's directory and returns its path. A given dir must be empty or new.
 func demoDirectory(dir string) (string, error) {
 	if dir == "" {
 		return os.MkdirTemp("", "gitopsctr-demo-")
@@ -164,10 +168,13 @@ func demoDirectory(dir string) (string, error) {
 		return "", fmt.Errorf("make the directory: %w", err)
 	}
 	entries, err := os.ReadDir(absolute)
-	if err == nil && len(entries) > 0 {
-		err = fmt.Errorf("%s is not empty; name a new directory", absolute)
+	if err != nil {
+		return absolute, err
 	}
-	return absolute, err
+	if len(entries) > 0 {
+		return absolute, fmt.Errorf("%s is not empty; name a new directory", absolute)
+	}
+	return absolute, nil
 }
 
 // writeExample writes the quickstart repository. state is the directory for its Terraform states.
@@ -211,7 +218,8 @@ func (o *globalOptions) demoGit(ctx context.Context, dir, repository string) err
 		{"-C", repository, "push", "--quiet", "--set-upstream", "origin", "main"},
 	} {
 		c := exec.CommandContext(ctx, git, args...)
-		c.Env, c.Stdout = o.io.Environ, io.Discard
+		c.Env = o.io.Environ
+		c.Stdout = io.Discard
 		var stderr strings.Builder
 		c.Stderr = &stderr
 		if err := c.Run(); err != nil {

@@ -12,9 +12,10 @@ import (
 // environmentVariable is the default of --environment.
 const environmentVariable = "GITOPSCTR_ENVIRONMENT"
 
-// defaultEnvironment sets an omitted --environment from its variable.
+// defaultEnvironment sets --environment from GITOPSCTR_ENVIRONMENT if the flag was omitted.
 func (o *globalOptions) defaultEnvironment(c *cobra.Command) error {
-	f, all := c.Flags().Lookup("environment"), c.Flags().Lookup("all-environments")
+	f := c.Flags().Lookup("environment")
+	all := c.Flags().Lookup("all-environments")
 	if f == nil || f.Value.Type() != "string" {
 		return nil
 	}
@@ -28,7 +29,7 @@ func (o *globalOptions) defaultEnvironment(c *cobra.Command) error {
 	return nil
 }
 
-// needsEnvironment annotates a command that requires an environment.
+// needsEnvironment is the annotation key that marks a command as requiring an environment.
 const needsEnvironment = "needs-environment"
 
 // onlyEnvironment selects the project's only environment if the command requires one and none is set.

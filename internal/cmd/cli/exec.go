@@ -38,23 +38,30 @@ and destroy are refused: use reconcile and delete.`,
 			if o.structured() {
 				return syntaxError(c, "exec prints the tool's own output; remove --output")
 			}
-			r.Unit, r.Args = args[0], args[1:]
-			r.Stdin, r.Stdout, r.Stderr = o.io.In, o.io.Out, o.io.Err
+			r.Unit = args[0]
+			r.Args = args[1:]
+			r.Stdin = o.io.In
+			r.Stdout = o.io.Out
+			r.Stderr = o.io.Err
 			stdin, isFile := o.io.In.(*os.File)
 			r.Interactive = isFile && term.IsTerminal(int(stdin.Fd()))
-			stdout, _ := streamKind(o.io.Out)
-			stderr, _ := streamKind(o.io.Err)
-			r.Terminal = r.Interactive && stdout && stderr && o.io.Getenv("CI") == ""
+			stdoutIsTerminal, _ := streamKind(o.io.Out)
+			stderrIsTerminal, _ := streamKind(o.io.Err)
+			printsToTerminal := stdoutIsTerminal && stderrIsTerminal
+			r.Terminal = r.Interactive && printsToTerminal && o.io.Getenv("CI") == ""
 			o.quiet = o.quiet || !o.verbose // the screen belongs to the tool
 			var code int
 			err := o.run(c, nil, func(ctx context.Context, e *engine.Engine) (_ operation.Outcome, err error) {
 				code, err = e.Exec(ctx, r)
 				return operation.Outcome{}, err
 			})
-			if err == nil && code != 0 {
+			if err != nil {
+				return err
+			}
+			if code != 0 {
 				return &exitError{code}
 			}
-			return err
+			return nil
 		},
 	}
 	o.bind(c, params.Verify, params.TargetFields(&r.Target)) // it takes the same tool flags

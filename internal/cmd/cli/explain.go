@@ -38,14 +38,14 @@ as in OciImages.spec.publish.targets.repository.`,
 			if err := o.checkOutput(); err != nil {
 				return err
 			}
-			what, err := explain(kinds, args[0])
+			explained, err := explain(kinds, args[0])
 			if err != nil {
 				return usageError(c, err.Error())
 			}
 			if o.structured() {
-				return o.printValue(what, func(s string) string { return s })
+				return o.printValue(explained, func(s string) string { return s })
 			}
-			_, err = io.WriteString(o.io.Out, what.String())
+			_, err = io.WriteString(o.io.Out, explained.String())
 			return err
 		},
 	}
@@ -66,53 +66,64 @@ func explainedKinds() map[string]string {
 // explain describes the field at a path and its subfields.
 func explain(kinds map[string]string, path string) (explanation, error) {
 	parts := strings.Split(strings.Trim(path, "."), ".")
-	kind := ""
-	for name := range kinds {
-		if strings.EqualFold(name, parts[0]) {
-			kind = name
-		}
+	kind, err := findKind(kinds, parts[0])
+	if err != nil {
+		return explanation{}, err
 	}
-	if kind == "" {
-		known := slices.Sorted(maps.Keys(kinds))
-		hint := "; there are " + wording.List(known)
-		if near := wording.Nearest(parts[0], known); near != "" {
-			hint = fmt.Sprintf("; did you mean %q?", near)
-		}
-		return explanation{}, fmt.Errorf("there is no kind %q%s", parts[0], hint)
-	}
-	data, _ := schemas.Raw(kinds[kind])
-	s := schemaNode{}
-	if err := json.Unmarshal(data, &s.root); err != nil {
+	data, _ := schemas.Raw(kinds[kind]) // the name comes from schemas.Names
+	schema := schemaNode{}
+	if err := json.Unmarshal(data, &schema.root); err != nil {
 		return explanation{}, errors.New("the schema of " + kind + " cannot be read")
 	}
-	s.node = s.root
-	at, required := kind, false
+	schema.node = schema.root
+	fieldPath := kind
+	required := false
 	for _, name := range parts[1:] {
-		fields, _ := s.fields()
+		fields, _ := schema.fields()
 		next, ok := fields[name]
 		if !ok {
-			known := slices.Sorted(maps.Keys(fields))
-			hint := "; it has no fields"
-			if near := wording.Nearest(name, known); near != "" {
-				hint = fmt.Sprintf("; did you mean %q?", near)
-			} else if len(known) > 0 {
-				hint = "; it has " + wording.List(known)
-			}
-			return explanation{}, fmt.Errorf("%s has no field %q%s", at, name, hint)
+			return explanation{}, unknownField(fieldPath, name, slices.Sorted(maps.Keys(fields)))
 		}
-		required = s.requires(name)
-		s, at = next, at+"."+name
+		required = schema.requires(name)
+		schema = next
+		fieldPath = fieldPath + "." + name
 	}
-	out := explanation{explainedField: s.explain(at, required), Fields: []explainedField{}}
-	if at == kind {
+	out := explanation{explainedField: schema.explain(fieldPath, required), Fields: []explainedField{}}
+	if fieldPath == kind {
 		out.APIVersion = strings.Join(strings.Split(kinds[kind], "/")[:2], "/")
 	}
-	fields, of := s.fields()
+	fields, of := schema.fields()
 	out.FieldsOf = of
 	for _, name := range slices.Sorted(maps.Keys(fields)) {
-		out.Fields = append(out.Fields, fields[name].explain(name, s.requires(name)))
+		out.Fields = append(out.Fields, fields[name].explain(name, schema.requires(name)))
 	}
 	return out, nil
+}
+
+// findKind returns the kind with the given name, ignoring case.
+func findKind(kinds map[string]string, name string) (string, error) {
+	for kind := range kinds {
+		if strings.EqualFold(kind, name) {
+			return kind, nil
+		}
+	}
+	known := slices.Sorted(maps.Keys(kinds))
+	hint := "; there are " + wording.List(known)
+	if near := wording.Nearest(name, known); near != "" {
+		hint = fmt.Sprintf("; did you mean %q?", near)
+	}
+	return "", fmt.Errorf("there is no kind %q%s", name, hint)
+}
+
+// unknownField returns the error for a name that is not among the known fields of parent.
+func unknownField(parent, name string, known []string) error {
+	hint := "; it has no fields"
+	if near := wording.Nearest(name, known); near != "" {
+		hint = fmt.Sprintf("; did you mean %q?", near)
+	} else if len(known) > 0 {
+		hint = "; it has " + wording.List(known)
+	}
+	return fmt.Errorf("%s has no field %q%s", parent, name, hint)
 }
 
 // An explainedField describes one field of a schema.

@@ -8,14 +8,14 @@ import (
 	"strings"
 )
 
-// A schemaNode is a place in a JSON Schema.
+// A schemaNode is a subschema of a JSON Schema, together with the root that its references are resolved against.
 type schemaNode struct {
 	root, node map[string]any
 	// when is the condition for the node to apply, such as "mode: direct", or "".
 	when string
 }
 
-// resolved follows a $ref and keeps its sibling keywords.
+// resolved returns the node with its $ref replaced by the target. Keywords beside the $ref override those of the target.
 func (s schemaNode) resolved() schemaNode {
 	for {
 		ref, ok := s.node["$ref"].(string)
@@ -67,7 +67,7 @@ func (s schemaNode) variants() []schemaNode {
 	return out
 }
 
-// condition describes an if that tests the value of one field, or returns "".
+// condition returns "field: value" for an "if" schema that tests one field against a constant, and "" for any other schema.
 func condition(schema any) string {
 	node, _ := schema.(map[string]any)
 	properties, _ := node["properties"].(map[string]any)
@@ -82,7 +82,7 @@ func condition(schema any) string {
 	return ""
 }
 
-// fields returns the node's subfields, or those of its items or values; see explanation.FieldsOf.
+// fields returns the node's subfields. For a list or mapping it returns the fields of its elements, and of is "item" or "value".
 func (s schemaNode) fields() (fields map[string]schemaNode, of string) {
 	variants := s.variants()
 	if fields = ownFields(variants); len(fields) > 0 {
@@ -100,6 +100,7 @@ func (s schemaNode) fields() (fields map[string]schemaNode, of string) {
 	return nil, ""
 }
 
+// ownFields returns the properties of all variants by name. It merges properties that several variants declare.
 func ownFields(variants []schemaNode) map[string]schemaNode {
 	out := map[string]schemaNode{}
 	for _, v := range variants {
@@ -119,9 +120,10 @@ func ownFields(variants []schemaNode) map[string]schemaNode {
 			out[name] = field
 		}
 	}
+	// A field is unconditional if its condition lists every value of the discriminator.
 	for name, field := range out {
-		decides, _, _ := strings.Cut(field.when, ": ")
-		if n := len(out[decides].values()); n > 0 && n == 1+strings.Count(field.when, " or ") {
+		discriminator, _, _ := strings.Cut(field.when, ": ")
+		if n := len(out[discriminator].values()); n > 0 && n == 1+strings.Count(field.when, " or ") {
 			field.when = "" // it exists in every variant
 			out[name] = field
 		}
@@ -129,7 +131,7 @@ func ownFields(variants []schemaNode) map[string]schemaNode {
 	return out
 }
 
-// or merges two variants of a field. Their values are combined; otherwise the first takes precedence.
+// or merges two variants of a field. The result allows the enum values of both. For other keywords, s takes precedence.
 func (s schemaNode) or(other schemaNode) schemaNode {
 	node := maps.Clone(other.resolved().node)
 	maps.Copy(node, s.resolved().node)
@@ -143,13 +145,13 @@ func (s schemaNode) or(other schemaNode) schemaNode {
 			}
 		}
 		node["enum"] = enum
-		if one, two := s.text(), other.text(); one != two && one != "" { // each describes its own value
+		if one, two := s.text(), other.text(); one != two && one != "" { // each text describes its own value
 			node["description"] = strings.TrimSpace(one + " " + two)
 		}
 	}
 	joined := schemaNode{root: s.root, node: node}
 	switch {
-	case s.when == "" || other.when == "":
+	case s.when == "" || other.when == "": // one variant is unconditional, so the result is too
 	case slices.Contains(strings.Split(s.when, " or "), other.when): // variants within one variant
 		joined.when = s.when
 	default:
@@ -184,13 +186,14 @@ func (s schemaNode) requires(name string) bool {
 	for i, v := range variants {
 		required, _ := v.node["required"].([]any)
 		has := slices.Contains(required, any(name))
-		if i == 0 && has {
+		if i == 0 && has { // the first variant is the node itself
 			return true
 		}
 		if v.declares(name) {
-			always = always && has && !slices.ContainsFunc(variants, func(other schemaNode) bool {
+			forbidsField := func(other schemaNode) bool {
 				return other.when == v.when && other.node["additionalProperties"] == false && !other.declares(name)
-			})
+			}
+			always = always && has && !slices.ContainsFunc(variants, forbidsField)
 		}
 	}
 	return always

@@ -19,12 +19,14 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// bind gives the command of an operation its flags, and validates them before it runs.
+// bind declares the flags of an operation on its command and validates them before the command runs. fields maps option names to
+// the request's fields. The shared settings and review options are added, and options that the operation lacks are dropped.
 func (o *globalOptions) bind(c *cobra.Command, op params.Operation, fields params.Fields) {
 	fields = fields.With(o.settings.Fields()).With(o.review.Fields())
 	maps.DeleteFunc(fields, func(name string, _ any) bool { return !params.Named(name).FlagOf(op) })
 	addFlags(c, fields)
-	if fields["terraform"] != nil { // the help names these variables instead of showing their values
+	if runsDrivers := fields["terraform"] != nil; runsDrivers {
+		// These defaults are set after the flags are declared, so that the help does not show their values.
 		o.settings.Terraform = o.io.Getenv("GITOPSCTR_TERRAFORM")
 		o.settings.DriverEnv = strings.Fields(strings.ReplaceAll(o.io.Getenv("GITOPSCTR_DRIVER_ENV"), ",", " "))
 	}
@@ -32,59 +34,74 @@ func (o *globalOptions) bind(c *cobra.Command, op params.Operation, fields param
 		if op.NeedsEnvironment() {
 			annotate(c, needsEnvironment, "yes")
 		}
-		for name, field := range fields {
-			if list, ok := field.(*[]string); ok && len(*list) > 0 && params.Named(name).List == params.Names {
-				*list = strings.Split(strings.Join(*list, ","), ",")
-			}
-		}
-		invalid := params.CheckFlags(op, func(name string) string {
-			if f := c.Flags().Lookup(params.Named(name).FlagName()); f != nil && f.Changed && f.Value.String() != "[]" {
-				return f.Value.String()
-			}
-			return ""
-		})
-		if invalid == nil {
-			return nil
-		}
-		err := optionError(c, invalid)
-		if invalid.Kind == params.Invalid { // with --output, a wrong value also gets a report
-			return errors.Join(err, o.printRun(c, report.Run{}, err))
-		}
-		return err
+		splitNameLists(fields)
+		return o.checkFlags(c, op)
 	}
 }
 
+// splitNameLists splits the values of repeatable name flags at commas, so that "--unit a,b" equals "--unit a --unit b".
+func splitNameLists(fields params.Fields) {
+	for name, field := range fields {
+		if list, ok := field.(*[]string); ok && len(*list) > 0 && params.Named(name).List == params.Names {
+			*list = strings.Split(strings.Join(*list, ","), ",")
+		}
+	}
+}
+
+// checkFlags returns a usage error if the given flags break a rule of the operation.
+func (o *globalOptions) checkFlags(c *cobra.Command, op params.Operation) error {
+	invalid := params.CheckFlags(op, func(option string) string {
+		flag := c.Flags().Lookup(params.Named(option).FlagName())
+		if flag == nil || !flag.Changed || flag.Value.String() == emptyList {
+			return ""
+		}
+		return flag.Value.String()
+	})
+	if invalid == nil {
+		return nil
+	}
+	err := optionError(c, invalid)
+	if invalid.Kind == params.Invalid { // an invalid value is also reported in JSON or YAML output
+		return errors.Join(err, o.printRun(c, report.Run{}, err))
+	}
+	return err
+}
+
+// emptyList is how pflag prints a repeatable flag without values.
+const emptyList = "[]"
+
 // addFlags declares a flag for each field, unless the command has declared it already.
 func addFlags(c *cobra.Command, fields params.Fields) {
-	f := c.Flags()
+	flags := c.Flags()
 	for name, field := range fields {
-		o := params.Named(name)
-		if name = o.FlagName(); f.Lookup(name) != nil {
+		option := params.Named(name)
+		name = option.FlagName()
+		if flags.Lookup(name) != nil {
 			continue
 		}
 		switch field := field.(type) {
 		case *string:
-			f.StringVarP(field, name, o.Short, o.Default, o.Help)
-			if o.InPolicy {
-				*field = ""
+			flags.StringVarP(field, name, option.Short, option.Default, option.Help)
+			if option.InPolicy {
+				*field = "" // the help shows the default, but the Environment's policy decides
 			}
 		case *bool:
-			f.BoolVarP(field, name, o.Short, false, o.Help)
+			flags.BoolVarP(field, name, option.Short, false, option.Help)
 		case params.Not:
-			f.VarPF(negated(field), name, o.Short, o.Help).NoOptDefVal = "true"
+			flags.VarPF(negated(field), name, option.Short, option.Help).NoOptDefVal = "true"
 		case *int:
-			f.IntVarP(field, name, o.Short, 0, o.Help)
+			flags.IntVarP(field, name, option.Short, 0, option.Help)
 		case *time.Duration:
-			value, _ := time.ParseDuration(o.Default) // a test compares the defaults
-			f.DurationVarP(field, name, o.Short, value, o.Help)
+			value, _ := time.ParseDuration(option.Default) // a test compares the defaults
+			flags.DurationVarP(field, name, option.Short, value, option.Help)
 		case *[]string:
-			if o.List == params.Words {
-				f.StringSliceVarP(field, name, o.Short, nil, o.Help+" (repeatable)")
+			if option.List == params.Words {
+				flags.StringSliceVarP(field, name, option.Short, nil, option.Help+" (repeatable)")
 			} else {
-				f.StringArrayVarP(field, name, o.Short, nil, o.Help+" (repeatable)")
+				flags.StringArrayVarP(field, name, option.Short, nil, option.Help+" (repeatable)")
 			}
 		}
-		f.Lookup(name).Annotations = map[string][]string{flagGroup: {o.Group}}
+		flags.Lookup(name).Annotations = map[string][]string{flagGroup: {option.Group}}
 	}
 }
 
@@ -100,14 +117,15 @@ func (n negated) Set(text string) error {
 	return err
 }
 
-// targetFlags adds the environment and its branches to a command that proposes no candidate.
+// targetFlags declares --environment, --desired-ref and --observed-ref. It is for commands that need no --candidate-ref.
 func targetFlags(c *cobra.Command, t *environment.Target) {
 	fields := params.TargetFields(t)
 	delete(fields, "candidate-ref")
 	addFlags(c, fields)
 }
 
-// acceptAliases makes all commands accept --dry, operations the names of their Action inputs, and promote --environment.
+// acceptAliases registers alternative flag names. All commands accept --dry for --dry-run. Operations accept the names of their
+// Action inputs, such as --files for --file. In promote, --environment means --to-environment.
 func acceptAliases(root *cobra.Command) {
 	for _, c := range root.Commands() {
 		isOperation := slices.Contains(params.Operations, params.Operation(c.Name()))
@@ -132,18 +150,21 @@ func flagValue(c *cobra.Command, name string) string {
 	return value
 }
 
-// flagIsSet reports whether the command has a boolean flag, and that is true.
+// flagIsSet reports whether the command has the named boolean flag and its value is true.
 func flagIsSet(c *cobra.Command, name string) bool {
 	value, _ := c.Flags().GetBool(name)
 	return value
 }
 
-// require returns a usage error unless every named flag has a value. The environment can still be inferred later.
+// require returns a usage error unless every named flag has a value. For "environment" it only marks the command, because
+// onlyEnvironment may infer the value once the engine is open.
 func require(c *cobra.Command, names ...string) error {
 	for _, name := range names {
-		if value := c.Flags().Lookup(name).Value.String(); name == "environment" {
+		if name == "environment" {
 			annotate(c, needsEnvironment, "yes")
-		} else if value == "" || value == "[]" {
+			continue
+		}
+		if value := c.Flags().Lookup(name).Value.String(); value == "" || value == emptyList {
 			return missingFlag(c, name)
 		}
 	}
@@ -157,22 +178,27 @@ func annotate(c *cobra.Command, key, value string) {
 	c.Annotations[key] = value
 }
 
-// mayBeEmpty are the flags for which an empty value means the same as none.
+// mayBeEmpty lists the flags for which an empty value is the same as omitting the flag.
 var mayBeEmpty = []string{"repository", "terraform", "terraform-version", "opentofu-version", "report", "markdown"}
 
-// refuseEmptyFlags refuses empty values, as from an unset shell variable. Ignoring such a flag would widen the operation.
-func refuseEmptyFlags(c *cobra.Command, _ []string) (err error) {
-	c.Flags().Visit(func(f *pflag.Flag) {
-		empty := false
-		switch value := f.Value.(type) {
-		case pflag.SliceValue:
-			empty = slices.Contains(value.GetSlice(), "")
-		default:
-			empty = f.Value.Type() == "string" && f.Value.String() == ""
-		}
-		if err == nil && empty && !slices.Contains(mayBeEmpty, f.Name) {
-			err = &operation.UsageError{Message: fmt.Sprintf("--%s has an empty value; set a value or omit the flag", f.Name)}
+// refuseEmptyFlags returns a usage error for the first flag with an empty value, which usually comes from an unset shell variable.
+// Ignoring it could widen the operation: an empty --unit would select all Units.
+func refuseEmptyFlags(c *cobra.Command, _ []string) error {
+	var empty []string
+	c.Flags().Visit(func(flag *pflag.Flag) {
+		if hasEmptyValue(flag) && !slices.Contains(mayBeEmpty, flag.Name) {
+			empty = append(empty, flag.Name)
 		}
 	})
-	return err
+	if len(empty) == 0 {
+		return nil
+	}
+	return &operation.UsageError{Message: fmt.Sprintf("--%s has an empty value; set a value or omit the flag", empty[0])}
+}
+
+func hasEmptyValue(flag *pflag.Flag) bool {
+	if list, ok := flag.Value.(pflag.SliceValue); ok {
+		return slices.Contains(list.GetSlice(), "")
+	}
+	return flag.Value.Type() == "string" && flag.Value.String() == ""
 }

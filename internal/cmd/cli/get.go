@@ -98,8 +98,8 @@ standard error and exits with 1.`,
 	return c
 }
 
-// familyAndNames turns "unit/app unit/network" into a selector and names. Names of mixed families keep their prefix and get the
-// selector "all".
+// familyAndNames turns arguments such as "unit/app unit/network" into a selector followed by names: "unit app network". If the
+// families differ, the selector is "all" and each name keeps its family as a prefix.
 func familyAndNames(args []string) ([]string, error) {
 	first, _, joined := strings.Cut(args[0], "/")
 	if !joined {
@@ -108,7 +108,8 @@ func familyAndNames(args []string) ([]string, error) {
 		}
 		return args, nil
 	}
-	one, several := []string{first}, []string{"all"}
+	one := []string{first}     // the result if all names are of one family
+	several := []string{"all"} // the result for mixed families
 	for _, arg := range args {
 		family, name, both := strings.Cut(arg, "/")
 		if !both || name == "" {
@@ -135,7 +136,7 @@ func familyAndNames(args []string) ([]string, error) {
 
 // splitFamily rewrites "describe unit/shop/web" to "describe unit shop/web", and likewise for delete.
 func splitFamily(args []string) []string {
-	if len(args) < 2 || args[0] != "describe" && args[0] != "delete" {
+	if len(args) < 2 || (args[0] != "describe" && args[0] != "delete") {
 		return args
 	}
 	family, name, joined := strings.Cut(args[1], "/")

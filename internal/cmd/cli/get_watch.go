@@ -16,7 +16,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report/sanitize"
 )
 
-// watch polls until it is interrupted, and prints the result when it changes. An error is printed once and does not end it.
+// watch polls until it is interrupted, and prints the result whenever it changes. A repeated error is printed once, and polling
+// continues.
 func (o *globalOptions) watch(c *cobra.Command, q inspect.Query, interval time.Duration) error {
 	if interval <= 0 {
 		return syntaxError(c, fmt.Sprintf("--watch must be more than 0, not %s", interval))
@@ -28,18 +29,19 @@ func (o *globalOptions) watch(c *cobra.Command, q inspect.Query, interval time.D
 		if c.Context().Err() != nil {
 			return nil
 		}
-		if err != nil && err.Error() != lastError {
-			failed(o.io, err)
+		errorText := ""
+		if err != nil {
+			errorText = err.Error()
+			if errorText != lastError {
+				failed(o.io, err)
+			}
 		}
+		lastError = errorText
 		for _, note := range notes {
 			if !slices.Contains(printed, note) {
 				printed = append(printed, note)
 				o.terminal(c).Event(note)
 			}
-		}
-		lastError = ""
-		if err != nil {
-			lastError = err.Error()
 		}
 		if text != "" && text != last {
 			separator := ""

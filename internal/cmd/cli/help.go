@@ -44,16 +44,19 @@ func formatHelp(root *cobra.Command) {
 
 func init() { cobra.AddTemplateFunc("groupedFlags", groupedFlags) }
 
-// flagGroup annotates a flag with its section of the help. Flags without it are common.
+// flagGroup is the annotation key for a flag's section in the help. Flags without it are in the first section.
 const flagGroup = "group"
 
-// groupedFlags lists flags by section, in the order of params.Options. A command's own flags end the first section.
+// groupedFlags renders the flags by section, in the order of params.Options. Flags that are not in params.Options come at the end
+// of the first section.
 func groupedFlags(flags *pflag.FlagSet) string {
-	titles, sections := []string{params.Common}, map[string]*pflag.FlagSet{params.Common: {}}
+	titles := []string{params.Common}
+	sections := map[string]*pflag.FlagSet{params.Common: {}}
 	add := func(f *pflag.Flag) {
 		title := cmp.Or(cmp.Or(f.Annotations[flagGroup]...), params.Common)
 		if sections[title] == nil {
-			titles, sections[title] = append(titles, title), &pflag.FlagSet{}
+			titles = append(titles, title)
+			sections[title] = &pflag.FlagSet{}
 		}
 		if sections[title].Lookup(f.Name) == nil {
 			sections[title].AddFlag(f)

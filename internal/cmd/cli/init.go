@@ -135,7 +135,8 @@ func (o *globalOptions) printInit(result engine.InitResult, dry bool) error {
 		_, _ = fmt.Fprintf(o.io.Err, existingNotice, wording.Count(result.MarkedExisting, "Unit"))
 	}
 	o.printWarnings(result.Warnings)
-	if !dry && slices.ContainsFunc(result.Files, func(f engine.WrittenFile) bool { return !f.Kept && strings.HasPrefix(f.Path, ".github/") }) {
+	isNewGitHubFile := func(f engine.WrittenFile) bool { return !f.Kept && strings.HasPrefix(f.Path, ".github/") }
+	if !dry && slices.ContainsFunc(result.Files, isNewGitHubFile) {
 		_, _ = fmt.Fprintln(o.io.Err, "    SET UP   gitopsctr create workflow lists the GitHub environments to protect before you push")
 	}
 	next := "gitopsctr validate; then commit, push, and preview the changes: gitopsctr plan"

@@ -11,7 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 )
 
-// printRevision prints a revision, if any, on standard output, unless that holds JSON or YAML.
+// printRevision prints a revision on standard output. It prints nothing if the revision is empty or the output is JSON or YAML.
 func (o *globalOptions) printRevision(revision string) error {
 	if revision == "" || o.structured() {
 		return nil
@@ -26,10 +26,10 @@ func (o *globalOptions) printRevision(revision string) error {
 func (o *globalOptions) runForRevision(c *cobra.Command, work func(ctx context.Context, e *engine.Engine) (string, error)) error {
 	return o.run(c, nil, func(ctx context.Context, e *engine.Engine) (operation.Outcome, error) {
 		revision, err := work(ctx, e)
-		if err == nil {
-			err = o.printRevision(revision)
+		if err != nil {
+			return operation.Outcome{}, err
 		}
-		return operation.Outcome{}, err
+		return operation.Outcome{}, o.printRevision(revision)
 	})
 }
 
@@ -51,9 +51,9 @@ func (o *globalOptions) writeOutputs(out operation.Outcome) error {
 func (o *globalOptions) publish(c *cobra.Command, ask *prompt, op func(context.Context, *engine.Engine) (operation.Outcome, error)) error {
 	return o.run(c, ask, func(ctx context.Context, e *engine.Engine) (operation.Outcome, error) {
 		outcome, err := op(ctx, e)
-		if err == nil {
-			err = o.printRevision(outcome.Publication.Revision)
+		if err != nil {
+			return outcome, err
 		}
-		return outcome, err
+		return outcome, o.printRevision(outcome.Publication.Revision)
 	})
 }

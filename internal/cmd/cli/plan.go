@@ -69,10 +69,13 @@ The plan goes to standard output, and progress to standard error.`,
 				}
 				return outcome, err
 			})
-			if err == nil && exitCode && different {
+			if err != nil {
+				return err
+			}
+			if exitCode && different {
 				return &exitError{ExitDifferent}
 			}
-			return err
+			return nil
 		},
 	}
 	o.bind(c, params.Plan, params.PlanFields(&r))
@@ -91,7 +94,7 @@ The plan goes to standard output, and progress to standard error.`,
 	return c
 }
 
-// writeMarkdown writes the plan as a comment into a file.
+// writeMarkdown writes the plan to a file, formatted as a pull request comment.
 func (o *globalOptions) writeMarkdown(name string, run report.Run) error {
 	name, err := o.absolute(name)
 	if err != nil {

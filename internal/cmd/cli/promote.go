@@ -73,13 +73,16 @@ The published or proposed commit is printed on standard output.`,
 				if o.review.Out != "" {
 					err = errors.Join(err, review.WriteFile(e.Directory, o.review.Out, e.Workspace, r.To, outcome.Record))
 				}
-				if err == nil {
-					err = o.printRevision(outcome.Publication.Revision)
+				if err != nil {
+					return outcome, err
 				}
-				if err == nil && outcome.Promotion != nil {
-					err = stepfile.Step{Getenv: o.io.Getenv}.Summary(outcome.Promotion.Summary)
+				if err := o.printRevision(outcome.Publication.Revision); err != nil {
+					return outcome, err
 				}
-				return outcome, err
+				if outcome.Promotion == nil {
+					return outcome, nil
+				}
+				return outcome, stepfile.Step{Getenv: o.io.Getenv}.Summary(outcome.Promotion.Summary)
 			})
 		},
 	}

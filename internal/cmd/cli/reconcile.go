@@ -2,8 +2,6 @@ package cli
 
 import (
 	"context"
-	"errors"
-	"fmt"
 
 	"github.com/spf13/cobra"
 
@@ -39,40 +37,10 @@ and publishes the result. On a terminal it asks for confirmation unless --yes or
 	validate := c.PreRunE
 	c.PreRunE = func(c *cobra.Command, args []string) error {
 		if *dryRun {
-			r.Plan, c.Flag("plan").Changed = true, true
+			r.Plan = true
+			c.Flag("plan").Changed = true
 		}
 		return validate(c, args)
 	}
-	return c
-}
-
-func newVerify(o *globalOptions) *cobra.Command {
-	var r reconcile.VerifyRequest
-	var exitCode bool
-	c := &cobra.Command{
-		Use:   "verify [-e ENVIRONMENT] [--unit U...] [--stack S...]",
-		Short: "Detect drift in the live infrastructure",
-		Long: `Verify compares each desired Unit with the live infrastructure. It changes and
-records nothing. The report goes to standard output, and progress to standard
-error.
-
-The exit code is 1 if a Unit has drifted or cannot be verified. With
---exit-code, drift exits with 3.`,
-		Example: `  gitopsctr verify -e dev
-  gitopsctr verify -e dev --unit network --unit app`,
-		RunE: func(c *cobra.Command, _ []string) error {
-			err := o.run(c, nil, func(ctx context.Context, e *engine.Engine) (operation.Outcome, error) { return e.Verify(ctx, r) })
-			var drift *reconcile.DriftError
-			if exitCode && errors.As(err, &drift) {
-				failed(o.io, err)
-				return &exitError{ExitDifferent}
-			}
-			return err
-		},
-	}
-	o.bind(c, params.Verify, params.VerifyFields(&r))
-	c.Flag("unit").Usage = "only this Unit (repeatable; default: all)"
-	c.Flags().BoolVar(&exitCode, "exit-code", false,
-		fmt.Sprintf("exit with %d when a Unit drifted, and with 1 for failures only", ExitDifferent))
 	return c
 }

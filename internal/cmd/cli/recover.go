@@ -13,14 +13,18 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/recovery"
 )
 
-// formerName annotates a recovery command with its top-level name, which is also the operation in its reports.
+// formerName is the annotation key for the top-level name of a recover subcommand, such as recover-effect-lease. Reports use that
+// name as their operation.
 const formerName = "former-name"
 
-// addRecovery adds recover and its subcommands. Each subcommand also keeps its top-level name.
+// addRecovery adds the recover command and its subcommands. For compatibility, each subcommand is also available under its former
+// top-level name.
 func addRecovery(root *cobra.Command, o *globalOptions) {
 	parent := newRecoverEnded(o)
-	parent.Use, parent.Short = "recover", "Release or restore Units after a failure"
-	parent.Long, parent.Example = `Without a subcommand, recover is the same as "recover ended-runs".`, ""
+	parent.Use = "recover"
+	parent.Short = "Release or restore Units after a failure"
+	parent.Long = `Without a subcommand, recover is the same as "recover ended-runs".`
+	parent.Example = ""
 	root.AddCommand(parent)
 	for name, build := range map[string]func(*globalOptions) *cobra.Command{
 		"recover": newRecoverEnded, "recover-effect-lease": newRecoverEffectLease, "confirm-recovery": newConfirmRecovery,
@@ -33,7 +37,8 @@ func addRecovery(root *cobra.Command, o *globalOptions) {
 		parent.AddCommand(c)
 		if name != parent.Name() {
 			alias := build(o)
-			alias.Use, alias.Hidden = strings.Replace(alias.Use, alias.Name(), name, 1), true
+			alias.Use = strings.Replace(alias.Use, alias.Name(), name, 1)
+			alias.Hidden = true
 			root.AddCommand(alias)
 		}
 	}
@@ -61,7 +66,7 @@ For a Unit that needs state recovery, push the state and pass
 			return o.run(c, nil, func(ctx context.Context, e *engine.Engine) (operation.Outcome, error) { return e.RecoverLeases(ctx, r) })
 		},
 	}
-	c.Flags().StringSliceVar(&r.Units, "unit", nil, "only this Unit (repeatable)") // as released, an empty value selects all
+	c.Flags().StringSliceVar(&r.Units, "unit", nil, "only this Unit (repeatable)") // for compatibility, an empty value selects all
 	o.bind(c, params.Recover, params.RecoverFields(&r))
 	return c
 }

@@ -28,10 +28,10 @@ func newResolveDesired(o *globalOptions) *cobra.Command {
 			}
 			return o.run(c, nil, func(ctx context.Context, e *engine.Engine) (operation.Outcome, error) {
 				outcome, err := e.ResolveDesired(ctx, t, revision)
-				if err == nil {
-					err = o.printRevision(outcome.Revision)
+				if err != nil {
+					return outcome, err
 				}
-				return outcome, err
+				return outcome, o.printRevision(outcome.Revision)
 			})
 		},
 	}

@@ -50,7 +50,10 @@ the resource changes.`,
 			}
 			return o.publish(c, o.prompt(yes, nil), func(ctx context.Context, e *engine.Engine) (operation.Outcome, error) {
 				outcome, err := e.Rollback(ctx, r)
-				if err == nil && r.Dry && !r.Plan && !o.structured() {
+				if err != nil {
+					return outcome, err
+				}
+				if r.Dry && !r.Plan && !o.structured() {
 					_, err = o.io.Out.Write(outcome.Provenance)
 				}
 				return outcome, err

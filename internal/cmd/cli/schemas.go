@@ -82,9 +82,9 @@ func schemaNamed(name string) ([]byte, error) {
 	}
 	hint := ""
 	var known []string
-	for _, n := range schemaNames() {
-		known = append(known, n)
-		if parts := strings.Split(n, "/"); len(parts) > 3 {
+	for _, schema := range schemaNames() {
+		known = append(known, schema)
+		if parts := strings.Split(schema, "/"); len(parts) > 3 { // also suggest the name without its profile
 			known = append(known, strings.Join(parts[:3], "/"))
 		}
 	}
@@ -131,7 +131,7 @@ Code with the YAML extension.`,
 	return c
 }
 
-// exactly takes exactly the named arguments.
+// exactly returns a validator that requires one argument for each of the names.
 func exactly(names ...string) cobra.PositionalArgs {
 	return func(c *cobra.Command, args []string) error {
 		if len(args) != len(names) {

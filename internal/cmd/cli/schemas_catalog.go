@@ -24,7 +24,7 @@ type schemaCatalog struct {
 
 const catalogIndex = "index.json"
 
-// wanted returns the catalog's files by slash-separated path.
+// wanted returns the contents that the catalog's files should have, by slash-separated path.
 func (c schemaCatalog) wanted() map[string][]byte {
 	if c.outputs {
 		files := map[string][]byte{catalogIndex: schemas.OutputsIndex()}

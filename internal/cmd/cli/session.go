@@ -5,23 +5,17 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
-	"io/fs"
-	"os"
 	"path/filepath"
 	"slices"
-	"syscall"
 	"time"
 
 	"github.com/spf13/cobra"
-	"golang.org/x/term"
 
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/report"
-	"github.com/gitopsctr/gitopsctr/internal/report/console"
 	"github.com/gitopsctr/gitopsctr/internal/report/export"
 	"github.com/gitopsctr/gitopsctr/internal/report/sanitize"
 )
@@ -31,16 +25,16 @@ type Settings struct {
 	params.Settings
 	Remote string
 	Sink   report.Sink
-	// Confirm asks before anything changes; nil confirms.
+	// Confirm asks the user before anything changes. If it is nil, changes need no confirmation.
 	Confirm func(ctx context.Context, preview report.Preview) error
 	// Offline reads the branches as the clone last fetched them.
 	Offline bool
 }
 
-// Open makes an engine from settings; done releases it and everything temporary.
+// Open builds an engine from settings. done closes the engine and removes its temporary files.
 type Open func(ctx context.Context, s *IO, settings Settings) (e *engine.Engine, done func() error, err error)
 
-// globalOptions are the flags that every command takes.
+// globalOptions holds the flags and state that all commands share.
 type globalOptions struct {
 	io       *IO
 	open     Open
@@ -94,12 +88,8 @@ func (o *globalOptions) run(c *cobra.Command, prompt *prompt,
 		return err
 	}
 	var outcome operation.Outcome
-	environment := cmp.Or(flagValue(c, "to-environment"), flagValue(c, "environment"))
-	if policy, invalid := o.review.Policy(e.Directory, environment); invalid != nil {
-		err = optionError(c, invalid)
-	} else if err = e.Enforce(c.Context(), environment, policy); errors.Is(err, review.ErrNothingBlocked) {
-		err = optionError(c, &params.Error{Option: "approve", Problem: "cannot be used: " + err.Error()})
-	} else if err == nil {
+	err = o.enforceReview(c, e)
+	if err == nil { // a refusal is reported like a failed operation
 		outcome, err = op(c.Context(), e)
 	}
 	outcome.Run = named(c, outcome.Run)
@@ -113,68 +103,24 @@ func (o *globalOptions) run(c *cobra.Command, prompt *prompt,
 	return o.writeOutputs(outcome)
 }
 
-// terminal logs to standard error. The text reports of status, plan and verify go to standard output.
-func (o *globalOptions) terminal(c *cobra.Command) *console.Terminal {
-	colour := func(w io.Writer) bool {
-		isTerminal, isRegular := streamKind(w)
-		return console.Colour(o.io.Getenv, isTerminal, isRegular)
+// enforceReview validates the review flags and makes the engine enforce them.
+func (o *globalOptions) enforceReview(c *cobra.Command, e *engine.Engine) error {
+	environment := cmp.Or(flagValue(c, "to-environment"), flagValue(c, "environment"))
+	policy, invalid := o.review.Policy(e.Directory, environment)
+	if invalid != nil {
+		return optionError(c, invalid)
 	}
-	t := console.NewTerminal(o.io.Err, colour(o.io.Err))
-	t.Quiet, t.Verbose, t.Brief = o.quiet, o.verbose, o.brief
-	t.Confirmed, t.ThenConverges = flagIsSet(c, "yes"), flagIsSet(c, "converge")
-	previews := c.Name() == "converge" && c.Flags().Lookup("dry-run").Value.String() == "true" ||
-		(c.Name() == "rollback" || c.Name() == "promote") && c.Flags().Lookup("plan").Value.String() == "true"
-	if (previews || slices.Contains([]string{"status", "plan", "verify"}, c.Name())) && !o.structured() {
-		t.ReportTo(o.io.Out, colour(o.io.Out))
-		t.WrapAt(o.statusScreen().Width)
+	err := e.Enforce(c.Context(), environment, policy)
+	if errors.Is(err, review.ErrNothingBlocked) {
+		return optionError(c, &params.Error{Option: "approve", Problem: "cannot be used: " + err.Error()})
 	}
-	if o.live() {
-		t.Watch(console.NewLive(o.io.Err, colour(o.io.Err), o.screen, time.Now))
-	}
-	return t
-}
-
-// live reports whether to draw a live view on standard error. CI logs never get one.
-func (o *globalOptions) live() bool {
-	isTerminal, _ := streamKind(o.io.Err)
-	kind := o.io.Getenv("TERM")
-	return isTerminal && !o.quiet && !o.verbose && kind != "" && kind != "dumb" && o.io.Getenv("CI") == ""
-}
-
-// screen is the size of the terminal on standard error.
-func (o *globalOptions) screen() (width, height int) {
-	if f, ok := sanitize.Raw(o.io.Err).(*os.File); ok {
-		if width, height, err := term.GetSize(int(f.Fd())); err == nil && width > 0 && height > 0 {
-			return width, height
-		}
-	}
-	return 80, 24
+	return err
 }
 
 // structured reports whether standard output is reserved for JSON or YAML.
 func (o *globalOptions) structured() bool { return o.output == "json" || o.output == "yaml" }
 
-// readerGone reports whether the only failure in err is that the reader of our output has exited. A closed pipe neither fails
-// a command nor hides an error that is joined to it.
-func readerGone(err error) bool {
-	var joined interface{ Unwrap() []error }
-	if errors.As(err, &joined) {
-		return !slices.ContainsFunc(joined.Unwrap(), func(part error) bool { return !readerGone(part) })
-	}
-	var write *fs.PathError
-	return errors.As(err, &write) && write.Op == "write" && (write.Path == os.Stdout.Name() || write.Path == os.Stderr.Name()) &&
-		(errors.Is(write.Err, syscall.EPIPE) || errors.Is(write.Err, syscall.EIO))
-}
-
-// ignoreClosedPipe drops a write error that only means that the reader has exited, so that the command still reaches its verdict.
-func ignoreClosedPipe(err error) error {
-	if readerGone(err) {
-		return nil
-	}
-	return err
-}
-
-// named fills in the operation and environment of a run that ended early.
+// named returns run with its operation and environment filled in from the command. A run that ended early lacks them.
 func named(c *cobra.Command, run report.Run) report.Run {
 	run.Operation = cmp.Or(run.Operation, c.Annotations[formerName], c.Name())
 	run.Environment = cmp.Or(run.Environment, flagValue(c, "environment"), flagValue(c, "to-environment"))
@@ -207,17 +153,7 @@ const heartbeat = 30 * time.Second
 // refresh is the redraw interval of the live view.
 const refresh = 250 * time.Millisecond
 
-// streamKind reports whether a stream is a terminal or a regular file.
-func streamKind(w io.Writer) (isTerminal, isRegular bool) {
-	f, ok := sanitize.Raw(w).(*os.File)
-	if !ok {
-		return false, false
-	}
-	info, err := f.Stat()
-	return term.IsTerminal(int(f.Fd())), err == nil && info.Mode().IsRegular()
-}
-
-// withEngine opens an engine for a command that only reads and prints by itself.
+// withEngine opens an engine and calls op. Unlike run, it logs no events and prints no outcome, so op prints its own output.
 func (o *globalOptions) withEngine(c *cobra.Command, op func(ctx context.Context, e *engine.Engine) error) (err error) {
 	o.started = true
 	if err := o.checkOutput(); err != nil {

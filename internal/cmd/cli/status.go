@@ -53,14 +53,17 @@ Unit states affect the exit code only with --exit-code.`,
 					func(u report.UnitResult) bool { return u.State == report.Ready || u.State == report.Wait })
 				return outcome, err
 			})
-			if err == nil && exitCode && !settled {
+			if err != nil {
+				return err
+			}
+			if exitCode && !settled {
 				return &exitError{ExitDifferent}
 			}
-			return err
+			return nil
 		},
 	}
 	f := c.Flags()
-	f.StringSliceVar(&r.Units, "unit", nil, "only this Unit (repeatable)") // as released, an empty value selects all
+	f.StringSliceVar(&r.Units, "unit", nil, "only this Unit (repeatable)") // for compatibility, an empty value selects all
 	o.bind(c, params.Status, params.StatusFields(&r))
 	c.Flag("environment").Usage = "name of the environment (default: a table of all)"
 	f.BoolVar(&exitCode, "exit-code", false, fmt.Sprintf("exit with %d if a Unit is ready or waiting", ExitDifferent))
@@ -72,7 +75,8 @@ Unit states affect the exit code only with --exit-code.`,
 // singleEnvironmentFlags are the flags of status that do not apply to the table of all environments.
 var singleEnvironmentFlags = []string{"unit", "stack", "desired-ref", "desired-revision", "observed-ref", "exit-code", "strict"}
 
-// soleEnvironment returns the project's only environment. Its error is not a usage error: scripts expect exit code 1 here.
+// soleEnvironment returns the project's only environment. flag names the flag that needs one, for the error. That is not a usage
+// error, because scripts expect exit code 1 here.
 func (o *globalOptions) soleEnvironment(c *cobra.Command, flag string) (name string, err error) {
 	err = o.withEngine(c, func(_ context.Context, e *engine.Engine) error {
 		names, err := e.Checkout.EnvironmentNames()

@@ -15,7 +15,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 )
 
-// usageError points to the help instead of printing it, which would scroll the error off the screen.
+// usageError returns a usage error that refers to the command's help. Printing the help itself would scroll the message off the
+// screen.
 func usageError(c *cobra.Command, message string) error {
 	return &operation.UsageError{Message: fmt.Sprintf("%s\nsee %s --help", message, c.CommandPath())}
 }
@@ -45,7 +46,8 @@ func flagError(c *cobra.Command, err error) error {
 
 // invalidValue describes the value that a flag expects.
 func invalidValue(e *pflag.InvalidValueError) string {
-	flag, value := e.GetFlag(), e.GetValue()
+	flag := e.GetFlag()
+	value := e.GetValue()
 	wants := "another value"
 	switch flag.Value.Type() {
 	case "duration":
@@ -111,7 +113,8 @@ func suggestion(name string, known []string, prefix string) string {
 	return ""
 }
 
-// parseError rewords an error of the command parser.
+// parseError turns an error of cobra's command parser into a usage error. It matches messages, because cobra has no error types
+// for these cases.
 func parseError(root *cobra.Command, args []string, err error) error {
 	at, _, _ := root.Find(args)
 	if at == nil {
@@ -133,7 +136,7 @@ var (
 	exclusiveText      = regexp.MustCompile(`\[([^]]*)\] were all set$`)
 )
 
-// helpCommand replaces cobra's, which succeeds for an unknown command.
+// helpCommand returns a help command that fails for an unknown command. Cobra's own succeeds.
 func helpCommand() *cobra.Command {
 	return &cobra.Command{
 		Use:   "help [command]",

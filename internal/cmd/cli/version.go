@@ -13,7 +13,7 @@ import (
 // A build identifies this binary.
 type build struct {
 	Version string `json:"version"`
-	// Repository published it.
+	// Repository is the repository that published the binary.
 	Repository string `json:"repository"`
 	// Commit and Date describe the source, if known.
 	Commit   string `json:"commit,omitempty"`
