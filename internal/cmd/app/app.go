@@ -11,16 +11,17 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt/relay"
 )
 
-// Main runs the program and returns its exit code. As PID 1, it first starts a small init.
+// Main runs the program and returns its exit code. As PID 1 of a container, it acts as an init process and runs the program as
+// its child.
 func Main() int {
-	protectProcess() // as PID 1 we hold the environment too
+	protectProcess() // the init process has the secrets in its environment too
 	if code, ok := underInit(); ok {
 		return code
 	}
 	return Run()
 }
 
-// Run is Main without the init.
+// Run runs the program in this process and returns its exit code.
 func Run() int {
 	if len(os.Args) == 2 && os.Args[1] == kubernetes.RenderArgument {
 		return kubernetes.RenderChild(os.Stdin, os.Stdout, os.Stderr)

@@ -27,9 +27,10 @@ const (
 	requireVariable = "GITOPSCTR_REQUIRE_SIGNED_IMAGES"
 )
 
-// attestations reads the variables. Keys are read when they are needed; dir is where relative paths begin.
+// attestations builds the policy for signing and verifying images from the job's environment variables. It returns nil if none is
+// configured. Keys are read only when they are needed, and relative paths start at dir.
 func attestations(s *cli.IO, dir string) (*attestation.Policy, error) {
-	o := attestation.Options{
+	options := attestation.Options{
 		Sign: s.Getenv(signVariable), Token: identityToken(s),
 		TrustedRoot: within(dir, s.Getenv("GITOPSCTR_SIGSTORE_ROOT")), Services: within(dir, s.Getenv("GITOPSCTR_SIGSTORE_SERVICES")),
 		Builder: "https://github.com/gitopsctr/gitopsctr", Run: controller(s).WorkflowURL,
@@ -39,34 +40,35 @@ func attestations(s *cli.IO, dir string) (*attestation.Policy, error) {
 		},
 	}
 	if workflow := s.Getenv("GITHUB_WORKFLOW_REF"); workflow != "" {
-		o.Builder = cmp.Or(s.Getenv("GITHUB_SERVER_URL"), "https://github.com") + "/" + workflow
+		options.Builder = cmp.Or(s.Getenv("GITHUB_SERVER_URL"), "https://github.com") + "/" + workflow
 	}
-	for _, what := range strings.FieldsFunc(s.Getenv(attestVariable), func(r rune) bool { return r == ',' || r == ' ' || r == '\n' }) {
-		switch what {
+	for _, kind := range strings.FieldsFunc(s.Getenv(attestVariable), func(r rune) bool { return r == ',' || r == ' ' || r == '\n' }) {
+		switch kind {
 		case "sbom":
-			o.SBOM = true
+			options.SBOM = true
 		case "provenance":
-			o.Provenance = true
+			options.Provenance = true
 		default:
-			return nil, &operation.UsageError{Message: fmt.Sprintf("%s: %q is not an attestation type; write sbom, provenance, or both separated by a comma", attestVariable, what)}
+			return nil, &operation.UsageError{Message: fmt.Sprintf("%s: %q is not an attestation type; write sbom, provenance, or both separated by a comma", attestVariable, kind)}
 		}
 	}
-	o.Require = requiredSigners(s, dir)
-	if o.Sign == "" && !o.SBOM && !o.Provenance && o.Require == nil {
+	options.Require = requiredSigners(s, dir)
+	attests := options.SBOM || options.Provenance
+	if options.Sign == "" && !attests && options.Require == nil {
 		return nil, nil
 	}
-	return attestation.New(o), nil
+	return attestation.New(options), nil
 }
 
 // requiredSigners returns the accepted keys and identities, or nil if images need no signature.
 func requiredSigners(s *cli.IO, dir string) *attestation.Signers {
 	var signers attestation.Signers
 	var keys []string
-	for _, who := range strings.Fields(s.Getenv(requireVariable)) {
-		if issuer, subject, ok := strings.Cut(who, "="); ok && strings.HasPrefix(issuer, "https://") {
+	for _, signer := range strings.Fields(s.Getenv(requireVariable)) {
+		if issuer, subject, ok := strings.Cut(signer, "="); ok && strings.HasPrefix(issuer, "https://") {
 			signers.Identities = append(signers.Identities, attestation.Identity{Issuer: issuer, Subject: subject})
 		} else {
-			keys = append(keys, who)
+			keys = append(keys, signer)
 		}
 	}
 	if len(keys) == 0 && len(signers.Identities) == 0 {
@@ -100,6 +102,7 @@ func keyText(s *cli.IO, dir, where string) ([]byte, error) {
 	return []byte(text), nil
 }
 
+// within resolves a relative path against dir. An empty path stays empty.
 func within(dir, path string) string {
 	if path == "" || filepath.IsAbs(path) {
 		return path
@@ -125,7 +128,8 @@ func identityToken(s *cli.IO) func(context.Context) (string, error) {
 		if token := s.Getenv("SIGSTORE_ID_TOKEN"); token != "" {
 			return token, nil
 		}
-		address, bearer := s.Getenv("ACTIONS_ID_TOKEN_REQUEST_URL"), s.Getenv("ACTIONS_ID_TOKEN_REQUEST_TOKEN")
+		address := s.Getenv("ACTIONS_ID_TOKEN_REQUEST_URL")
+		bearer := s.Getenv("ACTIONS_ID_TOKEN_REQUEST_TOKEN")
 		if address == "" || bearer == "" {
 			return "", errors.New("the job has no identity: neither SIGSTORE_ID_TOKEN nor the runner's token service is there")
 		}

@@ -4,26 +4,16 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"net/url"
 	"os"
 	"path/filepath"
-	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/cache"
 	"github.com/gitopsctr/gitopsctr/internal/base/release"
 	"github.com/gitopsctr/gitopsctr/internal/cmd/cli"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
-	"github.com/gitopsctr/gitopsctr/internal/driver/command"
-	"github.com/gitopsctr/gitopsctr/internal/driver/helm"
-	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes"
 	"github.com/gitopsctr/gitopsctr/internal/driver/oci/attestation"
 	"github.com/gitopsctr/gitopsctr/internal/driver/oci/registry"
-	"github.com/gitopsctr/gitopsctr/internal/driver/ociimages"
-	"github.com/gitopsctr/gitopsctr/internal/driver/s3frontend"
-	"github.com/gitopsctr/gitopsctr/internal/driver/terraform"
-	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/install"
-	"github.com/gitopsctr/gitopsctr/internal/driver/vitebundle"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
@@ -31,13 +21,11 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/lease"
 )
 
-// grace is the time between a tool's SIGINT and its SIGKILL. A CI runner may allow less; see abortBeforeKill.
-const grace = 60 * time.Second
-
-// OpenEngine builds the concrete parts from the settings of one command.
+// OpenEngine builds the engine of one command, with its drivers and Git access, from the settings and the environment. done
+// closes the engine and removes its temporary directory.
 func OpenEngine(ctx context.Context, s *cli.IO, settings cli.Settings) (_ *engine.Engine, done func() error, err error) {
 	parent := cmp.Or(s.Getenv("RUNNER_TEMP"), os.TempDir())
-	left := sweepTemp(parent)
+	sweepWarnings := sweepTemp(parent)
 	temp, remove, err := makeTemp(parent)
 	if err != nil {
 		return nil, nil, err
@@ -104,7 +92,7 @@ func OpenEngine(ctx context.Context, s *cli.IO, settings cli.Settings) (_ *engin
 		OpenForge:   pullRequestForge(s, token),
 		Confirm:     settings.Confirm,
 		Offline:     settings.Offline,
-		Warnings:    left,
+		Warnings:    sweepWarnings,
 	})
 	if err != nil {
 		return nil, nil, errors.Join(err, remove())
@@ -116,117 +104,6 @@ func OpenEngine(ctx context.Context, s *cli.IO, settings cli.Settings) (_ *engin
 		}
 		return err
 	}, nil
-}
-
-func drivers(s *cli.IO, settings cli.Settings, token, temp string, masker *driver.Masker, policy *attestation.Policy,
-	installer *release.Installer) driver.Registry {
-	env := toolEnvironment(s, settings.DriverEnv)
-	return driver.NewRegistry(terraform.New(terraform.Options{
-		Env:              withFasterGC(env, availableMemory(), settings.MaxParallel),
-		Tool:             settings.Terraform,
-		TerraformVersion: settings.TerraformVersion,
-		TofuVersion:      settings.OpenTofuVersion,
-		Installer:        install.Releases{Dir: filepath.Join(temp, "tools"), Cache: installer.Cache},
-		Releases:         installer,
-		SkipRefresh:      settings.SkipRefresh,
-		PluginCacheDir:   filepath.Join(temp, "plugins"),
-		Cache:            installer.Cache,
-		Timeouts:         driver.Timeouts{Grace: grace, Lock: settings.LockTimeout},
-		Mask:             masker,
-	}), helm.New(helm.Options{
-		Env:           env,
-		Logins:        registryLogins(s, token),
-		DeleteObjects: s.Getenv("GITOPSCTR_DELETE_OBJECTS") == "true",
-		Mask:          masker,
-	}), command.New(command.Options{
-		Env:      env,
-		Timeouts: driver.Timeouts{Grace: grace},
-		Mask:     masker,
-	}), ociimages.New(ociimages.Options{
-		Env:          env,
-		Logins:       registryLogins(s, token),
-		PlanBuild:    settings.BuildImages,
-		Timeouts:     driver.Timeouts{Grace: grace},
-		Mask:         masker,
-		Attestations: policy,
-	}), vitebundle.New(vitebundle.Options{
-		Env:          env,
-		Logins:       registryLogins(s, token),
-		PlanBuild:    settings.BuildImages,
-		Timeouts:     driver.Timeouts{Grace: grace},
-		Mask:         masker,
-		Attestations: policy,
-	}), s3frontend.New(s3frontend.Options{
-		Env:         env,
-		Logins:      registryLogins(s, token),
-		EmptyBucket: s.Getenv("GITOPSCTR_EMPTY_BUCKETS") == "true",
-		Mask:        masker,
-	}), kubernetes.New(kubernetes.Options{
-		Program:       program(),
-		Env:           env,
-		Logins:        registryLogins(s, token),
-		DeleteObjects: s.Getenv("GITOPSCTR_DELETE_OBJECTS") == "true",
-		Mask:          masker,
-	}))
-}
-
-// program returns the path of this executable.
-func program() string {
-	path, err := os.Executable()
-	if err != nil {
-		return os.Args[0]
-	}
-	return path
-}
-
-// registryLogins offers the job's token only to the container registry of the forge that issued it.
-func registryLogins(s *cli.IO, token string) []registry.Login {
-	const public = "https://github.com"
-	server := cmp.Or(s.Getenv("GITHUB_SERVER_URL"), public)
-	u, err := url.Parse(cmp.Or(s.Getenv("GITOPSCTR_TOKEN_URL"), server))
-	if token == "" || err != nil || u.Scheme != "https" {
-		return nil
-	}
-	hosts := []string{u.Host}
-	switch from, err := url.Parse(server); {
-	case u.Host == "github.com":
-		hosts = []string{"ghcr.io"}
-	case err == nil && from.Host == u.Host:
-		hosts = append(hosts, "containers."+u.Host)
-	}
-	var logins []registry.Login
-	for _, host := range hosts {
-		logins = append(logins, registry.Login{Registry: host, Source: "the job's token",
-			Username: cmp.Or(s.Getenv("GITHUB_ACTOR"), "gitopsctr"), Password: token})
-	}
-	return logins
-}
-
-// credentials are sent to the server of the job, or to the one that GITOPSCTR_TOKEN_URL names, and nowhere else.
-func credentials(s *cli.IO, token string) transport.Credentials {
-	c := transport.Credentials{
-		SSHKeyFile:       s.Getenv("GITOPSCTR_SSH_KEY"),
-		SSHKeyPassphrase: s.Getenv("GITOPSCTR_SSH_KEY_PASSPHRASE"),
-		GitFallback:      true,
-		Web: transport.HTTPSettings{
-			CAFile: s.Getenv("GIT_SSL_CAINFO"), CADir: s.Getenv("GIT_SSL_CAPATH"), CertificateFile: s.Getenv("GIT_SSL_CERT"),
-			KeyFile:    s.Getenv("GIT_SSL_KEY"),
-			Unverified: s.Getenv("GIT_SSL_NO_VERIFY") != "",
-		},
-	}
-	for _, name := range []string{"GIT_SSH_COMMAND", "GIT_SSH"} {
-		if s.Getenv(name) != "" {
-			c.SSHVariables = append(c.SSHVariables, name)
-		}
-	}
-	if known := s.Getenv("GITOPSCTR_SSH_KNOWN_HOSTS"); known != "" {
-		c.KnownHostsFiles = []string{known}
-	}
-	if token != "" {
-		c.Token = token
-		c.TokenURLs = []string{tokenScopeOf(s).Below}
-	}
-	return c
 }
 
 // identity returns the author of commits (docs/spec/promotion-git-action.md, section 6.1).
@@ -257,7 +134,8 @@ func cacheDir(s *cli.IO) cache.Dir {
 	return ""
 }
 
-// userDir returns our directory below that of an XDG variable, or else below its default in the home directory, or "".
+// userDir returns gitopsctr's subdirectory of the directory that an XDG variable names. Without the variable it uses fallback,
+// which is relative to the home directory. It returns "" if there is no home directory either.
 func userDir(s *cli.IO, variable, fallback string) string {
 	if dir := s.Getenv(variable); filepath.IsAbs(dir) {
 		return filepath.Join(dir, "gitopsctr")

@@ -6,13 +6,14 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/forge"
 )
 
-// pullRequestForge opens the forge that hosts a remote, if the token belongs to it. If the remote is a local path, as with a
-// local runner, it opens the job's repository.
+// pullRequestForge returns a function that opens the forge of a remote. That function returns nil if there is no token for the
+// forge. If the remote is a local path, as with a local runner, it opens the job's repository.
 func pullRequestForge(s *cli.IO, token string) func(server, repository string) (publish.Forge, error) {
 	scope := tokenScopeOf(s)
 	return func(server, repository string) (publish.Forge, error) {
 		if server == "" {
-			server, repository = forge.Host(scope.Server), s.Getenv("GITHUB_REPOSITORY")
+			server = forge.Host(scope.Server)
+			repository = s.Getenv("GITHUB_REPOSITORY")
 		}
 		if token == "" || repository == "" {
 			return nil, nil

@@ -16,11 +16,12 @@ func BoundMemory() {
 	_, _ = memlimit.Set() // outside a container there is no limit to read
 }
 
-// ampleMemory is the number of bytes per worker from which tools may trade memory for speed.
+// ampleMemory is the memory per worker, in bytes, at which withFasterGC starts to trade memory for speed.
 const ampleMemory = 1 << 30
 
-// withFasterGC makes Go programs, such as Terraform and its providers, collect garbage less often. The soft limit keeps a large
-// heap from growing fivefold. env is unchanged if memory is tight or the user has tuned the collector.
+// withFasterGC returns env with settings that make Go programs, such as Terraform and its providers, collect garbage less often.
+// GOGC=400 lets a heap grow fivefold, so GOMEMLIMIT caps it at one worker's share of the memory. env is unchanged if memory is
+// tight or the user has tuned the collector.
 func withFasterGC(env []string, memory uint64, maxParallel int) []string {
 	gogc, _ := driver.Lookup(env, "GOGC")
 	limit, _ := driver.Lookup(env, "GOMEMLIMIT")
@@ -33,9 +34,10 @@ func withFasterGC(env []string, memory uint64, maxParallel int) []string {
 
 // availableMemory returns the size of the machine's memory or the container's limit in bytes, or 0 if it is unknown.
 func availableMemory() uint64 {
-	memory, _ := memlimit.FromSystem()
-	if limit, err := memlimit.FromCgroup(); err == nil {
-		return min(memory, limit)
+	memory, _ := memlimit.FromSystem() // 0 if it is unknown
+	limit, err := memlimit.FromCgroup()
+	if err != nil { // no container limit
+		return memory
 	}
-	return memory
+	return min(memory, limit)
 }

@@ -30,14 +30,14 @@ func runAction(ctx context.Context, s *cli.IO) int {
 		Forge: tokenScopeOf(s).Open}, action.Engine{Open: openFor(s)})
 }
 
-// openFor builds the engine of one Request of the Action.
+// openFor returns the function that builds an engine for each Request of the Action.
 func openFor(s *cli.IO) func(context.Context, action.Request, report.Sink) (*engine.Engine, func() error, error) {
 	return func(ctx context.Context, req action.Request, sink report.Sink) (*engine.Engine, func() error, error) {
-		there := *s
-		there.Getwd = func() (string, error) { return req.Directory, nil }
+		inProject := *s
+		inProject.Getwd = func() (string, error) { return req.Directory, nil }
 		if req.TerraformVersion == "" && req.OpenTofuVersion == "" { // inputs take precedence over the variable
 			req.Terraform = cmp.Or(req.Terraform, s.Getenv("GITOPSCTR_TERRAFORM"))
 		}
-		return OpenEngine(ctx, &there, cli.Settings{Settings: req.Settings, Remote: "origin", Sink: sink})
+		return OpenEngine(ctx, &inProject, cli.Settings{Settings: req.Settings, Remote: "origin", Sink: sink})
 	}
 }

@@ -42,14 +42,17 @@ func underInit() (code int, ok bool) {
 func startChild(self string) (*exec.Cmd, error) {
 	start := func(attr *syscall.SysProcAttr) (*exec.Cmd, error) {
 		child := exec.Command(self, os.Args[1:]...)
-		child.Stdin, child.Stdout, child.Stderr = os.Stdin, os.Stdout, os.Stderr
+		child.Stdin = os.Stdin
+		child.Stdout = os.Stdout
+		child.Stderr = os.Stderr
 		child.SysProcAttr = attr
 		return child, child.Start()
 	}
 	if fd := int(os.Stdin.Fd()); term.IsTerminal(fd) {
+		// This fails if the terminal is not our controlling terminal. The child then starts without it.
 		if child, err := start(&syscall.SysProcAttr{Setpgid: true, Foreground: true, Ctty: fd}); err == nil {
 			return child, nil
-		} // it is not our terminal
+		}
 	}
 	return start(nil)
 }
@@ -63,7 +66,7 @@ func reap(pid int) int {
 		case errors.Is(err, syscall.EINTR):
 		case err != nil:
 			return 1
-		case ended != pid:
+		case ended != pid: // an orphan
 		case status.Signaled():
 			return 128 + int(status.Signal())
 		case status.Exited():

@@ -1,4 +1,4 @@
 package app
 
-// underInit is for containers, where the program may be PID 1.
+// underInit always returns false, because Windows has no PID 1.
 func underInit() (code int, ok bool) { return 0, false }

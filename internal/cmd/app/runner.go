@@ -21,10 +21,13 @@ func abortBeforeKill(ctx context.Context, s *cli.IO) (_ context.Context, stop fu
 	if s.Getenv("RUNNER_ENVIRONMENT") != "github-hosted" && s.Getenv("RUNNER_TRACKING_ID") == "" {
 		return ctx, func() {}
 	}
-	signals, abort := make(chan os.Signal, 2), make(chan struct{})
+	signals := make(chan os.Signal, 2)
+	abort := make(chan struct{})
 	signal.Notify(signals, os.Interrupt, syscall.SIGTERM)
 	go func() {
-		if first, second := <-signals, <-signals; first == os.Interrupt && second == syscall.SIGTERM {
+		first := <-signals
+		second := <-signals
+		if first == os.Interrupt && second == syscall.SIGTERM {
 			close(abort)
 		}
 	}()
@@ -34,8 +37,8 @@ func abortBeforeKill(ctx context.Context, s *cli.IO) (_ context.Context, stop fu
 	}
 }
 
-// restoreMountOwners gives the files that tools wrote into a container action's mounts, such as a provider cache, to the
-// runner's user. Otherwise the next job on a self-hosted runner could not clean its workspace.
+// restoreMountOwners changes the owner of the files that tools wrote into a container action's mounts, such as a provider cache,
+// to the runner's user. Otherwise the next job on a self-hosted runner could not clean its workspace.
 func restoreMountOwners(s *cli.IO, since time.Time) {
 	const mountedHome = "/github/home"
 	if s.Getenv("HOME") == mountedHome {

@@ -22,8 +22,8 @@ func (*signalError) Is(target error) bool { return target == context.Canceled }
 var stopSignals = []os.Signal{os.Interrupt, syscall.SIGTERM, syscall.SIGHUP, syscall.SIGQUIT}
 
 // cancelOnSignal returns a context that the first stop signal cancels. Drivers then stop, and their results are still published.
-// Repeating the same signal exits immediately. A different signal does not, because runners escalate; nor does SIGHUP, which both
-// a terminal and its shell send.
+// Receiving the same signal again exits immediately, except for SIGHUP, which both a terminal and its shell send. A different
+// signal does not exit, because CI runners send SIGINT and then SIGTERM.
 func cancelOnSignal(parent context.Context) (_ context.Context, stop func()) {
 	ctx, cancel := context.WithCancelCause(parent)
 	signals := make(chan os.Signal, 16)

@@ -13,7 +13,8 @@ import (
 
 // signingKey loads the key that signs commits, given as its text or as a file. It returns nil if none is configured.
 func signingKey(s *cli.IO, settings cli.Settings) (*gitstate.SigningKey, error) {
-	name, value := `input "signing-key"`, settings.SigningKey.Reveal()
+	name := `input "signing-key"`
+	value := settings.SigningKey.Reveal()
 	if value == "" {
 		name = "GITOPSCTR_SIGNING_KEY"
 		if value = s.Getenv(name); value == "" {

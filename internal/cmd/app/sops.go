@@ -10,12 +10,13 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/secrets"
 )
 
-// sopsVersion is installed for jobs that have no sops in PATH.
+// sopsVersion is the release of sops to install if PATH has none.
 const sopsVersion = "v3.13.1"
 
 func sopsInstaller(installer *release.Installer) secrets.Installer {
 	return func(ctx context.Context) (string, error) {
-		name, target := "sops-"+sopsVersion, runtime.GOOS+"."+runtime.GOARCH
+		name := "sops-" + sopsVersion
+		target := runtime.GOOS + "." + runtime.GOARCH
 		if runtime.GOOS == "windows" {
 			target = runtime.GOARCH + platform.ProgramSuffix
 		}

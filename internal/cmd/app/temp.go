@@ -45,13 +45,14 @@ func makeTemp(parent string) (dir string, remove func() error, err error) {
 	}, nil
 }
 
-// leftoverWarning describes the failure to remove a run's temporary directory. It is no error, because the run's work is done.
+// leftoverWarning describes the failure to remove a run's temporary directory. It is only a warning, because the run's work is done.
 func leftoverWarning(dir, cause string) report.Problem {
 	return report.Problem{Severity: report.Warning, Message: fmt.Sprintf("the temporary directory %s could not be removed: %s", dir, cause),
 		Fix: `remove it as root; if a container wrote the files, start it with --user "$(id -u)"`}
 }
 
-// own writes and locks the owner file. It is renamed into place afterwards, so that no run sees it unlocked.
+// own creates and locks the owner file of a temporary directory. Where the platform allows it, the file gets its final name only
+// after it is locked, so that no other run sees it unlocked.
 func own(dir string) (*os.File, error) {
 	path := filepath.Join(dir, ownerFile)
 	first := path + ".new"
@@ -62,18 +63,21 @@ func own(dir string) (*os.File, error) {
 	if err != nil {
 		return nil, err
 	}
-	_, err = f.WriteString(processScope())
-	// On a file system without locks, the directory is never swept.
-	if err == nil && platform.TryLock(f) == nil && first != path {
-		err = os.Rename(first, path)
-	}
-	if err != nil {
+	if _, err := f.WriteString(processScope()); err != nil {
 		return nil, errors.Join(err, f.Close())
+	}
+	// On a file system without locks the file keeps its first name, so the directory is never swept.
+	locked := platform.TryLock(f) == nil
+	if locked && first != path {
+		if err := os.Rename(first, path); err != nil {
+			return nil, errors.Join(err, f.Close())
+		}
 	}
 	return f, nil
 }
 
-// sweepTemp removes the directories of dead runs where it can, and returns warnings about rescued state.
+// sweepTemp removes the temporary directories of dead runs below parent where it can. It returns warnings about Terraform state
+// that it rescued from them.
 func sweepTemp(parent string) []report.Problem {
 	entries, err := os.ReadDir(parent)
 	if err != nil {
@@ -88,6 +92,7 @@ func sweepTemp(parent string) []report.Problem {
 	return warnings
 }
 
+// sweepOne removes one temporary directory if its run is dead, after rescuing any unsaved state in it.
 func sweepOne(dir string) []report.Problem {
 	info, err := os.Lstat(dir)
 	if err != nil || !platform.Private(info) {
@@ -98,7 +103,7 @@ func sweepOne(dir string) []report.Problem {
 		return nil
 	}
 	defer func() { _ = lock.Close() }()
-	if platform.TryLock(lock) != nil {
+	if platform.TryLock(lock) != nil { // its run is still alive
 		return nil
 	}
 	scope := make([]byte, 256)
@@ -111,7 +116,7 @@ func sweepOne(dir string) []report.Problem {
 		return append(warnings, report.Problem{Severity: report.Warning, Message: err.Error(),
 			Fix: "inspect it, store it with terraform state push, and remove " + dir})
 	}
-	_ = platform.RemoveTree(dir)
+	_ = platform.RemoveTree(dir) // sweeping is best effort
 	return warnings
 }
 
@@ -141,8 +146,8 @@ func processScope() string {
 	return strings.TrimSpace(string(boot)) + " " + namespace
 }
 
-// inUse reports whether a process's working directory or executable is below a directory of that name. Processes that cannot be
-// inspected belong to another user or are controllers, so they are not tools of a run.
+// inUse reports whether any process has its working directory or executable below a directory with this name. Processes that
+// cannot be inspected are ignored: they belong to another user or are gitopsctr itself, so they are not tools of a run.
 func inUse(name string) bool {
 	processes, err := filepath.Glob("/proc/[0-9]*")
 	if err != nil || len(processes) == 0 {

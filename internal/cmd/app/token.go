@@ -7,14 +7,17 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/forge"
 )
 
+// tokenScopeOf returns the forge addresses that the job's token may be sent to.
 func tokenScopeOf(s *cli.IO) forge.TokenScope {
 	return forge.Scope(s.Getenv("GITHUB_SERVER_URL"), s.Getenv("GITHUB_API_URL"), s.Getenv("GITOPSCTR_TOKEN_URL"))
 }
 
 // workflowRun returns a lookup of workflow runs, or nil outside a workflow or without a token for its forge.
 func workflowRun(s *cli.IO, token string) func(context.Context, int64, int) (forge.Run, error) {
-	repository, scope := s.Getenv("GITHUB_REPOSITORY"), tokenScopeOf(s)
-	if token == "" || repository == "" || s.Getenv("GITHUB_RUN_ID") == "" || !scope.Covers(scope.API, repository) {
+	repository := s.Getenv("GITHUB_REPOSITORY")
+	scope := tokenScopeOf(s)
+	inWorkflow := repository != "" && s.Getenv("GITHUB_RUN_ID") != ""
+	if token == "" || !inWorkflow || !scope.Covers(scope.API, repository) {
 		return nil
 	}
 	return func(ctx context.Context, run int64, attempt int) (forge.Run, error) {

@@ -12,7 +12,7 @@ import (
 type Error struct {
 	Kind   ErrorKind
 	Option string
-	// Problem continues a sentence that starts with the option. It is empty for a Missing one.
+	// Problem completes a sentence that starts with the option's name. It is empty if Kind is Missing.
 	Problem string
 }
 
@@ -26,6 +26,7 @@ const (
 	Conflict // a wrong combination of options
 )
 
+// unusable returns an Invalid error that gives err as the reason why an option cannot be used, or nil if err is nil.
 func unusable(option string, err error) *Error {
 	if err == nil {
 		return nil
@@ -36,7 +37,8 @@ func unusable(option string, err error) *Error {
 // Values returns the text that the user gave for an option, or "".
 type Values func(option string) string
 
-// CheckFlags validates the flags of a command. Its own rules are those that the Action was released without.
+// CheckFlags validates the flags of a CLI command. Some rules apply only here, because released versions of the Action accept
+// those combinations.
 func CheckFlags(op Operation, value Values) *Error {
 	c := &checker{value: value, spell: func(name string) string { return "--" + Named(name).FlagName() }}
 	c.exclusive("terraform", "terraform-version", "opentofu-version")
@@ -62,7 +64,8 @@ func CheckFlags(op Operation, value Values) *Error {
 	return c.err
 }
 
-// CheckInputs validates the inputs of a step. Its own rules are those that the CLI was released without.
+// CheckInputs validates the inputs of an Action step. Some rules apply only here, because released versions of the CLI accept
+// those combinations.
 func CheckInputs(op Operation, value Values) *Error {
 	c := &checker{value: value, spell: func(name string) string { return name }}
 	if op.NeedsEnvironment() { // the CLI can infer it
@@ -71,6 +74,7 @@ func CheckInputs(op Operation, value Values) *Error {
 	c.common(op)
 	c.exclusive("authored", "files")
 	c.exclusive("source-revision", "source-desired-revision")
+	partitionWithoutFiles := c.has("partition") && !c.has("files")
 	switch {
 	case op == Comment:
 		c.require("plan-json")
@@ -84,7 +88,7 @@ func CheckInputs(op Operation, value Values) *Error {
 		c.require("name")
 	case op == Apply, op == Plan && value("authored") == "false":
 		c.requireDocuments()
-	case op == Converge && c.has("partition") && !c.has("files") && value("authored") == "":
+	case op == Converge && partitionWithoutFiles && value("authored") == "":
 		c.fail(Conflict, "authored", `must be set if partition is set without files; use "true" if the environment's documents `+
 			`are the whole partition, or "false" to deploy it from the desired branch`)
 	}
@@ -94,6 +98,7 @@ func CheckInputs(op Operation, value Values) *Error {
 // A checker applies rules and keeps the first error.
 type checker struct {
 	value Values
+	// spell returns an option's name as the user writes it: as a flag or as an input.
 	spell func(option string) string
 	err   *Error
 }
@@ -140,10 +145,14 @@ func (c *checker) common(op Operation) {
 	}
 }
 
-// has reports whether an option differs from its default. Only authored has a default that depends on the context.
+// has reports whether an option is set to something other than its default. authored has no fixed default, so it counts only if
+// it is "true".
 func (c *checker) has(name string) bool {
 	value := c.value(name)
-	return value != "" && value != Named(name).Default && (name != "authored" || value == "true")
+	if name == "authored" {
+		return value == "true"
+	}
+	return value != "" && value != Named(name).Default
 }
 
 func (c *checker) require(names ...string) {
@@ -170,6 +179,7 @@ func (c *checker) needs(name string, others ...string) {
 	}
 }
 
+// exclusive refuses a combination in which more than one of the options is set.
 func (c *checker) exclusive(names ...string) {
 	if set := slices.DeleteFunc(names, func(name string) bool { return !c.has(name) }); len(set) > 1 {
 		c.fail(Conflict, set[0], "cannot be used together with "+c.spell(set[1])+"; remove one of them")

@@ -17,11 +17,11 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// Fields maps option names to the variables that they set: a *string, *bool, *int, *time.Duration, *[]string or Not. An entry
-// point sets only the options that the operation has there. An empty input leaves the zero value.
+// Fields maps option names to the variables that they set: a *string, *bool, *int, *time.Duration, *[]string or Not. The CLI and
+// the Action each set only the options that they support for the operation. An empty input leaves the zero value.
 type Fields map[string]any
 
-// Not is a field that holds the opposite of its option.
+// Not wraps a boolean field that stores the negation of its option, such as SkipRefresh for refresh.
 type Not struct{ Field *bool }
 
 // With adds more fields to f and returns it.

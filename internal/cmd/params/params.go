@@ -32,13 +32,13 @@ const (
 	Validate       Operation = "validate"
 )
 
-// The steps of the generated workflow, which choose among the other operations by the event.
+// Route and Deliver are the steps of the generated workflow. They run other operations, depending on the event.
 const (
 	Route   Operation = "route"
 	Deliver Operation = "deliver"
 )
 
-// Operations lists all operations that run by themselves.
+// Operations lists all operations except Route and Deliver.
 var Operations = ops{Prepare, Apply, Converge, Reconcile, Promote, Rollback, Plan, Verify, Comment, CheckCandidate,
 	Hold, LiftHold, Delete, Recover, Status, Get, Validate}
 
@@ -58,7 +58,7 @@ var (
 	targeting  = ops{Prepare, Apply, Converge, Reconcile, Rollback, Plan, Verify, Hold, LiftHold, Delete, Recover, Status, Get}
 	ending     = ops{Apply, Converge, Reconcile, Promote, Rollback, Plan, Verify, Delete, Recover}
 	publishing = ops{Apply, Converge, Promote, Rollback, Delete}
-	// thenConverging are followed by a converge in the Action, but not in the CLI.
+	// thenConverging are the operations that are followed by a converge in the Action, but not in the CLI.
 	thenConverging = ops{Rollback, Delete}
 )
 
@@ -69,12 +69,14 @@ type Option struct {
 	// Group is its section in the help and the manual.
 	Group   string
 	Default string
-	// InPolicy marks an option whose Default yields to the Environment's policy. Its field stays empty unless the user sets it.
+	// InPolicy marks an option that the Environment's policy can also set. Its field stays empty unless the user sets it, so
+	// that the policy takes precedence over Default.
 	InPolicy bool
 	// Choices are the valid values; nil allows any.
 	Choices []string
 	List    List
-	// For lists the operations that take the option in both entry points. ActionOnly and CLIOnly are the exceptions.
+	// For lists the operations that take the option in both entry points. ActionOnly and CLIOnly list those
+	// that take it in only one.
 	For, ActionOnly, CLIOnly []Operation
 	// Strict marks an input that selects or forbids something. Ignoring it would be unsafe, so other operations refuse it.
 	Strict bool

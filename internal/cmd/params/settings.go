@@ -10,7 +10,7 @@ import (
 
 // Settings are the options that configure the engine and its drivers instead of one request.
 type Settings struct {
-	// Directory is inside the repository.
+	// Directory is a directory inside the repository to work on.
 	Directory string
 	Author    gitstate.Identity
 	// Token, TemplateToken and SigningKey default to environment variables.

@@ -1,0 +1,62 @@
+package app
+
+import (
+	"cmp"
+	"net/url"
+
+	"github.com/gitopsctr/gitopsctr/internal/cmd/cli"
+	"github.com/gitopsctr/gitopsctr/internal/driver/oci/registry"
+	"github.com/gitopsctr/gitopsctr/internal/git/transport"
+)
+
+// registryLogins returns the container registry logins that use the job's token. They cover only the registry of the forge that
+// issued the token.
+func registryLogins(s *cli.IO, token string) []registry.Login {
+	const public = "https://github.com"
+	server := cmp.Or(s.Getenv("GITHUB_SERVER_URL"), public)
+	u, err := url.Parse(cmp.Or(s.Getenv("GITOPSCTR_TOKEN_URL"), server))
+	if token == "" || err != nil || u.Scheme != "https" {
+		return nil
+	}
+	hosts := []string{u.Host}
+	switch from, err := url.Parse(server); {
+	case u.Host == "github.com":
+		hosts = []string{"ghcr.io"}
+	case err == nil && from.Host == u.Host:
+		hosts = append(hosts, "containers."+u.Host)
+	}
+	var logins []registry.Login
+	for _, host := range hosts {
+		logins = append(logins, registry.Login{Registry: host, Source: "the job's token",
+			Username: cmp.Or(s.Getenv("GITHUB_ACTOR"), "gitopsctr"), Password: token})
+	}
+	return logins
+}
+
+// credentials returns the credentials for the Git remote. The token is sent only to the job's server, or to the one that
+// GITOPSCTR_TOKEN_URL names.
+func credentials(s *cli.IO, token string) transport.Credentials {
+	c := transport.Credentials{
+		SSHKeyFile:       s.Getenv("GITOPSCTR_SSH_KEY"),
+		SSHKeyPassphrase: s.Getenv("GITOPSCTR_SSH_KEY_PASSPHRASE"),
+		GitFallback:      true,
+		Web: transport.HTTPSettings{
+			CAFile: s.Getenv("GIT_SSL_CAINFO"), CADir: s.Getenv("GIT_SSL_CAPATH"), CertificateFile: s.Getenv("GIT_SSL_CERT"),
+			KeyFile:    s.Getenv("GIT_SSL_KEY"),
+			Unverified: s.Getenv("GIT_SSL_NO_VERIFY") != "",
+		},
+	}
+	for _, name := range []string{"GIT_SSH_COMMAND", "GIT_SSH"} {
+		if s.Getenv(name) != "" {
+			c.SSHVariables = append(c.SSHVariables, name)
+		}
+	}
+	if known := s.Getenv("GITOPSCTR_SSH_KNOWN_HOSTS"); known != "" {
+		c.KnownHostsFiles = []string{known}
+	}
+	if token != "" {
+		c.Token = token
+		c.TokenURLs = []string{tokenScopeOf(s).Below}
+	}
+	return c
+}
