@@ -21,7 +21,8 @@ func (st State) Addresses() []config.StateAddress {
 	switch {
 	case IsHCP(st.Type):
 		name := cmp.Or(st.Settings["workspaces.name"], st.Settings["workspaces.prefix"]+st.Workspace)
-		direct.Backend, direct.Settings = "remote", map[string][]string{"organization": own.Settings["organization"], "workspaces.name": {name}}
+		direct.Backend = "remote"
+		direct.Settings = map[string][]string{"organization": own.Settings["organization"], "workspaces.name": {name}}
 	case st.Workspace == "":
 		return []config.StateAddress{own}
 	case st.Type == "s3":
@@ -59,6 +60,7 @@ func (st State) address() config.StateAddress {
 	return address
 }
 
+// spellings returns the accepted values of a setting, without leading and trailing slashes.
 func spellings(values ...string) []string {
 	for i, value := range values {
 		values[i] = strings.Trim(value, "/")

@@ -26,7 +26,7 @@ type backendType struct {
 	prefix string
 }
 
-// A setting has one or more names, and optionally an environment variable and a default.
+// A setting describes one argument of a backend. It has one or more names, and optionally an environment variable and a default.
 type setting struct {
 	names    []string
 	env      string
@@ -69,13 +69,13 @@ var backendTypes = map[string]backendType{
 		server: []setting{named("hostname").from("TF_CLOUD_HOSTNAME").or("app.terraform.io").normalized(strings.ToLower)}},
 }
 
-// Claim identifies the state. It returns nil for a Unit of another environment if the identity depends on a variable that is
-// specific to this job.
+// Claim returns the identity of the state, which is used to detect two Units that share one. It returns nil for a Unit of another
+// environment if the identity depends on a variable that is specific to this job.
 func (st State) Claim(s driver.Subject) *driver.Claim {
-	p, known := backendTypes[st.Type]
+	backend, known := backendTypes[st.Type]
 	if !known {
 		for _, name := range slices.Sorted(maps.Keys(st.Settings)) {
-			p.keys = append(p.keys, named(name))
+			backend.keys = append(backend.keys, named(name))
 		}
 	}
 	identity := make([]byte, 0, 256) // length-prefixed, so that different settings never collide
@@ -87,7 +87,7 @@ func (st State) Claim(s driver.Subject) *driver.Claim {
 		}
 	}
 	add("backend", st.Type)
-	for _, k := range p.keys {
+	for _, k := range backend.keys {
 		value := st.value(k)
 		if st.Type == "local" && st.Workspace != "" {
 			value = filepath.Join(platform.RealPath(st.Settings["workspace_dir"]), st.Workspace, "terraform.tfstate")
@@ -98,7 +98,7 @@ func (st State) Claim(s driver.Subject) *driver.Claim {
 		}
 	}
 	hasServer := false
-	for _, w := range p.server {
+	for _, w := range backend.server {
 		value := st.value(w)
 		add("at "+w.names[0], value)
 		hasServer = hasServer || value != ""
@@ -109,12 +109,12 @@ func (st State) Claim(s driver.Subject) *driver.Claim {
 	// A workspace that the cloud block names is the same state whether or not it is selected as well.
 	if st.Workspace != "" && st.Type != "local" && st.Workspace != st.Settings["workspaces.name"] {
 		add("workspace", st.Workspace)
-		if p.prefix != "" {
-			add("workspaces below", cmp.Or(st.Settings[p.prefix], "env:"))
+		if backend.prefix != "" {
+			add("workspaces below", cmp.Or(st.Settings[backend.prefix], "env:"))
 		}
 		shown = append(shown, "workspace "+st.Workspace)
 	}
-	if p.jobScoped && !hasServer {
+	if backend.jobScoped && !hasServer {
 		add("in the environment", s.Environment)
 	}
 	if s.Run != "" && s.Environment != s.Run && st.namesEnvironment(s.Run) {
@@ -158,8 +158,10 @@ func normalURL(value string) string {
 	if err != nil || u.Host == "" {
 		return strings.TrimSuffix(value, "/")
 	}
-	u.Scheme, u.Host = strings.ToLower(u.Scheme), strings.ToLower(u.Host)
-	if port := u.Port(); u.Scheme == "https" && port == "443" || u.Scheme == "http" && port == "80" {
+	u.Scheme = strings.ToLower(u.Scheme)
+	u.Host = strings.ToLower(u.Host)
+	defaultPorts := map[string]string{"https": "443", "http": "80"}
+	if port, known := defaultPorts[u.Scheme]; known && u.Port() == port {
 		u.Host = u.Hostname()
 	}
 	u.User = nil

@@ -62,7 +62,8 @@ func Predict(b *config.Backend, in Init) (State, bool) {
 	if b == nil {
 		return st, true
 	}
-	st.Type, st.explicit = b.Type, true
+	st.Type = b.Type
+	st.explicit = true
 	unknown := maps.Clone(b.Unknown)
 	maps.Copy(st.Settings, b.Settings)
 	fromEnvironment := initArguments(st.env)
@@ -107,7 +108,7 @@ func initArguments(env []string) []string {
 	return out
 }
 
-// Read returns the state that the metadata of init in dataDir names, which is authoritative.
+// Read returns the state that init selected, from its metadata in dataDir. Unlike a prediction, the result is authoritative.
 func Read(dataDir string, env []string) (State, error) {
 	st := State{Type: "local", Settings: map[string]string{}, env: env}
 	if st.Workspace, _ = driver.Lookup(env, "TF_WORKSPACE"); st.Workspace == "" {
@@ -124,20 +125,21 @@ func Read(dataDir string, env []string) (State, error) {
 	if errors.Is(err, os.ErrNotExist) {
 		return st, nil // no backend block
 	}
+	if err != nil {
+		return st, err
+	}
 	var written struct {
 		Backend *struct {
 			Type   string         `json:"type"`
 			Config map[string]any `json:"config"`
 		} `json:"backend"`
 	}
-	if err == nil {
-		err = json.Unmarshal(data, &written)
-	}
-	if err != nil {
+	if err := json.Unmarshal(data, &written); err != nil {
 		return st, err
 	}
 	if written.Backend != nil {
-		st.Type, st.explicit = written.Backend.Type, true
+		st.Type = written.Backend.Type
+		st.explicit = true
 		for name, value := range written.Backend.Config {
 			flattenJSON(name, value, st.Settings)
 		}
@@ -145,6 +147,7 @@ func Read(dataDir string, env []string) (State, error) {
 	return st, nil
 }
 
+// flattenJSON stores the scalars of a decoded value under dotted names, such as "workspaces.name".
 func flattenJSON(name string, value any, into map[string]string) {
 	switch v := value.(type) {
 	case nil:
@@ -176,10 +179,11 @@ func (st State) Lost() string {
 	case !st.explicit:
 		return "the root module has no backend block, so Terraform keeps the state in its working directory"
 	}
-	setting, value := "path", st.Settings["path"]
+	setting := "path"
 	if st.Workspace != "" {
-		setting, value = "workspace_dir", st.Settings["workspace_dir"]
+		setting = "workspace_dir"
 	}
+	value := st.Settings[setting]
 	switch {
 	case filepath.IsAbs(value):
 		return ""
@@ -189,7 +193,8 @@ func (st State) Lost() string {
 	return fmt.Sprintf("backend \"local\" has the relative %s %q, which is below the working directory", setting, value)
 }
 
-// Inside returns a reason if a local state has an absolute path in the checkout, as Terragrunt's functions return, or "".
+// Inside returns a description of the problem if a local state has an absolute path inside the checkout, or "". Terragrunt's
+// functions return such paths.
 func (st State) Inside(checkout string) string {
 	setting := "path"
 	if st.Workspace != "" {

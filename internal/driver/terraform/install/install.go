@@ -73,10 +73,16 @@ func (r Releases) Install(ctx context.Context, p tools.Product, version string) 
 	}()
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
-	install, suffix := Releases.terraform, ".zip"
-	if p == tools.OpenTofu {
-		install, suffix = Releases.openTofu, ".tar.gz"
-	} else if p != tools.Terraform {
+	var install func(r Releases, ctx context.Context, version, dir string) (string, error)
+	var suffix string
+	switch p {
+	case tools.Terraform:
+		install = Releases.terraform
+		suffix = ".zip"
+	case tools.OpenTofu:
+		install = Releases.openTofu
+		suffix = ".tar.gz"
+	default:
 		return "", fmt.Errorf("unknown product %q", p)
 	}
 	// The client is never nil, because tofudl's default would modify the process-wide transport.

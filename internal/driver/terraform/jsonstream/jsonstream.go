@@ -50,53 +50,54 @@ func NewReader(from io.Reader) *Reader {
 	return &Reader{Decoder: json.NewDecoder(b), budget: b}
 }
 
-// Allow resets the budget. label names the next value in errors.
-func (a *Reader) Allow(label string) {
-	a.budget.left, a.budget.err = MaxValue, &TooLargeError{label, MaxValue}
+// Allow lets the next value have up to MaxValue bytes. label names that value in errors.
+func (r *Reader) Allow(label string) {
+	r.budget.left = MaxValue
+	r.budget.err = &TooLargeError{label, MaxValue}
 }
 
 // Object reads an object or null. field must consume the value of each key.
-func (a *Reader) Object(label string, field func(key string) error) error {
-	return a.container(label, '{', func() error {
-		token, err := a.Token()
+func (r *Reader) Object(label string, field func(key string) error) error {
+	return r.container(label, '{', func() error {
+		token, err := r.Token()
 		if err != nil {
 			return err
 		}
 		key, _ := token.(string)
-		a.Allow(label + "." + key)
+		r.Allow(label + "." + key)
 		return field(key)
 	})
 }
 
 // Array reads an array or null. element must consume each element.
-func (a *Reader) Array(label string, element func() error) error {
-	return a.container(label, '[', element)
+func (r *Reader) Array(label string, element func() error) error {
+	return r.container(label, '[', element)
 }
 
-func (a *Reader) container(label string, open json.Delim, next func() error) error {
-	a.Allow(label)
-	token, err := a.Token()
+func (r *Reader) container(label string, open json.Delim, next func() error) error {
+	r.Allow(label)
+	token, err := r.Token()
 	if err != nil || token == nil {
 		return err
 	}
 	if token != open {
 		return fmt.Errorf("%s has an unexpected type", label)
 	}
-	for a.More() {
-		a.Allow(label)
+	for r.More() {
+		r.Allow(label)
 		if err := next(); err != nil {
 			return err
 		}
 	}
-	_, err = a.Token()
+	_, err = r.Token()
 	return err
 }
 
 // Skip consumes a value of any size in bounded memory, and passes its strings to text, which may be nil.
-func (a *Reader) Skip(label string, text func(string)) error {
+func (r *Reader) Skip(label string, text func(string)) error {
 	for depth := 0; ; {
-		a.Allow("a string in " + label)
-		token, err := a.Token()
+		r.Allow("a string in " + label)
+		token, err := r.Token()
 		if err != nil {
 			return err
 		}
@@ -119,10 +120,10 @@ func (a *Reader) Skip(label string, text func(string)) error {
 }
 
 // Value reads a value as a document, with exact numbers. It may have at most limit bytes.
-func (a *Reader) Value(label string, limit int64) (*document.Node, int64, error) {
-	a.Allow(label)
+func (r *Reader) Value(label string, limit int64) (*document.Node, int64, error) {
+	r.Allow(label)
 	var raw json.RawMessage
-	if err := a.Decode(&raw); err != nil {
+	if err := r.Decode(&raw); err != nil {
 		return nil, 0, err
 	}
 	if int64(len(raw)) > limit {

@@ -16,8 +16,11 @@ func (p *Plan) add(r *tfjson.ResourceChange) {
 	}
 	p.Secrets.addSensitive(r.Change.Before, r.Change.BeforeSensitive)
 	p.Secrets.addSensitive(r.Change.After, r.Change.AfterSensitive)
-	p.Found = p.Found || r.Mode != tfjson.DataResourceMode && (r.Change.Before != nil || r.Change.Importing != nil)
-	p.Remains = p.Remains || r.Mode != tfjson.DataResourceMode && r.Change.After != nil
+	if r.Mode != tfjson.DataResourceMode {
+		exists := r.Change.Before != nil || r.Change.Importing != nil
+		p.Found = p.Found || exists
+		p.Remains = p.Remains || r.Change.After != nil
+	}
 	action := actionOf(r.Change)
 	c := &p.Changes
 	switch action {
@@ -102,7 +105,7 @@ func actionOf(c *tfjson.Change) string {
 
 // Drifted reports whether a resource or a known output would change. Reading a data source again is not drift.
 func (p *Plan) Drifted() bool {
-	if p.Changes.Resourceful() || p.Origin == FromText && p.Changes.Any() {
+	if p.Changes.Resourceful() || (p.Origin == FromText && p.Changes.Any()) {
 		return true
 	}
 	for _, o := range p.outputs {
@@ -116,7 +119,7 @@ func (p *Plan) Drifted() bool {
 // Sensitive reports whether the tool treats an output as sensitive, by the configuration or by its planned value.
 func (p *Plan) Sensitive(output string) bool {
 	o := p.outputs[output]
-	return p.Declared[output] || o != nil && anyTrue(o.AfterSensitive)
+	return p.Declared[output] || (o != nil && anyTrue(o.AfterSensitive))
 }
 
 // Null reports whether an output is known to be null after the apply, which leaves no value of it in the state.

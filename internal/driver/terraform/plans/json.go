@@ -13,48 +13,48 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/jsonstream"
 )
 
-// Read decodes the plan field by field.
-func (p *Plan) Read(a *jsonstream.Reader, mask *driver.Masker) error {
-	return a.Object("the plan", func(key string) error {
+// Read decodes the output of show -json field by field. It adds the old values of rotated secrets to mask.
+func (p *Plan) Read(stream *jsonstream.Reader, mask *driver.Masker) error {
+	return stream.Object("the plan", func(key string) error {
 		switch key {
 		case "terraform_version": // OpenTofu has kept the name
-			return a.Decode(&p.Version)
+			return stream.Decode(&p.Version)
 		case "variables":
-			return a.Object(key, func(name string) error {
+			return stream.Object(key, func(name string) error {
 				var values Secrets
-				err := a.Skip("variables."+name, values.Add)
+				err := stream.Skip("variables."+name, values.Add)
 				p.variables[name] = values
 				return err
 			})
 		case "resource_changes":
-			return a.Array(key, func() error {
-				a.Allow("the change of a resource")
-				return p.readChange(a, mask)
+			return stream.Array(key, func() error {
+				stream.Allow("the change of a resource")
+				return p.readChange(stream, mask)
 			})
 		case "action_invocations":
-			return a.Array(key, func() error { return p.readAction(a) })
+			return stream.Array(key, func() error { return p.readAction(stream) })
 		case "resource_drift":
-			return a.Array(key, func() error { return p.readDrift(a) })
+			return stream.Array(key, func() error { return p.readDrift(stream) })
 		case "planned_values":
-			return p.readOutputTypes(a)
+			return p.readOutputTypes(stream)
 		case "output_changes":
-			return a.Object(key, func(name string) error { return p.readOutput(a, name, mask) })
+			return stream.Object(key, func(name string) error { return p.readOutput(stream, name, mask) })
 		case "configuration":
-			return a.Object(key, func(key string) error {
+			return stream.Object(key, func(key string) error {
 				if key != "root_module" {
-					return a.Skip(key, nil)
+					return stream.Skip(key, nil)
 				}
-				return p.readModule(a, "configuration.root_module", p.variables, func(name string, sensitive bool) { p.Declared[name] = sensitive })
+				return p.readModule(stream, "configuration.root_module", p.variables, func(name string, sensitive bool) { p.Declared[name] = sensitive })
 			})
 		}
-		return a.Skip(key, nil)
+		return stream.Skip(key, nil)
 	})
 }
 
 // readChange reads one planned change. Its errors are not wrapped, because they may quote a value.
-func (p *Plan) readChange(a *jsonstream.Reader, mask *driver.Masker) error {
+func (p *Plan) readChange(stream *jsonstream.Reader, mask *driver.Masker) error {
 	var raw json.RawMessage
-	if err := a.Decode(&raw); err != nil {
+	if err := stream.Decode(&raw); err != nil {
 		return err
 	}
 	var r tfjson.ResourceChange
@@ -62,7 +62,11 @@ func (p *Plan) readChange(a *jsonstream.Reader, mask *driver.Masker) error {
 		return errors.New("resource_changes has an invalid entry")
 	}
 	p.add(&r)
-	if r.Change == nil || !p.Detailed && (r.Change.Actions.NoOp() || r.Change.Before == nil) {
+	if r.Change == nil {
+		return nil
+	}
+	changesExisting := !r.Change.Actions.NoOp() && r.Change.Before != nil // only such a change can rotate a secret
+	if !p.Detailed && !changesExisting {
 		return nil
 	}
 	doc, err := document.DecodeLenient("plan.json", raw)
@@ -80,9 +84,9 @@ func (p *Plan) readChange(a *jsonstream.Reader, mask *driver.Masker) error {
 }
 
 // readAction reads one invocation of an action block.
-func (p *Plan) readAction(a *jsonstream.Reader) error {
+func (p *Plan) readAction(stream *jsonstream.Reader) error {
 	var raw json.RawMessage
-	if err := a.Decode(&raw); err != nil {
+	if err := stream.Decode(&raw); err != nil {
 		return err
 	}
 	var config struct {
@@ -99,9 +103,9 @@ func (p *Plan) readAction(a *jsonstream.Reader) error {
 }
 
 // readDrift reads one change that the refresh detected.
-func (p *Plan) readDrift(a *jsonstream.Reader) error {
+func (p *Plan) readDrift(stream *jsonstream.Reader) error {
 	var raw json.RawMessage
-	if err := a.Decode(&raw); err != nil {
+	if err := stream.Decode(&raw); err != nil {
 		return err
 	}
 	var r tfjson.ResourceChange
@@ -118,9 +122,10 @@ func (p *Plan) readDrift(a *jsonstream.Reader) error {
 	return nil
 }
 
-func (p *Plan) readOutput(a *jsonstream.Reader, name string, mask *driver.Masker) error {
+// readOutput reads one entry of output_changes.
+func (p *Plan) readOutput(stream *jsonstream.Reader, name string, mask *driver.Masker) error {
 	var raw json.RawMessage
-	if err := a.Decode(&raw); err != nil {
+	if err := stream.Decode(&raw); err != nil {
 		return err
 	}
 	change := &tfjson.Change{}
@@ -138,7 +143,8 @@ func (p *Plan) readOutput(a *jsonstream.Reader, name string, mask *driver.Masker
 	if err != nil {
 		return fmt.Errorf("the change of the output %q is not a JSON object", name) // not wrapped, it may repeat a value
 	}
-	p.previous[name], p.Values[name] = doc.Get("before"), doc.Get("after")
+	p.previous[name] = doc.Get("before")
+	p.Values[name] = doc.Get("after")
 	maskRotated(mask, p.previous[name], p.Values[name])
 	change.Before, change.After = nil, nil
 	p.outputs[name] = change
@@ -148,65 +154,65 @@ func (p *Plan) readOutput(a *jsonstream.Reader, name string, mask *driver.Masker
 	return nil
 }
 
-// readModule reads a module's configuration and collects the values of its sensitive variables from given. It calls output for
-// each declared output.
-func (p *Plan) readModule(a *jsonstream.Reader, label string, given map[string]Secrets, output func(name string, sensitive bool)) error {
-	sensitive := func(a *jsonstream.Reader, label string) (bool, error) {
+// readModule reads a module's configuration and calls output for each declared output. given holds the values of the module's
+// variables. Those of sensitive variables are added to the plan's secrets.
+func (p *Plan) readModule(stream *jsonstream.Reader, label string, given map[string]Secrets, output func(name string, sensitive bool)) error {
+	sensitive := func(stream *jsonstream.Reader, label string) (bool, error) {
 		found := false
-		err := a.Object(label, func(key string) error {
+		err := stream.Object(label, func(key string) error {
 			if key == "sensitive" {
-				return a.Decode(&found)
+				return stream.Decode(&found)
 			}
-			return a.Skip(label, nil)
+			return stream.Skip(label, nil)
 		})
 		return found, err
 	}
-	return a.Object(label, func(key string) error {
+	return stream.Object(label, func(key string) error {
 		switch key {
 		case "outputs":
-			return a.Object(key, func(name string) error {
-				hidden, err := sensitive(a, "outputs."+name)
+			return stream.Object(key, func(name string) error {
+				hidden, err := sensitive(stream, "outputs."+name)
 				output(name, hidden)
 				return err
 			})
 		case "variables":
-			return a.Object(key, func(name string) error {
-				hidden, err := sensitive(a, "variables."+name)
+			return stream.Object(key, func(name string) error {
+				hidden, err := sensitive(stream, "variables."+name)
 				if hidden {
 					p.Secrets.Values = append(p.Secrets.Values, given[name].Values...)
 				}
 				return err
 			})
 		case "module_calls":
-			return a.Object(key, func(name string) error { return p.readCall(a, "module "+name, given) })
+			return stream.Object(key, func(name string) error { return p.readCall(stream, "module "+name, given) })
 		}
-		return a.Skip(key, nil)
+		return stream.Skip(key, nil)
 	})
 }
 
 // readCall reads a module call. Its arguments precede its declarations.
-func (p *Plan) readCall(a *jsonstream.Reader, label string, from map[string]Secrets) error {
+func (p *Plan) readCall(stream *jsonstream.Reader, label string, from map[string]Secrets) error {
 	given := map[string]Secrets{}
-	return a.Object(label, func(key string) error {
+	return stream.Object(label, func(key string) error {
 		switch key {
 		case "expressions":
-			return a.Object(key, func(variable string) error {
-				values, err := readExpression(a, from)
+			return stream.Object(key, func(variable string) error {
+				values, err := readExpression(stream, from)
 				given[variable] = values
 				return err
 			})
 		case "module":
-			return p.readModule(a, label, given, func(string, bool) {})
+			return p.readModule(stream, label, given, func(string, bool) {})
 		}
-		return a.Skip(key, nil)
+		return stream.Skip(key, nil)
 	})
 }
 
 // readExpression returns the strings in a constant and in the variables that an expression reads.
-func readExpression(a *jsonstream.Reader, from map[string]Secrets) (Secrets, error) {
+func readExpression(stream *jsonstream.Reader, from map[string]Secrets) (Secrets, error) {
 	var values Secrets
 	var raw any
-	if err := a.Decode(&raw); err != nil {
+	if err := stream.Decode(&raw); err != nil {
 		return values, err
 	}
 	expression, _ := raw.(map[string]any)
@@ -226,18 +232,18 @@ func readExpression(a *jsonstream.Reader, from map[string]Secrets) (Secrets, err
 }
 
 // readOutputTypes reads the types in planned_values.
-func (p *Plan) readOutputTypes(a *jsonstream.Reader) error {
-	return a.Object("planned_values", func(key string) error {
+func (p *Plan) readOutputTypes(stream *jsonstream.Reader) error {
+	return stream.Object("planned_values", func(key string) error {
 		if key != "outputs" {
-			return a.Skip(key, nil)
+			return stream.Skip(key, nil)
 		}
-		return a.Object(key, func(name string) error {
-			return a.Object("outputs."+name, func(key string) error {
+		return stream.Object(key, func(name string) error {
+			return stream.Object("outputs."+name, func(key string) error {
 				if key != "type" {
-					return a.Skip("outputs."+name, nil)
+					return stream.Skip("outputs."+name, nil)
 				}
 				raw := p.types[name]
-				err := a.Decode(&raw)
+				err := stream.Decode(&raw)
 				p.types[name] = raw
 				return err
 			})

@@ -13,8 +13,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 )
 
-// KnowsOutputs reports whether the plan already holds what the output command would return after the apply. The tool stores an
-// output whose planned value is wholly known without evaluating it again, even if a provider then returns something else.
+// KnowsOutputs reports whether the plan already has the values that the output command would return after the apply. If an
+// output's planned value is wholly known, the tool stores it without evaluating it again, even if a provider returns something else.
 func (p *Plan) KnowsOutputs(observe []string) bool {
 	if p.Origin == FromState {
 		return true
@@ -52,7 +52,7 @@ func (p *Plan) KeepOutput(name string, value *document.Node, sensitive bool) {
 	p.Values[name] = value
 }
 
-// PlannedState returns the changes to the outputs, for the readers of the state.
+// PlannedState returns the changes to the outputs, for Units that read this state.
 func (p *Plan) PlannedState(addresses []config.StateAddress) config.PlannedState {
 	planned := config.PlannedState{Addresses: addresses, New: true}
 	for _, name := range slices.Sorted(maps.Keys(p.outputs)) {

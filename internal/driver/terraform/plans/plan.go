@@ -23,7 +23,7 @@ const (
 	maxListed = 10_000
 )
 
-// A Plan is an inspected plan. Only Changes and Text may be shown: the rest holds sensitive values.
+// A Plan holds the facts that were read from one Terraform plan. Only Changes and Text may be shown: the rest holds sensitive values.
 type Plan struct {
 	Changes driver.Changes
 	Text    string
@@ -51,7 +51,7 @@ type Plan struct {
 	// previous holds the outputs' stored values, and types their planned types.
 	previous map[string]*document.Node
 	types    map[string]json.RawMessage
-	// Inexact says why a preview used last values, or is "".
+	// Inexact is the reason why a preview used earlier values in place of unknown ones, or "".
 	Inexact string
 	// Declared maps the root module's outputs to whether they are sensitive.
 	Declared map[string]bool
@@ -81,7 +81,7 @@ func New() *Plan {
 	}
 }
 
-// Operation returns the command that the plan stands for.
+// Operation returns the name of the command that carries out the plan: "apply" or "destroy".
 func (p *Plan) Operation() string {
 	if p.Destroy {
 		return "destroy"
@@ -97,7 +97,8 @@ func (p *Plan) Inexactness() string {
 	return p.Inexact
 }
 
-// CheckCiphertext refuses a plan in which a variable got an encrypted value by another way, such as -var-file in TF_CLI_ARGS.
+// CheckCiphertext returns an error if a variable's value is still encrypted with SOPS. That happens if a file bypasses the driver's
+// decryption, for example with -var-file in TF_CLI_ARGS.
 func (p *Plan) CheckCiphertext() error {
 	for _, name := range slices.Sorted(maps.Keys(p.variables)) {
 		if slices.ContainsFunc(p.variables[name].Values, func(value string) bool { return driver.HasBareCiphertext([]byte(value)) }) {

@@ -10,9 +10,11 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 )
 
-// resourcesOf normalizes one entry of resource_changes. entry is the same as r, with exact numbers.
+// resourcesOf converts one entry of resource_changes to the form that reviews compare. r and entry are the same JSON object,
+// but only entry has exact numbers.
 func resourcesOf(r *tfjson.ResourceChange, entry *document.Node) []changeset.Resource {
-	change, address := entry.Get("change"), r.Address
+	change := entry.Get("change")
+	address := r.Address
 	if r.DeposedKey != "" {
 		address += " (deposed " + r.DeposedKey + ")"
 	}
@@ -44,7 +46,8 @@ func resourcesOf(r *tfjson.ResourceChange, entry *document.Node) []changeset.Res
 		object.Order = changeset.DestroyFirst
 	case object.Action == changeset.Replace && slices.Contains(actions, tfjson.ActionForget): // must not allow a deletion
 		resources = append(resources, changeset.Resource{Address: address, Action: changeset.Forget, LeftoverOf: object.LeftoverOf})
-		object.Action, object.Before = changeset.Create, changeset.Value{}
+		object.Action = changeset.Create
+		object.Before = changeset.Value{}
 	case object.Action == "": // an action of a later version of the tool matches only itself
 		var names []string
 		for _, action := range actions {
@@ -65,8 +68,9 @@ func invocationOf(entry *document.Node) changeset.Resource {
 	})}
 }
 
-// OutputChange normalizes one entry of output_changes, which is nil for a remote run. Only the values of observed outputs bind: others
-// may differ in every plan, such as the caller's identity, and are compared where a consumer uses them.
+// OutputChange converts one entry of output_changes to the form that reviews compare. A remote run has no such entry.
+// Only observed outputs include their value. Others, such as the caller's identity, may differ in every plan, and are compared in
+// the plans of the Units that use them.
 func (p *Plan) OutputChange(name string, observed bool) changeset.Resource {
 	change := p.outputChanges[name]
 	r := changeset.Resource{Address: changeset.OutputPrefix + name, Action: changeset.Update}
@@ -88,11 +92,13 @@ func (p *Plan) OutputChange(name string, observed bool) changeset.Resource {
 // marks are the masks of the plan JSON for one value. Each is true, or has the shape of the value.
 type marks struct{ unknown, sensitive, wasSensitive *document.Node }
 
+// below returns the marks of a field or item, which part selects from each mask.
 func (m marks) below(part func(*document.Node) *document.Node) marks {
 	return marks{part(m.unknown), part(m.sensitive), part(m.wasSensitive)}
 }
 
-// value applies the marks. Empty values become null, because providers switch between the two from one plan to the next.
+// value converts n and marks its unknown and sensitive parts. Empty values become null, because providers switch between
+// empty and null from one plan to the next.
 func (m marks) value(n *document.Node) changeset.Value {
 	set := func(mask *document.Node) bool { return mask != nil && mask.Bool }
 	switch {

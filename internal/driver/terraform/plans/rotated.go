@@ -16,7 +16,9 @@ func maskRotated(mask *driver.Masker, before, after *document.Node) {
 			maskRotated(mask, was, f.Value)
 		}
 	}
-	removed, added := withoutItems(before, after), withoutItems(after, before) // sets are printed as lists, in changing order
+	// Sets are printed as lists in changing order, so items cannot be paired by their index.
+	removed := withoutItems(before, after)
+	added := withoutItems(after, before)
 	for i := range min(len(removed), len(added)) {
 		maskRotated(mask, removed[i], added[i])
 	}

@@ -8,7 +8,7 @@ import (
 // Secrets collects strings to mask. Numbers and booleans are too common to be masked.
 type Secrets struct{ Values []string }
 
-// Add adds a string.
+// Add adds a string, unless it is empty or the limit is reached.
 func (s *Secrets) Add(text string) {
 	if text != "" && len(s.Values) < maxListed {
 		s.Values = append(s.Values, text)
@@ -20,7 +20,7 @@ func (s *Secrets) addValue(value any) { s.addSensitive(value, true) }
 
 // addSensitive adds the strings that a mask of the JSON plan marks.
 func (s *Secrets) addSensitive(value, mask any) {
-	if marked, ok := mask.(bool); mask == nil || ok && !marked {
+	if mask == nil || mask == false {
 		return
 	}
 	switch v := value.(type) {
@@ -58,23 +58,23 @@ func (s *Secrets) AddNode(n *document.Node) {
 }
 
 // ReadModule collects the sensitive values of a module in the state, and of its children.
-func (s *Secrets) ReadModule(a *jsonstream.Reader) error {
-	return a.Object("a module", func(key string) error {
+func (s *Secrets) ReadModule(stream *jsonstream.Reader) error {
+	return stream.Object("a module", func(key string) error {
 		switch key {
 		case "resources":
-			return a.Array(key, func() error {
-				a.Allow("a resource")
+			return stream.Array(key, func() error {
+				stream.Allow("a resource")
 				var r struct {
 					Values    any `json:"values"`
 					Sensitive any `json:"sensitive_values"`
 				}
-				err := a.Decode(&r)
+				err := stream.Decode(&r)
 				s.addSensitive(r.Values, r.Sensitive)
 				return err
 			})
 		case "child_modules":
-			return a.Array(key, func() error { return s.ReadModule(a) })
+			return stream.Array(key, func() error { return s.ReadModule(stream) })
 		}
-		return a.Skip(key, nil)
+		return stream.Skip(key, nil)
 	})
 }

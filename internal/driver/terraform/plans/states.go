@@ -12,15 +12,15 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 )
 
-// States are the two state snapshots inside a saved plan. For an empty plan they answer every question without
-// starting the providers again, which show and apply would do.
+// States are the two state snapshots inside a saved plan. If the plan is empty, the driver reads them instead of running
+// show and apply, which would start the providers again.
 type States struct{ stored, refreshed *document.Node }
 
 // maxSnapshot limits the snapshots that are decoded in memory, in bytes.
 const maxSnapshot = 16 << 20
 
-// ReadStates returns nil if the plan is encrypted, remote, very large or of an unknown layout. The layout is not a public
-// interface of the tools, so callers then fall back to show and apply.
+// ReadStates reads the snapshots from a plan file. It returns nil if the plan is encrypted, remote, very large or of an unknown
+// layout, which is not a public interface of the tools. Callers then fall back to show and apply.
 func ReadStates(file string) *States {
 	archive, err := zip.OpenReader(file)
 	if err != nil {
@@ -46,7 +46,10 @@ func readSnapshot(archive fs.FS, name string) *document.Node {
 		return nil
 	}
 	root, err := document.DecodeLenient("state.json", data)
-	if err != nil || !root.Has("outputs") || !root.Has("version") || !document.Equal(root.Get("version"), document.NewInt(4)) {
+	if err != nil || !root.Has("outputs") {
+		return nil
+	}
+	if !root.Has("version") || !document.Equal(root.Get("version"), document.NewInt(4)) {
 		return nil
 	}
 	return root
@@ -85,7 +88,15 @@ func equivalent(a, b *document.Node) bool {
 }
 
 func isEmpty(n *document.Node) bool {
-	return n.IsNull() || n.Kind == document.List && len(n.Items()) == 0 || n.Kind == document.Map && len(n.Fields()) == 0
+	switch {
+	case n.IsNull():
+		return true
+	case n.Kind == document.List:
+		return len(n.Items()) == 0
+	case n.Kind == document.Map:
+		return len(n.Fields()) == 0
+	}
+	return false
 }
 
 func sortedItems(list *document.Node) []string {
@@ -105,10 +116,12 @@ func (s *States) HasOutputs(names []string) bool {
 // EmptyPlan returns the plan that leaves the refreshed state as it is.
 func (s *States) EmptyPlan() *Plan {
 	p := New()
-	p.Origin, p.Version = FromState, s.refreshed.Get("terraform_version").Str()
+	p.Origin = FromState
+	p.Version = s.refreshed.Get("terraform_version").Str()
 	for _, output := range s.refreshed.Get("outputs").Fields() {
 		sensitive := output.Value.Has("sensitive") // omitted when false
-		p.Declared[output.Key], p.Values[output.Key] = sensitive, output.Value.Get("value")
+		p.Declared[output.Key] = sensitive
+		p.Values[output.Key] = output.Value.Get("value")
 		p.outputs[output.Key] = &tfjson.Change{Actions: tfjson.Actions{tfjson.ActionNoop}}
 		if sensitive {
 			p.Secrets.AddNode(p.Values[output.Key])
@@ -126,7 +139,7 @@ func (s *States) EmptyPlan() *Plan {
 	return p
 }
 
-// attributeAt follows a path of sensitive_attributes.
+// attributeAt returns the part of value that an entry of sensitive_attributes points to, or nil.
 func attributeAt(value, path *document.Node) *document.Node {
 	for _, step := range path.Items() {
 		key := untyped(step.Get("value"))

@@ -9,7 +9,7 @@ import (
 	tfjson "github.com/hashicorp/terraform-json"
 )
 
-// Landmarks in the output of plan. Values are always indented further, so they cannot be mistaken for these.
+// Patterns for the lines that structure the output of plan. Values are always indented further, so they cannot match.
 var (
 	planHeading = regexp.MustCompile(`^(No changes\.|Note: Objects have changed outside|Changes to Outputs:|Plan: |` +
 		`(Terraform|OpenTofu) (used the selected providers|will perform the following))`)
@@ -33,7 +33,12 @@ type Section struct {
 
 func (s *Section) Write(line []byte) (int, error) {
 	plain := colorCode.ReplaceAll(line, nil)
-	s.inside = s.inside && !planFooter.Match(plain) || planHeading.Match(plain)
+	switch {
+	case planHeading.Match(plain):
+		s.inside = true
+	case s.inside && planFooter.Match(plain):
+		s.inside = false
+	}
 	if s.inside && s.Err == nil {
 		_, s.Err = s.To.Write(plain)
 	}
@@ -66,7 +71,7 @@ type Output struct {
 	inOutputs bool
 }
 
-// Empty requires the exit code and the text to agree, because wrappers turn exit code 2 into 0.
+// Empty reports whether the plan has no changes. The exit code and the text must agree, because wrappers turn exit code 2 into 0.
 func (o *Output) Empty() bool { return o.ExitCode == 0 && o.noChanges && !o.HasChanges }
 
 func (o *Output) Write(p []byte) (int, error) {
@@ -80,10 +85,12 @@ func (o *Output) Write(p []byte) (int, error) {
 	case strings.HasPrefix(line, "No changes."):
 		o.noChanges = true
 	case strings.HasPrefix(line, "Warning: "), strings.HasPrefix(line, "Note: Objects have changed"):
-		o.ShowsValues, o.inOutputs = true, false
+		o.ShowsValues = true
+		o.inOutputs = false
 		o.Targeted = o.Targeted || strings.HasPrefix(line, "Warning: Resource targeting is in effect")
 	case planHeading.MatchString(line):
-		o.HasChanges, o.inOutputs = true, line == "Changes to Outputs:"
+		o.HasChanges = true
+		o.inOutputs = line == "Changes to Outputs:"
 	case strings.Contains(line, ": Refreshing state..."):
 		o.Refreshed = true
 	}
@@ -93,6 +100,7 @@ func (o *Output) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
+// parse adds the change that a line of a remote run describes to Parsed.
 func (o *Output) parse(line string) {
 	changes := &o.Parsed.Changes
 	if m := outputLine.FindStringSubmatch(line); m != nil && o.inOutputs {
@@ -113,7 +121,8 @@ func (o *Output) parse(line string) {
 func (o *Output) parseResource(r *tfjson.ResourceChange, phrase string) {
 	switch target, moved := strings.CutPrefix(phrase, "has moved to "); {
 	case moved:
-		r.PreviousAddress, r.Address = r.Address, target
+		r.PreviousAddress = r.Address
+		r.Address = target
 	case phrase == "has changed":
 		o.Parsed.addExternal(r.Address, "update")
 	case phrase == "has been deleted":

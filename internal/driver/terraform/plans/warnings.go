@@ -19,7 +19,9 @@ type warningReader struct {
 func (w *warningReader) line(line string) {
 	if summary, ok := strings.CutPrefix(line, "Warning: "); ok {
 		w.end()
-		w.open, w.current, w.size = true, []string{summary}, len(summary)
+		w.open = true
+		w.current = []string{summary}
+		w.size = len(summary)
 		return
 	}
 	if !w.open {
@@ -31,7 +33,8 @@ func (w *warningReader) line(line string) {
 			return
 		}
 	}
-	if w.size += len(line); w.size <= maxWarningSize {
+	w.size += len(line)
+	if w.size <= maxWarningSize {
 		w.current = append(w.current, line)
 	}
 }

@@ -28,8 +28,9 @@ const (
 	catchInterval = 5 * time.Millisecond
 )
 
-// catchArchives runs init with its temporary files below dir, and returns a directory for each with a hard link named archiveFile.
-// The tool deletes an archive once it is unpacked, and has no option to keep it. Missing one costs a download in the next run.
+// catchArchives runs init with its temporary files below dir, and polls for the archives that it downloads. For each one it
+// returns a directory with a hard link named archiveFile. The tool deletes an archive once it is unpacked, and has no option to
+// keep it. Errors while polling are ignored, because a missed archive only costs a download in the next run.
 func catchArchives(dir string, init func(env ...string) error) (archives []string, err error) {
 	temp := filepath.Join(dir, "tmp")
 	if err := os.Mkdir(temp, privateDir); err != nil {
@@ -39,7 +40,10 @@ func catchArchives(dir string, init func(env ...string) error) (archives []strin
 		entries, _ := os.ReadDir(temp)
 		for _, e := range entries {
 			to := filepath.Join(dir, "caught-"+e.Name())
-			if e.Type().IsRegular() && os.Mkdir(to, privateDir) == nil && os.Link(filepath.Join(temp, e.Name()), filepath.Join(to, archiveFile)) == nil {
+			if !e.Type().IsRegular() || os.Mkdir(to, privateDir) != nil {
+				continue
+			}
+			if os.Link(filepath.Join(temp, e.Name()), filepath.Join(to, archiveFile)) == nil {
 				archives = append(archives, to)
 			}
 		}
@@ -87,12 +91,13 @@ func (c *Cache) verifyArchive(p lockedPackage, dir string) bool {
 		return false
 	}
 	unpacked, err := dirhash.HashZip(file, dirhash.Hash1)
-	if err == nil {
-		c.mu.Lock()
-		defer c.mu.Unlock()
-		c.checksums[packed] = unpacked
+	if err != nil {
+		return false
 	}
-	return err == nil
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.checksums[packed] = unpacked
+	return true
 }
 
 func archiveChecksum(file string) (string, error) {

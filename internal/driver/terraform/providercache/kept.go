@@ -12,13 +12,15 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
 )
 
-// fill runs an init that may download into the cache, and exchanges packages with earlier and later runs. Every Unit of this run
-// may use a package in the cache, so only one that the lock file verifies gets there from an earlier run. The caller holds filling.
+// fill runs an init that may download into the cache, after restoring packages from earlier runs. Only packages that the lock file
+// verifies are restored, because every Unit of this run may use them. The caller holds c.filling.
 func (c *Cache) fill(in Installation) error {
 	packages := c.locked(in, c.dir)
 	for _, p := range packages {
 		_, err := os.Lstat(p.dir)
-		if absent := err != nil; absent && c.kept.Restore(p.name, p.dir, p.verified) || c.restoreArchive(in, p, absent) {
+		absent := err != nil
+		restored := absent && c.kept.Restore(p.name, p.dir, p.verified)
+		if restored || c.restoreArchive(in, p, absent) {
 			c.isKept[p.name] = true
 		}
 	}

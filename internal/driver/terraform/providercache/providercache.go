@@ -38,7 +38,7 @@ type Cache struct {
 	dir     string
 	mode    fs.FileMode
 	filling *semaphore.Weighted
-	// kept outlives the run. isKept names its verified packages, and belongs to the holder of filling.
+	// kept stores packages between runs. isKept names the verified packages in it, and is guarded by filling.
 	kept   cache.Dir
 	isKept map[string]bool
 
@@ -67,9 +67,14 @@ func New(fallback string, kept cache.Dir) *Caches {
 
 // For returns the cache that an environment selects, or nil if it shares none.
 func (c *Caches) For(env []string) *Cache {
-	dir, mode, kept := c.fallback, fs.FileMode(privateDir), c.kept
+	dir := c.fallback
+	mode := fs.FileMode(privateDir)
+	kept := c.kept
 	if chosen, ok := driver.Lookup(env, cacheVariable); ok {
-		dir, mode, kept = chosen, 0o755, "" // a later step of the job may archive it
+		// A later step of the job may archive this directory.
+		dir = chosen
+		mode = 0o755
+		kept = ""
 	}
 	if !filepath.IsAbs(dir) { // a relative directory is inside the Unit's own checkout
 		return nil
@@ -123,6 +128,7 @@ func (c *Cache) Install(ctx context.Context, in Installation) error {
 	return nil
 }
 
+// lookup returns the complete packages, and reports whether an init with one of the keys has filled the cache.
 func (c *Cache) lookup(keys []string) (packages map[string]string, warm bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -19,13 +19,13 @@ type Arguments struct {
 var (
 	valueFlags = []string{"var", "var-file", "target", "target-file", "exclude", "exclude-file", "replace", "out", "state", "state-out",
 		"backup", "parallelism", "lock-timeout", "generate-config-out"}
-	// The driver decides about these.
+	// ignoredFlags are dropped, because the driver sets them itself.
 	ignoredFlags = []string{"auto-approve", "input", "no-color", "json", "detailed-exitcode"}
 	applyFlags   = []string{"backup", "state-out"}
 	commonFlags  = []string{"parallelism", "lock", "lock-timeout", "compact-warnings"}
 )
 
-// ParseArguments sorts the arguments of a command. It drops a positional one, which names a plan file that the driver replaces
+// ParseArguments groups the arguments of a command by step. It drops a positional one, which names a plan file that the driver replaces
 // with its own.
 func ParseArguments(args []string) (a Arguments) {
 	for i := 0; i < len(args); i++ {
@@ -35,7 +35,8 @@ func ParseArguments(args []string) (a Arguments) {
 		name, value, joined := strings.Cut(strings.TrimLeft(args[i], "-"), "=")
 		if !joined && slices.Contains(valueFlags, name) && i+1 < len(args) {
 			i++
-			value, joined = args[i], true
+			value = args[i]
+			joined = true
 		}
 		flag := "-" + name
 		if joined {
@@ -50,7 +51,8 @@ func ParseArguments(args []string) (a Arguments) {
 		case slices.Contains(applyFlags, name):
 			a.Apply = append(a.Apply, flag)
 		case slices.Contains(commonFlags, name):
-			a.Plan, a.Apply = append(a.Plan, flag), append(a.Apply, flag)
+			a.Plan = append(a.Plan, flag)
+			a.Apply = append(a.Apply, flag)
 		default:
 			a.Plan = append(a.Plan, flag)
 		}
@@ -63,6 +65,7 @@ func (a Arguments) Including(apply Arguments) Arguments {
 	union := func(first, second []string) []string {
 		return slices.Concat(first, slices.DeleteFunc(slices.Clone(second), func(flag string) bool { return slices.Contains(first, flag) }))
 	}
-	a.Variables, a.Plan = union(a.Variables, apply.Variables), union(a.Plan, apply.Plan)
+	a.Variables = union(a.Variables, apply.Variables)
+	a.Plan = union(a.Plan, apply.Plan)
 	return a
 }

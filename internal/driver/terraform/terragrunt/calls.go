@@ -21,8 +21,8 @@ import (
 // CacheDir is the directory, below a unit's, in which Terragrunt runs terraform by default.
 const CacheDir = ".terragrunt-cache"
 
-// answerOther answers a call that is not the unit's own. Each dependency's outputs are read only once, so that all evaluations
-// of an operation see the same values.
+// answerOther answers a call to terraform for a dependency, from a hook or for the version. Each dependency's outputs are read
+// only once, so that all evaluations of an operation see the same values. Outputs in replaced take precedence over those.
 func (u *Unit) answerOther(ctx context.Context, call relay.Call, replaced answers) relay.Reply {
 	switch {
 	case len(call.Args) == 0, fromHook(call):
@@ -80,14 +80,17 @@ func (u *Unit) owner(dir string) string {
 	dir = platform.RealPath(dir)
 	parent, below, cached := strings.Cut(dir, string(filepath.Separator)+CacheDir+string(filepath.Separator))
 	shared := strings.HasPrefix(u.dir, parent+string(filepath.Separator)) && filepath.Base(below) != below
-	if cached && !shared && (parent == u.dir || IsUnit(os.DirFS(parent), ".")) {
+	if !cached || shared {
+		return dir
+	}
+	if parent == u.dir || IsUnit(os.DirFS(parent), ".") {
 		return parent
 	}
 	return dir
 }
 
-// belongsTo reports whether a result of owner stands for the unit in dir. In a download_dir, each unit has a directory that is
-// named after the digest of its path.
+// belongsTo reports whether owner, a result of Unit.owner, identifies the unit in dir. In a download_dir, each unit has a
+// directory that is named after the digest of its path.
 func belongsTo(owner, dir string) bool {
 	digest := sha1.Sum([]byte(filepath.ToSlash(dir))) // Terragrunt's name for a cache directory
 	return owner == dir || strings.Contains(owner, base64.RawURLEncoding.EncodeToString(digest[:]))
@@ -115,7 +118,8 @@ func (c *versionCache) get(tool string, ask func() relay.Reply) relay.Reply {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.tool != tool || c.reply.Code != 0 {
-		c.tool, c.reply = tool, ask()
+		c.reply = ask()
+		c.tool = tool
 	}
 	return c.reply
 }

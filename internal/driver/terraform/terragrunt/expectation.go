@@ -29,10 +29,12 @@ type part struct {
 // applyChanges applies the planned changes of the dependency. An unknown part gets its old value, or else a mock value.
 func (e *expectation) applyChanges(changes []config.OutputChange) {
 	for _, change := range changes {
-		value, unknown := change.After, expression.Placeholders(change.After)
+		value := change.After
+		unknown := expression.Placeholders(change.After)
 		for _, pointer := range unknown {
 			kind, substitute := e.substitute(change.Name, pointer)
-			value, e.parts = value.WithAt(pointer, substitute), append(e.parts, part{kind, change.Name, pointer})
+			value = value.WithAt(pointer, substitute)
+			e.parts = append(e.parts, part{kind, change.Name, pointer})
 		}
 		var valueType *document.Node
 		if len(unknown) == 0 && len(change.Type) > 0 {
@@ -43,6 +45,7 @@ func (e *expectation) applyChanges(changes []config.OutputChange) {
 	}
 }
 
+// substitute returns the value to use for an unknown part of an output: the old value, else a mock, else a placeholder.
 func (e *expectation) substitute(output, pointer string) (SubstituteKind, *document.Node) {
 	if old := partOf(e.outputs.value(output), pointer); old != nil {
 		return Old, old
@@ -83,7 +86,7 @@ func (e *expectation) addMocks() {
 	}
 }
 
-// merge completes a value, which may be missing, and its nested mappings.
+// merge returns value with its missing parts taken from mock, and records those parts. value may be nil.
 func (e *expectation) merge(output, pointer string, value, mock *document.Node) *document.Node {
 	switch {
 	case mock.IsNull():

@@ -13,7 +13,7 @@ import (
 // outputs are those of one dependency, in the format of terraform output -json. Methods return changed copies.
 type outputs struct{ byName *document.Node }
 
-// answers holds outputs by the result of Unit.owner.
+// answers holds the outputs of dependencies, keyed by the directory that Unit.owner returns.
 type answers map[string]outputs
 
 // decodeOutputs reads the first JSON object, as Terragrunt does: warnings may surround it.
@@ -99,7 +99,7 @@ func (s *storedOutputs) put(owner string, o outputs) {
 	s.read[owner] = o
 }
 
-// fail keeps the first error, which causes the later ones.
+// fail records that a dependency's outputs could not be read. It keeps the first error, which causes the later ones.
 func (s *storedOutputs) fail(owner, text string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -23,10 +23,11 @@ type Program struct {
 	Path string
 	// version is read only to compare it with a pin.
 	version string
-	// legacy reports the command line from before the commands run and render.
+	// legacy is true for old versions, which lack the commands run and render.
 	legacy bool
 }
 
+// run returns the arguments that make Terragrunt run a terraform command.
 func (p Program) run(args []string) []string {
 	if p.legacy {
 		return args
@@ -34,6 +35,7 @@ func (p Program) run(args []string) []string {
 	return append([]string{"run", "--"}, args...)
 }
 
+// render returns the arguments that make Terragrunt write its evaluated configuration to file.
 func (p Program) render(file string) []string {
 	if p.legacy {
 		return []string{"render-json", "--terragrunt-json-out", file}
@@ -89,13 +91,14 @@ type Finder struct {
 func (f *Finder) Find(ctx context.Context, env []string, dir string, pin Pin) (Program, error) {
 	if path, err := driver.LookPath(env, "terragrunt"); err == nil {
 		// A version manager's shim fails if it lacks the version, which a download can still provide.
-		if p, err := f.inspect(ctx, env, dir, path, pin); pin.Version == "" || err == nil && p.version == pin.Version {
+		if p, err := f.inspect(ctx, env, dir, path, pin); pin.Version == "" || (err == nil && p.version == pin.Version) {
 			return p, err
 		}
 	}
 	problem := fmt.Sprintf("%s asks for version %s, which is not in PATH", pin.From, pin.Version)
 	if pin.Version == "" {
-		pin.Version, problem = DefaultVersion, "it was not found in PATH"
+		pin.Version = DefaultVersion
+		problem = "it was not found in PATH"
 	}
 	if f.Installer == nil {
 		return Program{}, &driver.Error{Op: "terragrunt", Detail: problem + ", and downloads are disabled", Fix: "install it"}

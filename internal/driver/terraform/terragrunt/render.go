@@ -145,9 +145,9 @@ func (d dependency) strategy() mergeStrategy {
 	return noMerge
 }
 
-// reads reports whether a result of Unit.owner stands for the dependency, or for one of its units if it is a stack.
+// reads reports whether owner, a result of Unit.owner, identifies the dependency, or one of its units if it is a stack.
 func (d dependency) reads(owner string) bool {
-	return belongsTo(owner, d.dir) || strings.HasPrefix(owner, d.dir+string(filepath.Separator)) && !IsUnit(os.DirFS(d.dir), ".")
+	return belongsTo(owner, d.dir) || (strings.HasPrefix(owner, d.dir+string(filepath.Separator)) && !IsUnit(os.DirFS(d.dir), "."))
 }
 
 func (d dependency) skipsOutputs() bool { return isTrue(d.block.Get("skip")) }

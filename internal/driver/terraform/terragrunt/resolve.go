@@ -66,8 +66,8 @@ type Input struct {
 // Resolve decides which outputs the next Run gets, and finds out which substitutes matter to the command. planned holds the
 // pending output changes of units by their path in the repository.
 //
-// A dependency often has mock outputs that nothing reads. To tell, the configuration is rendered again with other values in place
-// of each substitute. That costs nothing in the usual case, in which all outputs are real.
+// A dependency often has mock outputs that nothing reads. To detect that, the configuration is rendered again with other values
+// in place of each substitute. That costs nothing in the usual case, in which all outputs are real.
 func (u *Unit) Resolve(ctx context.Context, c Config, command string, planned map[string][]config.OutputChange) (Resolution, error) {
 	var resolution Resolution
 	var probes []probe
@@ -78,7 +78,8 @@ func (u *Unit) Resolve(ctx context.Context, c Config, command string, planned ma
 		e := expectation{owner: owner, path: u.relative(owner), command: command, outputs: stored}
 		for _, d := range blocks {
 			if belongsTo(owner, d.dir) && !d.skipsOutputs() {
-				e.path, e.blocks = u.relative(d.dir), append(e.blocks, d)
+				e.path = u.relative(d.dir)
+				e.blocks = append(e.blocks, d)
 			}
 		}
 		for path, changes := range planned {
@@ -87,7 +88,8 @@ func (u *Unit) Resolve(ctx context.Context, c Config, command string, planned ma
 			}
 		}
 		e.addMocks()
-		u.answers[owner], probes = e.outputs, append(probes, e.probes()...)
+		u.answers[owner] = e.outputs
+		probes = append(probes, e.probes()...)
 	}
 	for _, d := range blocks {
 		if u.mocksWithoutState(c, d, command) {
@@ -103,7 +105,7 @@ func (u *Unit) Resolve(ctx context.Context, c Config, command string, planned ma
 }
 
 // mocksWithoutState reports whether a dependency's mock outputs are used without its outputs having been read. The relay cannot
-// vary those, so with skip_outputs their strings are searched for.
+// replace such mocks in a probe. With skip_outputs, the rendered configuration is therefore searched for their strings.
 func (u *Unit) mocksWithoutState(c Config, d dependency, command string) bool {
 	mocks := d.mocks(command)
 	if !d.skipsOutputs() {
@@ -113,7 +115,7 @@ func (u *Unit) mocksWithoutState(c Config, d dependency, command string) bool {
 	rendered := c.effective().Texts()
 	return slices.ContainsFunc(mocks.Texts(), func(mock string) bool {
 		return slices.ContainsFunc(rendered, func(text string) bool {
-			return text == mock || len(mock) >= distinctive && strings.Contains(text, mock)
+			return text == mock || (len(mock) >= distinctive && strings.Contains(text, mock))
 		})
 	})
 }
@@ -138,30 +140,38 @@ func (u *Unit) runProbes(ctx context.Context, probes []probe, resolution *Resolu
 		c, err := u.render(ctx, replaced)
 		if ctx.Err() != nil {
 			return err
-		} else if err == nil {
+		}
+		if err == nil { // after a failure, the entry stays nil
 			varied[i] = c.effective()
 		}
 	}
 	if !slices.ContainsFunc(varied, func(n *document.Node) bool { return !document.Equal(n, base.effective()) }) {
 		return nil
 	}
-	control, err := u.render(ctx, u.answers) // timestamp() and its like differ by themselves
+	control, err := u.render(ctx, u.answers) // reveals values that differ in every run, such as timestamp()
 	if err != nil {
 		return err
 	}
+	resolution.addDifferences(probes, base, control, varied)
+	return nil
+}
+
+// addDifferences records the substitutes that affect the configuration, and the inputs that depend on them. base and control are
+// two renderings without a probe. varied holds the rendering of each probe, or nil if it failed.
+func (r *Resolution) addDifferences(probes []probe, base, control Config, varied []*document.Node) {
 	known := base.effective()
 	for i, p := range probes {
 		marked := markDifferences(base.effective(), control.effective(), varied[i])
 		if document.Equal(marked, base.effective()) && p.Kind != Placeholder {
 			continue
 		}
-		resolution.Substitutes = append(resolution.Substitutes, p.Substitute)
+		r.Substitutes = append(r.Substitutes, p.Substitute)
 		if varied[i] == nil || marked.Get("inputs").Str() == expression.Placeholder {
-			resolution.BeyondInputs = true
+			r.BeyondInputs = true
 			continue
 		}
 		for _, pointer := range expression.Placeholders(marked) {
-			resolution.BeyondInputs = resolution.BeyondInputs || !strings.HasPrefix(pointer, "/inputs/")
+			r.BeyondInputs = r.BeyondInputs || !strings.HasPrefix(pointer, "/inputs/")
 			if _, err := known.At(pointer); err == nil { // otherwise a parent is unknown already
 				known = known.WithAt(pointer, placeholder())
 			}
@@ -170,10 +180,9 @@ func (u *Unit) runProbes(ctx context.Context, probes []probe, resolution *Resolu
 	for _, f := range known.Get("inputs").Fields() {
 		if len(expression.Placeholders(f.Value)) > 0 {
 			given := wholePlaceholders(base.root.Path("inputs", f.Key))
-			resolution.Inputs = append(resolution.Inputs, Input{Name: f.Key, Value: f.Value, Given: given})
+			r.Inputs = append(r.Inputs, Input{Name: f.Key, Value: f.Value, Given: given})
 		}
 	}
-	return nil
 }
 
 // markDifferences returns base with placeholders for the parts that differ in varied, but not in control.

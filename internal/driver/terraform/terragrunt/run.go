@@ -16,7 +16,7 @@ import (
 // marker identifies the operation's own call. Terraform rejects it, so nothing is applied if Terragrunt bypasses the relay.
 const marker = "-relayed-by-gitopsctr"
 
-// An Operation does the work of the unit's own calls. Terragrunt's retry rules can repeat each of them.
+// An Operation holds the functions that run in place of terraform for the unit itself. Terragrunt's retry rules can repeat them.
 type Operation struct {
 	// Args is the terraform command that Terragrunt is asked for, such as "apply". It selects hooks and extra_arguments.
 	Args []string
@@ -51,10 +51,15 @@ type run struct {
 	worked  bool
 }
 
+// answer handles one call to terraform. The unit's own calls go to the Operation, and all others to answerOther.
 func (r *run) answer(ctx context.Context, call relay.Call) relay.Reply {
 	isInit := len(call.Args) > 0 && call.Args[0] == "init"
 	isWork := slices.Contains(call.Args, marker)
-	if fromHook(call) || !isWork && (!isInit || !belongsTo(r.unit.owner(call.Dir), r.unit.dir)) {
+	if fromHook(call) {
+		return r.unit.answerOther(ctx, call, r.unit.answers)
+	}
+	isOwn := isWork || (isInit && belongsTo(r.unit.owner(call.Dir), r.unit.dir))
+	if !isOwn {
 		return r.unit.answerOther(ctx, call, r.unit.answers)
 	}
 	call.Args = slices.DeleteFunc(call.Args[1:], func(arg string) bool { return arg == marker || slices.Contains(r.op.Args[1:], arg) })
@@ -68,7 +73,8 @@ func (r *run) answer(ctx context.Context, call relay.Call) relay.Reply {
 		r.failure = r.op.Init(call)
 	}
 	if isWork && r.failure == nil {
-		r.failure, r.worked = r.op.Work(call), true
+		r.failure = r.op.Work(call)
+		r.worked = true
 	}
 	if r.failure == nil {
 		return relay.Reply{}
@@ -83,7 +89,10 @@ func (r *run) answer(ctx context.Context, call relay.Call) relay.Reply {
 func repeatable(err error) bool {
 	failure, fromDriver := errors.AsType[*driver.Error](err)
 	_, exited := driver.ExitCode(err)
-	return fromDriver && exited && !failure.EffectUnknown && driver.LeftoverOf(err) == nil
+	if !fromDriver || !exited {
+		return false
+	}
+	return !failure.EffectUnknown && driver.LeftoverOf(err) == nil
 }
 
 func fromHook(call relay.Call) bool {
@@ -101,6 +110,7 @@ type echoFilter struct {
 	echoes []string
 }
 
+// expect adds the lines of a failure to those that are dropped.
 func (f *echoFilter) expect(text string) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -115,7 +125,8 @@ func (f *echoFilter) Write(line []byte) (int, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	text := strings.TrimSpace(string(line))
-	if slices.Contains(f.echoes, text) || strings.Contains(text, f.relay) && strings.Contains(text, "Failed to execute") || text == "error occurred:" {
+	namesRelay := strings.Contains(text, f.relay) && strings.Contains(text, "Failed to execute")
+	if slices.Contains(f.echoes, text) || namesRelay || text == "error occurred:" {
 		return len(line), nil
 	}
 	return f.to.Write(line)

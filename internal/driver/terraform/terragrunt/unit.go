@@ -64,10 +64,10 @@ type Unit struct {
 func Open(o Options) (_ *Unit, err error) {
 	root := platform.RealPath(o.Checkout)
 	u := &Unit{options: o, root: root, dir: platform.RealPath(filepath.Join(root, o.Path))}
-	if u.scratch, err = os.MkdirTemp(o.TempDir, "terragrunt-"); err == nil {
-		u.relay, err = relay.New(u.scratch)
+	if u.scratch, err = os.MkdirTemp(o.TempDir, "terragrunt-"); err != nil {
+		return nil, &driver.Error{Op: "prepare terragrunt", Err: err}
 	}
-	if err != nil {
+	if u.relay, err = relay.New(u.scratch); err != nil {
 		return nil, &driver.Error{Op: "prepare terragrunt", Err: err}
 	}
 	return u, nil
@@ -89,7 +89,9 @@ func (u *Unit) GenerateStack(ctx context.Context, dir string) error {
 // invoke runs terragrunt, and answers its calls to terraform.
 func (u *Unit) invoke(ctx context.Context, command driver.Command, answer func(relay.Call) relay.Reply) error {
 	return u.relay.Serve(ctx, answer, func(setting string) error {
-		command.Path, command.Mask, command.Grace = u.options.Program.Path, u.options.Mask, u.options.Grace
+		command.Path = u.options.Program.Path
+		command.Mask = u.options.Mask
+		command.Grace = u.options.Grace
 		command.Dir = cmp.Or(command.Dir, u.dir)
 		command.Env = append(u.environment(), setting)
 		return withCauseLast(command.Run(ctx))
@@ -107,8 +109,8 @@ func withCauseLast(err error) error {
 	return err
 }
 
-// overridden are the settings of the job, in their current and former spelling, with which Terragrunt would run other units, leave
-// the checkout or bypass the relay. The driver shares providers itself.
+// overridden lists the job's variables that Terragrunt does not get, by their current and former names. They would make it run
+// other units, leave the checkout or bypass the relay. Its provider cache is off because the driver has its own.
 var overridden = []string{
 	"TG_ALL", "TG_GRAPH", "TG_FILTER", "TG_FILTER_AFFECTED", "TG_WORKING_DIR", "TERRAGRUNT_WORKING_DIR",
 	"TG_DOWNLOAD_DIR", "TERRAGRUNT_DOWNLOAD", "TG_NO_AUTO_INIT", "TERRAGRUNT_AUTO_INIT", "TERRAGRUNT_NO_AUTO_INIT",
@@ -119,7 +121,8 @@ var overridden = []string{
 func (u *Unit) environment() []string {
 	env := slices.DeleteFunc(slices.Clone(u.options.Env), func(entry string) bool {
 		name, value, _ := strings.Cut(entry, "=")
-		return slices.Contains(overridden, name) || name == "TF_DATA_DIR" && filepath.IsAbs(value) // dependencies would share it
+		sharedDataDir := name == "TF_DATA_DIR" && filepath.IsAbs(value) // dependencies would use it too
+		return slices.Contains(overridden, name) || sharedDataDir
 	})
 	// Hooks and run_cmd start the tools by name, so downloaded ones must be found too.
 	for _, program := range []string{u.options.Program.Path, u.options.Tool.Path()} {

@@ -44,7 +44,7 @@ type Finder struct {
 	// onlyTofu reports whether PATH has tofu but not terraform.
 	onlyTofu func() bool
 
-	// fetching is held while the installer works; fetched belongs to its holder.
+	// fetching is held while the installer runs, and guards fetched.
 	fetching *semaphore.Weighted
 	fetched  map[Pin]fetchResult
 }
@@ -70,7 +70,7 @@ func NewFinder(o Options) *Finder {
 // ExpectsTofu predicts whether OpenTofu will run the root module in dir.
 func (f *Finder) ExpectsTofu(unit Request, tree fs.FS, dir string) bool {
 	p, _ := f.Requested(unit, tree, dir) // the driver reports an invalid pin when it runs
-	return p.Product == OpenTofu || p.Product == "" && f.onlyTofu()
+	return p.Product == OpenTofu || (p.Product == "" && f.onlyTofu())
 }
 
 // Find returns a program that satisfies p: the configured one, else one on PATH, else a download.
@@ -107,7 +107,8 @@ func (f *Finder) Find(ctx context.Context, env []string, dir string, p Pin) (Pro
 
 // exactly returns the candidate that has the pinned version, or downloads that version.
 func (f *Finder) exactly(ctx context.Context, dir string, p Pin, candidates []Program) (Program, error) {
-	name, inPath := string(p.Product), ""
+	name := string(p.Product)
+	inPath := ""
 	for _, candidate := range candidates {
 		// A version manager's shim fails if it lacks the version, which a download can still provide.
 		inPath, _ = f.Version(ctx, candidate, dir, p.Version)
@@ -133,7 +134,7 @@ func (f *Finder) exactly(ctx context.Context, dir string, p Pin, candidates []Pr
 	return Program{Name: name, Path: path, Product: p.Product}, nil
 }
 
-// fetch asks the installer once for each version, whatever the result, unless the run was cancelled meanwhile.
+// fetch downloads a version once and caches the result, also an error. The result of a cancelled run is not cached.
 func (f *Finder) fetch(ctx context.Context, p Pin) (string, error) {
 	if err := f.fetching.Acquire(ctx, 1); err != nil {
 		return "", err

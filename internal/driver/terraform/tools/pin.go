@@ -44,7 +44,7 @@ func (f *Finder) Requested(unit Request, tree fs.FS, dir string) (Pin, error) {
 	inputs := slices.DeleteFunc([]Pin{
 		{Product: Terraform, Version: f.options.TerraformVersion, From: "the input terraform-version"},
 		{Product: OpenTofu, Version: f.options.TofuVersion, From: "the input opentofu-version"},
-	}, func(p Pin) bool { return p.Version == "" || product != "" && p.Product != product })
+	}, func(p Pin) bool { return p.Version == "" || (product != "" && p.Product != product) })
 	if len(inputs) > 0 {
 		return onlyPin(inputs)
 	}
@@ -66,7 +66,7 @@ func FindVersionFile(tree fs.FS, dir string, product Product) (Pin, error) {
 			p, err := onlyPin(pins)
 			if err != nil && (at != dir || names[0] == toolVersionsFile) {
 				// A shared file also serves other programs, and a version manager on PATH may resolve it.
-				return Pin{Product: product, Warning: "The tool on PATH is used instead of a pinned Version: " + err.Error()}, nil
+				return Pin{Product: product, Warning: "The tool on PATH is used instead of a pinned version: " + err.Error()}, nil
 			}
 			return p, err
 		}
@@ -112,7 +112,7 @@ func readPins(tree fs.FS, dir string, names []string) ([]Pin, error) {
 	return pins, nil
 }
 
-// onlyPin requires a single pin with an exact version.
+// onlyPin returns the single pin. It fails if there are several, or if the version is not exact.
 func onlyPin(pins []Pin) (Pin, error) {
 	p := pins[0]
 	if len(pins) > 1 {

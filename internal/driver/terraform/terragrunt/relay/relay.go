@@ -62,8 +62,8 @@ func New(dir string) (Relay, error) {
 	return r, nil
 }
 
-// Serve answers calls, concurrently, while run works. run must add setting ("NAME=value") to the environment of its program.
-// Serve returns when run and all answers have finished.
+// Serve calls run, and answers calls concurrently until run returns. run must add setting ("NAME=value") to the environment of
+// its program. Serve returns when run and all answers have finished.
 func (r Relay) Serve(ctx context.Context, answer func(Call) Reply, run func(setting string) error) error {
 	listener, err := new(net.ListenConfig).Listen(ctx, "tcp", "127.0.0.1:0")
 	if err != nil {
@@ -91,7 +91,7 @@ func (r Relay) Serve(ctx context.Context, answer func(Call) Reply, run func(sett
 	return run(fmt.Sprintf("%s=%s %s %s", variable, listener.Addr(), token, r.Program))
 }
 
-// handle answers one connection. The client reports a broken one.
+// handle answers one connection. Errors are dropped, because the client reports a broken connection.
 func handle(conn net.Conn, token string, answer func(Call) Reply) {
 	defer func() { _ = conn.Close() }()
 	_ = conn.SetReadDeadline(time.Now().Add(tokenTimeout))
