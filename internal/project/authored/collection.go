@@ -8,17 +8,17 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
-// Collections are the directories with the documents of an environment (docs/spec/apply-references.md, section 2.1).
+// Collections returns the directories with the documents of an environment (docs/spec/apply-references.md, section 2.1).
 func Collections(environmentsPath, environment string) []string {
 	return []string{UnitsOf(environmentsPath, environment), StacksOf(environmentsPath, environment)}
 }
 
-// UnitsOf is the directory with the Units of an environment.
+// UnitsOf returns the directory with the Units of an environment.
 func UnitsOf(environmentsPath, environment string) string {
 	return path.Join(environmentsPath, environment, "units")
 }
 
-// StacksOf is the directory with the Stacks of an environment.
+// StacksOf returns the directory with the Stacks of an environment.
 func StacksOf(environmentsPath, environment string) string {
 	return path.Join(environmentsPath, environment, "stacks")
 }
@@ -41,7 +41,7 @@ func FindTemplate(t *Tree, dirs []string, name string) (string, error) {
 	return "", nil
 }
 
-// Documents are the files of a collection, as [List] finds them; a directory that does not exist has none.
+// Documents returns the document files below dir, as [List] finds them. A missing directory has none.
 func Documents(t *Tree, dir string) ([]string, error) {
 	listing, err := List(t, dir)
 	if errors.Is(err, fs.ErrNotExist) {
@@ -61,7 +61,7 @@ func ByName(t *Tree, dir string) (map[string]string, error) {
 	return named, err
 }
 
-// Each passes each document of a collection, or the error from reading it, to visit until visit fails.
+// Each calls visit for each document below dir, with its content or the error from reading it. It stops when visit fails.
 func Each(t *Tree, dir string, visit func(file string, data []byte, readErr error) error) error {
 	files, err := Documents(t, dir)
 	if err != nil {

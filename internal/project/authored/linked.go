@@ -49,7 +49,7 @@ func (t *Tree) Of(dir string) *Tree {
 	return &Tree{files: t.files, home: path.Clean(dir), dirs: map[string]string{".": "."}}
 }
 
-// Home is the directory of the Project document, "." for the root.
+// Home returns the directory of the Project document, "." for the root.
 func (t *Tree) Home() string { return t.home }
 
 // Open opens a file or directory.
@@ -67,7 +67,7 @@ func (t *Tree) Stat(name string) (fs.FileInfo, error) {
 	return info, err
 }
 
-// ReadFile reads a document. Pipes, devices and submodules are refused, and files that are larger than a document may be.
+// ReadFile reads a document. It refuses pipes, devices, submodules and files above the size limit for documents.
 func (t *Tree) ReadFile(name string) ([]byte, error) {
 	at, info, err := t.look(name)
 	if err != nil {
@@ -127,9 +127,11 @@ func (t *Tree) Resolve(name string) (string, error) {
 
 // look resolves a path and describes its target.
 func (t *Tree) look(name string) (at string, info fs.FileInfo, err error) {
-	if at, info, err = t.find(name); err == nil && info == nil {
-		info, err = t.files.Lstat(at)
+	at, info, err = t.find(name)
+	if err != nil || info != nil {
+		return at, info, err
 	}
+	info, err = t.files.Lstat(at)
 	return at, info, err
 }
 
@@ -191,7 +193,8 @@ func (t *Tree) target(asked, link string, links *int) (string, error) {
 		return &document.Error{File: asked, Message: fmt.Sprintf("%sis a symbolic link to %q, which %s", shown, text, message), Fix: fix}
 	}
 	leaves := invalid("leads out of the repository", "replace the link with its target, or with a relative link within the repository")
-	if *links++; *links > maxLinks {
+	*links++
+	if *links > maxLinks {
 		return "", invalid("forms a loop", "correct or remove the link")
 	}
 	if path.IsAbs(text) {
@@ -209,9 +212,11 @@ func (t *Tree) target(asked, link string, links *int) (string, error) {
 			at = path.Dir(at)
 			continue
 		}
-		if at, _, err = t.resolve(asked, path.Join(at, part), links); errors.Is(err, fs.ErrNotExist) {
+		at, _, err = t.resolve(asked, path.Join(at, part), links)
+		if errors.Is(err, fs.ErrNotExist) {
 			return "", invalid("does not exist", "correct or remove the link")
-		} else if err != nil {
+		}
+		if err != nil {
 			return "", err
 		}
 	}

@@ -23,7 +23,8 @@ func IsDocument(name string) bool {
 
 // Stem returns a document's file name without directory and suffix, or false for other files.
 func Stem(name string) (string, bool) {
-	base, suffix := path.Base(name), path.Ext(name)
+	base := path.Base(name)
+	suffix := path.Ext(name)
 	switch strings.ToLower(suffix) {
 	case ".yaml", ".yml", ".json":
 		return base[:len(base)-len(suffix)], true
@@ -62,9 +63,10 @@ func List(t *Tree, at string) (Listing, error) {
 	return l.Listing, errors.Join(l.errs...)
 }
 
-// maxLinkedDirectories bounds how many directories one listing enters through links: links to directories of links multiply.
+// maxLinkedDirectories limits how many directories one listing enters through links. Nested links can multiply their number.
 const maxLinkedDirectories = 1000
 
+// A lister builds the Listing of one directory and collects its errors.
 type lister struct {
 	Listing
 	tree   *Tree
@@ -115,8 +117,9 @@ func (l *lister) entry(file string, entry fs.DirEntry, above []string) {
 	case !utf8.ValidString(entry.Name()) && (entry.IsDir() || isDocument):
 		l.invalid(fmt.Sprintf("%q", file), "has a name that is not UTF-8", "rename it")
 	case entry.IsDir():
-		if _, through := entry.(linkedEntry); through {
-			if l.linked++; l.linked > maxLinkedDirectories {
+		if _, isLink := entry.(linkedEntry); isLink {
+			l.linked++
+			if l.linked > maxLinkedDirectories {
 				if l.linked == maxLinkedDirectories+1 {
 					l.invalid(file, fmt.Sprintf("is one of more than %d links to directories", maxLinkedDirectories),
 						"link to fewer directories")
@@ -154,7 +157,8 @@ type Finder struct {
 // Find returns the file that holds the document with this stem, as the function Find does.
 func (f *Finder) Find(stem string) (string, error) {
 	if f.listed == nil {
-		f.byStem, f.listed = map[string][]string{}, map[string]bool{}
+		f.byStem = map[string][]string{}
+		f.listed = map[string]bool{}
 	}
 	if dir := path.Dir(stem); !f.listed[dir] {
 		entries, err := f.Tree.ReadDir(dir)

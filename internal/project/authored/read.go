@@ -21,7 +21,8 @@ func Read[T any](s Selection, in io.Reader, admit func(file string, n *document.
 	if err != nil {
 		return nil, false, err
 	}
-	documents, errs := make([][]T, len(files)), make([]error, len(files))
+	documents := make([][]T, len(files))
+	errs := make([]error, len(files))
 	parallel.Each(len(files), func(i int) { documents[i], errs[i] = read(files[i], in, admit) })
 	if err := errors.Join(errs...); err != nil {
 		return nil, false, err

@@ -19,10 +19,11 @@ type Selection struct {
 	Root, Directory string
 	Tree            *Tree
 	Committed       bool
-	// Files are paths of documents and directories, or "-" for standard input. Own adds the Collections, the directories of
-	// the environment's own documents in the Tree.
-	Files       []string
-	Own         bool
+	// Files are paths of documents and directories, or "-" for standard input.
+	Files []string
+	// Own selects the Collections in addition to Files.
+	Own bool
+	// Collections are the directories of the environment's own documents in the Tree.
 	Collections []string
 	// Skipped is called for each directory with the files that are not documents, even if there are none.
 	Skipped func(dir string, skipped []string)
@@ -104,7 +105,7 @@ func (s *selector) expand() (out []selected, ownOnly bool, err error) {
 	return out, ownOnly, nil
 }
 
-// argument is one --file value: a file or a directory.
+// argument resolves one --file value, which is a file or a directory. It returns its location and the documents there.
 func (s *selector) argument(arg string) (selected, []selected, error) {
 	absolute := arg
 	if !filepath.IsAbs(arg) {
@@ -139,7 +140,7 @@ func missingPath(shown, message string) error {
 	return missingPathError{&document.Error{File: shown, Message: message, Fix: "name a document or a directory of documents"}}
 }
 
-// place finds the tree of a path. A path outside the repository gets its own.
+// place returns the Tree that contains a path, and the path within it. It opens a separate Tree for a path outside the repository.
 func (s *selector) place(arg, absolute string) (selected, error) {
 	real := absolute
 	rel, inside := Within(s.Root, absolute)
@@ -162,9 +163,11 @@ func (s *selector) place(arg, absolute string) (selected, error) {
 	if err != nil {
 		return selected{}, missingPath(arg, "file does not exist")
 	}
-	dir, file := real, "."
+	dir := real
+	file := "."
 	if !info.IsDir() {
-		dir, file = filepath.Dir(real), filepath.Base(real)
+		dir = filepath.Dir(real)
+		file = filepath.Base(real)
 	}
 	root, err := os.OpenRoot(dir)
 	if err != nil {

@@ -18,7 +18,7 @@ import (
 
 // A checkout is a directory that can be reset to any tree, like git reset --hard followed by git clean -dx. As Git's index
 // does, it remembers the status of the files that it wrote, so an unchanged file costs one lstat. Between Units of one revision,
-// a watcher saves even that.
+// a watcher reports the changed paths, so the others need no lstat at all.
 //
 // Modes are 0644 and 0755 under any umask, and a submodule becomes an empty directory.
 type checkout struct {
@@ -51,13 +51,14 @@ type checkout struct {
 // do not need them.
 const watchAfter = 3
 
+// A writtenFile is a file of the tree, with the status that it had on disk after its last reset.
 type writtenFile struct {
 	file File
 	info fs.FileInfo
 }
 
 // reset makes the directory hold exactly the tree. It never writes outside the directory.
-func (c *checkout) reset(ctx context.Context, x *Index) error {
+func (c *checkout) reset(ctx context.Context, index *Index) error {
 	if info, err := os.Lstat(c.dir); err != nil || !info.IsDir() {
 		return errors.Join(fmt.Errorf("%s is not a directory", c.dir), err)
 	}
@@ -72,15 +73,17 @@ func (c *checkout) reset(ctx context.Context, x *Index) error {
 	c.collect()
 	changed := slices.Sorted(maps.Keys(c.touched))
 	c.touched = nil
-	if c.resets++; c.resets == watchAfter {
+	c.resets++
+	if c.resets == watchAfter {
 		c.watcher.start(c.dir)
 	}
-	if c.current == x && !slices.Contains(changed, ".") {
+	if c.current == index && !slices.Contains(changed, ".") {
 		for _, name := range changed { // sorted, so a directory is restored before its entries
-			err = errors.Join(err, c.resetPath(ctx, x, root, name))
+			err = errors.Join(err, c.resetPath(ctx, index, root, name))
 		}
 	} else {
-		changed, err = []string{"."}, c.resetDir(ctx, x, root, ".", x.root)
+		changed = []string{"."}
+		err = c.resetDir(ctx, index, root, ".", index.root)
 	}
 	if err != nil {
 		c.watcher.stop()
@@ -89,7 +92,7 @@ func (c *checkout) reset(ctx context.Context, x *Index) error {
 	if own, _ := c.watcher.changes(); len(own) == 0 && len(changed) > 0 {
 		c.watcher.stop() // the file system did not report our own writes
 	}
-	c.current = x
+	c.current = index
 	info, err := root.Lstat(".")
 	if err != nil {
 		return err
@@ -122,13 +125,17 @@ func (c *checkout) configure(r Request) {
 	if !sameDates || c.externalLinks != r.ExternalLinks {
 		c.current = nil
 	}
-	c.externalLinks, c.date, c.wholeSeconds = r.ExternalLinks, r.Date, r.WholeSeconds
+	c.externalLinks = r.ExternalLinks
+	c.date = r.Date
+	c.wholeSeconds = r.WholeSeconds
 	c.touch(slices.Concat(c.fresh.Sorted(), r.Fresh)...)
-	c.fresh, c.now = Paths{}, time.Now()
+	c.fresh = Paths{}
+	c.now = time.Now()
 	c.fresh.Add(r.Fresh...)
 	omitted := make(map[string]bool, len(r.Omit))
 	for _, name := range r.Omit {
-		if omitted[name] = true; !c.omitted[name] {
+		omitted[name] = true
+		if !c.omitted[name] {
 			c.touch(name)
 		}
 	}
@@ -140,7 +147,7 @@ func (c *checkout) configure(r Request) {
 	c.omitted = omitted
 }
 
-// child is entry.child without the omitted entries.
+// child returns the entry of a directory that has the name, or nil if it is missing or omitted.
 func (c *checkout) child(dir *entry, name string) *entry {
 	if e := dir.child(name); e != nil && !c.omitted[e.file.Path] {
 		return e
@@ -149,11 +156,12 @@ func (c *checkout) child(dir *entry, name string) *entry {
 }
 
 // resetPath resets one path and everything below it.
-func (c *checkout) resetPath(ctx context.Context, x *Index, root *os.Root, name string) error {
-	parent := x.root
+func (c *checkout) resetPath(ctx context.Context, index *Index, root *os.Root, name string) error {
+	parent := index.root
 	parts := strings.Split(name, "/")
 	for _, part := range parts[:len(parts)-1] {
-		if parent = c.child(parent, part); parent == nil || !parent.dir() && parent.file.Mode != ModeSubmodule {
+		parent = c.child(parent, part)
+		if parent == nil || (!parent.dir() && parent.file.Mode != ModeSubmodule) {
 			return nil // omitted, or a directory of an earlier revision
 		}
 	}
@@ -170,27 +178,28 @@ func (c *checkout) resetPath(ctx context.Context, x *Index, root *os.Root, name 
 	if base := path.Base(name); c.child(parent, base) == nil {
 		err = dir.RemoveAll(base)
 	} else {
-		err = c.resetEntry(ctx, x, dir, handle, namedEntry{base, parent.child(base)})
+		err = c.resetEntry(ctx, index, dir, handle, namedEntry{base, parent.child(base)})
 	}
 	return errors.Join(err, c.setTimes(handle, ".", File{}))
 }
 
-func (c *checkout) resetEntry(ctx context.Context, x *Index, dir *os.Root, handle *os.File, m namedEntry) error {
-	switch m.file.Mode {
+// resetEntry resets one child of a directory. handle is the same directory as dir, opened for setting times.
+func (c *checkout) resetEntry(ctx context.Context, index *Index, dir *os.Root, handle *os.File, want namedEntry) error {
+	switch want.file.Mode {
 	case ModeDir, ModeSubmodule:
-		if err := ensureDir(dir, m.name); err != nil {
+		if err := ensureDir(dir, want.name); err != nil {
 			return err
 		}
-		return c.resetDir(ctx, x, dir, m.name, m.entry)
+		return c.resetDir(ctx, index, dir, want.name, want.entry)
 	case ModeSymlink:
-		return c.resetLink(x, dir, handle, m)
+		return c.resetLink(index, dir, handle, want)
 	}
-	defer c.watcher.add(m.file.Path)
-	return c.resetFile(x, dir, handle, m)
+	defer c.watcher.add(want.file.Path)
+	return c.resetFile(index, dir, handle, want)
 }
 
 // resetDir resets the existing directory name in parent.
-func (c *checkout) resetDir(ctx context.Context, x *Index, parent *os.Root, name string, e *entry) error {
+func (c *checkout) resetDir(ctx context.Context, index *Index, parent *os.Root, name string, e *entry) error {
 	if err := ctx.Err(); err != nil {
 		return err
 	}
@@ -212,7 +221,7 @@ func (c *checkout) resetDir(ctx context.Context, x *Index, parent *os.Root, name
 		if c.omitted[child.file.Path] {
 			continue
 		}
-		if err := c.resetEntry(ctx, x, dir, handle, child); err != nil {
+		if err := c.resetEntry(ctx, index, dir, handle, child); err != nil {
 			return fmt.Errorf("%s: %w", child.name, err)
 		}
 	}
@@ -242,15 +251,15 @@ func ensureDir(parent *os.Root, name string) error {
 	return parent.Chmod(name, 0o755)
 }
 
-func (c *checkout) resetLink(x *Index, dir *os.Root, handle *os.File, link namedEntry) error {
-	_, err := x.follow(link.entry)
+func (c *checkout) resetLink(index *Index, dir *os.Root, handle *os.File, link namedEntry) error {
+	_, err := index.follow(link.entry)
 	switch external := errors.Is(err, ErrLeavesTree); {
 	case external && !c.externalLinks:
 		return dir.RemoveAll(link.name)
 	case err != nil && !external:
 		return err
 	}
-	target, err := x.linkText(link.file.Path)
+	target, err := index.linkText(link.file.Path)
 	if err != nil {
 		return err
 	}
@@ -262,32 +271,35 @@ func (c *checkout) resetLink(x *Index, dir *os.Root, handle *os.File, link named
 	return c.setTimes(handle, link.name, link.file)
 }
 
-func (c *checkout) resetFile(x *Index, dir *os.Root, handle *os.File, m namedEntry) error {
-	last := c.written[m.file.Path]
-	info, err := dir.Lstat(m.name)
-	sameStatus := err == nil && last.file == m.file && equalStatus(last.info, info)
-	intact := sameStatus && m.file.Blob != "" && platform.ChangeTime(info).Before(c.resetAt)
-	if intact && info.ModTime().Equal(c.modTime(m.file)) && platform.AccessTime(info).Equal(platform.AccessTime(last.info)) {
+// resetFile restores the content and times of a file. It compares the content only if the status cannot prove that the file is
+// unchanged.
+func (c *checkout) resetFile(index *Index, dir *os.Root, handle *os.File, want namedEntry) error {
+	last := c.written[want.file.Path]
+	info, err := dir.Lstat(want.name)
+	exists := err == nil
+	sameStatus := exists && last.file == want.file && equalStatus(last.info, info)
+	intact := sameStatus && want.file.Blob != "" && platform.ChangeTime(info).Before(c.resetAt)
+	if intact && info.ModTime().Equal(c.modTime(want.file)) && platform.AccessTime(info).Equal(platform.AccessTime(last.info)) {
 		return nil
 	}
 	if !intact {
-		data, readErr := x.tree.ReadFile(m.file.Path)
+		data, readErr := index.tree.ReadFile(want.file.Path)
 		if readErr != nil {
 			return readErr
 		}
-		if !sameStatus || !hasContent(dir, m.name, data) {
-			if err := replaceFile(dir, m, data, err == nil); err != nil {
+		if !sameStatus || !hasContent(dir, want.name, data) {
+			if err := replaceFile(dir, want, data, exists); err != nil {
 				return err
 			}
 		}
 	}
-	if err := c.setTimes(handle, m.name, m.file); err != nil {
+	if err := c.setTimes(handle, want.name, want.file); err != nil {
 		return err
 	}
-	if info, err = dir.Lstat(m.name); err != nil {
+	if info, err = dir.Lstat(want.name); err != nil {
 		return err
 	}
-	c.written[m.file.Path] = writtenFile{m.file, info}
+	c.written[want.file.Path] = writtenFile{want.file, info}
 	return nil
 }
 
@@ -297,21 +309,23 @@ func hasContent(dir *os.Root, name string, data []byte) bool {
 }
 
 func equalStatus(a, b fs.FileInfo) bool {
-	return os.SameFile(a, b) && a.Mode() == b.Mode() && a.Size() == b.Size() && a.ModTime().Equal(b.ModTime()) &&
-		platform.ChangeTime(a).Equal(platform.ChangeTime(b))
+	if !os.SameFile(a, b) || a.Mode() != b.Mode() || a.Size() != b.Size() {
+		return false
+	}
+	return a.ModTime().Equal(b.ModTime()) && platform.ChangeTime(a).Equal(platform.ChangeTime(b))
 }
 
-func replaceFile(dir *os.Root, m namedEntry, data []byte, exists bool) error {
+func replaceFile(dir *os.Root, want namedEntry, data []byte, exists bool) error {
 	if exists {
-		if err := dir.RemoveAll(m.name); err != nil {
+		if err := dir.RemoveAll(want.name); err != nil {
 			return err
 		}
 	}
 	perm := os.FileMode(0o644)
-	if m.file.Mode&0o111 != 0 {
+	if want.file.Mode&0o111 != 0 {
 		perm = 0o755
 	}
-	f, err := dir.OpenFile(m.name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, perm)
+	f, err := dir.OpenFile(want.name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, perm)
 	if err != nil {
 		return err
 	}

@@ -18,24 +18,29 @@ import (
 type Checkouts struct {
 	dir       string
 	freeSpace func(dir string) (int64, error)
-	// recordsReads probes the file system once.
+	// recordsReads reports whether the file system records access times. It probes only once.
 	recordsReads func() bool
 
 	mu   sync.Mutex
 	idle []*checkout
-	// busy counts the directories in use. Of these, writing are being created, and blocked belong to users who wait for another.
-	busy, writing, blocked int
+	// busy counts the directories in use.
+	busy int
+	// writing counts the busy directories that are still being created.
+	writing int
+	// blocked counts the busy directories whose users are waiting for a further one.
+	blocked int
 	// size is the disk use of the largest new directory, or 0 before the first.
 	size int64
 	// full is set once a write has failed for lack of space.
 	full bool
-	// limit, unless 0, caps busy for first checkouts, which keeps one directory free for the users who need a second.
+	// limit is the value of busy at which a user without a checkout must wait, or 0. It keeps one directory free for users
+	// who need a second checkout.
 	limit int
 	// changed is closed and replaced when a waiting user should look again.
 	changed chan struct{}
 }
 
-// NewCheckouts uses an existing directory, which the caller removes after the run.
+// NewCheckouts returns a pool below dir. The directory must exist, and the caller removes it after the run.
 func NewCheckouts(dir string) *Checkouts {
 	return &Checkouts{dir: dir, freeSpace: platform.FreeSpace, changed: make(chan struct{}),
 		recordsReads: sync.OnceValue(func() bool { return probeAccessTimes(dir) })}
@@ -80,7 +85,8 @@ func (c *Checkout) MoveTo(dir string) error {
 	}
 	c.dir = dir
 	rootChanged := c.files.touched["."]
-	if c.files.collect(); !rootChanged {
+	c.files.collect()
+	if !rootChanged {
 		delete(c.files.touched, ".") // the rename itself is no reason to scan everything
 	}
 	return nil
@@ -104,7 +110,7 @@ func (c *Checkouts) Copies() int {
 	return c.busy + len(c.idle)
 }
 
-// Acquire returns a checkout.
+// Acquire returns a checkout of the requested tree. It reuses an idle directory, creates one, or waits until one is released.
 func (c *Checkouts) Acquire(ctx context.Context, r Request) (*Checkout, error) {
 	for {
 		files, alone, err := c.reserve(ctx, r)
@@ -139,8 +145,10 @@ func (c *Checkouts) reserve(ctx context.Context, r Request) (_ *checkout, alone 
 	c.blocked += r.Holding
 	defer func() { c.blocked -= r.Holding }()
 	for ctx.Err() == nil {
-		switch alone = c.busy <= c.blocked; {
-		case r.Holding == 0 && c.limit > 0 && c.busy >= c.limit:
+		alone = c.busy <= c.blocked
+		atLimit := r.Holding == 0 && c.limit > 0 && c.busy >= c.limit
+		switch {
+		case atLimit: // wait below
 		case len(c.idle) > 0:
 			c.busy++
 			return c.takeIdle(r), false, nil
@@ -152,7 +160,8 @@ func (c *Checkouts) reserve(ctx context.Context, r Request) (_ *checkout, alone 
 			c.writing++
 			return nil, alone, nil
 		}
-		changed, measured := c.changed, c.size > 0
+		changed := c.changed
+		measured := c.size > 0
 		c.mu.Unlock()
 		if measured && r.Waiting != nil {
 			r.Waiting()
@@ -166,7 +175,7 @@ func (c *Checkouts) reserve(ctx context.Context, r Request) (_ *checkout, alone 
 	return nil, false, context.Cause(ctx)
 }
 
-// takeIdle prefers a directory with the same omissions, which needs the fewest writes.
+// takeIdle removes a directory from the idle list. It prefers one with the same omissions, which needs the fewest writes.
 func (c *Checkouts) takeIdle(r Request) *checkout {
 	at := len(c.idle) - 1
 	for i, files := range c.idle {
@@ -197,7 +206,8 @@ func (c *Checkouts) create(ctx context.Context, r Request) (_ *checkout, err err
 	var size int64
 	defer c.update(func() {
 		c.writing--
-		c.size, c.full = max(c.size, size), c.full || platform.IsDiskFull(err)
+		c.size = max(c.size, size)
+		c.full = c.full || platform.IsDiskFull(err)
 		if err != nil {
 			c.busy--
 		}
@@ -215,6 +225,7 @@ func (c *Checkouts) create(ctx context.Context, r Request) (_ *checkout, err err
 	return files, nil
 }
 
+// update calls change under the lock, and wakes the waiting users.
 func (c *Checkouts) update(change func()) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

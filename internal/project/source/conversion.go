@@ -26,6 +26,7 @@ func (c *Checkout) Unlike() []string {
 // conversions are the attributes that change a file's content on checkout.
 var conversions = []string{"filter=", "eol=crlf", "working-tree-encoding=", "ident"}
 
+// unlike appends to out a description of each .gitattributes rule below e that converts files.
 func (x *Index) unlike(e *entry, out *[]string) {
 	for _, child := range e.children {
 		switch {
@@ -49,7 +50,7 @@ func (x *Index) unlike(e *entry, out *[]string) {
 
 func converts(attribute string) bool {
 	return slices.ContainsFunc(conversions, func(c string) bool {
-		return attribute == c || strings.HasSuffix(c, "=") && strings.HasPrefix(attribute, c)
+		return attribute == c || (strings.HasSuffix(c, "=") && strings.HasPrefix(attribute, c))
 	})
 }
 

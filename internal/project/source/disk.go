@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
+	"strings"
 )
 
 // A Disk is a Tree of a directory that does not change while in use. It omits .git, sockets and devices.
@@ -55,7 +56,7 @@ func (d *Disk) list(path string, e fs.DirEntry, err error) error {
 func (d *Disk) Files(prefix string) []File {
 	var files []File
 	for _, f := range d.files {
-		if prefix == "" || f.Path == prefix || len(f.Path) > len(prefix) && f.Path[len(prefix)] == '/' && f.Path[:len(prefix)] == prefix {
+		if prefix == "" || f.Path == prefix || strings.HasPrefix(f.Path, prefix+"/") {
 			files = append(files, f)
 		}
 	}

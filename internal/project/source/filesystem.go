@@ -48,11 +48,11 @@ func (f FileSystem) Open(name string) (fs.File, error) {
 // ReadFile implements fs.ReadFileFS.
 func (f FileSystem) ReadFile(name string) ([]byte, error) {
 	e, err := f.entry("read", name)
-	if err == nil && (e.dir() || e.file.Mode == ModeSubmodule) {
-		err = &fs.PathError{Op: "read", Path: name, Err: errors.New("is not a file")}
-	}
 	if err != nil {
 		return nil, err
+	}
+	if e.dir() || e.file.Mode == ModeSubmodule {
+		return nil, &fs.PathError{Op: "read", Path: name, Err: errors.New("is not a file")}
 	}
 	return f.index.tree.ReadFile(e.file.Path)
 }
@@ -60,11 +60,11 @@ func (f FileSystem) ReadFile(name string) ([]byte, error) {
 // ReadDir implements fs.ReadDirFS. Links are described as their targets, and broken ones are omitted.
 func (f FileSystem) ReadDir(name string) ([]fs.DirEntry, error) {
 	e, err := f.entry("readdir", name)
-	if err == nil && !e.dir() {
-		err = &fs.PathError{Op: "readdir", Path: name, Err: errors.New("is not a directory")}
-	}
 	if err != nil {
 		return nil, err
+	}
+	if !e.dir() {
+		return nil, &fs.PathError{Op: "readdir", Path: name, Err: errors.New("is not a directory")}
 	}
 	out := make([]fs.DirEntry, 0, len(e.children))
 	for _, child := range e.children {
@@ -89,7 +89,7 @@ func (f FileSystem) entry(op, name string) (*entry, error) {
 // missing is the ID of a missing path.
 const missing = "missing"
 
-// ID is FileSystem.ID.
+// ID returns an identifier of the content at a path, as FileSystem.ID does.
 func (x *Index) ID(name string) string {
 	e, err := x.lookup(name)
 	if err != nil || e == nil {
@@ -98,7 +98,7 @@ func (x *Index) ID(name string) string {
 	return x.contentID(e, true)
 }
 
-// Real is FileSystem.Real.
+// Real resolves the links in a path. It returns false for a missing path.
 func (x *Index) Real(name string) (string, bool) {
 	e, err := x.lookup(name)
 	if err != nil || e == nil {

@@ -20,7 +20,7 @@ type Match struct {
 	entry *entry
 }
 
-// Glob returns the sorted matches of a pattern below dir, which may be none (docs/spec/apply-references.md, section 3.2).
+// Glob returns the sorted matches of a pattern below dir, or none (docs/spec/apply-references.md, section 3.2).
 // Wildcards match leading dots, "**" matches any number of directories without following links, and a trailing slash matches
 // only directories. An unsafe pattern, and one that enters a submodule, is an *InputError.
 func (x *Index) Glob(dir, pattern string) ([]Match, error) {
@@ -34,7 +34,7 @@ func (x *Index) Glob(dir, pattern string) ([]Match, error) {
 	return x.glob(start, pattern, func(File) bool { return false })
 }
 
-// lookup follows a path from the root. nil means that it does not exist.
+// lookup returns the entry at a path, following links. It returns nil if the path does not exist.
 func (x *Index) lookup(path string) (*entry, error) {
 	links := 0
 	return x.walk(x.root, path, &links)
@@ -52,6 +52,7 @@ func (x *Index) glob(start *entry, pattern string, accepts submoduleFilter) ([]M
 // A submoduleFilter reports whether a pattern may select a submodule.
 type submoduleFilter func(submodule File) bool
 
+// A globber holds the state of matching one pattern against the tree.
 type globber struct {
 	index   *Index
 	accepts submoduleFilter
@@ -100,7 +101,8 @@ func (g *globber) match(at cursor, parts []string) error {
 	if dir.file.Mode == ModeSubmodule {
 		return g.enterSubmodule(inside)
 	}
-	part, rest := parts[0], parts[1:]
+	part := parts[0]
+	rest := parts[1:]
 	switch {
 	case part == "":
 		g.emit(at)
@@ -115,7 +117,8 @@ func (g *globber) match(at cursor, parts []string) error {
 		return g.descend(inside, rest)
 	case isGlob(part):
 		for _, child := range dir.children {
-			if g.steps--; g.steps < 0 {
+			g.steps--
+			if g.steps < 0 {
 				return ErrTooBroad
 			}
 			if matchName(part, child.name) {
@@ -136,7 +139,8 @@ func (g *globber) match(at cursor, parts []string) error {
 // descend matches rest in every subdirectory. An empty rest matches everything.
 func (g *globber) descend(at cursor, rest []string) error {
 	for _, m := range at.entry.children {
-		if g.steps--; g.steps < 0 {
+		g.steps--
+		if g.steps < 0 {
 			return ErrTooBroad
 		}
 		child := at.child(m, false)

@@ -15,8 +15,8 @@ type InputFile struct {
 	Path string
 	// Mode is "100644", "100755", "120000" or "160000".
 	Mode string
-	// SHA256 is the lower-case hex digest of the content, without prefix; of a symbolic link, of its text; of a
-	// submodule, of its commit ID.
+	// SHA256 is the lower-case hex digest of the content, without prefix. The content of a symbolic link is its text,
+	// and that of a submodule is its commit ID.
 	SHA256 string
 }
 
@@ -53,10 +53,13 @@ func (h *Hasher) digest(t Tree, f File) (string, error) {
 		return digest, nil
 	}
 	digest, err := readDigest(t, f.Path)
-	if err == nil && f.Blob != "" {
+	if err != nil {
+		return "", err
+	}
+	if f.Blob != "" {
 		h.digests.Store(f.Blob, digest)
 	}
-	return digest, err
+	return digest, nil
 }
 
 func readDigest(t Tree, path string) (string, error) {

@@ -69,8 +69,11 @@ func (e *entry) add(f File, rest string) {
 	at := e
 	for {
 		name, below, more := strings.Cut(rest, "/")
-		if last := len(at.children) - 1; more && last >= 0 && at.children[last].name == name && at.children[last].dir() {
-			at, rest = at.children[last].entry, below
+		last := len(at.children) - 1
+		alreadyAdded := last >= 0 && at.children[last].name == name
+		if more && alreadyAdded && at.children[last].dir() {
+			at = at.children[last].entry
+			rest = below
 			continue
 		}
 		child := &entry{file: f, parent: at}
@@ -81,7 +84,8 @@ func (e *entry) add(f File, rest string) {
 		if !more {
 			return
 		}
-		at, rest = child, below
+		at = child
+		rest = below
 	}
 }
 
@@ -120,11 +124,13 @@ func (x *Index) follow(e *entry) (*entry, error) {
 	return x.followCounted(e, &links)
 }
 
+// followCounted is like follow, and counts the links that it passes in links. A chain longer than maxLinks counts as dangling.
 func (x *Index) followCounted(e *entry, links *int) (*entry, error) {
 	if !e.file.Symlink() {
 		return e, nil
 	}
-	if *links++; *links > maxLinks {
+	*links++
+	if *links > maxLinks {
 		return nil, nil
 	}
 	text, err := x.linkText(e.file.Path)
@@ -179,7 +185,8 @@ func (x *Index) walk(from *entry, path string, links *int) (*entry, error) {
 	return at, nil
 }
 
-// danglingWithin returns ErrLeavesTree if the missing rest of a path would lexically leave the tree.
+// danglingWithin checks the rest of a path that does not exist below at. It returns ErrLeavesTree if its ".." components would leave
+// the tree, and otherwise nil.
 func danglingWithin(at *entry, rest []string) error {
 	depth := 0
 	for e := at; e.parent != nil; e = e.parent {
@@ -189,7 +196,8 @@ func danglingWithin(at *entry, rest []string) error {
 		switch part {
 		case "", ".":
 		case "..":
-			if depth--; depth < 0 {
+			depth--
+			if depth < 0 {
 				return ErrLeavesTree
 			}
 		default:

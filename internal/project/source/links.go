@@ -37,7 +37,11 @@ func (x *Index) LinksOut(src *resource.Source) []string {
 			continue
 		}
 		target, err := x.lookup(in.File.Path)
-		if err == nil && target != nil && (!target.below(at) || !target.dir() && !hashed[target.file.Path]) {
+		if err != nil || target == nil {
+			continue // a broken link reaches no content
+		}
+		unhashedFile := !target.dir() && !hashed[target.file.Path]
+		if !target.below(at) || unhashedFile {
 			found[target.file.Path] = true
 		}
 	}
@@ -74,13 +78,13 @@ func (x *Index) CheckSource(sourcePath string) error {
 		return err
 	}
 	at, err := x.lookup(sourcePath)
-	if err == nil && at == nil {
-		err = ErrMissing
-	}
-	if err == nil {
-		err = x.checkLinks(at)
-	}
 	if err != nil {
+		return inputError(sourcePath, err)
+	}
+	if at == nil {
+		return inputError(sourcePath, ErrMissing)
+	}
+	if err := x.checkLinks(at); err != nil {
 		return inputError(sourcePath, err)
 	}
 	return nil

@@ -43,8 +43,8 @@ func (x *Index) Omissions(excluded, kept *Paths) (omitted []string) {
 	return omitted
 }
 
-// Unused returns the files and directories of the checkout that take at least minimum bytes and have nothing of used, and
-// their total size.
+// Unused returns the files and directories of the checkout that contain no path of used and take at least minimum bytes. It also
+// returns their total size.
 func (c *Checkout) Unused(used *Paths, minimum int64) (paths []string, total int64) {
 	everything := &Paths{}
 	everything.Add(".")
@@ -53,7 +53,8 @@ func (c *Checkout) Unused(used *Paths, minimum int64) (paths []string, total int
 			continue
 		}
 		if size := c.files.diskUse(c.index.entryAt(name)); size >= minimum {
-			paths, total = append(paths, name), total+size
+			paths = append(paths, name)
+			total += size
 		}
 	}
 	return paths, total

@@ -12,10 +12,11 @@ type Paths struct {
 	members, parents map[string]bool
 }
 
-// Add adds paths.
+// Add adds files or whole directories to the set.
 func (p *Paths) Add(names ...string) {
 	if p.members == nil {
-		p.members, p.parents = map[string]bool{}, map[string]bool{}
+		p.members = map[string]bool{}
+		p.parents = map[string]bool{}
 	}
 	for _, name := range names {
 		p.members[name] = true
@@ -65,7 +66,7 @@ func (e *entry) each(yield func(File) bool) bool {
 	return true
 }
 
-// Entry returns the file, link or directory at a path without links in its directories.
+// Entry returns the file, link or directory at a path. It follows no links, so the directories of the path must be real ones.
 func (x *Index) Entry(name string) (File, bool) {
 	if e := x.entryAt(name); e != nil {
 		return e.file, true

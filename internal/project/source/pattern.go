@@ -27,16 +27,20 @@ func splitPattern(pattern string) []string {
 // special (docs/spec/apply-references.md, section 3.2). "**" inside a longer component is as "*".
 func matchName(pattern, name string) bool {
 	// The usual two-pointer walk: on a mismatch, let the last star take one character more.
-	star, starName := -1, 0
-	p, n := 0, 0
+	star := -1    // the position of the last star in pattern
+	starName := 0 // the position in name at which that star's match ends
+	p := 0        // the position in pattern
+	n := 0        // the position in name
 	for n < len(name) {
 		c, size := utf8.DecodeRuneInString(name[n:])
-		width, ok := 0, false
 		if p < len(pattern) && pattern[p] == '*' {
-			star, starName = p, n
+			star = p
+			starName = n
 			p++
 			continue
 		}
+		var width int
+		var ok bool
 		if p < len(pattern) {
 			width, ok = matchOne(pattern[p:], name[n:n+size], c)
 		}
@@ -47,7 +51,8 @@ func matchName(pattern, name string) bool {
 		case star >= 0:
 			_, skipped := utf8.DecodeRuneInString(name[starName:])
 			starName += skipped
-			p, n = star+1, starName
+			p = star + 1
+			n = starName
 		default:
 			return false
 		}
@@ -92,7 +97,8 @@ func matchSet(set string, c rune) bool {
 	members, negated := strings.CutPrefix(set, "!")
 	runes := []rune(members)
 	for i := 0; i < len(runes); i++ {
-		low, high := runes[i], runes[i]
+		low := runes[i]
+		high := low
 		if i+2 < len(runes) && runes[i+1] == '-' {
 			high = runes[i+2]
 			i += 2

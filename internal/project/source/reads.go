@@ -11,7 +11,7 @@ import (
 )
 
 // Reads returns the sorted files of the tree that have been read, and not rewritten, since Acquire. It relies on access times,
-// so it covers every process at no cost to them. observed is false if the file system does not record them.
+// so it sees the reads of all processes and does not slow them. observed is false if the file system records no access times.
 func (c *Checkout) Reads() (files []string, observed bool) {
 	if !c.pool.recordsReads() {
 		return nil, false

@@ -88,7 +88,7 @@ func (e *InputError) Pointer() string {
 	return fmt.Sprintf("/source/inputs/%d", e.Index)
 }
 
-// CheckPath reports whether source.path or an entry of source.inputs is safe: not empty, not absolute, and without a ".."
+// CheckPath checks that source.path or an entry of source.inputs is safe: not empty, not absolute, and without a ".."
 // component (docs/spec/apply-references.md, section 3.1). The error is an *InputError without index.
 func CheckPath(path string) error {
 	if path == "" || strings.HasPrefix(path, "/") || slices.Contains(strings.Split(path, "/"), "..") {
@@ -127,7 +127,8 @@ func (x *Index) Select(src *resource.Source) ([]Input, error) {
 		return nil, extraErr
 	}
 	for _, in := range extra {
-		in.Path, in.Extra = "/"+in.Path, true
+		in.Path = "/" + in.Path
+		in.Extra = true
 		selected = append(selected, in)
 	}
 	slices.SortFunc(selected, func(a, b Input) int { return strings.Compare(a.Path, b.Path) })
@@ -139,6 +140,7 @@ func (x *Index) SelectExtra(src *resource.Source) ([]Input, error) {
 	return x.selectBelow(".", src.ExtraInputs, true, func(File) bool { return true })
 }
 
+// selectBelow returns the files below sourcePath that the patterns in inputs match, or all of them if hasInputs is false.
 func (x *Index) selectBelow(sourcePath string, inputs []string, hasInputs bool, accepts submoduleFilter) ([]Input, error) {
 	if err := CheckPath(sourcePath); err != nil {
 		return nil, err
@@ -159,11 +161,11 @@ func (x *Index) selectBelow(sourcePath string, inputs []string, hasInputs bool, 
 		return nil, nil
 	}
 	root, err := x.lookup(sourcePath)
-	if err == nil && root == nil {
-		err = ErrMissing
-	}
 	if err != nil {
 		return nil, inputError(sourcePath, err)
+	}
+	if root == nil {
+		return nil, inputError(sourcePath, ErrMissing)
 	}
 	for i, pattern := range inputs {
 		if err := s.add(root, i, pattern); err != nil {
@@ -173,6 +175,7 @@ func (x *Index) selectBelow(sourcePath string, inputs []string, hasInputs bool, 
 	return s.sorted(), nil
 }
 
+// A selection collects the files that the patterns of one Unit match.
 type selection struct {
 	index   *Index
 	accepts submoduleFilter
@@ -252,11 +255,13 @@ func inputError(pattern string, err error) *InputError {
 	out := &InputError{Index: NoIndex, Pattern: pattern, Err: err}
 	var inner *InputError
 	if errors.As(err, &inner) {
-		out.File, out.Err = inner.File, inner.Err
+		out.File = inner.File
+		out.Err = inner.Err
 	}
 	return out
 }
 
+// atIndex sets the Index of an *InputError, and returns err.
 func atIndex(err error, index int) error {
 	var e *InputError
 	if errors.As(err, &e) {

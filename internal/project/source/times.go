@@ -17,9 +17,10 @@ const FileTime int64 = 315619200
 // update an access time only if it is older than the modification time.
 const unreadTime = FileTime - 2
 
-// modTime returns the modification time of a file. Its fraction of a second depends on the content: BuildKit takes two files with
-// the same name, size and time for equal, and would build from an earlier version, or from the Dockerfile of another service. Image
-// layers and most archives keep only whole seconds. The fraction is below one half, so that they may round.
+// modTime returns the modification time of a file. Its fraction of a second depends on the content, because BuildKit treats files
+// with the same name, size and time as equal. It would otherwise build from an earlier version, or from the Dockerfile of another
+// service. Image layers and most archives keep only whole seconds. The fraction is below one half, so rounding gives the same
+// second.
 func (c *checkout) modTime(f File) time.Time {
 	if c.fresh.Covers(f.Path) {
 		return c.now
@@ -28,7 +29,9 @@ func (c *checkout) modTime(f File) time.Time {
 		return time.Unix(FileTime, 0)
 	}
 	const step = 100 // nanoseconds, the resolution of NTFS
-	return time.Unix(max(c.date.Unix(), FileTime), int64(crc32.ChecksumIEEE([]byte(f.Blob)))%(int64(time.Second)/2/step)*step)
+	const stepsInHalfSecond = int64(time.Second) / 2 / step
+	steps := int64(crc32.ChecksumIEEE([]byte(f.Blob))) % stepsInHalfSecond
+	return time.Unix(max(c.date.Unix(), FileTime), steps*step)
 }
 
 // setTimes dates an entry of an open directory, and marks it as unread. It does not follow links.

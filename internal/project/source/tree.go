@@ -1,6 +1,6 @@
 // Package source selects, hashes and checks out the files of a Unit (docs/spec/apply-references.md, section 3).
 //
-// A Unit's inputs are a function of one immutable Tree. Symbolic links are never followed out of it.
+// A Unit's inputs are selected from one immutable Tree. Symbolic links are never followed out of it.
 package source
 
 import (
@@ -59,7 +59,8 @@ func ComparePaths(a, b string) int {
 // validTreePath reports whether a path is safe to check out: relative, clean and outside .git, whose hooks tools would run.
 func validTreePath(path string) bool {
 	for part := range strings.SplitSeq(path, "/") {
-		if part == "" || part == "." || part == ".." || strings.ContainsRune(part, 0) || strings.EqualFold(part, ".git") {
+		unclean := part == "" || part == "." || part == ".."
+		if unclean || strings.ContainsRune(part, 0) || strings.EqualFold(part, ".git") {
 			return false
 		}
 	}

@@ -17,7 +17,7 @@ import (
 // caused it returns, so the answer is complete once the tool has exited. Libraries deliver events asynchronously and cannot
 // promise that. Files are watched as well as directories, to catch writes through hard links.
 //
-// A watcher that has failed, for example at the user's watch limit, knows nothing.
+// A watcher that has failed, for example at the user's watch limit, reports its changes as incomplete.
 type watcher struct {
 	dir   string
 	file  *os.File // owns fd; nil after a failure
@@ -29,9 +29,11 @@ const watchedEvents = unix.IN_MODIFY | unix.IN_CLOSE_WRITE | unix.IN_ATTRIB | un
 	unix.IN_DELETE_SELF | unix.IN_MOVE_SELF | unix.IN_OPEN
 
 func (w *watcher) start(dir string) {
-	if fd, err := unix.InotifyInit1(unix.IN_CLOEXEC | unix.IN_NONBLOCK); err == nil {
-		*w = watcher{dir: dir, file: os.NewFile(uintptr(fd), "inotify"), fd: fd, paths: map[int]string{}}
+	fd, err := unix.InotifyInit1(unix.IN_CLOEXEC | unix.IN_NONBLOCK)
+	if err != nil {
+		return // without a watcher, every reset scans the checkout
 	}
+	*w = watcher{dir: dir, file: os.NewFile(uintptr(fd), "inotify"), fd: fd, paths: map[int]string{}}
 }
 
 func (w *watcher) stop() {
@@ -54,7 +56,8 @@ func (w *watcher) add(name string) {
 
 // changes returns the sorted paths that were changed or opened since the last call, and whether that list is complete.
 func (w *watcher) changes() (paths []string, complete bool) {
-	changed, complete := map[string]bool{}, true
+	changed := map[string]bool{}
+	complete = true
 	buffer := make([]byte, 16<<10)
 	for w.file != nil {
 		n, err := unix.Read(w.fd, buffer)

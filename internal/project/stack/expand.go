@@ -2,7 +2,6 @@ package stack
 
 import (
 	"fmt"
-	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
@@ -39,7 +38,8 @@ func (e Expansion) Expand() ([]Unit, error) {
 
 // Check is Expand with warnings about the Stack's parameters and overrides that have no effect.
 func (e Expansion) Check() ([]Unit, []*document.Error, error) {
-	errs, warnings := errorList{file: e.Template.File}, errorList{file: e.File}
+	errs := errorList{file: e.Template.File}
+	warnings := errorList{file: e.File}
 	values := e.values(&errs)
 	selected := e.selection(&errs)
 	e.checkOverrides(selected, &errs, &warnings)
@@ -82,7 +82,7 @@ func (e Expansion) Check() ([]Unit, []*document.Error, error) {
 		return nil, nil, err
 	}
 	for _, u := range out {
-		if n := leftParameter(u.Spec); n != nil {
+		if n := remainingFromParameter(u.Spec); n != nil {
 			errs.add(n, "/spec/unitTemplates/"+document.PointerToken(u.Name)+"/spec",
 				"the value of a parameter holds a fromParameter expression, which nothing replaces", "write the value itself in the Stack")
 		}
@@ -91,11 +91,14 @@ func (e Expansion) Check() ([]Unit, []*document.Error, error) {
 	return out, warnings.all, errs.err()
 }
 
-// checkUsed warns about the Stack's values that it could omit, and that no selected Unit uses.
+// checkUsed warns about each optional parameter that the Stack sets although no selected Unit uses it.
 func (e Expansion) checkUsed(v *values, warnings *errorList) {
 	for _, p := range e.Template.Parameters.Items() {
 		name := p.Get("name").Str()
-		if e.Parameters.Has(name) && !v.used[name] && (p.Has("default") || e.Environment.Parameters().Has(name)) {
+		if !e.Parameters.Has(name) || v.used[name] {
+			continue
+		}
+		if p.Has("default") || e.Environment.Parameters().Has(name) {
 			warnings.add(e.Parameters.Get(name), parameterPointer(name), fmt.Sprintf("no Unit of this Stack uses the parameter %q", name), "remove it")
 		}
 	}
@@ -120,8 +123,10 @@ func (e Expansion) selection(errs *errorList) map[string]bool {
 // normalizeSource writes the commit into a Unit's source (docs/spec/stacks.md, section 6.1).
 func (e Expansion) normalizeSource(u *Unit, at string, errs *errorList) {
 	source := u.Spec.Get("source")
-	if e.Revision == "" || source == nil || source.Kind != document.Map || source.Get("path") == nil ||
-		source.Get("path").Kind != document.String {
+	if e.Revision == "" || source == nil || source.Kind != document.Map {
+		return
+	}
+	if path := source.Get("path"); path == nil || path.Kind != document.String {
 		return
 	}
 	own := source.Get("revision")
@@ -147,7 +152,8 @@ func (e Expansion) normalizeSource(u *Unit, at string, errs *errorList) {
 	}
 }
 
-func leftParameter(n *document.Node) *document.Node {
+// remainingFromParameter returns the first fromParameter expression in an expanded spec, or nil.
+func remainingFromParameter(n *document.Node) *document.Node {
 	for value := range n.Values() {
 		if value.Has(string(expression.FromParameter)) {
 			return value
@@ -156,7 +162,7 @@ func leftParameter(n *document.Node) *document.Node {
 	return nil
 }
 
-// Authored decodes one of the Stack's Units as a direct Unit of its environment is decoded. It also returns the result of Concrete.
+// Authored decodes one of the Stack's Units in the same way as a direct Unit. It also returns the Unit's document, as Concrete does.
 func (e Expansion) Authored(u Unit, all []Unit) (*resource.AuthoredUnit, *document.Node, error) {
 	node := Concrete(e.Name, u, all)
 	place := resource.AuthoredUnit{At: UnitTemplate(u.Name), Origins: u.origins}
@@ -164,85 +170,11 @@ func (e Expansion) Authored(u Unit, all []Unit) (*resource.AuthoredUnit, *docume
 	if err != nil {
 		return nil, node, place.Placed(err)
 	}
-	unit.At, unit.Origins = place.At, place.Origins
+	unit.At = place.At
+	unit.Origins = place.Origins
 	unit.Spec = expression.Localize(QualifyFallbacks(unit.Spec, e.Name, all), e.Environment.Name)
 	unit.Spec = resource.LocalizeOutputs(u.Kind, unit.Spec, e.Environment.Name)
 	return unit, node, nil
-}
-
-// Concrete returns the authored document of a Stack's Unit, with references to its siblings qualified (docs/spec/stacks.md,
-// section 6.2). Fallbacks are left unchanged.
-func Concrete(stack string, unit Unit, all []Unit) *document.Node {
-	return document.NewMap(
-		document.NewField("apiVersion", document.NewString(unit.APIVersion)),
-		document.NewField("kind", document.NewString(unit.Kind)),
-		document.NewField("metadata", document.NewMap(document.NewField("name", document.NewString(unit.Name)))),
-		document.NewField("spec", qualify(qualifyOutputs(unit, qualifyDependencies(unit, stack, all), stack, all), stack, all)))
-}
-
-// qualifyDependencies returns a Unit's spec with its siblings in dependsOn and rerunAfter qualified. Its own name is left for
-// validation to refuse.
-func qualifyDependencies(unit Unit, stack string, all []Unit) *document.Node {
-	qualified := func(name *document.Node) *document.Node {
-		if name.Str() == unit.Name || !slices.ContainsFunc(all, func(u Unit) bool { return u.Name == name.Str() }) {
-			return name
-		}
-		sibling := *name
-		sibling.Text = stack + "/" + name.Text
-		return &sibling
-	}
-	spec := unit.Spec
-	for _, field := range resource.DependencyFields {
-		if spec.Has(field) {
-			spec = spec.With(field, spec.Get(field).Mapped(qualified))
-		}
-	}
-	return spec
-}
-
-// qualifyOutputs is qualifyDependencies for the producers of fromOutput.
-func qualifyOutputs(unit Unit, spec *document.Node, stack string, all []Unit) *document.Node {
-	return resource.RenameProducers(unit.Kind, spec, func(environment, name string) (string, string) {
-		if environment == "" && name != unit.Name && slices.ContainsFunc(all, func(u Unit) bool { return u.Name == name }) {
-			name = stack + "/" + name
-		}
-		return environment, name
-	})
-}
-
-// QualifyFallbacks also qualifies the references inside the dryFallback values of a concrete spec, and returns spec itself if there
-// are none. The result is for resolving only: input hashes cover the form that Concrete returns.
-func QualifyFallbacks(spec *document.Node, stack string, all []Unit) *document.Node {
-	for _, kind := range qualifiedKinds {
-		target := spec.Get(string(kind))
-		if fallback := target.Get("dryFallback"); fallback != nil {
-			if qualified := QualifyFallbacks(qualify(fallback, stack, all), stack, all); qualified != fallback {
-				return spec.With(string(kind), target.With("dryFallback", qualified))
-			}
-			return spec
-		}
-	}
-	return spec.Mapped(func(child *document.Node) *document.Node { return QualifyFallbacks(child, stack, all) })
-}
-
-var qualifiedKinds = []expression.Kind{expression.FromReceipt, expression.FromArtifact, expression.FromPromotion}
-
-func qualify(n *document.Node, stack string, own []Unit) *document.Node {
-	if n == nil {
-		return nil
-	}
-	for _, kind := range qualifiedKinds {
-		if target := n.Get(string(kind)); target != nil {
-			if unit := target.Get("unit"); unit != nil && !target.Has("environment") &&
-				slices.ContainsFunc(own, func(u Unit) bool { return u.Name == unit.Str() }) {
-				renamed := *unit
-				renamed.Text = stack + "/" + unit.Text
-				return n.With(string(kind), target.With("unit", &renamed))
-			}
-			return n
-		}
-	}
-	return n.Mapped(func(child *document.Node) *document.Node { return qualify(child, stack, own) })
 }
 
 // An errorList collects the errors of a file.
@@ -259,7 +191,8 @@ func (l *errorList) add(n *document.Node, pointer, message, fix string) {
 func (l *errorList) in(file string, n *document.Node, pointer, message, fix string) {
 	e := &document.Error{File: file, Pointer: pointer, Message: message, Fix: fix}
 	if n != nil {
-		e.Line, e.Column = n.Line, n.Column
+		e.Line = n.Line
+		e.Column = n.Column
 	}
 	l.all = append(l.all, e)
 }

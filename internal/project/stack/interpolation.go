@@ -22,7 +22,8 @@ func parseInterpolation(text string) ([]segment, error) {
 	for text != "" {
 		before, after, found := strings.Cut(text, opening)
 		if literal, escaped := strings.CutSuffix(before, "$"); found && escaped {
-			segments, text = append(segments, segment{text: literal + opening}), after
+			segments = append(segments, segment{text: literal + opening})
+			text = after
 			continue
 		}
 		if before != "" {
@@ -39,7 +40,8 @@ func parseInterpolation(text string) ([]segment, error) {
 		if !isVariable(name) {
 			return nil, fmt.Errorf("cannot interpolate %.80q", name)
 		}
-		segments, text = append(segments, segment{name: name}), rest
+		segments = append(segments, segment{name: name})
+		text = rest
 	}
 	return segments, nil
 }

@@ -18,7 +18,7 @@ type override struct {
 
 func overridePointer(unit string) string { return "/spec/overrides/" + document.PointerToken(unit) }
 
-// override substitutes in a Unit's patch, and applies it.
+// override expands the expressions in the Stack's override of a Unit, and merges the result into the Unit's spec.
 func (e Expansion) override(u *Unit, v *values, warnings *errorList) {
 	patch := e.Overrides.Get(u.Name)
 	if patch == nil {
@@ -38,8 +38,7 @@ func (o override) merge(at string, target, patch, nearest *document.Node) *docum
 		return patch.PlacedAt(nearest.Line, nearest.Column)
 	}
 	merged := target
-	// Merging a reference with other keys could only give an invalid reference.
-	if target == nil || target.Kind != document.Map || len(patch.Fields()) > 0 && referenceKey(target) != referenceKey(patch) {
+	if replacesTarget(target, patch) {
 		o.record(at, patch, false)
 		merged = document.NewMap().PlacedAt(nearest.Line, nearest.Column)
 	}
@@ -59,6 +58,16 @@ func (o override) merge(at string, target, patch, nearest *document.Node) *docum
 	return merged
 }
 
+// replacesTarget reports whether a patch that is a mapping replaces the target instead of being merged into it.
+func replacesTarget(target, patch *document.Node) bool {
+	if target == nil || target.Kind != document.Map {
+		return true
+	}
+	// Merging a reference with other keys could only give an invalid reference.
+	return len(patch.Fields()) > 0 && referenceKey(target) != referenceKey(patch)
+}
+
+// record notes that the value at a JSON Pointer comes from the override, so that errors about the value can name it.
 func (o override) record(at string, patch *document.Node, removal bool) {
 	origin := resource.Origin{Pointer: UnitTemplate(o.unit.Name) + "/spec" + at, Text: "the override at " + position(o.file, patch), Shallow: removal}
 	if !removal {

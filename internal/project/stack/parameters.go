@@ -25,7 +25,7 @@ type values struct {
 	errs     *errorList
 }
 
-// A value is that of a variable. Its node is nil if an error was reported for it.
+// A value holds the content of a variable, and its origin for messages. Its node is nil if an error was reported for it.
 type value struct {
 	node   *document.Node
 	origin string
@@ -43,7 +43,8 @@ func (e Expansion) values(errs *errorList) *values {
 	t := e.Template
 	v := newValues(t, e.Name, e.Environment.Name, errs)
 	for _, p := range t.Parameters.Items() {
-		name, shared := p.Get("name").Str(), e.Environment.Parameters()
+		name := p.Get("name").Str()
+		shared := e.Environment.Parameters()
 		switch {
 		case e.Parameters.Has(name):
 			v.set(name, e.File, parameterPointer(name), e.Parameters.Get(name))
@@ -66,7 +67,7 @@ func (e Expansion) values(errs *errorList) *values {
 
 func parameterPointer(name string) string { return "/spec/parameters/" + document.PointerToken(name) }
 
-// set checks the value of a declared parameter, which is at a JSON Pointer in a file.
+// set checks the value of a declared parameter against its type, and stores it. file and the JSON Pointer at locate the value.
 func (v *values) set(name, file, at string, n *document.Node) {
 	t := v.template
 	v.parameters[name] = value{}
@@ -103,7 +104,8 @@ func (v *values) lookup(variable string) value {
 func (v *values) expandDefault(name string) {
 	t := v.template
 	i := t.parameter(name)
-	at, text := fmt.Sprintf("/spec/parameters/%d/default", i), t.Parameters.Items()[i].Get("default")
+	at := fmt.Sprintf("/spec/parameters/%d/default", i)
+	text := t.Parameters.Items()[i].Get("default")
 	if v.expanding[name] {
 		v.errs.in(t.File, text, at, fmt.Sprintf("the default of %q depends on itself", name), "remove one of the expressions")
 		v.parameters[name] = value{}

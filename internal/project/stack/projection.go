@@ -76,11 +76,11 @@ func DropUnbound(bindings []document.Field) (rest []document.Field, dropped []st
 		}
 		before := len(rest)
 		rest = slices.DeleteFunc(rest, func(b document.Field) bool {
-			open := slices.ContainsFunc(b.Value.Get("dependsOn").Strs(), func(d string) bool { return !bound[d] })
-			if open {
+			unbound := slices.ContainsFunc(b.Value.Get("dependsOn").Strs(), func(d string) bool { return !bound[d] })
+			if unbound {
 				dropped = append(dropped, b.Key)
 			}
-			return open
+			return unbound
 		})
 		if len(rest) == before {
 			return rest, dropped
@@ -111,6 +111,7 @@ func Undeclared(spec *document.Node) (units []string) {
 	return units
 }
 
+// madeFor reports whether n, an active projection or a binding, was made for the current structural projection of a Stack's spec.
 func madeFor(spec, n *document.Node) bool {
 	return n != nil && document.Equal(n.Get("sourceProjectionDigest"), spec.Path("structuralProjection", "identity", "projectionDigest"))
 }
@@ -124,7 +125,7 @@ func SameInputs(a, b *document.Node) bool {
 	return document.Equal(own(a), own(b))
 }
 
-// WithProvenance returns a binding that names the projection and context of another binding, or of an active projection.
+// WithProvenance returns a copy of binding with the projection and context digests of another binding, or of an active projection.
 func WithProvenance(binding, of *document.Node) *document.Node {
 	return binding.With("sourceProjectionDigest", of.Get("sourceProjectionDigest")).With("projectionContextDigest", of.Get("projectionContextDigest"))
 }

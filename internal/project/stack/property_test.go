@@ -43,7 +43,7 @@ func TestExpansionIsAFunction(t *testing.T) {
 					t.Errorf("seed %d: %s depends on %s, which is not there", seed, u.Name, d)
 				}
 			}
-			if leftParameter(u.Spec) != nil {
+			if remainingFromParameter(u.Spec) != nil {
 				t.Errorf("seed %d: %s has a parameter left: %s", seed, u.Name, document.EncodeJSON(u.Spec))
 			}
 		}

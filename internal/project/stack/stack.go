@@ -43,7 +43,10 @@ type Unit struct {
 
 // Equal reports whether two declarations give the same Unit.
 func (u Unit) Equal(other Unit) bool {
-	return u.Name == other.Name && u.Kind == other.Kind && document.Equal(u.Spec, other.Spec) && slices.Equal(u.DependsOn, other.DependsOn)
+	if u.Name != other.Name || u.Kind != other.Kind {
+		return false
+	}
+	return document.Equal(u.Spec, other.Spec) && slices.Equal(u.DependsOn, other.DependsOn)
 }
 
 // UnitTemplate returns the JSON Pointer of a Unit in a StackTemplate.
@@ -63,7 +66,8 @@ func NewTemplate(file, name string, spec *document.Node) (*Template, error) {
 		declared[p.Get("name").Str()] = true
 	}
 	templates := document.NewMap()
-	g, edges := &graph.Graph{}, map[string][]string{}
+	dependencies := &graph.Graph{}
+	edges := map[string][]string{}
 	for _, f := range spec.Get("unitTemplates").Fields() {
 		at := "/spec/unitTemplates/" + document.PointerToken(f.Key)
 		dependsOn := f.Value.Get("dependsOn")
@@ -80,26 +84,28 @@ func NewTemplate(file, name string, spec *document.Node) (*Template, error) {
 				edges[f.Key] = append(edges[f.Key], d.Str())
 			}
 		}
-		g.Add(f.Key, edges[f.Key]...)
-		normal, err := f.Value.Get("spec"), error(nil)
+		dependencies.Add(f.Key, edges[f.Key]...)
+		normal := f.Value.Get("spec")
+		var err error
 		if !interpolate {
 			normal, err = expression.Normal(normal, false)
 		}
 		if err != nil {
 			var invalid *document.Error
-			if errors.As(err, &invalid) {
-				placed := *invalid
-				placed.File, placed.Pointer = file, at+invalid.Pointer
-				errs.all = append(errs.all, &placed)
-				continue
+			if !errors.As(err, &invalid) {
+				return nil, err
 			}
-			return nil, err
+			placed := *invalid
+			placed.File = file
+			placed.Pointer = at + invalid.Pointer
+			errs.all = append(errs.all, &placed)
+			continue
 		}
 		templates.Add(document.Field{Key: f.Key, Line: f.Line, Column: f.Column, Value: document.NewMap(
 			document.NewField("apiVersion", f.Value.Get("apiVersion")), document.NewField("kind", f.Value.Get("kind")),
 			document.NewField("spec", normal), document.NewField("dependsOn", dependsOn))})
 	}
-	for _, cycle := range g.Cycles() {
+	for _, cycle := range dependencies.Cycles() {
 		errs.add(spec.Get("unitTemplates").Get(cycle[0]), "/spec/unitTemplates/"+cycle[0]+"/dependsOn",
 			"the Units depend on each other: "+strings.Join(cycle, ", "), "remove one of the dependencies")
 	}
@@ -128,7 +134,7 @@ func (t *Template) ContentDigest() string {
 func (t *Template) HasRepositorySource() bool {
 	return slices.ContainsFunc(t.UnitTemplates.Fields(), func(f document.Field) bool {
 		spec := f.Value.Get("spec")
-		return hasSource(spec) || t.Interpolate && !spec.Get("source").IsNull()
+		return hasSource(spec) || (t.Interpolate && !spec.Get("source").IsNull())
 	})
 }
 

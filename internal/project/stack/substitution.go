@@ -14,7 +14,7 @@ import (
 // A substitution replaces fromParameter and ${{ }} expressions with the values of one Stack. It never scans an inserted value.
 type substitution struct {
 	*values
-	// file holds the text, and spec is the JSON Pointer of a Unit's spec in it, if the text is one.
+	// file is the document that is being expanded. spec is the JSON Pointer of the Unit's spec in it, or "" for a default.
 	file, spec string
 	// origins lists the inserted values. interpolated is set once one of them comes from a ${{ }} expression.
 	origins      []resource.Origin
@@ -24,7 +24,7 @@ type substitution struct {
 // shellFields are the fields of a Unit's spec that a shell executes.
 var shellFields = []string{"commands", "prepare"}
 
-// node substitutes in the value at a JSON Pointer. Inserted values get the position of their expression.
+// node returns n, the value at a JSON Pointer, with its expressions replaced. Inserted values get the position of their expression.
 func (s *substitution) node(at string, n *document.Node) *document.Node {
 	if name := parameterName(n); name != "" {
 		return s.whole(at, n, parameterPrefix+name)
@@ -56,7 +56,8 @@ func (s *substitution) interpolates(text string) bool {
 // text interpolates a string. A string that is one expression takes the type of the value.
 func (s *substitution) text(at string, n *document.Node) *document.Node {
 	if !s.interpolates(n.Text) {
-		for _, name := range variablesIn(n.Text) { // the template lacks interpolate, so it is wrong to advise removing the parameter
+		// The template may only lack spec.interpolate. Count these parameters as used, so that no warning advises removing them.
+		for _, name := range variablesIn(n.Text) {
 			if parameter, ok := strings.CutPrefix(name, parameterPrefix); ok {
 				s.used[parameter] = true
 			}
@@ -75,9 +76,11 @@ func (s *substitution) keys(at string, n *document.Node) *document.Node {
 	if !slices.ContainsFunc(n.Fields(), func(f document.Field) bool { return s.interpolates(f.Key) }) {
 		return n
 	}
-	fields, seen := slices.Clone(n.Fields()), map[string]bool{}
+	fields := slices.Clone(n.Fields())
+	seen := map[string]bool{}
 	for i, f := range fields {
-		pointer, key := at+"/"+document.PointerToken(f.Key), document.NewString(f.Key).PlacedAt(f.Line, f.Column)
+		pointer := at + "/" + document.PointerToken(f.Key)
+		key := document.NewString(f.Key).PlacedAt(f.Line, f.Column)
 		if at == s.spec && s.interpolates(f.Key) { // it could become one of shellFields
 			s.fail(pointer, key, "the name of a field cannot be interpolated", "write the name itself")
 			continue
@@ -159,7 +162,8 @@ func (s *substitution) insert(at string, n *document.Node, name string) *documen
 		}
 		s.interpolated = true
 	}
-	if s.inserted += weight(v.node); s.inserted > document.MaxSize {
+	s.inserted += weight(v.node)
+	if s.inserted > document.MaxSize {
 		s.fail(at, n, fmt.Sprintf("with %s: expands to more than %d MiB", v.origin, document.MaxSize>>20),
 			"move large values into files of the Unit's source")
 		return nil

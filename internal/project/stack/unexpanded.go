@@ -15,11 +15,11 @@ func Unexpanded(file string, n *document.Node) []*document.Error {
 	spec := n.Get("spec")
 	switch kind := n.Get("kind").Str(); {
 	case n.Get("apiVersion").Str() == resource.UnitAPI:
-		return warnAbout(file, mentionsIn("/spec", spec), "only a StackTemplate expands expressions", "write the value itself, or make this Unit from a template")
+		return warnAbout(file, unexpandedIn("/spec", spec), "only a StackTemplate expands expressions", "write the value itself, or make this Unit from a template")
 	case kind == "StackTemplate":
 		return UnexpandedInTemplate(file, spec)
 	case kind == "Stack", kind == "Environment":
-		return warnAbout(file, mentionsIn("/spec/parameters", spec.Get("parameters")), "the value of a parameter is not expanded",
+		return warnAbout(file, unexpandedIn("/spec/parameters", spec.Get("parameters")), "the value of a parameter is not expanded",
 			"write the value itself, or move the expression to the parameter's default in the template")
 	}
 	return nil
@@ -30,7 +30,7 @@ func UnexpandedInTemplate(file string, spec *document.Node) []*document.Error {
 	if document.As[bool](spec.Get("interpolate")) {
 		return nil
 	}
-	found := append(mentionsIn("/spec/parameters", spec.Get("parameters")), mentionsIn("/spec/unitTemplates", spec.Get("unitTemplates"))...)
+	found := append(unexpandedIn("/spec/parameters", spec.Get("parameters")), unexpandedIn("/spec/unitTemplates", spec.Get("unitTemplates"))...)
 	if len(found) == 0 {
 		return nil
 	}
@@ -43,20 +43,20 @@ func UnexpandedInTemplate(file string, spec *document.Node) []*document.Error {
 
 // UnexpandedInOverrides warns about the expressions in a Stack's overrides, for a template that does not interpolate.
 func UnexpandedInOverrides(file, template string, overrides *document.Node) []*document.Error {
-	return warnAbout(file, mentionsIn("/spec/overrides", overrides), "StackTemplate "+template+" does not interpolate",
+	return warnAbout(file, unexpandedIn("/spec/overrides", overrides), "StackTemplate "+template+" does not interpolate",
 		"set spec.interpolate to true there, or write the value itself")
 }
 
 // HasExpression reports whether a text contains an expression that a template could expand.
 func HasExpression(text string) bool { return len(variablesIn(text)) > 0 }
 
-// A mention is the first variable in a string or key.
-type mention struct {
+// An unexpandedVariable is the first variable in a string or key, with its position.
+type unexpandedVariable struct {
 	variable, pointer string
 	line, column      int32
 }
 
-func warnAbout(file string, found []mention, reason, fix string) []*document.Error {
+func warnAbout(file string, found []unexpandedVariable, reason, fix string) []*document.Error {
 	var out []*document.Error
 	for _, m := range found {
 		out = append(out, &document.Error{File: file, Line: m.line, Column: m.column, Pointer: m.pointer,
@@ -65,21 +65,21 @@ func warnAbout(file string, found []mention, reason, fix string) []*document.Err
 	return out
 }
 
-// mentionsIn searches the strings and keys of the value at a JSON Pointer.
-func mentionsIn(at string, n *document.Node) []mention {
-	var found []mention
+// unexpandedIn returns the variables in the strings and keys of n, the value at a JSON Pointer.
+func unexpandedIn(at string, n *document.Node) []unexpandedVariable {
+	var found []unexpandedVariable
 	if variables := variablesIn(n.Str()); len(variables) > 0 {
-		found = append(found, mention{variables[0], at, n.Line, n.Column})
+		found = append(found, unexpandedVariable{variables[0], at, n.Line, n.Column})
 	}
 	for i, item := range n.Items() {
-		found = append(found, mentionsIn(at+"/"+strconv.Itoa(i), item)...)
+		found = append(found, unexpandedIn(at+"/"+strconv.Itoa(i), item)...)
 	}
 	for _, f := range n.Fields() {
 		pointer := at + "/" + document.PointerToken(f.Key)
 		if variables := variablesIn(f.Key); len(variables) > 0 {
-			found = append(found, mention{variables[0], pointer, f.Line, f.Column})
+			found = append(found, unexpandedVariable{variables[0], pointer, f.Line, f.Column})
 		}
-		found = append(found, mentionsIn(pointer, f.Value)...)
+		found = append(found, unexpandedIn(pointer, f.Value)...)
 	}
 	return found
 }
