@@ -21,9 +21,9 @@ type Layout struct{ EnvironmentsPath, StackTemplatesPath string }
 
 // A Document is a document to be written.
 type Document interface {
-	// Stem is the path of its file without suffix.
+	// Stem returns the path of the document's file without suffix.
 	Stem(l Layout) string
-	// YAML is its commented text.
+	// YAML returns the document's text, with comments.
 	YAML() string
 	// Check validates the contents of a file.
 	Check(file string, data []byte) error

@@ -113,7 +113,7 @@ func (u TerraformUnit) YAML() string {
 		}
 	}
 	writeList(&b, "  dependsOn", u.DependsOn)
-	u.producers(&b)
+	u.writeProducers(&b)
 	b.WriteString("  terraform:\n")
 	if u.Terragrunt != nil {
 		b.WriteString("    terragrunt: " + u.Terragrunt.settings() + "\n")
@@ -131,7 +131,7 @@ func (u TerraformUnit) YAML() string {
 	} else {
 		b.WriteString("    backend:\n" + indented("      ", u.Backend))
 	}
-	u.variables(&b)
+	u.writeVariables(&b)
 	if len(u.OtherOutputs) > 0 {
 		b.WriteString("    # Other Units can read the outputs listed here. Also available:\n")
 		for _, line := range wrapped(u.OtherOutputs) {
@@ -142,7 +142,8 @@ func (u TerraformUnit) YAML() string {
 	return b.String()
 }
 
-func (u TerraformUnit) variables(b *strings.Builder) {
+// writeVariables writes terraform.variables, followed by comments that list the missing and the secret variables.
+func (u TerraformUnit) writeVariables(b *strings.Builder) {
 	var given, missing strings.Builder
 	var secret []string
 	for _, v := range u.Variables {
@@ -173,8 +174,8 @@ func (u TerraformUnit) variables(b *strings.Builder) {
 	}
 }
 
-// producers writes the references that order the Unit after those whose states it reads.
-func (u TerraformUnit) producers(b *strings.Builder) {
+// writeProducers writes the references that order the Unit after those whose states it reads.
+func (u TerraformUnit) writeProducers(b *strings.Builder) {
 	switch {
 	case u.Terragrunt != nil && len(u.Terragrunt.Dependencies) > 0:
 		b.WriteString("  # The Unit runs after these Units and whenever their outputs change, and is destroyed first.\n  inputs:\n")
@@ -244,7 +245,8 @@ func indented(by string, n *document.Node) string {
 func flow(items []string) string {
 	quoted := make([]string, len(items))
 	for i, item := range items {
-		if quoted[i] = scalar(item); quoted[i] == item && strings.ContainsAny(item, "{}") {
+		quoted[i] = scalar(item)
+		if quoted[i] == item && strings.ContainsAny(item, "{}") {
 			quoted[i] = `"` + item + `"`
 		}
 	}

@@ -14,9 +14,9 @@ type Unit struct {
 	Environment, Name string
 	// Kind is one of resource.UnitKinds, SourcePath the directory of its files.
 	Kind, SourcePath string
-	// Registry is where the repository publishes images, as HOST/PATH; "" is an example.
+	// Registry is where the repository publishes images, as HOST/PATH; "" selects an example address.
 	Registry string
-	// Bundle is the Unit whose frontend bundle the new one may publish; "" is one named frontend.
+	// Bundle is the Unit whose frontend bundle the new one may publish; "" means the Unit named frontend.
 	Bundle string
 }
 

@@ -17,25 +17,27 @@ type Workflow struct {
 	Branch string
 	// Stages group the environments in the order of deployment. An environment may appear in several.
 	Stages [][]string
-	// Needs are keyed by environment.
+	// Needs holds the tools and access that each environment requires, by its name.
 	Needs map[string]Needs
 	// Promoted are the targets of promotions.
 	Promoted []string
-	// SelfHosted is true for GitHub Enterprise Server, Gitea and Forgejo, and Gitea for the last two.
-	SelfHosted, Gitea bool
+	// SelfHosted is true for GitHub Enterprise Server, Gitea and Forgejo.
+	SelfHosted bool
+	// Gitea is true for Gitea and Forgejo.
+	Gitea bool
 	// Directory holds the Project; "" is the repository's root.
 	Directory string
-	// Prefix sets the GitHub environments, queues and caches apart from those of the repository's other Projects.
+	// Prefix starts the names of GitHub environments, queues and caches, so that they differ from those of other Projects.
 	Prefix string
 	Layout
 	// Leases reports that effect leases keep concurrent runs apart.
 	Leases bool
-	// Action is the user's choice. The zero value selects that of the existing file, or else the publisher of this binary.
+	// Action is the one that the user chose. The zero value keeps the existing file's, or else selects that of this release.
 	Action Action
 
 	// host selects the host variant even if no Unit needs it.
 	host bool
-	// tests lists the team's jobs in the needs of each generated job.
+	// tests maps the ID of each generated job to the team's own jobs that it waits for.
 	tests map[string][]string
 	// passesNext keeps the job output next, which the team's jobs may read from an earlier release's file.
 	passesNext bool
@@ -83,7 +85,8 @@ type workflowData struct {
 
 func (w Workflow) data() workflowData { return workflowData{w, w.environments()} }
 
-// Host reports the variant of the Action. All jobs use the same, so that plans and deployments run the same tools.
+// Host reports whether the jobs use the host variant of the Action instead of the container. All jobs use the same variant, so that
+// plans and deployments run the same tools.
 func (w workflowData) Host() bool {
 	return w.host || w.Action.host || w.needs(w.Environments...).Host
 }

@@ -15,11 +15,11 @@ import (
 // A cloud is a provider that accepts the OIDC token of a job.
 type cloud struct {
 	name string
-	// signs match the documents and Terraform files of Units that use the cloud.
+	// signs is a pattern that matches the documents and Terraform files of Units that use the cloud.
 	signs *regexp.Regexp
 	// variables configure the login, which is skipped until the first is set.
 	variables []string
-	// action logs in. inputs receive the variables.
+	// action is the login Action. inputs are its inputs, in the order of the variables that they receive.
 	action string
 	inputs []string
 	// host reports that the login is stored in the runner's home directory.
@@ -57,22 +57,34 @@ func accessOf(tree fs.FS, dir string, u *resource.AuthoredUnit) (n Needs) {
 		n.Packages = "read"
 	}
 	n.Downloads = u.Spec.Has("terraform") || strings.Contains(text, `"fromSops"`)
-	// Terragrunt includes files of parent directories.
-	for at := dir; u.Spec.Has("terraform") && fs.ValidPath(at); at = path.Join(at, "..") {
-		entries, _ := fs.ReadDir(tree, at) // validation reports a missing directory
-		for _, entry := range entries {
-			if ext := path.Ext(entry.Name()); ext == ".hcl" || at == dir && (ext == ".tf" || ext == ".tofu") {
-				data, _ := fs.ReadFile(tree, path.Join(at, entry.Name())) // an unreadable file fails the plan
-				text += string(data)
-			}
-		}
+	if u.Spec.Has("terraform") {
+		text += terraformText(tree, dir)
 	}
 	for _, c := range clouds {
 		if c.signs.MatchString(text) {
-			n.Clouds, n.Host = append(n.Clouds, c), n.Host || c.host
+			n.Clouds = append(n.Clouds, c)
+			n.Host = n.Host || c.host
 		}
 	}
 	return n
+}
+
+// terraformText returns the joined text of the Terraform files in dir, and of the .hcl files in dir and its parents, which
+// Terragrunt may include.
+func terraformText(tree fs.FS, dir string) string {
+	var text strings.Builder
+	for at := dir; fs.ValidPath(at); at = path.Join(at, "..") {
+		entries, _ := fs.ReadDir(tree, at) // validation reports a missing directory
+		for _, entry := range entries {
+			ext := path.Ext(entry.Name())
+			isModuleFile := at == dir && (ext == ".tf" || ext == ".tofu")
+			if isModuleFile || ext == ".hcl" {
+				data, _ := fs.ReadFile(tree, path.Join(at, entry.Name())) // an unreadable file fails the plan
+				text.Write(data)
+			}
+		}
+	}
+	return text.String()
 }
 
 // Setup returns the settings that the team must make on the forge, one per line.
@@ -83,7 +95,8 @@ func (w Workflow) Setup() (lines []string) {
 	}
 	lines = []string{"create these GitHub environments before the first push; GitHub would create them unprotected, and any branch could use them"}
 	for _, name := range w.environments() {
-		needs, settings := w.Needs[name], ""
+		needs := w.Needs[name]
+		settings := ""
 		for _, variable := range slices.Compact(slices.Sorted(slices.Values(needs.Secrets))) {
 			settings += "; secret " + secretName(variable)
 		}

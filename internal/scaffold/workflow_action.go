@@ -30,7 +30,8 @@ func ParseAction(text string) (Action, error) {
 func splitUses(uses string) (a Action) {
 	a.repository, a.ref, _ = strings.Cut(uses, "@")
 	if repository, found := strings.CutSuffix(a.repository, "/host"); found && strings.Contains(repository, "/") {
-		a.repository, a.host = repository, true
+		a.repository = repository
+		a.host = true
 	}
 	return a
 }
@@ -77,8 +78,8 @@ func actionIn(jobs *yaml.Node) Action {
 	return Action{}
 }
 
-// generatedStep returns the step of a job that some release generated to run gitopsctr, or nil. A fork can have any name, so the
-// step is recognised by its inputs.
+// generatedStep returns the generated step that runs gitopsctr in a job, or nil. The step may come from any release. It is
+// recognised by its inputs, because a fork of the Action can have any name.
 func generatedStep(job *yaml.Node) *yaml.Node {
 	for _, step := range stepsOf(job) {
 		operation := textOf(field(step, "with", "operation"))

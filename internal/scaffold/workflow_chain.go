@@ -19,6 +19,8 @@ type stage struct {
 	promoted     bool
 }
 
+// stages returns the deployment jobs in order. A stage is called deploy-NAME after its environment, or stage-N if it has several
+// environments or repeats one.
 func (w Workflow) stages() (stages []stage) {
 	for i, environments := range w.Stages {
 		s := stage{id: "deploy-" + strings.ReplaceAll(environments[0], ".", "-"), position: i + 1, environments: environments}
@@ -68,7 +70,7 @@ func (j job) StartedEnvironments() expression {
 }
 
 const (
-	// isUrgent holds for the manual operations that do not need the team's tests.
+	// isUrgent is the condition that is true for the manual operations that do not need the team's tests.
 	isUrgent     = `contains(fromJSON('["rollback", "hold", "recover", "status"]'), inputs.operation)`
 	urgentRemark = "The operations in this list deploy nothing from the branch, so they run even if a test failed."
 	// nothingFailed replaces a job's default condition, which would skip it after any skipped job, even an indirect need.
@@ -87,7 +89,8 @@ func (j *job) waitFor(tests []string) {
 		j.If = expression{"needs.route.outputs." + j.ID + " == 'start'"}
 	case len(tests) == 0:
 		j.Remark = "Runs even if an earlier stage was skipped."
-		j.If, j.StopIf = expression{nothingFailed, "&& " + isStarted(j.ID)}, joined("||", notPassed)
+		j.If = expression{nothingFailed, "&& " + isStarted(j.ID)}
+		j.StopIf = joined("||", notPassed)
 	default:
 		for _, test := range tests {
 			notPassed = append(notPassed, "needs."+test+".result != 'success'")

@@ -14,7 +14,7 @@ const (
 	promotionJob = "plan-promotion"
 )
 
-// A job serves one of Environments at a time.
+// A job holds the values from which the template renders one job. Each run of it serves one of Environments.
 type job struct {
 	W  workflowData
 	ID string
@@ -42,12 +42,13 @@ type setupStep struct {
 	With                []string
 }
 
-// Route returns the first job.
+// Route returns the first job, which selects the stage to start.
 func (w workflowData) Route() job {
 	j := job{W: w, ID: routeJob, Needs: w.tests[routeJob], Outputs: w.outputs(w.stages())}
 	j.If = expression{`contains(fromJSON('["push", "schedule", "workflow_dispatch"]'), github.event_name)`}
 	if len(j.Needs) > 0 {
-		j.If, j.Remark = append(j.If, "&& !cancelled()", "&& (success() || "+isUrgent+")"), urgentRemark
+		j.If = append(j.If, "&& !cancelled()", "&& (success() || "+isUrgent+")")
+		j.Remark = urgentRemark
 	}
 	return j
 }
@@ -65,19 +66,24 @@ func (w workflowData) PlanPromotion() job {
 func (w workflowData) Check() job {
 	j := w.newJob(checkJob, "matrix.environment", w.Environments)
 	j.If = expression{"github.event_name != 'push' && github.event_name != 'workflow_dispatch'"}
-	if j.Needs = w.tests[checkJob]; len(j.Needs) > 0 {
+	j.Needs = w.tests[checkJob]
+	if len(j.Needs) > 0 {
 		j.If = append(j.If, "&& !cancelled()")
 	}
 	return j
 }
 
-// Jobs returns one job per stage. Each needs all earlier ones, because any of them may start it. It also needs their tests,
-// because they may be skipped.
+// Jobs returns one job per stage. Each job needs all earlier stages, because any of them may start it. It also needs the tests of
+// those stages directly, because a stage may be skipped.
 func (w workflowData) Jobs() (jobs []job) {
-	stages, earlier, tests := w.stages(), []string{routeJob}, w.tests[routeJob]
+	stages := w.stages()
+	earlier := []string{routeJob}
+	tests := w.tests[routeJob]
 	for i, s := range stages {
 		j := w.newJob(s.id, "matrix.environment", s.environments)
-		j.Needs, j.Promoted, j.Outputs = slices.Clone(earlier), s.promoted, w.outputs(stages[i+1:])
+		j.Needs = slices.Clone(earlier)
+		j.Promoted = s.promoted
+		j.Outputs = w.outputs(stages[i+1:])
 		if s.promoted {
 			j.Needs = append(j.Needs, promotionJob)
 		}
@@ -91,11 +97,13 @@ func (w workflowData) Jobs() (jobs []job) {
 
 // newJob returns a job with the tools and access that the environments need. selector is the expression that selects one of several.
 func (w workflowData) newJob(id, selector string, environments []string) job {
-	needs, deploys := w.needs(environments...), id != checkJob && id != promotionJob
+	needs := w.needs(environments...)
+	deploys := id != checkJob && id != promotionJob
 	j := job{W: w, ID: id, Environment: "${{ " + selector + " }}", Environments: environments, Matrix: len(environments) > 1}
 	documents := w.EnvironmentsPath
 	if deploys && !j.Matrix {
-		j.Environment, documents = environments[0], path.Join(documents, environments[0])
+		j.Environment = environments[0]
+		documents = path.Join(documents, environments[0])
 	}
 	var trusted []string
 	if id == checkJob {
@@ -106,7 +114,8 @@ func (w workflowData) newJob(id, selector string, environments []string) job {
 	}
 	for _, c := range clouds {
 		if slices.Contains(needs.Clouds, c) && !w.Gitea {
-			j.Steps, j.Permissions = append(j.Steps, c.login(trusted)), []string{"id-token: write # the cloud login"}
+			j.Steps = append(j.Steps, c.login(trusted))
+			j.Permissions = []string{"id-token: write # the cloud login"}
 		}
 	}
 	if needs.Packages == "write" && deploys {
@@ -126,7 +135,8 @@ func (w workflowData) secrets(selector string, environments, conditions []string
 	values := map[string]expression{}
 	for _, variable := range w.needs(environments...).Secrets {
 		users := slices.DeleteFunc(slices.Clone(environments), func(name string) bool { return !slices.Contains(w.Needs[name].Secrets, variable) })
-		terms, secret := slices.Clone(conditions), "secrets."+secretName(variable)
+		terms := slices.Clone(conditions)
+		secret := "secrets." + secretName(variable)
 		if len(users) < len(environments) {
 			terms = append(terms, fmt.Sprintf(`contains(fromJSON('[%s]'), %s)`, jsonItems(users), selector))
 		}

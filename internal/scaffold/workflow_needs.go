@@ -11,7 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-// Needs are what the Units of an environment expect from their job.
+// Needs lists the tools, secrets and permissions that the Units of an environment require of their job.
 type Needs struct {
 	// Host reports that a Unit runs programs or reads files of the runner, which the container does not have.
 	Host bool
@@ -51,7 +51,8 @@ type WorkflowUnit struct {
 
 // NewWorkflow returns the stages and needs of environments whose sources are in tree.
 func NewWorkflow(tree driver.Tree, drivers driver.Registry, environments []WorkflowEnvironment) Workflow {
-	nodes, own := map[string]*UnitNode{}, map[*UnitNode]Needs{}
+	nodes := map[string]*UnitNode{}
+	own := map[*UnitNode]Needs{}
 	for _, env := range environments {
 		// This node stands for the environment itself, which may have no Unit yet.
 		nodes[env.Name] = &UnitNode{Environment: env.Name}
@@ -60,7 +61,8 @@ func NewWorkflow(tree driver.Tree, drivers driver.Registry, environments []Workf
 		}
 		for name, u := range env.Units {
 			node := &UnitNode{Environment: env.Name}
-			nodes[resource.ExternalName(env.Name, name)], own[node] = node, needsOf(tree, drivers, u.AuthoredUnit)
+			nodes[resource.ExternalName(env.Name, name)] = node
+			own[node] = needsOf(tree, drivers, u.AuthoredUnit)
 		}
 	}
 	for _, env := range environments {
@@ -94,6 +96,7 @@ func NewWorkflow(tree driver.Tree, drivers driver.Registry, environments []Workf
 	return w
 }
 
+// needsOf returns the tools, secrets and permissions that one Unit requires of its job.
 func needsOf(tree driver.Tree, drivers driver.Registry, u *resource.AuthoredUnit) (n Needs) {
 	var programs driver.Programs
 	if lister, ok := drivers[u.Kind].(driver.ProgramLister); ok {
@@ -104,11 +107,13 @@ func needsOf(tree driver.Tree, drivers driver.Registry, u *resource.AuthoredUnit
 	n.Host = n.Host || programs.ReadsHome
 	for _, p := range programs.Named {
 		// The image has OpenTofu. Terraform should be pinned, and is then downloaded.
-		n.Host = n.Host || p.Name != string(openTofuTool) && p.Name != string(terraformTool)
+		runsInContainer := p.Name == string(openTofuTool) || p.Name == string(terraformTool)
+		n.Host = n.Host || !runsInContainer
 		n.Toolchains = append(n.Toolchains, toolchainsOf(tree, dir, p)...)
 	}
 	for _, script := range slices.Concat(resource.SettingsOf(u.Spec).Prepare, programs.Scripts) {
-		n.Host, n.Toolchains = true, append(n.Toolchains, toolchainsIn(tree, dir, script)...)
+		n.Host = true
+		n.Toolchains = append(n.Toolchains, toolchainsIn(tree, dir, script)...)
 	}
 	for _, use := range resource.SecretsOf(u.Kind, u.Spec) {
 		if use.Variable != "" {
@@ -134,7 +139,8 @@ func toolchainsIn(tree fs.FS, dir, script string) (found []Toolchain) {
 
 func isShellScript(name, text string) bool {
 	first, _, _ := strings.Cut(text, "\n")
-	return path.Ext(name) == ".sh" || strings.HasPrefix(first, "#!") && strings.Contains(first, "sh")
+	hasShebang := strings.HasPrefix(first, "#!") && strings.Contains(first, "sh")
+	return path.Ext(name) == ".sh" || hasShebang
 }
 
 // wordsOf splits shell text roughly. A wrong word costs at most an unneeded setup step.

@@ -22,12 +22,16 @@ func parseNode(text string) *yaml.Node {
 }
 
 func keys(n *yaml.Node) (names []string) {
-	for i := 0; n != nil && n.Kind == yaml.MappingNode && i < len(n.Content); i += 2 {
+	if n == nil || n.Kind != yaml.MappingNode {
+		return nil
+	}
+	for i := 0; i < len(n.Content); i += 2 {
 		names = append(names, n.Content[i].Value)
 	}
 	return names
 }
 
+// field returns the value at a path of keys, or nil. It follows aliases.
 func field(n *yaml.Node, path ...string) *yaml.Node {
 	for _, key := range path {
 		i := slices.Index(keys(n), key)
@@ -53,7 +57,8 @@ func mentions(n *yaml.Node, pattern *regexp.Regexp) bool {
 // sameValue reports whether two trees differ only in their style, their comments and the line breaks of their scalars.
 func sameValue(a, b *yaml.Node) bool {
 	sameText := slices.Equal(strings.Fields(a.Value), strings.Fields(b.Value))
-	return a.Kind == b.Kind && a.Anchor == b.Anchor && sameText && slices.EqualFunc(a.Content, b.Content, sameValue)
+	sameNode := a.Kind == b.Kind && a.Anchor == b.Anchor
+	return sameNode && sameText && slices.EqualFunc(a.Content, b.Content, sameValue)
 }
 
 func hasComment(n *yaml.Node) bool {
@@ -79,21 +84,23 @@ func remove(n *yaml.Node, names ...string) {
 	}
 }
 
-// overlay copies the entries and comments of one mapping over those of another, recursively. New keys go before the key last.
-// An unchanged value keeps the style that it has in to.
+// overlay copies the entries and comments of the mapping from into the mapping to, recursively. New keys are inserted before the key
+// named last, or at the end. An unchanged value keeps its style.
 func overlay(to, from *yaml.Node, last string) {
 	for i, name := range keys(from) {
-		key, value, at := from.Content[2*i], from.Content[2*i+1], slices.Index(keys(to), name)
+		key, value := from.Content[2*i], from.Content[2*i+1]
+		at := slices.Index(keys(to), name)
 		switch {
 		case at < 0 && (value.Kind != yaml.MappingNode || len(value.Content) > 0):
 			to.Content = slices.Insert(to.Content, 2*slices.Index(append(keys(to), last), last), key, value)
-		case at < 0:
+		case at < 0: // an empty mapping is not added
 		case value.Kind == yaml.MappingNode && field(to, name).Kind == yaml.MappingNode:
 			overlay(field(to, name), value, "")
 		case sameValue(field(to, name), value) && !hasComment(value):
 			to.Content[2*at].HeadComment = cmp.Or(key.HeadComment, to.Content[2*at].HeadComment)
 		default:
-			to.Content[2*at].HeadComment, to.Content[2*at+1] = cmp.Or(key.HeadComment, to.Content[2*at].HeadComment), value
+			to.Content[2*at].HeadComment = cmp.Or(key.HeadComment, to.Content[2*at].HeadComment)
+			to.Content[2*at+1] = value
 		}
 	}
 }
@@ -106,12 +113,16 @@ func encodeWorkflow(root *yaml.Node) ([]byte, error) {
 	if err := encoder.Encode(root); err != nil {
 		return nil, err
 	}
-	previous, indent := "#", " "
+	previous := "#" // as after a comment, no blank line precedes the first line
+	indent := " "   // lines with this indentation continue a block
 	for line := range strings.Lines(text.String()) {
-		if line != "\n" && !strings.HasPrefix(line, indent) && previous != "" && previous != "jobs:" && previous[0] != '#' {
+		startsBlock := line != "\n" && !strings.HasPrefix(line, indent)
+		followsContent := previous != "" && previous != "jobs:" && previous[0] != '#'
+		if startsBlock && followsContent {
 			spaced.WriteByte('\n')
 		}
-		if previous = strings.TrimSpace(line); line == "jobs:\n" {
+		previous = strings.TrimSpace(line)
+		if line == "jobs:\n" {
 			indent = "   "
 		}
 		spaced.WriteString(line)

@@ -37,7 +37,8 @@ func anyWord(patterns ...string) *regexp.Regexp {
 	return regexp.MustCompile(`\b(` + strings.Join(patterns, "|") + `)\d*\b`)
 }
 
-// tierOf judges an environment by its name. One with an unknown name is shared if other environments read it.
+// tierOf guesses the tier of an environment from its name. An unknown name counts as shared if read is set, which means that other
+// environments read its outputs.
 func tierOf(environment string, read bool) tier {
 	for _, name := range tierNames {
 		if name.words.MatchString(environment) {
@@ -57,9 +58,10 @@ type UnitNode struct {
 }
 
 // Stages groups the environments in the order of deployment: producers before their consumers, and otherwise by tier. An
-// environment appears again if some of its Units had to wait for a later one. The last stage has those with a cycle.
+// environment appears again if some of its Units had to wait for a later one. Environments in a cycle form the last stage.
 func Stages(units []*UnitNode) (groups [][]string) {
-	pending, exported := map[*UnitNode]bool{}, map[*UnitNode]bool{}
+	pending := map[*UnitNode]bool{}
+	exported := map[*UnitNode]bool{} // Units that another environment reads
 	for _, u := range units {
 		pending[u] = true
 		for _, p := range u.Producers {
@@ -100,12 +102,14 @@ func deployable(pending map[*UnitNode]bool) map[*UnitNode]bool {
 	return ready
 }
 
-// nextStage returns the environments of the lowest tier that can be deployed in full or, failing that, far enough to unblock another.
+// nextStage returns the environments to deploy next. The candidates are those that can be deployed in full, or far enough to unblock
+// another environment. It takes the candidates of the lowest tier, and prefers those that can be deployed in full.
 func nextStage(ready, exported map[*UnitNode]bool) []string {
-	waits, unblocks := map[string]bool{}, map[string]bool{}
+	waits := map[string]bool{}
+	unblocks := map[string]bool{}
 	for u, ok := range ready {
 		waits[u.Environment] = waits[u.Environment] || !ok
-		unblocks[u.Environment] = unblocks[u.Environment] || ok && exported[u]
+		unblocks[u.Environment] = unblocks[u.Environment] || (ok && exported[u])
 	}
 	byTier := map[tier][]string{}
 	for _, name := range slices.Sorted(maps.Keys(waits)) {

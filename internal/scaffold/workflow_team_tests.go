@@ -26,7 +26,8 @@ func (u *update) runTestsBetweenStages(jobs *yaml.Node) error {
 		if !slices.Contains(tests, id) {
 			continue
 		}
-		job, before := field(jobs, id), ancestors(jobs, id)
+		job := field(jobs, id)
+		before := ancestors(jobs, id)
 		if slices.Contains(before, id) {
 			return fmt.Errorf("the job %s needs a stage that waits for it, because a stage also needs the earlier stages and their tests", id)
 		}
@@ -57,7 +58,7 @@ func (u *update) runTestsBetweenStages(jobs *yaml.Node) error {
 	return nil
 }
 
-// testCondition returns the condition of a test that follows the stage tested.
+// testCondition returns the condition under which a test runs: after the stage that it tests, or when a later stage has work.
 func (u *update) testCondition(job *yaml.Node, tested stage, later []stage) expression {
 	condition := expression{nothingFailed}
 	for _, need := range scalars(field(job, "needs")) {
@@ -86,10 +87,13 @@ func setCondition(job *yaml.Node, own string, generated expression) {
 		job.Content = slices.Insert(job.Content, at, textNode("if"), textNode(""))
 	}
 	at := 2 * slices.Index(keys(job), "if")
-	key, value := job.Content[at], textNode(text)
+	key := job.Content[at]
+	value := textNode(text)
 	key.HeadComment = cmp.Or(key.HeadComment, testRemark)
-	value.Style, value.LineComment = yaml.LiteralStyle, job.Content[at+1].LineComment
-	job.Style, job.Content[at+1] = 0, value
+	value.Style = yaml.LiteralStyle
+	value.LineComment = job.Content[at+1].LineComment
+	job.Style = 0 // block style
+	job.Content[at+1] = value
 }
 
 var (
@@ -110,7 +114,8 @@ func ownCondition(text string) string {
 
 // addNeeds appends the IDs that a job does not need yet.
 func addNeeds(job *yaml.Node, ids []string) {
-	needs, at := scalars(field(job, "needs")), 2*slices.Index(keys(job), "needs")+1
+	needs := scalars(field(job, "needs"))
+	at := 2*slices.Index(keys(job), "needs") + 1
 	list := &yaml.Node{Kind: yaml.SequenceNode, Style: yaml.FlowStyle, LineComment: job.Content[at].LineComment}
 	for _, id := range slices.Concat(needs, slices.DeleteFunc(ids, func(id string) bool { return slices.Contains(needs, id) })) {
 		list.Content = append(list.Content, textNode(id))

@@ -13,7 +13,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-// A Toolchain is a tool that a setup step installs. At most one of Version and VersionFile is set.
+// A Toolchain is a tool that a setup step installs. At most one of version and versionFile is set.
 type Toolchain struct {
 	tool                 tool
 	version, versionFile string
@@ -37,9 +37,9 @@ const (
 // A setup says how a workflow installs a tool.
 type setup struct {
 	tool tool
-	// programs need the tool.
+	// programs are the commands that require the tool.
 	programs []string
-	// steps lack the input that selects the version.
+	// steps install the tool. setupSteps adds the input that selects the version.
 	steps []setupStep
 	// versionFiles are searched from source.path upwards. Without one, the version is latest. Both are empty for a tool whose
 	// step takes no version.
@@ -105,7 +105,9 @@ func setupSteps(toolchains []Toolchain) (steps []setupStep) {
 		needed := false
 		for _, t := range toolchains {
 			if t.tool == s.tool {
-				needed, version, file = true, cmp.Or(version, t.version), cmp.Or(file, t.versionFile)
+				needed = true
+				version = cmp.Or(version, t.version)
+				file = cmp.Or(file, t.versionFile)
 			}
 		}
 		if !needed {
@@ -125,7 +127,7 @@ func setupSteps(toolchains []Toolchain) (steps []setupStep) {
 	return steps
 }
 
-// Warnings lists the choices that the documents leave open.
+// Warnings returns the problems that the user must resolve: conflicting or missing tool versions, and ambiguous environment names.
 func (w Workflow) Warnings() (warnings []string) {
 	all := w.needs(slices.Sorted(maps.Keys(w.Needs))...)
 	versions := map[string]bool{}

@@ -11,8 +11,8 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// Update renders the workflow and carries over what the team added to or changed in the existing file, which may be empty or come
-// from an earlier release. Only the keys that connect the jobs are always replaced. It returns the existing text if that is up to date.
+// Update renders the workflow and keeps the team's edits to the existing file, which may be empty or come from an earlier release.
+// Only the keys that connect the jobs are always replaced. It returns the existing text if that is up to date.
 func (w Workflow) Update(existing []byte) (text []byte, warnings []string, err error) {
 	var before, after map[string]any
 	if err := yaml.Unmarshal(existing, &before); err != nil {
@@ -47,9 +47,11 @@ type update struct {
 	// existingAction is the Action of the existing file. replacesAction reports that the user chose one.
 	existingAction Action
 	replacesAction bool
-	// team lists the team's own jobs in the existing file, and templates its stages, those that are now removed first.
-	team, templates []string
-	warnings        []string
+	// team lists the team's own jobs in the existing file.
+	team []string
+	// templates lists the stages of the existing file, the removed ones first. A new stage copies its settings from the first.
+	templates []string
+	warnings  []string
 }
 
 // earlierComments matches the comments of earlier releases' files that the template now words differently.
@@ -86,7 +88,7 @@ func (u *update) actionWarnings() []string {
 		"that the file uses; change it with --action OWNER/REPO@REF"}
 }
 
-// keepOrder uses the stages of the existing file if they have the right environments.
+// keepOrder keeps the order of the existing file if it has the same environments. text is its value of GITOPSCTR_STAGES.
 func (u *update) keepOrder(text string) {
 	var kept Workflow
 	for stage := range strings.FieldsSeq(text) {
@@ -132,7 +134,7 @@ func (u *update) classify(jobs *yaml.Node) {
 	u.templates = slices.Concat(removedStages, keptStages)
 }
 
-// carrySettings carries over everything but the jobs.
+// carrySettings copies the team's top-level settings, which are all keys except jobs, into the newly rendered workflow.
 func (u *update) carrySettings(fresh *yaml.Node) {
 	old := parseNode(u.existing)
 	if len(u.team) == 0 {
@@ -150,7 +152,8 @@ func (u *update) carrySettings(fresh *yaml.Node) {
 	overlay(fresh, old, "jobs")
 }
 
-// carryJobs carries the existing jobs over. A new job takes its settings and steps from the most similar one.
+// carryJobs copies the team's edits and own jobs into the newly rendered jobs. A new job takes its settings and steps from the most
+// similar existing one.
 func (u *update) carryJobs(jobs *yaml.Node) {
 	old := field(parseNode(u.existing), "jobs")
 	for _, id := range keys(jobs) {
@@ -199,10 +202,12 @@ func (u *update) copyJob(job *yaml.Node, id string, workflow *yaml.Node, source 
 	}
 }
 
-// carryJob carries over the settings and steps of the job source. It takes the workflow apart, which must not be used again.
+// carryJob copies the team's settings and steps into job, from the job with the ID source. It modifies workflow, which the caller
+// must not use again.
 func (u *update) carryJob(job, workflow *yaml.Node, source string) {
 	old := field(workflow, "jobs", source)
-	step, oldStep := generatedStep(job), u.existingAction.stepIn(old)
+	step := generatedStep(job)
+	oldStep := u.existingAction.stepIn(old)
 	if oldStep == nil {
 		return
 	}

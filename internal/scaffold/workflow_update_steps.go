@@ -22,7 +22,8 @@ func (u *update) mergeSteps(fresh, old []*yaml.Node, action, oldAction *yaml.Nod
 		}
 		switch {
 		case i < 0:
-			merged, i = slices.Insert(merged, at, step), at
+			merged = slices.Insert(merged, at, step)
+			i = at
 		case step == action:
 			merged[i] = u.mergeAction(step, oldAction)
 		case isOwnStep(step):
@@ -39,8 +40,10 @@ func (u *update) mergeSteps(fresh, old []*yaml.Node, action, oldAction *yaml.Nod
 
 // mergeAction returns the step that runs gitopsctr, with the team's inputs. Each job keeps its own repository and ref.
 func (u *update) mergeAction(step, old *yaml.Node) *yaml.Node {
-	if uses, kept := field(step, "uses"), field(old, "uses"); kept != nil && !u.replacesAction {
-		uses.Value, uses.LineComment = splitUses(kept.Value).uses(u.data().Host()), kept.LineComment
+	if kept := field(old, "uses"); kept != nil && !u.replacesAction {
+		uses := field(step, "uses")
+		uses.Value = splitUses(kept.Value).uses(u.data().Host())
+		uses.LineComment = kept.LineComment
 	}
 	if field(step, "id") != nil { // the job's outputs name it
 		remove(old, "id")
@@ -57,7 +60,8 @@ func withEdits(step, old *yaml.Node) *yaml.Node {
 	return step
 }
 
-// mergeSetup returns a set-up step. If the team changed it, it gets only the fresh name and version: another input might conflict.
+// mergeSetup merges a generated set-up step with its old counterpart. If the team changed the old step, it gets only the new version
+// and a missing name, because other inputs might conflict with the team's.
 func mergeSetup(step, old *yaml.Node) *yaml.Node {
 	if uses := field(step, "uses"); uses != nil {
 		*field(old, "uses") = *uses
@@ -88,9 +92,10 @@ func (u *update) keepVersions(job *yaml.Node) {
 			continue
 		}
 		var major, oldMajor int
-		_, _ = fmt.Sscanf(ref, "v%d", &major)
+		_, _ = fmt.Sscanf(ref, "v%d", &major) // a ref without a version counts as 0
 		if _, err := fmt.Sscanf(old[1]+"@", "v%d@", &oldMajor); err != nil || oldMajor > major {
-			uses.Value, uses.LineComment = name+"@"+old[1], old[2]
+			uses.Value = name + "@" + old[1]
+			uses.LineComment = old[2]
 		}
 	}
 }
