@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// TeardownApproval returns the value of the option approve that lets the next run finish the teardowns of a run. It is "" if there
-// is nothing to add to the error of a single blocked Unit.
+// TeardownApproval returns the comma-separated codes for the option approve that let the next run finish the teardowns.
+// It returns "" if there are none, or if the only one is for a blocked destroy, whose error already shows the code.
 func TeardownApproval(run Run) string {
 	units := slices.DeleteFunc(slices.Clone(run.Units), func(u UnitResult) bool {
 		return u.NeededApproval == "" || u.Action == Apply

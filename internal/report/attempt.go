@@ -35,7 +35,8 @@ func FailureOf(a *resource.Attempt) *Failure {
 
 // Headline describes how, when and where the run ended.
 func (f *Failure) Headline() string {
-	verb, remark := string(f.Outcome), ""
+	verb := string(f.Outcome)
+	remark := ""
 	switch f.Outcome {
 	case resource.AttemptStarted:
 		remark = "; it is still running or was killed"
@@ -98,7 +99,9 @@ func (f *Failure) masked(hide func(string) string) *Failure {
 		return nil
 	}
 	out := *f
-	out.Step, out.Planned, out.RunURL = hide(f.Step), hide(f.Planned), hide(f.RunURL)
+	out.Step = hide(f.Step)
+	out.Planned = hide(f.Planned)
+	out.RunURL = hide(f.RunURL)
 	out.Changed = make([]string, len(f.Changed))
 	for i, change := range f.Changed {
 		out.Changed[i] = hide(change)

@@ -10,7 +10,8 @@ import (
 func Abbreviate(rev string) string {
 	prefix := ""
 	if rest, dry := strings.CutPrefix(rev, "dry:"); dry {
-		prefix, rev = "dry:", rest
+		prefix = "dry:"
+		rev = rest
 	}
 	return prefix + rev[:min(12, len(rev))]
 }

@@ -8,7 +8,7 @@ import (
 
 // A Lineage describes where an environment was promoted from, and how far that source has advanced.
 type Lineage struct {
-	// Environment is the promoted one, Source the one it was promoted from.
+	// Environment is the target of the promotion, and Source the environment that it was promoted from.
 	Environment string `json:"-"`
 	Source      string `json:"source"`
 	// Selected are the Units and Stacks that the promotion was limited to, if any.
@@ -18,7 +18,7 @@ type Lineage struct {
 	SpecificationRevision string `json:"specificationRevision"`
 	// SourceHead is the source's desired head now, "" when its branch is gone.
 	SourceHead string `json:"sourceHead"`
-	// Behind is how many commits the source has made since; -1 when the promoted commit is not in its history any more.
+	// Behind counts the source's commits since the promotion. It is -1 if the promoted commit is no longer in its history.
 	Behind int `json:"behind"`
 	// AtLeast reports that the counting stopped at Behind.
 	AtLeast bool `json:"atLeast"`

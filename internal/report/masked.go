@@ -19,7 +19,8 @@ func Masked(e Event, hide func(string) string) Event {
 		}
 		return e
 	case UnitState:
-		e.Reason, e.Details = hide(e.Reason), masked(e.Details, hide, maskedNote)
+		e.Reason = hide(e.Reason)
+		e.Details = masked(e.Details, hide, maskedNote)
 		return e
 	case RefUpdated:
 		e.Message = hide(e.Message)
@@ -68,16 +69,23 @@ func masked[E any](list []E, hide func(string) string, mask func(E, func(string)
 func maskedText(text string, hide func(string) string) string { return hide(text) }
 
 func maskedChange(r driver.ResourceChange, hide func(string) string) driver.ResourceChange {
-	r.Address, r.ForcedBy = hide(r.Address), hide(r.ForcedBy)
+	r.Address = hide(r.Address)
+	r.ForcedBy = hide(r.ForcedBy)
 	return r
 }
 
 // MaskedResult redacts a Unit's result, including resource addresses, which contain for_each keys.
 func MaskedResult(u UnitResult, hide func(string) string) UnitResult {
-	u.Reason, u.PlanText, u.Err = hide(u.Reason), hide(u.PlanText), hide(u.Err)
-	u.Details, u.CheckOutput = masked(u.Details, hide, maskedNote), hide(u.CheckOutput)
-	u.Tool, u.LastFailure = hide(u.Tool), u.LastFailure.masked(hide)
-	u.Approval, u.Approver, u.NeededApproval = hide(u.Approval), hide(u.Approver), hide(u.NeededApproval)
+	u.Reason = hide(u.Reason)
+	u.PlanText = hide(u.PlanText)
+	u.Err = hide(u.Err)
+	u.Details = masked(u.Details, hide, maskedNote)
+	u.CheckOutput = hide(u.CheckOutput)
+	u.Tool = hide(u.Tool)
+	u.LastFailure = u.LastFailure.masked(hide)
+	u.Approval = hide(u.Approval)
+	u.Approver = hide(u.Approver)
+	u.NeededApproval = hide(u.NeededApproval)
 	u.Changes.OutputNames = masked(u.Changes.OutputNames, hide, maskedText)
 	u.Changes.Resources = masked(u.Changes.Resources, hide, maskedChange)
 	u.Changes.External = masked(u.Changes.External, hide, maskedChange)
@@ -87,7 +95,8 @@ func MaskedResult(u UnitResult, hide func(string) string) UnitResult {
 		f.Diff = hide(f.Diff)
 		f.Awaited = slices.Clone(f.Awaited)
 		for i := range f.Awaited {
-			f.Awaited[i].Value, f.Awaited[i].Cause = hide(f.Awaited[i].Value), hide(f.Awaited[i].Cause)
+			f.Awaited[i].Value = hide(f.Awaited[i].Value)
+			f.Awaited[i].Cause = hide(f.Awaited[i].Cause)
 		}
 		f.Fallbacks = slices.Clone(f.Fallbacks)
 		for i := range f.Fallbacks {
@@ -99,7 +108,8 @@ func MaskedResult(u UnitResult, hide func(string) string) UnitResult {
 }
 
 func maskedProblem(p Problem, hide func(string) string) Problem {
-	p.Message, p.Fix = hide(p.Message), hide(p.Fix)
+	p.Message = hide(p.Message)
+	p.Fix = hide(p.Fix)
 	return p
 }
 

@@ -23,7 +23,8 @@ type EnvironmentStatus struct {
 	// Hold is the reason of the rollback that holds the environment.
 	Hold  string       `json:"hold,omitzero"`
 	Units []UnitStatus `json:"units"`
-	// Undeployed is nil if the pushed changes belong to the Promotion, or if no branch has the environment.
+	// Undeployed lists the pushed changes that no run has applied. It is nil if they belong to the Promotion, or if no
+	// branch has the environment.
 	Undeployed *Undeployed       `json:"undeployed,omitzero"`
 	Promotion  *PendingPromotion `json:"promotion,omitzero"`
 }

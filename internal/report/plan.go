@@ -8,7 +8,7 @@ import (
 // Forecast describes a Unit's plan: its certainty, its unknown values and the change to its desired document.
 type Forecast struct {
 	Certainty Certainty `json:"certainty"`
-	// Awaited are the values that the Unit waits for, when it is Deferred, or that are assumed, when it is Approximate.
+	// Awaited are the unresolved values. A Deferred Unit waits for them, and an Approximate plan assumes them.
 	Awaited []Awaited `json:"awaited"`
 	// Fallbacks are the fields that were planned with a dryFallback.
 	Fallbacks []Fallback `json:"fallbacks"`
@@ -74,7 +74,9 @@ func (u UnitResult) Unplanned() bool {
 	if f == nil || f.Teardown {
 		return false
 	}
-	return u.Outcome == Planned && f.Certainty == DocumentOnly || u.Outcome == Waiting && f.Certainty == Deferred
+	documentOnly := u.Outcome == Planned && f.Certainty == DocumentOnly
+	deferred := u.Outcome == Waiting && f.Certainty == Deferred
+	return documentOnly || deferred
 }
 
 // Predicted summarizes the planned changes. A missing or approximate plan never yields "no changes".
@@ -127,7 +129,8 @@ func CountPlan(run Run) PlanCount {
 		approximate := 0
 		losses := &c.Certain
 		if u.Approximate() {
-			approximate, losses = 1, &c.Approximate
+			approximate = 1
+			losses = &c.Approximate
 		}
 		if u.Outcome == Planned && !u.Teardown() {
 			losses.Destroy += u.Changes.Destroy
@@ -160,7 +163,7 @@ func CountPlan(run Run) PlanCount {
 	return c
 }
 
-// Destroys counts the resources that are destroyed or replaced, and the Units that are deleted, by approximate plans too.
+// Destroys counts the destroyed or replaced resources and the deleted Units. It includes approximate plans.
 func (c PlanCount) Destroys() int {
 	return c.Certain.Destroy + c.Certain.Replace + c.Approximate.Destroy + c.Approximate.Replace + c.Teardown
 }
@@ -168,7 +171,7 @@ func (c PlanCount) Destroys() int {
 // Destructive reports whether the plan destroys or replaces anything.
 func (c PlanCount) Destructive() bool { return c.Destroys() > 0 }
 
-// Forgets counts the resources that are no longer managed, by approximate plans too.
+// Forgets counts the resources that will no longer be managed. It includes approximate plans.
 func (c PlanCount) Forgets() int { return c.Certain.Forget + c.Approximate.Forget }
 
 // String returns the counts as one line: "2 to change (1 approximate), 1 not planned, 14 unchanged; 1 resource will be destroyed".
@@ -238,7 +241,7 @@ func Unreviewed() Problem {
 		Fix: "for a full plan, push a commit of your own to a branch of this repository; or approve the blocked run after the merge"}
 }
 
-// RefreshNote qualifies the verdict of a plan that did not read the live infrastructure.
+// RefreshNote returns the suffix ", not refreshed" if the plan did not read the live infrastructure, and "" otherwise.
 func (u UnitResult) RefreshNote() string {
 	if u.Changes.Unrefreshed {
 		return ", not refreshed"

@@ -42,7 +42,8 @@ type RollbackPreview struct {
 func (p RollbackPreview) Masked(hide func(string) string) RollbackPreview {
 	p.Reason = hide(p.Reason)
 	p.Units = masked(p.Units, hide, func(u ProposedUnit, hide func(string) string) ProposedUnit {
-		u.Reason, u.Diff = hide(u.Reason), hide(u.Diff)
+		u.Reason = hide(u.Reason)
+		u.Diff = hide(u.Diff)
 		return u
 	})
 	return p

@@ -6,7 +6,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-// Outcome of a Unit in a run.
+// An Outcome says how a run ended for one Unit.
 type Outcome string
 
 // The outcomes.
@@ -49,14 +49,14 @@ type UnitResult struct {
 	// Blocked reports that a failed Unit was stopped by the review of its plan. Approval is the code that lifted such a block.
 	Blocked  bool
 	Approval string
-	// Approver gave that Approval. NeededApproval is the code that would lift the block, if one can, or that a previewed
-	// teardown will need.
+	// Approver is the user who gave the Approval. NeededApproval is the code that would unblock the Unit, if there is one.
+	// In a plan, it is the code that the teardown will need.
 	Approver, NeededApproval string
 	// CheckOutput is the output of the plan check.
 	CheckOutput string
 	// LastFailure is the last driver run if it did not succeed, whether in this run or an earlier one.
 	LastFailure *Failure
-	// Receipt is the path of the Receipt on the observed ref, ReceiptRevision the commit that holds it; "" without.
+	// Receipt is the path of the Receipt on the observed ref, and ReceiptRevision its commit. Both are "" if there is none.
 	Receipt, ReceiptRevision string
 	// Position locates the authored Unit. SourceDir is its source path in the repository, or "".
 	Position  Position
@@ -75,7 +75,7 @@ type UnitResult struct {
 	Forecast *Forecast
 }
 
-// Result of a run.
+// A Result says how a run ended as a whole.
 type Result string
 
 // The results. RunFailed exits with an error, and so does RunDrifted in some commands.
@@ -98,7 +98,7 @@ type Lease struct {
 	// Page is the URL of the holder's workflow run, and Since the time of acquisition. Both are zero if unknown.
 	Page  string
 	Since time.Time
-	// Over reports that the holder's run has finished, and Ended that its driver has too.
+	// Over reports that the holder's run has finished. Ended reports that the holder's driver has also finished.
 	Over, Ended bool
 }
 

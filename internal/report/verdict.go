@@ -12,8 +12,9 @@ import (
 // nothing to publish; 2 units ready (a, b): run converge".
 func NoOp(run Run) (string, bool) {
 	moved := run.DesiredRevision != run.DesiredBefore || run.ObservedRevision != run.ObservedBefore
-	if moved || len(run.DriversRan)+len(run.NextPromotion) > 0 || len(Named(run, Applied, Destroyed)) > 0 ||
-		(run.Result != RunClean && run.Result != RunUnchanged) {
+	didWork := moved || len(run.DriversRan) > 0 || len(Named(run, Applied, Destroyed)) > 0
+	settled := run.Result == RunClean || run.Result == RunUnchanged
+	if didWork || !settled || len(run.NextPromotion) > 0 {
 		return "", false
 	}
 	n := Standing(run.Units)
@@ -45,12 +46,12 @@ type Standings struct {
 	Failed, Other []string // Other have an unknown state
 }
 
-// Standing counts Units by their state after the run.
+// Standing groups Units by their state after the run.
 func Standing(results []UnitResult) Standings {
 	var n Standings
 	for _, r := range results {
 		switch {
-		case r.Outcome == Destroyed && r.State == "":
+		case r.Outcome == Destroyed && r.State == "": // the Unit no longer exists
 		case r.Outcome == Failed:
 			n.Failed = append(n.Failed, r.Unit)
 		case r.Outcome == Waiting || r.State == Wait: // includes a clean Unit whose new document is not yet published
@@ -95,7 +96,7 @@ func (n Standings) Left() string {
 	return strings.Join(parts, "; ")
 }
 
-// tallied orders the outcomes by urgency.
+// tallied lists the outcomes in the order in which Tally prints them, most urgent first.
 var tallied = [...]Outcome{Failed, Stuck, Drifted, Destroyed, Applied, Planned, Verified, Waiting, Skipped,
 	StillReady, Restamped, Unchanged}
 
@@ -108,7 +109,7 @@ const Restamped Outcome = "re-stamped"
 // Stuck is shown for a Unit that needs an operator.
 const Stuck Outcome = "stuck"
 
-// Shown refines the outcome for display.
+// Shown returns the outcome to display. It is StillReady, Restamped or Stuck where one applies, and otherwise u.Outcome.
 func (u UnitResult) Shown() Outcome {
 	if u.Outcome == Unchanged && u.State == Ready {
 		return StillReady

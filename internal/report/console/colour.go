@@ -101,15 +101,26 @@ func wordRole(word, message string) role {
 func PaintDiff(text string) string {
 	var b strings.Builder
 	for line := range strings.Lines(text) {
-		body, end := strings.TrimSuffix(line, "\n"), ""
-		if body != line {
-			end = "\n"
+		body, hasBreak := strings.CutSuffix(line, "\n")
+		b.WriteString(diffRole(body).paint(body))
+		if hasBreak {
+			b.WriteString("\n")
 		}
-		r := map[byte]role{'+': success, '-': failure, '@': muted}[(body + " ")[0]]
-		if strings.HasPrefix(body, "+++ ") || strings.HasPrefix(body, "--- ") {
-			r = label
-		}
-		b.WriteString(r.paint(body) + end)
 	}
 	return b.String()
+}
+
+// diffRole returns the role of a line of a unified diff.
+func diffRole(line string) role {
+	switch {
+	case strings.HasPrefix(line, "+++ "), strings.HasPrefix(line, "--- "):
+		return label
+	case strings.HasPrefix(line, "+"):
+		return success
+	case strings.HasPrefix(line, "-"):
+		return failure
+	case strings.HasPrefix(line, "@"):
+		return muted
+	}
+	return text
 }

@@ -26,7 +26,7 @@ type Live struct {
 	running map[string]*liveUnit
 	total   int // Units announced so far
 	done    int
-	drawn   int // lines
+	drawn   int // lines on the screen, which clear erases
 }
 
 type liveUnit struct {
@@ -40,6 +40,7 @@ func NewLive(w io.Writer, colour bool, size func() (width, height int), now func
 	return &Live{w: w, colour: colour, size: size, now: now, begun: now(), running: map[string]*liveUnit{}}
 }
 
+// event updates the running Units and the totals. It draws nothing.
 func (l *Live) event(e report.Event) {
 	switch e := e.(type) {
 	case report.Preview:
@@ -53,8 +54,8 @@ func (l *Live) event(e report.Event) {
 	case report.UnitOutput:
 		if u := l.running[e.Unit]; u != nil {
 			for _, line := range sanitize.Lines(e.Line) {
-				if line = strings.TrimSpace(strings.ReplaceAll(line, "\t", " ")); strings.ContainsFunc(line,
-					unicode.IsLetter) { // skip box drawing
+				line = strings.TrimSpace(strings.ReplaceAll(line, "\t", " "))
+				if strings.ContainsFunc(line, unicode.IsLetter) { // skip box drawing
 					u.last = line
 				}
 			}
@@ -75,6 +76,8 @@ func (l *Live) clear() {
 	}
 }
 
+// draw writes a line for each running Unit that fits the window, oldest first, and a line of totals.
+// Like Terminal, the view ignores write errors.
 func (l *Live) draw() {
 	if len(l.running) == 0 {
 		return
@@ -83,16 +86,16 @@ func (l *Live) draw() {
 	names := slices.SortedFunc(maps.Keys(l.running), func(a, b string) int {
 		return cmp.Or(l.running[a].since.Compare(l.running[b].since), strings.Compare(a, b))
 	})
-	most := max(1, height-4)
+	visible := names[:min(max(1, height-4), len(names))]
 	longest := 0
-	for _, name := range names[:min(most, len(names))] {
+	for _, name := range visible {
 		longest = max(longest, len(name))
 	}
 	longest = min(longest, max(10, width/3))
 	var b strings.Builder
 	b.WriteString("\n")
 	l.drawn++
-	for _, name := range names[:min(most, len(names))] {
+	for _, name := range visible {
 		u := l.running[name]
 		line := fmt.Sprintf("%-*s  %-7s %6s  ", longest, fit(name, longest), u.action, report.Duration(l.now().Sub(u.since).Truncate(time.Second)))
 		l.line(&b, width, line, u.last)
@@ -112,7 +115,8 @@ func (l *Live) line(b *strings.Builder, width int, head, rest string) {
 	head = "  " + head
 	rest = fit(rest, width-1-len([]rune(head)))
 	if l.colour {
-		head, rest = focus.paint(head), muted.paint(rest)
+		head = focus.paint(head)
+		rest = muted.paint(rest)
 	}
 	b.WriteString(strings.TrimRight(head+rest, " ") + "\n")
 }

@@ -29,7 +29,8 @@ func next(run report.Run) string {
 	locked := flagged(run.Status, report.FlagLocked, report.FlagRunning)
 	var ready []string
 	waits := map[report.Remedy][]string{}
-	materialized, invalid := false, false
+	materialized := false
+	invalid := false
 	for _, r := range run.Units {
 		if slices.Contains(locked, r.Unit) {
 			continue
@@ -77,7 +78,8 @@ func nextForPushed(run report.Run) string {
 	if run.Status == nil {
 		return ""
 	}
-	undeployed, promotion := run.Status.Undeployed, run.Status.Promotion
+	undeployed := run.Status.Undeployed
+	promotion := run.Status.Promotion
 	switch {
 	case undeployed != nil && undeployed.Error != "":
 		return "none ready; the pushed documents cannot be compared"

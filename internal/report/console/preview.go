@@ -6,7 +6,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
-// preview renders one line per action. Units that only may run share a line.
+// preview renders one line per action. The Units that run only if their inputs change share one line.
 func (t *Transcript) preview(i report.Preview) []Line {
 	if len(i.Actions) == 0 {
 		return nil

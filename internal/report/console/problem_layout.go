@@ -33,7 +33,7 @@ func remedyBelow(message string) string {
 			if c == quote {
 				quote = 0
 			}
-		case c == '"', c == '`', c == '\'' && (i == 0 || message[i-1] == ' ' || message[i-1] == '='):
+		case opensQuote(message, i):
 			quote = c
 		case c == '(':
 			depth++
@@ -46,6 +46,17 @@ func remedyBelow(message string) string {
 		out = append(out, c)
 	}
 	return string(out)
+}
+
+// opensQuote reports whether message[i] starts a quotation. A single quote inside a word is an apostrophe.
+func opensQuote(message string, i int) bool {
+	switch message[i] {
+	case '"', '`':
+		return true
+	case '\'':
+		return i == 0 || message[i-1] == ' ' || message[i-1] == '='
+	}
+	return false
 }
 
 // isProblem reports whether a note is a warning or an error.

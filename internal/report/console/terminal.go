@@ -25,17 +25,18 @@ type Terminal struct {
 	Brief bool
 
 	progress, report stream
-	reports          bool
+	reports          bool // ReportTo was called
 	live             *Live
 	transcript       Transcript
 	running          map[string]*activity
 	printed          printed
 	lastUnit         string // the Unit that the last lines are about, "" for none
-	runHeading       []Line // nil if it was written when the run started
+	runHeading       []Line // the run's heading, to write before its lines; nil if it was written when the run started
 	section          section
 	listedConsumers  bool // a preview has named the Units that wait for their producers
 }
 
+// A stream is a writer and its colour setting.
 type stream struct {
 	w      io.Writer
 	colour bool
@@ -50,7 +51,7 @@ func (s stream) paint(r role, text string) string {
 
 // activity is the state of a running Unit.
 type activity struct {
-	shownRecently, shown bool     // output was shown since the last heartbeat, and at all
+	shownRecently, shown bool     // whether output was shown since the last heartbeat, and whether any was shown
 	opening              []Line   // heading lines that are not yet written
 	buffered             []string // tool output that is not yet written
 	last                 []string // the tail of the tool output, trimmed
@@ -66,7 +67,10 @@ func NewTerminal(w io.Writer, colour bool) *Terminal {
 }
 
 // ReportTo sends the report of status, plan and verify to w, usually stdout. Each Unit is written as a block when it ends.
-func (t *Terminal) ReportTo(w io.Writer, colour bool) { t.report, t.reports = stream{w, colour}, true }
+func (t *Terminal) ReportTo(w io.Writer, colour bool) {
+	t.report = stream{w, colour}
+	t.reports = true
+}
 
 // Watch shows running Units in a live view below the lines. It implies Brief.
 func (t *Terminal) Watch(l *Live) { t.live = l }
@@ -90,10 +94,11 @@ func (t *Terminal) Event(event report.Event) {
 		t.output(e)
 		return
 	case report.UnitRunning:
-		if a := t.running[e.Unit]; t.live != nil || a != nil && a.shownRecently {
-			if a != nil {
-				a.shownRecently = false // its output already shows progress
-			}
+		if a := t.running[e.Unit]; a != nil && a.shownRecently {
+			a.shownRecently = false // its output already shows progress
+			return
+		}
+		if t.live != nil {
 			return
 		}
 	case report.UnitFinished:
@@ -174,8 +179,9 @@ func withoutOutput(failure string, buffered []string) string {
 	text := report.Cause(failure)
 	for _, line := range sanitize.Lines(strings.TrimSpace(failure))[1:] {
 		line = strings.TrimSpace(line)
-		if line != "" && !slices.Contains(buffered, line) &&
-			!strings.HasSuffix(text, strings.TrimSpace(strings.TrimPrefix(strings.TrimLeft(line, "│ "), "Error: "))) {
+		message := strings.TrimSpace(strings.TrimPrefix(strings.TrimLeft(line, "│ "), "Error: "))
+		alreadyShown := slices.Contains(buffered, line) || strings.HasSuffix(text, message)
+		if line != "" && !alreadyShown {
 			text += "\n" + line
 		}
 	}
@@ -188,11 +194,14 @@ func (t *Terminal) plan(to stream, text string) {
 		return
 	}
 	for _, line := range sanitize.Lines(strings.Trim(text, "\n")) {
-		r := map[string]role{"+": success, "-": failure, "~": warning}[strings.TrimSpace(line)[:min(1, len(strings.TrimSpace(line)))]]
+		trimmed := strings.TrimSpace(line)
+		symbol := trimmed[:min(1, len(trimmed))]
+		r := map[string]role{"+": success, "-": failure, "~": warning}[symbol]
 		t.write(to, strings.TrimRight("    | "+to.paint(r, line), " ")+"\n")
 	}
 }
 
+// output writes or buffers a Unit's tool output. It also keeps the last lines, so that an error does not repeat them.
 func (t *Terminal) output(e report.UnitOutput) {
 	a := t.running[e.Unit]
 	if a == nil {

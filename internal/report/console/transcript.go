@@ -20,7 +20,7 @@ type Transcript struct {
 
 // A Line is one heading or one status line of a log.
 type Line struct {
-	// Heading lines have no word. Neither have the lines of a table, which are laid out already.
+	// Heading marks a heading. Word is the status word, such as "READY". It is "" for headings and for preformatted table rows.
 	Heading bool
 	Word    string
 	spans   []span
@@ -45,6 +45,7 @@ func (l Line) Text() string {
 // Further lines of the text are aligned below the first. It does not end in a line break.
 func (l Line) String() string { return l.layout(func(_ role, s string) string { return s }) }
 
+// layout is String with colours: it passes each piece of text through paint.
 func (l Line) layout(paint func(role, string) string) string {
 	var b strings.Builder
 	for _, s := range l.spans {
@@ -214,6 +215,7 @@ func unitFinished(r report.UnitResult) Line {
 	return Line{Word: "UP TO DATE", spans: unitAnd(r.Unit, r.Reason)}
 }
 
+// unitAnd renders "unit: reason", or only the Unit if there is no reason.
 func unitAnd(unit, reason string) []span {
 	if reason == "" {
 		return []span{{entity, unit}}

@@ -38,16 +38,20 @@ func Annotations(run report.Run) []Annotation {
 		i := levelIndex(r.Level)
 		byLevel[i] = append(byLevel[i], r)
 	}
-	said := map[string]bool{}
+	hasProblem := map[string]bool{}
 	for i, p := range report.AllProblems(run) {
 		if i < len(run.Problems) { // a tool's warning does not replace the Unit's outcome
-			said[string(p.Severity)+" "+p.Unit] = true
+			hasProblem[string(p.Severity)+" "+p.Unit] = true
 		}
 		add(remarkOf(run, p))
 	}
 	for _, u := range run.Units {
-		if r, ok := unitRemark(run, u); ok && !said[string(r.Level)+" "+u.Unit] &&
-			(r.Level != report.Notice || !said[string(report.Warning)+" "+u.Unit]) {
+		r, ok := unitRemark(run, u)
+		if !ok || hasProblem[string(r.Level)+" "+u.Unit] {
+			continue
+		}
+		coveredByWarning := r.Level == report.Notice && hasProblem[string(report.Warning)+" "+u.Unit]
+		if !coveredByWarning {
 			add(r)
 		}
 	}
@@ -79,6 +83,7 @@ func remarkOf(run report.Run, p report.Problem) remark {
 	return remark{unit: subject, Annotation: annotation(p.Severity, title+subject, p.String(), file)}
 }
 
+// unitRemark returns the annotation for a Unit's outcome or plan, and false if it needs none.
 func unitRemark(run report.Run, u report.UnitResult) (remark, bool) {
 	in := u.Unit + " in " + run.Environment
 	switch u.Outcome {
@@ -99,7 +104,7 @@ func unitRemark(run report.Run, u report.UnitResult) (remark, bool) {
 	if u.Forecast == nil {
 		return remark{}, false
 	}
-	switch { // of a plan
+	switch { // only plans have a Forecast
 	case u.Teardown() && u.Forecast.Remade:
 		return remark{annotation(report.Warning, in+" will be deleted and recreated",
 			"everything that it manages will be destroyed first", u.Position), u.Unit}, true
@@ -124,7 +129,9 @@ func errorPosition(u report.UnitResult) report.Position {
 	}
 	file := path.Join(u.SourceDir, found[1])
 	line, err := strconv.Atoi(found[2])
-	if err != nil || !filepath.IsLocal(file) || path.IsAbs(found[1]) || strings.Contains(file, ".terraform/") { // a downloaded module
+	inRepository := filepath.IsLocal(file) && !path.IsAbs(found[1])
+	inDownloadedModule := strings.Contains(file, ".terraform/")
+	if err != nil || !inRepository || inDownloadedModule {
 		return u.Position
 	}
 	return report.Position{File: file, Line: line}
@@ -155,6 +162,7 @@ func annotation(level report.Severity, title, message string, at report.Position
 	}
 }
 
+// limited returns the annotations of one level. If there are too many, it returns a summary followed by the first ones.
 func limited(run report.Run, remarks []remark) []Annotation {
 	var out []Annotation
 	if len(remarks) > AnnotationsPerLevel {
@@ -167,6 +175,7 @@ func limited(run report.Run, remarks []remark) []Annotation {
 	return out
 }
 
+// aggregate returns one annotation that counts the remarks of a level and names their Units.
 func aggregate(run report.Run, remarks []remark) Annotation {
 	var names []string
 	seen := map[string]bool{}
@@ -198,7 +207,8 @@ func clip(s string, limit int) string {
 		return s
 	}
 	const mark = "…"
-	n, cut := 0, -1
+	n := 0
+	cut := -1
 	for i, r := range s {
 		if cut < 0 && n+utf16.RuneLen(r) > limit-1 {
 			cut = i

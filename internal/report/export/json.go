@@ -44,7 +44,8 @@ func WriteJSON(w io.Writer, run report.Run) error {
 		out.NextPromotion = append(out.NextPromotion, jsonUnitOf(u))
 	}
 	if run.Status != nil {
-		out.Undeployed, out.Promotion = run.Status.Undeployed, run.Status.Promotion
+		out.Undeployed = run.Status.Undeployed
+		out.Promotion = run.Status.Promotion
 	}
 	encoder := json.NewEncoder(w)
 	encoder.SetIndent("", "  ")
@@ -123,7 +124,8 @@ func jsonUnitOf(u report.UnitResult) jsonUnit {
 	u.Changes.Resources = append([]driver.ResourceChange{}, u.Changes.Resources...)
 	if u.Forecast != nil {
 		f := *u.Forecast
-		f.Awaited, f.Fallbacks = append([]report.Awaited{}, f.Awaited...), append([]report.Fallback{}, f.Fallbacks...)
+		f.Awaited = append([]report.Awaited{}, f.Awaited...)
+		f.Fallbacks = append([]report.Fallback{}, f.Fallbacks...)
 		u.Forecast = &f
 	}
 	return jsonUnit{

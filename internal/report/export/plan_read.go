@@ -52,10 +52,13 @@ func ReadPlan(r io.Reader) (report.Run, error) {
 		}
 		run.Units = append(run.Units, result)
 	}
-	run.Units, run.NextPromotion = slices.Clip(run.Units[:len(in.Units)]), append(run.NextPromotion, run.Units[len(in.Units):]...)
+	// Both lists were converted together, so separate them again.
+	run.NextPromotion = append(run.NextPromotion, run.Units[len(in.Units):]...)
+	run.Units = slices.Clip(run.Units[:len(in.Units)])
 	return run, nil
 }
 
+// result validates a Unit of an untrusted plan and converts it.
 func (u jsonUnit) result() (report.UnitResult, error) {
 	c := u.Changes
 	switch {

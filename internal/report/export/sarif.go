@@ -15,7 +15,8 @@ import (
 // root.
 func WriteSARIF(w io.Writer, version string, problems []report.Problem) error {
 	run := sarifRun{Results: []sarifResult{}}
-	run.Tool.Driver.Name, run.Tool.Driver.Version = "gitopsctr", version
+	run.Tool.Driver.Name = "gitopsctr"
+	run.Tool.Driver.Version = version
 	for _, p := range problems {
 		result := sarifResult{RuleID: "document", Level: sarifLevel(p.Severity)}
 		result.Message.Text = sarifText(p)
@@ -41,7 +42,9 @@ func WriteSARIF(w io.Writer, version string, problems []report.Problem) error {
 
 // sarifText is a problem without its file and line, which SARIF has in fields of their own.
 func sarifText(p report.Problem) string {
-	p.Position.File, p.Position.Line, p.Position.Column = "", 0, 0
+	p.Position.File = ""
+	p.Position.Line = 0
+	p.Position.Column = 0
 	return p.String()
 }
 
@@ -59,8 +62,8 @@ func WriteCommands(w io.Writer, problems []report.Problem) error {
 		if p.Position.File != "" {
 			command.Properties["file"] = p.Position.File
 			if p.Position.Line > 0 {
-				command.Properties["line"], command.Properties["col"] = strconv.Itoa(p.Position.Line),
-					strconv.Itoa(max(p.Position.Column, 1))
+				command.Properties["line"] = strconv.Itoa(p.Position.Line)
+				command.Properties["col"] = strconv.Itoa(max(p.Position.Column, 1))
 			}
 		}
 		if _, err := fmt.Fprintln(w, command.String()); err != nil {

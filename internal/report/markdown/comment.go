@@ -36,24 +36,24 @@ func Comment(run report.Run, o CommentOptions) string {
 		site: newSite(o.ServerURL, o.Repository), untrusted: o.Untrusted, reviewed: o.Head, baseRef: o.BaseRef, base: o.Base}.render()
 }
 
-// PlanHeadline is the plan of an environment in one line of Markdown.
+// PlanHeadline summarizes the plan of an environment in one line of Markdown.
 func PlanHeadline(run report.Run) string {
 	if run.Result == report.RunFailed && len(run.Units) == 0 {
 		return "❌ **" + codeSpan(shorten(run.Environment, 100)) + ": the plan failed**"
 	}
-	c, mark := report.CountPlan(run), ""
+	c := report.CountPlan(run)
+	mark := ""
 	if c.Failed > 0 {
 		mark = "❌ "
 	}
 	if c.Destructive() || c.Forgets() > 0 {
 		mark += "⚠️ "
 	}
-	switch {
-	case mark != "":
-	case c.Change+c.Run+c.Unplanned+c.Waiting == 0:
-		mark = "✅ "
-	default:
+	if mark == "" {
 		mark = "📝 "
+		if c.Change+c.Run+c.Unplanned+c.Waiting == 0 {
+			mark = "✅ "
+		}
 	}
 	return mark + "**" + codeSpan(shorten(run.Environment, 100)) + ": " + c.String() + "**" + promotionHeadline(run)
 }
@@ -65,12 +65,12 @@ type planPage struct {
 	fullText string
 	site     site
 	mermaid  string // the dependency graph, "" for none
-	// graphSize is how many Units it shows, 0 for all.
+	// graphSize is the number of Units in the graph, 0 for all.
 	graphSize int
 	// untrusted plans were made by code of another repository.
 	untrusted bool
 	reviewed  string // the head of the pull request
-	// baseRef and base are its base branch and commit.
+	// baseRef and base are the pull request's base branch and commit.
 	baseRef, base string
 	// withoutMerge marks a plan that no merge deploys.
 	withoutMerge bool
@@ -92,7 +92,7 @@ func (p planPage) render() string {
 	return page.render(p.limit)
 }
 
-// where points to the omitted parts.
+// where returns the sentence that says where to find the parts that the page omits.
 func (p planPage) where() string {
 	if p.fullText != "" {
 		return "See the [full report](" + p.fullText + ")."
@@ -100,7 +100,7 @@ func (p planPage) where() string {
 	return "See the job log."
 }
 
-// planRank orders Units: failed, destructive, changed, waiting, unchanged.
+// planRank returns the rank of a Unit's row in a plan. The order is failed, destructive, changed, waiting, unchanged.
 func planRank(u report.UnitResult) int {
 	switch {
 	case u.Outcome == report.Failed || u.Outcome == report.Skipped:
@@ -109,7 +109,7 @@ func planRank(u report.UnitResult) int {
 		return rankDestroyed
 	case idles(u):
 		return rankUnchanged
-	case u.Outcome == report.Planned || u.Outcome == report.Drifted || u.Unplanned():
+	case u.Outcome == report.Planned, u.Outcome == report.Drifted, u.Unplanned():
 		return rankAttention
 	case u.Outcome == report.Waiting:
 		return rankWaiting
@@ -119,9 +119,11 @@ func planRank(u report.UnitResult) int {
 
 // idles reports whether the Unit runs without changing anything.
 func idles(u report.UnitResult) bool {
-	return keepsResources(u) && !u.Changes.Any() && !u.Approximate() && !u.Changes.Unrefreshed
+	mayChange := u.Approximate() || u.Changes.Unrefreshed
+	return keepsResources(u) && !u.Changes.Any() && !mayChange
 }
 
+// table returns the table of a plan, with a row for each Unit that is not unchanged.
 func (p planPage) table(results []report.UnitResult) section {
 	t := section{name: "row", open: "\n| Unit | Changes | Why |\n| --- | --- | --- |\n"}
 	for _, u := range results {
@@ -153,10 +155,15 @@ func planRow(u report.UnitResult) string {
 	case loses(u):
 		changes = "❗ " + changes
 	}
-	if f := u.Forecast; f != nil && (f.Certainty == report.Approximate || f.Certainty == report.WithFallbacks) && u.Outcome == report.Planned {
-		changes += " (" + string(f.Certainty) + ")"
+	if usesAssumedValues(u) && u.Outcome == report.Planned {
+		changes += " (" + string(u.Forecast.Certainty) + ")"
 	}
 	return "| " + strings.Join([]string{cellCode(shorten(u.Unit, 300)), changes + u.RefreshNote(), why(u)}, " | ") + " |\n"
+}
+
+// usesAssumedValues reports whether the Unit was planned with last known values or fallbacks, so that the real changes may differ.
+func usesAssumedValues(u report.UnitResult) bool {
+	return u.Approximate() || (u.Forecast != nil && u.Forecast.Certainty == report.WithFallbacks)
 }
 
 func (p planPage) problems() section {
@@ -202,21 +209,23 @@ func (p planPage) unchanged(results []report.UnitResult) section {
 	return foldedNames(results, "unchanged", func(u report.UnitResult) bool { return planRank(u) == rankUnchanged && u.DeleteWith == "" && !idles(u) })
 }
 
+// idle lists the Units that run without changes in a collapsed section.
 func (p planPage) idle(results []report.UnitResult) section {
 	return foldedNames(results, "to run without changes", idles)
 }
 
-func foldedNames(results []report.UnitResult, what string, are func(report.UnitResult) bool) section {
+// foldedNames returns a collapsed list of the matching Units, titled with their number and the label.
+func foldedNames(results []report.UnitResult, label string, matches func(report.UnitResult) bool) section {
 	var names []string
 	for _, u := range results {
-		if are(u) {
+		if matches(u) {
 			names = append(names, codeSpan(shorten(u.Unit, 300)))
 		}
 	}
 	if len(names) == 0 {
 		return section{}
 	}
-	s := section{name: "unit " + what, open: "\n<details><summary>" + wording.Count(len(names), "unit") + " " + what + "</summary>\n\n", close: "\n</details>\n"}
+	s := section{name: "unit " + label, open: "\n<details><summary>" + wording.Count(len(names), "unit") + " " + label + "</summary>\n\n", close: "\n</details>\n"}
 	for _, name := range names {
 		s.parts = append(s.parts, part{"- " + name + "\n", rankUnchanged})
 	}
@@ -232,10 +241,7 @@ func (p planPage) refs() section {
 		}
 		text := plane
 		if ref != "" {
-			text += " " + codeSpan(ref)
-		}
-		if ref != "" {
-			text += " at"
+			text += " " + codeSpan(ref) + " at"
 		}
 		texts = append(texts, text+" "+link(codeSpan(report.Abbreviate(rev)), p.site.commit(rev)))
 	}
@@ -263,11 +269,6 @@ func (p planPage) refs() section {
 		return section{}
 	}
 	return section{name: "revision line", parts: []part{{"\n<sub>" + strings.Join(texts, " · ") + "</sub>\n", rankRefs}}}
-}
-
-func firstLine(s string) string {
-	line, _, _ := strings.Cut(strings.TrimSpace(s), "\n")
-	return line
 }
 
 // OutdatedNotice returns the index line and the notice that mark a plan as outdated. Both stay true if the new run never reports.

@@ -62,8 +62,10 @@ func (f DriftFacts) unchecked(run report.Run) section {
 		reasons[name] = "not selected"
 	}
 	for _, u := range run.Units {
-		if reasons[u.Unit] = why(u); u.Outcome == report.Drifted || u.Outcome == report.Verified {
+		if u.Outcome == report.Drifted || u.Outcome == report.Verified {
 			delete(reasons, u.Unit)
+		} else {
+			reasons[u.Unit] = why(u)
 		}
 	}
 	s := section{name: "unchecked unit", open: "\n#### Not checked\n\n"}

@@ -21,7 +21,7 @@ var markdownEscapes = strings.NewReplacer(
 	"@", "@&#8203;",
 )
 
-// forgeWords breaks the other prefixes that forges link.
+// forgeWords inserts a zero-width space into issue references and URLs, which forges would turn into links.
 var forgeWords = strings.NewReplacer("GH-", "GH-&#8203;", "gh-", "gh-&#8203;", "://", ":&#8203;//", "www.", "www&#8203;.")
 
 // inline escapes untrusted text so that it stays text, on one line, in a paragraph or a table cell.
@@ -36,12 +36,12 @@ func fenced(content, language string) string {
 	return fence + language + "\n" + content + "\n" + fence + "\n"
 }
 
-// folded hides Markdown below a summary line, which is HTML.
+// folded returns a collapsed <details> element. summary is HTML, and body is Markdown.
 func folded(summary, body string) string {
 	return "<details><summary>" + summary + "</summary>\n\n" + body + "\n</details>\n"
 }
 
-// link is a Markdown link; text is Markdown already. Without an address it is the text alone.
+// link returns a Markdown link, or only the text if address is "". It does not escape the text.
 func link(text, address string) string {
 	if address == "" {
 		return text
@@ -71,7 +71,7 @@ func shorten(s string, limit int) string {
 
 // shortenLines is like shorten, but removes whole lines if it can.
 func shortenLines(s string, limit int) string {
-	const room = 60 // for the mark
+	const room = 60 // reserved for the line that counts the omitted lines
 	if len(s) <= limit {
 		return s
 	}
@@ -91,16 +91,23 @@ func shortenLines(s string, limit int) string {
 // A site builds the URLs of a repository's pages. The zero site returns "".
 type site struct{ base string }
 
+// newSite returns the site of a repository ("owner/name"), or the zero site if the server or the repository is invalid.
 func newSite(server, repository string) site {
 	u, err := url.Parse(server)
+	if err != nil {
+		return site{} // links are optional
+	}
+	isHTTP := u.Scheme == "https" || u.Scheme == "http"
+	usable := isHTTP && u.Host != "" && u.User == nil
 	owner, name, ok := strings.Cut(repository, "/")
-	if err != nil || !ok || (u.Scheme != "https" && u.Scheme != "http") || u.Host == "" || u.User != nil {
+	if !ok || !usable {
 		return site{}
 	}
 	base := u.Scheme + "://" + u.Host + strings.TrimRight(u.EscapedPath(), "/")
 	return site{base + "/" + url.PathEscape(owner) + "/" + url.PathEscape(name)}
 }
 
+// blob returns the URL of a file at a commit, or "" if it cannot be linked.
 func (s site) blob(rev, path string) string {
 	if s.base == "" || path == "" || !commitID.MatchString(rev) {
 		return ""
@@ -127,7 +134,8 @@ func CodeBlock(text string) string { return fenced(text, "text") }
 
 var workflowRunPath = regexp.MustCompile(`^/actions/runs/\d+(/attempts/\d+)?$`)
 
-// workflowRun returns address if it is a workflow run of this repository, and "" otherwise: it was read from a branch.
+// workflowRun returns address if it is a workflow run of this repository, and "" otherwise. The address is untrusted,
+// because it was read from a branch.
 func (s site) workflowRun(address string) string {
 	if path, ok := strings.CutPrefix(address, s.base); ok && s.base != "" && workflowRunPath.MatchString(path) {
 		return address

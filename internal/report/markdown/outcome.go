@@ -41,7 +41,7 @@ func OutcomePage(run report.Run, o CommentOptions) string {
 	results := slices.Clone(run.Units)
 	slices.SortStableFunc(results, func(a, b report.UnitResult) int { return cmp.Compare(rowRank(a), rowRank(b)) })
 	head := "### Deployment to " + codeSpan(shorten(run.Environment, 100)) + "\n\n" + OutcomeHeadline(run) + "\n"
-	// The plan has the reasons of applied Units. Without that column the table fits a phone.
+	// The "Why" column is shown only if a Unit needs it, so that the table fits a phone. The plan already explains deployed Units.
 	reasons := slices.ContainsFunc(results, func(u report.UnitResult) bool { return !isUnchanged(u) && (!deployed(u) || u.State == report.Wait) })
 	rows := section{name: "row", open: "\n| Unit | Outcome | Changes |\n| --- | --- | --- |\n"}
 	if reasons {
@@ -94,8 +94,10 @@ func approvals(results []report.UnitResult) section {
 	return s
 }
 
+// outcomeRow returns a Unit's row in the table of a deployment. With reasons, the row has a "Why" cell.
 func outcomeRow(u report.UnitResult, reasons bool) string {
-	state, changes := outcomeWord(u), "–"
+	state := outcomeWord(u)
+	changes := "–"
 	switch {
 	case u.Outcome == report.Failed, u.Shown() == report.Stuck:
 		state = "**" + state + "**"
@@ -144,7 +146,8 @@ func changedOutputs(c driver.Changes) string {
 func outcomeSteps(run report.Run) section {
 	s := section{name: "next step", open: "\n#### Next steps\n\n"}
 	add := func(text string) { s.parts = append(s.parts, part{"- " + text + "\n", rankAttention}) }
-	stuck, approvable := 0, 0
+	stuck := 0
+	approvable := 0
 	for _, u := range run.Units {
 		if u.Stuck {
 			stuck++

@@ -34,14 +34,16 @@ func gridSection(grid report.Grid, now time.Time, links site) section {
 	}
 	s.open += "\n| --- |" + strings.Repeat(" --- |", len(grid.Environments)) + "\n"
 	for _, row := range grid.Rows {
-		text, rank := "| "+cellCode(row.Unit)+" |", rankUnchanged
+		text := "| " + cellCode(row.Unit) + " |"
+		rank := rankUnchanged
 		for _, u := range row.Cells {
 			version, age, flags := u.Cell(now)
 			if version != "" {
 				version = link(cellCode(shorten(version, 300)), links.commit(u.Deployed.SourceRevision))
 			}
 			if flags != "" {
-				flags, rank = "**"+flags+"**", rankAttention
+				flags = "**" + flags + "**"
+				rank = rankAttention
 			}
 			text += " " + cmp.Or(strings.TrimSpace(version+" "+age+" "+flags), "–") + " |"
 		}

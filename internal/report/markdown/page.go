@@ -10,33 +10,36 @@ import (
 // A page is Markdown with a size limit. Parts that do not fit are omitted by rank, and counted in a note.
 type page struct {
 	head     string // always kept
-	where    string // points to the omitted parts; default: the job log
+	where    string // says where to find the omitted parts; default: the job log
 	sections []section
 }
 
-// A section is shown with the parts that fit, or not at all when none does.
+// A section is a list of parts between an opening and a closing text. It is omitted entirely if none of its parts fits.
 type section struct {
-	name        string // of one part, for the note: "row"
+	name        string // the noun for one part in the note about omitted parts, such as "row"
 	open, close string
 	parts       []part
 }
 
-// A part is the smallest piece that is kept or omitted. Parts of a lower rank are placed first.
+// A part is the smallest piece that is kept or omitted. Parts of a higher rank are omitted first.
 type part struct {
 	text string
 	rank int
 }
 
+// A partIndex locates a part in a page.
+type partIndex struct{ section, part int }
+
 const noteSize = 600 // reserved for the note about omitted parts
 
 // render returns the page in at most limit bytes.
 func (p page) render(limit int) string {
-	whole := p.keep(func(int, int) bool { return true })
+	whole := p.join(func(int, int) bool { return true })
 	if len(whole) <= limit {
 		return whole
 	}
 	kept := p.fit(limit - len(p.head) - noteSize)
-	text := p.keep(func(s, i int) bool { return kept[[2]int{s, i}] }) + p.note(kept)
+	text := p.join(func(s, i int) bool { return kept[partIndex{s, i}] }) + p.note(kept)
 	if len(text) > limit {
 		return strings.ToValidUTF8(text[:max(limit, 0)], "")
 	}
@@ -44,33 +47,36 @@ func (p page) render(limit int) string {
 }
 
 // fit chooses parts by rank, then in reading order, while the budget lasts.
-func (p page) fit(budget int) map[[2]int]bool {
-	var order [][2]int
+func (p page) fit(budget int) map[partIndex]bool {
+	var order []partIndex
 	for s := range p.sections {
 		for i := range p.sections[s].parts {
-			order = append(order, [2]int{s, i})
+			order = append(order, partIndex{s, i})
 		}
 	}
-	slices.SortStableFunc(order, func(a, b [2]int) int {
-		return cmp.Compare(p.sections[a[0]].parts[a[1]].rank, p.sections[b[0]].parts[b[1]].rank)
+	slices.SortStableFunc(order, func(a, b partIndex) int {
+		return cmp.Compare(p.sections[a.section].parts[a.part].rank, p.sections[b.section].parts[b.part].rank)
 	})
-	kept, opened := map[[2]int]bool{}, map[int]bool{}
+	kept := map[partIndex]bool{}
+	opened := map[int]bool{}
 	for _, at := range order {
-		s := p.sections[at[0]]
-		size := len(s.parts[at[1]].text)
-		if !opened[at[0]] {
+		s := p.sections[at.section]
+		size := len(s.parts[at.part].text)
+		if !opened[at.section] {
 			size += len(s.open) + len(s.close)
 		}
 		if size > budget {
 			continue
 		}
 		budget -= size
-		kept[at], opened[at[0]] = true, true
+		kept[at] = true
+		opened[at.section] = true
 	}
 	return kept
 }
 
-func (p page) keep(keep func(section, part int) bool) string {
+// join returns the head of the page and the parts for which keep returns true.
+func (p page) join(keep func(section, part int) bool) string {
 	var b strings.Builder
 	b.WriteString(p.head)
 	for s, section := range p.sections {
@@ -92,13 +98,13 @@ func (p page) keep(keep func(section, part int) bool) string {
 	return b.String()
 }
 
-// note counts the omitted parts.
-func (p page) note(kept map[[2]int]bool) string {
+// note returns the closing note, which counts the omitted parts of each section.
+func (p page) note(kept map[partIndex]bool) string {
 	var missing []string
 	for s, section := range p.sections {
 		n := 0
 		for i := range section.parts {
-			if !kept[[2]int{s, i}] {
+			if !kept[partIndex{s, i}] {
 				n++
 			}
 		}

@@ -76,7 +76,9 @@ func detailTitle(u report.UnitResult) string {
 // body returns the details of one Unit in about share bytes.
 func (p planPage) body(u report.UnitResult, share int) string {
 	var b strings.Builder
-	if stack, _, owned := strings.Cut(u.Unit, "/"); owned && u.Template != "" && (u.Err != "" || u.Forecast != nil || u.Changes.Any()) {
+	stack, _, inStack := strings.Cut(u.Unit, "/")
+	hasDetails := u.Err != "" || u.Forecast != nil || u.Changes.Any()
+	if inStack && u.Template != "" && hasDetails {
 		template, _, _ := strings.Cut(u.Template, "@")
 		b.WriteString("Stack " + codeSpan(shorten(stack, 300)) + ", template " + codeSpan(shorten(template, 300)) + ".\n\n")
 	}
@@ -100,7 +102,10 @@ func (p planPage) body(u report.UnitResult, share int) string {
 // needsDocument reports whether only the diff of the desired document can explain the change of a Unit without plan text.
 func needsDocument(u report.UnitResult) bool {
 	f := u.Forecast
-	if f == nil || u.Outcome == report.Failed || keepsResources(u) || f.Teardown && !f.Remade {
+	if f == nil || u.Outcome == report.Failed || keepsResources(u) {
+		return false
+	}
+	if f.Teardown && !f.Remade {
 		return false
 	}
 	return f.Diff != "" && !sameButDigests(f.Diff)
@@ -130,7 +135,9 @@ func assumptions(u report.UnitResult, limit int) string {
 	f := u.Forecast
 	var lines []string
 	for _, a := range f.Awaited {
-		value, at, cause := codeSpan(shorten(a.Value, 300)), codeSpan(shorten(a.At, 300)), codeSpan(shorten(a.Cause, 300))
+		value := codeSpan(shorten(a.Value, 300))
+		at := codeSpan(shorten(a.At, 300))
+		cause := codeSpan(shorten(a.Cause, 300))
 		switch {
 		case a.Unknown:
 			lines = append(lines, "- "+at+" reads "+value+" ("+cause+")\n")

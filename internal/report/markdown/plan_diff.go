@@ -38,7 +38,7 @@ func asDiff(plan string) string {
 
 func planDiff(plan string) string { return strings.Trim(asDiff(plan), "\r\n") }
 
-// resourceHead is the line above a resource in a tool's plan, lossHead that of one that is destroyed or replaced.
+// resourceHead matches the heading of a resource in a plan. lossHead matches it if the resource is destroyed or replaced.
 var (
 	resourceHead = regexp.MustCompile(`^  # \S.* (will be|must be) `)
 	lossHead     = regexp.MustCompile(` (will be destroyed|(will|must) be replaced)`)
@@ -53,6 +53,7 @@ func lossesFirst(plan string) string {
 		case strings.HasPrefix(line, "Plan: "):
 			to = &totals
 		case !strings.HasPrefix(line, "  # ") || !resourceHead.MatchString(line):
+			// Not a heading: the line stays with the previous one.
 		case lossHead.MatchString(line):
 			to = &lost
 		default:
@@ -61,4 +62,24 @@ func lossesFirst(plan string) string {
 		to.WriteString(line)
 	}
 	return intro.String() + lost.String() + others.String() + totals.String()
+}
+
+// digestLine matches a changed line of a diff whose value is a digest, a commit or the ID of a future Receipt.
+var digestLine = regexp.MustCompile(`^[+-]\s*(- )?[\w./-]+:\s*["']?(sha256:)?([0-9a-f]{32,64}|\(known after apply\))["']?\s*$`)
+
+// sameButDigests reports whether a diff changes only digests and revisions.
+func sameButDigests(diff string) bool {
+	changed := false
+	for line := range strings.Lines(diff) {
+		fileHeader := strings.HasPrefix(line, "---") || strings.HasPrefix(line, "+++")
+		addedOrRemoved := strings.HasPrefix(line, "+") || strings.HasPrefix(line, "-")
+		if fileHeader || !addedOrRemoved {
+			continue
+		}
+		if !digestLine.MatchString(strings.TrimRight(line, "\r\n")) {
+			return false
+		}
+		changed = true
+	}
+	return changed
 }

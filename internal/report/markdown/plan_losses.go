@@ -28,10 +28,12 @@ func (p planPage) losses(results []report.UnitResult) string {
 	}
 	var b strings.Builder
 	b.WriteString("\n> [!CAUTION]\n> " + heading + ":\n")
-	unitRoom, addressRoom := p.limit/10, p.limit/10
+	unitRoom := p.limit / 10
+	addressRoom := p.limit / 10
 	for i, u := range results {
 		line := "> - " + codeSpan(shorten(u.Unit, 200)) + ": " + lossesOf(u) + "\n"
-		if unitRoom -= len(line); unitRoom < 0 {
+		unitRoom -= len(line)
+		if unitRoom < 0 {
 			fmt.Fprintf(&b, "> - and %s more\n", wording.Count(len(results)-i, "unit"))
 			break
 		}
@@ -47,7 +49,7 @@ func lostResources(u report.UnitResult, limit int) string {
 	var b strings.Builder
 	shown := 0
 	for _, r := range u.Changes.Resources {
-		if !slices.Contains(resourceActions[:3], r.Action) {
+		if !isDestructive(r.Action) {
 			continue
 		}
 		line := ">   - " + r.Action + " " + codeSpan(shorten(r.Address, 300))
@@ -66,10 +68,9 @@ func lostResources(u report.UnitResult, limit int) string {
 	return b.String()
 }
 
-// lossesOf counts the destructive changes of one Unit.
+// lossesOf describes the destructive changes of one Unit, such as "2 to destroy, 1 to replace".
 func lossesOf(u report.UnitResult) string {
-	switch {
-	case u.Teardown():
+	if u.Teardown() {
 		what := "everything"
 		if n := u.Changes.Destroy; n > 0 {
 			what = wording.Plural(n, "resource", "resources")

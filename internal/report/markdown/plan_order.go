@@ -39,7 +39,8 @@ func arrange(units []report.UnitResult) (listed, consumers []report.UnitResult) 
 
 // keepsResources reports whether a Unit was planned, and its plan changes outputs at most.
 func keepsResources(u report.UnitResult) bool {
-	return u.Outcome == report.Planned && !u.Changes.Resourceful() && !u.Unplanned() && !u.Teardown() && u.Err == ""
+	hasPlan := u.Outcome == report.Planned && !u.Unplanned() && u.Err == ""
+	return hasPlan && !u.Changes.Resourceful() && !u.Teardown()
 }
 
 // namedConsumers limits the names in the line of folded consumers.
@@ -51,7 +52,7 @@ func (p planPage) consumers(units []report.UnitResult) section {
 	var names []string
 	for _, u := range units {
 		name := codeHTML(u.Unit)
-		if u.Approximate() || u.Forecast != nil && u.Forecast.Certainty == report.WithFallbacks {
+		if usesAssumedValues(u) {
 			name += " (may change)"
 		}
 		names = append(names, name)

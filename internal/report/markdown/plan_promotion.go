@@ -2,7 +2,7 @@ package markdown
 
 import "github.com/gitopsctr/gitopsctr/internal/report"
 
-// nextPromotion renders the changes that wait for a promotion, apart from those that the merge deploys.
+// nextPromotion renders the changes that wait for a promotion. They get their own sections, because the merge does not deploy them.
 func (p planPage) nextPromotion() []section {
 	if len(p.run.NextPromotion) == 0 {
 		return nil
@@ -17,12 +17,13 @@ func (p planPage) nextPromotion() []section {
 		p.table(results), p.consumers(consumers), details, p.idle(results)}
 }
 
-// promotionHeadline continues a PlanHeadline with the next promotion, or is "".
+// promotionHeadline returns the end of a PlanHeadline, which summarizes the next promotion, or "" if there is none.
 func promotionHeadline(run report.Run) string {
 	if len(run.NextPromotion) == 0 {
 		return ""
 	}
-	c, mark := report.CountPlan(report.Run{Units: run.NextPromotion}), ""
+	c := report.CountPlan(report.Run{Units: run.NextPromotion})
+	mark := ""
 	if c.Destructive() || c.Forgets()+c.Failed > 0 {
 		mark = "⚠️ "
 	}

@@ -10,8 +10,8 @@ import (
 // nextStageLimit is the size of NextStage in bytes. It fits between SummaryLimit and the runner's limit.
 const nextStageLimit = 40_000
 
-// NextStage tells the approvers of a stage which commit it deploys, and which Units. plans has a documents-only plan for each of the
-// stage's environments with work.
+// NextStage renders the commit and the Units that the next stage deploys, for its approvers. plans has a documents-only plan
+// for each environment of the stage that has work to do.
 func NextStage(commit string, plans []report.Run, o SummaryOptions) string {
 	var names []string
 	var sections []section

@@ -27,14 +27,14 @@ type SummaryOptions struct {
 	WithoutMerge bool
 }
 
-// Sizes of the dependency graph, in Units, from which it is folded and omitted: a large one is slow and unreadable.
+// A dependency graph of more than foldedGraph Units is collapsed, and one of more than noGraph is omitted: it is slow and unreadable.
 const (
 	foldedGraph = 30
 	noGraph     = 150
 	foldedUnits = 5 // more unchanged Units than this are folded
 )
 
-// Parts are kept in this order when a page is too large.
+// The ranks of parts, most important first. A page that is too large omits the last ones first.
 const (
 	rankFailed = iota
 	rankDestroyed
@@ -60,12 +60,13 @@ func Summary(run report.Run, o SummaryOptions) string {
 		s.table(), s.problems(), s.failures(), s.lastFailures(), s.waiting(), s.plans(), teardownApproval(run), unauthored(s.run.Units), s.unchanged(),
 		s.graph(o.Graph), s.refs(), s.lineage(),
 	}}
-	if rows := s.failedRows(); rows > limit/2 {
+	if s.failedRows() > limit/2 {
 		p.head += s.failedNames(limit / 2)
 	}
 	return p.render(limit)
 }
 
+// summary renders the job summary of any operation other than plan.
 type summary struct {
 	run   report.Run
 	site  site
@@ -125,6 +126,7 @@ func (s summary) idle() int {
 	return n
 }
 
+// rowRank returns the rank of a Unit's row in the table of a run that is not a plan.
 func rowRank(u report.UnitResult) int {
 	switch {
 	case u.Outcome == report.Failed:
@@ -139,12 +141,14 @@ func rowRank(u report.UnitResult) int {
 
 func (s summary) row(u report.UnitResult) string {
 	const none = "–"
-	state, ran, changes, duration, receipt := string(u.Shown()), none, none, none, none
+	state := string(u.Shown())
+	ran, changes, duration, receipt := none, none, none, none
 	if u.Outcome == report.Failed || u.Outcome == report.Drifted || u.Shown() == report.Stuck {
 		state = "**" + state + "**"
 	}
 	if u.Action != "" {
-		ran, duration = strings.ToLower(string(u.Action)), report.Duration(u.Duration)
+		ran = strings.ToLower(string(u.Action))
+		duration = report.Duration(u.Duration)
 		if u.Outcome != report.Failed || u.Changes.Any() { // the changes of a failed run are unknown
 			changes = markedChanges(u)
 			if u.Outcome == report.Destroyed && !u.Changes.Any() {
@@ -168,6 +172,7 @@ func markedChanges(u report.UnitResult) string {
 	return u.Changes.String()
 }
 
+// failedRows returns the size in bytes of the failed Units' table rows.
 func (s summary) failedRows() int {
 	n := 0
 	for _, u := range s.run.Units {
@@ -178,7 +183,7 @@ func (s summary) failedRows() int {
 	return n
 }
 
-// failedNames lists the failed Units in the shortest way.
+// failedNames lists only the names of the failed Units, in about limit bytes. It is used when their rows may not fit.
 func (s summary) failedNames(limit int) string {
 	names := report.Named(s.run, report.Failed)
 	var b strings.Builder

@@ -9,7 +9,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report/sanitize"
 )
 
-// lastFailures is the summary's section on Units whose last run, this one or an earlier one, did not succeed.
+// lastFailures lists the Units whose last driver run did not succeed, whether in this run or an earlier one.
 func (s summary) lastFailures() section {
 	out := section{name: "unsuccessful run", open: "\n### Unsuccessful runs\n\n"}
 	for _, u := range s.run.Units {
@@ -62,7 +62,8 @@ func (s summary) plans() section {
 	results := slices.Clone(s.run.Units)
 	slices.SortStableFunc(results, func(a, b report.UnitResult) int { return cmp.Compare(rowRank(a), rowRank(b)) })
 	for _, u := range results {
-		if u.PlanText == "" || isUnchanged(u) || u.Outcome == report.Applied && !u.Changes.Any() {
+		appliedNothing := u.Outcome == report.Applied && !u.Changes.Any()
+		if u.PlanText == "" || isUnchanged(u) || appliedNothing {
 			continue
 		}
 		head := "<code>" + html.EscapeString(sanitize.Line(u.Unit)) + "</code>: " + markedChanges(u)
@@ -72,7 +73,8 @@ func (s summary) plans() section {
 	return p
 }
 
-// share divides limit/nth bytes among the Units with these outcomes.
+// share returns the size limit for the text of one Unit. The Units with these outcomes share limit/nth bytes equally,
+// but each gets between 1,000 and 60,000.
 func (s summary) share(nth int, outcomes ...report.Outcome) int {
 	n := max(1, len(report.Named(s.run, outcomes...)))
 	return min(60_000, max(1000, s.limit/nth/n))

@@ -23,7 +23,7 @@ type Writer struct {
 type position struct {
 	inside bool // a visible character was read
 	colon  bool // the line so far is one colon
-	hashes int  // in a row, at most 2
+	hashes int  // the number of "#" just read, at most 2
 	escape byte // the introducer of the current escape sequence, or 0
 }
 
@@ -65,7 +65,7 @@ func (e *Writer) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// consume consumes a character and returns its escaped form.
+// consume advances the state past the character r, whose bytes are text, and returns the text to write in its place.
 func (p *position) consume(r rune, bracket, text string) string {
 	switch {
 	case strings.ContainsRune("\n\r\v\f\u0085\u2028\u2029", r):
@@ -75,7 +75,8 @@ func (p *position) consume(r rune, bracket, text string) string {
 		p.escape = '\x1b'
 		return text
 	case p.escape == '\x1b':
-		if p.escape = 0; r == '[' {
+		p.escape = 0
+		if r == '[' {
 			p.escape = '['
 		}
 		return text
@@ -87,14 +88,16 @@ func (p *position) consume(r rune, bracket, text string) string {
 	case ignorable(r), !p.inside && unicode.IsSpace(r):
 		return text
 	}
-	first, colon, hashes := !p.inside, p.colon, p.hashes
-	p.inside, p.colon, p.hashes = true, first && r == ':', 0
+	before := *p
+	p.inside = true
+	p.colon = !before.inside && r == ':'
+	p.hashes = 0
 	switch {
-	case r == ':' && colon:
+	case r == ':' && before.colon:
 		return " " + text
 	case r == '#':
-		p.hashes = min(hashes+1, 2)
-	case r == '[' && hashes == 2:
+		p.hashes = min(before.hashes+1, 2)
+	case r == '[' && before.hashes == 2:
 		return bracket
 	}
 	return text

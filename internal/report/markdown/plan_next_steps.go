@@ -1,0 +1,46 @@
+package markdown
+
+import (
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+)
+
+// nextSteps lists the actions that the reader should take.
+func (p planPage) nextSteps() section {
+	run := p.run
+	s := section{name: "next step", open: "\n#### Next steps\n\n"}
+	add := func(text string) { s.parts = append(s.parts, part{"- " + text + "\n", rankAttention}) }
+	count := report.CountPlan(run)
+	fix := "Fix the errors and push again before you merge."
+	teardownNote := " Existing marks take effect even without this merge."
+	if p.withoutMerge {
+		fix = "Fix the errors and plan again."
+		teardownNote = ""
+	}
+	if count.Failed > 0 || run.Result == report.RunFailed {
+		add(fix)
+	}
+	if count.Unplanned > 0 {
+		add("Review the units that are not planned with care: their changes are unknown and may be destructive.")
+	}
+	if slices.ContainsFunc(run.Units, usesLastValues) {
+		add("Approximate plans use the last known values. The new values may change or replace more resources.")
+	}
+	if count.Teardown > 0 {
+		add("The next converge destroys units that are marked for deletion." + teardownNote)
+	}
+	blocked := slices.ContainsFunc(run.Problems, func(p report.Problem) bool { return p.Message == report.Unreviewed().Message })
+	mergeDeploys := count.Failed == 0 && !blocked && !p.withoutMerge
+	toDeploy := count.Change - count.Teardown + count.May + count.Run + count.Unplanned
+	if toDeploy > 0 && mergeDeploys {
+		add("Merge to deploy " + wording.Count(toDeploy, "unit") + ".")
+	}
+	return s
+}
+
+// usesLastValues reports whether the Unit was planned with a producer's last known value in place of a future one.
+func usesLastValues(u report.UnitResult) bool {
+	return u.Approximate() && slices.ContainsFunc(u.Forecast.Awaited, func(a report.Awaited) bool { return !a.Unknown })
+}
