@@ -30,10 +30,11 @@ func authoredDependencies(tree *authored.Tree, r DependenciesRequest) (*graph.Gr
 			return unread
 		}
 		u, err := resource.DecodeAuthoredUnit(file, data)
-		if err == nil {
-			addUnit(all, r.Environment, u.Name, append(desired.Producers(u), desired.ExternalProducers(u)...))
+		if err != nil {
+			return err
 		}
-		return err
+		addUnit(all, r.Environment, u.Name, append(desired.Producers(u), desired.ExternalProducers(u)...))
+		return nil
 	})
 	if err != nil {
 		return nil, err
@@ -53,11 +54,11 @@ func authoredDependencies(tree *authored.Tree, r DependenciesRequest) (*graph.Gr
 	if err != nil {
 		return nil, err
 	}
-	return all, unreachable(all, r, unexpanded)
+	return all, requireExpanded(all, r, unexpanded)
 }
 
-// unreachable returns an error if the request needs a Unit of a Stack that could not be expanded.
-func unreachable(all *graph.Graph, r DependenciesRequest, unexpanded map[string]error) error {
+// requireExpanded returns an error if the request needs a Unit of a Stack that could not be expanded.
+func requireExpanded(all *graph.Graph, r DependenciesRequest, unexpanded map[string]error) error {
 	if len(r.Units) == 0 {
 		for _, name := range slices.Sorted(maps.Keys(unexpanded)) {
 			if err := unexpanded[name]; err != nil {
@@ -93,7 +94,7 @@ func unreachable(all *graph.Graph, r DependenciesRequest, unexpanded map[string]
 	return nil
 }
 
-// addStack adds the Units that a Stack makes.
+// addStack expands a Stack and adds its Units and their dependencies to the graph.
 func addStack(all *graph.Graph, tree *authored.Tree, p environment.Project, env *resource.Environment, s *resource.AuthoredRoot) error {
 	name := s.Spec.Get("template").Str()
 	template, err := authoredTemplate(tree, p, env.Name, name)

@@ -67,6 +67,7 @@ func (g *getter) candidates(ctx context.Context, t getTarget) (List, error) {
 	return list, nil
 }
 
+// shortName returns the last segment of a branch name.
 func shortName(ref string) string { return ref[strings.LastIndexByte(ref, '/')+1:] }
 
 // reviews returns the pull requests of open candidates if the output shows them, or nil. It does not retry a forge that failed.
@@ -76,12 +77,12 @@ func (g *getter) reviews(ctx context.Context, desired string, open []string) (ma
 		return nil, nil
 	case g.reader.Environments.Offline:
 		return nil, errors.New("no forge is asked offline")
-	case g.unasked != nil:
-		return nil, g.unasked
+	case g.forgeErr != nil:
+		return nil, g.forgeErr
 	}
 	reviews, err := g.reader.Reviews(ctx, desired, open)
 	if err != nil {
-		g.unasked = err
+		g.forgeErr = err
 		return nil, err
 	}
 	return reviews, nil

@@ -12,13 +12,14 @@ import (
 // ChangedLine returns a function that locates the first changed line of a Unit's source between two revisions. The location is "" if it is
 // unknown or files were only removed. Only a few revisions are read, each once.
 func (r *Reader) ChangedLine(s *environment.Scope) func(ctx context.Context, before, now string, u *resource.Unit) (file string, line int) {
-	const most = 5 // each may cost a fetch
+	const most = 5 // limits the revisions that are read, because each may cost a fetch
 	files := sourceHistory{reader: r, scope: s}
 	return func(ctx context.Context, before, now string, u *resource.Unit) (string, int) {
 		if _, known := files.indexes[before]; !known && len(files.indexes) > most {
 			return "", 0
 		}
-		old, new := files.inputs(ctx, before, u), files.inputs(ctx, now, u)
+		old := files.inputs(ctx, before, u)
+		new := files.inputs(ctx, now, u)
 		if old == nil || new == nil {
 			return "", 0
 		}
@@ -33,7 +34,7 @@ func (r *Reader) ChangedLine(s *environment.Scope) func(ctx context.Context, bef
 	}
 }
 
-// content reads a file of a revision, nil when it cannot.
+// content reads a blob of a revision. It returns nil if that fails, because the line number is only a hint.
 func (r *Reader) content(ctx context.Context, revision, blob string) []byte {
 	if blob == "" {
 		return nil
@@ -49,9 +50,10 @@ func (r *Reader) content(ctx context.Context, revision, blob string) []byte {
 	return data
 }
 
-// firstDifferentLine counts from 1.
+// firstDifferentLine returns the 1-based number of the first line of new that differs from old, or 1 if none does.
 func firstDifferentLine(old, new []byte) int {
-	before, now := bytes.SplitAfter(old, []byte("\n")), bytes.SplitAfter(new, []byte("\n"))
+	before := bytes.SplitAfter(old, []byte("\n"))
+	now := bytes.SplitAfter(new, []byte("\n"))
 	for i, line := range now {
 		if i >= len(before) || !bytes.Equal(before[i], line) {
 			if len(line) == 0 { // after the last line break there is no line

@@ -9,7 +9,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// Collect answers the query for one environment. The planes that the query does not read are empty ones.
+// Collect runs the query on one environment. In the scan, a branch that the query does not need is empty.
 func (q *Query) Collect(environment string, v *observed.Scan) (List, error) {
 	chosen, err := selected(q.Selector)
 	if err != nil {
@@ -61,13 +61,14 @@ func (c *collector) wants(failure observed.ScanError) bool {
 		return false
 	}
 	for _, f := range chosen {
-		if f == failure.Family || failure.Family == "" && readsObserved(f, c.rows()) {
+		if f == failure.Family || (failure.Family == "" && readsObserved(f, c.rows())) {
 			return true
 		}
 	}
 	return false
 }
 
+// family adds the matching items of one family to the list.
 func (c *collector) family(f Family) {
 	v := c.scan
 	switch f {
@@ -104,11 +105,15 @@ func (c *collector) family(f Family) {
 	}
 }
 
+// named reports whether the query selects that name.
 func (c *collector) named(name string) bool { return c.Name == "" || c.Name == name }
 
-// add completes an item and keeps it if its labels match.
+// add appends an item to the list if its labels match the query. It fills in the item's location, and its document or row
+// as the output requires. cells is called only for a table.
 func (c *collector) add(plane observed.Plane, item Item, labels []resource.Label, cells func() []string) {
-	item.Environment, item.Ref, item.Revision = c.environment, plane.Ref, plane.Revision
+	item.Environment = c.environment
+	item.Ref = plane.Ref
+	item.Revision = plane.Revision
 	item.Labels = map[string]string{}
 	for _, l := range labels {
 		item.Labels[l.Key] = l.Value
@@ -132,7 +137,7 @@ func (c *collector) add(plane observed.Plane, item Item, labels []resource.Label
 	c.list.Items = append(c.list.Items, item)
 }
 
-// persisted is a document as it is on the ref, nothing added.
+// persisted reads a document exactly as it is stored, without defaults.
 func persisted(tree observed.Tree, path string) (*document.Node, error) {
 	data, err := tree.ReadFile(path)
 	if err != nil {

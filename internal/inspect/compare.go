@@ -21,7 +21,7 @@ type CompareRequest struct {
 	Units []string
 	// From and To are commits of the desired ref; an empty To is its head.
 	From, To string
-	// With is another environment: its Units are the old side.
+	// With names another environment, whose Units become the old side of the comparison.
 	With string
 }
 
@@ -73,23 +73,26 @@ func (r *Reader) Compare(ctx context.Context, q CompareRequest) ([]Difference, e
 	return out, nil
 }
 
-// difference has no Diff when there is none.
+// difference compares one Unit's documents on the two sides. Diff is "" if they are equal.
 func difference(unit string, from, to side) Difference {
 	d := Difference{Unit: unit, Change: "changed"}
 	before, was := from.files[unit]
 	after, is := to.files[unit]
-	old, current := from.name+"/"+unit, to.name+"/"+unit
+	old := from.name + "/" + unit
+	current := to.name + "/" + unit
 	switch {
 	case !was:
-		d.Change, old = "added", "/dev/null"
+		d.Change = "added"
+		old = "/dev/null"
 	case !is:
-		d.Change, current = "removed", "/dev/null"
+		d.Change = "removed"
+		current = "/dev/null"
 	}
 	_, d.Diff, _ = strings.Cut(string(diff.Diff(old, []byte(before), current, []byte(after))), "\n") // without diff's own headline
 	return d
 }
 
-// sides are the two states that a request is about.
+// sides reads the old and the new state that the request selects.
 func (r *Reader) sides(ctx context.Context, q CompareRequest, s *environment.Scope, view *environment.View) (from, to side, err error) {
 	switch {
 	case q.With != "":
@@ -122,6 +125,7 @@ func (r *Reader) sides(ctx context.Context, q CompareRequest, s *environment.Sco
 	return from, to, err
 }
 
+// whole is the filter that keeps a document unchanged; portable is the other one.
 func whole(n *document.Node) *document.Node { return n }
 
 // portable removes the fields that always differ between environments: identities and resolved inputs.
@@ -136,7 +140,7 @@ func portable(n *document.Node) *document.Node {
 	return n
 }
 
-// shown is a persisted document as get prints it.
+// shown decodes a stored document, filters it with part, and formats it as get does.
 func shown(path string, data []byte, part func(*document.Node) *document.Node) (string, error) {
 	n, err := document.DecodeLenient(path, data)
 	if err != nil {
@@ -145,6 +149,7 @@ func shown(path string, data []byte, part func(*document.Node) *document.Node) (
 	return string(document.InspectionYAML(part(n))), nil
 }
 
+// desiredSide returns the desired documents of a view, filtered with part, as a side with that name.
 func desiredSide(view *environment.View, name string, part func(*document.Node) *document.Node) (side, error) {
 	out := side{name: name, files: map[string]string{}}
 	for _, unit := range view.State.Names() {
@@ -160,7 +165,7 @@ func desiredSide(view *environment.View, name string, part func(*document.Node) 
 	return out, nil
 }
 
-// sideAt is the desired state at a commit of the ref.
+// sideAt returns the desired state at a commit of the desired branch.
 func (r *Reader) sideAt(ctx context.Context, s *environment.Scope, head *gitstate.Snapshot, revision string) (side, error) {
 	full, err := r.Environments.Store.ResolveIn(ctx, head.Revision(), revision)
 	if err != nil {
@@ -178,7 +183,7 @@ func (r *Reader) sideAt(ctx context.Context, s *environment.Scope, head *gitstat
 	return desiredSide(view, full[:12], whole)
 }
 
-// appliedSide has each Unit as it was when its driver ran last.
+// appliedSide returns each Unit's document in the version that its Receipt records.
 func (r *Reader) appliedSide(ctx context.Context, view *environment.View) (side, error) {
 	out := side{name: "applied", files: map[string]string{}}
 	trees := map[string]*gitstate.Snapshot{}

@@ -84,7 +84,7 @@ func (c customColumn) cell(value any) (string, error) {
 	var texts []string
 	for _, result := range results {
 		for _, v := range result {
-			if !v.IsValid() || v.Kind() == reflect.Interface && v.IsNil() {
+			if !v.IsValid() || (v.Kind() == reflect.Interface && v.IsNil()) {
 				continue
 			}
 			var b bytes.Buffer
@@ -100,7 +100,7 @@ func (c customColumn) cell(value any) (string, error) {
 	return strings.Join(texts, ","), nil
 }
 
-// relaxedPath parses a JSONPath; without braces it is a path alone.
+// relaxedPath parses a JSONPath expression. As in kubectl, the braces and the leading dot are optional.
 func relaxedPath(output, expression string) (*jsonpath.JSONPath, error) {
 	relaxed := expression
 	if !strings.Contains(relaxed, "{") {

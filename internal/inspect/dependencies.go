@@ -23,13 +23,15 @@ type Dependencies struct {
 	whole bool
 }
 
-// Select returns the Dependencies of targets, or without any those of all Units. Unknown targets and producers are errors.
+// Select returns the Dependencies of the targets, or of all Units if there are none. Unknown targets and producers are errors.
 func (d Dependencies) Select(all *graph.Graph, targets []string, depth int) (Dependencies, error) {
-	if d.whole = len(targets) == 0; d.whole {
+	d.whole = len(targets) == 0
+	if d.whole {
 		targets = slices.DeleteFunc(all.Nodes(), resource.IsExternal)
 	}
 	targets = slices.Sorted(slices.Values(targets))
-	d.Targets, d.Depth = slices.Compact(targets), depth
+	d.Targets = slices.Compact(targets)
+	d.Depth = depth
 	for _, t := range d.Targets {
 		if !all.Has(t) {
 			return d, &NotFoundError{Family: "unit", Name: t, Where: "environment " + d.Environment, Known: all.Nodes()}
@@ -39,7 +41,7 @@ func (d Dependencies) Select(all *graph.Graph, targets []string, depth int) (Dep
 	if err != nil {
 		return d, err
 	}
-	if missing := followed(all, d.Targets, depth); len(missing) > 0 {
+	if missing := missingProducers(all, d.Targets, depth); len(missing) > 0 {
 		return d, fmt.Errorf("unit %s needs %q, which environment %s does not define%s", missing[0].Consumer, missing[0].Producer,
 			d.Environment, suggest(missing[0].Producer, all.Nodes()))
 	}
@@ -47,8 +49,8 @@ func (d Dependencies) Select(all *graph.Graph, targets []string, depth int) (Dep
 	return d, nil
 }
 
-// followed returns the edges to unknown producers within the depth limit.
-func followed(all *graph.Graph, targets []string, depth int) []graph.Edge {
+// missingProducers returns the edges to unknown producers within the depth limit.
+func missingProducers(all *graph.Graph, targets []string, depth int) []graph.Edge {
 	if depth == 0 {
 		return nil
 	}
@@ -80,8 +82,8 @@ func (d Dependencies) Tree(paint func(string) string) string {
 	return t.text.String()
 }
 
-// consumersFirst returns the targets that no Unit reads, followed by those that only a cycle or the depth limit can keep out of
-// their trees.
+// consumersFirst returns the targets without consumers, followed by the others. One of the others starts its own tree only
+// if a cycle or the depth limit kept it out of the earlier trees.
 func (d Dependencies) consumersFirst() []string {
 	consumers := d.Graph.ConsumersOfAll()
 	var unread, read []string
@@ -104,6 +106,7 @@ type treeDrawing struct {
 	drawn map[string]bool
 }
 
+// branch draws the producers of node recursively. ancestors is the path from the root to node, inclusive.
 func (t *treeDrawing) branch(node, prefix string, ancestors []string) {
 	producers := t.Graph.Producers(node)
 	if t.Depth >= 0 && len(ancestors) > t.Depth && len(producers) > 0 {

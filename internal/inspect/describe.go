@@ -19,7 +19,7 @@ type Description struct {
 	Environment string `json:"environment"`
 	Unit        string `json:"unit"`
 	Kind        string `json:"kind" document:"nullzero"`
-	// Template is the result of TemplateOf.
+	// Template is the name and abbreviated digest of the StackTemplate, for a Unit of a Stack.
 	Template string             `json:"template" document:"nullzero"`
 	State    observed.Condition `json:"state"`
 	Reason   string             `json:"reason" document:"nullzero"`
@@ -63,11 +63,14 @@ func (r *Reader) Describe(ctx context.Context, t environment.Target, name string
 	if err != nil {
 		return d, err
 	}
-	d.State, d.Reason = status.Condition, status.Reason
+	d.State = status.Condition
+	d.Reason = status.Reason
 	if u == nil {
 		return d, nil // it waits for its first document
 	}
-	d.Kind, d.Producers, d.Template = u.Kind, append(u.Producers(), u.ExternalProducers()...), TemplateOf(view.State, u)
+	d.Kind = u.Kind
+	d.Producers = append(u.Producers(), u.ExternalProducers()...)
+	d.Template = TemplateOf(view.State, u)
 	if d.Desired, err = persisted(view.Desired, u.Path); err != nil {
 		return d, err
 	}

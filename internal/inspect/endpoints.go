@@ -19,7 +19,10 @@ func (r *Reader) Endpoints(ctx context.Context, t environment.Target, partition 
 	var endpoints []report.Endpoint
 	for _, result := range units {
 		u := view.State.Unit(result.Unit)
-		if u == nil || u.Metadata.Deletion != nil || partition != "" && view.State.Roots.PartitionOf(u) != partition {
+		if u == nil || u.Metadata.Deletion != nil {
+			continue
+		}
+		if partition != "" && view.State.Roots.PartitionOf(u) != partition {
 			continue
 		}
 		receipt, err := view.State.Receipt(u.Name)
@@ -44,5 +47,9 @@ func (r *Reader) Endpoints(ctx context.Context, t environment.Target, partition 
 // isPublicURL accepts web addresses without a user, parameters or a fragment, any of which may be a credential.
 func isPublicURL(text string) bool {
 	u, err := url.Parse(text)
-	return err == nil && (u.Scheme == "https" || u.Scheme == "http") && u.Host != "" && !strings.ContainsAny(text, "@?#;= ")
+	if err != nil {
+		return false
+	}
+	isHTTP := u.Scheme == "https" || u.Scheme == "http"
+	return isHTTP && u.Host != "" && !strings.ContainsAny(text, "@?#;= ")
 }

@@ -43,7 +43,7 @@ func (q *Query) Authored(env *resource.Environment, scan *observed.Scan) List {
 	return list
 }
 
-// environmentCells are the row of an Environment (docs/spec/inspection.md, section 3.2).
+// environmentCells returns the row of an Environment (docs/spec/inspection.md, section 3.2), even with an error.
 func environmentCells(name string, v *observed.Scan) ([]string, error) {
 	at := func(p observed.Plane) string {
 		if p.Revision == "" {

@@ -11,7 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// differingCommits lists the source commits of the Units that have another one in some other environment.
+// differingCommits lists the source commits of the Units that are pinned to different commits in different environments.
 func differingCommits(views map[string]*environment.View) (commits []string) {
 	byUnit := map[string][]string{}
 	for _, view := range views {
@@ -43,7 +43,8 @@ func (r *Reader) alignVersions(ctx context.Context, overview report.Overview, vi
 		}
 		files := r.comparer(view)
 		for _, status := range e.Units {
-			d, u := status.Deployed, view.State.Unit(status.Unit)
+			d := status.Deployed
+			u := view.State.Unit(status.Unit)
 			if d == nil || u.Source() == nil || !strings.HasPrefix(d.SourceRevision, d.Version) {
 				continue
 			}
@@ -63,7 +64,7 @@ func (r *Reader) alignVersions(ctx context.Context, overview report.Overview, vi
 	}
 }
 
-// comparer returns a Comparer for the files of Units, without the documents of the Project if these can be listed.
+// comparer returns a Comparer for the input files of Units. It ignores the Project's documents, unless listing them fails.
 func (r *Reader) comparer(view *environment.View) *inputs.Comparer {
 	all := inputs.NewComparer(r.Environments.Store, ownership.NewAnalyzer(r.Environments, r.Runner.Drivers), r.Runner.Drivers)
 	without, err := all.WithoutDocuments(view.Project, r.Environments.Work)

@@ -36,7 +36,7 @@ func (r *Reader) ReportInvalid(results []report.UnitResult) {
 	}
 }
 
-// InvalidUnits are the Units of a report whose evidence was changed.
+// InvalidUnits returns the names of the Units whose evidence was changed.
 func InvalidUnits(results []report.UnitResult) []string {
 	var names []string
 	for _, r := range results {
@@ -47,7 +47,7 @@ func InvalidUnits(results []report.UnitResult) []string {
 	return names
 }
 
-// Results classifies the named Units.
+// Results returns the current state of the named Units as results for a report, sorted by name.
 func Results(state *observed.State, names []string) ([]report.UnitResult, error) {
 	statuses, err := state.Statuses(names)
 	if err != nil {
@@ -60,10 +60,13 @@ func Results(state *observed.State, names []string) ([]report.UnitResult, error)
 		case observed.Wait:
 			r.Outcome = report.Waiting
 		case observed.Invalid:
-			r.Outcome, r.Err = report.Failed, invalidEvidence(state, status)
+			r.Outcome = report.Failed
+			r.Err = invalidEvidence(state, status)
 		}
 		if u := state.Unit(status.Unit); u != nil {
-			r.Kind, r.Producers, r.Template = u.Kind, u.Producers(), TemplateOf(state, u)
+			r.Kind = u.Kind
+			r.Producers = u.Producers()
+			r.Template = TemplateOf(state, u)
 			r.SourceDir = u.Spec.Path("source", "path").Str()
 		}
 		receipt, err := state.Receipt(status.Unit)
@@ -71,7 +74,8 @@ func Results(state *observed.State, names []string) ([]report.UnitResult, error)
 			return nil, err
 		}
 		if receipt != nil {
-			r.Receipt, r.ReceiptRevision = receipt.Path, state.Observed.Revision
+			r.Receipt = receipt.Path
+			r.ReceiptRevision = state.Observed.Revision
 		}
 		attempt, err := state.Attempt(status.Unit)
 		if err != nil {
@@ -84,7 +88,8 @@ func Results(state *observed.State, names []string) ([]report.UnitResult, error)
 	return out, nil
 }
 
-// TemplateOf is the template that a Unit of a Stack is made from, with the beginning of its content digest; "" for any other Unit.
+// TemplateOf returns the StackTemplate of a Unit as "name@digest", with the digest abbreviated. It returns "" if the Unit
+// belongs to no Stack, or if the Stack cannot be read.
 func TemplateOf(state *observed.State, u *observed.Unit) string {
 	owner := u.Metadata.Owner
 	roots, err := state.Roots.All()

@@ -33,15 +33,18 @@ func (r *Reader) newExplainer(view *environment.View, verbose bool) *explainer {
 		sources: sourceHistory{reader: r, scope: view.Scope, analyzer: ownership.NewAnalyzer(r.Environments, r.Runner.Drivers)}}
 }
 
-// explain returns the lines below a Unit's READY line; none for other Units.
+// explain returns the lines that status prints below a Unit: why it is ready and, if verbose, its template.
 func (x *explainer) explain(ctx context.Context, status observed.Status) ([]report.Note, error) {
 	notes, err := x.explainReady(ctx, status)
-	if u := x.view.State.Unit(status.Unit); err == nil && u != nil && x.verbose {
+	if err != nil {
+		return notes, err
+	}
+	if u := x.view.State.Unit(status.Unit); u != nil && x.verbose {
 		if template := TemplateOf(x.view.State, u); template != "" {
 			notes = append(notes, report.Note{Word: "TEMPLATE", Text: template})
 		}
 	}
-	return notes, err
+	return notes, nil
 }
 
 // explainReady returns the explanation of a ready Unit, and nothing for other Units.
@@ -64,7 +67,8 @@ func (x *explainer) explainReady(ctx context.Context, status observed.Status) ([
 	if prior == nil {
 		return []report.Note{{Word: "CAUSE", Text: noPriorUnit}}, nil
 	}
-	before, now := pinnedRevision(prior), pinnedRevision(current.Unit)
+	before := pinnedRevision(prior)
+	now := pinnedRevision(current.Unit)
 	notes := []report.Note{
 		{Word: "LAST", Text: "desired " + x.described(ctx, receipt.DesiredRevision) + "; source " + x.described(ctx, before)},
 		{Word: "CURRENT", Text: "desired " + x.described(ctx, x.view.Desired.Revision()) + "; source " + x.described(ctx, now)},
@@ -83,7 +87,7 @@ func (x *explainer) lines(word string, texts []string) []report.Note {
 	return limited(word, texts, x.verbose)
 }
 
-// limited makes a line of each text, and one that counts those left out.
+// limited returns a note for each text. Unless verbose, it keeps the first mostOfEach and adds a note that counts the rest.
 func limited(word string, texts []string, verbose bool) []report.Note {
 	shown := len(texts)
 	if !verbose && shown > mostOfEach {
@@ -118,7 +122,7 @@ func pinnedRevision(u *resource.Unit) string {
 	return ""
 }
 
-// specification is the part of a Unit's spec that its authors write.
+// specification returns a Unit's spec without its source and its resolved inputs.
 func specification(u *resource.Unit) *document.Node {
 	return u.Spec.Without("source").Without("resolvedInputs")
 }

@@ -8,18 +8,21 @@ import (
 )
 
 // causes lists the differences between two desired documents of one Unit (docs/spec/inspection.md, section 6). filesChanged reports a
-// change in its input files, and beside lists the changed external inputs.
-func causes(prior, current *resource.Unit, filesChanged bool, beside []string) []string {
+// change in its input files, and external lists the changed external inputs.
+func causes(prior, current *resource.Unit, filesChanged bool, external []string) []string {
 	var out []string
-	a, b := prior.Source(), current.Source()
-	if prior.Kind != current.Kind || a != nil && b != nil && a.DriverVersion != b.DriverVersion {
+	oldSource := prior.Source()
+	newSource := current.Source()
+	haveSources := oldSource != nil && newSource != nil
+	versionChanged := haveSources && oldSource.DriverVersion != newSource.DriverVersion
+	if prior.Kind != current.Kind || versionChanged {
 		out = append(out, "reconciliation driver changed")
 	}
-	hashChanged := a != nil && b != nil && a.InputHash != b.InputHash
+	hashChanged := haveSources && oldSource.InputHash != newSource.InputHash
 	if hashChanged && filesChanged {
 		out = append(out, "source inputs changed")
 	}
-	out = append(out, beside...)
+	out = append(out, external...)
 	resolved := func(key string) []string {
 		return document.ChangedKeys(prior.Spec.Path("resolvedInputs", key), current.Spec.Path("resolvedInputs", key))
 	}
@@ -52,7 +55,8 @@ func changedFields(at string, a, b *document.Node) []string {
 	if document.Equal(a, b) {
 		return nil
 	}
-	if a.IsNull() || b.IsNull() || a.Kind != document.Map || b.Kind != document.Map {
+	isMap := func(n *document.Node) bool { return !n.IsNull() && n.Kind == document.Map }
+	if !isMap(a) || !isMap(b) {
 		return []string{at}
 	}
 	var out []string

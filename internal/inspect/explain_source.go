@@ -23,18 +23,20 @@ type sourceHistory struct {
 	analyzer *ownership.Analyzer
 }
 
-// changedFiles compares a Unit's inputs at two revisions: "M", "A" or "D", a tab, and the path, sorted by path.
+// changedFiles compares a Unit's input files at two revisions with compareInputs. It returns nil if either set is unknown.
 func (h *sourceHistory) changedFiles(ctx context.Context, before, now string, u *resource.Unit) []string {
 	if before == "" || now == "" || before == now {
 		return nil
 	}
-	old, new := h.inputs(ctx, before, u), h.inputs(ctx, now, u)
+	old := h.inputs(ctx, before, u)
+	new := h.inputs(ctx, now, u)
 	if old == nil || new == nil {
 		return nil
 	}
 	return compareInputs(old, new)
 }
 
+// compareInputs returns a line for each file that differs, sorted by path: "M", "A" or "D", a tab, and the path.
 func compareInputs(old, new map[string]source.File) []string {
 	var paths []string
 	for path := range old {
@@ -60,7 +62,7 @@ func compareInputs(old, new map[string]source.File) []string {
 	return out
 }
 
-// commits are the commits between two revisions that changed the Unit's inputs, newest first, merges left out.
+// commits lists the commits between two revisions that changed the Unit's inputs, newest first. It skips merge commits.
 func (h *sourceHistory) commits(ctx context.Context, before, now string, u *resource.Unit) []string {
 	var out []string
 	seen := 0
@@ -73,7 +75,8 @@ func (h *sourceHistory) commits(ctx context.Context, before, now string, u *reso
 		if len(parents) != 1 {
 			return true, nil
 		}
-		old, new := h.inputs(ctx, parents[0], u), h.inputs(ctx, c.Revision(), u)
+		old := h.inputs(ctx, parents[0], u)
+		new := h.inputs(ctx, c.Revision(), u)
 		if len(compareInputs(old, new)) > 0 {
 			out = append(out, report.Abbreviate(c.Revision())+" "+c.Subject())
 		}

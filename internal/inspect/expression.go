@@ -21,7 +21,8 @@ const (
 // ParseOutput parses the value of -o: NAME or NAME=EXPRESSION.
 func (q *Query) ParseOutput(text string) error {
 	name, expression, given := strings.Cut(text, "=")
-	q.Output, q.Expression = Output(name), expression
+	q.Output = Output(name)
+	q.Expression = expression
 	switch q.Output {
 	case Table, Wide, YAML, JSON, Name:
 		if !given {
@@ -83,7 +84,7 @@ func (q *Query) evaluate(n *document.Node) ([]byte, error) {
 	return b.Bytes(), nil
 }
 
-// plain is a document as Go values that expressions can compare: int64 for integers that fit, else float64.
+// plain converts a document to Go maps, slices and scalars for expressions. An integer becomes an int64 if it fits, else a float64.
 func plain(n *document.Node) any {
 	if n == nil {
 		return nil

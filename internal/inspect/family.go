@@ -95,7 +95,7 @@ func readsObserved(f Family, rows bool) bool {
 	return false
 }
 
-// takesObserved reports whether an override of the observed plane means anything to a family.
+// takesObserved reports whether a family accepts --observed-ref and --observed-revision.
 func takesObserved(f Family) bool {
 	return f != observed.StackTemplateFamily && f != observed.PromotionFamily
 }

@@ -53,7 +53,7 @@ func (r *Reader) Get(ctx context.Context, q Query) (List, error) {
 	if err := g.collect(ctx); err != nil {
 		return List{}, err
 	}
-	if q.Artifacts && g.described {
+	if q.Artifacts && g.noArtifacts {
 		return List{}, fmt.Errorf("the Receipt of %s describes no artifacts: a Unit of its kind makes none, or has made none yet", q.Name)
 	}
 	if q.Name != "" && len(g.list.Items) == 0 && len(g.list.Errors) == 0 {
@@ -69,7 +69,7 @@ func (r *Reader) Get(ctx context.Context, q Query) (List, error) {
 	return g.list, ctx.Err()
 }
 
-// keepNamed keeps the documents that were asked for by several names.
+// keepNamed filters the list by Query.Names. It returns a NotFoundError for a name that matches nothing.
 func (g *getter) keepNamed(where string) error {
 	if g.Names == nil {
 		return nil
@@ -103,13 +103,13 @@ type getter struct {
 	targets []getTarget
 	heads   map[string]*gitstate.Snapshot
 	list    List
-	// described is set if the requested Receipt exists and has no artifacts.
-	described bool
-	// unasked is the forge's first error, which applies to all environments.
-	unasked error
+	// noArtifacts is set if the requested Receipt exists and has no artifacts.
+	noArtifacts bool
+	// forgeErr is the forge's first error, which applies to all environments.
+	forgeErr error
 }
 
-// A getTarget is one environment of the answer.
+// A getTarget is an environment that the query reads, with its refs.
 type getTarget struct {
 	environment *resource.Environment
 	refs        resource.Refs
@@ -118,24 +118,33 @@ type getTarget struct {
 // open reads the Environments. If there are several, an invalid one does not fail the query.
 func (g *getter) open(names []string, several bool) error {
 	for _, name := range names {
-		env, _, err := environment.Load(g.reader.Environments.Work, g.project, name)
-		var refs resource.Refs
-		if err == nil {
-			refs, err = g.project.Refs(env, g.overrides())
-		}
-		switch {
-		case err == nil:
-			g.targets = append(g.targets, getTarget{env, refs})
-		case several:
+		target, err := g.loadTarget(name)
+		if err != nil {
+			if !several {
+				return err
+			}
 			g.list.Add(List{Errors: []error{err}})
-		default:
-			return err
+			continue
 		}
+		g.targets = append(g.targets, target)
 	}
 	return nil
 }
 
-// overrides are the other refs that the query names, of the planes that it reads.
+// loadTarget reads an Environment and determines its refs.
+func (g *getter) loadTarget(name string) (getTarget, error) {
+	env, _, err := environment.Load(g.reader.Environments.Work, g.project, name)
+	if err != nil {
+		return getTarget{}, err
+	}
+	refs, err := g.project.Refs(env, g.overrides())
+	if err != nil {
+		return getTarget{}, err
+	}
+	return getTarget{env, refs}, nil
+}
+
+// overrides returns the query's --desired-ref and --observed-ref, each only if the query reads that branch.
 func (g *getter) overrides() resource.RefOverrides {
 	var o resource.RefOverrides
 	if g.ReadsDesired() {
@@ -163,6 +172,7 @@ func (g *getter) fetch(ctx context.Context) error {
 	return err
 }
 
+// collect runs the query on each environment and adds the results to g.list.
 func (g *getter) collect(ctx context.Context) error {
 	for _, t := range g.targets {
 		scan, err := g.scan(ctx, t)
@@ -200,9 +210,9 @@ func (g *getter) collect(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		if q := query; q.Artifacts && len(list.Items)+len(list.Errors) == 0 {
-			if r, err := scan.Receipt(q.Name); err == nil && r != nil {
-				g.described = true
+		if query.Artifacts && len(list.Items)+len(list.Errors) == 0 {
+			if r, err := scan.Receipt(query.Name); err == nil && r != nil {
+				g.noArtifacts = true
 			}
 		}
 		g.list.Add(list)
@@ -213,7 +223,8 @@ func (g *getter) collect(ctx context.Context) error {
 // held returns the lease states for a table of Units, and nil for other outputs. See heldUnits.
 func (g *getter) held(ctx context.Context, t getTarget) (func(unit string) (word, reason string), error) {
 	desired := g.heads[t.refs.Desired]
-	if !g.TellsStates() || g.DesiredRevision != "" || desired == nil || g.reader.Runner == nil || g.reader.Environments.Offline {
+	showsCurrentUnits := g.TellsStates() && g.DesiredRevision == "" && desired != nil
+	if !showsCurrentUnits || g.reader.Runner == nil || g.reader.Environments.Offline {
 		return nil, nil
 	}
 	leases, err := g.reader.Environments.OpenLeases(g.project, t.environment.Name, t.refs)
@@ -250,7 +261,8 @@ func (g *getter) scan(ctx context.Context, t getTarget) (*observed.Scan, error) 
 	return scan, g.reader.Environments.CheckInputs(ctx, s, scan.State, g.heads[t.refs.Desired])
 }
 
-// plane is a ref at its head, or at an older revision that was asked for. A ref that was named must exist.
+// plane returns the tree of a ref at its head, or at revision if that is set. The tree is empty unless read is set.
+// named means that the user specified the ref. A missing ref is an error if it is named or has a revision, and otherwise empty.
 func (g *getter) plane(ctx context.Context, t getTarget, read bool, ref string, named bool, revision string) (observed.Plane, error) {
 	snapshot := g.heads[ref]
 	unknown := g.reader.Environments.NotFetched(ref, snapshot)
@@ -280,10 +292,15 @@ func (g *getter) plane(ctx context.Context, t getTarget, read bool, ref string, 
 	return observed.Plane{Ref: ref, Revision: snapshot.Revision(), Tree: snapshot}, nil
 }
 
-// notFound collects the existing names for a suggestion.
+// notFound returns the error for an unknown name. It repeats the query without the name, to suggest existing ones.
 func (g *getter) notFound(ctx context.Context, where string) error {
 	all := *g
-	all.Name, all.Output, all.Artifact, all.Artifacts, all.Labels, all.list = "", Name, "", false, nil, List{}
+	all.Name = ""
+	all.Output = Name
+	all.Artifact = ""
+	all.Artifacts = false
+	all.Labels = nil
+	all.list = List{}
 	if g.OfEnvironments() {
 		for _, t := range g.targets {
 			all.list.Add(all.Authored(t.environment, nil))

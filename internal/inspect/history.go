@@ -120,7 +120,7 @@ func (r *Reader) unknownUnit(ctx context.Context, view *environment.View, name s
 		events[0].Revision[:12], events[0].What, name, view.Environment)
 }
 
-// neverResolved is the error that a Unit without history is unknown, nil for one that waits for its first document.
+// neverResolved returns the "unknown Unit" error for a Unit without history, or nil if the Unit waits for its first document.
 func (r *Reader) neverResolved(s *environment.Scope, head *gitstate.Snapshot, unit string) error {
 	view, err := r.Environments.ReadAt(s, head, nil)
 	if err != nil {
@@ -132,6 +132,7 @@ func (r *Reader) neverResolved(s *environment.Scope, head *gitstate.Snapshot, un
 	return s.UnknownUnit(unit, view.State.Names())
 }
 
+// event describes the desired commit at by comparing it with its parent, before.
 func (r *Reader) event(at, before *gitstate.Snapshot) Event {
 	e := Event{Revision: at.Revision(), Time: at.Time(), By: cmp.Or(publish.Requester(at.Message()), at.Author()),
 		What: at.Subject(), Units: []string{}}

@@ -13,7 +13,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// An Item is one document with its place, and its row when a table was asked for.
+// An Item is one result of a Query: a document or its table row, and the location of the document.
 type Item struct {
 	Family Family
 	// Environment is "" for the project's own documents.

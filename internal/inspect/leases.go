@@ -45,8 +45,10 @@ func (r *Reader) Leases(ctx context.Context, s *environment.Scope, desired, obse
 	return out, nil
 }
 
+// leaseReport describes a lease for a report. Since stays zero if the time of acquisition cannot be determined exactly.
 func (r *Reader) leaseReport(ctx context.Context, s *environment.Scope, held leases.Lease, known leases.Holding) report.Lease {
-	l, ended := held.EffectLease, held.Ended
+	l := held.EffectLease
+	ended := held.Ended
 	out := report.Lease{Unit: l.QualifiedName, UID: l.UID, Token: l.Token, Owner: l.Owner, Page: r.Runner.Leases.RunPage(l), Ended: ended,
 		Over: ended || known == leases.HolderOver}
 	ctx, cancel := context.WithTimeout(ctx, leases.LookupTimeout)
@@ -57,7 +59,8 @@ func (r *Reader) leaseReport(ctx context.Context, s *environment.Scope, held lea
 	return out
 }
 
-// heldUnits marks leased Units as RUNNING while the holder may be active, and as LEASED once it has ended.
+// heldUnits returns a function that looks up the status word and the reason for a Unit's lease. The word is RUNNING while the
+// holder may be active, LEASED once it has ended, and "" without a lease.
 func (r *Reader) heldUnits(ctx context.Context, s *environment.Scope, desired,
 	observed *gitstate.Snapshot) (func(unit string) (word, reason string), error) {
 	held, err := r.Leases(ctx, s, desired, observed)

@@ -17,7 +17,7 @@ import (
 // PendingMoves are the renames that the documents ask for with movedFrom, and that an environment has not received yet, for example
 // because they wait for a promotion or a review. The earlier name has no document, but it was not removed (docs/spec/moves.md).
 type PendingMoves struct {
-	// heirs returns the new names by the Unit or Stack that a deletion would mark.
+	// heirs returns the new names. The key is the Unit or Stack whose deletion would destroy the renamed Unit.
 	heirs func() map[deletionTarget]string
 }
 
@@ -33,10 +33,10 @@ func NewPendingMoves(tree *authored.Tree, s *environment.Scope, state *observed.
 	})}
 }
 
-// Heir returns the name that takes over a Unit, a Stack or one of a Stack's Units, or "".
+// Heir returns the new name of a Unit or Stack with a pending rename, or that of the Stack's renamed Unit. Otherwise it returns "".
 func (m PendingMoves) Heir(kind, name string) string { return m.heirs()[deletionTarget{kind, name}] }
 
-// Or extends a test for documents to the Units that cannot be deleted without destroying a renamed one.
+// Or wraps isAuthored, so that a Unit also counts as authored if deleting it would destroy a Unit with a pending rename.
 func (m PendingMoves) Or(isAuthored func(unit string) bool) func(unit string) bool {
 	return func(unit string) bool { return isAuthored(unit) || m.heirs()[targetOf(unit)] != "" }
 }
@@ -59,7 +59,8 @@ type moveFinder struct {
 }
 
 func (f *moveFinder) readDocuments() {
-	environments, name := f.scope.Project.EnvironmentsPath, f.scope.Environment
+	environments := f.scope.Project.EnvironmentsPath
+	name := f.scope.Environment
 	for _, u := range authored.Units(f.tree, authored.UnitsOf(environments, name)) {
 		f.add(u.Name, u.Spec.Get("movedFrom").Str())
 	}
@@ -68,8 +69,8 @@ func (f *moveFinder) readDocuments() {
 	}
 }
 
-// add records a move from the first of the names that is desired. There is none once the heir has moved: the earlier name then
-// belongs to another Unit.
+// add records a rename to heir from the first of names that is a desired Unit. It records nothing if heir was already
+// renamed, because the earlier name then belongs to another Unit.
 func (f *moveFinder) add(heir string, names ...string) {
 	if u := f.state.Unit(heir); u != nil && len(u.Metadata.FormerNames()) > 0 {
 		return

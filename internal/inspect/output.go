@@ -36,7 +36,7 @@ func (q *Query) Write(w io.Writer, list List) error {
 	return nil
 }
 
-// encode writes a document in the form that was asked for. A table cannot hold one, so it is YAML then.
+// encode formats a document in the requested output. The table outputs fall back to YAML.
 func (q *Query) encode(n *document.Node) ([]byte, error) {
 	switch q.Output {
 	case JSON:
@@ -49,7 +49,8 @@ func (q *Query) encode(n *document.Node) ([]byte, error) {
 
 // node is the one exact document that was asked for (docs/spec/inspection.md, section 5.1), or a ResourceList (5.2).
 func (q *Query) node(list List) *document.Node {
-	if q.Name != "" && !q.AsList && !q.Artifacts && len(list.Items) == 1 {
+	wantsOne := q.Name != "" && !q.AsList && !q.Artifacts
+	if wantsOne && len(list.Items) == 1 {
 		return list.Items[0].Document
 	}
 	items := make([]*document.Node, len(list.Items))
@@ -101,7 +102,7 @@ func names(list List) []byte {
 	return []byte(b.String())
 }
 
-// tables are the tables of all families, or the one that was asked for (docs/spec/inspection.md, section 3.1).
+// tables renders one table for each family in the list (docs/spec/inspection.md, section 3.1).
 func (q *Query) tables(list List) []byte {
 	if len(list.Items) == 0 && q.NoHeaders {
 		return nil // a script could mistake a message for a name

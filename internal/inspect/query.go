@@ -36,8 +36,8 @@ type Query struct {
 	Selector string
 	// Name is a qualified name, "" for all.
 	Name string
-	// Names keeps the documents with one of these names, where Name is empty; nil keeps all. Those of "all" begin with the family in the
-	// singular, as unit/app.
+	// Names selects several documents if Name is empty; nil selects all. With the selector "all", each name begins with its
+	// family, as in unit/app.
 	Names []string
 	// NoHeaders leaves the headings out of tables.
 	NoHeaders bool
@@ -45,7 +45,7 @@ type Query struct {
 	Producer        string
 	Environment     string
 	AllEnvironments bool
-	// The overrides name other refs, and older commits of them; "" is none.
+	// These fields select other refs than the environment's, or older commits of them. Each may be "".
 	DesiredRef, DesiredRevision   string
 	ObservedRef, ObservedRevision string
 	Output                        Output
@@ -71,7 +71,10 @@ type Query struct {
 // TellsStates reports whether the answer is a table that has Units.
 func (q *Query) TellsStates() bool {
 	chosen, err := selected(q.Selector)
-	return err == nil && q.rows() && slices.Contains(chosen, observed.UnitFamily)
+	if err != nil {
+		return false // Check reports an unknown selector
+	}
+	return q.rows() && slices.Contains(chosen, observed.UnitFamily)
 }
 
 // rows reports whether the answer is a table.
@@ -79,6 +82,7 @@ func (q *Query) rows() bool {
 	return (q.Output == Table || q.Output == Wide) && !q.ofReceipt()
 }
 
+// documents reports whether the output needs the contents of the documents.
 func (q *Query) documents() bool {
 	return !q.rows() && q.Output != Name
 }
@@ -92,7 +96,10 @@ func (q *Query) Check() error {
 	if err != nil {
 		return err
 	}
-	desired, seen := q.DesiredRef != "" || q.DesiredRevision != "", q.ObservedRef != "" || q.ObservedRevision != ""
+	overridesDesired := q.DesiredRef != "" || q.DesiredRevision != ""
+	overridesObserved := q.ObservedRef != "" || q.ObservedRevision != ""
+	overridesRefs := overridesDesired || overridesObserved
+	namesEnvironment := q.Environment != "" || q.AllEnvironments
 	family := chosen[0]
 	if q.Selector == "all" {
 		family = ""
@@ -100,16 +107,16 @@ func (q *Query) Check() error {
 	switch {
 	case q.AsList && (q.rows() || q.Output == Name):
 		return errors.New("--as-list needs -o yaml or -o json")
-	case family == EnvironmentFamily && (q.Environment != "" || q.AllEnvironments || desired || seen):
+	case family == EnvironmentFamily && (namesEnvironment || overridesRefs):
 		return errors.New("environments are those of the working tree: leave out --environment, --all-environments and every ref or revision")
 	case family == EnvironmentFamily:
-	case q.Environment == "" && !q.AllEnvironments:
+	case !namesEnvironment:
 		return fmt.Errorf("specify an environment: --environment NAME, or --all-environments for %s of all", q.Selector)
 	case q.Environment != "" && q.AllEnvironments:
 		return errors.New("--environment and --all-environments exclude each other")
-	case q.AllEnvironments && (desired || seen):
+	case q.AllEnvironments && overridesRefs:
 		return errors.New("refs and revisions belong to one environment: name it with --environment in place of --all-environments")
-	case seen && family != "" && !takesObserved(family):
+	case overridesObserved && family != "" && !takesObserved(family):
 		return fmt.Errorf("%s does not depend on the observed ref: leave out --observed-ref and --observed-revision", q.Selector)
 	}
 	switch {

@@ -70,7 +70,8 @@ func (r *Reader) Dependencies(ctx context.Context, asked DependenciesRequest) (D
 	return d.Select(all, asked.Units, asked.Depth)
 }
 
-// desiredDependencies are those that the desired Units were resolved with, and those that Stacks declare.
+// desiredDependencies returns the dependency graph of the desired Units, and the desired commit. The edges come from
+// resolved inputs and from the dependencies that Stacks declare.
 func (r *Reader) desiredDependencies(ctx context.Context, t environment.Target) (*graph.Graph, string, error) {
 	p, err := r.Environments.View(ctx, t)
 	if err != nil {

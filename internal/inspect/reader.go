@@ -20,7 +20,7 @@ type Reader struct {
 	Reviews func(ctx context.Context, desired string, candidates []string) (map[string]forge.Review, error)
 	// Emit receives the events.
 	Emit func(report.Event)
-	// Inputs is the source of a commit as Units hash it, without the documents of the environment.
+	// Inputs indexes the files of a commit that count towards input hashes. The environment's documents are excluded.
 	Inputs func(commit *gitstate.Snapshot, s *environment.Scope) (*source.Index, error)
 	// Previewer builds the candidates that status compares with the desired state.
 	Previewer Previewer

@@ -21,9 +21,12 @@ func (c *collector) stack(s *observed.Root) {
 			observation = invalid
 		}
 		ref := s.Spec.Get("templateRef")
-		template, digest := orDash(ref.Get("name").Str()), ref.Get("contentDigest").Str()
-		declared, bound := members(s.Spec.Path("structuralProjection", "units")), members(s.Spec.Path("activeProjection", "units"))
-		partition, state := c.partition(s.Metadata), observed.Lifecycle(s.Metadata)
+		template := orDash(ref.Get("name").Str())
+		digest := ref.Get("contentDigest").Str()
+		declared := members(s.Spec.Path("structuralProjection", "units"))
+		bound := members(s.Spec.Path("activeProjection", "units"))
+		partition := c.partition(s.Metadata)
+		state := observed.Lifecycle(s.Metadata)
 		if c.Output != Wide {
 			return []string{s.Name, template, shortDigest(digest), partition,
 				fmt.Sprintf("%d/%d", len(bound), len(declared)), observation, state}
@@ -46,6 +49,7 @@ func members(n *document.Node) []document.Field {
 	return out
 }
 
+// structural returns the STRUCTURAL cell of a Stack: the digests of its structural projection, and its declared Units.
 func structural(projection *document.Node, units []document.Field) string {
 	identity := projection.Get("identity")
 	return fmt.Sprintf("projection=%s context=%s units=%s", shortDigest(identity.Get("projectionDigest").Str()),
@@ -53,6 +57,7 @@ func structural(projection *document.Node, units []document.Field) string {
 		each(units, ",", func(f document.Field) string { return f.Key + ":" + f.Value.Get("kind").Str() }))
 }
 
+// active returns the ACTIVE cell of a Stack: the digests of its active projection, and the Units in it.
 func active(projection *document.Node, units []document.Field) string {
 	if projection.IsNull() {
 		return "-"
@@ -64,12 +69,14 @@ func active(projection *document.Node, units []document.Field) string {
 		}))
 }
 
+// topology returns the TOPOLOGY cell of a Stack, with "unit<-dependencies" for each Unit.
 func topology(units []document.Field) string {
 	return each(units, ";", func(f document.Field) string {
 		return f.Key + "<-" + orDash(strings.Join(f.Value.Get("dependsOn").Strs(), ","))
 	})
 }
 
+// each joins the text of all Units with separator, or returns "-" if there are none.
 func each(units []document.Field, separator string, text func(document.Field) string) string {
 	parts := make([]string, len(units))
 	for i, f := range units {
@@ -83,8 +90,11 @@ func (c *collector) template(t *observed.Root) {
 		Type: resource.CoreAPI + "/StackTemplate"}
 	c.add(c.scan.Desired, item, t.Metadata.Labels, func() []string {
 		digest := t.Spec.Get("contentDigest").Str()
-		parameters, units := fmt.Sprint(len(t.Spec.Get("parameters").Items())), fmt.Sprint(len(members(t.Spec.Get("unitTemplates"))))
-		partition, references, state := c.partition(t.Metadata), c.references(t), observed.Lifecycle(t.Metadata)
+		parameters := fmt.Sprint(len(t.Spec.Get("parameters").Items()))
+		units := fmt.Sprint(len(members(t.Spec.Get("unitTemplates"))))
+		partition := c.partition(t.Metadata)
+		references := c.references(t)
+		state := observed.Lifecycle(t.Metadata)
 		if c.Output != Wide {
 			return []string{t.Name, shortDigest(digest), sourceContext(t, shortRevision), parameters, units, partition, references, state}
 		}
@@ -95,7 +105,7 @@ func (c *collector) template(t *observed.Root) {
 	})
 }
 
-// references are the Stacks that select a template and agree with it.
+// references returns the REFERENCES cell of a template: the Stacks that have a valid reference to it.
 func (c *collector) references(t *observed.Root) string {
 	var names []string
 	for name, stack := range c.scan.Stacks {
@@ -107,6 +117,7 @@ func (c *collector) references(t *observed.Root) string {
 	return orDash(strings.Join(names, ","))
 }
 
+// sourceContext returns the SOURCE cell of a template, "repository@revision". The function revision formats the commit.
 func sourceContext(t *observed.Root, revision func(string) string) string {
 	context := t.Spec.Get("sourceContext")
 	if context.IsNull() {
@@ -117,7 +128,8 @@ func sourceContext(t *observed.Root, revision func(string) string) string {
 
 // acquisition describes where a template came from (docs/spec/inspection.md, section 3.2).
 func acquisition(a *document.Node) string {
-	requested, resolved := a.Get("requestedSource"), a.Get("resolvedSource")
+	requested := a.Get("requestedSource")
+	resolved := a.Get("resolvedSource")
 	digest := orDash(a.Get("documentDigest").Str())
 	mode := firstKey(requested)
 	if mode == "" {
@@ -125,7 +137,8 @@ func acquisition(a *document.Node) string {
 	}
 	switch mode {
 	case "fromGit":
-		asked, got := requested.Get("fromGit"), resolved.Get("fromGit")
+		asked := requested.Get("fromGit")
+		got := resolved.Get("fromGit")
 		either := func(key string) string {
 			if s := got.Get(key).Str(); s != "" {
 				return s

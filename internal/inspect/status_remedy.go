@@ -23,12 +23,13 @@ func (r *Reader) remedy(s *environment.Scope, state *observed.State, status obse
 	if s.Configuration.ChangeGate == resource.PullRequestGate {
 		apply = report.RemedyMerge
 	}
+	deleting := u != nil && u.Metadata.Deletion != nil
 	switch {
-	case u == nil && state.OpaqueRoot(status.Unit), u != nil && u.Metadata.Deletion != nil && !r.TearsDown(u):
+	case u == nil && state.OpaqueRoot(status.Unit), deleting && !r.TearsDown(u):
 		return report.RemedyRecover
-	case u != nil && u.Metadata.Deletion != nil && len(teardown.Blockers(state, u.Name)) > 0:
+	case deleting && len(teardown.Blockers(state, u.Name)) > 0:
 		return report.RemedyConsumer
-	case u != nil && u.Metadata.Deletion != nil:
+	case deleting:
 		return report.RemedyConverge
 	case !blocked && len(state.OutdatedInputs(status.Unit, observed.ResolveAgain, observed.AwaitProducer)) > 0:
 		return report.RemedyRollback
@@ -38,14 +39,15 @@ func (r *Reader) remedy(s *environment.Scope, state *observed.State, status obse
 		return report.RemedyPromote
 	}
 	// The reason names its producers. If all of them are deployed, only an apply is missing.
-	settled, named := true, false
+	settled := true
+	named := false
 	for _, word := range strings.FieldsFunc(reason, func(c rune) bool { return unicode.IsSpace(c) || strings.ContainsRune(`:;,"'()`, c) }) {
 		producer := state.Unit(word)
 		if producer == nil || word == status.Unit {
 			continue
 		}
 		named = true
-		if now, err := state.Status(word); err != nil || now.Condition != observed.Clean && now.Condition != observed.Materialized {
+		if now, err := state.Status(word); err != nil || (now.Condition != observed.Clean && now.Condition != observed.Materialized) {
 			settled = false
 		}
 	}

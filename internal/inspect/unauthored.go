@@ -37,7 +37,10 @@ type Deletable struct{ Kind, Name, UID string }
 // Unauthored returns the resource to delete if the document of a desired Unit, or of its Stack, was removed.
 func Unauthored(state *observed.State, unit string, isAuthored func(unit string) bool) (Deletable, bool) {
 	u := state.Unit(unit)
-	if u == nil || u.Metadata.Deletion != nil || state.Roots.PartitionOf(u) != "" || isAuthored(u.Name) {
+	if u == nil || u.Metadata.Deletion != nil {
+		return Deletable{}, false
+	}
+	if state.Roots.PartitionOf(u) != "" || isAuthored(u.Name) {
 		return Deletable{}, false
 	}
 	if owner := u.Metadata.Owner; owner != nil {
@@ -46,7 +49,8 @@ func Unauthored(state *observed.State, unit string, isAuthored func(unit string)
 	return Deletable{"Unit", u.Name, u.Metadata.UID}, true
 }
 
-// AuthoredIn returns a test for whether all documents of an environment define a Unit or its Stack, or rename it.
+// AuthoredIn returns a function that reports whether the documents define or rename a Unit or its Stack.
+// documents must be all documents of the environment.
 func (r *Reader) AuthoredIn(documents *builder.Documents, s *environment.Scope, state *observed.State) func(unit string) bool {
 	return NewPendingMoves(cmp.Or(documents.Source, r.Environments.Work), s, state, documents.Templates).Or(documents.Authors)
 }
@@ -58,10 +62,12 @@ func (r *Reader) Authored(ctx context.Context, view *environment.View, unitFiles
 	stackFiles, stacksErr := authored.ByName(r.Environments.Work, stacks)
 	inHistory := sync.OnceValue(func() map[string]bool { return r.documentsInHistory(view, unitFiles, stackFiles) })
 	return NewPendingMoves(r.Environments.Work, view.Scope, view.State, nil).Or(func(unit string) bool {
-		dir, files := authored.UnitsOf(view.Project.EnvironmentsPath, view.Environment), unitFiles
+		dir := authored.UnitsOf(view.Project.EnvironmentsPath, view.Environment)
+		files := unitFiles
 		owner := resource.StackOf(unit)
 		if owner != "" {
-			dir, files = stacks, stackFiles
+			dir = stacks
+			files = stackFiles
 		}
 		switch name := cmp.Or(owner, unit); {
 		case owner != "" && stacksErr != nil:
@@ -76,14 +82,17 @@ func (r *Reader) Authored(ctx context.Context, view *environment.View, unitFiles
 	})
 }
 
-// documentsInHistory returns the documents of Units without a source that HEAD or an earlier commit has, as paths without a suffix.
-// No record says which commit such a Unit came from. It searches only the directories that have no documents now.
+// documentsInHistory searches the history of HEAD for the documents of Units without a source, and returns the paths that it
+// finds, without their suffix. A search is needed because no record says which commit such a Unit came from. It covers only
+// the directories that have no documents now.
 func (r *Reader) documentsInHistory(view *environment.View, unitFiles, stackFiles map[string]string) map[string]bool {
 	wanted := map[string]string{} // the path without a suffix, by file
 	for _, name := range view.State.Names() {
-		stem, present := path.Join(authored.UnitsOf(view.Project.EnvironmentsPath, view.Environment), name), unitFiles
+		stem := path.Join(authored.UnitsOf(view.Project.EnvironmentsPath, view.Environment), name)
+		present := unitFiles
 		if owner := resource.StackOf(name); owner != "" {
-			stem, present = path.Join(authored.StacksOf(view.Project.EnvironmentsPath, view.Environment), owner), stackFiles
+			stem = path.Join(authored.StacksOf(view.Project.EnvironmentsPath, view.Environment), owner)
+			present = stackFiles
 		}
 		if len(present) > 0 || view.State.Unit(name).Source() != nil {
 			continue

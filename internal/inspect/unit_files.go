@@ -5,7 +5,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// UnitFiles are the files of the environment's Units in the worktree, by the names of the Units, which are their stems.
+// UnitFiles maps the name of each of the environment's Units to its file in the worktree. The name is the file's stem.
 func (r *Reader) UnitFiles(s *environment.Scope) (map[string]string, error) {
 	return authored.ByName(r.Environments.Work, authored.UnitsOf(s.Project.EnvironmentsPath, s.Environment))
 }

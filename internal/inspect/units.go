@@ -15,14 +15,16 @@ func (c *collector) unit(u *observed.Unit) {
 	item := Item{Family: observed.UnitFamily, Plane: "desired", Path: u.Path, Name: u.Name, Type: u.GVK().String()}
 	c.add(c.scan.Desired, item, u.Metadata.Labels, func() []string {
 		state, err := c.scan.UnitState(u.Name)
-		condition, reason := string(state.Condition), state.Reason
+		condition := string(state.Condition)
+		reason := state.Reason
 		if err != nil {
 			c.addErrors(err)
-			condition, reason = invalid, firstLine(err)
-		}
-		if c.Lease != nil && err == nil {
+			condition = invalid
+			reason = firstLine(err)
+		} else if c.Lease != nil {
 			if word, why := c.Lease(u.Name); word != "" {
-				condition, reason = word, why
+				condition = word
+				reason = why
 			}
 		}
 		return []string{u.Name, u.Kind, c.partition(u.Metadata), shortRevision(u.Blob), string(state.Observation), condition, reason}
@@ -48,7 +50,7 @@ func (c *collector) receipt(name string) {
 	})
 }
 
-// partitionOf is the PARTITION cell of evidence: that of its Unit.
+// partitionOf returns the PARTITION cell of a Receipt or an artifact, which is the partition of the named Unit.
 func (c *collector) partitionOf(name string) string {
 	u := c.scan.Unit(name)
 	if u == nil {
@@ -60,13 +62,15 @@ func (c *collector) partitionOf(name string) string {
 func (c *collector) artifacts() {
 	files, errs := c.scan.Artifacts()
 	for _, failure := range errs {
-		if c.wants(failure) || c.Name != "" && strings.HasPrefix(c.Name, failure.Name+"/") {
+		ofNamedProducer := c.Name != "" && strings.HasPrefix(c.Name, failure.Name+"/")
+		if c.wants(failure) || ofNamedProducer {
 			c.addErrors(failure.Err)
 		}
 	}
 	for i := range files {
 		f := &files[i]
-		if !c.named(f.Name) || c.Producer != "" && f.Producer != c.Producer {
+		otherProducer := c.Producer != "" && f.Producer != c.Producer
+		if !c.named(f.Name) || otherProducer {
 			continue
 		}
 		item := artifactItem(f)

@@ -20,7 +20,8 @@ import (
 
 // deployment describes the last successful deployment of a Unit, or returns nil if there was none.
 func (r *Reader) deployment(ctx context.Context, state *observed.State, u *observed.Unit, condition observed.Condition) (*report.Deployment, error) {
-	d, deployed := &report.Deployment{Version: "unknown"}, u.Unit
+	d := &report.Deployment{Version: "unknown"}
+	deployed := u.Unit
 	if condition != observed.Materialized {
 		receipt, err := state.Receipt(u.Name)
 		if err != nil || receipt == nil {
@@ -54,6 +55,7 @@ func (r *Reader) deployment(ctx context.Context, state *observed.State, u *obser
 	return d, nil
 }
 
+// versionReader returns the driver's function that reads a Unit's version from its source files, or nil if there is none.
 func (r *Reader) versionReader(u *resource.Unit) func(fs.FS) string {
 	return r.Runner.Drivers.Analyze(u.Kind, driver.Subject{Spec: u.Spec}).Version
 }
