@@ -28,7 +28,7 @@ func (q *Query) Collect(environment string, v *observed.Scan) (List, error) {
 		}
 	}
 	if q.ofReceipt() {
-		return c.described()
+		return c.receiptArtifacts()
 	}
 	c.list.Sort()
 	return c.list, nil
@@ -124,7 +124,7 @@ func (c *collector) add(plane observed.Plane, item Item, labels []resource.Label
 		}
 	}
 	if c.documents() {
-		n, err := persisted(plane.Tree, item.Path)
+		n, err := readStored(plane.Tree, item.Path)
 		if err != nil {
 			c.addErrors(fmt.Errorf("read %s: %w", plane.Ref, err))
 			return
@@ -137,8 +137,8 @@ func (c *collector) add(plane observed.Plane, item Item, labels []resource.Label
 	c.list.Items = append(c.list.Items, item)
 }
 
-// persisted reads a document exactly as it is stored, without defaults.
-func persisted(tree observed.Tree, path string) (*document.Node, error) {
+// readStored reads a document exactly as it is stored, without defaults.
+func readStored(tree observed.Tree, path string) (*document.Node, error) {
 	data, err := tree.ReadFile(path)
 	if err != nil {
 		return nil, err

@@ -140,8 +140,8 @@ func portable(n *document.Node) *document.Node {
 	return n
 }
 
-// shown decodes a stored document, filters it with part, and formats it as get does.
-func shown(path string, data []byte, part func(*document.Node) *document.Node) (string, error) {
+// formatDocument decodes a stored document, filters it with part, and formats it as get does.
+func formatDocument(path string, data []byte, part func(*document.Node) *document.Node) (string, error) {
 	n, err := document.DecodeLenient(path, data)
 	if err != nil {
 		return "", err
@@ -158,7 +158,7 @@ func desiredSide(view *environment.View, name string, part func(*document.Node) 
 		if err != nil {
 			return out, err
 		}
-		if out.files[unit], err = shown(path, data, part); err != nil {
+		if out.files[unit], err = formatDocument(path, data, part); err != nil {
 			return out, err
 		}
 	}
@@ -201,7 +201,7 @@ func (r *Reader) appliedSide(ctx context.Context, view *environment.View) (side,
 			if err != nil {
 				return out, err
 			}
-			if out.files[name], err = shown(u.Path, data, whole); err != nil {
+			if out.files[name], err = formatDocument(u.Path, data, whole); err != nil {
 				return out, err
 			}
 			continue
@@ -217,7 +217,7 @@ func (r *Reader) appliedSide(ctx context.Context, view *environment.View) (side,
 		if err != nil {
 			return out, fmt.Errorf("read the deployed document of %s: %w", name, err)
 		}
-		if out.files[name], err = shown(u.Path, data, whole); err != nil {
+		if out.files[name], err = formatDocument(u.Path, data, whole); err != nil {
 			return out, fmt.Errorf("read the deployed document of %s: %w", name, err)
 		}
 	}

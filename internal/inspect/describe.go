@@ -71,7 +71,7 @@ func (r *Reader) Describe(ctx context.Context, t environment.Target, name string
 	d.Kind = u.Kind
 	d.Producers = append(u.Producers(), u.ExternalProducers()...)
 	d.Template = TemplateOf(view.State, u)
-	if d.Desired, err = persisted(view.Desired, u.Path); err != nil {
+	if d.Desired, err = readStored(view.Desired, u.Path); err != nil {
 		return d, err
 	}
 	receipt, err := view.State.Receipt(name)
@@ -79,7 +79,7 @@ func (r *Reader) Describe(ctx context.Context, t environment.Target, name string
 		return d, err
 	}
 	if receipt != nil {
-		if d.Receipt, err = persisted(view.Observed, receipt.Path); err != nil {
+		if d.Receipt, err = readStored(view.Observed, receipt.Path); err != nil {
 			return d, err
 		}
 	}

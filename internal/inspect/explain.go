@@ -12,8 +12,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// mostOfEach limits the lines of each kind in a short explanation.
-const mostOfEach = 5
+// maxLinesPerKind limits the lines of each kind in a short explanation.
+const maxLinesPerKind = 5
 
 // noPriorUnit is the explanation of a Unit that has never been deployed.
 const noPriorUnit = "no prior desired unit is available for comparison"
@@ -87,11 +87,11 @@ func (x *explainer) lines(word string, texts []string) []report.Note {
 	return limited(word, texts, x.verbose)
 }
 
-// limited returns a note for each text. Unless verbose, it keeps the first mostOfEach and adds a note that counts the rest.
+// limited returns a note for each text. Unless verbose, it keeps the first maxLinesPerKind and adds a note that counts the rest.
 func limited(word string, texts []string, verbose bool) []report.Note {
 	shown := len(texts)
-	if !verbose && shown > mostOfEach {
-		shown = mostOfEach
+	if !verbose && shown > maxLinesPerKind {
+		shown = maxLinesPerKind
 	}
 	notes := make([]report.Note, 0, shown+1)
 	for _, text := range texts[:shown] {

@@ -12,8 +12,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// mostCommits bounds how far back an explanation looks for commits.
-const mostCommits = 200
+// maxCommits bounds how far back an explanation looks for commits.
+const maxCommits = 200
 
 // A sourceHistory finds the files and commits that changed the inputs of Units. It reads each revision once.
 type sourceHistory struct {
@@ -68,7 +68,7 @@ func (h *sourceHistory) commits(ctx context.Context, before, now string, u *reso
 	seen := 0
 	_ = h.reader.Environments.Store.History.Walk(ctx, now, func(c *gitstate.Snapshot) (bool, error) { // unreadable commits are omitted
 		seen++
-		if c.Revision() == before || seen > mostCommits {
+		if c.Revision() == before || seen > maxCommits {
 			return false, nil
 		}
 		parents := c.Parents()

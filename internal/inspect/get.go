@@ -195,33 +195,42 @@ func (g *getter) collect(ctx context.Context) error {
 			g.list.Add(list)
 			continue
 		}
-		if g.ReadsDesired() && g.DesiredRevision == "" {
-			s := &environment.Scope{Target: environment.Target{Environment: t.environment.Name}, Project: g.project,
-				Configuration: t.environment, Refs: t.refs}
-			if err := g.reader.Environments.CheckLost(ctx, s, g.heads); err != nil {
-				g.list.Add(List{Errors: []error{err}})
-			}
-		}
-		query := g.Query
-		if query.Lease, err = g.held(ctx, t); err != nil {
+		if err := g.collectDocuments(ctx, t, scan); err != nil {
 			return err
 		}
-		list, err := query.Collect(t.environment.Name, scan)
-		if err != nil {
-			return err
-		}
-		if query.Artifacts && len(list.Items)+len(list.Errors) == 0 {
-			if r, err := scan.Receipt(query.Name); err == nil && r != nil {
-				g.noArtifacts = true
-			}
-		}
-		g.list.Add(list)
 	}
 	return nil
 }
 
-// held returns the lease states for a table of Units, and nil for other outputs. See heldUnits.
-func (g *getter) held(ctx context.Context, t getTarget) (func(unit string) (word, reason string), error) {
+// collectDocuments adds the matching documents on one environment's branches to g.list.
+func (g *getter) collectDocuments(ctx context.Context, t getTarget, scan *observed.Scan) error {
+	if g.ReadsDesired() && g.DesiredRevision == "" {
+		s := &environment.Scope{Target: environment.Target{Environment: t.environment.Name}, Project: g.project,
+			Configuration: t.environment, Refs: t.refs}
+		if err := g.reader.Environments.CheckLost(ctx, s, g.heads); err != nil {
+			g.list.Add(List{Errors: []error{err}})
+		}
+	}
+	query := g.Query
+	var err error
+	if query.Lease, err = g.leaseStates(ctx, t); err != nil {
+		return err
+	}
+	list, err := query.Collect(t.environment.Name, scan)
+	if err != nil {
+		return err
+	}
+	if query.Artifacts && len(list.Items)+len(list.Errors) == 0 {
+		if r, err := scan.Receipt(query.Name); err == nil && r != nil {
+			g.noArtifacts = true
+		}
+	}
+	g.list.Add(list)
+	return nil
+}
+
+// leaseStates returns the lease states for a table of Units, and nil for other outputs. See heldUnits.
+func (g *getter) leaseStates(ctx context.Context, t getTarget) (func(unit string) (word, reason string), error) {
 	desired := g.heads[t.refs.Desired]
 	showsCurrentUnits := g.TellsStates() && g.DesiredRevision == "" && desired != nil
 	if !showsCurrentUnits || g.reader.Runner == nil || g.reader.Environments.Offline {

@@ -68,7 +68,7 @@ type Query struct {
 	Lease func(unit string) (word, reason string)
 }
 
-// TellsStates reports whether the answer is a table that has Units.
+// TellsStates reports whether the output is a table that includes Units, and so shows their states.
 func (q *Query) TellsStates() bool {
 	chosen, err := selected(q.Selector)
 	if err != nil {
@@ -96,28 +96,15 @@ func (q *Query) Check() error {
 	if err != nil {
 		return err
 	}
-	overridesDesired := q.DesiredRef != "" || q.DesiredRevision != ""
-	overridesObserved := q.ObservedRef != "" || q.ObservedRevision != ""
-	overridesRefs := overridesDesired || overridesObserved
-	namesEnvironment := q.Environment != "" || q.AllEnvironments
 	family := chosen[0]
 	if q.Selector == "all" {
 		family = ""
 	}
-	switch {
-	case q.AsList && (q.rows() || q.Output == Name):
+	if q.AsList && (q.rows() || q.Output == Name) {
 		return errors.New("--as-list needs -o yaml or -o json")
-	case family == EnvironmentFamily && (namesEnvironment || overridesRefs):
-		return errors.New("environments are those of the working tree: leave out --environment, --all-environments and every ref or revision")
-	case family == EnvironmentFamily:
-	case !namesEnvironment:
-		return fmt.Errorf("specify an environment: --environment NAME, or --all-environments for %s of all", q.Selector)
-	case q.Environment != "" && q.AllEnvironments:
-		return errors.New("--environment and --all-environments exclude each other")
-	case q.AllEnvironments && overridesRefs:
-		return errors.New("refs and revisions belong to one environment: name it with --environment in place of --all-environments")
-	case overridesObserved && family != "" && !takesObserved(family):
-		return fmt.Errorf("%s does not depend on the observed ref: leave out --observed-ref and --observed-revision", q.Selector)
+	}
+	if err := q.checkEnvironment(family); err != nil {
+		return err
 	}
 	switch {
 	case q.ofReceipt() && (family != observed.ReceiptFamily || q.Name == ""):
@@ -133,6 +120,29 @@ func (q *Query) Check() error {
 		return err
 	}
 	return q.checkNames(family)
+}
+
+// checkEnvironment validates the options that select environments, refs and revisions. family is "" for the selector "all".
+func (q *Query) checkEnvironment(family Family) error {
+	overridesDesired := q.DesiredRef != "" || q.DesiredRevision != ""
+	overridesObserved := q.ObservedRef != "" || q.ObservedRevision != ""
+	overridesRefs := overridesDesired || overridesObserved
+	namesEnvironment := q.Environment != "" || q.AllEnvironments
+	switch {
+	case family == EnvironmentFamily && (namesEnvironment || overridesRefs):
+		return errors.New("environments are those of the working tree: leave out --environment, --all-environments and every ref or revision")
+	case family == EnvironmentFamily:
+		return nil
+	case !namesEnvironment:
+		return fmt.Errorf("specify an environment: --environment NAME, or --all-environments for %s of all", q.Selector)
+	case q.Environment != "" && q.AllEnvironments:
+		return errors.New("--environment and --all-environments exclude each other")
+	case q.AllEnvironments && overridesRefs:
+		return errors.New("refs and revisions belong to one environment: name it with --environment in place of --all-environments")
+	case overridesObserved && family != "" && !takesObserved(family):
+		return fmt.Errorf("%s does not depend on the observed ref: leave out --observed-ref and --observed-revision", q.Selector)
+	}
+	return nil
 }
 
 func (q *Query) checkNames(family Family) error {

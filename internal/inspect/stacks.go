@@ -23,8 +23,8 @@ func (c *collector) stack(s *observed.Root) {
 		ref := s.Spec.Get("templateRef")
 		template := orDash(ref.Get("name").Str())
 		digest := ref.Get("contentDigest").Str()
-		declared := members(s.Spec.Path("structuralProjection", "units"))
-		bound := members(s.Spec.Path("activeProjection", "units"))
+		declared := sortedFields(s.Spec.Path("structuralProjection", "units"))
+		bound := sortedFields(s.Spec.Path("activeProjection", "units"))
 		partition := c.partition(s.Metadata)
 		state := observed.Lifecycle(s.Metadata)
 		if c.Output != Wide {
@@ -33,14 +33,14 @@ func (c *collector) stack(s *observed.Root) {
 		}
 		return []string{
 			s.Name, s.Metadata.UID, template, orDash(ref.Get("uid").Str()), orDash(digest), partition,
-			structural(s.Spec.Get("structuralProjection"), declared), active(s.Spec.Get("activeProjection"), bound),
-			topology(declared), observation, state,
+			structuralCell(s.Spec.Get("structuralProjection"), declared), activeCell(s.Spec.Get("activeProjection"), bound),
+			topologyCell(declared), observation, state,
 		}
 	})
 }
 
-// members returns the fields of a mapping in code point order, and none for null.
-func members(n *document.Node) []document.Field {
+// sortedFields returns the fields of a mapping in code point order, and none for null.
+func sortedFields(n *document.Node) []document.Field {
 	if n.IsNull() {
 		return nil
 	}
@@ -49,35 +49,35 @@ func members(n *document.Node) []document.Field {
 	return out
 }
 
-// structural returns the STRUCTURAL cell of a Stack: the digests of its structural projection, and its declared Units.
-func structural(projection *document.Node, units []document.Field) string {
+// structuralCell returns the STRUCTURAL cell of a Stack: the digests of its structural projection, and its declared Units.
+func structuralCell(projection *document.Node, units []document.Field) string {
 	identity := projection.Get("identity")
 	return fmt.Sprintf("projection=%s context=%s units=%s", shortDigest(identity.Get("projectionDigest").Str()),
 		shortDigest(identity.Get("projectionContextDigest").Str()),
-		each(units, ",", func(f document.Field) string { return f.Key + ":" + f.Value.Get("kind").Str() }))
+		joinUnits(units, ",", func(f document.Field) string { return f.Key + ":" + f.Value.Get("kind").Str() }))
 }
 
-// active returns the ACTIVE cell of a Stack: the digests of its active projection, and the Units in it.
-func active(projection *document.Node, units []document.Field) string {
+// activeCell returns the ACTIVE cell of a Stack: the digests of its active projection, and the Units in it.
+func activeCell(projection *document.Node, units []document.Field) string {
 	if projection.IsNull() {
 		return "-"
 	}
 	return fmt.Sprintf("projection=%s source=%s context=%s units=%s", shortDigest(projection.Get("projectionDigest").Str()),
 		shortDigest(projection.Get("sourceProjectionDigest").Str()), shortDigest(projection.Get("projectionContextDigest").Str()),
-		each(units, ",", func(f document.Field) string {
+		joinUnits(units, ",", func(f document.Field) string {
 			return f.Key + ":" + f.Value.Get("name").Str() + "@" + shortDigest(f.Value.Get("desiredDigest").Str())
 		}))
 }
 
-// topology returns the TOPOLOGY cell of a Stack, with "unit<-dependencies" for each Unit.
-func topology(units []document.Field) string {
-	return each(units, ";", func(f document.Field) string {
+// topologyCell returns the TOPOLOGY cell of a Stack, with "unit<-dependencies" for each Unit.
+func topologyCell(units []document.Field) string {
+	return joinUnits(units, ";", func(f document.Field) string {
 		return f.Key + "<-" + orDash(strings.Join(f.Value.Get("dependsOn").Strs(), ","))
 	})
 }
 
-// each joins the text of all Units with separator, or returns "-" if there are none.
-func each(units []document.Field, separator string, text func(document.Field) string) string {
+// joinUnits joins the text of all Units with separator, or returns "-" if there are none.
+func joinUnits(units []document.Field, separator string, text func(document.Field) string) string {
 	parts := make([]string, len(units))
 	for i, f := range units {
 		parts[i] = text(f)
@@ -91,7 +91,7 @@ func (c *collector) template(t *observed.Root) {
 	c.add(c.scan.Desired, item, t.Metadata.Labels, func() []string {
 		digest := t.Spec.Get("contentDigest").Str()
 		parameters := fmt.Sprint(len(t.Spec.Get("parameters").Items()))
-		units := fmt.Sprint(len(members(t.Spec.Get("unitTemplates"))))
+		units := fmt.Sprint(len(sortedFields(t.Spec.Get("unitTemplates"))))
 		partition := c.partition(t.Metadata)
 		references := c.references(t)
 		state := observed.Lifecycle(t.Metadata)

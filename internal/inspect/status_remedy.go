@@ -38,23 +38,29 @@ func (r *Reader) remedy(s *environment.Scope, state *observed.State, status obse
 	case strings.Contains(strings.ToLower(reason), "promotion"):
 		return report.RemedyPromote
 	}
-	// The reason names its producers. If all of them are deployed, only an apply is missing.
-	settled := true
+	if namedProducersDeployed(state, status.Unit, reason) {
+		return apply // nothing else is missing
+	}
+	return ""
+}
+
+// namedProducersDeployed reports whether the reason for a Unit's wait names other Units, and all of them are clean or
+// materialized. A Unit whose state cannot be read counts as not deployed.
+func namedProducersDeployed(state *observed.State, unit, reason string) bool {
+	isSeparator := func(c rune) bool { return unicode.IsSpace(c) || strings.ContainsRune(`:;,"'()`, c) }
 	named := false
-	for _, word := range strings.FieldsFunc(reason, func(c rune) bool { return unicode.IsSpace(c) || strings.ContainsRune(`:;,"'()`, c) }) {
-		producer := state.Unit(word)
-		if producer == nil || word == status.Unit {
+	allDeployed := true
+	for _, word := range strings.FieldsFunc(reason, isSeparator) {
+		if state.Unit(word) == nil || word == unit {
 			continue
 		}
 		named = true
-		if now, err := state.Status(word); err != nil || (now.Condition != observed.Clean && now.Condition != observed.Materialized) {
-			settled = false
+		producer, err := state.Status(word)
+		if err != nil || (producer.Condition != observed.Clean && producer.Condition != observed.Materialized) {
+			allDeployed = false
 		}
 	}
-	if named && settled {
-		return apply
-	}
-	return ""
+	return named && allDeployed
 }
 
 // TearsDown reports whether a driver can finish the deletion of a Unit.

@@ -89,8 +89,8 @@ func artifactItem(f *observed.ArtifactFile) Item {
 	return Item{Family: observed.ArtifactFamily, Plane: "observed", Path: f.Path, Name: f.Name, Type: f.GVK().String()}
 }
 
-// described answers a query for the artifacts that one Receipt describes (docs/spec/inspection.md, section 5.3).
-func (c *collector) described() (List, error) {
+// receiptArtifacts answers a query for the artifacts that one Receipt describes (docs/spec/inspection.md, section 5.3).
+func (c *collector) receiptArtifacts() (List, error) {
 	if len(c.list.Items) == 0 {
 		return c.list, nil
 	}

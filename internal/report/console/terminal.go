@@ -121,7 +121,8 @@ func (t *Terminal) Event(event report.Event) {
 // buffers reports whether a Unit's output is buffered until it ends.
 func (t *Terminal) buffers() bool { return t.live != nil || t.Brief || t.reports }
 
-// to selects the stream for an event.
+// to returns the stream for an event: progress for problems and running Units, and report for results.
+// The heading and the refs of a run count as results only for status.
 func (t *Terminal) to(event report.Event) stream {
 	switch event.(type) {
 	case report.Problem, report.UnitRunning, report.UnitStarted, report.UnitOutput:

@@ -55,7 +55,7 @@ func Annotations(run report.Run) []Annotation {
 			add(r)
 		}
 	}
-	if r, ok := doneRemark(run); ok {
+	if r, ok := deployedRemark(run); ok {
 		add(r)
 	}
 	var out []Annotation
@@ -137,8 +137,8 @@ func errorPosition(u report.UnitResult) report.Position {
 	return report.Position{File: file, Line: line}
 }
 
-// doneRemark lists the applied and destroyed Units.
-func doneRemark(run report.Run) (remark, bool) {
+// deployedRemark lists the applied and destroyed Units.
+func deployedRemark(run report.Run) (remark, bool) {
 	var parts []string
 	for _, outcome := range []report.Outcome{report.Applied, report.Destroyed} {
 		if names := report.Named(run, outcome); len(names) > 0 {

@@ -105,9 +105,9 @@ func planRank(u report.UnitResult) int {
 	switch {
 	case u.Outcome == report.Failed || u.Outcome == report.Skipped:
 		return rankFailed
-	case loses(u):
+	case losesResources(u):
 		return rankDestroyed
-	case idles(u):
+	case runsWithoutChanges(u):
 		return rankUnchanged
 	case u.Outcome == report.Planned, u.Outcome == report.Drifted, u.Unplanned():
 		return rankAttention
@@ -117,8 +117,8 @@ func planRank(u report.UnitResult) int {
 	return rankUnchanged
 }
 
-// idles reports whether the Unit runs without changing anything.
-func idles(u report.UnitResult) bool {
+// runsWithoutChanges reports whether the Unit runs without changing anything.
+func runsWithoutChanges(u report.UnitResult) bool {
 	mayChange := u.Approximate() || u.Changes.Unrefreshed
 	return keepsResources(u) && !u.Changes.Any() && !mayChange
 }
@@ -152,7 +152,7 @@ func planRow(u report.UnitResult) string {
 		changes = "waiting"
 	case u.Outcome == report.Planned && u.Approximate() && !u.Changes.Any():
 		changes = "may change"
-	case loses(u):
+	case losesResources(u):
 		changes = "❗ " + changes
 	}
 	if usesAssumedValues(u) && u.Outcome == report.Planned {
@@ -206,12 +206,14 @@ func teardownApproval(run report.Run) section {
 
 // unchanged lists the unchanged Units in a collapsed section.
 func (p planPage) unchanged(results []report.UnitResult) section {
-	return foldedNames(results, "unchanged", func(u report.UnitResult) bool { return planRank(u) == rankUnchanged && u.DeleteWith == "" && !idles(u) })
+	return foldedNames(results, "unchanged", func(u report.UnitResult) bool {
+		return planRank(u) == rankUnchanged && u.DeleteWith == "" && !runsWithoutChanges(u)
+	})
 }
 
 // idle lists the Units that run without changes in a collapsed section.
 func (p planPage) idle(results []report.UnitResult) section {
-	return foldedNames(results, "to run without changes", idles)
+	return foldedNames(results, "to run without changes", runsWithoutChanges)
 }
 
 // foldedNames returns a collapsed list of the matching Units, titled with their number and the label.

@@ -106,7 +106,7 @@ func checkPage(t *testing.T, run report.Run, page string, limit int) {
 	checkForeign(t, page)
 	losing := 0
 	for _, u := range run.Units {
-		if loses(u) {
+		if losesResources(u) {
 			losing++
 		}
 	}

@@ -46,7 +46,7 @@ func DriftIssue(run report.Run, o CommentOptions, facts DriftFacts) string {
 func (f DriftFacts) repairs() section {
 	s := section{name: "repair", open: "\n#### Repaired and updated\n\n"}
 	for _, u := range f.Applied {
-		text := "- " + codeSpan(shorten(u.Unit, 300)) + ": " + done.Replace(u.Changes.String()) + " (" + why(u) + ")\n"
+		text := "- " + codeSpan(shorten(u.Unit, 300)) + ": " + pastTense.Replace(u.Changes.String()) + " (" + why(u) + ")\n"
 		for line := range strings.Lines(strings.TrimSuffix(changedResources(u, 1000), "\n")) {
 			text += "  " + line
 		}

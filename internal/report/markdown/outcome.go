@@ -65,8 +65,8 @@ func OutcomePage(run report.Run, o CommentOptions) string {
 	}}.render(p.limit)
 }
 
-// done puts change counts into the past tense.
-var done = strings.NewReplacer(" to create", " created", " to update", " updated", " to replace", " replaced", " to destroy",
+// pastTense puts change counts into the past tense.
+var pastTense = strings.NewReplacer(" to create", " created", " to update", " updated", " to replace", " replaced", " to destroy",
 	" destroyed", " to forget", " forgotten",
 	" to move", " moved", " to import", " imported", " outputs to change", " outputs changed", " output to change", " output changed")
 
@@ -102,7 +102,7 @@ func outcomeRow(u report.UnitResult, reasons bool) string {
 	case u.Outcome == report.Failed, u.Shown() == report.Stuck:
 		state = "**" + state + "**"
 	case deployed(u):
-		changes = done.Replace(markedChanges(u))
+		changes = pastTense.Replace(markedChanges(u))
 		if outputs := changedOutputs(u.Changes); outputs != "" {
 			if !u.Changes.Resourceful() {
 				changes = ""

@@ -28,7 +28,7 @@ func (p planPage) details(results []report.UnitResult) section {
 	share := max(1500, p.limit*3/5/max(1, detailed))
 	room := expandedLines
 	for _, u := range results {
-		if body := p.body(u, share); planRank(u) != rankUnchanged && body != "\n" {
+		if body := p.unitDetails(u, share); planRank(u) != rankUnchanged && body != "\n" {
 			head := codeHTML(u.Unit) + ": " + detailTitle(u)
 			text := folded(head, body)
 			if lines := strings.Count(body, "\n"); lines <= min(shortPlan, room) {
@@ -64,7 +64,7 @@ func detailTitle(u report.UnitResult) string {
 		return "waiting"
 	}
 	text := u.Predicted()
-	if loses(u) {
+	if losesResources(u) {
 		text = "❗ " + text
 	}
 	if u.Approximate() {
@@ -73,8 +73,8 @@ func detailTitle(u report.UnitResult) string {
 	return text
 }
 
-// body returns the details of one Unit in about share bytes.
-func (p planPage) body(u report.UnitResult, share int) string {
+// unitDetails returns the details of one Unit in about share bytes.
+func (p planPage) unitDetails(u report.UnitResult, share int) string {
 	var b strings.Builder
 	stack, _, inStack := strings.Cut(u.Unit, "/")
 	hasDetails := u.Err != "" || u.Forecast != nil || u.Changes.Any()
@@ -108,7 +108,7 @@ func needsDocument(u report.UnitResult) bool {
 	if f.Teardown && !f.Remade {
 		return false
 	}
-	return f.Diff != "" && !sameButDigests(f.Diff)
+	return f.Diff != "" && !changesOnlyDigests(f.Diff)
 }
 
 // planBlock renders a Unit's plan. If it is truncated, destructive changes come first.

@@ -15,7 +15,7 @@ const maxLostResources = 20
 // losses returns the warning about destroyed, replaced and forgotten resources. It belongs to the head of the page, which is
 // never omitted. Units and addresses each get a tenth of the page, so that one large Unit cannot hide another.
 func (p planPage) losses(results []report.UnitResult) string {
-	results = slices.DeleteFunc(slices.Clone(results), func(u report.UnitResult) bool { return !loses(u) })
+	results = slices.DeleteFunc(slices.Clone(results), func(u report.UnitResult) bool { return !losesResources(u) })
 	if len(results) == 0 {
 		return ""
 	}
@@ -97,5 +97,5 @@ func lossesOf(u report.UnitResult) string {
 	return text
 }
 
-// loses reports whether the plan destroys, replaces or forgets a resource.
-func loses(u report.UnitResult) bool { return u.Losses()+u.Changes.Forget > 0 || u.Teardown() }
+// losesResources reports whether the plan destroys, replaces or forgets a resource.
+func losesResources(u report.UnitResult) bool { return u.Losses()+u.Changes.Forget > 0 || u.Teardown() }

@@ -57,7 +57,7 @@ func (p planPage) consumers(units []report.UnitResult) section {
 		}
 		names = append(names, name)
 		text := codeSpan(shorten(u.Unit, 300)) + ": " + u.Predicted() + u.RefreshNote() + "; " + why(u) + "\n\n" +
-			p.body(u, max(1500, p.limit/5/len(units)))
+			p.unitDetails(u, max(1500, p.limit/5/len(units)))
 		s.parts = append(s.parts, part{strings.TrimRight(text, "\n") + "\n\n", rankGraph})
 	}
 	s.open = "\n<details><summary>" + wording.Count(len(units), "consumer") + " without planned resource changes: " +

@@ -25,7 +25,7 @@ func TestDiffsOfDigestsOnly(t *testing.T) {
 		head + "-  revision: " + digest + "\n+  size: 2\n":                  false,
 		head: false,
 	} {
-		if got := sameButDigests(diff); got != want {
+		if got := changesOnlyDigests(diff); got != want {
 			t.Errorf("sameButDigests(%q) = %v, want %v", diff, got, want)
 		}
 	}
@@ -35,7 +35,7 @@ func TestFutureReceiptIsNotAChangeToReview(t *testing.T) {
 	t.Parallel()
 	const old = "-  network: 1a05900dc7bad591ab74911481cbbc30ca5da5f9\n"
 	for value, want := range map[string]bool{"(known after apply)": true, "(known after apply of network)": false} {
-		if got := sameButDigests(old + "+  network: " + value + "\n"); got != want {
+		if got := changesOnlyDigests(old + "+  network: " + value + "\n"); got != want {
 			t.Errorf("%s: want %v, got %v", value, want, got)
 		}
 	}

@@ -60,7 +60,7 @@ func Summary(run report.Run, o SummaryOptions) string {
 		s.table(), s.problems(), s.failures(), s.lastFailures(), s.waiting(), s.plans(), teardownApproval(run), unauthored(s.run.Units), s.unchanged(),
 		s.graph(o.Graph), s.refs(), s.lineage(),
 	}}
-	if s.failedRows() > limit/2 {
+	if s.failedRowsSize() > limit/2 {
 		p.head += s.failedNames(limit / 2)
 	}
 	return p.render(limit)
@@ -113,10 +113,10 @@ func (s summary) table() section {
 	return t
 }
 
-func (s summary) foldsUnchanged() bool { return s.idle() > foldedUnits }
+func (s summary) foldsUnchanged() bool { return s.countUnchanged() > foldedUnits }
 
-// idle counts the unchanged Units.
-func (s summary) idle() int {
+// countUnchanged counts the unchanged Units.
+func (s summary) countUnchanged() int {
 	n := 0
 	for _, u := range s.run.Units {
 		if isUnchanged(u) {
@@ -172,8 +172,8 @@ func markedChanges(u report.UnitResult) string {
 	return u.Changes.String()
 }
 
-// failedRows returns the size in bytes of the failed Units' table rows.
-func (s summary) failedRows() int {
+// failedRowsSize returns the size in bytes of the failed Units' table rows.
+func (s summary) failedRowsSize() int {
 	n := 0
 	for _, u := range s.run.Units {
 		if u.Outcome == report.Failed {
@@ -213,7 +213,7 @@ func (s summary) unchanged() section {
 	}
 	u := section{
 		name:  "unchanged row",
-		open:  fmt.Sprintf("\n<details><summary>%d unchanged</summary>\n\n%s", s.idle(), tableHead),
+		open:  fmt.Sprintf("\n<details><summary>%d unchanged</summary>\n\n%s", s.countUnchanged(), tableHead),
 		close: "\n</details>\n",
 	}
 	for _, r := range s.run.Units {
