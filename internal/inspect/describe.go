@@ -19,7 +19,7 @@ type Description struct {
 	Environment string `json:"environment"`
 	Unit        string `json:"unit"`
 	Kind        string `json:"kind" document:"nullzero"`
-	// Template is the result of TemplateOf.
+	// Template is the name and abbreviated digest of the StackTemplate, for a Unit of a Stack.
 	Template string             `json:"template" document:"nullzero"`
 	State    observed.Condition `json:"state"`
 	Reason   string             `json:"reason" document:"nullzero"`
@@ -63,12 +63,15 @@ func (r *Reader) Describe(ctx context.Context, t environment.Target, name string
 	if err != nil {
 		return d, err
 	}
-	d.State, d.Reason = status.Condition, status.Reason
+	d.State = status.Condition
+	d.Reason = status.Reason
 	if u == nil {
 		return d, nil // it waits for its first document
 	}
-	d.Kind, d.Producers, d.Template = u.Kind, append(u.Producers(), u.ExternalProducers()...), TemplateOf(view.State, u)
-	if d.Desired, err = persisted(view.Desired, u.Path); err != nil {
+	d.Kind = u.Kind
+	d.Producers = append(u.Producers(), u.ExternalProducers()...)
+	d.Template = TemplateOf(view.State, u)
+	if d.Desired, err = readStored(view.Desired, u.Path); err != nil {
 		return d, err
 	}
 	receipt, err := view.State.Receipt(name)
@@ -76,7 +79,7 @@ func (r *Reader) Describe(ctx context.Context, t environment.Target, name string
 		return d, err
 	}
 	if receipt != nil {
-		if d.Receipt, err = persisted(view.Observed, receipt.Path); err != nil {
+		if d.Receipt, err = readStored(view.Observed, receipt.Path); err != nil {
 			return d, err
 		}
 	}

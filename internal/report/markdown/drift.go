@@ -46,7 +46,7 @@ func DriftIssue(run report.Run, o CommentOptions, facts DriftFacts) string {
 func (f DriftFacts) repairs() section {
 	s := section{name: "repair", open: "\n#### Repaired and updated\n\n"}
 	for _, u := range f.Applied {
-		text := "- " + codeSpan(shorten(u.Unit, 300)) + ": " + done.Replace(u.Changes.String()) + " (" + why(u) + ")\n"
+		text := "- " + codeSpan(shorten(u.Unit, 300)) + ": " + pastTense.Replace(u.Changes.String()) + " (" + why(u) + ")\n"
 		for line := range strings.Lines(strings.TrimSuffix(changedResources(u, 1000), "\n")) {
 			text += "  " + line
 		}
@@ -62,8 +62,10 @@ func (f DriftFacts) unchecked(run report.Run) section {
 		reasons[name] = "not selected"
 	}
 	for _, u := range run.Units {
-		if reasons[u.Unit] = why(u); u.Outcome == report.Drifted || u.Outcome == report.Verified {
+		if u.Outcome == report.Drifted || u.Outcome == report.Verified {
 			delete(reasons, u.Unit)
+		} else {
+			reasons[u.Unit] = why(u)
 		}
 	}
 	s := section{name: "unchecked unit", open: "\n#### Not checked\n\n"}

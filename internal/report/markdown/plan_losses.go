@@ -15,7 +15,7 @@ const maxLostResources = 20
 // losses returns the warning about destroyed, replaced and forgotten resources. It belongs to the head of the page, which is
 // never omitted. Units and addresses each get a tenth of the page, so that one large Unit cannot hide another.
 func (p planPage) losses(results []report.UnitResult) string {
-	results = slices.DeleteFunc(slices.Clone(results), func(u report.UnitResult) bool { return !loses(u) })
+	results = slices.DeleteFunc(slices.Clone(results), func(u report.UnitResult) bool { return !losesResources(u) })
 	if len(results) == 0 {
 		return ""
 	}
@@ -28,10 +28,12 @@ func (p planPage) losses(results []report.UnitResult) string {
 	}
 	var b strings.Builder
 	b.WriteString("\n> [!CAUTION]\n> " + heading + ":\n")
-	unitRoom, addressRoom := p.limit/10, p.limit/10
+	unitRoom := p.limit / 10
+	addressRoom := p.limit / 10
 	for i, u := range results {
 		line := "> - " + codeSpan(shorten(u.Unit, 200)) + ": " + lossesOf(u) + "\n"
-		if unitRoom -= len(line); unitRoom < 0 {
+		unitRoom -= len(line)
+		if unitRoom < 0 {
 			fmt.Fprintf(&b, "> - and %s more\n", wording.Count(len(results)-i, "unit"))
 			break
 		}
@@ -47,7 +49,7 @@ func lostResources(u report.UnitResult, limit int) string {
 	var b strings.Builder
 	shown := 0
 	for _, r := range u.Changes.Resources {
-		if !slices.Contains(resourceActions[:3], r.Action) {
+		if !isDestructive(r.Action) {
 			continue
 		}
 		line := ">   - " + r.Action + " " + codeSpan(shorten(r.Address, 300))
@@ -66,10 +68,9 @@ func lostResources(u report.UnitResult, limit int) string {
 	return b.String()
 }
 
-// lossesOf counts the destructive changes of one Unit.
+// lossesOf describes the destructive changes of one Unit, such as "2 to destroy, 1 to replace".
 func lossesOf(u report.UnitResult) string {
-	switch {
-	case u.Teardown():
+	if u.Teardown() {
 		what := "everything"
 		if n := u.Changes.Destroy; n > 0 {
 			what = wording.Plural(n, "resource", "resources")
@@ -96,5 +97,5 @@ func lossesOf(u report.UnitResult) string {
 	return text
 }
 
-// loses reports whether the plan destroys, replaces or forgets a resource.
-func loses(u report.UnitResult) bool { return u.Losses()+u.Changes.Forget > 0 || u.Teardown() }
+// losesResources reports whether the plan destroys, replaces or forgets a resource.
+func losesResources(u report.UnitResult) bool { return u.Losses()+u.Changes.Forget > 0 || u.Teardown() }

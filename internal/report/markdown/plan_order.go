@@ -39,7 +39,8 @@ func arrange(units []report.UnitResult) (listed, consumers []report.UnitResult) 
 
 // keepsResources reports whether a Unit was planned, and its plan changes outputs at most.
 func keepsResources(u report.UnitResult) bool {
-	return u.Outcome == report.Planned && !u.Changes.Resourceful() && !u.Unplanned() && !u.Teardown() && u.Err == ""
+	hasPlan := u.Outcome == report.Planned && !u.Unplanned() && u.Err == ""
+	return hasPlan && !u.Changes.Resourceful() && !u.Teardown()
 }
 
 // namedConsumers limits the names in the line of folded consumers.
@@ -51,12 +52,12 @@ func (p planPage) consumers(units []report.UnitResult) section {
 	var names []string
 	for _, u := range units {
 		name := codeHTML(u.Unit)
-		if u.Approximate() || u.Forecast != nil && u.Forecast.Certainty == report.WithFallbacks {
+		if usesAssumedValues(u) {
 			name += " (may change)"
 		}
 		names = append(names, name)
 		text := codeSpan(shorten(u.Unit, 300)) + ": " + u.Predicted() + u.RefreshNote() + "; " + why(u) + "\n\n" +
-			p.body(u, max(1500, p.limit/5/len(units)))
+			p.unitDetails(u, max(1500, p.limit/5/len(units)))
 		s.parts = append(s.parts, part{strings.TrimRight(text, "\n") + "\n\n", rankGraph})
 	}
 	s.open = "\n<details><summary>" + wording.Count(len(units), "consumer") + " without planned resource changes: " +
