@@ -57,7 +57,8 @@ case ${1:-} in
     [ "$#" -eq 0 ] || CGO_ENABLED=1 exec go test "${race[@]}" -timeout 60m "$@"
     # The race detector more than doubles the time of scripts and release scenarios, so they get it in the nightly workflow.
     mapfile -t packages < <(go list ./... | grep -Ev '/test/(scripts|releases)$')
-    CGO_ENABLED=1 go test "${race[@]}" -timeout 30m "${packages[@]}"
+    # hack/lint.sh runs the skipped test, which only checks types.
+    CGO_ENABLED=1 go test "${race[@]}" -timeout 30m -skip '^TestProgramFitsOtherSystems$' "${packages[@]}"
     go test -timeout 45m ./test/scripts ./test/releases
     ;;
 *) test_with_tofu "$@" ;;
