@@ -37,12 +37,7 @@ func (e *Engine) Status(ctx context.Context, r StatusRequest) (operation.Outcome
 			return operation.Outcome{}, err
 		}
 	}
-	members, err := environment.UnitsOfStacks(view.Environment, r.Stacks, view.State.Names())
-	if err != nil {
-		return operation.Outcome{}, err
-	}
-	r.Units = slices.Concat(r.Units, members)
-	e.emit(report.RunStarted{Operation: "status", Environment: r.Environment, Unit: strings.Join(r.Units, ", ")})
+	e.emit(report.RunStarted{Operation: "status", Environment: r.Environment, Unit: strings.Join(slices.Concat(r.Units, r.Stacks), ", ")})
 	if r.Strict {
 		if err := observed.CheckSchemas(view.State.Desired, view.State.Observed); err != nil {
 			return operation.Outcome{}, err
@@ -50,7 +45,7 @@ func (e *Engine) Status(ctx context.Context, r StatusRequest) (operation.Outcome
 	}
 	run := operation.NewRun("status", view)
 	overridden := r.DesiredRevision != "" || r.DesiredRef != "" || r.ObservedRef != ""
-	status, err := e.Inspect.Status(ctx, view, inspect.StatusQuery{Units: r.Units, Verbose: r.Verbose, Earlier: overridden})
+	status, err := e.Inspect.Status(ctx, view, inspect.StatusQuery{Units: r.Units, Stacks: r.Stacks, Verbose: r.Verbose, Earlier: overridden})
 	if err != nil {
 		return operation.Outcome{}, err
 	}

@@ -15,9 +15,9 @@ import (
 
 // A StatusQuery selects the content of a Status.
 type StatusQuery struct {
-	// Units limits the report; nil is all.
-	Units   []string
-	Verbose bool
+	// Units and Stacks limit the report; both nil is all.
+	Units, Stacks []string
+	Verbose       bool
 	// Earlier is set if the view is not the present state of the environment. It is then not compared with the pushed documents.
 	Earlier bool
 }
@@ -42,6 +42,11 @@ func (r *Reader) Status(ctx context.Context, view *environment.View, q StatusQue
 		return Status{}, err
 	}
 	names := r.unitNames(view, files)
+	members, err := environment.UnitsOfStacks(view.Environment, q.Stacks, names)
+	if err != nil {
+		return Status{}, err
+	}
+	q.Units = slices.Concat(q.Units, members)
 	for _, name := range q.Units {
 		if !slices.Contains(names, name) {
 			return Status{}, &NotFoundError{Family: observed.UnitFamily, Name: name, Where: "environment " + view.Environment, Known: names}
