@@ -10,9 +10,9 @@ import (
 
 type heldKey struct{}
 
-// WithHeld makes every tool that runs in the context inherit f, which may be nil. A lock on f then lasts while any of them lives, so
+// WithInheritedLock makes every tool that runs in the context inherit f, which may be nil. A lock on f then lasts while any of them lives, so
 // the next run waits for the tools of a killed one.
-func WithHeld(ctx context.Context, f *os.File) context.Context {
+func WithInheritedLock(ctx context.Context, f *os.File) context.Context {
 	if f == nil {
 		return ctx
 	}

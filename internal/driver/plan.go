@@ -63,8 +63,8 @@ func (c Changes) Any() bool {
 	return c.Create+c.Update+c.Replace+c.Destroy+c.Forget+c.Move+c.Import+c.Outputs > 0
 }
 
-// Resourceful reports whether the plan changes a resource, and not only outputs.
-func (c Changes) Resourceful() bool {
+// ChangesResources reports whether the plan changes a resource, and not only outputs.
+func (c Changes) ChangesResources() bool {
 	c.Outputs = 0
 	return c.Any()
 }

@@ -50,8 +50,8 @@ type Unit struct {
 	// CheckoutVersion is the version of the rules by which SourceDir was made (docs/spec/deployments.md). A driver must not add
 	// newer behavior to a checkout of an older version, because a drift check would report the difference.
 	CheckoutVersion resource.CheckoutVersion
-	// Unlike lists how SourceDir differs from a Git checkout, such as missing submodules. It is nil without a source.
-	Unlike func() []string
+	// CheckoutDifferences lists how SourceDir differs from a Git checkout, such as missing submodules. It is nil without a source.
+	CheckoutDifferences func() []string
 	// ExternalInputs returns a hash of the Unit's external inputs, or "" if it has none. It is nil without a source.
 	ExternalInputs func(ctx context.Context) (string, error)
 	// Incidental adds to FileUsage.Incidental the paths that only the run reveals. It is nil without a source.

@@ -72,7 +72,7 @@ func (e *Engine) wire(documents *builder.Reader) {
 			return source.NewIndex(builder.OverlaySource(source.OfCommit(commit), authored.Follow(commit).Of(e.work.Home()), s, nil))
 		}}
 	e.report = operation.Reporter{Emit: e.emit, Now: e.Now, Offline: e.Offline}
-	confirm := operation.Confirmer{Prompt: e.Confirm, MayPush: e.store.Publisher.MayPush, Emit: e.emit}
+	confirm := operation.Confirmer{Prompt: e.Confirm, MayPush: e.store.Publisher.CheckPushURL, Emit: e.emit}
 	drivers := operation.Drivers{Runner: e.runner, Analyzer: e.analyzer}
 	restorer := rollback.Builder{Store: e.store, Runner: e.runner}
 

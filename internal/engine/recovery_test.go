@@ -86,7 +86,7 @@ func TestRecoverReleasesOnlyLeasesOfFinishedRuns(t *testing.T) {
 		"finished run":                     {errToolKilled, &forge.Run{Over: true}, request{}, true},
 		"finished run, other Unit":         {errToolKilled, &forge.Run{Over: true}, request{Units: []string{"app"}}, false},
 		"unsaved state, confirmed stopped": {errUnsavedState, &forge.Run{Over: true}, request{Units: net, Stopped: true}, false},
-		"unsaved state, dealt with":        {errUnsavedState, nil, request{Units: net, DealtWith: true}, true},
+		"unsaved state, dealt with":        {errUnsavedState, nil, request{Units: net, StateRecovered: true}, true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -162,6 +162,6 @@ func TestRecoverWithoutLeasesReleasesOnlyUnsavedState(t *testing.T) {
 	_, err = s.open().RecoverEffectLease(t.Context(), recovery.RecoverRequest{Target: dev, Unit: "net"})
 	wantError(t, err, "no lease branch")
 	s.wantBlocked()
-	s.must(s.recoverLeases(recovery.RecoverLeasesRequest{Units: []string{"net"}, DealtWith: true}))
+	s.must(s.recoverLeases(recovery.RecoverLeasesRequest{Units: []string{"net"}, StateRecovered: true}))
 	s.wantDeployable()
 }

@@ -44,8 +44,10 @@ func (e *Error) Error() string {
 	return fmt.Sprintf("%s: %s (HTTP %d)", e.Op, e.Message, e.Status)
 }
 
-// Unknown reports whether the outcome is unknown: there was no response or a server error, so the request may have succeeded.
-func (e *Error) Unknown() bool { return e.Status == 0 || e.Status >= http.StatusInternalServerError }
+// OutcomeUnknown reports whether the outcome is unknown: there was no response or a server error, so the request may have succeeded.
+func (e *Error) OutcomeUnknown() bool {
+	return e.Status == 0 || e.Status >= http.StatusInternalServerError
+}
 
 // Unwrap returns the error's kind and cause.
 func (e *Error) Unwrap() []error {

@@ -34,7 +34,7 @@ func (r *Repository) Account(ctx context.Context) (string, error) {
 	}
 	var data struct{ Viewer struct{ Login string } }
 	err := r.query(ctx, "look up the token's App", "query { viewer { login } }", nil, &data)
-	if refusal, ok := errors.AsType[*Error](err); ok && !refusal.Unknown() && !errors.Is(err, ErrLimited) {
+	if refusal, ok := errors.AsType[*Error](err); ok && !refusal.OutcomeUnknown() && !errors.Is(err, ErrLimited) {
 		return "", nil
 	}
 	return data.Viewer.Login, err

@@ -36,7 +36,7 @@ func (r *Repository) do(ctx context.Context, op string, repeat safety, request f
 			return fmt.Errorf("%s: %w", op, context.Cause(ctx))
 		}
 		e := newError(op, resp, err)
-		outage := e.Unknown() && e.Status != http.StatusNotImplemented
+		outage := e.OutcomeUnknown() && e.Status != http.StatusNotImplemented
 		switch {
 		case errors.Is(e, ErrLimited):
 			wait := max(rateLimitWait(resp, err), time.Second)

@@ -29,8 +29,8 @@ type Review struct {
 	Unknown bool
 }
 
-// Clear reports whether the pull request is ready to merge.
-func (v *Review) Clear() bool {
+// ReadyToMerge reports whether the pull request is ready to merge.
+func (v *Review) ReadyToMerge() bool {
 	if v.Draft || v.Blocked || v.Unknown {
 		return false
 	}
@@ -107,7 +107,7 @@ func (r *Repository) review(ctx context.Context, pull *github.PullRequest, rules
 	case rules != nil:
 		review.Approvals = max(0, rules.Approvals-approvals)
 		r.checkRules(ctx, pull.GetHead().GetSHA(), rules, &review)
-	case review.Clear():
+	case review.ReadyToMerge():
 		r.checkMergeable(ctx, pull, &review)
 	}
 	for _, names := range []([]string){review.Objectors, review.Reviewers, review.Teams, review.Failing, review.Running} {

@@ -104,7 +104,7 @@ func waitsFor(c publish.Candidate, desired string, review *forge.Review, asked b
 	switch {
 	case c.Approved != "":
 		return "the merge into " + desired + ", by a rule or by hand: it is approved by " + c.Approved[:12]
-	case review != nil && review.Clear():
+	case review != nil && review.ReadyToMerge():
 		return "the merge into " + desired
 	case review == nil && asked:
 		return "a pull request into " + desired
@@ -150,5 +150,5 @@ func reviewNode(review *forge.Review) *document.Node {
 		document.NewField("teams", document.NewStrings(review.Teams)),
 		document.NewField("failingChecks", document.NewStrings(review.Failing)),
 		document.NewField("runningChecks", document.NewStrings(review.Running)),
-		document.NewField("ready", document.NewBool(review.Clear())))
+		document.NewField("ready", document.NewBool(review.ReadyToMerge())))
 }

@@ -232,7 +232,7 @@ func (g *getter) collectDocuments(ctx context.Context, t getTarget, scan *observ
 // leaseStates returns the lease states for a table of Units, and nil for other outputs. See heldUnits.
 func (g *getter) leaseStates(ctx context.Context, t getTarget) (func(unit string) (word, reason string), error) {
 	desired := g.heads[t.refs.Desired]
-	showsCurrentUnits := g.TellsStates() && g.DesiredRevision == "" && desired != nil
+	showsCurrentUnits := g.ShowsUnitStates() && g.DesiredRevision == "" && desired != nil
 	if !showsCurrentUnits || g.reader.Runner == nil || g.reader.Environments.Offline {
 		return nil, nil
 	}

@@ -36,7 +36,7 @@ func (r *Reader) Leases(ctx context.Context, s *environment.Scope, desired, obse
 		h := LockedUnit{Report: r.leaseReport(ctx, s, held, holder), Reason: r.Runner.Leases.Reason(ctx, s, l, ""),
 			Release: leases.RecoverCommand(s.Environment, l)}
 		_, _, kept := lease.Kept(l)
-		h.Running = holder == leases.HolderWorks && !kept
+		h.Running = holder == leases.HolderRunning && !kept
 		if held.Ended {
 			h.Reason = "the lease that " + l.Owner + " left behind; its effect had ended"
 		}
@@ -46,11 +46,11 @@ func (r *Reader) Leases(ctx context.Context, s *environment.Scope, desired, obse
 }
 
 // leaseReport describes a lease for a report. Since stays zero if the time of acquisition cannot be determined exactly.
-func (r *Reader) leaseReport(ctx context.Context, s *environment.Scope, held leases.Lease, known leases.Holding) report.Lease {
+func (r *Reader) leaseReport(ctx context.Context, s *environment.Scope, held leases.Lease, known leases.HolderState) report.Lease {
 	l := held.EffectLease
 	ended := held.Ended
 	out := report.Lease{Unit: l.QualifiedName, UID: l.UID, Token: l.Token, Owner: l.Owner, Page: r.Runner.Leases.RunPage(l), Ended: ended,
-		Over: ended || known == leases.HolderOver}
+		Over: ended || known == leases.HolderEnded}
 	ctx, cancel := context.WithTimeout(ctx, leases.LookupTimeout)
 	defer cancel()
 	if at, exact, err := s.Leases.Since(ctx, l); err == nil && exact {

@@ -33,8 +33,8 @@ func NewPendingMoves(tree *authored.Tree, s *environment.Scope, state *observed.
 	})}
 }
 
-// Heir returns the new name of a Unit or Stack with a pending rename, or that of the Stack's renamed Unit. Otherwise it returns "".
-func (m PendingMoves) Heir(kind, name string) string { return m.heirs()[deletionTarget{kind, name}] }
+// NewName returns the new name of a Unit or Stack with a pending rename, or that of the Stack's renamed Unit. Otherwise it returns "".
+func (m PendingMoves) NewName(kind, name string) string { return m.heirs()[deletionTarget{kind, name}] }
 
 // Or wraps isAuthored, so that a Unit also counts as authored if deleting it would destroy a Unit with a pending rename.
 func (m PendingMoves) Or(isAuthored func(unit string) bool) func(unit string) bool {

@@ -68,8 +68,8 @@ type Query struct {
 	Lease func(unit string) (word, reason string)
 }
 
-// TellsStates reports whether the output is a table that includes Units, and so shows their states.
-func (q *Query) TellsStates() bool {
+// ShowsUnitStates reports whether the output is a table that includes Units, and so shows their states.
+func (q *Query) ShowsUnitStates() bool {
 	chosen, err := selected(q.Selector)
 	if err != nil {
 		return false // Check reports an unknown selector

@@ -52,7 +52,7 @@ func Unauthored(state *observed.State, unit string, isAuthored func(unit string)
 // AuthoredIn returns a function that reports whether the documents define or rename a Unit or its Stack.
 // documents must be all documents of the environment.
 func (r *Reader) AuthoredIn(documents *builder.Documents, s *environment.Scope, state *observed.State) func(unit string) bool {
-	return NewPendingMoves(cmp.Or(documents.Source, r.Environments.Work), s, state, documents.Templates).Or(documents.Authors)
+	return NewPendingMoves(cmp.Or(documents.Source, r.Environments.Work), s, state, documents.Templates).Or(documents.Defines)
 }
 
 // Authored is AuthoredIn for the worktree. unitFiles come from UnitFiles. If the worktree has no document of a kind at all, the Unit

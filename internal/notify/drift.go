@@ -140,7 +140,7 @@ func driftedSince(run report.Run, partial bool, issues []forge.Issue, now time.T
 func (n Notifier) openIssue(ctx context.Context, repo *forge.Repository, mark, title, body string) error {
 	created, err := repo.CreateIssue(ctx, title, body)
 	failure, fromForge := errors.AsType[*forge.Error](err)
-	mayExist := fromForge && failure.Unknown()
+	mayExist := fromForge && failure.OutcomeUnknown()
 	if err != nil && !mayExist {
 		return err
 	}

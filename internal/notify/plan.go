@@ -67,7 +67,7 @@ func (c *PlanComment) markOutdated(ctx context.Context, timeout time.Duration) {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	line, notice := markdown.OutdatedNotice(c.notifier.Environment, c.by.SHA, c.page)
-	_ = c.thread.Begin(ctx, c.notifier.key(), c.by, line, notice) // Finish reports an error that persists
+	_ = c.thread.MarkOutdated(ctx, c.notifier.key(), c.by, line, notice) // Finish reports an error that persists
 }
 
 // Attach adds a review record to the comment. If the plans of some Units do not fit in it, Attach adds a warning to the run.

@@ -246,7 +246,7 @@ func (l *lifecycle) live() map[manifest.ID]*unstructured.Unstructured {
 	check(l.t, l.access.Discover())
 	found := map[manifest.ID]*unstructured.Unstructured{}
 	for _, id := range slices.Collect(maps.Keys(l.known)) {
-		id = l.access.Place(id, l.namespace)
+		id = l.access.WithNamespace(id, l.namespace)
 		live, err := l.access.Get(l.t.Context(), id)
 		if check(l.t, err); live != nil && live.GetDeletionTimestamp() == nil {
 			found[id] = live

@@ -99,7 +99,7 @@ func operations(w *world, old apply.Request, good string) map[string][]command {
 			call((*E).Reconcile, reconcile.Request{Target: dev, Unit: "cron"}), remove(deletion.Request{Name: "cron", Cancel: true})},
 		"Plan":               {call((*E).Plan, plan.Request{ApplyRequest: w.documents()})},
 		"PlanWorktree":       {call((*E).PlanWorktree, plan.Request{ApplyRequest: w.documents()})},
-		"Verify":             {call((*E).Verify, reconcile.VerifyRequest{Target: dev, Able: true})},
+		"Verify":             {call((*E).Verify, reconcile.VerifyRequest{Target: dev, SkipUnverifiable: true})},
 		"Status":             {call((*E).Status, engine.StatusRequest{Target: dev})},
 		"Validate":           {call((*E).Validate, validation.Request{})},
 		"Exec":               {query((*E).Exec, reconcile.ExecRequest{Target: dev, Unit: "net", Invocation: driver.Invocation{Args: []string{"apply"}}})},

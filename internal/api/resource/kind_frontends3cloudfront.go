@@ -52,13 +52,13 @@ var frontendS3Cloudfront = UnitKind{
 }
 
 var (
-	referenceOrText        = shape.Either(shape.AnyText, unitReference)
+	referenceOrText        = shape.OrReference(shape.AnyText, unitReference)
 	authoredFrontendInputs = shape.Widened(originalFrontendInputs, shape.Object("The bundle to publish and its destination.",
 		shape.Optional("bundle", referenceOrText, "The bundle: REPOSITORY@sha256:DIGEST, usually a fromArtifact reference."),
 		shape.Optional("bucket", referenceOrText, "Name of the S3 bucket."),
 		shape.Optional("distributionId", referenceOrText, "ID of the CloudFront distribution to invalidate, if there is one."),
 		shape.Optional("url", referenceOrText, "URL at which the frontend is served. If it is set, it is checked after publication."),
-		shape.Optional("runtimeConfig", shape.Either(shape.Widened(authoredCognitoConfig, unitBindings), unitReference),
+		shape.Optional("runtimeConfig", shape.OrReference(shape.Widened(authoredCognitoConfig, unitBindings), unitReference),
 			"The content of runtime-config.json: any mapping, with references at any depth. Default: no such file is written."),
 	))
 	desiredFrontendInputs = shape.Object("The bundle to publish and its destination.",
@@ -87,11 +87,11 @@ var (
 		shape.Optional("bucket", referenceOrText, ""),
 		shape.Required("distributionId", referenceOrText, ""),
 		shape.Required("url", referenceOrText, ""),
-		shape.Required("runtimeConfig", shape.Either(authoredCognitoConfig, unitReference), ""))
+		shape.Required("runtimeConfig", shape.OrReference(authoredCognitoConfig, unitReference), ""))
 	authoredCognitoConfig = shape.Object("",
-		shape.Required("schema", shape.Either(shape.AnyInteger, unitReference), ""),
+		shape.Required("schema", shape.OrReference(shape.AnyInteger, unitReference), ""),
 		shape.Required("apiBase", referenceOrText, ""),
-		shape.Required("auth", shape.Either(shape.Object("",
+		shape.Required("auth", shape.OrReference(shape.Object("",
 			shape.Required("mode", referenceOrText, ""),
 			shape.Required("issuer", referenceOrText, ""),
 			shape.Required("clientId", referenceOrText, "")), unitReference), ""))

@@ -20,7 +20,7 @@ var ociImages = UnitKind{
 			shape.Optional("publish", authoredImagePublish, "Where the image is published."),
 			shape.Optional("environment", shape.AnyText, "Kept for old documents; it only enters the input hash."),
 			imagePrepareField(),
-			imageCopyField(shape.Either(shape.AnyText, unitReference)),
+			imageCopyField(shape.OrReference(shape.AnyText, unitReference)),
 		),
 		desired: unitSpec("Container images.",
 			specSchemaField,
@@ -65,7 +65,7 @@ var ociImages = UnitKind{
 `},
 }
 
-var authoredImagePublish = imagePublish(shape.Widened(shape.AnyText, shape.Either(shape.AnyText, unitReference)), shape.Either(shape.AnyText, unitReference))
+var authoredImagePublish = imagePublish(shape.Widened(shape.AnyText, shape.OrReference(shape.AnyText, unitReference)), shape.OrReference(shape.AnyText, unitReference))
 
 func imageBuild(args *shape.Shape) *shape.Shape {
 	return shape.Object("How the image is built.",

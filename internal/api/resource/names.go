@@ -9,33 +9,33 @@ import (
 // The rules of docs/spec/documents.md, section 5, and of the digests and revisions that documents hold.
 var (
 	localName = &shape.Rule{Pattern: `^[a-z0-9][a-z0-9-]*$`, OK: isName,
-		Says: "a name: lower-case letters, digits and dashes, starting with a letter or digit"}
+		Description: "a name: lower-case letters, digits and dashes, starting with a letter or digit"}
 	identifier = &shape.Rule{Pattern: `^[a-z0-9][a-z0-9-]{0,62}$`, OK: isIdentifier,
-		Says: "an identifier: 1 to 63 lower-case letters, digits and dashes, starting with a letter or digit"}
+		Description: "an identifier: 1 to 63 lower-case letters, digits and dashes, starting with a letter or digit"}
 	qualifiedName = &shape.Rule{Pattern: `^[a-z0-9][a-z0-9-]*(/[a-z0-9][a-z0-9-]*)*$`, OK: isQualifiedName,
-		Says: `a qualified name such as "app" or "stack/app"`}
+		Description: `a qualified name such as "app" or "stack/app"`}
 	leaseToken = shape.Pattern(`^[a-z0-9][a-z0-9-]{0,127}$`, "a lease token")
 	objectID   = &shape.Rule{Pattern: `^[0-9a-f]{40}$`, OK: IsRevision,
-		Says: "a full Git object id: 40 lower-case hexadecimal digits"}
+		Description: "a full Git object id: 40 lower-case hexadecimal digits"}
 	sha256Digest = &shape.Rule{Pattern: `^sha256:[0-9a-f]{64}$`, OK: isDigest,
-		Says: "a digest: sha256: and 64 lower-case hexadecimal digits"}
+		Description: "a digest: sha256: and 64 lower-case hexadecimal digits"}
 	anyDigest = shape.Pattern(`^[a-z0-9]+:[0-9a-f]{64}$`,
 		"a digest: an algorithm, a colon and 64 lower-case hexadecimal digits")
-	nonEmpty = &shape.Rule{Pattern: `^[\s\S]`, Says: "a non-empty string", OK: func(s string) bool { return s != "" }}
+	nonEmpty = &shape.Rule{Pattern: `^[\s\S]`, Description: "a non-empty string", OK: func(s string) bool { return s != "" }}
 	kindName = shape.Pattern(`^[A-Z][A-Za-z0-9]*$`,
 		"a kind: letters and digits, starting with a capital")
 	apiVersion  = shape.Pattern(`^[^/]+/[^/]+$`, "an API version such as unit.gitopsctr.io/v1")
 	jsonPointer = shape.Pattern(`^(/([^~]|~[01])*)?$`,
 		`a JSON Pointer: empty, or "/" and keys separated by "/" ("~" is written ~0, "/" is written ~1)`)
 	sourcePath = shape.Compiled(shape.Rule{Pattern: `^[^/]`, Not: `(^|/)\.\.(/|$)`,
-		Says: `a path inside the repository: relative, not empty, without ".."`})
+		Description: `a path inside the repository: relative, not empty, without ".."`})
 	portablePath = shape.Compiled(shape.Rule{Pattern: `^[^/\\]+(/[^/\\]+)*$`, Not: `(^|/)\.\.?(/|$)`,
-		Says: `a relative path with "/" between its parts, without "." and ".." parts`})
+		Description: `a relative path with "/" between its parts, without "." and ".." parts`})
 	gitRevision   = shape.Pattern(`^[A-Za-z0-9][A-Za-z0-9._/-]*$`, "a Git revision: a branch, a tag or a commit id")
-	gitRepository = &shape.Rule{Pattern: `^[^\s\x00]+$`, Says: "a repository address without blanks",
+	gitRepository = &shape.Rule{Pattern: `^[^\s\x00]+$`, Description: "a repository address without blanks",
 		OK: func(s string) bool { return s != "" && !strings.ContainsAny(s, " \t\r\n\v\f\x00") }}
 	projectName = shape.Compiled(shape.Rule{Pattern: `^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?(\.[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?)*$`,
-		Longest: 253, Says: "a DNS name: labels of lower-case letters, digits and dashes, joined by dots, 253 characters at most"})
+		Longest: 253, Description: "a DNS name: labels of lower-case letters, digits and dashes, joined by dots, 253 characters at most"})
 	environmentTemplate = shape.Pattern(`^[^{}]*(\{environment\}[^{}]*)+$`,
 		"a ref template: it must contain {environment}, and no other braces")
 	candidateTemplate = shape.Pattern(`^([^{}]|\{(environment|id|operation)\})*\{environment\}([^{}]|\{(environment|id|operation)\})*$`,

@@ -108,7 +108,7 @@ func Index(paths []string, collection string) (map[string]string, error) {
 		case name == "":
 			continue
 		case !ok:
-			return nil, &document.Error{File: p, Message: shape.Quote(name) + " is not " + qualifiedName.Says, Fix: "rename or remove the file"}
+			return nil, &document.Error{File: p, Message: shape.Quote(name) + " is not " + qualifiedName.Description, Fix: "rename or remove the file"}
 		}
 		if other, twice := found[name]; twice {
 			pair := []string{other, p}

@@ -12,7 +12,7 @@ import (
 // CheckResultPointer checks that a pointer can exist in status.result of a Receipt of the given Unit kind. If spec, the producer's
 // spec, is not nil, it also checks the pointer against it, for example against observeOutputs.
 func CheckResultPointer(kind string, spec *document.Node, pointer string) error {
-	if err := shapesOf(kind).result.Reach(pointer); err != nil {
+	if err := shapesOf(kind).result.CheckPointer(pointer); err != nil {
 		return err
 	}
 	if k := unitKindOf(kind); k != nil {
@@ -27,7 +27,7 @@ func CheckArtifactPointer(gvk GVK, kind string, spec *document.Node, pointer str
 	if !ok || gvk.APIVersion != ArtifactAPI {
 		return fmt.Errorf("%s is not a supported artifact type", gvk)
 	}
-	if err := artifact.Reach(pointer); err != nil {
+	if err := artifact.CheckPointer(pointer); err != nil {
 		return err
 	}
 	if k := unitKindOf(kind); k != nil {
@@ -50,5 +50,5 @@ func checkDeclared(check func(*document.Node, string, []string) error, spec *doc
 
 // CheckSpecPointer checks a pointer into the desired spec of a Unit kind.
 func CheckSpecPointer(kind, pointer string) error {
-	return shapesOf(kind).desired.Reach(pointer)
+	return shapesOf(kind).desired.CheckPointer(pointer)
 }

@@ -73,6 +73,6 @@ func newReference(parameters bool) *shape.Shape {
 // interpolated is like shape.Text, but also accepts any string with ${{ }}. In a StackTemplate, such a string is checked after
 // expansion.
 func interpolated(rule *shape.Rule) *shape.Shape {
-	return shape.Text(&shape.Rule{Pattern: rule.Pattern + `|\$\{\{`, Says: rule.Says,
+	return shape.Text(&shape.Rule{Pattern: rule.Pattern + `|\$\{\{`, Description: rule.Description,
 		OK: func(s string) bool { return rule.OK(s) || strings.Contains(s, "${{") }})
 }

@@ -121,7 +121,7 @@ func refError(name string) string {
 }
 
 // literalRef is the rule for the desired and observed branch names of an Environment, which must not contain placeholders.
-var literalRef = &shape.Rule{Pattern: `^[^{}]*$`, Says: "a branch name (placeholders are only for the Project's refs and for candidate)",
+var literalRef = &shape.Rule{Pattern: `^[^{}]*$`, Description: "a branch name (placeholders are only for the Project's refs and for candidate)",
 	OK: func(s string) bool { return !strings.ContainsAny(s, "{}") }}
 
 // A RefRole names the purpose of a branch for CheckDistinct.

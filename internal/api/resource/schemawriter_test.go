@@ -258,9 +258,9 @@ func withRule(n *document.Node, r *shape.Rule) *document.Node {
 	if r == nonEmpty {
 		return n.With("minLength", document.NewInt(1))
 	}
-	n = n.With("pattern", str(r.Pattern)).With("patternErrorMessage", str("must be "+r.Says))
+	n = n.With("pattern", str(r.Pattern)).With("patternErrorMessage", str("must be "+r.Description))
 	if r.Not != "" {
-		n = n.With("not", mapping(member("pattern", str(r.Not)))).With("errorMessage", str("must be "+r.Says))
+		n = n.With("not", mapping(member("pattern", str(r.Not)))).With("errorMessage", str("must be "+r.Description))
 	}
 	if r.Longest > 0 {
 		n = n.With("maxLength", document.NewInt(int64(r.Longest)))

@@ -51,8 +51,8 @@ func NewUnit(kind string, metadata Metadata, spec *document.Node) (*Unit, error)
 	return UnitFromNode("", u.Node())
 }
 
-// Says reports whether the Unit has exactly this kind, metadata and spec.
-func (u *Unit) Says(kind string, metadata Metadata, spec *document.Node) bool {
+// Matches reports whether the Unit has exactly this kind, metadata and spec.
+func (u *Unit) Matches(kind string, metadata Metadata, spec *document.Node) bool {
 	return u.Kind == kind && u.Metadata.Equal(metadata) && document.Equal(u.Spec, spec)
 }
 

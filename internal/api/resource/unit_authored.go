@@ -48,7 +48,7 @@ func AuthoredUnitFromNode(file string, n *document.Node) (*AuthoredUnit, error) 
 // (docs/spec/apply-references.md, section 2.3).
 func (u *AuthoredUnit) CheckDirect() error {
 	if !isIdentifier(u.Name) {
-		return errorAt(u.File, nil, shape.Quote(u.Name)+" is not "+identifier.Says, "shorten it", "metadata", "name")
+		return errorAt(u.File, nil, shape.Quote(u.Name)+" is not "+identifier.Description, "shorten it", "metadata", "name")
 	}
 	if revision := u.Spec.Path("source", "revision"); !revision.IsNull() {
 		spec := document.NewMap(document.NewField("spec", u.Spec))

@@ -16,9 +16,9 @@ type Origin struct {
 	Shallow bool
 }
 
-// Placed rewrites the errors of a Stack's Unit so that they point into the StackTemplate and name the origins of the invalid values.
+// LocateErrors rewrites the errors of a Stack's Unit so that they point into the StackTemplate and name the origins of the invalid values.
 // For other Units it returns err unchanged.
-func (u *AuthoredUnit) Placed(err error) error {
+func (u *AuthoredUnit) LocateErrors(err error) error {
 	if u.At == "" {
 		return err
 	}
@@ -34,7 +34,7 @@ func (u *AuthoredUnit) Placed(err error) error {
 	case interface{ Unwrap() []error }:
 		var all []error
 		for _, one := range e.Unwrap() {
-			all = append(all, u.Placed(one))
+			all = append(all, u.LocateErrors(one))
 		}
 		return errors.Join(all...)
 	}

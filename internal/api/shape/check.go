@@ -157,7 +157,7 @@ func (c *Checker) table(s *Shape, n *document.Node) {
 		f := &n.Fields()[i]
 		c.In(f.Key)
 		if s.Keys != nil && !s.Keys.OK(f.Key) {
-			c.Add(f.Line, f.Column, fmt.Sprintf("the key %s is not %s", Quote(f.Key), s.Keys.Says), "")
+			c.Add(f.Line, f.Column, fmt.Sprintf("the key %s is not %s", Quote(f.Key), s.Keys.Description), "")
 		}
 		c.Check(s.Elem, f.Value)
 		c.Out()
@@ -201,7 +201,7 @@ func (c *Checker) text(s *Shape, n *document.Node) {
 	}
 	switch {
 	case s.Rule != nil && !s.Rule.OK(n.Text):
-		c.AddError(n, Quote(n.Text)+" is not "+s.Rule.Says, "")
+		c.AddError(n, Quote(n.Text)+" is not "+s.Rule.Description, "")
 	case s.Allowed != nil && !slices.Contains(s.Allowed, n.Text):
 		c.AddError(n, "must be "+s.expects()+", not "+Quote(n.Text), "")
 	}

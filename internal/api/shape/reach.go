@@ -7,8 +7,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 )
 
-// Reach returns an error if no document of this shape can have a value at the JSON Pointer.
-func (s *Shape) Reach(pointer string) error {
+// CheckPointer returns an error if no document of this shape can have a value at the JSON Pointer.
+func (s *Shape) CheckPointer(pointer string) error {
 	tokens, err := document.ParsePointer(pointer)
 	if err != nil {
 		return err

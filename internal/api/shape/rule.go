@@ -12,14 +12,14 @@ type Rule struct {
 	Pattern, Not string
 	// Longest bounds the length in characters, 0 is no bound.
 	Longest int
-	// Says describes a valid string for error messages. It completes the sentence "VALUE is not …".
-	Says string
-	OK   func(string) bool
+	// Description describes a valid string for error messages. It completes the sentence "VALUE is not …".
+	Description string
+	OK          func(string) bool
 }
 
 // Pattern returns a rule that checks a regular expression. Values that are checked often in a run should have a handwritten OK
 // instead.
-func Pattern(pattern, says string) *Rule { return Compiled(Rule{Pattern: pattern, Says: says}) }
+func Pattern(pattern, says string) *Rule { return Compiled(Rule{Pattern: pattern, Description: says}) }
 
 // Compiled returns r with an OK function that checks Pattern, Not and Longest.
 func Compiled(r Rule) *Rule {
@@ -39,5 +39,5 @@ func (r *Rule) Check(s string) error {
 	if r.OK(s) {
 		return nil
 	}
-	return fmt.Errorf("%s is not %s", Quote(s), r.Says)
+	return fmt.Errorf("%s is not %s", Quote(s), r.Description)
 }

@@ -127,8 +127,8 @@ func Text(rule *Rule) *Shape { return &Shape{Kind: TextKind, Rule: rule} }
 // OneOf returns the shape of a string with fixed values.
 func OneOf(allowed ...string) *Shape { return &Shape{Kind: TextKind, Allowed: allowed} }
 
-// Either returns the shape of a value that may be replaced by a reference.
-func Either(elem, ref *Shape) *Shape { return &Shape{Kind: TypedKind, Elem: elem, Reference: ref} }
+// OrReference returns the shape of a value that may be replaced by a reference.
+func OrReference(elem, ref *Shape) *Shape { return &Shape{Kind: TypedKind, Elem: elem, Reference: ref} }
 
 // Integer returns the shape of an integer that must equal exactly, or be at least atLeast. An argument of 0 sets no restriction.
 func Integer(exactly, atLeast int64) *Shape {

@@ -35,7 +35,7 @@ func (s *Shape) expects() string {
 		return s.Elem.expects() + " or a reference"
 	case UnionKind:
 		if s.Elem != nil {
-			return s.Elem.Rule.Says + " or a mapping with " + wording.Either(s.Selectors())
+			return s.Elem.Rule.Description + " or a mapping with " + wording.Either(s.Selectors())
 		}
 	}
 	return "a mapping"

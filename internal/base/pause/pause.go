@@ -22,8 +22,8 @@ func For(ctx context.Context, d time.Duration) error {
 // job.
 const gracePeriod = 20 * time.Second
 
-// AfterEffect returns a context that outlives ctx by a grace period, so that a cancelled run can record its results.
-func AfterEffect(ctx context.Context) (context.Context, context.CancelFunc) {
+// WithGracePeriod returns a context that outlives ctx by a grace period, so that a cancelled run can record its results.
+func WithGracePeriod(ctx context.Context) (context.Context, context.CancelFunc) {
 	detached, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	stop := context.AfterFunc(ctx, func() {
 		limited, done := context.WithTimeout(detached, gracePeriod)

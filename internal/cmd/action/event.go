@@ -67,9 +67,9 @@ func (e Event) deployedBranch() string {
 	return cmp.Or(e.Candidate.BaseRef, e.DefaultBranch)
 }
 
-// behind returns a warning if a pull request is behind its base and has no merge commit, as on Gitea and Forgejo. Otherwise it
+// behindWarning returns a warning if a pull request is behind its base and has no merge commit, as on Gitea and Forgejo. Otherwise it
 // returns "".
-func (e Event) behind() string {
+func (e Event) behindWarning() string {
 	base := e.Candidate
 	baseMoved := e.MergeBase != "" && base.Base != "" && e.MergeBase != base.Base
 	runsOnHead := e.SHA == base.Head
@@ -197,9 +197,9 @@ func (e Event) defaults() ([]params.Operation, error) {
 	return nil, &InputError{"operation", fmt.Sprintf("is empty, and the event %q has no default operation", e.Name), cmp.Or(fix, "set it")}
 }
 
-// idle returns the reason to skip this event, or "". byEvent reports that the operations are the event's defaults. After a push,
+// idleReason returns the reason to skip this event, or "". byEvent reports that the operations are the event's defaults. After a push,
 // those run only on the source branch, whereas explicit operations run on any.
-func (e Event) idle(operations []params.Operation, byEvent bool, sourceBranch string) string {
+func (e Event) idleReason(operations []params.Operation, byEvent bool, sourceBranch string) string {
 	follows := cmp.Or(strings.TrimPrefix(sourceBranch, "refs/heads/"), e.DefaultBranch)
 	branch, isBranch := strings.CutPrefix(e.Ref, "refs/heads/")
 	readsDocuments := slices.ContainsFunc(operations, func(op params.Operation) bool { return appliesDocuments(op) || op == params.Plan })

@@ -100,8 +100,8 @@ func (s *step) postPlan(ctx context.Context, req Request, comment *notify.PlanCo
 	return nil
 }
 
-// post reports a deployment or drift on the forge. A failure is only a warning, because the job summary has the same report.
-func (s *step) post(ctx context.Context, req Request, done Result) {
+// postOutcomeOrDrift reports a deployment or drift on the forge. A failure is only a warning, because the job summary has the same report.
+func (s *step) postOutcomeOrDrift(ctx context.Context, req Request, done Result) {
 	var err error
 	switch e := s.event; {
 	case ctx.Err() != nil:
@@ -127,7 +127,7 @@ func (s *step) post(ctx context.Context, req Request, done Result) {
 
 // hasOutcome reports whether a converge changed something or left work undone.
 func hasOutcome(run report.Run) bool {
-	return moved(run) || (run.Result != report.RunClean && run.Result != report.RunUnchanged)
+	return changedAnything(run) || (run.Result != report.RunClean && run.Result != report.RunUnchanged)
 }
 
 // maxDelivered limits the search for pull requests that one run delivered, in commits per branch.

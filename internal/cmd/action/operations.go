@@ -140,7 +140,7 @@ func (c *getCall) run(ctx context.Context, e *engine.Engine, sink report.Sink) (
 		result.Run.Result = report.RunFailed
 		result.Run.Problems = report.Problems(errors.Join(list.Errors...))
 	}
-	if result.Text, err = inForm(table, list); err != nil {
+	if result.Text, err = renderList(table, list); err != nil {
 		return Result{}, err
 	}
 	result.Overview = list.Overview
@@ -149,12 +149,12 @@ func (c *getCall) run(ctx context.Context, e *engine.Engine, sink report.Sink) (
 			return Result{}, err
 		}
 	}
-	result.JSON, err = inForm(data, list)
+	result.JSON, err = renderList(data, list)
 	return result, err
 }
 
-// inForm renders a list in the query's output format.
-func inForm(query inspect.Query, list inspect.List) (string, error) {
+// renderList renders a list in the query's output format.
+func renderList(query inspect.Query, list inspect.List) (string, error) {
 	text := &strings.Builder{}
 	err := query.Write(text, list)
 	return text.String(), err

@@ -32,7 +32,7 @@ func (e Event) Origin() Origin {
 		if e.Ref != "" && !strings.HasPrefix(e.Ref, "refs/heads/") && !strings.HasPrefix(e.Ref, "refs/tags/") {
 			return Origin{Untrusted: &driver.Distrust{Reason: "the workflow runs on " + e.Ref + ", which is neither a branch nor a tag of this repository"}}
 		}
-		return Origin{Commits: known(e.SHA)}
+		return Origin{Commits: knownCommits(e.SHA)}
 	case e.Name == "":
 		return Origin{Untrusted: &driver.Distrust{Reason: "the commit's origin is unknown without an event (GITHUB_EVENT_NAME is not set)"}}
 	case e.Name == "merge_group":
@@ -74,7 +74,7 @@ func (p Proposal) origin(e Event) Origin {
 	foreignBase := e.Repository != "" && !sameRepository(p.Base, e.Repository)
 	switch {
 	case p.Merged:
-		return Origin{Commits: known(e.SHA, p.Merge)}
+		return Origin{Commits: knownCommits(e.SHA, p.Merge)}
 	case p.Head == "" && p.Base != "":
 		return Origin{Untrusted: &driver.Distrust{Reason: "the pull request's repository is gone"}, Fork: true}
 	case p.Head == "" || p.Base == "":
@@ -84,7 +84,7 @@ func (p Proposal) origin(e Event) Origin {
 	case !isBranch(p.Ref):
 		return Origin{Untrusted: &driver.Distrust{Reason: "the pull request's head is not a branch of this repository, so its author may not be allowed to write here"}, Fork: true}
 	}
-	return Origin{Commits: known(e.SHA, p.SHA, p.Merge)}
+	return Origin{Commits: knownCommits(e.SHA, p.SHA, p.Merge)}
 }
 
 // origin trusts a workflow_run only if the triggering run was trusted.
@@ -97,7 +97,7 @@ func (r WorkflowRun) origin(e Event) Origin {
 	case !slices.Contains([]string{"push", "workflow_dispatch", "schedule", "release"}, r.Event) || !isBranch(r.HeadBranch):
 		return Origin{Untrusted: &driver.Distrust{Reason: "the workflow run that this one follows was for the event " + r.Event + ", which does not identify the origin of its commit"}}
 	}
-	return Origin{Commits: known(e.SHA, r.HeadSHA)}
+	return Origin{Commits: knownCommits(e.SHA, r.HeadSHA)}
 }
 
 func sameRepository(a, b string) bool { return strings.EqualFold(a, b) }
@@ -107,7 +107,7 @@ func isBranch(ref string) bool {
 	return ref != "" && !strings.HasPrefix(strings.ToLower(strings.TrimLeft(ref, "/")), "refs/")
 }
 
-// known returns the commits that are not empty.
-func known(commits ...string) []string {
+// knownCommits returns the commits that are not empty.
+func knownCommits(commits ...string) []string {
 	return slices.DeleteFunc(commits, func(c string) bool { return c == "" })
 }

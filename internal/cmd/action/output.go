@@ -12,8 +12,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-// counts returns changes as one line of JSON.
-func counts(c driver.Changes) string {
+// changesJSON returns changes as one line of JSON.
+func changesJSON(c driver.Changes) string {
 	return fmt.Sprintf(`{"create":%d,"update":%d,"replace":%d,"destroy":%d,"forget":%d,"move":%d,"import":%d}`, c.Create,
 		c.Update, c.Replace, c.Destroy, c.Forget, c.Move, c.Import)
 }
@@ -47,16 +47,16 @@ func outputsOf(result Result, t tally) []stepfile.Output {
 		return out
 	}
 	add("result", string(t.result))
-	add("drivers-ran", list(t.ran))
-	add("changed-units", list(t.changed))
-	add("waiting-units", list(t.waiting))
-	add("failed-units", list(t.failed))
-	add("drifted-units", list(t.drifted))
-	add("waiting", list(t.waiting))
-	add("failed", list(t.failed))
-	add("drifted", list(t.drifted))
+	add("drivers-ran", jsonList(t.ran))
+	add("changed-units", jsonList(t.changed))
+	add("waiting-units", jsonList(t.waiting))
+	add("failed-units", jsonList(t.failed))
+	add("drifted-units", jsonList(t.drifted))
+	add("waiting", jsonList(t.waiting))
+	add("failed", jsonList(t.failed))
+	add("drifted", jsonList(t.drifted))
 	if run.Operation == string(params.Plan) || run.Operation == string(params.Converge) {
-		add("changes", counts(t.changes))
+		add("changes", changesJSON(t.changes))
 	}
 	if run.Operation == string(params.Plan) {
 		add("destroys", strconv.Itoa(t.destroys))
@@ -86,8 +86,8 @@ func oneLine(text string) string {
 	return out.String()
 }
 
-// list encodes names as a JSON array on one line.
-func list(names []string) string {
+// jsonList encodes names as a JSON array on one line.
+func jsonList(names []string) string {
 	text, err := json.Marshal(append([]string{}, names...))
 	if err != nil {
 		return "[]" // strings always have a JSON form

@@ -137,7 +137,7 @@ func TestOutputsCannotBeInjected(t *testing.T) {
 			t.Errorf("%q: error %v, file %q, want an error and no file", value, err, got)
 		}
 	}
-	outputs := []stepfile.Output{{Name: "a", Value: "<<x"}, {Name: "b", Value: "x<<y=z"}, {Name: "c", Value: delimiter}, {Name: "d", Value: "=, ::set-output name=e::f"}, {Name: "g", Value: list([]string{"\n<<x", "é\u2028"})}}
+	outputs := []stepfile.Output{{Name: "a", Value: "<<x"}, {Name: "b", Value: "x<<y=z"}, {Name: "c", Value: delimiter}, {Name: "d", Value: "=, ::set-output name=e::f"}, {Name: "g", Value: jsonList([]string{"\n<<x", "é\u2028"})}}
 	text, err := written(t, outputs)
 	if err != nil {
 		t.Fatal(err)

@@ -38,7 +38,7 @@ func Parse(get func(name string) string, event Event, dir string) (Job, error) {
 	if p.err != nil {
 		return Job{}, p.err
 	}
-	job := Job{Idle: event.idle(operations, byEvent, get("source-branch"))}
+	job := Job{Idle: event.idleReason(operations, byEvent, get("source-branch"))}
 	for _, op := range operations {
 		in := inputs{p, op}
 		req := in.request(dir) // also in an idle step, so that usage errors show on every event

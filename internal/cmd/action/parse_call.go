@@ -63,7 +63,7 @@ func (in inputs) call() Call {
 		return in.callDelete()
 	case params.Verify:
 		r := bound(in, params.VerifyFields)
-		r.Able = len(r.Units) == 0 // the CLI refuses Units that cannot be verified
+		r.SkipUnverifiable = len(r.Units) == 0 // the CLI refuses Units that cannot be verified
 		return callOf((*engine.Engine).Verify, r)
 	case params.Recover:
 		return callOf((*engine.Engine).RecoverLeases, bound(in, params.RecoverFields))

@@ -102,7 +102,7 @@ func TestParse(t *testing.T) {
 			Event{Name: "schedule", SHA: "abc"},
 			Job{Requests: []Request{
 				{Operation: params.Converge, Environment: "dev", Call: callOf(nil, &converge.Request{ApplyRequest: commit}), Trust: abc, Settings: elsewhere},
-				{Operation: params.Verify, Environment: "dev", Call: callOf(nil, &reconcile.VerifyRequest{Target: dev, Able: true}), Trust: abc, Settings: elsewhere},
+				{Operation: params.Verify, Environment: "dev", Call: callOf(nil, &reconcile.VerifyRequest{Target: dev, SkipUnverifiable: true}), Trust: abc, Settings: elsewhere},
 			}},
 		},
 		{

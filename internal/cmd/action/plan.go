@@ -34,9 +34,9 @@ func wouldChange(u report.UnitResult) bool {
 	return u.Changes.Any() || forecast.Changed || forecast.Certainty == report.DocumentOnly
 }
 
-// planFiles writes a plan as JSON and Markdown to the report directory. It returns the JSON file's path, or "". The path is
+// savePlanFiles writes a plan as JSON and Markdown to the report directory. It returns the JSON file's path, or "". The path is
 // relative to the workspace if possible, so that it works outside the container.
-func (s *step) planFiles(req Request, run report.Run) string {
+func (s *step) savePlanFiles(req Request, run report.Run) string {
 	if req.ReportDir == "" || (req.Operation != params.Plan && req.Operation != params.Verify) {
 		return ""
 	}

@@ -56,8 +56,8 @@ type Process struct {
 
 // Run executes a step and returns its exit code: 1 for a failure or an outcome in fail-on, and 2 for a wrong input.
 func Run(ctx context.Context, p Process, ops Operations) int {
-	gh := githubactions.New(githubactions.WithGetenv(p.Getenv), githubactions.WithWriter(silent{p.Stdout}))
-	s := &step{gh: gh, log: newWorkflow(gh, silent{p.Stdout}), process: p}
+	gh := githubactions.New(githubactions.WithGetenv(p.Getenv), githubactions.WithWriter(errorlessWriter{p.Stdout}))
+	s := &step{gh: gh, log: newWorkflow(gh, errorlessWriter{p.Stdout}), process: p}
 	if s.process.Pause == nil {
 		s.process.Pause = pause.For
 	}
@@ -125,7 +125,7 @@ func (s *step) runJob(ctx context.Context, ops Operations, job Job, err error) i
 			break
 		}
 		s.all.Environment = req.Environment
-		result := s.do(ctx, req, len(job.Requests), ops)
+		result := s.runRequest(ctx, req, len(job.Requests), ops)
 		code = max(code, result)
 		if req.Operation != params.Converge && s.tally.result == report.RunProposed { // the follow-up must wait for the merge
 			break
@@ -185,10 +185,10 @@ func (s *step) printText(text string) {
 
 func (s *step) files() stepfile.Step { return stepfile.Step{Getenv: s.gh.Getenv} }
 
-// silent hides the errors of a writer: a lost log must not end a deployment, and go-githubactions panics on them.
-type silent struct{ w io.Writer }
+// errorlessWriter hides the errors of a writer: a lost log must not end a deployment, and go-githubactions panics on them.
+type errorlessWriter struct{ w io.Writer }
 
-func (s silent) Write(p []byte) (int, error) {
+func (s errorlessWriter) Write(p []byte) (int, error) {
 	_, _ = s.w.Write(p)
 	return len(p), nil
 }

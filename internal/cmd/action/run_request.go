@@ -10,8 +10,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
-// do runs one of the step's requestCount Requests, reports its result and returns its exit code.
-func (s *step) do(ctx context.Context, req Request, requestCount int, ops Operations) int {
+// runRequest runs one of the step's requestCount Requests, reports its result and returns its exit code.
+func (s *step) runRequest(ctx context.Context, req Request, requestCount int, ops Operations) int {
 	if req.Operation == params.Comment {
 		url, err := s.commentFromFile(ctx, req)
 		return s.end(report.RunPublished, err, stepfile.Output{Name: "comment-url", Value: url})
@@ -47,7 +47,7 @@ func (s *step) do(ctx context.Context, req Request, requestCount int, ops Operat
 		run.Result = report.RunFailed
 		done = Result{}
 		if errors.As(err, &done.NoTarget) {
-			err = errors.New(done.NoTarget.Naming("the input " + s.revisionInput()))
+			err = errors.New(done.NoTarget.MessageFor("the input " + s.revisionInput()))
 		}
 		run.Problems = append(run.Problems, problemsOf(err)...)
 		code = s.fail(bus, err)
@@ -66,7 +66,7 @@ func (s *step) do(ctx context.Context, req Request, requestCount int, ops Operat
 // review because no driver ran. It also logs the first.
 func (s *step) planWarnings(req Request, done Result, bus *report.Bus) []report.Problem {
 	var warnings []report.Problem
-	if text := s.event.behind(); text != "" && req.Operation == params.Plan {
+	if text := s.event.behindWarning(); text != "" && req.Operation == params.Plan {
 		behind := report.Problem{Severity: report.Warning, Message: text}
 		warnings = append(warnings, behind)
 		bus.Event(behind)
@@ -92,8 +92,8 @@ func (s *step) reportResult(ctx context.Context, req Request, done Result, comme
 		code = max(code, s.fail(bus, err))
 	}
 	s.tally.add(done.Run)
-	s.tally.planJSON = s.planFiles(req, done.Run)
-	s.post(ctx, req, done)
+	s.tally.planJSON = s.savePlanFiles(req, done.Run)
+	s.postOutcomeOrDrift(ctx, req, done)
 	if err := s.files().Outputs(outputsOf(done, s.tally)); err != nil {
 		code = max(code, s.fail(bus, err))
 	}

@@ -51,7 +51,7 @@ func (s *step) route(ctx context.Context, ops Operations) int {
 		return s.end(report.RunFailed, err)
 	}
 	if form.followsStages() {
-		return s.passOn(ctx, ops, all, -1)
+		return s.startNextStage(ctx, ops, all, -1)
 	}
 	if direct {
 		if _, err := s.parsePresets(form.deployment(form["environment"])); err != nil {
@@ -100,7 +100,7 @@ func (s *step) deliver(ctx context.Context, ops Operations) int {
 	if code := s.runPresets(ctx, ops, form.deployment(environment)); code != exitOK || !form.followsStages() || own == len(all)-1 {
 		return code
 	}
-	return s.passOn(ctx, ops, all, own)
+	return s.startNextStage(ctx, ops, all, own)
 }
 
 func errNoStage(environment string) error {
@@ -131,9 +131,9 @@ func (s *step) runPresets(ctx context.Context, ops Operations, presets []preset)
 	return s.runJob(ctx, ops, job, err)
 }
 
-// passOn starts the next stage that has work. own is the index of this job's stage, or -1 in the route job. No stage starts while
+// startNextStage starts the next stage that has work. own is the index of this job's stage, or -1 in the route job. No stage starts while
 // this job's stage has work left.
-func (s *step) passOn(ctx context.Context, ops Operations, all stages, own int) int {
+func (s *step) startNextStage(ctx context.Context, ops Operations, all stages, own int) int {
 	for i := max(own, 0); i < len(all); i++ {
 		var pending []string
 		var plans []report.Run
@@ -182,8 +182,8 @@ func (s *step) startSelected(all stages) int {
 func (s *step) start(stage int, environments []string) int {
 	s.note("next: " + strings.Join(environments, ", "))
 	err := s.files().Outputs([]stepfile.Output{{Name: "next", Value: strconv.Itoa(stage + 1)},
-		{Name: "next-environments", Value: strings.Trim(list(environments), "[]")},
-		{Name: "matrix", Value: `{"environment":` + list(environments) + `}`}})
+		{Name: "next-environments", Value: strings.Trim(jsonList(environments), "[]")},
+		{Name: "matrix", Value: `{"environment":` + jsonList(environments) + `}`}})
 	if err != nil {
 		return s.end(report.RunFailed, err)
 	}

@@ -36,24 +36,24 @@ func (t *tally) add(run report.Run) {
 	t.ran = union(t.ran, run.DriversRan)
 	t.changed = union(t.changed, changedUnits(run))
 	slices.Sort(t.changed)
-	t.reconciled = t.reconciled || moved(run)
+	t.reconciled = t.reconciled || changedAnything(run)
 	t.destroys += report.CountPlan(run).Destroys()
 	for _, u := range run.Units {
 		if u.Outcome == report.Planned || wasChanged(u) || u.Teardown() {
-			t.changes = sum(t.changes, u.Changes)
+			t.changes = sumChanges(t.changes, u.Changes)
 		}
 	}
 }
 
-func sum(a, b driver.Changes) driver.Changes {
+func sumChanges(a, b driver.Changes) driver.Changes {
 	return driver.Changes{
 		Create: a.Create + b.Create, Update: a.Update + b.Update, Replace: a.Replace + b.Replace, Destroy: a.Destroy + b.Destroy,
 		Forget: a.Forget + b.Forget, Move: a.Move + b.Move, Import: a.Import + b.Import,
 	}
 }
 
-// moved reports whether a run moved a branch or changed live infrastructure.
-func moved(run report.Run) bool {
+// changedAnything reports whether a run moved a branch or changed live infrastructure.
+func changedAnything(run report.Run) bool {
 	if run.DesiredRevision != run.DesiredBefore || run.ObservedRevision != run.ObservedBefore {
 		return true
 	}

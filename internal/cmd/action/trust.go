@@ -25,7 +25,7 @@ type Trust struct {
 func (p *parser) trust(op params.Operation) Trust {
 	origin := p.event.Origin()
 	if origin.Untrusted != nil {
-		p.admit(op, origin)
+		p.refuseUntrusted(op, origin)
 	}
 	anySource := p.boolean("allow-unknown-source")
 	switch {
@@ -83,8 +83,8 @@ func enforceTrust(ctx context.Context, e *engine.Engine, req Request) error {
 	return nil
 }
 
-// admit refuses operations that would publish untrusted code or run drivers with it.
-func (p *parser) admit(op params.Operation, origin Origin) {
+// refuseUntrusted refuses operations that would publish untrusted code or run drivers with it.
+func (p *parser) refuseUntrusted(op params.Operation, origin Origin) {
 	harmless := []params.Operation{params.Prepare, params.Plan, params.Comment, params.CheckCandidate, params.Status, params.Get,
 		params.Validate}
 	if slices.Contains(harmless, op) || (op == params.Apply && p.boolean("dry")) {

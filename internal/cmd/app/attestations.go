@@ -32,7 +32,7 @@ const (
 func attestations(s *cli.IO, dir string) (*attestation.Policy, error) {
 	options := attestation.Options{
 		Sign: s.Getenv(signVariable), Token: identityToken(s),
-		TrustedRoot: within(dir, s.Getenv("GITOPSCTR_SIGSTORE_ROOT")), Services: within(dir, s.Getenv("GITOPSCTR_SIGSTORE_SERVICES")),
+		TrustedRoot: resolvePath(dir, s.Getenv("GITOPSCTR_SIGSTORE_ROOT")), Services: resolvePath(dir, s.Getenv("GITOPSCTR_SIGSTORE_SERVICES")),
 		Builder: "https://github.com/gitopsctr/gitopsctr", Run: controller(s).WorkflowURL,
 		Key: func() (key, password []byte, err error) {
 			key, err = keyText(s, dir, s.Getenv(signVariable))
@@ -93,7 +93,7 @@ func requiredSigners(s *cli.IO, dir string) *attestation.Signers {
 func keyText(s *cli.IO, dir, where string) ([]byte, error) {
 	name, ok := strings.CutPrefix(where, "env://")
 	if !ok {
-		return os.ReadFile(within(dir, where))
+		return os.ReadFile(resolvePath(dir, where))
 	}
 	text := s.Getenv(name)
 	if text == "" {
@@ -102,8 +102,8 @@ func keyText(s *cli.IO, dir, where string) ([]byte, error) {
 	return []byte(text), nil
 }
 
-// within resolves a relative path against dir. An empty path stays empty.
-func within(dir, path string) string {
+// resolvePath resolves a relative path against dir. An empty path stays empty.
+func resolvePath(dir, path string) string {
 	if path == "" || filepath.IsAbs(path) {
 		return path
 	}

@@ -33,7 +33,7 @@ func makeTemp(parent string) (dir string, remove func() error, err error) {
 	if dir, err = os.MkdirTemp(parent, tempPrefix); err != nil {
 		return "", nil, fmt.Errorf("make a temporary directory: %w", err)
 	}
-	lock, err := own(dir)
+	lock, err := lockOwnerFile(dir)
 	if err != nil {
 		return "", nil, errors.Join(fmt.Errorf("make a temporary directory: %w", err), os.RemoveAll(dir))
 	}
@@ -51,9 +51,9 @@ func leftoverWarning(dir, cause string) report.Problem {
 		Fix: `remove it as root; if a container wrote the files, start it with --user "$(id -u)"`}
 }
 
-// own creates and locks the owner file of a temporary directory. Where the platform allows it, the file gets its final name only
+// lockOwnerFile creates and locks the owner file of a temporary directory. Where the platform allows it, the file gets its final name only
 // after it is locked, so that no other run sees it unlocked.
-func own(dir string) (*os.File, error) {
+func lockOwnerFile(dir string) (*os.File, error) {
 	path := filepath.Join(dir, ownerFile)
 	first := path + ".new"
 	if !platform.MovesOpenFiles {

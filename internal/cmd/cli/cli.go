@@ -102,22 +102,22 @@ func Run(ctx context.Context, s *IO, args []string, open Open, action Action) in
 		_, _ = fmt.Fprintf(s.Err, "gitopsctr: %s\n", strings.Join(sanitize.Lines(usage.Message), "\n"))
 		return ExitUsage
 	case errors.Is(err, context.Canceled) && ctx.Err() != nil:
-		interrupted(s, err)
+		printInterruption(s, err)
 		return ExitInterrupted
 	}
-	failed(s, err)
+	printFailure(s, err)
 	return ExitFailure
 }
 
-// failed prints one FAILED entry per cause.
-func failed(s *IO, err error) {
+// printFailure prints one FAILED entry per cause.
+func printFailure(s *IO, err error) {
 	for _, line := range console.FailureLines(err) {
 		_, _ = fmt.Fprintln(s.Err, line)
 	}
 }
 
-// interrupted reports an interruption and any other errors.
-func interrupted(s *IO, err error) {
+// printInterruption reports an interruption and any other errors.
+func printInterruption(s *IO, err error) {
 	var refused *operation.RefusedError
 	if errors.As(err, &refused) && !refused.Begun {
 		_, _ = fmt.Fprintln(s.Err, "    FAILED   gitopsctr: interrupted; no ref was moved and nothing was run")

@@ -92,7 +92,7 @@ func (o *globalOptions) run(c *cobra.Command, prompt *prompt,
 	if err == nil { // a refusal is reported like a failed operation
 		outcome, err = op(c.Context(), e)
 	}
-	outcome.Run = named(c, outcome.Run)
+	outcome.Run = withCommandNames(c, outcome.Run)
 	if o.structured() {
 		e.Complete(c.Context(), &outcome.Run)
 	}
@@ -120,8 +120,8 @@ func (o *globalOptions) enforceReview(c *cobra.Command, e *engine.Engine) error 
 // structured reports whether standard output is reserved for JSON or YAML.
 func (o *globalOptions) structured() bool { return o.output == "json" || o.output == "yaml" }
 
-// named returns run with its operation and environment filled in from the command. A run that ended early lacks them.
-func named(c *cobra.Command, run report.Run) report.Run {
+// withCommandNames returns run with its operation and environment filled in from the command. A run that ended early lacks them.
+func withCommandNames(c *cobra.Command, run report.Run) report.Run {
 	run.Operation = cmp.Or(run.Operation, c.Annotations[formerName], c.Name())
 	run.Environment = cmp.Or(run.Environment, flagValue(c, "environment"), flagValue(c, "to-environment"))
 	return run
@@ -132,7 +132,7 @@ func (o *globalOptions) printRun(c *cobra.Command, run report.Run, err error) er
 	if !o.structured() {
 		return nil
 	}
-	run = named(c, run)
+	run = withCommandNames(c, run)
 	if err != nil {
 		if run.Result != report.RunDrifted { // drift exits with 1, but is a result of its own
 			run.Result = report.RunFailed

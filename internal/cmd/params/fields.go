@@ -112,7 +112,7 @@ func VerifyFields(r *reconcile.VerifyRequest) Fields {
 // RecoverFields binds the options of recover.
 func RecoverFields(r *recovery.RecoverLeasesRequest) Fields {
 	return TargetFields(&r.Target).With(Fields{
-		"unit": &r.Units, "stacks": &r.Stacks, "confirm-stopped": &r.Stopped, "confirm-dealt-with": &r.DealtWith,
+		"unit": &r.Units, "stacks": &r.Stacks, "confirm-stopped": &r.Stopped, "confirm-dealt-with": &r.StateRecovered,
 	})
 }
 

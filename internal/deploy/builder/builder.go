@@ -227,7 +227,7 @@ func (b *Builder) buildCandidate(ctx context.Context, view *environment.View, va
 		b.addFollowers(ctx, view, &input)
 	}
 	var candidate *desired.Candidate
-	if b.Documents.StacksOnly && len(view.Holds) > 0 {
+	if b.Documents.FromDesiredState && len(view.Holds) > 0 {
 		candidate, err = b.buildFrozen(ctx, view, input)
 	} else {
 		candidate, err = desired.Build(ctx, input)
@@ -235,7 +235,7 @@ func (b *Builder) buildCandidate(ctx context.Context, view *environment.View, va
 	}
 	if err := errors.Join(err, analysisErr); err != nil {
 		if projection != nil {
-			return nil, desired.Once(err)
+			return nil, desired.JoinDistinct(err)
 		}
 		return nil, err
 	}

@@ -45,11 +45,11 @@ type Documents struct {
 	treeErr  error
 	// Source is Snapshot with symbolic links followed.
 	Source *authored.Tree
-	// StacksOnly is set for a build without documents, which expands the Stacks on the desired branch again.
-	StacksOnly bool
-	// byPromotion is set for a StacksOnly build under changesBy: promotion. Units then has the promoted documents of consumers.
+	// FromDesiredState is set for a build without documents, which expands the Stacks on the desired branch again.
+	FromDesiredState bool
+	// byPromotion is set for a FromDesiredState build under changesBy: promotion. Units then has the promoted documents of consumers.
 	byPromotion bool
-	// stacksOf is the partition to which a StacksOnly build is limited, or "".
+	// stacksOf is the partition to which a FromDesiredState build is limited, or "".
 	stacksOf string
 	// followed is the blob ID of the record of promoted Units, if that record was used to choose the documents.
 	followed string
@@ -185,8 +185,8 @@ func (docs *Documents) Files() []string {
 	return out
 }
 
-// Authors reports whether the documents include a Unit, or the Stack that owns it.
-func (docs *Documents) Authors(unit string) bool {
+// Defines reports whether the documents include a Unit, or the Stack that owns it.
+func (docs *Documents) Defines(unit string) bool {
 	if owner := resource.StackOf(unit); owner != "" {
 		return slices.ContainsFunc(docs.Stacks, func(s desired.StackInput) bool { return s.Name == owner })
 	}

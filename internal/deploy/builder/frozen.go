@@ -77,7 +77,7 @@ func (b *Builder) frozenChanges(ctx context.Context, view *environment.View, c *
 	}
 	origins := view.Origins()
 	changed := slices.DeleteFunc(origins.Frozen(), func(name string) bool { return b.keepsFrozen(ctx, view, c, name) })
-	if b.Documents.StacksOnly { // its new Units were published before
+	if b.Documents.FromDesiredState { // its new Units were published before
 		return changed
 	}
 	for _, d := range c.Decisions {
@@ -96,7 +96,7 @@ func (b *Builder) keepsFrozen(ctx context.Context, view *environment.View, c *de
 	switch {
 	case current.Metadata.Deletion != nil, d.Disposition == desired.Untouched, c.Keeps(current):
 		return true
-	case b.Documents.StacksOnly && origins.Unfinished(name):
+	case b.Documents.FromDesiredState && origins.Unfinished(name):
 		return true
 	case d.Disposition == desired.Marked:
 		// Closing a preview is allowed after a rollback, unless that deletion is the change that was rolled back.
@@ -109,7 +109,7 @@ func (b *Builder) keepsFrozen(ctx context.Context, view *environment.View, c *de
 		return true // it waits; its values are compared when they are known
 	}
 	// The references are known to be those of the current document if the input hash is equal, or if they come from a stored Stack.
-	sameReferences := current.Source() != nil || b.Documents.StacksOnly
+	sameReferences := current.Source() != nil || b.Documents.FromDesiredState
 	return d.Declaration.References().EqualExcept(current.Spec.Without("source"), next.Spec.Without("source"), func(r *expression.Reference) bool {
 		known := sameReferences || origins.Recorded(current).Has(r)
 		return known && reads(current, r.Unit) && origins.LinkOf(ctx, current, r) != origin.Pinned

@@ -52,7 +52,7 @@ func (e *HeldError) Error() string {
 // NotHeld refuses documents that would change frozen Units. It accepts any build without documents, because Build leaves such changes
 // out of those.
 func (g *Guards) NotHeld(ctx context.Context, view *environment.View, c *desired.Candidate) error {
-	if c == nil || g.documents.StacksOnly {
+	if c == nil || g.documents.FromDesiredState {
 		return nil
 	}
 	view = view.WithHolds(view.Holds.After(g.Lift(view)))
@@ -125,13 +125,13 @@ func (g *Guards) selection(view *environment.View) []string {
 		return slices.Sorted(maps.Keys(p.Proven.Units))
 	}
 	partition := cmp.Or(g.builder.Request.Partition, g.documents.stacksOf)
-	if partition == "" && (g.builder.Request.Authored || g.documents.StacksOnly) {
+	if partition == "" && (g.builder.Request.Authored || g.documents.FromDesiredState) {
 		return nil
 	}
 	units := []string{}
 	for _, name := range view.State.Names() {
 		member := partition != "" && view.State.Roots.PartitionOf(view.State.Unit(name)) == partition
-		if member || (!g.documents.StacksOnly && g.documents.Authors(name)) {
+		if member || (!g.documents.FromDesiredState && g.documents.Defines(name)) {
 			units = append(units, name)
 		}
 	}

@@ -26,7 +26,7 @@ func (e *MisplacedError) Unwrap() error { return e.Field }
 // checkPlacement refuses the misplaced fields of the Environment and the direct Units, whose formats accept unknown fields beside spec.
 // A field that the environment is deployed with remains a warning, so that the environment keeps converging.
 func (b *Builder) checkPlacement(ctx context.Context, view *environment.View, c *desired.Candidate) error {
-	if b.Documents.StacksOnly { // its documents were published before
+	if b.Documents.FromDesiredState { // its documents were published before
 		return nil
 	}
 	var errs []error

@@ -13,13 +13,13 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// Mistakes maps the name of a Unit to an error in the documents that makes the Unit wait forever. Such errors do not stop a build, so
+// UnitErrors maps the name of a Unit to an error in the documents that makes the Unit wait forever. Such errors do not stop a build, so
 // other Units still deploy.
-type Mistakes map[string]*document.Error
+type UnitErrors map[string]*document.Error
 
 // Fail marks the result of each Unit with a mistake as failed, unless the Unit is deployed as declared. It also consults the candidate
 // c, because behind a change gate a Unit can be clean while its new document waits there.
-func (m Mistakes) Fail(results []report.UnitResult, c *desired.Candidate) {
+func (m UnitErrors) Fail(results []report.UnitResult, c *desired.Candidate) {
 	for i := range results {
 		r := &results[i]
 		mistake := m[r.Unit]
@@ -38,7 +38,7 @@ func (m Mistakes) Fail(results []report.UnitResult, c *desired.Candidate) {
 
 // Cycles returns the dependency cycles among the selected Units. Call it after Build. It looks only at the documents: if they reverse
 // a dependency, the desired state still has the old direction. It skips frozen Units, which do not follow their documents.
-func (b *Builder) Cycles(view *environment.View, selected []string) Mistakes {
+func (b *Builder) Cycles(view *environment.View, selected []string) UnitErrors {
 	declared := b.Documents.byName()
 	frozen := view.Origins().Frozen()
 	templateOrder := b.cache.projection.TemplateDependencies()
@@ -48,7 +48,7 @@ func (b *Builder) Cycles(view *environment.View, selected []string) Mistakes {
 			g.Add(name, slices.Concat(b.Documents.Producers[name], templateOrder[name])...)
 		}
 	}
-	mistakes := Mistakes{}
+	mistakes := UnitErrors{}
 	for _, cycle := range g.Cycles() {
 		for i, producer := range cycle[1:] {
 			mistakes[cycle[i]] = validation.CycleError(declared[cycle[i]].Unit, producer, cycle)
@@ -59,7 +59,7 @@ func (b *Builder) Cycles(view *environment.View, selected []string) Mistakes {
 
 // UndefinedProducers returns the selected Units that wait for a producer which neither the desired state nor any document has. The
 // candidate must be that of a dry run, in which references with a dryFallback or an import wait for no producer.
-func (b *Builder) UndefinedProducers(view *environment.View, c *desired.Candidate, selected []string) Mistakes {
+func (b *Builder) UndefinedProducers(view *environment.View, c *desired.Candidate, selected []string) UnitErrors {
 	if b.Documents.origin == nil || b.Documents.openTree() != nil {
 		return nil
 	}
@@ -70,7 +70,7 @@ func (b *Builder) UndefinedProducers(view *environment.View, c *desired.Candidat
 		}
 		return !b.Documents.Given[w.Producer] && !isDesired(view.State, w.Producer) && !definitions.MayDefine(w.Producer)
 	}
-	mistakes := Mistakes{}
+	mistakes := UnitErrors{}
 	for _, name := range selected {
 		d, _ := c.Decision(name)
 		if i := slices.IndexFunc(d.Waits, isUndefined); i >= 0 && d.Declaration != nil {

@@ -70,7 +70,7 @@ func (g *Guards) NotOlder(ctx context.Context, view *environment.View, c *desire
 	if g.Older.checked || g.documents.Revision == "" || view.Desired.Revision() == "" {
 		return nil
 	}
-	if g.documents.StacksOnly { // the desired state has named this commit itself, and may have been rolled back to it
+	if g.documents.FromDesiredState { // the desired state has named this commit itself, and may have been rolled back to it
 		return nil
 	}
 	stale, err := g.findNewer(ctx, view, c)

@@ -30,7 +30,7 @@ func (r *Reader) forPromotion(ctx context.Context, s *environment.Scope, view *e
 			return nil, err
 		}
 	}
-	b.Documents.StacksOnly = true
+	b.Documents.FromDesiredState = true
 	b.Documents.byPromotion = true
 	b.Documents.stacksOf = q.Partition
 	b.Documents.partial = len(stalled(view)) == 0
@@ -174,7 +174,7 @@ func (g *Guards) Promoted(ctx context.Context, view *environment.View, _ *desire
 	if err != nil {
 		return err
 	}
-	withoutDocuments := g.documents.StacksOnly && g.documents.Empty()
+	withoutDocuments := g.documents.FromDesiredState && g.documents.Empty()
 	if !policy.ByPromotion() || g.builder.Promoting != nil || withoutDocuments {
 		return nil
 	}
@@ -186,11 +186,11 @@ func (g *Guards) Promoted(ctx context.Context, view *environment.View, _ *desire
 		return &UnpromotedError{view.Environment}
 	}
 	sameCommit := recorded.SpecificationRevision == g.documents.Revision
-	sameRecord := !g.documents.StacksOnly || g.documents.followed == view.Desired.BlobID(promoted.Path)
+	sameRecord := !g.documents.FromDesiredState || g.documents.followed == view.Desired.BlobID(promoted.Path)
 	if sameCommit && sameRecord {
 		return nil
 	}
-	if !g.documents.StacksOnly {
+	if !g.documents.FromDesiredState {
 		return &UnpromotedError{view.Environment}
 	}
 	// The run read its documents from a promotion, and another promotion has been published since.

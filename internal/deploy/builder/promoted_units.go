@@ -36,7 +36,7 @@ func (b *Builder) readPromotedUnits(view *environment.View) (err error) {
 		b.cache.promotedUnits, err = b.withReleased(view)
 	case b.Promoting != nil || b.Request.NextPromotion || blob == "":
 		// No record applies.
-	case b.Documents.StacksOnly || b.Documents.followed != "":
+	case b.Documents.FromDesiredState || b.Documents.followed != "":
 		b.cache.promotedUnits, err = promoted.Read(view.Desired)
 	default:
 		err = b.repeatPromotion(view, first)

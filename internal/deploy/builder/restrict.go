@@ -22,7 +22,7 @@ func (b *Builder) Authored(ctx context.Context, view *environment.View) (map[str
 	}
 	units := map[string]*desired.Declaration{}
 	for i := range b.Documents.Declarations {
-		if d := &b.Documents.Declarations[i]; d.Unit != nil && b.Documents.Authors(d.Name()) {
+		if d := &b.Documents.Declarations[i]; d.Unit != nil && b.Documents.Defines(d.Name()) {
 			units[d.Name()] = d
 		}
 	}

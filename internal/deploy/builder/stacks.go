@@ -88,7 +88,7 @@ func projectionContext(tree *authored.Tree, s *environment.Scope) (*stack.Contex
 // project expands the Stacks into declarations. The result is cached until the desired roots change.
 func (b *Builder) project(ctx context.Context, view *environment.View) (*desired.Projection, error) {
 	docs := b.Documents
-	if !b.Documents.StacksOnly && len(docs.Templates)+len(docs.Stacks) == 0 {
+	if !b.Documents.FromDesiredState && len(docs.Templates)+len(docs.Stacks) == 0 {
 		return nil, nil
 	}
 	key, err := projectionKey(view)
@@ -107,13 +107,13 @@ func (b *Builder) project(ctx context.Context, view *environment.View) (*desired
 	}
 	input := desired.ProjectionInput{
 		Project: b.Scope.Project.Project, Environment: b.Scope.Environment, State: view.State, Templates: docs.Templates, Stacks: docs.Stacks,
-		SourceRevision: docs.Revision, Partition: b.Request.Partition, Context: record, StacksOnly: docs.StacksOnly, Only: docs.stacksOf,
-		Promotion: func(document *document.Node) (*desired.Promotion, error) { return b.openRecorded(ctx, document) },
-		Moved:     func(d *desired.Declaration, from, to string) (bool, error) { return b.sourceMoved(ctx, d, from, to) },
-		Within:    func(revision, of string) (bool, error) { return b.reader.Store.History.IsAncestor(ctx, revision, of) },
-		MoveUnits: b.Request.MoveUnits, PromotedSources: b.cache.promotedUnits != nil,
+		SourceRevision: docs.Revision, Partition: b.Request.Partition, Context: record, StacksOnly: docs.FromDesiredState, OnlyPartition: docs.stacksOf,
+		Promotion:     func(document *document.Node) (*desired.Promotion, error) { return b.openRecorded(ctx, document) },
+		SourceChanged: func(d *desired.Declaration, from, to string) (bool, error) { return b.sourceMoved(ctx, d, from, to) },
+		Within:        func(revision, of string) (bool, error) { return b.reader.Store.History.IsAncestor(ctx, revision, of) },
+		MoveUnits:     b.Request.MoveUnits, PromotedSources: b.cache.promotedUnits != nil,
 	}
-	if !b.Documents.StacksOnly { // such a build freezes the held Units instead
+	if !b.Documents.FromDesiredState { // such a build freezes the held Units instead
 		input.Selected = b.Documents.selected
 		input.Frozen = view.Origins().Frozen()
 	}
@@ -245,7 +245,7 @@ func (r *Reader) ForStacks(ctx context.Context, s *environment.Scope, view *envi
 	only := request.Partition
 	request.Partition = ""
 	b := r.New(s, request, NoDocuments(), nil)
-	b.Documents.StacksOnly = true
+	b.Documents.FromDesiredState = true
 	b.Documents.stacksOf = only
 	b.Documents.partial = idle
 	return b, nil

@@ -28,7 +28,7 @@ func ErrorsAt(u *resource.AuthoredUnit, analysis driver.Analysis) error {
 		errs = append(errs, &document.Error{File: u.File, Line: line, Column: column,
 			Pointer: u.At + "/spec" + f.Pointer, Message: f.Detail, Fix: f.Fix})
 	}
-	return u.Placed(errors.Join(errs...))
+	return u.LocateErrors(errors.Join(errs...))
 }
 
 // A Worktree is a driver.Tree of files on disk. Dir identifies it.

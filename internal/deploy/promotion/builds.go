@@ -49,8 +49,8 @@ func (s *Stage) filesOf(u *observed.Unit) []Files {
 	return []Files{{Name: u.Name, Inputs: inputs.OfDesired(s.Environment, u.Unit).At(revision)}}
 }
 
-// Runs returns all files that a Unit runs: those of the Artifacts that it reads, and then its own.
-func (t *Tracer) Runs(ctx context.Context, s *Stage, unit string) ([]Files, error) {
+// FilesRunBy returns all files that a Unit runs: those of the Artifacts that it reads, and then its own.
+func (t *Tracer) FilesRunBy(ctx context.Context, s *Stage, unit string) ([]Files, error) {
 	u := s.State.Unit(unit)
 	if u == nil {
 		return nil, nil
@@ -60,8 +60,8 @@ func (t *Tracer) Runs(ctx context.Context, s *Stage, unit string) ([]Files, erro
 	return append(w.found, s.filesOf(u)...), err
 }
 
-// Behind returns the files from which Artifacts were built, for the Artifacts that the given reads take from a Stage.
-func (t *Tracer) Behind(ctx context.Context, s *Stage, reads ...desired.PromotedRead) ([]Files, error) {
+// BuildsOf returns the files from which Artifacts were built, for the Artifacts that the given reads take from a Stage.
+func (t *Tracer) BuildsOf(ctx context.Context, s *Stage, reads ...desired.PromotedRead) ([]Files, error) {
 	w := walk{Tracer: t}
 	for _, read := range reads {
 		if err := w.value(ctx, s, read); err != nil {

@@ -11,7 +11,7 @@ import (
 
 // A Waiting is a planned promotion that is about to be published. Both environments may have changed since its plan was read
 // (docs/spec/proven-promotions.md, "Planned promotions").
-type Waiting struct {
+type PlannedPromotion struct {
 	Tracer *Tracer
 	Files  *inputs.Comparer
 	// Planned, Now and After are the target when the plan was made, at present, and with the promotion.
@@ -20,7 +20,7 @@ type Waiting struct {
 
 // Drops describes the commits that were deployed to a Unit since the plan and that the promotion would undo. It returns "" if there
 // are none. documents are the files that declare the Unit, sorted.
-func (w Waiting) Drops(ctx context.Context, unit string, documents []string) (string, error) {
+func (w PlannedPromotion) Drops(ctx context.Context, unit string, documents []string) (string, error) {
 	if lost, err := w.dropsFiles(ctx, unit); lost != "" || err != nil {
 		return lost, err
 	}
@@ -30,16 +30,16 @@ func (w Waiting) Drops(ctx context.Context, unit string, documents []string) (st
 }
 
 // dropsFiles is Drops for the files that a Unit runs.
-func (w Waiting) dropsFiles(ctx context.Context, unit string) (string, error) {
-	planned, err := w.Tracer.Runs(ctx, w.Planned, unit)
+func (w PlannedPromotion) dropsFiles(ctx context.Context, unit string) (string, error) {
+	planned, err := w.Tracer.FilesRunBy(ctx, w.Planned, unit)
 	if err != nil {
 		return "", err
 	}
-	now, err := w.Tracer.Runs(ctx, w.Now, unit)
+	now, err := w.Tracer.FilesRunBy(ctx, w.Now, unit)
 	if err != nil {
 		return "", err
 	}
-	after, err := w.Tracer.Runs(ctx, w.After, unit)
+	after, err := w.Tracer.FilesRunBy(ctx, w.After, unit)
 	if err != nil {
 		return "", err
 	}
@@ -61,7 +61,7 @@ func (w Waiting) dropsFiles(ctx context.Context, unit string) (string, error) {
 // lost lists the commits that a promotion would undo. planned, now and after are the source commits of the same content in the three
 // Stages; planned is "" if the target did not have it then. A commit is undone if only the history of now has it, and it changed a
 // file that differs again in after. changed returns the files that differ between two commits.
-func (w Waiting) lost(ctx context.Context, planned, now, after string, changed func(from, to string) ([]string, error)) (string, error) {
+func (w PlannedPromotion) lost(ctx context.Context, planned, now, after string, changed func(from, to string) ([]string, error)) (string, error) {
 	unaffected := now == planned || now == after
 	if unaffected || now == "" || after == "" {
 		return "", nil
@@ -86,7 +86,7 @@ func (w Waiting) lost(ctx context.Context, planned, now, after string, changed f
 }
 
 // changedDocuments returns those of the documents that differ between two commits.
-func (w Waiting) changedDocuments(ctx context.Context, documents []string, from, to string) ([]string, error) {
+func (w PlannedPromotion) changedDocuments(ctx context.Context, documents []string, from, to string) ([]string, error) {
 	var commits [2]*gitstate.Snapshot
 	for i, revision := range []string{from, to} {
 		commit, err := w.Tracer.reader.Store.SourceSnapshot(ctx, revision)

@@ -14,7 +14,7 @@ import (
 
 // Withdrawn describes a rollback in the source environment that undid a release which this promotion would deploy. It returns "" if
 // there is none. since is the head of the source's desired branch when the plan was made.
-func (w Waiting) Withdrawn(ctx context.Context, source *Source, since string) (string, error) {
+func (w PlannedPromotion) Withdrawn(ctx context.Context, source *Source, since string) (string, error) {
 	store := w.Tracer.reader.Store
 	heads, err := store.Remote.Fetch(ctx, source.Refs.Desired)
 	if err != nil || heads[source.Refs.Desired] == nil {
@@ -46,7 +46,7 @@ func (w Waiting) Withdrawn(ctx context.Context, source *Source, since string) (s
 
 // withdrawnBy returns the needed Units that a rollback returned to a version older than the pinned one. It leaves out Units that have
 // the pinned version again at the source's head, and those whose pinned version the target already has.
-func (w Waiting) withdrawnBy(ctx context.Context, rollback holds.Rollback, needed []string, pinned, head *Stage) ([]string, error) {
+func (w PlannedPromotion) withdrawnBy(ctx context.Context, rollback holds.Rollback, needed []string, pinned, head *Stage) ([]string, error) {
 	store := w.Tracer.reader.Store
 	target, err := store.ResolveIn(ctx, rollback.Commit.Revision(), rollback.Target)
 	if err != nil {
@@ -77,7 +77,7 @@ func (w Waiting) withdrawnBy(ctx context.Context, rollback holds.Rollback, neede
 
 // released reports whether an earlier promotion already brought the pinned version of a source Unit to the target. It checks the
 // promotion of the target's Unit with the same name, or those of all Units if the target has no such Unit.
-func (w Waiting) released(ctx context.Context, unit string, pinned *Stage) (bool, error) {
+func (w PlannedPromotion) released(ctx context.Context, unit string, pinned *Stage) (bool, error) {
 	names := []string{unit}
 	if w.After.State.Unit(unit) == nil && w.After.State.Blocks[unit] == "" {
 		names = slices.Sorted(maps.Keys(w.Now.promotions.Units))
@@ -95,7 +95,7 @@ func (w Waiting) released(ctx context.Context, unit string, pinned *Stage) (bool
 }
 
 // sameVersion reports whether a Unit has the same settings, values and files in two Stages.
-func (w Waiting) sameVersion(ctx context.Context, unit string, a, b *Stage) bool {
+func (w PlannedPromotion) sameVersion(ctx context.Context, unit string, a, b *Stage) bool {
 	ours, theirs := a.State.Unit(unit), b.State.Unit(unit)
 	if ours == nil || theirs == nil {
 		return ours == theirs

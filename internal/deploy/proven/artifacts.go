@@ -38,7 +38,7 @@ func (c *chooser) promotedBuilds(ctx context.Context, tracer *promotion.Tracer, 
 			return nil, err
 		}
 	}
-	return tracer.Behind(ctx, source, reads...)
+	return tracer.BuildsOf(ctx, source, reads...)
 }
 
 // running returns the files that a Unit runs in the target, including those of its Artifacts.
@@ -47,7 +47,7 @@ func (c *chooser) running(ctx context.Context, tracer *promotion.Tracer, name st
 	if err != nil {
 		return nil, err
 	}
-	return tracer.Runs(ctx, target, name)
+	return tracer.FilesRunBy(ctx, target, name)
 }
 
 // proveOwnBuild marks a Unit of a hotfix as unproven if it builds code that the source runs only as a promoted Artifact, and in
@@ -62,7 +62,7 @@ func (c *chooser) proveOwnBuild(ctx context.Context, tracer *promotion.Tracer, u
 		return err
 	}
 	for _, name := range source.State.Names() {
-		running, err := tracer.Runs(ctx, source, name)
+		running, err := tracer.FilesRunBy(ctx, source, name)
 		if err != nil {
 			return err
 		}

@@ -44,11 +44,11 @@ func (w *Session) apply(ctx context.Context, t Task) report.UnitResult {
 	if !ok {
 		return result
 	}
-	if result, ok := w.restamp(driver.WithHeld(ctx, held.file), t, held); ok {
+	if result, ok := w.restamp(driver.WithInheritedLock(ctx, held.file), t, held); ok {
 		e.unlockAfter(ctx, held, t, nil, &result)
 		return result
 	}
-	result, evidence, driverErr := w.reconcile(driver.WithHeld(ctx, held.file), t)
+	result, evidence, driverErr := w.reconcile(driver.WithInheritedLock(ctx, held.file), t)
 	t.driverEnded()
 	cause := driverErr
 	if result.Outcome == report.Applied {
@@ -97,7 +97,7 @@ func (w *Session) newJournal(t Task, operation resource.AttemptOperation) *journ
 		Scope: w.scope, Unit: t.Unit, Revision: t.revision(), Reapply: t.Reapply, Generations: t.inputs.generations, Operation: operation,
 		Predecessors: t.predecessors(), Repair: t.repairs(), Checkout: t.checkout}
 	if w.scope.Leases == nil {
-		j.Unlocked = t.view.Observed
+		j.ObservedAtStart = t.view.Observed
 	}
 	return j
 }
@@ -105,7 +105,7 @@ func (w *Session) newJournal(t Task, operation resource.AttemptOperation) *journ
 // publishReceipt records a result. It continues for a while after cancellation, because the changes have been made.
 func (e *Executor) publishReceipt(ctx context.Context, t Task, held *lock, result driver.Result,
 	approval string) (journal.Published, error) {
-	ctx, cancel := pause.AfterEffect(ctx)
+	ctx, cancel := pause.WithGracePeriod(ctx)
 	defer cancel()
 	controller := resource.Controller{Version: e.Controller.Version, Revision: e.controllerRevision(ctx),
 		ObservedAt: e.Now(), WorkflowURL: e.Controller.WorkflowURL, Lease: held.token()}

@@ -167,7 +167,7 @@ func (e *Executor) unlock(ctx context.Context, s *environment.Scope, unitLock *l
 
 // withdrawAttempt removes the record of a task that did nothing. A failure is only a warning, because the Unit has to run anyway.
 func (e *Executor) withdrawAttempt(ctx context.Context, unitLock *lock) {
-	ctx, cancel := pause.AfterEffect(ctx)
+	ctx, cancel := pause.WithGracePeriod(ctx)
 	defer cancel()
 	if err := unitLock.journal.Withdraw(ctx, unitLock.release); err != nil {
 		e.Emit(report.Problem{Severity: report.Warning, Unit: unitLock.lease.QualifiedName,
@@ -269,7 +269,7 @@ func (e *Executor) releaseLease(ctx context.Context, s *environment.Scope, l *re
 	if l == nil {
 		return
 	}
-	ctx, cancel := pause.AfterEffect(ctx)
+	ctx, cancel := pause.WithGracePeriod(ctx)
 	defer cancel()
 	if err := s.Leases.Release(ctx, l); err != nil {
 		e.Emit(report.Problem{Severity: report.Warning, Unit: l.QualifiedName,

@@ -42,7 +42,7 @@ func (w *Session) tearDown(ctx context.Context, t Task) report.UnitResult {
 	var details *document.Node
 	t.journal = w.newJournal(t, resource.AttemptTeardown)
 	if t.evidence == nil {
-		ctx := driver.WithHeld(ctx, held.file)
+		ctx := driver.WithInheritedLock(ctx, held.file)
 		var driverErr error
 		result, details, driverErr = w.destroy(ctx, t)
 		declined := errors.Is(driverErr, driver.ErrUnsupported) || errors.Is(driverErr, driver.ErrPostponed)
@@ -56,7 +56,7 @@ func (w *Session) tearDown(ctx context.Context, t Task) report.UnitResult {
 		}
 	}
 	t.driverEnded()
-	finishCtx, cancel := pause.AfterEffect(ctx)
+	finishCtx, cancel := pause.WithGracePeriod(ctx)
 	defer cancel()
 	if err := e.finishTeardown(finishCtx, t, e.withApproval(details, result.Approval)); err != nil {
 		result.Outcome = report.Failed
@@ -149,7 +149,7 @@ func (e *Executor) RecordTeardown(ctx context.Context, s *environment.Scope, evi
 		if current.BlobID(evidence.Path()) == "" {
 			edits = append(edits, gitstate.Edit{Path: evidence.Path(), Content: data})
 		}
-		return []gitstate.Change{{Message: message, Together: "Record teardown of %d Units", Edits: edits}}, nil
+		return []gitstate.Change{{Message: message, SharedSubject: "Record teardown of %d Units", Edits: edits}}, nil
 	})
 	if err != nil {
 		return fmt.Errorf("publish the teardown evidence: %w", err)
@@ -198,7 +198,7 @@ func (e *Executor) finalize(ctx context.Context, s *environment.Scope, u *observ
 			return nil, err
 		}
 		roots, err := teardown.Cascade(current, state, u)
-		return []gitstate.Change{{Message: message, Together: together, Edits: slices.Concat(edits, blocks, roots)}}, err
+		return []gitstate.Change{{Message: message, SharedSubject: together, Edits: slices.Concat(edits, blocks, roots)}}, err
 	})
 	if err != nil {
 		return fmt.Errorf("finalize the deletion: %w", err)

@@ -79,10 +79,10 @@ func (v *validation) checkReferences(env *resource.Environment, units map[string
 	for _, name := range slices.Sorted(maps.Keys(units)) {
 		u := units[name]
 		owner := resource.StackOf(name)
-		v.problems.failOnce(owner, u.Placed(desired.CheckReferences(u, known, true)))
+		v.problems.failOnce(owner, u.LocateErrors(desired.CheckReferences(u, known, true)))
 		v.problems.failOnce(owner, v.checkOutputs(env.Name, u))
 		for _, err := range desired.CheckEnvironmentReferences(u, env) {
-			v.problems.failOnce(owner, u.Placed(err))
+			v.problems.failOnce(owner, u.LocateErrors(err))
 		}
 	}
 }

@@ -178,9 +178,9 @@ func (v *validation) expand(env *resource.Environment, template *stack.Template,
 		}
 		out = append(out, made)
 		if err := v.checkDeployable(made.unit); err != nil {
-			errs = append(errs, made.unit.Placed(err))
+			errs = append(errs, made.unit.LocateErrors(err))
 		} else if v.request.Portable { // a parameter may supply an added field
-			v.problems.failOnce(s.Name, (&resource.AuthoredUnit{At: made.unit.At}).Placed(resource.CheckPortable(template.File, made.node)))
+			v.problems.failOnce(s.Name, (&resource.AuthoredUnit{At: made.unit.At}).LocateErrors(resource.CheckPortable(template.File, made.node)))
 		}
 	}
 	return out, errors.Join(errs...)

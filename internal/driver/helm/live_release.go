@@ -75,7 +75,7 @@ var clusterScoped = []string{"APIService", "CSIDriver", "ClusterRole", "ClusterR
 // cluster-scoped object has none.
 func (s *liveRelease) place(id manifest.ID) manifest.ID {
 	if s.cluster != nil {
-		return s.cluster.Place(id, s.spec.Namespace)
+		return s.cluster.WithNamespace(id, s.spec.Namespace)
 	}
 	id.Namespace = cmp.Or(id.Namespace, s.spec.Namespace)
 	if slices.Contains(clusterScoped, id.Kind) {

@@ -104,5 +104,7 @@ func (n *neighbors) has(revision *release.Release, id manifest.ID) bool {
 		return false
 	}
 	objects, _ := n.parser.parse(revision.Manifest) // a damaged revision fails its own Unit
-	return slices.ContainsFunc(objects, func(obj manifest.Object) bool { return n.cluster.Place(obj.ID, revision.Namespace).Key() == id.Key() })
+	return slices.ContainsFunc(objects, func(obj manifest.Object) bool {
+		return n.cluster.WithNamespace(obj.ID, revision.Namespace).Key() == id.Key()
+	})
 }

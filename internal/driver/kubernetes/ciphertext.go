@@ -40,8 +40,8 @@ func checkCiphertext(objects manifest.Objects, external bool) (warnings []string
 		}
 		switch values := ciphertextsIn(reflect.ValueOf(o.Content.Object)); {
 		case slices.ContainsFunc(values, driver.HasBareCiphertext):
-			return nil, &driver.Error{Op: o.Place, Pointer: "/materialize", Fix: ciphertextRemedy,
-				Detail: o.String() + " in " + o.Place + " would get SOPS ciphertext as a value"}
+			return nil, &driver.Error{Op: o.Location, Pointer: "/materialize", Fix: ciphertextRemedy,
+				Detail: o.String() + " in " + o.Location + " would get SOPS ciphertext as a value"}
 		case len(values) > 0 && !external:
 			warnings = append(warnings, o.String()+" holds a SOPS-encrypted file, which is deployed without being decrypted")
 		}

@@ -42,8 +42,8 @@ func (b *builder) build(ctx context.Context) (*image, error) {
 	if err := b.redactSecrets(); err != nil {
 		return nil, err
 	}
-	if b.unit.Unlike != nil {
-		for _, difference := range b.unit.Unlike() {
+	if b.unit.CheckoutDifferences != nil {
+		for _, difference := range b.unit.CheckoutDifferences() {
 			b.logf("NOTE    unlike in a checkout of git, %s", difference)
 		}
 	}

@@ -51,9 +51,9 @@ func (a *analyzer) checkModule(out *driver.Analysis) {
 	unit, module := a.spec.Terraform, a.module(a.dir)
 	runnable := len(out.Errors) == 0 && unit.checkBackend() == nil
 	out.Errors = append(out.Errors, unit.validate(a.subject.Tree, a.dir, a.spec.Prepare == nil)...) // prepare may generate files
-	if module.Broken != "" {
+	if module.SyntaxError != "" {
 		out.Broken = &driver.Error{Op: "read the root module", Pointer: "/source/path",
-			Detail: path.Join(a.dir, module.Broken), Fix: "Terraform cannot read it; correct the file"}
+			Detail: path.Join(a.dir, module.SyntaxError), Fix: "Terraform cannot read it; correct the file"}
 	}
 	if !module.Complete {
 		return
@@ -67,7 +67,7 @@ func (a *analyzer) checkModule(out *driver.Analysis) {
 		return
 	}
 	if st, known := a.state(module.Backend); known {
-		if why := st.Lost(); why != "" {
+		if why := st.EphemeralReason(); why != "" {
 			out.Errors = append(out.Errors, lostState(why))
 		} else {
 			out.Claim = st.Claim(a.subject)

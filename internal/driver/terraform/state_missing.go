@@ -21,7 +21,7 @@ const (
 // stateAfter describes the state once the plan is applied, or returns "" if that is unknown.
 func stateAfter(p *plans.Plan, previous string) string {
 	switch {
-	case p.Remains, p.Origin == plans.FromText && (p.Found || p.Changes.Create > 0):
+	case p.LeavesResources, p.Origin == plans.FromText && (p.Found || p.Changes.Create > 0):
 		return stateHasResources
 	case p.Partial != "", p.Origin == plans.FromText: // the plan does not list every resource
 		return previous

@@ -72,7 +72,7 @@ func (a *Applier) Apply(ctx context.Context, view *environment.View, confirm Gua
 			return a.unlockedEdits(ctx, view, pinned, candidate)
 		},
 	})
-	if a.Chain != nil && !a.Chain.Refused {
+	if a.Chain != nil && !a.Chain.PushRejected {
 		err = a.advanceChain(view, candidate, publication, err)
 	}
 	if err != nil {
@@ -169,4 +169,4 @@ func (a *Applier) hasNoEffect(view *environment.View, c *desired.Candidate) bool
 }
 
 // Proposes reports whether candidates need a pull request.
-func (a *Applier) Proposes() bool { return a.Scope.Gated() && (a.Chain == nil || a.Chain.Refused) }
+func (a *Applier) Proposes() bool { return a.Scope.Gated() && (a.Chain == nil || a.Chain.PushRejected) }

@@ -73,14 +73,14 @@ func (svc *Service) Apply(ctx context.Context, r Request) (operation.Outcome, er
 	svc.Inspect.ReportInvalid(run.Units)
 	svc.ReportLineage(ctx, &run, view.Desired)
 	run.Duration = svc.Report.Now().Sub(start)
-	err = cmp.Or(Unstorable(&run, candidate), a.InvalidInPreview(&run))
+	err = cmp.Or(FailUnrenderable(&run, candidate), a.InvalidInPreview(&run))
 	svc.Report.Emit(report.RunFinished{Run: run})
 	return operation.Outcome{Run: run, Publication: publication}, err
 }
 
-// Unstorable marks a run as failed and returns an error if the candidate has Units that cannot be rendered, or that
+// FailUnrenderable marks a run as failed and returns an error if the candidate has Units that cannot be rendered, or that
 // read values which a desired document cannot store. The other Units are not affected.
-func Unstorable(run *report.Run, c *desired.Candidate) error {
+func FailUnrenderable(run *report.Run, c *desired.Candidate) error {
 	units := c.Failed()
 	if len(units) == 0 {
 		return nil
@@ -91,7 +91,7 @@ func Unstorable(run *report.Run, c *desired.Candidate) error {
 
 // Open reads the documents of a request and returns their Applier.
 func (svc *Service) Open(ctx context.Context, s *environment.Scope, r Request) (*Applier, error) {
-	if err := svc.Environments.Store.Publisher.MayPush(); err != nil { // also for a plan, which predicts a converge
+	if err := svc.Environments.Store.Publisher.CheckPushURL(); err != nil { // also for a plan, which predicts a converge
 		return nil, err
 	}
 	in, err := svc.ReadDocuments(ctx, s, r)
@@ -131,9 +131,9 @@ func (svc *Service) ReadDocuments(ctx context.Context, s *environment.Scope, r R
 	return in, nil
 }
 
-// StacksOnly returns an Applier for a run without documents of its own. It advances the Stacks, rollback or promotion
+// WithoutDocuments returns an Applier for a run without documents of its own. It advances the Stacks, rollback or promotion
 // that are already on the desired branch. It returns nil if there is nothing to advance.
-func (svc *Service) StacksOnly(ctx context.Context, s *environment.Scope, view *environment.View, r Request) (*Applier, error) {
+func (svc *Service) WithoutDocuments(ctx context.Context, s *environment.Scope, view *environment.View, r Request) (*Applier, error) {
 	in, err := svc.Builder.ForStacks(ctx, s, view, r)
 	if in == nil || err != nil {
 		return nil, err

@@ -39,9 +39,9 @@ type Chain struct {
 	Blob string
 	// Merge is the commit that added the record to the desired branch. Before is its parent, or nil.
 	Merge, Before *gitstate.Snapshot
-	// Refused is set if the desired branch rejects direct pushes. Each run then opens a pull request for one level,
+	// PushRejected is set if the desired branch rejects direct pushes. Each run then opens a pull request for one level,
 	// with proof of the approval.
-	Refused bool
+	PushRejected bool
 	// Over is set when all levels are published, or the rest needs its own approval.
 	Over bool
 }
@@ -74,7 +74,7 @@ func (a *Applier) recordApproval(view *environment.View, c *desired.Candidate) e
 			return err
 		}
 		c.Put(resource.ApprovalPath, desired.File{Blob: document.BlobID(data), Content: data})
-	case current != "" && !a.Documents.StacksOnly:
+	case current != "" && !a.Documents.FromDesiredState:
 		c.Remove(resource.ApprovalPath)
 	}
 	return nil
@@ -184,7 +184,7 @@ func (c *Chain) Status(blocks resource.TransitionBlocks) report.Note {
 		}
 	}
 	follow := "without another review"
-	if c.Refused {
+	if c.PushRejected {
 		follow = "as pull requests with the proof of their approval"
 	}
 	return report.Notef("CHAIN", "%d of %d levels of the change that was merged with %s have their documents; %s will follow %s",
@@ -195,7 +195,7 @@ func (c *Chain) Status(blocks resource.TransitionBlocks) report.Note {
 func (a *Applier) advanceChain(view *environment.View, c *desired.Candidate, p publish.Publication, err error) error {
 	switch {
 	case protected(err):
-		a.Chain.Refused = true
+		a.Chain.PushRejected = true
 		a.svc.Report.Emit(report.Notef("PROTECTED", "%s rejects direct pushes (%s), so %s of the approved change will be proposed with the proof of its approval",
 			view.Refs.Desired, err, a.Chain.LevelText(c.ChangedUnits())))
 		return nil

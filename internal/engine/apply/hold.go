@@ -51,7 +51,7 @@ func (svc *Service) liftDeleted(ctx context.Context, view *environment.View) err
 
 // ReportReverted logs and returns a notice if the applied documents agree with rollbacks whose holds are still in force.
 func (a *Applier) ReportReverted(view *environment.View) []report.Problem {
-	if a.Documents.StacksOnly || a.Builder.Request.LiftHold {
+	if a.Documents.FromDesiredState || a.Builder.Request.LiftHold {
 		return nil
 	}
 	reverted := view.Holds.Where(func(h holds.Hold) bool {

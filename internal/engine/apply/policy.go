@@ -25,7 +25,7 @@ func (svc *Service) Read(ctx context.Context, s *environment.Scope, r Request) (
 		return nil, nil, err
 	}
 	if r.Default && policy.ByPromotion() {
-		a, err = svc.StacksOnly(ctx, s, view, r)
+		a, err = svc.WithoutDocuments(ctx, s, view, r)
 		return a, view, err
 	}
 	a.Builder.Request.GateCovers = policy.WithOptions(resource.Policy{GateCovers: r.GateCovers}).GateCovers
@@ -49,7 +49,7 @@ func (svc *Service) ReportPolicy(ctx context.Context, s *environment.Scope, a *A
 		svc.Report.Emit(problem)
 		problems = append(problems, problem)
 	}
-	if policy.ByPromotion() && a != nil && a.Documents.StacksOnly {
+	if policy.ByPromotion() && a != nil && a.Documents.FromDesiredState {
 		note := report.Notef("NOTE", "%s changes by promotion: edits to its documents and source files take effect with the next promote",
 			s.Environment)
 		problems = append(problems, svc.Report.Problem(report.Notice, note))

@@ -18,7 +18,7 @@ import (
 func (a *Applier) Select(ctx context.Context, view *environment.View, selection workset.Selection) error {
 	limitsDocuments := func() bool {
 		held := len(view.Holds.After(a.Guards.Lift(view))) > 0
-		if a.Documents.StacksOnly {
+		if a.Documents.FromDesiredState {
 			return false
 		}
 		return view.Gated() || held || selection.WithoutDependencies

@@ -21,8 +21,8 @@ func Declined(err error) report.Result {
 	return ""
 }
 
-// Stop sets the result of a run whose documents were declined, and logs and records the cause.
-func (svc *Service) Stop(run *report.Run, cause error) {
+// RecordDeclined sets the result of a run whose documents were declined, and logs and records the cause.
+func (svc *Service) RecordDeclined(run *report.Run, cause error) {
 	if run.Result = Declined(cause); run.Result == report.RunHeld {
 		run.Problems = append(run.Problems, svc.Report.Problem(report.Warning, report.Notef("HELD", "%s", cause)))
 	} else {
@@ -35,7 +35,7 @@ func (svc *Service) Abort(run report.Run, start time.Time, err error) (operation
 	if Declined(err) == "" {
 		return operation.Outcome{Run: svc.Report.Fail(run, start)}, err
 	}
-	svc.Stop(&run, err)
+	svc.RecordDeclined(&run, err)
 	svc.Report.Finish(&run, start)
 	return operation.Outcome{Run: run}, nil
 }

@@ -105,7 +105,7 @@ func (svc *Service) Converge(ctx context.Context, r Request) (operation.Outcome,
 		res.emit(run.Units)
 	}
 	if stale {
-		svc.Apply.Stop(&run, older)
+		svc.Apply.RecordDeclined(&run, older)
 	}
 	src.report(&run)
 	svc.Apply.Tidy(ctx, view)

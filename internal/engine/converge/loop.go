@@ -148,5 +148,5 @@ func (l *loop) drain() {
 
 // batchReceipts turns the batching of pushes to the observed branch on or off.
 func (l *loop) batchReceipts(on bool) {
-	l.svc.Environments.Store.Publisher.Gather(l.view.Refs.Observed, on)
+	l.svc.Environments.Store.Publisher.SetBatching(l.view.Refs.Observed, on)
 }

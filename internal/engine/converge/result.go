@@ -65,7 +65,7 @@ func (res result) fill(ctx context.Context, run *report.Run, failed bool) {
 }
 
 // cycles returns the cycles that the documents form among the covered Units.
-func (res result) cycles(units []report.UnitResult) builder.Mistakes {
+func (res result) cycles(units []report.UnitResult) builder.UnitErrors {
 	if res.source.candidate == nil { // no documents were applied
 		return nil
 	}

@@ -61,7 +61,7 @@ func (s *source) use(a *apply.Applier) {
 		return
 	case a.Chain != nil:
 		s.mode = approvedChain
-	case a.Documents.StacksOnly:
+	case a.Documents.FromDesiredState:
 		s.mode = stacksOnly
 	default:
 		s.mode = documents
@@ -79,7 +79,7 @@ func (s *source) open(ctx context.Context, scope *environment.Scope) (err error)
 		if s.view, err = s.apply.Environments.Read(ctx, scope); err != nil {
 			return err
 		}
-		a, err = s.apply.StacksOnly(ctx, scope, s.view, s.request.ApplyRequest)
+		a, err = s.apply.WithoutDocuments(ctx, scope, s.view, s.request.ApplyRequest)
 	}
 	if err != nil {
 		return err
@@ -129,7 +129,7 @@ func (s *source) setAside(ctx context.Context, held *builder.HeldError) error {
 	s.held = held
 	s.candidate = nil
 	s.initial = nil
-	a, err := s.apply.StacksOnly(ctx, s.view.Scope, s.view, apply.Request{Target: s.request.Target, Partition: s.request.Partition, Deploys: true})
+	a, err := s.apply.WithoutDocuments(ctx, s.view.Scope, s.view, apply.Request{Target: s.request.Target, Partition: s.request.Partition, Deploys: true})
 	s.use(a)
 	return err
 }

@@ -108,7 +108,7 @@ func (r *replay) repeatsProven(ctx context.Context, recorded *resource.Promotion
 // progress replays the re-expansion of the desired Stacks.
 func (r *replay) progress(ctx context.Context) (string, error) {
 	for _, partition := range append([]string{""}, r.partitions()...) {
-		a, err := r.svc.Apply.StacksOnly(ctx, r.scope, r.view, apply.Request{Target: r.scope.Target, Partition: partition})
+		a, err := r.svc.Apply.WithoutDocuments(ctx, r.scope, r.view, apply.Request{Target: r.scope.Target, Partition: partition})
 		if a == nil || err != nil {
 			return "", err
 		}

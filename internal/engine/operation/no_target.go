@@ -10,13 +10,13 @@ type NoTargetError struct {
 	Listing string
 }
 
-// Naming returns the error message with the name of the flag or input that takes the revision.
-func (e *NoTargetError) Naming(option string) string {
+// MessageFor returns the error message with the name of the flag or input that takes the revision.
+func (e *NoTargetError) MessageFor(option string) string {
 	return "a rollback needs a target revision: " + option + e.Listing
 }
 
 func (e *NoTargetError) Error() string {
-	return e.Naming("--to-desired-revision, the input rollback-revision")
+	return e.MessageFor("--to-desired-revision, the input rollback-revision")
 }
 
 // Unwrap returns the error as a *UsageError.

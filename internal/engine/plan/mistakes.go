@@ -11,10 +11,10 @@ import (
 )
 
 // mistakes returns the errors in the documents that fail the plan of some Units.
-func (p *planning) mistakes(ctx context.Context) (builder.Mistakes, error) {
+func (p *planning) mistakes(ctx context.Context) (builder.UnitErrors, error) {
 	selected := p.units().Covered()
 	mistakes := p.applier.Builder.Cycles(p.view, selected)
-	if p.proposed != nil || p.applier.Documents.StacksOnly {
+	if p.proposed != nil || p.applier.Documents.FromDesiredState {
 		return mistakes, nil
 	}
 	undefined, err := p.undefinedProducers(ctx, p.initial.candidate, selected)
@@ -24,7 +24,7 @@ func (p *planning) mistakes(ctx context.Context) (builder.Mistakes, error) {
 
 // undefinedProducers returns the Units that a pull request edits and leaves waiting for a producer that does not exist. Merged
 // documents may wait for one, because a later commit or another run can bring it.
-func (p *planning) undefinedProducers(ctx context.Context, c *desired.Candidate, selected []string) (builder.Mistakes, error) {
+func (p *planning) undefinedProducers(ctx context.Context, c *desired.Candidate, selected []string) (builder.UnitErrors, error) {
 	undefined := p.applier.Builder.UndefinedProducers(p.view, c, selected)
 	if len(undefined) == 0 {
 		return nil, nil
@@ -88,5 +88,5 @@ func (p *planning) endlessWaits(edited map[string]bool) error {
 			errs = append(errs, mistakes[name])
 		}
 	}
-	return desired.Once(errors.Join(errs...))
+	return desired.JoinDistinct(errors.Join(errs...))
 }

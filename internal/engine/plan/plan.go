@@ -76,7 +76,7 @@ func (svc *Service) Plan(ctx context.Context, r Request) (operation.Outcome, err
 		return operation.Outcome{}, err
 	}
 	svc.Report.Refs(view)
-	unpromoted := r.Authored && a.Documents.StacksOnly
+	unpromoted := r.Authored && a.Documents.FromDesiredState
 	whole := r.WholeEnvironment()
 	r.Authored = r.Authored && !unpromoted
 	p := svc.newPlanning(s, r, a, view)

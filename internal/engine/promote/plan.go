@@ -27,7 +27,7 @@ func (t *target) plan(ctx context.Context, r Request, run report.Run, a *apply.A
 	}
 	run.Operation = "plan"
 	run.Problems = slices.Concat(run.Problems, t.reportUntested(), a.Findings())
-	if err := apply.Unstorable(&run, candidate); err != nil {
+	if err := apply.FailUnrenderable(&run, candidate); err != nil {
 		for _, name := range candidate.Failed() {
 			d, _ := candidate.Decision(name)
 			run.Problems = append(run.Problems, report.Problems(d.Err)...)
@@ -41,7 +41,7 @@ func (t *target) plan(ctx context.Context, r Request, run report.Run, a *apply.A
 	lifted := view.Holds.ChangedBy(a.Guards.Lift(view))
 	request := apply.Request{Target: t.scope.Target, Dry: true, Deploys: true}
 	if t.policy.ByPromotion() {
-		a, err = svc.Apply.StacksOnly(ctx, t.scope, after, request)
+		a, err = svc.Apply.WithoutDocuments(ctx, t.scope, after, request)
 	} else { // the converge applies the same documents
 		request.SourceRevision = t.revision
 		a = svc.Apply.New(t.scope, request, a.Documents, apply.Purpose{})

@@ -151,7 +151,7 @@ func (svc *Service) Promote(ctx context.Context, r Request) (operation.Outcome, 
 		svc.Apply.ReportLineage(ctx, &run, view.Desired)
 		outcome.Deployment = t.deployment(r, view)
 	}
-	refused := cmp.Or(apply.Unstorable(&run, candidate), a.InvalidInPreview(&run))
+	refused := cmp.Or(apply.FailUnrenderable(&run, candidate), a.InvalidInPreview(&run))
 	svc.Report.Finish(&run, start)
 	outcome.Run = run
 	return outcome, refused

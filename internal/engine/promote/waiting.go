@@ -56,7 +56,7 @@ func (t *target) checkReviewed(ctx context.Context, a *apply.Applier, view *envi
 
 // waiting returns the three states of the target that checkReviewed compares: at the time of the plan, now, and after
 // the promotion.
-func (t *target) waiting(ctx context.Context, a *apply.Applier, view *environment.View, c *desired.Candidate) (w promotion.Waiting, err error) {
+func (t *target) waiting(ctx context.Context, a *apply.Applier, view *environment.View, c *desired.Candidate) (w promotion.PlannedPromotion, err error) {
 	base := gitstate.EmptySnapshot()
 	if revision := t.reviewed.Promotion.Base; revision != "" {
 		if base, err = t.svc.Environments.Store.SourceSnapshot(ctx, revision); err != nil {

@@ -34,7 +34,7 @@ func (svc *Service) withFallbacks(ctx context.Context, view *environment.View, u
 func (svc *Service) dryCandidate(ctx context.Context, view *environment.View, unit string) (*desired.Candidate, error) {
 	r := apply.Request{Target: view.Target, Dry: true}
 	if resource.StackOf(unit) != "" {
-		a, err := svc.Apply.StacksOnly(ctx, view.Scope, view, r)
+		a, err := svc.Apply.WithoutDocuments(ctx, view.Scope, view, r)
 		if a == nil || err != nil {
 			return nil, err
 		}

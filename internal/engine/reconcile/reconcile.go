@@ -115,7 +115,7 @@ func (svc *Service) advanceStacks(ctx context.Context, view *environment.View) e
 	if err := view.Refresh(ctx, nil); err != nil {
 		return err
 	}
-	a, err := svc.Apply.StacksOnly(ctx, view.Scope, view, apply.Request{Target: view.Target, Deploys: true})
+	a, err := svc.Apply.WithoutDocuments(ctx, view.Scope, view, apply.Request{Target: view.Target, Deploys: true})
 	if a == nil || err != nil {
 		return err
 	}

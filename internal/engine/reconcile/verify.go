@@ -22,8 +22,8 @@ type VerifyRequest struct {
 	Units []string
 	// Stacks selects the Units of these Stacks, except those that a run without a selection would skip.
 	Stacks []string
-	// Able skips Units whose kind cannot be verified, instead of failing.
-	Able bool
+	// SkipUnverifiable skips Units whose kind cannot be verified, instead of failing.
+	SkipUnverifiable bool
 }
 
 // A DriftError reports that Units differ from the live infrastructure.
@@ -222,7 +222,7 @@ func (svc *Service) verifiable(view *environment.View, r VerifyRequest) ([]strin
 	names = append(names, r.Units...)
 	slices.Sort(names)
 	names = slices.Compact(names)
-	if r.Able {
+	if r.SkipUnverifiable {
 		names = slices.DeleteFunc(names, func(name string) bool {
 			u := view.State.Unit(name)
 			return u != nil && !svc.Drivers.Runner.Drivers.Verifies(u.Kind, u.Spec)

@@ -22,8 +22,8 @@ type RecoverLeasesRequest struct {
 	Units, Stacks []string
 	// Stopped confirms that the runs holding the named Units have stopped.
 	Stopped bool
-	// DealtWith confirms that the unsaved state of the named Units was stored or is not needed.
-	DealtWith bool
+	// StateRecovered confirms that the unsaved state of the named Units was stored or is not needed.
+	StateRecovered bool
 }
 
 // RecoverLeases releases the leases of runs that have finished, according to the forge or the caller. A run that the forge reports
@@ -31,7 +31,7 @@ type RecoverLeasesRequest struct {
 func (svc *Service) RecoverLeases(ctx context.Context, r RecoverLeasesRequest) (operation.Outcome, error) {
 	start := svc.Report.Now()
 	limited := len(r.Units)+len(r.Stacks) > 0
-	if (r.Stopped || r.DealtWith) && !limited {
+	if (r.Stopped || r.StateRecovered) && !limited {
 		return operation.Outcome{}, &operation.UsageError{Message: "confirm-stopped and confirm-dealt-with apply to specific Units: name them with unit"}
 	}
 	view, err := svc.Report.Start(ctx, svc.Environments, r.Target, "recover", "")
@@ -47,7 +47,7 @@ func (svc *Service) RecoverLeases(ctx context.Context, r RecoverLeasesRequest) (
 	run.Result = report.RunUnchanged
 	if s.Leases == nil {
 		for _, unit := range r.Units {
-			if !r.DealtWith {
+			if !r.StateRecovered {
 				return operation.Outcome{}, fmt.Errorf("the Project has no lease branch (spec.effectLease), so no run can hold Unit %s", unit)
 			}
 			if _, err := svc.Runner.Unsaved.Confirm(s, unit); err != nil {
@@ -64,7 +64,7 @@ func (svc *Service) RecoverLeases(ctx context.Context, r RecoverLeasesRequest) (
 	}
 	released := false
 	left := false
-	if r.DealtWith {
+	if r.StateRecovered {
 		for _, unit := range r.Units {
 			here, err := svc.Runner.Unsaved.Confirm(s, unit)
 			if err != nil {
@@ -113,19 +113,19 @@ func (svc *Service) recoverLease(ctx context.Context, view *environment.View, r 
 	_, _, kept := lease.Kept(l)
 	why := ""
 	switch {
-	case kept && r.DealtWith:
+	case kept && r.StateRecovered:
 		why = "its state was recovered"
-	case kept, held == leases.HolderWorks:
+	case kept, held == leases.HolderRunning:
 	case ended:
 		why = "its effect had ended"
-	case held == leases.HolderOver:
+	case held == leases.HolderEnded:
 		why = "its run is over"
 	case r.Stopped:
 		why = "its run has stopped, as " + strings.TrimSpace("confirmed "+by(svc.Runner.Controller.By))
 	}
 	if why == "" {
 		result.Reason = svc.Runner.Leases.Reason(ctx, view.Scope, l, "")
-		result.Stuck = kept || held != leases.HolderWorks
+		result.Stuck = kept || held != leases.HolderRunning
 		svc.Report.Emit(report.UnitState{Unit: l.QualifiedName, State: report.Wait, Reason: result.Reason})
 		return result, nil
 	}

@@ -79,7 +79,7 @@ func (svc *Service) check(ctx context.Context, target environment.Target, names 
 	if len(names) == 0 {
 		return nil
 	}
-	outcome, err := svc.Reconcile.Verify(ctx, reconcile.VerifyRequest{Target: target, Units: names, Able: true})
+	outcome, err := svc.Reconcile.Verify(ctx, reconcile.VerifyRequest{Target: target, Units: names, SkipUnverifiable: true})
 	if fatal(err) {
 		return err
 	}

@@ -97,9 +97,9 @@ type Thread struct {
 	index indexState
 }
 
-// Begin marks the comment of an earlier run as outdated, if there is one. line replaces its index entry, and notice goes above
+// MarkOutdated marks the comment of an earlier run as outdated, if there is one. line replaces its index entry, and notice goes above
 // its body.
-func (t *Thread) Begin(ctx context.Context, key string, by Run, line, notice string) error {
+func (t *Thread) MarkOutdated(ctx context.Context, key string, by Run, line, notice string) error {
 	_, err := t.put(ctx, Text{Key: key, By: by, Line: line}, func(existing note, limit int) string {
 		earlier := existing.earlier()
 		if len(notice)+len(earlier) > limit+reserve/2 {

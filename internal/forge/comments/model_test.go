@@ -151,7 +151,7 @@ func TestNothingIsLostOrStale(t *testing.T) {
 						by := Run{SHA: "abc", ID: int64(run + 1), Attempt: 1}
 						key := fmt.Sprint("env", e)
 						said := fmt.Sprintf("%s by run %d", key, run+1)
-						if err := thread.Begin(t.Context(), key, by, key+" has begun", "outdated\n"); err != nil && !isOutdated(err) {
+						if err := thread.MarkOutdated(t.Context(), key, by, key+" has begun", "outdated\n"); err != nil && !isOutdated(err) {
 							t.Errorf("round %d: begin: %v", round, err)
 						}
 						time.Sleep(plan)

@@ -12,16 +12,16 @@ import (
 // A submission is the state of one call of put.
 type submission struct {
 	text Text
-	// rewrite, which only Begin sets, derives the new body from the existing comment.
+	// rewrite, which only MarkOutdated sets, derives the new body from the existing comment.
 	rewrite func(existing note, limit int) string
 	limit   int  // for the rendered text, in bytes
 	wanted  note // the comment as it should be; zero until it is rendered
 }
 
-// final reports whether this is the run's report, and not the notice that Begin writes before it.
+// final reports whether this is the run's report, and not the notice that MarkOutdated writes before it.
 func (s *submission) final() bool { return s.rewrite == nil }
 
-// needsNoNotice reports whether Begin has nothing to mark as outdated: there is no comment, or this run had written it before.
+// needsNoNotice reports whether MarkOutdated has nothing to mark as outdated: there is no comment, or this run had written it before.
 func (s *submission) needsNoNotice(notes []note) bool {
 	if len(notes) == 0 {
 		return true
@@ -154,7 +154,7 @@ func (t *Thread) backOff(ctx context.Context, err error) error {
 		return nil
 	case rateLimited && failure.Wait > 0 && failure.Wait <= maxWait:
 		return t.Pause(ctx, failure.Wait)
-	case fromForge && failure.Unknown():
+	case fromForge && failure.OutcomeUnknown():
 		return t.Pause(ctx, 2*Lag) // it may have succeeded
 	}
 	return err

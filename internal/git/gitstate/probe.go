@@ -47,8 +47,8 @@ func (p *Publisher) MayPublish(ctx context.Context, ref, other string) error {
 	return nil
 }
 
-// MayPush returns an error if the push URL names another repository. Another protocol for the same repository is
+// CheckPushURL returns an error if the push URL names another repository. Another protocol for the same repository is
 // fine.
-func (p *Publisher) MayPush() error {
+func (p *Publisher) CheckPushURL() error {
 	return p.pushURLErr
 }

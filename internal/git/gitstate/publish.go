@@ -70,7 +70,7 @@ func (p *Publisher) Push(ctx context.Context, updates []RefUpdate) error {
 // publish pushes updates and additional atomically, provided that the branches in others are at their expected commits. It
 // returns the published revision of the first update.
 func (p *Publisher) publish(ctx context.Context, updates, additional []RefUpdate, others ...RefUpdate) (revision string, err error) {
-	if err := p.MayPush(); err != nil {
+	if err := p.CheckPushURL(); err != nil {
 		return "", err
 	}
 	all := slices.Concat(updates, additional)

@@ -33,7 +33,7 @@ func TestPushURL(t *testing.T) {
 				gittest.Run(t, clone, "config", "--add", "remote.origin.pushurl", at)
 			}
 			s := open(t, gitstate.Options{Workspace: clone})
-			err := s.Publisher.MayPush()
+			err := s.Publisher.CheckPushURL()
 			switch {
 			case err == nil && test.refused == "":
 			case err == nil || !strings.Contains(err.Error(), "names another repository ("+test.refused+")"):

@@ -28,9 +28,9 @@ type queue struct {
 // gatherShare is the batching delay, as a multiple of the last publication's duration.
 const gatherShare = 3
 
-// Gather turns batching on or off for a branch. While it is on, updates wait for more, so that pushes take about a quarter
+// SetBatching turns batching on or off for a branch. While it is on, updates wait for more, so that pushes take about a quarter
 // of the time. Turning it off publishes the waiting updates at once.
-func (p *Publisher) Gather(ref string, on bool) {
+func (p *Publisher) SetBatching(ref string, on bool) {
 	q := p.queue(ref)
 	q.mu.Lock()
 	defer q.mu.Unlock()

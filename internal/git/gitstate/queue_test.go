@@ -29,7 +29,7 @@ func TestUrgentUpdateTakesAlongOnlyFullBatches(t *testing.T) {
 			}
 			publish(t, s, "b", "first", files)
 			gitstate.TookLong(s, "b")
-			s.Publisher.Gather("b", true)
+			s.Publisher.SetBatching("b", true)
 			var group sync.WaitGroup
 			for i := range test.gathered {
 				group.Go(func() {

@@ -16,7 +16,7 @@ type Retry struct {
 	Attempts int           // maximum number of outages; default 500, for the same reason
 	Window   time.Duration // no new attempt starts later than this after the first; default 2 minutes
 	Delay    time.Duration // mean delay before the second attempt, doubled each time up to 2 seconds; default 50 ms
-	Gather   time.Duration // how long an update waits for others at most, see [Publisher.Gather]; default 1 second
+	Gather   time.Duration // how long an update waits for others at most, see [Publisher.SetBatching]; default 1 second
 }
 
 const (

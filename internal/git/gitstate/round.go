@@ -40,7 +40,7 @@ func (r *round) add(u *update) error {
 	if err != nil {
 		return r.conclude(u, err)
 	}
-	if r.sharing && len(changes) == 1 && changes[0].Together != "" {
+	if r.sharing && len(changes) == 1 && changes[0].SharedSubject != "" {
 		if r.shared.conflictsWith(changes[0]) {
 			if err := r.flush(); err != nil {
 				return err
@@ -163,7 +163,7 @@ func (r *round) replaceLastCommit(revision string) {
 	}
 }
 
-// A sharedCommit collects the changes of several updates for one commit; see Change.Together. The zero value is empty.
+// A sharedCommit collects the changes of several updates for one commit; see Change.SharedSubject. The zero value is empty.
 type sharedCommit struct {
 	changes []Change
 	updates []*update       // the update of each change
@@ -191,7 +191,7 @@ func (s *sharedCommit) conflictsWith(change Change) bool {
 	if len(s.changes) == 0 {
 		return false
 	}
-	if s.changes[0].Together != change.Together {
+	if s.changes[0].SharedSubject != change.SharedSubject {
 		return true
 	}
 	for _, e := range change.Edits {
@@ -218,7 +218,7 @@ func (s *sharedCommit) combined() Change {
 		edits = append(edits, change.Edits...)
 		messages = append(messages, change.Message)
 	}
-	subject := fmt.Sprintf(s.changes[0].Together, len(s.changes))
+	subject := fmt.Sprintf(s.changes[0].SharedSubject, len(s.changes))
 	return Change{Message: subject + "\n\n" + strings.Join(messages, "\n"), Edits: edits}
 }
 

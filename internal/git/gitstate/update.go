@@ -10,9 +10,9 @@ import (
 type Change struct {
 	Message string
 	Edits   []Edit
-	// Together, if set, lets concurrent changes share a commit. It is that commit's subject, with %d for their number. The
+	// SharedSubject, if set, lets concurrent changes share a commit. It is that commit's subject, with %d for their number. The
 	// change must depend only on the paths that it edits.
-	Together string
+	SharedSubject string
 }
 
 // An UpdateResult describes a finished [Publisher.Update].
@@ -41,7 +41,7 @@ func (p *Publisher) UpdateReading(
 }
 
 // UpdateNow is like UpdateReading, for a caller that blocks other work. It does not wait for more updates; see
-// [Publisher.Gather]. Its push includes the updates that are already waiting, unless they are too few for the size of the
+// [Publisher.SetBatching]. Its push includes the updates that are already waiting, unless they are too few for the size of the
 // branch.
 func (p *Publisher) UpdateNow(
 	ctx context.Context, ref string, others []string, build func(current *Snapshot, heads map[string]*Snapshot) ([]Change, error),

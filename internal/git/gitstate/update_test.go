@@ -204,7 +204,7 @@ func TestGather(t *testing.T) {
 	s := open(t, gitstate.Options{RemoteURL: gittest.Bare(t), Retry: gitstate.Retry{Gather: time.Minute}})
 	publish(t, s, "b", "first", map[string]string{"f": ""})
 	gitstate.TookLong(s, "b")
-	s.Publisher.Gather("b", true)
+	s.Publisher.SetBatching("b", true)
 	results := make([]gitstate.UpdateResult, 5)
 	var group sync.WaitGroup
 	for i := range results {
@@ -218,7 +218,7 @@ func TestGather(t *testing.T) {
 	for gitstate.Waiting(s, "b") < len(results) {
 		time.Sleep(time.Millisecond)
 	}
-	s.Publisher.Gather("b", false)
+	s.Publisher.SetBatching("b", false)
 	group.Wait()
 	for _, r := range results {
 		if r.After != results[0].After || len(r.Commits) != 1 {
@@ -282,7 +282,7 @@ func TestChangesShareACommitInLargeTrees(t *testing.T) {
 		out := &gitstate.UpdateResult{}
 		all.Go(func() {
 			r, err := s.Publisher.Update(t.Context(), "b", func(*gitstate.Snapshot) ([]gitstate.Change, error) {
-				return []gitstate.Change{{Message: message, Together: together, Edits: edits(files)}}, fault
+				return []gitstate.Change{{Message: message, SharedSubject: together, Edits: edits(files)}}, fault
 			})
 			if !errors.Is(err, fault) {
 				t.Errorf("%s: %v", message, err)

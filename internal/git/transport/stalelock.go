@@ -16,7 +16,7 @@ func (r *Remote) uninterrupted(ctx context.Context) (context.Context, context.Ca
 	if r.protocol != "file" || ctx.Err() != nil {
 		return context.WithCancel(ctx)
 	}
-	return pause.AfterEffect(ctx)
+	return pause.WithGracePeriod(ctx)
 }
 
 var lockFile = regexp.MustCompile(`Unable to create '([^'\n]+\.lock)': File exists`)

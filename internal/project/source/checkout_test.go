@@ -94,7 +94,7 @@ func TestBuildContextIsWhatGitChecksOut(t *testing.T) {
 		"*.bat is as it was committed, without the conversion of u/.gitattributes (text eol=crlf)",
 		"*.bin is as it was committed, without the conversion of u/.gitattributes (filter=lfs -text)",
 		"the files of the submodule vendor are missing",
-	}, (&Checkout{index: x, dir: dir}).Unlike()); diff != "" {
+	}, (&Checkout{index: x, dir: dir}).DifferencesFromGit()); diff != "" {
 		t.Errorf("unlike git (-want +got):\n%s", diff)
 	}
 }

@@ -10,8 +10,8 @@ import (
 	"github.com/bmatcuk/doublestar/v4"
 )
 
-// Unlike describes how the checkout differs from Git's: missing submodules, LFS and .gitattributes conversions.
-func (c *Checkout) Unlike() []string {
+// DifferencesFromGit describes how the checkout differs from Git's: missing submodules, LFS and .gitattributes conversions.
+func (c *Checkout) DifferencesFromGit() []string {
 	var out []string
 	c.index.unlike(c.index.root, &out)
 	fetched := c.Fetched()

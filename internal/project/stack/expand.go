@@ -168,7 +168,7 @@ func (e Expansion) Authored(u Unit, all []Unit) (*resource.AuthoredUnit, *docume
 	place := resource.AuthoredUnit{At: UnitTemplate(u.Name), Origins: u.origins}
 	unit, err := resource.AuthoredUnitFromNode(e.Template.File, node)
 	if err != nil {
-		return nil, node, place.Placed(err)
+		return nil, node, place.LocateErrors(err)
 	}
 	unit.At = place.At
 	unit.Origins = place.Origins

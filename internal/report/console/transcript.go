@@ -197,7 +197,7 @@ func unitFinished(r report.UnitResult) Line {
 		return Line{Word: "CLEAN", spans: unitAnd(r.Unit, cmp.Or(r.Reason, "no drift"))}
 	case report.Drifted:
 		what := r.Changes.String()
-		if !r.Changes.Resourceful() && r.Reason != "" {
+		if !r.Changes.ChangesResources() && r.Reason != "" {
 			what = r.Reason
 		}
 		return Line{Word: "DRIFT", spans: unitAnd(r.Unit, what)}

@@ -104,7 +104,7 @@ func outcomeRow(u report.UnitResult, reasons bool) string {
 	case deployed(u):
 		changes = pastTense.Replace(markedChanges(u))
 		if outputs := changedOutputs(u.Changes); outputs != "" {
-			if !u.Changes.Resourceful() {
+			if !u.Changes.ChangesResources() {
 				changes = ""
 			}
 			changes = strings.TrimPrefix(changes+", "+outputs, ", ")

@@ -40,7 +40,7 @@ func arrange(units []report.UnitResult) (listed, consumers []report.UnitResult) 
 // keepsResources reports whether a Unit was planned, and its plan changes outputs at most.
 func keepsResources(u report.UnitResult) bool {
 	hasPlan := u.Outcome == report.Planned && !u.Unplanned() && u.Err == ""
-	return hasPlan && !u.Changes.Resourceful() && !u.Teardown()
+	return hasPlan && !u.Changes.ChangesResources() && !u.Teardown()
 }
 
 // namedConsumers limits the names in the line of folded consumers.

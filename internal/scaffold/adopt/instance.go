@@ -78,7 +78,7 @@ func (r *root) usesWorkspaces() bool {
 	if backend.Type == "cloud" || hasPrefix || hasOnlyWorkspaceDir {
 		return true
 	}
-	return slices.ContainsFunc(r.withLocalModules(r.dir), func(dir string) bool { return r.moduleAt(dir).AsksWorkspace })
+	return slices.ContainsFunc(r.withLocalModules(r.dir), func(dir string) bool { return r.moduleAt(dir).UsesWorkspace })
 }
 
 // mayUseWorkspaces reports whether the root uses workspaces, or has var files for several environments and no other way to separate

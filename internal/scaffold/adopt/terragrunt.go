@@ -125,7 +125,7 @@ func (in *instance) locateTerragruntState() {
 	if address := backendTypes[b.Type].address; len(address) > 0 && settings[address[0]] != "" && len(in.questions) == 0 {
 		in.state = newStateAddress(b.Type, settings, in.workspace)
 	}
-	if in.module.AsksWorkspace && in.workspace == "" {
+	if in.module.UsesWorkspace && in.workspace == "" {
 		in.remarks.add(noteTerragruntWorkspace, in.home)
 	}
 }

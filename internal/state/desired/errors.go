@@ -15,7 +15,7 @@ func (d *Declaration) Placed(err error) error {
 	if d.Unit == nil {
 		return err
 	}
-	return d.Unit.Placed(err)
+	return d.Unit.LocateErrors(err)
 }
 
 // typeError rewrites the errors for resolved values of the wrong type, so that each names the reference and where its value came

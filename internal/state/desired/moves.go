@@ -39,7 +39,7 @@ func findMoves(in *Input) ([]move, error) {
 			moves = append(moves, m)
 		}
 	}
-	return moves, Once(errs...)
+	return moves, JoinDistinct(errs...)
 }
 
 // MovedFrom returns the qualified names that an authored Unit may have had before, in order of precedence. ofStack is the

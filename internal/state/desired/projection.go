@@ -36,10 +36,10 @@ type ProjectionInput struct {
 	// Context is the request's projection context: the record of the configuration that its Stacks are expanded with. It is nil with
 	// StacksOnly.
 	Context *document.Node
-	// StacksOnly re-expands the desired Stacks without documents (docs/spec/stacks.md, section 7.6). Only, if set, limits them to a
+	// StacksOnly re-expands the desired Stacks without documents (docs/spec/stacks.md, section 7.6). OnlyPartition, if set, limits them to a
 	// partition.
-	StacksOnly bool
-	Only       string
+	StacksOnly    bool
+	OnlyPartition string
 	// Selected, if not nil, is the set of Units that the request may change. Frozen are the Units that a hold protects from it.
 	Selected map[string]bool
 	Frozen   []string
@@ -49,8 +49,8 @@ type ProjectionInput struct {
 	PromotedSources bool
 	// Promotion opens the promotion that a context records. Within a run it must return the same value for the same document.
 	Promotion func(document *document.Node) (*Promotion, error)
-	// Moved reports whether a declaration's source differs between two commits.
-	Moved func(d *Declaration, from, to string) (bool, error)
+	// SourceChanged reports whether a declaration's source differs between two commits.
+	SourceChanged func(d *Declaration, from, to string) (bool, error)
 	// Within reports whether a commit is in the history of another.
 	Within func(revision, of string) (bool, error)
 }
@@ -127,7 +127,7 @@ func Project(in ProjectionInput) (*Projection, error) {
 	slices.SortFunc(p.out.stacks, func(a, b *projectedStack) int {
 		return strings.Compare(a.resource.Metadata.Name, b.resource.Metadata.Name)
 	})
-	if err := Once(p.errs...); err != nil {
+	if err := JoinDistinct(p.errs...); err != nil {
 		return nil, err
 	}
 	for _, record := range p.requestContexts() {
@@ -177,7 +177,7 @@ func (p *projector) affectedStacks(asked map[string]*StackInput) map[string]*obs
 		if p.Partition != "" && root.Metadata.Partition() == p.Partition {
 			continue // it has left the partition and will be deleted
 		}
-		if p.StacksOnly && p.Only != "" && root.Metadata.Partition() != p.Only {
+		if p.StacksOnly && p.OnlyPartition != "" && root.Metadata.Partition() != p.OnlyPartition {
 			continue
 		}
 		template := p.templates[root.Spec.Path("templateRef", "name").Str()]
@@ -195,8 +195,8 @@ func (p *projector) addError(err error) {
 	}
 }
 
-// Once joins errors without duplicates. Every Stack of a template repeats the template's errors.
-func Once(errs ...error) error {
+// JoinDistinct joins errors without duplicates. Every Stack of a template repeats the template's errors.
+func JoinDistinct(errs ...error) error {
 	var out []error
 	seen := map[string]bool{}
 	var add func(err error)

@@ -208,7 +208,7 @@ func (p *projector) keepContext(template *projectedTemplate) error {
 			if err != nil {
 				return nil //nolint:nilerr // reported when the Stack is projected
 			}
-			if moved, err := p.Moved(&Declaration{File: template.content.File, Unit: unit, Node: node}, from, to); err != nil || moved {
+			if moved, err := p.SourceChanged(&Declaration{File: template.content.File, Unit: unit, Node: node}, from, to); err != nil || moved {
 				return err
 			}
 		}

@@ -82,7 +82,7 @@ func (p *projector) retained(e *expansion) (map[string]bool, error) {
 		moved := false
 		if followsTemplate && !p.PromotedSources {
 			var err error
-			if moved, err = p.Moved(&Declaration{File: e.template.content.File, Unit: e.authored[i].unit}, from, to); err != nil {
+			if moved, err = p.SourceChanged(&Declaration{File: e.template.content.File, Unit: e.authored[i].unit}, from, to); err != nil {
 				return nil, err
 			}
 		}

@@ -27,8 +27,8 @@ func newLab(t *testing.T, tree string) lab {
 	check(t, err)
 	l := lab{desired: vectorPlane(t, "e-stacks/"+tree+"/desired")}
 	l.projection = ProjectionInput{Project: project, Environment: "lab", State: state(t, l.desired, nil),
-		Within: func(string, string) (bool, error) { return true, nil },
-		Moved:  func(*Declaration, string, string) (bool, error) { return true, nil }}
+		Within:        func(string, string) (bool, error) { return true, nil },
+		SourceChanged: func(*Declaration, string, string) (bool, error) { return true, nil }}
 	for path, text := range l.desired {
 		if strings.HasPrefix(path, stack.ContextsPath) {
 			l.projection.Context, err = document.Decode(path, []byte(text))

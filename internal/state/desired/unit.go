@@ -216,7 +216,7 @@ func (r *resolver) write(in *unitInput, spec *document.Node) error {
 	metadata = r.withExisting(in, metadata)
 	path := resource.UnitPath(in.name, r.Project.WriteFormat)
 	samePath := current != nil && current.Path == path
-	if in.blocked == "" && samePath && current.Says(in.doc.Kind(), metadata, spec) {
+	if in.blocked == "" && samePath && current.Matches(in.doc.Kind(), metadata, spec) {
 		in.out.keepDocument(current)
 		in.out.unit = &candidateUnit{Unit: current.Unit, blob: current.Blob}
 		return nil

@@ -75,5 +75,5 @@ func (r *Repository) KeepCandidatePins(ctx context.Context, s *Scope, branch str
 	if err != nil {
 		return err
 	}
-	return r.keeper(s).Own(ctx, branch, candidate.Revision(), required)
+	return r.keeper(s).PinCandidate(ctx, branch, candidate.Revision(), required)
 }

@@ -130,8 +130,8 @@ func (k *Keeper) alive(ctx context.Context, refs map[string]string, head string,
 	return alive, nil
 }
 
-// Own adds the missing pins and owner refs of an existing candidate.
-func (k *Keeper) Own(ctx context.Context, branch, candidate string, required []Pin) error {
+// PinCandidate adds the missing pins and owner refs of an existing candidate.
+func (k *Keeper) PinCandidate(ctx context.Context, branch, candidate string, required []Pin) error {
 	if len(required) == 0 {
 		return nil
 	}

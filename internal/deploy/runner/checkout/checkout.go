@@ -115,7 +115,7 @@ func (s *Sources) Open(ctx context.Context, call Call) (context.Context, *Checko
 		c.release()
 		return ctx, nil, err
 	}
-	return driver.WithHeld(ctx, c.place.lock), c, nil
+	return driver.WithInheritedLock(ctx, c.place.lock), c, nil
 }
 
 func (c *Checkout) release() {
@@ -166,7 +166,7 @@ func (c *Checkout) Close() {
 // Prepare sets the fields of u that describe the checkout, runs spec.prepare and checks the working tree. For a build
 // context, the last two steps wait until the driver calls u.Prepare, because most calls build nothing.
 func (c *Checkout) Prepare(ctx context.Context, unit *resource.Unit, u *driver.Unit) error {
-	u.Unlike = c.files.Unlike
+	u.CheckoutDifferences = c.files.DifferencesFromGit
 	u.SourceTime = c.date
 	u.AttachGit = c.attachGit
 	u.CheckoutVersion = c.call.Version

@@ -35,7 +35,7 @@ func (j *Journal) Fail(ctx context.Context, cause error, result *report.UnitResu
 		j.step = report.ReviewStep
 	}
 	outcome := outcomeOf(ctx, cause)
-	ctx, cancel := pause.AfterEffect(ctx)
+	ctx, cancel := pause.WithGracePeriod(ctx)
 	defer cancel()
 	var record *resource.Attempt
 	refs := j.Scope.Refs
@@ -111,7 +111,9 @@ func (j *Journal) endAttempt(current *gitstate.Snapshot, receipt *resource.Recei
 
 // overtaken reports whether another run has started an attempt, or deployed a different document, since the task was made.
 func (j *Journal) overtaken(current *gitstate.Snapshot, attempt *resource.Attempt, receipt *resource.Receipt) bool {
-	isNew := func(path string) bool { return j.Unlocked != nil && j.Unlocked.BlobID(path) != current.BlobID(path) }
+	isNew := func(path string) bool {
+		return j.ObservedAtStart != nil && j.ObservedAtStart.BlobID(path) != current.BlobID(path)
+	}
 	if attempt.Invalidates() && isNew(resource.AttemptPath(j.Unit.Name)) {
 		return true
 	}
@@ -121,7 +123,7 @@ func (j *Journal) overtaken(current *gitstate.Snapshot, attempt *resource.Attemp
 // checkNewest refuses to replace a Receipt that another run wrote since the task was made: its result may be the newer one.
 func (j *Journal) checkNewest(current *gitstate.Snapshot, receipt *resource.Receipt) error {
 	switch {
-	case j.Unlocked == nil || j.Unlocked.BlobID(receipt.File) == current.BlobID(receipt.File):
+	case j.ObservedAtStart == nil || j.ObservedAtStart.BlobID(receipt.File) == current.BlobID(receipt.File):
 		return nil
 	case j.begun:
 		return ErrOverlapped

@@ -45,9 +45,9 @@ type Journal struct {
 	Checkout resource.CheckoutVersion
 	// Predecessors are the earlier names under which the Unit's last runs are recorded.
 	Predecessors []string
-	// Unlocked detects that another run wrote a Receipt or an attempt record while this task ran without a lease. It is the
+	// ObservedAtStart detects that another run wrote a Receipt or an attempt record while this task ran without a lease. It is the
 	// head of the observed branch from which the task started, or nil under a lease.
-	Unlocked *gitstate.Snapshot
+	ObservedAtStart *gitstate.Snapshot
 	// Operation is the operation to record. It is "" if the driver must not change anything.
 	Operation resource.AttemptOperation
 

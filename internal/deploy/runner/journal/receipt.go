@@ -65,7 +65,7 @@ func (j *Journal) Publish(ctx context.Context, evidence driver.Result, controlle
 				return nil, err
 			}
 			message = fmt.Sprintf("Observe %s at %s", j.Unit.Name, revision)
-			change := gitstate.Change{Message: message, Together: "Observe %d Units"}
+			change := gitstate.Change{Message: message, SharedSubject: "Observe %d Units"}
 			if change.Edits, err = j.endAttempt(current, existing, out.Moved); err != nil {
 				return nil, err
 			}

@@ -103,9 +103,9 @@ func (j *Journal) writeAttempt(current *gitstate.Snapshot, a *resource.Attempt, 
 
 func (j *Journal) attemptChange(verb string, edits ...gitstate.Edit) gitstate.Change {
 	return gitstate.Change{
-		Message:  fmt.Sprintf("%s %s of %s at %s", verb, j.Operation, j.Unit.Name, j.Revision),
-		Together: "Record attempts of %d Units",
-		Edits:    edits,
+		Message:       fmt.Sprintf("%s %s of %s at %s", verb, j.Operation, j.Unit.Name, j.Revision),
+		SharedSubject: "Record attempts of %d Units",
+		Edits:         edits,
 	}
 }
 

@@ -38,9 +38,9 @@ func (in *Inspector) Reason(ctx context.Context, s *environment.Scope, l *resour
 		return fmt.Sprintf("%s, a process that is gone; once all its processes have stopped: %s", who, RecoverCommand(s.Environment, l))
 	case local == lease.Running:
 		return who + ", a process that is running on this host; wait for it to end"
-	case known == HolderOver:
+	case known == HolderEnded:
 		return fmt.Sprintf("%s, a workflow run that has ended; once all its processes have stopped: %s; in a workflow the operation recover", who, RecoverCommand(s.Environment, l))
-	case known == HolderWorks:
+	case known == HolderRunning:
 		return who + ", a workflow run that is under way; wait for it to end"
 	}
 	return fmt.Sprintf("%s; it may still be running, so wait for it to end; if you know that it was killed: gitopsctr status --environment %s --verbose shows how to release the Unit",
@@ -84,13 +84,13 @@ func (in *Inspector) RunPage(l *resource.EffectLease) string {
 }
 
 // A Holding is the state of a lease's holder.
-type Holding string
+type HolderState string
 
 // The states of a holder.
 const (
-	HolderUnknown Holding = "unknown" // it may still be running
-	HolderWorks   Holding = "works"   // its process or its run is known to be running
-	HolderOver    Holding = "over"    // its process or its run has ended
+	HolderUnknown HolderState = "unknown" // it may still be running
+	HolderRunning HolderState = "works"   // its process or its run is known to be running
+	HolderEnded   HolderState = "over"    // its process or its run has ended
 )
 
 // shutdownTime is the time after the end of a workflow run from which all its processes have stopped, even on a persistent
@@ -98,12 +98,12 @@ const (
 const shutdownTime = 5 * time.Minute
 
 // HolderOf returns the state of a lease's holder. gone reports that all its processes must have stopped too.
-func (in *Inspector) HolderOf(ctx context.Context, l *resource.EffectLease) (known Holding, gone bool) {
+func (in *Inspector) HolderOf(ctx context.Context, l *resource.EffectLease) (known HolderState, gone bool) {
 	switch lease.HolderOf(l, in.Owner) {
 	case lease.Abandoned:
-		return HolderOver, false
+		return HolderEnded, false
 	case lease.Running, lease.Ours:
-		return HolderWorks, false
+		return HolderRunning, false
 	}
 	owner, ok := lease.ParseOwner(l.Owner)
 	if !ok || owner.Run == "" || in.WorkflowRun == nil {
@@ -127,12 +127,12 @@ func (in *Inspector) HolderOf(ctx context.Context, l *resource.EffectLease) (kno
 	case err != nil:
 		return HolderUnknown, false
 	case !found.Over:
-		return HolderWorks, false
+		return HolderRunning, false
 	}
 	if found.Vanished {
-		return HolderOver, true
+		return HolderEnded, true
 	}
-	return HolderOver, !found.At.IsZero() && in.Now().Sub(found.At) >= shutdownTime
+	return HolderEnded, !found.At.IsZero() && in.Now().Sub(found.At) >= shutdownTime
 }
 
 // runCacheTime is how long the forge's response about a workflow run is cached.
@@ -175,7 +175,7 @@ func (in *Inspector) Stuck(ctx context.Context, l *resource.EffectLease) bool {
 		return true
 	}
 	known, _ := in.HolderOf(ctx, l)
-	return known == HolderOver
+	return known == HolderEnded
 }
 
 // Replaceable reports whether a lease may be taken over: all processes of its holder have stopped, and no state needs recovery.

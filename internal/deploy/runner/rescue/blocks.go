@@ -47,7 +47,7 @@ func (b *Blocks) KeepDir(s *environment.Scope, unit string) string {
 
 // Add blocks a Unit until its recovery is confirmed, and returns the instructions. l is nil without leases.
 func (b *Blocks) Add(ctx context.Context, s *environment.Scope, l *resource.EffectLease, u *observed.Unit, left *driver.Leftover) string {
-	ctx, cancel := pause.AfterEffect(ctx)
+	ctx, cancel := pause.WithGracePeriod(ctx)
 	defer cancel()
 	files := strings.Join(left.Files, ", ")
 	text := "The Unit needs state recovery: another run would create its resources again."
@@ -157,7 +157,7 @@ func (b *Blocks) Share(ctx context.Context, s *environment.Scope, unit string) e
 		if l.QualifiedName != unit || l.UID != block.UID {
 			continue
 		}
-		if known, _ := b.Leases.HolderOf(ctx, l); known != leases.HolderOver {
+		if known, _ := b.Leases.HolderOf(ctx, l); known != leases.HolderEnded {
 			return nil
 		}
 		why := fmt.Sprintf("its tool left %s on %s; store it: %s", strings.Join(block.Files, ", "), hostname(), block.Next)

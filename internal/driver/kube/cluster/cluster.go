@@ -44,9 +44,9 @@ func (c *Cluster) Discover() error {
 	return err
 }
 
-// Place returns the ID that an object has in the cluster: without a namespace if its type has none, and otherwise with
+// WithNamespace returns the ID that an object has in the cluster: without a namespace if its type has none, and otherwise with
 // namespace as the default. An unknown type counts as namespaced.
-func (c *Cluster) Place(id manifest.ID, namespace string) manifest.ID {
+func (c *Cluster) WithNamespace(id manifest.ID, namespace string) manifest.ID {
 	id.Namespace = cmp.Or(id.Namespace, namespace)
 	if mapping, err := c.mapper.RESTMapping(id.GVK().GroupKind()); err == nil && mapping.Scope.Name() == meta.RESTScopeNameRoot {
 		id.Namespace = ""
@@ -94,7 +94,7 @@ func (c *Cluster) Lookup(typeName, namespace, name string) (manifest.ID, error) 
 	if err != nil {
 		return manifest.ID{}, err
 	}
-	return c.Place(manifest.ID{APIVersion: gvk.GroupVersion().String(), Kind: gvk.Kind, Name: name}, namespace), nil
+	return c.WithNamespace(manifest.ID{APIVersion: gvk.GroupVersion().String(), Kind: gvk.Kind, Name: name}, namespace), nil
 }
 
 // Apply sends a server-side apply.

@@ -134,7 +134,7 @@ func (a *Arbiter) rule(ctx context.Context, body, live *unstructured.Unstructure
 
 // isDeployer reports whether a field manager acts for a user, unlike a controller.
 func isDeployer(manager string) bool {
-	return isKubectl(manager) || strings.HasPrefix(manager, UnitPrefix) || slices.Contains(Tools, manager)
+	return isKubectl(manager) || strings.HasPrefix(manager, UnitPrefix) || slices.Contains(ToolManagers, manager)
 }
 
 // isPlaceholder reports whether a manifest leaves a CA bundle, or a key of a Secret or ConfigMap, for a controller to fill in.

@@ -13,8 +13,8 @@ import (
 // UnitPrefix is the prefix of the field manager's name of every KubernetesManifests Unit.
 const UnitPrefix = "gitopsctr-"
 
-// Tools are the field managers of kubectl apply and Helm.
-var Tools = []string{"kubectl-client-side-apply", "kubectl", "helm"}
+// ToolManagers are the field managers of kubectl apply and Helm.
+var ToolManagers = []string{"kubectl-client-side-apply", "kubectl", "helm"}
 
 // Entries returns an object's field managers, ignoring subresources such as status and scale.
 func Entries(o metav1.Object) []metav1.ManagedFieldsEntry {

@@ -15,9 +15,9 @@ import (
 // An Object is one manifest of a payload.
 type Object struct {
 	ID
-	// Place is its file and line. Template is the chart file that produced it, if any.
-	Place, Template string
-	Content         *unstructured.Unstructured
+	// Location is its file and line. Template is the chart file that produced it, if any.
+	Location, Template string
+	Content            *unstructured.Unstructured
 }
 
 // Objects are manifests in payload order.
@@ -30,8 +30,8 @@ func (o Objects) Check(allowSecrets bool) error {
 	}
 	for _, object := range o {
 		if object.holdsSecret() && !allowSecrets {
-			return &driver.Error{Op: object.Place, Pointer: "/materialize/allowSecrets",
-				Detail: object.Place + " holds " + object.String() + ", which would be visible to all readers of the desired branch",
+			return &driver.Error{Op: object.Location, Pointer: "/materialize/allowSecrets",
+				Detail: object.Location + " holds " + object.String() + ", which would be visible to all readers of the desired branch",
 				Fix:    "let the cluster fetch the secret (External Secrets, Sealed Secrets), or set materialize.allowSecrets to true if it is not sensitive"}
 		}
 	}
@@ -61,7 +61,7 @@ func (o Objects) CheckDuplicates(chart bool) error {
 			continue
 		}
 		if before, twice := first[object.ID]; twice && (!chart || !reflect.DeepEqual(before.Content, object.Content)) {
-			return errorAt(object.Place, object.String()+" is in "+before.Place+" too")
+			return errorAt(object.Location, object.String()+" is in "+before.Location+" too")
 		}
 		first[object.ID] = object
 	}

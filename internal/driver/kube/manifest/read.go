@@ -157,7 +157,7 @@ func (o Objects) withContent(place string, content any) (Objects, error) {
 		}
 		*f.to = text
 	}
-	return append(o, Object{ID: id, Place: place, Content: u}), nil
+	return append(o, Object{ID: id, Location: place, Content: u}), nil
 }
 
 // withItems appends the items of a List. An item without a type gets the one that the List's kind implies.

@@ -92,7 +92,7 @@ func (a *applier) checkLate(ctx context.Context, w *write) error {
 		return nil
 	}
 	o := w.object
-	o.ID = a.cluster.Place(o.ID, "")
+	o.ID = a.cluster.WithNamespace(o.ID, "")
 	return schemaReload.Do(ctx, func() error {
 		_, err := a.cluster.Apply(ctx, o.Body(), metav1.ApplyOptions{FieldManager: a.manager, Force: true, DryRun: dryRun})
 		switch {
@@ -164,7 +164,7 @@ func replacePropagation(w *write) metav1.DeletionPropagation {
 // apply sends one manifest and remembers the result. force overrides conflicts whatever the Unit's settings are.
 func (a *applier) apply(ctx context.Context, o manifest.Object, force bool) (*unstructured.Unstructured, error) {
 	planned := o.Key()
-	o.ID = a.cluster.Place(o.ID, "") // the scope of a new type was unknown during planning
+	o.ID = a.cluster.WithNamespace(o.ID, "") // the scope of a new type was unknown during planning
 	result, err := a.arbiter.Apply(ctx, o.Body(), metav1.ApplyOptions{FieldManager: a.manager, Force: force || a.spec.Delivery.ForceConflicts})
 	if err != nil {
 		return nil, applyError(a.spec, o.ID, err)

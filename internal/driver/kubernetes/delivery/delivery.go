@@ -171,7 +171,7 @@ func (d *Delivery) place() {
 	var defaulted []string
 	for _, objects := range []manifest.Objects{d.payload.objects, d.payload.hooks} {
 		for i, o := range objects {
-			objects[i].ID = d.cluster.Place(o.ID, namespace)
+			objects[i].ID = d.cluster.WithNamespace(o.ID, namespace)
 			if o.Namespace == "" && objects[i].Namespace != "" {
 				defaulted = append(defaulted, o.String())
 			}

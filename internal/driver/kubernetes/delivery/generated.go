@@ -21,7 +21,7 @@ func generatedFields(spec *config.Spec, files map[string][]byte, all manifest.Ob
 	for _, file := range files {
 		for _, f := range generated.ReadHeader(file) {
 			if f.Object >= 0 && f.Object < len(all) {
-				byPlace[all[f.Object].Place] = append(byPlace[all[f.Object].Place], f)
+				byPlace[all[f.Object].Location] = append(byPlace[all[f.Object].Location], f)
 			}
 		}
 	}
@@ -41,7 +41,7 @@ func (d *Delivery) markGenerated(set *changeSet) {
 	}
 	for _, w := range set.writes {
 		var pointers []string
-		for _, f := range d.payload.generated[w.object.Place] {
+		for _, f := range d.payload.generated[w.object.Location] {
 			pointers = append(pointers, f.Pointer)
 		}
 		if len(pointers) == 0 || w.After == nil {
@@ -60,7 +60,7 @@ func (d *Delivery) maskGenerated(changes []diff.Change) []diff.Change {
 	changes = slices.Clone(changes)
 	rendersAgain := d.rendersAgain()
 	for _, o := range d.payload.all() {
-		fields := d.payload.generated[o.Place]
+		fields := d.payload.generated[o.Location]
 		for i := range changes {
 			c := &changes[i]
 			if len(fields) == 0 || c.ID != o.ID || c.After == nil {

@@ -132,7 +132,7 @@ func (h *history) rememberStored(encodedID string, r record) error {
 
 // remember adds a record. An earlier record of the same object wins, but gains a missing UID.
 func (h *history) remember(r record) {
-	r.id = h.cluster.Place(r.id, "")
+	r.id = h.cluster.WithNamespace(r.id, "")
 	if first, known := h.owned[r.id.Key()]; known {
 		first.uid = cmp.Or(first.uid, r.uid)
 		r = first

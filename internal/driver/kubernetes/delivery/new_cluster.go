@@ -43,7 +43,7 @@ func (d *Delivery) forNewCluster(resources []changeset.Resource) ([]changeset.Re
 	marked := make([]*diff.Change, len(objects))
 	for i, o := range objects {
 		c := diff.Between(o.ID, nil, o.Body())
-		if fields := d.payload.generated[o.Place]; len(fields) > 0 {
+		if fields := d.payload.generated[o.Location]; len(fields) > 0 {
 			c.After = generated.Mask(o, fields, nil, c.After)
 			c.Name = c.After.GetName()
 		}

@@ -122,7 +122,7 @@ func (ps *peers) mayContain(ctx context.Context, container *unstructured.Unstruc
 	}
 	namespaced := id.Namespace != "" // the scope of a type is unknown offline
 	if ps.cluster != nil {
-		namespaced = ps.cluster.Place(id, container.GetName()).Namespace != ""
+		namespaced = ps.cluster.WithNamespace(id, container.GetName()).Namespace != ""
 	}
 	return namespaced && ps.mayBeIn(ctx, p, id, container.GetName())
 }

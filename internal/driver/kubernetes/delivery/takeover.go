@@ -18,7 +18,7 @@ func (v *previewer) planTakeover(ctx context.Context, o manifest.Object, live *u
 	delivered := fieldpath.NewSet() // by this Unit or its predecessors
 	for _, entry := range managed.Entries(live) {
 		switch name := entry.Manager; {
-		case slices.Contains(managed.Tools, name):
+		case slices.Contains(managed.ToolManagers, name):
 			tools = append(tools, name)
 		case name != v.manager && v.peers.gaveUp(ctx, name, o.Key()):
 			from = append(from, name)
@@ -43,8 +43,8 @@ func (v *previewer) planTakeover(ctx context.Context, o manifest.Object, live *u
 // redundantFields returns the fields of kubectl and Helm that can pass to the Unit without changing the object: those that
 // were delivered too, and defaults. The rest, such as replicas that the manifest omits, must stay.
 func (v *previewer) redundantFields(ctx context.Context, live *unstructured.Unstructured, delivered *fieldpath.Set, predecessors []string) *fieldpath.Set {
-	theirs := managed.Fields(live, managed.Tools...)
-	others := managed.FieldsOfOthers(live, slices.Concat(managed.Tools, predecessors, []string{v.manager}))
+	theirs := managed.Fields(live, managed.ToolManagers...)
+	others := managed.FieldsOfOthers(live, slices.Concat(managed.ToolManagers, predecessors, []string{v.manager}))
 	stripped := live.DeepCopy()
 	managed.RemoveFields(stripped.Object, theirs, delivered.Union(others))
 	// A manager loses the fields that an update changes, so it keeps those that the server restores as defaults.
@@ -52,5 +52,5 @@ func (v *previewer) redundantFields(ctx context.Context, live *unstructured.Unst
 	if err != nil { // the object is not valid without their fields
 		return theirs.Intersection(delivered).Difference(others)
 	}
-	return managed.Fields(defaulted, managed.Tools...).Difference(others)
+	return managed.Fields(defaulted, managed.ToolManagers...).Difference(others)
 }

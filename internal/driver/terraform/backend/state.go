@@ -168,9 +168,9 @@ func flattenJSON(name string, value any, into map[string]string) {
 	}
 }
 
-// Lost returns the reason why the state would be deleted with the checkout, or "". Workspaces other than the default one
+// EphemeralReason returns the reason why the state would be deleted with the checkout, or "". Workspaces other than the default one
 // use workspace_dir instead of path.
-func (st State) Lost() string {
+func (st State) EphemeralReason() string {
 	switch {
 	case st.Type == "inmem":
 		return `backend "inmem" keeps the state in memory`
@@ -193,9 +193,9 @@ func (st State) Lost() string {
 	return fmt.Sprintf("backend \"local\" has the relative %s %q, which is below the working directory", setting, value)
 }
 
-// Inside returns a description of the problem if a local state has an absolute path inside the checkout, or "". Terragrunt's
+// InCheckoutReason returns a description of the problem if a local state has an absolute path inside the checkout, or "". Terragrunt's
 // functions return such paths.
-func (st State) Inside(checkout string) string {
+func (st State) InCheckoutReason(checkout string) string {
 	setting := "path"
 	if st.Workspace != "" {
 		setting = "workspace_dir"

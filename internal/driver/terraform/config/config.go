@@ -25,8 +25,8 @@ type Module struct {
 	Outputs   []Output
 	// Providers reports whether the module has a provider block, which suggests that it is a root module.
 	Providers bool
-	// AsksWorkspace reports whether an expression uses terraform.workspace.
-	AsksWorkspace bool
+	// UsesWorkspace reports whether an expression uses terraform.workspace.
+	UsesWorkspace bool
 	// ReadsStates reports whether the module has a terraform_remote_state or tfe_outputs data source.
 	ReadsStates bool
 	// Ephemeral reports whether the module has an ephemeral variable, whose value is not stored in a plan.
@@ -39,8 +39,8 @@ type Module struct {
 	Calls map[string]string
 	// Paths are the relative paths with ".." in the module's strings. They name files that it may read outside its directory.
 	Paths []Path
-	// Broken is the first syntax error, with file and line, or "".
-	Broken string
+	// SyntaxError is the first syntax error, with file and line, or "".
+	SyntaxError string
 	// Backend is the backend or cloud block, or nil. It is reliable only if the module is Complete.
 	Backend *Backend
 

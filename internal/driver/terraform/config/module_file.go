@@ -19,8 +19,8 @@ func (m *Module) addFile(name string, data []byte) {
 	}()
 	file, diagnostics := parse(name, data)
 	for _, d := range diagnostics {
-		if m.Broken == "" && d.Severity == hcl.DiagError && d.Subject != nil {
-			m.Broken = fmt.Sprintf("%s line %d: %s", name, d.Subject.Start.Line, d.Summary)
+		if m.SyntaxError == "" && d.Severity == hcl.DiagError && d.Subject != nil {
+			m.SyntaxError = fmt.Sprintf("%s line %d: %s", name, d.Subject.Start.Line, d.Summary)
 		}
 	}
 	declared := tfconfig.NewModule("")

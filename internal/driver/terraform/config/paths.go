@@ -25,7 +25,7 @@ func (m *Module) readExpressions(body *hclsyntax.Body) {
 				m.Paths = append(m.Paths, p)
 			}
 		case *hclsyntax.ScopeTraversalExpr:
-			m.AsksWorkspace = m.AsksWorkspace || isWorkspace(expression)
+			m.UsesWorkspace = m.UsesWorkspace || isWorkspace(expression)
 		}
 		return nil
 	})

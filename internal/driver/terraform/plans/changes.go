@@ -19,7 +19,7 @@ func (p *Plan) add(r *tfjson.ResourceChange) {
 	if r.Mode != tfjson.DataResourceMode {
 		exists := r.Change.Before != nil || r.Change.Importing != nil
 		p.Found = p.Found || exists
-		p.Remains = p.Remains || r.Change.After != nil
+		p.LeavesResources = p.LeavesResources || r.Change.After != nil
 	}
 	action := actionOf(r.Change)
 	c := &p.Changes
@@ -105,7 +105,7 @@ func actionOf(c *tfjson.Change) string {
 
 // Drifted reports whether a resource or a known output would change. Reading a data source again is not drift.
 func (p *Plan) Drifted() bool {
-	if p.Changes.Resourceful() || (p.Origin == FromText && p.Changes.Any()) {
+	if p.Changes.ChangesResources() || (p.Origin == FromText && p.Changes.Any()) {
 		return true
 	}
 	for _, o := range p.outputs {

@@ -37,7 +37,7 @@ type Plan struct {
 	// Settled reports that an apply would change neither the infrastructure nor the state.
 	Settled bool
 	// Found reports that resources exist already, in the state or as imports, and Remains that some exist after the apply.
-	Found, Remains bool
+	Found, LeavesResources bool
 
 	// Resources and outputChanges hold every change with its values, if Detailed is set.
 	Resources     []changeset.Resource

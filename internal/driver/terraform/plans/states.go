@@ -135,7 +135,7 @@ func (s *States) EmptyPlan() *Plan {
 			}
 		}
 	}
-	p.Remains = p.Found
+	p.LeavesResources = p.Found
 	return p
 }
 
