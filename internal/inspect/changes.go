@@ -65,7 +65,8 @@ func (d *differ) unit(ctx context.Context, decision desired.Decision) []report.U
 	if len(changes) > 0 || published {
 		return changes
 	}
-	before, next := current.Source(), decision.Source
+	before := current.Source()
+	next := decision.Source
 	switch {
 	case decision.Err != nil:
 		return []report.UnitChange{d.edit(decision, "fails: "+firstLine(decision.Err))}
@@ -92,16 +93,21 @@ func (d *differ) fields(decision desired.Decision, current *observed.Unit) (chan
 	if next == nil || decision.Disposition != desired.Resolved {
 		return nil
 	}
-	before, after := specification(current.Unit).Without("materialization"), specification(next).Without("materialization")
+	before := specification(current.Unit).Without("materialization")
+	after := specification(next).Without("materialization")
 	for _, ref := range decision.Declaration.References() {
-		if value, err := before.At(ref.At); err == nil && d.follows(current, ref) {
-			after = after.WithAt(ref.At, value)
+		value, missing := before.At(ref.At)
+		if missing != nil || !d.follows(current, ref) {
+			continue
 		}
+		after = after.WithAt(ref.At, value)
 	}
 	for _, pointer := range changedFields("", before, after) {
 		change := d.edit(decision, pointer)
-		if from, to := d.versionAt(before, pointer), d.versionAt(after, pointer); from != to {
-			change.From, change.To = from, to
+		from := d.versionAt(before, pointer)
+		if to := d.versionAt(after, pointer); from != to {
+			change.From = from
+			change.To = to
 		}
 		changes = append(changes, change)
 	}
@@ -124,7 +130,8 @@ func (d *differ) versionAt(spec *document.Node, pointer string) string {
 
 // source compares the files of a Unit, its shared modules included.
 func (d *differ) source(ctx context.Context, decision desired.Decision, current *observed.Unit) []report.UnitChange {
-	before, next := current.Source(), decision.Source
+	before := current.Source()
+	next := decision.Source
 	if before == nil || next == nil || before.Revision == next.Revision {
 		return nil
 	}

@@ -43,7 +43,8 @@ func (r *Reader) alignVersions(ctx context.Context, overview report.Overview, vi
 		}
 		files := r.comparer(view)
 		for _, status := range e.Units {
-			d, u := status.Deployed, view.State.Unit(status.Unit)
+			d := status.Deployed
+			u := view.State.Unit(status.Unit)
 			if d == nil || u.Source() == nil || !strings.HasPrefix(d.SourceRevision, d.Version) {
 				continue
 			}

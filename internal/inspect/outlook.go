@@ -39,7 +39,8 @@ type outlook struct {
 // promotionSource returns the source of an environment's last promotion, or else the first allowed one, or "".
 func promotionSource(view *environment.View) string {
 	allowed := view.Configuration.AllowedSources
-	if last, err := promoted.Last(view.Desired); err == nil && last != nil && slices.Contains(allowed, last.Environment) {
+	last, _ := promoted.Last(view.Desired) // the promotion reports an invalid record
+	if last != nil && slices.Contains(allowed, last.Environment) {
 		return last.Environment
 	}
 	return cmp.Or(allowed...)
@@ -89,7 +90,10 @@ func (r *Reader) isPromoted(ctx context.Context, view *environment.View) bool {
 		return true
 	}
 	policy, err := r.Environments.Policy(ctx, view.Scope)
-	return err == nil && policy.ByPromotion()
+	if err != nil {
+		return false
+	}
+	return policy.ByPromotion()
 }
 
 // pushedCommit returns the branch that an environment is deployed from, and its head on the remote. That is the default branch,
@@ -107,11 +111,12 @@ func (r *Reader) pushedCommit(ctx context.Context, view *environment.View) (bran
 		if len(branches) == 1 || applied == "" {
 			return name, head
 		}
-		if contains, err := store.History.IsAncestor(ctx, applied, head); err == nil && contains {
+		if contains, _ := store.History.IsAncestor(ctx, applied, head); contains { // no branch has a lost commit
 			return name, head
 		}
 		if revision == "" {
-			branch, revision = name, head
+			branch = name
+			revision = head
 		}
 	}
 	return branch, revision

@@ -81,9 +81,11 @@ func (r *Reader) Authored(ctx context.Context, view *environment.View, unitFiles
 func (r *Reader) documentsInHistory(view *environment.View, unitFiles, stackFiles map[string]string) map[string]bool {
 	wanted := map[string]string{} // the path without a suffix, by file
 	for _, name := range view.State.Names() {
-		stem, present := path.Join(authored.UnitsOf(view.Project.EnvironmentsPath, view.Environment), name), unitFiles
+		stem := path.Join(authored.UnitsOf(view.Project.EnvironmentsPath, view.Environment), name)
+		present := unitFiles
 		if owner := resource.StackOf(name); owner != "" {
-			stem, present = path.Join(authored.StacksOf(view.Project.EnvironmentsPath, view.Environment), owner), stackFiles
+			stem = path.Join(authored.StacksOf(view.Project.EnvironmentsPath, view.Environment), owner)
+			present = stackFiles
 		}
 		if len(present) > 0 || view.State.Unit(name).Source() != nil {
 			continue

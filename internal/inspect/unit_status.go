@@ -122,7 +122,8 @@ func (r *Reader) selectedOutlook(ctx context.Context, view *environment.View, q 
 	var unreadable error
 	if name != "" {
 		views, failures := r.Environments.ReadAll(ctx, []string{name})
-		source, unreadable = views[name], failures[name]
+		source = views[name]
+		unreadable = failures[name]
 	}
 	o := r.outlookOf(ctx, view, source)
 	if unreadable != nil {

@@ -27,8 +27,8 @@ func newDependencies(o *globalOptions) *cobra.Command {
 		Use:   "dependencies --environment E [--unit U]...",
 		Short: "Show the dependency graph of Units",
 		Long: `Dependencies follows fromReceipt, fromArtifact and dependsOn from the given
-Units to their producers. It reads a source commit, or with --from the working
-tree or the desired branch.`,
+Units, or from all, to their producers. It reads a source commit, or with --from
+the working tree or the desired branch.`,
 		Example: `  gitopsctr dependencies -e dev
   gitopsctr dependencies -e dev --unit app
   gitopsctr dependencies -e dev --unit app --list --depth 1

@@ -75,7 +75,8 @@ func (t *target) dropped(ctx context.Context, view *environment.View, documents 
 		}
 		hasOwnFiles := current.Source() != nil && decision.Source != nil && view.State.Roots.SourceRepository(current) == "."
 		if lost == "" && t.release == nil && hasOwnFiles {
-			from, to := current.Source().Revision, decision.Source.Revision
+			from := current.Source().Revision
+			to := decision.Source.Revision
 			changed, err := files.Changed(ctx, inputs.OfDesired(view.Environment, current.Unit), from, to)
 			if err != nil || len(changed) == 0 {
 				continue // the list of changes says that the source was not compared

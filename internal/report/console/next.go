@@ -77,7 +77,8 @@ func nextForPushed(run report.Run) string {
 	if run.Status == nil {
 		return ""
 	}
-	undeployed, promotion := run.Status.Undeployed, run.Status.Promotion
+	undeployed := run.Status.Undeployed
+	promotion := run.Status.Promotion
 	switch {
 	case undeployed != nil && undeployed.Error != "":
 		return "none ready; the pushed documents cannot be compared"

@@ -70,7 +70,8 @@ func (t table) lines() []Line {
 	widths := t.widths()
 	lines := []Line{aligned(head, widths)}
 	for i, r := range t.rows {
-		stack, previous := resource.StackOf(r.unit), resource.StackOf(t.rows[max(i-1, 0)].unit)
+		stack := resource.StackOf(r.unit)
+		previous := resource.StackOf(t.rows[max(i-1, 0)].unit)
 		if stack != previous && max(members[stack], members[previous]) > 1 {
 			lines = append(lines, Line{})
 		}
