@@ -18,8 +18,9 @@ type analyzer struct {
 	driver  *Driver
 	subject driver.Subject
 	spec    spec
-	// dir is the root module with links resolved, and tofu reports that OpenTofu will run it.
-	dir  string
+	// dir is the directory of the root module, with symbolic links resolved.
+	dir string
+	// tofu reports that OpenTofu will run the module.
 	tofu bool
 }
 
@@ -34,10 +35,13 @@ func (d *Driver) Analyze(s driver.Subject) driver.Analysis {
 		return out
 	}
 	if dir, exists := s.Tree.Real(a.dir); exists {
-		a.dir, out.ExternalInputs, out.Files = dir, a.externalInputs, a.files
+		a.dir = dir
+		out.ExternalInputs = a.externalInputs
+		out.Files = a.files
 		out.Modules = func() []string { return d.modules.LocalModules(s.Tree, dir, a.tofu) }
 	}
-	a.tofu, out.DeclaresString = d.tools.ExpectsTofu(a.spec.Terraform.toolRequest(), s.Tree, a.dir), a.declaresString
+	a.tofu = d.tools.ExpectsTofu(a.spec.Terraform.toolRequest(), s.Tree, a.dir)
+	out.DeclaresString = a.declaresString
 	a.checkModule(&out)
 	return out
 }
@@ -48,7 +52,8 @@ func (a *analyzer) module(dir string) *config.Module {
 
 // checkModule compares the spec with the root module and locates the state.
 func (a *analyzer) checkModule(out *driver.Analysis) {
-	unit, module := a.spec.Terraform, a.module(a.dir)
+	unit := a.spec.Terraform
+	module := a.module(a.dir)
 	runnable := len(out.Errors) == 0 && unit.checkBackend() == nil
 	out.Errors = append(out.Errors, unit.validate(a.subject.Tree, a.dir, a.spec.Prepare == nil)...) // prepare may generate files
 	if module.SyntaxError != "" {
@@ -75,9 +80,15 @@ func (a *analyzer) checkModule(out *driver.Analysis) {
 	}
 }
 
+// declaresString reports whether the root module declares the type string for the variable, or the part of it, at a pointer into the
+// spec.
 func (a *analyzer) declaresString(pointer string) bool {
 	keys, err := document.ParsePointer(pointer)
-	if err != nil || len(keys) < 3 || keys[0] != "terraform" || keys[1] != "variables" {
+	if err != nil {
+		return false
+	}
+	inVariable := len(keys) >= 3 && keys[0] == "terraform" && keys[1] == "variables"
+	if !inVariable {
 		return false
 	}
 	variable, declared := a.module(a.dir).Variable(keys[2])
@@ -114,7 +125,7 @@ func undeclared(module *config.Module, unit settings, dir string) (errs []*drive
 // mismatch describes the value that a type expects, or returns "" if Terraform may accept this one. Terraform converts between
 // scalars, and the elements of collections are not checked.
 func mismatch(typeName string, value *document.Node) string {
-	if value.IsNull() || value.Kind == document.Map && isReference(value) {
+	if value.IsNull() || (value.Kind == document.Map && isReference(value)) {
 		return ""
 	}
 	base, _, _ := strings.Cut(strings.TrimSpace(typeName), "(")
@@ -125,13 +136,14 @@ func mismatch(typeName string, value *document.Node) string {
 			return "a string"
 		}
 	case "number":
-		if _, err := strconv.ParseFloat(value.Text, 64); !scalar || value.Kind == document.Bool ||
-			value.Kind == document.String && err != nil {
+		_, err := strconv.ParseFloat(value.Text, 64)
+		nonNumericString := value.Kind == document.String && err != nil
+		if !scalar || value.Kind == document.Bool || nonNumericString {
 			return "a number"
 		}
 	case "bool":
-		if !scalar || value.Kind != document.Bool &&
-			(value.Kind != document.String || !slices.Contains([]string{"true", "false", "1", "0"}, value.Text)) {
+		booleanString := value.Kind == document.String && slices.Contains([]string{"true", "false", "1", "0"}, value.Text)
+		if value.Kind != document.Bool && !booleanString {
 			return "true or false"
 		}
 	case "list", "set", "tuple":
@@ -151,7 +163,8 @@ func isReference(n *document.Node) bool {
 	return len(n.Fields()) == 1 && strings.HasPrefix(n.Fields()[0].Key, "from")
 }
 
-// suggestion names a declaration with a similar spelling, or lists them all if they are few.
+// suggestion returns a hint to append to the error about an undeclared name. The hint names a declaration with a similar spelling, or
+// lists all declarations if they are few.
 func suggestion[D any](name string, declared []D, nameOf func(D) string) string {
 	const maxNames = 8
 	var names []string

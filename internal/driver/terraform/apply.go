@@ -13,7 +13,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/plans"
 )
 
-// execute carries out an inspected plan. Every Reconcile and Destroy passes through here, and nothing was changed before.
+// execute checks, reviews and applies an inspected plan. Every Reconcile and Destroy calls it, and changes nothing before that.
 func (s *session) execute(ctx context.Context, p *plans.Plan) error {
 	if err := s.checkStateExists(ctx, p); err != nil {
 		return err
@@ -50,8 +50,8 @@ func (s *session) execute(ctx context.Context, p *plans.Plan) error {
 	return s.checkComplete(p)
 }
 
-// changesUnrecordedOutputs reports whether applying p may change an output that is not observed. Terragrunt reads the outputs of a
-// dependency from its state, so for its consumers none is recorded.
+// changesUnrecordedOutputs reports whether applying p may change an output that the Receipt does not record. All outputs of a
+// Terragrunt unit count as unrecorded, because its consumers read them from its state.
 func (s *session) changesUnrecordedOutputs(p *plans.Plan) bool {
 	unrecorded := func(name string) bool {
 		return s.spec.Terraform.Terragrunt != nil || !slices.Contains(s.spec.Terraform.Observe, name)

@@ -24,7 +24,7 @@ type cli struct {
 	unit    driver.Unit
 	spec    spec
 	tool    tools.Program
-	// sourceDir is source.path in the checkout, and dir the root module. They differ only with Terragrunt.
+	// sourceDir is source.path in the checkout, and dir is the root module. They differ only with Terragrunt.
 	sourceDir, dir string
 	env            []string
 	module         *config.Module
@@ -43,9 +43,10 @@ type step struct {
 	env []string
 	// stdout captures standard output, which is then not logged.
 	stdout io.Writer
-	// quiet keeps the output out of the log. held, if set, delays it until its secrets are known.
+	// quiet keeps the output out of the log.
 	quiet bool
-	held  *heldText
+	// held, if set, receives the output in place of the log, and withholds it until its secrets are known.
+	held *heldText
 	// effects reports that the step changes more than the session's files.
 	effects bool
 	// progress receives the redacted output, line by line.
@@ -100,10 +101,10 @@ func (c *cli) jsonStep(name string, args ...string) step {
 	return step{name: name, args: slices.Concat([]string{"-no-color", "-json"}, c.variableFlags(name), args)}
 }
 
-// note adds a line of the driver's own to the Unit's log.
+// note writes a message of the driver to the Unit's log. A failed write must not stop the operation.
 func (c *cli) note(text string) { _, _ = fmt.Fprintln(c.unit.Log, text) }
 
-// lockFlags sets the lock timeout of the commands that lock the state.
+// lockFlags returns the flag that sets the lock timeout, for the commands that lock the state.
 func (c *cli) lockFlags() []string {
 	if wait := c.options.Timeouts.Lock; wait > 0 && !c.extra.lockTimeout {
 		return []string{"-lock-timeout=" + wait.Round(time.Second).String()}
@@ -111,7 +112,7 @@ func (c *cli) lockFlags() []string {
 	return nil
 }
 
-// wrongProgram is the error for a program that succeeds without behaving like Terraform.
+// wrongProgram returns the error for a program that succeeds without behaving like Terraform.
 func (c *cli) wrongProgram(step, detail string, err error) error {
 	return &driver.Error{Op: c.tool.Name + " " + step, Detail: detail, Err: err,
 		Fix: "check that --terraform, the input terraform, GITOPSCTR_TERRAFORM or PATH selects terraform or tofu"}

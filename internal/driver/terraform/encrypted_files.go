@@ -11,15 +11,15 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 )
 
-// plaintexts are SOPS-encrypted files of the private checkout that have been replaced by their content, so that the tool reads
-// them under their own names and with their usual precedence.
+// plaintexts lists the SOPS-encrypted files of the private checkout that were replaced by their decrypted content. They are replaced
+// in place, so that the tool reads them under their own names and with their usual precedence.
 type plaintexts struct {
 	checkout string
 	files    []string
 }
 
 // decryptFiles decrypts the Unit's var files and backend files. With optionalVariables, a var file that cannot be decrypted is
-// emptied instead. The caller removes the result.
+// emptied instead. The caller must call remove on the result.
 func decryptFiles(ctx context.Context, u driver.Unit, s spec, optionalVariables bool) (p plaintexts, err error) {
 	p.checkout = u.SourceDir
 	dir, err := realModulePath(u.SourceDir, s.Source.Path)
@@ -43,7 +43,8 @@ func decryptFiles(ctx context.Context, u driver.Unit, s spec, optionalVariables 
 		}
 		plain, err := decryptSettings(ctx, u, name, data)
 		if err != nil && optionalVariables && !slices.Contains(s.Terraform.BackendFiles, name) {
-			plain, err = noSettings(name), nil
+			plain = noSettings(name)
+			err = nil
 		}
 		if err != nil {
 			return p, err
@@ -65,6 +66,7 @@ func decryptSettings(ctx context.Context, u driver.Unit, name string, data []byt
 	return u.Decrypt(ctx, name, data)
 }
 
+// noSettings returns the content of an empty var file with the given name.
 func noSettings(name string) []byte {
 	if path.Ext(name) == ".json" {
 		return []byte("{}")
@@ -72,7 +74,7 @@ func noSettings(name string) []byte {
 	return nil
 }
 
-// remove deletes the files. One that remains goes with the run's temporary directory.
+// remove deletes the decrypted files. It ignores errors, because a remaining file is deleted with the run's temporary directory.
 func (p plaintexts) remove() {
 	if len(p.files) == 0 {
 		return

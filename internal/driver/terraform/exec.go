@@ -34,7 +34,7 @@ func (d *Driver) RunTool(ctx context.Context, u driver.Unit, in driver.Invocatio
 	return 0, err
 }
 
-// A toolEnd holds the error of the operator's command, as opposed to that of a step around it.
+// A toolEnd holds the error of the operator's command, so that RunTool can distinguish it from an error of init or of a hook.
 type toolEnd struct{ err error }
 
 func (s *session) runTool(ctx context.Context, in driver.Invocation) error {
@@ -47,7 +47,8 @@ func (s *session) runTool(ctx context.Context, in driver.Invocation) error {
 	}
 	// Flags go after a nested subcommand and before positional arguments.
 	nested := 0
-	if (command == "state" || command == "providers") && len(args) > 0 && !strings.HasPrefix(args[0], "-") {
+	hasSubcommands := command == "state" || command == "providers"
+	if hasSubcommands && len(args) > 0 && !strings.HasPrefix(args[0], "-") {
 		nested = 1
 	}
 	// A redacted state would be corrupt when pushed back.

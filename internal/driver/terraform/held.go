@@ -37,8 +37,9 @@ func (h *heldText) Write(line []byte) (int, error) {
 
 // mayHoldValue reports whether a line has a quoted string or a heredoc, or starts a diagnostic.
 func mayHoldValue(line []byte) bool {
-	return bytes.ContainsRune(line, '"') || bytes.Contains(line, []byte("<<")) || bytes.HasPrefix(line, []byte("Error")) ||
-		bytes.HasPrefix(line, []byte("Warning"))
+	hasString := bytes.ContainsRune(line, '"') || bytes.Contains(line, []byte("<<"))
+	startsDiagnostic := bytes.HasPrefix(line, []byte("Error")) || bytes.HasPrefix(line, []byte("Warning"))
+	return hasString || startsDiagnostic
 }
 
 // release logs the withheld text.

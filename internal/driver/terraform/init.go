@@ -59,7 +59,8 @@ func (c *cli) runInit(ctx context.Context, cache *providercache.Cache, extra []s
 		ID: c.tool.Path + " " + c.spec.Source.Revision + " " + path.Join(c.spec.Source.Path, c.spec.Terraform.generatedUnit()),
 	}
 	err := cache.Install(ctx, installation)
-	if err != nil && cache != nil && ctx.Err() == nil && providercache.Rejected(output.String()) {
+	failedWithCache := err != nil && cache != nil && ctx.Err() == nil
+	if failedWithCache && providercache.Rejected(output.String()) {
 		c.note("The lock file has no checksum for a cached provider, so this Unit downloads its own copy. " + remedy)
 		err = cache.Bypass(installation)
 	}
@@ -69,6 +70,7 @@ func (c *cli) runInit(ctx context.Context, cache *providercache.Cache, extra []s
 	return output.String(), err
 }
 
+// readModule reads the root module's declarations into c.module. For OpenTofu, TF_ENCRYPTION also turns on state encryption.
 func (c *cli) readModule() {
 	tofu := c.tool.Product == tools.OpenTofu
 	c.module = config.ReadModule(os.DirFS(c.dir), ".", tofu)

@@ -16,14 +16,16 @@ import (
 
 // externalInputs returns the Unit's configuration files, and the local modules and files outside its directory that it uses.
 func (a *analyzer) externalInputs() []driver.Part {
-	tree, dir := a.subject.Tree, a.dir
+	tree := a.subject.Tree
+	dir := a.dir
 	parts := a.spec.Terraform.inputs(tree, dir, dir)
 	if !a.module(dir).Complete {
 		return parts
 	}
-	outside := func(at, kind string) {
+	addIfOutside := func(at, kind string) {
 		real, exists := tree.Real(at)
-		if exists && (real == dir || dir == "." || strings.HasPrefix(real, dir+"/")) {
+		inside := real == dir || dir == "." || strings.HasPrefix(real, dir+"/")
+		if exists && inside {
 			return
 		}
 		if from, err := filepath.Rel(dir, at); err == nil {
@@ -32,7 +34,7 @@ func (a *analyzer) externalInputs() []driver.Part {
 	}
 	modules := a.driver.modules.LocalModules(tree, dir, a.tofu)
 	for _, at := range modules {
-		outside(at, "local module")
+		addIfOutside(at, "local module")
 	}
 	for _, module := range append([]string{dir}, modules...) {
 		m := a.module(module)
@@ -45,19 +47,19 @@ func (a *analyzer) externalInputs() []driver.Part {
 			if named.OfModule {
 				at = path.Join(module, named.Name)
 			}
-			// A parent of the Unit is only the start of a longer path. As an input, it would make every commit a change.
+			// A parent directory of the Unit is only the prefix of a computed path. If it were an input, every commit would change the Unit.
 			above := at == "." || !fs.ValidPath(at) || strings.HasPrefix(dir+"/", at+"/")
 			known := slices.ContainsFunc(parts, func(p driver.Part) bool { return p.Path == at || strings.HasPrefix(at, p.Path+"/") })
 			if _, exists := tree.Real(at); exists && !above && !known {
-				outside(at, "file")
+				addIfOutside(at, "file")
 			}
 		}
 	}
 	return parts
 }
 
-// inputs returns the files that configure the Unit. They count as inputs even if source.inputs leaves them out. dir is
-// source.path, and own the directory whose version file is an input already.
+// inputs returns the Unit's var files, backend files and version file. They count as inputs even if source.inputs leaves them out. dir
+// is source.path. A version file in the directory own is left out, because it is an input already.
 func (s settings) inputs(tree fs.FS, dir, own string) []driver.Part {
 	var parts []driver.Part
 	for _, name := range slices.Concat(s.VarFiles, s.BackendFiles) {
@@ -65,8 +67,10 @@ func (s settings) inputs(tree fs.FS, dir, own string) []driver.Part {
 			parts = append(parts, driver.Part{Path: at, Name: "file " + name})
 		}
 	}
-	if p, err := tools.FindVersionFile(tree, dir, tools.ProductNamed(s.Tool)); err == nil && s.Version == "" && p.Version != "" && path.Dir(p.From) != own {
-		parts = append(parts, driver.Part{Path: p.From, Name: "file " + p.From, Relevant: func(tree driver.Tree) string {
+	pin, err := tools.FindVersionFile(tree, dir, tools.ProductNamed(s.Tool))
+	pinnedByFile := err == nil && s.Version == "" && pin.Version != ""
+	if pinnedByFile && path.Dir(pin.From) != own {
+		parts = append(parts, driver.Part{Path: pin.From, Name: "file " + pin.From, Relevant: func(tree driver.Tree) string {
 			selected, _ := tools.FindVersionFile(tree, dir, tools.ProductNamed(s.Tool)) // an invalid file selects nothing
 			return string(selected.Product) + " " + selected.Version
 		}})
@@ -74,9 +78,12 @@ func (s settings) inputs(tree fs.FS, dir, own string) []driver.Part {
 	return parts
 }
 
-// files finds the files that the module reads, given its string variables in Terraform's order of precedence.
+// files returns the files that the module reads. Their paths may depend on string variables, so it first collects those in Terraform's
+// order of precedence.
 func (a *analyzer) files() driver.FileUsage {
-	values, unit, env := map[string]string{}, a.spec.Terraform, a.driver.options.Env
+	values := map[string]string{}
+	unit := a.spec.Terraform
+	env := a.driver.options.Env
 	overrides, _ := driver.ResolveOverrides(a.spec.Settings, env, nil) // the runner reports missing secrets
 	for _, entry := range overrides.Apply(env) {
 		if assignment, ok := strings.CutPrefix(entry, "TF_VAR_"); ok {

@@ -15,14 +15,15 @@ type operation struct {
 	purpose purpose
 }
 
-// A purpose decides how an operation treats outputs of Terragrunt dependencies that are not real.
+// A purpose decides how an operation treats substitutes, such as mock outputs, for the outputs of Terragrunt dependencies.
 type purpose int
 
 const (
-	// inspecting and tearing down must work whatever the state of the dependencies.
+	// inspecting accepts substitutes, because inspection and teardown must work in any state of the dependencies.
 	inspecting purpose = iota
+	// previewing accepts substitutes, and warns if they make the plan inexact.
 	previewing
-	// deploying, and comparing with the deployment, need real outputs.
+	// deploying refuses substitutes, because deployments and drift checks need real outputs.
 	deploying
 )
 

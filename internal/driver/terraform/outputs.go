@@ -45,7 +45,8 @@ func optedIn(source fs.FS, dir string) ([]string, error) {
 	}
 	var names []string
 	for _, e := range entries {
-		if !e.Type().IsRegular() || !config.IsNativeFile(e.Name()) && e.Name() != static.ConfigFile && e.Name() != static.StackFile {
+		mayOptIn := config.IsNativeFile(e.Name()) || e.Name() == static.ConfigFile || e.Name() == static.StackFile
+		if !e.Type().IsRegular() || !mayOptIn {
 			continue
 		}
 		data, err := fs.ReadFile(source, path.Join(dir, e.Name()))
@@ -55,7 +56,7 @@ func optedIn(source fs.FS, dir string) ([]string, error) {
 		for line := range bytes.Lines(data) {
 			if m := optIn.FindSubmatch(bytes.TrimRight(line, "\n")); m != nil {
 				names = append(names, strings.FieldsFunc(string(m[1]),
-					func(r rune) bool { return r == ' ' || r == '\t' || r == ',' || r == '\r' })...)
+					func(r rune) bool { return strings.ContainsRune(" \t,\r", r) })...)
 			}
 		}
 	}
@@ -107,8 +108,8 @@ type observedOutput struct {
 func (o observed) values(names []string) *document.Node {
 	n := document.NewMap()
 	for _, name := range names {
-		if x, ok := o[name]; ok && !n.Has(name) {
-			n.Add(document.NewField(name, x.value))
+		if output, ok := o[name]; ok && !n.Has(name) {
+			n.Add(document.NewField(name, output.value))
 		}
 	}
 	return n
@@ -130,31 +131,32 @@ func (ob *observer) outputsAfterEffect(ctx context.Context) (observed, error) {
 // outputs reads the observed outputs from the state and masks all sensitive ones. The tool prints them in clear text, so its
 // output is never logged.
 func (ob *observer) outputs(ctx context.Context) (observed, error) {
-	found, size := observed{}, int64(0)
+	found := observed{}
+	var size int64
 	var hidden plans.Secrets
-	err := ob.cli.runJSON(ctx, ob.cli.jsonStep("output"), func(a *jsonstream.Reader) error {
-		return a.Object("the outputs", func(name string) error {
-			x := observedOutput{sensitive: true}
-			values := hidden
-			err := a.Object("the output "+name, func(key string) (err error) {
+	err := ob.cli.runJSON(ctx, ob.cli.jsonStep("output"), func(stream *jsonstream.Reader) error {
+		return stream.Object("the outputs", func(name string) error {
+			output := observedOutput{sensitive: true}
+			values := hidden // a copy, which is kept only if the output is sensitive
+			err := stream.Object("the output "+name, func(key string) (err error) {
 				switch {
 				case key == "sensitive":
-					return a.Decode(&x.sensitive)
+					return stream.Decode(&output.sensitive)
 				case key != "value":
-					return a.Skip("the output "+name, nil)
+					return stream.Skip("the output "+name, nil)
 				case !slices.Contains(ob.names, name):
-					return a.Skip("the output "+name, values.Add)
+					return stream.Skip("the output "+name, values.Add)
 				}
 				var read int64
-				x.value, read, err = a.Value(fmt.Sprintf("the output %q", name), plans.MaxObserved-size)
+				output.value, read, err = stream.Value(fmt.Sprintf("the output %q", name), plans.MaxObserved-size)
 				size += read
-				values.AddNode(x.value)
+				values.AddNode(output.value)
 				return err
 			})
-			if x.sensitive {
+			if output.sensitive {
 				hidden = values
 			}
-			found[name] = x
+			found[name] = output
 			return err
 		})
 	})
@@ -180,7 +182,8 @@ func (ob *observer) currentOutputs(ctx context.Context, p *plans.Plan) (observed
 	return ob.outputsAfterEffect(ctx)
 }
 
-// plannedOutputs returns the observed outputs as far as a plan knows them. A sensitive one is known only if it is recorded already.
+// plannedOutputs returns the planned values of the observed outputs, with placeholders for unknown ones. A sensitive value also
+// becomes a placeholder, unless the last Receipt already records it.
 func (ob *observer) plannedOutputs(ctx context.Context, p *plans.Plan) *document.Node {
 	ob.addUnchangedOutputs(ctx, p)
 	outputs := document.NewMap()
@@ -189,7 +192,7 @@ func (ob *observer) plannedOutputs(ctx context.Context, p *plans.Plan) *document
 			continue
 		}
 		value := p.PlannedOutput(name)
-		if value.IsNull() || p.Sensitive(name) && !document.Equal(value, ob.cli.unit.Previous.Path("outputs", name)) {
+		if value.IsNull() || (p.Sensitive(name) && !document.Equal(value, ob.cli.unit.Previous.Path("outputs", name))) {
 			value = document.NewString(expression.Placeholder)
 		} else if !p.Sensitive(name) {
 			ob.warnOfSecret(name, value)
@@ -203,18 +206,18 @@ func (ob *observer) plannedOutputs(ctx context.Context, p *plans.Plan) *document
 func (ob *observer) selectObserved(found observed) (observed, error) {
 	selected := observed{}
 	for i, name := range ob.names {
-		x := found[name]
-		if x.value == nil {
+		output := found[name]
+		if output.value == nil {
 			return nil, refuseOutput(i, name, "has no value after the apply",
 				"give it a value other than null, or remove it from terraform.observeOutputs")
 		}
-		if x.sensitive && !slices.Contains(ob.allowed, name) {
+		if output.sensitive && !slices.Contains(ob.allowed, name) {
 			return nil, refuseOutput(i, name, "is sensitive", "remove it from terraform.observeOutputs; its value was not recorded")
 		}
-		if !x.sensitive && selected[name].value == nil {
-			ob.warnOfSecret(name, x.value)
+		if !output.sensitive && selected[name].value == nil {
+			ob.warnOfSecret(name, output.value)
 		}
-		selected[name] = x
+		selected[name] = output
 	}
 	return selected, nil
 }

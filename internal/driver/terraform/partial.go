@@ -9,13 +9,13 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/plans"
 )
 
-// targeting is the reason of a partial plan that only the tool's warning reveals.
+// targeting is the value of Plan.Partial when the tool warns of targeting, but no flag in TF_CLI_ARGS explains it.
 const targeting = "resource targeting"
 
-// checkComplete fails after a partial apply, which cannot prove that a document is deployed. A document that was deployed
-// before stays so, unless the run destroyed it.
+// checkComplete returns an error after a partial apply, because that cannot prove that the whole Unit is deployed. It accepts a
+// partial apply of a document that was deployed before, unless the run used -destroy.
 func (s *session) checkComplete(p *plans.Plan) error {
-	if p.Partial == "" || s.unit.Redeploy && !strings.HasPrefix(p.Partial, "-destroy") {
+	if p.Partial == "" || (s.unit.Redeploy && !strings.HasPrefix(p.Partial, "-destroy")) {
 		return nil
 	}
 	return &driver.Error{Op: s.cli.tool.Name + " " + p.Operation(), Err: driver.ErrIncomplete,
@@ -24,7 +24,7 @@ func (s *session) checkComplete(p *plans.Plan) error {
 
 // deferred returns the reason why the Unit needs a full run after p, or "". A refresh leaves a clean Unit clean.
 func deferred(p *plans.Plan, wasClean bool) string {
-	if p.Partial == "" || wasClean && strings.HasPrefix(p.Partial, "-refresh-only") {
+	if p.Partial == "" || (wasClean && strings.HasPrefix(p.Partial, "-refresh-only")) {
 		return ""
 	}
 	return "the last run did not cover the whole Unit because of " + p.Partial
@@ -35,7 +35,8 @@ func partialFlag(env []string, command string) string {
 	variables := []string{"TF_CLI_ARGS", "TF_CLI_ARGS_" + command}
 	flags := []string{"-target", "-target-file", "-exclude", "-exclude-file"}
 	if command == "apply" {
-		variables, flags = append(variables, "TF_CLI_ARGS_plan"), append([]string{"-destroy", "-refresh-only"}, flags...)
+		variables = append(variables, "TF_CLI_ARGS_plan")
+		flags = append([]string{"-destroy", "-refresh-only"}, flags...)
 	}
 	for _, flag := range flags {
 		for _, variable := range variables {
@@ -50,7 +51,7 @@ func partialFlag(env []string, command string) string {
 	return ""
 }
 
-// progress reads the output of apply and destroy, in whole lines.
+// progress reads the output of apply and destroy in whole lines, and reports each completed resource change to the Unit.
 type progress struct {
 	unit driver.Unit
 	// incomplete reports that the tool warned of targeting, which a wrapper or a remote workspace can add.

@@ -29,7 +29,7 @@ type planner struct {
 	unit     driver.Unit
 	settings settings
 	warned   *warnings
-	backend  string // its type
+	backend  string // the type of the backend
 	planFile string
 	// held is the output of the last plan, withheld until its secrets are known.
 	held *heldText
@@ -47,9 +47,12 @@ func (pl *planner) plan(ctx context.Context, mode planMode) (*plans.Plan, error)
 // preview plans without locking. Pull request jobs often may read the state but not the resources, so a plan that fails
 // after it began to refresh is repeated without refresh, and marked as such.
 func (pl *planner) preview(ctx context.Context, mode planMode) (*plans.Plan, error) {
-	mode.speculative, mode.unlocked, mode.skipRefresh = true, true, pl.cli.options.SkipRefresh
+	mode.speculative = true
+	mode.unlocked = true
+	mode.skipRefresh = pl.cli.options.SkipRefresh
 	output, err := pl.runPlan(ctx, mode)
-	if err != nil && output.Refreshed && !mode.skipRefresh && ctx.Err() == nil {
+	failedWithRefresh := err != nil && output.Refreshed && !mode.skipRefresh
+	if failedWithRefresh && ctx.Err() == nil {
 		pl.held.release()
 		pl.cli.note("The plan failed. Trying again without refresh.")
 		pl.warned.add("The plan is not refreshed, so the apply may do more than it shows:\n" + err.Error())
@@ -67,7 +70,8 @@ func (pl *planner) preview(ctx context.Context, mode planMode) (*plans.Plan, err
 	return p, nil
 }
 
-// runPlan runs plan and saves the result where that is possible and appropriate. The output is never nil.
+// runPlan runs plan and saves the plan to a file, unless the backend cannot save plans or the plan is a speculative remote run. The
+// returned output is never nil.
 func (pl *planner) runPlan(ctx context.Context, mode planMode) (*plans.Output, error) {
 	if mode.speculative && pl.backend == "cloud" {
 		// A saved remote plan would wait in the workspace for someone to apply it.
@@ -87,6 +91,7 @@ func (pl *planner) runPlan(ctx context.Context, mode planMode) (*plans.Output, e
 	return pl.planOnce(ctx, mode, false)
 }
 
+// planOnce runs the plan command and withholds its output in pl.held. With save, it writes the plan to pl.planFile.
 func (pl *planner) planOnce(ctx context.Context, mode planMode, save bool) (*plans.Output, error) {
 	args := []string{"-input=false", "-no-color", "-detailed-exitcode"}
 	if save {
@@ -109,7 +114,7 @@ func (pl *planner) planOnce(ctx context.Context, mode planMode, save bool) (*pla
 	return output, err
 }
 
-// planFlags are the flags that decide what a plan does.
+// planFlags returns the flags that decide what a plan does.
 func (pl *planner) planFlags(mode planMode) []string {
 	flags := pl.cli.variableFlags("plan")
 	if mode.destroy {
@@ -146,12 +151,15 @@ func (pl *planner) inspect(ctx context.Context, mode planMode, output *plans.Out
 	if err != nil {
 		return nil, err
 	}
-	p.Saved, p.Destroy = saved, mode.destroy
+	p.Saved = saved
+	p.Destroy = mode.destroy
 	if p.Partial = partialFlag(pl.cli.env, p.Operation()); p.Partial == "" && output.Targeted {
 		p.Partial = targeting
 	}
 	// With encryption, it takes an apply to encrypt an unchanged state or to rotate its key.
-	p.Settled = output.Remote && output.Empty() || states != nil && states.Unchanged() && !p.Changes.Any() && !pl.cli.module.Encryption
+	stateUnchanged := states != nil && states.Unchanged() && !p.Changes.Any()
+	emptyRemotePlan := output.Remote && output.Empty()
+	p.Settled = emptyRemotePlan || (stateUnchanged && !pl.cli.module.Encryption)
 	for _, action := range driver.Actions() {
 		p.Changes.Resources = append(p.Changes.Resources, p.Listed[action]...)
 	}

@@ -28,8 +28,9 @@ func (d *Driver) ReadOutputs(ctx context.Context, u driver.Unit) (*document.Node
 	return operate(ctx, d, u, operation{[]string{"output"}, inspecting}, (*session).readOutputs)
 }
 
-// checkStateSelectors refuses to read without a secret that selects the state. The job's own variable of that name, or the default,
-// could lead to another state with the same outputs. Missing credentials only make the tool fail.
+// checkStateSelectors returns an error if this job cannot read a secret that selects the Unit's state. The tool would use the job's
+// own variable of that name, or the default, and could read another state with the same outputs. Missing credentials need no check,
+// because they make the tool fail.
 func checkStateSelectors(u driver.Unit) error {
 	for _, v := range resource.SettingsOf(u.Spec).SecretEnv {
 		if _, resolved := u.Secrets[v.Value]; !resolved && slices.Contains(backend.Selectors(), v.Name) {
@@ -41,13 +42,13 @@ func checkStateSelectors(u driver.Unit) error {
 
 func (s *session) readOutputs(ctx context.Context) (*document.Node, error) {
 	outputs := document.NewMap()
-	err := s.cli.runJSON(ctx, s.cli.jsonStep("output"), func(a *jsonstream.Reader) error {
-		return a.Object("the outputs", func(name string) error {
-			return a.Object("the output "+name, func(key string) error {
+	err := s.cli.runJSON(ctx, s.cli.jsonStep("output"), func(stream *jsonstream.Reader) error {
+		return stream.Object("the outputs", func(name string) error {
+			return stream.Object("the output "+name, func(key string) error {
 				if key != "value" {
-					return a.Skip("the output "+name, nil)
+					return stream.Skip("the output "+name, nil)
 				}
-				value, _, err := a.Value(fmt.Sprintf("the output %q", name), jsonstream.MaxValue)
+				value, _, err := stream.Value(fmt.Sprintf("the output %q", name), jsonstream.MaxValue)
 				outputs.Add(document.NewField(name, value))
 				return err
 			})

@@ -30,7 +30,10 @@ func recoveryFiles(dir string) map[string]fileStamp {
 	entries, _ := os.ReadDir(dir) // the tool reports an unreadable directory
 	for _, e := range entries {
 		crash := strings.HasPrefix(e.Name(), "crash.") && strings.HasSuffix(e.Name(), ".log")
-		if info, err := e.Info(); err == nil && info.Mode().IsRegular() && (crash || e.Name() == erroredState) {
+		if !crash && e.Name() != erroredState {
+			continue
+		}
+		if info, err := e.Info(); err == nil && info.Mode().IsRegular() {
 			found[e.Name()] = fileStamp{info.Size(), info.ModTime()}
 		}
 	}
@@ -40,7 +43,8 @@ func recoveryFiles(dir string) map[string]fileStamp {
 // crashed is the tool's exit code after a panic.
 const crashed = 11
 
-// saveRecoveryFiles copies the files that a failed step wrote out of the checkout, and adds their paths and a remedy to the error.
+// saveRecoveryFiles copies the recovery files that a failed step wrote to the Unit's recovery directory. It returns failure with their
+// paths and a remedy added. before lists the recovery files that existed before the step.
 func (c *cli) saveRecoveryFiles(st step, before map[string]fileStamp, failure error) error {
 	var e *driver.Error
 	if !errors.As(failure, &e) {

@@ -13,7 +13,7 @@ func (pl *planner) readRemotePlan(ctx context.Context, output *plans.Output) (*p
 	if !output.Empty() || output.ShowsValues {
 		pl.cli.maskStateSecrets(ctx)
 	}
-	if !output.Remote || !output.Empty() && !output.HasChanges {
+	if !output.Remote || (!output.Empty() && !output.HasChanges) {
 		return nil, &driver.Error{Op: pl.cli.tool.Name + " plan", Detail: "the output of the remote run contains no plan",
 			Fix: "inspect the run in HCP Terraform; nothing was applied"}
 	}

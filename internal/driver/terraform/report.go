@@ -42,10 +42,10 @@ func writeReport(u driver.Unit, name string, write func(io.Writer) error) error 
 		return write(io.Discard)
 	}
 	f, err := outfile.Create(filepath.Join(u.ReportDir, name), privateFile, u.ReportTrees...)
-	if err == nil {
-		err = errors.Join(write(f), f.Close())
-	}
 	if err != nil {
+		return &driver.Error{Op: "write the report", Err: err}
+	}
+	if err := errors.Join(write(f), f.Close()); err != nil {
 		return &driver.Error{Op: "write the report", Err: err}
 	}
 	return nil

@@ -29,6 +29,8 @@ func (pl *planner) review(ctx context.Context, p *plans.Plan) error {
 	return pl.unit.Reviewer.Review(ctx, proposal)
 }
 
+// writePlanJSON writes the plan's JSON to w. A remote run without a saved plan has no JSON, which is an error unless the plan is
+// empty.
 func (pl *planner) writePlanJSON(ctx context.Context, p *plans.Plan, w io.Writer) error {
 	switch {
 	case p.Origin == plans.FromText && p.Settled:

@@ -68,13 +68,15 @@ func (c *cli) maskVariables() {
 	c.options.Mask.Add(hidden.Values...)
 }
 
-// exposedVariables warns about variables that get a secret from fromOutput or fromSops and are not sensitive. Variables of the job
-// also carry settings that are not secret.
+// exposedVariables returns a warning for each variable that gets a secret from fromOutput or fromSops but is not sensitive. It skips
+// values from the job's variables, because those also carry settings that are not secret.
 func (c *cli) exposedVariables() (warnings []string) {
 	for _, entry := range c.spec.SecretEnv {
 		name, isVariable := strings.CutPrefix(entry.Name, "TF_VAR_")
 		v, declared := c.module.Variable(name)
-		if !isVariable || !declared || v.Secret || v.Ephemeral || entry.Value.Variable != "" {
+		exposed := declared && !v.Secret && !v.Ephemeral
+		fromJob := entry.Value.Variable != ""
+		if !isVariable || !exposed || fromJob {
 			continue
 		}
 		if value := c.unit.Secrets[entry.Value].Text(); c.options.Mask.String(value) != value {
@@ -101,16 +103,16 @@ func (*Driver) Secrets(source fs.FS, desired, recorded *document.Node) ([]string
 // maskStateSecrets masks the sensitive values in the state. A read error is left to the step that needs the state.
 func (c *cli) maskStateSecrets(ctx context.Context) {
 	var known plans.Secrets
-	_ = c.runJSON(ctx, c.jsonStep("show"), func(a *jsonstream.Reader) error {
-		return a.Object("the state", func(key string) error {
+	_ = c.runJSON(ctx, c.jsonStep("show"), func(stream *jsonstream.Reader) error {
+		return stream.Object("the state", func(key string) error {
 			if key != "values" {
-				return a.Skip(key, nil)
+				return stream.Skip(key, nil)
 			}
-			return a.Object(key, func(key string) error {
+			return stream.Object(key, func(key string) error {
 				if key != "root_module" {
-					return a.Skip(key, nil)
+					return stream.Skip(key, nil)
 				}
-				return known.ReadModule(a)
+				return known.ReadModule(stream)
 			})
 		})
 	})

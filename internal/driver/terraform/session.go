@@ -32,13 +32,13 @@ type session struct {
 
 	// toolChosen reports that the Unit, the run or a version file selects the tool.
 	toolChosen bool
-	// resolution describes the outputs of Terragrunt dependencies that are not real.
+	// resolution describes the substitutes, such as mock outputs, for the outputs of Terragrunt dependencies.
 	resolution terragrunt.Resolution
 	// planDeployment creates the plan that Reconcile applies.
 	planDeployment func(context.Context) (*plans.Plan, error)
 }
 
-// directly initializes the root module in source.path, and runs work.
+// directly initializes the root module in source.path and runs work, without Terragrunt.
 func (s *session) directly(ctx context.Context, work func() error) error {
 	c := s.cli
 	s.warned.add(c.tool.LockFileWarning(c.dir))
@@ -116,10 +116,10 @@ func realModulePath(checkout, sourcePath string) (string, error) {
 	return filepath.ToSlash(relative), err
 }
 
-// warnings are those of one session, from the tool and from the driver.
+// warnings collects the warnings of one session, from the tool and from the driver.
 type warnings []string
 
-// add ignores empty strings.
+// add appends the texts that are not empty.
 func (w *warnings) add(texts ...string) {
 	for _, text := range texts {
 		if text != "" {

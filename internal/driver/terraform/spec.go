@@ -41,7 +41,7 @@ func (s settings) toolRequest() tools.Request { return tools.Request{Tool: s.Too
 
 type terragruntSettings struct {
 	Version string `json:"version"`
-	// Unit is the generated directory, relative to source.path, if that is a stack.
+	// Unit is the generated directory, relative to source.path. It is set only if source.path is a stack.
 	Unit string `json:"unit"`
 }
 
@@ -132,7 +132,8 @@ func (s settings) withWorkspace(env []string) []string {
 	return append(slices.Clip(env), "TF_WORKSPACE="+s.Workspace)
 }
 
-// validate checks the settings of the root module in dir. Unless the tree is complete, missing files are accepted.
+// validate checks the settings of the root module in dir. It reports missing files only if complete is set, which
+// means that no more files will be generated.
 func (s settings) validate(tree fs.FS, dir string, complete bool) []*driver.Error {
 	var problems []*driver.Error
 	add := func(pointer, detail, fix string) { problems = append(problems, specError(pointer, detail, fix)) }

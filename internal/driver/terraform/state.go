@@ -28,7 +28,7 @@ func (a *analyzer) unitEnvironment() []string {
 	return env
 }
 
-// lostState refuses a state that does not outlive the run.
+// lostState returns the error for a state that does not outlive the run.
 func lostState(why string) *driver.Error {
 	return &driver.Error{Op: "spec/terraform/backend", Pointer: "/terraform/backend",
 		Detail: why + ": that is a private copy, removed after each run, and the next run would create every resource again",

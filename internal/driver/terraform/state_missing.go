@@ -33,10 +33,13 @@ func stateAfter(p *plans.Plan, previous string) string {
 // create them twice, and a teardown would leave them behind.
 func (s *session) checkStateExists(ctx context.Context, p *plans.Plan) error {
 	u := s.unit
-	if u.Previous == nil || u.PreviousState == stateEmpty || u.Rebuild || p.Found {
+	mayHaveResources := u.Previous != nil && u.PreviousState != stateEmpty
+	if !mayHaveResources || u.Rebuild || p.Found {
 		return nil
 	}
-	if !p.Destroy && p.Changes.Create == 0 && (u.PreviousState == "" && p.Partial == "" || p.Origin == plans.FromText) {
+	createsNothing := !p.Destroy && p.Changes.Create == 0
+	fullPlanWithoutRecord := u.PreviousState == "" && p.Partial == ""
+	if createsNothing && (fullPlanWithoutRecord || p.Origin == plans.FromText) {
 		return nil // nothing suggests that resources should exist
 	}
 	if len(document.As[result](u.Previous).Outputs.Fields()) > 0 && s.cli.stateHasOutputs(ctx) {
@@ -77,8 +80,11 @@ func (d *Driver) deployedNothing(ctx context.Context, u driver.Unit) bool {
 			s.cli.env = append(s.cli.env, "TF_CLI_ARGS_plan="+narrowingFlag.ReplaceAllString(args, ""))
 			return s.planner.preview(ctx, planMode{})
 		})
-		empty = err == nil && !p.Found && p.Changes.Create == 0 && p.Partial == ""
-		return err
+		if err != nil {
+			return err
+		}
+		empty = !p.Found && p.Changes.Create == 0 && p.Partial == ""
+		return nil
 	})
 	if err != nil {
 		_, _ = fmt.Fprintf(u.Log, "The last deployed version cannot be planned, so it is assumed to have resources: %v\n", err)
@@ -86,7 +92,8 @@ func (d *Driver) deployedNothing(ctx context.Context, u driver.Unit) bool {
 	return empty
 }
 
-// stateHasOutputs proves that a state exists without permission to download it. After an error, stateWasUsed decides.
+// stateHasOutputs reports whether the state has outputs, which proves that it exists and needs no permission to download it. It
+// returns false after an error, and the caller then tries stateWasUsed.
 func (c *cli) stateHasOutputs(ctx context.Context) bool {
 	found := false
 	st := c.jsonStep("output")
@@ -94,8 +101,8 @@ func (c *cli) stateHasOutputs(ctx context.Context) bool {
 	return err == nil && found
 }
 
-// stateWasUsed distinguishes an emptied state from a new one. Many backends write an empty snapshot on first access, but it
-// takes two writes to store a resource and remove it.
+// stateWasUsed reports whether the state has content or was emptied, as opposed to being new. Many backends write an empty snapshot on
+// first access, so only a serial above 1 counts: it takes two writes to store a resource and remove it.
 func (c *cli) stateWasUsed(ctx context.Context) (bool, error) {
 	serial, hasContent := int64(0), false
 	err := c.runJSON(ctx, step{name: "state", args: append([]string{"pull"}, c.variableFlags("state")...)}, func(a *jsonstream.Reader) error {
@@ -125,8 +132,8 @@ func (s *session) checkMoved(ctx context.Context, p *plans.Plan) error {
 		return nil
 	}
 	from := s.unit.MovedFrom(ctx)
-	// The old state decides, not the record: a failed apply or an import may have added resources since.
-	if from == "" || s.unit.PreviousState != stateHasResources && s.driver.deployedNothing(ctx, s.unit) {
+	// Check the old state even if it was recorded as empty, because a failed apply or an import may have added resources since.
+	if from == "" || (s.unit.PreviousState != stateHasResources && s.driver.deployedNothing(ctx, s.unit)) {
 		return nil
 	}
 	u := s.unit

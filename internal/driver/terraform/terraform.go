@@ -33,13 +33,13 @@ import (
 type Options struct {
 	// Env is the complete environment of the tool ("NAME=value"), already filtered (driver.Environment).
 	Env []string
-	// Tool is the program to use unless a Unit names another tool or version; "" to choose.
+	// Tool is the program to use unless a Unit names another tool or version. If it is "", the driver chooses one.
 	Tool string
-	// TerraformVersion or TofuVersion is the exact version for Units that name none, "" to choose; at most one is set.
+	// TerraformVersion or TofuVersion is the exact version for Units that name none. At most one of them is set.
 	TerraformVersion, TofuVersion string
 	// Installer fetches an exact version that is not in PATH; nil means that nothing is fetched.
 	Installer tools.Installer
-	// Releases does the same for Terragrunt.
+	// Releases downloads an exact version of Terragrunt that is not in PATH.
 	Releases *release.Installer
 	// PluginCacheDir is the absolute directory in which all Units share providers, unless Env sets TF_PLUGIN_CACHE_DIR.
 	// "" is no cache.
@@ -64,7 +64,7 @@ type Driver struct {
 	terragrunt terragrunt.Finder
 	modules    config.Reader
 	providers  *providercache.Caches
-	// dataDir is held during a whole operation when the user's TF_DATA_DIR is one directory for all Units.
+	// dataDir serializes whole operations when the user's TF_DATA_DIR is one directory for all Units.
 	dataDir *semaphore.Weighted
 }
 
@@ -147,10 +147,11 @@ func (s *session) checkPlan(ctx context.Context, p *plans.Plan) error {
 // Reconcile plans, checks and applies that plan, reads the observed outputs and runs the HTTP checks.
 func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, error) {
 	done, err := operate(ctx, d, u, operation{[]string{"apply"}, deploying}, (*session).reconcile)
-	if err == nil {
-		err = done.check() // after Terragrunt's hooks, which may finish the deployment
-	}
 	if err != nil {
+		return driver.Result{}, err
+	}
+	// The checks run after Terragrunt's hooks, which may finish the deployment.
+	if err := done.check(); err != nil {
 		return driver.Result{}, err
 	}
 	return done.result, nil

@@ -55,7 +55,7 @@ func (s *session) throughTerragrunt(ctx context.Context, op operation, work func
 		Init: func(call relay.Call) error { return s.initAt(ctx, call) },
 		Work: func(call relay.Call) error {
 			c.enter(call)
-			s.warned = warned // without those of an attempt that Terragrunt repeats
+			s.warned = warned // drop the warnings of an earlier attempt if Terragrunt retries
 			var planFile string
 			if command := op.command[0]; command == "plan" || command == "apply" || command == "destroy" {
 				arguments := terragrunt.ParseArguments(call.Args)
@@ -88,7 +88,8 @@ func (s *session) initAt(ctx context.Context, call relay.Call) error {
 // apply. The outer terragrunt apply, whose call is given, waits meanwhile.
 func (s *session) planThroughTerragrunt(ctx context.Context, unit *terragrunt.Unit, apply relay.Call) (p *plans.Plan, err error) {
 	c := s.cli
-	applyEnv, applyLockTimeout := c.env, c.extra.lockTimeout
+	applyEnv := c.env
+	applyLockTimeout := c.extra.lockTimeout
 	err = unit.Run(ctx, terragrunt.Operation{Args: []string{"plan"},
 		Init: func(call relay.Call) error { return s.initAt(ctx, call) },
 		Work: func(call relay.Call) (err error) {
@@ -105,12 +106,17 @@ func (s *session) planThroughTerragrunt(ctx context.Context, unit *terragrunt.Un
 	if err != nil {
 		return nil, err
 	}
-	c.env, c.extra.lockTimeout = applyEnv, applyLockTimeout // the variables stay: a saved plan needs ephemeral ones again
+	// Keep c.extra.variables, because applying a saved plan needs the ephemeral variables again.
+	c.env = applyEnv
+	c.extra.lockTimeout = applyLockTimeout
 	return p, nil
 }
 
+// openTerragrunt selects the tool and the Terragrunt program, and opens the Terragrunt unit. dir is source.path with symbolic links
+// resolved. The caller closes the result.
 func (s *session) openTerragrunt(ctx context.Context, dir string) (*terragrunt.Unit, error) {
-	c, tree := s.cli, os.DirFS(s.unit.SourceDir)
+	c := s.cli
+	tree := os.DirFS(s.unit.SourceDir)
 	own := path.Join(dir, s.spec.Terraform.generatedUnit())
 	if !s.toolChosen {
 		if err := s.followTerragrunt(predictBinary(tree, dir, own, c.env)); err != nil {
@@ -151,16 +157,20 @@ func (s *session) followTerragrunt(binary string) error {
 
 // enter moves the session to the directory and environment of a call.
 func (c *cli) enter(call relay.Call) {
-	c.dir, c.env, c.extra = call.Dir, call.Env, extraArguments{}
+	c.dir = call.Dir
+	c.env = call.Env
+	c.extra = extraArguments{}
 	c.readModule()
 	c.maskVariables()
 }
 
-// extraArguments are those of Terragrunt's extra_arguments that do not travel in TF_CLI_ARGS.
+// extraArguments holds the part of Terragrunt's extra_arguments that is passed on the command line, not in TF_CLI_ARGS.
 type extraArguments struct {
-	// variables are the flags -var and -var-file of plan, apply or destroy, and other all arguments of another command.
-	variables, other []string
-	// lockTimeout reports that they set -lock-timeout.
+	// variables are the -var and -var-file flags of plan, apply or destroy.
+	variables []string
+	// other holds all arguments of any other command.
+	other []string
+	// lockTimeout reports that the arguments set -lock-timeout.
 	lockTimeout bool
 }
 
@@ -173,8 +183,8 @@ func (e extraArguments) varFiles() (files []string) {
 	return files
 }
 
-// useExtraArguments divides the arguments of plan, apply or destroy between the steps that stand for it: the variables of apply
-// belong to its plan.
+// useExtraArguments distributes Terragrunt's arguments for plan, apply or destroy over the steps that the driver runs in place of that
+// command. For example, the variables of apply go to the plan step.
 func (c *cli) useExtraArguments(command string, parsed terragrunt.Arguments) {
 	c.extra.variables = parsed.Variables
 	c.extra.lockTimeout = slices.ContainsFunc(parsed.Plan, func(flag string) bool { return strings.HasPrefix(flag, "-lock-timeout=") })
@@ -219,7 +229,7 @@ type relayedTool struct{ s *session }
 
 func (t relayedTool) Path() string { return t.s.cli.tool.Path }
 
-// Init uses the shared provider cache, which the tool does not guard against concurrent writes.
+// Init runs init through the driver, because the tool does not guard the shared provider cache against concurrent writes.
 func (t relayedTool) Init(ctx context.Context, call relay.Call) (string, error) {
 	temp, err := os.MkdirTemp(t.s.unit.TempDir, "dependency-")
 	if err != nil {
@@ -228,6 +238,7 @@ func (t relayedTool) Init(ctx context.Context, call relay.Call) (string, error) 
 	c := &cli{options: t.s.cli.options, unit: driver.Unit{TempDir: temp, Log: io.Discard}, tool: t.s.cli.tool, dir: call.Dir, env: call.Env,
 		module: &config.Module{}}
 	parent, _, _ := strings.Cut(call.Dir, terragrunt.CacheDir)
-	c.spec.Source.Revision, c.spec.Source.Path = t.s.spec.Source.Revision, strings.TrimPrefix(parent, t.s.unit.SourceDir)
+	c.spec.Source.Revision = t.s.spec.Source.Revision
+	c.spec.Source.Path = strings.TrimPrefix(parent, t.s.unit.SourceDir)
 	return c.runInit(ctx, t.s.driver.providers.For(call.Env), call.Args[1:])
 }

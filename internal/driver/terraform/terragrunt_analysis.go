@@ -24,7 +24,7 @@ type terragruntAnalyzer struct {
 	*analyzer
 	// env holds the Unit's own variables. Those of the job are left out, so that all jobs get the same result.
 	env map[string]string
-	// own is the unit's directory. It is below dir if that is a stack.
+	// own is the unit's directory. It is below dir if dir is a stack, and otherwise equal to dir.
 	own string
 
 	mu     sync.Mutex
@@ -74,7 +74,8 @@ func (a *analyzer) analyzeTerragrunt() driver.Analysis {
 	return out
 }
 
-// read returns an empty description of a unit that cannot be read. Terragrunt reports why, if it agrees.
+// read reads the unit in dir, and returns an empty description if that fails. If Terragrunt cannot read the unit either, the run
+// reports the error.
 func (t *terragruntAnalyzer) read(source, dir string, env map[string]string) *static.Unit {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -109,8 +110,8 @@ func (t *terragruntAnalyzer) externalInputs(unit *static.Unit) []driver.Part {
 	return parts
 }
 
-// stateParts returns the files that locate the state of a dependency, except known ones. Terragrunt reads them at the consumer's
-// revision, which must therefore advance when that state moves.
+// stateParts returns the files that determine where the state of a dependency is, except those in known. Terragrunt reads them at the
+// consumer's revision, so that revision must advance when the state moves.
 func (t *terragruntAnalyzer) stateParts(dir string, known []driver.Part) (parts []driver.Part) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -136,6 +137,7 @@ func (t *terragruntAnalyzer) stateParts(dir string, known []driver.Part) (parts 
 	return parts
 }
 
+// expand returns the paths in tree that match the glob patterns.
 func expand(tree fs.FS, patterns []string) (names []string) {
 	for _, pattern := range patterns {
 		matches, _ := fs.Glob(tree, pattern) // the reader writes valid patterns
@@ -144,6 +146,7 @@ func expand(tree fs.FS, patterns []string) (names []string) {
 	return names
 }
 
+// incidentalFiles returns the files that Terragrunt reads only to find the outputs of dependencies or to generate stacks.
 func (t *terragruntAnalyzer) incidentalFiles(unit *static.Unit) []string {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -157,7 +160,10 @@ var selectsWorkspace = regexp.MustCompile(`(?i)workspace\b`)
 // backendClaim predicts the state. It returns nil unless the repository and the Unit alone determine it.
 func (t *terragruntAnalyzer) backendClaim(unit *static.Unit) *driver.Claim {
 	b := unit.Backend
-	if b == nil || unit.LocalState || unit.Assumed || b.Settings["endpoints"] != "" || b.Settings["workspaces"] != "" { // nested settings are not evaluated
+	if b == nil || unit.LocalState || unit.Assumed {
+		return nil
+	}
+	if b.Settings["endpoints"] != "" || b.Settings["workspaces"] != "" { // nested settings are not evaluated
 		return nil
 	}
 	for _, file := range append([]string{unit.Config}, unit.Includes...) {
@@ -165,7 +171,7 @@ func (t *terragruntAnalyzer) backendClaim(unit *static.Unit) *driver.Claim {
 			return nil
 		}
 	}
-	// With a default value, a variable of the job would make the states of all environments look the same.
+	// Read the unit again with the job's variables unknown. Their defaults would make the states of all environments look the same.
 	unknown := map[string]string{}
 	for name := range unit.Variables {
 		unknown[name] = config.Unknown
@@ -181,6 +187,7 @@ func (t *terragruntAnalyzer) backendClaim(unit *static.Unit) *driver.Claim {
 	return claim
 }
 
+// claimOf returns the claim on the state of a backend, or nil if there is no backend or a setting is unknown.
 func (t *terragruntAnalyzer) claimOf(b *config.Backend) *driver.Claim {
 	if b == nil {
 		return nil
@@ -194,7 +201,8 @@ func (t *terragruntAnalyzer) claimOf(b *config.Backend) *driver.Claim {
 	return claim
 }
 
-// directoryClaim stands for a state that only Terragrunt can locate: equal settings in one directory lead to the same one.
+// directoryClaim returns the claim for a state that only Terragrunt can locate. It identifies the state by the environment, the
+// directory and the Unit's environment variables, because equal ones lead to the same state.
 func (t *terragruntAnalyzer) directoryClaim() *driver.Claim {
 	env := slices.Sorted(slices.Values(t.spec.Terraform.withWorkspace(t.unitEnvironment())))
 	return &driver.Claim{Key: fmt.Sprintf("terragrunt %q %q %q", t.subject.Environment, t.own, env),
@@ -217,6 +225,7 @@ func predictBinary(checkout fs.FS, source, dir string, env []string) string {
 	return unit.Binary
 }
 
+// variablesOf converts "NAME=value" entries to a map. The last entry of a name wins.
 func variablesOf(env []string) map[string]string {
 	variables := map[string]string{}
 	for _, entry := range env {

@@ -16,8 +16,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt"
 )
 
-// resolveDependencies gives a plan the planned outputs of the Terragrunt dependencies, refuses to deploy mock outputs, and warns
-// about everything else in which the Unit and its configuration disagree.
+// resolveDependencies passes the planned outputs of the Terragrunt dependencies to a plan, and refuses to deploy with substitutes such
+// as mock outputs. It also warns if the Unit lacks a dependency, or if an exclude block covers its directory.
 func (s *session) resolveDependencies(ctx context.Context, op operation, unit *terragrunt.Unit, rendered terragrunt.Config) error {
 	planned := map[string][]config.OutputChange{}
 	for _, upstream := range s.unit.Upstream.States {
@@ -43,7 +43,7 @@ func (s *session) resolveDependencies(ctx context.Context, op operation, unit *t
 				Fix: "deploy " + substitute.Dependency + " first, or give it these outputs and remove skip_outputs; nothing was applied"}
 		case op.purpose == inspecting:
 			s.cli.note("Terragrunt uses " + used + ".")
-		case substitute.Kind == terragrunt.Mock || substitute.Kind == terragrunt.Old && !s.showsSubstitutesAsUnknown():
+		case substitute.Kind == terragrunt.Mock || (substitute.Kind == terragrunt.Old && !s.showsSubstitutesAsUnknown()):
 			s.warned.add("The plan uses " + used + ". The apply uses the real values, and may do more than the plan shows.")
 		}
 	}
@@ -83,8 +83,8 @@ func (s *session) unknownInputs() (variables []config.PlannedVariable) {
 	return variables
 }
 
-// missingLinks warns about each dependency whose directory is not a value of spec.inputs, where a reference to /applied/path
-// puts it.
+// missingLinks returns a warning for each Terragrunt dependency that the Unit does not reference. A reference to /applied/path of the
+// dependency's Unit resolves to its directory, so that directory must be a value of spec.inputs.
 func missingLinks(inputs *document.Node, dependencies []string) (warnings []string) {
 	for _, dir := range dependencies {
 		if slices.ContainsFunc(inputs.Fields(), func(f document.Field) bool { return f.Value.Str() != "" && path.Clean(f.Value.Str()) == dir }) {

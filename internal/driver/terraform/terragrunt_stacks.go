@@ -26,7 +26,8 @@ func (s settings) generatedUnit() string {
 	return s.Terragrunt.Unit
 }
 
-// checkDir checks that source.path has the Terragrunt file that the settings call for. Unless the tree is complete, it may be missing.
+// checkDir checks that source.path has the Terragrunt file that the settings call for. It reports a missing file only if
+// complete is set.
 func (t terragruntSettings) checkDir(tree fs.FS, dir string, complete bool) *driver.Error {
 	_, err := fs.Stat(tree, path.Join(dir, static.StackFile))
 	switch isStack := err == nil; {
@@ -44,7 +45,7 @@ func (t terragruntSettings) checkDir(tree fs.FS, dir string, complete bool) *dri
 
 const unitPointer = "/terraform/terragrunt/unit"
 
-// notGenerated reports that a stack generates other units than the one in dir.
+// notGenerated returns the error for a stack that generates no unit in dir. units are the ones that it does generate.
 func notGenerated(stack, dir string, units []string) *driver.Error {
 	inStack := func(dir string) string { return strings.TrimPrefix(dir, stack+"/") }
 	return specError(unitPointer, fmt.Sprintf("%s generates no unit in %s%s", path.Join(stack, static.StackFile), inStack(dir),
@@ -55,24 +56,29 @@ func notGenerated(stack, dir string, units []string) *driver.Error {
 // generateStacks generates the Unit's own stack, if it has one, and those of its direct and indirect dependencies, whose
 // configurations Terragrunt reads. dir is source.path with links resolved.
 func (s *session) generateStacks(ctx context.Context, unit *terragrunt.Unit, dir string) error {
-	tree, env := checkoutTree{os.DirFS(s.unit.SourceDir)}, variablesOf(s.cli.env)
-	own, generated := path.Join(dir, s.spec.Terraform.generatedUnit()), map[string]bool{}
+	tree := checkoutTree{os.DirFS(s.unit.SourceDir)}
+	env := variablesOf(s.cli.env)
+	own := path.Join(dir, s.spec.Terraform.generatedUnit())
+	generated := map[string]bool{}
 	if own != dir {
 		if err := unit.GenerateStack(ctx, dir); err != nil {
 			return err
 		}
-		if generated[dir] = true; !terragrunt.IsUnit(tree, own) {
+		generated[dir] = true
+		if !terragrunt.IsUnit(tree, own) {
 			units, _ := static.NewReader(tree, &config.Reader{}).GeneratedUnits(dir, env)
 			return notGenerated(dir, own, units)
 		}
 	}
-	reader, seen := static.NewReader(tree, &config.Reader{}), map[string]bool{}
+	reader := static.NewReader(tree, &config.Reader{})
+	seen := map[string]bool{}
 	for pending := append(linkedUnits(tree, s.unit.Spec), own); len(pending) > 0; pending = pending[1:] {
 		at := pending[0]
 		if seen[at] {
 			continue
 		}
-		if seen[at] = true; !terragrunt.IsUnit(tree, at) {
+		seen[at] = true
+		if !terragrunt.IsUnit(tree, at) {
 			stack := reader.StackOf(at, env)
 			if _, err := fs.Stat(tree, path.Join(at, static.StackFile)); stack == "" && err == nil { // only Terragrunt can list its units
 				stack = at
@@ -83,7 +89,8 @@ func (s *session) generateStacks(ctx context.Context, unit *terragrunt.Unit, dir
 			if err := unit.GenerateStack(ctx, stack); err != nil {
 				return err
 			}
-			generated[stack], reader = true, static.NewReader(tree, &config.Reader{})
+			generated[stack] = true
+			reader = static.NewReader(tree, &config.Reader{})
 		}
 		pending = append(pending, reader.Dependencies(at, env)...)
 	}
@@ -100,22 +107,25 @@ type unitGraph struct {
 	env    map[string]string
 }
 
-// files returns the files of a unit's direct and indirect dependencies, which Terragrunt reads only to find their outputs, and those
-// that it reads to generate stacks. It adds the stacks of the dependencies to the given ones.
+// files returns the files that Terragrunt reads only to find the outputs of a unit's direct and indirect dependencies, or to generate
+// stacks. It adds the stacks of those dependencies to stacks.
 func (g unitGraph) files(own string, dependencies []string, stacks map[string]bool) (names []string) {
 	seen := map[string]bool{own: true}
 	for pending := dependencies; len(pending) > 0; pending = pending[1:] {
-		dir, source := pending[0], pending[0]
+		dir := pending[0]
 		if seen[dir] {
 			continue
 		}
-		if seen[dir] = true; !terragrunt.IsUnit(g.tree, dir) {
+		seen[dir] = true
+		source := dir
+		if !terragrunt.IsUnit(g.tree, dir) {
 			source = cmp.Or(g.reader.StackOf(dir, g.env), dir)
 			stacks[source] = source != dir
 		}
 		names = append(names, dir)
 		if dependency, err := readUnit(g.reader, source, dir, g.env); err == nil {
-			names, pending = append(names, expand(g.tree, dependency.Files)...), append(pending, dependency.Dependencies...)
+			names = append(names, expand(g.tree, dependency.Files)...)
+			pending = append(pending, dependency.Dependencies...)
 		}
 	}
 	for dir, generated := range stacks {
@@ -130,7 +140,9 @@ func (g unitGraph) files(own string, dependencies []string, stacks map[string]bo
 // analysis cannot find.
 func linkedUnits(tree fs.FS, spec *document.Node) (dirs []string) {
 	for _, f := range spec.Get("inputs").Fields() {
-		if dir := path.Clean(f.Value.Str()); f.Value.Str() != "" && fs.ValidPath(dir) && (static.InStackDir(dir) || terragrunt.IsUnit(tree, dir)) {
+		dir := path.Clean(f.Value.Str())
+		isPath := f.Value.Str() != "" && fs.ValidPath(dir)
+		if isPath && (static.InStackDir(dir) || terragrunt.IsUnit(tree, dir)) {
 			dirs = append(dirs, dir)
 		}
 	}

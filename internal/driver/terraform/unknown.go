@@ -46,7 +46,8 @@ func (pl *planner) previewUnknown(ctx context.Context, fromTerragrunt []config.P
 	return pl.previewInputs(ctx, in)
 }
 
-// previewInputs returns the most exact plan that the tool can make, or the error of the first attempt.
+// previewInputs tries several rewrites of the module, from the most exact to the least, and returns the first plan that succeeds. If
+// all fail, it returns the error of the first attempt.
 func (pl *planner) previewInputs(ctx context.Context, in config.PlannedInputs) (*plans.Plan, error) {
 	configured := in
 	configured.KeepProviderSources = true
@@ -81,14 +82,16 @@ func (pl *planner) previewInputs(ctx context.Context, in config.PlannedInputs) (
 			p.Inexact = cmp.Or(attempt.inexact, module.Inexact)
 			return p, nil
 		}
-		failure, failed = cmp.Or(failure, err), module
+		failure = cmp.Or(failure, err)
+		failed = module
 	}
 	return nil, failure
 }
 
 // unknownVariables returns the declared variables that have unknown parts.
 func (pl *planner) unknownVariables() (variables []config.PlannedVariable) {
-	spec, placeholder := pl.unit.Spec, document.NewString(expression.Placeholder)
+	spec := pl.unit.Spec
+	placeholder := document.NewString(expression.Placeholder)
 	for _, pointer := range pl.unit.Unknown {
 		spec = spec.WithAt(pointer, placeholder)
 	}
@@ -106,14 +109,16 @@ func (pl *planner) unknownSecrets() (variables []config.PlannedVariable) {
 	for _, entry := range pl.cli.spec.SecretEnv {
 		name, isVariable := strings.CutPrefix(entry.Name, "TF_VAR_")
 		secret := pl.unit.Secrets[entry.Value]
-		if v, declared := pl.cli.module.Variable(name); isVariable && declared && secret.Unknown && !pl.settings.Variables.Has(name) {
+		setsUnknown := isVariable && secret.Unknown
+		if v, declared := pl.cli.module.Variable(name); setsUnknown && declared && !pl.settings.Variables.Has(name) {
 			variables = append(variables, config.PlannedVariable{Variable: v, Value: document.NewString(expression.Placeholder), Given: secret.Value})
 		}
 	}
 	return variables
 }
 
-// rewrite rewrites the root module and, for remote states, its child modules. The files have absolute names.
+// rewrite returns, by absolute path, the files that make the root module use the planned inputs. If the inputs include planned states,
+// it also rewrites the child modules, which may read those states. It writes nothing.
 func (pl *planner) rewrite(in config.PlannedInputs) (config.Rewritten, error) {
 	dirs := []string{pl.cli.dir}
 	if len(in.States) > 0 {
@@ -128,7 +133,8 @@ func (pl *planner) rewrite(in config.PlannedInputs) (config.Rewritten, error) {
 		for name, data := range module.Files {
 			all.Files[filepath.Join(dir, name)] = data
 		}
-		all.Inexact, in.Variables = cmp.Or(all.Inexact, module.Inexact), nil
+		all.Inexact = cmp.Or(all.Inexact, module.Inexact)
+		in.Variables = nil // they belong to the root module, which comes first
 	}
 	return all, nil
 }

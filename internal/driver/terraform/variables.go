@@ -54,16 +54,17 @@ func (c *cli) variableFlags(command string, nested ...string) []string {
 	switch command {
 	case "init", "plan", "import", "console", "refresh", "test":
 		needed = true
-	case "apply": // of a saved plan, for which older versions reject variables
-		needed = c.module.Ephemeral || c.module.Encryption && c.earlyVariables
+	case "apply": // older versions reject variables when they apply a saved plan
+		needed = c.module.Ephemeral || (c.module.Encryption && c.earlyVariables)
 	case "output", "force-unlock", "untaint":
 		needed = c.earlyVariables
 	case "show", "taint", "graph", "providers", "validate", "get", "modules": // Terraform 1.15 needs constant variables in these
 		needed = c.earlyVariables || c.module.Constants
 	case "state":
-		needed = c.earlyVariables || c.module.Constants && !slices.ContainsFunc(nested, func(name string) bool {
+		listsOrShows := slices.ContainsFunc(nested, func(name string) bool {
 			return name == "list" || name == "show" || name == "identities"
 		})
+		needed = c.earlyVariables || (c.module.Constants && !listsOrShows)
 	}
 	if !needed {
 		return nil
@@ -77,7 +78,7 @@ func (c *cli) variableFlags(command string, nested ...string) []string {
 
 // detectEarlyVariables finds out whether the tool accepts variables for backends, module sources and encryption.
 func (c *cli) detectEarlyVariables(ctx context.Context, finder *tools.Finder) error {
-	if c.tool.Product != tools.OpenTofu || len(c.varFiles) == 0 && c.spec.Terraform.Terragrunt == nil {
+	if c.tool.Product != tools.OpenTofu || (len(c.varFiles) == 0 && c.spec.Terraform.Terragrunt == nil) {
 		return nil
 	}
 	version, err := finder.Version(ctx, c.tool, c.dir, "")
