@@ -22,11 +22,11 @@ type board struct {
 	reader *Reader
 	view   *environment.View
 	leases map[string]LockedUnit
-	// undeployed and promoted are the changes by Unit, or by Stack for a new one.
+	// undeployed and promoted hold the pushed changes and those of the next promotion. The key is a Unit, or a Stack if it is new.
 	undeployed, promoted map[string][]report.UnitChange
 	// shownHolds are the IDs of the holds that an earlier row has explained.
 	shownHolds map[string]bool
-	// verbose adds the command that releases a lease whose holder may be at work, and shows all changes.
+	// verbose adds the command that releases a lease whose holder may still be running, and shows all changes.
 	verbose bool
 
 	status report.EnvironmentStatus
@@ -65,7 +65,8 @@ func changesTo(changes map[string][]report.UnitChange, unit string) []report.Uni
 	return slices.Concat(changes[resource.StackOf(unit)], changes[unit])
 }
 
-// pushedUnits returns the Units with pushed changes, which the worktree may not have. It names a new Stack only in that case.
+// pushedUnits returns the Units that have pushed changes, including Units that the worktree lacks. A new Stack is listed under its own
+// name only if the worktree lacks it.
 func (b *board) pushedUnits() []string {
 	stacks := b.reader.stackFiles(b.view)
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(b.undeployed)), func(name string) bool { return stacks[name] != "" })
@@ -128,7 +129,7 @@ func explain(row *report.UnitStatus, kind, text string) {
 	row.Details = append(row.Details, report.Detail{Kind: kind, Text: text})
 }
 
-// lastRun returns the time of a Unit's Receipt or of a later attempt. Both may be nil.
+// lastRun returns the time of a Unit's Receipt, or of its last attempt if that is later. Both arguments may be nil.
 func lastRun(deployed *report.Deployment, attempt *resource.Attempt) string {
 	succeeded := ""
 	if deployed != nil {
@@ -141,7 +142,8 @@ func lastRun(deployed *report.Deployment, attempt *resource.Attempt) string {
 	return succeeded
 }
 
-// addChanges flags a Unit that may not change, and one that the pushed documents or the next promotion would change.
+// addChanges flags a Unit that a hold freezes, or that the next promotion or the pushed documents would change. It also lists the
+// pushed changes.
 func (b *board) addChanges(row *report.UnitStatus) {
 	if b.view.Origins().Hold(row.Unit).Frozen() {
 		row.Flags = append(row.Flags, report.FlagHeld)
@@ -198,7 +200,8 @@ func (b *board) leaseText(lease LockedUnit) string {
 	return lease.Reason
 }
 
-// addRetry names the command for a Unit whose last run went wrong. The reasons of locked and invalid Units have their own.
+// addRetry adds the command that retries a Unit whose last run went wrong. It skips locked and invalid Units, whose reasons already
+// name a remedy.
 func (b *board) addRetry(row *report.UnitStatus) {
 	if !row.NeedsOperator() || row.Has(report.FlagLocked) || row.State == report.Invalid {
 		return

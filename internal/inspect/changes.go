@@ -15,8 +15,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// changesOf describes what a candidate changes about the definitions and files of Units. It leaves out new fingerprints and commits
-// with equal content, and the values of producers, which follow from their own changes.
+// changesOf returns the changes that a candidate makes to the definitions and files of Units. It leaves out new fingerprints, and new
+// commits with equal content. It also leaves out new values from producers, because they result from the producers' own changes.
 func (r *Reader) changesOf(ctx context.Context, view *environment.View, c *desired.Candidate) []report.UnitChange {
 	d := &differ{reader: r, view: view, candidate: c, files: r.comparer(view)}
 	roots, _ := view.State.Roots.All() // the build has read them
@@ -45,13 +45,13 @@ type differ struct {
 // unit returns the changes of one Unit.
 func (d *differ) unit(ctx context.Context, decision desired.Decision) []report.UnitChange {
 	current := d.view.State.Unit(cmp.Or(decision.MovedFrom, decision.Unit))
-	_, published := d.view.State.Blocks[decision.Unit]
+	_, alreadyBlocked := d.view.State.Blocks[decision.Unit]
 	switch {
 	case current != nil && current.Metadata.Deletion != nil:
 		return nil
 	case decision.Disposition == desired.Marked:
 		return []report.UnitChange{d.edit(decision, "marked for deletion")}
-	case decision.Declaration == nil, current == nil && published:
+	case decision.Declaration == nil, current == nil && alreadyBlocked:
 		return nil
 	case current == nil:
 		return []report.UnitChange{d.edit(decision, "new Unit")}
@@ -62,7 +62,7 @@ func (d *differ) unit(ctx context.Context, decision desired.Decision) []report.U
 	if decision.MovedFrom != "" {
 		return append(changes, d.edit(decision, "moved from "+decision.MovedFrom))
 	}
-	if len(changes) > 0 || published {
+	if len(changes) > 0 || alreadyBlocked {
 		return changes
 	}
 	before, next := current.Source(), decision.Source
@@ -86,13 +86,14 @@ func (d *differ) edit(decision desired.Decision, subject string) report.UnitChan
 	return change
 }
 
-// fields compares the specs. A Unit that waits has none yet.
+// fields returns a change for each field of the spec that differs. It returns none for a waiting Unit, which has no resolved spec yet.
 func (d *differ) fields(decision desired.Decision, current *observed.Unit) (changes []report.UnitChange) {
 	next := d.candidate.Unit(decision.Unit)
 	if next == nil || decision.Disposition != desired.Resolved {
 		return nil
 	}
-	before, after := specification(current.Unit).Without("materialization"), specification(next).Without("materialization")
+	before := specification(current.Unit).Without("materialization")
+	after := specification(next).Without("materialization")
 	for _, ref := range decision.Declaration.References() {
 		if value, err := before.At(ref.At); err == nil && d.follows(current, ref) {
 			after = after.WithAt(ref.At, value)
@@ -108,7 +109,8 @@ func (d *differ) fields(decision desired.Decision, current *observed.Unit) (chan
 	return changes
 }
 
-// follows reports whether a Unit already takes a field from a producer. Older releases recorded only the producer.
+// follows reports whether the current Unit already takes this field from the same producer. Older releases did not record fields, so
+// for their Units the producer alone decides.
 func (d *differ) follows(current *observed.Unit, ref *expression.Reference) bool {
 	if !ref.ReadsProducer() || !slices.Contains(slices.Concat(current.Producers(), current.ExternalProducers()), ref.Unit) {
 		return false
@@ -122,7 +124,7 @@ func (d *differ) versionAt(spec *document.Node, pointer string) string {
 	return d.reader.versionLabel(value)
 }
 
-// source compares the files of a Unit, its shared modules included.
+// source returns a change if the Unit's files, including shared modules, differ between its current and its next revision.
 func (d *differ) source(ctx context.Context, decision desired.Decision, current *observed.Unit) []report.UnitChange {
 	before, next := current.Source(), decision.Source
 	if before == nil || next == nil || before.Revision == next.Revision {

@@ -45,8 +45,8 @@ func promotionSource(view *environment.View) string {
 	return cmp.Or(allowed...)
 }
 
-// outlookOf previews the pushed documents. source is the view of the promotion's source, or nil. A failed preview is part of the
-// result, because the state of the Units must be shown in any case.
+// outlookOf previews the changes that an apply of the pushed documents and the next promotion would make. source is the view of the
+// promotion's source, or nil. A preview's error is stored in the result, because the state of the Units must be shown in any case.
 func (r *Reader) outlookOf(ctx context.Context, view, source *environment.View) (o outlook) {
 	branch, revision := r.pushedCommit(ctx, view)
 	view = view.WithHolds(nil) // the changes are still due after a hold is lifted
@@ -57,11 +57,12 @@ func (r *Reader) outlookOf(ctx context.Context, view, source *environment.View) 
 		return o
 	}
 	o.undeployed = &report.Undeployed{Branch: branch, Revision: revision, Changes: []report.UnitChange{}}
-	if candidate, err := r.Previewer.PreviewApply(ctx, view, revision); err != nil {
+	candidate, err := r.Previewer.PreviewApply(ctx, view, revision)
+	if err != nil {
 		o.undeployed.Error = r.redact(err.Error())
-	} else {
-		o.undeployed.Changes = r.changesOf(ctx, view, candidate)
+		return o
 	}
+	o.undeployed.Changes = r.changesOf(ctx, view, candidate)
 	return o
 }
 
@@ -80,7 +81,7 @@ func (r *Reader) nextPromotion(ctx context.Context, view, source *environment.Vi
 	return p
 }
 
-// isPromoted reports whether pushed edits reach an environment with its next promotion.
+// isPromoted reports whether an environment receives pushed edits through promotions rather than through apply.
 func (r *Reader) isPromoted(ctx context.Context, view *environment.View) bool {
 	if len(view.Configuration.AllowedSources) == 0 {
 		return false
@@ -92,8 +93,9 @@ func (r *Reader) isPromoted(ctx context.Context, view *environment.View) bool {
 	return err == nil && policy.ByPromotion()
 }
 
-// pushedCommit returns the branch that an environment is deployed from, and its head on the remote. That is the default branch,
-// unless only the checked-out branch has the environment, or has the commit that was applied last. Both are "" without such a branch.
+// pushedCommit returns the branch that an environment is deployed from, and its head on the remote. It prefers the default branch. It
+// takes the checked-out branch if only that one has the environment, or only that one contains the last applied commit. Both results
+// are "" if neither branch has the environment.
 func (r *Reader) pushedCommit(ctx context.Context, view *environment.View) (branch, revision string) {
 	store := r.Environments.Store
 	defaultBranch := cmp.Or(r.Environments.SourceBranch, store.Remote.DefaultBranch(), store.Clone.KnownDefaultBranch(r.Environments.Remote))

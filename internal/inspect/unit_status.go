@@ -15,7 +15,7 @@ import (
 
 // A StatusQuery selects the content of a Status.
 type StatusQuery struct {
-	// Units and Stacks limit the report; both nil is all.
+	// Units and Stacks limit the report. If both are nil, it covers all Units.
 	Units, Stacks []string
 	Verbose       bool
 	// Earlier is set if the view is not the present state of the environment. It is then not compared with the pushed documents.
@@ -26,7 +26,7 @@ type StatusQuery struct {
 type Status struct {
 	// Results are the desired Units, and those that the worktree adds. They decide the exit code.
 	Results []report.UnitResult
-	// Table also has the Units that are only pushed.
+	// Table has a row for each of the Results, and for each Unit that exists only in the pushed documents.
 	Table report.EnvironmentStatus
 	// Notes describe the leases and holds that the Table does not show.
 	Notes []report.Note

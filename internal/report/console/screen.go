@@ -49,7 +49,7 @@ func (t table) widths() []int {
 	return widths
 }
 
-// width returns the columns that the table needs.
+// width returns the number of screen columns that the table needs.
 func (t table) width() (total int) {
 	for _, width := range t.widths() {
 		total += width
@@ -70,15 +70,18 @@ func (t table) lines() []Line {
 	widths := t.widths()
 	lines := []Line{aligned(head, widths)}
 	for i, r := range t.rows {
-		stack, previous := resource.StackOf(r.unit), resource.StackOf(t.rows[max(i-1, 0)].unit)
+		stack := resource.StackOf(r.unit)
+		previous := resource.StackOf(t.rows[max(i-1, 0)].unit)
 		if stack != previous && max(members[stack], members[previous]) > 1 {
 			lines = append(lines, Line{})
 		}
-		lines = append(append(lines, aligned(r.cells, widths)), r.below...)
+		lines = append(lines, aligned(r.cells, widths))
+		lines = append(lines, r.below...)
 	}
 	return lines
 }
 
+// aligned joins cells into a line, and pads each cell but the last to the width of its column.
 func aligned(cells [][]span, widths []int) (line Line) {
 	for i, cell := range cells {
 		line.spans = append(line.spans, cell...)
@@ -96,7 +99,7 @@ func oneLine(s string) string {
 	return strings.Join(strings.Fields(strings.Join(sanitize.Lines(s), " ")), " ")
 }
 
-// paragraph returns a text after a lead. Its further lines are aligned below the first.
+// paragraph wraps body into lines. The first line starts with lead, and the others are indented by the width of lead.
 func (s Screen) paragraph(lead span, body span) (lines []Line) {
 	indent := utf8.RuneCountInString(lead.text)
 	for _, piece := range s.wrap(oneLine(body.text), indent) {

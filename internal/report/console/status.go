@@ -32,13 +32,13 @@ func (s Screen) status(e report.EnvironmentStatus) []Line {
 	return slices.Concat([]Line{{}}, lines, s.remarks(remarks), []Line{{}})
 }
 
-// stateOf returns the label of a Unit's row: its most urgent flag or else its state, and whether it is held.
+// stateOf returns the label of a Unit's row: its most urgent flag, or else its state. A Unit that a hold freezes also gets HELD.
 func stateOf(u report.UnitStatus) []span {
 	state := span{wordRole(string(u.State), ""), string(u.State)}
 	urgent := []report.Flag{report.FlagRunning, report.FlagLocked, report.FlagFailed, report.FlagBlocked, report.FlagUnfinished}
 	settled := u.State == report.Clean || u.State == report.Materialized
 	switch i := slices.IndexFunc(urgent, func(flag report.Flag) bool { return u.Has(flag) }); {
-	case u.State == report.Invalid:
+	case u.State == report.Invalid: // no flag replaces this state
 	case i >= 0:
 		state = flagLabel(urgent[i])
 	case settled && u.Has(report.FlagHeld):
@@ -80,11 +80,12 @@ func (s Screen) details(u report.UnitStatus) (lines []Line) {
 // mostItems limits the list of a remark, so that a large release does not push the Units off the screen.
 const mostItems = 20
 
-// remarks returns each remark after an empty line.
+// remarks returns the lines of the remarks, with an empty line before each remark.
 func (s Screen) remarks(remarks []report.Remark) (lines []Line) {
 	indent := span{text, "  "}
 	for _, remark := range remarks {
-		lines = append(append(lines, Line{}), s.paragraph(span{}, span{text, remark.Text})...)
+		lines = append(lines, Line{})
+		lines = append(lines, s.paragraph(span{}, span{text, remark.Text})...)
 		for _, item := range remark.Items[:min(len(remark.Items), mostItems)] {
 			lines = append(lines, s.paragraph(indent, span{text, item})...)
 		}
@@ -103,17 +104,20 @@ func (s Screen) remarks(remarks []report.Remark) (lines []Line) {
 func (s Screen) Overview(overview report.Overview) string {
 	var lines []Line
 	for _, t := range s.grids(overview) {
-		lines = append(append(lines, Line{}), t.lines()...)
+		lines = append(lines, Line{})
+		lines = append(lines, t.lines()...)
 	}
 	for _, e := range overview {
 		for _, u := range e.Units {
 			if u.NeedsOperator() {
 				title := Line{spans: append(stateOf(u), span{text, " " + oneLine(u.Unit) + " in " + e.Name})}
-				lines = append(append(lines, Line{}, title), s.details(u)...)
+				lines = append(lines, Line{}, title)
+				lines = append(lines, s.details(u)...)
 			}
 		}
 	}
-	lines = append(append(lines, s.remarks(overview.Remarks())...), Line{})
+	lines = append(lines, s.remarks(overview.Remarks())...)
+	lines = append(lines, Line{})
 	var b strings.Builder
 	for _, line := range lines[1:] { // each part begins with an empty line
 		b.WriteString(line.layout(stream{colour: s.Colour}.paint) + "\n")
@@ -121,7 +125,7 @@ func (s Screen) Overview(overview report.Overview) string {
 	return b.String()
 }
 
-// grids puts as many environments side by side as fit, but at least two.
+// grids returns the tables of the overview. It puts as many environments side by side as fit the screen, but at least two.
 func (s Screen) grids(overview report.Overview) (tables []table) {
 	tooWide := func(t table) bool { return s.Width > 0 && t.width() > s.Width }
 	for columns := report.GridColumns; columns >= 2; columns-- {
