@@ -51,7 +51,7 @@ func promotionSource(view *environment.View) string {
 func (r *Reader) outlookOf(ctx context.Context, view, source *environment.View) (o outlook) {
 	branch, revision := r.pushedCommit(ctx, view)
 	view = view.WithHolds(nil) // the changes are still due after a hold is lifted
-	if source != nil && source.Environment != view.Environment && len(source.State.Names()) > 0 {
+	if source != nil && source.Environment != view.Environment {
 		o.promotion = r.nextPromotion(ctx, view, source, cmp.Or(revision, "HEAD"))
 	}
 	if revision == "" || r.isPromoted(ctx, view) {
@@ -68,8 +68,12 @@ func (r *Reader) outlookOf(ctx context.Context, view, source *environment.View) 
 }
 
 func (r *Reader) nextPromotion(ctx context.Context, view, source *environment.View, revision string) *report.PendingPromotion {
+	p := &report.PendingPromotion{Source: source.Environment, Unclean: []string{}, Changes: []report.UnitChange{}}
+	if len(source.State.Names()) == 0 {
+		return p // the source has nothing to promote yet
+	}
 	preview, err := r.Previewer.PreviewPromotion(ctx, view, source, revision)
-	p := &report.PendingPromotion{Source: source.Environment, Unclean: append([]string{}, preview.Unclean...), Changes: []report.UnitChange{}}
+	p.Unclean = append(p.Unclean, preview.Unclean...)
 	if err != nil {
 		p.Error = r.redact(err.Error())
 	}

@@ -22,9 +22,9 @@ func newStatus(o *globalOptions) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "status [--environment E]",
 		Short: "Show each Unit's state and the next step",
-		Long: `Status shows whether each Unit is clean, ready, waiting or only materialized.
-For a ready Unit it lists the commits, files and fields that changed. NEXT names
-the Units that converge would run first.
+		Long: `Status shows the state of each Unit, and below it the reason for a failure, a
+lock or a hold. It also lists the changes that are pushed and not deployed. NEXT
+names the command to run next.
 
 Without --environment it lists all environments, the deployed version of each
 Unit in each, and the changes that a promotion would bring. Flags such as

@@ -72,7 +72,9 @@ func (c *cli) run(ctx context.Context, st step) (int, error) {
 	command.Log = io.MultiWriter(logs...)
 	before := recoveryFiles(c.dir)
 	err := c.saveRecoveryFiles(st, before, command.Run(ctx))
-	if code, exited := driver.ExitCode(err); err == nil || exited && ctx.Err() == nil && slices.Contains(st.ok, code) {
+	code, exited := driver.ExitCode(err)
+	acceptedExit := exited && ctx.Err() == nil && slices.Contains(st.ok, code)
+	if err == nil || acceptedExit {
 		return code, nil
 	}
 	if st.held != nil {
@@ -182,7 +184,7 @@ func (c *cli) runJSON(ctx context.Context, st step, read func(*jsonstream.Reader
 	st.stdout, st.quiet = io.MultiWriter(cmp.Or(st.stdout, io.Discard), to), true
 	_, err := c.run(ctx, st)
 	_ = to.CloseWithError(err) // the end of the stream when there is no error
-	if readErr := <-finished; err == nil || readErr != nil && !errors.Is(readErr, err) {
+	if readErr := <-finished; err == nil || (readErr != nil && !errors.Is(readErr, err)) {
 		return readErr // if the tool failed as well, then because it was stopped
 	}
 	return err
