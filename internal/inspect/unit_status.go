@@ -67,7 +67,7 @@ func (r *Reader) Status(ctx context.Context, view *environment.View, q StatusQue
 	}
 	for i, result := range results {
 		explanations[result.Unit] = shownDetails(result, q.Verbose)
-		results[i].Details = append(result.Details, result.LastFailure.Notes()...)
+		results[i].Details = append(results[i].Details, result.LastFailure.Notes()...)
 	}
 	for _, name := range slices.SortedFunc(maps.Keys(explanations), report.ByStack) {
 		b.add(ctx, name, explanations[name])

@@ -9,7 +9,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 )
 
-// A Waiting is a planned promotion that is about to be published. Both environments may have changed since its plan was read
+// A PlannedPromotion is a promotion that is about to be published. Both environments may have changed since its plan was read
 // (docs/spec/proven-promotions.md, "Planned promotions").
 type PlannedPromotion struct {
 	Tracer *Tracer

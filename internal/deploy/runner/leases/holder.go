@@ -83,7 +83,7 @@ func (in *Inspector) RunPage(l *resource.EffectLease) string {
 	return ""
 }
 
-// A Holding is the state of a lease's holder.
+// A HolderState is the state of a lease's holder.
 type HolderState string
 
 // The states of a holder.
