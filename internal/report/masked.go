@@ -22,6 +22,8 @@ func Masked(e Event, hide func(string) string) Event {
 		e.Reason = hide(e.Reason)
 		e.Details = masked(e.Details, hide, maskedNote)
 		return e
+	case StatusTable:
+		return StatusTable{maskedStatus(e.EnvironmentStatus, hide)}
 	case RefUpdated:
 		e.Message = hide(e.Message)
 		return e
@@ -53,6 +55,9 @@ func MaskedRun(run Run, hide func(string) string) Run {
 	run.Leases = slices.Clone(run.Leases)
 	for i := range run.Leases {
 		run.Leases[i].Owner = hide(run.Leases[i].Owner)
+	}
+	if run.Status != nil {
+		run.Status = new(maskedStatus(*run.Status, hide))
 	}
 	return run
 }
@@ -116,4 +121,48 @@ func maskedProblem(p Problem, hide func(string) string) Problem {
 func maskedNote(n Note, hide func(string) string) Note {
 	n.Text = hide(n.Text)
 	return n
+}
+
+func maskedStatus(status EnvironmentStatus, hide func(string) string) EnvironmentStatus {
+	status.Error = hide(status.Error)
+	status.Hold = hide(status.Hold)
+	status.Units = masked(status.Units, hide, maskedUnitStatus)
+	if status.Undeployed != nil {
+		undeployed := *status.Undeployed
+		undeployed.Error = hide(undeployed.Error)
+		undeployed.Changes = masked(undeployed.Changes, hide, maskedUnitChange)
+		status.Undeployed = &undeployed
+	}
+	if status.Promotion != nil {
+		promotion := *status.Promotion
+		promotion.Error = hide(promotion.Error)
+		promotion.Warnings = masked(promotion.Warnings, hide, maskedText)
+		promotion.Changes = masked(promotion.Changes, hide, maskedUnitChange)
+		status.Promotion = &promotion
+	}
+	return status
+}
+
+func maskedUnitStatus(u UnitStatus, hide func(string) string) UnitStatus {
+	u.Reason = hide(u.Reason)
+	u.Details = masked(u.Details, hide, maskedDetail)
+	if u.Deployed != nil {
+		deployed := *u.Deployed
+		deployed.Version = hide(deployed.Version)
+		deployed.Images = masked(deployed.Images, hide, maskedText)
+		u.Deployed = &deployed
+	}
+	return u
+}
+
+func maskedDetail(d Detail, hide func(string) string) Detail {
+	d.Text = hide(d.Text)
+	return d
+}
+
+func maskedUnitChange(c UnitChange, hide func(string) string) UnitChange {
+	c.Subject = hide(c.Subject)
+	c.From = hide(c.From)
+	c.To = hide(c.To)
+	return c
 }

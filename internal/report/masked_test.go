@@ -21,6 +21,7 @@ var plain = []string{
 	"Ref", "DesiredRef", "ObservedRef", "Revision", "Old", "New", "DesiredBefore", "DesiredRevision", "ObservedBefore", "ObservedRevision", "SourceRevision", "ReceiptRevision",
 	"Lineage.Source", "Lineage.Selected", "Lineage.SpecificationRevision", "Lineage.SourceHead",
 	"File", "SourceDir", "Pointer", "At", "Receipt", "Page", "DeleteWith", "Template",
+	"Status.Name", "EnvironmentStatus.Name", "Flags", "Deployed.Time", "LastRun", "Undeployed.Branch", "Changes.Files", "Promotion.Source", "Promotion.Unclean",
 }
 
 func TestMaskedHidesEveryText(t *testing.T) {
@@ -28,6 +29,7 @@ func TestMaskedHidesEveryText(t *testing.T) {
 	for _, event := range []report.Event{
 		report.RunStarted{}, report.RefRead{}, report.Preview{}, report.UnitState{}, report.RefUpdated{}, report.RefKept{}, report.UnitStarted{},
 		report.UnitOutput{}, report.UnitRunning{}, report.UnitFinished{}, report.Problem{}, report.Note{}, report.RunFinished{},
+		report.StatusTable{},
 	} {
 		t.Run(fmt.Sprintf("%T", event), func(t *testing.T) {
 			t.Parallel()

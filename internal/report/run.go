@@ -118,7 +118,7 @@ type Run struct {
 	Problems               []Problem
 	// NextPromotion are the planned changes that wait for a promotion. They are no part of the Result.
 	NextPromotion []UnitResult
-	// Status is set by status. Its texts are redacted when they are made.
+	// Status is set by status.
 	Status *EnvironmentStatus
 	// Leases are sorted by Unit, and read only for machine-readable reports.
 	Leases []Lease
