@@ -28,6 +28,8 @@ var deviations = map[string]struct {
 		why: "as above", stdout: "get-artifact-yaml.stdout"},
 	"artifact-lineage/validate": {
 		why: "the repository has no Dockerfile, so that the first build would fail", code: 1},
+	"artifact-lineage/status-unit": {
+		why: "without the Dockerfile, the pushed documents cannot be compared", stderr: "deviation-status-unit.stderr"},
 	"mixed-states/status": {
 		why: "the last document of a YAML project is found too, and explained (H 6)", stderr: "deviation-status.stderr"},
 	"mixed-states/status-unit": {
@@ -49,7 +51,7 @@ var deviations = map[string]struct {
 }
 
 // TestInspectionVectors runs every recorded command of chapter H on its bundle and compares exit code and bytes. Where a
-// command fails the wording is ours; it says FAILED, and nothing is on standard output.
+// command fails the wording is ours; it says FAILED, and nothing is on standard output. Status has its own layout, so only its facts are compared.
 func TestInspectionVectors(t *testing.T) {
 	t.Parallel()
 	dir := filepath.Join(vectors, "h-inspection")
@@ -98,11 +100,14 @@ func replay(t *testing.T, clone, vectors, vector, code string, args []string) {
 			stderr = d.stderr
 		}
 	}
+	report := strings.HasPrefix(vector, "status") // it is what was asked for, so it is on standard output; the reference has it on the other one
+	if report {
+		args = append(args, "--verbose")
+	}
 	got, out, errs := runIn(t, clone, args...)
 	if got != want {
 		t.Fatalf("exit code: want %d, got %d\n%s", want, got, errs)
 	}
-	report := strings.HasPrefix(vector, "status") // it is what was asked for, so it is on standard output; the reference has it on the other one
 	if want != 0 {
 		if out != "" && !report || !strings.Contains(errs, "    FAILED   gitopsctr: ") {
 			t.Errorf("want nothing on stdout and a FAILED line, got %q and %q", out, errs)
@@ -110,7 +115,10 @@ func replay(t *testing.T, clone, vectors, vector, code string, args []string) {
 		return
 	}
 	if report {
-		out, errs = errs, out
+		if diff := cmp.Diff(readStatus(recorded(t, vectors, stderr)), readStatus(out)); diff != "" || errs != "" {
+			t.Errorf("status (-want +got):\n%s\nstderr: %q", diff, errs)
+		}
+		return
 	}
 	if diff := cmp.Diff(recorded(t, vectors, stdout), out); diff != "" {
 		t.Errorf("stdout (-want +got):\n%s", diff)
