@@ -3,9 +3,6 @@ package kube
 import (
 	"fmt"
 	"net/http"
-	"net/http/httptest"
-	"net/http/httputil"
-	"net/url"
 	"os"
 	"path/filepath"
 	"strings"
@@ -13,7 +10,6 @@ import (
 	"testing"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/client-go/rest"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
@@ -55,23 +51,6 @@ func TestServerGoes(t *testing.T) {
 	if n := count(); n != all {
 		t.Errorf("want all %d, got %d", all, n)
 	}
-}
-
-// behind puts a handler before the API server, and returns a kubeconfig that leads there.
-func (c *cluster) behind(handler func(http.Handler) http.Handler) string {
-	c.t.Helper()
-	target, err := url.Parse(c.config.Host)
-	check(c.t, err)
-	transport, err := rest.TransportFor(c.config)
-	check(c.t, err)
-	proxy := httputil.NewSingleHostReverseProxy(target)
-	proxy.Transport = transport
-	server := httptest.NewServer(handler(proxy))
-	c.t.Cleanup(server.Close)
-	file := filepath.Join(c.t.TempDir(), "kubeconfig")
-	check(c.t, os.WriteFile(file, []byte("apiVersion: v1\nkind: Config\nclusters: [{name: a, cluster: {server: "+server.URL+"}}]\n"+
-		"contexts: [{name: admin, context: {cluster: a, user: a}}]\nusers: [{name: a, user: {}}]\n"), 0o600))
-	return file
 }
 
 // plugin writes a kubeconfig whose context admin asks a program for the credentials, and returns options with it.

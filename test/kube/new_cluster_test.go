@@ -6,14 +6,11 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
-	"net/http/httputil"
-	"net/url"
 	"path/filepath"
 	"strings"
 	"testing"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/client-go/rest"
 
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 )
@@ -23,11 +20,7 @@ const clusterToken = "token-canary-4711"
 // createCluster writes a Terraform Unit whose outputs lead to a new cluster. That is the test's API server at a new address,
 // with its own token and identity and an empty namespace. Terraform knows the outputs only after its apply.
 func (r *repository) createCluster(state, uid string) {
-	server, err := url.Parse(r.config.Host)
-	check(r.t, err)
-	proxy := httputil.NewSingleHostReverseProxy(server)
-	proxy.Transport, err = rest.TransportFor(r.config)
-	check(r.t, err)
+	proxy := r.proxy()
 	front := httptest.NewTLSServer(http.HandlerFunc(func(w http.ResponseWriter, request *http.Request) {
 		switch {
 		case request.Header.Get("Authorization") != "Bearer "+clusterToken:
