@@ -63,41 +63,38 @@ type Proposal struct {
 	Notes          []Note
 }
 
-// An adoption is the working state of one call of Propose. It turns the roots that its rootFinder found into instances.
+// An adoption is the working state of one call of Propose: the roots that its rootFinder found, and their instances. The larger
+// steps have their own types, which get only the part of this state that they need.
 type adoption struct {
 	Options
 	*rootFinder
-	instances []*instance
-	// byHome indexes the instances by the home directory of their root.
-	byHome map[string][]*instance
-	// byState indexes the instances by the most specific setting of their state address.
-	byState map[string][]*instance
+	environmentNames
+	instanceSet
 }
 
 // Propose finds the root modules of a tree and returns their Units. An unusable answer is an *AnswerError. A problem with a single
 // root is a note, never an error.
 func Propose(tree config.Tree, o Options) (Proposal, error) {
 	a := &adoption{Options: o, rootFinder: newRootFinder(tree, o.Answers.Exclude, o.Unmanaged)}
+	a.environmentNames = environmentNames{declared: o.Answers.declaredEnvironments(), fallback: o.Environment}
 	if err := a.findRoots(); err != nil {
 		return Proposal{}, err
 	}
-	a.assignFiles()
+	fileAssigner{a.rootFinder, a.environmentNames}.assignFiles()
 	a.readAtlantis()
 	tools := newToolChooser(a.repository, a.Workflow)
 	a.findEnvironmentDirs()
 	a.targetUnscopedAnswers()
 
-	for _, r := range a.roots {
-		a.instances = append(a.instances, a.instancesOf(r)...)
-	}
-	a.indexInstances()
-	if err := a.checkAnswers(); err != nil {
+	finder := instanceFinder{environmentNames: a.environmentNames, answers: o.Answers, existing: o.Existing}
+	a.instanceSet = finder.instancesOfAll(a.roots)
+	checker := answerChecker{instanceSet: a.instanceSet, answers: o.Answers, environment: o.Environment}
+	if err := checker.checkAnswers(); err != nil {
 		return Proposal{}, err
 	}
 	a.nameInstances()
 	a.setSelectorValues()
 	a.readTerragrunt()
-	a.indexInstances() // readTerragrunt drops excluded instances
 
 	for _, in := range a.instances {
 		if err := a.configure(in); err != nil {
@@ -109,7 +106,7 @@ func Propose(tree config.Tree, o Options) (Proposal, error) {
 		return Proposal{}, err
 	}
 	a.skipSharedStates()
-	a.linkInstances()
+	newLinker(a.instanceSet, o.Answers.RemoteStates).linkInstances()
 	a.reportIgnoredAnswers()
 	a.reportJobVariables()
 	return a.proposal(), nil

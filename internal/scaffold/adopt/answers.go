@@ -194,12 +194,12 @@ func (a *adoption) targetUnscopedAnswers() {
 	}
 }
 
-func (a *adoption) workspaceAnswers(in *instance) []answer {
-	return filter(in.covering(a.Answers.Workspaces), func(an answer) bool { return an.maySetWorkspace(in.root) })
+func (as Answers) workspacesFor(in *instance) []answer {
+	return filter(in.covering(as.Workspaces), func(an answer) bool { return an.maySetWorkspace(in.root) })
 }
 
-func (a *adoption) backendAnswers(in *instance) []answer {
-	return filter(in.covering(a.Answers.BackendConfig), func(an answer) bool { return an.maySetBackend(in.root) })
+func (as Answers) backendConfigFor(in *instance) []answer {
+	return filter(in.covering(as.BackendConfig), func(an answer) bool { return an.maySetBackend(in.root) })
 }
 
 // accepts reports whether an answer may set a variable of the instance. The variables of a remote module are unknown, so such an

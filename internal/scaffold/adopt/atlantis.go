@@ -23,8 +23,8 @@ type atlantisProject struct {
 }
 
 // readAtlantis attaches the projects of atlantis.yaml to their roots.
-func (a *adoption) readAtlantis() {
-	data, err := a.tree.ReadFile(atlantisFile)
+func (f *rootFinder) readAtlantis() {
+	data, err := f.tree.ReadFile(atlantisFile)
 	if err != nil {
 		return // most repositories have no such file
 	}
@@ -35,7 +35,7 @@ func (a *adoption) readAtlantis() {
 		}
 	}
 	if err := yaml.Unmarshal(data, &file); err != nil {
-		a.notes.add("ignored, so its workspaces and arguments are missing from the Units: "+err.Error(), atlantisFile)
+		f.notes.add("ignored, so its workspaces and arguments are missing from the Units: "+err.Error(), atlantisFile)
 		return
 	}
 	for _, p := range file.Projects {
@@ -44,10 +44,10 @@ func (a *adoption) readAtlantis() {
 		p.Workspace = cmp.Or(p.Workspace, defaultWorkspace)
 		p.arguments = arguments
 		definedOnServer := p.Workflow != "" && !defined
-		for _, r := range filter(a.roots, func(r *root) bool { return r.dir == path.Clean(p.Dir) && r.terragrunt == nil }) {
+		for _, r := range filter(f.roots, func(r *root) bool { return r.dir == path.Clean(p.Dir) && r.terragrunt == nil }) {
 			r.atlantis = append(r.atlantis, &p)
 			if definedOnServer || !complete {
-				a.notes.add("the Atlantis workflow has custom steps or shell variables, or is defined on the server. "+
+				f.notes.add("the Atlantis workflow has custom steps or shell variables, or is defined on the server. "+
 					"Pass its arguments with --var-file, --var and --backend-config", r.place(p.Workflow))
 			}
 		}
@@ -116,12 +116,12 @@ func (p *atlantisProject) sameRun(other *atlantisProject) bool {
 }
 
 // atlantisInstances returns one instance for each distinct way in which Atlantis runs the root.
-func (a *adoption) atlantisInstances(r *root) (instances []*instance) {
+func (finder instanceFinder) atlantisInstances(r *root) (instances []*instance) {
 	for i, p := range r.atlantis {
 		if slices.ContainsFunc(r.atlantis[:i], p.sameRun) {
 			continue
 		}
-		in := a.inEnvironments(r, a.atlantisEnvironment(r, p))[0]
+		in := finder.inEnvironments(r, finder.atlantisEnvironment(r, p))[0]
 		in.project = p
 		in.workspace = p.Workspace
 		in.varFiles = r.resolve(p.varFiles())
@@ -136,7 +136,7 @@ func (a *adoption) atlantisInstances(r *root) (instances []*instance) {
 
 // atlantisEnvironment infers the environment of a project from its directory, its workspace, its files or its name, in that order.
 // It returns "" if none of them names an environment.
-func (a *adoption) atlantisEnvironment(r *root, p *atlantisProject) string {
+func (finder instanceFinder) atlantisEnvironment(r *root, p *atlantisProject) string {
 	if r.dirEnvironment != "" {
 		return r.dirEnvironment
 	}
@@ -149,7 +149,7 @@ func (a *adoption) atlantisEnvironment(r *root, p *atlantisProject) string {
 			return f.label[0]
 		}
 	}
-	return cmp.Or(filter(words(p.Name), a.isEnvironment)...)
+	return cmp.Or(filter(words(p.Name), finder.isEnvironment)...)
 }
 
 // projects returns the Atlantis projects that the instance replaces.
@@ -161,9 +161,9 @@ func (in *instance) projects() []*atlantisProject {
 }
 
 // linkAtlantis adds the dependencies that depends_on declares in atlantis.yaml.
-func (a *adoption) linkAtlantis(in *instance) {
+func (l linker) linkAtlantis(in *instance) {
 	for _, p := range in.projects() {
-		for _, other := range a.instances {
+		for _, other := range l.instances {
 			if slices.ContainsFunc(other.projects(), func(q *atlantisProject) bool { return slices.Contains(p.DependsOn, q.Name) }) {
 				in.dependOn(other)
 			}

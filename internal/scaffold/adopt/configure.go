@@ -13,7 +13,7 @@ func (a *adoption) configure(in *instance) error {
 	if err := a.configureBackend(in); err != nil {
 		return err
 	}
-	if names := a.workspaceAnswers(in); len(names) > 0 {
+	if names := a.Answers.workspacesFor(in); len(names) > 0 {
 		in.workspace = names[len(names)-1].value
 	} else if in.workspace == "" && len(in.atlantis) > 0 {
 		in.workspace = defaultWorkspace
@@ -35,7 +35,7 @@ func (a *adoption) configureBackend(in *instance) error {
 		in.settings = in.rendered.settings
 	}
 	var files []string
-	answers := a.backendAnswers(in)
+	answers := a.Answers.backendConfigFor(in)
 	entries := in.project.backendConfig()
 	fromAtlantis := len(entries)
 	for _, an := range answers {
@@ -70,7 +70,7 @@ func (a *adoption) configureVariables(in *instance) {
 		in.varFiles = a.selectFiles(in, false)
 	}
 	if in.rendered != nil {
-		a.reportCopiedFiles(in)
+		in.reportCopiedFiles()
 		in.varFiles = slices.Concat(in.copiedVarFiles(), in.varFiles)
 	}
 	for _, file := range in.varFiles {

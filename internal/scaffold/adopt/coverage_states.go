@@ -19,9 +19,8 @@ import (
 // instance, and matches states as Propose does.
 type stateReaders struct {
 	instances []*instance
-	// byState indexes the instances by the most specific setting of their state address.
-	byState map[string][]*instance
-	units   map[*instance]CoveredUnit
+	byState   stateIndex
+	units     map[*instance]CoveredUnit
 	// producers holds CoveredUnit.Producers of all Units, by resource.ExternalName.
 	producers map[string][]string
 }
@@ -31,16 +30,15 @@ func (c Coverage) remoteStateGaps(repo *repository, environments []string) (gaps
 	if !c.hasStateReaders(repo) {
 		return nil
 	}
-	s := stateReaders{byState: map[string][]*instance{}, units: map[*instance]CoveredUnit{}, producers: map[string][]string{}}
+	s := stateReaders{units: map[*instance]CoveredUnit{}, producers: map[string][]string{}}
 	for _, u := range c.Units {
 		s.producers[u.externalName()] = u.Producers
 		if in := u.instance(repo, c.dirOf(u.Unit.Spec)); in != nil {
 			s.instances = append(s.instances, in)
 			s.units[in] = u
-			key := in.state.parts()[0]
-			s.byState[key] = append(s.byState[key], in)
 		}
 	}
+	s.byState = indexByState(s.instances)
 	for _, in := range s.instances {
 		if slices.Contains(environments, in.environment) && in.readsStates() {
 			gaps = append(gaps, s.gapsOf(in)...)
@@ -76,7 +74,7 @@ func (s stateReaders) gapsOf(in *instance) (gaps []*document.Error) {
 	needsNoWarning := func(producer *instance) bool { return reported[producer] || !s.lacksReference(in, producer) }
 	for _, read := range in.evaluator.StateReads(in.moduleDir(), in.workspace, in.values()) {
 		address := newStateAddress(read.Backend, read.Settings, read.Workspace)
-		producers := in.closest(filter(s.byState[address.parts()[0]], func(other *instance) bool { return other.state.mayBe(address) }))
+		producers := in.closest(s.byState.writersOf(address))
 		if len(producers) == 0 || slices.ContainsFunc(producers, needsNoWarning) {
 			continue
 		}

@@ -8,6 +8,19 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 )
 
+// A linker finds the dependencies between instances. It runs once all instances have their names and state addresses, because it
+// matches the states that one instance reads with those that the others write.
+type linker struct {
+	instanceSet
+	byState stateIndex
+	// remoteStates are the answers of --remote-state.
+	remoteStates []string
+}
+
+func newLinker(set instanceSet, remoteStates []string) linker {
+	return linker{instanceSet: set, byState: indexByState(set.instances), remoteStates: remoteStates}
+}
+
 // A dependency is an edge from a consumer to a producer.
 type dependency struct {
 	producer *instance
@@ -36,22 +49,22 @@ func (s stateAddress) mayMatchLater(in *instance) bool {
 }
 
 // linkInstances completes the variables of all instances and finds the dependencies between them.
-func (a *adoption) linkInstances() {
-	for _, in := range a.instances {
+func (l linker) linkInstances() {
+	for _, in := range l.instances {
 		switch {
 		case in.inPlace():
-			a.linkInPlace(in)
+			l.linkInPlace(in)
 		case in.rendered != nil:
-			a.readRenderedInputs(in)
-			a.linkRendered(in)
+			l.readRenderedInputs(in)
+			l.linkRendered(in)
 			in.reportLosses()
 			in.completeVariables()
 		default:
 			in.completeVariables()
 		}
-		a.linkAtlantis(in)
+		l.linkAtlantis(in)
 		if !in.skipped() {
-			a.linkRemoteStates(in)
+			l.linkRemoteStates(in)
 		}
 		in.dropExternalOrder()
 	}
@@ -79,24 +92,24 @@ func (in *instance) environmentOf(producer *instance) string {
 
 // linkRemoteStates adds a dependency on each instance whose state this one reads. The producers come from --remote-state, and from
 // matching the addresses of terraform_remote_state data sources.
-func (a *adoption) linkRemoteStates(in *instance) {
-	answers := in.answers(a.Answers.RemoteStates)
+func (l linker) linkRemoteStates(in *instance) {
+	answers := in.answers(l.remoteStates)
 	for _, dir := range answers {
 		if dir != "" {
-			in.readState(in.closest(a.instancesAt(dir))[0], nil)
+			in.readState(in.closest(l.instancesAt(dir))[0], nil)
 		}
 	}
 	if in.moduleDir() == "" {
 		return
 	}
-	for _, read := range a.evaluator.StateReads(in.moduleDir(), cmp.Or(in.workspace, defaultWorkspace), in.values()) {
+	for _, read := range in.evaluator.StateReads(in.moduleDir(), cmp.Or(in.workspace, defaultWorkspace), in.values()) {
 		address := newStateAddress(read.Backend, read.Settings, read.Workspace)
-		producers := in.closest(filter(a.byState[address.parts()[0]], func(other *instance) bool { return other.state.mayBe(address) }))
+		producers := in.closest(l.byState.writersOf(address))
 		switch {
 		case len(producers) == 1:
 			in.readState(producers[0], read.Outputs)
 		case len(answers) > 0: // the user has named the producers
-		case slices.ContainsFunc(producers, (*instance).skipped), slices.ContainsFunc(a.instances, address.mayMatchLater):
+		case slices.ContainsFunc(producers, (*instance).skipped), slices.ContainsFunc(l.instances, address.mayMatchLater):
 			in.skip(askPossibleProducer, in.home)
 		default:
 			in.remarks.add(noteUnknownState, in.place(read.Name))
@@ -163,15 +176,15 @@ func (in *instance) reaches(wanted *instance, seen map[*instance]bool) bool {
 }
 
 // skipDependents skips the consumers of skipped instances. Documents are never overwritten, so the edge could not be added later.
-func (a *adoption) skipDependents() {
+func (s instanceSet) skipDependents() {
 	consumers := map[*instance][]*instance{}
-	for _, in := range a.instances {
+	for _, in := range s.instances {
 		for _, d := range in.dependencies {
 			consumers[d.producer] = append(consumers[d.producer], in)
 		}
 	}
 	seen := map[*instance]bool{}
-	for pending := filter(a.instances, (*instance).skipped); len(pending) > 0; pending = pending[1:] {
+	for pending := filter(s.instances, (*instance).skipped); len(pending) > 0; pending = pending[1:] {
 		for _, in := range consumers[pending[0]] {
 			if !seen[in] && !in.skipped() {
 				in.skip(askProducer, in.home)

@@ -25,16 +25,25 @@ var (
 // oneOf reports whether a list of lower-case words contains word, in any case.
 func oneOf(list []string, word string) bool { return slices.Contains(list, strings.ToLower(word)) }
 
+// environmentNames recognizes the names of environments in paths, file names and default values.
+type environmentNames struct {
+	// declared are the names that --environments gives without a ROOT.
+	declared []string
+	// fallback is Options.Environment.
+	fallback string
+}
+
 // isEnvironment reports whether a name is a common name for an environment, or one that the user gave.
-func (a *adoption) isEnvironment(name string) bool {
-	if oneOf(commonEnvironments, name) || oneOf(a.Answers.declaredEnvironments(), name) {
+func (n environmentNames) isEnvironment(name string) bool {
+	if oneOf(commonEnvironments, name) || oneOf(n.declared, name) {
 		return true
 	}
-	return name == a.Environment && name != "live" // a directory named live often contains all environments
+	return name == n.fallback && name != "live" // a directory named live often contains all environments
 }
 
 // A directoryIndex describes the directories that have roots in or below them.
 type directoryIndex struct {
+	environmentNames
 	// roots maps each directory to the roots in or below it, keyed by their relative paths ("." for the directory itself).
 	roots map[string]map[string]*root
 	// children maps each directory to its subdirectories.
@@ -45,10 +54,10 @@ type directoryIndex struct {
 	listed map[string]bool
 }
 
-func (a *adoption) indexDirectories() *directoryIndex {
+func indexDirectories(roots []*root, names environmentNames) *directoryIndex {
 	index := &directoryIndex{roots: map[string]map[string]*root{}, children: map[string][]string{}, suggestive: map[string][]string{},
-		listed: map[string]bool{}}
-	for _, r := range a.roots {
+		listed: map[string]bool{}, environmentNames: names}
+	for _, r := range roots {
 		for _, dir := range ancestry(r.home) {
 			if index.roots[dir] == nil {
 				index.roots[dir] = map[string]*root{}
@@ -60,7 +69,7 @@ func (a *adoption) indexDirectories() *directoryIndex {
 		parent := path.Dir(dir)
 		name := path.Base(dir)
 		index.children[parent] = append(index.children[parent], dir)
-		if a.isEnvironment(name) || (!index.isRoot(dir) && slices.ContainsFunc(words(name), a.isEnvironment)) {
+		if names.isEnvironment(name) || (!index.isRoot(dir) && slices.ContainsFunc(words(name), names.isEnvironment)) {
 			index.suggestive[parent] = append(index.suggestive[parent], dir)
 		}
 		index.listed[name] = index.listed[name] || isListed(dir)
@@ -77,11 +86,11 @@ func isListed(dir string) bool {
 
 // findEnvironmentDirs finds the directory, if any, that names the environment of each root.
 func (a *adoption) findEnvironmentDirs() {
-	index := a.indexDirectories()
+	index := indexDirectories(a.roots, a.environmentNames)
 	rules := index.rules()
 	parallel := index.parallelTrees()
 	for _, r := range a.roots {
-		r.dirEnvironment = a.environmentDir(r, index, rules)
+		r.dirEnvironment = index.environmentDir(r, rules)
 		a.findSelector(r)
 		if r.dirEnvironment == "" && !r.hasVariants() && r.selector == "" {
 			a.notes.add(noteParallelTrees, filter(ancestry(r.home), func(dir string) bool { return parallel[dir] })...)
@@ -94,9 +103,9 @@ type rule func(dir string) bool
 
 // environmentDir returns the element of the root's path that names its environment, or "". It tries the rules from the most
 // reliable to the least, and each rule from the top of the repository down.
-func (a *adoption) environmentDir(r *root, index *directoryIndex, others []rule) string {
+func (index *directoryIndex) environmentDir(r *root, others []rule) string {
 	rules := []rule{func(dir string) bool {
-		return a.isEnvironment(path.Base(dir)) && (!index.isRoot(path.Dir(dir)) || !r.hasVariants())
+		return index.isEnvironment(path.Base(dir)) && (!index.isRoot(path.Dir(dir)) || !r.hasVariants())
 	}}
 	if !r.hasVariants() {
 		rules = append(rules, others...)

@@ -1,13 +1,9 @@
 package adopt
 
 import (
-	"cmp"
-	"maps"
 	"path"
 	"slices"
 	"strings"
-
-	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 )
 
 // A valueFile is a file that users may pass to a root with -var-file or -backend-config.
@@ -43,49 +39,6 @@ var (
 	sampleFiles = strings.Fields("example sample template dist tests fixtures tftest")
 )
 
-// assignFiles finds the roots to which each var file and backend file may apply.
-func (a *adoption) assignFiles() {
-	if !slices.ContainsFunc(a.roots, func(r *root) bool { return r.terragrunt == nil }) {
-		return
-	}
-	for _, file := range a.valueFiles {
-		a.assignFile(file)
-	}
-	for _, r := range a.roots {
-		for _, f := range r.files {
-			f.selectsEnvironment = f.selectsEnvironment || slices.ContainsFunc(r.files, f.isAlternativeTo)
-		}
-		// Later files win, so general ones come first.
-		slices.SortStableFunc(r.files, func(x, y *valueFile) int { return cmp.Compare(x.specificity(), y.specificity()) })
-	}
-}
-
-// assignFile adds a var file or backend file to the roots near it that may use it.
-func (a *adoption) assignFile(file string) {
-	dir := path.Dir(file)
-	loadedAutomatically := a.moduleDirs[dir] && config.IsAutoVarFile(path.Base(file))
-	if loadedAutomatically || !a.included(dir) {
-		return
-	}
-	data, _ := a.tree.ReadFile(file) // an unreadable file is reported if an instance selects it
-	keys := config.VariableNames(file, data)
-	base, roots, shared := a.rootsNear(file)
-	name := relative(base, file)
-	if slices.ContainsFunc(words(name), func(word string) bool { return oneOf(sampleFiles, word) }) {
-		return
-	}
-	inEnvironmentsDir := slices.ContainsFunc(words(path.Dir(name)), func(word string) bool { return oneOf(environmentParents, word) })
-	for _, r := range roots {
-		f := &valueFile{path: file, keys: keys, shared: shared, label: a.labelOf(name, r), backend: r.isBackendFile(name, keys)}
-		if len(f.label) > 0 {
-			f.selectsEnvironment = f.backend || a.isEnvironment(f.label[0]) || inEnvironmentsDir
-		}
-		if r.mayUse(f) {
-			r.files = append(r.files, f)
-		}
-	}
-}
-
 // specificity ranks a file by the length of its label. Among equals, a root's own file ranks above a shared one.
 func (f *valueFile) specificity() int {
 	if f.shared {
@@ -116,76 +69,6 @@ func (r *root) mayUse(f *valueFile) bool {
 		return false
 	}
 	return slices.ContainsFunc(f.keys, r.declares) || (!f.shared && f.selectsEnvironment)
-}
-
-// rootsNear returns the closest directory above a file that contains roots, and those of its roots that may use the file. shared is
-// true if the file is neither inside one of these roots nor named after one.
-func (a *adoption) rootsNear(file string) (base string, roots []*root, shared bool) {
-	for base = path.Dir(file); ; base = path.Dir(base) {
-		if roots = filter(a.roots, func(r *root) bool { return r.dir == base }); len(roots) > 0 {
-			return base, roots, false
-		}
-		if roots = filter(a.roots, func(r *root) bool { return below(r.dir, base) }); len(roots) > 0 || base == "." {
-			break
-		}
-		if a.moduleDirs[base] && (base == path.Dir(file) || !a.moduleAt(base).Complete) {
-			return base, nil, false // the file belongs to a module that is not adopted
-		}
-	}
-	elements := pathElements(relative(base, file))
-	namesDir := func(dir string) bool {
-		return below(dir, base) && slices.ContainsFunc(elements, func(element string) bool { return a.withoutRootName(element, dir) != element })
-	}
-	if named := filter(roots, func(r *root) bool { return namesDir(r.dir) }); len(named) > 0 {
-		return base, named, false
-	}
-	if slices.ContainsFunc(slices.Collect(maps.Keys(a.moduleDirs)), func(dir string) bool { return namesDir(dir) && !a.included(dir) }) {
-		return base, nil, false
-	}
-	return base, roots, true
-}
-
-// pathElements splits a path at slashes and dots, and normalizes each element to lower-case words joined by hyphens.
-func pathElements(name string) (elements []string) {
-	for _, element := range strings.FieldsFunc(name, func(r rune) bool { return r == '/' || r == '.' }) {
-		elements = append(elements, strings.Join(words(element), "-"))
-	}
-	return elements
-}
-
-// withoutRootName removes the name of dir from a path element. For a directory vpc, it turns "vpc" into "", and both "vpc-prod" and
-// "prod-vpc" into "prod".
-func (a *adoption) withoutRootName(element, dir string) string {
-	name := resourceName(path.Base(dir), "")
-	if a.isEnvironment(name) || oneOf(fileTypeWords, name) {
-		return element
-	}
-	if element == name {
-		return ""
-	}
-	if rest := strings.TrimSuffix(strings.TrimPrefix(element, name+"-"), "-"+name); a.isEnvironment(rest) {
-		return rest
-	}
-	return element
-}
-
-// labelOf returns the label of the file at name: the elements of its path, without the root's name and without words that do not
-// distinguish it from other files. An environment comes first.
-func (a *adoption) labelOf(name string, r *root) (parts label) {
-	for _, element := range pathElements(name) {
-		kept := filter(words(a.withoutRootName(element, r.dir)), func(word string) bool { return !oneOf(fileTypeWords, word) })
-		part := strings.Join(kept, "-")
-		isBackendType := r.module.Backend != nil && part == r.module.Backend.Type
-		switch {
-		case part == "", oneOf(commonFiles, part), slices.Contains(parts, part), isBackendType:
-			continue
-		case a.isEnvironment(part):
-			parts = slices.Insert(parts, 0, part)
-		default:
-			parts = append(parts, part)
-		}
-	}
-	return parts
 }
 
 // isBackendFile reports whether a file with these keys holds backend settings of the root. The name alone is not enough:
@@ -249,8 +132,8 @@ func (a *adoption) selectFiles(in *instance, backend bool) (paths []string) {
 }
 
 // hasInstanceFor reports whether the label of a file selects it for any instance of the root or, if the file is shared, of any root.
-func (a *adoption) hasInstanceFor(f *valueFile, r *root) bool {
-	return slices.ContainsFunc(a.instances, func(in *instance) bool {
+func (s instanceSet) hasInstanceFor(f *valueFile, r *root) bool {
+	return slices.ContainsFunc(s.instances, func(in *instance) bool {
 		return (in.root == r || f.shared) && in.label.includes(f.label)
 	})
 }

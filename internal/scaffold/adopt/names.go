@@ -14,7 +14,7 @@ import (
 // a question does not rename other Units.
 func (a *adoption) nameInstances() {
 	parents := a.sharedParents()
-	a.matchExistingUnits()
+	unitMatcher{existing: a.Existing, answers: a.Answers, project: a.Project}.matchExistingUnits(a.instances)
 	taken := map[string]bool{}
 	for _, u := range a.Existing {
 		taken[u.Environment+"/"+u.Name] = true
@@ -23,7 +23,7 @@ func (a *adoption) nameInstances() {
 		if in.existing != nil {
 			continue
 		}
-		in.name = a.shortName(in, in.namedPath(parents[in.environment]))
+		in.name = in.shortName(in.namedPath(parents[in.environment]), a.Project)
 		if taken[in.environment+"/"+in.name] {
 			in.name = resourceName(in.home, a.Project)
 		}
@@ -34,23 +34,6 @@ func (a *adoption) nameInstances() {
 		taken[in.environment+"/"+in.name] = true
 	}
 	a.reportFallbackEnvironment()
-}
-
-// matchExistingUnits gives each instance that already has a Unit that Unit's environment and name.
-func (a *adoption) matchExistingUnits() {
-	bySource := map[string][]*instance{}
-	for _, in := range a.instances {
-		for _, dir := range appendNew(appendNew([]string{in.home}, in.appliedPath()), in.moduleDir()) {
-			bySource[dir] = append(bySource[dir], in)
-		}
-	}
-	for _, u := range a.Existing {
-		if in := a.instanceOf(u, bySource[u.appliedPath()]); in != nil {
-			in.existing = &u
-			in.environment = u.Environment
-			in.name = u.Name
-		}
-	}
 }
 
 // reportFallbackEnvironment notes the instances that are in Options.Environment only because nothing names their environment, if
@@ -66,9 +49,9 @@ func (a *adoption) reportFallbackEnvironment() {
 }
 
 // sharedParents returns, by environment, the directory that contains all units that run in place.
-func (a *adoption) sharedParents() map[string]string {
+func (s instanceSet) sharedParents() map[string]string {
 	parents := map[string]string{}
-	for _, in := range filter(a.instances, (*instance).inPlace) {
+	for _, in := range filter(s.instances, (*instance).inPlace) {
 		parent := cmp.Or(parents[in.environment], path.Dir(in.home))
 		for !below(in.home, parent) && parent != "." {
 			parent = path.Dir(parent)
@@ -96,7 +79,7 @@ func (in *instance) namedPath(parent string) string {
 const maxName = 63
 
 // shortName makes a Unit name from a path, without the environment and without generic directories such as terraform.
-func (a *adoption) shortName(in *instance, home string) string {
+func (in *instance) shortName(home, fallback string) string {
 	parts := filter(strings.Split(home, "/"), func(part string) bool { return part != in.dirEnvironment && !oneOf(containers, part) })
 	if last := path.Base(in.home); last == "accounts" || last == "projects" { // a root of this name manages them
 		parts = append(parts, last)
@@ -104,62 +87,7 @@ func (a *adoption) shortName(in *instance, home string) string {
 	for in.inPlace() && len(parts) > 1 && len(strings.Join(parts, "-")) > maxName { // drop whole directories, not single words
 		parts = parts[1:]
 	}
-	return resourceName(strings.Join(parts, "-"), a.Project)
-}
-
-// instanceOf returns the instance that an existing Unit describes, even if the user has renamed or moved the Unit. It narrows the
-// candidates by source, then by environment and then by name, until one is left. It returns nil if none matches.
-func (a *adoption) instanceOf(u ExistingUnit, found []*instance) *instance {
-	for _, same := range []func(*instance) bool{
-		func(in *instance) bool { return in.mayBe(u) },
-		func(in *instance) bool { return in.environment == u.Environment },
-		func(in *instance) bool {
-			return a.shortName(in, in.home) == u.Name || resourceName(in.home, "") == u.Name
-		},
-	} {
-		found = filter(found, same)
-		if len(found) == 1 && found[0].existing == nil && !a.addsEnvironment(found[0], u) {
-			return found[0]
-		}
-	}
-	return nil
-}
-
-func (u ExistingUnit) appliedPath() string {
-	return path.Clean(cmp.Or(resource.AppliedPath(u.Spec), u.SourcePath))
-}
-
-// mayBe reports whether an existing Unit has the instance's source. A Terragrunt unit matches whether it was adopted in place or
-// converted to plain Terraform, because it must not get a second Unit for its state.
-func (in *instance) mayBe(u ExistingUnit) bool {
-	source := u.appliedPath()
-	if source == in.appliedPath() || source == in.home {
-		return true
-	}
-	if source != in.moduleDir() {
-		return false
-	}
-	backend := in.terragrunt.Backend
-	if backend == nil || len(in.terragrunt.Variables) > 0 {
-		return in.environment == u.Environment || in.selector != ""
-	}
-	return !slices.ContainsFunc(backendTypes[backend.Type].address, func(name string) bool {
-		existing := u.Spec.Path("terraform", "backend", name).Str()
-		return existing != "" && existing != backend.Settings[name] && !isUnknown(backend.Settings[name])
-	})
-}
-
-// addsEnvironment reports whether the instance deploys the root of an existing Unit to a further environment, with a state of its
-// own. The instance is then not that Unit.
-func (a *adoption) addsEnvironment(in *instance, u ExistingUnit) bool {
-	if in.environment == u.Environment {
-		return false
-	}
-	if in.hasVariants() || in.hasPartialBackend() || a.Answers.statePerEnvironment(in.root) {
-		return true
-	}
-	selectedByVariable := in.inPlace() && in.selector != "" && in.dirEnvironment == ""
-	return selectedByVariable || in.rendersOtherState(u)
+	return resourceName(strings.Join(parts, "-"), fallback)
 }
 
 // words splits text into lower-case runs of ASCII letters and digits.

@@ -166,7 +166,7 @@ var terragruntOnly = map[string]bool{
 }
 
 // linkRendered adds the dependencies that the dependency and dependencies blocks of a converted unit declare.
-func (a *adoption) linkRendered(in *instance) {
+func (l linker) linkRendered(in *instance) {
 	rendered := in.rendered.document
 	var paths []string
 	for _, name := range fieldNames(renderedField(rendered, "dependency")) {
@@ -180,7 +180,7 @@ func (a *adoption) linkRendered(in *instance) {
 		paths = append(paths, list.Get("paths").Strs()...)
 	}
 	for _, dir := range paths {
-		if producer := a.terragruntUnitAt(in, dir); producer != nil {
+		if producer := l.terragruntUnitAt(in, dir); producer != nil {
 			in.dependOn(producer)
 		} else {
 			in.remarks.add(noteNotAdopted, in.place(path.Base(dir)))
@@ -189,14 +189,14 @@ func (a *adoption) linkRendered(in *instance) {
 }
 
 // terragruntUnitAt resolves a config_path of a unit. It returns nil if the target is not adopted.
-func (a *adoption) terragruntUnitAt(from *instance, dir string) *instance {
+func (s instanceSet) terragruntUnitAt(from *instance, dir string) *instance {
 	dir = strings.TrimSuffix(dir, "/terragrunt.hcl")
 	if filepath.IsAbs(dir) {
-		dir = inTree(a.tree, dir)
+		dir = inTree(from.tree, dir)
 	} else {
 		dir = path.Join(from.home, filepath.ToSlash(dir))
 	}
-	return cmp.Or(from.closest(a.instancesAt(dir))...)
+	return cmp.Or(from.closest(s.instancesAt(dir))...)
 }
 
 func fieldNames(n *document.Node) (names []string) {

@@ -13,8 +13,8 @@ import (
 // An inputReader replaces the parts of an input that read another unit's outputs with references. The rendered configuration
 // holds only their current values.
 type inputReader struct {
-	adoption *adoption
-	unit     *instance
+	instances instanceSet
+	unit      *instance
 	// secret is true if the input uses a sensitive output, which no Receipt holds.
 	secret bool
 	// mixed are the outputs that the input uses in a way that no reference can express.
@@ -25,7 +25,7 @@ const noteFixedInput = "the input is not a plain output of a Unit, so the docume
 	"To follow changes, compute it in the module from a variable or from terraform_remote_state"
 
 // readRenderedInputs converts the inputs that the module declares to variables. Terraform ignored the others.
-func (a *adoption) readRenderedInputs(in *instance) {
+func (l linker) readRenderedInputs(in *instance) {
 	expressions := map[string]map[string]config.Expression{} // by file, then by input
 	overriding := in.values()                                // Terragrunt passes inputs as TF_VAR_, so var files and --var win
 	inputs := renderedField(in.rendered.document, "inputs")
@@ -41,7 +41,7 @@ func (a *adoption) readRenderedInputs(in *instance) {
 		if expressions[file] == nil {
 			expressions[file] = config.TerragruntInputs(in.tree, file)
 		}
-		reader := inputReader{adoption: a, unit: in}
+		reader := inputReader{instances: l.instanceSet, unit: in}
 		expression, written := expressions[file][name]
 		if !written {
 			expression = reader.mergedOutput(name)
@@ -140,5 +140,5 @@ func (in *inputReader) reference(steps []string) *document.Node {
 
 // dependency returns the instance that a dependency block names, or nil.
 func (in *inputReader) dependency(name string) *instance {
-	return in.adoption.terragruntUnitAt(in.unit, renderedField(in.unit.rendered.document, "dependency", name).Get("config_path").Str())
+	return in.instances.terragruntUnitAt(in.unit, renderedField(in.unit.rendered.document, "dependency", name).Get("config_path").Str())
 }

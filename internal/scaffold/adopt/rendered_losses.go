@@ -103,7 +103,7 @@ func squeezed(text string) string { return strings.Join(strings.Fields(text), " 
 
 // reportCopiedFiles reports the files next to terragrunt.hcl that Terragrunt copies into the module, and that the converted Unit
 // would lack. It skips the instance if such a file adds to the module's code or replaces one of its files.
-func (a *adoption) reportCopiedFiles(in *instance) {
+func (in *instance) reportCopiedFiles() {
 	if in.dir == in.home {
 		return
 	}
@@ -119,7 +119,7 @@ func (a *adoption) reportCopiedFiles(in *instance) {
 			continue
 		case strings.HasPrefix(name, ".") && name != lockFile, path.Ext(name) == ".md", within(in.dir, file):
 			continue
-		case slices.ContainsFunc(a.terragruntDirs, func(dir string) bool { return within(dir, file) }):
+		case slices.ContainsFunc(in.terragruntDirs, func(dir string) bool { return within(dir, file) }):
 			continue
 		case config.IsModuleFile(name), inModule && name != lockFile:
 			in.skip(askCopiedFile, file)

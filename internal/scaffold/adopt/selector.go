@@ -77,24 +77,24 @@ func (r *root) stateWith(name, value string) string {
 
 // selectorInstances returns one instance per value of the root's selector. The values are the environments that the user named, or
 // else those of the existing Units that set the selector, or else its default.
-func (a *adoption) selectorInstances(r *root) []*instance {
-	if names := a.Answers.declaredEnvironments(); len(names) > 0 {
-		return a.inEnvironments(r, names...)
+func (finder instanceFinder) selectorInstances(r *root) []*instance {
+	if len(finder.declared) > 0 {
+		return finder.inEnvironments(r, finder.declared...)
 	}
-	if a.Answers.Environment != "" || a.Answers.environmentsOf(r) != nil {
-		return a.inEnvironments(r, a.Environment)
+	if finder.answers.Environment != "" || finder.answers.environmentsOf(r) != nil {
+		return finder.inEnvironments(r, finder.fallback)
 	}
 	var existing []string
-	for _, u := range a.Existing {
+	for _, u := range finder.existing {
 		if u.Spec.Path("env", r.selector) != nil {
 			existing = appendNew(existing, u.Environment)
 		}
 	}
 	if len(existing) > 0 {
-		return a.inEnvironments(r, existing...)
+		return finder.inEnvironments(r, existing...)
 	}
 	fallback := r.terragrunt.Variables[r.selector]
-	instances := a.inEnvironments(r, fallback)
+	instances := finder.inEnvironments(r, fallback)
 	if fallback == "" || isUnknown(fallback) {
 		instances[0].skip(askSelector(r.selector), r.home)
 	}

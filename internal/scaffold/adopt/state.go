@@ -161,15 +161,28 @@ func (in *instance) backendSettings() map[string]string {
 	return settings
 }
 
-// skipSharedStates skips all instances that have the same state: each would destroy the resources of the others.
-func (a *adoption) skipSharedStates() {
-	a.byState = map[string][]*instance{}
-	for _, in := range a.instances {
+// A stateIndex holds instances by the most specific setting of their state address, such as the key of an S3 backend.
+type stateIndex map[string][]*instance
+
+func indexByState(instances []*instance) stateIndex {
+	index := stateIndex{}
+	for _, in := range instances {
 		key := in.state.parts()[0]
-		a.byState[key] = append(a.byState[key], in)
+		index[key] = append(index[key], in)
 	}
-	for _, in := range a.instances {
-		if key := in.state.parts()[0]; in.state.backend != "" && !isUnknown(key) && slices.ContainsFunc(a.byState[key], in.sharesState) {
+	return index
+}
+
+// writersOf returns the instances whose state may be at the address.
+func (index stateIndex) writersOf(address stateAddress) []*instance {
+	return filter(index[address.parts()[0]], func(in *instance) bool { return in.state.mayBe(address) })
+}
+
+// skipSharedStates skips all instances that have the same state: each would destroy the resources of the others.
+func (s instanceSet) skipSharedStates() {
+	byState := indexByState(s.instances)
+	for _, in := range s.instances {
+		if key := in.state.parts()[0]; in.state.backend != "" && !isUnknown(key) && slices.ContainsFunc(byState[key], in.sharesState) {
 			in.skip(askSharedState, in.home)
 		}
 	}

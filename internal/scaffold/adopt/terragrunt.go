@@ -90,7 +90,7 @@ func (f *rootFinder) findTerragruntRoots() (used map[string]bool) {
 
 // readTerragrunt evaluates each unit in the environment of its instance, and drops the instances that Terragrunt would not deploy.
 func (a *adoption) readTerragrunt() {
-	a.instances = filter(a.instances, func(in *instance) bool {
+	kept := filter(a.instances, func(in *instance) bool {
 		in.configuration = in.terragrunt
 		if !in.inPlace() {
 			return true
@@ -104,6 +104,7 @@ func (a *adoption) readTerragrunt() {
 		}
 		return !excluded
 	})
+	a.instanceSet = newInstanceSet(kept)
 }
 
 // locateTerragruntState sets the state address of a unit that runs in place. Terragrunt finds the state by itself, so the address
@@ -134,9 +135,9 @@ const noteTerragruntWorkspace = "the module uses terraform.workspace. If the job
 
 // linkInPlace adds the dependencies of a unit that runs in place. It notes the paths, environment variables and secrets that the
 // Unit's document cannot hold.
-func (a *adoption) linkInPlace(in *instance) {
+func (l linker) linkInPlace(in *instance) {
 	for _, dir := range in.configuration.Dependencies {
-		producers := in.closest(a.instancesAt(dir))
+		producers := in.closest(l.instancesAt(dir))
 		if len(producers) != 1 {
 			in.remarks.add(noteNotAdopted, in.place(dir))
 		} else if d := in.dependOn(producers[0]); d != nil {

@@ -1,0 +1,82 @@
+package adopt
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+)
+
+// Notes on answers that did not take effect everywhere.
+const (
+	noteNoWorkspace = "--workspace does not apply, because nothing suggests that this root uses workspaces. " +
+		"If it does, pass --workspace ROOT:NAME"
+	noteNoBackendConfig = "--backend-config does not apply, because the source has all backend settings. " +
+		"To override those of a Terraform root, pass --backend-config ROOT:VALUE"
+	noteNoSuchEnvironment = "no Unit is in this environment, because no directory, file or workspace has its name. " +
+		"Assign roots with --environments ROOT:NAMES"
+)
+
+func noteKept(flag string) string {
+	return fmt.Sprintf("--%s does not apply, because the Unit exists and differs. Edit it, or delete its file and run init again", flag)
+}
+
+// reportIgnoredAnswers notes the Units that an answer covers but does not change, and the environments that got no Unit.
+func (a *adoption) reportIgnoredAnswers() {
+	for _, in := range a.instances {
+		namesWorkspace := slices.ContainsFunc(in.answers(a.Answers.Workspaces), func(name string) bool { return name != defaultWorkspace })
+		if namesWorkspace && len(a.Answers.workspacesFor(in)) == 0 {
+			in.remarks.add(noteNoWorkspace, in.home)
+		}
+		if len(in.answers(a.Answers.BackendConfig)) > 0 && len(a.Answers.backendConfigFor(in)) == 0 {
+			in.remarks.add(noteNoBackendConfig, in.home)
+		}
+		if in.existing != nil {
+			a.compareExisting(in)
+		}
+	}
+	for _, name := range append(a.Answers.declaredEnvironments(), a.Answers.Environment) {
+		if name != "" && !slices.ContainsFunc(a.instances, func(in *instance) bool { return in.environment == name }) {
+			a.notes.add(noteNoSuchEnvironment, name)
+		}
+	}
+}
+
+// compareExisting notes the answers that contradict the document of the instance's existing Unit, which init does not overwrite.
+func (a *adoption) compareExisting(in *instance) {
+	place := in.environment + "/" + in.name
+	if names := a.Answers.environmentsOf(in.root); names != nil && !slices.Contains(names, in.environment) {
+		a.notes.add(noteKept("environments"), place)
+	}
+	proposed, err := document.Decode("unit.yaml", []byte(in.unit().YAML()))
+	if err != nil {
+		return // the proposed document is never written, so only this comparison is lost
+	}
+	differs := func(pointer string) bool {
+		wanted, _ := proposed.Get("spec").At(pointer) // nil if absent
+		existing, _ := in.existing.Spec.At(pointer)   // nil if absent
+		return !includes(existing, wanted)
+	}
+	for _, q := range a.Answers.questions() {
+		if len(in.answers(q.texts)) > 0 && slices.ContainsFunc(q.fields, differs) {
+			a.notes.add(noteKept(q.flag), place)
+		}
+	}
+	if in.rendersOtherState(*in.existing) {
+		a.notes.add(noteOtherState, place)
+	}
+}
+
+const noteOtherState = "this Unit exists with other backend settings than the rendered ones. " +
+	"If they belong to another environment, pass --environments ROOT:NAME"
+
+// includes reports whether an existing value equals the wanted one. A mapping may have further fields.
+func includes(existing, wanted *document.Node) bool {
+	if wanted.IsNull() {
+		return existing.IsNull()
+	}
+	if wanted.Kind != document.Map {
+		return !existing.IsNull() && document.Equal(existing, wanted)
+	}
+	return !slices.ContainsFunc(wanted.Fields(), func(f document.Field) bool { return !includes(existing.Get(f.Key), f.Value) })
+}
