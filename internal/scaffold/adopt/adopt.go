@@ -5,6 +5,9 @@
 // var files and backend settings. Each instance becomes a Unit. If the repository does not determine an instance's state or var
 // files, the instance is skipped, because a wrong guess duplicates or destroys resources. A note then names the flag that answers
 // the question.
+//
+// A Terragrunt unit is adopted in one of two ways. Normally it runs in place: its Unit keeps calling Terragrunt. If the user has run
+// terragrunt render for it, it is converted: its Unit runs the module with plain Terraform, and holds the rendered values.
 package adopt
 
 import (
@@ -86,6 +89,7 @@ func Propose(tree config.Tree, o Options) (Proposal, error) {
 	a.findEnvironmentDirs()
 	a.targetUnscopedAnswers()
 
+	// Find and name the instances of each root.
 	finder := instanceFinder{environmentNames: a.environmentNames, answers: o.Answers, existing: o.Existing}
 	a.instanceSet = finder.instancesOfAll(a.roots)
 	checker := answerChecker{instanceSet: a.instanceSet, answers: o.Answers, environment: o.Environment}
@@ -96,6 +100,7 @@ func Propose(tree config.Tree, o Options) (Proposal, error) {
 	a.setSelectorValues()
 	a.readTerragrunt()
 
+	// Give each instance its state, variables and tool. Only then can the instances be compared with each other.
 	for _, in := range a.instances {
 		if err := a.configure(in); err != nil {
 			return Proposal{}, err

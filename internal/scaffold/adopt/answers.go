@@ -11,7 +11,9 @@ import (
 )
 
 // Answers are the flags of init that supply facts which the repository does not contain. Each has the form
-// [ROOT[@ENVIRONMENT]:]VALUE, where ROOT is a directory pattern that also covers the roots below it. Exclude holds bare patterns.
+// [ROOT[@ENVIRONMENT]:]VALUE, where ROOT is a directory pattern that also covers the roots below it. For example,
+// --workspace 'apps/*@prod:live' selects the workspace live for the prod instances of the roots in apps. If several answers cover an
+// instance, the narrowest wins. Exclude holds bare patterns.
 type Answers struct {
 	Environments, Workspaces, VarFiles, BackendConfig, Variables, RemoteStates []string
 	Exclude                                                                    []string
@@ -83,8 +85,8 @@ func broadestFirst(texts []string) (answers []answer) {
 	return answers
 }
 
-// covering returns the answers that apply to the instance, broadest first, with placeholders expanded. An empty answer cancels
-// the broader ones.
+// covering parses the values of one flag and returns those that apply to the instance, broadest first, with placeholders expanded.
+// An answer without a value, such as --var-file network:, cancels the broader ones.
 func (in *instance) covering(texts []string) (answers []answer) {
 	for _, an := range broadestFirst(texts) {
 		if !an.covers(in) {
@@ -175,7 +177,8 @@ func (an answer) maySetBackend(r *root) bool {
 }
 
 // targetUnscopedAnswers marks the roots to which --workspace and --backend-config apply if they name no ROOT. Such an answer
-// selects another state, so it applies only to the roots that most likely need it. If no root is likely, it applies to all.
+// selects another state, and a root with the wrong state would create its resources a second time. The answer therefore applies only
+// to the roots that show signs of needing it. If no root does, it applies to all.
 func (a *adoption) targetUnscopedAnswers() {
 	// first returns the roots that pass the first test that any root passes.
 	first := func(tests ...func(*root) bool) []*root {
@@ -194,10 +197,12 @@ func (a *adoption) targetUnscopedAnswers() {
 	}
 }
 
+// workspacesFor returns the --workspace answers that take effect for the instance, broadest first.
 func (as Answers) workspacesFor(in *instance) []answer {
 	return filter(in.covering(as.Workspaces), func(an answer) bool { return an.maySetWorkspace(in.root) })
 }
 
+// backendConfigFor returns the --backend-config answers that take effect for the instance, broadest first.
 func (as Answers) backendConfigFor(in *instance) []answer {
 	return filter(in.covering(as.BackendConfig), func(an answer) bool { return an.maySetBackend(in.root) })
 }
@@ -212,8 +217,8 @@ func (in *instance) accepts(an answer, variable string) bool {
 	return hasRemoteModule && an.root != ""
 }
 
-// overridden reports whether a narrower answer names a file that sets the NAME of a NAME=VALUE answer. The caller then drops the
-// NAME=VALUE answer, because Terraform would prefer it to the file.
+// overridden reports whether the NAME of a NAME=VALUE answer is also set in a file that a narrower answer names. The narrower answer
+// must win, but Terraform prefers a single value to any file. The caller therefore drops the NAME=VALUE answer.
 func (in *instance) overridden(an answer, files []answer) bool {
 	name, _, _ := strings.Cut(an.value, "=")
 	return slices.ContainsFunc(files, func(file answer) bool {

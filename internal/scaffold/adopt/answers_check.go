@@ -17,13 +17,13 @@ type answerChecker struct {
 	environment string
 }
 
-// A question is a flag with its answers.
+// A question is one of the flags in Answers, with the values that the user gave for it.
 type question struct {
 	flag  string
 	texts []string
 	// check returns the problem of an answer, or "".
 	check func(answerChecker, answer) string
-	// fields are the pointers in a Unit's spec that the answers set.
+	// fields are the JSON Pointers of the fields in a Unit's spec that the answers set.
 	fields []string
 }
 
@@ -63,7 +63,8 @@ func (c answerChecker) checkAnswers() error {
 // checkBackendConfig rejects a --backend-config that covers only units whose backend Terragrunt configures.
 func (c answerChecker) checkBackendConfig(an answer) string {
 	covered := filter(c.instances, an.covers)
-	if len(covered) > 0 && !slices.ContainsFunc(covered, func(in *instance) bool { return !in.inPlace() }) {
+	allRunTerragrunt := len(filter(covered, (*instance).inPlace)) == len(covered)
+	if len(covered) > 0 && allRunTerragrunt {
 		return "Terragrunt configures the backend of " + covered[0].home + "; change remote_state there, or remove the flag"
 	}
 	return c.checkPlaceholders(an)
@@ -85,6 +86,7 @@ func (answerChecker) checkEnvironments(an answer) string {
 	return ""
 }
 
+// checkPlaceholders rejects a placeholder that has no value for one of the covered instances, such as {3} for the root apps/web.
 func (c answerChecker) checkPlaceholders(an answer) string {
 	for _, in := range filter(c.instances, an.covers) {
 		for _, name := range placeholder.FindAllString(an.value, -1) {

@@ -37,7 +37,7 @@ func (a *adoption) configureBackend(in *instance) error {
 	var files []string
 	answers := a.Answers.backendConfigFor(in)
 	entries := in.project.backendConfig()
-	fromAtlantis := len(entries)
+	firstAnswer := len(entries) // the entries before this index come from Atlantis
 	for _, an := range answers {
 		if !strings.Contains(an.value, "=") || !in.overridden(an, answers) {
 			entries = append(entries, an.value)
@@ -49,7 +49,7 @@ func (a *adoption) configureBackend(in *instance) error {
 			files = append(files, entry)
 		case !isSecretSetting(name, document.NewString(value)):
 			in.settings = in.settings.With(name, document.NewString(value))
-		case i >= fromAtlantis:
+		case i >= firstAnswer:
 			return &AnswerError{"backend-config", name + ": " + noteSecretSetting}
 		default:
 			in.remarks.add(noteSecretSetting, in.place(name))

@@ -1,21 +1,17 @@
 package adopt
 
 import (
-	"cmp"
-	"fmt"
 	"path"
 	"slices"
-	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
-	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
-	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config/terragrunt"
 )
 
-// A Coverage compares the Units of a Project with the roots of its repository, which keeps changing after init.
+// A Coverage finds the parts of a Terraform repository that its Units do not cover. The repository keeps changing after init: teams
+// add roots, Terragrunt dependencies and terraform_remote_state data sources, and may forget to update the documents.
 type Coverage struct {
 	Tree    driver.Tree
 	Project *resource.Project
@@ -32,7 +28,7 @@ type CoveredUnit struct {
 	Environment, Name string
 	// Producers are the Units that it waits for, each in the form of resource.ExternalName.
 	Producers []string
-	// EnvironmentValue is the value of fromEnvironment.
+	// EnvironmentValue is the value that the Unit's fromEnvironment references point into.
 	EnvironmentValue *document.Node
 }
 
@@ -148,69 +144,4 @@ func (c Coverage) inOtherProject(repo *repository, dir string) bool {
 		}
 	}
 	return false
-}
-
-// terragruntGaps compares a Unit with the Terragrunt configuration in dir. byDir holds all Units by their directory.
-func (u CoveredUnit) terragruntGaps(finder *rootFinder, dir string, byDir map[string][]CoveredUnit) (gaps []*document.Error) {
-	warn := func(message, fix string) { gaps = append(gaps, u.warning(message, fix)) }
-	configuration, err := u.readTerragrunt(finder.terragruntReader, dir)
-	if err != nil {
-		return nil // if the configuration is really invalid, Terragrunt reports that when it runs
-	}
-	if by := finder.terragruntReader.FilteredBy(dir); by != "" || configuration.Excluded {
-		warn(fmt.Sprintf("%s leaves %s out of terragrunt run --all, but its Unit still deploys it", cmp.Or(by, "skip or an exclude block"), dir),
-			"remove the exclusion, or remove the Unit's document; a Unit without a document stays deployed until it is deleted")
-	}
-	for _, dependency := range configuration.Dependencies {
-		candidates := byDir[dependency]
-		unmanaged := !finder.included(dependency) && len(candidates) == 0
-		if unmanaged || slices.ContainsFunc(candidates, u.waitsFor) {
-			continue
-		}
-		warn(fmt.Sprintf("the Unit lacks its Terragrunt dependency %s, so it may run too early and does not follow its outputs", dependency),
-			u.dependencyRemedy(dependency, candidates))
-	}
-	return gaps
-}
-
-// readTerragrunt evaluates the configuration with the Unit's variables. It drops an exclusion or dependency that follows only from
-// the default of a variable, which the job may set.
-func (u CoveredUnit) readTerragrunt(reader *terragrunt.Reader, dir string) (*terragrunt.Unit, error) {
-	env := map[string]string{}
-	for _, v := range resource.SettingsOf(u.Unit.Spec).Env {
-		env[v.Name] = v.Value
-	}
-	unit, err := reader.ReadAny(dir, env)
-	if err != nil || len(unit.Variables) == 0 {
-		return unit, err
-	}
-	for name := range unit.Variables {
-		env[name] = cmp.Or(env[name], config.Unknown)
-	}
-	other, err := reader.ReadAny(dir, env)
-	if err != nil {
-		return unit, nil // the configuration needs known values, so the result with the defaults stands
-	}
-	unit.Excluded = unit.Excluded && other.Excluded
-	unit.Dependencies = filter(unit.Dependencies, func(dir string) bool { return slices.Contains(other.Dependencies, dir) })
-	return unit, nil
-}
-
-func (u CoveredUnit) waitsFor(other CoveredUnit) bool {
-	return slices.Contains(u.Producers, other.externalName())
-}
-
-// dependencyRemedy returns the remedy for a missing dependency on dir. The candidates are the Units that deploy dir.
-func (u CoveredUnit) dependencyRemedy(dir string, candidates []CoveredUnit) string {
-	first := ""
-	producer := "unit: NAME"
-	if i := slices.IndexFunc(candidates, func(other CoveredUnit) bool { return other.Environment == u.Environment }); i >= 0 {
-		producer = "unit: " + candidates[i].Name
-	} else if len(candidates) > 0 {
-		producer = "environment: " + candidates[0].Environment + ", unit: " + candidates[0].Name
-	} else {
-		first = "give that directory a Unit, and "
-	}
-	return fmt.Sprintf("%sadd to spec.inputs: %s: {fromReceipt: {%s, pointer: /applied/path, dryFallback: %s}}",
-		first, cmp.Or(strings.Trim(path.Base(dir), "."), "root"), producer, dir)
 }

@@ -94,7 +94,8 @@ func (s stateReaders) gapsOf(in *instance) (gaps []*document.Error) {
 func (s stateReaders) lacksReference(consumer, producer *instance) bool {
 	u := s.units[consumer]
 	followed := u.followed()
-	// Any Unit of the producer's root counts, because a variable of the job may select another of its states.
+	// A root can have several Units, one per state. A variable of the CI job may make the consumer read a different one than the
+	// documents suggest, so a reference to any Unit of the producer's root is enough.
 	follows := slices.ContainsFunc(s.instances, func(other *instance) bool {
 		return other.home == producer.home && slices.Contains(followed, s.units[other].externalName())
 	})
@@ -113,8 +114,8 @@ func (s stateReaders) reaches(unit, wanted string, seen map[string]bool) bool {
 	})
 }
 
-// followed returns the producers whose changes make the Unit run, each in the form of resource.ExternalName. It leaves out
-// dependsOn, which only orders Units.
+// followed returns the producers whose changes make the Unit run again, each in the form of resource.ExternalName. These are the
+// Units in its references and in rerunAfter. The Units in dependsOn are left out, because that field only sets the order.
 func (u CoveredUnit) followed() []string {
 	names := slices.Concat(resource.SettingsOf(u.Unit.Spec).RerunAfter, resource.OutputProducers(u.Unit.Kind, u.Unit.Spec))
 	_ = expression.Walk("", u.Unit.Spec, func(r *expression.Reference) error { // validation reports parse errors

@@ -21,7 +21,8 @@ func newLinker(set instanceSet, remoteStates []string) linker {
 	return linker{instanceSet: set, byState: indexByState(set.instances), remoteStates: remoteStates}
 }
 
-// A dependency is an edge from a consumer to a producer.
+// A dependency is an edge from a consumer to a producer that must be deployed first. Its flags decide how the consumer's document
+// expresses it. Without any flag, it becomes an entry of dependsOn.
 type dependency struct {
 	producer *instance
 	// readsState is true if the consumer reads the producer's state.
@@ -32,15 +33,15 @@ type dependency struct {
 	byTerragrunt bool
 }
 
-// mayMatchLater reports whether the address could be the state of a skipped instance, once the user has completed that instance's
-// backend settings or workspace.
+// mayMatchLater reports whether the address could turn out to be the state of a skipped instance. Such an instance has no address
+// until the user supplies its backend settings or workspace, so only the settings in its backend block can be compared.
 func (s stateAddress) mayMatchLater(in *instance) bool {
 	backend := in.module.Backend
 	if backend == nil || in.inPlace() {
 		return false
 	}
 	awaitsAnswer := in.skipped() && in.state.backend == ""
-	if !awaitsAnswer || isUnknown(s.parts()[0]) {
+	if !awaitsAnswer || isUnknown(s.mainPart()) {
 		return false
 	}
 	return newStateAddress(backend.Type, backend.Settings, "").backend == s.backend &&
@@ -70,7 +71,8 @@ func (l linker) linkInstances() {
 	}
 }
 
-// dropExternalOrder removes the edges to other environments that carry no value, because dependsOn cannot express them.
+// dropExternalOrder removes the dependencies on other environments that only order the two Units, and notes them. They would need
+// dependsOn, which cannot name a Unit of another environment.
 func (in *instance) dropExternalOrder() {
 	in.dependencies = filter(in.dependencies, func(d *dependency) bool {
 		carriesValue := d.readsState || d.referenced || d.byTerragrunt
@@ -133,7 +135,8 @@ func (in *instance) readState(producer *instance, outputs []string) {
 	}
 	d.readsState = true
 	for _, name := range outputs {
-		// The dependency works without the value, so an output with a name like "password" stays out of Git even if it is unmarked.
+		// A recorded output is committed to Git. The module reads the value from the state and does not need the record, so an output
+		// with a name like "password" is left out even if it is not marked as sensitive.
 		if producer.canObserve(name) && !looksSecret(name, document.NewString("placeholder")) {
 			producer.observed = appendNew(producer.observed, name)
 		}
@@ -149,7 +152,8 @@ func (in *instance) canObserve(output string) bool {
 	return in.existing == nil || slices.Contains(in.existing.Outputs, output)
 }
 
-// dependOn returns the edge to a producer, adding it if necessary. It returns nil if documents cannot express the edge.
+// dependOn returns the edge to a producer, adding it if necessary. It returns nil if the producer is the instance itself, or if the
+// edge would close a cycle.
 func (in *instance) dependOn(producer *instance) *dependency {
 	if i := slices.IndexFunc(in.dependencies, func(d *dependency) bool { return d.producer == producer }); i >= 0 {
 		return in.dependencies[i]
@@ -175,7 +179,8 @@ func (in *instance) reaches(wanted *instance, seen map[*instance]bool) bool {
 	})
 }
 
-// skipDependents skips the consumers of skipped instances. Documents are never overwritten, so the edge could not be added later.
+// skipDependents skips the direct and indirect consumers of skipped instances. A consumer's document cannot refer to a producer
+// that has no Unit, and a later init could not add the reference, because init never overwrites a document.
 func (s instanceSet) skipDependents() {
 	consumers := map[*instance][]*instance{}
 	for _, in := range s.instances {

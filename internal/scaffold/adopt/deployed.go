@@ -6,8 +6,9 @@ import (
 	"strings"
 )
 
-// Workflows and scripts can select a state or set a variable in more ways than init can read. The Units of a repository that has
-// any are therefore marked as existing, so that their first deployment checks the result (docs/spec/adoption.md).
+// A repository with CI configuration has probably deployed its roots already, and its jobs can select a state or set a variable in
+// ways that init cannot read. A new Unit might then differ from the live deployment. Such Units get spec.existing, which blocks their
+// first deployment if its plan has changes that nobody reviewed (docs/spec/adoption.md).
 
 var (
 	// jobPatterns match the configuration files of CI systems, from the top of the repository.
@@ -63,9 +64,10 @@ func (a *adoption) hadAutomation() bool {
 		slices.ContainsFunc(a.ciFiles(), func(file string) bool { return !a.runsOnlyGitopsctr(file) })
 }
 
-// predatesAdoption returns a function that reports whether the repository already had an instance when its first Unit was
-// committed. That is true for an instance that the first init skipped, however late the user answers its questions. It is false for
-// a root that was added since, and for a new environment whose var files or backend files were added since.
+// predatesAdoption returns a function that reports whether an instance was already in the repository when the first Unit was
+// committed. Only such an instance can have been deployed by another program. An instance that the first init skipped still counts,
+// however late the user answers its questions. A root that was added since does not count, and neither does a new environment whose
+// var files or backend files were added since.
 func (a *adoption) predatesAdoption() (func(*instance) bool, error) {
 	all := func(*instance) bool { return true }
 	if a.AtAdoption == nil {

@@ -9,7 +9,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config/terragrunt"
 )
 
-// These words are hints. Environments with other names are recognized by their position and by their siblings.
+// Words in paths that hint at environments. The rules of directoryIndex also recognize environments with other names.
 var (
 	commonEnvironments = strings.Fields(`dev develop development test testing qa int integration stage staging stg uat preprod
 		preproduction nonprod nonproduction preview sandbox demo prod prd production`)
@@ -17,7 +17,7 @@ var (
 	groupEnvironments = strings.Fields("global shared mgmt management")
 	// environmentParents contain one entry per environment.
 	environmentParents = strings.Fields("environments environment envs env stages workspaces")
-	// containers are left out of Unit names.
+	// containers are generic directory names, which are left out of Unit names.
 	containers = slices.Concat(environmentParents, []string{terragrunt.StackDir}, strings.Fields(`terraform tf tofu opentofu infra
 		infrastructure iac live stacks roots deployments deployment deploy accounts projects components`))
 )
@@ -79,12 +79,15 @@ func indexDirectories(roots []*root, names environmentNames) *directoryIndex {
 
 func (index *directoryIndex) isRoot(dir string) bool { return index.roots[dir]["."] != nil }
 
-// isListed reports whether dir is an entry of a directory such as envs, or of a stack in one.
+// isListed reports whether dir is an entry of a directory such as envs, as envs/blue is. The directory into which a Terragrunt stack
+// generates its units may lie between the two.
 func isListed(dir string) bool {
 	return oneOf(environmentParents, path.Base(strings.TrimSuffix(path.Dir(dir), "/"+terragrunt.StackDir)))
 }
 
-// findEnvironmentDirs finds the directory, if any, that names the environment of each root.
+// findEnvironmentDirs sets root.dirEnvironment to the directory, if any, that names the environment of each root: prod for
+// envs/prod/network. It also finds the selectors of Terragrunt units. If nothing names a root's environment but it is in one of several
+// parallel trees, such as eu/network and us/network, a note asks whether those are environments.
 func (a *adoption) findEnvironmentDirs() {
 	index := indexDirectories(a.roots, a.environmentNames)
 	rules := index.rules()
@@ -101,61 +104,79 @@ func (a *adoption) findEnvironmentDirs() {
 // A rule reports whether a directory names an environment.
 type rule func(dir string) bool
 
-// environmentDir returns the element of the root's path that names its environment, or "". It tries the rules from the most
-// reliable to the least, and each rule from the top of the repository down.
-func (index *directoryIndex) environmentDir(r *root, others []rule) string {
-	rules := []rule{func(dir string) bool {
+// environmentDir returns the element of the root's path that names its environment, or "". A directory with a known environment name
+// is the best evidence. The weaker rules, and last a directory named live, count only if the root does not select its environment
+// with its own files or workspaces.
+func (index *directoryIndex) environmentDir(r *root, weaker []rule) string {
+	hasKnownName := func(dir string) bool {
 		return index.isEnvironment(path.Base(dir)) && (!index.isRoot(path.Dir(dir)) || !r.hasVariants())
-	}}
-	if !r.hasVariants() {
-		rules = append(rules, others...)
 	}
-	find := func(dirs []string, rules ...rule) string {
-		for _, applies := range rules {
-			if i := slices.IndexFunc(dirs, applies); i >= 0 {
-				return path.Base(dirs[i])
-			}
-		}
-		return ""
+	rules := []rule{hasKnownName}
+	if !r.hasVariants() {
+		rules = append(rules, weaker...)
 	}
 	dirs := filter(ancestry(r.home), func(dir string) bool { return path.Base(dir) != terragrunt.StackDir })
-	if r.generated() { // in the stack of an environment, a unit named prod only manages something for prod
-		if name := find(dirs[:len(dirs)-1], rules...); name != "" {
+	if r.generated() {
+		// Try the directories above a generated unit first. In the stack of dev, a unit named prod still belongs to dev.
+		if name := firstMatch(dirs[:len(dirs)-1], rules); name != "" {
 			return name
 		}
 	}
 	if !r.hasVariants() {
 		rules = append(rules, func(dir string) bool { return path.Base(dir) == "live" })
 	}
-	return find(dirs, rules...)
+	return firstMatch(dirs, rules)
+}
+
+// firstMatch tries each rule in turn on all directories, and returns the base name of the first directory that passes, or "".
+func firstMatch(dirs []string, rules []rule) string {
+	for _, applies := range rules {
+		if i := slices.IndexFunc(dirs, applies); i >= 0 {
+			return path.Base(dirs[i])
+		}
+	}
+	return ""
 }
 
 // rules returns the rules that recognize an environment directory whose name is not a known environment, most reliable first.
 func (index *directoryIndex) rules() []rule {
-	// resembles holds the pairs of siblings that have similar roots, if the name of one suggests an environment.
-	resembles := map[string]bool{}
+	similar := index.similarSiblings()
+	return []rule{isListed, func(dir string) bool { return similar[dir] }, index.isGroup, index.isListedElsewhere, index.isHyphenated}
+}
+
+// similarSiblings returns the pairs of sibling directories that have similar roots, if the name of one suggests an environment. With
+// prod/network and blue/network, it contains prod and blue.
+func (index *directoryIndex) similarSiblings() map[string]bool {
+	similar := map[string]bool{}
 	for parent, suggestive := range index.suggestive {
 		for _, dir := range suggestive {
 			for _, other := range index.children[parent] {
-				alreadyMarked := resembles[dir] && resembles[other]
+				alreadyMarked := similar[dir] && similar[other]
 				if other != dir && !alreadyMarked && index.alike(dir, other) {
-					resembles[dir] = true
-					resembles[other] = true
+					similar[dir] = true
+					similar[other] = true
 				}
 			}
 		}
 	}
-	return []rule{
-		isListed,
-		func(dir string) bool { return resembles[dir] },
-		func(dir string) bool { return oneOf(groupEnvironments, path.Base(dir)) && !index.isRoot(dir) },
-		func(dir string) bool { // the name is an entry of envs elsewhere, and a sibling suggests an environment
-			return index.listed[path.Base(dir)] && slices.ContainsFunc(index.suggestive[path.Dir(dir)], func(other string) bool { return other != dir })
-		},
-		func(dir string) bool { // a common name with separators, such as non-prod
-			return !index.isRoot(dir) && oneOf(commonEnvironments, strings.Join(words(path.Base(dir)), ""))
-		},
-	}
+	return similar
+}
+
+// isGroup reports whether dir has a name such as global or shared, and is not itself a root.
+func (index *directoryIndex) isGroup(dir string) bool {
+	return oneOf(groupEnvironments, path.Base(dir)) && !index.isRoot(dir)
+}
+
+// isListedElsewhere reports whether a directory such as envs has an entry with the name of dir, and a sibling of dir suggests an
+// environment. If envs/blue exists, it accepts dns/blue next to dns/prod.
+func (index *directoryIndex) isListedElsewhere(dir string) bool {
+	isSibling := func(other string) bool { return other != dir }
+	return index.listed[path.Base(dir)] && slices.ContainsFunc(index.suggestive[path.Dir(dir)], isSibling)
+}
+
+// isHyphenated reports whether dir has a common environment name with separators in it, such as non-prod, and is not itself a root.
+func (index *directoryIndex) isHyphenated(dir string) bool {
+	return !index.isRoot(dir) && oneOf(commonEnvironments, strings.Join(words(path.Base(dir)), ""))
 }
 
 // parallelTrees returns the directories that contain several roots and have a sibling with roots at the same relative paths.

@@ -55,8 +55,8 @@ func (u ExistingUnit) appliedPath() string {
 	return path.Clean(cmp.Or(resource.AppliedPath(u.Spec), u.SourcePath))
 }
 
-// mayBe reports whether an existing Unit has the instance's source. A Terragrunt unit matches whether it was adopted in place or
-// converted to plain Terraform, because it must not get a second Unit for its state.
+// mayBe reports whether an existing Unit has the instance's source. A Terragrunt unit matches whether its Unit runs it in place or
+// was converted to plain Terraform. Otherwise init would write a second Unit for the same state.
 func (in *instance) mayBe(u ExistingUnit) bool {
 	source := u.appliedPath()
 	if source == in.appliedPath() || source == in.home {
@@ -65,14 +65,17 @@ func (in *instance) mayBe(u ExistingUnit) bool {
 	if source != in.moduleDir() {
 		return false
 	}
+	// The Unit runs the module of this Terragrunt unit, so it may be its conversion. Several units can share a module, so compare their
+	// states. If the state is unknown or may depend on environment variables, the environment must decide.
 	backend := in.terragrunt.Backend
 	if backend == nil || len(in.terragrunt.Variables) > 0 {
 		return in.environment == u.Environment || in.selector != ""
 	}
-	return !slices.ContainsFunc(backendTypes[backend.Type].address, func(name string) bool {
-		existing := u.Spec.Path("terraform", "backend", name).Str()
-		return existing != "" && existing != backend.Settings[name] && !isUnknown(backend.Settings[name])
-	})
+	differs := func(setting string) bool {
+		existing := u.Spec.Path("terraform", "backend", setting).Str()
+		return existing != "" && existing != backend.Settings[setting] && !isUnknown(backend.Settings[setting])
+	}
+	return !slices.ContainsFunc(backendTypes[backend.Type].address, differs)
 }
 
 // addsEnvironment reports whether the instance deploys the root of an existing Unit to a further environment, with a state of its

@@ -60,8 +60,12 @@ func (fa fileAssigner) assignFile(file string) {
 	}
 }
 
-// rootsNear returns the closest directory above a file that contains roots, and those of its roots that may use the file. shared is
-// true if the file is neither inside one of these roots nor named after one.
+// rootsNear returns the roots that may use a file, and base, the closest directory above the file that is a root or contains roots.
+// With the roots vpc and app:
+//
+//	vpc/env/prod.tfvars    belongs to vpc, because it is inside that root
+//	vars/vpc-prod.tfvars   belongs to vpc, because it is named after that root
+//	vars/prod.tfvars       may belong to both, so shared is true
 func (fa fileAssigner) rootsNear(file string) (base string, roots []*root, shared bool) {
 	for base = path.Dir(file); ; base = path.Dir(base) {
 		if roots = filter(fa.roots, func(r *root) bool { return r.dir == base }); len(roots) > 0 {
@@ -82,7 +86,7 @@ func (fa fileAssigner) rootsNear(file string) (base string, roots []*root, share
 		return base, named, false
 	}
 	if slices.ContainsFunc(slices.Collect(maps.Keys(fa.moduleDirs)), func(dir string) bool { return namesDir(dir) && !fa.included(dir) }) {
-		return base, nil, false
+		return base, nil, false // the file is named after an excluded module
 	}
 	return base, roots, true
 }

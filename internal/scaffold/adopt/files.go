@@ -14,13 +14,15 @@ type valueFile struct {
 	keys []string
 	// label is the part of the path that distinguishes the file from its alternatives. It is empty for a common file.
 	label label
-	// shared is true if the file is outside the root and not named after it.
+	// shared is true if the file is outside the root and not named after it, so that it may be meant for several roots.
 	shared bool
 	// selectsEnvironment is true if the label names an environment.
 	selectsEnvironment bool
 }
 
-// A label is the environment followed by any qualifiers: [prod eu] for config/eu/prod.s3.tfbackend.
+// A label holds the parts of a file's path that say which deployment the file is for: the environment, followed by any qualifiers.
+// config/eu/prod.s3.tfbackend has the label [prod eu], and common.tfvars has an empty one. Instances have labels too, and an instance
+// uses each file whose label is a subset of its own.
 type label []string
 
 // includes reports whether a file labelled other applies to an instance labelled l.
@@ -47,7 +49,8 @@ func (f *valueFile) specificity() int {
 	return 2*len(f.label) + 1
 }
 
-// isAlternativeTo reports whether two differently labelled files set the same variable.
+// isAlternativeTo reports whether two differently labelled files set the same variable, as blue.tfvars and green.tfvars might. A run
+// would use only one of them, so their labels are taken to be environments.
 func (f *valueFile) isAlternativeTo(other *valueFile) bool {
 	if len(f.label) == 0 || len(other.label) == 0 {
 		return false
@@ -102,6 +105,9 @@ func (r *root) environmentFiles(backend bool) []*valueFile {
 	return files
 }
 
+func (r *root) environmentBackendFiles() []*valueFile { return r.environmentFiles(true) }
+func (r *root) environmentVarFiles() []*valueFile     { return r.environmentFiles(false) }
+
 // selectFiles returns the paths of the backend files or the var files that apply to an instance. It skips the instance if it is
 // unclear whether a file applies.
 func (a *adoption) selectFiles(in *instance, backend bool) (paths []string) {
@@ -110,7 +116,6 @@ func (a *adoption) selectFiles(in *instance, backend bool) (paths []string) {
 		question = askBackendFile
 	}
 	files := filter(in.files, func(f *valueFile) bool { return f.backend == backend })
-	// If no file has the instance's label, an unused file may be meant for it and spell its environment differently.
 	hasOwn := slices.ContainsFunc(files, func(f *valueFile) bool { return len(f.label) > 0 && in.label.includes(f.label) })
 	for _, f := range files {
 		switch {
@@ -121,8 +126,10 @@ func (a *adoption) selectFiles(in *instance, backend bool) (paths []string) {
 				in.remarks.add(noteAssumedFile, f.path)
 			}
 		case a.hasInstanceFor(f, in.root):
-			continue
+			continue // the file is for another instance
 		case !f.selectsEnvironment, slices.Contains(in.label, f.label[0]), !hasOwn:
+			// No instance uses the file, and it may be meant for this one: it names no environment, or it names this one with a further
+			// qualifier, or the instance has no file of its own and the name may be another spelling of its environment.
 			in.skip(question, f.path)
 		case !f.shared:
 			in.remarks.add(noteUnusedFile, f.path)

@@ -13,11 +13,12 @@ import (
 
 const defaultWorkspace = "default"
 
-// An instance is a root with one state. It becomes one Unit.
+// An instance is one deployment of a root, with its own state. A root with dev.tfvars and prod.tfvars has two. Each becomes one Unit.
+// The steps of Propose fill in the fields one after another.
 type instance struct {
 	*root
 	environment, name string
-	// label selects the root's files. It is empty if nothing names an environment.
+	// label selects the root's var files and backend files; see the type. It is empty if nothing names an environment.
 	label label
 	// workspace is empty if nothing names one.
 	workspace string
@@ -28,9 +29,9 @@ type instance struct {
 	variables    []scaffold.Variable
 	state        stateAddress
 	dependencies []*dependency
-	// consumed reports that another instance may depend on this one.
+	// consumed is set once another instance depends on this one. Until then, no dependency of this one can close a cycle.
 	consumed bool
-	// observed are the outputs that other instances read.
+	// observed are the outputs that other instances read. They become the Unit's terraform.observeOutputs.
 	observed []string
 	tool     program
 	// version and terragruntPin are the versions of the tool and of Terragrunt that the document pins, if any.
@@ -48,8 +49,10 @@ type instance struct {
 	questions, remarks notes
 }
 
+// skip records a question that the user must answer before the instance can get a Unit. place is the directory or file to look at.
 func (in *instance) skip(question, place string) { in.questions.add(question, place) }
 
+// skipped reports whether the instance gets no Unit. Open questions do not matter if it already has one.
 func (in *instance) skipped() bool { return len(in.questions) > 0 && in.existing == nil }
 
 // place returns the root's directory with details in brackets, as a note shows it.
@@ -98,17 +101,18 @@ func (r *root) mayUseWorkspaces() bool {
 	if r.module.Backend == nil || r.module.Backend.Settings["workspaces.name"] != "" {
 		return false
 	}
-	separatesStates := r.dirEnvironment != "" || len(r.environmentFiles(true)) > 0
+	separatesStates := r.dirEnvironment != "" || len(r.environmentBackendFiles()) > 0
 	return !separatesStates && len(r.varFileEnvironments()) > 1
 }
 
-// hasVariants reports whether workspaces or the root's own files select its environment.
+// hasVariants reports whether the root's directory may serve several environments: it uses workspaces, or has its own var files or
+// backend files for environments.
 func (r *root) hasVariants() bool {
 	return r.usesWorkspaces() || slices.ContainsFunc(r.files, func(f *valueFile) bool { return f.selectsEnvironment && !f.shared })
 }
 
 func (r *root) varFileEnvironments() (names []string) {
-	for _, f := range r.environmentFiles(false) {
+	for _, f := range r.environmentVarFiles() {
 		names = appendNew(names, f.label[0])
 	}
 	return names

@@ -22,14 +22,15 @@ func (finder instanceFinder) instancesOfAll(roots []*root) instanceSet {
 	return newInstanceSet(instances)
 }
 
-// instancesOf returns one instance per environment of a root.
+// instancesOf returns one instance per environment of a root. If --environments names the root's environments, that list decides. An
+// instance that was discovered for one of them keeps its files and workspace.
 func (finder instanceFinder) instancesOf(r *root) []*instance {
 	found := finder.discoverInstances(r)
 	names := finder.answers.environmentsOf(r)
 	if names == nil {
 		return found
 	}
-	if len(names) == 1 && len(found) == 1 { // the only instance moves, and keeps its files
+	if len(names) == 1 && len(found) == 1 { // the answer only renames the environment, so the instance keeps its files
 		found[0].environment = names[0]
 		found[0].label = appendNew(found[0].label, names[0])
 		return found
@@ -53,7 +54,7 @@ func (finder instanceFinder) discoverInstances(r *root) []*instance {
 		return finder.inEnvironments(r, r.dirEnvironment)
 	case r.inPlace() && r.selector != "":
 		return finder.selectorInstances(r)
-	case len(r.environmentFiles(true)) > 0:
+	case len(r.environmentBackendFiles()) > 0:
 		return finder.backendFileInstances(r)
 	case answered && len(finder.declared) > 0:
 		return finder.inEnvironments(r, finder.declared...)
@@ -70,7 +71,7 @@ func (finder instanceFinder) discoverInstances(r *root) []*instance {
 	}
 	if names := r.varFileEnvironments(); len(names) > 0 {
 		instances := finder.inEnvironments(r, names...)
-		if r.environmentFiles(false)[0].shared && finder.answers.environmentsOf(r) == nil {
+		if r.environmentVarFiles()[0].shared && finder.answers.environmentsOf(r) == nil {
 			for _, in := range instances {
 				in.remarks.add(noteAssumedEnvironments, r.place(names...))
 			}
@@ -92,15 +93,15 @@ func (finder instanceFinder) inEnvironments(r *root, names ...string) (instances
 // backendFileInstances returns one instance for each label of the root's backend files. A label that is part of a longer one gets
 // none: with [prod] and [prod eu], both files apply to one instance.
 func (finder instanceFinder) backendFileInstances(r *root) (instances []*instance) {
-	count := map[string]int{}
-	for _, f := range slices.Backward(r.environmentFiles(true)) { // longest labels first
+	perEnvironment := map[string]int{}
+	for _, f := range slices.Backward(r.environmentBackendFiles()) { // longest labels first
 		if !slices.ContainsFunc(instances, func(in *instance) bool { return in.label.includes(f.label) }) {
 			instances = append(instances, &instance{root: r, environment: resourceName(f.label[0], finder.fallback), label: f.label})
-			count[f.label[0]]++
+			perEnvironment[f.label[0]]++
 		}
 	}
 	for _, in := range instances {
-		if count[in.label[0]] > 1 {
+		if perEnvironment[in.label[0]] > 1 { // [prod eu] and [prod us] become the environments prod-eu and prod-us
 			in.environment = resourceName(strings.Join(in.label, "-"), in.environment)
 		}
 	}

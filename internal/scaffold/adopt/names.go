@@ -10,8 +10,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
-// nameInstances gives each instance a name that is unique in its environment. Skipped instances get one too, so that answering
-// a question does not rename other Units.
+// nameInstances gives each instance a name that is unique in its environment. An instance that has a Unit keeps that Unit's name. The
+// others try a short form of their path, then the whole path, and then add a number. Skipped instances get a name too, so that
+// answering a question does not rename other Units.
 func (a *adoption) nameInstances() {
 	parents := a.sharedParents()
 	unitMatcher{existing: a.Existing, answers: a.Answers, project: a.Project}.matchExistingUnits(a.instances)
@@ -36,8 +37,8 @@ func (a *adoption) nameInstances() {
 	a.reportFallbackEnvironment()
 }
 
-// reportFallbackEnvironment notes the instances that are in Options.Environment only because nothing names their environment, if
-// all other instances are in different environments.
+// reportFallbackEnvironment notes the instances that are in Options.Environment only because nothing names their environment. It does
+// so only if other instances have named environments and none of those is Options.Environment, so that the default adds an environment.
 func (a *adoption) reportFallbackEnvironment() {
 	named := filter(a.instances, func(in *instance) bool { return len(in.label) > 0 })
 	if len(named) == 0 || slices.ContainsFunc(named, func(in *instance) bool { return in.environment == a.Environment }) {
@@ -61,8 +62,9 @@ func (s instanceSet) sharedParents() map[string]string {
 	return parents
 }
 
-// namedPath returns the part of the instance's path from which its name is made. Terragrunt layouts are deep, so it leaves out the
-// accounts and regions above an environment if they are in parent, the directory that all its units share.
+// namedPath returns the part of the instance's path from which its name is made. That is the whole path, except for a Terragrunt unit
+// that runs in place. Terragrunt layouts are deep, so the leading directories that all units of the environment share are dropped, up
+// to the one that names the environment: aws/prod/eu/vpc becomes eu/vpc. parent is the directory that these units share.
 func (in *instance) namedPath(parent string) string {
 	switch elements := strings.Split(parent, "/"); {
 	case !in.inPlace() || parent == "" || in.home == ".":
@@ -81,7 +83,7 @@ const maxName = 63
 // shortName makes a Unit name from a path, without the environment and without generic directories such as terraform.
 func (in *instance) shortName(home, fallback string) string {
 	parts := filter(strings.Split(home, "/"), func(part string) bool { return part != in.dirEnvironment && !oneOf(containers, part) })
-	if last := path.Base(in.home); last == "accounts" || last == "projects" { // a root of this name manages them
+	if last := path.Base(in.home); last == "accounts" || last == "projects" { // as the root's own name, this says what it manages
 		parts = append(parts, last)
 	}
 	for in.inPlace() && len(parts) > 1 && len(strings.Join(parts, "-")) > maxName { // drop whole directories, not single words

@@ -20,8 +20,10 @@ const renderedFile = "terragrunt.rendered.json"
 
 // A renderedUnit is the rendered configuration of a Terragrunt unit that is converted to plain Terraform.
 type renderedUnit struct {
+	// document is the whole rendered file.
 	document *document.Node
-	backend  string // its type
+	// backend and settings are the type and the settings of the backend, from remote_state. Secret settings are left out.
+	backend  string
 	settings *document.Node
 }
 

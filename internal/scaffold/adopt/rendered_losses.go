@@ -89,8 +89,8 @@ func (in *instance) reportGeneratedFiles() {
 	}
 }
 
-// notesOnFiles returns the list of the instance's notes that will be printed. Notes on files are thus shown even for a skipped
-// instance, so that the user can repair its module in one go.
+// notesOnFiles returns the list to which a note on a generated file is added. The remarks of a skipped instance are not printed, so
+// there the note joins the questions. The user then sees everything that the module lacks at once.
 func (in *instance) notesOnFiles() *notes {
 	if in.skipped() {
 		return &in.questions
@@ -107,7 +107,7 @@ func (in *instance) reportCopiedFiles() {
 	if in.dir == in.home {
 		return
 	}
-	entries, _ := in.tree.ReadDir(in.home) // index reports unreadable directories
+	entries, _ := in.tree.ReadDir(in.home) // rootFinder.index has reported an unreadable directory
 	for _, entry := range entries {
 		name := entry.Name()
 		file := path.Join(in.home, name)
@@ -129,8 +129,9 @@ func (in *instance) reportCopiedFiles() {
 	}
 }
 
-// copiedVarFiles returns the var files next to terragrunt.hcl that Terraform loads automatically once Terragrunt has copied them
-// into the module. The module's own files that load later are listed too, so that the order of precedence stays the same.
+// copiedVarFiles returns the var files that the converted Unit must pass explicitly. Terragrunt copies terraform.tfvars and
+// *.auto.tfvars from the unit's directory into the module, where Terraform loads them automatically. A file that is passed explicitly
+// overrides all automatic ones. To keep the old precedence, the list also has the module's own automatic files that load after a copied one.
 func (in *instance) copiedVarFiles() (varFiles []string) {
 	names := slices.Concat(config.AutoVarFiles(in.tree, in.home), config.AutoVarFiles(in.tree, in.dir))
 	slices.Sort(names)

@@ -15,7 +15,8 @@ type root struct {
 	// dir is the source.path of the root's Units: the directory of its module. For a Terragrunt unit that runs in place, it is instead
 	// the unit's own directory, or that of the stack that generates it.
 	dir string
-	// home is the directory by which users know the root. It differs from dir only for Terragrunt units.
+	// home is the directory by which users know the root, and which notes and answers name. It differs from dir only for Terragrunt
+	// units, where it is the unit's own directory.
 	home   string
 	module *config.Module
 	// dirEnvironment is the element of home that names an environment, if any.

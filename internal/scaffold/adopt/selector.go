@@ -9,8 +9,11 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 )
 
-// A selector is an environment variable with which one Terragrunt directory serves several environments.
+// A selector is an environment variable with which one Terragrunt directory serves several environments. If the key of the state is
+// "${get_env("TF_ENV")}/vpc.tfstate", the selector is TF_ENV. The unit then gets one instance per environment, and each Unit sets the
+// variable in spec.env.
 
+// selectorWords are the words in which the name of a selector usually ends.
 var selectorWords = strings.Fields("env environment stage workspace")
 
 func askSelector(name string) string {
@@ -25,8 +28,9 @@ func noteAssumedSelector(name string) string {
 	return fmt.Sprintf("%s selects the state, and is assumed to be the name of the environment. Check env in the Units", name)
 }
 
-// findSelector sets the selector of a Terragrunt unit, if it has one. A selector takes precedence over a directory whose name only
-// suggests an environment.
+// findSelector sets the selector of a Terragrunt unit, if it has one. It tries the variables whose name or default suggests an
+// environment, and takes the first for which dev and prod give different states. A selector takes precedence over a directory whose
+// name is not a known environment, so root.dirEnvironment may be cleared.
 func (a *adoption) findSelector(r *root) {
 	if r.terragrunt == nil {
 		return
@@ -41,7 +45,8 @@ func (a *adoption) findSelector(r *root) {
 			r.selector = name
 			break
 		}
-		// The variable may select an account, and with it the state.
+		// The address is not fully known, so the variable may still select the state, for example through the account that owns the
+		// bucket. Assume that it does, unless a directory names the environment.
 		lacksEnvironment := r.dirEnvironment == "" || r.dirEnvironment == "live"
 		if r.selector == "" && isUnknown(devState) && lacksEnvironment {
 			r.selector = name
@@ -121,8 +126,9 @@ func (in *instance) selectEnvironment() {
 	in.configuration = u
 }
 
-// setSelectorValues sets each instance's selector value to the repository's spelling of its environment, which need not be a valid
-// name. The spelling comes from an existing Unit, or else from the directory, or else from the selector's default.
+// setSelectorValues chooses the value that each instance gives its selector. The repository may spell the environment in a way that is
+// not a valid name, such as Prod_EU for prod-eu, and the state's address depends on that spelling. It is taken from an existing Unit,
+// or else from the directory, or else from the selector's default.
 func (a *adoption) setSelectorValues() {
 	for _, in := range filter(a.instances, func(in *instance) bool { return in.selector != "" }) {
 		for _, name := range []string{in.terragrunt.Variables[in.selector], in.dirEnvironment} {

@@ -39,10 +39,12 @@ var backendTypes = map[string]backendType{
 	"remote":     backendWith("workspaces.name organization", "organization"),
 }
 
+// isUnknown reports whether a value has a part that cannot be computed without running Terraform or Terragrunt.
 func isUnknown(value string) bool { return strings.Contains(value, config.Unknown) }
 
-// A stateAddress identifies a state. Where the backend derives a key from the workspace, the key includes it, because
-// terraform_remote_state may spell the address either way.
+// A stateAddress identifies a Terraform state in a normal form, so that the state that one root writes can be compared with the state
+// that another reads. For example, a terraform_remote_state may name an S3 state by the key "app" and the workspace "dev", or by the key
+// "env:/dev/app". The normal form is the second. workspace is set only if newStateAddress does not fold it into a setting.
 type stateAddress struct {
 	backend, workspace string
 	settings           map[string]string
@@ -77,6 +79,9 @@ func (s stateAddress) parts() (values []string) {
 	}
 	return append(values, s.backend, s.workspace)
 }
+
+// mainPart returns the most specific value that identifies the state, such as the key of an S3 backend.
+func (s stateAddress) mainPart() string { return s.parts()[0] }
 
 // mayBe reports whether two addresses may name the same state: their most specific settings are known and equal, and no other
 // setting is known to differ.
@@ -119,7 +124,7 @@ func (in *instance) locateState() {
 	}
 	settings := in.backendSettings()
 	if in.workspace == "" && in.usesWorkspaces() {
-		if len(in.environmentFiles(true)) == 0 {
+		if len(in.environmentBackendFiles()) == 0 {
 			in.skip(askWorkspace, in.home)
 		}
 		in.remarks.add(noteDefaultWorkspace, in.home)
@@ -167,7 +172,7 @@ type stateIndex map[string][]*instance
 func indexByState(instances []*instance) stateIndex {
 	index := stateIndex{}
 	for _, in := range instances {
-		key := in.state.parts()[0]
+		key := in.state.mainPart()
 		index[key] = append(index[key], in)
 	}
 	return index
@@ -175,14 +180,14 @@ func indexByState(instances []*instance) stateIndex {
 
 // writersOf returns the instances whose state may be at the address.
 func (index stateIndex) writersOf(address stateAddress) []*instance {
-	return filter(index[address.parts()[0]], func(in *instance) bool { return in.state.mayBe(address) })
+	return filter(index[address.mainPart()], func(in *instance) bool { return in.state.mayBe(address) })
 }
 
 // skipSharedStates skips all instances that have the same state: each would destroy the resources of the others.
 func (s instanceSet) skipSharedStates() {
 	byState := indexByState(s.instances)
 	for _, in := range s.instances {
-		if key := in.state.parts()[0]; in.state.backend != "" && !isUnknown(key) && slices.ContainsFunc(byState[key], in.sharesState) {
+		if key := in.state.mainPart(); in.state.backend != "" && !isUnknown(key) && slices.ContainsFunc(byState[key], in.sharesState) {
 			in.skip(askSharedState, in.home)
 		}
 	}
@@ -194,7 +199,8 @@ func (in *instance) sharesState(other *instance) bool {
 	if in == other || !s.mayBe(other.state) || slices.ContainsFunc(append(s.parts(), other.state.parts()...), isUnknown) {
 		return false
 	}
-	// The jobs of different environments can point these backends at different servers.
+	// These backends can take their server from the job's environment variables. If the settings name no server, equal addresses in
+	// different environments may be different states.
 	fromJob := slices.Contains([]string{"http", "pg", "consul", "kubernetes"}, s.backend) &&
 		s.settings["address"]+s.settings["conn_str"]+s.settings["config_context"] == ""
 	return !fromJob || in.environment == other.environment || in.root == other.root

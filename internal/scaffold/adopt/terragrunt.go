@@ -33,7 +33,7 @@ func (r *root) inPlace() bool { return r.terragrunt != nil && r.rendered == nil 
 // generated reports whether the root runs in place in a directory that a stack generates.
 func (r *root) generated() bool { return r.inPlace() && r.terragrunt.Stack != "" }
 
-// appliedPath returns applied.path of the root's Receipts.
+// appliedPath returns the directory that the root's Units deploy, which their Receipts record as applied.path.
 func (r *root) appliedPath() string {
 	if r.generated() {
 		return r.home
@@ -50,7 +50,7 @@ func (r *root) reread(env map[string]string) (*terragrunt.Unit, error) {
 }
 
 // findTerragruntRoots adds one root per Terragrunt unit: a converted one if the unit is rendered, and otherwise one that runs in
-// place. It returns the directories of the Terraform files that the units use.
+// place. It returns the directories of the Terraform files that the units use, which must not become roots of their own.
 func (f *rootFinder) findTerragruntRoots() (used map[string]bool) {
 	found := f.terragruntReader.Discover(f.terragruntDirs, f.stackDirs)
 	units := map[string]*terragrunt.Unit{}
@@ -194,9 +194,9 @@ func (in *instance) runInPlace(u *scaffold.TerraformUnit) {
 	})
 }
 
-// generateFromStack completes the document of a unit that a Terragrunt stack generates. The stack's directory may hold other units
-// and their templates, so normally only the stack file is an input. The whole directory is one if the unit's configuration is
-// unknown.
+// generateFromStack completes the document of a unit that a Terragrunt stack generates. Its source.path is the stack's directory, which
+// may also hold other units and their templates. Changes to those should not run this Unit, so source.inputs is narrowed to the stack
+// file. If the unit's configuration could not be read, the whole directory stays an input, unless it is the whole repository.
 func (in *instance) generateFromStack(u *scaffold.TerraformUnit) {
 	u.Terragrunt.Unit = relative(in.dir, in.home)
 	u.ExtraInputs = filter(u.ExtraInputs, func(name string) bool { return name != path.Join(in.dir, terragrunt.StackFile) })

@@ -47,8 +47,8 @@ func (in *instance) unit() scaffold.TerraformUnit {
 	return u
 }
 
-// recorded returns the outputs that the instance's Receipts hold. A Unit that reads its state refers to all of them, because under
-// equalInputs: carry, a changed output only makes the Units run that refer to it.
+// recorded returns the outputs that the instance's Receipts hold. A Unit that reads its state gets a reference to each of them. New
+// Environments have the policy equalInputs: carry, under which a consumer runs again only if a value that it refers to has changed.
 func (in *instance) recorded() []string {
 	if in.existing != nil {
 		return slices.Sorted(slices.Values(in.existing.Outputs))
@@ -58,7 +58,7 @@ func (in *instance) recorded() []string {
 
 // inputPatterns returns patterns for all files in a subdirectory of the root, except those of nested roots.
 func (r *root) inputPatterns(sub string) (patterns []string) {
-	entries, _ := r.tree.ReadDir(path.Join(r.dir, sub)) // index reports unreadable directories
+	entries, _ := r.tree.ReadDir(path.Join(r.dir, sub)) // rootFinder.index has reported an unreadable directory
 	for _, e := range entries {
 		name := path.Join(sub, e.Name())
 		switch dir := path.Join(r.dir, name); {
@@ -71,6 +71,7 @@ func (r *root) inputPatterns(sub string) (patterns []string) {
 			patterns = append(patterns, name+"/**/*")
 		}
 	}
+	// A local module that the root calls is an input even if it lies inside a nested root.
 	for _, dir := range r.withLocalModules(r.dir) {
 		if sub == "." && slices.ContainsFunc(r.nested, func(nested string) bool { return within(dir, nested) }) {
 			patterns = append(patterns, relative(r.dir, dir)+"/**/*")
