@@ -1,5 +1,6 @@
 // Package scaffold renders new documents: valid, commented, and annotated with their schema for editors
-// (docs/spec/documents.md, section 9). It does not access files, Git or drivers.
+// (docs/spec/documents.md, section 9). It also renders and updates the CI workflow that runs them. The commands init and create
+// write the results; this package writes no files and runs nothing.
 //
 // Optional fields appear as comments, so that every field that is written has a value worth keeping.
 package scaffold
@@ -130,7 +131,8 @@ func (e Environment) YAML() string {
 // A Project is a new Project document. Empty fields are left to the defaults.
 type Project struct {
 	Name, WriteFormat, EnvironmentsPath string
-	// The templates hold {environment}; the candidate's also {id} and {operation}.
+	// Desired, Observed and Candidate are templates of branch names with the placeholder {environment}. Candidate may also use {id} and
+	// {operation}.
 	Desired, Observed, Candidate string
 	// Unmanaged holds the patterns of directories that have no Unit on purpose.
 	Unmanaged []string

@@ -15,7 +15,7 @@ import (
 // A TerraformUnit is the Unit of an existing Terraform root module. Empty fields are omitted from the document.
 type TerraformUnit struct {
 	Environment, Name, SourcePath string
-	// Existing makes the first deployment check that it changes nothing.
+	// Existing sets spec.existing, which blocks the first deployment if its plan has unreviewed changes.
 	Existing bool
 	// Inputs are patterns below SourcePath; nil selects all files.
 	Inputs []string
@@ -32,7 +32,7 @@ type TerraformUnit struct {
 	Variables    []Variable
 	DependsOn    []string
 	RemoteStates []RemoteState
-	// Outputs are observed. OtherOutputs are listed in a comment.
+	// Outputs become terraform.observeOutputs. OtherOutputs are the module's remaining outputs, which a comment offers to the user.
 	Outputs, OtherOutputs []string
 }
 
@@ -201,9 +201,12 @@ func producerOf(environment, unit string) (key, fields string) {
 	return environment + "/" + unit, "environment: " + scalar(environment) + ", unit: " + scalar(unit)
 }
 
-// Inputs returns the entries of spec.inputs that refer to the producer's Receipt. The revision creates the dependency even if all
-// outputs are sensitive. It also makes the consumer's plan approximate while the producer has pending changes, which the data source
-// cannot see yet.
+// Inputs returns the entries of spec.inputs that make the consumer depend on the producer: one for the producer's source revision, and
+// one per output.
+//
+// The entry for the revision creates the dependency even if all outputs are sensitive and so cannot be referenced. It also affects
+// plans. terraform_remote_state reads the state as it is now, without the producer's pending changes. While there are such changes, the
+// reference marks the consumer's plan as approximate.
 func (s RemoteState) Inputs() []string {
 	key, producer := producerOf(s.Environment, s.Unit)
 	fallback := ""

@@ -10,8 +10,15 @@ import (
 	"text/template"
 )
 
-// A Workflow is the CI workflow of a Project. It repeats its steps in every job, because Gitea 1.25 rejects YAML anchors across
-// jobs. Package action describes how the jobs start each other.
+// A Workflow is the CI workflow of a Project, for GitHub Actions or the compatible runners of Gitea and Forgejo. It has these jobs:
+//
+//   - check plans pull requests and checks for drift.
+//   - route starts the first stage that has work, or checks a manual run.
+//   - plan-promotion plans a promotion for its approvers. It exists only if an environment takes promotions.
+//   - One job per stage deploys that stage's environments, and then starts the next stage that has work.
+//
+// A stage is a group of environments that are deployed at the same time. The workflow repeats its steps in every job, because Gitea 1.25
+// rejects YAML anchors across jobs. Package action implements the steps.
 type Workflow struct {
 	// Branch is the branch that is deployed.
 	Branch string
@@ -32,14 +39,15 @@ type Workflow struct {
 	Layout
 	// Leases reports that effect leases keep concurrent runs apart.
 	Leases bool
-	// Action is the one that the user chose. The zero value keeps the existing file's, or else selects that of this release.
+	// Action is the version of the gitopsctr Action that the user chose. With the zero value, an update keeps the existing file's
+	// version, and a new file gets that of this binary's release.
 	Action Action
 
-	// host selects the host variant even if no Unit needs it.
+	// host selects the variant of the Action that runs directly on the runner, even if no Unit needs it.
 	host bool
 	// tests maps the ID of each generated job to the team's own jobs that it waits for.
 	tests map[string][]string
-	// passesNext keeps the job output next, which the team's jobs may read from an earlier release's file.
+	// passesNext keeps the job output next. Earlier releases wrote it, and one of the team's own jobs still reads it.
 	passesNext bool
 }
 

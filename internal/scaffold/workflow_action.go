@@ -10,7 +10,8 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// An Action is a published version of the gitopsctr Action, as a step's "uses" names it.
+// An Action is a published version of the gitopsctr Action, as a step's "uses" names it. Each version has two variants: OWNER/REPO@REF
+// runs in a container, and OWNER/REPO/host@REF runs directly on the runner, where it can use the runner's tools and logins.
 type Action struct {
 	// repository is "OWNER/REPO". Gitea also takes a URL, and an existing file may name a directory, which has no ref.
 	repository, ref string
@@ -90,7 +91,8 @@ func generatedStep(job *yaml.Node) *yaml.Node {
 	return nil
 }
 
-// deliversStage reports whether a step has the inputs of a generated deployment.
+// deliversStage reports whether a step is the generated step that deploys a stage. It has the operation deliver or, in the file of an
+// earlier release, stale in its input fail-on.
 func deliversStage(step *yaml.Node) bool {
 	return textOf(field(step, "with", "operation")) == "deliver" || strings.Contains(textOf(field(step, "with", "fail-on")), "stale")
 }

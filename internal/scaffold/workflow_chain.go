@@ -6,9 +6,13 @@ import (
 	"strings"
 )
 
-// A job starts a later stage through an output that is named after the stage's job and has the value "start". The runner drops an
-// output that contains a secret or a line of one, so the value is neither an environment's name nor JSON. It is derived from the
-// Action's output next, because an update may keep an Action that is older than this binary.
+// Stages start each other through job outputs. The gitopsctr step sets its output next to the position of the stage that may start,
+// such as 2. The job turns that into an output that is named after the stage's job, such as deploy-prod: start. The condition of
+// deploy-prod looks for this output in the jobs that it needs.
+//
+// The value is the fixed word "start", because the runner drops a job output that contains a secret or a line of one. That could
+// happen to an environment's name or to JSON. The workflow does the translation, and not the Action, because an updated file may
+// keep a version of the Action that is older than this binary.
 
 // A stage is a job that deploys environments.
 type stage struct {
@@ -42,8 +46,8 @@ type output struct {
 	Value expression
 }
 
-// outputs returns the outputs of a job that may start the stages. Unused ones are empty, so that the jobs of a matrix do not
-// overwrite each other's.
+// outputs returns the outputs with which a job starts one of the given stages. The outputs for the other stages evaluate to "". All jobs
+// of a matrix share their outputs, and an empty value does not overwrite the value of another job.
 func (w Workflow) outputs(stages []stage) (outputs []output) {
 	if w.passesNext {
 		outputs = append(outputs, output{"next", expression{"steps.gitopsctr.outputs.next"}})
@@ -61,7 +65,8 @@ func (w Workflow) outputs(stages []stage) (outputs []output) {
 // isStarted returns the condition that one of a job's needs started the stage with this ID.
 func isStarted(id string) string { return "contains(needs.*.outputs." + id + ", 'start')" }
 
-// StartedEnvironments returns the list for a stage's matrix.
+// StartedEnvironments returns the expression for a stage's matrix: the environments that the starting job listed in its output. If the
+// runner dropped that output, the expression falls back to all environments of the stage.
 func (j job) StartedEnvironments() expression {
 	return expression{
 		"fromJSON(format('[{0}]', join(needs.*.outputs." + j.ID + "-environments, '')",
@@ -73,14 +78,17 @@ const (
 	// isUrgent is the condition that is true for the manual operations that do not need the team's tests.
 	isUrgent     = `contains(fromJSON('["rollback", "hold", "recover", "status"]'), inputs.operation)`
 	urgentRemark = "The operations in this list deploy nothing from the branch, so they run even if a test failed."
-	// nothingFailed replaces a job's default condition, which would skip it after any skipped job, even an indirect need.
+	// nothingFailed replaces the default condition success(). That would skip a job whenever a direct or indirect need was skipped, as
+	// every stage without work is.
 	nothingFailed = "!failure() && !cancelled()"
-	// needsResults identifies the step that checks the results of a stage's needs.
+	// needsResults is the expression for the results of a job's needs. An update recognizes the step of job.StopIf by it.
 	needsResults = "needs.*.result"
 )
 
-// waitFor sets the conditions of a stage's job, and adds the team's tests to its needs. A failure skips the job, so that no approver
-// is asked. A cancelled job or a skipped test fails it instead, because the run could otherwise succeed without deploying.
+// waitFor adds the team's test jobs to the needs of a stage's job, and sets the conditions under which the stage does not deploy.
+//
+// If a needed job failed, j.If skips the stage, so that no approver is asked. If a needed job was cancelled or a test was skipped,
+// j.StopIf fails the stage in its first step. Skipping it in these cases could let the run succeed although nothing was deployed.
 func (j *job) waitFor(tests []string) {
 	j.Needs = append(j.Needs, tests...)
 	notPassed := []string{"contains(" + needsResults + ", 'failure')", "contains(" + needsResults + ", 'cancelled')"}

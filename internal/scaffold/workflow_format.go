@@ -22,7 +22,7 @@ func joined(operator string, terms []string) expression {
 	return e
 }
 
-// and appends another expression in brackets.
+// and returns the expression "e && (other)".
 func (e expression) and(other expression) expression {
 	group := slices.Clone(other)
 	for i := 1; i < len(group); i++ {

@@ -22,17 +22,18 @@ type job struct {
 	Environment  string
 	Environments []string
 	Needs        []string
-	// If starts the job, and Remark explains it. StopIf fails the job before its other steps.
+	// If is the job's condition, and Remark the comment above it. StopIf is the condition of a first step that fails the job.
 	If, StopIf expression
 	Remark     string
 	Outputs    []output
 	Steps      []setupStep
-	// Secrets are keyed by variable.
+	// Secrets holds the expressions that pass repository secrets to the job, by the name of the environment variable.
 	Secrets map[string]expression
 	// Permissions are YAML entries, in addition to the job's fixed ones.
 	Permissions []string
 	// CachedDocuments are the arguments of hashFiles that select the documents, or "" if the job has no cache.
-	CachedDocuments  string
+	CachedDocuments string
+	// Promoted reports that a stage has a promotion target. Matrix reports that the job has several environments.
 	Promoted, Matrix bool
 }
 
@@ -73,8 +74,8 @@ func (w workflowData) Check() job {
 	return j
 }
 
-// Jobs returns one job per stage. Each job needs all earlier stages, because any of them may start it. It also needs the tests of
-// those stages directly, because a stage may be skipped.
+// Jobs returns one job per stage. Each job needs all earlier stages, because any of them may start it. It also needs the tests that
+// those stages wait for. A stage without work is skipped, so waiting for the stage does not prove that its tests passed.
 func (w workflowData) Jobs() (jobs []job) {
 	stages := w.stages()
 	earlier := []string{routeJob}
@@ -130,7 +131,8 @@ func (w workflowData) newJob(id, selector string, environments []string) job {
 	return j
 }
 
-// secrets returns the value of each secret variable. It is empty unless the conditions hold and the selected environment uses it.
+// secrets returns the expression for each secret variable that the environments use. The expression yields the repository secret only
+// if the conditions hold and the environment that selector chooses uses the variable. Otherwise it yields "".
 func (w workflowData) secrets(selector string, environments, conditions []string) map[string]expression {
 	values := map[string]expression{}
 	for _, variable := range w.needs(environments...).Secrets {

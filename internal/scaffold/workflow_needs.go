@@ -27,6 +27,7 @@ type Needs struct {
 	Downloads bool
 }
 
+// with returns the union of two Needs. For Packages, "write" sorts after "read" and so wins.
 func (n Needs) with(other Needs) Needs {
 	return Needs{n.Host || other.Host, slices.Concat(n.Toolchains, other.Toolchains), slices.Concat(n.Secrets, other.Secrets),
 		slices.Concat(n.Clouds, other.Clouds), max(n.Packages, other.Packages), n.Downloads || other.Downloads}
@@ -51,8 +52,8 @@ type WorkflowUnit struct {
 
 // NewWorkflow returns the stages and needs of environments whose sources are in tree.
 func NewWorkflow(tree driver.Tree, drivers driver.Registry, environments []WorkflowEnvironment) Workflow {
-	nodes := map[string]*UnitNode{}
-	own := map[*UnitNode]Needs{}
+	nodes := map[string]*UnitNode{} // by resource.ExternalName
+	own := map[*UnitNode]Needs{}    // the needs of each single node
 	for _, env := range environments {
 		// This node stands for the environment itself, which may have no Unit yet.
 		nodes[env.Name] = &UnitNode{Environment: env.Name}
@@ -65,6 +66,26 @@ func NewWorkflow(tree driver.Tree, drivers driver.Registry, environments []Workf
 			own[node] = needsOf(tree, drivers, u.AuthoredUnit)
 		}
 	}
+	linkProducers(nodes, environments)
+	w := Workflow{Stages: Stages(slices.Collect(maps.Values(nodes))), Needs: map[string]Needs{}}
+	for _, name := range slices.Sorted(maps.Keys(nodes)) {
+		node := nodes[name]
+		w.Needs[node.Environment] = w.Needs[node.Environment].with(own[node])
+	}
+	for _, env := range environments {
+		if env.Promoted {
+			w.Promoted = append(w.Promoted, env.Name)
+		}
+		// fromOutput reads a secret from the producer's state, so the consumer's job needs the producer's tools and access too.
+		for _, producer := range env.externalOutputProducers() {
+			w.Needs[env.Name] = w.Needs[env.Name].with(own[nodes[producer]])
+		}
+	}
+	return w
+}
+
+// linkProducers sets the Producers of the Units' nodes. It ignores producers that have no node.
+func linkProducers(nodes map[string]*UnitNode, environments []WorkflowEnvironment) {
 	for _, env := range environments {
 		for name, u := range env.Units {
 			node := nodes[resource.ExternalName(env.Name, name)]
@@ -75,25 +96,18 @@ func NewWorkflow(tree driver.Tree, drivers driver.Registry, environments []Workf
 			}
 		}
 	}
-	w := Workflow{Stages: Stages(slices.Collect(maps.Values(nodes))), Needs: map[string]Needs{}}
-	for _, name := range slices.Sorted(maps.Keys(nodes)) {
-		node := nodes[name]
-		w.Needs[node.Environment] = w.Needs[node.Environment].with(own[node])
-	}
-	for _, env := range environments {
-		if env.Promoted {
-			w.Promoted = append(w.Promoted, env.Name)
-		}
-		for _, name := range slices.Sorted(maps.Keys(env.Units)) {
-			// The consumer's job opens the state of a fromOutput producer.
-			for _, producer := range resource.OutputProducers(env.Units[name].Kind, env.Units[name].Spec) {
-				if resource.IsExternal(producer) {
-					w.Needs[env.Name] = w.Needs[env.Name].with(own[nodes[producer]])
-				}
+}
+
+// externalOutputProducers returns the Units of other environments that the environment's Units read with fromOutput.
+func (env WorkflowEnvironment) externalOutputProducers() (producers []string) {
+	for _, name := range slices.Sorted(maps.Keys(env.Units)) {
+		for _, producer := range resource.OutputProducers(env.Units[name].Kind, env.Units[name].Spec) {
+			if resource.IsExternal(producer) {
+				producers = append(producers, producer)
 			}
 		}
 	}
-	return w
+	return producers
 }
 
 // needsOf returns the tools, secrets and permissions that one Unit requires of its job.
@@ -106,7 +120,7 @@ func needsOf(tree driver.Tree, drivers driver.Registry, u *resource.AuthoredUnit
 	n = accessOf(tree, dir, u)
 	n.Host = n.Host || programs.ReadsHome
 	for _, p := range programs.Named {
-		// The image has OpenTofu. Terraform should be pinned, and is then downloaded.
+		// The container image includes OpenTofu, and gitopsctr downloads a pinned version of Terraform. Other programs need the runner.
 		runsInContainer := p.Name == string(openTofuTool) || p.Name == string(terraformTool)
 		n.Host = n.Host || !runsInContainer
 		n.Toolchains = append(n.Toolchains, toolchainsOf(tree, dir, p)...)

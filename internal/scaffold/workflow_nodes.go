@@ -10,7 +10,8 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// These functions edit YAML trees, which keep comments. They accept nil for a missing node.
+// These functions read and edit yaml.Node trees, which keep the comments of a workflow file. Most accept nil for a missing node. The
+// Content of a mapping alternates keys and values, so entry i has its key at 2*i and its value at 2*i+1.
 
 // parseNode returns the root of a text that is known to be a valid mapping.
 func parseNode(text string) *yaml.Node {
@@ -91,9 +92,12 @@ func overlay(to, from *yaml.Node, last string) {
 		key, value := from.Content[2*i], from.Content[2*i+1]
 		at := slices.Index(keys(to), name)
 		switch {
-		case at < 0 && (value.Kind != yaml.MappingNode || len(value.Content) > 0):
-			to.Content = slices.Insert(to.Content, 2*slices.Index(append(keys(to), last), last), key, value)
-		case at < 0: // an empty mapping is not added
+		case at < 0:
+			isEmptyMapping := value.Kind == yaml.MappingNode && len(value.Content) == 0
+			if !isEmptyMapping {
+				before := slices.Index(append(keys(to), last), last)
+				to.Content = slices.Insert(to.Content, 2*before, key, value)
+			}
 		case value.Kind == yaml.MappingNode && field(to, name).Kind == yaml.MappingNode:
 			overlay(field(to, name), value, "")
 		case sameValue(field(to, name), value) && !hasComment(value):

@@ -57,8 +57,10 @@ type UnitNode struct {
 	Producers   []*UnitNode
 }
 
-// Stages groups the environments in the order of deployment: producers before their consumers, and otherwise by tier. An
-// environment appears again if some of its Units had to wait for a later one. Environments in a cycle form the last stage.
+// Stages groups the environments in the order of deployment: producers before their consumers, and otherwise by tier.
+//
+// An environment appears again if some of its Units had to wait for a later one. For example, if prod/app reads shared/network and
+// shared/dns reads prod/app, the stages are shared, prod and shared again. Environments whose Units form a cycle are the last stage.
 func Stages(units []*UnitNode) (groups [][]string) {
 	pending := map[*UnitNode]bool{}
 	exported := map[*UnitNode]bool{} // Units that another environment reads
@@ -83,16 +85,16 @@ func Stages(units []*UnitNode) (groups [][]string) {
 	return groups
 }
 
-// deployable reports for each pending Unit whether a run of its environment alone would deploy it.
+// deployable reports for each pending Unit whether a run of its environment alone would deploy it. That is the case if each of its
+// pending producers is in the same environment, and is deployable too.
 func deployable(pending map[*UnitNode]bool) map[*UnitNode]bool {
 	ready := map[*UnitNode]bool{}
 	var visit func(u *UnitNode) bool
 	visit = func(u *UnitNode) bool {
 		if _, known := ready[u]; !known {
-			ready[u] = false // ends a cycle
-			ready[u] = !slices.ContainsFunc(u.Producers, func(p *UnitNode) bool {
-				return pending[p] && (p.Environment != u.Environment || !visit(p))
-			})
+			ready[u] = false // a cycle that leads back here ends the recursion
+			blocks := func(p *UnitNode) bool { return pending[p] && (p.Environment != u.Environment || !visit(p)) }
+			ready[u] = !slices.ContainsFunc(u.Producers, blocks)
 		}
 		return ready[u]
 	}
@@ -102,8 +104,9 @@ func deployable(pending map[*UnitNode]bool) map[*UnitNode]bool {
 	return ready
 }
 
-// nextStage returns the environments to deploy next. The candidates are those that can be deployed in full, or far enough to unblock
-// another environment. It takes the candidates of the lowest tier, and prefers those that can be deployed in full.
+// nextStage returns the environments to deploy next. ready is the result of deployable, and exported holds the Units that another
+// environment reads. An environment is a candidate if all its pending Units are ready, or if an exported one is, which unblocks another
+// environment. It takes the candidates of the lowest tier, and among them prefers those whose Units are all ready.
 func nextStage(ready, exported map[*UnitNode]bool) []string {
 	waits := map[string]bool{}
 	unblocks := map[string]bool{}

@@ -10,20 +10,20 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// A test is a job of the team that a stage waits for. If the test itself needs an earlier stage, the forge skips it whenever that
-// stage has no work, and the later stage would get a commit that the test has never passed. An update therefore writes the needs
-// and the condition of such a test.
+// A test is one of the team's own jobs that a stage waits for. A test between two stages needs special care. Suppose that smoke needs
+// deploy-dev, and deploy-prod needs smoke. If dev has no work, the forge skips deploy-dev and therefore smoke, so the commit could
+// reach prod untested. An update therefore rewrites the needs and the condition of smoke, so that it also runs when only prod has work.
 
 // runTestsBetweenStages makes each test that follows a stage also run when a later stage has work.
 func (u *update) runTestsBetweenStages(jobs *yaml.Node) error {
 	stages := u.stages()
-	var direct, tests []string
+	var directNeeds, allNeeds []string // of any stage
 	for _, s := range stages {
-		direct = append(direct, scalars(field(jobs, s.id, "needs"))...)
-		tests = append(tests, ancestors(jobs, s.id)...)
+		directNeeds = append(directNeeds, scalars(field(jobs, s.id, "needs"))...)
+		allNeeds = append(allNeeds, ancestors(jobs, s.id)...)
 	}
 	for _, id := range u.team {
-		if !slices.Contains(tests, id) {
+		if !slices.Contains(allNeeds, id) {
 			continue
 		}
 		job := field(jobs, id)
@@ -32,18 +32,17 @@ func (u *update) runTestsBetweenStages(jobs *yaml.Node) error {
 			return fmt.Errorf("the job %s needs a stage that waits for it, because a stage also needs the earlier stages and their tests", id)
 		}
 		own := ownCondition(textOf(field(job, "if")))
-		if own != "" && slices.Contains(direct, id) {
+		if own != "" && slices.Contains(directNeeds, id) {
 			u.warnings = append(u.warnings, "the job "+id+" has its own condition; if that skips it, the stages that need it deploy nothing")
 		}
-		last := -1
-		for i, s := range stages {
-			if slices.Contains(before, s.id) {
-				last = i
-			}
+		last := lastStageAmong(stages, before)
+		if last < 0 {
+			continue // the test runs before all stages
 		}
-		if last < 0 || statusFunction.MatchString(own) { // such a condition already says what to do after a skipped job
-			continue
+		if statusFunction.MatchString(own) {
+			continue // with always() or the like, the team has decided what happens after a skipped job
 		}
+		// The test must need every job that can start a later stage, because its condition reads their outputs.
 		starters := []string{routeJob}
 		for _, s := range stages[:last+1] {
 			starters = append(starters, s.id)
@@ -58,7 +57,18 @@ func (u *update) runTestsBetweenStages(jobs *yaml.Node) error {
 	return nil
 }
 
-// testCondition returns the condition under which a test runs: after the stage that it tests, or when a later stage has work.
+// lastStageAmong returns the index of the last stage whose job is among ids, or -1.
+func lastStageAmong(stages []stage, ids []string) int {
+	for i, s := range slices.Backward(stages) {
+		if slices.Contains(ids, s.id) {
+			return i
+		}
+	}
+	return -1
+}
+
+// testCondition returns the condition under which a test runs. The team's jobs that it needs must have succeeded. In addition, either
+// the tested stage has just deployed, or a later stage has work and the run is not an urgent operation such as a rollback.
 func (u *update) testCondition(job *yaml.Node, tested stage, later []stage) expression {
 	condition := expression{nothingFailed}
 	for _, need := range scalars(field(job, "needs")) {

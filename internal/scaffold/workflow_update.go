@@ -12,7 +12,10 @@ import (
 )
 
 // Update renders the workflow and keeps the team's edits to the existing file, which may be empty or come from an earlier release.
-// Only the keys that connect the jobs are always replaced. It returns the existing text if that is up to date.
+// "The team" are the users who own the file: they may have added jobs, steps and settings, and changed generated values.
+//
+// Update renders a fresh workflow and copies those edits into it. Only the keys that connect the jobs, such as needs, if and outputs, are
+// always generated anew. It returns the existing text if that is up to date.
 func (w Workflow) Update(existing []byte) (text []byte, warnings []string, err error) {
 	var before, after map[string]any
 	if err := yaml.Unmarshal(existing, &before); err != nil {
@@ -40,7 +43,8 @@ func (w Workflow) Update(existing []byte) (text []byte, warnings []string, err e
 	return text, append(u.warnings, u.actionWarnings()...), nil
 }
 
-// An update is a Workflow that is adjusted to an existing file.
+// An update is one run of Workflow.Update. Its Workflow is adjusted to the existing file, and so has that file's Action, order of stages
+// and tests. Merging modifies YAML trees, so the methods parse the existing text again whenever they need a tree of their own.
 type update struct {
 	Workflow
 	existing string
@@ -49,7 +53,8 @@ type update struct {
 	replacesAction bool
 	// team lists the team's own jobs in the existing file.
 	team []string
-	// templates lists the stages of the existing file, the removed ones first. A new stage copies its settings from the first.
+	// templates lists the stage jobs of the existing file, the removed ones first. A new stage copies the team's settings and steps from
+	// the first, so that a renamed stage keeps them.
 	templates []string
 	warnings  []string
 }
@@ -122,7 +127,7 @@ func (u *update) classify(jobs *yaml.Node) {
 			if isStage {
 				keptStages = append(keptStages, id)
 			}
-		case isStage, step != nil && (id == "manual" || id == promotionJob):
+		case isStage, step != nil && (id == "manual" || id == promotionJob): // earlier releases generated the job manual
 			if isStage {
 				removedStages = append(removedStages, id)
 			}
@@ -143,9 +148,10 @@ func (u *update) carrySettings(fresh *yaml.Node) {
 	if len(old.Content) > 0 && strings.HasPrefix(old.Content[0].HeadComment, "# Plans pull requests") {
 		old.Content[0].HeadComment = ""
 	}
+	// The inputs of a manual run are generated, so their old definitions must not override the new ones.
 	form := field(old, "on", "workflow_dispatch", "inputs")
 	remove(form, "operation", "environment", "from", "revision", "unit", "uid")
-	remove(field(form, "stack"), "description") // both list the operations that use them
+	remove(field(form, "stack"), "description") // these two descriptions list operations, which may have changed
 	remove(field(form, "reason"), "description")
 	remove(field(old, "env"), "GITOPSCTR_STAGES")
 	remove(old, "jobs")
@@ -211,22 +217,29 @@ func (u *update) carryJob(job, workflow *yaml.Node, source string) {
 	if oldStep == nil {
 		return
 	}
+	// Keep only the permissions that the team added.
 	permissions := cmp.Or(field(old, "permissions"), field(workflow, "permissions"))
 	remove(permissions, "contents", "pull-requests", "issues", "actions")
 	if textOf(field(job, "permissions", "packages")) == "write" {
 		remove(permissions, "packages")
 	}
 	overlay(field(job, "permissions"), permissions, "")
+	u.removeGeneratedSecrets(field(old, "env"), field(oldStep, "env"))
+	remove(field(step, "env"), keys(field(old, "env"))...) // a step's variables would hide the team's values in the job
+	field(job, "steps").Content = u.mergeSteps(stepsOf(job), stepsOf(old), step, oldStep)
+	remove(old, "needs", "if", "strategy", "outputs", "concurrency", "permissions", "steps")
+	overlay(job, old, "steps")
+}
+
+// removeGeneratedSecrets removes the generated entries for secrets from env mappings of the existing file, so that they do not
+// override the fresh ones. Entries that the team has changed stay.
+func (u *update) removeGeneratedSecrets(envs ...*yaml.Node) {
 	for _, variable := range u.needs(u.environments()...).Secrets {
 		generated := regexp.MustCompile(`(?s)^\$\{\{ (.*\s&& )?secrets\.` + regexp.QuoteMeta(secretName(variable)) + `( \|\| '')? \}\}$`)
-		for _, env := range []*yaml.Node{field(old, "env"), field(oldStep, "env")} {
+		for _, env := range envs {
 			if generated.MatchString(textOf(field(env, variable))) {
 				remove(env, variable)
 			}
 		}
 	}
-	remove(field(step, "env"), keys(field(old, "env"))...) // they would hide the team's values
-	field(job, "steps").Content = u.mergeSteps(stepsOf(job), stepsOf(old), step, oldStep)
-	remove(old, "needs", "if", "strategy", "outputs", "concurrency", "permissions", "steps")
-	overlay(job, old, "steps")
 }

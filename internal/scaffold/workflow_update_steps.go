@@ -10,11 +10,13 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// mergeSteps returns the old steps of a job, with the fresh ones in place of their counterparts or inserted in order. action and
-// oldAction are the two steps that run gitopsctr.
+// mergeSteps merges the freshly generated steps of a job into the steps that it has in the existing file. The old steps keep their order,
+// so the team's own steps stay where they are. A fresh step is merged with its old counterpart or, if it has none, inserted after the
+// previous fresh step. action and oldAction are the steps in fresh and old that run gitopsctr.
 func (u *update) mergeSteps(fresh, old []*yaml.Node, action, oldAction *yaml.Node) []*yaml.Node {
+	// The step that checks the needs is always generated anew.
 	merged := slices.DeleteFunc(slices.Clone(old), checksNeeds)
-	at := 0
+	at := 0 // the position after the previous fresh step
 	for _, step := range fresh {
 		i := slices.Index(merged, oldAction)
 		if step != action {
@@ -67,7 +69,7 @@ func mergeSetup(step, old *yaml.Node) *yaml.Node {
 		*field(old, "uses") = *uses
 	}
 	if field(old, "name") == nil {
-		old.Content = slices.Concat(step.Content[:2], old.Content)
+		old.Content = slices.Concat(step.Content[:2], old.Content) // the name is the first entry of a generated step
 	}
 	if sameValue(step, old) {
 		return withEdits(step, old)
@@ -76,7 +78,7 @@ func mergeSetup(step, old *yaml.Node) *yaml.Node {
 	return old
 }
 
-// keepVersions gives a job's steps the versions that the team pinned or raised.
+// keepVersions gives the generated steps of a job the versions of their actions that the team pinned or raised in the existing file.
 func (u *update) keepVersions(job *yaml.Node) {
 	for _, step := range stepsOf(job) {
 		uses := field(step, "uses")
@@ -85,17 +87,20 @@ func (u *update) keepVersions(job *yaml.Node) {
 		if uses == nil || old == nil {
 			continue
 		}
-		if step == generatedStep(job) { // its ref is chosen already
-			if old[1] == ref {
-				uses.LineComment = old[2]
+		oldRef, oldComment := old[1], old[2]
+		if step == generatedStep(job) { // newUpdate has chosen the ref of the gitopsctr Action, so only its comment is kept
+			if oldRef == ref {
+				uses.LineComment = oldComment
 			}
 			continue
 		}
 		var major, oldMajor int
 		_, _ = fmt.Sscanf(ref, "v%d", &major) // a ref without a version counts as 0
-		if _, err := fmt.Sscanf(old[1]+"@", "v%d@", &oldMajor); err != nil || oldMajor > major {
-			uses.Value = name + "@" + old[1]
-			uses.LineComment = old[2]
+		_, err := fmt.Sscanf(oldRef+"@", "v%d@", &oldMajor)
+		isPinned := err != nil // the ref is more than a major version, such as v4.1.0 or a commit
+		if isPinned || oldMajor > major {
+			uses.Value = name + "@" + oldRef
+			uses.LineComment = oldComment
 		}
 	}
 }
@@ -112,12 +117,14 @@ func checksNeeds(step *yaml.Node) bool {
 	return textOf(field(step, "run")) == "exit 1" && strings.Contains(textOf(field(step, "if")), needsResults)
 }
 
-// isOwnStep reports whether a step handles a cache or an artifact of gitopsctr.
+// isOwnStep reports whether a step is a generated one for a cache or an artifact, whose key or name starts with gitopsctr-. Artifacts
+// named gitopsctr-plan-… do not count: the team adds that step by following the example for pull requests from forks.
 func isOwnStep(step *yaml.Node) bool {
 	return strings.HasPrefix(textOf(cmp.Or(field(step, "with", "key"), field(step, "with", "name"))), "gitopsctr-") &&
-		!strings.HasPrefix(textOf(field(step, "with", "name")), "gitopsctr-plan-") // the example for forks adds this one
+		!strings.HasPrefix(textOf(field(step, "with", "name")), "gitopsctr-plan-")
 }
 
+// sameStep reports whether two steps are counterparts: they have the same action or command and the same role, whatever their versions.
 func sameStep(a, b *yaml.Node) bool {
 	sameCommand := actionOf(a) == actionOf(b) && textOf(field(a, "run")) == textOf(field(b, "run"))
 	return sameCommand && isOwnStep(a) == isOwnStep(b) && checksNeeds(a) == checksNeeds(b)
