@@ -24,20 +24,20 @@ type Event struct {
 	Ref string
 	// Forced reports a force-push.
 	Forced bool
-	// Proposal is the pull request of the payload.
+	// Proposal is the event's pull request. For a comment, it is looked up on the forge, and lookupErr is the error of that.
 	Proposal Proposal
 	// PullRequest is the number of the event's pull request, 0 for none; HeadSHA is its newest commit.
 	PullRequest int
 	HeadSHA     string
 	// MergeBase is the merge base of the pull request, if the payload has it.
 	MergeBase string
-	// Candidate is the change that the event is about to merge.
+	// Candidate holds the head and base of the pull request or merge group.
 	Candidate gate.CandidateCheck
 	// APIURL is the base of the forge's REST API.
 	APIURL string
 	// RunID and Attempt identify the workflow run. Later runs have higher IDs.
 	RunID, Attempt int64
-	// Run is the run that a workflow_run event is about.
+	// Run is the other run whose progress triggered a workflow_run event.
 	Run WorkflowRun
 	// Closed reports a closed pull request, and Deleted a push that deleted its branch or tag.
 	Closed, Deleted bool
@@ -46,20 +46,21 @@ type Event struct {
 	// Form holds the inputs of a manual run.
 	Form form
 
-	lookupErr error // from looking up the Proposal on the forge
+	lookupErr error
 }
 
 // A WorkflowRun is the run that triggered a workflow_run event.
 type WorkflowRun struct {
 	ID, Attempt                    int64
 	HeadOwner, HeadBranch, HeadSHA string
-	// HeadRepository is where the commit comes from, Repository where the run was; both "owner/name".
+	// HeadRepository is the repository of the commit, and Repository the one in which the run took place. Both are "owner/name".
 	HeadRepository, Repository string
 	// Event is that run's trigger.
 	Event string
 }
 
-// deployedBranch is the branch whose pull requests the event delivers.
+// deployedBranch returns the branch that the run deploys from: the branch that it runs on, or else the base of its pull request, or else
+// the default branch.
 func (e Event) deployedBranch() string {
 	if branch, ok := strings.CutPrefix(e.Ref, "refs/heads/"); ok {
 		return branch
@@ -67,8 +68,8 @@ func (e Event) deployedBranch() string {
 	return cmp.Or(e.Candidate.BaseRef, e.DefaultBranch)
 }
 
-// behindWarning returns a warning if a pull request is behind its base and has no merge commit, as on Gitea and Forgejo. Otherwise it
-// returns "".
+// behindWarning returns a warning if the plan of a pull request would seem to revert newer commits of its base, and otherwise "". GitHub
+// runs a pull request on a merge with its base, so that cannot happen there. Gitea and Forgejo run it on its head.
 func (e Event) behindWarning() string {
 	base := e.Candidate
 	baseMoved := e.MergeBase != "" && base.Base != "" && e.MergeBase != base.Base
@@ -197,8 +198,8 @@ func (e Event) defaults() ([]params.Operation, error) {
 	return nil, &InputError{"operation", fmt.Sprintf("is empty, and the event %q has no default operation", e.Name), cmp.Or(fix, "set it")}
 }
 
-// idleReason returns the reason to skip this event, or "". byEvent reports that the operations are the event's defaults. After a push,
-// those run only on the source branch, whereas explicit operations run on any.
+// idleReason returns the reason why the step has nothing to do on this event, or "". byEvent reports that the input operation is empty,
+// so that the operations are the event's defaults. A push then deploys only the source branch, whereas a named operation runs on any.
 func (e Event) idleReason(operations []params.Operation, byEvent bool, sourceBranch string) string {
 	follows := cmp.Or(strings.TrimPrefix(sourceBranch, "refs/heads/"), e.DefaultBranch)
 	branch, isBranch := strings.CutPrefix(e.Ref, "refs/heads/")

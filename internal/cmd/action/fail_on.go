@@ -20,14 +20,16 @@ type FailOn struct {
 func (in inputs) failOn() (f FailOn) {
 	outcomes := map[string]*bool{"failed": new(bool), "unpublished": &f.Unpublished, "stuck": &f.Stuck, "waiting": &f.Waiting,
 		"stale": &f.Stale, "drift": &f.Drift, "destroy": &f.Destroy, "unplanned": &f.Unplanned}
+	// A verify that the user did not name follows the step's converge, which is the operation that "destroy" is meant for.
 	followsConverge := in.op == params.Verify && in.get("operation") != string(params.Verify)
+	checksPlans := params.Named("plan-check").InputOf(in.op)
 	for _, name := range in.names("fail-on", cmp.Or(in.text("fail-on"), params.Named("fail-on").Default)) {
 		problem := fmt.Sprintf("has the element %q", name)
 		unused := fmt.Sprintf("%s, which the operation %s does not use", problem, in.op)
 		switch {
 		case outcomes[name] == nil:
 			in.fail("fail-on", problem, "use failed, unpublished, stuck, stale, waiting, drift, destroy and unplanned, separated by commas")
-		case name == "destroy" && !params.Named("plan-check").InputOf(in.op) && !followsConverge:
+		case name == "destroy" && !checksPlans && !followsConverge:
 			in.fail("fail-on", unused, "it is for plan and the operations that deploy")
 		case name == "unplanned" && in.op != params.Plan:
 			in.fail("fail-on", unused, "it is for plan")

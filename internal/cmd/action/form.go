@@ -10,7 +10,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 )
 
-// A form holds the inputs of a manual run of the generated workflow, by name. Other events have an empty one.
+// A form holds the values that the user entered to start a manual run of the generated workflow (its workflow_dispatch inputs), by name.
+// Other events have an empty form. The form's operations and fields differ from those of the Action, so its methods translate it into
+// presets: the operation reapply, for example, becomes a reconcile with the input reapply.
 type form map[string]string
 
 const (
@@ -76,7 +78,7 @@ func (f form) check() error {
 	return nil
 }
 
-// A preset describes one operation by input values that override those of the step.
+// A preset is one operation that route or deliver runs, described as inputs of the Action. Its values override the step's own inputs.
 type preset map[string]string
 
 // deployment returns the operations of the job that changes an environment.
@@ -86,7 +88,8 @@ func (f form) deployment(environment string) []preset {
 	case "":
 		p["operation"] = string(params.Converge)
 	case "promote":
-		// Whatever the policy says, the approvers have seen only the plan of the promotion.
+		// Publish the recorded promotion, and then converge. The approvers have seen only that plan, so the converge must not do more,
+		// whatever the environment's policy says.
 		p["operation"] = string(params.Converge)
 		p["units"] = ""
 		p["reviewed-plan"] = "require"
@@ -118,7 +121,8 @@ func (f form) deployment(environment string) []preset {
 
 // preview returns the read-only operations that run before anyone is asked to approve the deployment.
 func (f form) preview() []preset {
-	p := f.deployment(strings.TrimSuffix(f["environment"], allStages))[0]
+	environment := strings.TrimSuffix(f["environment"], allStages) // for status, an empty name selects all environments
+	p := f.deployment(environment)[0]
 	switch params.Operation(p["operation"]) {
 	case params.Rollback, params.Delete:
 		p["dry"] = "true"

@@ -33,6 +33,7 @@ type inputs struct {
 	op params.Operation
 }
 
+// text returns the value of an input, or "" if the operation does not use it. For unit, it falls back to units.
 func (in inputs) text(name string) string {
 	switch {
 	case !params.Named(name).InputOf(in.op):
@@ -50,7 +51,8 @@ func bound[R any](in inputs, fields func(*R) params.Fields) *R {
 	return r
 }
 
-// bind sets fields from the inputs. The runner has already filled in the defaults of action.yml.
+// bind sets fields from the inputs. The runner has already filled in the defaults of action.yml, so an input that equals its default
+// may not have been set. If the Environment's policy can set the same option, such an input is ignored.
 func (in inputs) bind(fields params.Fields) {
 	for _, o := range params.Inputs {
 		value := in.text(o.Name)

@@ -24,7 +24,8 @@ type Engine struct {
 	Open func(ctx context.Context, req Request, sink report.Sink) (e *engine.Engine, done func() error, err error)
 }
 
-// Run implements Operations.
+// Run implements Operations. It determines the commit that the request reads, checks that the commit is trusted, runs the Call, and
+// redacts the result.
 func (o Engine) Run(ctx context.Context, req Request, sink report.Sink) (result Result, err error) {
 	e, done, err := o.Open(ctx, req, sink)
 	if err != nil {
@@ -123,7 +124,7 @@ func resultOf(outcome operation.Outcome, err error) (Result, error) {
 // run lists resources as a table and as JSON. Unreadable documents become problems of a failed run, and the rest are still
 // listed.
 func (c *getCall) run(ctx context.Context, e *engine.Engine, sink report.Sink) (Result, error) {
-	table := inspect.Query(*c)
+	table := inspect.Query(*c) // the query for the table; data is the one for JSON
 	result := Result{Outcome: operation.Outcome{Run: report.Run{Operation: string(params.Get), Environment: table.Environment,
 		Result: report.RunUnchanged}}}
 	table.AllEnvironments = table.Environment == "" && !table.OfEnvironments()
@@ -144,7 +145,7 @@ func (c *getCall) run(ctx context.Context, e *engine.Engine, sink report.Sink) (
 		return Result{}, err
 	}
 	result.Overview = list.Overview
-	if table.Family() != inspect.CandidateFamily && !table.OfEnvironments() { // these have their documents already
+	if table.Family() != inspect.CandidateFamily && !table.OfEnvironments() { // for these two, the table's list also serves as JSON
 		if list, err = e.Inspect.Get(ctx, data); err != nil {
 			return Result{}, err
 		}

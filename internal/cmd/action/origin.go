@@ -7,11 +7,12 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-// An Origin says whether an event's code is trusted: pushed to a branch or tag by a user with write access. Code of unknown
-// origin is untrusted.
+// An Origin says whether an event's code is trusted, which means that a user with write access pushed it to a branch or tag. Only trusted
+// code may run drivers, because they run with the job's credentials. Code of unknown origin is untrusted.
 //
-// The event's name proves nothing, because a workflow can check out anything. Nor does a head in the same repository: Gitea and
-// Forgejo store there the pull requests that readers push to refs/for/….
+// The event's name alone proves nothing, because a workflow can check out any commit; enforceTrust compares the checkout with Commits.
+// Nor is it enough that a pull request's head is in this repository. On Gitea and Forgejo, a user with only read access can open such a
+// pull request by pushing to refs/for/….
 type Origin struct {
 	// Untrusted is nil for trusted code.
 	Untrusted *driver.Distrust
@@ -47,7 +48,7 @@ type Proposal struct {
 	Head, Base string
 	// Ref is the head branch, or a name below refs/ after a push to refs/for/….
 	Ref string
-	// SHA is the head's commit, Merge the one that merges it into the base.
+	// SHA is the head's commit. Merge is the commit that merges it into the base.
 	SHA, Merge string
 	Merged     bool
 }
@@ -59,8 +60,8 @@ func proposalOf(payload map[string]any) Proposal {
 	}
 	merged, _ := valueAt(payload, "pull_request", "merged").(bool)
 	ref := text("head", "ref")
-	if label, ok := valueAt(payload, "pull_request", "head", "label").(string); ok &&
-		label == "" { // on Gitea, the head is not a branch
+	label, hasLabel := valueAt(payload, "pull_request", "head", "label").(string)
+	if hasLabel && label == "" { // Gitea sends an empty label if the head is not a branch
 		ref = ""
 	}
 	return Proposal{

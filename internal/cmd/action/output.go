@@ -33,8 +33,8 @@ func outputsOf(result Result, t tally) []stepfile.Output {
 	out = append(out, result.Published()...)
 	add("reconciled", fmt.Sprint(t.reconciled))
 	for _, o := range out { // each name with underscores also exists with hyphens
-		if twin := strings.ReplaceAll(o.Name, "_", "-"); twin != o.Name {
-			add(twin, o.Value)
+		if alias := strings.ReplaceAll(o.Name, "_", "-"); alias != o.Name {
+			add(alias, o.Value)
 		}
 	}
 	if !result.Prepared && run.DesiredRevision != "" {

@@ -32,6 +32,7 @@ func Parse(get func(name string) string, event Event, dir string) (Job, error) {
 	if slices.Equal(operations, []params.Operation{params.Converge}) && p.repairsDrift() {
 		operations = append(operations, params.Verify) // reports the remaining drift
 	}
+	// All inputs are checked for use at the end. These four are also checked now, so that their errors take precedence.
 	for _, name := range []string{"plan", "dry", "files", "partition"} {
 		p.checkUsed(params.Named(name), operations)
 	}
@@ -100,7 +101,8 @@ func oneOf(operations []params.Operation) string {
 	return wording.Either(names)
 }
 
-// applyEvent adjusts a request to the event: its trust, and the commit under review.
+// applyEvent adjusts a request to the event: whether its code is trusted, which commit a plan reads, and the defaults that depend on
+// the event. byEvent reports that the input operation is empty.
 func (p *parser) applyEvent(req *Request, byEvent bool) {
 	op := req.Operation
 	req.Trust = p.trust(op)
@@ -109,7 +111,8 @@ func (p *parser) applyEvent(req *Request, byEvent bool) {
 	case *planCall:
 		c.UnderReview = p.review(op, &c.ApplyRequest)
 		c.ForcedBranch = p.forcedBranch(c.SourceRevision)
-		// An unplanned Unit might destroy anything. But a merge queue runs no drivers, and its pull requests were planned already.
+		// A Unit that could not be planned might destroy anything, so fail-on: destroy also fails for such Units. An untrusted merge
+		// group is exempt: it runs no drivers and so could never pass, and its pull requests were planned already.
 		queued := p.event.Name == "merge_group" && req.Untrusted != nil
 		if req.FailOn.Destroy && !queued {
 			req.FailOn.Unplanned = true
@@ -123,7 +126,7 @@ func (p *parser) applyEvent(req *Request, byEvent bool) {
 		c.Request.RepairDrift = p.repairsDrift()
 		req.ListEndpoints = p.event.hasOpenPullRequest()
 	case *engineCall[reconcile.VerifyRequest]:
-		req.FailOn.Drift = req.FailOn.Drift || !byEvent
+		req.FailOn.Drift = req.FailOn.Drift || !byEvent // by default, drift fails only a step that names its operation
 	case *getCall:
 		req.Operation = params.Get // also for the status of all environments
 	}

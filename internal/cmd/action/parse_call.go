@@ -102,9 +102,10 @@ func (in inputs) callPrepare(target environment.Target) Call {
 }
 
 func (in inputs) callConverge() Call {
-	// A step deploys its own commit by default. The commit of a pull request's event may be on a desired branch instead.
 	r := bound(in, params.ConvergeFields)
 	r.Default = r.SelectsNothing()
+	// By default a step deploys the documents of its own commit. On a pull request's event it does not, because that pull request may go
+	// into a desired branch, whose commits have no documents.
 	if len(r.Files) == 0 && in.text("authored") == "" && !in.event.isPullRequest() {
 		r.Authored = true
 	}
@@ -117,6 +118,7 @@ func (in inputs) callPlan() Call {
 	r.Default = r.SelectsNothing()
 	r.Authored = len(r.Files) == 0
 	r.Unmerged = (in.event.isPullRequest() && !in.event.Closed) || in.event.Name == "merge_group"
+	// A pull request into another branch than the default one may be a candidate. planCall.resolve finds out.
 	if r.SourceRevision == "" && in.event.Candidate.BaseRef != in.event.DefaultBranch {
 		r.PullRequest = in.event.Candidate
 	}
@@ -156,8 +158,8 @@ func (in inputs) callDelete() Call {
 	return callOf((*engine.Engine).Delete, r)
 }
 
-// followUp returns the converge that deploys a rollback or deletion, or nil. That converge applies no documents, because they
-// would undo the change.
+// followUp returns the converge that deploys a rollback or deletion, or nil if none should follow. That converge deploys the desired
+// branch as it is. It must not apply the documents, because they would undo the change.
 func (in inputs) followUp(first Call) Call {
 	if !params.Named("converge").InputOf(in.op) {
 		return nil

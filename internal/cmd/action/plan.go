@@ -8,8 +8,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/outfile"
 	"github.com/gitopsctr/gitopsctr/internal/base/platform"
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
-	"github.com/gitopsctr/gitopsctr/internal/notify"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/export"
 	"github.com/gitopsctr/gitopsctr/internal/report/markdown"
@@ -65,15 +63,4 @@ func writePlanFiles(stem string, run report.Run, trees ...string) error {
 		outfile.Write(stem+".json", []byte(data.String()), 0o644, trees...),
 		outfile.Write(stem+".md", []byte(page), 0o644, trees...),
 	)
-}
-
-// keepRecord stores a plan's review record in the file that plan-out names and in the comment, which may be nil.
-func (s *step) keepRecord(req Request, comment *notify.PlanComment, done *Result) (err error) {
-	if req.PlanOut != "" {
-		err = review.WriteFile(req.Directory, req.PlanOut, s.process.Dir, req.Environment, done.Record)
-	}
-	if err != nil || comment == nil || done.Record == nil {
-		return err
-	}
-	return comment.Attach(done.Record, &done.Run)
 }

@@ -13,11 +13,12 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// A planCall plans documents, or the candidate of a pull request into a desired branch.
+// A planCall plans the documents of a commit, or a candidate. A candidate is a change of the desired state that gitopsctr has proposed
+// as a pull request into an environment's desired branch.
 type planCall struct {
 	plan.Request
 	UnderReview underReview
-	// PullRequest is set if the event's pull request may be a candidate.
+	// PullRequest is set if the event's pull request may be a candidate. It is one if its base is a desired branch.
 	PullRequest gate.CandidateCheck
 }
 
@@ -88,9 +89,10 @@ func (c *prepareCall) run(ctx context.Context, e *engine.Engine, _ report.Sink) 
 	return result, err
 }
 
-// underReview redirects a request to the commit under review.
+// underReview redirects a request to the commit under review. That is needed on events such as pull_request_target, where the workflow
+// itself runs on the base branch.
 type underReview struct {
-	// Review replaces the source revision; the zero value keeps it.
+	// Review names the commit that replaces the request's source revision. The zero value keeps the revision.
 	Review engine.Review
 	// Configured reads Project and Environment from the source revision instead of the worktree.
 	Configured bool

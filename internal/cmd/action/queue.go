@@ -10,8 +10,10 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
-// A QueuedRun identifies a run that deploys a commit of a branch. It is the zero value for all other runs. A forge keeps only the
-// last job that joined a concurrency group, so a re-run or a late run may have cancelled the job of a newer commit.
+// A QueuedRun identifies a run that deploys a commit of a branch. It is the zero value for all other runs.
+//
+// A concurrency group holds only one waiting job, and a job that joins it cancels the one that waited. A re-run or a late run of an old
+// commit can thus cancel the deployment of a newer one. The Action cannot prevent that, so it warns.
 type QueuedRun struct {
 	Branch, Commit string
 	Rerun          bool

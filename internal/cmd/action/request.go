@@ -16,7 +16,7 @@ type Request struct {
 	// Call is nil for comment, which needs no engine.
 	Call Call
 	params.Settings
-	// Review holds the conditions for applying a plan. PlanAuthor is another account whose plan comments count.
+	// Review holds the conditions for applying a plan. PlanAuthor is a further account whose plan comments count as reviewed plans.
 	Review     review.Policy
 	PlanAuthor string
 	Reporting
@@ -47,7 +47,7 @@ type Reporting struct {
 // A Result is the outcome of a Request.
 type Result struct {
 	operation.Outcome
-	// Prepared is set by prepare. Revision is then the desired commit, or "" for a new environment.
+	// Prepared reports that the operation was prepare. Outcome.Revision is then the desired commit, or "" for a new environment.
 	Prepared bool
 	// Shards are the independent groups of Units; nil unless requested.
 	Shards [][]string

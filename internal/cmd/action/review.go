@@ -43,7 +43,8 @@ func (e Event) review() (engine.Review, error) {
 	return engine.Review{}, nil
 }
 
-// review points a request at the commit under review, unless the step names a commit.
+// review chooses the commit that a plan reads, unless the input source-revision names one. If that is the event's own commit, it sets
+// the request's source revision. Otherwise it returns the commit under review, which the Call resolves once the engine is open.
 func (p *parser) review(op params.Operation, req *apply.Request) (u underReview) {
 	u.Configured = p.event.reviews()
 	if req.SourceRevision != "" {

@@ -1,7 +1,12 @@
 // Package action is the GitHub Action entry point. It turns inputs and the event into Requests, and writes the log, annotations,
 // outputs and job summary.
 //
-// The runner executes workflow commands in a step's output. Only this package writes them, and it escapes all other text.
+// A step is one run of the Action. Parse turns its inputs into a Job, which is a list of Requests: a scheduled run, for example, has a
+// converge and then a verify. Each Request holds a Call, which runs one operation on the engine. The operations route and deliver
+// serve the generated workflow and choose their own Requests; see stages.go.
+//
+// The runner executes workflow commands, such as ::error::, that it finds in a step's output. Only this package writes such commands,
+// and it escapes all other text.
 package action
 
 import (
@@ -57,7 +62,7 @@ type Process struct {
 // Run executes a step and returns its exit code: 1 for a failure or an outcome in fail-on, and 2 for a wrong input.
 func Run(ctx context.Context, p Process, ops Operations) int {
 	gh := githubactions.New(githubactions.WithGetenv(p.Getenv), githubactions.WithWriter(errorlessWriter{p.Stdout}))
-	s := &step{gh: gh, log: newWorkflow(gh, errorlessWriter{p.Stdout}), process: p}
+	s := &step{gh: gh, log: newJobLog(gh, errorlessWriter{p.Stdout}), process: p}
 	if s.process.Pause == nil {
 		s.process.Pause = pause.For
 	}
@@ -75,10 +80,12 @@ type step struct {
 	process Process
 	event   Event
 	gh      *githubactions.Action
-	log     *workflow
+	log     *jobLog
 	forge   *forge.Repository // see openForge
-	// all collects the results of all operations, because the runner limits annotations per step.
-	all   report.Run
+	// all collects the problems and Units of all operations. They become annotations at the end, because the runner limits their number
+	// per step.
+	all report.Run
+	// tally sums up the operations for the step's outputs.
 	tally tally
 	// repair is the result of the step's drift repair, if it made one.
 	repair Result
@@ -127,7 +134,7 @@ func (s *step) runJob(ctx context.Context, ops Operations, job Job, err error) i
 		s.all.Environment = req.Environment
 		result := s.runRequest(ctx, req, len(job.Requests), ops)
 		code = max(code, result)
-		if req.Operation != params.Converge && s.tally.result == report.RunProposed { // the follow-up must wait for the merge
+		if req.Operation != params.Converge && s.tally.result == report.RunProposed { // a proposed change is deployed only after its merge
 			break
 		}
 	}

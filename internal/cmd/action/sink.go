@@ -10,13 +10,16 @@ import (
 // bufferLimit is the number of bytes buffered per Unit. Older lines are dropped.
 const bufferLimit = 4 << 20
 
-// A sink writes events to the job's log, with one group per Unit. It streams the oldest running Unit and buffers the others. When
-// a buffered Unit finishes, its group interrupts the streamed one. Results go below the group, to stay visible.
+// A sink writes events to the job's log, with one collapsible group per Unit. Units run in parallel, but only one group can be open at
+// a time. The sink therefore streams the output of the oldest running Unit and buffers that of the others. When a buffered Unit
+// finishes, the sink closes the streamed group, writes the finished Unit's group, and later continues the streamed one. A Unit's result
+// goes below its group, so that it is visible while the group is collapsed.
 type sink struct {
-	log        *workflow
+	log        *jobLog
 	transcript console.Transcript
 	running    []*unitLog // oldest first
-	pending    []console.Line
+	// pending are the lines that belong to no running Unit. They wait until no group is open.
+	pending []console.Line
 }
 
 // A unitLog is the pending output of a running Unit.
@@ -26,17 +29,17 @@ type unitLog struct {
 	size        int  // buffered bytes
 	dropped     int  // lines that did not fit
 	open        bool // its group is open in the log
-	begun       bool // its group was open before
+	begun       bool // its group has been opened at least once
 }
 
 // An entry is a status line or a line of driver output.
 type entry struct {
-	ours   console.Line
-	output string
+	ours   console.Line // the status line, unless driver is set
+	output string       // the line of driver output, if driver is set
 	driver bool
 }
 
-func newSink(log *workflow) *sink { return &sink{log: log} }
+func newSink(log *jobLog) *sink { return &sink{log: log} }
 
 // Event writes or buffers an event.
 func (s *sink) Event(e report.Event) {

@@ -46,7 +46,8 @@ func (s *step) findWork(ctx context.Context, ops Operations, name, commit string
 	if !work.pending || plan.Declined == nil {
 		return work
 	}
-	// Despite a hold, a converge finishes the rollback.
+	// The converge would refuse the documents, for example because of a hold. It would still deploy Units that are already published,
+	// such as those of a rollback, so there is work if any Unit is ready.
 	status, err := s.query(ctx, ops, preset{"operation": string(params.Status), "environment": name}, func(*Request) {})
 	if err != nil || slices.ContainsFunc(status.Run.Units, func(u report.UnitResult) bool { return u.State == report.Ready }) {
 		return work
@@ -56,9 +57,12 @@ func (s *step) findWork(ctx context.Context, ops Operations, name, commit string
 	return work
 }
 
-// declineReverted fails a job whose changes were reverted while it waited for an approver, a timer or a runner. The revert's own
-// run found no work in the environment, so nothing would undo the changes if this job deployed them. If the branch's head does
-// have work, this job proceeds, because the head's run follows it.
+// declineReverted fails a job whose changes were reverted while it waited for an approver, a timer or a runner. It returns exitOK if the
+// job may deploy.
+//
+// Suppose that commit A waits for approval in prod, and commit B reverts it. The run of B finds no work in prod, because A was never
+// deployed there, and so starts no job. If A were deployed now, nothing would undo it. If the branch's head does have work in the
+// environment, this job may proceed, because the job of the head's run follows it.
 func (s *step) declineReverted(ctx context.Context, ops Operations, name string) int {
 	branch, onBranch := strings.CutPrefix(s.event.Ref, "refs/heads/")
 	choosesCommit := s.gh.GetInput("source-revision") != "" || s.gh.GetInput("allow-older-source") == "true"
@@ -77,7 +81,7 @@ func (s *step) declineReverted(ctx context.Context, ops Operations, name string)
 			return exitOK
 		}
 	}
-	if !s.findWork(ctx, ops, name, "").pending { // the converge changes nothing, and reports why
+	if !s.findWork(ctx, ops, name, "").pending { // this job has nothing to deploy either, so let its converge report that
 		return exitOK
 	}
 	problem := report.Problem{Severity: report.Error,

@@ -15,8 +15,10 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report/markdown"
 )
 
-// Each job of the generated workflow sets its "next" output to the number of the stage that may start. A job that fails, is
-// replaced in its queue or leaves work undone does not set it. Stages without work are skipped, so their approvers are not asked.
+// The generated workflow deploys environments in stages, such as dev, then staging, then prod. Its first job runs the operation route,
+// and the job of each stage runs deliver. Both end by looking for the next stage that has work, and set their output next to its
+// number, which starts that stage's job. Stages without work are thus skipped, and their approvers are not asked. A job that fails,
+// is replaced in its queue or leaves work undone does not set the output, so no later stage starts.
 
 // stagesVariable lists the stages, separated by spaces, and the environments of each, separated by commas.
 const stagesVariable = "GITOPSCTR_STAGES"
@@ -46,19 +48,20 @@ func (all stages) indexOf(environment, job string) int {
 func (s *step) route(ctx context.Context, ops Operations) int {
 	form := s.event.Form
 	all := parseStages(s.gh.Getenv(stagesVariable))
-	direct := !slices.Contains([]string{"status", "plan-promotion", "promote"}, form["operation"]) // the environment's job comes next
+	// A status ends in this job, and a promotion continues in the job plan-promotion. All other operations start the environment's job.
+	startsStage := !slices.Contains([]string{"status", "plan-promotion", "promote"}, form["operation"])
 	if err := s.checkRoute(all); err != nil {
 		return s.end(report.RunFailed, err)
 	}
 	if form.followsStages() {
 		return s.startNextStage(ctx, ops, all, -1)
 	}
-	if direct {
+	if startsStage { // report wrong inputs now, before the approval
 		if _, err := s.parsePresets(form.deployment(form["environment"])); err != nil {
 			return s.end(report.RunFailed, err)
 		}
 	}
-	if code := s.runPresets(ctx, ops, form.preview()); code != exitOK || !direct {
+	if code := s.runPresets(ctx, ops, form.preview()); code != exitOK || !startsStage {
 		return code
 	}
 	return s.startSelected(all)
@@ -107,8 +110,8 @@ func errNoStage(environment string) error {
 	return &InputError{"environment", fmt.Sprintf("is %q, which is not in %s", environment, stagesVariable), "run gitopsctr create workflow --force"}
 }
 
-// parsePresets parses the presets into one Job. Its requests fail on a stale commit, and in a manual run for one environment also
-// if they only wait.
+// parsePresets parses the presets into one Job, and makes two more outcomes fail its requests. One is a stale commit, which means that a
+// newer one was applied already. The other applies to a manual run for one environment: nothing was deployed, because Units are waiting.
 func (s *step) parsePresets(presets []preset) (all Job, err error) {
 	for _, p := range presets {
 		job, err := Parse(p.over(s.gh.GetInput), s.event, s.process.Dir)
@@ -131,8 +134,9 @@ func (s *step) runPresets(ctx context.Context, ops Operations, presets []preset)
 	return s.runJob(ctx, ops, job, err)
 }
 
-// startNextStage starts the next stage that has work. own is the index of this job's stage, or -1 in the route job. No stage starts while
-// this job's stage has work left.
+// startNextStage starts the next stage that has work. own is the index of this job's stage, or -1 in the route job. The search begins
+// with the job's own stage, because no later one may start while any of its environments has work left. If a later stage has no work
+// except documents that it would refuse, for example because of a hold, the step fails instead of skipping that stage.
 func (s *step) startNextStage(ctx context.Context, ops Operations, all stages, own int) int {
 	for i := max(own, 0); i < len(all); i++ {
 		var pending []string
@@ -140,7 +144,7 @@ func (s *step) startNextStage(ctx context.Context, ops Operations, all stages, o
 		var refusal error
 		for _, name := range all[i] {
 			switch work := s.findWork(ctx, ops, name, ""); {
-			case work.pending, work.declined != nil && i == own:
+			case work.pending, work.declined != nil && i == own: // in this job's own stage, refused documents count as work left
 				pending = append(pending, name)
 				plans = append(plans, work.plan)
 			case work.declined != nil:

@@ -8,7 +8,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
-// A tally sums up the operations of a step.
+// A tally sums up the operations of a step, for the step's outputs.
 type tally struct {
 	result                        report.Result
 	waiting, failed, drifted, ran []string
@@ -25,8 +25,10 @@ var severity = []report.Result{
 	report.RunHeld, report.RunWaiting, report.RunDrifted, report.RunFailed,
 }
 
+// add adds the run of one operation.
 func (t *tally) add(run report.Run) {
-	deployed := t.result == report.RunPublished && run.Operation == string(params.Converge) // the follow-up of a rollback or deletion
+	// The converge that follows a rollback or deletion deploys it, so its result replaces "published" even if it ranks as better.
+	deployed := t.result == report.RunPublished && run.Operation == string(params.Converge)
 	if deployed || slices.Index(severity, run.Result) > slices.Index(severity, t.result) {
 		t.result = run.Result
 	}

@@ -13,7 +13,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/promote"
 )
 
-// Trust says whether the code of a request may run drivers and publish.
+// Trust says whether the code of a request may run drivers and publish. It is decided in two steps. parser.trust judges the event, and
+// enforceTrust later judges the commit that the request really reads. The zero value trusts everything.
 type Trust struct {
 	// Untrusted is set if the event shows that the code is untrusted.
 	Untrusted *driver.Distrust
@@ -30,8 +31,8 @@ func (p *parser) trust(op params.Operation) Trust {
 	anySource := p.boolean("allow-unknown-source")
 	switch {
 	case slices.Contains([]params.Operation{params.Status, params.Get, params.Validate, params.CheckCandidate}, op): // they run no driver
-	case op == params.Plan && p.boolean("allow-fork-plans"):
-	case origin.Untrusted != nil && (origin.Fork || !anySource):
+	case op == params.Plan && p.boolean("allow-fork-plans"): // the user accepts the risk
+	case origin.Untrusted != nil && (origin.Fork || !anySource): // allow-unknown-source does not cover forks
 		return Trust{Untrusted: origin.Untrusted}
 	case !anySource:
 		return Trust{TrustedCommits: origin.Commits}
@@ -43,7 +44,7 @@ func (p *parser) trust(op params.Operation) Trust {
 // refuses any other.
 func enforceTrust(ctx context.Context, e *engine.Engine, req Request) error {
 	var revision string
-	var readOnly *apply.Request
+	var readOnly *apply.Request // set if the request changes nothing
 	switch c := req.Call.(type) {
 	case *planCall:
 		revision = c.SourceRevision

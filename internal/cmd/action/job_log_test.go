@@ -76,11 +76,11 @@ func FuzzNeutralize(f *testing.F) {
 	})
 }
 
-// testLog returns a workflow with predictable tokens, and what it writes.
-func testLog() (*workflow, *bytes.Buffer) {
+// testLog returns a jobLog with predictable tokens, and what it writes.
+func testLog() (*jobLog, *bytes.Buffer) {
 	out := &bytes.Buffer{}
 	gh := githubactions.New(githubactions.WithWriter(out), githubactions.WithGetenv(func(string) string { return "" }))
-	log := newWorkflow(gh, out)
+	log := newJobLog(gh, out)
 	n := 0
 	log.newToken = func() string {
 		n++
@@ -116,7 +116,7 @@ func TestTokensCannotBeGuessed(t *testing.T) {
 	t.Parallel()
 	out := &bytes.Buffer{}
 	gh := githubactions.New(githubactions.WithWriter(out))
-	log := newWorkflow(gh, out)
+	log := newJobLog(gh, out)
 	for range 50 {
 		log.quote("x")
 		log.resume()

@@ -15,38 +15,40 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report/sanitize"
 )
 
-// A workflow writes a step's log. Around untrusted output it suspends workflow commands, each time with a new random token.
-type workflow struct {
+// A jobLog writes a step's log, including the workflow commands for groups, annotations and masks. The runner would also execute
+// commands in a tool's output. Around such untrusted text, the log therefore suspends commands with ::stop-commands::TOKEN. The token is
+// new and random each time, so that the text cannot resume them.
+type jobLog struct {
 	gh       *githubactions.Action
 	out      io.Writer
 	newToken func() string
 	stopped  string // the token that resumes commands; "" while they are enabled
 }
 
-func newWorkflow(gh *githubactions.Action, out io.Writer) *workflow {
-	return &workflow{gh: gh, out: out, newToken: rand.Text}
+func newJobLog(gh *githubactions.Action, out io.Writer) *jobLog {
+	return &jobLog{gh: gh, out: out, newToken: rand.Text}
 }
 
 // mask makes the runner redact a secret and each of its lines.
-func (w *workflow) mask(secret string) {
+func (w *jobLog) mask(secret string) {
 	if len(secret) >= 6 { // shorter values would match ordinary text
 		w.resume()
 		w.gh.AddMask(secret)
 	}
 }
 
-func (w *workflow) group(title string) {
+func (w *jobLog) group(title string) {
 	w.resume()
 	w.gh.Group(strings.Join(sanitize.EscapedLines(title), " "))
 }
 
-func (w *workflow) endGroup() {
+func (w *jobLog) endGroup() {
 	w.resume()
 	w.gh.EndGroup()
 }
 
 // annotate writes an annotation. The library escapes it.
-func (w *workflow) annotate(a export.Annotation) {
+func (w *jobLog) annotate(a export.Annotation) {
 	w.resume()
 	fields := map[string]string{}
 	if a.Title != "" {
@@ -74,24 +76,24 @@ func (w *workflow) annotate(a export.Annotation) {
 }
 
 // status writes a status line. It is escaped, because it may quote untrusted text.
-func (w *workflow) status(line console.Line) {
+func (w *jobLog) status(line console.Line) {
 	for _, text := range sanitize.EscapedLines(line.String()) {
 		w.print(text)
 	}
 }
 
 // quote writes a line of untrusted output.
-func (w *workflow) quote(line string) {
+func (w *jobLog) quote(line string) {
 	w.stop()
 	for _, text := range sanitize.EscapedLines(line) {
 		w.print("    | " + text)
 	}
 }
 
-func (w *workflow) print(line string) { _, _ = fmt.Fprintln(w.out, line) }
+func (w *jobLog) print(line string) { _, _ = fmt.Fprintln(w.out, line) }
 
 // stop suspends workflow commands until resume is called.
-func (w *workflow) stop() {
+func (w *jobLog) stop() {
 	if w.stopped == "" {
 		w.stopped = w.newToken()
 		w.gh.IssueCommand(&githubactions.Command{Name: "stop-commands", Message: w.stopped})
@@ -99,7 +101,7 @@ func (w *workflow) stop() {
 }
 
 // resume enables workflow commands. It must precede every command.
-func (w *workflow) resume() {
+func (w *jobLog) resume() {
 	if w.stopped != "" {
 		w.gh.IssueCommand(&githubactions.Command{Name: w.stopped})
 		w.stopped = ""

@@ -1,0 +1,86 @@
+package action
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
+	"github.com/gitopsctr/gitopsctr/internal/engine"
+	"github.com/gitopsctr/gitopsctr/internal/engine/reconcile"
+	"github.com/gitopsctr/gitopsctr/internal/notify"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+)
+
+// postsOutcome reports whether the request's outcome is added to the pull requests that it deploys.
+func (s *step) postsOutcome(req Request) bool {
+	if req.Operation != params.Converge || !s.commentsEnabled(req) || req.Token == "" {
+		return false
+	}
+	return !s.event.isPullRequest() || s.event.Proposal.Merged
+}
+
+// postOutcomeOrDrift reports a deployment or drift on the forge. A failure is only a warning, because the job summary has the same report.
+func (s *step) postOutcomeOrDrift(ctx context.Context, req Request, done Result) {
+	switch {
+	case ctx.Err() != nil:
+	case s.postsOutcome(req) && hasOutcome(done.Run):
+		s.postOutcome(ctx, req, done)
+	case req.DriftIssue && s.hasForge():
+		s.updateDriftIssue(ctx, req, done)
+	}
+}
+
+// postOutcome adds the outcome of a converge to the merged pull requests that it deployed.
+func (s *step) postOutcome(ctx context.Context, req Request, done Result) {
+	e := s.event
+	branch, isBranch := strings.CutPrefix(e.Ref, "refs/heads/")
+	d := notify.Deployment{Run: done.Run, Commit: e.SHA, Branch: branch, Pushed: e.Name == "push" && isBranch, Recent: done.Commits}
+	if e.Closed && e.Proposal.Merged {
+		d.Merged = e.PullRequest
+	}
+	var err error
+	s.tally.commentURL, err = s.notifier(req).PostOutcome(ctx, d)
+	s.warnOf(err, "cannot add the outcome to its pull request")
+}
+
+// updateDriftIssue writes the result of a drift check, and of the repair before it, to the environment's drift issue.
+func (s *step) updateDriftIssue(ctx context.Context, req Request, done Result) {
+	call, _ := req.Call.(*engineCall[reconcile.VerifyRequest])
+	selectsUnits := call != nil && len(call.Request.Units) > 0
+	repairedPartition := s.repair.Drift != nil && s.gh.GetInput("partition") != ""
+	check := notify.DriftCheck{Run: done.Run, Workspace: s.gh.Getenv("GITHUB_WORKSPACE"), Partial: selectsUnits || repairedPartition}
+	if len(s.repair.Repaired) > 0 {
+		check.Repaired = slices.DeleteFunc(slices.Clone(s.repair.Run.Units), func(u report.UnitResult) bool { return u.Outcome != report.Applied })
+	}
+	s.warnOf(s.notifier(req).UpdateDriftIssue(ctx, check), "the drift issue of "+req.Environment+" is not up to date")
+}
+
+// hasOutcome reports whether a converge changed something or left work undone.
+func hasOutcome(run report.Run) bool {
+	return changedAnything(run) || (run.Result != report.RunClean && run.Result != report.RunUnchanged)
+}
+
+// maxDelivered limits the search for pull requests that one run delivered, in commits per branch.
+const maxDelivered = 30
+
+// listCommits sets r.Commits to the recent commits that the run may have deployed. One run can deploy several merges, and postOutcome
+// uses the commits to find their pull requests. A failure is only a warning, because the deployment is done.
+func (r *Result) listCommits(ctx context.Context, e *engine.Engine) {
+	list := func(revision string) []string {
+		delivered := hasOutcome(r.Run) && r.Run.Result != report.RunStale
+		if revision == "" || !delivered || ctx.Err() != nil {
+			return nil
+		}
+		commits, err := e.Checkout.FirstParents(ctx, revision, maxDelivered)
+		if err != nil {
+			r.Run.Problems = append(r.Run.Problems, report.Problem{Severity: report.Warning,
+				Message: "cannot find all pull requests of this deployment: " + err.Error()})
+		}
+		return commits
+	}
+	r.Commits.Source = list(r.Run.SourceRevision)
+	if r.Gated {
+		r.Commits.Desired = list(r.Run.DesiredBefore)
+	}
+}

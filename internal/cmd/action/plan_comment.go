@@ -1,0 +1,72 @@
+package action
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
+	"github.com/gitopsctr/gitopsctr/internal/notify"
+)
+
+// The plan of a pull request is posted as a comment. The comment also stores the plan's review record, a machine-readable list of the
+// planned changes. Under the policy reviewedPlan, the deployment after the merge compares its own plan with that record.
+
+// beginComment starts the comment of a plan, or returns nil if it gets none.
+func (s *step) beginComment(ctx context.Context, req Request) *notify.PlanComment {
+	e := s.event
+	if req.Operation != params.Plan || e.PullRequest == 0 || !s.commentsEnabled(req) {
+		return nil
+	}
+	comment, err := s.notifier(req).BeginPlan(ctx, notify.PullRequest{Number: e.PullRequest, Head: e.HeadSHA,
+		Base: cmp.Or(e.MergeBase, e.Candidate.Base), BaseRef: e.Candidate.BaseRef})
+	s.warnOf(err, fmt.Sprintf("the plan is not on pull request #%d", e.PullRequest))
+	return comment
+}
+
+// needsRecordInComment reports whether the deployment after the merge will look for this plan's review record in a comment.
+func (s *step) needsRecordInComment(req Request, done Result) bool {
+	hasRecord := done.Record != nil && len(done.Record.Units) > 0
+	if !done.RecordRequired || !hasRecord || req.PlanOut != "" {
+		return false
+	}
+	return s.event.hasOpenPullRequest() && s.hasForge() && !s.event.Origin().Fork
+}
+
+// postPlan finishes the plan's comment, which may be nil. It returns an error only if the deployment after the merge needs the
+// plan's review record and that could not be stored.
+func (s *step) postPlan(ctx context.Context, req Request, comment *notify.PlanComment, done Result) (err error) {
+	e := s.event
+	needed := s.needsRecordInComment(req, done)
+	const unreviewed = "the plan was not stored, so it will not count as reviewed"
+	switch {
+	case comment != nil:
+		s.tally.commentURL, err = comment.Finish(ctx, done.Run)
+	case needed && req.CommentMode == "off": // only a warning, because another step may store the plan
+		s.warnOf(errors.New("comment-mode is off and plan-out is not set"), unreviewed)
+	case needed: // the comment could not be started, so report why the forge cannot be opened
+		_, err = s.openForge()
+	}
+	switch {
+	case err != nil && needed:
+		return fmt.Errorf("%s: %w; run the job again before merging, or approve the changes afterwards", unreviewed, err)
+	case errors.Is(err, notify.ErrMayNotComment):
+		s.note(err.Error())
+	default:
+		s.warnOf(err, fmt.Sprintf("the plan is not on pull request #%d", e.PullRequest))
+	}
+	return nil
+}
+
+// keepRecord stores a plan's review record in the file that plan-out names and in the comment, which may be nil.
+func (s *step) keepRecord(req Request, comment *notify.PlanComment, done *Result) (err error) {
+	if req.PlanOut != "" {
+		err = review.WriteFile(req.Directory, req.PlanOut, s.process.Dir, req.Environment, done.Record)
+	}
+	if err != nil || comment == nil || done.Record == nil {
+		return err
+	}
+	return comment.Attach(done.Record, &done.Run)
+}
