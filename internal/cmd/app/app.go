@@ -23,6 +23,7 @@ func Main() int {
 
 // Run runs the program in this process and returns its exit code.
 func Run() int {
+	// Drivers start this binary again as a helper: to render a chart, and to stand in for the tool that Terragrunt calls.
 	if len(os.Args) == 2 && os.Args[1] == kubernetes.RenderArgument {
 		return kubernetes.RenderChild(os.Stdin, os.Stdout, os.Stderr)
 	}

@@ -20,7 +20,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 )
 
-// The job configures image signing, so that neither a source nor a registry can change it.
+// These environment variables configure image signing. They come from the CI job and not from documents, so that neither a commit nor
+// a registry can weaken the policy.
 const (
 	signVariable    = "GITOPSCTR_SIGN_IMAGES"
 	attestVariable  = "GITOPSCTR_ATTEST_IMAGES"
@@ -60,7 +61,8 @@ func attestations(s *cli.IO, dir string) (*attestation.Policy, error) {
 	return attestation.New(options), nil
 }
 
-// requiredSigners returns the accepted keys and identities, or nil if images need no signature.
+// requiredSigners returns the accepted signers, or nil if images need no signature. Each word of the variable is either an identity in the
+// form https://ISSUER=SUBJECT, or the location of a public key.
 func requiredSigners(s *cli.IO, dir string) *attestation.Signers {
 	var signers attestation.Signers
 	var keys []string
@@ -110,7 +112,8 @@ func resolvePath(dir, path string) string {
 	return filepath.Join(dir, path)
 }
 
-// toolEnvironment returns the filtered environment for tools, without the signing secrets.
+// toolEnvironment returns the environment variables that tools get. If the job signs images, it also removes the signing secrets, except
+// those that the user has explicitly allowed.
 func toolEnvironment(s *cli.IO, allowed []string) []string {
 	private := []string{"COSIGN_PASSWORD", "SIGSTORE_ID_TOKEN"}
 	if name, ok := strings.CutPrefix(s.Getenv(signVariable), "env://"); ok {

@@ -18,6 +18,7 @@ func registryLogins(s *cli.IO, token string) []registry.Login {
 	if token == "" || err != nil || u.Scheme != "https" {
 		return nil
 	}
+	// Gitea and Forgejo serve images on their own host, github.com on ghcr.io, and Enterprise Server on containers.HOST.
 	hosts := []string{u.Host}
 	switch from, err := url.Parse(server); {
 	case u.Host == "github.com":

@@ -12,11 +12,13 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-// abortBeforeKill fits a cancellation into the time that GitHub's runner allows: it sends SIGINT, SIGTERM after 7.5 seconds
-// and SIGKILL after 10. Tools are aborted at the SIGTERM, so that the run can still save their recovery files and report.
+// abortBeforeKill shortens the grace period of tools to fit the time that GitHub's runner allows. To cancel a job, the runner sends
+// SIGINT, then SIGTERM after 7.5 seconds, and SIGKILL after 10. The returned context aborts the tools at the SIGTERM, so that the run
+// has time left to save their recovery files and to report.
 //
-// This applies where tools die with the job: on a hosted machine, and with RUNNER_TRACKING_ID, by which the runner finds
-// orphans. A container on a self-hosted runner outlives the job, so its tools keep the full grace period.
+// That is useful only if the tools would die with the job anyway. They do on a hosted machine, and if RUNNER_TRACKING_ID is set, because
+// the runner kills all processes that have this variable. A container on a self-hosted runner outlives the job, so its tools keep the
+// full grace period.
 func abortBeforeKill(ctx context.Context, s *cli.IO) (_ context.Context, stop func()) {
 	if s.Getenv("RUNNER_ENVIRONMENT") != "github-hosted" && s.Getenv("RUNNER_TRACKING_ID") == "" {
 		return ctx, func() {}

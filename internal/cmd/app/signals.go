@@ -32,7 +32,8 @@ func cancelOnSignal(parent context.Context) (_ context.Context, stop func()) {
 			signal.Notify(signals, s)
 		}
 	}
-	// Catch SIGPIPE, so that only the write fails. Tools would inherit an ignored signal.
+	// Catch SIGPIPE, so that a closed pipe fails only the write and does not end the process. signal.Ignore would do that too, but the
+	// tools that we start would inherit the setting.
 	pipes := make(chan os.Signal, 1)
 	signal.Notify(pipes, syscall.SIGPIPE)
 	done := make(chan struct{})

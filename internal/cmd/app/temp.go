@@ -15,9 +15,10 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
-// A killed run leaves its temporary directory, with sources, plans and variables. The next run removes it if it belongs to the
-// same user, its owner file is no longer locked, and no process uses it. Processes in another PID namespace are invisible, so a
-// container's directory is removed only after a day or a reboot.
+// A killed run leaves its temporary directory behind, with sources, plans and variables. The next run removes (sweeps) it if it is safe.
+// Each run keeps a lock on an owner file in its directory, so a file that can be locked shows that the run is dead. The directory
+// must also belong to the same user, and no tool of the dead run may still use it. Tools in another PID namespace, such as another
+// container, cannot be seen, so their directory is removed only after a day or a reboot.
 
 const (
 	tempPrefix = "gitopsctr-"
@@ -120,7 +121,8 @@ func sweepOne(dir string) []report.Problem {
 	return warnings
 }
 
-// abandoned reports whether all processes of a dead run are gone. scope is that run's processScope.
+// abandoned reports whether the tools of a dead run are gone too. scope is the processScope that the run wrote into its owner file, and
+// changed is the time of the directory's last change.
 func abandoned(dir, scope string, changed time.Time) bool {
 	boot, processes, _ := strings.Cut(scope, " ")
 	ourBoot, ourProcesses, _ := strings.Cut(processScope(), " ")
@@ -128,7 +130,7 @@ func abandoned(dir, scope string, changed time.Time) bool {
 	case boot != "" && ourBoot != "" && boot != ourBoot:
 		return true // rebooted
 	case boot == "" || processes == "" || processes != ourProcesses:
-		return time.Since(changed) > foreignAge
+		return time.Since(changed) > foreignAge // its processes cannot be seen from here
 	}
 	return !inUse(filepath.Base(dir))
 }

@@ -53,8 +53,8 @@ func (s *IO) Getenv(name string) string {
 	return ""
 }
 
-// escaped returns a copy of s whose output streams escape GitHub workflow commands. Standard output is left alone if it is a
-// regular file.
+// escaped returns a copy of s whose output streams escape GitHub workflow commands, so that the runner executes none that a tool or a
+// document contains. Standard output is left alone if it is a regular file, which the runner does not read.
 func (s *IO) escaped() *IO {
 	out := *s
 	out.Err = sanitize.NewWriter(s.Err)

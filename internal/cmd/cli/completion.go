@@ -51,6 +51,7 @@ func (o *globalOptions) completeNames(c *cobra.Command, selector string) []strin
 
 // These tables group the flags by the values that complete them. A flag's name has the same meaning in every command.
 var (
+	// flagsOfFamilies take the name of a resource. The values are the selectors with which get lists those resources.
 	flagsOfFamilies = map[string]string{
 		"environment": "environments", "from-environment": "environments", "to-environment": "environments", "promote-from": "environments",
 		"with-environment": "environments",
@@ -123,7 +124,8 @@ func (o *globalOptions) completeRevisions(c *cobra.Command) (revisions []string)
 	_ = o.withEngine(c, func(ctx context.Context, e *engine.Engine) error { // completion prints no errors
 		var t environment.Target
 		for _, flag := range []string{"from-environment", "environment"} {
-			if f := c.Flags().Lookup(flag); f != nil && f.Name == flag && t.Environment == "" { // in promote, the alias names the target
+			// In promote, --environment is an alias of --to-environment, but the revisions belong to the source. The test of f.Name skips it.
+			if f := c.Flags().Lookup(flag); f != nil && f.Name == flag && t.Environment == "" {
 				t.Environment = f.Value.String()
 			}
 		}

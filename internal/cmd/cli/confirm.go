@@ -18,7 +18,8 @@ import (
 // A prompt asks for confirmation on the terminal.
 type prompt struct {
 	io *IO
-	// unattended is the error to return if there is no terminal. It is nil if the arguments already name the exact change.
+	// unattended is the error to return if there is no terminal to ask on. If it is nil, the command then proceeds without asking, as it
+	// may when its arguments already name the exact change.
 	unattended error
 	lines      *bufio.Reader
 }

@@ -2,13 +2,10 @@ package cli
 
 import (
 	"context"
-	"encoding/json"
-	"fmt"
 	"io"
 	"time"
 
 	"github.com/spf13/cobra"
-	"sigs.k8s.io/yaml"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
@@ -65,22 +62,4 @@ func newDescribeUnit(o *globalOptions) *cobra.Command {
 	targetFlags(c, &t)
 	o.offlineFlag(c)
 	return c
-}
-
-// printValue prints a redacted value as JSON or YAML.
-func (o *globalOptions) printValue(value any, redact func(string) string) error {
-	data, err := json.MarshalIndent(value, "", "  ")
-	if err != nil {
-		return fmt.Errorf("write the output: %w", err)
-	}
-	data = []byte(redact(string(data)))
-	if o.output == "yaml" {
-		if data, err = yaml.JSONToYAML(data); err != nil {
-			return fmt.Errorf("write the output: %w", err)
-		}
-		_, err = o.io.Out.Write(data)
-		return err
-	}
-	_, err = sanitize.JSON(o.io.Out).Write(append(data, '\n'))
-	return err
 }

@@ -20,7 +20,7 @@ func (o *globalOptions) defaultEnvironment(c *cobra.Command) error {
 		return nil
 	}
 	given := f.Changed || (all != nil && all.Changed)
-	if given || f.Name == "to-environment" { // the variable usually names the source of a promotion
+	if given || f.Name == "to-environment" { // in promote the flag names the target, but the variable usually names the source
 		return nil
 	}
 	if name := o.io.Getenv(environmentVariable); name != "" {

@@ -51,7 +51,8 @@ as in OciImages.spec.publish.targets.repository.`,
 	}
 }
 
-// explainedKinds returns the schema names of authored documents, by kind.
+// explainedKinds returns the schema names of authored documents, by kind. A name has the form GROUP/VERSION/KIND, followed by /PROFILE if
+// the kind has several schemas.
 func explainedKinds() map[string]string {
 	kinds := map[string]string{}
 	for _, name := range schemas.Names() {

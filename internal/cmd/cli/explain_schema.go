@@ -8,7 +8,12 @@ import (
 	"strings"
 )
 
-// A schemaNode is a subschema of a JSON Schema, together with the root that its references are resolved against.
+// A schemaNode is a subschema of a JSON Schema, together with the root that its references are resolved against. Its methods reduce the
+// schema to the flat list of fields that explain prints.
+//
+// A schema often describes several shapes of one mapping, with oneOf or with if and then. These are its variants. A discriminator is a
+// field whose value selects the variant. If a field exists only in the variant for "mode: direct", then mode is the discriminator, and
+// "mode: direct" is the field's condition.
 type schemaNode struct {
 	root, node map[string]any
 	// when is the condition for the node to apply, such as "mode: direct", or "".
@@ -40,7 +45,7 @@ func (s schemaNode) resolved() schemaNode {
 	}
 }
 
-// variants returns the node and the branches of its unions and conditionals.
+// variants returns the node itself, followed by the branches of its unions and conditionals at any depth.
 func (s schemaNode) variants() []schemaNode {
 	s = s.resolved()
 	out := []schemaNode{s}
@@ -123,8 +128,9 @@ func ownFields(variants []schemaNode) map[string]schemaNode {
 	// A field is unconditional if its condition lists every value of the discriminator.
 	for name, field := range out {
 		discriminator, _, _ := strings.Cut(field.when, ": ")
-		if n := len(out[discriminator].values()); n > 0 && n == 1+strings.Count(field.when, " or ") {
-			field.when = "" // it exists in every variant
+		listed := 1 + strings.Count(field.when, " or ")
+		if listed == len(out[discriminator].values()) {
+			field.when = ""
 			out[name] = field
 		}
 	}
@@ -152,7 +158,7 @@ func (s schemaNode) or(other schemaNode) schemaNode {
 	joined := schemaNode{root: s.root, node: node}
 	switch {
 	case s.when == "" || other.when == "": // one variant is unconditional, so the result is too
-	case slices.Contains(strings.Split(s.when, " or "), other.when): // variants within one variant
+	case slices.Contains(strings.Split(s.when, " or "), other.when): // s.when already includes that condition
 		joined.when = s.when
 	default:
 		joined.when = s.when + " or " + other.when
@@ -172,16 +178,7 @@ func (s schemaNode) values() []any {
 
 // requires reports whether a field is required in every variant that has it, and no other field can take its place.
 func (s schemaNode) requires(name string) bool {
-	variants := s.variants()
-	if _, of := s.fields(); of != "" {
-		key := map[string]string{"item": "items", "value": "additionalProperties"}[of]
-		for _, v := range variants {
-			if node, ok := v.node[key].(map[string]any); ok {
-				variants = schemaNode{root: s.root, node: node}.variants()
-				break
-			}
-		}
-	}
+	variants := s.variantsWithFields()
 	always := true
 	for i, v := range variants {
 		required, _ := v.node["required"].([]any)
@@ -193,10 +190,27 @@ func (s schemaNode) requires(name string) bool {
 			forbidsField := func(other schemaNode) bool {
 				return other.when == v.when && other.node["additionalProperties"] == false && !other.declares(name)
 			}
+			// If an alternative under the same condition forbids the field, a valid document can do without it.
 			always = always && has && !slices.ContainsFunc(variants, forbidsField)
 		}
 	}
 	return always
+}
+
+// variantsWithFields returns the variants that declare the node's subfields. For a list or mapping, they are those of its elements.
+func (s schemaNode) variantsWithFields() []schemaNode {
+	variants := s.variants()
+	_, of := s.fields()
+	if of == "" {
+		return variants
+	}
+	key := map[string]string{"item": "items", "value": "additionalProperties"}[of]
+	for _, v := range variants {
+		if node, ok := v.node[key].(map[string]any); ok {
+			return schemaNode{root: s.root, node: node}.variants()
+		}
+	}
+	return variants
 }
 
 func (s schemaNode) declares(name string) bool {

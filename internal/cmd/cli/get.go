@@ -98,8 +98,11 @@ standard error and exits with 1.`,
 	return c
 }
 
-// familyAndNames turns arguments such as "unit/app unit/network" into a selector followed by names: "unit app network". If the
-// families differ, the selector is "all" and each name keeps its family as a prefix.
+// familyAndNames rewrites the arguments of get as a selector followed by names. A family is a type of resource, such as unit or receipt.
+//
+//	unit app network       is unchanged
+//	unit/app unit/network  becomes unit app network
+//	unit/app receipt/app   becomes all unit/app receipt/app
 func familyAndNames(args []string) ([]string, error) {
 	first, _, joined := strings.Cut(args[0], "/")
 	if !joined {
@@ -108,8 +111,8 @@ func familyAndNames(args []string) ([]string, error) {
 		}
 		return args, nil
 	}
-	one := []string{first}     // the result if all names are of one family
-	several := []string{"all"} // the result for mixed families
+	sameFamily := []string{first} // the result if all names are of one family
+	mixed := []string{"all"}      // the result for mixed families
 	for _, arg := range args {
 		family, name, both := strings.Cut(arg, "/")
 		if !both || name == "" {
@@ -119,19 +122,19 @@ func familyAndNames(args []string) ([]string, error) {
 			return nil, err
 		}
 		if family == first {
-			one = append(one, name)
+			sameFamily = append(sameFamily, name)
 		}
-		several = append(several, strings.TrimSuffix(family, "s")+"/"+name)
+		mixed = append(mixed, strings.TrimSuffix(family, "s")+"/"+name)
 	}
-	if len(one) == len(several) {
-		return one, nil
+	if len(sameFamily) == len(mixed) {
+		return sameFamily, nil
 	}
-	for _, name := range several[1:] {
+	for _, name := range mixed[1:] {
 		if family, _, _ := strings.Cut(name, "/"); family == "environment" || family == "candidate" {
 			return nil, fmt.Errorf("get %ss by themselves: they are not documents of an environment", family)
 		}
 	}
-	return several, nil
+	return mixed, nil
 }
 
 // splitFamily rewrites "describe unit/shop/web" to "describe unit shop/web", and likewise for delete.

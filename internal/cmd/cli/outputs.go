@@ -2,13 +2,16 @@ package cli
 
 import (
 	"context"
+	"encoding/json"
 	"fmt"
 
 	"github.com/spf13/cobra"
+	"sigs.k8s.io/yaml"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/stepfile"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
+	"github.com/gitopsctr/gitopsctr/internal/report/sanitize"
 )
 
 // printRevision prints a revision on standard output. It prints nothing if the revision is empty or the output is JSON or YAML.
@@ -56,4 +59,22 @@ func (o *globalOptions) publish(c *cobra.Command, ask *prompt, op func(context.C
 		}
 		return outcome, o.printRevision(outcome.Publication.Revision)
 	})
+}
+
+// printValue prints a redacted value as JSON or YAML.
+func (o *globalOptions) printValue(value any, redact func(string) string) error {
+	data, err := json.MarshalIndent(value, "", "  ")
+	if err != nil {
+		return fmt.Errorf("write the output: %w", err)
+	}
+	data = []byte(redact(string(data)))
+	if o.output == "yaml" {
+		if data, err = yaml.JSONToYAML(data); err != nil {
+			return fmt.Errorf("write the output: %w", err)
+		}
+		_, err = o.io.Out.Write(data)
+		return err
+	}
+	_, err = sanitize.JSON(o.io.Out).Write(append(data, '\n'))
+	return err
 }

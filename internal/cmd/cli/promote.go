@@ -57,7 +57,8 @@ The published or proposed commit is printed on standard output.`,
 			}
 			ask := o.prompt(yes, nil)
 			if converge {
-				ask = nil // the plan is confirmed once, and limits all later steps
+				// The user confirms the plan once, below. The later steps need no prompt, because they may do only what that plan showed.
+				ask = nil
 				o.review.Mode = resource.ReviewRequire
 			}
 			start := func(ctx context.Context, e *engine.Engine) (operation.Outcome, error) {

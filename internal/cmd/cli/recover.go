@@ -13,8 +13,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/recovery"
 )
 
-// formerName is the annotation key for the top-level name of a recover subcommand, such as recover-effect-lease. Reports use that
-// name as their operation.
+// formerName is the annotation key for the top-level command that a recover subcommand used to be: "recover effect-lease" was
+// recover-effect-lease. JSON reports keep that name as their operation, for compatibility.
 const formerName = "former-name"
 
 // addRecovery adds the recover command and its subcommands. For compatibility, each subcommand is also available under its former

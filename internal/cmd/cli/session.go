@@ -36,9 +36,10 @@ type Open func(ctx context.Context, s *IO, settings Settings) (e *engine.Engine,
 
 // globalOptions holds the flags and state that all commands share.
 type globalOptions struct {
-	io       *IO
-	open     Open
-	started  bool // a command has begun: the command line was well formed
+	io   *IO
+	open Open
+	// started is set once cobra has accepted the command line. Until then, Run treats an error from cobra as a usage error.
+	started  bool
 	remote   string
 	verbose  bool
 	quiet    bool
@@ -56,7 +57,8 @@ func (o *globalOptions) checkOutput() error {
 	return &operation.UsageError{Message: fmt.Sprintf("--output must be text, json or yaml, not %q", o.output)}
 }
 
-// run opens an engine, runs op on it and prints the outcome.
+// run opens an engine, runs op on it and prints the outcome. It is for the commands that log their progress and support a JSON or YAML
+// report of the run. prompt asks before the engine changes anything; nil means that nothing is asked.
 func (o *globalOptions) run(c *cobra.Command, prompt *prompt,
 	op func(ctx context.Context, e *engine.Engine) (operation.Outcome, error)) (err error) {
 	o.started = true

@@ -75,8 +75,8 @@ Unit states affect the exit code only with --exit-code.`,
 // singleEnvironmentFlags are the flags of status that do not apply to the table of all environments.
 var singleEnvironmentFlags = []string{"unit", "stack", "desired-ref", "desired-revision", "observed-ref", "exit-code", "strict"}
 
-// soleEnvironment returns the project's only environment. flag names the flag that needs one, for the error. That is not a usage
-// error, because scripts expect exit code 1 here.
+// soleEnvironment returns the project's only environment. If there are none or several, the error says that flag needs --environment.
+// It is not a usage error, which would exit with 2, because scripts expect exit code 1 here.
 func (o *globalOptions) soleEnvironment(c *cobra.Command, flag string) (name string, err error) {
 	err = o.withEngine(c, func(_ context.Context, e *engine.Engine) error {
 		names, err := e.Checkout.EnvironmentNames()

@@ -58,7 +58,7 @@ func CheckFlags(op Operation, value Values) *Error {
 		c.exclusive("rebuild", "plan")
 	}
 	c.common(op)
-	if op == Apply && !c.has("partition") { // a partition can be emptied
+	if op == Apply && !c.has("partition") { // with a partition, an apply without documents is valid and empties it
 		c.requireDocuments()
 	}
 	return c.err
@@ -120,7 +120,7 @@ func (c *checker) common(op Operation) {
 		c.exclusive("partition", "stacks")
 		c.exclusive("plan", "reviewed")
 		c.needs("plan-out", "plan")
-		if c.has("partition") || c.value("authored") == "false" { // a default could delete Units
+		if c.has("partition") || c.value("authored") == "false" { // no default here: a partition deletes the Units that its documents lack
 			c.requireDocuments()
 		}
 	case Rollback:

@@ -49,14 +49,21 @@ func (op Operation) NeedsEnvironment() bool {
 
 type ops = []Operation
 
-// Operations that share options.
+// Groups of operations that share options.
 var (
-	authoring  = ops{Apply, Converge, Promote, Plan}
-	driving    = ops{Converge, Reconcile, Plan, Verify, Rollback, Promote}
-	reviewing  = ops{Converge, Reconcile, Rollback, Plan, Delete}
-	selecting  = ops{Converge, Reconcile, Promote, Rollback, Plan, Verify, Hold, LiftHold, Recover, Status}
-	targeting  = ops{Prepare, Apply, Converge, Reconcile, Rollback, Plan, Verify, Hold, LiftHold, Delete, Recover, Status, Get}
-	ending     = ops{Apply, Converge, Reconcile, Promote, Rollback, Plan, Verify, Delete, Recover}
+	// authoring operations build desired state from documents.
+	authoring = ops{Apply, Converge, Promote, Plan}
+	// driving operations can run drivers.
+	driving = ops{Converge, Reconcile, Plan, Verify, Rollback, Promote}
+	// reviewing operations check plans against the review options.
+	reviewing = ops{Converge, Reconcile, Rollback, Plan, Delete}
+	// selecting operations can be limited to some Units.
+	selecting = ops{Converge, Reconcile, Promote, Rollback, Plan, Verify, Hold, LiftHold, Recover, Status}
+	// targeting operations take an environment and the names of its branches.
+	targeting = ops{Prepare, Apply, Converge, Reconcile, Rollback, Plan, Verify, Hold, LiftHold, Delete, Recover, Status, Get}
+	// ending operations end with outcomes that the input fail-on can turn into failures.
+	ending = ops{Apply, Converge, Reconcile, Promote, Rollback, Plan, Verify, Delete, Recover}
+	// publishing operations write to the desired branch.
 	publishing = ops{Apply, Converge, Promote, Rollback, Delete}
 	// thenConverging are the operations that are followed by a converge in the Action, but not in the CLI.
 	thenConverging = ops{Rollback, Delete}
@@ -78,7 +85,8 @@ type Option struct {
 	// For lists the operations that take the option in both entry points. ActionOnly and CLIOnly list those
 	// that take it in only one.
 	For, ActionOnly, CLIOnly []Operation
-	// Strict marks an input that selects or forbids something. Ignoring it would be unsafe, so other operations refuse it.
+	// Strict marks an input that limits what an operation does, such as unit or dry. Ignoring it could change more than the user meant,
+	// so an operation that does not use it fails. For other unused inputs, it only warns.
 	Strict bool
 	// IgnoredBy lists operations that only warn about a Strict input, because released workflows pass it to them.
 	IgnoredBy []Operation
