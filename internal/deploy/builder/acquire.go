@@ -14,7 +14,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// acquire fetches the content of external StackTemplates, once per run (docs/spec/stacks.md, section 4.3).
+// acquire fills in the content of the StackTemplates that name an external source: a Git repository, or the promotion in progress
+// (docs/spec/stacks.md, section 4.3). It runs before the Stacks are expanded.
 func (b *Builder) acquire(ctx context.Context, view *environment.View) error {
 	roots, err := view.State.Roots.All()
 	if err != nil {
@@ -34,7 +35,8 @@ func (b *Builder) acquire(ctx context.Context, view *environment.View) error {
 		case b.Promoting != nil:
 			err = fromPromotion(b.Promoting.From, &t, from.Get("fromPromotion"))
 		case t.Implied && current != nil:
-			continue // it stays as it was promoted
+			// Only a Stack names this template, and there is no promotion to take it from. Drop it, so that the stored one is used.
+			continue
 		default:
 			err = &document.Error{File: t.File, Line: from.Line, Column: from.Column, Pointer: "/spec/source/fromPromotion",
 				Message: "a template is taken from a promotion only by promote",

@@ -29,7 +29,7 @@ type gitTemplate struct {
 	requested     *document.Node // the source, in the form of acquisition.requestedSource
 	sameSource    bool           // the current template has the same requested source
 	currentCommit string         // the commit of the current template, "" for a new one
-	knownCommits  []string       // has currentCommit if that is from the same repository
+	knownCommits  []string       // currentCommit if it is from the same repository, and otherwise empty
 }
 
 // read fetches the template into g.input. If the repository cannot be reached, a template that the request does not name keeps its
@@ -171,8 +171,9 @@ func (g *gitTemplate) take(commit *gitstate.Snapshot) error {
 	return nil
 }
 
-// proposedRevision returns the template commit that a replayed candidate used. It returns "" if no candidate is being replayed, or if
-// that commit is not an ancestor of the commit now.
+// proposedRevision returns the template commit that a replayed candidate used. A change gate verifies a candidate by building it again,
+// and the template's branch may have moved on to the commit now since it was proposed. The result is "" if no candidate is being
+// replayed, or if its commit is not an ancestor of now.
 func (g *gitTemplate) proposedRevision(ctx context.Context, now string) string {
 	if g.view.Replayed == nil {
 		return ""

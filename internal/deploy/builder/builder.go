@@ -4,11 +4,20 @@
 // A candidate is a proposed next commit of the desired branch, and a view is the state of the environment's branches at one moment. A
 // run reads its Documents once. A Builder then builds a candidate for each new view, and Guards decide whether that candidate may be
 // published. The Builder has a cache, so the cost of a later build is proportional to the change.
+//
+// Terms that the package uses throughout:
+//   - A declaration is a Unit as the documents define it, before its references are resolved. A direct Unit has a document of its own;
+//     the other Units come from Stacks (see projection.go).
+//   - A producer is a Unit whose outputs or Artifacts another Unit, its consumer, reads. The consumer waits while those values are not
+//     available, and State.Blocks then has the reason.
+//   - A Unit is frozen while a hold keeps documents from changing it, for example after a rollback (docs/spec/holds.md).
+//   - A build without documents only continues the work that is already on the desired branch (see Reader.ForStacks).
 package builder
 
 import (
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"slices"
 	"sync"
@@ -61,11 +70,12 @@ type Request struct {
 	// Deploys is set if the run also starts the drivers, or plans such a run. It has two effects. The document of a Unit that is being
 	// deleted waits instead of failing. A publication leaves out the Units that a lease locks instead of being refused.
 	Deploys bool
-	// MoveUnits is desired.ProjectionInput.MoveUnits, for replaying the candidate of an earlier release.
+	// MoveUnits makes every template of the request move the sources of its Units, as earlier releases did. It is set only to replay
+	// the candidate of such a release.
 	MoveUnits bool
 	// NextPromotion previews the documents as a later promotion will release them. It ignores the record of promoted Units.
 	NextPromotion bool
-	// Dry resolves with fallbacks and publishes nothing.
+	// Dry is set for a dry run, which publishes nothing. A reference whose value is not available then takes its dryFallback.
 	Dry bool
 	// Untrusted is nil for trusted code.
 	Untrusted *driver.Distrust
@@ -125,7 +135,7 @@ type Promoting struct {
 	Proven *promoted.Record
 }
 
-// Predictions stand in for Receipts in a plan.
+// Predictions are the results that a plan expects from Units that have not run yet. A build uses them in place of Receipts.
 type Predictions = desired.Predictions
 
 // A Builder builds the candidates of one request. Its exported fields must not be changed after the first Build.
@@ -141,7 +151,7 @@ type Builder struct {
 	cache     cache
 	ownership ownershipCheck
 
-	reviewed        bool             // the documents passed review
+	reviewed        bool             // the documents have passed the checks of Builder.review
 	templateNotices []report.Problem // nil until they are emitted
 }
 
@@ -248,7 +258,8 @@ func (b *Builder) buildCandidate(ctx context.Context, view *environment.View, va
 	return candidate, b.recordPromoted(candidate)
 }
 
-// checkCandidate refuses conflicting ownership claims. If the candidate deletes a Unit, it also reads the consumers into the view.
+// checkCandidate refuses conflicting ownership claims. If the candidate deletes a Unit, it also loads into the view which Units of other
+// environments read from this one, because a Unit cannot be torn down before its consumers.
 func (b *Builder) checkCandidate(ctx context.Context, view *environment.View, candidate *desired.Candidate) error {
 	if !b.reader.Inspecting {
 		if err := b.ownership.check(ctx, view, candidate, b.cache.analyses); err != nil {
@@ -289,8 +300,8 @@ func (b *Builder) promoted(ctx context.Context, view *environment.View) (*desire
 	return b.openRecorded(ctx, recorded.Node())
 }
 
-// revisionUsable reports whether a Unit may stay pinned to revision instead of moving to other (docs/spec/apply-references.md,
-// section 3.4 step 6).
+// revisionUsable reports whether a Unit whose files have not changed may stay pinned to revision instead of moving to other. Depending on
+// the Project's policy, revision must still exist, or must be an ancestor of other (docs/spec/apply-references.md, section 3.4 step 6).
 func (b *Builder) revisionUsable(ctx context.Context, revision, other string) (bool, error) {
 	key := [2]string{revision, other}
 	if usable, known := b.cache.usable[key]; known {
@@ -309,4 +320,30 @@ func (b *Builder) revisionUsable(ctx context.Context, revision, other string) (b
 	}
 	b.cache.usable[key] = usable
 	return usable, nil
+}
+
+// openRecorded returns the source state that a Promotion document names, from which fromPromotion reads its values. It reads the state of
+// each document only once.
+func (b *Builder) openRecorded(ctx context.Context, recorded *document.Node) (*desired.Promotion, error) {
+	digest := document.Digest(recorded)
+	if b.Promoting != nil && digest == document.Digest(b.Promoting.Document) {
+		return b.Promoting.From, nil
+	}
+	if known := b.cache.promotions[digest]; known != nil {
+		return known, nil
+	}
+	data, err := document.Encode(document.JSON, recorded)
+	if err != nil {
+		return nil, err
+	}
+	p, err := resource.DecodePromotion("the promotion of a projection context", data)
+	if err != nil {
+		return nil, err
+	}
+	promotion, err := b.reader.promotions().Open(ctx, p)
+	if err != nil {
+		return nil, fmt.Errorf("the promotion from environment %s: %w", p.Environment, err)
+	}
+	b.cache.promotions[digest] = promotion
+	return promotion, nil
 }

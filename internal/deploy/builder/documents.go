@@ -3,9 +3,7 @@ package builder
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
-	"strings"
 	"sync"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
@@ -36,7 +34,7 @@ type Documents struct {
 	Revision string
 	// Index is the tree for input hashes: the source, with the selected documents in place of the authored ones.
 	Index *source.Index
-	// overlay builds a tree like Index from another source.
+	// overlay returns the equivalent of Index for another commit: that commit's files with the documents of this request.
 	overlay func(source.Tree) (*source.Index, error)
 	// Snapshot is the unmodified source commit, nil without a revision. tree indexes it; see openTree.
 	Snapshot source.Tree
@@ -45,7 +43,7 @@ type Documents struct {
 	treeErr  error
 	// Source is Snapshot with symbolic links followed.
 	Source *authored.Tree
-	// FromDesiredState is set for a build without documents, which expands the Stacks on the desired branch again.
+	// FromDesiredState is set for a build without documents, which continues the work on the desired branch (see Reader.ForStacks).
 	FromDesiredState bool
 	// byPromotion is set for a FromDesiredState build under changesBy: promotion. Units then has the promoted documents of consumers.
 	byPromotion bool
@@ -53,7 +51,7 @@ type Documents struct {
 	stacksOf string
 	// followed is the blob ID of the record of promoted Units, if that record was used to choose the documents.
 	followed string
-	// partial is set if the documents are only a selection.
+	// partial is set if the documents are only a selection. The build then prunes nothing, and other Units that wait keep waiting.
 	partial bool
 	// selected is the set of Units that Builder.Restrict kept, or nil.
 	selected map[string]bool
@@ -62,7 +60,7 @@ type Documents struct {
 	// origin is the commit or worktree that was read, and decoded are the selected documents; both are nil without documents.
 	origin  *authored.Tree
 	decoded []validation.Document
-	// context is the configuration that Stacks are projected in, without a promotion; nil without Stacks and templates.
+	// context has the Project and Environment files with which Stacks are expanded. It is nil without Stacks and templates.
 	context *stack.Context
 	// spelled reports that keepSpelling has run.
 	spelled bool
@@ -239,39 +237,6 @@ func (docs *Documents) openTree() error {
 		docs.tree, docs.treeErr = source.NewIndex(docs.Snapshot)
 	})
 	return docs.treeErr
-}
-
-// requested is one document of a request.
-type requested struct {
-	validation.Document
-	unit     desired.Declaration
-	template *desired.TemplateInput
-	stack    *desired.StackInput
-}
-
-// decodeRequested decodes a Unit, Stack or StackTemplate. A document with a UID is in desired form; of such a Stack or template only the authored
-// fields are used (docs/spec/stacks.md, section 2.3).
-func decodeRequested(file string, n *document.Node, data []byte) (requested, error) {
-	kind := n.Get("kind").Str()
-	api := n.Get("apiVersion").Str()
-	switch {
-	case api == resource.CoreAPI && kind == "StackTemplate":
-		t, err := templateInput(file, n, data)
-		return requested{template: t}, err
-	case api == resource.CoreAPI && kind == "Stack":
-		s, err := stackInput(file, n, data)
-		return requested{stack: s}, err
-	case api != resource.UnitAPI:
-		line, column := n.Locate("/kind")
-		return requested{}, &document.Error{File: file, Line: line, Column: column, Pointer: "/kind",
-			Message: fmt.Sprintf("apply takes Units, Stacks and StackTemplates, not %s", strings.Trim(api+" "+kind, " ")),
-			Fix:     "apply the units directory, not the directory of the environment"}
-	case n.Get("metadata").Has("uid"):
-		u, err := resource.UnitFromNode(file, n)
-		return requested{unit: desired.Declaration{File: file, Node: n, Canonical: u}}, err
-	}
-	u, err := resource.AuthoredUnitFromNode(file, n)
-	return requested{unit: desired.Declaration{File: file, Node: n, Unit: u}}, err
 }
 
 // reportSkipped logs the files of a directory that are not documents.

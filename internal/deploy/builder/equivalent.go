@@ -24,8 +24,9 @@ func (b *Builder) SameUnits(ctx context.Context, ours *desired.Candidate, other 
 	return true
 }
 
-// sameExternalInputs reports whether a Unit whose input hash is the same at two commits also has the same external inputs there.
-// Without any, the earlier commit is not read, so it may be lost.
+// sameExternalInputs reports whether a Unit has the same external inputs at two commits. These are the files that its input hash does not
+// cover, such as local modules; the caller has compared the hash. If the Unit has none, the commit from is not read and need not exist
+// any more.
 func (b *Builder) sameExternalInputs(ctx context.Context, d *desired.Declaration, from, to string) bool {
 	tree, err := b.reader.Analyzer.Index(ctx, to)
 	if err != nil {
@@ -34,7 +35,8 @@ func (b *Builder) sameExternalInputs(ctx context.Context, d *desired.Declaration
 	if len(b.files.External(b.inputsOf(d), tree)) == 0 {
 		return true
 	}
-	files, err := b.files.WithoutDocuments(b.Scope.Project, b.reader.Work) // the input hash covers those that count
+	// Changed documents are ignored here. Those that affect the Unit are part of its input hash.
+	files, err := b.files.WithoutDocuments(b.Scope.Project, b.reader.Work)
 	if err != nil {
 		return false
 	}

@@ -11,8 +11,10 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/references"
 )
 
-// In a promoted environment, a Unit that was rolled back or left out of a promotion has no document until it is promoted again. It
-// takes its producers' values by its reference record instead (docs/spec/deployments.md, "Units without a document").
+// In a promoted environment, a Unit that was rolled back or left out of a promotion has no authored document until it is promoted again.
+// It may still need new values from its producers, such as a changed database address. Its reference record on the desired branch says
+// which field came from which producer, so the build can update just those fields. Such a Unit is a follower (docs/spec/deployments.md,
+// "Units without a document").
 
 // addFollowers adds the Units without a document to the input of a build. For these Units and for frozen ones, it also sets the
 // recorded references that they follow.
@@ -39,11 +41,13 @@ func (b *Builder) addFollowers(ctx context.Context, view *environment.View, in *
 	}
 }
 
-// liveReferences returns the recorded references of a Unit that take their producers' current values. References to producers that a
-// rollback restored are left out, because they follow the rollback instead.
+// liveReferences returns the recorded references of a Unit that may take their producers' current values. It leaves out those for which a
+// hold or a rollback decides the value (docs/spec/holds.md, "Values").
 func (b *Builder) liveReferences(ctx context.Context, view *environment.View, u *observed.Unit) references.Record {
 	producers := u.ExternalProducers()
-	if b.cache.promotedUnits != nil { // without promote: proven, a promotion that leaves a Unit out also withholds its producers' values
+	// Producers in the same environment count only under promote: proven. Without that policy, a promotion that leaves a Unit out
+	// also withholds their new values from it.
+	if b.cache.promotedUnits != nil {
 		producers = append(producers, u.Producers()...)
 	}
 	if len(producers) == 0 {
@@ -60,7 +64,7 @@ func (b *Builder) liveReferences(ctx context.Context, view *environment.View, u 
 }
 
 // undeclared reports whether a build without documents lacks a declaration for a Unit. That is so for a direct Unit whose document was
-// not read, and for a Stack's Unit that the projection retains.
+// not read, and for a Stack's Unit that the projection leaves as it is, for example because it was rolled back.
 func (b *Builder) undeclared(in *desired.Input, u *observed.Unit) bool {
 	directWithoutDocument := u.Metadata.Owner == nil && !b.Documents.Given[u.Name]
 	return directWithoutDocument || in.Projection.Retains(u.Name)

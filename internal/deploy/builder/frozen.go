@@ -12,14 +12,18 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/origin"
 )
 
-// buildFrozen builds a candidate without documents while a hold is in force. A frozen Unit keeps its desired document even if its
-// Stack would change it, and takes only the values that its links allow (see origin.Link). The build is repeated until it changes no
-// further frozen Unit.
+// buildFrozen builds a candidate without documents while a hold is in force. A frozen Unit keeps its desired document even if its Stack
+// would change it, and takes new values from a producer only where the hold allows that (docs/spec/holds.md, "Values").
+//
+// desired.Build keeps the document of a declared Unit only if the Unit is listed in in.Frozen. So buildFrozen builds, adds the Units
+// that the candidate must not change to that list, and builds again until it finds no more.
 func (b *Builder) buildFrozen(ctx context.Context, view *environment.View, in desired.Input) (*desired.Candidate, error) {
 	for _, name := range view.State.Names() {
 		switch u := view.State.Unit(name); {
 		case slices.Contains(in.Frozen, name):
+			// addFollowers has handled it.
 		case b.undeclared(&in, u) && len(view.State.OutdatedInputs(name, observed.ResolveAgain)) > 0:
+			// A rollback restored it and its producer. It has no document here, but must take the producer's new values.
 			freeze(&in, u)
 		case leftInPlace(ctx, view, u):
 			in.Frozen = append(in.Frozen, name)
@@ -39,7 +43,8 @@ func (b *Builder) buildFrozen(ctx context.Context, view *environment.View, in de
 	}
 }
 
-// leftInPlace reports whether a rollback restored a producer of a Stack's Unit, and left that Unit as it was.
+// leftInPlace reports whether u is a Unit of a Stack, does not wait, and was left as it was by the rollback of one of its producers. The
+// restored producer may lack the outputs that u reads, so u must not be resolved again.
 func leftInPlace(ctx context.Context, view *environment.View, u *observed.Unit) bool {
 	if u.Metadata.Owner == nil || view.State.Blocks[u.Name] != "" {
 		return false
@@ -47,7 +52,8 @@ func leftInPlace(ctx context.Context, view *environment.View, u *observed.Unit) 
 	return slices.ContainsFunc(u.Producers(), func(producer string) bool { return view.Origins().LeftInPlace(ctx, u.Name, producer) })
 }
 
-// restoresConsumers reports whether rollbacks cover both a Unit and one of its producers.
+// restoresConsumers reports whether rollbacks cover both a Unit and one of its producers. Such a Unit takes new values once the rollback
+// of its producer is deployed, so a build without documents may have work to do.
 func restoresConsumers(view *environment.View) bool {
 	restored := func(name string) bool { return view.Origins().Hold(name).Restored() }
 	return len(view.Holds) > 0 && slices.ContainsFunc(view.State.Names(), func(name string) bool {
@@ -55,8 +61,9 @@ func restoresConsumers(view *environment.View) bool {
 	})
 }
 
-// stalled returns the frozen direct Units that wait for documents which their hold will not let in. A build without documents ends
-// their wait.
+// stalled returns the direct Units that are frozen and still recorded as waiting for values. Their hold refuses the documents that would
+// end the wait, so a build without documents ends it, and they keep their current documents. A Unit that may complete its change despite
+// the hold is not stalled (see origin.Set.Unfinished).
 func stalled(view *environment.View) []string {
 	origins := view.Origins()
 	var names []string
@@ -77,7 +84,7 @@ func (b *Builder) frozenChanges(ctx context.Context, view *environment.View, c *
 	}
 	origins := view.Origins()
 	changed := slices.DeleteFunc(origins.Frozen(), func(name string) bool { return b.keepsFrozen(ctx, view, c, name) })
-	if b.Documents.FromDesiredState { // its new Units were published before
+	if b.Documents.FromDesiredState { // it creates only Units whose declarations an earlier run has published
 		return changed
 	}
 	for _, d := range c.Decisions {
@@ -108,12 +115,15 @@ func (b *Builder) keepsFrozen(ctx context.Context, view *environment.View, c *de
 	if next == nil {
 		return true // it waits; its values are compared when they are known
 	}
-	// The references are known to be those of the current document if the input hash is equal, or if they come from a stored Stack.
+	// The specs may differ only in fields that the Unit already reads from a producer, and whose values the hold does not pin.
+	// The declaration has the same references as the current document if their input hashes are equal, as checked above for a Unit
+	// with a source, or if it comes from a stored Stack. Otherwise the Unit's reference record must list the reference.
 	sameReferences := current.Source() != nil || b.Documents.FromDesiredState
-	return d.Declaration.References().EqualExcept(current.Spec.Without("source"), next.Spec.Without("source"), func(r *expression.Reference) bool {
+	mayChange := func(r *expression.Reference) bool {
 		known := sameReferences || origins.Recorded(current).Has(r)
 		return known && reads(current, r.Unit) && origins.LinkOf(ctx, current, r) != origin.Pinned
-	})
+	}
+	return d.Declaration.References().EqualExcept(current.Spec.Without("source"), next.Spec.Without("source"), mayChange)
 }
 
 // reads reports whether a Unit was resolved from a producer of any environment.
@@ -121,8 +131,9 @@ func reads(u *observed.Unit, producer string) bool {
 	return slices.Contains(u.Producers(), producer) || slices.Contains(u.ExternalProducers(), producer)
 }
 
-// sameSource reports whether a decision keeps the input hash, which covers the authored spec, and the external inputs. A source
-// that cannot be read counts as different.
+// sameSource reports whether a decision leaves a Unit's definition and files as they are in current. It compares the input hash, which
+// covers the authored spec and the selected files, and the external inputs, such as local modules. A source that cannot be read counts as
+// different.
 func (b *Builder) sameSource(ctx context.Context, d desired.Decision, current *resource.Source) bool {
 	next := d.Source
 	switch {

@@ -49,8 +49,8 @@ func (e *HeldError) Error() string {
 	return fmt.Sprintf("%s; to deploy the other changes: %s --unit %s (the input units)", text, e.Command, strings.Join(e.Others, ","))
 }
 
-// NotHeld refuses documents that would change frozen Units. It accepts any build without documents, because Build leaves such changes
-// out of those.
+// NotHeld returns a *HeldError if the documents would change frozen Units, unless the run lifts their holds. It accepts every build
+// without documents, because buildFrozen has already left such changes out.
 func (g *Guards) NotHeld(ctx context.Context, view *environment.View, c *desired.Candidate) error {
 	if c == nil || g.documents.FromDesiredState {
 		return nil
@@ -97,7 +97,7 @@ func (g *Guards) independentChanges(view *environment.View, c *desired.Candidate
 	return names
 }
 
-// Select limits --lift-hold to the Units that a run covers.
+// Select sets the Units that the run selects. --lift-hold then lifts the holds of only these Units.
 func (g *Guards) Select(units []string) { g.selected = units }
 
 // Lift returns the effect of --lift-hold. It ends the holds that were in force when the run started, for the Units that the run selects.

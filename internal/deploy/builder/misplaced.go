@@ -23,8 +23,10 @@ func (e *MisplacedError) Error() string { return e.Field.Error() }
 // Unwrap returns the error with the field's position.
 func (e *MisplacedError) Unwrap() error { return e.Field }
 
-// checkPlacement refuses the misplaced fields of the Environment and the direct Units, whose formats accept unknown fields beside spec.
-// A field that the environment is deployed with remains a warning, so that the environment keeps converging.
+// checkPlacement refuses fields that are on the wrong level of the Environment or of a direct Unit, such as a field of spec that is
+// written beside spec. These formats accept unknown fields there, so the field would silently have no effect.
+//
+// If the environment may already be deployed with such a field, it remains a warning, so that the environment keeps converging.
 func (b *Builder) checkPlacement(ctx context.Context, view *environment.View, c *desired.Candidate) error {
 	if b.Documents.FromDesiredState { // its documents were published before
 		return nil
@@ -61,7 +63,7 @@ func (b *Builder) openDocuments(view *environment.View, c *desired.Candidate) []
 	var docs []openDocument
 	// An Environment that only the worktree has is not among the documents of a commit.
 	if env, file, _ := environment.Load(b.Documents.origin, b.Scope.Project, b.Scope.Environment); env != nil {
-		stacks, _ := view.State.Roots.Stacks() // the build has read them
+		stacks, _ := view.State.Roots.Stacks() // an error would have failed the build
 		docs = append(docs, openDocument{file: file, node: env.Document, published: view.Desired.Revision() != "",
 			changes: len(c.Edits()) > 0, traced: len(stacks) > 0})
 	}
@@ -103,15 +105,18 @@ func (b *Builder) tolerates(ctx context.Context, view *environment.View, doc ope
 	if doc.node.Get("kind").Str() == "Environment" {
 		versions = append(versions, projectedEnvironments(view)...)
 	}
-	if len(versions) == 0 || slices.ContainsFunc(versions, hasField) { // a generated document is in no commit
+	// Without any earlier version, as for a document that the job generates, the field may well be deployed.
+	if len(versions) == 0 || slices.ContainsFunc(versions, hasField) {
 		return true, nil
 	}
-	commitsAreRecorded := b.Promoting != nil || (newest != "" && !view.Gated()) // a candidate does not name its source commit
+	// No known version has the field. That proves it new only if the deployed version is among them. Behind a change gate it may not be,
+	// because the commit of a candidate does not name its source commit.
+	commitsAreRecorded := b.Promoting != nil || (newest != "" && !view.Gated())
 	if doc.changes && (doc.traced || commitsAreRecorded) {
 		return false, nil
 	}
 	// An earlier run may have accepted the field and left no record, for example because it changed nothing. So tolerate a field that is
-	// on the policy's branch. A field that only a pull request has is new.
+	// on the branch from which the policy is read. A field that only a pull request has is new.
 	policy, err := b.reader.Environments.Policy(ctx, b.Scope)
 	if err != nil {
 		return false, err
@@ -162,9 +167,10 @@ func (b *Builder) versionsOf(ctx context.Context, file string, commits []string)
 	return versions
 }
 
-// projectedEnvironments returns the Environment documents that the desired Stacks were expanded with.
+// projectedEnvironments returns the Environment documents that the desired Stacks were expanded with, from their stored projection
+// contexts.
 func projectedEnvironments(view *environment.View) (versions [][]byte) {
-	stacks, _ := view.State.Roots.Stacks() // the build has read them
+	stacks, _ := view.State.Roots.Stacks() // an error would have failed the build
 	files := map[string]bool{}
 	for _, s := range stacks {
 		files[stack.ContextPath(s.Spec.Path("structuralProjection", "identity", "projectionContextDigest").Str())] = true

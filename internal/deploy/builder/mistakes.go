@@ -17,8 +17,8 @@ import (
 // other Units still deploy.
 type UnitErrors map[string]*document.Error
 
-// Fail marks the result of each Unit with a mistake as failed, unless the Unit is deployed as declared. It also consults the candidate
-// c, because behind a change gate a Unit can be clean while its new document waits there.
+// Fail marks the results of the Units in m as failed, unless a Unit is already deployed as its document declares. The result alone does
+// not show that: behind a change gate a Unit can be clean while its new document waits in the candidate c.
 func (m UnitErrors) Fail(results []report.UnitResult, c *desired.Candidate) {
 	for i := range results {
 		r := &results[i]

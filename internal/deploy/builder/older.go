@@ -1,7 +1,6 @@
 package builder
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -9,8 +8,6 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
-	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
@@ -70,7 +67,8 @@ func (g *Guards) NotOlder(ctx context.Context, view *environment.View, c *desire
 	if g.Older.checked || g.documents.Revision == "" || view.Desired.Revision() == "" {
 		return nil
 	}
-	if g.documents.FromDesiredState { // the desired state has named this commit itself, and may have been rolled back to it
+	if g.documents.FromDesiredState {
+		// The run took its commit from the desired state. That commit may be old on purpose, as after a rollback.
 		return nil
 	}
 	stale, err := g.findNewer(ctx, view, c)
@@ -78,7 +76,8 @@ func (g *Guards) NotOlder(ctx context.Context, view *environment.View, c *desire
 		return err
 	}
 	if stale == nil {
-		g.Older.checked = g.builder.Promoting == nil // a promotion of the same commit may overtake a promotion
+		// A promotion is checked again for each view: another promotion may bring newer content from the same commit of the documents.
+		g.Older.checked = g.builder.Promoting == nil
 		return nil
 	}
 	switch forced, err := g.forcedBack(ctx); {
@@ -119,7 +118,8 @@ func (g *Guards) forcedBack(ctx context.Context) (bool, error) {
 	return head == g.documents.Revision, err
 }
 
-// findNewer returns an OlderError if the candidate would change a Unit that comes from a newer commit, and otherwise nil.
+// findNewer returns an OlderError if the candidate would change a Unit that comes from a newer commit, and otherwise nil. It looks for a
+// newer commit in the last promotion, in the source revisions of the changed Units, and in the trailers of the desired branch.
 func (g *Guards) findNewer(ctx context.Context, view *environment.View, c *desired.Candidate) (*OlderError, error) {
 	stale := &OlderError{Ref: g.builder.Scope.Refs.Desired, Ours: g.documents.Revision, Unpulled: g.unpulled != "",
 		Flag: "--allow-older-source (the input allow-older-source)"}
@@ -166,7 +166,7 @@ func (g *Guards) findNewerByTrailers(ctx context.Context, view *environment.View
 	}
 	g.Older.Newest = newest
 	// The newer commit may have been applied to other Units only.
-	origins, err := g.origins(ctx, view, units)
+	origins, err := g.lastAppliedTo(ctx, view, units)
 	if err != nil {
 		return nil, err
 	}
@@ -260,51 +260,4 @@ func (g *Guards) inHistory(ctx context.Context, revision string) (bool, error) {
 		g.ancestors[revision] = err == nil && within
 	}
 	return g.ancestors[revision], nil
-}
-
-// maxTrailerSearch limits the search for Source-Revision trailers. Only deletions and rollbacks lie between two applies.
-const maxTrailerSearch = 200
-
-// newestApplied returns the newest applied commit according to the trailers, or "".
-func (r *Reader) newestApplied(ctx context.Context, view *environment.View) (string, error) {
-	newest := ""
-	err := r.Store.History.Messages(ctx, view.Desired.Revision(), maxTrailerSearch, func(message string) bool {
-		m := publish.Parse(message)
-		newest = cmp.Or(m.Newest, m.Source)
-		return newest == ""
-	})
-	return newest, err
-}
-
-// origins returns for each Unit the Source-Revision trailer of the last commit that changed it and has one.
-func (g *Guards) origins(ctx context.Context, view *environment.View, units map[string][]string) (map[string]string, error) {
-	out := map[string]string{}
-	var after *gitstate.Snapshot
-	visited := 0
-	changedBy := func(commit, before *gitstate.Snapshot) {
-		source := publish.Parse(commit.Message()).Source
-		if source == "" {
-			return
-		}
-		for name, paths := range units {
-			if out[name] == "" && slices.ContainsFunc(paths, func(path string) bool { return commit.BlobID(path) != before.BlobID(path) }) {
-				out[name] = source
-			}
-		}
-	}
-	err := g.reader.Store.History.Walk(ctx, view.Desired.Revision(), func(s *gitstate.Snapshot) (bool, error) {
-		if after != nil {
-			changedBy(after, s)
-		}
-		after = s
-		visited++
-		return len(out) < len(units) && visited < maxTrailerSearch, nil
-	})
-	if err != nil {
-		return out, err
-	}
-	if after != nil && len(after.Parents()) == 0 {
-		changedBy(after, gitstate.EmptySnapshot())
-	}
-	return out, nil
 }

@@ -21,6 +21,8 @@ import (
 
 // An ownershipCheck keeps two Units from managing the same thing, such as a Terraform state: each would destroy the other's
 // resources. It compares the documents with the Units of all environments before anything is published. The driver checks again.
+//
+// A claim names such a thing. Drivers find claims by static analysis, and two claims can conflict only if they have the same key.
 type ownershipCheck struct {
 	reader    *Reader
 	scope     *environment.Scope
@@ -31,7 +33,8 @@ type ownershipCheck struct {
 	othersRead bool
 }
 
-// check refuses documents that claim the same thing as another Unit. It reads other environments only for new claims.
+// check refuses documents that claim the same thing as another Unit. It compares the declared Units with each other and with the desired
+// Units of this environment. Only claims that are new are also compared with other environments, which are costly to read.
 func (o *ownershipCheck) check(ctx context.Context, view *environment.View, candidate *desired.Candidate, analyses map[string]driver.Analysis) error {
 	if len(analyses) == 0 {
 		return nil
@@ -70,15 +73,15 @@ func (o *ownershipCheck) check(ctx context.Context, view *environment.View, cand
 			renamed.Unit = name
 			c = &renamed
 		}
-		if given[c.Unit] {
-			if slices.ContainsFunc(byKey[c.Claim.Key], c.Same) {
-				if !c.Deleting {
-					delete(fresh, c.Claim.Key)
-				}
-				continue
+		if given[c.Unit] && slices.ContainsFunc(byKey[c.Claim.Key], c.Same) {
+			// The Unit's document repeats the claim that it already has.
+			if !c.Deleting {
+				delete(fresh, c.Claim.Key)
 			}
-			// Its claim changes, but its old resources still exist and another Unit would destroy them.
+			continue
 		}
+		// The claim counts even if the Unit's document now claims something else: its old resources still exist, and another Unit
+		// would destroy them.
 		byKey[c.Claim.Key] = append(byKey[c.Claim.Key], c)
 	}
 	if len(fresh) > 0 {
@@ -109,7 +112,7 @@ func (o *ownershipCheck) declaredClaimants(view *environment.View, analyses map[
 			continue
 		}
 		c := &ownership.Claimant{Environment: o.scope.Environment, Unit: d.Name(), Kind: d.Kind(), Where: d.File, Claim: *claim, Authored: d.Unit}
-		if u := view.State.Unit(c.Unit); u != nil && !o.documents.Defines(c.Unit) { // only its template is among the documents
+		if u := view.State.Unit(c.Unit); u != nil && !o.documents.Defines(c.Unit) { // it is declared only because its Stack's template is among the documents
 			c.Desired = true
 			c.UID = u.Metadata.UID
 		}
@@ -137,20 +140,22 @@ func findConflicts(ctx context.Context, declared []*ownership.Claimant, byKey ma
 	return errors.Join(errs...)
 }
 
-// noNewClaims reports whether only declared or deleted Units changed since the last check, as after the run's own publications.
+// noNewClaims reports whether the result of the last check still holds. It does if every Unit that has changed since is among the
+// documents or is gone, as after the run's own publications.
 func (o *ownershipCheck) noNewClaims(view *environment.View) bool {
 	touched, known := view.State.Touched(o.lastState)
-	return known && !slices.ContainsFunc(touched, func(name string) bool {
+	mayHaveNewClaim := func(name string) bool {
 		before, now := o.lastState.Unit(name), view.State.Unit(name)
 		if o.documents.Given[name] || now == nil {
 			return false
 		}
 		return before == nil || before.Blob != now.Blob
-	})
+	}
+	return known && !slices.ContainsFunc(touched, mayHaveNewClaim)
 }
 
-// desiredClaimants returns the claims of this environment's desired Units, except the known ones. It analyzes the run's source, and a
-// Unit's pinned revision only on a conflict.
+// desiredClaimants returns the claims of this environment's desired Units, except the Units in known. To save fetches, it analyzes them
+// with the files of this run's commit. A Unit's own revision is read only to confirm a conflict.
 func (o *ownershipCheck) desiredClaimants(ctx context.Context, view *environment.View, known map[string]bool) ([]*ownership.Claimant, error) {
 	from := ownership.Origin{Environment: o.scope.Environment, Run: o.scope.Environment, Ref: o.scope.Refs.Desired,
 		Present: o.documents.tree.FileSystem(), Known: func(name string) bool { return known[name] }}

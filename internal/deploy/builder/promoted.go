@@ -15,8 +15,11 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/promoted"
 )
 
-// forPromotion returns the Builder of a run without documents under changesBy: promotion. A desired Unit outside a Stack has lost
-// its references, so the documents of consumers are read from the promotion's specification revision.
+// forPromotion is ForStacks for an environment with the policy changesBy: promotion.
+//
+// A desired Stack can be projected again, but a desired direct Unit has only the resolved values of its references. To give such a Unit
+// new values from its producers, the Builder needs its authored document. It reads that from the commit that was promoted, the
+// specification revision.
 func (r *Reader) forPromotion(ctx context.Context, s *environment.Scope, view *environment.View, q Request) (*Builder, error) {
 	request := Request{Target: q.Target, Deploys: q.Deploys, Dry: q.Dry, Untrusted: q.Untrusted,
 		AllowUnpushed: true} // promote has checked the commit
@@ -72,29 +75,32 @@ func (r *Reader) readConsumers(ctx context.Context, s *environment.Scope, view *
 	return newest, nil
 }
 
-// directConsumers returns the Units outside Stacks that wait for values or may need new ones, except deleted and frozen ones.
+// directConsumers returns the Units outside Stacks that wait for values or may need new ones. It leaves out those that are being deleted,
+// were rolled back, or belong to another partition.
 func directConsumers(view *environment.View, partition string) []string {
-	return slices.DeleteFunc(slices.Concat(view.State.Names(), view.State.Blocks.Units()), func(name string) bool {
-		u := view.State.Unit(name)
+	isConsumer := func(name string) bool {
 		if resource.StackOf(name) != "" {
-			return true
-		}
-		if u == nil {
 			return false
+		}
+		u := view.State.Unit(name)
+		if u == nil {
+			return true // it is new, and waits for its first values
 		}
 		inputs := u.ResolvedInputs()
 		reads := len(inputs.Get("receipts").Fields())+len(inputs.Get("artifacts").Fields()) > 0
-		needsNoValues := !reads && view.State.Blocks[name] == ""
-		inOtherPartition := partition != "" && u.Metadata.Partition() != partition
-		if needsNoValues || inOtherPartition {
-			return true
+		needsValues := reads || view.State.Blocks[name] != ""
+		inPartition := partition == "" || u.Metadata.Partition() == partition
+		if !needsValues || !inPartition {
+			return false
 		}
-		return u.Metadata.Deletion != nil || view.Origins().Hold(name).RolledBack
-	})
+		return u.Metadata.Deletion == nil && !view.Origins().Hold(name).RolledBack
+	}
+	return slices.DeleteFunc(slices.Concat(view.State.Names(), view.State.Blocks.Units()), func(name string) bool { return !isConsumer(name) })
 }
 
-// readPromoted reads the documents at the request's commit, and returns a Builder for those of the named Units that this commit
-// released. A trial build finds them: the other Units may have been left out of the promotion, or rolled back since.
+// readPromoted reads the documents at the request's commit, and returns a Builder for those of the named Units that run their document of
+// this commit. The other Units may have been left out of the promotion, or rolled back since. To tell them apart, it builds a trial
+// candidate and compares that with the desired state.
 func (r *Reader) readPromoted(ctx context.Context, s environment.Scope, view *environment.View, q Request, names []string) (*Builder, error) {
 	commit, err := r.Store.SourceSnapshot(ctx, q.SourceRevision)
 	if err != nil {
@@ -104,7 +110,8 @@ func (r *Reader) readPromoted(ctx context.Context, s environment.Scope, view *en
 	if s.Project, err = environment.LoadProject(tree); err != nil {
 		return nil, err
 	}
-	then, _, err := environment.Load(tree, s.Project, s.Environment) // for fromEnvironment
+	// fromEnvironment reads the Environment as it was promoted. Only the change gate is the present one.
+	then, _, err := environment.Load(tree, s.Project, s.Environment)
 	if err != nil {
 		return nil, err
 	}
@@ -158,42 +165,4 @@ func samePin(a, b *resource.Source) bool {
 		return a == b
 	}
 	return a.InputHash == b.InputHash && a.Revision == b.Revision
-}
-
-// An UnpromotedError refuses documents that no promotion has released.
-type UnpromotedError struct{ Environment string }
-
-func (e *UnpromotedError) Error() string {
-	return fmt.Sprintf("%s has the policy changesBy: promotion, and these documents are not promoted; release them with promote, "+
-		"then run converge without --authored, --file and --source-revision (the inputs authored, files and source-revision)", e.Environment)
-}
-
-// Promoted refuses, under changesBy: promotion, documents from any commit but that of the last promotion.
-func (g *Guards) Promoted(ctx context.Context, view *environment.View, _ *desired.Candidate) error {
-	policy, err := g.reader.Environments.Policy(ctx, view.Scope)
-	if err != nil {
-		return err
-	}
-	withoutDocuments := g.documents.FromDesiredState && g.documents.Empty()
-	if !policy.ByPromotion() || g.builder.Promoting != nil || withoutDocuments {
-		return nil
-	}
-	recorded, err := promoted.Last(view.Desired)
-	if err != nil {
-		return err
-	}
-	if recorded == nil {
-		return &UnpromotedError{view.Environment}
-	}
-	sameCommit := recorded.SpecificationRevision == g.documents.Revision
-	sameRecord := !g.documents.FromDesiredState || g.documents.followed == view.Desired.BlobID(promoted.Path)
-	if sameCommit && sameRecord {
-		return nil
-	}
-	if !g.documents.FromDesiredState {
-		return &UnpromotedError{view.Environment}
-	}
-	// The run read its documents from a promotion, and another promotion has been published since.
-	return &SupersededError{Ref: view.Refs.Desired, Unit: g.documents.Units[0].Name(), Ours: g.documents.Revision,
-		Theirs: recorded.SpecificationRevision}
 }

@@ -70,14 +70,15 @@ func (b *Builder) repeatPromotion(view *environment.View, restrict bool) error {
 	return err
 }
 
-// keepsEarlierProjection reports whether a later promotion has changed a Unit's Stack or template, and left the Unit out.
+// keepsEarlierProjection reports whether a Unit still has the document from an earlier version of its Stack or template, because the
+// promotion that changed them left the Unit out.
 func keepsEarlierProjection(view *environment.View, name string) bool {
 	roots, _ := view.State.Roots.All() // the projection reports an unreadable root
 	owner := roots["Stack "+resource.StackOf(name)]
 	return owner != nil && view.State.Blocks[name] == "" && !stack.IsBound(owner.Spec, path.Base(name))
 }
 
-// withReleased returns the view's record with the Units of the promotion in progress.
+// withReleased returns the view's record of promoted Units, updated with the Units that the promotion in progress releases.
 func (b *Builder) withReleased(view *environment.View) (*promoted.Record, error) {
 	record, err := view.Origins().Promotions()
 	if err != nil {
@@ -121,7 +122,8 @@ func (b *Builder) pinPromoted(ctx context.Context, view *environment.View) (err 
 	return nil
 }
 
-// treeToHash returns the tree for a declaration's input hash at a revision. For a direct Unit it has the documents of the request.
+// treeToHash returns the tree from which a declaration's input hash is computed, for the files of a revision. For a direct Unit, the
+// documents of the request replace those of that revision (see OverlaySource).
 func (b *Builder) treeToHash(ctx context.Context, d *desired.Declaration, revision string) (*source.Index, error) {
 	if d.Owner != nil {
 		return b.reader.Analyzer.Index(ctx, revision)
@@ -140,8 +142,8 @@ func (b *Builder) treeToHash(ctx context.Context, d *desired.Declaration, revisi
 	return b.cache.overlays[revision], err
 }
 
-// recordPromoted writes the record of promoted Units into the candidate of a proven promotion. It removes the record from a candidate
-// whose documents do not follow it.
+// recordPromoted writes the record of promoted Units into the candidate of a proven promotion. If the candidate is built from documents
+// to which no record applies, it removes the record, which would no longer describe the Units.
 func (b *Builder) recordPromoted(c *desired.Candidate) error {
 	if b.cache.promotedUnits == nil && !b.Documents.Empty() {
 		c.Remove(promoted.Path)

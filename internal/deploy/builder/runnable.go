@@ -10,8 +10,10 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 )
 
-// runnable returns an error if a replacement Unit has no driver or is certain to fail, so that the Unit it replaces is not deleted in
-// vain. marked is set if that Unit is already marked for deletion. A broken source is then accepted: the deletion continues, and the
+// runnable implements desired.Input.Runnable. A build calls it when the declaration d replaces an existing Unit, which must be deleted
+// first. It returns an error if d has no driver or is certain to fail, so that the existing Unit is not deleted in vain.
+//
+// marked is set if the existing Unit is already marked for deletion. A broken source is then accepted: the deletion continues, and the
 // source can still be fixed.
 func (b *Builder) runnable(d *desired.Declaration, marked bool) error {
 	line, column := validation.KindPosition(d.Node)

@@ -6,8 +6,11 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// keepSpelling applies resource.AsWritten to the direct Units and the text of inline templates. The expansion of a Stack does the
-// same for parameters and overrides. Only the first call has an effect.
+// keepSpelling turns unquoted numbers into the strings that their author wrote, in the fields that a tool receives as text. A version
+// 1.10 would otherwise arrive as 1.1. A number that state already has is kept (see resource.AsWritten).
+//
+// It covers direct Units and inline templates; the expansion of a Stack does the same for parameters and overrides. Only the first call
+// has an effect.
 func (docs *Documents) keepSpelling(state *observed.State) {
 	if docs.spelled {
 		return

@@ -1,13 +1,11 @@
 package builder
 
 import (
-	"context"
 	"errors"
 	"path"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
-	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
@@ -59,14 +57,4 @@ func (docs *Documents) addImpliedTemplates(tree *authored.Tree, s *environment.S
 		docs.Templates = append(docs.Templates, *t)
 	}
 	return errors.Join(errs...)
-}
-
-// sourceMoved reports whether a Unit pinned to one commit has different inputs at another, or may not keep its pin.
-func (b *Builder) sourceMoved(ctx context.Context, d *desired.Declaration, from, to string) (bool, error) {
-	usable, err := b.revisionUsable(ctx, from, to)
-	if err != nil || !usable {
-		return true, err
-	}
-	changed, err := b.files.Changed(ctx, b.inputsOf(d), from, to)
-	return len(changed) > 0, err
 }

@@ -9,8 +9,11 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// TeardownFallback calls desired.TeardownFallback with these documents. A Stack that is marked for deletion cannot be declared again,
-// so a corrected destroy command for one of its Units is taken from the StackTemplate, unless the Stack overrides the command.
+// TeardownFallback returns a copy of a Unit that is being deleted, with the source and the destroy command that it would have in these
+// documents. A failed teardown is retried with that copy. It is nil if it would not differ (see desired.TeardownFallback).
+//
+// A Stack that is marked for deletion cannot be declared again, so a corrected destroy command for one of its Units is taken from the
+// StackTemplate, unless the Stack overrides the command.
 func (docs *Documents) TeardownFallback(s *environment.Scope, state *observed.State, u *observed.Unit, candidates ...*desired.Candidate) *observed.Unit {
 	var template *document.Node
 	stack := state.Roots.StackSpec(u)
@@ -23,6 +26,7 @@ func (docs *Documents) TeardownFallback(s *environment.Scope, state *observed.St
 
 // templateSpec returns the spec of a StackTemplate, even if no document uses it. It returns nil if there is no valid one.
 func (docs *Documents) templateSpec(s *environment.Scope, name string) *document.Node {
+	// addImpliedTemplates reads only templates that a Stack names, so make up such a Stack.
 	user := desired.StackInput{Spec: document.NewMap(document.NewField("template", document.NewString(name)))}
 	request := &Documents{Templates: slices.Clone(docs.Templates), Stacks: []desired.StackInput{user}}
 	_ = request.addImpliedTemplates(docs.origin, s) // validate reports an invalid template

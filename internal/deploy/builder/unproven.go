@@ -12,14 +12,15 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/promoted"
 )
 
-// unprovenSources warns when an apply moves a promoted Unit to source that its upstream environment has not run. A bare converge
-// does that, because it applies HEAD. A promotion has its own check.
+// unprovenSources warns about promoted Units that the documents would move to files which the upstream environment, the source of the
+// last promotion, has not run. That happens when a user runs converge without options in a promoted environment, because that applies
+// HEAD. A promotion has its own check.
 func (b *Builder) unprovenSources(ctx context.Context, view *environment.View) []report.Problem {
 	if file, _, err := promoted.LastFile(view.Desired); err != nil || file == "" || b.Promoting != nil {
 		return nil
 	}
 	if policy, err := b.reader.Environments.Policy(ctx, view.Scope); err != nil || policy.Proven() {
-		return nil // the guard reports the error, and refuses unpromoted documents
+		return nil // Guards.Promoted reports the error, and under promote: proven it refuses unpromoted documents
 	}
 	var upstream *promotion.Upstream // fetched only if a source changes
 	var warnings []report.Problem

@@ -16,7 +16,8 @@ func (b *Builder) materializer() desired.Materializer {
 	return b.renderer()
 }
 
-// unrendered gives each Unit an empty payload. Only Units with a new document are rendered, so this changes no other Unit.
+// unrendered is a Materializer that runs no tool, and returns a placeholder as the payload. A build renders only the Units whose
+// documents change anyway, so the placeholder makes no further Unit look changed.
 type unrendered struct{ drivers driver.Registry }
 
 // Materializes implements desired.Materializer.

@@ -12,8 +12,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// A Version holds the documents of a request at one commit, with the Environment of that commit. A hotfix compares versions, and
-// builds a Unit from the one that the target already has. A nil Version has no documents.
+// A Version holds the documents of a request as they are at one commit, with the Environment of that commit. A hotfix compares Versions
+// to find the documents that it has changed. It takes each other document from the Version that the target environment already runs. A
+// nil Version has no documents.
 type Version struct {
 	Documents   *Documents
 	Environment *resource.Environment
@@ -98,8 +99,9 @@ func (docs *Documents) AdoptUnit(from *Version, name string) {
 	docs.Set(docs.Units)
 }
 
-// AdoptStack is AdoptUnit for a Stack, which is then projected in the context of that version and of a promotion. It also adds the
-// Stack's template, unless the documents have one of that name.
+// AdoptStack replaces or adds the document of a Stack with that of another version, which must have it. The Stack will be expanded with
+// the Project and Environment of that version, and with the promotion p. AdoptStack also adds the Stack's template, unless the documents
+// have one of that name.
 func (docs *Documents) AdoptStack(from *Version, name string, p resource.Promotion) (err error) {
 	s := *from.Stack(name)
 	projection := *from.Documents.context

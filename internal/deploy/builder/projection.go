@@ -1,0 +1,167 @@
+package builder
+
+import (
+	"context"
+	"maps"
+	"path"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/project/authored"
+	"github.com/gitopsctr/gitopsctr/internal/project/stack"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/promoted"
+)
+
+// A Stack names a StackTemplate and gives it parameters. Projecting the Stack expands the template into Units: a Stack "shop" whose
+// template has the Units "db" and "api" yields the declarations shop/db and shop/api.
+//
+// The result also depends on the Project, the Environment and the promotion, which together are the projection context. The desired
+// branch stores a record of each context, and each desired Stack names its record by digest. A later run can therefore project the Stack
+// again without reading any documents (docs/spec/stacks.md, section 7).
+
+// project expands the Stacks and adds their Units to the declarations of b.Documents. It returns nil if the request has no Stacks or
+// templates to expand. The result is cached while projectionKey stays the same.
+func (b *Builder) project(ctx context.Context, view *environment.View) (*desired.Projection, error) {
+	docs := b.Documents
+	if !b.Documents.FromDesiredState && len(docs.Templates)+len(docs.Stacks) == 0 {
+		return nil, nil
+	}
+	key, err := projectionKey(view)
+	if err != nil {
+		return b.cache.projection, err
+	}
+	if b.cache.projection != nil && b.cache.projectedFor == key {
+		return b.cache.projection, nil
+	}
+	if err := b.acquire(ctx, view); err != nil {
+		return nil, err
+	}
+	record, err := b.contextRecord(view)
+	if err != nil {
+		return nil, err
+	}
+	input := desired.ProjectionInput{
+		Project: b.Scope.Project.Project, Environment: b.Scope.Environment, State: view.State, Templates: docs.Templates, Stacks: docs.Stacks,
+		SourceRevision: docs.Revision, Partition: b.Request.Partition, Context: record, StacksOnly: docs.FromDesiredState, OnlyPartition: docs.stacksOf,
+		Promotion:     func(document *document.Node) (*desired.Promotion, error) { return b.openRecorded(ctx, document) },
+		SourceChanged: func(d *desired.Declaration, from, to string) (bool, error) { return b.sourceMoved(ctx, d, from, to) },
+		Within:        func(revision, of string) (bool, error) { return b.reader.Store.History.IsAncestor(ctx, revision, of) },
+		MoveUnits:     b.Request.MoveUnits, PromotedSources: b.cache.promotedUnits != nil,
+	}
+	if !docs.FromDesiredState {
+		// A build without documents projects the frozen Units too. buildFrozen then keeps them from changing.
+		input.Selected = b.Documents.selected
+		input.Frozen = view.Origins().Frozen()
+	}
+	projection, err := desired.Project(input)
+	if err != nil {
+		return nil, err
+	}
+	b.cache.projection = projection
+	b.cache.projectedFor = key
+	docs.Set(append(slices.Clone(docs.Units), projection.Declarations...))
+	b.cache.analyses = nil // the new declarations have to be analyzed
+	b.cache.analysisErr = nil
+	return projection, nil
+}
+
+// projectionKey returns the cache key of a projection. It is a digest of the parts of a view that the projection depends on: the last
+// promotion, the holds, and the desired Stacks and StackTemplates. It leaves out each Stack's list of published Units
+// (spec.activeProjection), which changes whenever one of them gets new values.
+func projectionKey(view *environment.View) (string, error) {
+	roots, err := view.State.Roots.All()
+	if err != nil {
+		return "", err
+	}
+	_, promotion, err := promoted.LastFile(view.Desired)
+	if err != nil {
+		return "", err
+	}
+	all := document.NewMap(document.NewField("promotion", document.NewString(promotion)))
+	// A rollback may change nothing in a Stack but its activeProjection. Its hold then makes the key differ.
+	all.Add(
+		document.NewField("holds", document.NewStrings(view.Holds.IDs())),
+		document.NewField("frozen", document.NewStrings(view.Origins().Frozen())))
+	for name, root := range roots {
+		spec := document.NewMap(document.NewField("identity", root.Spec.Path("structuralProjection", "identity")),
+			document.NewField("contentDigest", root.Spec.Get("contentDigest")),
+			document.NewField("sourceContext", root.Spec.Get("sourceContext")), document.NewField("metadata", root.Metadata.Node()))
+		for i, f := range spec.Fields() {
+			if f.Value == nil {
+				spec.Fields()[i].Value = document.NewNull()
+			}
+		}
+		all.Add(document.NewField(name, spec))
+	}
+	return document.Digest(all), nil
+}
+
+// contextRecord returns the record of the context in which the request's Stacks are projected, or nil if the request has no Stacks or
+// templates. The context includes the promotion in progress, or else the environment's last one (docs/spec/promotion-git-action.md,
+// section 3.4 and 3.6).
+func (b *Builder) contextRecord(view *environment.View) (*document.Node, error) {
+	if b.Documents.context == nil {
+		return nil, nil
+	}
+	c := *b.Documents.context
+	if b.Promoting != nil {
+		c.Promotion = b.Promoting.Document
+	} else if recorded, err := promoted.Last(view.Desired); err != nil {
+		return nil, err
+	} else if recorded != nil {
+		c.Promotion = recorded.Node()
+	}
+	stacks, err := view.State.Roots.Stacks()
+	if err != nil {
+		return nil, err
+	}
+	// Reuse a stored record if only the policy has changed. A new record has a new digest, which would change the desired document of
+	// every Stack. Behind a change gate, that would need a pull request.
+	inUse := map[string]bool{} // the paths of the records that the request's Stacks have now
+	for _, s := range stacks {
+		if slices.ContainsFunc(b.Documents.Stacks, func(given desired.StackInput) bool { return given.Name == s.Name }) {
+			inUse[stack.ContextPath(s.Spec.Path("structuralProjection", "identity", "projectionContextDigest").Str())] = true
+		}
+	}
+	for _, file := range slices.Sorted(maps.Keys(inUse)) {
+		data, _ := view.Desired.ReadFile(file) // a missing or damaged record is replaced
+		if stored, err := stack.DecodeContext(file, c.Environment, data); err == nil && c.SameExceptPolicy(*stored) {
+			return stored.Record()
+		}
+	}
+	return c.Record()
+}
+
+// projectionContext reads the Project and Environment files of a source tree into a projection context. Builder.contextRecord adds the
+// promotion.
+func projectionContext(tree *authored.Tree, s *environment.Scope) (*stack.Context, error) {
+	project, err := environment.LoadProject(tree)
+	if err != nil {
+		return nil, err
+	}
+	_, file, err := environment.Load(tree, project, s.Environment)
+	if err != nil {
+		return nil, err
+	}
+	c := &stack.Context{Environment: s.Environment, ProjectFile: path.Base(project.File), EnvironmentFile: path.Base(file)}
+	if c.ProjectBytes, err = tree.ReadFile(project.File); err != nil {
+		return nil, err
+	}
+	if c.EnvironmentBytes, err = tree.ReadFile(file); err != nil {
+		return nil, err
+	}
+	return c, nil
+}
+
+// sourceMoved reports whether a Unit that is pinned to the commit from must move to the commit to. It must if its input files differ
+// between them, or if revisionUsable rejects from.
+func (b *Builder) sourceMoved(ctx context.Context, d *desired.Declaration, from, to string) (bool, error) {
+	usable, err := b.revisionUsable(ctx, from, to)
+	if err != nil || !usable {
+		return true, err
+	}
+	changed, err := b.files.Changed(ctx, b.inputsOf(d), from, to)
+	return len(changed) > 0, err
+}

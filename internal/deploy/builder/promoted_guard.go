@@ -1,0 +1,48 @@
+package builder
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/promoted"
+)
+
+// An UnpromotedError refuses documents that no promotion has released.
+type UnpromotedError struct{ Environment string }
+
+func (e *UnpromotedError) Error() string {
+	return fmt.Sprintf("%s has the policy changesBy: promotion, and these documents are not promoted; release them with promote, "+
+		"then run converge without --authored, --file and --source-revision (the inputs authored, files and source-revision)", e.Environment)
+}
+
+// Promoted refuses, under changesBy: promotion, documents from any commit but that of the last promotion.
+func (g *Guards) Promoted(ctx context.Context, view *environment.View, _ *desired.Candidate) error {
+	policy, err := g.reader.Environments.Policy(ctx, view.Scope)
+	if err != nil {
+		return err
+	}
+	withoutDocuments := g.documents.FromDesiredState && g.documents.Empty()
+	if !policy.ByPromotion() || g.builder.Promoting != nil || withoutDocuments {
+		return nil
+	}
+	recorded, err := promoted.Last(view.Desired)
+	if err != nil {
+		return err
+	}
+	if recorded == nil {
+		return &UnpromotedError{view.Environment}
+	}
+	sameCommit := recorded.SpecificationRevision == g.documents.Revision
+	sameRecord := !g.documents.FromDesiredState || g.documents.followed == view.Desired.BlobID(promoted.Path)
+	if sameCommit && sameRecord {
+		return nil
+	}
+	if !g.documents.FromDesiredState {
+		return &UnpromotedError{view.Environment}
+	}
+	// The run read its documents from a promotion, and another promotion has been published since.
+	return &SupersededError{Ref: view.Refs.Desired, Unit: g.documents.Units[0].Name(), Ours: g.documents.Revision,
+		Theirs: recorded.SpecificationRevision}
+}

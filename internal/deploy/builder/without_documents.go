@@ -1,0 +1,45 @@
+package builder
+
+import (
+	"context"
+
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+)
+
+// ForStacks returns the Builder for a run without documents. Such a run continues the work that is already on the desired branch: when a
+// producer has been deployed, its consumers get its new values. The Builder projects the desired Stacks again for that
+// (docs/spec/stacks.md, section 7.6), and also completes rollbacks and promotions.
+//
+// It returns nil if there is no Stack, rollback or promotion to continue.
+func (r *Reader) ForStacks(ctx context.Context, s *environment.Scope, view *environment.View, request Request) (*Builder, error) {
+	roots, err := view.State.Roots.All()
+	if err != nil {
+		return nil, err
+	}
+	hasStacks := false
+	for _, root := range roots {
+		inPartition := request.Partition == "" || root.Metadata.Partition() == request.Partition
+		if root.Kind == "Stack" && root.Metadata.Deletion == nil && inPartition {
+			hasStacks = true
+		}
+	}
+	policy, err := r.Environments.Policy(ctx, s)
+	if err != nil {
+		return nil, err
+	}
+	if policy.ByPromotion() {
+		return r.forPromotion(ctx, s, view, request)
+	}
+	hasWork := hasStacks || len(stalled(view)) > 0
+	if !hasWork && !restoresConsumers(view) {
+		return nil, nil
+	}
+	// The partition only limits which Stacks are projected. In the Request it would mean that the documents are all of its members.
+	partition := request.Partition
+	request.Partition = ""
+	b := r.New(s, request, NoDocuments(), nil)
+	b.Documents.FromDesiredState = true
+	b.Documents.stacksOf = partition
+	b.Documents.partial = !hasWork
+	return b, nil
+}
