@@ -17,6 +17,9 @@ import (
 
 // A Unit that copies an image or imports an Artifact has none of the application's files. They belong to the Unit that built the
 // Artifact, one or more promotions earlier. This file finds that Unit from the recorded references.
+//
+// For example, dev builds an image, staging copies it, and prod deploys staging's copy. The files that prod runs are then those of the
+// Unit in dev, at the commit from which it built that image.
 
 // Files identifies the input files of a desired Unit at one commit. If the Unit publishes an Artifact, that was built from these
 // files.
@@ -78,7 +81,8 @@ type walk struct {
 	found []Files
 }
 
-// value follows one value of a Stage.
+// value follows one value that was read from a Stage to the Units that built it. The value is an Artifact, or a field of a Unit's spec
+// that may have come from one.
 func (w *walk) value(ctx context.Context, s *Stage, read desired.PromotedRead) error {
 	u := s.State.Unit(read.Unit)
 	switch {
@@ -88,7 +92,7 @@ func (w *walk) value(ctx context.Context, s *Stage, read desired.PromotedRead) e
 		return w.producer(ctx, s, u)
 	}
 	record := references.Read(s.Desired, u.Name, u.Spec)
-	if record == nil { // any field may be an Artifact
+	if record == nil { // without a reference record, the value may come from any Artifact that the Unit reads
 		return w.consumer(ctx, s, u)
 	}
 	for _, ref := range record {
@@ -108,7 +112,7 @@ func overlap(a, b string) bool {
 	return strings.HasPrefix(a+"/", b+"/") || strings.HasPrefix(b+"/", a+"/")
 }
 
-// imported follows an Artifact that a Stack has itself imported.
+// imported follows an Artifact whose producer is not in the Stage. A Stack of the Stage has then imported it from its own promotion.
 func (w *walk) imported(ctx context.Context, s *Stage, read desired.PromotedRead) error {
 	isOther := func(other desired.PromotedRead) bool {
 		return other.Artifact != read.Artifact || path.Base(other.Unit) != path.Base(read.Unit)

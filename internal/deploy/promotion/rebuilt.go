@@ -10,6 +10,7 @@ import (
 
 // Rebuilt returns a message for each Unit of a candidate that would build an image which the source environment has already built and
 // tested.
+// The target should copy that image instead, because a second build may differ from the tested one.
 func (s *Source) Rebuilt(c *desired.Candidate) ([]string, error) {
 	state, err := s.State()
 	if err != nil {
@@ -25,6 +26,7 @@ func (s *Source) Rebuilt(c *desired.Candidate) ([]string, error) {
 		case !authored || d.Source == nil || !d.Declaration.Unit.Spec.Has("build"):
 			continue
 		case len(d.Waits) > 0:
+			// The candidate has no new document for a Unit that waits, so compare its declaration.
 			promoted = &resource.Unit{Kind: d.Declaration.Kind(), Metadata: resource.Metadata{Name: d.Declaration.LocalName()},
 				Spec: d.Declaration.Unit.Spec.With("source", d.Source.Node())}
 		case promoted == nil || !slices.Contains(changed, d.Unit):

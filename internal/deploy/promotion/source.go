@@ -41,7 +41,7 @@ type UncleanError struct {
 	Units []observed.Status
 	// Searched is set if the whole observed history was searched.
 	Searched bool
-	// Proven is set if the target takes its files from the source, so that an earlier state is a complete release.
+	// Proven is set if the target has the policy promote: proven, which changes the remedy in the message.
 	Proven bool
 }
 
@@ -94,9 +94,11 @@ func (r Reader) Pin(ctx context.Context, from *environment.Scope, revision strin
 	return s, nil
 }
 
-// Prove returns an *UncleanError unless the needed Units are clean. If s is pinned to an older desired commit, Prove also searches the
-// observed history, and sets s.Observed to the newest commit at which the Units were clean (docs/spec/promotion-git-action.md, section
-// 3.1 step 7).
+// Prove returns an *UncleanError unless the needed Units are clean in the source, which means that they are deployed as desired.
+//
+// The present Receipts may be too new for an older desired commit. If s is pinned to one, Prove therefore also searches the observed
+// history, and sets s.Observed to the newest commit at which the Units were clean (docs/spec/promotion-git-action.md, section 3.1 step
+// 7).
 func (r Reader) Prove(ctx context.Context, repository *environment.Repository, from *environment.Scope, s *Source) error {
 	cache := observed.NewCache()
 	state, err := s.load(s.Observed, cache)
@@ -185,7 +187,8 @@ func (s *Source) unclean(state *observed.State) ([]observed.Status, error) {
 	return slices.DeleteFunc(statuses, func(u observed.Status) bool { return Promotable(s.Environment, u) || !s.dependsOn(u.Unit) }), nil
 }
 
-// dependsOn reports whether the promotion needs a Unit, or another of its Stack. The deletions of other services do not count.
+// dependsOn reports whether a Unit's status matters to the promotion: the Unit is needed, or belongs to the same Stack as a needed one. A
+// Unit that is being deleted from another service therefore does not stop the promotion.
 func (s *Source) dependsOn(unit string) bool {
 	owner := resource.StackOf(unit)
 	return s.Needed == nil || slices.ContainsFunc(s.Needed, func(name string) bool {

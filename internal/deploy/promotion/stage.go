@@ -20,8 +20,9 @@ type Stage struct {
 	promotions  *promoted.Record
 }
 
-// documentsOf returns the commit that a Unit's documents come from, or "". Without a record of promoted Units, an apply may have
-// followed the last promotion, so the trailer of the desired commit takes precedence.
+// documentsOf returns the source commit that a Unit's documents come from, or "". After a proven promotion, the record of promoted Units
+// has it. Without that record, an apply may have followed the last promotion, so the Source-Revision trailer of the desired commit takes
+// precedence.
 func (s *Stage) documentsOf(unit string) string {
 	last := s.promotions.Unit(unit).Promotion.SpecificationRevision
 	if s.Desired.BlobID(promoted.Path) != "" {

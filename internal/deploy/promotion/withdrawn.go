@@ -12,6 +12,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/holds"
 )
 
+// A promotion may wait for its approval while the source environment rolls the same release back. It must not be published then. The
+// "pinned" state is the source's desired commit that the promotion was planned with.
+
 // Withdrawn describes a rollback in the source environment that undid a release which this promotion would deploy. It returns "" if
 // there is none. since is the head of the source's desired branch when the plan was made.
 func (w PlannedPromotion) Withdrawn(ctx context.Context, source *Source, since string) (string, error) {
@@ -52,6 +55,7 @@ func (w PlannedPromotion) withdrawnBy(ctx context.Context, rollback holds.Rollba
 	if err != nil {
 		return nil, err
 	}
+	// A rollback to the pinned state, or to a later one, does not withdraw it.
 	if later, err := store.History.IsAncestor(ctx, pinned.Desired.Revision(), target); later || err != nil {
 		return nil, err
 	}

@@ -33,7 +33,7 @@ func (c *chooser) promotedBuilds(ctx context.Context, tracer *promotion.Tracer, 
 	if err != nil {
 		return nil, err
 	}
-	if kept := u.choice.Promotion; kept.Environment != "" {
+	if kept := u.choice.Promotion; kept.Environment != "" { // a patch lets it keep the values of an earlier promotion
 		if source, err = tracer.SourceOf(ctx, kept); source == nil {
 			return nil, err
 		}
@@ -50,8 +50,9 @@ func (c *chooser) running(ctx context.Context, tracer *promotion.Tracer, name st
 	return tracer.FilesRunBy(ctx, target, name)
 }
 
-// proveOwnBuild marks a Unit of a hotfix as unproven if it builds code that the source runs only as a promoted Artifact, and in
-// another version. Such a Unit has no counterpart with files, so chooseFiles could not compare them.
+// proveOwnBuild marks a Unit of a hotfix as unproven if it builds code that the source runs in another version. It covers the case that
+// the source does not build the code itself, but runs it as a promoted Artifact. The Unit then has no counterpart with files, so
+// chooseFiles had nothing to compare it with.
 func (c *chooser) proveOwnBuild(ctx context.Context, tracer *promotion.Tracer, u *unit) error {
 	compared := u.counterpart != nil && u.counterpart.Source() != nil
 	if !c.Selection.Hotfix || !u.newFiles || compared {
@@ -76,9 +77,9 @@ func (c *chooser) proveOwnBuild(ctx context.Context, tracer *promotion.Tracer, u
 	return nil
 }
 
-// checkFixedCode refuses a hotfix that changes the files of an Artifact built in another environment, because the fix would not be
-// deployed. It checks builds, the Artifacts that the Unit takes from the source, and the Artifacts of its producers that are not
-// released.
+// checkFixedCode refuses a hotfix that changes the files of an Artifact built in another environment. The target would keep running that
+// Artifact, so the fix would not be deployed. builds are the files of the Artifacts that u takes from the source. The Artifacts of u's
+// producers that are not released are checked too.
 func (c *chooser) checkFixedCode(ctx context.Context, tracer *promotion.Tracer, u *unit, builds []promotion.Files) error {
 	for _, ref := range u.References() {
 		if _, released := c.release.Units[ref.Unit]; released || ref.Kind != expression.FromArtifact {
@@ -108,8 +109,9 @@ func (c *chooser) checkFixedCode(ctx context.Context, tracer *promotion.Tracer, 
 	return nil
 }
 
-// missingFix returns the input files of a build that the hotfix has changed and that the build has in another version. It ignores
-// changes that were already in the commit of the Unit's documents.
+// missingFix returns the part of a hotfix that a build lacks: the build's input files that the hotfix has changed, and that the build has
+// in another version. A file counts as changed only if the hotfix changed it after branching from the build's commit, and also after
+// branching from the commit of the Unit's current documents.
 func (c *chooser) missingFix(ctx context.Context, u *unit, build promotion.Files) ([]string, error) {
 	if !c.files.Exist(ctx, build.Inputs.Source, build.Revision()) {
 		return nil, nil

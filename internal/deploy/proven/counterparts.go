@@ -13,8 +13,11 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// findCounterpart sets a Unit's counterpart: the source's Unit with the same name, or else with the same kind and path. If the source
-// has not yet deployed the counterpart or a Unit that u reads, it returns a message that says so. Otherwise it returns "".
+// findCounterpart sets a Unit's counterpart, the Unit of the source environment that deploys the same thing. That is the Unit with the
+// same name, or else one with the same kind and source directory.
+//
+// The source's documents may define the counterpart, or a Unit that u reads with fromPromotion, although the source has not deployed it
+// yet. u is then pending, and findCounterpart returns a message that says why. Otherwise it returns "".
 func (c *chooser) findCounterpart(ctx context.Context, u *unit) (pending string) {
 	name := u.Name()
 	key := declaredKey(u.Declaration)
@@ -27,6 +30,7 @@ func (c *chooser) findCounterpart(ctx context.Context, u *unit) (pending string)
 	if u.counterpart != nil && deployedKey(u.counterpart) == key {
 		return ""
 	}
+	// No deployed Unit has the same name, kind and directory. The source's documents show whether one is still to be deployed.
 	authored := c.authoredUnits(ctx)
 	switch own := authored[name]; {
 	case c.unreadable != nil:
@@ -36,6 +40,7 @@ func (c *chooser) findCounterpart(ctx context.Context, u *unit) (pending string)
 	case u.counterpart != nil || u.Unit.Source() == nil:
 		return ""
 	}
+	// The source has no Unit of this name, so look for the same kind and directory: first deployed, then only in its documents.
 	for _, other := range c.source.Names() {
 		if found := c.deployed(other); found != nil && deployedKey(found) == key {
 			u.counterpart = found

@@ -11,8 +11,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
-// describe adds the notes and warnings about the files of the released Units. Units with the same message share one note. It also
-// refuses a hotfix whose code would not be deployed.
+// describe adds the notes and warnings that tell the user which commits the released Units gain, lose or do not get yet. Units with the
+// same message share one note. It also refuses a hotfix whose code would not be deployed.
 func (c *chooser) describe(ctx context.Context) error {
 	var notes, warnings findings
 	tracer := c.history().NewTracer()
@@ -62,7 +62,7 @@ func (c *chooser) describeBuilds(ctx context.Context, tracer *promotion.Tracer, 
 			return err
 		}
 	}
-	if u.choice.Promotion.Environment != "" { // it keeps its values
+	if u.choice.Promotion.Environment != "" { // it keeps the values of an earlier promotion, so its Artifacts do not change
 		return nil
 	}
 	values := promotedValues{unit: u.Name(), reads: c.promotedReads(u)}
@@ -106,7 +106,7 @@ func (c *chooser) runningVersion(ctx context.Context, tracer *promotion.Tracer, 
 // the documents has since reverted.
 func (c *chooser) describeBrought(ctx context.Context, tracer *promotion.Tracer, u *unit, notes, warnings *findings) (err error) {
 	current := c.currentRevision(ctx, u)
-	if current == "" { // it may have copied what it now builds
+	if current == "" { // the Unit may have run these files before, in an image that it copied
 		if current, err = c.runningVersion(ctx, tracer, u, c.inputsOf(u)); err != nil {
 			return err
 		}
@@ -127,8 +127,8 @@ func (c *chooser) describeBrought(ctx context.Context, tracer *promotion.Tracer,
 	return err
 }
 
-// describeMove lists the commits that are gained and lost when input files move from their commit to the chosen one. If any commit
-// is gained, it returns the files that change.
+// describeMove lists the commits that a Unit gains and loses when the input files has move from their present commit to the commit
+// chosen. If any commit is gained, it returns the files that change.
 func (c *chooser) describeMove(ctx context.Context, u *unit, has inputs.Unit, chosen string, notes, warnings *findings) ([]string, error) {
 	current := has.Source.Revision
 	files, err := c.files.Changed(ctx, has, current, chosen)
@@ -156,7 +156,7 @@ func (c *chooser) describeMove(ctx context.Context, u *unit, has inputs.Unit, ch
 // describeOmitted lists the commits that the promotion holds back from a Unit, and names the files among their changes that only the
 // target uses.
 func (c *chooser) describeOmitted(ctx context.Context, u *unit, notes *findings) error {
-	if c.Selection.Hotfix { // it brings all of its own commits
+	if c.Selection.Hotfix { // a hotfix holds back none of its commits
 		return nil
 	}
 	files, err := c.files.Changed(ctx, c.inputsOf(u), u.choice.Revision, c.requestedRevision(u))
@@ -179,9 +179,6 @@ func (c *chooser) describeOmitted(ctx context.Context, u *unit, notes *findings)
 	notes.add("OMITS", u.Name(), text)
 	return err
 }
-
-// maxCommits limits the search for a commit with some content.
-const maxCommits = 200
 
 // findings collects messages about Units, in the order in which they were first added. Units with the same message share an entry.
 type findings []finding

@@ -11,6 +11,10 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
+// This file chooses the commit from which each Unit of the target takes its input files. A Unit's counterpart is the corresponding Unit
+// of the source environment, and its shared files are the input files that both have. Those are proven only in the version that the
+// counterpart runs.
+
 // chooseFiles chooses the commit of a Unit's files, or skips the Unit.
 func (c *chooser) chooseFiles(ctx context.Context, u *unit) error {
 	pending := c.findCounterpart(ctx, u)
@@ -58,6 +62,7 @@ func (c *chooser) takeProvenFiles(ctx context.Context, u *unit) error {
 			return err
 		}
 	}
+	// Only a Unit whose counterpart has files can have unproven ones, so the counterpart is not nil here.
 	u.choice.Revision = u.counterpart.Source().Revision
 	if !c.files.Exist(ctx, u.Unit.Source(), u.choice.Revision) {
 		u.skipped = fmt.Sprintf("%s runs commit %s, which does not have all of its inputs", c.From.Environment, report.Abbreviate(u.choice.Revision))
@@ -65,7 +70,8 @@ func (c *chooser) takeProvenFiles(ctx context.Context, u *unit) error {
 	return nil
 }
 
-// takeGivenFiles chooses the files of a commit, and records whether the source has run them.
+// takeGivenFiles chooses a commit that the user has given, as a hotfix or as a revision in the documents, whether or not the source has
+// run it. If the source has not, the Unit is marked as unproven. A Unit that already has the same files keeps its commit.
 func (c *chooser) takeGivenFiles(ctx context.Context, u *unit, revision string) error {
 	has := c.filesRevision(ctx, u)
 	sameInputs := c.canKeep(ctx, u, has)
@@ -83,6 +89,7 @@ func (c *chooser) takeGivenFiles(ctx context.Context, u *unit, revision string) 
 		u.choice.Unproven = fmt.Sprintf("%s has not run %s of commit %s", c.From.Environment, wording.Some(unproven, 5), report.Abbreviate(revision))
 		return nil
 	}
+	// The counterpart runs the shared files. It must also be clean, unless the Unit has those files already.
 	if !sameInputs {
 		u.needsProof = true
 		return nil
@@ -108,8 +115,7 @@ func (c *chooser) currentRevision(ctx context.Context, u *unit) string {
 	return u.current.Source().Revision
 }
 
-// unprovenFiles returns the files that a Unit shares with its counterpart and that the counterpart does not run in the version of the
-// given commit.
+// unprovenFiles returns the shared files that differ between revision and the commit that the Unit's counterpart runs.
 func (c *chooser) unprovenFiles(ctx context.Context, u *unit, revision string) ([]string, error) {
 	if u.counterpart == nil || u.counterpart.Source() == nil {
 		return nil, nil

@@ -12,11 +12,14 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/promoted"
 )
 
-// findFork sets the fork point of a hotfix, the commit against which its changes are measured. The candidates are the merge bases of
-// the hotfix with the commits of the selected Units' documents and files. The fork point is the newest one since which the hotfix
-// changes a selected Unit. That condition finds a fix which an earlier promotion of the same branch held back.
+// findFork sets c.fork, the commit against which the changes of a hotfix are measured. In the simple case the target runs commit A, the
+// hotfix is a branch from A, and the fork point is A.
 //
-// c.fork stays "" if the Units are new, or if one of them comes from a descendant of the hotfix. The Units then get all of its
+// The selected Units may have their documents and files from several commits, and each of those has a merge base with the hotfix. The
+// fork point is the newest merge base since which the hotfix changes a selected Unit. The newest of all would not do: an earlier
+// promotion of the same branch may have held a fix back from a Unit, and that fix would then not count as a change.
+//
+// c.fork stays "" if the Units are new, or if one of them comes from a descendant of the hotfix. The Units then get all of the hotfix's
 // content, which in the second case needs --allow-older-source.
 func (c *chooser) findFork(ctx context.Context, names []string) error {
 	hotfix := c.documents.Revision
@@ -35,7 +38,7 @@ func (c *chooser) findFork(ctx context.Context, names []string) error {
 		}
 	}
 	delete(bases, "")
-	var forks []string
+	var forks []string // the merge bases, newest first
 	err := c.reader.Store.History.Ancestors(ctx, hotfix, func(commit string) bool {
 		if bases[commit] {
 			forks = append(forks, commit)
@@ -174,8 +177,8 @@ func (c *chooser) startedFrom(ctx context.Context, commit string, files []string
 	return found != "", err
 }
 
-// search returns the newest commit in the history of from that matches, or "". Among commits that have the same versions of the files,
-// it tries only the newest. It visits at most maxCommits.
+// search returns the newest commit in the history of from for which matches reports true, or "". matches must depend only on the given
+// files, because it is called once for each combination of their versions. search visits at most maxCommits commits.
 func (c *chooser) search(ctx context.Context, from string, files []string, matches func(*gitstate.Snapshot) (bool, error)) (found string, err error) {
 	tried := map[string]bool{}
 	visited := 0
@@ -197,3 +200,6 @@ func (c *chooser) search(ctx context.Context, from string, files []string, match
 	})
 	return found, err
 }
+
+// maxCommits limits the search for a commit with some content.
+const maxCommits = 200

@@ -12,8 +12,11 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// checkOtherStacks checks that the Stacks which are not released can keep their text of a template that changes. Their Units stay
-// bound to the earlier projection, which is possible only if the new text declares the same Units and dependencies.
+// checkOtherStacks refuses a new template text that would break the Stacks which the promotion leaves out.
+//
+// An environment stores one text per template. If the Stacks "shop" and "blog" share a template and only "shop" is released, the new text
+// is stored for both, but the Units of "blog" keep their desired documents. That works only if the new text gives "blog" the same Units
+// and dependencies as before.
 func (c *chooser) checkOtherStacks() error {
 	released := map[string]bool{}
 	for name := range c.release.Units {
@@ -36,7 +39,8 @@ func (c *chooser) checkOtherStacks() error {
 // checkUsers is checkOtherStacks for one template whose text changes from current to t. It adds a note about the Stacks that keep
 // their text.
 func (c *chooser) checkUsers(t desired.TemplateInput, current *observed.Root, released map[string]bool) error {
-	var regrouped, keeping []string
+	var regrouped []string                     // the Stacks that the new text does not fit, or would give other Units or dependencies
+	var keeping []string                       // the Stacks whose Units the new text would change only in their specs
 	stacks, _ := c.Target.State.Roots.Stacks() // storedInTarget has read them
 	for _, s := range stacks {
 		if s.Spec.Path("templateRef", "name").Str() != t.Name || s.Metadata.Deletion != nil || c.followsTemplate(s.Name) {
@@ -47,6 +51,7 @@ func (c *chooser) checkUsers(t desired.TemplateInput, current *observed.Root, re
 		after, err := expand(t, environment, s.Path, s.Name, s.Spec)
 		switch {
 		case released[s.Name]:
+			// It may change in any way.
 		case err != nil || !sameStructure(before, after):
 			regrouped = append(regrouped, s.Name)
 			continue
@@ -72,13 +77,15 @@ func (c *chooser) checkUsers(t desired.TemplateInput, current *observed.Root, re
 	return nil
 }
 
-// followsTemplate reports whether a Stack without a document gets the new text of its template, as it does when everything is released.
+// followsTemplate reports whether a desired Stack that is not among the documents gets the new text of its template. It does in an
+// ordinary promotion without a selection, unless the Stack is skipped.
 func (c *chooser) followsTemplate(name string) bool {
 	releasesAll := !c.Selection.Limited() && !c.isPatch()
 	return releasesAll && c.skippedStacks[name] == "" && c.members[name] == nil
 }
 
-// firstWaiting returns the first waiting Unit of a Stack that is not released and differs between two expansions, or "".
+// firstWaiting returns the first Unit of the Stack owner that waits for values, is not released, and differs between the expansions
+// before and after. It returns "" if there is none.
 func (c *chooser) firstWaiting(owner string, before, after []stack.Unit) string {
 	for _, u := range after {
 		name := owner + "/" + u.Name

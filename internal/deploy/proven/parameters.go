@@ -34,7 +34,9 @@ func (c *chooser) describeParameters(ctx context.Context, tracer *promotion.Trac
 	has := parametersAt(c.Target.Desired, s.Name)
 	gets := parametersOf(c.Target.Configuration.Parameters(), s.Spec)
 	for _, name := range slices.Sorted(maps.Keys(theirs)) {
-		if sameValue(earlier[name], theirs[name]) || !sameValue(has[name], gets[name]) {
+		sourceChanged := !sameValue(earlier[name], theirs[name])
+		targetKeeps := sameValue(has[name], gets[name])
+		if !sourceChanged || !targetKeeps {
 			continue
 		}
 		if c.hasEffect(s, c.templateOf(c.units[member]), name, theirs[name]) {

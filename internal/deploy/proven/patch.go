@@ -17,7 +17,11 @@ import (
 //
 // A hotfix and a setting are patches: they change the Units that the target runs, instead of replacing them with the source's. A Unit
 // has three parts, each of which comes from one commit: its documents, its template text and its files. It keeps every part that
-// the patch has not changed. This file puts the documents and texts together before they are expanded; patch_files.go has the files.
+// the patch has not changed. For example, a hotfix of a chart gives a Unit new files, and leaves it the documents that it runs, even if
+// the hotfix's branch has older ones.
+//
+// This file puts the documents and texts together before they are expanded. patch_documents.go decides on them for each Unit, and
+// patch_files.go chooses the files.
 
 // A patch holds the state of a chooser that only hotfixes and settings need.
 type patch struct {
@@ -27,7 +31,7 @@ type patch struct {
 	fork string
 	// decisions has the decision for each patched Unit.
 	decisions map[string]*decision
-	// adopted has the version of each root that keeps its documents.
+	// adopted has, for each direct Unit or Stack that keeps its document, the version that the document is taken from.
 	adopted map[root]*builder.Version
 	// keptTexts has, by template, the stored text that it keeps.
 	keptTexts map[string]*observed.Root
@@ -65,7 +69,8 @@ func (d *decision) changes() bool { return d.edited || d.fixed }
 // isPatch reports whether the promotion is a hotfix or a setting.
 func (c *chooser) isPatch() bool { return c.Selection.Hotfix || c.Selection.Setting }
 
-// compose replaces the documents that a patch has not changed with those that the target has.
+// compose prepares c.documents for a patch. They start as those of the request. Each document that the patch has not changed is replaced
+// with the version that the target runs. compose also chooses the template texts that are kept.
 func (c *chooser) compose(ctx context.Context) (err error) {
 	if c.requested, err = c.reader.ReadVersion(ctx, c.Target.Scope, c.Trial.Request); err != nil {
 		return err
@@ -93,7 +98,7 @@ func (c *chooser) compose(ctx context.Context) (err error) {
 		byRoot[rootOf(name)] = append(byRoot[rootOf(name)], name)
 	}
 	for _, name := range names {
-		if members := byRoot[rootOf(name)]; members[0] == name {
+		if members := byRoot[rootOf(name)]; members[0] == name { // once per root
 			if err := c.chooseDocument(members); err != nil {
 				return err
 			}
@@ -137,8 +142,9 @@ func (c *chooser) dropUnaffected(ctx context.Context) error {
 		return err
 	}
 	roots := rootsOf(c.requested)
+	// A rename also releases the consumers of the renamed Unit. They may be in any Stack, so no Stack can be dropped then.
 	renames := slices.ContainsFunc(roots, func(r root) bool {
-		return c.selects(r) && r.former(c.requested).name != "" && !c.inTarget(r) // its consumers are released too
+		return c.selects(r) && r.former(c.requested).name != "" && !c.inTarget(r)
 	})
 	for _, r := range roots {
 		switch {
@@ -147,7 +153,7 @@ func (c *chooser) dropUnaffected(ctx context.Context) error {
 				continue
 			}
 		case c.inTarget(r) || !sameSettings(r.settings(fork), r.settings(c.requested)):
-			continue
+			continue // the target has it, or the hotfix has changed it
 		default:
 			c.release.Keeps = true
 		}
@@ -225,6 +231,7 @@ func (c *chooser) chooseTexts(names []string) {
 	}
 	for _, template := range slices.Sorted(maps.Keys(users)) {
 		leader := c.leaderOf(users[template])
+		// Switch to the text of a Unit that would have a conflict, if that text also suits the leader and all Units that change.
 		for _, name := range users[template] {
 			if !c.acceptsText(name, leader) && c.acceptsText(leader, name) && c.allAccept(users[template], name) {
 				leader = name
@@ -244,7 +251,8 @@ func (c *chooser) allAccept(names []string, other string) bool {
 	return !slices.ContainsFunc(names, func(name string) bool { return c.decisions[name].changes() && !c.acceptsText(name, other) })
 }
 
-// acceptsText reports whether the template text decided for the Unit other is equivalent, for the Unit name, to its own.
+// acceptsText reports whether the Unit name can use the template text that was decided for the Unit other. It can if that is the text
+// decided for itself, or if both are stored texts that expand to the same Unit.
 func (c *chooser) acceptsText(name, other string) bool {
 	ours := c.decisions[name].text
 	theirs := c.decisions[other].text
@@ -255,8 +263,8 @@ func (c *chooser) acceptsText(name, other string) bool {
 	return cmp.Or(textDigest(ours), requested) == cmp.Or(textDigest(theirs), requested)
 }
 
-// leaderOf returns the Unit whose version is used for a group of Units. That is the first Unit that the patch changes, or else the
-// first that has the current projection of its Stack, or else the first of all.
+// leaderOf returns the Unit whose version of a document or template is used for a group of Units that share it. That is the first Unit
+// that the patch changes, or else the first that is up to date with its Stack (see followsStack), or else the first of all.
 func (c *chooser) leaderOf(names []string) string {
 	if i := slices.IndexFunc(names, func(name string) bool { return c.decisions[name].changes() }); i >= 0 {
 		return names[i]
@@ -286,6 +294,7 @@ func (c *chooser) completePatch(u *unit) error {
 			c.release.Keeps = true
 		}
 	}
+	// Record the commit of the documents that the Unit keeps. For "", Release.Promoted fills in the commit of this promotion.
 	u.choice.Promotion.SpecificationRevision = ""
 	if kept != nil {
 		u.choice.Promotion.SpecificationRevision = kept.Documents.Revision

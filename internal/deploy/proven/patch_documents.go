@@ -15,6 +15,10 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
+// A patch is a hotfix or a setting; see patch.go. This file decides, for one Unit, between the documents and the template text that it
+// runs and those of the request. The Unit keeps its own unless the patch has changed them since the fork point. A change must have
+// started from the version that the Unit runs, or it would undo that version.
+
 // decide decides which documents and which template text a Unit of the target gets from a patch.
 func (c *chooser) decide(ctx context.Context, name string) (*decision, error) {
 	d := &decision{}
@@ -51,7 +55,7 @@ func (c *chooser) decideDocuments(ctx context.Context, name string, d *decision)
 		if fork, err = c.mergeBase(ctx, commit); err != nil {
 			return err
 		}
-		if fork == c.documents.Revision { // the request is older, which is for the guards to judge
+		if fork == c.documents.Revision { // the request is older than the Unit's document; Guards.NotOlder decides whether that is allowed
 			d.edited = true
 			return nil
 		}
@@ -152,8 +156,9 @@ func (c *chooser) stackFor(v *builder.Version, name string) *desired.StackInput 
 	return nil
 }
 
-// keepsText reports whether a patch leaves the text of a template as the target has it. A setting brings only the target's own
-// templates.
+// keepsText reports whether a patch leaves the text of a template as the target has it. A hotfix brings the templates that it has
+// changed, and a setting only those that the target does not share with the source. A template that comes from a promotion is kept if the
+// promoted values are.
 func (c *chooser) keepsText(ctx context.Context, t *desired.TemplateInput) (bool, error) {
 	origin := t.Spec.Get("source")
 	switch {
@@ -217,75 +222,4 @@ func (c *chooser) version(ctx context.Context, commit string) (*builder.Version,
 // unreachable reports whether an error is a failed fetch or a cancellation, and so does not prove that a commit is missing.
 func unreachable(ctx context.Context, err error) bool {
 	return err != nil && (errors.As(err, new(*transport.FetchError)) || ctx.Err() != nil)
-}
-
-// A root is a direct Unit or a Stack: the owner of one authored document.
-type root struct {
-	name  string
-	stack bool
-}
-
-func rootOf(unit string) root {
-	if name := resource.StackOf(unit); name != "" {
-		return root{name: name, stack: true}
-	}
-	return root{name: unit}
-}
-
-func rootsOf(v *builder.Version) (roots []root) {
-	if v == nil {
-		return nil
-	}
-	for i := range v.Documents.Units {
-		roots = append(roots, root{name: v.Documents.Units[i].Name()})
-	}
-	for _, s := range v.Documents.Stacks {
-		roots = append(roots, root{name: s.Name, stack: true})
-	}
-	return roots
-}
-
-// settings returns the content of a root's documents in a version, or nil if it has none there.
-func (r root) settings(v *builder.Version) *document.Node {
-	if r.stack {
-		return v.StackSettings(r.name)
-	}
-	return v.UnitSettings(r.name)
-}
-
-// spec returns the spec of a root's own document in a version, or nil.
-func (r root) spec(v *builder.Version) *document.Node {
-	if s := v.Stack(r.name); r.stack && s != nil {
-		return s.Spec
-	}
-	if d := v.Unit(r.name); !r.stack && d != nil {
-		return d.Unit.Spec
-	}
-	return nil
-}
-
-func sameSettings(a, b *document.Node) bool {
-	if a == nil || b == nil {
-		return a == b
-	}
-	return document.Equal(a, b)
-}
-
-// file returns the path of a root's document in a version that has it.
-func (r root) file(v *builder.Version) string {
-	if r.stack {
-		return v.Stack(r.name).File
-	}
-	return v.Unit(r.name).File
-}
-
-// former returns the root that the movedFrom of a root names in a version. Its name is "" if there is none.
-func (r root) former(v *builder.Version) root {
-	if s := v.Stack(r.name); r.stack && s != nil {
-		return root{name: s.Spec.Get("movedFrom").Str(), stack: true}
-	}
-	if d := v.Unit(r.name); !r.stack && d != nil {
-		return rootOf(d.Unit.Spec.Get("movedFrom").Str())
-	}
-	return root{}
 }

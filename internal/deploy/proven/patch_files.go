@@ -12,6 +12,10 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
+// A patch is a hotfix or a setting; see patch.go. This file chooses the commit of a Unit's files in a patch. Throughout, has is the
+// commit of the files that the Unit has in the target, and given is the commit from which the request takes them. Shared files are those
+// that the Unit's counterpart in the source environment uses too. The Unit's other input files are its own.
+
 // chooseHotfixFiles chooses the files of a Unit in a hotfix. It skips nothing, and marks the Unit as unproven instead.
 func (c *chooser) chooseHotfixFiles(ctx context.Context, u *unit, pending string) error {
 	if u.Unit.Source() != nil {
@@ -25,14 +29,17 @@ func (c *chooser) chooseHotfixFiles(ctx context.Context, u *unit, pending string
 	return nil
 }
 
-// takeFixedFiles chooses the files of a hotfix if it has changed them, and otherwise those that the Unit has.
+// takeFixedFiles chooses the files of a hotfix if it has changed them, and otherwise those that the Unit has. It refuses a change that
+// did not start from the files that the Unit has.
 func (c *chooser) takeFixedFiles(ctx context.Context, u *unit) error {
 	given := c.requestedRevision(u)
 	has := c.filesRevision(ctx, u)
 	if u.FixedSource {
 		return c.takeGivenFiles(ctx, u, given)
 	}
-	if !c.files.Same(ctx, c.inputsOf(u), given, c.documents.Revision) { // a promoted template names a commit of the source
+	// A template that comes from a promotion pins its Units to the commit that the source runs. If the files of the hotfix differ from
+	// those, the hotfix counts.
+	if !c.files.Same(ctx, c.inputsOf(u), given, c.documents.Revision) {
 		given = c.documents.Revision
 	}
 	if has == "" || c.fork == "" {
@@ -46,7 +53,8 @@ func (c *chooser) takeFixedFiles(ctx context.Context, u *unit) error {
 	if err != nil {
 		return err
 	}
-	if (len(fixed) == 0 || len(differing) == 0) && c.canKeep(ctx, u, has) {
+	nothingNew := len(fixed) == 0 || len(differing) == 0
+	if nothingNew && c.canKeep(ctx, u, has) {
 		c.keepFiles(u, has)
 		c.release.Keeps = c.release.Keeps || len(differing) > 0
 		return c.checkMoved(ctx, u, has)
@@ -135,9 +143,12 @@ func (c *chooser) chooseSettingFiles(ctx context.Context, u *unit, pending strin
 	return nil
 }
 
-// takeOwnFiles applies a setting to the files that only the target uses. It moves a Unit to a commit that has the request's version of
-// those files, and the same shared files as the Unit's current commit, has. It does nothing while the counterpart is pending and
-// unknown, because every file may then be shared.
+// takeOwnFiles applies a setting to the files that only the target uses. For example, a setting brings a change of values-prod.yaml, but
+// not a change of the chart that staging uses too.
+//
+// All files of a Unit come from one commit. So takeOwnFiles searches the history of the request for a commit that has the request's
+// version of the Unit's own files, and the same shared files as has. It does nothing while the counterpart is pending and unknown,
+// because every file may then be shared.
 func (c *chooser) takeOwnFiles(ctx context.Context, u *unit, has string, pending bool) error {
 	given := c.requestedRevision(u)
 	differing, err := c.files.Changed(ctx, c.inputsOf(u), has, given)
@@ -163,14 +174,15 @@ func (c *chooser) takeOwnFiles(ctx context.Context, u *unit, has string, pending
 	if err := c.checkOwnHotfix(ctx, u, own, cmp.Or(base, has), has); err != nil {
 		return err
 	}
-	found, err := c.search(ctx, given, differing, func(at *gitstate.Snapshot) (bool, error) {
+	hasOnlyOwnChanges := func(at *gitstate.Snapshot) (bool, error) {
 		changed, err := c.files.Changed(ctx, c.inputsOf(u), has, at.Revision())
 		if err != nil || len(without(changed, own)) > 0 {
 			return false, err
 		}
 		missing, err := c.files.Changed(ctx, c.inputsOf(u), at.Revision(), given)
 		return len(common(own, missing)) == 0, err
-	})
+	}
+	found, err := c.search(ctx, given, differing, hasOnlyOwnChanges)
 	if err != nil {
 		return err
 	}

@@ -12,7 +12,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// requireProof sets Release.Needed and Release.Values: the source's Units that must be clean, and the values they must have run with.
+// requireProof records the evidence that the source environment must have for this promotion; the caller checks it. Release.Needed gets
+// the Units that must be clean there, and Release.Values the producers whose current values they must have run with.
 func (c *chooser) requireProof(ctx context.Context, selected []string) error {
 	var consumers []string
 	if !c.isPatch() {
@@ -34,7 +35,7 @@ func (c *chooser) requireProof(ctx context.Context, selected []string) error {
 // rerunAfter. Content that a Unit keeps needs no proof.
 func (c *chooser) needed(selected, consumers []string) []string {
 	needed := []string{} // not nil, which would mean all Units
-	var tests []string
+	var tests []string   // Units that must be clean, but whose producers need not be
 	add := func(names ...string) {
 		for _, name := range names {
 			if c.deployed(name) != nil && !slices.Contains(needed, name) {
@@ -45,11 +46,14 @@ func (c *chooser) needed(selected, consumers []string) []string {
 	for _, name := range selected {
 		switch u := c.units[name]; {
 		case u.skipped != "" && c.source.Blocks[name] != "":
-			tests = append(tests, name) // it has never run
+			tests = append(tests, name) // it waits in the source, so it is not clean there and stops the promotion
 		case u.skipped != "" || u.omitted:
+			// It is not released.
 		case c.keepsValues(u) && !u.needsProof:
+			// It gets nothing new from the source.
 		case u.counterpart != nil && u.Unit.Spec.Has("rerunAfter") && !c.isNamed(name):
-			tests = append(tests, u.counterpart.Name) // its other producers belong to other services
+			// It is a test that was selected with a Unit that it tests. Its other producers belong to other services.
+			tests = append(tests, u.counterpart.Name)
 		default:
 			add(desired.PromotedUnits(u.Declaration)...)
 			if u.counterpart != nil {
@@ -57,10 +61,10 @@ func (c *chooser) needed(selected, consumers []string) []string {
 			}
 		}
 	}
-	for i := 0; i < len(needed); i++ {
+	for i := 0; i < len(needed); i++ { // needed grows, so this adds producers transitively
 		add(c.source.Unit(needed[i]).Producers()...)
 	}
-	add(consumers...) // their other producers bring nothing new
+	add(consumers...) // after that loop, because the promotion brings nothing from their other producers
 	for _, name := range c.source.Names() {
 		u := c.deployed(name)
 		isNeeded := func(producer string) bool { return slices.Contains(needed, producer) }
@@ -73,9 +77,9 @@ func (c *chooser) needed(selected, consumers []string) []string {
 	return slices.Compact(needed)
 }
 
-// followValues sets Release.Values. It finds the Units of the target that may get new values because a released producer gets new
-// content from the source. Such Units take the values whether they are released or not, and may pass new values to their own
-// consumers.
+// followValues sets Release.Values. A released producer that gets new content may get new outputs. Its consumers in the target take those
+// whether they are released or not, and may pass new values on to their own consumers. followValues finds all these consumers, and
+// requires that the counterpart of each has run with the current values of the producer's counterpart.
 func (c *chooser) followValues(ctx context.Context) error {
 	state := c.Target.State
 	var changing []string
@@ -93,7 +97,7 @@ func (c *chooser) followValues(ctx context.Context) error {
 		}
 	}
 	c.release.Values = map[string][]string{}
-	for i := 0; i < len(changing); i++ {
+	for i := 0; i < len(changing); i++ { // changing grows, so this follows consumers transitively
 		producer := state.Unit(changing[i])
 		for _, name := range state.Consumers(producer.Name) {
 			consumer := state.Unit(name)

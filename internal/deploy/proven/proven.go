@@ -5,6 +5,13 @@
 // the source, and the input files that both use are its shared files. The Unit takes its files from a commit at which the shared files
 // are those that the counterpart runs. Templates that both environments use get the source's text.
 //
+// For example, staging and prod both deploy modules/db, and staging runs it at commit A. HEAD has changed the module since. A promotion
+// from staging gives prod its documents of HEAD, but the module of A.
+//
+// Content is proven if the source has deployed it successfully. A Unit is released if the promotion includes it. The "text" of a template
+// is its content; see texts.go. "The request" means the target's documents at the commit that is promoted, which is the specification
+// revision.
+//
 // A hotfix and a setting start from the content that the target runs instead; see patch.go.
 package proven
 
@@ -35,7 +42,7 @@ type Request struct {
 	From *environment.Scope
 	// Target is the current state of the target.
 	Target *environment.View
-	// Trial expands the target's documents. It must not be used for a build afterwards.
+	// Trial is a Builder with the target's documents. Choose changes and expands them, so it must not be used for a build afterwards.
 	Trial *builder.Builder
 	// KeepValues is set if Source is the state that the Units of a hotfix or setting were last promoted from. Each Unit then keeps the
 	// promoted values of its own last promotion.
@@ -81,13 +88,13 @@ func (r *Release) Promoted(p resource.Promotion) map[string]promoted.Unit {
 	return units
 }
 
-// A chooser makes one Release.
+// A chooser holds the state of one call of Choose, and fills in its Release.
 type chooser struct {
 	Request
 	reader    *builder.Reader
-	documents *builder.Documents
-	source    *observed.State
-	previous  *promoted.Record
+	documents *builder.Documents // the target's documents, which are those of Trial
+	source    *observed.State    // the pinned state of the source environment
+	previous  *promoted.Record   // the last promotion of each Unit of the target
 	files     *inputs.Comparer
 
 	units map[string]*unit
@@ -134,7 +141,9 @@ func (u *unit) formerName() string {
 	return u.Name()
 }
 
-// Choose returns the content of a promotion. It puts the template texts into the documents of the Trial.
+// Choose returns the content of a promotion. It chooses the template texts, expands the Stacks, selects the Units, chooses the commit of
+// each Unit's files, and finds the Units that must be clean in the source. The chosen texts, and the documents that a patch keeps,
+// replace those in the documents of r.Trial.
 func Choose(ctx context.Context, reader *builder.Reader, r Request) (_ *Release, err error) {
 	c := &chooser{Request: r, reader: reader, documents: r.Trial.Documents, units: map[string]*unit{}, members: map[string][]string{},
 		skippedStacks: map[string]string{}, shared: map[string]*observed.Root{}, texts: map[string]*observed.Root{}, patch: newPatch()}

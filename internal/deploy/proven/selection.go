@@ -27,10 +27,12 @@ func (c *chooser) selectUnits() ([]string, error) {
 			c.release.Notes = append(c.release.Notes, report.Notef("INCLUDES", "%s is promoted too, because %s", name, why))
 		}
 	}
-	for i := 0; i < len(selected); i++ {
+	for i := 0; i < len(selected); i++ { // selected grows, so companions get their companions too
 		c.addCompanions(c.units[selected[i]], add)
 	}
-	tested := slices.Clone(selected) // a test of several services must not release the others, so tests have no companions
+	// A Unit whose rerunAfter names a selected Unit tests it, and is released with it. A test gets no companions: its producers are all
+	// the services that it tests, and releasing one of them must not release the others.
+	tested := slices.Clone(selected)
 	for _, name := range all {
 		for _, producer := range c.units[name].Unit.Spec.Get("rerunAfter").Strs() {
 			if slices.Contains(tested, producer) && !c.isPatch() && !c.changesMembers(resource.StackOf(name)) {
@@ -92,7 +94,7 @@ func (c *chooser) namedStack(name string) bool {
 // checkNames refuses a name that selects nothing.
 func (c *chooser) checkNames(units []string) error {
 	stacks := slices.Collect(maps.Keys(c.members))
-	if c.Selection.Hotfix { // it has dropped the documents of other Stacks
+	if c.Selection.Hotfix { // dropUnaffected has removed the other Stacks, but the message should list them
 		for _, r := range rootsOf(c.requested) {
 			if r.stack {
 				stacks = append(stacks, r.name)
@@ -116,7 +118,8 @@ func (c *chooser) checkNames(units []string) error {
 	return nil
 }
 
-// skipDependents skips the selected Units that need a skipped one.
+// skipDependents skips the selected Units that need a skipped one, directly or through others. A Unit needs its producers, and all Units
+// of its Stack if that gains or loses Units.
 func (c *chooser) skipDependents(selected []string) {
 	isSkipped := func(name string) bool {
 		unitSkipped := c.units[name] != nil && c.units[name].skipped != ""

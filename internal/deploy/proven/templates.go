@@ -15,6 +15,10 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
+// The "text" of a StackTemplate is its content. A template that the source and the target environment take from the same file is shared.
+// The target gets it in the text that the source runs, which may be older than the file. This file chooses one text for each template;
+// texts.go finds the text that a given Unit runs.
+
 // chooseTemplates gives each template the text that the source runs, or that a patch keeps. It drops the Stacks that cannot be
 // released with that text.
 func (c *chooser) chooseTemplates(ctx context.Context) error {
@@ -74,8 +78,9 @@ func (c *chooser) storedInSource(t *desired.TemplateInput) (*observed.Root, erro
 	return stored, nil
 }
 
-// takeProvenText replaces the text of a template with the source's. It uses the source's stored text, unless the first selected Stack
-// runs an earlier one there. It skips the Stacks that do not run the chosen text in the source.
+// takeProvenText replaces the text of a shared template with the one that the source runs. That is usually stored, the template on the
+// source's desired branch. If the first Stack that the user selected still runs an earlier text there, as after a rollback, it is that
+// text. Stacks that run another text in the source are skipped, because the chosen one is not proven for them.
 func (c *chooser) takeProvenText(ctx context.Context, t *desired.TemplateInput, stored *observed.Root) error {
 	runs, err := c.textsInSource(ctx, t.Name, stored)
 	if err != nil {
@@ -180,7 +185,7 @@ func (c *chooser) proveText(ctx context.Context, u *unit) error {
 	switch {
 	case hasText(theirs, *t):
 		u.needsProof = u.needsProof || !kept
-	case kept: // it may still wait for its approval
+	case kept: // it keeps its text, and so its earlier mark: its deployment may still wait for an approval
 		u.choice.Unproven = cmp.Or(u.choice.Unproven, c.origin(u.formerName()).Unproven)
 	default:
 		u.choice.Unproven = fmt.Sprintf("%s has not run %s of commit %s", c.From.Environment, t.File, report.Abbreviate(c.documents.Revision))

@@ -13,8 +13,11 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// An environment stores one text per template. A Unit that was rolled back or left out of a promotion stays bound to an earlier
-// projection of its Stack, and so runs the text that was stored with that one.
+// The "text" of a StackTemplate is its content. An environment stores one text per template, but not all Units run that text. A Unit that
+// was rolled back or left out of a promotion keeps a document that was expanded from an earlier one.
+//
+// A desired Stack has the digest of its present expansion, or projection, and for each Unit the digest of the projection that the Unit
+// was made from. If the two differ, the Unit's text is in the earlier desired commit at which the Stack had that projection.
 
 // textOf returns the desired template that a Stack's Unit was made from, or for which it waits. It is nil if the state does not have
 // the Stack, or its history does not have the projection.
@@ -65,8 +68,9 @@ func (c *chooser) findText(ctx context.Context, head, name, projection string) (
 	return text, err
 }
 
-// sameWith reports whether a Unit expands to the same result with the template texts own and other. Comparing the texts is not enough:
-// an edit that does not affect a Unit binds it to the new text, while the other Units of its Stack may keep the earlier one.
+// sameWith reports whether a Stack's Unit expands to the same result with the template texts own and other. Comparing the texts is not
+// enough: a Unit that an edit does not affect counts as running the new text, while the other Units of its Stack may keep the earlier
+// one.
 func sameWith(state *observed.State, environment *resource.Environment, unit string, own, other *observed.Root) bool {
 	if own == nil || other == nil {
 		return false

@@ -12,8 +12,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// CheckMerged checks that a merge at the head of a gated desired branch has its candidate's tree. Squashes, rebases, fast-forwards and
-// manual commits identify no candidate and always pass (docs/spec/promotion-git-action.md, section 5.4).
+// CheckMerged returns an error if the head of a gated desired branch is a merge whose content differs from that of the merged candidate.
+// That happens if the branch had moved on, or if files were edited during the merge; nobody has reviewed the result. Squashes, rebases,
+// fast-forwards and manual commits identify no candidate and always pass (docs/spec/promotion-git-action.md, section 5.4).
 func (p *Publisher) CheckMerged(ctx context.Context, view *environment.View) error {
 	head := view.Desired
 	parents := head.Parents()
@@ -36,7 +37,7 @@ func (p *Publisher) CheckMerged(ctx context.Context, view *environment.View) err
 	if err != nil {
 		return err
 	}
-	if len(managedDifferences(candidate, before)) == 0 { // only the user's own files changed
+	if len(managedDifferences(candidate, before)) == 0 { // the merged branch changed only the user's own files, so it was no candidate
 		return nil
 	}
 	why := "it was changed during the merge"

@@ -6,13 +6,14 @@ import (
 	"strings"
 )
 
-// The trailers of commits on a desired branch. Candidates omit the first two, because the Python implementation recognizes a candidate
-// by its message.
+// The trailers of commits on a desired branch. Candidates omit Source-Revision and Newest-Source-Revision, because the Python
+// implementation recognizes a candidate by its message.
 const (
 	sourceTrailer = "Source-Revision"
 	newestTrailer = "Newest-Source-Revision"
 	olderTrailer  = "Older-Source-Than"
-	// approvedTrailer names the merge that approved the commit's chain.
+	// approvedTrailer names the merge that approved the commit's chain. A chain is the series of commits in which the same documents are
+	// published, each after the producers in the one before have been deployed.
 	approvedTrailer = "Approved-Change"
 	// requesterTrailer names the user behind a direct commit that no source commit has caused, such as a promotion or a rollback.
 	requesterTrailer = "Requested-By"

@@ -21,7 +21,7 @@ const (
 
 type operationRow struct {
 	operation      Operation
-	token, command string
+	token, command string // see Operation.Token and Operation.Command
 }
 
 // operations are in the order in which check-candidate tries them: those that search the history come last.

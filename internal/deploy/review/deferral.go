@@ -11,8 +11,11 @@ import (
 // maxObservedCommits bounds the search for a Unit's last complete deployment.
 const maxObservedCommits = 2000
 
-// beforeDeferral returns the subject with the Receipt of its last complete deployment, and the versions of the Unit that were
-// deployed then and since. A run that defers work, such as pruning, writes a Receipt but has not used up its review.
+// beforeDeferral returns the subject with the Receipt of its last complete deployment. A run that defers work, such as pruning, writes a
+// Receipt although it has not applied its whole plan. The plans that were reviewed for that run must still count for the rest, so the
+// search for them has to start before it.
+//
+// It also returns the versions of the Unit, as blob IDs of its document, that were deployed then and since.
 func (r *Reviewer) beforeDeferral(ctx context.Context, s Subject) (Subject, []string, error) {
 	versions := []string{s.deployed()}
 	if s.Receipt == nil || s.Receipt.Deployment.Deferred == "" {

@@ -29,8 +29,9 @@ type lookup struct {
 	err error
 }
 
-// reviewedPlans yields the reviewed plans that no deployment of the Unit has used yet. For a plan that does not count, it
-// yields an error that says why.
+// reviewedPlans yields the plans of a Unit that were reviewed since its last complete deployment. It first yields those that were
+// published with promotions, and then those of the plan files or, without files, of merged pull requests. For a plan that does not count,
+// it yields an error that says why.
 func (r *Reviewer) reviewedPlans(ctx context.Context, s Subject) iter.Seq2[reviewedPlan, error] {
 	return func(yield func(reviewedPlan, error) bool) {
 		r.mu.Lock()
@@ -80,9 +81,11 @@ func (r *Reviewer) fromFiles(s Subject, versions []string, yield func(reviewedPl
 	}
 }
 
-// fromPullRequests yields the Unit's plans from merged pull requests. Behind a change gate it searches the desired branch,
-// and otherwise the source branch. If the Unit's document is already deployed, the source branch is searched behind a gate
-// too: a Unit that runs because a secret of another environment changed has no candidate.
+// fromPullRequests yields the Unit's plans from merged pull requests. Without a change gate, the reviews are on the source branch. Behind
+// a gate, they are those of the candidates that were merged into the desired branch.
+//
+// If the Unit's document is already deployed, the source branch is searched behind a gate too. The Unit may then run because a secret of
+// another environment changed, and there is no candidate for that.
 func (r *Reviewer) fromPullRequests(ctx context.Context, s Subject, yield func(reviewedPlan, error) bool) error {
 	offers := &offers{subject: s, yield: yield, seen: map[int]bool{0: true}} // number 0 is a commit without a pull request
 	deployed := ""
@@ -140,24 +143,26 @@ func (r *Reviewer) delivered(ctx context.Context, s Subject, revision, deployed 
 	if s.Receipt == nil {
 		return false, nil
 	}
-	// A pull request that only showed a pending change left no desired commit, but the Receipt names its run's commit.
+	// A pull request may have shown a change that was already published, so that its merge led to no desired commit. The Receipt also
+	// names the commit of the run that deployed the Unit, which covers that case.
 	if revision == deployed || revision == s.Receipt.Controller.Get("revision").Str() {
 		return true, nil
 	}
-	// A negative answer may need the whole history, so check the usual order first.
+	// IsAncestor may have to read the whole history to report false. So first ask whether revision is newer, as it usually is.
 	if newer, err := r.store.History.IsAncestor(ctx, deployed, revision); newer || err != nil {
 		return false, err
 	}
 	return r.store.History.IsAncestor(ctx, revision, deployed)
 }
 
-// offers yields the plans of one Unit from pull requests.
+// offers passes the plans of one Unit from pull requests to the yield function of reviewedPlans. It remembers the pull requests and plans
+// that it has seen, so that it passes each only once.
 type offers struct {
 	subject Subject
 	yield   func(reviewedPlan, error) bool
 	seen    map[int]bool
 	plans   [][]changeset.Change
-	enough  bool // the plans so far cover the proposal
+	enough  bool // yield has returned false: the plans so far cover all changes
 }
 
 // add yields a pull request's plan, and reports whether the search should continue. It skips repeated plans, because a
@@ -186,8 +191,9 @@ func (o *offers) add(ctx context.Context, p PullRequest) bool {
 	return o.yield(plan, nil)
 }
 
-// reviewedHead returns the newest source commit whose reviews count. In a run that applies no documents, that is the head of the
-// branch: no desired commit names a merge that only removes documents, or that changes a producer in another environment.
+// reviewedHead returns the source commit at which the search for pull requests starts. That is the commit that the run deploys. A run
+// that applies no documents starts at the head of the source branch instead. The last applied commit would be too old for it: a merge
+// that only removes documents, or changes a producer in another environment, is not recorded on the desired branch.
 func (r *Reviewer) reviewedHead(ctx context.Context, s Subject) (head string, err error) {
 	if s.SourceRevision != "" {
 		return s.SourceRevision, nil

@@ -29,7 +29,7 @@ func (r *Reviewer) fromPromotions(ctx context.Context, s Subject, versions []str
 				return true, err
 			}
 		}
-		if parent.BlobID(promoted.PlanPath) != commit.BlobID(promoted.PlanPath) {
+		if parent.BlobID(promoted.PlanPath) != commit.BlobID(promoted.PlanPath) { // this commit published a plan
 			record, err := r.promotionPlan(commit)
 			if err != nil {
 				return false, err

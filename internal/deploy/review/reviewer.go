@@ -3,15 +3,12 @@ package review
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"sync"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
-	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -40,6 +37,7 @@ type Reviewer struct {
 	branchHead string
 }
 
+// A plannedUnit is a plan that Add has collected. deployed is the blob ID of the Unit's document that was deployed at that time.
 type plannedUnit struct {
 	deployed  string
 	resources []changeset.Resource
@@ -135,7 +133,8 @@ func (o objection) String() string {
 	return o.summary + "\n  " + strings.Join(o.lines, "\n  ")
 }
 
-// Admit returns an error that wraps ErrBlocked if a plan must not be applied.
+// Admit decides whether a plan may be applied. It objects to a failed plan check, changes that were not reviewed, forbidden destruction
+// and unproven files. If there is an objection and no approval code for it, the error wraps ErrBlocked.
 func (r *Reviewer) Admit(ctx context.Context, s Subject, p driver.Proposal) (Verdict, error) {
 	var verdict Verdict
 	var objections []objection
@@ -247,54 +246,4 @@ func (r *Reviewer) changesOf(p driver.Proposal) (changes []changeset.Change) {
 		changes = append(changes, resource.Change(r.redact))
 	}
 	return changes
-}
-
-// code returns the approval code of changes. It covers the desired and the deployed document too, so it cannot be used for a later
-// deployment.
-func (r *Reviewer) code(s Subject, approved []changeset.Change) (string, error) {
-	var changes []string
-	for _, c := range approved {
-		data, err := json.Marshal(c)
-		if err != nil {
-			return "", err
-		}
-		changes = append(changes, string(data))
-	}
-	if s.FailedCheck != nil { // an approval of the same changes for another reason does not override the check
-		changes = append(changes, "plan-check")
-	}
-	slices.Sort(changes)
-	identity := append([]string{r.scope.Environment, s.Unit.Blob, s.deployed()}, slices.Compact(changes)...)
-	return s.Unit.Name + ":" + document.SHA256Hex([]byte(strings.Join(identity, "\n")))[:16], nil
-}
-
-// approval returns the code of the objections if the operator gave it, and otherwise the error that asks for it.
-func (r *Reviewer) approval(s Subject, p driver.Proposal, objections []objection) (string, error) {
-	var texts []string
-	var changes []changeset.Change
-	for _, o := range objections {
-		texts = append(texts, o.String())
-		changes = append(changes, o.changes...)
-	}
-	if s.tearsDown() {
-		changes = r.changesOf(p)
-	}
-	code, err := r.code(s, changes)
-	if err != nil {
-		return "", err
-	}
-	if slices.Contains(r.policy.Approvals, code) {
-		return code, nil
-	}
-	if slices.ContainsFunc(r.policy.Approvals, func(given string) bool { return strings.HasPrefix(given, s.Unit.Name+":") }) {
-		texts = append(texts, "The given approval is for a different plan.")
-	}
-	return "", fmt.Errorf("%w: %s\n%w", ErrBlocked, strings.Join(texts, "\n"), &ApprovalError{Code: code})
-}
-
-// An ApprovalError asks for the code that lifts a block.
-type ApprovalError struct{ Code string }
-
-func (e *ApprovalError) Error() string {
-	return "To apply exactly these changes, repeat the command with --approve, or start a manual run with the input approve, set to " + e.Code
 }

@@ -10,7 +10,7 @@ import (
 // The approval code of a teardown covers all its effects, whichever of them a reviewed plan showed. It therefore does not depend on
 // the reason for a block, and a preview can print it before the Unit's turn has come.
 
-// effectsOf returns the changes of a teardown that need a review: it destroys a resource, or runs a hook. Removing outputs and
+// effectsOf returns the changes of a teardown that need a review: those that destroy a resource or run a hook. Removing outputs and
 // forgetting resources are harmless.
 func effectsOf(teardown driver.Proposal) []changeset.Resource {
 	return slices.DeleteFunc(slices.Clone(teardown.Resources), func(r changeset.Resource) bool {

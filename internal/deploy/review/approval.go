@@ -1,0 +1,64 @@
+package review
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+)
+
+// code returns the approval code, UNIT:HASH, with which an operator allows exactly the given changes of a blocked plan. The hash also
+// covers the Unit's desired and deployed documents, so the code cannot be used for a later deployment.
+func (r *Reviewer) code(s Subject, approved []changeset.Change) (string, error) {
+	var changes []string
+	for _, c := range approved {
+		data, err := json.Marshal(c)
+		if err != nil {
+			return "", err
+		}
+		changes = append(changes, string(data))
+	}
+	// A failed check changes the code, so that an approval of the same changes for another reason does not override the check.
+	if s.FailedCheck != nil {
+		changes = append(changes, "plan-check")
+	}
+	slices.Sort(changes)
+	identity := append([]string{r.scope.Environment, s.Unit.Blob, s.deployed()}, slices.Compact(changes)...)
+	return s.Unit.Name + ":" + document.SHA256Hex([]byte(strings.Join(identity, "\n")))[:16], nil
+}
+
+// approval returns the code that overrides the objections to a plan, if the operator has given it. Otherwise it returns an error that
+// wraps ErrBlocked, lists the objections and asks for that code.
+func (r *Reviewer) approval(s Subject, p driver.Proposal, objections []objection) (string, error) {
+	var texts []string
+	var changes []changeset.Change
+	for _, o := range objections {
+		texts = append(texts, o.String())
+		changes = append(changes, o.changes...)
+	}
+	if s.tearsDown() {
+		changes = r.changesOf(p)
+	}
+	code, err := r.code(s, changes)
+	if err != nil {
+		return "", err
+	}
+	if slices.Contains(r.policy.Approvals, code) {
+		return code, nil
+	}
+	if slices.ContainsFunc(r.policy.Approvals, func(given string) bool { return strings.HasPrefix(given, s.Unit.Name+":") }) {
+		texts = append(texts, "The given approval is for a different plan.")
+	}
+	return "", fmt.Errorf("%w: %s\n%w", ErrBlocked, strings.Join(texts, "\n"), &ApprovalError{Code: code})
+}
+
+// An ApprovalError asks for the code that lifts a block.
+type ApprovalError struct{ Code string }
+
+func (e *ApprovalError) Error() string {
+	return "To apply exactly these changes, repeat the command with --approve, or start a manual run with the input approve, set to " + e.Code
+}
