@@ -36,7 +36,8 @@ func (w *Session) reconcile(ctx context.Context, t Task) (report.UnitResult, dri
 	return result, evidence, failure
 }
 
-// apply runs a Unit's driver and publishes its Receipt.
+// apply deploys a Unit. It takes the lock, runs the driver, records the Receipt or the failure, and releases the lock. If the Unit needs
+// no change, restamp may record the Receipt without the driver.
 func (w *Session) apply(ctx context.Context, t Task) report.UnitResult {
 	e := w.executor
 	t.journal = w.newJournal(t, resource.AttemptApply)

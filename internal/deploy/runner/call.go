@@ -9,7 +9,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/checkout"
@@ -27,7 +26,8 @@ type callReport struct {
 	checkOutput, approval, teardownCode string
 }
 
-// reportCall runs a driver call under the Unit's limits and the review policy, and returns its redacted result.
+// reportCall runs a driver call with the Unit's timeout and retries, and under the review policy. It returns the redacted result. The
+// Outcome is Failed after an error, and otherwise "" for the caller to set.
 func (w *Session) reportCall(ctx context.Context, t Task, call driverCall) report.UnitResult {
 	e := w.executor
 	start := e.Now()
@@ -179,58 +179,8 @@ func (t Task) secretNeed(d driver.Driver, u driver.Unit) func(pointer string) dr
 	}
 }
 
-// attachHistory gives a driver the results of the Unit's last successful run.
-func (w *Session) attachHistory(t Task, u *driver.Unit) error {
-	u.Reapply = t.Reapply
-	if t.receipt == nil {
-		return nil
-	}
-	artifacts, err := observed.ArtifactsOf(t.view.State).Last(t.Unit.Name)
-	if err != nil {
-		return err
-	}
-	if t.receipt.Current(t.Unit.Blob) {
-		u.Recorded = artifacts // consumers have pinned them, even if a later run failed
-	}
-	u.Previous = t.receipt.Result
-	u.PreviousState = t.receipt.Deployment.State
-	u.WithPrevious = func(ctx context.Context, call func(driver.Unit) error) error { return w.withPrevious(ctx, t, call) }
-	u.Earlier = func(ctx context.Context) map[string]*document.Node {
-		if artifacts == nil || !w.sameBuild(ctx, t) {
-			return nil
-		}
-		return artifacts
-	}
-	if t.Reapply && !t.Preserve { // an operator's request, not a drift repair
-		u.Redeploy, err = t.view.State.Deployed(t.Unit.Name, t.Unit.Blob)
-		u.Clean = t.inputs.clean
-	}
-	return err
-}
-
-// previousUnit returns the last deployed version of the Unit, or nil if it is unavailable or of another kind.
-func (w *Session) previousUnit(ctx context.Context, t Task) *resource.Unit {
-	previous := w.executor.Environments.UnitAt(ctx, t.receipt.DesiredRevision, t.receipt.Subject.QualifiedName)
-	if previous == nil || previous.Kind != t.Unit.Kind {
-		return nil
-	}
-	return previous
-}
-
-// withPrevious implements driver.Unit.WithPrevious.
-func (w *Session) withPrevious(ctx context.Context, t Task, call func(driver.Unit) error) error {
-	revision := t.receipt.DesiredRevision
-	previous := w.previousUnit(ctx, t)
-	if previous == nil {
-		return fmt.Errorf("cannot read the Unit at desired revision %s", report.Abbreviate(revision))
-	}
-	return w.callDriver(ctx, t.reading(previous), nil, func(_ context.Context, _ driver.Driver, u driver.Unit) error {
-		u.DesiredRevision = revision
-		return call(u)
-	})
-}
-
-// sameAt implements driver.Unit.SameAt. It fetches, because the branch may have moved since the driver started.
+// sameAt implements driver.Unit.SameAt. It reports whether revision is a commit of the desired branch at which the Unit had the same
+// document. It fetches the branch, which may have moved since the driver started.
 func (w *Session) sameAt(ctx context.Context, u *observed.Unit, revision string) (bool, error) {
 	store := w.executor.store
 	ref := w.scope.Refs.Desired
@@ -251,24 +201,8 @@ func (w *Session) sameAt(ctx context.Context, u *observed.Unit, revision string)
 // trees returns the directories in which reports are written without following links; see outfile.
 func (e *Executor) trees() []string { return []string{e.Root, e.Workspace} }
 
-// sameBuild reports whether only the targets and tags of the Artifacts are known to have changed since the last Receipt.
-func (w *Session) sameBuild(ctx context.Context, t Task) bool {
-	if t.Rebuild || t.Unit.Source() == nil {
-		return false
-	}
-	prior := w.previousUnit(ctx, t)
-	if prior == nil || prior.Source() == nil {
-		return false
-	}
-	for _, field := range []string{"build", "prepare", "env", "secretEnv"} {
-		if !document.Equal(prior.Spec.Get(field), t.Unit.Spec.Get(field)) {
-			return false
-		}
-	}
-	return w.checkouts.SameInputs(ctx, prior, t.Unit.Unit)
-}
-
-// checkClaim refuses a claim that belongs to another Unit.
+// checkClaim implements driver.Unit.Claim. It returns an error if the thing that a driver is about to manage, such as a Terraform state,
+// belongs to another Unit.
 func (w *Session) checkClaim(ctx context.Context, t Task, claim driver.Claim) error {
 	src := t.Unit.Source()
 	index, err := w.checkouts.Index(ctx, src.Revision)
@@ -276,18 +210,4 @@ func (w *Session) checkClaim(ctx context.Context, t Task, claim driver.Claim) er
 		return err
 	}
 	return w.claims.Check(ctx, t.Unit.Name, t.action, claim, index.FileSystem(), path.Clean(src.Path), t.predecessors())
-}
-
-// movedFrom implements driver.Unit.MovedFrom by static analysis.
-func (w *Session) movedFrom(ctx context.Context, t Task) string {
-	before := w.previousUnit(ctx, t)
-	if before == nil {
-		return ""
-	}
-	then := w.checkouts.Claim(ctx, before)
-	now := w.checkouts.Claim(ctx, t.Unit.Unit)
-	if then == nil || now == nil || then.Key == now.Key {
-		return ""
-	}
-	return then.Shown
 }

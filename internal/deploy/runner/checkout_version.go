@@ -8,8 +8,11 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-// checkoutVersion returns the version of a task's checkout (docs/spec/deployments.md). A tool's result can depend on it, so a
-// deployed Unit keeps the recorded version until it changes. Drift checks, repairs and teardowns thus see what the deployment saw.
+// checkoutVersion returns the version of a task's checkout. The version determines properties such as the dates of its files, which newer
+// releases set differently (docs/spec/deployments.md, "Checkout versions").
+//
+// A tool's result can depend on these properties, and an upgrade alone must deploy nothing. So a deployed Unit keeps its recorded version
+// until the Unit changes. Drift checks, repairs and teardowns thus see the same checkout as the deployment did.
 func (e *Executor) checkoutVersion(ctx context.Context, t Task) resource.CheckoutVersion {
 	if !e.hasVersionedCheckout(t.Unit.Unit) {
 		return resource.FirstCheckout

@@ -9,9 +9,11 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// EqualInputs decides how a task's Unit is deployed if its values may be unchanged. It returns policy if the Unit differs
-// from its deployed document only in the fingerprints of its producers' Receipts, and CarryEqual if it was only renamed.
-// Otherwise it returns RunEqual. Units with Artifacts always run, because an Artifact names its document.
+// EqualInputs decides whether a task's driver has to run although the Unit's values may be unchanged. A desired document has fingerprints
+// of its producers' Receipts, so it changes whenever a producer gets a new Receipt, even one with the same outputs.
+//
+// EqualInputs returns policy if the Unit differs from its deployed document only in those fingerprints, and CarryEqual if it was only
+// renamed. Otherwise it returns RunEqual. Units with Artifacts always run, because an Artifact names the document that it was built for.
 func (w *Session) EqualInputs(ctx context.Context, policy EqualInputs, t Task) EqualInputs {
 	u := t.Unit
 	kind, known := resource.UnitKindOf(u.Kind)

@@ -1,5 +1,8 @@
 // Package runner runs one driver operation on one Unit: it locks the Unit, checks out its source, calls the driver under the Unit's
 // limits and the review policy, and records the result. The engine decides which Units run, and when.
+//
+// A run has one Executor, and a Session for each environment. Executor.NewTask makes the Task for one action on one Unit. Session.Run
+// runs a Task, and a Pool runs several at once.
 package runner
 
 import (

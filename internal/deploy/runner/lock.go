@@ -7,14 +7,10 @@ import (
 	"os"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/base/pause"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/journal"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/leases"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/locallock"
-	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
-	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/lease"
 	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
@@ -38,8 +34,10 @@ func (l *lock) token() string {
 	return l.lease.Token
 }
 
-// lock locks the Unit, then checks that its document is still desired and not yet deployed. If the driver must not start, ok is false
-// and the result has the reason. If the task has a journal, its attempt starts with the lease.
+// lock keeps other runs from working on the task's Unit. It then checks that the Unit's document is still desired and not yet deployed,
+// because another run may have had the lock before. If the driver must not start, ok is false and the result has the reason.
+//
+// If the task has a journal, its attempt record may be pushed together with the lease (see Journal.StartEarly).
 func (e *Executor) lock(ctx context.Context, t Task) (unitLock *lock, result report.UnitResult, ok bool) {
 	s := t.view.Scope
 	reason, err := e.recoveryReason(ctx, t)
@@ -51,12 +49,12 @@ func (e *Executor) lock(ctx context.Context, t Task) (unitLock *lock, result rep
 		result.Stuck = true
 		return nil, result, false
 	}
-	if t.Contended {
+	if t.Contended { // reading the branches is cheaper than taking a lease in vain
 		if result, ok := e.stillNeeded(ctx, t); !ok {
 			return nil, result, false
 		}
 	}
-	if t.evidence == nil {
+	if t.evidence == nil { // after a finished teardown, no driver runs
 		if err := e.checkRecordable(ctx, s); err != nil {
 			return nil, e.lockFailure(ctx, t, err), false
 		}
@@ -154,27 +152,6 @@ func (e *Executor) lockOrLease(ctx context.Context, t Task) (unitLock *lock, wai
 	return unitLock, true, nil
 }
 
-// unlock releases a Unit.
-func (e *Executor) unlock(ctx context.Context, s *environment.Scope, unitLock *lock) {
-	if unitLock.journal != nil {
-		e.withdrawAttempt(ctx, unitLock)
-	}
-	if !unitLock.release.Published() {
-		e.releaseLease(ctx, s, unitLock.lease)
-	}
-	locallock.Release(unitLock.file)
-}
-
-// withdrawAttempt removes the record of a task that did nothing. A failure is only a warning, because the Unit has to run anyway.
-func (e *Executor) withdrawAttempt(ctx context.Context, unitLock *lock) {
-	ctx, cancel := pause.WithGracePeriod(ctx)
-	defer cancel()
-	if err := unitLock.journal.Withdraw(ctx, unitLock.release); err != nil {
-		e.Emit(report.Problem{Severity: report.Warning, Unit: unitLock.lease.QualifiedName,
-			Message: "it was not changed, but its attempt record says that it may have been: " + e.Masker.String(err.Error())})
-	}
-}
-
 // acquireLease takes the Unit's lease at the task's desired revision. attempt may be nil.
 func (e *Executor) acquireLease(ctx context.Context, t Task, attempt *gitstate.Extra) (*resource.EffectLease, error) {
 	desired := t.view.Desired
@@ -189,6 +166,7 @@ func (e *Executor) acquireLease(ctx context.Context, t Task, attempt *gitstate.E
 	return t.view.Leases.Acquire(ctx, lease.Claim{
 		Unit: t.Unit.Name, UID: t.Unit.Metadata.UID, DesiredRevision: t.revision(), Snapshot: snapshot,
 		Resume: t.evidence != nil, Extra: attempt,
+		// Another run's lease is taken over if its work is recorded as finished, or if all processes of that run have stopped.
 		Ended: func(held *resource.EffectLease) (bool, error) {
 			ended, err := e.Leases.EffectEnded(ctx, desired, receipt, held)
 			if err != nil || ended {
@@ -245,53 +223,4 @@ func (e *Executor) recheck(ctx context.Context, t Task) (reason string, done boo
 		return "", false, err
 	}
 	return journal.DeployedElsewhere, true, nil
-}
-
-// unlockAfter releases a Unit after a success or failure. After a killed tool or an unsaved state, the Unit stays blocked and the
-// result explains the recovery (docs/spec/reconcile.md, section 6.6).
-func (e *Executor) unlockAfter(ctx context.Context, unitLock *lock, t Task, driverErr error, result *report.UnitResult) {
-	s := t.view.Scope
-	if left := driver.LeftoverOf(driverErr); left != nil && left.Blocks {
-		result.Err += "\n" + e.Masker.String(e.Unsaved.Add(ctx, s, unitLock.lease, t.Unit, left))
-		locallock.Release(unitLock.file)
-		return
-	}
-	if unitLock.lease != nil && effectUnknown(driverErr) {
-		result.Err += fmt.Sprintf("\nIts changes are unknown, so the Unit stays leased. Once all its processes have stopped: %s", leases.RecoverCommand(s.Environment, unitLock.lease))
-		locallock.Release(unitLock.file)
-		return
-	}
-	e.unlock(ctx, s, unitLock)
-}
-
-// releaseLease releases a lease. A failure is only a warning, because the driver's outcome stands.
-func (e *Executor) releaseLease(ctx context.Context, s *environment.Scope, l *resource.EffectLease) {
-	if l == nil {
-		return
-	}
-	ctx, cancel := pause.WithGracePeriod(ctx)
-	defer cancel()
-	if err := s.Leases.Release(ctx, l); err != nil {
-		e.Emit(report.Problem{Severity: report.Warning, Unit: l.QualifiedName,
-			Message: "its lease was not released: " + e.Masker.String(err.Error()),
-			Fix:     "run " + leases.RecoverCommand(s.Environment, l)})
-	}
-}
-
-// effectUnknown reports whether any error in err's tree comes from a killed tool.
-func effectUnknown(err error) bool {
-	if known, ok := err.(*driver.Error); ok && known.EffectUnknown { //nolint:errorlint // the whole tree is walked below
-		return true
-	}
-	switch e := err.(type) { //nolint:errorlint // walks the tree itself
-	case interface{ Unwrap() error }:
-		return effectUnknown(e.Unwrap())
-	case interface{ Unwrap() []error }:
-		for _, inner := range e.Unwrap() {
-			if effectUnknown(inner) {
-				return true
-			}
-		}
-	}
-	return false
 }

@@ -28,11 +28,12 @@ type missingOutputError string
 func (e missingOutputError) Error() string { return string(e) }
 func (missingOutputError) Unwrap() error   { return errNoOutput }
 
-// An outputReading serves the fromOutput sources of one Unit.
+// An outputReading reads the outputs of other Units for the fromOutput secrets of one Unit. Sensitive outputs are not stored in Git, so
+// it may have to run the producer's tool to read them from the producer's state.
 type outputReading struct {
 	session     *Session
 	environment string
-	// consumers detects cycles. It holds the external names of the Unit and of the Units that wait for its outputs.
+	// consumers lists the Units whose secrets are being resolved, outermost first. Reading the state of one of them would be a cycle.
 	consumers []string
 	log       io.Writer
 }
@@ -107,7 +108,8 @@ func (o *stateOutputs) load(read func() (*document.Node, error)) (*document.Node
 	return o.value, nil
 }
 
-// readState calls the producer's driver in a checkout of the deployed source, with the producer's own variables.
+// readState returns all outputs in a producer's state. It calls the producer's driver in a checkout of the deployed source, with the
+// producer's own variables and secrets. The result is cached for the session.
 func (r outputReading) readState(ctx context.Context, name string, producer *environment.Deployed) (*document.Node, error) {
 	w := r.session
 	e := w.executor
@@ -123,7 +125,7 @@ func (r outputReading) readState(ctx context.Context, name string, producer *env
 	}
 	entry, _ := w.outputs.LoadOrStore(id+" "+producer.Version, &stateOutputs{})
 	cached, _ := entry.(*stateOutputs)
-	if outputs, err := cached.load(nil); outputs != nil {
+	if outputs, err := cached.load(nil); outputs != nil { // already read
 		return outputs, err
 	}
 	temp, err := e.tempDir("outputs-")
@@ -141,7 +143,8 @@ func (r outputReading) readState(ctx context.Context, name string, producer *env
 		UID: producer.Unit.Metadata.UID, Spec: producer.Unit.Spec, DesiredRevision: producer.Receipt.DesiredRevision,
 		Previous: producer.Receipt.Result, SourceDir: files.Dir(), TempDir: temp, Log: io.Discard}
 	r.consumers = append(slices.Clip(r.consumers), id)
-	// Resolve may read the outputs of further producers, so it runs before load locks the cache entry.
+	// Resolve may read the outputs of further producers, so it runs before load locks the cache entry. Reading outputs may not need
+	// all secrets, so its errors are reported only if the reading fails.
 	unresolved := errors.Join(e.Secrets.Resolve(ctx, &u, r.read, func(string) driver.SecretNeed { return driver.SecretOptional }))
 	return cached.load(func() (outputs *document.Node, err error) {
 		_, _ = fmt.Fprintln(r.log, "READ    the outputs of "+id)

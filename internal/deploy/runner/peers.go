@@ -28,7 +28,9 @@ func (w *Session) Compare(ctx context.Context, t Task) (driver.Plan, error) {
 	return comparer.Compare(ctx, u)
 }
 
-// attachPayload gives a driver the Unit's previous spec, the ownership records and the rendered files, if the Unit has any.
+// attachPayload gives a driver the data with which it compares a Unit with its deployment and with other Units: the previous spec, the
+// ownership records and the payload. The payload is the set of rendered files, such as manifests, that the desired branch stores for some
+// kinds.
 func (w *Session) attachPayload(t Task, u *driver.Unit) (err error) {
 	u.RolledBack = t.preview().RolledBack
 	if t.receipt != nil {
@@ -52,7 +54,8 @@ func (w *Session) attachPayload(t Task, u *driver.Unit) (err error) {
 	return err
 }
 
-// currentState returns a plan's candidate, or else the heads of the desired and the observed branch.
+// currentState returns the desired state and the observed commit in which a task looks up other Units. A plan uses its own view, which
+// has the candidate. Other tasks fetch the heads of both branches, because other Units may have changed since the task was made.
 func (w *Session) currentState(ctx context.Context, t Task) (*observed.State, *gitstate.Snapshot, error) {
 	if t.Preview != nil {
 		return t.view.State, t.view.Observed, nil
@@ -69,7 +72,8 @@ func (w *Session) currentState(ctx context.Context, t Task) (*observed.State, *g
 	return state, cmp.Or(heads[refs.Observed], gitstate.EmptySnapshot()), err
 }
 
-// ownership implements driver.Unit.Ownership.
+// ownership implements driver.Unit.Ownership. It describes the Unit's peers, the other Units of the same kind, so that a driver can tell
+// an object that was removed from one that has moved to another Unit. An inventory lists the objects that a Unit has deployed.
 func (w *Session) ownership(ctx context.Context, t Task) (result driver.Ownership, err error) {
 	state, records, err := w.currentState(ctx, t)
 	if err != nil {
@@ -107,6 +111,7 @@ func (w *Session) ownership(ctx context.Context, t Task) (result driver.Ownershi
 			return err == nil && status.Condition == observed.Clean
 		})
 	}
+	// A new Unit that waits for values has no desired document yet, but it may be about to take objects over.
 	for _, name := range state.Blocks.Units() {
 		if state.Unit(name) != nil {
 			continue

@@ -15,12 +15,12 @@ const minBacklog = 64
 // Receipt is pushed. It stays pending until its result is collected. Only one goroutine may call the methods.
 type Pool struct {
 	run        func(context.Context, Task) Result
-	size       int
-	maxBacklog int          // keeps drivers from starting while the remote is unreachable
-	pending    int          // started and not collected
-	finished   []Result     // not collected
-	working    atomic.Int64 // running drivers
-	freed      chan struct{}
+	size       int           // the number of workers
+	maxBacklog int           // limits the results that wait for a push, as they do while the remote is unreachable
+	pending    int           // started and not collected
+	finished   []Result      // received by Wait, and not collected
+	working    atomic.Int64  // running drivers
+	freed      chan struct{} // signals that a driver has exited
 	done       chan Result
 }
 
@@ -83,7 +83,7 @@ func (p *Pool) Room() int { return p.size - int(p.working.Load()) }
 // Full reports whether no further task should start.
 func (p *Pool) Full() bool { return p.Room() <= 0 || p.backlogged() }
 
-// Saturated reports whether the drivers, not the pushes, limit progress.
+// Saturated reports whether all workers are busy while the pushes keep up with their results.
 func (p *Pool) Saturated() bool { return p.Room() <= 0 && !p.backlogged() }
 
 // backlogged reports whether too many results are waiting for a push.

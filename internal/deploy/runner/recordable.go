@@ -15,6 +15,7 @@ type recording struct {
 }
 
 // checkRecordable checks once per run that the observed branch accepts pushes.
+// Otherwise drivers would make changes whose Receipts cannot be published.
 func (e *Executor) checkRecordable(ctx context.Context, s *environment.Scope) error {
 	e.recording.mu.Lock()
 	defer e.recording.mu.Unlock()

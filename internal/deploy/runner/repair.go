@@ -9,8 +9,11 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/references"
 )
 
-// repairs reports whether the task deploys no edit: it reapplies the deployed document, or follows the repairs of producers
-// (docs/spec/policy.md). The run then needs no review, unless it destroys or replaces a resource.
+// repairs reports whether the task only repairs the Unit, and deploys no edit by a user (docs/spec/policy.md). The run then needs no
+// review, unless it destroys or replaces a resource.
+//
+// That is so if the task reapplies the deployed document, or if it follows the repair of a producer. For example, a drift repair creates
+// a deleted server again, and the Unit that reads the server's address gets the new one.
 func (t Task) repairs() bool {
 	in := t.inputs
 	if t.Rebuild || len(t.Replace) > 0 {
@@ -20,19 +23,24 @@ func (t Task) repairs() bool {
 	return in.followsRepair || reappliesDeployed
 }
 
-// compareWithDeployed compares the task's Unit and its inputs with those of its last complete run. unedited reports that
-// they are equal, apart from the effects of producers' repairs. followsRepair reports that, in addition, there are such effects.
+// compareWithDeployed compares the task's Unit and its inputs with those of its last complete run. unedited reports that every difference
+// comes from the repair of a producer. followsRepair reports that, in addition, there is at least one such difference.
 func (t Task) compareWithDeployed(ctx context.Context, store *gitstate.Store) (unedited, followsRepair bool) {
 	if t.receipt == nil || t.receipt.Deployment.Deferred != "" {
 		return false, false
 	}
 	state := t.view.State
 	deployedGenerations := t.receipt.Deployment.InputGenerations
+	// repaired counts the inputs that only repairs have changed, and others the inputs that have changed in any other way.
 	repaired, others := state.ChangedInputs(t.Unit.Unit, deployedGenerations, t.inputs.generations)
-	if others > 0 || t.receipt.UnitBlob == t.Unit.Blob {
-		return others == 0, others == 0 && repaired > 0
+	if others > 0 {
+		return false, false
 	}
-	if !state.ReadsRepaired(t.Unit) { // saves fetching the deployed document
+	if t.receipt.UnitBlob == t.Unit.Blob {
+		return true, repaired > 0
+	}
+	// The document has changed. Without a repaired producer that is an edit, and the deployed document need not be fetched.
+	if !state.ReadsRepaired(t.Unit) {
 		return false, false
 	}
 	deployed := documentOf(ctx, store, t.Unit.Name, t.receipt)

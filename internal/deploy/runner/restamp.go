@@ -11,7 +11,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
-// EqualInputs is the policy for a Unit whose document differs from the deployed one only in resolvedInputs.
+// EqualInputs is the policy for a Unit whose values are unchanged, although its document has new fingerprints of its producers' Receipts
+// in spec.resolvedInputs.
 type EqualInputs string
 
 // The policies.
@@ -27,7 +28,8 @@ func (t Task) MayRestamp() bool {
 	return allowed && t.receipt != nil && !t.resumes()
 }
 
-// restamp records the Unit's last result for its new document, if the Unit needs no change. ok is false if the driver has to run.
+// restamp publishes a Receipt for the Unit's new document with the result of its last run, without applying anything. Under PlanEqual it
+// does so only if a plan shows no change. ok is false if the driver has to run.
 func (w *Session) restamp(ctx context.Context, t Task, held *lock) (result report.UnitResult, ok bool) {
 	if !t.MayRestamp() {
 		return result, false
@@ -52,7 +54,7 @@ func (w *Session) restamp(ctx context.Context, t Task, held *lock) (result repor
 	e := w.executor
 	published, err := e.publishReceipt(ctx, t, held, driver.Result{Result: t.receipt.Result, State: t.receipt.Deployment.State}, "")
 	if stopped := (*journal.StoppedError)(nil); errors.As(err, &stopped) || errors.Is(err, journal.ErrOverlapped) {
-		return result, false // another run has made the last result doubtful
+		return result, false // another run has changed the Unit or its document, so the last result may no longer hold
 	}
 	if err != nil {
 		result.Outcome = report.Failed

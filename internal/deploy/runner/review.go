@@ -23,8 +23,10 @@ func (w *Session) Record() *changeset.Record { return w.reviewer.Record() }
 // Policy returns the conditions that the session enforces.
 func (w *Session) Policy() review.Policy { return w.policy }
 
-// reviewed wraps a driver call so that its plan is checked against the review policy. A driver that proposes its changes or
-// lists its losses starts the review itself. Any other Unit is reviewed as a whole before the call.
+// reviewed wraps a driver call so that its plan is checked against the review policy. When that happens depends on the driver:
+//   - A driver that proposes its changes, such as Terraform's, calls u.Reviewer with its plan before it applies that.
+//   - A driver that can only list the resources which it would destroy calls u.ReviewLosses with them.
+//   - Any other Unit is reviewed as a whole before the call; see reviewWhole.
 func (w *Session) reviewed(t Task, call driverCall) driverCall {
 	policy := w.policy
 	needsPlan := policy.Active() || t.Preserve || t.subject().Adopts()
@@ -72,12 +74,12 @@ func (t Task) subject() review.Subject {
 		Repair: t.repairs(), Preserve: t.Preserve, FormerNames: t.view.State.FormerNames(t.Unit.Name)}
 }
 
-// A unitReview is the driver.Reviewer of one call.
+// A unitReview is the driver.Reviewer of one call. It keeps the plan and the results of its review for the Unit's report.
 type unitReview struct {
 	session *Session
 	task    Task
 	unit    driver.Unit
-	preview bool
+	preview bool // the task only plans
 
 	proposal              driver.Proposal
 	failedCheck           error
@@ -87,15 +89,16 @@ type unitReview struct {
 	warnings     []string
 }
 
-// Review implements driver.Reviewer.
+// Review implements driver.Reviewer. It runs the plan checks, and returns an error if the plan must not be applied. In a preview it
+// blocks nothing, and only collects warnings and the approval code of a teardown.
 func (r *unitReview) Review(ctx context.Context, p driver.Proposal) error {
 	e := r.session.executor
 	policy := r.session.policy
 	subject := r.task.subject()
 	r.proposal = p
 	r.checkOutput, r.failedCheck = r.session.checkPlan(ctx, r.unit, p)
-	// A rollback needs no review. If the Environment declares no policy, this holds as long as the Unit is frozen after it.
-	// Drift repairs and teardowns never count as rollbacks.
+	// The run that deploys a rollback needs no review. If the Environment declares no policy, neither do later runs while the
+	// rollback's hold freezes the Unit. Drift repairs and teardowns never count as rollbacks.
 	exempt := r.task.restores() || (r.task.preview().RolledBack && !policy.Declared)
 	subject.Rollback = exempt && !subject.Preserve && r.unit.DeletionGeneration == 0
 	switch {
@@ -103,7 +106,7 @@ func (r *unitReview) Review(ctx context.Context, p driver.Proposal) error {
 		r.warnInPreview(subject, p)
 		return r.previewApproval(subject, p)
 	case r.failedCheck == nil || policy.Declared:
-		subject.FailedCheck = r.failedCheck
+		subject.FailedCheck = r.failedCheck // under a declared policy, Admit lets an operator approve a failed check
 	case subject.Rollback:
 		r.warnings = append(r.warnings, "Only a rollback may apply this plan. Any other run would be "+blockedBy(r.failedCheck).Error())
 	default:

@@ -23,6 +23,7 @@ const maxListedFiles = 100
 // resources that the plan destroys.
 func (r *unitReview) reviewWhole(ctx context.Context, withFiles bool, losses []string, plan driver.Plan) error {
 	u := r.unit
+	// The same change is built in two forms: shown for the plan checks, and change for the comparison with reviewed plans.
 	shown := driver.JSONChange{Address: changeset.UnitAddress(u.Kind, u.QualifiedName), Type: u.Kind, Action: changeset.Destroy}
 	change := changeset.Resource{Address: shown.Address, Action: changeset.Destroy}
 	if u.DeletionGeneration != 0 {
@@ -53,7 +54,8 @@ func (r *unitReview) reviewWhole(ctx context.Context, withFiles bool, losses []s
 	proposal := driver.Proposal{Resources: []changeset.Resource{change}, Changes: plan.Changes, Text: plan.Text}
 	isRerun := !r.preview && deployed != nil && r.task.view.State.RerunDue(u.QualifiedName) != ""
 	if isRerun && document.Equal(deployed.Without("resolvedInputs"), u.Spec.Without("resolvedInputs")) {
-		// The unchanged document asks to run again after another Unit's change, and that request was reviewed with it.
+		// The Unit runs only because a Unit in its rerunAfter has changed. That setting was reviewed with the document, which is
+		// unchanged, so there is nothing new to review.
 		proposal.Resources = nil
 	}
 	listed := []driver.JSONChange{shown}

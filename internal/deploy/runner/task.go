@@ -33,13 +33,13 @@ type Task struct {
 	Accept    bool // a result that differs from the recorded one takes its place
 	// Replace lists the addresses of resources to replace.
 	Replace []string
-	// Equal is set if the document differs from the Receipt's only in resolvedInputs.
+	// Equal says whether the driver may be skipped because the Unit's values are unchanged; see Session.EqualInputs.
 	Equal EqualInputs
 	// Preserve forbids destroying and replacing. It is set for all tasks of a run that repairs drift.
 	Preserve bool
 	// Contended is set if other runs work on the same Units. The branches are then read before the lease is requested.
 	Contended bool
-	// Fallback is the Unit with the fallback source of a teardown, or nil.
+	// Fallback is the version of the Unit with which a failed teardown is retried, or nil; see teardown_fallback.go.
 	Fallback *observed.Unit
 	// SourceRevision and Declarations are the commit and the Units of the documents that the run applies, if any.
 	SourceRevision string
@@ -79,7 +79,7 @@ type Preview struct {
 // inputs are the facts about a task that depend on other Units. They are read before the task starts, because the state
 // changes while it runs: the producers of other environments are added to it later.
 type inputs struct {
-	// generations are the current output generations of the producers.
+	// generations count the changes of those outputs of the producers that their Receipts do not record (docs/spec/deployments.md).
 	generations resource.Generations
 	// images are the images that the document pins.
 	images []observed.ImagePin

@@ -47,7 +47,8 @@ type Call struct {
 	Kind   string
 	Spec   *document.Node
 	Source *resource.Source
-	// Version selects the properties of the checkout. A deployed Unit keeps its version until it changes.
+	// Version selects properties of the checkout that differ between releases, such as the dates of its files
+	// (docs/spec/deployments.md, "Checkout versions").
 	Version resource.CheckoutVersion
 	// TempDir is the call's private directory, which must exist until Close.
 	TempDir string
@@ -97,8 +98,8 @@ func (s *Sources) Open(ctx context.Context, call Call) (context.Context, *Checko
 	c.inputs = inputsOf(index, call.Source, c.analysis.ExternalInputs())
 	request.Omit = c.omissions()
 	if c.analysis.FreshFiles {
-		// Git reads every file that is as new as its index, which would count as a use. So only the Unit's own files are dated
-		// now, and all others a little earlier.
+		// The driver wants files with the current time. But Git reads every file that is as new as its index, and Close would
+		// report those reads as missing inputs. So only the Unit's own files are dated now, and all others a little earlier.
 		request.Date = s.Pool.started.Add(-time.Second)
 		request.Fresh = append(c.inputs.Sorted(), c.inputs.dir)
 	}

@@ -13,12 +13,15 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/project/source"
 )
 
-// checkConverted looks for files that Git converted in the working tree, for example by decrypting them with git-crypt. The
-// checkout has them as they were committed. A filtered file that the tool is known to read is an error.
+// checkConverted looks for files that Git converted in the user's working tree, for example by decrypting them with git-crypt. The
+// checkout has them as they were committed, so the tool would get other content than the user sees.
+//
+// A file that a filter converted is an error if the tool is known to need it, and a warning if it may. A conversion that is built into
+// Git, such as that of line endings, is a warning, and only for a file that the tool is known to read.
 func (c *Checkout) checkConverted(ctx context.Context, w worktree) error {
 	attributes := c.index.Attributes()
 	certain := c.certainReads()
-	smudges := map[string]bool{}
+	smudges := map[string]bool{} // by filter: whether the user's clone runs it when it checks files out
 	var optional, required []string
 	for _, name := range pathsOf(c.inputs.Sorted(), certain.Sorted()).Sorted() {
 		for committed := range c.index.Below(name) {
@@ -28,7 +31,8 @@ func (c *Checkout) checkConverted(ctx context.Context, w worktree) error {
 			}
 			filtered := smudges[conversion.Filter]
 			read := certain.Covers(committed.Path)
-			if !filtered && (!read || conversion.Builtin == "") {
+			builtinMatters := read && conversion.Builtin != ""
+			if !filtered && !builtinMatters {
 				continue
 			}
 			file, differs := w.converted(committed)
@@ -85,8 +89,8 @@ func (c *Checkout) certainReads() *source.Paths {
 	return certain
 }
 
-// converted returns the working tree's version of a committed file. differs reports that its content matches neither HEAD
-// nor the pinned commit, and that spec.prepare has not replaced the file in the checkout.
+// converted returns the working tree's version of a committed file. differs reports that its content matches neither HEAD nor the Unit's
+// pinned commit. differs is false if that cannot be determined, or if spec.prepare has replaced the file in the checkout.
 func (w worktree) converted(committed source.File) (file driver.LocalFile, differs bool) {
 	file, exists := w.file(committed.Path)
 	if !exists || file.Dir || committed.Symlink() {
@@ -100,8 +104,11 @@ func (w worktree) converted(committed source.File) (file driver.LocalFile, diffe
 	if err != nil {
 		return file, false // an unreadable file cannot be compared
 	}
-	return file, !slices.ContainsFunc([]*source.Index{w.head(), w.checkout.index}, func(index *source.Index) bool {
+	for _, index := range []*source.Index{w.head(), w.checkout.index} {
 		stored, err := index.FileSystem().ReadFile(file.Path)
-		return err != nil || bytes.Equal(local, stored)
-	})
+		if err != nil || bytes.Equal(local, stored) {
+			return file, false
+		}
+	}
+	return file, true
 }

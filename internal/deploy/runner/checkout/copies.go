@@ -10,8 +10,12 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/platform"
 )
 
-// withoutIdleCopies removes from missed the files that a tool only copied and never used. Terragrunt, for example, copies a
-// whole directory of modules to run one of them. A file stays if any copy of it was read.
+// withoutIdleCopies removes from missed the files that a tool read only to copy them. read are all files that the tool read, and missed
+// are those among them that are not inputs of the Unit.
+//
+// Terragrunt, for example, copies a whole directory of modules to run one of them, and so reads them all. The other modules should not be
+// reported as missing inputs. Copies are recognized by their paths among the files that the call has left. A file stays in missed if it
+// has no copy, or if one of its copies was read after it was written.
 func (c *Checkout) withoutIdleCopies(missed, read []string) []string {
 	if len(missed) == 0 {
 		return nil
@@ -20,7 +24,7 @@ func (c *Checkout) withoutIdleCopies(missed, read []string) []string {
 	for _, file := range missed {
 		byName[path.Base(file)] = append(byName[path.Base(file)], file)
 	}
-	surrounds := map[treeCopy]bool{}
+	surrounds := map[treeCopy]bool{} // caches surroundsInput
 	copied := map[string]bool{}
 	used := map[string]bool{}
 	c.eachNewFile(func(name string, entry fs.DirEntry) {
@@ -59,7 +63,8 @@ func (c *Checkout) eachNewFile(visit func(name string, entry fs.DirEntry)) {
 // A treeCopy pairs a directory of the repository with the absolute path of its supposed copy.
 type treeCopy struct{ from, to string }
 
-// copyOf returns the largest directory that could have been copied to turn original into duplicate.
+// copyOf returns the largest directory that could have been copied to turn original into duplicate. It removes the path elements that
+// both end with: modules/db/main.tf and /cache/x/db/main.tf give the directory modules and its copy /cache/x.
 func copyOf(original, duplicate string) treeCopy {
 	for original != "." && path.Base(original) == path.Base(duplicate) {
 		original, duplicate = path.Dir(original), path.Dir(duplicate)
@@ -67,8 +72,8 @@ func copyOf(original, duplicate string) treeCopy {
 	return treeCopy{original, duplicate}
 }
 
-// surroundsInput reports whether tree is a real copy of a directory that contains an input: the whole directory was read,
-// and the input exists in the copy.
+// surroundsInput reports whether tree really is a copy of a directory that contains an input of the Unit. It is if the whole directory
+// was read, and the input exists in the copy.
 func (c *Checkout) surroundsInput(tree treeCopy, read []string) bool {
 	return allRead(c.index, tree.from, read) && slices.ContainsFunc(read, func(file string) bool {
 		below, err := filepath.Rel(tree.from, file)

@@ -17,6 +17,8 @@ type inputs struct {
 	external []string
 }
 
+// inputsOf returns the inputs of a source in a tree: the files that it selects, the driver's external inputs in parts, and the targets of
+// symbolic links among them.
 func inputsOf(index *source.Index, src *resource.Source, parts []driver.Part) inputs {
 	in := inputs{Paths: &source.Paths{}, dir: path.Clean(src.Path)}
 	add := func(name string) {

@@ -81,7 +81,8 @@ func (p *Pool) ownPlace(ctx context.Context, environment, unit string) (*place, 
 	if err != nil {
 		return nil, err
 	}
-	if len(rescued) > 0 { // the Unit is blocked now, but was not when this call started
+	if len(rescued) > 0 {
+		// A killed run left an unsaved state here. The Unit needs state recovery, so this call must not run.
 		return nil, errors.Join(fmt.Errorf("%s; %s", rescued[0].Message, rescued[0].Fix), own.leave())
 	}
 	if err := os.WriteFile(own.lock.Name(), []byte(p.temp), 0o600); err != nil {
@@ -205,6 +206,7 @@ func (p *place) leave() error {
 // about rescued states, and the names of the temporary directories whose runs or tools still use a checkout.
 func Sweep(parent string) (warnings []report.Problem, inUse map[string]bool) {
 	inUse = map[string]bool{}
+	// With a cancelled context, lockPrivate calls its callback and fails if a place is locked, instead of waiting.
 	noWait, cancel := context.WithCancel(context.Background())
 	cancel()
 	entries, _ := os.ReadDir(parent) // the run fails later if it cannot use the directory

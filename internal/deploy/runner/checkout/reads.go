@@ -46,8 +46,8 @@ var metadataNames = regexp.MustCompile(`^(\.(git|docker|helm|terraform|npm)ignor
 
 func isMetadata(file string) bool { return metadataNames.MatchString(path.Base(file)) }
 
-// scanned reports whether a tool read the whole repository. No deployment depends on the Project file, so the sign of a scan
-// is that this file and everything in its directory were read.
+// scanned reports whether a tool seems to have read the whole repository, as a linter or a search does. No deployment needs the Project
+// file. So it counts as a scan if the tool read that file and every other file below the same directory.
 func scanned(missed, read []string, index *source.Index) bool {
 	at := slices.IndexFunc(missed, func(file string) bool { return slices.Contains(resource.ProjectFileNames(), path.Base(file)) })
 	return at >= 0 && allRead(index, path.Dir(missed[at]), read)
@@ -85,6 +85,7 @@ func (c *Checkout) summarize(files, read []string) []string {
 			covering.Add(dir)
 		}
 	}
+	// Replace the deepest paths with their directories until the list is short enough.
 	for {
 		paths := covering.Sorted()
 		deepest := 0

@@ -95,9 +95,12 @@ func (c *Checkout) inputDirs() []string {
 	return dirs
 }
 
-// checkExpressions refuses a Unit that lists a directory which has only untracked files. The tool would find nothing there and
-// destroy the resources made from those files. If only some of the files are untracked, it warns: they may be drafts or an
-// editor's leftovers. A single file is a warning too: either it is optional, or the tool fails without it.
+// checkExpressions checks the files that expressions in the source read, such as Terraform's file and fileset. It returns the untracked
+// files that it has warned about.
+//
+// It refuses a Unit that lists a directory which has only untracked files. The tool would find nothing there and destroy the resources
+// made from those files. If only some of the files are untracked, it warns: they may be drafts or an editor's leftovers. A single file is
+// a warning too: either it is optional, or the tool fails without it.
 func (c *Checkout) checkExpressions(w worktree) (reported *source.Paths, _ error) {
 	reported = &source.Paths{}
 	for _, read := range c.usage.Reads {

@@ -60,16 +60,19 @@ func (c *Checkout) worktree(ctx context.Context) worktree {
 		})}
 }
 
-// lacking returns the sorted paths that only the working tree has. Those of HEAD do not count: a Unit may be pinned to a commit
-// from before they were added.
+// lacking returns those of the named files that the working tree has and the checkout lacks, sorted. Files that are committed at HEAD do
+// not count, because a Unit may be pinned to a commit from before they were added.
 func (w worktree) lacking(names []string) (files []driver.LocalFile) {
 	for _, name := range slices.Compact(slices.Sorted(slices.Values(names))) {
 		if _, committed := w.checkout.index.Real(name); committed || w.root == "" {
 			continue
 		}
 		file, exists := w.file(name)
-		if _, err := os.Lstat(filepath.Join(w.checkout.Dir(), name)); !exists || err == nil {
+		if !exists {
 			continue
+		}
+		if _, err := os.Lstat(filepath.Join(w.checkout.Dir(), name)); err == nil {
+			continue // it was created in the checkout too, for example by spec.prepare
 		}
 		if head := w.head(); head != nil {
 			if _, committed := head.Real(name); committed {

@@ -15,13 +15,17 @@ import (
 // maxRepaired limits the versions that a record keeps from earlier repairs. A consumer that has missed more needs a review.
 const maxRepaired = 60
 
-// deploymentEdits returns the edits that update the deployment record in the commit of the Receipt next
-// (docs/spec/deployments.md). last is the Receipt that next replaces. If it is nil, no consumer has seen the Unit, so the
-// generations do not advance.
+// deploymentEdits returns the edits that update the Unit's deployment record in the commit of the Receipt next. The record holds the
+// facts about a run for which a Receipt has no field (docs/spec/deployments.md).
+//
+// Among them are two counters, from which other Units learn that they must run again. OutputGeneration counts the runs that changed
+// outputs which the Receipt does not record, and ChangeGeneration the runs that changed anything. last is the Receipt that next replaces.
+// If it is nil, no consumer has seen the Unit, so the counters do not advance.
 func (j *Journal) deploymentEdits(current *gitstate.Snapshot, result driver.Result, last, next *resource.Receipt) ([]gitstate.Edit, error) {
 	name := j.Unit.Name
 	uid := j.Unit.Metadata.UID
 	if last != nil && last.Subject.QualifiedName != name {
+		// The Unit was renamed, so continue the record of its former name.
 		name = last.Subject.QualifiedName
 		uid = observed.AnyUID
 	} else if j.Operation == "" && !j.Repair {
@@ -49,14 +53,16 @@ func (j *Journal) deploymentEdits(current *gitstate.Snapshot, result driver.Resu
 	record.InputGenerations = j.Generations
 	record.State = result.State
 	record.Deferred = j.recordable(result.Deferred)
-	if j.Operation != "" { // a carried result comes from an earlier checkout
+	if j.Operation != "" { // if no driver ran, the result is still that of the recorded checkout version
 		record.CheckoutVersion = j.Checkout
 	}
+	generationAdvanced := record.OutputGeneration != before.OutputGeneration || record.ChangeGeneration != before.ChangeGeneration
 	switch {
 	case !j.Repair || last == nil:
 		record.Repaired = nil
-	case last.UnitBlob != next.UnitBlob || record.OutputGeneration != before.OutputGeneration || record.ChangeGeneration != before.ChangeGeneration:
-		// Keep the versions that this repair replaces, so that consumers can follow it without a review.
+	case last.UnitBlob != next.UnitBlob || generationAdvanced:
+		// List the Receipt and the generations that this repair replaces. A consumer that last ran with one of them can then tell that
+		// only repairs have changed its inputs, and needs no review.
 		versions := observed.Versions(j.Unit, &observed.Receipt{Receipt: last, Blob: current.BlobID(last.File), Deployment: before})
 		record.Repaired = append(slices.DeleteFunc(record.Repaired, func(v string) bool { return slices.Contains(versions, v) }), versions...)
 		record.Repaired = record.Repaired[max(0, len(record.Repaired)-len(versions)-maxRepaired):]

@@ -21,8 +21,9 @@ type earlyRecord struct {
 	replacedData []byte
 }
 
-// StartEarly returns the attempt record to push with the Unit's lease. It is written only while the Receipt is for another
-// document, so that it never makes a deployed Unit look stale. The caller must call Withdraw before it releases the lease.
+// StartEarly returns the attempt record to push with the Unit's lease. An attempt record marks the Unit's Receipt as stale, so it is
+// written this early only if the Unit has no Receipt for its desired document anyway. The caller must call Withdraw before it releases
+// the lease.
 func (j *Journal) StartEarly() *gitstate.Extra {
 	refs := j.Scope.Refs
 	early := &earlyRecord{}

@@ -80,8 +80,11 @@ func outcomeOf(ctx context.Context, cause error) resource.AttemptOutcome {
 var ErrOverlapped = errors.New("another run worked on the Unit at the same time; " +
 	"run converge again, and set spec.effectLease in the Project to prevent this")
 
-// endAttempt returns the edits that remove the attempt record in the commit of a Receipt. receipt is the Unit's Receipt in
-// current, and moved reports that the task's document is no longer the desired one.
+// endAttempt returns the edits that remove the attempt record in the commit of a Receipt. receipt is the Unit's Receipt in current, and
+// moved reports that the task's document is no longer the desired one.
+//
+// It returns an error if another run has interfered, so that the task's result may not describe the infrastructure: a *StoppedError if
+// the driver has changed nothing, or ErrOverlapped if either run may have made the last change (docs/spec/attempts.md, "Writing").
 func (j *Journal) endAttempt(current *gitstate.Snapshot, receipt *resource.Receipt, moved bool) ([]gitstate.Edit, error) {
 	attempt, err := observed.ReadAttempt(current, j.Unit.Name)
 	if err != nil {
@@ -89,7 +92,7 @@ func (j *Journal) endAttempt(current *gitstate.Snapshot, receipt *resource.Recei
 	}
 	hasCurrentReceipt := receipt != nil && receipt.UnitBlob == j.Unit.Blob
 	switch {
-	case moved && !j.begun: // the newer document may have been deployed since the driver looked
+	case moved && !j.begun: // this task changed nothing, but the newer document may have been deployed since
 		return nil, j.superseded()
 	case !j.begun && j.overtaken(current, attempt, receipt):
 		return nil, &StoppedError{reason: "another run changed it after its driver had found nothing to do; run converge again"}
@@ -97,10 +100,10 @@ func (j *Journal) endAttempt(current *gitstate.Snapshot, receipt *resource.Recei
 		return nil, ErrOverlapped // another run removed our record
 	case attempt == nil:
 		return nil, nil
-	case j.Operation == "" && attempt.Dirty: // a result that is carried over repairs nothing
+	case j.Operation == "" && attempt.Dirty: // no driver ran for this task, so it cannot complete the changes of an unfinished run
 		return nil, ErrOverlapped
 	case j.begun && (attempt.UnitBlob != j.Unit.Blob || attempt.DesiredRevision != j.series):
-		return nil, ErrOverlapped
+		return nil, ErrOverlapped // a run for another document has written the record since BeginChange
 	}
 	edits := []gitstate.Edit{{Path: resource.AttemptPath(j.Unit.Name), Delete: true}}
 	if current.BlobID(branchMarker) != "" {

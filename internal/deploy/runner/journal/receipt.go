@@ -69,28 +69,18 @@ func (j *Journal) Publish(ctx context.Context, evidence driver.Result, controlle
 			if change.Edits, err = j.endAttempt(current, existing, out.Moved); err != nil {
 				return nil, err
 			}
-			inventory, err := inventoryEdits(current, j.Unit, evidence.Inventory)
+			records, err := j.recordEdits(current, heads[s.Refs.Desired], evidence, existing, receipt)
 			if err != nil {
 				return nil, err
 			}
-			inherited, predecessorRemovals, err := j.takeOver(current, heads[s.Refs.Desired])
+			change.Edits = slices.Concat(change.Edits, records)
+			intact, err := j.isIntact(current, existing)
 			if err != nil {
 				return nil, err
-			}
-			deployment, err := j.deploymentEdits(current, evidence, cmp.Or(existing, inherited), receipt)
-			if err != nil {
-				return nil, err
-			}
-			change.Edits = slices.Concat(change.Edits, predecessorRemovals, inventory, deployment)
-			intact := existing != nil && existing.UnitBlob == j.Unit.Blob
-			if intact && len(existing.Artifacts) > 0 {
-				// Modified Artifacts are written again.
-				if intact, err = artifactsMatch(current, j.Unit.Name, existing); err != nil {
-					return nil, err
-				}
 			}
 			if intact {
 				if document.Equal(existing.SemanticResult(), receipt.SemanticResult()) {
+					// The Receipt keeps its bytes, so that its consumers do not run again.
 					out.Path = existing.File
 					if len(change.Edits) == 0 {
 						return nil, nil
@@ -123,6 +113,37 @@ func (j *Journal) Publish(ctx context.Context, evidence driver.Result, controlle
 		}
 	}
 	return out, nil
+}
+
+// recordEdits returns the edits that go with the Receipt next: they update the Unit's inventory and deployment record, and remove the
+// records under its former names. existing is the Unit's Receipt in current, or nil.
+func (j *Journal) recordEdits(current, desired *gitstate.Snapshot, evidence driver.Result,
+	existing, next *resource.Receipt) ([]gitstate.Edit, error) {
+	inventory, err := inventoryEdits(current, j.Unit, evidence.Inventory)
+	if err != nil {
+		return nil, err
+	}
+	inherited, predecessorRemovals, err := j.takeOver(current, desired)
+	if err != nil {
+		return nil, err
+	}
+	deployment, err := j.deploymentEdits(current, evidence, cmp.Or(existing, inherited), next)
+	if err != nil {
+		return nil, err
+	}
+	return slices.Concat(predecessorRemovals, inventory, deployment), nil
+}
+
+// isIntact reports whether a Receipt, which may be nil, is for the task's document and matches its Artifact files. Any other Receipt
+// is written again.
+func (j *Journal) isIntact(current *gitstate.Snapshot, receipt *resource.Receipt) (bool, error) {
+	if receipt == nil || receipt.UnitBlob != j.Unit.Blob {
+		return false, nil
+	}
+	if len(receipt.Artifacts) == 0 {
+		return true, nil
+	}
+	return artifactsMatch(current, j.Unit.Name, receipt)
 }
 
 // checkReplacement returns an error unless a different result may replace the Receipt that exists for the same document.

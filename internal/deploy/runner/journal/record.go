@@ -43,7 +43,8 @@ func (j *Journal) record(previous *resource.Attempt, outcome resource.AttemptOut
 	return a
 }
 
-// seriesAfter returns the DesiredRevision of the record that replaces previous. Consecutive runs for one document share it.
+// seriesAfter returns the DesiredRevision of the record that replaces previous. Consecutive attempts for the same document form a series,
+// and all record the desired commit of the first.
 func (j *Journal) seriesAfter(previous *resource.Attempt) string {
 	if previous != nil && previous.UnitBlob == j.Unit.Blob {
 		return previous.DesiredRevision
@@ -60,7 +61,7 @@ func (j *Journal) startChange(current *gitstate.Snapshot, previous *resource.Att
 	for _, entry := range a.Inventory {
 		size += len(entry)
 	}
-	if size > maxInventory { // dropping entries would leak objects
+	if size > maxInventory { // fail, because an object without an entry would never be pruned
 		return nil, fmt.Errorf("the inventory of %d objects exceeds %d MiB; split the Unit, or deploy a version that adds no objects first",
 			len(a.Inventory), maxInventory>>20)
 	}

@@ -93,8 +93,8 @@ const (
 	HolderEnded   HolderState = "over"    // its process or its run has ended
 )
 
-// shutdownTime is the time after the end of a workflow run from which all its processes have stopped, even on a persistent
-// machine. The tool of a cancelled job is killed a minute after the job.
+// shutdownTime is how long after the end of a workflow run all its processes are taken to have stopped, even on a persistent machine. The
+// tool of a cancelled job is killed a minute after the job.
 const shutdownTime = 5 * time.Minute
 
 // HolderOf returns the state of a lease's holder. gone reports that all its processes must have stopped too.

@@ -1,4 +1,7 @@
 // Package leases decides whether an effect lease still blocks its Unit, and explains how to release it. Package state/lease stores leases.
+//
+// An effect lease is a lock on one Unit, stored on a Git branch. A run takes it before the driver starts and releases it afterwards. A
+// killed run leaves its lease behind, and the run's tools may still be working, so a lease does not simply expire.
 package leases
 
 import (
@@ -31,8 +34,11 @@ type Inspector struct {
 	runs knownRuns
 }
 
-// Blocking returns the leases that forbid changing the named Units. heads must include the lease branch. Environments may share that
-// branch and even UIDs, so only leases from this desired branch's history count (docs/spec/reconcile.md, section 6.7).
+// Blocking returns, by Unit, the leases that forbid changing the desired documents of the Units in changed. current and observed are the
+// heads of the desired and the observed branch, and heads must include the lease branch.
+//
+// Environments may share the lease branch and even UIDs, so a lease counts only if it was taken at a commit in the history of current
+// (docs/spec/reconcile.md, section 6.7).
 func (in *Inspector) Blocking(ctx context.Context, s *environment.Scope, heads map[string]*gitstate.Snapshot, current,
 	observed *gitstate.Snapshot, changed []string) (map[string]*resource.EffectLease, error) {
 	if s.Leases == nil || len(changed) == 0 || current.Revision() == "" {

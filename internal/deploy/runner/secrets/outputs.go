@@ -12,7 +12,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-// CheckOutputs refuses planned or applied outputs that would commit a declared secret. The rest of a result comes from the spec.
+// CheckOutputs refuses planned or applied outputs that contain a declared secret, because the Receipt would commit it to Git. The other
+// fields of a result come from the spec and need no check.
 //
 // A secret is accepted if the Unit's spec or last result has it already, or if its source allows recording it.
 func (g *Guard) CheckOutputs(d driver.Driver, u driver.Unit, outputs *document.Node) error {

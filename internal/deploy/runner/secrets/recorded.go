@@ -57,7 +57,7 @@ func (g *Guard) recordedSecrets(ctx context.Context, u *resource.Unit, result *d
 		return nil
 	}
 	secrets, err := g.listSecrets(ctx, d, u, result)
-	if errors.Is(err, fs.ErrNotExist) { // a missing source directory allows no sensitive output to be recorded
+	if errors.Is(err, fs.ErrNotExist) { // only the source can allow recording a sensitive output, and there is none
 		return nil
 	}
 	if err != nil {

@@ -21,7 +21,7 @@ type Output struct {
 	Value *document.Node
 	// Recorded reports that the producer's Receipt has the value, which is therefore not a secret.
 	Recorded bool
-	// Unknown is described at driver.Secret.
+	// Unknown is set in a plan if the output is about to change or does not exist yet; see driver.Secret.
 	Unknown bool
 }
 
@@ -43,6 +43,7 @@ func (g *Guard) Resolve(ctx context.Context, u *driver.Unit, outputs OutputFunc,
 	}
 	u.Secrets = driver.Secrets{}
 	errs := map[driver.SecretNeed][]error{}
+	// resolve reads the selected sources into u.Secrets, and updates u.Env with them.
 	resolve := func(selected func(resource.SecretUse) bool, read func(resource.SecretSource) (driver.Secret, error)) {
 		for _, use := range uses {
 			level := needs[use.SecretSource]
@@ -62,15 +63,21 @@ func (g *Guard) Resolve(ctx context.Context, u *driver.Unit, outputs OutputFunc,
 		}
 		u.Env = driver.NewOverrides(settings, u.Secrets)
 	}
-	resolve(func(use resource.SecretUse) bool { return use.Sops.File == "" }, func(source resource.SecretSource) (driver.Secret, error) {
+	isPlain := func(use resource.SecretUse) bool { return use.Sops.File == "" }
+	isEncrypted := func(use resource.SecretUse) bool { return use.Sops.File != "" }
+
+	// First the job's variables and the outputs of other Units.
+	resolve(isPlain, func(source resource.SecretSource) (driver.Secret, error) {
 		if source.Variable != "" {
 			return driver.JobSecret(g.job, source.Variable, g.mask)
 		}
 		return g.readOutput(ctx, ownerOf(*u), source, outputs)
 	})
+
+	// Then the encrypted files, for which sops gets the variables that are resolved so far.
 	tool := sops{guard: g, owner: ownerOf(*u), env: u.Env.Apply(g.job), tempDir: u.TempDir}
 	documents := map[string]*document.Node{}
-	resolve(func(use resource.SecretUse) bool { return use.Sops.File != "" }, func(source resource.SecretSource) (driver.Secret, error) {
+	resolve(isEncrypted, func(source resource.SecretSource) (driver.Secret, error) {
 		if u.SourceDir == "" {
 			return driver.Secret{}, errors.New("fromSops needs spec.source, because its file is relative to source.path")
 		}
@@ -81,6 +88,8 @@ func (g *Guard) Resolve(ctx context.Context, u *driver.Unit, outputs OutputFunc,
 		g.protect(tool.owner, source.String(), value, nil)
 		return driver.Secret{Value: value}, nil
 	})
+
+	// The driver may decrypt further files, with all variables.
 	tool.env = u.Env.Apply(g.job)
 	u.Sops = tool
 	return errors.Join(errs[driver.SecretOptional]...), errors.Join(errs[driver.SecretRequired]...)

@@ -1,0 +1,97 @@
+package runner
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// attachHistory gives a driver the results of the Unit's last successful run.
+func (w *Session) attachHistory(t Task, u *driver.Unit) error {
+	u.Reapply = t.Reapply
+	if t.receipt == nil {
+		return nil
+	}
+	artifacts, err := observed.ArtifactsOf(t.view.State).Last(t.Unit.Name)
+	if err != nil {
+		return err
+	}
+	if t.receipt.Current(t.Unit.Blob) {
+		// The Artifacts were built for this document. Consumers have pinned them, so they count even if a later run failed.
+		u.Recorded = artifacts
+	}
+	u.Previous = t.receipt.Result
+	u.PreviousState = t.receipt.Deployment.State
+	u.WithPrevious = func(ctx context.Context, call func(driver.Unit) error) error { return w.withPrevious(ctx, t, call) }
+	u.Earlier = func(ctx context.Context) map[string]*document.Node {
+		if artifacts == nil || !w.sameBuild(ctx, t) {
+			return nil
+		}
+		return artifacts
+	}
+	if t.Reapply && !t.Preserve { // an operator has asked for the reapply; a drift repair would have set Preserve
+		u.Redeploy, err = t.view.State.Deployed(t.Unit.Name, t.Unit.Blob)
+		u.Clean = t.inputs.clean
+	}
+	return err
+}
+
+// previousUnit returns the last deployed version of the Unit, or nil if it is unavailable or of another kind.
+func (w *Session) previousUnit(ctx context.Context, t Task) *resource.Unit {
+	previous := w.executor.Environments.UnitAt(ctx, t.receipt.DesiredRevision, t.receipt.Subject.QualifiedName)
+	if previous == nil || previous.Kind != t.Unit.Kind {
+		return nil
+	}
+	return previous
+}
+
+// withPrevious implements driver.Unit.WithPrevious.
+func (w *Session) withPrevious(ctx context.Context, t Task, call func(driver.Unit) error) error {
+	revision := t.receipt.DesiredRevision
+	previous := w.previousUnit(ctx, t)
+	if previous == nil {
+		return fmt.Errorf("cannot read the Unit at desired revision %s", report.Abbreviate(revision))
+	}
+	return w.callDriver(ctx, t.reading(previous), nil, func(_ context.Context, _ driver.Driver, u driver.Unit) error {
+		u.DesiredRevision = revision
+		return call(u)
+	})
+}
+
+// sameBuild reports whether the Unit is known to have the same build settings and input files as at its last Receipt. Its earlier
+// Artifacts can then be reused, for example if only their tags have changed.
+func (w *Session) sameBuild(ctx context.Context, t Task) bool {
+	if t.Rebuild || t.Unit.Source() == nil {
+		return false
+	}
+	prior := w.previousUnit(ctx, t)
+	if prior == nil || prior.Source() == nil {
+		return false
+	}
+	for _, field := range []string{"build", "prepare", "env", "secretEnv"} {
+		if !document.Equal(prior.Spec.Get(field), t.Unit.Spec.Get(field)) {
+			return false
+		}
+	}
+	return w.checkouts.SameInputs(ctx, prior, t.Unit.Unit)
+}
+
+// movedFrom implements driver.Unit.MovedFrom. If static analysis shows that the deployed version of the Unit managed something else, such
+// as another Terraform state, it returns a description of that. Otherwise it returns "".
+func (w *Session) movedFrom(ctx context.Context, t Task) string {
+	before := w.previousUnit(ctx, t)
+	if before == nil {
+		return ""
+	}
+	then := w.checkouts.Claim(ctx, before)
+	now := w.checkouts.Claim(ctx, t.Unit.Unit)
+	if then == nil || now == nil || then.Key == now.Key {
+		return ""
+	}
+	return then.Shown
+}

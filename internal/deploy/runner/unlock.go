@@ -1,0 +1,84 @@
+package runner
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/pause"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/leases"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/locallock"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+)
+
+// unlockAfter releases a Unit after a success or failure. After a killed tool or an unsaved state, the Unit stays blocked and the
+// result explains the recovery (docs/spec/reconcile.md, section 6.6).
+func (e *Executor) unlockAfter(ctx context.Context, unitLock *lock, t Task, driverErr error, result *report.UnitResult) {
+	s := t.view.Scope
+	if left := driver.LeftoverOf(driverErr); left != nil && left.Blocks {
+		result.Err += "\n" + e.Masker.String(e.Unsaved.Add(ctx, s, unitLock.lease, t.Unit, left))
+		locallock.Release(unitLock.file)
+		return
+	}
+	if unitLock.lease != nil && effectUnknown(driverErr) {
+		result.Err += fmt.Sprintf("\nIts changes are unknown, so the Unit stays leased. Once all its processes have stopped: %s", leases.RecoverCommand(s.Environment, unitLock.lease))
+		locallock.Release(unitLock.file)
+		return
+	}
+	e.unlock(ctx, s, unitLock)
+}
+
+// unlock releases a Unit.
+func (e *Executor) unlock(ctx context.Context, s *environment.Scope, unitLock *lock) {
+	if unitLock.journal != nil {
+		e.withdrawAttempt(ctx, unitLock)
+	}
+	if !unitLock.release.Published() {
+		e.releaseLease(ctx, s, unitLock.lease)
+	}
+	locallock.Release(unitLock.file)
+}
+
+// withdrawAttempt removes the record of a task that did nothing. A failure is only a warning, because the Unit has to run anyway.
+func (e *Executor) withdrawAttempt(ctx context.Context, unitLock *lock) {
+	ctx, cancel := pause.WithGracePeriod(ctx)
+	defer cancel()
+	if err := unitLock.journal.Withdraw(ctx, unitLock.release); err != nil {
+		e.Emit(report.Problem{Severity: report.Warning, Unit: unitLock.lease.QualifiedName,
+			Message: "it was not changed, but its attempt record says that it may have been: " + e.Masker.String(err.Error())})
+	}
+}
+
+// releaseLease releases a lease. A failure is only a warning, because the driver's outcome stands.
+func (e *Executor) releaseLease(ctx context.Context, s *environment.Scope, l *resource.EffectLease) {
+	if l == nil {
+		return
+	}
+	ctx, cancel := pause.WithGracePeriod(ctx)
+	defer cancel()
+	if err := s.Leases.Release(ctx, l); err != nil {
+		e.Emit(report.Problem{Severity: report.Warning, Unit: l.QualifiedName,
+			Message: "its lease was not released: " + e.Masker.String(err.Error()),
+			Fix:     "run " + leases.RecoverCommand(s.Environment, l)})
+	}
+}
+
+// effectUnknown reports whether any error in err's tree comes from a killed tool.
+func effectUnknown(err error) bool {
+	if known, ok := err.(*driver.Error); ok && known.EffectUnknown { //nolint:errorlint // the whole tree is walked below
+		return true
+	}
+	switch e := err.(type) { //nolint:errorlint // walks the tree itself
+	case interface{ Unwrap() error }:
+		return effectUnknown(e.Unwrap())
+	case interface{ Unwrap() []error }:
+		for _, inner := range e.Unwrap() {
+			if effectUnknown(inner) {
+				return true
+			}
+		}
+	}
+	return false
+}
