@@ -15,7 +15,7 @@ import (
 )
 
 // acquire fills in the content of the StackTemplates that name an external source: a Git repository, or the promotion in progress
-// (docs/spec/stacks.md, section 4.3). It runs before the Stacks are expanded.
+// (docs/spec/stacks.md, section 4.3). It runs before the Stacks are expanded, and fetches each template once per run.
 func (b *Builder) acquire(ctx context.Context, view *environment.View) error {
 	roots, err := view.State.Roots.All()
 	if err != nil {

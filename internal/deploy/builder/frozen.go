@@ -15,8 +15,8 @@ import (
 // buildFrozen builds a candidate without documents while a hold is in force. A frozen Unit keeps its desired document even if its Stack
 // would change it, and takes new values from a producer only where the hold allows that (docs/spec/holds.md, "Values").
 //
-// desired.Build keeps the document of a declared Unit only if the Unit is listed in in.Frozen. So buildFrozen builds, adds the Units
-// that the candidate must not change to that list, and builds again until it finds no more.
+// desired.Build freezes only the Units that are listed in in.Frozen. So buildFrozen builds, adds the Units that the candidate must not
+// change to that list, and builds again until it finds no more.
 func (b *Builder) buildFrozen(ctx context.Context, view *environment.View, in desired.Input) (*desired.Candidate, error) {
 	for _, name := range view.State.Names() {
 		switch u := view.State.Unit(name); {

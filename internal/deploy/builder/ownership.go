@@ -112,7 +112,8 @@ func (o *ownershipCheck) declaredClaimants(view *environment.View, analyses map[
 			continue
 		}
 		c := &ownership.Claimant{Environment: o.scope.Environment, Unit: d.Name(), Kind: d.Kind(), Where: d.File, Claim: *claim, Authored: d.Unit}
-		if u := view.State.Unit(c.Unit); u != nil && !o.documents.Defines(c.Unit) { // it is declared only because its Stack's template is among the documents
+		if u := view.State.Unit(c.Unit); u != nil && !o.documents.Defines(c.Unit) {
+			// The Unit is declared only because its Stack's template is among the documents.
 			c.Desired = true
 			c.UID = u.Metadata.UID
 		}

@@ -21,8 +21,8 @@ import (
 // branch stores a record of each context, and each desired Stack names its record by digest. A later run can therefore project the Stack
 // again without reading any documents (docs/spec/stacks.md, section 7).
 
-// project expands the Stacks and adds their Units to the declarations of b.Documents. It returns nil if the request has no Stacks or
-// templates to expand. The result is cached while projectionKey stays the same.
+// project expands the Stacks and adds their Units to the declarations of b.Documents. A build without documents expands the Stacks on the
+// desired branch; any other returns nil if it has no Stacks or templates. The result is cached while projectionKey stays the same.
 func (b *Builder) project(ctx context.Context, view *environment.View) (*desired.Projection, error) {
 	docs := b.Documents
 	if !b.Documents.FromDesiredState && len(docs.Templates)+len(docs.Stacks) == 0 {
@@ -44,14 +44,15 @@ func (b *Builder) project(ctx context.Context, view *environment.View) (*desired
 	}
 	input := desired.ProjectionInput{
 		Project: b.Scope.Project.Project, Environment: b.Scope.Environment, State: view.State, Templates: docs.Templates, Stacks: docs.Stacks,
-		SourceRevision: docs.Revision, Partition: b.Request.Partition, Context: record, StacksOnly: docs.FromDesiredState, OnlyPartition: docs.stacksOf,
+		SourceRevision: docs.Revision, Partition: b.Request.Partition, Context: record,
+		StacksOnly: docs.FromDesiredState, OnlyPartition: docs.stacksOf,
 		Promotion:     func(document *document.Node) (*desired.Promotion, error) { return b.openRecorded(ctx, document) },
 		SourceChanged: func(d *desired.Declaration, from, to string) (bool, error) { return b.sourceMoved(ctx, d, from, to) },
 		Within:        func(revision, of string) (bool, error) { return b.reader.Store.History.IsAncestor(ctx, revision, of) },
 		MoveUnits:     b.Request.MoveUnits, PromotedSources: b.cache.promotedUnits != nil,
 	}
+	// A build without documents projects the frozen Units too. buildFrozen then keeps them from changing.
 	if !docs.FromDesiredState {
-		// A build without documents projects the frozen Units too. buildFrozen then keeps them from changing.
 		input.Selected = b.Documents.selected
 		input.Frozen = view.Origins().Frozen()
 	}
