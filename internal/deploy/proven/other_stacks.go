@@ -39,8 +39,9 @@ func (c *chooser) checkOtherStacks() error {
 // checkUsers is checkOtherStacks for one template whose text changes from current to t. It adds a note about the Stacks that keep
 // their text.
 func (c *chooser) checkUsers(t desired.TemplateInput, current *observed.Root, released map[string]bool) error {
-	var regrouped []string                     // the Stacks that the new text does not fit, or would give other Units or dependencies
-	var keeping []string                       // the Stacks whose Units the new text would change only in their specs
+	// regrouped are the Stacks that the new text does not fit, or would give other Units or dependencies. keeping are those whose
+	// Units it would change only in their specs.
+	var regrouped, keeping []string
 	stacks, _ := c.Target.State.Roots.Stacks() // storedInTarget has read them
 	for _, s := range stacks {
 		if s.Spec.Path("templateRef", "name").Str() != t.Name || s.Metadata.Deletion != nil || c.followsTemplate(s.Name) {

@@ -35,7 +35,8 @@ func (c *chooser) requireProof(ctx context.Context, selected []string) error {
 // rerunAfter. Content that a Unit keeps needs no proof.
 func (c *chooser) needed(selected, consumers []string) []string {
 	needed := []string{} // not nil, which would mean all Units
-	var tests []string   // Units that must be clean, but whose producers need not be
+	// tests must be clean, but their producers need not be.
+	var tests []string
 	add := func(names ...string) {
 		for _, name := range names {
 			if c.deployed(name) != nil && !slices.Contains(needed, name) {
