@@ -14,8 +14,9 @@ func Hidden(dir, file string) bool {
 	return strings.Contains("/"+strings.TrimPrefix(file, dir+"/"), "/.")
 }
 
-// isToolFile reports whether a file belongs to an editor or another tool: ._a.yaml, .#a.yaml, .yamllint.yml, .vscode/settings.json.
-// The name alone does not decide, because skipping a hidden Unit would delete it from its partition.
+// isToolFile reports whether a hidden file belongs to an editor or another tool: ._a.yaml, .#a.yaml, .yamllint.yml,
+// .vscode/settings.json. It reads a YAML or JSON file to decide, because that may be a real Unit. A skipped Unit would count as
+// removed, and could be deleted.
 func (l *lister) isToolFile(file string, entry fs.DirEntry) bool {
 	switch {
 	case entry.IsDir() || !Hidden(l.root, file):

@@ -110,26 +110,20 @@ func (l *lister) submodule(dir string) {
 		"copy its documents into this repository, or move it to another directory")
 }
 
+// entry sorts one directory entry into documents, skipped files and errors, or lists it if it is a directory.
 func (l *lister) entry(file string, entry fs.DirEntry, above []string) {
 	isDocument := IsDocument(entry.Name())
 	switch mode := entry.Type(); {
-	case entry.Name() == ".git", l.isToolFile(file, entry):
+	case entry.Name() == ".git", l.isToolFile(file, entry): // ignored without a report
 	case !utf8.ValidString(entry.Name()) && (entry.IsDir() || isDocument):
 		l.invalid(fmt.Sprintf("%q", file), "has a name that is not UTF-8", "rename it")
 	case entry.IsDir():
-		if _, isLink := entry.(linkedEntry); isLink {
-			l.linked++
-			if l.linked > maxLinkedDirectories {
-				if l.linked == maxLinkedDirectories+1 {
-					l.invalid(file, fmt.Sprintf("is one of more than %d links to directories", maxLinkedDirectories),
-						"link to fewer directories")
-				}
-				return
-			}
+		if _, isLink := entry.(linkedEntry); isLink && !l.admitLink(file) {
+			return
 		}
 		l.directory(file, above)
-	case mode&fs.ModeSymlink != 0:
-		if _, err := l.tree.Resolve(file); err != nil { // why it could not be followed
+	case mode&fs.ModeSymlink != 0: // ReadDir could not follow the link, and Resolve returns the reason
+		if _, err := l.tree.Resolve(file); err != nil {
 			l.errs = append(l.errs, err)
 		}
 	case mode&fs.ModeIrregular != 0:
@@ -143,8 +137,17 @@ func (l *lister) entry(file string, entry fs.DirEntry, above []string) {
 	}
 }
 
-// Find returns the one file directly in a directory that holds the document with this stem, "" when there is none. Two such
-// files are a *resource.DuplicateRepresentationError.
+// admitLink counts a link to a directory, and reports whether it is within the limit. Only the first one beyond it gets an error.
+func (l *lister) admitLink(file string) bool {
+	l.linked++
+	if l.linked == maxLinkedDirectories+1 {
+		l.invalid(file, fmt.Sprintf("is one of more than %d links to directories", maxLinkedDirectories), "link to fewer directories")
+	}
+	return l.linked <= maxLinkedDirectories
+}
+
+// Find returns the document file for a path without a suffix, such as "units/db.yaml" for "units/db", or "" if there is none. Two
+// such files are a *resource.DuplicateRepresentationError.
 func Find(t *Tree, stem string) (string, error) { return (&Finder{Tree: t}).Find(stem) }
 
 // A Finder is like Find for many documents. It lists each directory once, so it does not see later changes.

@@ -10,9 +10,11 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/parallel"
 )
 
-// Read decodes the documents of a Selection in parallel, and converts each with admit, which also gets its display path and
-// bytes. Errors are joined in file order. ownOnly reports that only the environment's own collections were selected, which may
-// be empty.
+// Read reads the documents of a Selection in parallel. in is standard input. It decodes each document and passes it to admit, with
+// its display path and its bytes, and returns the results in file order. Errors are joined in the same order.
+//
+// ownOnly reports that the selection names nothing but the environment's own Unit and Stack directories. They may be empty or
+// missing.
 func Read[T any](s Selection, in io.Reader, admit func(file string, n *document.Node, data []byte) (T,
 	error)) (admitted []T, ownOnly bool, err error) {
 	from := selector{Selection: s}

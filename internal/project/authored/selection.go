@@ -14,11 +14,11 @@ import (
 
 // A Selection names the documents of a request (docs/spec/apply-references.md, section 2.1).
 type Selection struct {
-	// Root is the absolute directory of the repository, and Tree its files: those of the worktree or, when Committed is set,
-	// those of a commit. Relative paths start at the absolute Directory.
+	// Root is the absolute path of the repository. Directory is the absolute path at which relative Files start.
 	Root, Directory string
-	Tree            *Tree
-	Committed       bool
+	// Tree holds the repository's files: those of a commit if Committed is set, and otherwise those of the worktree.
+	Tree      *Tree
+	Committed bool
 	// Files are paths of documents and directories, or "-" for standard input.
 	Files []string
 	// Own selects the Collections in addition to Files.
@@ -37,14 +37,14 @@ func (e *SelectionError) Error() string { return e.Message }
 // stdin is the path of standard input.
 const stdin = "-"
 
-// A selected file is one file to read.
+// A selected is the location of a file or directory that a Selection names.
 type selected struct {
 	shown string // the display path, relative to the repository if possible
 	tree  *Tree
 	path  string // in the tree; "-" is standard input
 }
 
-// placed puts the display path into an error.
+// placed returns an error from reading the file with the file's display path in it.
 func (f selected) placed(err error) error {
 	var invalid *document.Error
 	if errors.As(err, &invalid) {
@@ -215,7 +215,8 @@ func (s *selector) list(at selected) ([]selected, error) {
 	return out, nil
 }
 
-// relocated puts display paths into errors from a tree outside the repository.
+// relocated prefixes the file names in err with shown. It is for errors from a directory outside the repository, whose names are
+// relative to that directory.
 func relocated(err error, shown string) error {
 	var several interface{ Unwrap() []error }
 	if errors.As(err, &several) {

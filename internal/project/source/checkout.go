@@ -1,334 +1,63 @@
 package source
 
 import (
-	"bytes"
-	"context"
-	"errors"
-	"fmt"
-	"io/fs"
-	"maps"
 	"os"
-	"path"
-	"slices"
-	"strings"
 	"time"
-
-	"github.com/gitopsctr/gitopsctr/internal/base/platform"
 )
 
-// A checkout is a directory that can be reset to any tree, like git reset --hard followed by git clean -dx. As Git's index
-// does, it remembers the status of the files that it wrote, so an unchanged file costs one lstat. Between Units of one revision,
-// a watcher reports the changed paths, so the others need no lstat at all.
-//
-// Modes are 0644 and 0755 under any umask, and a submodule becomes an empty directory.
-type checkout struct {
-	dir string
-	// externalLinks keeps symbolic links that lead out of the tree. Otherwise they are omitted.
-	externalLinks bool
-	// date is Request.Date, and wholeSeconds Request.WholeSeconds.
-	date         time.Time
-	wholeSeconds bool
-	// fresh is Request.Fresh, and now the time of the request.
-	fresh Paths
-	now   time.Time
-	// omitted holds the paths that are left out, with everything below them.
-	omitted map[string]bool
-
-	written map[string]writtenFile // by path in the tree
-	// resetAt is the file system's time at the end of the last reset. Its clock is coarse, so a file written in that same
-	// tick may have changed again without a new change time.
-	resetAt time.Time
-
-	resets  int
-	watcher watcher
-	// touched holds the paths that the watcher has reported since the last reset. It is complete unless current is nil.
-	touched map[string]bool
-	// current is the tree of the last reset, or nil if the next one must scan everything.
-	current *Index
+// A Request tells Checkouts.Acquire which tree to check out, and how.
+type Request struct {
+	Index *Index
+	// ExternalLinks keeps symbolic links that lead out of the tree, as Git does. It is for a directory that is sent to a builder,
+	// where such links have other targets. The caller must not follow them.
+	ExternalLinks bool
+	// Date, unless zero, is the modification time of the files instead of FileTime.
+	Date time.Time
+	// WholeSeconds drops the fraction of a second that is otherwise added to FileTime; see modTime. It has no effect with a Date.
+	WholeSeconds bool
+	// Fresh lists paths that get the current time as their modification time, with everything below them.
+	Fresh []string
+	// Omit lists paths to leave out, with everything below them.
+	Omit []string
+	// Holding is the number of checkouts that the caller already has. The pool needs it to detect a deadlock.
+	Holding int
+	// Waiting, if set, is called before the caller waits for lack of disk space, possibly more than once.
+	Waiting func()
 }
 
-// watchAfter is the number of resets after which a checkout is watched. Watches are a limited resource, and short runs
-// do not need them.
-const watchAfter = 3
-
-// A writtenFile is a file of the tree, with the status that it had on disk after its last reset.
-type writtenFile struct {
-	file File
-	info fs.FileInfo
+// A Checkout is a writable directory, which is the caller's alone until Release.
+type Checkout struct {
+	pool  *Checkouts
+	index *Index
+	files *workDir
+	dir   string
 }
 
-// reset makes the directory hold exactly the tree. It never writes outside the directory.
-func (c *checkout) reset(ctx context.Context, index *Index) error {
-	if info, err := os.Lstat(c.dir); err != nil || !info.IsDir() {
-		return errors.Join(fmt.Errorf("%s is not a directory", c.dir), err)
-	}
-	root, err := os.OpenRoot(c.dir)
-	if err != nil {
+// Dir returns the absolute path of the directory.
+func (c *Checkout) Dir() string { return c.dir }
+
+// MoveTo renames the directory until Release. The new path must not exist, and must be on the file system of the pool.
+func (c *Checkout) MoveTo(dir string) error {
+	c.files.collect()
+	if err := os.Rename(c.dir, dir); err != nil {
 		return err
 	}
-	defer func() { _ = root.Close() }()
-	if c.written == nil {
-		c.written = map[string]writtenFile{}
-	}
-	c.collect()
-	changed := slices.Sorted(maps.Keys(c.touched))
-	c.touched = nil
-	c.resets++
-	if c.resets == watchAfter {
-		c.watcher.start(c.dir)
-	}
-	if c.current == index && !slices.Contains(changed, ".") {
-		for _, name := range changed { // sorted, so a directory is restored before its entries
-			err = errors.Join(err, c.resetPath(ctx, index, root, name))
-		}
-	} else {
-		changed = []string{"."}
-		err = c.resetDir(ctx, index, root, ".", index.root)
-	}
-	if err != nil {
-		c.watcher.stop()
-		return err
-	}
-	if own, _ := c.watcher.changes(); len(own) == 0 && len(changed) > 0 {
-		c.watcher.stop() // the file system did not report our own writes
-	}
-	c.current = index
-	info, err := root.Lstat(".")
-	if err != nil {
-		return err
-	}
-	c.resetAt = platform.ChangeTime(info)
-	return nil
-}
-
-// collect adds the watcher's events to touched.
-func (c *checkout) collect() {
-	paths, complete := c.watcher.changes()
-	if !complete {
-		c.current = nil
-	}
-	c.touch(paths...)
-}
-
-func (c *checkout) touch(paths ...string) {
-	if c.touched == nil {
-		c.touched = map[string]bool{}
-	}
-	for _, name := range paths {
-		c.touched[name] = true
-	}
-}
-
-// configure sets the options of the next reset.
-func (c *checkout) configure(r Request) {
-	sameDates := c.date.Equal(r.Date) && c.wholeSeconds == r.WholeSeconds
-	if !sameDates || c.externalLinks != r.ExternalLinks {
-		c.current = nil
-	}
-	c.externalLinks = r.ExternalLinks
-	c.date = r.Date
-	c.wholeSeconds = r.WholeSeconds
-	c.touch(slices.Concat(c.fresh.Sorted(), r.Fresh)...)
-	c.fresh = Paths{}
-	c.now = time.Now()
-	c.fresh.Add(r.Fresh...)
-	omitted := make(map[string]bool, len(r.Omit))
-	for _, name := range r.Omit {
-		omitted[name] = true
-		if !c.omitted[name] {
-			c.touch(name)
-		}
-	}
-	for name := range c.omitted {
-		if !omitted[name] {
-			c.touch(name)
-		}
-	}
-	c.omitted = omitted
-}
-
-// child returns the entry of a directory that has the name, or nil if it is missing or omitted.
-func (c *checkout) child(dir *entry, name string) *entry {
-	if e := dir.child(name); e != nil && !c.omitted[e.file.Path] {
-		return e
+	c.dir = dir
+	rootChanged := c.files.touched["."]
+	c.files.collect()
+	if !rootChanged {
+		delete(c.files.touched, ".") // the rename itself is no reason to scan everything
 	}
 	return nil
 }
 
-// resetPath resets one path and everything below it.
-func (c *checkout) resetPath(ctx context.Context, index *Index, root *os.Root, name string) error {
-	parent := index.root
-	parts := strings.Split(name, "/")
-	for _, part := range parts[:len(parts)-1] {
-		parent = c.child(parent, part)
-		if parent == nil || (!parent.dir() && parent.file.Mode != ModeSubmodule) {
-			return nil // omitted, or a directory of an earlier revision
-		}
+// Release returns the directory to the pool.
+func (c *Checkout) Release() {
+	if c.dir != c.files.dir {
+		_ = c.MoveTo(c.files.dir) // the next user replaces a missing directory
 	}
-	dir, err := root.OpenRoot(path.Dir(name))
-	if err != nil {
-		return err
-	}
-	defer func() { _ = dir.Close() }()
-	handle, err := dir.Open(".")
-	if err != nil {
-		return err
-	}
-	defer func() { _ = handle.Close() }()
-	if base := path.Base(name); c.child(parent, base) == nil {
-		err = dir.RemoveAll(base)
-	} else {
-		err = c.resetEntry(ctx, index, dir, handle, namedEntry{base, parent.child(base)})
-	}
-	return errors.Join(err, c.setTimes(handle, ".", File{}))
-}
-
-// resetEntry resets one child of a directory. handle is the same directory as dir, opened for setting times.
-func (c *checkout) resetEntry(ctx context.Context, index *Index, dir *os.Root, handle *os.File, want namedEntry) error {
-	switch want.file.Mode {
-	case ModeDir, ModeSubmodule:
-		if err := ensureDir(dir, want.name); err != nil {
-			return err
-		}
-		return c.resetDir(ctx, index, dir, want.name, want.entry)
-	case ModeSymlink:
-		return c.resetLink(index, dir, handle, want)
-	}
-	defer c.watcher.add(want.file.Path)
-	return c.resetFile(index, dir, handle, want)
-}
-
-// resetDir resets the existing directory name in parent.
-func (c *checkout) resetDir(ctx context.Context, index *Index, parent *os.Root, name string, e *entry) error {
-	if err := ctx.Err(); err != nil {
-		return err
-	}
-	dir, err := parent.OpenRoot(name)
-	if err != nil {
-		return err
-	}
-	defer func() { _ = dir.Close() }()
-	handle, err := dir.Open(".")
-	if err != nil {
-		return err
-	}
-	defer func() { _ = handle.Close() }()
-	c.watcher.add(e.file.Path)
-	if err := c.removeUntracked(dir, handle, e); err != nil {
-		return err
-	}
-	for _, child := range e.children {
-		if c.omitted[child.file.Path] {
-			continue
-		}
-		if err := c.resetEntry(ctx, index, dir, handle, child); err != nil {
-			return fmt.Errorf("%s: %w", child.name, err)
-		}
-	}
-	return c.setTimes(handle, ".", File{}) // last, because every new entry changes it
-}
-
-func (c *checkout) removeUntracked(dir *os.Root, handle *os.File, e *entry) error {
-	names, err := handle.Readdirnames(0)
-	for _, name := range names {
-		if c.child(e, name) == nil {
-			err = errors.Join(err, dir.RemoveAll(name))
-		}
-	}
-	return err
-}
-
-func ensureDir(parent *os.Root, name string) error {
-	info, err := parent.Lstat(name)
-	if err == nil && info.Mode() == fs.ModeDir|0o755 {
-		return nil
-	}
-	if err != nil || !info.IsDir() {
-		if err := errors.Join(parent.RemoveAll(name), parent.Mkdir(name, 0o755)); err != nil {
-			return err
-		}
-	}
-	return parent.Chmod(name, 0o755)
-}
-
-func (c *checkout) resetLink(index *Index, dir *os.Root, handle *os.File, link namedEntry) error {
-	_, err := index.follow(link.entry)
-	switch external := errors.Is(err, ErrLeavesTree); {
-	case external && !c.externalLinks:
-		return dir.RemoveAll(link.name)
-	case err != nil && !external:
-		return err
-	}
-	target, err := index.linkText(link.file.Path)
-	if err != nil {
-		return err
-	}
-	if current, err := dir.Readlink(link.name); err != nil || current != target {
-		if err := errors.Join(dir.RemoveAll(link.name), dir.Symlink(target, link.name)); err != nil {
-			return err
-		}
-	}
-	return c.setTimes(handle, link.name, link.file)
-}
-
-// resetFile restores the content and times of a file. It compares the content only if the status cannot prove that the file is
-// unchanged.
-func (c *checkout) resetFile(index *Index, dir *os.Root, handle *os.File, want namedEntry) error {
-	last := c.written[want.file.Path]
-	info, err := dir.Lstat(want.name)
-	exists := err == nil
-	sameStatus := exists && last.file == want.file && equalStatus(last.info, info)
-	intact := sameStatus && want.file.Blob != "" && platform.ChangeTime(info).Before(c.resetAt)
-	if intact && info.ModTime().Equal(c.modTime(want.file)) && platform.AccessTime(info).Equal(platform.AccessTime(last.info)) {
-		return nil
-	}
-	if !intact {
-		data, readErr := index.tree.ReadFile(want.file.Path)
-		if readErr != nil {
-			return readErr
-		}
-		if !sameStatus || !hasContent(dir, want.name, data) {
-			if err := replaceFile(dir, want, data, exists); err != nil {
-				return err
-			}
-		}
-	}
-	if err := c.setTimes(handle, want.name, want.file); err != nil {
-		return err
-	}
-	if info, err = dir.Lstat(want.name); err != nil {
-		return err
-	}
-	c.written[want.file.Path] = writtenFile{want.file, info}
-	return nil
-}
-
-func hasContent(dir *os.Root, name string, data []byte) bool {
-	current, err := dir.ReadFile(name)
-	return err == nil && bytes.Equal(current, data)
-}
-
-func equalStatus(a, b fs.FileInfo) bool {
-	if !os.SameFile(a, b) || a.Mode() != b.Mode() || a.Size() != b.Size() {
-		return false
-	}
-	return a.ModTime().Equal(b.ModTime()) && platform.ChangeTime(a).Equal(platform.ChangeTime(b))
-}
-
-func replaceFile(dir *os.Root, want namedEntry, data []byte, exists bool) error {
-	if exists {
-		if err := dir.RemoveAll(want.name); err != nil {
-			return err
-		}
-	}
-	perm := os.FileMode(0o644)
-	if want.file.Mode&0o111 != 0 {
-		perm = 0o755
-	}
-	f, err := dir.OpenFile(want.name, os.O_WRONLY|os.O_CREATE|os.O_EXCL, perm)
-	if err != nil {
-		return err
-	}
-	_, err = f.Write(data)
-	return errors.Join(err, f.Chmod(perm), f.Close()) // Chmod overrides the umask
+	c.pool.update(func() {
+		c.pool.busy--
+		c.pool.idle = append(c.pool.idle, c.files)
+	})
 }

@@ -68,7 +68,7 @@ var wholeTree = map[string]string{
 func TestCheckoutWritesTheTreeWithoutLeavingLinks(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	if err := (&checkout{dir: dir}).reset(t.Context(), index(t, repository())); err != nil {
+	if err := (&workDir{dir: dir}).reset(t.Context(), index(t, repository())); err != nil {
 		t.Fatal(err)
 	}
 	if diff := cmp.Diff(wholeTree, onDisk(t, dir)); diff != "" {
@@ -82,7 +82,7 @@ func TestBuildContextIsWhatGitChecksOut(t *testing.T) {
 	files := repository()
 	files["u/.gitattributes"] = file("# none\n*.bat text eol=crlf\n*.bin filter=lfs -text\n*.go text\n")
 	x, dir := index(t, files), t.TempDir()
-	if err := (&checkout{dir: dir, externalLinks: true}).reset(t.Context(), x); err != nil {
+	if err := (&workDir{dir: dir, externalLinks: true}).reset(t.Context(), x); err != nil {
 		t.Fatal(err)
 	}
 	want := maps.Clone(wholeTree)
@@ -108,7 +108,7 @@ func TestCheckoutLooksTheSameEverywhere(t *testing.T) {
 		}
 		dir := t.TempDir()
 		before := syscall.Umask(umask) // of the process: no other test may run beside this one
-		err = (&checkout{dir: dir}).reset(t.Context(), x)
+		err = (&workDir{dir: dir}).reset(t.Context(), x)
 		syscall.Umask(before)
 		if err != nil {
 			t.Fatal(err)
@@ -148,7 +148,7 @@ func TestCheckoutNeverWritesThroughWhatIsThere(t *testing.T) {
 	if err := os.Symlink(outside, filepath.Join(dir, "u")); err != nil {
 		t.Fatal(err)
 	}
-	err := (&checkout{dir: dir}).reset(t.Context(), index(t, map[string]memoryFile{"u/main.tf": file("m")}))
+	err := (&workDir{dir: dir}).reset(t.Context(), index(t, map[string]memoryFile{"u/main.tf": file("m")}))
 	if got := onDisk(t, dir)["u/main.tf"]; err != nil || got != "false m" {
 		t.Errorf("want the link replaced, got %q, %v", got, err)
 	}
@@ -160,7 +160,7 @@ func TestCheckoutNeverWritesThroughWhatIsThere(t *testing.T) {
 func TestDiskIsTheTreeThatWasCheckedOut(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
-	if err := (&checkout{dir: dir}).reset(t.Context(), index(t, vectorTree())); err != nil {
+	if err := (&workDir{dir: dir}).reset(t.Context(), index(t, vectorTree())); err != nil {
 		t.Fatal(err)
 	}
 	if err := os.Mkdir(filepath.Join(dir, ".git"), 0o755); err != nil {

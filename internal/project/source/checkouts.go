@@ -7,14 +7,21 @@ import (
 	"os"
 	"slices"
 	"sync"
-	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/platform"
 )
 
-// Checkouts is a pool of directories that each hold the tree of a revision. A directory has one user at a time and is reset
-// before the next, so a run writes the repository once per worker and Units never see each other's writes. The pool grows
-// only while the disk has room; otherwise a user waits for a directory. It is safe for concurrent use.
+// Checkouts is a pool of directories in which drivers run. Each holds the files of a source revision. A directory has one caller at
+// a time and is reset for the next, so a run writes the repository once per worker and Units never see each other's writes. It is
+// safe for concurrent use.
+//
+// The pool grows while the disk has room. After that, callers wait until a directory is released. Waiting could deadlock, because a
+// caller may need a second checkout while it holds its first: a plan check does. For example, with room for two directories:
+//
+//  1. Units A and B take one directory each, and Unit C waits.
+//  2. A asks for a second checkout. It waits, because B may still release its directory.
+//  3. B asks for a second one too. Now nobody can release anything, so B creates a third directory in the space kept for this.
+//  4. From then on C gets a directory only while fewer than two are in use. The third stays free for second checkouts.
 type Checkouts struct {
 	dir       string
 	freeSpace func(dir string) (int64, error)
@@ -22,21 +29,21 @@ type Checkouts struct {
 	recordsReads func() bool
 
 	mu   sync.Mutex
-	idle []*checkout
+	idle []*workDir
 	// busy counts the directories in use.
 	busy int
 	// writing counts the busy directories that are still being created.
 	writing int
-	// blocked counts the busy directories whose users are waiting for a further one.
-	blocked int
+	// heldByWaiters counts the busy directories whose callers are waiting for another checkout, and so cannot release them.
+	heldByWaiters int
 	// size is the disk use of the largest new directory, or 0 before the first.
 	size int64
 	// full is set once a write has failed for lack of space.
 	full bool
-	// limit is the value of busy at which a user without a checkout must wait, or 0. It keeps one directory free for users
-	// who need a second checkout.
+	// limit is the number of busy directories at which a request for a first checkout must wait: two in the example. It is 0 until
+	// the pool has had to break a deadlock.
 	limit int
-	// changed is closed and replaced when a waiting user should look again.
+	// changed wakes the waiting callers: update closes and replaces it.
 	changed chan struct{}
 }
 
@@ -44,63 +51,6 @@ type Checkouts struct {
 func NewCheckouts(dir string) *Checkouts {
 	return &Checkouts{dir: dir, freeSpace: platform.FreeSpace, changed: make(chan struct{}),
 		recordsReads: sync.OnceValue(func() bool { return probeAccessTimes(dir) })}
-}
-
-// A Request describes a checkout.
-type Request struct {
-	Index *Index
-	// ExternalLinks keeps symbolic links that lead out of the tree, as Git does. It is for a directory that is sent to a builder,
-	// where such links have other targets. The caller must not follow them.
-	ExternalLinks bool
-	// Date, unless zero, replaces FileTime.
-	Date time.Time
-	// WholeSeconds leaves out the fraction of a second that FileTime otherwise gets. A Date always has it.
-	WholeSeconds bool
-	// Fresh lists paths that are dated at the time of the checkout, with everything below them.
-	Fresh []string
-	// Omit lists paths to leave out, with everything below them.
-	Omit []string
-	// Holding is the number of checkouts that the caller already has. It keeps users from waiting for each other forever.
-	Holding int
-	// Waiting, if set, is called before the caller waits for lack of disk space, possibly more than once.
-	Waiting func()
-}
-
-// A Checkout is a writable directory, which is the caller's alone until Release.
-type Checkout struct {
-	pool  *Checkouts
-	index *Index
-	files *checkout
-	dir   string
-}
-
-// Dir returns the absolute path of the directory.
-func (c *Checkout) Dir() string { return c.dir }
-
-// MoveTo renames the directory until Release. The new path must not exist, and must be on the file system of the pool.
-func (c *Checkout) MoveTo(dir string) error {
-	c.files.collect()
-	if err := os.Rename(c.dir, dir); err != nil {
-		return err
-	}
-	c.dir = dir
-	rootChanged := c.files.touched["."]
-	c.files.collect()
-	if !rootChanged {
-		delete(c.files.touched, ".") // the rename itself is no reason to scan everything
-	}
-	return nil
-}
-
-// Release returns the directory to the pool.
-func (c *Checkout) Release() {
-	if c.dir != c.files.dir {
-		_ = c.MoveTo(c.files.dir) // the next user replaces a missing directory
-	}
-	c.pool.update(func() {
-		c.pool.busy--
-		c.pool.idle = append(c.pool.idle, c.files)
-	})
 }
 
 // Copies returns the number of directories in the pool.
@@ -113,73 +63,104 @@ func (c *Checkouts) Copies() int {
 // Acquire returns a checkout of the requested tree. It reuses an idle directory, creates one, or waits until one is released.
 func (c *Checkouts) Acquire(ctx context.Context, r Request) (*Checkout, error) {
 	for {
-		files, alone, err := c.reserve(ctx, r)
+		reserved, err := c.reserve(ctx, r)
 		if err != nil {
 			return nil, err
 		}
+		files := reserved.idle
 		if files == nil {
-			if files, err = c.create(ctx, r); err == nil {
-				return &Checkout{c, r.Index, files, files.dir}, nil
+			files, err = c.create(ctx, r)
+			if platform.IsDiskFull(err) && !reserved.lastResort {
+				continue // wait for another caller's directory instead
 			}
-			if alone || !platform.IsDiskFull(err) {
+			if err != nil {
 				return nil, err
 			}
-			continue
-		}
-		files.configure(r)
-		if files.reset(ctx, r.Index) == nil {
 			return &Checkout{c, r.Index, files, files.dir}, nil
 		}
-		// The last user may have left files that we cannot remove. That must not fail the next one.
-		files.watcher.stop()
-		_ = platform.RemoveTree(files.dir)
-		c.update(func() { c.busy-- })
+		files.configure(r)
+		if err := files.reset(ctx, r.Index); err != nil {
+			c.discard(files) // the last caller may have left files that cannot be removed, which must not fail this one
+			continue
+		}
+		return &Checkout{c, r.Index, files, files.dir}, nil
 	}
 }
 
-// reserve waits for an idle directory, or for the right to create one, in which case it returns nil. alone reports that no
-// other user could release a directory.
-func (c *Checkouts) reserve(ctx context.Context, r Request) (_ *checkout, alone bool, _ error) {
+// discard takes a busy directory out of the pool, and removes as much of it as possible.
+func (c *Checkouts) discard(files *workDir) {
+	files.watcher.stop()
+	_ = platform.RemoveTree(files.dir) // a leftover only takes space until the run ends
+	c.update(func() { c.busy-- })
+}
+
+// A reservation is the right to use one directory, which already counts as busy.
+type reservation struct {
+	// idle is the directory to reuse. If it is nil, the caller must create one.
+	idle *workDir
+	// lastResort is set if creating a directory is the only way to get one, because no other caller could release any.
+	lastResort bool
+}
+
+// reserve waits until it can make a reservation.
+func (c *Checkouts) reserve(ctx context.Context, r Request) (reservation, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.blocked += r.Holding
-	defer func() { c.blocked -= r.Holding }()
+	c.heldByWaiters += r.Holding
+	defer func() { c.heldByWaiters -= r.Holding }()
 	for ctx.Err() == nil {
-		alone = c.busy <= c.blocked
-		atLimit := r.Holding == 0 && c.limit > 0 && c.busy >= c.limit
-		switch {
-		case atLimit: // wait below
-		case len(c.idle) > 0:
-			c.busy++
-			return c.takeIdle(r), false, nil
-		case alone || c.hasRoom():
-			if alone && c.limit == 0 && !c.hasRoom() {
-				c.limit = c.busy
-			}
-			c.busy++
-			c.writing++
-			return nil, alone, nil
+		if reserved, ok := c.tryReserve(r); ok {
+			return reserved, nil
 		}
-		changed := c.changed
-		measured := c.size > 0
-		c.mu.Unlock()
-		if measured && r.Waiting != nil {
-			r.Waiting()
-		}
-		select {
-		case <-changed:
-		case <-ctx.Done():
-		}
-		c.mu.Lock()
+		c.wait(ctx, r)
 	}
-	return nil, false, context.Cause(ctx)
+	return reservation{}, context.Cause(ctx)
 }
 
-// takeIdle removes a directory from the idle list. It prefers one with the same omissions, which needs the fewest writes.
-func (c *Checkouts) takeIdle(r Request) *checkout {
+// tryReserve makes a reservation, or returns false if the caller must wait. The caller holds mu.
+func (c *Checkouts) tryReserve(r Request) (reservation, bool) {
+	firstCheckout := r.Holding == 0
+	if firstCheckout && c.limit > 0 && c.busy >= c.limit {
+		return reservation{}, false
+	}
+	if len(c.idle) > 0 {
+		c.busy++
+		return reservation{idle: c.takeIdle(r)}, true
+	}
+	// Waiting would never end if the pool is empty, or if every busy directory belongs to a caller that waits.
+	lastResort := c.busy <= c.heldByWaiters
+	if !lastResort && !c.hasRoom() {
+		return reservation{}, false
+	}
+	if lastResort && c.limit == 0 && !c.hasRoom() {
+		c.limit = c.busy
+	}
+	c.busy++
+	c.writing++
+	return reservation{lastResort: lastResort}, true
+}
+
+// wait blocks until the pool changes or ctx ends. The caller holds mu, which wait releases meanwhile.
+func (c *Checkouts) wait(ctx context.Context, r Request) {
+	changed := c.changed
+	lacksRoom := c.size > 0 // otherwise the caller only waits for the first directory to be measured
+	c.mu.Unlock()
+	if lacksRoom && r.Waiting != nil {
+		r.Waiting()
+	}
+	select {
+	case <-changed:
+	case <-ctx.Done():
+	}
+	c.mu.Lock()
+}
+
+// takeIdle removes a directory from the idle list. It prefers one that already omits the paths of Request.Omit, because resetting
+// it needs the fewest writes.
+func (c *Checkouts) takeIdle(r Request) *workDir {
 	at := len(c.idle) - 1
 	for i, files := range c.idle {
-		if len(files.omitted) == len(r.Omit) && !slices.ContainsFunc(r.Omit, func(name string) bool { return !files.omitted[name] }) {
+		if files.omitsExactly(r.Omit) {
 			at = i
 		}
 	}
@@ -188,21 +169,24 @@ func (c *Checkouts) takeIdle(r Request) *checkout {
 	return files
 }
 
-// maxHeadroom limits the space that the pool leaves to tools.
+// maxHeadroom caps the disk space that the pool keeps free for the files that tools write.
 const maxHeadroom = 2 << 30
 
-// hasRoom reports whether another directory fits. It leaves room for the tools, and for one user's second checkout. The first
-// directory is written alone, to learn the size.
+// hasRoom reports whether the disk has room for another directory. It is false until the first directory has been measured, and
+// true if the free space is unknown.
 func (c *Checkouts) hasRoom() bool {
 	if c.full || c.size == 0 {
 		return false
 	}
+	directories := int64(c.writing + 2) // those being written, the new one, and one for a second checkout
+	headroom := min(2*c.size, maxHeadroom)
 	free, err := c.freeSpace(c.dir)
-	return err != nil || free >= c.size*int64(c.writing+2)+min(2*c.size, maxHeadroom)
+	return err != nil || free >= directories*c.size+headroom
 }
 
-// create writes the directory that reserve has allowed.
-func (c *Checkouts) create(ctx context.Context, r Request) (_ *checkout, err error) {
+// create writes a new directory for which reserve has made a reservation, and records its size. On failure it gives the reservation
+// back.
+func (c *Checkouts) create(ctx context.Context, r Request) (_ *workDir, err error) {
 	var size int64
 	defer c.update(func() {
 		c.writing--
@@ -216,7 +200,7 @@ func (c *Checkouts) create(ctx context.Context, r Request) (_ *checkout, err err
 	if err != nil {
 		return nil, fmt.Errorf("create a directory for the source: %w", err)
 	}
-	files := &checkout{dir: dir}
+	files := &workDir{dir: dir}
 	files.configure(r)
 	if err := files.reset(ctx, r.Index); err != nil {
 		return nil, errors.Join(err, os.RemoveAll(dir))
@@ -225,7 +209,7 @@ func (c *Checkouts) create(ctx context.Context, r Request) (_ *checkout, err err
 	return files, nil
 }
 
-// update calls change under the lock, and wakes the waiting users.
+// update calls change under the lock, and wakes the waiting callers.
 func (c *Checkouts) update(change func()) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

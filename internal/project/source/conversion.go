@@ -13,7 +13,7 @@ import (
 // DifferencesFromGit describes how the checkout differs from Git's: missing submodules, LFS and .gitattributes conversions.
 func (c *Checkout) DifferencesFromGit() []string {
 	var out []string
-	c.index.unlike(c.index.root, &out)
+	c.index.describeConversions(c.index.root, &out)
 	fetched := c.Fetched()
 	for _, name := range c.index.submodules {
 		if !slices.Contains(fetched, name) {
@@ -26,12 +26,12 @@ func (c *Checkout) DifferencesFromGit() []string {
 // conversions are the attributes that change a file's content on checkout.
 var conversions = []string{"filter=", "eol=crlf", "working-tree-encoding=", "ident"}
 
-// unlike appends to out a description of each .gitattributes rule below e that converts files.
-func (x *Index) unlike(e *entry, out *[]string) {
+// describeConversions appends to out a description of each .gitattributes rule below e that converts files.
+func (x *Index) describeConversions(e *entry, out *[]string) {
 	for _, child := range e.children {
 		switch {
 		case child.dir():
-			x.unlike(child.entry, out)
+			x.describeConversions(child.entry, out)
 		case child.name == ".gitattributes" && !child.file.Symlink():
 			data, err := x.tree.ReadFile(child.file.Path)
 			if err != nil {

@@ -1,10 +1,7 @@
 package source
 
 import (
-	"crypto/sha256"
-	"encoding/hex"
 	"errors"
-	"fmt"
 	"io/fs"
 	"path"
 	"time"
@@ -84,86 +81,6 @@ func (f FileSystem) entry(op, name string) (*entry, error) {
 		return nil, &fs.PathError{Op: op, Path: name, Err: fs.ErrNotExist}
 	}
 	return e, nil
-}
-
-// missing is the ID of a missing path.
-const missing = "missing"
-
-// ID returns an identifier of the content at a path, as FileSystem.ID does.
-func (x *Index) ID(name string) string {
-	e, err := x.lookup(name)
-	if err != nil || e == nil {
-		return missing
-	}
-	return x.contentID(e, true)
-}
-
-// Real resolves the links in a path. It returns false for a missing path.
-func (x *Index) Real(name string) (string, bool) {
-	e, err := x.lookup(name)
-	if err != nil || e == nil {
-		return "", false
-	}
-	if e.parent == nil {
-		return ".", true
-	}
-	return e.file.Path, true
-}
-
-// contentID hashes an entry recursively. Links inside a link's target are not followed, which prevents loops.
-func (x *Index) contentID(e *entry, follow bool) string {
-	key := contentKey{e, follow}
-	x.mu.Lock()
-	id, known := x.ids[key]
-	x.mu.Unlock()
-	if known {
-		return id
-	}
-	switch {
-	case e.dir():
-		id = x.directoryID(e, follow)
-	case e.file.Symlink() && follow:
-		id = x.linkID(e)
-	case e.file.Mode == ModeSubmodule:
-		id = "submodule " + e.file.Blob
-	default:
-		id = e.file.Blob
-	}
-	x.mu.Lock()
-	defer x.mu.Unlock()
-	x.ids[key] = id
-	return id
-}
-
-// A contentKey is an entry, and whether its links are followed.
-type contentKey struct {
-	entry  *entry
-	follow bool
-}
-
-func (x *Index) directoryID(e *entry, follow bool) string {
-	var list []byte
-	for _, child := range e.children {
-		below := x.contentID(child.entry, follow)
-		if below == "" {
-			return ""
-		}
-		list = fmt.Appendf(list, "%o %s\x00%s\x00", child.file.Mode, child.name, below)
-	}
-	sum := sha256.Sum256(list)
-	return "tree " + hex.EncodeToString(sum[:])
-}
-
-func (x *Index) linkID(e *entry) string {
-	target, err := x.follow(e)
-	if err != nil || target == nil {
-		return "link " + e.file.Blob
-	}
-	below := x.contentID(target, false)
-	if below == "" {
-		return ""
-	}
-	return "link " + e.file.Blob + " to " + below
 }
 
 type entryInfo struct {

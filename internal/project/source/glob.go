@@ -42,7 +42,7 @@ func (x *Index) lookup(path string) (*entry, error) {
 
 func (x *Index) glob(start *entry, pattern string, accepts submoduleFilter) ([]Match, error) {
 	g := globber{index: x, accepts: accepts, seen: map[visit]bool{}, steps: maxSteps}
-	if err := g.match(cursor{entry: start, named: true}, splitPattern(pattern)); err != nil {
+	if err := g.match(cursor{entry: start, literal: true}, splitPattern(pattern)); err != nil {
 		return nil, inputError(pattern, err)
 	}
 	slices.SortFunc(g.found, func(a, b Match) int { return strings.Compare(a.Path, b.Path) })
@@ -69,17 +69,17 @@ type visit struct {
 
 // A cursor is the matcher's position in the tree.
 type cursor struct {
-	entry *entry
-	path  string // "" is the start
-	named bool   // whether the pattern spells out the last component
+	entry   *entry
+	path    string // "" is the start
+	literal bool   // the last component was matched by its name, not by a wildcard
 }
 
-func (p cursor) child(m namedEntry, named bool) cursor {
+func (p cursor) child(m namedEntry, literal bool) cursor {
 	path := m.name
 	if p.path != "" {
 		path = p.path + "/" + m.name
 	}
-	return cursor{entry: m.entry, path: path, named: named}
+	return cursor{entry: m.entry, path: path, literal: literal}
 }
 
 // match matches the remaining components of the pattern.
@@ -176,7 +176,7 @@ func (g *globber) enterSubmodule(at cursor) error {
 // directory resolves a position to a directory or submodule, or nil. A link out of the tree is an error only if the pattern names it.
 func (g *globber) directory(at cursor) (*entry, error) {
 	target, err := g.index.follow(at.entry)
-	if errors.Is(err, ErrLeavesTree) && !at.named {
+	if errors.Is(err, ErrLeavesTree) && !at.literal {
 		return nil, nil
 	}
 	if err != nil || target == nil {

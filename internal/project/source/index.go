@@ -64,7 +64,8 @@ func NewIndex(t Tree) (*Index, error) {
 	return x, x.root.sort()
 }
 
-// add inserts a file. Files must be added in the order of their paths.
+// add inserts a file at the path rest below e, and creates the directories on the way. Files must be added in the order of their
+// paths, because it looks for an existing directory only in the last child.
 func (e *entry) add(f File, rest string) {
 	at := e
 	for {
@@ -89,7 +90,8 @@ func (e *entry) add(f File, rest string) {
 	}
 }
 
-// sort orders children by name, which differs from path order: "a" < "a-b" < "a/b".
+// sort orders the children by name, recursively, and merges the entries that add has created for one directory. There can be two,
+// because path order differs from name order: in "a", "a-b", "a/b", the file "a-b" separates the directory "a" from its content.
 func (e *entry) sort() error {
 	slices.SortStableFunc(e.children, func(a, b namedEntry) int { return strings.Compare(a.name, b.name) })
 	kept := e.children[:0]
@@ -143,7 +145,7 @@ func (x *Index) followCounted(e *entry, links *int) (*entry, error) {
 	} else {
 		target, err = x.walk(e.parent, text, links)
 	}
-	// Keep the name of a later link in the chain.
+	// Name this link in the error, unless the error already names a later link of the chain.
 	var named *InputError
 	if errors.Is(err, ErrLeavesTree) && !errors.As(err, &named) {
 		err = &InputError{Index: NoIndex, File: e.file.Path, Err: ErrLeavesTree}

@@ -105,3 +105,15 @@ func (x *Index) checkLinks(e *entry) error {
 func (e *entry) below(dir *entry) bool {
 	return e == dir || dir.parent == nil || strings.HasPrefix(e.file.Path, dir.file.Path+"/")
 }
+
+// Real resolves the links in a path. It returns false for a missing path.
+func (x *Index) Real(name string) (string, bool) {
+	e, err := x.lookup(name)
+	if err != nil || e == nil {
+		return "", false
+	}
+	if e.parent == nil {
+		return ".", true
+	}
+	return e.file.Path, true
+}

@@ -25,7 +25,8 @@ func (x *Index) Matching(globs []string) *Paths {
 	return matched
 }
 
-// Omissions returns the fewest paths that cover everything in excluded but not in kept, for Request.Omit.
+// Omissions returns the fewest paths that cover everything in excluded but not in kept, for Request.Omit. For example, if docs is
+// excluded and docs/api is kept, it returns the other entries of docs.
 func (x *Index) Omissions(excluded, kept *Paths) (omitted []string) {
 	var visit func(*entry)
 	visit = func(dir *entry) {
@@ -60,7 +61,7 @@ func (c *Checkout) Unused(used *Paths, minimum int64) (paths []string, total int
 	return paths, total
 }
 
-func (c *checkout) omits(name string) bool {
+func (c *workDir) omits(name string) bool {
 	return name != "." && (c.omitted[name] || c.omits(path.Dir(name)))
 }
 
@@ -68,7 +69,7 @@ func (c *checkout) omits(name string) bool {
 const blockSize = 4096
 
 // diskUse estimates the bytes that an entry takes, with everything below it.
-func (c *checkout) diskUse(e *entry) int64 {
+func (c *workDir) diskUse(e *entry) int64 {
 	size := int64(blockSize)
 	if written, ok := c.written[e.file.Path]; ok && written.file == e.file {
 		size += written.info.Size() / blockSize * blockSize

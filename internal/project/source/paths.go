@@ -9,6 +9,7 @@ import (
 
 // Paths is a set of files and whole directories, by their clean paths in a tree. The zero value is empty.
 type Paths struct {
+	// members are the added paths, and parents are all directories above them.
 	members, parents map[string]bool
 }
 

@@ -109,14 +109,21 @@ type Input struct {
 	Pattern string
 }
 
-// Select returns the inputs of a Unit, sorted by path (docs/spec/apply-references.md, section 3.2). Errors about a path are
-// an *InputError. The paths of extra inputs get a leading slash, so they cannot collide with the others. A submodule is an
-// input only if it is an extra input, by which the user states that the Unit fetches it.
+// Select returns the files that a Unit's input hash covers, sorted by path (docs/spec/apply-references.md, section 3.2). They are
+// the matches of source.inputs, or everything below source.path, plus the matches of source.extraInputs. The paths of extra inputs
+// get a leading slash, so they cannot collide with the others. Errors about a path are an *InputError.
+//
+// The tree does not hold the files of a submodule. Selecting one is therefore an error, unless source.extraInputs selects it too:
+// that is how the user states that the Unit fetches the submodule itself.
 func (x *Index) Select(src *resource.Source) ([]Input, error) {
 	extra, extraErr := x.SelectExtra(src)
-	selected, err := x.selectBelow(src.Path, src.Inputs, src.Inputs != nil, func(submodule File) bool {
-		return extraErr != nil || slices.ContainsFunc(extra, func(in Input) bool { return in.File == submodule })
-	})
+	accepts := func(submodule File) bool {
+		if extraErr != nil {
+			return true // report the error in extraInputs below, not the submodule
+		}
+		return slices.ContainsFunc(extra, func(in Input) bool { return in.File == submodule })
+	}
+	selected, err := x.selectBelow(src.Path, src.Inputs, src.Inputs != nil, accepts)
 	if err != nil || len(src.ExtraInputs) == 0 {
 		return selected, err
 	}

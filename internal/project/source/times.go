@@ -17,11 +17,12 @@ const FileTime int64 = 315619200
 // update an access time only if it is older than the modification time.
 const unreadTime = FileTime - 2
 
-// modTime returns the modification time of a file. Its fraction of a second depends on the content, because BuildKit treats files
-// with the same name, size and time as equal. It would otherwise build from an earlier version, or from the Dockerfile of another
-// service. Image layers and most archives keep only whole seconds. The fraction is below one half, so rounding gives the same
-// second.
-func (c *checkout) modTime(f File) time.Time {
+// modTime returns the modification time for a file: a fixed second, plus a fraction that depends on the content.
+//
+// The fraction is for BuildKit, which treats files with the same name, size and time as equal. Without it, BuildKit could build
+// from an earlier version of a file, or from the Dockerfile of another service. It does not reach image layers and most archives,
+// which keep only whole seconds. It is below one half, so a tool that rounds gets the same second as one that truncates.
+func (c *workDir) modTime(f File) time.Time {
 	if c.fresh.Covers(f.Path) {
 		return c.now
 	}
@@ -35,7 +36,7 @@ func (c *checkout) modTime(f File) time.Time {
 }
 
 // setTimes dates an entry of an open directory, and marks it as unread. It does not follow links.
-func (c *checkout) setTimes(dir *os.File, name string, f File) error {
+func (c *workDir) setTimes(dir *os.File, name string, f File) error {
 	if err := platform.SetTimes(dir, name, time.Unix(unreadTime, 0), c.modTime(f)); err != nil {
 		return &os.PathError{Op: "set the times of", Path: name, Err: err}
 	}

@@ -14,8 +14,9 @@ import (
 // ContextsPath is the directory of projection context records on a desired ref.
 const ContextsPath = ".gitopsctr/projection-contexts"
 
-// A Context holds the exact Project and Environment files with which a Stack was projected (docs/spec/stacks.md, section
-// 7.1). It is stored on the desired branch, so they must not contain secrets.
+// A Context is a projection context: the exact Project and Environment files that a Stack was expanded with (docs/spec/stacks.md,
+// section 7.1). It is stored on the desired branch, so that a later run can expand the Stack again without the authored documents.
+// The files must therefore not contain secrets.
 type Context struct {
 	Environment string
 	// ProjectFile and EnvironmentFile are base names; the bytes are those of the files.
@@ -54,7 +55,8 @@ func (c Context) Record() (*document.Node, error) {
 	return record.With("digest", document.NewString(resource.ProjectionContextDigest(record))), nil
 }
 
-// SameExceptPolicy reports whether at least one of two contexts has a policy, and they have the same content apart from it.
+// SameExceptPolicy reports whether two contexts are equal apart from the Environment's spec.policy and the formatting of its file.
+// It is false if neither has a policy.
 func (c Context) SameExceptPolicy(other Context) bool {
 	var rest [2]*document.Node
 	hasPolicy := false

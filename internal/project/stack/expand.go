@@ -15,9 +15,11 @@ type Expansion struct {
 	// Name and File identify the Stack. Parameters, Units (null: all) and Overrides are the fields of its spec.
 	Name, File                   string
 	Parameters, Units, Overrides *document.Node
-	// Current is the spec of the desired Stack, or nil. Its Units keep the numbers that they have already; see resource.AsWritten.
+	// Current is the spec of the Stack on the desired branch, or nil. A number that its Units already have stays a number, where a
+	// new one would become the text that was written, such as "1.10". See resource.AsWritten.
 	Current *document.Node
-	// Revision is the commit of the template's source context. If it is "", sources are not pinned.
+	// Revision is the source commit of the template, which each Unit's source gets unless it names its own. If it is "", sources
+	// are left unchanged.
 	Revision string
 	// Within reports whether a revision is in the history of Revision. If it is nil, the check is skipped.
 	Within func(revision string) (bool, error)
@@ -120,7 +122,8 @@ func (e Expansion) selection(errs *errorList) map[string]bool {
 	return selected
 }
 
-// normalizeSource writes the commit into a Unit's source (docs/spec/stacks.md, section 6.1).
+// normalizeSource sets a Unit's source.revision to the template's commit. If the Unit names its own revision, it checks instead
+// that the revision is in the history of that commit (docs/spec/stacks.md, section 6.1).
 func (e Expansion) normalizeSource(u *Unit, at string, errs *errorList) {
 	source := u.Spec.Get("source")
 	if e.Revision == "" || source == nil || source.Kind != document.Map {
@@ -162,7 +165,8 @@ func remainingFromParameter(n *document.Node) *document.Node {
 	return nil
 }
 
-// Authored decodes one of the Stack's Units in the same way as a direct Unit. It also returns the Unit's document, as Concrete does.
+// Authored turns one of the Stack's Units into an authored Unit, as if a user had written it by hand, so that the rest of a build
+// can treat both alike. all are the Stack's Units. It also returns the document that it decoded, which is the result of Concrete.
 func (e Expansion) Authored(u Unit, all []Unit) (*resource.AuthoredUnit, *document.Node, error) {
 	node := Concrete(e.Name, u, all)
 	place := resource.AuthoredUnit{At: UnitTemplate(u.Name), Origins: u.origins}

@@ -28,7 +28,9 @@ func (e Expansion) override(u *Unit, v *values, warnings *errorList) {
 	u.Spec = override{u, e.File, warnings}.merge("", u.Spec, s.node(s.spec, patch), u.Spec)
 }
 
-// merge patches the target at a JSON Pointer below spec. New values get the position of nearest, the closest node of the template.
+// merge returns target with patch merged into it. at is the JSON Pointer of target below the Unit's spec, and target is nil if the
+// template has no value there. nearest is the closest enclosing node of the template. New values get its line and column, because
+// errors about a Unit point into the template's file.
 func (o override) merge(at string, target, patch, nearest *document.Node) *document.Node {
 	if target != nil {
 		nearest = target

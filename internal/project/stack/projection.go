@@ -7,12 +7,21 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
+// The spec of a desired Stack records its Units in two "projections":
+//
+//   - structuralProjection lists the Units that the Stack should have: the expanded template, with references still unresolved.
+//   - activeProjection lists the Units that are published. Each entry is a "binding": it names one Unit document by UID and digest,
+//     and the structural projection that the document was built from.
+//
+// The two differ while a change is under way. If a new parameter changes both db and app, and app reads an output of db, then db is
+// bound to the new structural projection at once. app keeps its old binding until db has been deployed.
+
 // An Identity identifies the inputs of a structural projection.
 type Identity struct {
 	StackUID, TemplateUID, TemplateContentDigest, ContextDigest string
 }
 
-// Structural returns structuralProjection of a Stack (docs/spec/stacks.md, section 7.2).
+// Structural returns the structuralProjection field for a Stack's expanded Units (docs/spec/stacks.md, section 7.2).
 func Structural(id Identity, units []Unit) *document.Node {
 	declared := document.NewMap()
 	for _, u := range units {
@@ -42,7 +51,8 @@ func Declared(structural *document.Node) []Unit {
 	return out
 }
 
-// Binding returns the entry of the active projection that binds a declaration to a Unit (docs/spec/stacks.md, section 7.3).
+// Binding returns the entry of the active projection which records that u is the document of a declared Unit (docs/spec/stacks.md,
+// section 7.3).
 func Binding(structural *document.Node, declared Unit, u *resource.Unit) *document.Node {
 	id := structural.Get("identity")
 	return document.NewMap(
@@ -66,7 +76,8 @@ func Active(structural *document.Node, bindings []document.Field) *document.Node
 	return projection.With("projectionDigest", document.NewString(resource.ActiveProjectionDigest(projection)))
 }
 
-// DropUnbound transitively removes bindings whose dependencies are unbound (docs/spec/stacks.md, section 7.5).
+// DropUnbound removes the binding of each Unit that depends, directly or indirectly, on a Unit without a binding. It returns the
+// remaining bindings and the names of the removed ones (docs/spec/stacks.md, section 7.5).
 func DropUnbound(bindings []document.Field) (rest []document.Field, dropped []string) {
 	rest = slices.Clone(bindings)
 	for {
@@ -97,8 +108,8 @@ func IsBound(spec *document.Node, unit string) bool {
 	return madeFor(spec, spec.Path("activeProjection", "units", unit))
 }
 
-// Undeclared returns the Units that a desired Stack binds although its active projection does not declare them. A rollback leaves
-// such Units when it restores a document from before they joined the Stack.
+// Undeclared returns the Units that have a binding in a desired Stack, but no entry in its structural projection. A rollback leaves
+// such Units when it restores the Stack from a time before they joined it. The result is nil unless the Stack IsActive.
 func Undeclared(spec *document.Node) (units []string) {
 	if !IsActive(spec) {
 		return nil
@@ -125,7 +136,8 @@ func SameInputs(a, b *document.Node) bool {
 	return document.Equal(own(a), own(b))
 }
 
-// WithProvenance returns a copy of binding with the projection and context digests of another binding, or of an active projection.
+// WithProvenance returns a copy of binding that claims to come from the same structural projection and context as of, which is
+// another binding or an active projection.
 func WithProvenance(binding, of *document.Node) *document.Node {
 	return binding.With("sourceProjectionDigest", of.Get("sourceProjectionDigest")).With("projectionContextDigest", of.Get("projectionContextDigest"))
 }

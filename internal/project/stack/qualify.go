@@ -8,8 +8,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
-// Concrete returns the authored document of a Stack's Unit, with references to its siblings qualified (docs/spec/stacks.md,
-// section 6.2). Fallbacks are left unchanged.
+// Concrete returns the authored document of a Stack's Unit. References to the Stack's other Units get their qualified names: in the
+// Stack "shop", "db" becomes "shop/db" (docs/spec/stacks.md, section 6.2). References inside a dryFallback are left unchanged.
 func Concrete(stack string, unit Unit, all []Unit) *document.Node {
 	spec := qualifyDependencies(unit, stack, all)
 	spec = qualifyOutputs(unit, spec, stack, all)

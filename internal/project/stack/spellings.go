@@ -23,11 +23,13 @@ func RestoreSpellings(spec *document.Node) *document.Node {
 	return spec
 }
 
-// RecordSpellings returns the authored fields of a desired Stack or template, followed by spec.spellings if that has any entry. t is the
-// template, current is the desired spec or nil, and units are the Units that were expanded from the document.
+// RecordSpellings adds spec.spellings to fields, the spec that is about to be stored for a Stack or template, if any number needs
+// an entry. current is the spec on the desired branch, or nil. units are the Units that were expanded from the document.
 //
-// It records the numbers that a Unit receives as written. If the template has text values, it also records the new and edited ones,
-// which a later expansion may pass on. A document that an earlier release stored therefore keeps its bytes.
+// A number such as 1.10 gets an entry in two cases:
+//   - One of the units receives it as text.
+//   - The template has fields that take text, so a later expansion may pass the number to one. A number that current already has
+//     without an entry is exempt, so that a document which an earlier release stored keeps its bytes.
 func (t *Template) RecordSpellings(fields, current *document.Node, units []Unit) *document.Node {
 	uses := document.SpellingUses(fields)
 	if len(uses) == 0 {
@@ -52,6 +54,7 @@ func (t *Template) RecordSpellings(fields, current *document.Node, units []Unit)
 	return fields.With(spellingsKey, record)
 }
 
+// receivedAsWritten returns the spellings that the Units receive as text.
 func receivedAsWritten(units []Unit) map[document.Spelling]bool {
 	received := map[document.Spelling]bool{}
 	for _, u := range units {
@@ -64,6 +67,7 @@ func receivedAsWritten(units []Unit) map[document.Spelling]bool {
 	return received
 }
 
+// hasTextValues reports whether a Unit of the template has fields that take a number as text, such as a Command's inputs.
 func (t *Template) hasTextValues() bool {
 	return slices.ContainsFunc(t.UnitTemplates.Fields(), func(f document.Field) bool {
 		return !resource.TextValuesOf(f.Value.Get("kind").Str(), f.Value.Get("spec")).IsNull()

@@ -1,5 +1,9 @@
 // Package stack expands StackTemplates and Stacks into Units and their projections (docs/spec/stacks.md). Expansion is
 // deterministic and does no I/O.
+//
+// A StackTemplate describes several Units with parameters, much like a Helm chart, and a Stack is one instance of it. If the
+// template has a Unit with the local name "db", the Stack "shop" gets a Unit with the qualified name "shop/db". projection.go
+// explains how a desired Stack records the result.
 package stack
 
 import (
@@ -27,7 +31,7 @@ type Template struct {
 	UnitTemplates *document.Node
 }
 
-// A Unit is one declaration of a Stack.
+// A Unit is one of the Units that a Stack declares: a Unit template with the Stack's parameters and overrides applied.
 type Unit struct {
 	// Name does not include the Stack.
 	Name, APIVersion, Kind string
@@ -38,6 +42,7 @@ type Unit struct {
 	// OwnRevision is set if the source names its revision, instead of taking the template's.
 	OwnRevision bool
 
+	// origins say which parameter or override supplied each value, for error messages.
 	origins []resource.Origin
 }
 
@@ -130,7 +135,8 @@ func (t *Template) ContentDigest() string {
 	return resource.TemplateContentDigest(t.Content())
 }
 
-// HasRepositorySource reports whether the template needs a source context (docs/spec/stacks.md, section 4.4).
+// HasRepositorySource reports whether a Unit of the template may take files from a repository. The template then needs a source
+// context, which names the repository and the commit (docs/spec/stacks.md, section 4.4).
 func (t *Template) HasRepositorySource() bool {
 	return slices.ContainsFunc(t.UnitTemplates.Fields(), func(f document.Field) bool {
 		spec := f.Value.Get("spec")

@@ -81,7 +81,8 @@ func (s *substitution) keys(at string, n *document.Node) *document.Node {
 	for i, f := range fields {
 		pointer := at + "/" + document.PointerToken(f.Key)
 		key := document.NewString(f.Key).PlacedAt(f.Line, f.Column)
-		if at == s.spec && s.interpolates(f.Key) { // it could become one of shellFields
+		// A top-level key could expand to one of shellFields, and so bypass the check in insert.
+		if at == s.spec && s.interpolates(f.Key) {
 			s.fail(pointer, key, "the name of a field cannot be interpolated", "write the name itself")
 			continue
 		}
@@ -103,13 +104,14 @@ func (s *substitution) parse(at string, n *document.Node) []segment {
 	return segments
 }
 
+// isShellText reports whether a JSON Pointer is within one of the Unit's shellFields.
 func (s *substitution) isShellText(at string) bool {
 	below, inSpec := strings.CutPrefix(at, s.spec+"/")
 	field, _, _ := strings.Cut(below, "/")
 	return inSpec && slices.Contains(shellFields, field)
 }
 
-// whole returns the value that replaces the expression n.
+// whole returns the value of the named variable, to replace all of the node n. It returns n after an error.
 func (s *substitution) whole(at string, n *document.Node, name string) *document.Node {
 	if v := s.insert(at, n, name); v != nil {
 		return v.PlacedAt(n.Line, n.Column)

@@ -25,7 +25,8 @@ func Unexpanded(file string, n *document.Node) []*document.Error {
 	return nil
 }
 
-// UnexpandedInTemplate warns if a template has expressions but does not interpolate. They have one remedy, so they get one warning.
+// UnexpandedInTemplate warns if a template has ${{ }} expressions but does not set spec.interpolate. It returns one warning for all
+// of them, because one edit fixes them all.
 func UnexpandedInTemplate(file string, spec *document.Node) []*document.Error {
 	if document.As[bool](spec.Get("interpolate")) {
 		return nil
