@@ -10,6 +10,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
+// A plan runs no deployment, so a consumer would wait for the Receipt of every producer that changes. The lookups in this file give
+// it substitutes: first the result that the producer's plan predicts, and then assumed values.
+
 // assumingLookup is a lookup that supplies substitutes, such as the last recorded values, for unavailable evidence.
 type assumingLookup struct {
 	expression.Lookup
@@ -30,8 +33,8 @@ func (s plannedLookup) Receipt(unit string) (expression.Evidence, error) {
 		return recorded, err
 	}
 	_, waits := errors.AsType[*expression.Unavailable](err)
-	// The plan may also replace a current Receipt: that of a producer in another environment, or of one that runs again without a new
-	// document.
+	// The planned result stands in for a missing or stale Receipt. It also replaces a current one if the producer is in another
+	// environment, or will change its outputs by running again with the same document.
 	if waits || resource.IsExternal(unit) || changesOutputs(recorded.Document, substitute.Document) {
 		substitute.Planned = true // a reference to an output that the plan lacks then waits instead of failing
 		return substitute, nil

@@ -12,8 +12,12 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// A binder writes the projected Stacks into a candidate. Each Stack gets a binding for each of its Units, which names the Unit's
-// published document (docs/spec/stacks.md, section 7.5).
+// A binder is the step of Build that writes the projected Stacks, after their Units have been resolved (docs/spec/stacks.md,
+// section 7.5).
+//
+// It fills in each Stack's active projection, which has a binding for every published Unit. A binding names the Unit's document by
+// its digest, and the structural projection (the expanded template) that the document was built from. A bound Unit may depend only
+// on bound Units, so the binder may have to take a resolved Unit out of the candidate again.
 type binder struct {
 	*Input
 	candidate *Candidate
@@ -55,8 +59,8 @@ func (b *binder) writeRoot(path string, f File) {
 	b.candidate.Put(path, f)
 }
 
-// A boundStack caches the document that was written for a Stack. key is the bindingKey for which it is valid.
-type boundStack struct {
+// A cachedStack is the document that an earlier build wrote for a Stack. It is valid while the Stack's bindingKey equals key.
+type cachedStack struct {
 	key, path string
 	file      File
 }
@@ -85,26 +89,27 @@ func (b *binder) bindingKey(s *projectedStack) string {
 	return key.String()
 }
 
-// bindStack writes one Stack. The cache keeps a rebuild proportional to the Stacks that changed.
+// bindStack writes one Stack. It reuses the document of an earlier build if nothing that determines it has changed.
 func (b *binder) bindStack(s *projectedStack) error {
 	key := b.bindingKey(s)
-	if s.bound.path != "" && s.bound.key == key {
-		b.writeRoot(s.bound.path, s.bound.file)
+	if s.cached.path != "" && s.cached.key == key {
+		b.writeRoot(s.cached.path, s.cached.file)
 		return nil
 	}
 	before := b.replaced
 	if err := b.bindUnits(s); err != nil {
 		return err
 	}
-	if b.replaced == before { // a cached document would not replace the outcomes again
+	// A cache hit skips bindUnits, so the document is cached only if bindUnits had no effect on the Units' outcomes.
+	if b.replaced == before {
 		path := rootPath(resource.StacksPath, s.resource.Metadata.Name, b.Project.WriteFormat)
-		s.bound = boundStack{key, path, b.candidate.Files[path]}
+		s.cached = cachedStack{key, path, b.candidate.Files[path]}
 	}
 	return nil
 }
 
-// bindUnits binds each Unit of a Stack and writes the Stack. A resolved Unit gets a new binding. A Unit that waits or is outside the
-// request keeps its previous one. A new Unit is omitted while one of its dependencies has no binding.
+// bindUnits binds each Unit of a Stack and writes the Stack. A resolved Unit gets a new binding. A Unit that waits or is outside
+// the request keeps its previous one. A new Unit is omitted while one of its dependencies has no binding.
 func (b *binder) bindUnits(s *projectedStack) error {
 	name := s.resource.Metadata.Name
 	structural := s.resource.Spec.Get("structuralProjection")
@@ -160,8 +165,9 @@ func (b *binder) bindUnits(s *projectedStack) error {
 	return b.writeStack(s, stack.Active(structural, rest))
 }
 
-// retainedBinding returns the binding of a Unit outside the request. It is the old binding with the digest of the Unit's document,
-// because a restored Unit may have taken new values.
+// retainedBinding returns the binding of a Unit outside the request, which is its old binding with two corrections. The digest is
+// that of the Unit's document in the candidate, because a frozen Unit may have taken new values from its producers. And a Unit in
+// Projection.staysBound is bound to the new structural projection.
 func (b *binder) retainedBinding(name string, structural, old *document.Node) *document.Node {
 	if b.Projection.staysBound[name] {
 		old = stack.WithProvenance(old, stack.Active(structural, nil))
@@ -180,8 +186,9 @@ func (b *binder) boundUnit(name string) *resource.Unit {
 	return nil
 }
 
-// stagedBinding returns the binding of a waiting Unit, which is normally the old one. If the Unit will keep its source revision,
-// the binding is changed to name the new projection, so that a later run without documents keeps that revision too.
+// stagedBinding returns the binding of a waiting Unit, which is normally the old one. The exception is a Unit that will keep its
+// source revision although the template has moved to another. Its binding must name the new structural projection: with an older
+// one, the run that ends the wait would move the Unit to the template's revision (see pinning).
 func (b *binder) stagedBinding(name string, structural *document.Node, u stack.Unit, old *document.Node) *document.Node {
 	if source := b.units[name].Source; source == nil || source.Revision == u.Spec.Path("source", "revision").Str() {
 		return old
@@ -217,8 +224,10 @@ func (b *binder) writeStack(s *projectedStack, active *document.Node) error {
 	return nil
 }
 
-// avoidDeadlock handles a Stack that changes the dependencies of unit while waitingUnit waits, which would deadlock. It returns
-// an error if the request has documents. Otherwise it writes the Stack with its previous bindings.
+// avoidDeadlock handles a Stack whose new dependencies cannot be bound: those of unit change while waitingUnit waits. The Stack
+// could only keep all its old Units, and waitingUnit would then wait forever for a producer that is never published. It returns an
+// error if the request has documents, so that the user can split the change. Otherwise it writes the Stack with its previous
+// bindings.
 func (b *binder) avoidDeadlock(s *projectedStack, unit, waitingUnit string, previous *document.Node) error {
 	name := s.resource.Metadata.Name
 	if s.asked || b.Projection.affected != nil {

@@ -31,21 +31,24 @@ type Input struct {
 	Promotion *Promotion
 	// Partition is the partition that owns the documents, "" for none.
 	Partition string
-	// Partial is set if Declarations are a selection of the documents. The others keep their transition blocks, and none is pruned.
+	// Partial is set if Declarations are only a selection of the documents. The Units outside it keep their stored reasons for
+	// waiting, and are not deleted for lack of a document.
 	Partial bool
-	// Frozen are the Units that keep their current document and do not wait. Follows lists, for some of them, the recorded
-	// references that still get new values.
-	Frozen  []string
+	// Frozen are the Units whose declarations are ignored: they keep their current document, and do not wait.
+	Frozen []string
+	// Follows lists, for some frozen Units, the recorded references that still get new values.
 	Follows map[string]references.Record
-	// FinishesDeletions is set if the caller carries out deletions. The document of a marked Unit then waits instead of failing.
+	// FinishesDeletions is set if the caller also carries out deletions. A declaration for a Unit that is marked for deletion then
+	// waits until the Unit is gone. Otherwise it is an error.
 	FinishesDeletions bool
 	// Runnable, if set, returns an error if the replacement of a Unit could not run. It is called before the old Unit is deleted.
 	// marked is true if the old Unit is already marked for deletion.
 	Runnable func(d *Declaration, marked bool) error
-	// Dry resolves with fallbacks, and honours whenUnavailableDuringPlan instead of the apply's policy.
+	// Dry is set for a preview. An unavailable reference then takes its dryFallback, and a lost source revision is handled by the
+	// Project's whenUnavailableDuringPlan.
 	Dry bool
-	// Previous is an optional earlier candidate. If it was built from the same request, Build resolves only the Units that changes
-	// since then affect.
+	// Previous is an optional earlier candidate. If it was built from the same request, Build reuses its outcomes, and resolves
+	// only the Units that are affected by changes since then.
 	Previous    *Candidate
 	Predictions Predictions
 }
@@ -61,8 +64,12 @@ type Predictions struct {
 	Payloads ProposedPayloads
 }
 
-// Build returns the candidate, or the errors of all documents with their positions. It renames the Units that have moved, resolves the
-// declarations that are due, keeps or marks the resources without a document, binds the Stacks, and collects the files.
+// Build returns the candidate, or the errors of all documents with their positions. Its steps are:
+//   - Rename the Units that have a movedFrom (moves.go).
+//   - Resolve the declarations (resolver.go).
+//   - Keep the resources that have no declaration, or mark them for deletion (undeclared.go).
+//   - Write the Stacks with the bindings of their Units (bind.go).
+//   - Collect the files, and compare them with the current tree.
 func Build(ctx context.Context, in Input) (*Candidate, error) {
 	current := in.State.Desired.Tree
 	moves, err := findMoves(&in)
@@ -108,7 +115,7 @@ type outcome struct {
 	files map[string]File // its document, payload and reference record
 	unit  *candidateUnit  // nil unless the document is resolved
 	block string          // the reason to store, if any
-	// correctsRecord is set if the references differ from the recorded ones although their values are equal.
+	// correctsRecord is set if the Unit's spec is unchanged, but now comes from other references than its reference record lists.
 	correctsRecord bool
 }
 

@@ -1,8 +1,13 @@
-// Package desired builds a candidate from authored documents and evidence. Each Unit becomes a resolved document, a wait with its
-// reason, or an error (docs/spec/apply-references.md).
+// Package desired builds a candidate: the complete next tree of the desired branch (docs/spec/apply-references.md). Unchanged files
+// keep their bytes. The package publishes nothing and runs no driver.
 //
-// A candidate is the complete next tree of the desired branch. Unchanged files keep their bytes. The package publishes nothing and
-// runs no driver.
+// A run first calls Project, which expands Stacks into Declarations, one for each Unit. It then calls Build, which pins each Unit's
+// source to a commit and replaces its references by values from evidence: the Receipts and artifacts of its producers. A Unit whose
+// evidence is not there yet waits. It keeps its current document, and the reason is stored on the desired branch as a "transition
+// block", or block for short.
+//
+// Other terms: a direct Unit belongs to no Stack. A root is a Stack or StackTemplate. A marked resource has a deletion mark. A
+// payload holds the manifests that are rendered for a Unit and published with it.
 package desired
 
 import (

@@ -31,7 +31,8 @@ type Declaration struct {
 	Imports *Imports
 	// Pinning says when a Stack's Unit moves to a new source revision. Direct Units do not set it.
 	Pinning Pinning
-	// FixedSource is set for a Unit of a Stack whose documents choose its commit: by a revision, or by a template of another repository.
+	// FixedSource is set for a Stack's Unit whose source commit does not follow this repository's: the Unit names a revision, or
+	// its template has no source context in this repository.
 	FixedSource bool
 	// Promoted is nil unless a proven promotion has released the Unit.
 	Promoted *PromotedFiles
@@ -90,8 +91,8 @@ func (d *Declaration) References() references.Record {
 	return referencesOf(d.Unit)
 }
 
-// hashed returns the form of the Unit that its input hash covers. For a Stack's Unit, the names inside fallbacks are unqualified
-// in that form.
+// hashed returns the form of the Unit that its input hash covers. For a Stack's Unit that is the result of stack.Concrete, in which
+// references inside a dryFallback still have local names.
 func (d *Declaration) hashed() *resource.AuthoredUnit {
 	if d.Owner == nil || d.Node == nil {
 		return d.Unit

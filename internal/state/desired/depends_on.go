@@ -7,9 +7,11 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
-// dependencyWaits returns a wait for each Unit of dependsOn and rerunAfter that has no final document in the candidate: it is unknown,
-// is being deleted, waits itself or is part of a cycle. Once both documents are published, the schedule orders the drivers.
-// No fingerprint is recorded, so a new Receipt of the dependency does not redeploy the Unit.
+// dependencyWaits returns a wait for each Unit of dependsOn and rerunAfter that has no final document in the candidate: it is
+// unknown, is being deleted, waits itself or is part of a cycle. It adds the waits of outputWaits.
+//
+// Unlike a reference, a dependency need not be deployed yet: once both documents are published, the schedule runs them in order.
+// The Unit records no fingerprint of the dependency's Receipt, so a new Receipt does not change its document.
 func (r *resolver) dependencyWaits(ctx context.Context, in *unitInput) []*expression.Unavailable {
 	var waits []*expression.Unavailable
 	for _, d := range resource.Dependencies(in.doc.Unit.Spec) {

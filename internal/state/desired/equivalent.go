@@ -18,10 +18,9 @@ func (d Decision) SameInputs(other Decision, ours, theirs *Promotion) bool {
 		return false
 	case a == nil || b == nil:
 		return a == b
-	case a.Unit == nil || b.Unit == nil || a.Kind() != b.Kind(),
-		!document.Equal(a.Unit.Spec.Without("source"), b.Unit.Spec.Without("source")),
-		(a.Imports == nil) != (b.Imports == nil),
-		a.Imports != nil && (!document.Equal(a.Imports.Entries, b.Imports.Entries) || ours.Observed.Revision != theirs.Observed.Revision):
+	case !sameSpec(a, b), !sameImports(a.Imports, b.Imports):
+		return false
+	case a.Imports != nil && ours.Observed.Revision != theirs.Observed.Revision: // imported artifacts come from that commit
 		return false
 	}
 	same := true
@@ -35,6 +34,22 @@ func (d Decision) SameInputs(other Decision, ours, theirs *Promotion) bool {
 		return cmp.Or(ourErr, theirErr)
 	})
 	return same && err == nil
+}
+
+// sameSpec reports whether two declarations are authored Units of one kind, with equal specs apart from their sources.
+func sameSpec(a, b *Declaration) bool {
+	if a.Unit == nil || b.Unit == nil || a.Kind() != b.Kind() {
+		return false
+	}
+	return document.Equal(a.Unit.Spec.Without("source"), b.Unit.Spec.Without("source"))
+}
+
+// sameImports reports whether two Stacks import the same artifacts. Either may be nil.
+func sameImports(a, b *Imports) bool {
+	if a == nil || b == nil {
+		return a == b
+	}
+	return document.Equal(a.Entries, b.Entries)
 }
 
 // SamePromoted reports whether a desired Unit was resolved from the same promoted documents as the declaration would be.

@@ -109,3 +109,26 @@ func (in *unitInput) origin(r *expression.Reference, below string) string {
 	}
 	return r.Origin(in.name, below)
 }
+
+// JoinDistinct joins errors without duplicates. Every Stack of a template repeats the template's errors.
+func JoinDistinct(errs ...error) error {
+	var out []error
+	seen := map[string]bool{}
+	var add func(err error)
+	add = func(err error) {
+		if several, ok := err.(interface{ Unwrap() []error }); ok {
+			for _, one := range several.Unwrap() {
+				add(one)
+			}
+		} else if text := err.Error(); !seen[text] {
+			seen[text] = true
+			out = append(out, err)
+		}
+	}
+	for _, err := range errs {
+		if err != nil {
+			add(err)
+		}
+	}
+	return errors.Join(out...)
+}

@@ -2,8 +2,9 @@ package desired
 
 import "github.com/gitopsctr/gitopsctr/internal/api/resource"
 
-// withExisting returns a Unit's metadata with the label that its spec.existing asks for (docs/spec/adoption.md). The label follows the
-// document only until the first deployment, because any later change of the desired Unit would start a run.
+// withExisting returns a Unit's metadata with the label for spec.existing, which says how the first deployment treats resources
+// that exist already (docs/spec/adoption.md). Once the Unit has a Receipt, the label is left as it is: changing it would change the
+// desired document, and so start a needless run.
 func (r *resolver) withExisting(in *unitInput, m resource.Metadata) resource.Metadata {
 	keepsDocument := len(in.waits) > 0 || in.refused != nil
 	if in.doc.Unit == nil || keepsDocument || in.doc.Unit.Existing() == m.Existing() {

@@ -12,15 +12,16 @@ import (
 
 // An expansion is one Stack with the Units of its template. Stacks are expanded concurrently.
 type expansion struct {
-	file     string // for messages
-	asked    bool   // the request names it
-	metadata resource.Metadata
-	template *projectedTemplate
-	spec     *document.Node
-	context  string // the digest of its projection context
-	bound    *boundContext
-	before   *document.Node // the current spec, nil for a new Stack
-	current  *document.Node // the current spec of this Stack, or of the Stack that it is renamed from
+	file          string // for messages
+	asked         bool   // the request names it
+	metadata      resource.Metadata
+	template      *projectedTemplate
+	spec          *document.Node
+	contextDigest string // the digest of its projection context
+	// context is the projection context with that digest.
+	context *decodedContext
+	before  *document.Node // the current spec, nil for a new Stack
+	current *document.Node // the current spec of this Stack, or of the Stack that it is renamed from
 
 	units      []stack.Unit
 	authored   []expandedUnit // the authored form of each of units
@@ -40,7 +41,7 @@ type expandedUnit struct {
 func (p *projector) expandAll() {
 	for _, e := range p.expansions {
 		if e.err == nil {
-			e.bound, e.err = p.context(e.context)
+			e.context, e.err = p.context(e.contextDigest)
 		}
 		if root := cmp.Or(p.roots["Stack "+e.metadata.Name], p.roots["Stack "+e.spec.Get("movedFrom").Str()]); root != nil {
 			e.current = root.Spec
@@ -63,16 +64,16 @@ func (p *projector) expandAll() {
 // is in the history of another.
 func (e *expansion) expand(within func(revision, of string) (bool, error)) {
 	template := e.template
-	expander := template.content.For(e.bound.configuration, e.file, e.metadata.Name, e.spec)
+	expander := template.content.For(e.context.configuration, e.file, e.metadata.Name, e.spec)
 	expander.Current = e.current
-	expander.Revision = template.context.Get("revision").Str()
+	expander.Revision = template.sourceContext.Get("revision").Str()
 	expander.Within = func(own string) (bool, error) { return within(own, expander.Revision) }
 	e.units, e.err = expander.Expand()
 	if e.err != nil {
 		return
 	}
 	e.structural = stack.Structural(stack.Identity{StackUID: e.metadata.UID, TemplateUID: template.metadata.UID,
-		TemplateContentDigest: template.digest, ContextDigest: e.context}, e.units)
+		TemplateContentDigest: template.digest, ContextDigest: e.contextDigest}, e.units)
 	e.authored = make([]expandedUnit, len(e.units))
 	for i, u := range e.units {
 		made := &e.authored[i]

@@ -19,8 +19,9 @@ func (l unitLookup) Receipt(name string) (expression.Evidence, error) {
 	return l.Evidence.Receipt(name)
 }
 
-// external reads the evidence of a producer in another environment. It reports every wait as NotDeployed: the cause is stored,
-// and the replay of a gated candidate knows only whether the producer was deployed.
+// external calls read for the evidence of a producer in another environment. Whatever makes the consumer wait, the cause is
+// NotDeployed. The cause is stored in the candidate, and a change gate verifies a candidate by building it again. That build knows
+// only whether the producer was deployed, so it could not reproduce a more specific cause.
 func (l unitLookup) external(name string, read func(*observed.Evidence, string) (expression.Evidence, error)) (expression.Evidence, error) {
 	notDeployed := &expression.Unavailable{Cause: expression.NotDeployed, Producer: name}
 	if receipt, err := l.State.DeployedReceipt(name); receipt == nil {

@@ -8,10 +8,12 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// TeardownFallback returns a copy of a marked Unit with its source at another revision, to retry a teardown that fails at the
-// pinned one. It returns nil if the copy would not differ. The first candidate that declares the Unit again supplies the source
-// path, variables and destroy command. Without such a candidate the command comes from template, which is the Unit's spec in its
-// StackTemplate and may be nil.
+// TeardownFallback returns a copy of a Unit that is marked for deletion, for a second attempt at a teardown that has failed. The
+// user may have fixed the problem since the Unit was pinned, so the copy has its source at revision, unless that source is in
+// another repository. It returns nil if the copy would not differ.
+//
+// If one of the candidates declares the Unit again, the first such declaration supplies the source path, variables and destroy
+// command. Otherwise the command comes from template, which is the Unit's spec in its StackTemplate and may be nil.
 func TeardownFallback(state *observed.State, u *observed.Unit, revision string, template *document.Node, candidates ...*Candidate) *observed.Unit {
 	var declared *resource.Source
 	spec := resource.TeardownSpec(u.Unit, template, nil)

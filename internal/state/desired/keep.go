@@ -11,8 +11,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/references"
 )
 
-// Keep reverts the changes to a Unit that is locked by a lease, so that the rest can be published (docs/spec/reconcile.md, section
-// 6.7).
+// Keep reverts the candidate's changes to one Unit. It is for a Unit that another run has locked with a lease, so that the changes
+// to the other Units can still be published (docs/spec/reconcile.md, section 6.7).
 func (c *Candidate) Keep(name string) {
 	belongs := func(path string) bool {
 		for _, collection := range []string{resource.UnitsPath, resource.CleanupPath} {
@@ -41,8 +41,8 @@ func (c *Candidate) Keep(name string) {
 	}
 }
 
-// keepBinding restores the binding of a kept Unit, because a Stack must bind the published documents (docs/spec/stacks.md, section
-// 7.3).
+// keepBinding makes the Stack of a kept Unit name the Unit's current document again, because a binding must match the published
+// document (docs/spec/stacks.md, section 7.3).
 func (c *Candidate) keepBinding(name string) {
 	owner, local, owned := strings.Cut(name, "/")
 	if !owned {
@@ -63,7 +63,9 @@ func (c *Candidate) keepBinding(name string) {
 		bindings := active.Get("units").Without(local)
 		if was != nil { // a new Stack has no earlier binding
 			if old := was.Spec.Path("activeProjection", "units", local); old != nil {
-				bindings = active.Get("units").With(local, stack.WithProvenance(old, active)) // so that a run without documents updates it
+				// With the old projection's digest, the Unit would count as left out on purpose (see staysOutdated). With the new
+				// one, the next run without documents publishes its change.
+				bindings = active.Get("units").With(local, stack.WithProvenance(old, active))
 			}
 		}
 		next.Spec = stack.WithBindings(next.Spec, bindings)
@@ -90,8 +92,9 @@ func (c *Candidate) OnlyNotesWaits(blocks resource.TransitionBlocks) bool {
 	return len(c.differs) > 0 && !c.correctsRecord
 }
 
-// OnlyNotesFailedRenderings reports whether the candidate changes nothing but the blocks of Units that cannot be rendered. Such a
-// block only protects the Unit's objects from the changes of other Units.
+// OnlyNotesFailedRenderings reports whether the candidate's only change is to record that some Units cannot be rendered. blocks are
+// the current reasons. Such a record is not worth a commit of its own: it only protects the Unit's objects from the changes of
+// other Units, and there are none.
 func (c *Candidate) OnlyNotesFailedRenderings(blocks resource.TransitionBlocks) bool {
 	for unit, reason := range c.Blocks {
 		if reason != blocks[unit] && reason != notRendered {

@@ -58,9 +58,12 @@ func NotRendered(file, kind string) *document.Error {
 		Fix: "leave the Unit out of the documents of this apply"}
 }
 
-// materialization adds a Unit's payload and returns spec.materialization, or nil for a kind without payloads. An otherwise unchanged
-// Unit keeps its payload, whatever the renderer's version. A blocked Unit is rendered only as a check, so that nothing is destroyed
-// for a replacement that cannot be rendered. Any other Unit that cannot be rendered is refused, and the build continues.
+// materialization renders a Unit's payload, adds it to the outcome and returns spec.materialization. It returns nil for a kind
+// without payloads. There are three special cases:
+//   - A Unit whose spec is otherwise unchanged keeps its payload, even if the renderer has a new version.
+//   - A Unit that replaces another resource (in.blocked) is rendered only as a check. A failure is an error, so that nothing is
+//     destroyed for a replacement that cannot be rendered.
+//   - If any other Unit cannot be rendered, the failure goes to in.refused. The Unit waits, and the build continues.
 func (r *resolver) materialization(ctx context.Context, in *unitInput, spec, inputs *document.Node) (*document.Node, error) {
 	kind, _ := resource.UnitKindOf(in.doc.Kind())
 	if !kind.Materializes() {

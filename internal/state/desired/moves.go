@@ -15,8 +15,11 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
-// A move gives a desired Unit the name of a declaration (docs/spec/moves.md). Moves are applied to the current state before a build,
-// which then finds each Unit under its new name and treats it like any other.
+// A move renames a desired Unit without destroying its resources (docs/spec/moves.md), like a moved block in Terraform. The
+// declaration with the new name asks for it with spec.movedFrom.
+//
+// Build applies the moves to an in-memory copy of the current state first. Its other steps then find each Unit under its new name,
+// and treat it like any other.
 type move struct {
 	from *observed.Unit
 	to   *Declaration
@@ -42,8 +45,9 @@ func findMoves(in *Input) ([]move, error) {
 	return moves, JoinDistinct(errs...)
 }
 
-// MovedFrom returns the qualified names that an authored Unit may have had before, in order of precedence. ofStack is the
-// movedFrom of its Stack. Within a Stack, the Unit's own movedFrom names another Unit of that Stack, or else a direct Unit.
+// MovedFrom returns the qualified names that an authored Unit may have had before, in order of precedence. ofStack is the movedFrom
+// of its Stack. For the Unit shop/db with movedFrom "pg", in a Stack with movedFrom "store", they are store/db, store/pg, shop/pg
+// and the direct Unit pg. An empty movedFrom gives names that no Unit has.
 func (d *Declaration) MovedFrom(ofStack string) []string {
 	name := d.Unit.Spec.Get("movedFrom").Str()
 	if d.Owner == nil {
@@ -109,7 +113,8 @@ func (m move) check(in *Input, earlier []move) (due bool, err error) {
 	return true, nil
 }
 
-// unit returns the current document under the new name. It has a new UID, because that of the earlier name is finalized.
+// unit returns the moved Unit's current document under the new name. It gets a new UID, because the move leaves a tombstone for the
+// old one.
 func (m move) unit(in *Input) *resource.Unit {
 	metadata := resource.Metadata{Name: m.to.LocalName(), Owner: m.to.Owner}
 	if owner := m.to.Owner; owner != nil {
@@ -220,8 +225,8 @@ func (c *Candidate) addMoves(moves []move, files map[string]File) {
 	}
 }
 
-// withMovedUnits returns a Stack's last active projection as it would be if the moves into and out of the Stack had happened
-// before. A Unit that has moved and waits is then bound like any other.
+// withMovedUnits returns a Stack's previous active projection, with a binding added for each Unit that has just moved into it, and
+// with the new names in dependsOn. Without that binding, a moved Unit that waits would be taken for a new one.
 func (b *binder) withMovedUnits(s *projectedStack, previous *document.Node) *document.Node {
 	prefix := s.resource.Metadata.Name + "/"
 	structural := s.resource.Spec.Get("structuralProjection")

@@ -3,7 +3,6 @@ package desired
 import (
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -43,7 +42,8 @@ type ProjectionInput struct {
 	// Selected, if not nil, is the set of Units that the request may change. Frozen are the Units that a hold protects from it.
 	Selected map[string]bool
 	Frozen   []string
-	// MoveUnits makes every template of the request move the sources of its Units, as in releases up to a7ca6196.
+	// MoveUnits makes every template of the request, even an implied one, pin its Units to the request's commit. Releases up to
+	// a7ca6196 did that, so verifying their candidates needs it.
 	MoveUnits bool
 	// PromotedSources is set if proven promotions choose the Units' files. The commit of a template then changes no Unit.
 	PromotedSources bool
@@ -60,27 +60,32 @@ type Projection struct {
 	// Declarations are the Units of the projected Stacks, sorted by Stack and in the template's order.
 	Declarations []Declaration
 	stacks       []*projectedStack
-	files        map[string]File
-	given        map[string]bool // the roots that the request names, by kind and name
-	retained     map[string]bool // the Units of the projected Stacks that have no declaration
-	staysBound   map[string]bool // the retained Units whose declaration is the same as in the last projection
+	// files are the StackTemplates and projection contexts to write, by path.
+	files map[string]File
+	given map[string]bool // the roots that the request names, by kind and name
+	// retained holds the Units of the projected Stacks that keep their documents, and so have no declaration.
+	retained map[string]bool
+	// staysBound holds the retained Units that the new projection does not change. They get bound to it, so that they do not count
+	// as outdated.
+	staysBound map[string]bool
 	// affected are the Stacks that are expanded only because the request includes their template.
 	affected []string
 }
 
-// projectedStack is a Stack with a new structural projection. Its Units are bound once they are resolved.
+// A projectedStack is a Stack that has been expanded, but whose Units are not bound yet.
 type projectedStack struct {
 	resource *resource.Root
 	declared []stack.Unit
-	leftOver []string // the local names of Units that stay without being declared
-	file     string   // for messages
-	asked    bool     // the request names it
-	// movedFrom is the field of its authored document, or nil.
+	// leftOver are the local names of the Units that a rollback left in the Stack although it does not declare them.
+	leftOver []string
+	file     string // for messages
+	asked    bool   // the request names it
+	// movedFrom is spec.movedFrom of its authored document, or nil.
 	movedFrom *document.Node
 	// before is the current spec, or nil for a new Stack. template is set if the request changes the template.
 	before   *document.Node
 	template *projectedTemplate
-	bound    boundStack
+	cached   cachedStack
 }
 
 // A projector holds the working state of one call of Project.
@@ -92,14 +97,18 @@ type projector struct {
 	errs       []error
 	expansions []*expansion
 
-	contexts map[string]*boundContext // by digest
+	contexts map[string]*decodedContext // by digest
 }
 
-// Project expands the Stacks of a request, and all other live Stacks of its templates. It returns all errors, joined.
+// Project is the step before Build. It "projects" Stacks: it expands each Stack's template with the Stack's parameters into one
+// Declaration for each Unit. It covers the Stacks of the request, and the other desired Stacks that use a template of the request.
+// It returns all errors, joined.
+//
+// The result lacks only the Stacks' bindings, which Build adds once it has resolved the Units. Package stack explains the terms.
 func Project(in ProjectionInput) (*Projection, error) {
 	p := &projector{ProjectionInput: in, out: &Projection{files: map[string]File{}, given: map[string]bool{}, retained: map[string]bool{},
 		staysBound: map[string]bool{}},
-		templates: map[string]*projectedTemplate{}, contexts: map[string]*boundContext{}}
+		templates: map[string]*projectedTemplate{}, contexts: map[string]*decodedContext{}}
 	var err error
 	if p.roots, err = in.State.Roots.All(); err != nil {
 		return nil, err
@@ -140,54 +149,6 @@ func Project(in ProjectionInput) (*Projection, error) {
 	return p.out, nil
 }
 
-// chooseStacks adds an expansion for each Stack of the request, and then for each other desired Stack that the request affects.
-func (p *projector) chooseStacks() {
-	asked := map[string]*StackInput{}
-	for i := range p.Stacks {
-		s := &p.Stacks[i]
-		if other := asked[s.Name]; other != nil {
-			p.addError(fmt.Errorf("%s: the Stack %q is given twice; the other document is %s", s.File, s.Name, other.File))
-		}
-		asked[s.Name] = s
-		p.out.given["Stack "+s.Name] = true
-	}
-	affected := p.affectedStacks(asked)
-	for _, name := range slices.Sorted(maps.Keys(asked)) {
-		if p.roots["Stack "+name] == nil {
-			delete(affected, asked[name].Spec.Get("movedFrom").Str()) // it is renamed
-		}
-		p.expansions = append(p.expansions, p.expansionOfRequested(asked[name]))
-	}
-	for _, name := range slices.Sorted(maps.Keys(affected)) {
-		p.expansions = append(p.expansions, p.expansionOfDesired(affected[name]))
-		if !p.StacksOnly {
-			p.out.affected = append(p.out.affected, name)
-		}
-	}
-}
-
-// affectedStacks returns the desired Stacks, by name, that must be expanded again although the request does not name them.
-func (p *projector) affectedStacks(asked map[string]*StackInput) map[string]*observed.Root {
-	affected := map[string]*observed.Root{}
-	for key, root := range p.roots {
-		name, isStack := strings.CutPrefix(key, "Stack ")
-		if !isStack || root.Metadata.Deletion != nil || asked[name] != nil {
-			continue
-		}
-		if p.Partition != "" && root.Metadata.Partition() == p.Partition {
-			continue // it has left the partition and will be deleted
-		}
-		if p.StacksOnly && p.OnlyPartition != "" && root.Metadata.Partition() != p.OnlyPartition {
-			continue
-		}
-		template := p.templates[root.Spec.Path("templateRef", "name").Str()]
-		if p.StacksOnly || (template != nil && template.applied) {
-			affected[name] = root
-		}
-	}
-	return affected
-}
-
 // addError collects an error unless it is nil.
 func (p *projector) addError(err error) {
 	if err != nil {
@@ -195,104 +156,12 @@ func (p *projector) addError(err error) {
 	}
 }
 
-// JoinDistinct joins errors without duplicates. Every Stack of a template repeats the template's errors.
-func JoinDistinct(errs ...error) error {
-	var out []error
-	seen := map[string]bool{}
-	var add func(err error)
-	add = func(err error) {
-		if several, ok := err.(interface{ Unwrap() []error }); ok {
-			for _, one := range several.Unwrap() {
-				add(one)
-			}
-		} else if text := err.Error(); !seen[text] {
-			seen[text] = true
-			out = append(out, err)
-		}
-	}
-	for _, err := range errs {
-		if err != nil {
-			add(err)
-		}
-	}
-	return errors.Join(out...)
-}
-
-// metadata returns the metadata of a Stack or StackTemplate: the current one, or a new one with a new UID (docs/spec/stacks.md,
-// section 5). It refuses one that is being deleted or belongs to another partition.
-func (p *projector) metadata(file, kind, name, partition string) (resource.Metadata, error) {
-	errorAt := func(message, fix string) error {
-		return &document.Error{File: file, Pointer: "/metadata/name", Message: message, Fix: fix}
-	}
-	if root := p.roots[kind+" "+name]; root != nil {
-		m := root.Metadata
-		switch {
-		case m.Deletion != nil:
-			return m, errorAt(fmt.Sprintf("%s %q is being deleted", kind, name), p.finishFirst())
-		case partition == "" || m.Partition() == partition:
-			return m, nil
-		case m.Partition() != "":
-			return m, errorAt(fmt.Sprintf("%s %q belongs to partition %q, not %q", kind, name, m.Partition(), partition),
-				"apply it with its own partition, or delete it there first")
-		}
-		return m.WithLabel(resource.PartitionLabel, partition), nil
-	}
-	m := resource.Metadata{Name: name, UID: resource.RootUID(kind, name, p.SourceRevision, p.State.Desired.FinalizedRootUIDs(kind, name))}
-	if partition != "" {
-		m = m.WithLabel(resource.PartitionLabel, partition)
-	}
-	return m, nil
-}
-
-// finishFirst returns the remedy for the document of a root that is being deleted.
-func (p *projector) finishFirst() string {
-	return "remove its document; or finish the deletion with gitopsctr converge --environment " + p.Environment + " --authored=false, and then apply it again"
-}
-
 // rootPath returns the file of a Stack or StackTemplate in a format.
 func rootPath(collection, name string, f document.Format) string {
 	return collection + strings.TrimPrefix(resource.UnitPath(name, f), resource.UnitsPath)
 }
 
-// expansionOfRequested returns the expansion of a Stack of the request.
-func (p *projector) expansionOfRequested(in *StackInput) *expansion {
-	metadata, err := p.metadata(in.File, "Stack", in.Name, p.Partition)
-	if err != nil {
-		return &expansion{err: err}
-	}
-	name := in.Spec.Get("template").Str()
-	template, err := p.templateOf(name)
-	at := in.Spec.Get("template")
-	errorAt := func(message, fix string) *expansion {
-		return &expansion{err: &document.Error{File: in.File, Line: at.Line, Column: at.Column, Pointer: "/spec/template",
-			Message: message, Fix: fix}}
-	}
-	switch {
-	case err != nil:
-		return &expansion{err: err}
-	case template == nil:
-		return errorAt(fmt.Sprintf("the StackTemplate %q is neither desired nor among the documents", name),
-			"correct the name, or apply the template too: --file takes several paths")
-	case template.metadata.Deletion != nil:
-		return errorAt(fmt.Sprintf("the StackTemplate %q is being deleted", name), p.finishFirst())
-	case p.Partition != "" && !template.applied && template.metadata.Partition() == p.Partition:
-		return errorAt(fmt.Sprintf("the StackTemplate %q belongs to partition %q and is not among its documents, so that it would be deleted", name, p.Partition), "apply it too")
-	}
-	return &expansion{file: in.File, asked: true, metadata: metadata, template: template, spec: in.Spec, context: p.contextOf(in)}
-}
-
-// expansionOfDesired returns the expansion of a desired Stack that the request does not name, in its recorded context.
-func (p *projector) expansionOfDesired(root *observed.Root) *expansion {
-	t, err := p.templateOf(root.Spec.Path("templateRef", "name").Str())
-	if err == nil && t == nil {
-		err = &document.Error{File: root.Path, Pointer: "/spec/templateRef/name",
-			Message: "names a StackTemplate that is not on this ref", Fix: "apply the template again"}
-	}
-	return &expansion{file: root.Path, metadata: root.Metadata, template: t, spec: root.Spec, err: err,
-		context: root.Spec.Path("structuralProjection", "identity", "projectionContextDigest").Str()}
-}
-
-// project adds an expanded Stack to the projection.
+// project adds an expanded Stack to the Projection, with a Declaration for each of its Units that is not retained.
 func (p *projector) project(e *expansion) error {
 	file := e.file
 	template := e.template
@@ -326,10 +195,10 @@ func (p *projector) project(e *expansion) error {
 			continue
 		}
 		d := Declaration{File: template.content.File, Stored: template.stored, Unit: made.unit, Owner: owner, Node: made.node,
-			Environment: e.bound.environment, Imports: imports, Pinning: p.pinning(e, u),
-			FixedSource: u.OwnRevision || template.context.Get("repository").Str() != "."}
+			Environment: e.context.environment, Imports: imports, Pinning: p.pinning(e, u),
+			FixedSource: u.OwnRevision || template.sourceContext.Get("repository").Str() != "."}
 		if imports != nil || made.readsPromotion {
-			if d.Promotion, err = p.promotion(e.bound); err != nil {
+			if d.Promotion, err = p.promotion(e.context); err != nil {
 				return err
 			}
 		}
@@ -360,7 +229,7 @@ func (p *projector) changesTemplate(t *projectedTemplate) bool {
 	if old.Spec.Get("contentDigest").Str() != t.digest {
 		return true
 	}
-	return t.movesUnits && !document.Equal(orNull(old.Spec.Get("sourceContext")), t.context)
+	return t.movesUnits && !document.Equal(orNull(old.Spec.Get("sourceContext")), t.sourceContext)
 }
 
 // desiredSpec returns the spec to store for an expanded Stack. The binder fills in the active projection and the imports later.
@@ -407,4 +276,41 @@ func orNull(n *document.Node) *document.Node {
 		return document.NewNull()
 	}
 	return n
+}
+
+// projects reports whether a projection, which may be nil, includes a Stack.
+func (p *Projection) projects(owner *resource.OwnerReference) bool {
+	s := p.stack(owner.Name)
+	return s != nil && s.resource.Metadata.UID == owner.UID
+}
+
+// TemplateDependencies returns the dependsOn of the Unit templates by qualified names. The projection may be nil.
+func (p *Projection) TemplateDependencies() map[string][]string {
+	if p == nil {
+		return nil
+	}
+	dependencies := map[string][]string{}
+	for _, s := range p.stacks {
+		prefix := s.resource.Metadata.Name + "/"
+		for _, u := range s.declared {
+			for _, name := range u.DependsOn {
+				dependencies[prefix+u.Name] = append(dependencies[prefix+u.Name], prefix+name)
+			}
+		}
+	}
+	return dependencies
+}
+
+// stack returns the named Stack, or nil if the projection is nil or does not have it.
+func (p *Projection) stack(name string) *projectedStack {
+	if p == nil {
+		return nil
+	}
+	at, found := slices.BinarySearchFunc(p.stacks, name, func(s *projectedStack, name string) int { // they are sorted
+		return strings.Compare(s.resource.Metadata.Name, name)
+	})
+	if !found {
+		return nil
+	}
+	return p.stacks[at]
 }

@@ -11,7 +11,7 @@ import (
 )
 
 // A boundContext is a decoded projection context: the Environment and the promotion that a Stack is expanded with.
-type boundContext struct {
+type decodedContext struct {
 	configuration *resource.Environment
 	environment   *document.Node // serves fromEnvironment
 	recorded      *document.Node // the Promotion document, nil without one
@@ -19,7 +19,7 @@ type boundContext struct {
 }
 
 // context returns the projection context with a digest, from the request or else from the desired branch.
-func (p *projector) context(digest string) (*boundContext, error) {
+func (p *projector) context(digest string) (*decodedContext, error) {
 	if known := p.contexts[digest]; known != nil {
 		return known, nil
 	}
@@ -43,7 +43,7 @@ func (p *projector) context(digest string) (*boundContext, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", file, err)
 	}
-	p.contexts[digest] = &boundContext{configuration: environment, environment: environment.ReferenceValue(), recorded: c.Promotion}
+	p.contexts[digest] = &decodedContext{configuration: environment, environment: environment.ReferenceValue(), recorded: c.Promotion}
 	return p.contexts[digest], nil
 }
 
@@ -69,7 +69,7 @@ func (p *projector) contextOf(s *StackInput) string {
 }
 
 // promotion opens the promotion of a context, or returns nil.
-func (p *projector) promotion(c *boundContext) (_ *Promotion, err error) {
+func (p *projector) promotion(c *decodedContext) (_ *Promotion, err error) {
 	if c.promotion == nil && c.recorded != nil {
 		c.promotion, err = p.Promotion(c.recorded)
 	}

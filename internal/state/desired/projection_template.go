@@ -21,8 +21,8 @@ type TemplateInput struct {
 	Acquired *Acquisition
 	// Canonical is set if the template was given in desired form.
 	Canonical bool
-	// Implied is set if the request includes the template only through a Stack. It then joins no partition, and keeps its source context
-	// while its content and its Units' files are unchanged, so that nothing is redeployed.
+	// Implied is set if the request does not name the template, but has a Stack that uses it. Such a template joins no partition.
+	// It also keeps its source commit while its content and its Units' files are unchanged, so that nothing is redeployed.
 	Implied bool
 	stored  bool // the text is that on the desired branch; WithText sets it
 }
@@ -35,7 +35,8 @@ func (t TemplateInput) WithText(stored *observed.Root) TemplateInput {
 	return t
 }
 
-// AsWritten applies resource.AsWritten to the Units of a template. current is the desired template, or nil.
+// AsWritten returns a copy of a template in which numbers in text fields are the strings that the author wrote, such as "1.10"; see
+// resource.AsWritten. current is the desired template, or nil.
 func (t TemplateInput) AsWritten(current *observed.Root) TemplateInput {
 	var stored *document.Node
 	if current != nil {
@@ -65,16 +66,18 @@ type projectedTemplate struct {
 	content  *stack.Template
 	digest   string // of the content
 	metadata resource.Metadata
-	context  *document.Node // sourceContext, null without
-	applied  bool           // the request includes it
-	stored   bool           // its text is that on the desired branch
+	// sourceContext names the repository and the commit of its Units' files. It is null if they have none.
+	sourceContext *document.Node
+	applied       bool // the request includes it
+	stored        bool // its text is that on the desired branch
 	// movesUnits is set if the Units take the source commit even when their inputs are unchanged.
 	movesUnits bool
 	// acquisition is spec.acquisition of an applied template.
 	acquisition *document.Node
 }
 
-// registerTemplate registers a StackTemplate of the request (docs/spec/stacks.md, section 4.3).
+// registerTemplate decodes a StackTemplate of the request, chooses its partition and its source context, and adds it to
+// p.templates. It skips an implied template that belongs to another partition (docs/spec/stacks.md, section 4.3).
 func (p *projector) registerTemplate(in *TemplateInput) error {
 	if p.templates[in.Name] != nil {
 		return fmt.Errorf("%s: the StackTemplate %q is given twice", in.File, in.Name)
@@ -103,16 +106,16 @@ func (p *projector) registerTemplate(in *TemplateInput) error {
 		return err
 	}
 	t := &projectedTemplate{content: content, digest: content.ContentDigest(), metadata: metadata,
-		context: document.NewNull(), applied: true, stored: in.stored, movesUnits: !in.Implied || p.MoveUnits}
+		sourceContext: document.NewNull(), applied: true, stored: in.stored, movesUnits: !in.Implied || p.MoveUnits}
 	switch {
 	case in.Acquired != nil:
-		t.context = in.Acquired.Context
-	case !content.HasRepositorySource() && !p.overridesSource(in.Name):
+		t.sourceContext = in.Acquired.Context
+	case !content.HasRepositorySource() && !p.overridesSource(in.Name): // no Unit needs a source commit
 	case p.SourceRevision != "":
-		t.context = document.NewMap(document.NewField("repository", document.NewString(".")),
+		t.sourceContext = document.NewMap(document.NewField("repository", document.NewString(".")),
 			document.NewField("revision", document.NewString(p.SourceRevision)))
 	case current != nil && current.Spec.Get("contentDigest").Str() == t.digest:
-		t.context = current.Spec.Get("sourceContext")
+		t.sourceContext = current.Spec.Get("sourceContext")
 	default:
 		return &document.Error{File: in.File, Pointer: "/spec/unitTemplates",
 			Message: "a Unit takes files of the repository, but no source revision is given to pin them to",
@@ -138,7 +141,7 @@ func (p *projector) recordAcquisition(in *TemplateInput) error {
 		document.NewField("documentDigest", document.NewString(in.DocumentDigest)),
 		document.NewField("requestedSource", requested), document.NewField("resolvedSource", resolved))
 	if in.Implied && !resolved.Has("fromPromotion") {
-		return p.keepContext(t)
+		return p.keepSourceContext(t)
 	}
 	return nil
 }
@@ -163,7 +166,7 @@ func (p *projector) writeTemplate(in *TemplateInput) error {
 	doc.Spec.Add(
 		document.NewField("contentDigest", document.NewString(t.digest)),
 		document.NewField("acquisition", t.acquisition),
-		document.NewField("sourceContext", t.context))
+		document.NewField("sourceContext", t.sourceContext))
 	data, err := doc.Encode(p.Project.WriteFormat)
 	if err != nil {
 		return err
@@ -172,13 +175,15 @@ func (p *projector) writeTemplate(in *TemplateInput) error {
 	return nil
 }
 
-// keepContext keeps a template's source context if the new commit changes no source of the request's Units.
-func (p *projector) keepContext(template *projectedTemplate) error {
+// keepSourceContext gives a template back the source commit that it has on the desired branch, if the request's commit changes
+// neither the template nor the files of any requested Unit. Otherwise every unrelated commit would change all Stacks of the
+// template.
+func (p *projector) keepSourceContext(template *projectedTemplate) error {
 	current := p.roots["StackTemplate "+template.content.Name]
 	if current == nil || !template.sameApartFromCommit(current) {
 		return nil
 	}
-	from, to := current.Spec.Path("sourceContext", "revision").Str(), template.context.Get("revision").Str()
+	from, to := current.Spec.Path("sourceContext", "revision").Str(), template.sourceContext.Get("revision").Str()
 	if from == to {
 		return nil
 	}
@@ -213,7 +218,7 @@ func (p *projector) keepContext(template *projectedTemplate) error {
 			}
 		}
 	}
-	template.context = current.Spec.Get("sourceContext")
+	template.sourceContext = current.Spec.Get("sourceContext")
 	if template.acquisition.Path("resolvedSource", "fromGit") != nil { // both must name the same commit
 		template.acquisition = current.Spec.Get("acquisition")
 	}
@@ -226,10 +231,10 @@ func (t *projectedTemplate) sameApartFromCommit(current *observed.Root) bool {
 	if current.Spec.Get("contentDigest").Str() != t.digest {
 		return false
 	}
-	if current.Spec.Get("sourceContext").IsNull() || t.context.IsNull() {
+	if current.Spec.Get("sourceContext").IsNull() || t.sourceContext.IsNull() {
 		return false
 	}
-	sameRepository := current.Spec.Path("sourceContext", "repository").Str() == t.context.Get("repository").Str()
+	sameRepository := current.Spec.Path("sourceContext", "repository").Str() == t.sourceContext.Get("repository").Str()
 	return sameRepository && document.Equal(current.Spec.Path("acquisition", "requestedSource"), t.acquisition.Get("requestedSource"))
 }
 
@@ -259,7 +264,7 @@ func (p *projector) templateOf(name string) (*projectedTemplate, error) {
 		return nil, err
 	}
 	t := &projectedTemplate{content: content, digest: content.ContentDigest(), metadata: root.Metadata,
-		context: root.Spec.Get("sourceContext"), stored: true}
+		sourceContext: root.Spec.Get("sourceContext"), stored: true}
 	p.templates[name] = t
 	return t, nil
 }

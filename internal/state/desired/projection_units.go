@@ -9,6 +9,10 @@ import (
 
 // All Stacks of a template are expanded from the same text and source commit. This file decides which of their Units a request
 // changes, so that they can still be released independently (docs/spec/stacks.md, section 7.7).
+//
+// For example, the Stacks shop and blog share a template, and a request names only shop. The template moves to the request's commit,
+// so both Stacks are expanded again. If that commit changes files of blog's Units, those Units are "retained": they keep their
+// documents, and their bindings still name the older projection, until a request includes them.
 
 // A Pinning says when a Stack's Unit moves to the source revision of its declaration. A changed input hash always moves it.
 type Pinning uint8
@@ -19,7 +23,7 @@ const (
 	MoveAlways Pinning = iota
 	// MoveIfChanged treats the Unit as a direct one: it moves if its external inputs changed or its revision is lost.
 	MoveIfChanged
-	// MoveIfRehashed is for a Unit whose source an earlier request has compared already.
+	// MoveIfRehashed moves the Unit only with a new input hash. It is for a Unit outside the request whose binding is current.
 	MoveIfRehashed
 )
 
@@ -51,15 +55,19 @@ func (p *projector) pinning(e *expansion, u stack.Unit) Pinning {
 	case stack.IsBound(e.before, u.Name):
 		return MoveIfRehashed
 	}
-	return MoveAlways // it completes a change for which it waited
+	return MoveAlways // it has been waiting since an earlier request, and now gets that request's change
 }
 
 // retained returns the local names of the Units that get no declaration. They keep their documents, as direct Units outside the
-// request do, until a request includes them.
+// request do, until a request includes them. Only existing Units outside the request are retained, in these cases:
+//   - The Unit is frozen, or was left at an older projection before.
+//   - The new projection changes the Unit, and the request has a selection or changes the files of such a Unit in this Stack.
+//
+// So if an edit of the template changes only specs, a request without a selection applies it to all Stacks.
 func (p *projector) retained(e *expansion) (map[string]bool, error) {
 	retained := map[string]bool{}
 	var changed []string
-	filesChanged := false
+	anyFilesChanged := false
 	for i, u := range e.units {
 		name := e.metadata.Name + "/" + u.Name
 		if p.State.Unit(name) == nil || e.authored[i].err != nil || p.requests(e, name) {
@@ -70,7 +78,7 @@ func (p *projector) retained(e *expansion) (map[string]bool, error) {
 		from, to := previousSpec.Path("source", "revision").Str(), u.Spec.Path("source", "revision").Str()
 		otherCommit := from != to && from != "" && to != ""
 		followsTemplate := otherCommit && !u.OwnRevision
-		if followsTemplate {
+		if followsTemplate { // the template's new commit alone is no change of the spec
 			previousSpec = previousSpec.WithAt("/source/revision", document.NewString(to))
 		}
 		if (outdated && p.staysOutdated(e, name)) || slices.Contains(p.Frozen, name) {
@@ -79,19 +87,19 @@ func (p *projector) retained(e *expansion) (map[string]bool, error) {
 			p.out.staysBound[name] = mayStayBound && document.Equal(previousSpec, u.Spec)
 			continue
 		}
-		moved := false
+		filesChanged := false
 		if followsTemplate && !p.PromotedSources {
 			var err error
-			if moved, err = p.SourceChanged(&Declaration{File: e.template.content.File, Unit: e.authored[i].unit}, from, to); err != nil {
+			if filesChanged, err = p.SourceChanged(&Declaration{File: e.template.content.File, Unit: e.authored[i].unit}, from, to); err != nil {
 				return nil, err
 			}
 		}
-		if moved || !document.Equal(previousSpec, u.Spec) {
+		if filesChanged || !document.Equal(previousSpec, u.Spec) {
 			changed = append(changed, u.Name)
-			filesChanged = filesChanged || moved
+			anyFilesChanged = anyFilesChanged || filesChanged
 		}
 	}
-	if p.Selected != nil || filesChanged { // otherwise the Stack follows the new text of its template
+	if p.Selected != nil || anyFilesChanged {
 		for _, name := range changed {
 			retained[name] = true
 		}
@@ -99,8 +107,9 @@ func (p *projector) retained(e *expansion) (map[string]bool, error) {
 	return retained, nil
 }
 
-// staysOutdated reports whether a Unit outside the request that is bound to an older projection keeps its document. In a request
-// without a selection, a Unit that waits, or whose Stack is not active, is resolved instead.
+// staysOutdated reports whether a Unit outside the request that is bound to an older projection keeps its document. With a
+// selection it always does. Without one, it does only if it was left out on purpose. If it waits for evidence, or its whole Stack
+// is still at an older projection, its change is unfinished and it is resolved.
 func (p *projector) staysOutdated(e *expansion, unit string) bool {
 	if p.Selected != nil {
 		return true

@@ -7,7 +7,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// Proposed returns the Candidate for an existing commit. It has no declarations. causes describes the change of one Unit.
+// Proposed describes an existing commit, next, as a Candidate on top of current, so that a proposed change can be planned without
+// its documents. The decisions have no declarations. causes returns the Decision.Causes of a changed Unit.
 func Proposed(current, next *observed.State, causes func(now, next *resource.Unit) []string) *Candidate {
 	c := &Candidate{Files: map[string]File{}, Blocks: next.Blocks, current: current.Desired.Tree}
 	for _, f := range next.Desired.Tree.Files("") {

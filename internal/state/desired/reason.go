@@ -9,8 +9,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
-// reason returns the reason to store for a waiting Unit. The stored wording is kept while the cause is the same, so that the Python
-// implementation and this one do not keep rewriting it (docs/spec/apply-references.md, section 6).
+// reason returns the reason to store for a waiting Unit (docs/spec/apply-references.md, section 6). If the stored reason already
+// describes the same wait, it is kept. The Python implementation words reasons differently, and the two would otherwise keep
+// committing rewordings.
 func (r *resolver) reason(in *unitInput) string {
 	if in.refused != nil {
 		return in.refusedReason
@@ -23,7 +24,8 @@ func (r *resolver) reason(in *unitInput) string {
 	return first.Error()
 }
 
-// describesWait reports whether a stored reason, in any implementation's wording, describes this wait.
+// describesWait reports whether a stored reason describes this wait. It has to look for words, because the desired branch stores
+// only the text, which the Python implementation or an earlier release may have written.
 func describesWait(stored string, wait *expression.Unavailable) bool {
 	if strings.HasPrefix(stored, string(expression.NotDeployed)) {
 		return stored == wait.Error()

@@ -7,7 +7,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/references"
 )
 
-// record adds the reference record of a resolved Unit to its outcome.
+// record adds a resolved Unit's reference record to its outcome. The record lists the fields that were read from other Units; see
+// package references.
 func (r *resolver) record(in *unitInput) error {
 	spec := in.out.unit.Spec
 	path := references.Path(in.name)

@@ -5,14 +5,16 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// A Unit is blocked while its name is taken by an opaque cleanup root, a Unit of another kind or a marked Unit
-// (docs/spec/apply-references.md, section 4). The replacement is validated in full before the old Unit is marked, so that nothing is
-// destroyed for a replacement that cannot be created.
+// A declared Unit is "blocked" while another resource has its name (docs/spec/apply-references.md, section 4): a Unit of another kind,
+// a Unit that is marked for deletion, or an opaque cleanup root (the stored remains of a Unit whose document could not be read).
+//
+// For example, if db changes from Terraform to Command, one build marks the old db for deletion, and a build after the teardown
+// writes the new one. The new Unit is validated in full before the old one is marked, so that nothing is destroyed for a replacement
+// that cannot be created.
 
 // checkBlocked records why a Unit is blocked. A marked Unit of the same kind is an error, unless the caller finishes deletions.
 func (r *resolver) checkBlocked(in *unitInput, current *observed.Unit) error {
@@ -31,22 +33,26 @@ func (r *resolver) checkBlocked(in *unitInput, current *observed.Unit) error {
 	return nil
 }
 
-// returnsToStack reports whether the desired Stack already declares its marked Unit again.
+// returnsToStack reports whether an earlier request has already declared a Stack's marked Unit again. settle stores a reason for
+// such a Unit.
 func (r *resolver) returnsToStack(in *unitInput) bool {
 	return in.doc.Owner != nil && r.State.Blocks[in.name] != ""
 }
 
-// kindChange returns the reason to store for a change of kind. During the deletion a stored reason is kept, unless it is about
-// evidence.
+// kindChange returns the reason to store for a Unit that changes its kind. Once the old Unit is marked, a stored reason is kept,
+// unless it describes a wait for evidence and so is out of date.
 func (r *resolver) kindChange(in *unitInput, current *observed.Unit) string {
-	if stored := r.State.Blocks[in.name]; stored != "" && current.Metadata.Deletion != nil {
-		words := strings.ToLower(stored)
-		if !slices.ContainsFunc([]string{"receipt", "artifact", "promotion"},
-			func(word string) bool { return strings.Contains(words, word) }) {
-			return stored
-		}
+	stored := r.State.Blocks[in.name]
+	if stored != "" && current.Metadata.Deletion != nil && !mentionsEvidence(stored) {
+		return stored
 	}
 	return fmt.Sprintf("kind changes from %s to %s: the old Unit is deleted first", current.Kind, in.doc.Kind())
+}
+
+// mentionsEvidence reports whether a stored reason is about a wait for evidence. Like describesWait, it has only the text.
+func mentionsEvidence(stored string) bool {
+	words := strings.ToLower(stored)
+	return strings.Contains(words, "receipt") || strings.Contains(words, "artifact") || strings.Contains(words, "promotion")
 }
 
 // checkCreatable checks that a new Unit can be rendered and, for a replacement, that it is in the partition and can run.
@@ -77,13 +83,21 @@ func (r *resolver) resolvable(in *unitInput, visiting map[string]bool) bool {
 	}
 	visiting[in.name] = true
 	defer delete(visiting, in.name)
-	return !slices.ContainsFunc(slices.Concat(in.waits, in.laterWaits), func(w *expression.Unavailable) bool {
-		if producer := r.inputs[w.Producer]; producer != nil {
-			return !r.resolvable(producer, visiting)
+	for _, w := range slices.Concat(in.waits, in.laterWaits) {
+		if !r.canProduce(w.Producer, visiting) {
+			return false
 		}
-		current := r.State.Unit(w.Producer)
-		return current == nil || current.Metadata.Deletion != nil
-	})
+	}
+	return true
+}
+
+// canProduce reports whether a producer is declared and resolvable, or else is desired and not being deleted.
+func (r *resolver) canProduce(name string, visiting map[string]bool) bool {
+	if declared := r.inputs[name]; declared != nil {
+		return r.resolvable(declared, visiting)
+	}
+	current := r.State.Unit(name)
+	return current != nil && current.Metadata.Deletion == nil
 }
 
 // staysReason returns the reason to store for a change of kind whose replacement cannot be resolved.

@@ -10,11 +10,16 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/references"
 )
 
-// resolveFrozen writes the document of a frozen Unit. Two kinds of references get new values: those to restored producers that
-// have run, and those in Input.Follows. Everything else stays unchanged.
+// resolveFrozen writes the document of a Unit in Input.Frozen. It starts from the current document, not from the declaration, and
+// replaces only two kinds of values:
+//   - Values from a producer that a rollback restored too, once the producer has run again. For example, a rolled-back app must get
+//     the address that its rolled-back database has now.
+//   - Values of the references in Input.Follows.
 func (r *resolver) resolveFrozen(ctx context.Context, in *unitInput, current *observed.Unit) error {
 	in.source = current.Source()
-	in.references = references.Read(r.State.Desired.Tree, in.name, current.Spec) // a derived record must not be stored
+	// Only the stored record is used here, because in.references is stored again. References that were derived for a Unit without a
+	// record must not be.
+	in.references = references.Read(r.State.Desired.Tree, in.name, current.Spec)
 	spec := current.Spec
 	fingerprints := current.ResolvedInputs()
 	for _, outdated := range r.State.OutdatedInputs(in.name, observed.ResolveAgain) {
@@ -42,9 +47,9 @@ func (r *resolver) resolveFrozen(ctx context.Context, in *unitInput, current *ob
 	return r.complete(ctx, in, spec, fingerprints)
 }
 
-// follow returns a frozen Unit's spec and fingerprints with the current values of its references in Input.Follows. If one value
-// is unavailable, it changes nothing. The Unit then waits only in a plan, because a stored wait would look like a pending
-// change.
+// follow returns a frozen Unit's spec and input fingerprints with the current values of its references in Input.Follows. If one
+// value is unavailable, it returns both unchanged. The Unit then waits only in a plan: in an apply the wait would be stored, and
+// later runs would take it for an unfinished change of the Unit.
 func (r *resolver) follow(in *unitInput, spec, fingerprints *document.Node) (_, _ *document.Node) {
 	lookup := r.lookup(in)
 	if r.Predictions.Assumed != nil {

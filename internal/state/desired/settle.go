@@ -3,21 +3,21 @@ package desired
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// settle records the decision for one Unit. A waiting Unit keeps its previous document (docs/spec/apply-references.md, section 6).
+// settle completes the outcome of one Unit, after all due Units have been resolved. It chooses the Disposition and the reason to
+// store. A waiting Unit keeps its current document (docs/spec/apply-references.md, section 6).
 func (r *resolver) settle(in *unitInput) error {
 	current := r.State.Unit(in.name)
 	for _, w := range slices.Concat(in.waits, in.laterWaits, in.assumed) {
 		w.Hint = r.hint(in, w)
 	}
-	decision := Decision{Unit: in.name, Declaration: in.doc, Source: in.source, Waits: in.waits, Fallbacks: in.fallbacks, Causes: in.causes,
-		Next: in.laterSpec, Err: in.refused, Assumed: in.assumed, Draft: in.draft}
+	decision := Decision{Unit: in.name, Declaration: in.doc, Source: in.source, Waits: in.waits, Fallbacks: in.fallbacks,
+		Causes: in.causes.texts(), Next: in.laterSpec, Err: in.refused, Assumed: in.assumed, Draft: in.draft}
 	storeReason := true
 	switch {
 	case in.blocked != "":
@@ -25,7 +25,8 @@ func (r *resolver) settle(in *unitInput) error {
 			return err
 		}
 		if current != nil && r.awaitsDeletion(in, current) {
-			// The deletion mark explains the wait, but only a stored reason makes a run without documents complete a Stack.
+			// The deletion mark already explains the wait, so a reason is stored only for a change of kind and for a Stack's Unit.
+			// A later run without documents needs that reason to know that it must recreate the Stack's Unit.
 			storeReason = current.Kind != in.doc.Kind() || in.doc.Owner != nil
 		}
 	case len(in.waits) == 0 && in.refused == nil:
@@ -108,35 +109,4 @@ func (o *outcome) markDeleted(u *observed.Unit) error {
 	}
 	o.put(u.Path, newFile(data))
 	return nil
-}
-
-// causes appends to found a description of each difference between the current document and the new spec
-// (docs/spec/inspection.md, section 6).
-func causes(found []string, current *observed.Unit, spec *document.Node) []string {
-	if current == nil {
-		return append(found, "new Unit")
-	}
-	if changed := document.ChangedKeys(current.Spec.Path("resolvedInputs", "receipts"), spec.Path("resolvedInputs", "receipts")); len(changed) > 0 {
-		found = append(found, "upstream observations changed: "+strings.Join(changed, ", "))
-	}
-	if changed := document.ChangedKeys(current.Spec.Path("resolvedInputs", "artifacts"),
-		spec.Path("resolvedInputs", "artifacts")); len(changed) > 0 {
-		found = append(found, "upstream artifacts changed: "+strings.Join(changed, ", "))
-	}
-	if !document.Equal(withoutInputs(current.Spec), withoutInputs(spec)) {
-		if document.Equal(current.ResolvedInputs(), spec.Get("resolvedInputs")) {
-			// The author changed the spec. That changes the input hash even if no file changed.
-			found = slices.DeleteFunc(found, func(cause string) bool { return cause == "source inputs changed" })
-		}
-		found = append(found, "unit specification changed")
-	}
-	if len(found) == 0 {
-		found = append(found, "desired unit content changed")
-	}
-	return found
-}
-
-// withoutInputs returns a spec without its source and input fingerprints.
-func withoutInputs(spec *document.Node) *document.Node {
-	return spec.Without("source").Without("resolvedInputs")
 }

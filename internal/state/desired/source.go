@@ -30,7 +30,10 @@ type Source struct {
 	ExternalInputs func(ctx context.Context, d *Declaration, revision string) ([]string, error)
 }
 
-// pin computes the input hash and chooses the pinned revision (docs/spec/apply-references.md, section 3.4).
+// pin sets in.source: it computes the input hash and chooses the source revision (docs/spec/apply-references.md, section 3.4).
+//
+// A new revision changes the document and so redeploys the Unit. A Unit with an unchanged input hash therefore keeps its current
+// revision, unless its Pinning moves it, that revision is no longer usable, or its external inputs have changed.
 func (s *Source) pin(ctx context.Context, in *unitInput, current *observed.Unit) error {
 	authored := in.doc.Unit.Source()
 	if authored == nil {
@@ -55,14 +58,14 @@ func (s *Source) pin(ctx context.Context, in *unitInput, current *observed.Unit)
 	}
 	prior := current.Source()
 	if prior.InputHash != hash {
-		in.causes = append(in.causes, "source inputs changed")
+		in.causes.inputsChanged = true
 		return nil
 	}
 	switch pinned := authored.Revision != ""; {
 	case prior.Revision == revision:
 		return nil
 	case pinned && in.doc.Pinning == MoveAlways:
-		in.causes = append(in.causes, "source revision refreshed")
+		in.causes.add("source revision refreshed")
 		return nil
 	case pinned && in.doc.Pinning == MoveIfRehashed:
 		in.source.Revision = prior.Revision
@@ -75,8 +78,9 @@ func (s *Source) pin(ctx context.Context, in *unitInput, current *observed.Unit)
 	if usable {
 		return s.keepRevision(ctx, in, prior.Revision)
 	}
-	in.revisionLost = in.doc.SourceRevision() == "" // the policy for lost revisions does not cover a commit that a Stack or a promotion chose
-	in.causes = append(in.causes, "source revision refreshed")
+	// The Project's policy for lost revisions does not cover a commit that a Stack or a promotion chose.
+	in.revisionLost = in.doc.SourceRevision() == ""
+	in.causes.add("source revision refreshed")
 	return nil
 }
 
@@ -95,7 +99,7 @@ func (s *Source) keepRevision(ctx context.Context, in *unitInput, revision strin
 		return nil
 	}
 	for _, part := range changed {
-		in.causes = append(in.causes, part+" changed")
+		in.causes.add(part + " changed")
 	}
 	return nil
 }

@@ -86,43 +86,6 @@ func deletionReason(in *Input, u *observed.Unit, pruned map[string]bool) string 
 	return ""
 }
 
-// projects reports whether a projection, which may be nil, includes a Stack.
-func (p *Projection) projects(owner *resource.OwnerReference) bool {
-	s := p.stack(owner.Name)
-	return s != nil && s.resource.Metadata.UID == owner.UID
-}
-
-// TemplateDependencies returns the dependsOn of the Unit templates by qualified names. The projection may be nil.
-func (p *Projection) TemplateDependencies() map[string][]string {
-	if p == nil {
-		return nil
-	}
-	dependencies := map[string][]string{}
-	for _, s := range p.stacks {
-		prefix := s.resource.Metadata.Name + "/"
-		for _, u := range s.declared {
-			for _, name := range u.DependsOn {
-				dependencies[prefix+u.Name] = append(dependencies[prefix+u.Name], prefix+name)
-			}
-		}
-	}
-	return dependencies
-}
-
-// stack returns the named Stack, or nil if the projection is nil or does not have it.
-func (p *Projection) stack(name string) *projectedStack {
-	if p == nil {
-		return nil
-	}
-	at, found := slices.BinarySearchFunc(p.stacks, name, func(s *projectedStack, name string) int { // they are sorted
-		return strings.Compare(s.resource.Metadata.Name, name)
-	})
-	if !found {
-		return nil
-	}
-	return p.stacks[at]
-}
-
 // pruneRoots marks the partition's Stacks and StackTemplates that have no document, and returns them by kind and name
 // (docs/spec/stacks.md, section 10).
 func pruneRoots(in *Input, c *Candidate) (map[string]bool, error) {

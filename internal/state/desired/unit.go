@@ -12,7 +12,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// unitInput is the working state of one document during a build.
+// A unitInput is the working state of one declaration during a build. resolve fills it in, and settle turns it into the outcome.
 type unitInput struct {
 	doc          *Declaration
 	name         string
@@ -23,7 +23,7 @@ type unitInput struct {
 	waits        []*expression.Unavailable
 	// references are those that supply its values, in document order.
 	references []*expression.Reference
-	// blocked is the reason why another resource of this name must be deleted first.
+	// blocked is set if another resource of this name must be deleted first, and says why; see replace.go.
 	blocked string
 	// laterWaits are the waits that a blocked Unit will have once it is unblocked.
 	laterWaits []*expression.Unavailable
@@ -32,7 +32,7 @@ type unitInput struct {
 	assumed   []*expression.Unavailable
 	draft     *document.Node
 	fallbacks []*expression.Reference
-	causes    []string
+	causes    causes
 	// refused is the error for a value that cannot be stored or a failed rendering; it becomes Decision.Err. refusedReason is the reason
 	// to store for it.
 	refused       error
@@ -56,7 +56,8 @@ const (
 	settled // its outcome is complete
 )
 
-// prepare checks that a new Unit can be created, and resolves its source (docs/spec/apply-references.md, section 4).
+// prepare does the steps before a Unit's references are resolved. It checks that a new or replacing Unit can be created, pins the
+// source, and applies the Project's policy if the old source revision is lost (docs/spec/apply-references.md, section 4).
 func (r *resolver) prepare(ctx context.Context, in *unitInput, current *observed.Unit) error {
 	if in.blocked != "" || current == nil {
 		if err := r.checkCreatable(in, current); err != nil {
@@ -84,8 +85,8 @@ func (r *resolver) prepare(ctx context.Context, in *unitInput, current *observed
 	return nil
 }
 
-// producer returns the document and blob ID that a Unit has in the candidate, or false if it has none. It resolves a declared
-// Unit on demand. The Units of a cycle get false, and so wait.
+// producer returns the document and blob ID that a Unit has in the candidate, or false if it has none. It resolves a declared Unit
+// on demand. In a dependency cycle it finds a Unit that is still being resolved and returns false, so the Units of the cycle wait.
 func (r *resolver) producer(ctx context.Context, name string) (*resource.Unit, string, bool) {
 	in := r.inputs[name]
 	if in == nil {
@@ -162,7 +163,7 @@ func (r *resolver) fill(ctx context.Context, in *unitInput, lookup expression.Lo
 		result, err := expression.Resolve(template.Pointer, in.name, template.Node, lookup, r.Dry)
 		if err != nil {
 			if len(in.waits) > 0 {
-				break
+				break // the Unit waits anyway, so the error is left for a later build
 			}
 			return in.locate(err)
 		}
@@ -235,7 +236,7 @@ func (r *resolver) write(in *unitInput, spec *document.Node) error {
 	}
 	in.out.put(path, newFile(data))
 	in.out.unit = &candidateUnit{Unit: u, blob: in.out.files[path].Blob}
-	in.causes = causes(in.causes, current, spec)
+	in.causes.addSpecChanges(current, spec)
 	return nil
 }
 
