@@ -108,8 +108,8 @@ func (b *binder) bindStack(s *projectedStack) error {
 	return nil
 }
 
-// bindUnits binds each Unit of a Stack and writes the Stack. A resolved Unit gets a new binding. A Unit that waits or is outside
-// the request keeps its previous one. A new Unit is omitted while one of its dependencies has no binding.
+// bindUnits binds each Unit of a Stack and writes the Stack. A resolved Unit gets a new binding. A Unit that waits or is outside the
+// request keeps its previous one. A new Unit is omitted while one of its dependencies has no binding.
 func (b *binder) bindUnits(s *projectedStack) error {
 	name := s.resource.Metadata.Name
 	structural := s.resource.Spec.Get("structuralProjection")

@@ -18,10 +18,9 @@ type expansion struct {
 	template      *projectedTemplate
 	spec          *document.Node
 	contextDigest string // the digest of its projection context
-	// context is the projection context with that digest.
-	context *decodedContext
-	before  *document.Node // the current spec, nil for a new Stack
-	current *document.Node // the current spec of this Stack, or of the Stack that it is renamed from
+	context       *decodedContext
+	before        *document.Node // the current spec, nil for a new Stack
+	current       *document.Node // the current spec of this Stack, or of the Stack that it is renamed from
 
 	units      []stack.Unit
 	authored   []expandedUnit // the authored form of each of units

@@ -10,7 +10,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/project/stack"
 )
 
-// A boundContext is a decoded projection context: the Environment and the promotion that a Stack is expanded with.
+// A decodedContext is a projection context (see stack.Context): the Environment and the promotion that a Stack is expanded with.
 type decodedContext struct {
 	configuration *resource.Environment
 	environment   *document.Node // serves fromEnvironment

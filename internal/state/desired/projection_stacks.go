@@ -83,7 +83,8 @@ func (p *projector) expansionOfRequested(in *StackInput) *expansion {
 	case template.metadata.Deletion != nil:
 		return errorAt(fmt.Sprintf("the StackTemplate %q is being deleted", name), p.finishFirst())
 	case p.Partition != "" && !template.applied && template.metadata.Partition() == p.Partition:
-		return errorAt(fmt.Sprintf("the StackTemplate %q belongs to partition %q and is not among its documents, so that it would be deleted", name, p.Partition), "apply it too")
+		return errorAt(fmt.Sprintf("the StackTemplate %q belongs to partition %q and is not among its documents, so that it would be deleted",
+			name, p.Partition), "apply it too")
 	}
 	return &expansion{file: in.File, asked: true, metadata: metadata, template: template, spec: in.Spec, contextDigest: p.contextOf(in)}
 }
@@ -127,5 +128,6 @@ func (p *projector) metadata(file, kind, name, partition string) (resource.Metad
 
 // finishFirst returns the remedy for the document of a root that is being deleted.
 func (p *projector) finishFirst() string {
-	return "remove its document; or finish the deletion with gitopsctr converge --environment " + p.Environment + " --authored=false, and then apply it again"
+	return "remove its document; or finish the deletion with gitopsctr converge --environment " + p.Environment +
+		" --authored=false, and then apply it again"
 }

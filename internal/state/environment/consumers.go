@@ -30,8 +30,9 @@ func (r *Repository) readConsumers(ctx context.Context, s *Scope, state *observe
 	return err
 }
 
-// ExternalConsumers returns the current consumers in other environments, sorted, by the name of their producer. A Unit remains a
-// consumer until it is destroyed, or has deployed a document without the reference.
+// ExternalConsumers returns the Units of other environments that read this one's Units, sorted, by the name of their producer. It
+// looks at their Receipts as well as their desired documents: a Unit remains a consumer until it is destroyed, or has deployed a
+// document without the reference.
 func (r *Repository) ExternalConsumers(ctx context.Context, s *Scope) (map[string][]string, error) {
 	others, err := r.otherEnvironments(ctx, s)
 	if err != nil {
@@ -54,7 +55,7 @@ func (r *Repository) ExternalConsumers(ctx context.Context, s *Scope) (map[strin
 				return nil, fmt.Errorf("look for consumers in environment %s: %w", name, err)
 			}
 			for _, read := range reads {
-				// An orphaned Unit may leave its Receipt behind.
+				// A Receipt counts only while its Unit is desired: a Unit that was removed without a teardown may leave one behind.
 				if from, producer := resource.SplitExternal(read.Producer); from == s.Environment && HasUnit(documents, read.Consumer) {
 					consumers[producer] = append(consumers[producer], resource.ExternalName(name, read.Consumer))
 				}
@@ -68,8 +69,8 @@ func (r *Repository) ExternalConsumers(ctx context.Context, s *Scope) (map[strin
 	return consumers, nil
 }
 
-// otherEnvironments returns the branches of the Project's other environments. It includes those with default branches whose
-// document is invalid, removed or not checked out, because their Units are still deployed.
+// otherEnvironments returns the branches of the Project's other environments. An environment whose document is invalid, removed or
+// not checked out may still have deployed Units, so it is included with the Project's default branch names.
 func (r *Repository) otherEnvironments(ctx context.Context, s *Scope) (map[string]resource.Refs, error) {
 	names, err := Names(cmp.Or(s.Project.tree, r.Work), s.Project)
 	if err != nil {

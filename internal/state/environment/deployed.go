@@ -31,7 +31,7 @@ func (r *Repository) Deployed(ctx context.Context, s *Scope, environment, name s
 	}
 	documents := orEmpty(heads[refs.Desired])
 	evidence := orEmpty(heads[refs.Observed])
-	if !HasUnit(documents, name) { // an orphaned Unit may leave its Receipt behind
+	if !HasUnit(documents, name) { // a Unit that was removed without a teardown may leave its Receipt behind
 		return nil, nil
 	}
 	receipt, err := ReceiptIn(evidence, name)

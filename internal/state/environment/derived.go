@@ -18,8 +18,12 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/references"
 )
 
-// ExactReferences derives the references of a restored Unit that has no reference record. It returns nil unless the Unit's
-// authored document is known for certain, from its Stack's binding or its input hash.
+// A Unit that a rollback restored must take the new values of its restored producers. Its reference record says which fields those are
+// (see package references), but older releases wrote no records. This file derives one by finding the Unit's authored document.
+
+// ExactReferences derives the references of a Unit of the state that a rollback restores. It returns nil unless the Unit's authored
+// document is known for certain: a Stack's Unit must be bound to the Stack's current projection, and a direct Unit must have a
+// source, whose commit has the document.
 func (v *View) ExactReferences(ctx context.Context, restored *observed.State, u *observed.Unit) references.Record {
 	certain := u.Source() != nil
 	if u.Metadata.Owner != nil {
@@ -98,7 +102,9 @@ func filesFor(tree *authored.Tree, commit *gitstate.Snapshot, environment, unit 
 	}
 	for _, f := range commit.Files("") {
 		dir := path.Dir(f.Path)
-		if _, isDocument := authored.Stem(f.Path); isDocument && (dir == own || dir != authored.UnitsOf(p.EnvironmentsPath, path.Base(path.Dir(dir)))) {
+		isUnitDirectory := dir == authored.UnitsOf(p.EnvironmentsPath, path.Base(path.Dir(dir)))
+		ofOtherEnvironment := isUnitDirectory && dir != own
+		if authored.IsDocument(f.Path) && !ofOtherEnvironment {
 			files = append(files, f.Path)
 		}
 	}
@@ -124,8 +130,10 @@ var sourceTrailer = regexp.MustCompile(`(?m)^Source-Revision: ([0-9a-f]{40})$`)
 // maxTrailerSearch limits the desired commits that are searched for applied source commits.
 const maxTrailerSearch = 20
 
-// authoringCommits returns the source commits that may have the document of a direct Unit. The input hash covers the document, so
-// the Unit's own source revision is exact. Without a source, they are the commits that the state was built from.
+// authoringCommits returns the source commits that may have the document of a direct Unit. A Unit with a source has it in its own
+// source revision, because any edit of the document changes the input hash and so the revision. For other Units it guesses: the
+// commits in the Source-Revision trailers of recent desired commits, the commit of the promotion, and the source revisions of the
+// other Units.
 func (r *Repository) authoringCommits(ctx context.Context, state *observed.State, u *observed.Unit) (commits []string) {
 	if source := u.Source(); source != nil {
 		return []string{source.Revision}

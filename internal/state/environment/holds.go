@@ -34,7 +34,8 @@ func (v *View) FetchHolds(ctx context.Context) error {
 	return v.CheckInputs(ctx)
 }
 
-// StoreImpliedHolds writes implied holds to the hold branch, because the next apply would hide the rollbacks that imply them.
+// StoreImpliedHolds writes implied holds to the hold branch, if that does not exist yet. They are found only in the rollback
+// commits since the last apply (see holds.Implied), so they would be lost with the next one.
 func (v *View) StoreImpliedHolds(ctx context.Context) error {
 	if len(v.Holds) == 0 || v.HoldRevision != "" {
 		return nil

@@ -12,8 +12,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
-// CheckLost returns an error if the desired branch was deleted while the observed branch still refers to it. It is for callers
-// that read no View. heads holds the branches that they have read.
+// CheckLost returns an error if the desired branch was deleted while the observed branch still refers to it. Reading a View
+// includes this check, so it is for callers that read branches themselves. heads holds the branches that they have read.
 func (r *Repository) CheckLost(ctx context.Context, s *Scope, heads map[string]*gitstate.Snapshot) error {
 	if heads[s.Refs.Desired] != nil || r.Offline {
 		return nil
@@ -47,6 +47,7 @@ func (v *View) checkLost(ctx context.Context) error {
 	newest := revisions[0]
 	why := "the newest commit that a Receipt names"
 	fetch := fmt.Sprintf("git fetch %s %s && ", remote, newest)
+	// The clone's remote-tracking ref is the better commit to restore if it includes that one.
 	if seen, ok := v.repository.Store.Known(ctx, "refs/remotes/"+remote+"/"+v.Refs.Desired); ok {
 		if after, err := v.repository.Store.History.IsAncestor(ctx, newest, seen.Revision()); err == nil && after {
 			if seen.Revision() != newest {
@@ -88,7 +89,8 @@ func (v *View) provenRevisions() ([]string, error) {
 		}
 		proofs = append(proofs, proof{"", evidence.DesiredRevision})
 	}
-	// Clocks may differ between runs, so prefer the revisions that the last commit message names.
+	// The times of Receipts come from different machines, whose clocks may differ. So the revisions that the newest observed commit
+	// names in its message come first, and the times decide only among the rest.
 	last := v.Observed.Message()
 	mentions := map[string]int{}
 	for _, each := range proofs {

@@ -10,8 +10,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/pins"
 )
 
-// KeepPins makes every push to a desired or candidate branch also pin the source commits of its Stacks (docs/spec/stacks.md, section
-// 9).
+// KeepPins makes every later push to a desired or candidate branch also push pins: refs that keep the source commits of its Stacks
+// reachable. See package pins, and docs/spec/stacks.md, section 9.
 func (r *Repository) KeepPins(s *Scope, branch string) {
 	r.Store.Publisher.SetAdditionalRefs(branch, func(ctx context.Context, head *gitstate.Snapshot) (gitstate.AdditionalRefs, error) {
 		refs, err := r.pinsOf(ctx, s, branch, head)

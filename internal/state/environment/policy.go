@@ -18,9 +18,9 @@ type Policy struct {
 	resource.Policy
 	// Checks are the plan checks of all these documents.
 	Checks []PlanCheck
-	// Branch is the last of these branches that has the environment, or "". Loosened lists the fields in which the run's own
-	// document allows more than that branch.
-	Branch   string
+	// Branch is the source branch if it has the environment, or else the default branch if that has it, or "".
+	Branch string
+	// Loosened lists the fields in which the run's own document allows more than the one on Branch.
 	Loosened []string
 }
 
@@ -43,10 +43,11 @@ func (p *Policy) Proven() bool { return p.Promote == resource.PromoteProven }
 // add tightens the policy with that of one more document, and adds its plan check. revision is the commit of the document, or ""
 // for the worktree.
 func (p *Policy) add(next resource.Policy, revision string) {
-	if p.Branch == "" {
+	if p.Branch == "" { // this is the first document
 		p.Policy = next
 	}
 	p.Policy = p.Tighten(next)
+	// The same command runs once for each commit that declares it. The worktree adds only a command that no commit has.
 	covers := func(c PlanCheck) bool {
 		return c.Command == next.PlanCheck && (revision == "" || revision == c.Revision)
 	}
@@ -99,7 +100,7 @@ func (r *Repository) readPolicy(ctx context.Context, s *Scope) (_ *Policy, err e
 			policy.Loosened = env.Policy.LoosenedBy(own)
 		}
 	}
-	if s.Revision == "" {
+	if s.Revision == "" { // the run's own document is that of the worktree
 		policy.add(own, "")
 		return policy, nil
 	}

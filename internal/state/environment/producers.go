@@ -143,8 +143,9 @@ func PinnedReceipts(commit *gitstate.Snapshot) (resource.ExternalReceipts, error
 	return resource.DecodeExternalReceipts(data)
 }
 
-// PinProducers sets the view's producers in other environments to the Receipts that a candidate was built with. The candidate is
-// untrusted: a producer counts as deployed only if its Receipt is in the history of its observed branch.
+// PinProducers sets the view's producers in other environments to the Receipts that a candidate was built with. A change gate can
+// then build the candidate again with the same values, even if those environments have moved on. The candidate is untrusted, so a
+// producer counts as deployed only if its Receipt is in the history of its observed branch.
 func (v *View) PinProducers(ctx context.Context, candidate *gitstate.Snapshot) error {
 	pinned, err := PinnedReceipts(candidate)
 	if err != nil {
@@ -195,7 +196,8 @@ func (r *Repository) whenDeployed(ctx context.Context, current *observed.State, 
 	return found, err
 }
 
-// stateOfReceipt joins an observed commit with the desired commit that a Unit's Receipt names, or else with the head.
+// stateOfReceipt returns the State of the observed commit receipts and the desired commit that a Unit's Receipt there names. If the
+// Receipt names none, it uses the desired head.
 func (r *Repository) stateOfReceipt(ctx context.Context, head, receipts observed.Plane, unit string) (*observed.State, error) {
 	state, err := observed.Load(head, receipts, nil)
 	if err != nil {

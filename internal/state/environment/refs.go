@@ -10,8 +10,6 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/base/wording"
-	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 )
 
@@ -70,7 +68,8 @@ func ConfiguredRefs(tree *authored.Tree, p Project, names []string) []RoleRef {
 	return out
 }
 
-// FixedCandidate returns the candidate ref if it is the same for all proposals.
+// FixedCandidate returns the candidate ref of an environment, and whether it is the same for all proposals. It finds out by
+// expanding the ref's template for two different proposals.
 func FixedCandidate(p Project, env *resource.Environment, override string) (string, bool) {
 	ref, err := p.CandidateRef(env, resource.RefOverrides{Candidate: override}, "apply", strings.Repeat("0", 12))
 	if err != nil {
@@ -107,8 +106,9 @@ func (r *Repository) CheckScope(ctx context.Context, tree *authored.Tree, s *Sco
 	return r.CheckRefs(ctx, s.stateRefs(), slices.Concat(ConfiguredRefs(tree, s.Project, names), NeighbourRefs(tree)))
 }
 
-// checkRoleTemplates refuses a desired ref that matches the Project's template for observed refs, and vice versa, because a future
-// environment may need that branch. It allows the ref if the default ref matches that template too.
+// checkRoleTemplates refuses a desired ref that is named like an observed ref, such as gitopsctr/observed/qa, and vice versa,
+// because a future environment may need that branch. It skips the check if the Project's templates overlap, so that the default ref
+// is named like the other role too.
 func checkRoleTemplates(s *Scope) error {
 	usual, err := s.Project.Refs(&resource.Environment{Name: s.Environment}, resource.RefOverrides{})
 	if err != nil {
@@ -199,88 +199,6 @@ func (r *Repository) CheckRefs(ctx context.Context, refs, configured []RoleRef) 
 		}
 	}
 	return nil
-}
-
-// describeProject returns a phrase for a message if the tree has a Project document, and so is a source branch. Otherwise it
-// returns "".
-func describeProject(tree *gitstate.Snapshot) string {
-	for _, name := range resource.ProjectFileNames() {
-		if _, ok := tree.Blob(name); ok {
-			return "which holds the Project document " + name
-		}
-	}
-	return ""
-}
-
-// CheckHeads refuses branches whose content does not fit their role. Missing branches and additional files are allowed.
-func (r *Repository) CheckHeads(refs []RoleRef, heads map[string]*gitstate.Snapshot) error {
-	for _, own := range refs {
-		head := heads[own.Ref]
-		problem := &StateRefError{Environment: own.Environment, Role: own.Role, Ref: own.Ref}
-		switch {
-		case !r.Offline && own.Ref == r.Store.Remote.DefaultBranch():
-			problem.What = "the default branch of the remote"
-		case head != nil:
-			problem.What = foreignContent(own.Role, head)
-		}
-		if problem.What != "" {
-			return problem
-		}
-	}
-	return nil
-}
-
-// foreignContent returns a phrase that describes the files of a branch that do not fit its role. It returns "" if there are
-// none, or if at least one document fits. A branch with a Project document never fits.
-func foreignContent(role resource.Role, head *gitstate.Snapshot) string {
-	if what := describeProject(head); what != "" {
-		return what
-	}
-	if role == resource.CandidateRole {
-		role = resource.DesiredRole
-	}
-	var foreign []string
-	probed := 0
-	for _, f := range head.Files("") {
-		switch resource.MarkOf(role, f.Path) {
-		case resource.Ours:
-			return ""
-		case resource.MaybeOurs:
-			probed++
-			if probed <= maxProbed && belongs(role, head, f.Path) {
-				return ""
-			}
-			foreign = append(foreign, f.Path)
-		case resource.NoMark:
-			if strings.HasPrefix(f.Path, ".gitopsctr/") || !resource.IsHarmless(f.Path) {
-				foreign = append(foreign, f.Path)
-			}
-		}
-	}
-	if len(foreign) == 0 {
-		return ""
-	}
-	return fmt.Sprintf("which holds %s and no document of %s %s branch", wording.Some(foreign, 3), article(role), role)
-}
-
-// maxProbed limits the documents that are decoded to classify a branch.
-const maxProbed = 20
-
-func article(role resource.Role) string {
-	if role == resource.ObservedRole {
-		return "an"
-	}
-	return "a"
-}
-
-// belongs reports whether a file is a readable document for a branch of this role.
-func belongs(role resource.Role, head *gitstate.Snapshot, file string) bool {
-	data, err := head.ReadFile(file)
-	if err != nil {
-		return false
-	}
-	n, err := document.Decode(file, data)
-	return err == nil && resource.Belongs(role, n.Get("apiVersion").Str(), n.Get("kind").Str())
 }
 
 // inDocument returns the error with the position of the field that configures the ref.

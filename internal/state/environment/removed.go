@@ -114,10 +114,11 @@ func (r *Repository) removedError(ctx context.Context, name string, missing *mis
 		wording.Some(state.Names(), maxListed), refs.Desired)}, restore != ""
 }
 
-// maxPins limits the source commits that are searched for a document.
-const maxPins = 3
+// maxSearchedCommits limits the source commits that are searched for a document.
+const maxSearchedCommits = 3
 
-// restoreFromPin returns the command that restores the document from a pinned commit, or "". A shallow clone has no history to search.
+// restoreFromPin looks for one of files in the source commits of the deployed Units. It returns the file and the command that
+// restores it, or "" for both. It is the fallback for a shallow clone, which has no history to search.
 func (r *Repository) restoreFromPin(ctx context.Context, state *observed.State, files []string) (command, file string) {
 	seen := map[string]bool{}
 	for _, name := range state.Names() {
@@ -126,7 +127,7 @@ func (r *Repository) restoreFromPin(ctx context.Context, state *observed.State, 
 			continue
 		}
 		seen[source.Revision] = true
-		if len(seen) > maxPins {
+		if len(seen) > maxSearchedCommits {
 			break
 		}
 		tree, err := r.Store.SourceSnapshot(ctx, source.Revision)

@@ -45,8 +45,8 @@ func (s *Scope) LeaseRef() string {
 	return s.Leases.Ref()
 }
 
-// LeasePins returns the lease branch, or nil without leases. A publication requires that it has not moved, so that it cannot
-// change the document of a Unit that was leased meanwhile.
+// LeasePins returns the branches that must not have moved when desired state is pushed: the lease branch, or none without leases.
+// Otherwise the push could change the document of a Unit that another run has leased meanwhile.
 func (s *Scope) LeasePins() []string {
 	if s.Leases == nil {
 		return nil
@@ -54,7 +54,8 @@ func (s *Scope) LeasePins() []string {
 	return []string{s.Leases.Ref()}
 }
 
-// RequireLiveDesired refuses deletions on an overridden desired ref, because all refs share the live infrastructure.
+// RequireLiveDesired returns an error if --desired-ref names another branch than the environment's own. Deletions call it: a
+// teardown from such a branch would still destroy the environment's real infrastructure.
 func (s *Scope) RequireLiveDesired() error {
 	live, err := s.Project.Refs(s.Configuration, resource.RefOverrides{})
 	if err != nil {

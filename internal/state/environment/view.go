@@ -23,7 +23,7 @@ type View struct {
 	Holds        holds.List
 	HoldRevision string
 	Cache        *observed.Cache
-	// Replayed is the candidate that is to be reproduced on this view; nil except in a replay.
+	// Replayed is set while a change gate verifies a candidate by building it again on this view. It is that candidate's commit.
 	Replayed   *gitstate.Snapshot
 	repository *Repository
 	origins    *origin.Reader

@@ -94,8 +94,10 @@ func unrecordedChanges(state *observed.State, u *observed.Unit) (found []observe
 	return found
 }
 
-// awaitRestoredProducers makes the restored consumers of a Unit wait while that Unit waits for the values of a rollback. A waiting
-// Unit does not block the schedule, so they would otherwise run first.
+// awaitRestoredProducers keeps a rollback in dependency order. Suppose it restored db, app and web, each of which reads the one
+// before. Once db has run, app waits until its document has db's new values. A waiting Unit does not block the schedule, so web
+// would run before app. This function therefore adds an outdated input to the restored consumers of such a Unit, transitively, so
+// that they wait too.
 func awaitRestoredProducers(state *observed.State, origins origin.Set, outdated observed.Outdated) {
 	var waiting []string
 	for _, name := range slices.Sorted(maps.Keys(outdated)) {

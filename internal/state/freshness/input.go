@@ -91,7 +91,9 @@ func (in input) outdated(u *observed.Unit, record references.Record, change stri
 	return found
 }
 
-// compare describes how an input has changed for a consumer, or returns "". It also returns the references that it compared.
+// compare describes how an input has changed for a consumer, or returns "" if no value that the consumer reads has. It also returns
+// the references that it compared. For a consumer without a reference record it first compares the whole result, because deriving a
+// record is expensive and works only after a rollback.
 func (c *Checker) compare(ctx context.Context, origins origin.Set, u *observed.Unit, in input) (references.Record, string, error) {
 	if record := origins.Recorded(u); record != nil {
 		return record, in.describeChange(u, record), nil
@@ -148,7 +150,7 @@ func (c *Checker) earlierResult(ctx context.Context, in input) (*document.Node, 
 		return result, nil
 	}
 	err := c.Store.History.Walk(ctx, in.revision, func(at *gitstate.Snapshot) (bool, error) {
-		data, readErr := at.ReadBlob(in.fingerprint) // any fetched commit may have brought the blob
+		data, readErr := at.ReadBlob(in.fingerprint) // finds the blob in any fetched commit; the walk serves to fetch older ones
 		if fetched := readErr == nil; !fetched {
 			return true, nil
 		}

@@ -34,7 +34,8 @@ type Hold struct {
 	// All extends a manual hold to Units that do not exist yet, apart from those in Except.
 	All    bool     `json:"allUnits,omitzero"`
 	Except []string `json:"exceptUnits,omitzero"`
-	// Tree is the tree of the candidate that proposes a rollback. Such a hold begins with the merge. It is "" for any other hold.
+	// Tree is set for a rollback behind a change gate: it is the Git tree ID of the proposed commit. The hold is in force only once
+	// a commit with that tree is on the desired branch. Tree is "" for any other hold.
 	Tree string `json:"candidateTree"`
 	// At is when the hold was placed, and By the user or run that placed it.
 	At time.Time `json:"at"`

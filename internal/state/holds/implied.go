@@ -22,15 +22,18 @@ var (
 // maxImpliedDepth bounds the history that a run reads to find a rollback.
 const maxImpliedDepth = 200
 
-// Implied returns a hold for each rollback on a desired branch since its last apply or promotion. It is for environments without
-// a hold branch: release fccebba and the Python implementation roll back without creating one.
+// Implied returns the holds of an environment that has no hold branch. Release fccebba and the Python implementation roll back
+// without creating one, so their rollbacks are recognized by the commit subjects of the desired branch.
+//
+// It walks back from head, and returns a hold for each rollback since the last commit that applied documents, oldest first.
 func Implied(ctx context.Context, store *gitstate.Store, ref string, head *gitstate.Snapshot) (List, error) {
 	var list List
 	for at, depth := head, 0; at != nil && depth < maxImpliedDepth; depth++ {
 		parents := at.Parents()
 		rollback := rollbackSubject.FindStringSubmatch(at.Subject())
 		if rollback == nil && strings.Contains(at.Message(), "\nSource-Revision: ") {
-			return nil, nil // releases that write this trailer also place holds, so a missing hold was lifted
+			// A release that writes this trailer also places holds, so there is no hold branch because all holds were lifted.
+			return nil, nil
 		}
 		appliesDocuments := len(parents) == 1 && rollback == nil && !progressSubject.MatchString(at.Subject())
 		if len(parents) == 0 || appliesDocuments {

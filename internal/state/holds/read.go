@@ -20,10 +20,12 @@ func Ref(desired string) string {
 // fileName is the only file on a hold branch.
 const fileName = "hold.json"
 
-// liftedTree marks a file without holds. Release 3f76089 reads it as a proposed rollback that is never merged.
+// liftedTree is the Hold.Tree of a file that has no holds. Release 3f76089 expects one hold in every file. It takes this one for a
+// proposed rollback that is never merged, and so freezes nothing.
 const liftedTree = "lifted"
 
-// A file is the content of hold.json. Releases up to 2b050b37 read and write only the embedded Hold, which sums up the others.
+// A file is the content of hold.json. Holds is the list. The embedded Hold summarizes it for releases up to 2b050b37, which read
+// and write only a single hold.
 type file struct {
 	Hold
 	Holds List `json:"holds,omitzero"`
@@ -60,8 +62,9 @@ func read(ctx context.Context, store *gitstate.Store, head *gitstate.Snapshot, d
 	return list, nil
 }
 
-// readSingle implements read for a file that has a single hold and no list. Until that hold begins, the holds in the parent
-// commit of the hold branch apply too.
+// readSingle implements read for a file of an older release, which has a single hold and no list. Such a release overwrote the
+// previous hold when it proposed a rollback. So while h is not in force, the holds in the parent commit of the hold branch still
+// apply.
 func readSingle(ctx context.Context, store *gitstate.Store, head *gitstate.Snapshot, h Hold, desired string, minStage stage) (List, error) {
 	if h.Tree == liftedTree {
 		return nil, nil

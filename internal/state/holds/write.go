@@ -40,7 +40,8 @@ func (b Branch) Lift(ctx context.Context, lift Lift) error {
 	return nil
 }
 
-// StoreImplied writes the implied holds to the branch, because the next apply would hide the rollbacks that imply them.
+// StoreImplied writes the holds that Implied finds to the branch. Implied looks back only to the last apply, so they would be lost
+// with the next one.
 func (b Branch) StoreImplied(ctx context.Context) error {
 	return b.update(ctx, "Hold "+b.Environment+" after its rollback", func(current List) List { return current })
 }

@@ -179,7 +179,8 @@ func madeBy(a *resource.Artifact, u *Unit) bool {
 	return a.Producer.Kind == u.Kind && a.Producer.Name == u.Metadata.Name && a.Producer.QualifiedName == u.Name
 }
 
-// authenticate checks the artifacts of a Receipt. For a stale Receipt it compares only the producer's identity.
+// authenticate checks that the artifacts of a Receipt belong to it and to the Unit. Those of a stale Receipt were made from an
+// earlier document, so they only have to name the Unit as their producer.
 func (as Artifacts) authenticate(u *Unit, r *Receipt, observation Observation) error {
 	if observation == Current {
 		return as.Check(u, r)

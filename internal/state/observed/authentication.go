@@ -55,7 +55,7 @@ func (v *Scan) Artifacts() ([]ArtifactFile, []ScanError) {
 	return files, append(errs, readErrors...)
 }
 
-// artifactFiles decodes the artifact documents and reports the unreadable ones.
+// artifactFiles decodes the artifact documents, and returns the errors of the unreadable ones.
 func (v *Scan) artifactFiles() ([]ArtifactFile, []ScanError) {
 	var out []ArtifactFile
 	before := len(v.errs)
@@ -87,6 +87,7 @@ func (v *Scan) artifactFiles() ([]ArtifactFile, []ScanError) {
 		seen[name] = path
 		out = append(out, ArtifactFile{Artifact: artifact, Name: name, Producer: producer, Path: path})
 	})
+	// eachFile and addError have appended to the Scan's own errors. Take these out again, because the caller reports them.
 	errs := v.errs[before:]
 	v.errs = v.errs[:before:before]
 	return out, errs

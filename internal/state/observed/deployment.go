@@ -33,9 +33,12 @@ func ReadDeployment(tree Tree, name, uid string) (resource.Deployment, error) {
 	return d, nil
 }
 
-// InputGenerations returns the current version numbers of those inputs of a Unit that its document does not hold: the output
-// generation of each producer whose Receipt it reads, the version of each output that it reads as a secret, and the version of
-// each deployment in rerunAfter.
+// InputGenerations returns the current version numbers of those inputs of a Unit that can change without changing its document. A
+// run stores the numbers in its deployment record, and the Unit must run again once they differ (docs/spec/deployments.md). The
+// keys are:
+//   - "db", if the Unit reads the Receipt of db. The number counts the changes of outputs that the Receipt does not record.
+//   - "db#password", if it reads that output as a secret.
+//   - "db@changes", if db is in its rerunAfter.
 func (s *State) InputGenerations(u *Unit) (resource.Generations, error) {
 	generations := resource.Generations{}
 	for _, f := range u.ResolvedInputs().Get("receipts").Fields() {
@@ -110,7 +113,7 @@ func changeVersion(u *Unit, d resource.Deployment) int64 {
 }
 
 // outputVersion returns a positive number that changes when an output may have changed (docs/spec/deployments.md). It is derived
-// only from data that the branches already show.
+// only from data that the branches already show, so it reveals nothing about a secret output.
 func outputVersion(producer *Unit, receipt *Receipt, name string) int64 {
 	version := "generation " + strconv.FormatInt(receipt.Deployment.OutputGeneration, 10)
 	if recorded := receipt.Result.Path("outputs", name); !recorded.IsNull() {
@@ -119,7 +122,8 @@ func outputVersion(producer *Unit, receipt *Receipt, name string) int64 {
 	return versionNumber(producer, version)
 }
 
-// versionNumber hashes a version of one incarnation of a Unit to a positive number.
+// versionNumber hashes a version, together with the Unit's UID, to a positive number. A Unit that is deleted and created again
+// therefore gets other numbers.
 func versionNumber(producer *Unit, version string) int64 {
 	sum := sha256.Sum256([]byte(producer.Metadata.UID + " " + version))
 	return int64(binary.BigEndian.Uint64(sum[:])>>16) + 1

@@ -9,17 +9,18 @@ import (
 
 // derived holds indexes that are computed on first use. Next keeps their unchanged parts.
 type derived struct {
-	derivedMu sync.Mutex
-	names     []string            // sorted
-	deleting  []string            // the marked Units, sorted
-	marksRead bool                // deleting is known
-	consumers map[string][]string // by producer, sorted
+	derivedMu     sync.Mutex
+	names         []string            // sorted
+	deleting      []string            // the marked Units, sorted
+	deletingKnown bool                // deleting has been computed
+	consumers     map[string][]string // by producer, sorted
 
 	statusMu sync.Mutex
 	statuses map[string]Status // by Unit
 
-	// id identifies the State without keeping it in memory. lineage holds its predecessors, oldest first.
-	id      *int
+	// id identifies the State by its address. A successor refers to it instead of the State, which can then be garbage collected.
+	id *int
+	// lineage holds the States from which Next derived this one, oldest first.
 	lineage []ancestor
 }
 
@@ -65,8 +66,8 @@ func (s *State) sortedNames() []string {
 func (s *State) Deleting() []string {
 	s.derivedMu.Lock()
 	defer s.derivedMu.Unlock()
-	if !s.marksRead {
-		s.marksRead = true
+	if !s.deletingKnown {
+		s.deletingKnown = true
 		for name, u := range s.units {
 			if u.Metadata.Deletion != nil {
 				s.deleting = append(s.deleting, name)
@@ -95,8 +96,9 @@ func (s *State) Consumers(producer string) []string {
 	return s.consumers[producer]
 }
 
-// Touched returns the Units whose documents, evidence or blocks may differ from those in since. known is false unless s is
-// since, or was derived from it by a few calls of Next.
+// Touched returns the Units whose documents, evidence, blocks or outdated inputs may differ between s and the earlier State since.
+// A rebuild uses it to skip all other Units. known is false unless s is since, or was derived from it by at most maxLineage calls
+// of Next.
 func (s *State) Touched(since *State) (names []string, known bool) {
 	if s == since {
 		return nil, true

@@ -10,8 +10,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
-// Evidence looks up Receipts and artifacts for the references of a candidate that is being built. It returns them only if they
-// belong to the producer's document in that candidate.
+// Evidence looks up Receipts and artifacts for the references of a candidate that is being built. It returns them only if the
+// producer has deployed the document that it has in that candidate. So if the candidate changes a producer, its consumers wait for
+// the new Receipt instead of reading the old one.
 type Evidence struct {
 	State *State
 	// Candidate returns a producer's document and blob ID, if it has one.

@@ -35,7 +35,7 @@ func (as Artifacts) ImagePins(name string) []ImagePin {
 		return nil
 	}
 	var pins []ImagePin
-	// The driver checks the original of a copy. It is not needed once the copy exists.
+	// Images in spec.copy are left out: the driver checks them itself, and they are not needed once they have been copied.
 	for _, text := range u.Spec.Without("copy").Texts() {
 		if pinnedImage.MatchString(text) && !slices.ContainsFunc(pins, func(p ImagePin) bool { return p.URI == text }) {
 			pins = append(pins, ImagePin{URI: text})

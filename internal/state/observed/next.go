@@ -16,7 +16,9 @@ type Differing interface {
 	Differences(before Tree) (differences []gitstate.Difference, ok bool)
 }
 
-// Next returns the State at newer commits. It reads only the changes if they are known, and does not modify before.
+// Next returns the State at newer commits, and does not modify before. A run moves to a new State after every Receipt and
+// publication, so Next decodes only the files that differ, and shares everything else with before. If it cannot list the
+// differences, it reads everything as Load does.
 func Next(before *State, desired, observed Plane) (*State, error) {
 	s, err := readChanges(before, desired, observed)
 	if err != nil {
@@ -26,7 +28,8 @@ func Next(before *State, desired, observed Plane) (*State, error) {
 	return s, nil
 }
 
-// A transition builds a State from its predecessor, and collects the Units that differ.
+// A transition builds the State next from the State before. The two share their maps until a change forces a copy. touched collects
+// the Units that may differ, for State.Touched.
 type transition struct {
 	before, next *State
 	touched      map[string]bool
@@ -87,7 +90,7 @@ func (t transition) nextDesired(differences []gitstate.Difference) error {
 		t.next.units = maps.Clone(t.before.units)
 		maps.Copy(t.touched, names)
 	}
-	// An edit may change a Unit's format, so consider all of its files. Two representations are an error.
+	// An edit may change a Unit's format. So drop each affected Unit, read the changed files, and put back the unchanged ones.
 	for name := range names {
 		delete(t.next.units, name)
 	}
@@ -101,7 +104,7 @@ func (t transition) nextDesired(differences []gitstate.Difference) error {
 		}
 	}
 	for name := range names {
-		if err := t.keepUnit(name, differences); err != nil {
+		if err := t.keepUnit(name); err != nil {
 			return err
 		}
 	}
@@ -155,8 +158,9 @@ func duplicate(a, b *Unit) error {
 	return &resource.DuplicateRepresentationError{Paths: slices.Sorted(slices.Values([]string{a.Path, b.Path}))}
 }
 
-// keepUnit keeps an unchanged document of a Unit whose file in another format has changed.
-func (t transition) keepUnit(name string, differences []gitstate.Difference) error {
+// keepUnit puts back a Unit that nextDesired has dropped although its file is unchanged. That happens if the changed file was
+// another format of the same name, such as db.json beside db.yaml. It is an error if both files exist now.
+func (t transition) keepUnit(name string) error {
 	old := t.before.units[name]
 	if old == nil {
 		return nil
@@ -192,7 +196,8 @@ func (t transition) nextObserved(differences []gitstate.Difference) {
 		touchBelow(t.touched, d.Path, resource.ArtifactsPath+"/")
 	}
 	maps.Copy(t.touched, names)
-	for name := range t.touched { // for a Receipt in two formats, the Unit's document decides which is used
+	// Of a Receipt in two formats, the one for the Unit's document is used. A change of that document can alter the choice.
+	for name := range t.touched {
 		if r := t.before.receipts[name]; r != nil && len(r.paths) > 1 {
 			names[name] = true
 		}
@@ -213,7 +218,8 @@ func (t transition) nextObserved(differences []gitstate.Difference) {
 	}
 }
 
-// touchBelow marks the Unit that owns a file. Its name may have one or two parts, so both are marked.
+// touchBelow adds to touched the Unit that owns a file in a collection such as artifacts/. The path artifacts/a/b/c may belong to
+// the Unit "a" or to the Unit "a/b", so both are added.
 func touchBelow(touched map[string]bool, path, collection string) {
 	below, ok := strings.CutPrefix(path, collection)
 	if !ok {
@@ -226,7 +232,8 @@ func touchBelow(touched map[string]bool, path, collection string) {
 	}
 }
 
-// inherit keeps the unchanged indexes of the previous State.
+// inherit records the previous State in the lineage, and takes over its indexes and cached statuses as far as the touched Units
+// leave them valid.
 func (t transition) inherit() {
 	t.next.lineage = append(slices.Clone(t.before.lineage), ancestor{t.before.id, slices.Sorted(maps.Keys(t.touched))})
 	t.next.lineage = t.next.lineage[max(0, len(t.next.lineage)-maxLineage):]
@@ -244,13 +251,13 @@ func (t transition) inherit() {
 	}
 	if !touchesMarked {
 		t.next.deleting = t.before.deleting
-		t.next.marksRead = t.before.marksRead
+		t.next.deletingKnown = t.before.deletingKnown
 	}
 	if t.before.consumers != nil {
 		t.next.consumers = t.before.consumers
 		copied := false
 		for name := range t.touched {
-			copied = t.moveEdges(name, copied)
+			copied = t.updateConsumers(name, copied)
 		}
 	}
 	t.before.statusMu.Lock()
@@ -264,9 +271,9 @@ func (t transition) inherit() {
 // isMarked reports whether a Unit, which may be nil, is marked for deletion.
 func isMarked(u *Unit) bool { return u != nil && u.Metadata.Deletion != nil }
 
-// moveEdges updates the consumer index for one Unit. The index is shared with the previous State until the first write copies
+// updateConsumers updates the consumer index for one Unit. The index is shared with the previous State until the first write copies
 // it. copied says whether that has happened, and the result is its new value.
-func (t transition) moveEdges(name string, copied bool) bool {
+func (t transition) updateConsumers(name string, copied bool) bool {
 	var old, now []string
 	if u := t.before.units[name]; u != nil {
 		old = u.producers

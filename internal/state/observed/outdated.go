@@ -47,7 +47,8 @@ func (s *State) OutdatedInputs(name string, remedies ...Remedy) []OutdatedInput 
 	})
 }
 
-// outdatedRules are the rows of the status table in docs/spec/deployments.md. The first match decides.
+// outdatedRules say how outdated inputs change a status: a Unit whose condition is in from, and that has an input with one of the
+// remedies, gets the condition to. The first match decides. They are the rows of the status table in docs/spec/deployments.md.
 var outdatedRules = []struct {
 	remedies []Remedy
 	from     []Condition

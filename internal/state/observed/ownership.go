@@ -49,7 +49,8 @@ func (v *Scan) owner(m resource.Metadata) (*Root, error) {
 	return root, nil
 }
 
-// CheckAddress checks that a Unit's Stack binds it at its path. A marked Unit may be unbound (docs/spec/inspection.md, section 4.1).
+// CheckAddress checks that the Stack which owns a Unit lists it in its active projection exactly once, under the name in the Unit's
+// path. A Unit that is marked for deletion need not be listed (docs/spec/inspection.md, section 4.1).
 func (v *Scan) CheckAddress(u *Unit) error {
 	if u.Metadata.Owner == nil {
 		return nil

@@ -8,16 +8,18 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 )
 
-// ProvenAt walks the observed branch back from head, and returns the newest commit that check accepts, or nil. check accepts a
-// commit by returning the zero Status, and rejects it with the Status of an unproven Unit. Older commits with the same evidence
-// for that Unit are then skipped.
+// ProvenAt searches the observed branch, from head backwards, for the newest commit that proves a desired state was deployed.
+// Promotions and rollbacks need such a commit. It returns nil if there is none.
+//
+// check accepts a commit by returning the zero Status, and rejects it with the Status of a Unit that is not proven. Older commits
+// with the same evidence for that Unit would fail too, so they are skipped.
 func ProvenAt(ctx context.Context, store *gitstate.Store, head *gitstate.Snapshot,
 	check func(at *gitstate.Snapshot) (Status, error)) (*gitstate.Snapshot, error) {
 	var found *gitstate.Snapshot
 	unproven := ""
 	lastEvidence := ""
 	err := store.History.Walk(ctx, head.Revision(), func(at *gitstate.Snapshot) (bool, error) {
-		if unproven != "" && receiptBlobs(at, unproven) == lastEvidence {
+		if unproven != "" && evidenceKey(at, unproven) == lastEvidence {
 			return true, nil
 		}
 		status, err := check(at)
@@ -29,14 +31,14 @@ func ProvenAt(ctx context.Context, store *gitstate.Store, head *gitstate.Snapsho
 			return false, nil
 		}
 		unproven = status.Unit
-		lastEvidence = receiptBlobs(at, status.Unit)
+		lastEvidence = evidenceKey(at, status.Unit)
 		return true, nil
 	})
 	return found, err
 }
 
-// receiptBlobs returns a string that changes whenever a Unit's Receipt, artifacts, attempt record or deployment record change.
-func receiptBlobs(at *gitstate.Snapshot, unit string) string {
+// evidenceKey returns a string that changes whenever a Unit's Receipt, artifacts, attempt record or deployment record change.
+func evidenceKey(at *gitstate.Snapshot, unit string) string {
 	all := []string{at.BlobID(resource.AttemptPath(unit)), at.BlobID(resource.DeploymentPath(unit))}
 	for _, path := range resource.Representations(resource.UnitsPath + "/" + unit) {
 		blob, _ := at.Blob(path)

@@ -9,7 +9,11 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
-// Versions returns the fingerprints and generations by which consumers refer to one deployment of a Unit.
+// A drift repair deploys a Unit again, and may give it a new Receipt and new outputs. Its deployment record then lists the versions
+// that the repair has superseded. A consumer that last ran with one of them can thus see that only a repair has changed its input.
+
+// Versions returns every value by which a consumer may have recorded one deployment of a Unit: the blob ID of its Receipt, and the
+// numbers that InputGenerations can return for it.
 func Versions(producer *Unit, receipt *Receipt) []string {
 	d := receipt.Deployment
 	numbers := []int64{d.OutputGeneration, outputVersion(producer, receipt, ""), changeVersion(producer, d)}

@@ -13,11 +13,12 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 )
 
-// Roots holds the Stacks and StackTemplates of a desired commit, which it reads on first use. States with equal roots share it.
+// Roots holds the Stacks and StackTemplates of a desired commit, which together are called roots. It decodes them on first use.
+// Successive States share one Roots while none of these files changes.
 type Roots struct {
 	read func() *rootSet
-	// known caches decoded roots for the next commit: those of this commit once they are read, and until then those of an earlier
-	// one.
+	// known lets the next Roots reuse decoded documents. It holds the roots of this commit once they are read, and until then those
+	// of an earlier one.
 	known atomic.Pointer[rootSet]
 }
 

@@ -72,7 +72,7 @@ func NewScan(desired, observed Plane) *Scan {
 	v.checkRoots(StackFamily, resource.StacksPath, v.Stacks)
 	v.checkRoots(StackTemplateFamily, resource.StackTemplatesPath, v.Templates)
 	v.checkPromotion()
-	v.eachFile(ReceiptFamily, observed, resource.UnitsPath, func(string, string, string) {})
+	v.eachFile(ReceiptFamily, observed, resource.UnitsPath, func(string, string, string) {}) // only checks names and modes
 	return v
 }
 

@@ -54,12 +54,13 @@ type State struct {
 	Desired, Observed Plane
 	// Environment is the name for messages, if known.
 	Environment string
-	// Blocks are the recorded reasons of waiting Units by qualified name.
+	// Blocks are the "transition blocks": the reasons of the waiting Units, by qualified name, as the desired branch stores them.
 	Blocks resource.TransitionBlocks
 	Roots  *Roots
 
 	units    map[string]*Unit
 	receipts receiptIndex
+	// opaque are the names of the opaque cleanup roots; see OpaqueRoots.
 	opaque   []string
 	cache    *Cache
 	external atomic.Pointer[External]
@@ -178,7 +179,8 @@ func (s *State) loadBlocks() error {
 // Unit returns a desired Unit, or nil.
 func (s *State) Unit(name string) *Unit { return s.units[name] }
 
-// OpaqueRoots returns the names of the opaque cleanup roots, sorted.
+// OpaqueRoots returns the names of the opaque cleanup roots, sorted. Such a root is a file on the desired branch that preserves a
+// Unit whose document could not be read. Its resources may still exist, so it stays until an operator resolves it.
 func (s *State) OpaqueRoots() []string { return s.opaque }
 
 // OpaqueRoot reports whether an opaque cleanup root has the name.
@@ -194,7 +196,8 @@ func (s *State) CheckResolved() error {
 	return nil
 }
 
-// FinalizedUIDs returns the UIDs of a Unit's tombstones on a desired branch, sorted (docs/spec/reconcile.md, section 7.5).
+// FinalizedUIDs returns the UIDs that deleted Units of this kind and name have had, sorted. Each finished deletion leaves a
+// tombstone on the desired branch, so that its UID is not used again (docs/spec/reconcile.md, section 7.5).
 func (p Plane) FinalizedUIDs(kind, name string) []string {
 	return p.finalized(resource.UnitAPI, kind, name)
 }

@@ -54,7 +54,12 @@ func (s Set) manuallyFreezes(h holds.Hold, unit string) bool {
 	if len(members) == 0 || h.Waits(unit) {
 		return h.Freezes(unit)
 	}
-	return !slices.ContainsFunc(members, func(member string) bool { return !h.Freezes(member) })
+	for _, member := range members {
+		if !h.Freezes(member) {
+			return false
+		}
+	}
+	return true
 }
 
 // Freezing returns the holds that freeze any of the Units.

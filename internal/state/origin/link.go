@@ -56,15 +56,22 @@ func (s Set) Link(ctx context.Context, consumer *observed.Unit, producer string,
 	return Pinned
 }
 
-// heldTogether reports whether each of a consumer's manual holds also freezes its producer. New values can then come only from work
-// that was published before the hold.
+// heldTogether reports whether each of a consumer's manual holds also freezes its producer, which is true if it has none. The
+// consumer may then take new values, because a frozen producer can only finish work that was published before the hold.
 func (s Set) heldTogether(manual holds.List, producer string) bool {
-	return !slices.ContainsFunc(manual, func(h holds.Hold) bool { return !s.manuallyFreezes(h, producer) })
+	for _, h := range manual {
+		if !s.manuallyFreezes(h, producer) {
+			return false
+		}
+	}
+	return true
 }
 
-// takesSharedValue reports whether a rolled-back Unit takes new values from a producer in another environment. That requires an
-// environment that changes by promotion, and that no rollback of the Unit changed those values. The rollback must also be
-// deployed first, because a new value would make it wait for a review.
+// takesSharedValue reports whether a rolled-back Unit still takes new values from a producer in another environment, such as the
+// address of a shared database. All of these must be true:
+//   - The Unit's environment changes only by promotion.
+//   - No rollback of the Unit changed a value from that producer, so a new one undoes no rollback.
+//   - The rollback has been deployed. A new value needs a review, which would otherwise delay the rollback.
 func (s Set) takesSharedValue(ctx context.Context, u *observed.Unit, producer string) bool {
 	if !s.reader.ByPromotion || !resource.IsExternal(producer) {
 		return false
@@ -74,6 +81,7 @@ func (s Set) takesSharedValue(ctx context.Context, u *observed.Unit, producer st
 	}
 	deployed, _ := s.state.Deployed(u.Name, u.Blob) // the Unit's status reports an invalid Receipt
 	kind, _ := resource.UnitKindOf(u.Kind)
+	// A Unit that is only published has nothing to deploy. One that has already taken a value was deployed before that.
 	return deployed || !kind.Reconciles(u.Spec) || s.tookSharedValue(ctx, u)
 }
 

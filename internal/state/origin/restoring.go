@@ -11,15 +11,15 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/references"
 )
 
-// Restoring reports whether a Unit's next run deploys its rollback and nothing else, and so needs no review. That ends with the first
-// complete success after the rollback, however long the hold stays.
+// Restoring reports whether a Unit's next run deploys its rollback and nothing else. Such a run needs no review. The result is
+// false again once the Unit has had one complete, successful run after the rollback, even if the hold stays.
 func (s Set) Restoring(ctx context.Context, unit string) (bool, error) {
 	h := s.Hold(unit)
 	if !h.Restored() {
 		return false, nil
 	}
 	from := h.lastRollback().From
-	if s.desired.Revision() == from { // the hold is pushed before the rollback
+	if s.desired.Revision() == from { // the hold is pushed first, and the rollback commit has not followed yet
 		return false, nil
 	}
 	if !s.asRestored(ctx, unit, map[string]bool{}) {
@@ -36,11 +36,12 @@ func (s Set) Restoring(ctx context.Context, unit string) (bool, error) {
 	if receipt == nil || receipt.Deployment.Deferred != "" {
 		return true, nil
 	}
+	// The rollback is still to be deployed if the last Receipt is for a commit from before it.
 	return s.reader.History.IsAncestor(ctx, receipt.DesiredRevision, from)
 }
 
-// asRestored reports whether a Unit still has the document that its rollback restored. Values from producers may differ if the
-// same is true of those producers. known caches the answers, and stops the recursion in a cycle.
+// asRestored reports whether a Unit still has the document that its rollback restored. A value from a producer may differ, provided
+// that the producer is as restored too. known caches the answers, and stops the recursion in a cycle.
 func (s Set) asRestored(ctx context.Context, unit string, known map[string]bool) bool {
 	if restored, seen := known[unit]; seen {
 		return restored

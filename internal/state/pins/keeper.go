@@ -29,9 +29,11 @@ func (e *ConflictError) Error() string {
 	return fmt.Sprintf("the branch %s is at %s, not at %s as its name requires; reset or delete it", e.Ref, e.Revision, e.Want)
 }
 
-// ForPublication returns the refs to push atomically with a commit of a desired or candidate branch: missing pins, the
-// commit's owner refs and a new lock. The owner refs of the previous commit are deleted, because every ref slows down every
-// later push. The fallback is a single retaining lock.
+// ForPublication returns the refs to push atomically with a commit of a desired or candidate branch. They are the missing pins, the
+// commit's owner refs and a new lock. The owner refs of the branch's previous commit are deleted, because every ref slows down
+// every later push.
+//
+// If the remote rejects these refs, the Fallback is pushed instead: a lock that retains the source commits by itself (see lock.go).
 func (k *Keeper) ForPublication(ctx context.Context, branch, revision string, required []Pin) (gitstate.AdditionalRefs, error) {
 	var none gitstate.AdditionalRefs
 	refs, err := k.Store.Remote.Branches(ctx, "")

@@ -1,9 +1,11 @@
-// Package pins keeps the source commits of desired Stacks reachable on the remote after their branches are deleted or
-// rewritten (docs/spec/stacks.md, section 9).
+// Package pins keeps the source commits of desired Stacks reachable on the remote after their branches are deleted or rewritten
+// (docs/spec/stacks.md, section 9). It uses three kinds of branches:
+//   - A pin points at a source commit, so that Git does not collect it.
+//   - An owner ref records that one commit of a desired or candidate branch needs a pin. A pin that nothing needs can be deleted.
+//   - A lock moves with every publication; see lock.go.
 //
-// The required pins follow from a desired tree alone, and are created in the atomic push that publishes the tree.
-// Unneeded refs are removed afterwards by comparing all refs with the desired head, so the next run finishes the cleanup
-// of a killed one.
+// The required pins follow from a desired tree alone, and are created in the atomic push that publishes the tree. Unneeded refs are
+// removed afterwards by comparing all refs with the desired head, so the next run finishes the cleanup of a killed one.
 package pins
 
 import (

@@ -12,9 +12,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 )
 
-// Complete creates the missing pins of the desired head, for example after a merge. It calls Tidy if closed candidates or
-// killed runs left refs behind. Owner refs of earlier heads alone, which the Python implementation keeps, do not cause a
-// push.
+// Complete is the cleanup for a run that has published nothing. It creates the missing pins of the desired head, for example after
+// a merge. If closed candidates or killed runs have left refs behind, it calls Tidy instead. It does not push merely to remove the
+// owner refs of earlier desired heads, which the Python implementation keeps.
 func (k *Keeper) Complete(ctx context.Context, desired, head string, required []Pin) error {
 	refs, err := k.Store.Remote.Branches(ctx, "")
 	if err != nil || refs[desired] != head {
@@ -100,8 +100,9 @@ func ignoreRace(err error) error {
 	return err
 }
 
-// alive reports whether an owner ref of a candidate branch is still needed: the branch is at the commit that the ref names, and
-// that commit is not based on an earlier desired head.
+// alive reports whether an owner ref of a candidate branch is still needed, because the candidate may still be merged. That
+// requires that the branch is at the commit which the ref names, and that the desired branch has not moved past the candidate's
+// base.
 func (k *Keeper) alive(ctx context.Context, refs map[string]string, head string, o owner) (bool, error) {
 	if refs[o.branch] != o.revision {
 		return false, nil

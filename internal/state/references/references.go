@@ -1,7 +1,8 @@
 // Package references stores which fields of a desired Unit were read from which producer (docs/spec/deployments.md).
 //
-// A desired document holds only values, and a literal may equal an output. The builder therefore writes a record beside each
-// consumer. The record names the digest of the spec that it describes, so it expires if another program changes the Unit.
+// A desired document holds only values. It does not show whether "10.0.0.5" was written by the author or read from another Unit's
+// output. The builder therefore writes a record beside each consumer. The record names the digest of the spec that it describes, so
+// it expires if another program changes the Unit.
 package references
 
 import (

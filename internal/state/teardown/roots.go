@@ -71,8 +71,8 @@ func needed(state *observed.State, roots map[string]*observed.Root, root *observ
 	return false
 }
 
-// FinalizeRoot returns the edits that replace a root by its tombstone. All Units of a Stack must have tombstones, because one that was
-// removed by hand may have left resources behind.
+// FinalizeRoot returns the edits that replace a root by its tombstone. Each Unit of a Stack must have a tombstone, apart from the
+// Unit named gone, which the same commit finalizes. A Unit without one was removed by hand, and may have left resources behind.
 func FinalizeRoot(tree *gitstate.Snapshot, root *observed.Root, gone string) ([]gitstate.Edit, error) {
 	for _, f := range root.Bindings() {
 		child := &resource.Tombstone{GVK: resource.GVK{APIVersion: f.Value.Get("apiVersion").Str(), Kind: f.Value.Get("kind").Str()},
@@ -86,7 +86,9 @@ func FinalizeRoot(tree *gitstate.Snapshot, root *observed.Root, gone string) ([]
 	return ReleaseRoot(root)
 }
 
-// Cascade returns the edits that finalize a Stack with its last Unit, and its unused StackTemplate in the same partition.
+// Cascade returns the edits to add to the commit that finalizes the deletion of u. If u is the last Unit of a Stack that is marked
+// for deletion, they finalize the Stack too. They also finalize its StackTemplate if that is marked, has no other Stack and is in
+// the same partition.
 func Cascade(tree *gitstate.Snapshot, state *observed.State, u *observed.Unit) ([]gitstate.Edit, error) {
 	if u.Metadata.Owner == nil {
 		return nil, nil

@@ -17,8 +17,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// Blockers returns the sorted dependents that block a Unit's teardown: its direct consumers in any environment, marked or not, and
-// all opaque cleanup roots, whose inputs are unknown (docs/spec/reconcile.md, section 7.3 step 3).
+// Blockers returns the sorted dependents that block a Unit's teardown (docs/spec/reconcile.md, section 7.3 step 3). They are its
+// direct consumers in any environment, even those that are marked for deletion themselves. Every opaque cleanup root counts too: it
+// stands for a Unit whose document cannot be read, so it may depend on any other.
 func Blockers(state *observed.State, name string) []string {
 	out := slices.Clone(state.External().Consumers[name])
 	for _, other := range state.Consumers(name) {
