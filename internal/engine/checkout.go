@@ -71,19 +71,26 @@ func (co *Checkout) DefaultRevision(ctx context.Context, r apply.Request) string
 			return ""
 		}
 		for _, file := range listing.Documents {
-			now, err := co.work.ReadFile(file)
-			if err != nil {
-				return ""
-			}
-			if blob := head.BlobID(file); blob != "" && document.BlobID(now) == blob {
-				continue
-			}
-			if then, err := committed.ReadFile(file); err != nil || !authored.SameDocument(now, then) {
+			if !co.isCommitted(file, head, committed) {
 				return ""
 			}
 		}
 	}
 	return "HEAD"
+}
+
+// isCommitted reports whether a file of the worktree holds the same document as at HEAD. committed is head with its symbolic
+// links followed.
+func (co *Checkout) isCommitted(file string, head *gitstate.Snapshot, committed *authored.Tree) bool {
+	now, err := co.work.ReadFile(file)
+	if err != nil {
+		return false
+	}
+	if blob := head.BlobID(file); blob != "" && document.BlobID(now) == blob {
+		return true
+	}
+	then, err := committed.ReadFile(file)
+	return err == nil && authored.SameDocument(now, then)
 }
 
 // Root returns the directory of the worktree.

@@ -97,7 +97,7 @@ func (co *Checkout) checkStackFits(s scaffold.Stack, file string) error {
 	}
 	at, err := authored.FindTemplate(co.work, authored.TemplatesOf(p.EnvironmentsPath, s.Environment, p.StackTemplatesPath), s.Template)
 	if err != nil || at == "" {
-		return err // it may be desired already, or be written next
+		return err // a missing template is no error: it may be on the desired branch, or the user may create it next
 	}
 	data, err := co.work.ReadFile(at)
 	if err != nil {

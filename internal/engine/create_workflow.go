@@ -21,8 +21,9 @@ import (
 // A WorkflowFile is a generated workflow.
 type WorkflowFile struct {
 	WrittenFile
-	// Setup lists the settings to make on the forge.
-	Warnings, Setup []string
+	Warnings []string
+	// Setup lists the settings that the user has to make on the forge.
+	Setup []string
 }
 
 // A WorkflowRequest asks to write or update the workflow. It uses only Replace and Dry of the CreateRequest.

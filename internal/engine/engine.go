@@ -143,7 +143,7 @@ func Open(ctx context.Context, c Config) (*Engine, error) {
 	options.Dir = filepath.Join(c.Temp, "store.git")
 	options.Now = c.Now
 	store, err := gitstate.Open(ctx, options)
-	if err != nil && c.Offline { // offline commands work without a remote
+	if err != nil && c.Offline { // the clone may have no remote; an offline command needs none, so try a placeholder
 		options.RemoteURL = filepath.Join(c.Temp, "no-remote")
 		store, err = gitstate.Open(ctx, options)
 	}
@@ -198,7 +198,7 @@ func (e *Engine) newDocumentReader(emit func(report.Event)) *builder.Reader {
 
 // directoryWithin returns dir as a slash-separated path relative to root, or "." if it is outside root.
 func directoryWithin(root, dir string) string {
-	if real, err := filepath.EvalSymlinks(dir); err == nil { // as the worktree's own path
+	if real, err := filepath.EvalSymlinks(dir); err == nil { // root has its symbolic links resolved too
 		dir = real
 	}
 	if within, inside := authored.Within(root, dir); inside {

@@ -68,7 +68,7 @@ func (e *Engine) Init(ctx context.Context, r InitRequest) (InitResult, error) {
 		layout = scaffold.Layout{EnvironmentsPath: p.EnvironmentsPath, StackTemplatesPath: p.StackTemplatesPath}
 	}
 	existing := adopt.ExistingUnits(co.work, layout)
-	for _, in := range e.validator().Inventories(ctx) {
+	for _, in := range e.validator().Inventories(ctx) { // add the Units that Stacks declare, which have no file of their own
 		maps.DeleteFunc(in.Units, func(name string, _ *resource.AuthoredUnit) bool { return resource.StackOf(name) == "" })
 		existing = append(existing, adopt.Existing(in.Environment.Name, in.Units)...)
 	}

@@ -10,9 +10,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/scaffold/adopt"
 )
 
-// treeAtAdoption implements adopt.Options.AtAdoption: it returns the files of the commit that first added one of the
-// Units' documents, or nil. It follows first parents while they contain such a document. In a shallow clone it may
-// stop at a later commit, and more Units are then marked as existing.
+// treeAtAdoption implements adopt.Options.AtAdoption. It returns the files of the repository at the time when it adopted
+// gitopsctr, or nil if no Unit is committed. To find that commit, it follows first parents from HEAD as long as they contain
+// the document of one of the Units. In a shallow clone it may stop too early, and more Units are then marked as existing.
 func (co *Checkout) treeAtAdoption(ctx context.Context, units []adopt.ExistingUnit) (driver.Tree, error) {
 	var oldest *gitstate.Snapshot
 	commit, known := co.store.Known(ctx, "HEAD")

@@ -29,9 +29,10 @@ func (e *Engine) addWorkflow(ctx context.Context, result *InitResult, r InitRequ
 		return nil
 	}
 	w := e.newWorkflow(r.Workflow, withProposed(e.workflowEnvironments(ctx), result.Files))
-	// The stages from adoption include dependencies that no reference shows. They lack environments that were written by hand, so
-	// they are used only if there are none.
-	if !slices.ContainsFunc(slices.Concat(w.Stages...), func(name string) bool { return !slices.Contains(result.Environments, name) }) {
+	// w.Stages follows only the references between documents. The stages from adoption are better, because they also reflect
+	// dependencies in the Terraform code. But they lack environments that were written by hand, so they need all to be adopted.
+	writtenByHand := func(name string) bool { return !slices.Contains(result.Environments, name) }
+	if !slices.ContainsFunc(slices.Concat(w.Stages...), writtenByHand) {
 		w.Stages = stages
 	}
 	w.Promoted = slices.Compact(slices.Sorted(slices.Values(append(w.Promoted, promoted...))))
@@ -58,9 +59,9 @@ func withProposed(environments []scaffold.WorkflowEnvironment, files []WrittenFi
 	for _, f := range files {
 		u, err := resource.DecodeAuthoredUnit(f.Path, f.Data)
 		if err != nil {
-			continue // another kind of document, or one that exists
+			continue // the file is not a Unit, or it exists already and so has no Data
 		}
-		name := path.Base(path.Dir(path.Dir(f.Path)))
+		name := path.Base(path.Dir(path.Dir(f.Path))) // the path ends in ENVIRONMENT/units/FILE
 		i := slices.IndexFunc(environments, func(env scaffold.WorkflowEnvironment) bool { return env.Name == name })
 		if i < 0 {
 			i = len(environments)
@@ -77,7 +78,8 @@ var (
 	githubHost = regexp.MustCompile(`(?i)(^|\.)(github|ghe)\.com([-_][\w-]+)?$`)
 )
 
-// isSelfHosted reports whether a remote names a server other than GitHub's. A path, or an SSH alias without a dot, names none.
+// isSelfHosted reports whether a remote URL is on a server that GitHub does not run. It returns false if the URL shows no
+// host, as with a local path or an SSH alias without a dot.
 func isSelfHosted(remote string) bool {
 	host := remoteHost.FindStringSubmatch(remote)
 	return host != nil && !githubHost.MatchString(host[1])

@@ -12,9 +12,11 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// Enforce sets the review options of a run; call it before an operation. The options add to the environment's policy,
-// which always applies. It returns review.ErrNothingBlocked if the options contain approvals although nothing would
-// ask for one: neither the options, nor the policy, nor a Unit that is marked as existing.
+// Enforce sets the review options of a run in the named environment; call it before an operation. The options add to the
+// environment's policy, which always applies.
+//
+// It returns review.ErrNothingBlocked if the user passes approval codes that nothing would check. Codes are checked if the
+// options or the policy ask for approvals, or if a code names a Unit that adopts existing resources.
 func (e *Engine) Enforce(ctx context.Context, name string, options review.Policy) error {
 	if options.PullRequests == nil {
 		options.PullRequests = notify.Notifier{Open: e.remoteForge, Environment: name, Directory: e.work.Home(), Pause: pause.For,

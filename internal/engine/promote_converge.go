@@ -46,7 +46,8 @@ func (e *Engine) RollbackAndConverge(ctx context.Context, r rollback.Request) (o
 	return e.deploy(ctx, published, converge.Request{ApplyRequest: converge.ApplyRequest{Target: r.Target}})
 }
 
-// deploy converges after a publication, unless that waits for a merge. The outcome has the publication and the converge's run.
+// deploy runs the converge that follows a promotion or rollback, and adds the publication and its problems to the outcome.
+// It deploys nothing if the change was only proposed in a pull request.
 func (e *Engine) deploy(ctx context.Context, published operation.Outcome, r converge.Request) (operation.Outcome, error) {
 	if published.Publication.CandidateRef != "" {
 		e.emit(report.Notef("NOTE", "nothing is deployed before the merge; then run gitopsctr converge -e %s --authored=false", r.Environment))

@@ -53,7 +53,7 @@ func (e *Engine) Status(ctx context.Context, r StatusRequest) (operation.Outcome
 	run.Status = &status.Table
 	e.emit(report.StatusTable{EnvironmentStatus: status.Table})
 	if notFetched := e.Offline && view.Observed.Revision() == ""; r.Verbose || notFetched {
-		e.report.Refs(view.WithHolds(nil)) // the table has the holds
+		e.report.Refs(view.WithHolds(nil)) // the table has shown the holds already
 	}
 	for _, note := range status.Notes {
 		e.emit(note)
@@ -94,7 +94,7 @@ func (e *Engine) ResolveDesired(ctx context.Context, t environment.Target, revis
 	}
 	if !ok {
 		if s != nil {
-			if _, err := e.environments.Read(ctx, s); err != nil { // it may be lost, not new
+			if _, err := e.environments.Read(ctx, s); err != nil { // Read explains if the branch was deleted by mistake
 				return operation.Outcome{}, err
 			}
 		}

@@ -13,8 +13,11 @@ import (
 // mergeQueues is the prefix of merge queue branches, which contain unmerged code.
 const mergeQueues = "gh-readonly-queue/"
 
-// Trusts reports whether HEAD and the revisions are trusted, and if not, why. A commit is trusted if it is in the history of a given
-// commit or of the default branch, or is the head of another remote branch, which needs write access. Anything else is untrusted.
+// Trusts reports whether HEAD and the revisions are trusted, and if not, why. Drivers must not run on untrusted code, such
+// as a pull request from a fork. given are commits that the caller trusts, such as the workflow's own.
+//
+// A commit is trusted if it is in the history of a given commit or of the default branch. It is also trusted if it is the
+// head of another remote branch, because pushing a branch needs write access. Merge queue branches do not count.
 func (co *Checkout) Trusts(ctx context.Context, given []string, revisions ...string) (trusted bool, reason string, err error) {
 	var trustedIDs []string
 	for _, revision := range given {

@@ -16,7 +16,7 @@ type warned struct {
 // note records an event if it is a warning or a notice.
 func (w *warned) note(event report.Event) {
 	problem, ok := event.(report.Problem)
-	if !ok || problem.Severity == report.Error { // errors are those of the run, or of one of its Units
+	if !ok || problem.Severity == report.Error { // errors reach the report through the run's own results
 		return
 	}
 	w.mu.Lock()

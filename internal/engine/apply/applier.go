@@ -20,7 +20,8 @@ type Applier struct {
 	Builder   *builder.Builder
 	Guards    *builder.Guards
 
-	// OnlyUnitChanges withdraws a candidate in which no Unit changes, waits or stops waiting.
+	// OnlyUnitChanges drops all edits of a candidate unless a Unit changes, waits or stops waiting. A gated promotion sets it,
+	// to avoid a pull request that only records newer commits.
 	OnlyUnitChanges bool
 	// ReportsClone makes the next build log how the user's clone differs from the documents that the run uses. The
 	// report waits for a build because it needs the expanded Stacks.
@@ -28,7 +29,7 @@ type Applier struct {
 	// Chain is the approved change that this applier continues, if any.
 	Chain *Chain
 
-	// Locked has the Units that the last publication left out because of a lease.
+	// Locked has the Units whose changes the last publication left out, because a lease locks them or a dependency.
 	Locked map[string]Lock
 	// Reported maps waiting Units to the reason that was last logged.
 	Reported map[string]string
@@ -43,9 +44,9 @@ type Applier struct {
 // A Guard may refuse to publish a candidate on a view.
 type Guard func(context.Context, *environment.View, *desired.Candidate) error
 
-// Apply publishes the candidate, or proposes it behind a change gate, and moves the view to the result. If the desired branch or
-// the hold changes before the push, the build and all guards are repeated. The publication is empty for a no-op and a dry run.
-// confirm, if set, is the last guard before a publication.
+// Apply builds the candidate and publishes it, or proposes it behind a change gate, and updates the view. If the desired or
+// the hold branch moves before the push, the build and all guards are repeated. The publication is empty for a no-op and a
+// dry run. confirm, if set, is the last guard before a publication.
 func (a *Applier) Apply(ctx context.Context, view *environment.View, confirm Guard) (*desired.Candidate, publish.Publication, error) {
 	candidate, err := a.prepare(ctx, view, confirm)
 	if err != nil {
@@ -59,8 +60,8 @@ func (a *Applier) Apply(ctx context.Context, view *environment.View, confirm Gua
 	publication, err := a.svc.Publisher.Publish(ctx, view, publish.Maker{
 		Approved: !a.Proposes(),
 		Make: func() (_ *publish.Change, err error) {
-			if view.State != prepared {
-				prepared = nil
+			if view.State != prepared { // Publish has lost a race and refreshed the view
+				prepared = nil // if prepare fails, the next attempt must build again
 				if candidate, err = a.prepare(ctx, view, confirm); err != nil {
 					return nil, err
 				}
@@ -105,7 +106,8 @@ func (a *Applier) prepare(ctx context.Context, view *environment.View, confirm G
 	return candidate, nil
 }
 
-// Check builds the candidate on base and runs the guards against view. The two differ only in a preview that assumes deletions.
+// Check builds the candidate on base and runs the guards against view. Most callers pass the same view twice. The preview of
+// a converge passes a base without the Units that the run destroys before it publishes.
 func (a *Applier) Check(ctx context.Context, view, base *environment.View) (*desired.Candidate, error) {
 	candidate, err := a.Candidate(ctx, base)
 	// Outdated documents often fail to build. The guard's error then explains more, so it takes precedence.
@@ -138,11 +140,12 @@ func (a *Applier) Candidate(ctx context.Context, view *environment.View) (*desir
 	return a.Predict(ctx, view, builder.Predictions{})
 }
 
-// Predict builds a candidate with values that have no Receipt yet. Such a candidate must not be published.
+// Predict builds a candidate in which planned or assumed values stand in for Receipts that do not exist yet. A candidate
+// with such values must not be published.
 func (a *Applier) Predict(ctx context.Context, view *environment.View, values builder.Predictions) (*desired.Candidate, error) {
 	values.Payloads = a.proposedPayloads(view)
 	candidate, err := a.Builder.Build(ctx, view, values)
-	if a.ReportsClone { // also after an error, which an uncommitted file may cause
+	if a.ReportsClone { // also if the build failed, because an uncommitted file may be the cause
 		a.ReportsClone = false
 		a.Guards.ReportClone(ctx)
 	}

@@ -1,5 +1,12 @@
 // Package apply turns documents into desired state and publishes it. Every operation that changes a desired branch on the
 // user's request publishes through this package. It never runs a driver.
+//
+// A view is a snapshot of an environment's branches. A candidate is the next desired state, built in memory from a view and
+// the documents. Guards may refuse it. It is then pushed to the desired branch or, if the environment has a change gate,
+// proposed in a pull request.
+//
+// A Unit waits if it reads a value that its producer has not deployed yet. It then keeps its old desired document, and a
+// later candidate updates it once the producer's Receipt has the value.
 package apply
 
 import (
@@ -56,7 +63,7 @@ func (svc *Service) Apply(ctx context.Context, r Request) (operation.Outcome, er
 	ask := a.ConfirmAll("apply")
 	confirm := func(ctx context.Context, view *environment.View, c *desired.Candidate) error {
 		if len(MarkActs(report.WillMark, view, c)) == 0 {
-			return nil // only deletions are not evident from the documents
+			return nil // ask only about deletions, because the user can see all other changes in the documents
 		}
 		return ask(ctx, view, c)
 	}
@@ -91,7 +98,8 @@ func FailUnrenderable(run *report.Run, c *desired.Candidate) error {
 
 // Open reads the documents of a request and returns their Applier.
 func (svc *Service) Open(ctx context.Context, s *environment.Scope, r Request) (*Applier, error) {
-	if err := svc.Environments.Store.Publisher.CheckPushURL(); err != nil { // also for a plan, which predicts a converge
+	// A plan pushes nothing, but it should fail if the converge that it previews could not push.
+	if err := svc.Environments.Store.Publisher.CheckPushURL(); err != nil {
 		return nil, err
 	}
 	in, err := svc.ReadDocuments(ctx, s, r)
@@ -131,8 +139,9 @@ func (svc *Service) ReadDocuments(ctx context.Context, s *environment.Scope, r R
 	return in, nil
 }
 
-// WithoutDocuments returns an Applier for a run without documents of its own. It advances the Stacks, rollback or promotion
-// that are already on the desired branch. It returns nil if there is nothing to advance.
+// WithoutDocuments returns an Applier for a run that reads no documents. The desired branch can have unfinished work of its
+// own: Units of a Stack, a rollback or a promotion that still wait for their producers. The Applier updates those Units from
+// new Receipts. It is nil if the environment has nothing of that kind.
 func (svc *Service) WithoutDocuments(ctx context.Context, s *environment.Scope, view *environment.View, r Request) (*Applier, error) {
 	in, err := svc.Builder.ForStacks(ctx, s, view, r)
 	if in == nil || err != nil {
@@ -141,7 +150,7 @@ func (svc *Service) WithoutDocuments(ctx context.Context, s *environment.Scope, 
 	purpose := DocumentsPurpose(s.Environment, in.Documents, "")
 	purpose.Operation = publish.StackProgress
 	purpose.Message = "Advance durable Stack projections in " + s.Environment
-	if stacks, _ := view.State.Roots.Stacks(); len(stacks) == 0 { // ForStacks has returned the error
+	if stacks, _ := view.State.Roots.Stacks(); len(stacks) == 0 { // ForStacks has read the Stacks without an error
 		purpose.Message = "Advance the rollback of " + s.Environment
 	}
 	if !in.Documents.Empty() && len(view.Holds.Where(holds.Hold.IsRollback)) == 0 {

@@ -19,9 +19,14 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// By default each dependency level of a gated change needs its own pull request. With gate-covers: chain, the first candidate
-// records its documents and Receipts in a resource.Approval, and later levels are published without review. That record is
-// untrusted: package gate replays the merged candidate, and CheckCovered verifies that no Unit has changed since.
+// Behind a change gate, a change that spans several dependency levels normally needs one pull request per level. If app
+// reads an output of db and both change, db is level 1. The new document of app, level 2, can be built only after db is
+// deployed.
+//
+// With `gate-covers: chain`, the first merge approves all levels. The first candidate includes an approval record
+// (resource.Approval), which names the commits of its documents and Receipts. Later runs build the other levels from those
+// documents and publish them without review. The record itself is untrusted: package gate replays the merged candidate to
+// verify it, and CheckCovered verifies that no Unit has changed since.
 
 // The values of Request.GateCovers.
 const (
@@ -56,7 +61,8 @@ func Uncovered(format string, arguments ...any) error {
 	return &UncoveredError{fmt.Sprintf(format, arguments...)}
 }
 
-// recordApproval adds the approval record to a candidate, or removes an obsolete one.
+// recordApproval maintains the approval record in a candidate. While Units wait, it keeps the record of the current chain,
+// or writes one if the candidate may start a chain. Otherwise a run with documents removes the old record.
 func (a *Applier) recordApproval(view *environment.View, c *desired.Candidate) error {
 	current := view.Desired.BlobID(resource.ApprovalPath)
 	waits := slices.ContainsFunc(c.Decisions, leavesWaiting)
@@ -87,14 +93,16 @@ func (a *Applier) mayStartChain(view *environment.View) bool {
 	return coversChain && a.Documents.Revision != "" && a.selected == nil
 }
 
-// leavesWaiting reports whether a candidate covers a Unit and gives a reason why it has to wait.
+// leavesWaiting reports whether the candidate makes a Unit wait. An Untouched Unit is outside the run, so its reason does
+// not count.
 func leavesWaiting(d desired.Decision) bool {
 	return d.Reason != "" && d.Disposition != desired.Untouched
 }
 
-// levels groups the changed Units and their transitive consumers by dependency depth.
+// levels groups the Units of a change by the order in which they get their new documents. Level 1 has the Units that the
+// candidate itself changes. A waiting Unit, or a consumer of a Unit in the change, comes one level after its last producer.
 func (a *Applier) levels(c *desired.Candidate) [][]string {
-	depth := map[string]int{} // 1 for changed Units, 0 for Units outside the change
+	depth := map[string]int{} // each Unit's level; 0 for Units outside the change
 	for _, name := range c.ChangedUnits() {
 		depth[name] = 1
 	}
@@ -118,7 +126,7 @@ func (a *Applier) levels(c *desired.Candidate) [][]string {
 		}
 		levels[depth[name]-1] = append(levels[depth[name]-1], name)
 	}
-	for _, name := range c.ChangedUnits() { // deleted Units have no document
+	for _, name := range c.ChangedUnits() { // a Unit that is being deleted has no document, so the loop above missed it
 		if !a.Documents.Given[name] {
 			if len(levels) == 0 {
 				levels = append(levels, nil)
@@ -132,7 +140,9 @@ func (a *Applier) levels(c *desired.Candidate) [][]string {
 	return slices.DeleteFunc(levels, func(level []string) bool { return len(level) == 0 })
 }
 
-// CheckCovered refuses a level of a chain that overwrites changes made since the approval. Only the values of references may differ.
+// CheckCovered is the guard for the later levels of a chain. It returns an *UncoveredError if another change has reached the
+// desired branch since the approving merge and the candidate would overwrite it. A Unit that has changed since the merge may
+// only get new values for its references.
 func (a *Applier) CheckCovered(_ context.Context, view *environment.View, c *desired.Candidate) error {
 	if a.Chain == nil || c == nil {
 		return nil
@@ -172,7 +182,8 @@ func (c *Chain) LevelText(units []string) string {
 	return fmt.Sprintf("level %d of %d", max(c.Approval.LevelOf(units), 1), len(c.Approval.Levels))
 }
 
-// Status returns the progress of the chain, judged by the Units that still wait.
+// Status returns a note that says how many levels are published. blocks lists the Units that still wait; the lowest level
+// among them is the first unfinished one.
 func (c *Chain) Status(blocks resource.TransitionBlocks) report.Note {
 	levels := len(c.Approval.Levels)
 	done := levels

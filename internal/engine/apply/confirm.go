@@ -14,12 +14,13 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// PublishChange publishes a change that is not built from documents, such as a deletion mark or a rollback. Each attempt builds
-// the change, confirms it, runs the extra steps and refuses Units that a lease locks.
+// PublishChange publishes a change that is not built from documents, such as a deletion mark or a rollback. It calls build,
+// asks the user to confirm, and calls steps, for example to place a rollback's hold. It fails if a lease locks an edited
+// Unit. If another run pushes first, it starts again with build.
 func (svc *Service) PublishChange(ctx context.Context, view *environment.View, build func() (*publish.Change, error),
 	steps ...func(*publish.Change) error) (publish.Publication, error) {
 	var confirmation *operation.Confirmation
-	var refused error // a retry does not ask again
+	var refused error // the user's refusal, kept so that a retry does not ask again
 	return svc.Publisher.Publish(ctx, view, publish.Maker{
 		Make: func() (*publish.Change, error) {
 			if refused != nil {
@@ -94,7 +95,8 @@ func (a *Applier) ConfirmAll(operation string) Guard {
 	}
 }
 
-// PublicationActs returns the action that publishes or proposes a candidate. A nil candidate stands for a future one.
+// PublicationActs returns the action that the confirmation shows for publishing or proposing a candidate. Pass nil for a
+// later candidate that cannot be built before the drivers have run.
 func (a *Applier) PublicationActs(c *desired.Candidate) []report.PlannedAction {
 	ref := a.Scope.Refs.Desired
 	if a.Proposes() {

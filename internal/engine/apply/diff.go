@@ -47,7 +47,8 @@ func ProposedUnits(base *gitstate.Snapshot, c *desired.Candidate) []report.Propo
 // this ID.
 const PlannedBlob = "0000000000000000000000000000000000000000"
 
-// DraftDiff returns the diff from a desired Unit to its draft spec, in which some values are still unknown.
+// DraftDiff shows how a waiting Unit will change. It compares the desired document with the Unit's draft, which is its new
+// spec with placeholders for the missing values. Fields that gitopsctr adds are left out on both sides.
 func (a *Applier) DraftDiff(view *environment.View, d *desired.Decision) (text string, changed bool) {
 	current := view.State.Unit(d.Unit)
 	encode := func(u *resource.Unit, spec *document.Node) []byte {

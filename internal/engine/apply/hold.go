@@ -10,7 +10,11 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/holds"
 )
 
-// LiftHolds lifts holds on the hold branch and in the view, and reports whether any Unit was unfrozen.
+// A hold freezes Units: documents may not change them until an operator lifts it (docs/spec/holds.md). A rollback places a
+// hold, so that the next push does not undo it, and so does the hold command. Holds are stored on a branch of their own.
+
+// LiftHolds ends holds, entirely or for some of their Units. It updates the hold branch and the view, logs each affected
+// hold, and reports whether there was one.
 func (svc *Service) LiftHolds(ctx context.Context, view *environment.View, lift holds.Lift) (bool, error) {
 	lifted := view.Holds.ChangedBy(lift)
 	if len(lifted) == 0 {
@@ -22,23 +26,30 @@ func (svc *Service) LiftHolds(ctx context.Context, view *environment.View, lift 
 	view.Holds = view.Holds.After(lift)
 	for _, h := range lifted {
 		scope := view.Environment
-		if slices.Contains(view.Holds.IDs(), h.ID()) {
-			freed := slices.DeleteFunc(slices.Clone(lift.Units), func(unit string) bool { return !h.Freezes(unit) })
-			scope = wording.Some(freed, 5) + " in " + view.Environment
+		if remainsForOtherUnits := slices.Contains(view.Holds.IDs(), h.ID()); remainsForOtherUnits {
+			scope = wording.Some(frozenBy(h, lift.Units), 5) + " in " + view.Environment
 		}
 		svc.Report.Emit(report.Notef("LIFTED", "the hold on %s (%s)", scope, h.Reason))
 	}
 	return true, nil
 }
 
-// liftDeleted removes deleted Units from their holds, so that a preview environment that is created again is not
-// frozen. A hold on the whole environment stays, and still prevents their creation.
+// frozenBy returns those of the Units that a hold freezes.
+func frozenBy(h holds.Hold, units []string) (frozen []string) {
+	for _, name := range units {
+		if h.Freezes(name) {
+			frozen = append(frozen, name)
+		}
+	}
+	return frozen
+}
+
+// liftDeleted removes deleted Units from their holds. A hold lists Units by name, so it would otherwise also freeze a
+// later Unit of that name, such as a preview environment that is created again. A hold on the whole environment is
+// left alone, because it is meant to keep new Units out too.
 func (svc *Service) liftDeleted(ctx context.Context, view *environment.View) error {
 	for _, h := range view.Holds {
-		deleted := slices.DeleteFunc(slices.Clone(h.Units), func(name string) bool {
-			// A Unit that did not exist before the hold either is not deleted: it is about to be restored or created.
-			return view.State.Unit(name) != nil || svc.Environments.UnitAt(ctx, h.From, name) == nil
-		})
+		deleted := svc.deletedSince(ctx, view, h)
 		if h.All || len(deleted) == 0 {
 			continue
 		}
@@ -49,18 +60,42 @@ func (svc *Service) liftDeleted(ctx context.Context, view *environment.View) err
 	return nil
 }
 
-// ReportReverted logs and returns a notice if the applied documents agree with rollbacks whose holds are still in force.
+// deletedSince returns the Units of a hold that existed when it was placed and are gone now. A hold can also list a Unit
+// that did not exist then, such as one that its rollback is about to restore. That Unit must stay frozen.
+func (svc *Service) deletedSince(ctx context.Context, view *environment.View, h holds.Hold) (deleted []string) {
+	for _, name := range h.Units {
+		gone := view.State.Unit(name) == nil
+		if gone && svc.Environments.UnitAt(ctx, h.From, name) != nil {
+			deleted = append(deleted, name)
+		}
+	}
+	return deleted
+}
+
+// ReportReverted logs and returns a notice if the user has reverted the documents to match a rollback, but has not lifted
+// its hold. That hold would stop the user's next change.
+//
+// Call it only after the guards have accepted the documents. They refuse every change to a frozen Unit, so an accepted
+// document of such a Unit must match the rollback.
 func (a *Applier) ReportReverted(view *environment.View) []report.Problem {
 	if a.Documents.FromDesiredState || a.Builder.Request.LiftHold {
 		return nil
 	}
-	reverted := view.Holds.Where(func(h holds.Hold) bool {
-		return h.IsRollback() && !slices.ContainsFunc(h.Units, func(name string) bool { return !a.Documents.Given[name] })
-	})
+	reverted := view.Holds.Where(func(h holds.Hold) bool { return h.IsRollback() && a.declaresAll(h.Units) })
 	if len(reverted) == 0 {
 		return nil
 	}
 	note := report.Notef("NOTE", "the documents match the rollback, but its hold remains and will stop the next change to %s; "+
 		"to lift it: %s (the operation lift-hold)", wording.Some(reverted.Units(), 5), view.Holds.LiftCommand(reverted))
 	return []report.Problem{a.svc.Report.Problem(report.Notice, note)}
+}
+
+// declaresAll reports whether the documents of the run declare each of the Units.
+func (a *Applier) declaresAll(units []string) bool {
+	for _, name := range units {
+		if !a.Documents.Given[name] {
+			return false
+		}
+	}
+	return true
 }

@@ -14,7 +14,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// A Lock describes the lease that keeps a Unit from being changed.
+// A Lock explains why a Unit's change cannot be published now. A run takes a lease on a Unit while its driver works, and the
+// Unit's desired document must not change until the lease is released.
 type Lock struct {
 	Reason string
 	// Stuck is set if only an operator can release the lease.
@@ -23,8 +24,9 @@ type Lock struct {
 	Dependency string
 }
 
-// unlockedEdits returns the edits of a candidate that no lease blocks. A request that deploys leaves out the locked
-// Units. Any other request fails if one Unit is locked.
+// unlockedEdits returns the edits of a candidate that no lease blocks. A converge leaves out the locked Units, records them
+// in a.Locked and publishes the rest. A run that does not deploy, such as apply, fails if any edited Unit is locked. pinned
+// has the heads of the lease and hold branches that the push depends on.
 func (a *Applier) unlockedEdits(ctx context.Context, view *environment.View, pinned map[string]*gitstate.Snapshot,
 	c *desired.Candidate) ([]gitstate.Edit, error) {
 	if !a.Builder.Request.Deploys {
@@ -35,7 +37,7 @@ func (a *Applier) unlockedEdits(ctx context.Context, view *environment.View, pin
 		return nil, err
 	}
 	for name := range c.Moves() {
-		if all[name] != nil { // a move cannot be left out
+		if all[name] != nil { // a rename cannot be left out of the candidate, so the whole publication is refused
 			return nil, a.svc.refuseLeased(ctx, view, pinned, c.Edits())
 		}
 	}
@@ -45,9 +47,9 @@ func (a *Applier) unlockedEdits(ctx context.Context, view *environment.View, pin
 	if err := a.keepLocked(view, c); err != nil {
 		return nil, err
 	}
-	return slices.DeleteFunc(c.Edits(), func(e gitstate.Edit) bool {
-		return e.Path == resource.ApprovalPath && a.Chain != nil && len(a.Locked) > 0 // the chain is not complete yet
-	}), nil
+	// The last level of a chain removes the approval record. The locked Units still need it, so that edit is left out too.
+	keepsApproval := a.Chain != nil && len(a.Locked) > 0
+	return slices.DeleteFunc(c.Edits(), func(e gitstate.Edit) bool { return keepsApproval && e.Path == resource.ApprovalPath }), nil
 }
 
 // keepLocked reverts the changes of the locked Units and of their transitive dependents. A dependent that was published alone would

@@ -9,11 +9,12 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// Read returns the Applier for a request under the environment's policy, and the current view.
+// Read returns the Applier for a request and the current view. In an environment that changes only by promotion, a request
+// that names no documents reads none: its Applier continues the last promotion instead.
 func (svc *Service) Read(ctx context.Context, s *environment.Scope, r Request) (*Applier, *environment.View, error) {
 	a, view, err := svc.readWithView(ctx, s, func() (*Applier, error) {
 		if r.Default && s.Configuration.Policy.ChangesBy == resource.ChangesByPromotion {
-			return nil, nil // errors in documents that are not promoted must not stop the run
+			return nil, nil // the documents will not be used, so an error in them must not stop the run
 		}
 		return svc.Open(ctx, s, r)
 	})

@@ -11,9 +11,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// proposedPayloads returns a function that reads a Unit's rendered files from the candidates under review. Drivers
-// whose output varies between renderings reuse them. A replay can then reproduce its candidate, and a repeated run
-// keeps its pull request and its approvals.
+// proposedPayloads returns a function that reads a Unit's rendered files, such as manifests, from the candidates under
+// review. Some renderings differ each time, and their drivers reuse these files instead. Otherwise package gate could not
+// reproduce a candidate, and every run would replace the pull request and lose its approvals.
 func (a *Applier) proposedPayloads(view *environment.View) desired.ProposedPayloads {
 	return func(ctx context.Context, unit string) (payloads []map[string][]byte, _ error) {
 		candidates, err := a.underReview(ctx, view)

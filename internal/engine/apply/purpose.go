@@ -18,12 +18,14 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/promoted"
 )
 
-// A Purpose distinguishes apply from promote: it holds the commit message and the identity of candidates
-// (docs/spec/promotion-git-action.md, section 2.3).
+// A Purpose holds the parts of a publication that depend on the operation, apply or promote: the commit message, the text of
+// the pull request and the record of a promotion.
 type Purpose struct {
 	Operation publish.Operation
 	Message   string
-	Context   *document.Node
+	// Context has the parameters of the operation that go into the candidate ID (docs/spec/promotion-git-action.md, section
+	// 2.3).
+	Context *document.Node
 	// Review returns the title and text of a candidate's pull request; nil uses those of apply.
 	Review func(view *environment.View, c *desired.Candidate) (title string, text report.Proposal)
 	// Promoting is the promotion in progress and Promotion its document. Both are nil except in promote.
@@ -35,7 +37,9 @@ type Purpose struct {
 	Plan []byte
 }
 
-// record replaces the Promotion document of a candidate. A first promotion without resources publishes nothing.
+// record writes the Promotion document and the reviewed plan, if there are any, into a candidate. base is the current
+// desired commit. If there is none and the candidate has no resources, the candidate is emptied, so that no branch is
+// created for the record alone.
 func (u Purpose) record(c *desired.Candidate, base string) {
 	if u.Promotion == nil {
 		return
@@ -70,9 +74,9 @@ func MarkProposed(units []report.UnitResult, c *desired.Candidate, p publish.Pub
 	if c == nil || p.CandidateRef == "" {
 		return
 	}
-	changed := c.ChangedUnits()
+	changed := c.ChangedUnits() // sorted
 	for i := range units {
-		if _, waits := slices.BinarySearch(changed, units[i].Unit); waits { // they are sorted
+		if _, waits := slices.BinarySearch(changed, units[i].Unit); waits {
 			units[i].Reason = fmt.Sprintf("its new desired state waits for the merge of %s into %s", p.CandidateRef, p.TargetRef)
 		}
 	}

@@ -67,7 +67,8 @@ func (a *Applier) Results(view *environment.View, c *desired.Candidate) ([]repor
 	return out, nil
 }
 
-// position locates the first waiting reference of a Unit, or else its document.
+// position returns the place in a Unit's authored file that a report points to: its first reference without a value, or else
+// the start of its document.
 func position(d desired.Decision) report.Position {
 	if d.Declaration == nil || d.Declaration.Stored {
 		return report.Position{}
@@ -142,24 +143,33 @@ func (a *Applier) ReportWaits(c *desired.Candidate) {
 	}
 }
 
-// willResolve reports whether a Unit is resolved, or will be once other Units of the candidate have run. known caches the answers.
+// willResolve reports whether a Unit has all its values, or will get them once other Units of the candidate have run.
+// known caches the answers.
 func willResolve(c *desired.Candidate, unit string, known map[string]bool) bool {
 	if resolves, visited := known[unit]; visited {
 		return resolves
 	}
-	known[unit] = false // a cycle never resolves
-	stuck := func(w *expression.Unavailable) bool {
+	known[unit] = false // a cycle that leads back to this Unit gets this answer
+	d, _ := c.Decision(unit)
+	onlyWaits := d.Err == nil && len(d.Waits) > 0
+	known[unit] = d.Disposition == desired.Resolved || (onlyWaits && valuesWillArrive(c, d.Waits, known))
+	return known[unit]
+}
+
+// valuesWillArrive reports whether each missing value only needs its producer to run. The producer must have its desired
+// document already, or be going to get it.
+func valuesWillArrive(c *desired.Candidate, waits []*expression.Unavailable, known map[string]bool) bool {
+	for _, w := range waits {
 		if w.Invalid {
-			return true
+			return false
 		}
 		producer, _ := c.Decision(w.Producer)
 		published := producer.Disposition == desired.Untouched && producer.Reason == "" && w.Hint == ""
-		return !published && !willResolve(c, w.Producer, known)
+		if !published && !willResolve(c, w.Producer, known) {
+			return false
+		}
 	}
-	d, _ := c.Decision(unit)
-	onlyWaits := d.Err == nil && len(d.Waits) > 0
-	known[unit] = d.Disposition == desired.Resolved || (onlyWaits && !slices.ContainsFunc(d.Waits, stuck))
-	return known[unit]
+	return true
 }
 
 // reportUnpublished logs why a dry run or a no-op publishes nothing.
@@ -167,7 +177,7 @@ func (a *Applier) reportUnpublished(view *environment.View, c *desired.Candidate
 	switch {
 	case a.Builder.Request.Dry:
 		a.svc.Report.Emit(DryRunEvent(c, a.Scope))
-	case a.Chain != nil: // its progress is reported instead
+	case a.Chain != nil: // the caller reports the chain's progress instead
 	case view.Gated() && len(c.Waiting()) > 0:
 		a.svc.Report.Emit(report.Notef("KEEP", "nothing is proposed for %s until its Units' references resolve", view.Refs.Desired))
 	default:

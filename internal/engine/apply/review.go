@@ -66,7 +66,8 @@ func (a *Applier) addProof(c *desired.Candidate, text *report.Proposal) {
 	text.Next = "The converge after the merge continues with the next level. As a required check, gitopsctr check-candidate repeats the verification."
 }
 
-// nothingAssumed is an expression.Assumer without values.
+// nothingAssumed is an expression.Assumer that supplies no values. Passing it makes a build produce the drafts of waiting
+// Units: their new specs with placeholders.
 type nothingAssumed struct{}
 
 // Assume implements expression.Assumer.

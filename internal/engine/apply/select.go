@@ -12,22 +12,15 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// Select limits --lift-hold to the selected Units. It also limits the documents to them in three cases: behind a
-// change gate, while a hold remains, and if the selection leaves out producers. A hotfix then releases nothing else.
-// In other runs all documents are published, and the selection limits only the drivers.
+// Select applies --unit and --stack to the Applier. Normally all documents are published, and the selection limits only
+// the drivers. In the cases that limitsDocuments lists, Select drops the other documents, so that a hotfix releases
+// nothing else. It also limits --lift-hold to the selected Units.
 func (a *Applier) Select(ctx context.Context, view *environment.View, selection workset.Selection) error {
-	limitsDocuments := func() bool {
-		held := len(view.Holds.After(a.Guards.Lift(view))) > 0
-		if a.Documents.FromDesiredState {
-			return false
-		}
-		return view.Gated() || held || selection.WithoutDependencies
-	}
 	lifts := a.Builder.Request.LiftHold && len(view.Holds) > 0
 	if !selection.ByName() {
 		return nil
 	}
-	if !lifts && !limitsDocuments() {
+	if !lifts && !a.limitsDocuments(view, selection) {
 		return nil
 	}
 	if err := a.Builder.Expand(ctx, view); err != nil {
@@ -38,21 +31,37 @@ func (a *Applier) Select(ctx context.Context, view *environment.View, selection 
 		return err
 	}
 	a.Guards.Select(set.Covered())
-	if !limitsDocuments() {
+	if !a.limitsDocuments(view, selection) { // the answer may differ now that --lift-hold frees fewer Units
 		return nil
 	}
 	a.selected = set.Covered()
-	stacks := a.Documents.Stacks
+	allStacks := a.Documents.Stacks
 	a.Builder.Restrict(a.selected)
-	if a.Builder.Expand(ctx, view) != nil { // a template changed its parameters, so its other Stacks must change with it
-		a.Documents.Stacks = slices.DeleteFunc(stacks, func(s desired.StackInput) bool {
-			return !slices.ContainsFunc(a.Documents.Templates, func(t desired.TemplateInput) bool { return t.Name == s.Spec.Get("template").Str() })
-		})
+	// The expansion fails if a selected template has new parameters, which its unselected Stacks on the desired branch do not
+	// fit. Those Stacks have to change with the template, so their documents are put back.
+	if a.Builder.Expand(ctx, view) != nil {
+		a.Documents.Stacks = slices.DeleteFunc(allStacks, func(s desired.StackInput) bool { return !a.hasTemplateOf(s) })
 	}
 	return nil
 }
 
-// onlySelected refuses a proposal that edits unselected Units. That happens if a Stack or its template gains or loses one.
+// limitsDocuments reports whether only the documents of the selected Units are applied. That is so behind a change gate,
+// while a hold remains after --lift-hold, and if the selection leaves out producers.
+func (a *Applier) limitsDocuments(view *environment.View, selection workset.Selection) bool {
+	held := len(view.Holds.After(a.Guards.Lift(view))) > 0
+	if a.Documents.FromDesiredState {
+		return false
+	}
+	return view.Gated() || held || selection.WithoutDependencies
+}
+
+// hasTemplateOf reports whether the documents include the template of a Stack.
+func (a *Applier) hasTemplateOf(s desired.StackInput) bool {
+	return slices.ContainsFunc(a.Documents.Templates, func(t desired.TemplateInput) bool { return t.Name == s.Spec.Get("template").Str() })
+}
+
+// onlySelected is the guard that refuses a pull request which edits unselected Units. That happens if the change to a
+// selected Stack or its template adds or removes a Unit. Renames and new values of references are allowed.
 func (a *Applier) onlySelected(_ context.Context, view *environment.View, c *desired.Candidate) error {
 	if a.selected == nil || c == nil || !view.Gated() {
 		return nil

@@ -9,8 +9,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
-// Declined returns the result of a run whose documents a guard declined without failing it: RunStale or RunHeld. It returns ""
-// for any other error.
+// Declined recognizes the refusals of guards that do not fail a run, and returns the result of that run. It is RunStale if
+// newer documents were applied already, and RunHeld if a hold freezes a changed Unit. It returns "" for any other error.
 func Declined(err error) report.Result {
 	switch {
 	case errors.As(err, new(*builder.OlderError)), errors.As(err, new(*builder.SupersededError)):

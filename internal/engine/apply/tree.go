@@ -12,7 +12,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// candidateTree presents an unpublished candidate as a desired tree, so that the same rules classify its Units.
+// candidateTree presents an unpublished candidate as an observed.Tree. Package observed can then compute the status of its
+// Units as it does for a commit of the desired branch.
 type candidateTree struct {
 	candidate *desired.Candidate
 	current   *gitstate.Snapshot
@@ -60,7 +61,9 @@ func (t *candidateTree) Blob(path string) (string, bool) {
 	return f.Blob, ok
 }
 
-// Differences implements observed.Differing for the candidate's base and for other candidates on that base.
+// Differences implements observed.Differing. It lists the files that differ from before, which must be the commit that the
+// candidate was built on, or another candidate built on that commit. Only edited paths can differ then. For any other tree
+// it returns false.
 func (t *candidateTree) Differences(before observed.Tree) ([]gitstate.Difference, bool) {
 	paths := map[string]bool{}
 	blob := func(path string) string { return t.current.BlobID(path) }
