@@ -30,7 +30,7 @@ func (e *Engine) addWorkflow(ctx context.Context, result *InitResult, r InitRequ
 	}
 	w := e.newWorkflow(r.Workflow, withProposed(e.workflowEnvironments(ctx), result.Files))
 	// w.Stages follows only the references between documents. The stages from adoption are better, because they also reflect
-	// dependencies in the Terraform code. But they lack environments that were written by hand, so they need all to be adopted.
+	// dependencies in the Terraform code. They lack environments that were written by hand, so use them only if there are none.
 	writtenByHand := func(name string) bool { return !slices.Contains(result.Environments, name) }
 	if !slices.ContainsFunc(slices.Concat(w.Stages...), writtenByHand) {
 		w.Stages = stages

@@ -44,11 +44,12 @@ type Request struct {
 	// MaxSteps limits the number of driver runs; 0 is unlimited.
 	MaxSteps     int
 	FailOnRepeat bool
-	// EqualInputs is the policy for Units whose values did not change; "" runs them.
+	// EqualInputs says what happens to a Unit whose document changed although its input values stayed the same; "" runs it.
 	EqualInputs runner.EqualInputs
-	// RepairDrift forbids all destroys and replacements. Drifted are the clean Units to reapply; package repair finds them.
+	// RepairDrift marks the converge of a drift repair, in which no driver may destroy or replace a resource.
 	RepairDrift bool
-	Drifted     []string
+	// Drifted are the Units to reapply although their Receipts are current. Package repair finds them.
+	Drifted []string
 }
 
 func (r Request) hasDocuments() bool { return len(r.Files) > 0 || r.Authored }
@@ -92,12 +93,13 @@ func (svc *Service) Converge(ctx context.Context, r Request) (operation.Outcome,
 	l := &loop{svc: svc, request: src.request, view: view, source: src, confirm: confirm, ledger: newLedger(view)}
 	l.ledger.drifted = r.Drifted
 	err = l.converge(ctx)
+	// Documents from a commit that is older than the applied one make the run stale, not failed.
 	older, stale := errors.AsType[*builder.OlderError](err)
 	if stale {
 		err = nil
 	}
 	refused, _ := errors.AsType[*operation.RefusedError](err)
-	begun := refused == nil || refused.Begun // a run that was refused at once has no result
+	begun := refused == nil || refused.Begun // if the user refused the first prompt, nothing ran and no result is logged
 
 	res := result{svc: svc, view: view, source: src, ledger: l.ledger}
 	res.fill(ctx, &run, err != nil)

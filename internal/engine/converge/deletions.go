@@ -21,13 +21,14 @@ func pendingDeletions(set workset.Set) []string {
 	return withDependents(set.State, set.State.Deleting())
 }
 
-// blockingDeletions returns the Units that must be destroyed before the documents can reuse their names, including dependents
-// that are also marked for deletion.
+// blockingDeletions returns the marked Units whose names the documents declare again, with their marked dependents. They
+// must be destroyed before the new Units can be published.
 func blockingDeletions(set workset.Set) []string {
 	return withDependents(set.State, slices.DeleteFunc(pendingDeletions(set), func(name string) bool { return !set.Documents.Given[name] }))
 }
 
-// finalizableRoots returns the selected Stacks and StackTemplates that are marked and no longer needed.
+// finalizableRoots returns the selected Stacks and StackTemplates, together called roots, whose deletion can be finished:
+// they are marked for deletion, and nothing needs them any more.
 func finalizableRoots(set workset.Set) ([]*observed.Root, error) {
 	if len(set.Units) > 0 && len(set.Stacks) == 0 {
 		return nil, nil
@@ -39,7 +40,8 @@ func finalizableRoots(set workset.Set) ([]*observed.Root, error) {
 	return slices.DeleteFunc(roots, func(r *observed.Root) bool { return set.Limited() && r.Metadata.Partition() != set.Partition }), err
 }
 
-// A deletionQueue caches the due deletions of one state, so that starting each costs constant time.
+// A deletionQueue caches the deletions that may start in one state. The loop asks for them on each turn, and computing them
+// visits every marked Unit.
 type deletionQueue struct {
 	state *observed.State
 	names []string
@@ -87,31 +89,31 @@ func withDependents(state *observed.State, targets []string) []string {
 	return out
 }
 
-// completable returns the deletions among names that can finish, because all their transitive dependents are among
-// names too.
+// completable returns those of the named deletions that can finish. A Unit is destroyed only after its dependents. So a
+// deletion is stuck if it has a dependent that is not among names, or whose own deletion is stuck.
 func completable(state *observed.State, names []string) []string {
-	left := map[string]bool{}
+	canFinish := map[string]bool{}
 	for _, name := range names {
-		left[name] = true
+		canFinish[name] = true
 	}
 	blocks := map[string][]string{} // the deletions that each Unit blocks
-	var stay []string
+	var stuck []string
 	for _, name := range names {
 		blockers := teardown.Blockers(state, name)
 		for _, b := range blockers {
 			blocks[b] = append(blocks[b], name)
 		}
-		if slices.ContainsFunc(blockers, func(b string) bool { return !left[b] }) {
-			stay = append(stay, name)
+		if slices.ContainsFunc(blockers, func(b string) bool { return !canFinish[b] }) {
+			stuck = append(stuck, name)
 		}
 	}
-	for len(stay) > 0 {
-		name := stay[0]
-		stay = stay[1:]
-		if left[name] {
-			delete(left, name)
-			stay = append(stay, blocks[name]...)
+	for len(stuck) > 0 {
+		name := stuck[0]
+		stuck = stuck[1:]
+		if canFinish[name] {
+			delete(canFinish, name)
+			stuck = append(stuck, blocks[name]...)
 		}
 	}
-	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !left[name] })
+	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !canFinish[name] })
 }

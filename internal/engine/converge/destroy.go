@@ -15,7 +15,7 @@ import (
 // overlap in one run, because an old and a new Unit may manage the same resource, and the controller cannot detect
 // that.
 func (l *loop) startDeletions(ctx context.Context, due []string) (deleting bool, err error) {
-	if l.workers.Pending() > l.ledger.destroying {
+	if appliesPending := l.workers.Pending() > l.ledger.destroying; appliesPending {
 		return len(due) > 0, nil
 	}
 	for _, name := range due {
@@ -62,8 +62,8 @@ func (l *loop) destroyBlocking(ctx context.Context) error {
 	}
 }
 
-// finalizeRoots replaces Stacks and StackTemplates that are marked for deletion and have no Units with tombstones.
-// Those with Units are finalized together with their last Unit.
+// finalizeRoots finishes the deletion of marked Stacks and StackTemplates that have no Units: it replaces each document with
+// a tombstone. Those with Units are finalized together with their last Unit.
 func (l *loop) finalizeRoots(ctx context.Context) error {
 	roots, err := finalizableRoots(l.source.units(l.view.State))
 	if err != nil || len(roots) == 0 {
@@ -75,7 +75,7 @@ func (l *loop) finalizeRoots(ctx context.Context) error {
 	for _, root := range roots {
 		message := fmt.Sprintf("Finalize deletion of %s %s", root.Kind, root.Name)
 		result, err := l.svc.Environments.Store.Publisher.Update(ctx, l.view.Refs.Desired, func(current *gitstate.Snapshot) ([]gitstate.Change, error) {
-			if current.BlobID(root.Path) != root.Blob {
+			if current.BlobID(root.Path) != root.Blob { // another run has changed or finalized it
 				return nil, nil
 			}
 			edits, err := teardown.FinalizeRoot(current, root, "")

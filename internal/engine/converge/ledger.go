@@ -13,24 +13,34 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// A ledger records what this run did with each Unit, and derives from that which Units may start.
+// A ledger records what this run did with each Unit, and derives from that which Units may start. The branches alone cannot
+// decide that: a Unit that is running, or has just failed, still looks ready there.
 type ledger struct {
 	view    *environment.View
 	tracker workset.Tracker
-	drifted []string // the Units to reapply
+	// drifted are the Units to reapply although they are clean.
+	drifted []string
 
-	records    map[string]*record
-	destroyed  map[string]report.UnitResult
-	previews   map[string]report.UnitResult // the plans of teardowns that wait for a blocked one
+	// records has the last task of each Unit. When a Unit is destroyed, its result moves to destroyed.
+	records   map[string]*record
+	destroyed map[string]report.UnitResult
+	// previews has the destroy plans from previewWaitingTeardowns.
+	previews   map[string]report.UnitResult
 	driversRan []string
-	restamped  []string // Units whose last result was recorded for a new document
+	// restamped are the Units whose input values stayed the same, so that their last result was recorded for the new document.
+	restamped []string
+	// steps counts the tasks for --max-steps, and destroying the teardowns that are running.
 	steps      int
-	destroying int    // running deletions
-	observed   string // the commit of the last Receipt
+	destroying int
+	// observed is the commit of the last Receipt that this run wrote.
+	observed string
 
-	progressed    bool
-	contended     bool // another run works on the same Units
-	foreignLeases bool // other runs held leases at the start
+	// progressed is set once the run has applied, destroyed or finalized something, or released a lease.
+	progressed bool
+	// contended is set once a task has found that another run works on the same Units.
+	contended bool
+	// foreignLeases is set if other runs had leases when this one started.
+	foreignLeases bool
 }
 
 // A record describes the last task of a Unit.
@@ -48,16 +58,18 @@ func newLedger(view *environment.View) *ledger {
 	return &ledger{view: view, records: map[string]*record{}, destroyed: map[string]report.UnitResult{}}
 }
 
-// begin records the start of a task.
+// begin records the start of a task. A task that resumes deferred work continues the previous one, so it counts neither
+// as a step nor as another run of the Unit.
 func (l *ledger) begin(u *observed.Unit) {
+	last := l.records[u.Name]
 	r := &record{blob: u.Blob, desired: l.view.Desired.Revision(), times: 1, waitingUnits: len(l.view.State.Blocks),
 		running: true, destroys: u.Metadata.Deletion != nil}
 	if r.destroys {
 		l.destroying++
-	} else if last := l.records[u.Name]; last != nil {
+	} else if last != nil {
 		r.times += last.times
 	}
-	if last := l.records[u.Name]; l.deferred(u.Name) { // both tasks count as one step
+	if l.deferred(u.Name) {
 		r.times = last.times
 		r.resumes = &last.result
 	} else {
@@ -86,7 +98,7 @@ func (l *ledger) settle(finished []runner.Result) {
 		case result.Restamped:
 			l.restamped = append(l.restamped, name)
 			l.noDriverRan(name)
-		case result.Action == "": // another run has locked or finished the Unit
+		case result.Action == "": // no driver ran, as when another run has locked or finished the Unit; undo the counts of begin
 			r.times--
 			l.steps--
 			l.contended = l.contended || result.Outcome == report.Waiting || result.Outcome == report.Unchanged
@@ -116,7 +128,8 @@ func (l *ledger) schedule(set workset.Set) (*schedule.Schedule, error) {
 	return l.tracker.Schedule, err
 }
 
-// stateOf classifies one Unit. Ready and busy Units block their consumers.
+// stateOf returns the scheduling state of a Unit. It is Ready if it needs to run, Busy if it is running or cannot run now,
+// and Settled otherwise. Only a Settled Unit lets its consumers start.
 func (l *ledger) stateOf(name string) (schedule.State, error) {
 	status, err := l.view.State.Status(name)
 	if err != nil {
@@ -128,7 +141,9 @@ func (l *ledger) stateOf(name string) (schedule.State, error) {
 	case l.waitingDependency(name, status) != "":
 		l.tracker.Touch(name) // the dependency may stop waiting while this Unit stays the same
 		return schedule.Busy, nil
-	case l.deferred(name): // it may be waiting for its consumers, so it must not block them
+	case l.deferred(name):
+		// The deferred work may be possible only after the Unit's consumers have run, so it must not block them.
+		return schedule.Settled, nil
 	case status.Condition == observed.Ready, r == nil && l.reapplies(name, status):
 		return schedule.Ready, nil
 	}
@@ -148,8 +163,8 @@ func (l *ledger) failed(name string, status observed.Status) bool {
 	return !hasNewDocument
 }
 
-// locked reports whether another run works on a ready Unit. That run either has the lease, or started a new attempt
-// after this run had applied the Unit.
+// locked reports whether a Unit that this run has tried is still ready because another run works on it. Either this run's
+// task found the other run's lease, or the other run started a new attempt after this run had applied the Unit.
 func (l *ledger) locked(name string, status observed.Status) bool {
 	r := l.records[name]
 	if r == nil || r.result.Outcome == report.Failed {
@@ -192,7 +207,8 @@ func (l *ledger) tried(name string) bool {
 	return r.running || r.blob == l.blob(name)
 }
 
-// blockedBy maps each ready Unit to a transitive producer for which blocks is true.
+// blockedBy explains why ready Units did not start. It maps each ready Unit to a transitive producer for which blocks
+// returns true, such as a failed one. Units without such a producer are left out.
 func (l *ledger) blockedBy(blocks func(string, observed.Status) bool) map[string]string {
 	producers := l.tracker.Schedule.Behind(func(name string) bool {
 		status, err := l.view.State.Status(name)

@@ -26,7 +26,8 @@ type loop struct {
 	throttle  workset.Throttle
 }
 
-// run starts drivers and collects their results until no Unit is ready.
+// run starts drivers and collects their results until no Unit is ready. It then resumes deferred work and, behind a change
+// gate, proposes the next change.
 func (l *loop) run(ctx context.Context) error {
 	defer l.drain()
 	for {
@@ -47,7 +48,7 @@ func (l *loop) run(ctx context.Context) error {
 				return err
 			}
 		default:
-			// While all workers are busy nothing waits for Receipts, so they may be batched.
+			// While all workers are busy, no consumer could start anyway, so Receipts may be delayed and pushed together.
 			l.batchReceipts(l.workers.Saturated() && !l.lockstep())
 			l.workers.Wait()
 		}
@@ -94,7 +95,8 @@ func (l *loop) converge(ctx context.Context) (err error) {
 	return l.previewWaitingTeardowns(ctx)
 }
 
-// confirmRun previews the run and asks for confirmation before anything changes. It returns the leases that finished runs left.
+// confirmRun previews the run and asks for confirmation before anything changes. It returns the leases that earlier runs
+// failed to release although their work is finished.
 func (l *loop) confirmRun(ctx context.Context) (abandoned []*resource.EffectLease, err error) {
 	p, err := l.source.preview(ctx)
 	if err != nil {

@@ -16,7 +16,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
-// A preview derives the actions of a converge from a view and a candidate. It changes neither.
+// A preview lists what a converge is about to do, so that the user can confirm it. It is derived from the view and the first
+// candidate, and changes neither. It runs no driver, unlike a plan.
 type preview struct {
 	view *environment.View
 	// candidate is nil if drivers run on the current desired state.
@@ -36,11 +37,13 @@ func (s *source) preview(ctx context.Context) (p preview, err error) {
 		return p, nil
 	}
 	if len(s.view.State.Deleting()) > 0 {
-		_ = s.applier.Builder.Expand(ctx, s.view) // a Stack may declare one of them again; Check reports the errors
+		// A Stack may declare a marked Unit again, which blockingDeletions sees only after the expansion.
+		_ = s.applier.Builder.Expand(ctx, s.view) // Check reports the errors
 	}
 	base := *s.view
 	if p.blocking = blockingDeletions(p.next); len(p.blocking) > 0 {
-		// Nothing is destroyed for documents that cannot be applied.
+		// Build the documents both on the present state and without the blocking Units. If either fails, the run stops before it
+		// destroys anything.
 		if s.initial, err = s.applier.Candidate(ctx, s.view); err != nil {
 			return p, err
 		}
@@ -63,7 +66,8 @@ func (s *source) preview(ctx context.Context) (p preview, err error) {
 	return p, err
 }
 
-// actions returns everything that the run may do, in order.
+// actions returns everything that the run may do, in order. abandoned are the leases to release, and tearsDown reports
+// whether a Unit's driver can destroy it.
 func (p preview) actions(abandoned []*resource.EffectLease, tearsDown func(*observed.Unit) bool) ([]report.PlannedAction, error) {
 	destroys, err := p.destroys(tearsDown)
 	if err != nil {
@@ -111,7 +115,7 @@ func (p preview) destroys(tearsDown func(*observed.Unit) bool) ([]report.Planned
 		case evidence != nil:
 			reason = "torn down already; its deletion is finalized"
 		case !tearsDown(u):
-			continue // it waits for an operator
+			continue // its driver has no teardown, so an operator has to remove its resources
 		case len(blockers) > 0:
 			reason += "; after " + wording.List(blockers)
 		}
@@ -128,6 +132,7 @@ func (p preview) destroys(tearsDown func(*observed.Unit) bool) ([]report.Planned
 // applies returns the Units that are ready, and those that may follow because a producer runs or because they are recreated.
 func (p preview) applies(destroys []report.PlannedAction) (ready, followers []report.PlannedAction) {
 	destroyed, runs := map[string]bool{}, map[string]bool{}
+	willRun := func(name string) bool { return runs[name] }
 	for _, a := range destroys {
 		destroyed[a.On] = true
 	}
@@ -144,11 +149,11 @@ func (p preview) applies(destroys []report.PlannedAction) (ready, followers []re
 		} else if u != nil {
 			a.Kind = u.Kind
 		}
+		recreated := destroyed[name] && d.Declaration != nil
 		switch {
 		case status.Condition == observed.Ready && !marked(u):
 			ready = append(ready, a)
-		case destroyed[name] && d.Declaration != nil,
-			!marked(u) && slices.ContainsFunc(p.next.Producers(name), func(producer string) bool { return runs[producer] }):
+		case recreated, !marked(u) && slices.ContainsFunc(p.next.Producers(name), willRun):
 			a.Verb = report.MayApply
 			followers = append(followers, a)
 		default:

@@ -94,8 +94,9 @@ func (res result) states(ctx context.Context) (units []report.UnitResult, err er
 	}
 	apply.MarkProposed(units, src.candidate, src.publication)
 	units = slices.DeleteFunc(units, func(r report.UnitResult) bool { return !covered.Has(r.Unit) })
+	// Point out the Units that are still deployed although their documents were removed.
 	switch {
-	case src.held != nil:
+	case src.held != nil: // the run has dropped its documents, so it cannot tell
 	case src.request.WholeEnvironment():
 		inspect.MarkUnauthored(units, state, res.view.Environment, res.svc.Inspect.AuthoredIn(set.Documents, res.view.Scope, state))
 	case !src.request.hasDocuments() && !set.Limited():
@@ -119,33 +120,18 @@ func (res result) explain(r *report.UnitResult, failedProducer, lockedProducer, 
 	if res.source.mode != desiredOnly {
 		lock = res.source.applier.Locked[r.Unit]
 	}
-	if d, ok := res.source.candidate.Decision(r.Unit); ok && d.Err != nil { // even if its accepted document was deployed first
+	// If the new document cannot be built, the Unit fails whatever is found below, even if its previous document was deployed.
+	if d, ok := res.source.candidate.Decision(r.Unit); ok && d.Err != nil {
 		defer func() { r.Outcome, r.Err = report.Failed, cmp.Or(r.Err, d.Err.Error()) }()
 	}
-	status, _ := res.view.State.Status(r.Unit) // states has reported an error
+	status, _ := res.view.State.Status(r.Unit) // an error would have stopped fill before it calls explain
 	dependency := res.ledger.waitingDependency(r.Unit, status)
 	switch record := res.ledger.records[r.Unit]; {
 	case record != nil:
-		final := *r
-		*r = record.result
-		r.State = final.State
-		r.Producers = final.Producers
-		r.Position = final.Position
-		r.SourceDir = final.SourceDir
-		r.DeleteWith = final.DeleteWith
-		if r.Outcome == report.Applied && (final.State == report.Wait || inReview) {
-			r.Reason += "; now waits: " + final.Reason
-		}
-		if r.Outcome != report.Waiting && res.ledger.locked(r.Unit, status) {
-			r.Outcome = report.Waiting
-			r.Reason = status.Reason
-		}
-		if inReview && r.Outcome != report.Failed {
-			r.State = report.Wait
-		}
-	case r.State == report.Invalid: // its error has the remedy
+		res.addTaskResult(r, record.result, status, inReview)
+	case r.State == report.Invalid: // r.Err already explains it
 	case inReview:
-		r.Outcome = report.Waiting // its reason names the candidate
+		r.Outcome = report.Waiting // MarkProposed has set the reason
 	case lock.Reason != "":
 		r.Outcome = report.Waiting
 		r.Reason = "its change waits for a lock: " + lock.Reason
@@ -181,6 +167,28 @@ func (res result) explain(r *report.UnitResult, failedProducer, lockedProducer, 
 	}
 }
 
+// addTaskResult replaces r with the result of the Unit's task, but keeps the fields that describe its final state. inReview
+// is set if the Unit's next document waits in a pull request.
+func (res result) addTaskResult(r *report.UnitResult, task report.UnitResult, status observed.Status, inReview bool) {
+	final := *r
+	*r = task
+	r.State = final.State
+	r.Producers = final.Producers
+	r.Position = final.Position
+	r.SourceDir = final.SourceDir
+	r.DeleteWith = final.DeleteWith
+	if r.Outcome == report.Applied && (final.State == report.Wait || inReview) {
+		r.Reason += "; now waits: " + final.Reason
+	}
+	if r.Outcome != report.Waiting && res.ledger.locked(r.Unit, status) {
+		r.Outcome = report.Waiting
+		r.Reason = status.Reason
+	}
+	if inReview && r.Outcome != report.Failed {
+		r.State = report.Wait
+	}
+}
+
 // emit logs the findings that are only known at the end.
 func (res result) emit(units []report.UnitResult) {
 	state := res.view.State
@@ -188,7 +196,7 @@ func (res result) emit(units []report.UnitResult) {
 		if r.Outcome != report.Waiting || res.ledger.records[r.Unit] != nil {
 			continue
 		}
-		// The applier logs waits too, but does not know which dependents block a deletion.
+		// Skip a wait that the applier has logged, unless dependents block the Unit's deletion: only this reason names them.
 		logged := res.source.mode != desiredOnly && res.source.applier.Reported[r.Unit] != ""
 		if !logged || (marked(state.Unit(r.Unit)) && len(teardown.Blockers(state, r.Unit)) > 0) {
 			res.svc.Report.Emit(report.UnitState{Unit: r.Unit, State: report.Wait, Reason: r.Reason})

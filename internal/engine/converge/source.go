@@ -23,15 +23,23 @@ import (
 type mode int
 
 const (
-	desiredOnly   mode = iota // nowhere: the desired branch is deployed as it is
-	stacksOnly                // from the Stacks, rollback or promotion on the desired branch
-	documents                 // from the documents of the request
-	approvedChain             // from the documents that an earlier merge approved
-	superseded                // nowhere any more: another run applied a newer commit
+	// desiredOnly publishes nothing, and deploys the desired branch as it is.
+	desiredOnly mode = iota
+	// stacksOnly reads no documents. It only advances the Stacks, rollback or promotion that are on the desired branch.
+	stacksOnly
+	// documents applies the documents of the request.
+	documents
+	// approvedChain applies the documents that an earlier merge approved.
+	approvedChain
+	// superseded publishes nothing more, because another run has applied a newer commit.
+	superseded
 )
 
-// A source supplies the desired state of a converge. It publishes further documents whenever new Receipts resolve
-// their references. Its mode says where the documents come from.
+// A source supplies the desired state of a converge. A consumer's document can be built only after its producer has run, so
+// the loop calls advance after new Receipts, and the source publishes the documents that no longer wait.
+//
+// Its mode says where the documents come from, and can change during the run. For example, if a hold refuses the documents
+// of the request, the run continues with the state that is already on the desired branch.
 type source struct {
 	apply   *apply.Service
 	gate    *gate.Service
@@ -40,16 +48,23 @@ type source struct {
 	view    *environment.View
 	policy  *environment.Policy
 
-	mode       mode
-	applier    *apply.Applier // nil in desiredOnly
-	afterChain *apply.Applier // in approvedChain, the applier that continues once the chain is complete
+	mode mode
+	// applier builds the candidates. It is nil in desiredOnly.
+	applier *apply.Applier
+	// afterChain keeps the request's own Applier while an approved chain is finished first; see apply.Chain.
+	afterChain *apply.Applier
 
-	candidate   *desired.Candidate // the last one applied
-	initial     *desired.Candidate // built before blocking deletions, if there were any
+	// candidate is the last one that was applied, or nil.
+	candidate *desired.Candidate
+	// initial is the candidate that was built before the blocking deletions ran, or nil if there were none.
+	initial *desired.Candidate
+	// publication is the last one, with the Units of all publications of the run.
 	publication publish.Publication
-	proposed    []string           // Units that wait for a merge, sorted
-	held        *builder.HeldError // why the documents were set aside
-	problems    []report.Problem
+	// proposed are the Units whose new documents wait in a pull request, sorted.
+	proposed []string
+	// held is the refusal for which the documents were set aside, or nil.
+	held     *builder.HeldError
+	problems []report.Problem
 }
 
 // use switches to an applier, which may be nil, and to its mode.
@@ -161,7 +176,8 @@ func (s *source) proposes() bool { return s.mode != desiredOnly && s.applier.Pro
 // Otherwise every Receipt would open another pull request.
 func (s *source) proposesLast() bool { return s.proposes() && s.view.Desired.Revision() != "" }
 
-// advance publishes the desired state that the current Receipts resolve.
+// advance publishes the documents that can be built with the current Receipts. It publishes nothing in a run that opens its
+// pull request at the end.
 func (s *source) advance(ctx context.Context) error {
 	if err := s.apply.Publisher.CheckMerged(ctx, s.view); err != nil || s.proposesLast() {
 		return err
@@ -169,7 +185,8 @@ func (s *source) advance(ctx context.Context) error {
 	return s.publish(ctx)
 }
 
-// propose opens the pull request of a gated run, after all drivers have finished.
+// propose opens the pull request of a gated run, after all drivers have finished. If the run was finishing an approved chain
+// and has opened no pull request for it, it then switches to its own documents and proposes those.
 func (s *source) propose(ctx context.Context) error {
 	if s.proposes() {
 		if err := s.publish(ctx); err != nil {
@@ -207,7 +224,9 @@ func (s *source) publish(ctx context.Context) error {
 	if publication.CandidateRef != "" {
 		s.proposed = candidate.ChangedUnits()
 	} else if publication.Revision != "" && s.mode == stacksOnly && len(s.view.Holds) > 0 {
-		return s.publish(ctx) // a restored Unit whose new document is already deployed has no driver run to trigger the next level
+		// A rollback is published level by level, and normally a finished driver triggers the next level. A restored Unit
+		// whose document is deployed already runs no driver, so publish again until nothing changes.
+		return s.publish(ctx)
 	}
 	return nil
 }
@@ -258,8 +277,8 @@ func (s *source) report(run *report.Run) {
 	unread := report.Notef("NOTE", "no documents were read, only %s; to deploy edits, pass --authored or --file (the input authored or files)",
 		s.view.Refs.Desired)
 	switch {
-	case s.request.hasDocuments() || s.policy.ByPromotion() || s.view.Desired.Revision() == "":
-	case s.request.Partition != "": // a partition turns off the default documents, which is easy to miss
+	case s.request.hasDocuments() || s.policy.ByPromotion() || s.view.Desired.Revision() == "": // the note does not apply
+	case s.request.Partition != "": // users easily miss that --partition turns off the default documents, so the report says it too
 		s.note(report.Notice, unread)
 	default:
 		s.apply.Report.Emit(unread)

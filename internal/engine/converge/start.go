@@ -34,7 +34,7 @@ func (l *loop) startReady(ctx context.Context) error {
 		return err
 	}
 	if l.ledger.contended {
-		// Competing runs each take their own order, or they would all race for the same lease.
+		// If competing runs started the Units in the same order, they would race for each lease. So each run shuffles them.
 		rank := func(a report.PlannedAction) string {
 			return document.SHA256Hex([]byte(l.svc.Environments.LeaseOwner + "\x00" + a.On))
 		}
@@ -54,7 +54,9 @@ func (l *loop) startReady(ctx context.Context) error {
 	return nil
 }
 
-// confirmStarts returns the confirmed applies that can start. Those that the preview did not cover are confirmed together.
+// confirmStarts returns the applies that can start and are confirmed. Normally the preview has confirmed them all, and it
+// stops as soon as it has one for each free worker. Otherwise it collects all startable Units, so that the user gets one
+// prompt for them, and so that a contended run can choose its own order.
 func (l *loop) confirmStarts(ctx context.Context, order *schedule.Schedule) ([]report.PlannedAction, error) {
 	var acts []report.PlannedAction
 	room := l.workers.Room()
@@ -77,7 +79,8 @@ func (l *loop) confirmStarts(ctx context.Context, order *schedule.Schedule) ([]r
 	return slices.DeleteFunc(acts, func(a report.PlannedAction) bool { return !l.confirm.covers(a) }), err
 }
 
-// checkRepeat stops a run that would apply a Unit over and over.
+// checkRepeat returns an error if starting a Unit again suggests an endless loop. A Unit may run again when a producer has
+// given it new values, but not for the same inputs, and not once it has run more than limit times.
 func (l *loop) checkRepeat(set workset.Set, name string, limit int) error {
 	switch record := l.ledger.records[name]; {
 	case record == nil:
@@ -101,7 +104,9 @@ func (l *loop) newTask(ctx context.Context, action report.Action, name, reason s
 	t.Reason = reason
 	t.Preserve = l.request.RepairDrift
 	t.Declarations = documents.Declarations
-	if !l.source.policy.ByPromotion() { // otherwise it is the promoted commit, and later pull requests count too
+	// SourceRevision bounds the search for the pull requests that reviewed the Unit. Under changesBy: promotion it stays empty,
+	// because the documents are those of the promoted commit, and pull requests that were merged later count too.
+	if !l.source.policy.ByPromotion() {
 		t.SourceRevision = documents.Revision
 	}
 	return t, err

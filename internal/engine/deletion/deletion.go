@@ -1,5 +1,8 @@
-// Package deletion changes the desired state to delete or orphan a resource, and repairs unreadable Units. Teardown itself is
-// left to converge and reconcile.
+// Package deletion changes the desired state to delete a resource or to stop managing it, and repairs unreadable Units.
+//
+// A deletion has three steps. This package publishes a deletion mark in the resource's document. A later converge or
+// reconcile tears the Unit down, which destroys its infrastructure. It then finalizes the deletion by replacing the document
+// with a tombstone.
 package deletion
 
 import (
@@ -269,7 +272,9 @@ func (svc *Service) deleteByHand(ctx context.Context, view *environment.View, r 
 	return nil
 }
 
-// checkMark refuses to mark a Unit for deletion whose teardown would be refused.
+// checkMark runs the ownership check of a teardown before the Unit is marked, so that the user does not publish a deletion
+// that a converge would refuse. The check concerns the Unit's claim: the state or bucket that it manages, which another Unit
+// may use too.
 func (svc *Service) checkMark(ctx context.Context, view *environment.View, r Request) error {
 	u := view.State.Unit(r.Name)
 	if u == nil || u.Metadata.Deletion != nil {
@@ -277,7 +282,7 @@ func (svc *Service) checkMark(ctx context.Context, view *environment.View, r Req
 	}
 	analysis, err := svc.Analyzer.AnalyzeDesired(ctx, view.Environment, view.Environment, u.Unit)
 	if err != nil || analysis.Claim == nil {
-		return nil //nolint:nilerr // without its source it cannot be torn down either
+		return nil //nolint:nilerr // if the source cannot be analyzed, the teardown reports that
 	}
 	present, err := svc.Analyzer.Index(ctx, u.Source().Revision)
 	if err != nil {

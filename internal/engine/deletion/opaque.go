@@ -20,14 +20,17 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
-// An opaque cleanup root is a desired Unit that became unreadable. It blocks every teardown until it is readable again or an
-// operator resolves it (docs/spec/reconcile.md, section 7.6).
+// An opaque cleanup root is a file on the desired branch that wraps the document of a Unit which could not be read any more
+// (docs/spec/reconcile.md, section 7.6). That Unit's dependencies are unknown, so it blocks every teardown. There are two
+// remedies: recover-opaque-unit restores the Unit once its document is readable, and resolve-opaque-unit replaces it with a
+// tombstone after an operator has removed its resources.
 
 // A RecoverOpaqueRequest asks to turn an opaque cleanup root back into the Unit that it was.
 type RecoverOpaqueRequest struct {
 	environment.Target
 	Unit, UID string
-	// SourceRevision is the commit of the source to compare with: a Unit that is not there any more is marked for deletion.
+	// SourceRevision is the commit in which to look for the Unit's authored document. If that is missing, the Unit is restored
+	// with a deletion mark.
 	SourceRevision string
 }
 
@@ -159,7 +162,8 @@ func tombstoneKind(payload *document.Node) resource.GVK {
 	return resource.GVK{APIVersion: resource.CoreAPI, Kind: "OpaqueUnit"}
 }
 
-// changeOpaque publishes a change of one opaque cleanup root, or proposes it behind a change gate.
+// changeOpaque runs the operation called name: it publishes the change that build returns, or proposes it behind a change
+// gate.
 func (svc *Service) changeOpaque(ctx context.Context, t environment.Target, name, unit string,
 	build func(*environment.View) (*publish.Change, error)) (operation.Outcome, error) {
 	start := svc.Report.Now()
@@ -191,7 +195,8 @@ func (svc *Service) changeOpaque(ctx context.Context, t environment.Target, name
 	return operation.Outcome{Run: run, Publication: publication}, nil
 }
 
-// opaqueChange returns a change with the given edits that also removes the Unit's transition block.
+// opaqueChange returns a change with the given edits. It also removes the Unit's transition block, the stored reason why it
+// waits. identity has the fields for the candidate ID.
 func opaqueChange(view *environment.View, operation publish.Operation, message, unit string, identity []document.Field,
 	edits ...gitstate.Edit) (*publish.Change, error) {
 	blocks, err := teardown.WithoutBlock(view.Desired, unit)

@@ -17,8 +17,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
-// deleteRemoved marks, in one commit, every Unit and Stack whose document HEAD no longer has. These are the resources that plans
-// report as not authored any more, so the pull request that removed the documents has reviewed their teardown.
+// deleteRemoved implements `delete removed`. In one commit, it marks every desired Unit and Stack that has no document at
+// HEAD. The plan of the pull request that removed a document lists the same resources, so their teardown has been reviewed
+// there.
 func (svc *Service) deleteRemoved(ctx context.Context, view *environment.View, dry bool) (publish.Publication, error) {
 	documents, err := svc.readHead(ctx, view)
 	if err != nil {

@@ -14,8 +14,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// OpenChain returns the approved chain that is in progress on the desired branch, or nil. It verifies the approval
-// record first, and returns an *apply.UncoveredError if the record is invalid.
+// OpenChain returns the chain that is in progress on the desired branch, or nil. A chain is a change of several dependency
+// levels that one merge approved; see apply.Chain. OpenChain verifies its approval record first, and returns an
+// *apply.UncoveredError if the record is invalid.
 func (svc *Service) OpenChain(ctx context.Context, s *environment.Scope, view *environment.View) (*apply.Chain, error) {
 	c, err := svc.recordedChain(ctx, view)
 	if c == nil || err != nil {
@@ -62,7 +63,7 @@ func (svc *Service) ReportChain(ctx context.Context, view *environment.View, run
 func (svc *Service) introducedBy(ctx context.Context, head *gitstate.Snapshot, file, blob string) (since, before *gitstate.Snapshot, err error) {
 	next := head.Revision()
 	err = svc.Environments.Store.History.Walk(ctx, next, func(at *gitstate.Snapshot) (bool, error) {
-		if at.Revision() != next {
+		if at.Revision() != next { // skip commits that are not first parents
 			return true, nil
 		}
 		if at.BlobID(file) != blob {
@@ -90,7 +91,7 @@ func (svc *Service) proveChain(ctx context.Context, s *environment.Scope, view *
 	if heads[branch] == "" {
 		return apply.Uncovered("the remote has no default branch to read the Project from")
 	}
-	// Commits on other branches are untrusted.
+	// The record is untrusted, so its commits must be on the default branch and on the observed branch.
 	accepted, err := svc.Environments.Store.History.IsAncestor(ctx, c.Approval.SourceRevision, heads[branch])
 	if err != nil || !accepted {
 		return cmp.Or(ctx.Err(), apply.Uncovered("commit %s, the source of its documents, is not on %s",
@@ -110,6 +111,7 @@ func (svc *Service) proveChain(ctx context.Context, s *environment.Scope, view *
 			return err
 		}
 	}
+	// Rebuild the view that the candidate was proposed on, including the Receipts that it read in other environments.
 	then, err := svc.Environments.ReadAt(s, c.Before, evidence)
 	if err != nil {
 		return err
@@ -144,10 +146,11 @@ func (svc *Service) ChainApplier(ctx context.Context, s *environment.Scope, c *a
 	if err != nil {
 		return nil, err
 	}
-	then, err := environment.OpenAt(tree, project, s.Environment) // references may read from it, too
+	then, err := environment.OpenAt(tree, project, s.Environment)
 	if err != nil {
 		return nil, err
 	}
+	// Use the Project and the Environment of the approved commit too, because references may read values from them.
 	scope := *s
 	scope.Project = then.Project
 	scope.Configuration = then.Configuration

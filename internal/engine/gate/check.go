@@ -1,5 +1,8 @@
-// Package gate verifies the candidates of a change gate. It trusts no branch name, commit message or approval record: it replays
-// the operation that proposed a candidate and compares the trees. It publishes nothing.
+// Package gate verifies the candidates of a change gate. Behind a gate, an operation does not push to the desired branch. It
+// pushes a candidate commit to another branch and opens a pull request, where anyone with write access could edit it.
+//
+// The package therefore trusts no branch name, commit message or approval record. It replays the operation that may have
+// proposed the candidate, on the same base commit, and compares the trees. It publishes nothing.
 package gate
 
 import (
@@ -69,8 +72,8 @@ func (e *CandidateContentError) difference() (text string) {
 
 var objectID = regexp.MustCompile(`^([0-9a-fA-F]{40}|[0-9a-fA-F]{64})$`)
 
-// CheckCandidate verifies that the checked-out commit adds exactly one readable candidate to the accepted state, and that replaying
-// an operation gives the same tree. Branch names and commit messages are only hints.
+// CheckCandidate verifies the checked-out commit of a pull request into a desired branch. The commit must sit directly on
+// the head of that branch, its documents must be readable, and replaying an operation must give the same tree.
 func (svc *Service) CheckCandidate(ctx context.Context, c CandidateCheck) error {
 	for name, revision := range map[string]string{"head": c.Head, "base": c.Base} {
 		if !objectID.MatchString(revision) {
@@ -138,15 +141,16 @@ func (svc *Service) environmentOf(ctx context.Context, c CandidateCheck) (*envir
 	var known []string
 	for _, s := range scopes {
 		known = append(known, s.Refs.Desired)
-		switch {
-		case c.BaseRef != "" && s.Refs.Desired != c.BaseRef, c.BaseRef == "" && heads[s.Refs.Desired] != c.Base:
-		case heads[s.Refs.Desired] != c.Base:
+		if !c.targets(s.Refs.Desired, heads) {
+			continue
+		}
+		if heads[s.Refs.Desired] != c.Base {
 			return nil, nil, fmt.Errorf("%s is at %s now, and the candidate is for %s: propose it again on the new state and close this one",
 				s.Refs.Desired, report.Abbreviate(heads[s.Refs.Desired]), report.Abbreviate(c.Base))
-		default:
-			s.Leases, err = svc.Environments.OpenLeases(s.Project, s.Environment, s.Refs) // tombstones name the lease branch
-			return s, heads, err
 		}
+		// A replayed deletion may write tombstones, which contain the name of the lease branch.
+		s.Leases, err = svc.Environments.OpenLeases(s.Project, s.Environment, s.Refs)
+		return s, heads, err
 	}
 	what := c.BaseRef
 	if what == "" {
@@ -155,8 +159,17 @@ func (svc *Service) environmentOf(ctx context.Context, c CandidateCheck) (*envir
 	return nil, nil, fmt.Errorf("%s is the accepted state of no environment that %s configures; their desired branches are %s; propose it again on their present heads", what, branch, wording.OrNone(known))
 }
 
-// candidateBranches returns the branches and commit messages that hint at the candidate's origin. For a merge queue's commit, these are
-// all candidates of the environment.
+// targets reports whether the candidate is to be merged into a branch. Without a BaseRef, it goes by the branch's head.
+func (c CandidateCheck) targets(branch string, heads map[string]string) bool {
+	if c.BaseRef != "" {
+		return branch == c.BaseRef
+	}
+	return heads[branch] == c.Base
+}
+
+// candidateBranches returns the names of the branches that the candidate may have been pushed to, and its commit messages.
+// They guide the replay's guesses: a branch name contains the candidate ID, and the message of a rollback names its target.
+// For a merge queue's commit, it returns all candidate branches of the environment.
 func (svc *Service) candidateBranches(ctx context.Context, s *environment.Scope, head *gitstate.Snapshot,
 	heads map[string]string, c CandidateCheck) (refs, messages []string) {
 	commits := []string{head.Revision()}
@@ -167,6 +180,7 @@ func (svc *Service) candidateBranches(ctx context.Context, s *environment.Scope,
 			messages = append(messages, merged.Message())
 		}
 	}
+	// Find the common prefix of the environment's candidate branches by formatting a name with a dummy ID.
 	const id = "000000000000"
 	prefix := ""
 	if ref, err := s.Project.CandidateRef(s.Configuration, resource.RefOverrides{}, "apply", id); err == nil {

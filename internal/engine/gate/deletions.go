@@ -18,15 +18,15 @@ import (
 type changedResource struct {
 	deletion.Request
 	path string
-	// removed reports that the candidate has no such file, and marked that the file has a deletion mark there.
+	// removed is set if the candidate removes the file, and marked if the candidate's version has a deletion mark.
 	removed, marked bool
-	// opaque is nil for a readable resource.
+	// opaque is set if the file is an opaque cleanup root, which wraps a Unit that could not be read.
 	opaque *resource.OpaqueRoot
 }
 
-// eachResource replays an operation on each changed resource. If one replay reproduces the candidate, it returns a
-// description that starts with what; otherwise it returns "". The operation returns no edits for a resource that it
-// does not apply to.
+// eachResource replays an operation on one changed resource at a time. If a replay reproduces the candidate, it returns what
+// followed by the name of the resource, as in "the deletion of app". Otherwise it returns "". operation returns no edits for
+// a resource that it does not apply to.
 func (r *replay) eachResource(ctx context.Context, what string,
 	operation func(context.Context, changedResource) ([]gitstate.Edit, error)) (string, error) {
 	resources, err := r.changedResources()

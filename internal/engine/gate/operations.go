@@ -81,6 +81,7 @@ func (r *replay) promotesProven(ctx context.Context, recorded *resource.Promotio
 	if ok || err != nil || !record.Selection.Hotfix {
 		return ok, err
 	}
+	// Another promotion may have been published between the plan of a hotfix and the hotfix itself.
 	return r.repeatsProven(ctx, recorded, record.Selection, true)
 }
 
@@ -105,7 +106,8 @@ func (r *replay) repeatsProven(ctx context.Context, recorded *resource.Promotion
 	return false, r.recordFailure(ctx, "promote", errors.New("the recorded promotion now has another result, as after an upgrade: promote again"))
 }
 
-// progress replays the re-expansion of the desired Stacks.
+// progress replays a run without documents, which gives the waiting Units of desired Stacks their new values. The run may
+// have been limited to a partition.
 func (r *replay) progress(ctx context.Context) (string, error) {
 	for _, partition := range append([]string{""}, r.partitions()...) {
 		a, err := r.svc.Apply.WithoutDocuments(ctx, r.scope, r.view, apply.Request{Target: r.scope.Target, Partition: partition})

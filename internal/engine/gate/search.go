@@ -16,16 +16,21 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
+// The limits of the searches through history, in commits.
 const (
-	// maxRevisions limits the source commits that are replayed, and idRevisions those that are matched against the candidate ID.
-	maxRevisions, idRevisions = 20, 1000
-	// maxTargets limits the search for a rollback's target.
+	// maxRevisions is the number of recent source commits that are replayed. A replay is expensive.
+	maxRevisions = 20
+	// idRevisions is the number of source commits whose candidate ID is computed, which costs less.
+	idRevisions = 1000
+	// maxTargets is the number of desired commits that are searched for a rollback's target.
 	maxTargets = 200
 )
 
+// candidateIDs finds the candidate IDs in a branch name. An ID has 12 hexadecimal digits and hashes, among other things, the
+// source commit.
 var candidateIDs = regexp.MustCompile(`(?:^|[^0-9a-f])([0-9a-f]{12})(?:$|[^0-9a-f])`)
 
-// apply tries apply, and converge with documents, from the commits that they may have read.
+// apply replays apply, and converge with documents, for each source commit that the run may have read.
 func (r *replay) apply(ctx context.Context) (string, error) {
 	revisions, err := r.revisions(ctx)
 	if err != nil {
@@ -59,8 +64,8 @@ func (r *replay) apply(ctx context.Context) (string, error) {
 	return "", nil
 }
 
-// revisions returns the possible source commits, most likely first: the one that matches the candidate ID, those pinned by changed
-// Units, and the newest of the source branch.
+// revisions returns the source commits that the candidate may have been built from, most likely first: those that give the
+// candidate ID in its branch name, those that its changed Units pin, and the newest of the default branch.
 func (r *replay) revisions(ctx context.Context) ([]string, error) {
 	if r.approval != nil {
 		return []string{r.approval.SourceRevision}, nil
@@ -92,7 +97,7 @@ func (r *replay) revisions(ctx context.Context) ([]string, error) {
 	if err := r.svc.Environments.Store.History.Ancestors(ctx, branch, visit); err != nil {
 		return nil, err
 	}
-	for _, id := range r.heads { // of a branch that is not merged yet
+	for _, id := range r.heads { // the source commit may be the head of a branch that is not merged yet
 		if fits(id) {
 			out = append([]string{id}, out...)
 		}

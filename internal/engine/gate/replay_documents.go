@@ -1,0 +1,211 @@
+package gate
+
+import (
+	"context"
+	"path"
+	"path/filepath"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
+	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
+	"github.com/gitopsctr/gitopsctr/internal/project/authored"
+	"github.com/gitopsctr/gitopsctr/internal/project/stack"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+)
+
+// builds reports whether applying the documents of a commit reproduces the candidate. The run may have been given only some
+// of them, so it tries the likely requests, and then the Units that --unit may have selected.
+func (r *replay) builds(ctx context.Context, s *environment.Scope, revision string, p apply.Purpose) (bool, error) {
+	svc := r.svc
+	all, err := svc.Apply.ReadDocuments(ctx, s, apply.Request{Target: s.Target, Authored: true, SourceRevision: revision})
+	if err != nil {
+		return false, r.recordFailure(ctx, "", err)
+	}
+	attempts := r.likelyRequests(all, s)
+	if r.approval != nil { // the record names its documents, so the guesses are not needed
+		attempts = []apply.Request{svc.approvedRequest(s.Target, r.approval)}
+	}
+	for _, request := range attempts {
+		if !request.Authored && len(request.Files) == 0 && request.Partition == "" {
+			continue
+		}
+		request.Target = s.Target
+		request.SourceRevision = revision
+		in, err := svc.Apply.ReadDocuments(ctx, s, request)
+		if err != nil {
+			if err := r.recordFailure(ctx, "", err); err != nil {
+				return false, err
+			}
+			continue
+		}
+		if ok, err := r.applies(ctx, request, func(request apply.Request) *apply.Applier { return svc.Apply.New(s, request, in, p) }); err != nil || ok {
+			return ok, err
+		}
+	}
+	if r.approval != nil {
+		return false, nil
+	}
+	for _, units := range r.selections() { // converge --unit
+		ok, err := r.applies(ctx, apply.Request{Target: s.Target, Authored: true, SourceRevision: revision}, func(request apply.Request) *apply.Applier {
+			a := svc.Apply.New(s, request, all, p)
+			a.Builder.Restrict(units)
+			return a
+		})
+		if err != nil || ok {
+			return ok, err
+		}
+	}
+	return false, nil
+}
+
+// likelyRequests guesses which of a commit's documents the run was given: all of them, or only the files of the changed
+// resources. It repeats both guesses for each partition of a changed Unit, with the files of that partition's Units.
+func (r *replay) likelyRequests(all *builder.Documents, s *environment.Scope) []apply.Request {
+	roots := r.changedRoots(all, s)
+	files := func(wanted func(name, partition string) bool) []string {
+		out := slices.Clone(roots)
+		for _, d := range all.Units {
+			partition := ""
+			if u := r.view.State.Unit(d.Name()); u != nil {
+				partition = u.Metadata.Partition()
+			}
+			if wanted(d.Name(), partition) {
+				out = append(out, filepath.Join(r.svc.Environments.Store.Clone.Root(), filepath.FromSlash(d.File)))
+			}
+		}
+		return out
+	}
+	attempts := []apply.Request{
+		{Authored: true},
+		{Files: files(func(name, _ string) bool { return slices.Contains(r.changed, name) })},
+	}
+	for _, partition := range r.partitions() {
+		attempts = append(attempts, apply.Request{Authored: true, Partition: partition}, apply.Request{Partition: partition,
+			Files: files(func(name, of string) bool { return of == partition || slices.Contains(r.changed, name) })})
+	}
+	return attempts
+}
+
+// applies reports whether an Applier reproduces the candidate. It varies two options of the request, where they can change
+// the tree:
+//   - Deploys distinguishes converge from apply. It matters only if Units are being deleted.
+//   - MoveUnits builds like releases up to a7ca6196, which updated all Units of a template together.
+func (r *replay) applies(ctx context.Context, request apply.Request, newApplier func(apply.Request) *apply.Applier) (bool, error) {
+	for _, variant := range []struct{ deploys, moveUnits bool }{{false, false}, {true, false}, {false, true}, {true, true}} {
+		if variant.deploys && len(r.view.State.Deleting()) == 0 {
+			continue
+		}
+		if variant.moveUnits && len(r.head.Files(resource.StackTemplatesPath)) == 0 {
+			continue
+		}
+		request.Deploys = variant.deploys
+		request.MoveUnits = variant.moveUnits
+		candidate, err := newApplier(request).Candidate(ctx, r.view)
+		if err != nil {
+			if err := r.recordFailure(ctx, "", err); err != nil {
+				return false, err
+			}
+			continue
+		}
+		for _, d := range candidate.Decisions {
+			if d.Err == nil {
+				continue
+			}
+			if err := r.recordFailure(ctx, "apply", d.Err); err != nil {
+				return false, err
+			}
+		}
+		if ok, err := r.reproduces(ctx, candidate.Edits()); err != nil || ok {
+			return ok, err
+		}
+	}
+	return false, nil
+}
+
+// selections returns up to two guesses at the Units that a run selected with --unit. Both have the Units whose document or
+// reason for waiting changed. For the Stacks that the candidate changes, the wide guess adds all their Units. The narrow one
+// adds a Unit only if the Stack's own inputs changed and the Unit was resolved with the new ones.
+//
+// The narrow guess must come second and be a subset of the wide one, because Restrict removes documents for good.
+func (r *replay) selections() [][]string {
+	before := r.view.State
+	wide := slices.Clone(r.changed)
+	narrow := slices.Clone(r.changed)
+	after, err := r.proposedState()
+	if err != nil {
+		return [][]string{wide}
+	}
+	was, _ := before.Roots.All() // the replay reports unreadable roots
+	is, _ := after.Roots.All()
+	for _, name := range slices.Concat(after.Names(), after.Blocks.Units()) {
+		old, next := was["Stack "+resource.StackOf(name)], is["Stack "+resource.StackOf(name)]
+		switch {
+		case before.Blocks[name] != after.Blocks[name]:
+			wide = append(wide, name)
+			narrow = append(narrow, name)
+		case old == nil || next == nil || old.Blob == next.Blob: // the Unit is not in a changed Stack
+		case stack.IsBound(next.Spec, path.Base(name)) && !stack.SameInputs(old.Spec, next.Spec):
+			wide = append(wide, name)
+			narrow = append(narrow, name)
+		default:
+			wide = append(wide, name)
+		}
+	}
+	return slices.CompactFunc([][]string{wide, narrow}, slices.Equal)
+}
+
+// changedRoots returns the paths of the authored files of the Stacks and StackTemplates that the candidate changes.
+func (r *replay) changedRoots(in *builder.Documents, s *environment.Scope) []string {
+	changes := func(collection, name string) bool {
+		for _, path := range resource.Representations(collection + "/" + name) {
+			was, _ := r.view.Desired.Blob(path)
+			if is, _ := r.head.Blob(path); is != was {
+				return true
+			}
+		}
+		return false
+	}
+	var out []string
+	add := func(file string) {
+		out = append(out, filepath.Join(r.svc.Environments.Store.Clone.Root(), filepath.FromSlash(file)))
+	}
+	for _, st := range in.Stacks {
+		if changes(resource.StacksPath, st.Name) {
+			add(st.File)
+		}
+	}
+	given := map[string]bool{}
+	for _, dir := range authored.TemplatesOf(s.Project.EnvironmentsPath, s.Environment, s.Project.StackTemplatesPath) {
+		templates, err := authored.Documents(in.Source, dir)
+		if err != nil {
+			return out
+		}
+		for _, file := range templates {
+			if name, _ := authored.Stem(path.Base(file)); !given[name] && changes(resource.StackTemplatesPath, name) {
+				given[name] = true
+				add(file)
+			}
+		}
+	}
+	return out
+}
+
+// partitions returns the old and new partitions of the changed Units, sorted.
+func (r *replay) partitions() []string {
+	var out []string
+	after, err := r.proposedState()
+	for _, name := range r.changed {
+		if u := r.view.State.Unit(name); u != nil {
+			out = append(out, r.view.State.Roots.PartitionOf(u))
+		}
+		if err != nil {
+			continue
+		}
+		if u := after.Unit(name); u != nil {
+			out = append(out, after.Roots.PartitionOf(u))
+		}
+	}
+	slices.Sort(out)
+	return slices.DeleteFunc(slices.Compact(out), func(p string) bool { return p == "" })
+}
