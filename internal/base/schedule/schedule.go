@@ -119,7 +119,7 @@ func (s *Schedule) mark(node int) {
 func (s *Schedule) Startable() iter.Seq[string] {
 	return func(yield func(string) bool) {
 		for i := range s.startable {
-			for word := s.startable[i]; word != 0; word &= word - 1 {
+			for word := s.startable[i]; word != 0; word &= word - 1 { // visits the set bits, lowest first
 				node := i*64 + bits.TrailingZeros64(word)
 				stillStartable := s.startable[i]&(1<<(node%64)) != 0 // yield may have called Set
 				if stillStartable && !yield(s.order[node]) {
@@ -130,10 +130,11 @@ func (s *Schedule) Startable() iter.Seq[string] {
 	}
 }
 
-// Behind maps each matching node to itself, and each of its transitive consumers to that node. A consumer of several matching
-// nodes gets the one behind the first of its producers.
+// Behind finds the nodes that match, and those that depend on one. It maps a matching node to itself, and each transitive
+// consumer to the matching node that it depends on. For example, if app reads db, db reads network and network matches, all
+// three map to network. If several producers of a node lead to a match, the first by name decides.
 func (s *Schedule) Behind(matches func(name string) bool) map[string]string {
-	first := make([]int, len(s.order))
+	first := make([]int, len(s.order)) // the matching node that each node maps to, or -1
 	out := map[string]string{}
 	for i, name := range s.order {
 		first[i] = -1

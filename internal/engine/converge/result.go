@@ -96,7 +96,7 @@ func (res result) states(ctx context.Context) (units []report.UnitResult, err er
 	units = slices.DeleteFunc(units, func(r report.UnitResult) bool { return !covered.Has(r.Unit) })
 	// Point out the Units that are still deployed although their documents were removed.
 	switch {
-	case src.held != nil: // the run has dropped its documents, so it cannot tell
+	case src.held != nil: // the run has dropped its documents, so there is nothing to compare with
 	case src.request.WholeEnvironment():
 		inspect.MarkUnauthored(units, state, res.view.Environment, res.svc.Inspect.AuthoredIn(set.Documents, res.view.Scope, state))
 	case !src.request.hasDocuments() && !set.Limited():

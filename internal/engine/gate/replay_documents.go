@@ -39,7 +39,8 @@ func (r *replay) builds(ctx context.Context, s *environment.Scope, revision stri
 			}
 			continue
 		}
-		if ok, err := r.applies(ctx, request, func(request apply.Request) *apply.Applier { return svc.Apply.New(s, request, in, p) }); err != nil || ok {
+		newApplier := func(request apply.Request) *apply.Applier { return svc.Apply.New(s, request, in, p) }
+		if ok, err := r.applies(ctx, request, newApplier); err != nil || ok {
 			return ok, err
 		}
 	}
@@ -47,7 +48,8 @@ func (r *replay) builds(ctx context.Context, s *environment.Scope, revision stri
 		return false, nil
 	}
 	for _, units := range r.selections() { // converge --unit
-		ok, err := r.applies(ctx, apply.Request{Target: s.Target, Authored: true, SourceRevision: revision}, func(request apply.Request) *apply.Applier {
+		request := apply.Request{Target: s.Target, Authored: true, SourceRevision: revision}
+		ok, err := r.applies(ctx, request, func(request apply.Request) *apply.Applier {
 			a := svc.Apply.New(s, request, all, p)
 			a.Builder.Restrict(units)
 			return a

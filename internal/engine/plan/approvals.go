@@ -2,8 +2,8 @@ package plan
 
 import "github.com/gitopsctr/gitopsctr/internal/report"
 
-// approvals finds the Units that may need an approval at deployment, because the plan record does not show all their
-// changes.
+// approvals finds the Units that may need a manual approval when they are deployed. A converge compares each Unit's changes
+// with the reviewed plan, so it can stop at a Unit whose plan was incomplete or missing.
 type approvals struct {
 	known *forecast
 	// reviewedLater is set if the Units that wait get pull requests of their own.

@@ -14,7 +14,8 @@ import (
 // all exact plans, these Units are planned with assumed values and reported as approximate. Candidates with assumed
 // values are never published.
 
-// approximate rebuilds the candidate with assumed values, once, and reports whether there is more to plan.
+// approximate starts the second round: it rebuilds the candidate with assumed values. It returns false if that round has run
+// already, or if no selected Unit waits.
 func (p *planning) approximate(ctx context.Context) (bool, error) {
 	if p.known.assumed != nil || !p.known.anyWaits(p.units().Covered()) {
 		return false, nil

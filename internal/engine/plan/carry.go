@@ -37,7 +37,8 @@ func (p *planning) carries(ctx context.Context, t runner.Task) bool {
 }
 
 // mayChangeUnrecordedOutputs reports whether a producer may change outputs that its Receipt does not record, such as
-// secrets. That starts a new output generation, which reruns its consumers.
+// secrets. Their values cannot be compared, so such a change makes the producer's consumers run again. When in doubt, it
+// returns true.
 func (k *forecast) mayChangeUnrecordedOutputs(producer string) bool {
 	plan := k.plans[producer]
 	if e, changed := k.external[producer]; changed && (!e.planned || e.inexact) {
@@ -57,8 +58,9 @@ func (k *forecast) mayChangeUnrecordedOutputs(producer string) bool {
 	receipt, _ := owner.LastReceipt(unit) // the producer's own status reports an invalid one
 	changes := plan.result.Changes
 	planned := assumption{k}.result(producer).Get("outputs")
-	return receipt == nil || changes.Outputs > len(changes.OutputNames) ||
-		slices.ContainsFunc(changes.OutputNames, func(name string) bool { return !planned.Has(name) })
+	namesTruncated := changes.Outputs > len(changes.OutputNames)
+	hasNoPlannedValue := func(output string) bool { return !planned.Has(output) }
+	return receipt == nil || namesTruncated || slices.ContainsFunc(changes.OutputNames, hasNoPlannedValue)
 }
 
 // carry finishes a Unit without a driver run. Its consumers read its last result.
@@ -68,8 +70,9 @@ func (p *planning) carry(t runner.Task) {
 	p.settle(name, t.Receipt().Result)
 }
 
-// withAppliedPath adds the source path to the predicted result of a plan that changes resources but no output. Units that read
-// the producer's state may refer to nothing else, and could not be carried while it is unknown.
+// withAppliedPath adds /applied/path to the predicted result of a plan that changes resources but no output. A Unit that
+// reads the producer's Terraform state may refer to that path only to declare the dependency. If the path stayed unknown,
+// that Unit would wait, and could not be carried.
 func withAppliedPath(predicted *document.Node, u *resource.Unit, plan driver.Plan) *document.Node {
 	path := resource.AppliedPath(u.Spec)
 	if predicted.Has("applied") || plan.Changes.Outputs > 0 || plan.Inexact != "" {

@@ -18,8 +18,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// A commit can change a Unit by changing its producer in another environment. A recorded plan therefore starts with nested plans
-// of those producers. Only their outputs are used: they are reviewed and reported in their own environment's plan.
+// A Unit can read outputs of a Unit in another environment: for example, app in prod reads network in shared. A commit that
+// changes network then changes app too. So a recorded plan of prod starts with a nested plan of network. Only its outputs
+// are used here; its changes are reviewed and reported in the plan of shared.
 
 // An externalProducer is a Unit of another environment that the planned commit would deploy.
 type externalProducer struct {
@@ -42,7 +43,8 @@ func (p *planning) planExternal(ctx context.Context) error {
 	read := map[string][]string{}   // the Units that any document reads, by environment
 	needed := map[string][]string{} // those that the selected Units read
 	producers := map[string][]string{}
-	for _, name := range p.view.State.Names() { // a Unit reads its secrets, and may follow its values, even without a document
+	// Start with the desired Units: one that has no document in this run can still read from another environment.
+	for _, name := range p.view.State.Names() {
 		producers[name] = p.view.State.Unit(name).ExternalProducers()
 	}
 	for _, d := range p.applier.Documents.Declarations {
@@ -68,23 +70,23 @@ func (p *planning) planExternal(ctx context.Context) error {
 	return ctx.Err()
 }
 
-// planEnvironment predicts the outputs of the Units that the documents read in another environment. It plans only
-// those in needed, which the selected Units read. Changed Units without a plan keep their last values.
+// planEnvironment predicts the outputs of producers in another environment. read lists those that any document reads, and
+// needed those that the selected Units read. Only needed is planned. A producer that changes but gets no plan is given its
+// last recorded values.
 func (p *planning) planEnvironment(ctx context.Context, env string, read, needed []string) error {
 	unplanned := read
 	if len(p.callers) > 0 {
 		read = needed // environments may read each other, so a nested plan follows only its own dependencies
 	}
-	if key := resource.ExternalName(env, strings.Join(read, " ")); len(read) > 0 && !slices.Contains(p.callers, key) {
+	key := resource.ExternalName(env, strings.Join(read, " "))
+	if inProgress := slices.Contains(p.callers, key); len(read) > 0 && !inProgress {
 		nested, err := p.openNested(ctx, env, read, key)
 		if nested == nil || err != nil {
 			return ctx.Err() // that environment's own plan reports errors in its documents
 		}
 		nested.request.Units = needed
 		if len(needed) == 0 || nested.planUnits(ctx) == nil { // after a failed plan, all Units keep their last values
-			unplanned = slices.DeleteFunc(slices.Clone(unplanned), func(unit string) bool {
-				return p.adopt(nested, unit) || !nested.known.leavesUnplanned(unit, slices.Contains(needed, unit))
-			})
+			unplanned = p.adoptAll(nested, unplanned, needed)
 		}
 	}
 	for _, unit := range unplanned {
@@ -93,6 +95,19 @@ func (p *planning) planEnvironment(ctx context.Context, env string, read, needed
 		}
 	}
 	return nil
+}
+
+// adoptAll copies the planned outputs of Units from a nested plan. It returns the Units that may change but have no plan there.
+func (p *planning) adoptAll(nested *planning, units, needed []string) (unplanned []string) {
+	for _, unit := range units {
+		if p.adopt(nested, unit) {
+			continue
+		}
+		if nested.known.leavesUnplanned(unit, slices.Contains(needed, unit)) {
+			unplanned = append(unplanned, unit)
+		}
+	}
+	return unplanned
 }
 
 // openNested builds the first candidate of another environment from the planned commit. It returns nil if there is none.
@@ -115,12 +130,13 @@ func (p *planning) openNested(ctx context.Context, env string, units []string, k
 	return nested, nested.rebuild(ctx)
 }
 
-// nested returns the Service for a plan whose drivers are reported under a prefix, and whose record is not used.
+// nested returns a copy of the Service for a plan inside another plan. It logs its Units under a prefix, and has its own
+// runner, so that its plans do not enter the outer plan's record.
 func (svc *Service) nested(prefix string) *Service {
 	nested := *svc
 	config := svc.Drivers.Runner.Config
 	config.Emit = withExternalNames(prefix, config.Emit)
-	config.Review = review.Policy{Mode: review.Warn} // a mode that keeps values unknown
+	config.Review = review.Policy{Mode: review.Warn} // makes it a recorded plan, in which unknown values stay unknown
 	nested.Drivers.Runner = runner.New(config)
 	nested.Report.Emit = withExternalNames(prefix, svc.Report.Emit)
 	return &nested
@@ -144,7 +160,8 @@ func (p *planning) adopt(nested *planning, unit string) bool {
 	return true
 }
 
-// leavesUnplanned reports whether a converge may deploy a Unit for which there is no successful plan.
+// leavesUnplanned reports whether a converge may change a Unit, given that it has no successful plan. That is so if its plan
+// failed, if it is recreated, if it waits for a value, or if it changes but was not selected for planning.
 func (k *forecast) leavesUnplanned(unit string, selected bool) bool {
 	d := k.decision(unit)
 	if k.plans[unit] != nil || k.recreated(unit) {

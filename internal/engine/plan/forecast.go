@@ -20,13 +20,18 @@ type forecast struct {
 	// recorded is set if the drivers' plans are recorded for a review, and static if no driver may run.
 	recorded, static bool
 
+	// candidate is rebuilt whenever plans predict new outputs. next is its state, with the current Receipts.
 	candidate *desired.Candidate
-	next      *observed.State // the candidate with the current Receipts
+	next      *observed.State
 	plans     map[string]*unitPlan
-	predicted map[string]*document.Node // planned outputs by Unit
-	assumed   map[string]*document.Node // the same for plans with last values; nil until values are assumed
-	states    map[string]driver.PlannedState
-	external  map[string]externalProducer // by external name; plans and predicted have them too
+	// predicted has the known part of each planned Unit's next Receipt, mainly its outputs.
+	predicted map[string]*document.Node
+	// assumed is like predicted, for the plans that used last values for their inputs. It is nil until the second round begins.
+	assumed map[string]*document.Node
+	// states has the tools' planned states, for consumers that read a producer's state directly.
+	states map[string]driver.PlannedState
+	// external has the producers in other environments that the commit changes. They use the same key in plans and predicted.
+	external map[string]externalProducer
 }
 
 // unitPlan tracks the plan of one Unit.
@@ -35,7 +40,8 @@ type unitPlan struct {
 	unit    *resource.Unit
 	receipt *observed.Receipt
 	running bool
-	inexact string // see driver.Plan
+	// inexact says why the apply may do more than the plan shows, or is "".
+	inexact string
 	result  report.UnitResult
 }
 
@@ -72,7 +78,7 @@ func (k *forecast) locate(producer string) (*observed.State, string) {
 	return k.view.State.Locate(producer)
 }
 
-// evidence returns a producer's planned outputs.
+// evidence returns a producer's planned outputs in the form that the builder reads in place of a Receipt.
 func (k *forecast) evidence(unit string) (expression.Evidence, bool) {
 	result := k.predicted[unit]
 	return expression.Evidence{Document: result, Fingerprint: apply.PlannedBlob, KeepPartial: k.recorded}, result != nil

@@ -10,7 +10,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 )
 
-// mistakes returns the errors in the documents that fail the plan of some Units.
+// mistakes returns, by Unit, the errors in the documents that would make the Unit wait forever: a cycle of references, or a
+// reference to a Unit that does not exist. They fail the plan of that Unit.
 func (p *planning) mistakes(ctx context.Context) (builder.UnitErrors, error) {
 	selected := p.units().Covered()
 	mistakes := p.applier.Builder.Cycles(p.view, selected)
@@ -22,8 +23,8 @@ func (p *planning) mistakes(ctx context.Context) (builder.UnitErrors, error) {
 	return mistakes, err
 }
 
-// undefinedProducers returns the Units that a pull request edits and leaves waiting for a producer that does not exist. Merged
-// documents may wait for one, because a later commit or another run can bring it.
+// undefinedProducers returns an error for each Unit that a pull request edits and that reads from a Unit which does not
+// exist. After the merge that is no error, because a later commit or another run can still add the producer.
 func (p *planning) undefinedProducers(ctx context.Context, c *desired.Candidate, selected []string) (builder.UnitErrors, error) {
 	undefined := p.applier.Builder.UndefinedProducers(p.view, c, selected)
 	if len(undefined) == 0 {
@@ -41,7 +42,8 @@ func (p *planning) undefinedProducers(ctx context.Context, c *desired.Candidate,
 	return undefined, err
 }
 
-// isUnmerged reports whether the plan is that of a pull request: by the request, or because the source branch lacks its commit.
+// isUnmerged reports whether the planned documents are not merged yet. Either the request says so, or their commit is not on
+// the source branch.
 func (p *planning) isUnmerged(ctx context.Context) (bool, error) {
 	revision := p.applier.Documents.Revision
 	if p.request.Unmerged || revision == "" {

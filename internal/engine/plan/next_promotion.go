@@ -59,6 +59,7 @@ func (p *planning) planNextPromotion(ctx context.Context, a *apply.Applier) ([]r
 	if err := next.checkEdits(ctx, edited); err != nil {
 		return nil, err
 	}
+	// Drop the edits that give the same document as the main plan does: a promotion would change nothing there.
 	maps.DeleteFunc(edited, func(name string, _ bool) bool { return next.known.sameAs(&p.initial, name) })
 	if !next.narrow(edited) {
 		return nil, nil
@@ -161,7 +162,8 @@ func (p *planning) narrow(edited map[string]bool) bool {
 	return len(p.request.Units) > 0
 }
 
-// withConsumers returns the edited Units of the selection, and those that their changes reach.
+// withConsumers returns the selected Units that are edited, and their transitive consumers. It follows a dependency only if
+// reaches returns true for it.
 func (p *planning) withConsumers(edited map[string]bool, reaches func(producer, consumer string) bool) map[string]bool {
 	set := p.units()
 	found := map[string]bool{}
@@ -173,11 +175,12 @@ func (p *planning) withConsumers(edited map[string]bool, reaches func(producer, 
 	return found
 }
 
-// sameAs reports whether another forecast has the same document for a Unit, or waits with the same one.
+// sameAs reports whether a Unit is the same in two forecasts: it gets the same desired document, or it waits in both with
+// the same source and authored spec.
 func (k *forecast) sameAs(other *forecast, name string) bool {
 	a, _ := k.candidate.Decision(name)
 	b, _ := other.candidate.Decision(name)
-	if len(a.Waits) > 0 || a.Err != nil {
+	if len(a.Waits) > 0 || a.Err != nil { // there is no new desired document, so compare the sources and the authored specs
 		if len(a.Waits) == 0 || len(b.Waits) == 0 || !reflect.DeepEqual(a.Source, b.Source) {
 			return false
 		}

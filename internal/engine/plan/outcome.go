@@ -104,8 +104,8 @@ func (p *planning) results(ctx context.Context, s *summary) ([]report.UnitResult
 	return results, nil
 }
 
-// redactChanged registers the recorded secrets of the changed Units and their producers for redaction, because document
-// diffs may show them.
+// redactChanged makes the run redact the secret outputs of the changed Units and their producers. The diff of a document
+// shows resolved values, which may include them.
 func (p *planning) redactChanged(ctx context.Context) {
 	for _, name := range p.units().Covered() {
 		old, next := p.known.current(name), p.known.next.Unit(name)

@@ -8,8 +8,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// completePayload compares the payloads of a Unit that no driver planned, because another controller delivers it or drivers are
-// disabled.
+// completePayload adds the diff of a Unit's payload, its rendered files such as Kubernetes manifests, to its result. It does
+// so only if no driver planned the Unit: another controller such as Argo CD delivers it, or documentsOnly is set because the
+// plan may run no driver.
 func (p *planning) completePayload(ctx context.Context, r *report.UnitResult, documentsOnly bool) {
 	status, err := p.known.next.Status(r.Unit)
 	if err != nil || p.known.next.Unit(r.Unit) == nil {

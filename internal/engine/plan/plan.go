@@ -1,4 +1,11 @@
 // Package plan previews a converge. It builds the desired state in memory and asks drivers for plans; it writes no branch.
+//
+// A converge applies a producer, and then builds its consumers' documents from the new Receipt. A plan follows the same
+// order, but uses the producer's planned outputs in place of the Receipt. It does so in two rounds. The first plans the
+// Units whose input values are all known. The second assumes values for the inputs that are known only after an apply, and
+// its plans are approximate.
+//
+// A plan is recorded if it is saved for review, so that a later converge can compare its own changes with it.
 package plan
 
 import (
@@ -58,8 +65,8 @@ type Request struct {
 
 // Plan previews a converge of the documents. It changes neither branches nor live infrastructure.
 //
-// Every Unit that would run is planned from an in-memory candidate, producers first. Consumers read their producers' planned outputs. In a
-// recorded plan, a value that is unknown until apply stays unknown. Other plans use its last value, and are deferred without one.
+// In a recorded plan, an input that is known only after an apply stays unknown. Other plans use its last recorded value, and
+// leave the Unit unplanned if there is none.
 func (svc *Service) Plan(ctx context.Context, r Request) (operation.Outcome, error) {
 	start := svc.Report.Now()
 	s, err := svc.Environments.Open(ctx, r.Target)
@@ -76,6 +83,7 @@ func (svc *Service) Plan(ctx context.Context, r Request) (operation.Outcome, err
 		return operation.Outcome{}, err
 	}
 	svc.Report.Refs(view)
+	// If the environment changes only by promotion, read has ignored the authored documents. They get a second plan below.
 	unpromoted := r.Authored && a.Documents.FromDesiredState
 	whole := r.WholeEnvironment()
 	r.Authored = r.Authored && !unpromoted
@@ -127,20 +135,26 @@ type planning struct {
 	// equalInputs is the environment's policy.
 	equalInputs runner.EqualInputs
 
+	// known has the current candidate and the finished plans.
 	known *forecast
 	// initial keeps the first candidate and its state, before any Unit was planned.
 	initial forecast
 	// certain and certainNext keep the candidate and its state as they were before any value was assumed.
 	certain     *desired.Candidate
 	certainNext *observed.State
-	unassumable bool     // the candidate cannot be built with assumed values
-	callers     []string // identifies the nested plans that lead to this one
-	ran         []string
-	declined    error // why a converge would not apply the documents
+	// unassumable is set if the candidate cannot be built with assumed values.
+	unassumable bool
+	// callers identifies the nested plans that lead to this one, so that environments which read each other do not recurse forever.
+	callers []string
+	// ran lists the Units whose drivers were called.
+	ran []string
+	// declined is the refusal with which a converge would stop, or nil.
+	declined error
 	// teardowns are the destroy plans of marked Units.
-	teardowns  map[string]report.UnitResult
-	tracker    workset.Tracker
-	newOutputs []string // Units whose planned outputs are not in the candidate yet
+	teardowns map[string]report.UnitResult
+	tracker   workset.Tracker
+	// newOutputs lists the Units whose planned outputs are not in the candidate yet.
+	newOutputs []string
 	throttle   workset.Throttle
 }
 
@@ -166,7 +180,7 @@ func (p *planning) prepare(ctx context.Context) error {
 		return err
 	}
 	p.initial = *p.known
-	if p.proposed == nil { // a proposed candidate has passed them already
+	if p.proposed == nil { // an existing candidate passed the guards when it was proposed
 		p.declined = p.applier.Admit(ctx, p.view, p.known.candidate)
 		if p.declined != nil && !canPlanDespite(p.declined) {
 			return p.declined
@@ -271,7 +285,7 @@ func (p *planning) rebuild(ctx context.Context) error {
 	base := p.view
 	if p.proposed != nil {
 		if base = p.proposed.chainView; base == nil {
-			return nil // nothing in the candidate is resolved again
+			return nil // an existing candidate is fixed, unless it approves later levels that have yet to be built
 		}
 	}
 	values := builder.Predictions{Planned: p.known.evidence, Changed: p.newOutputs}
@@ -292,19 +306,23 @@ func (p *planning) rebuild(ctx context.Context) error {
 	return nil
 }
 
-// settle queues the outputs of a finished plan, which may be nil, for the next rebuild.
+// settle records the outputs of a finished plan for the next rebuild. predicted is nil if the plan predicts none. If there
+// are outputs, the Unit keeps counting as running until useOutputs has put them into the candidate.
 func (p *planning) settle(name string, predicted *document.Node) {
 	plan := p.known.plans[name]
-	if p.known.recorded && p.known.assumed != nil && plan.result.Outcome == report.Planned {
-		predicted = cmp.Or(predicted, document.NewMap()) // new consumers can be planned now
+	secondRound := p.known.assumed != nil
+	if p.known.recorded && secondRound && plan.result.Outcome == report.Planned {
+		// Force a rebuild even without outputs: now that this Unit is planned, its consumers can assume unknown values.
+		predicted = cmp.Or(predicted, document.NewMap())
 	}
 	plan.running = predicted != nil
-	p.tracker.Touch(p.known.next.Consumers(name)...) // clean ones may read a changing output
+	p.tracker.Touch(p.known.next.Consumers(name)...) // a clean consumer may have to run too, if it reads a changing output
 	if predicted == nil {
 		p.tracker.Touch(name)
 		return
 	}
-	if p.known.assumed != nil && (!p.known.recorded || plan.inexact != "") { // exact plans must not read these outputs
+	// The outputs of a plan that used last values are guesses too. Keep them apart, so that their consumers are not called exact.
+	if guessed := secondRound && (!p.known.recorded || plan.inexact != ""); guessed {
 		p.known.assumed[name] = predicted
 	} else {
 		p.known.predicted[name] = predicted

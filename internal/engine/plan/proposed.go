@@ -20,7 +20,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// A proposal is an existing candidate under review.
+// A proposal is a desired commit that is planned in place of documents. It is the candidate of a pull request behind a
+// change gate, or the unpublished commit of a promotion or rollback.
 type proposal struct {
 	candidate *desired.Candidate
 	// chainView is the environment after the merge, if the merge also approves later levels. They are built on it.
@@ -36,7 +37,8 @@ type proposal struct {
 func (p *planning) propose(ctx context.Context, revision string) error {
 	id, err := p.svc.Environments.Store.Resolve(ctx, revision)
 	if err != nil {
-		branch, on, remoteErr := p.svc.Environments.Store.Remote.Head(ctx, revision) // clones seldom have the branches that we write
+		// The revision may name a candidate branch, which the clone has usually not fetched.
+		branch, on, remoteErr := p.svc.Environments.Store.Remote.Head(ctx, revision)
 		if remoteErr != nil || !on {
 			return fmt.Errorf("the candidate: %w", err)
 		}
@@ -74,7 +76,7 @@ func (p *planning) startFrom(ctx context.Context, commit *gitstate.Snapshot) err
 	if err := p.svc.Environments.ReadExternal(ctx, p.scope, next); err != nil {
 		return err
 	}
-	p.view.State.SetExternal(next.External()) // secrets are redacted from the view
+	p.view.State.SetExternal(next.External()) // redaction looks up the producers' secrets in the view
 	p.known.next = next
 	p.known.candidate = desired.Proposed(p.view.State, next, inspect.Causes)
 	p.proposed = &proposal{candidate: p.known.candidate}
@@ -118,7 +120,8 @@ func (p *planning) followChain(ctx context.Context, commit *gitstate.Snapshot) e
 	return nil
 }
 
-// addCauses copies the causes of the first level to a candidate that was built on it. A nil proposal has none.
+// addCauses copies the reasons why the proposal changes each Unit into a candidate that was built on top of the proposal.
+// That candidate already starts from those changes, so it would not report them. A nil proposal does nothing.
 func (p *proposal) addCauses(c *desired.Candidate) {
 	if p == nil {
 		return

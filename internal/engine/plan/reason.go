@@ -11,7 +11,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 )
 
-// leadWithOwnChange starts a Unit's reason with the fields and the file that its author changed, ahead of upstream changes.
+// leadWithOwnChange rewrites the reason why a Unit changes, so that it starts with the edit that the user made. For example,
+// "unit specification changed" becomes "terraform.variables.size changed". Causes that come from producers follow it. spec
+// is the new spec of the Unit.
 func (s *summary) leadWithOwnChange(ctx context.Context, r *report.UnitResult, d *desired.Decision, spec *document.Node) {
 	old := s.known.current(r.Unit)
 	hasDocument := d.Declaration != nil && d.Declaration.Unit != nil
@@ -54,7 +56,7 @@ func editedFields(path string, old, next, authored *document.Node) []string {
 		}
 		return nil
 	case slices.ContainsFunc(authored.Fields(), func(f document.Field) bool { return next.Get(f.Key) == nil }):
-		return nil // a reference to a mapping
+		return nil // authored is a reference: its keys were replaced by those of the resolved mapping
 	}
 	var paths []string
 	for _, f := range authored.Fields() {

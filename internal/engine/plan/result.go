@@ -7,11 +7,9 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/ownership"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -20,7 +18,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
-// A summary describes the Units of a finished forecast for the report.
+// A summary turns a finished forecast into the results of the report. It gives each Unit a document diff, a position for
+// annotations and a certainty, which says how far the plan can be trusted: exact, approximate or deferred, for example.
 type summary struct {
 	known   *forecast
 	applier *apply.Applier
@@ -57,36 +56,24 @@ func (s *summary) addPlan(r *report.UnitResult) report.Certainty {
 	return r.Forecast.Certainty
 }
 
-// complete adds the report.Forecast to a Unit's result.
+// complete sets r.Forecast: the diff of the Unit's document, the values that it waits for and the certainty of its plan. It
+// starts from the certainty that addPlan returned, and lowers it if inputs were missing, assumed or only planned.
 func (s *summary) complete(ctx context.Context, r *report.UnitResult, certainty report.Certainty) {
 	f := &report.Forecast{Certainty: certainty}
 	r.Forecast = f
 	f.Diff, f.Changed = s.diff(r.Unit)
 	if u := s.known.next.Unit(r.Unit); u != nil {
-		f.Teardown = u.Metadata.Deletion != nil // now, or by an earlier apply
+		f.Teardown = u.Metadata.Deletion != nil // marked by this candidate or by an earlier one
 	}
 	d := s.known.decision(r.Unit)
-	if d != nil && d.Err != nil { // even if its published document could be planned
+	if d != nil && d.Err != nil { // the new document cannot be built, even if the published one could be planned
 		r.Outcome = report.Failed
 		r.Err = d.Err.Error()
 	}
 	if f.Teardown {
 		f.Remade = d != nil && d.Declaration != nil
 		r.Reason = s.teardownReason(r.Unit, d)
-		if plan, ok := s.teardowns[r.Unit]; ok {
-			r.Changes = plan.Changes
-			r.PlanText = plan.PlanText
-			r.Warnings = plan.Warnings
-			r.Tool = plan.Tool
-			r.CheckOutput = plan.CheckOutput
-			r.Blocked = plan.Blocked
-			r.NeededApproval = plan.NeededApproval
-			if plan.Outcome == report.Failed {
-				r.Outcome = plan.Outcome
-				r.Action = plan.Action
-				r.Err = plan.Err
-			}
-		}
+		s.addDestroyPlan(r)
 	}
 	if s.unverified && r.Outcome == report.Waiting {
 		f.Certainty = report.Deferred
@@ -114,14 +101,39 @@ func (s *summary) complete(ctx context.Context, r *report.UnitResult, certainty 
 	case f.Certainty == report.DocumentOnly:
 	case len(d.Fallbacks) > 0:
 		f.Certainty = report.WithFallbacks
-	case slices.ContainsFunc(r.Producers, func(producer string) bool { return s.known.predicted[producer] != nil }),
-		slices.ContainsFunc(s.known.externalProducers(r.Unit), func(producer string) bool { return s.known.external[producer].planned }):
+	case s.readsPlannedOutputs(r):
 		f.Certainty = report.ExactPlanned
 	}
 	if r.Outcome == report.Planned && f.Changed {
 		s.setPosition(ctx, r, d, s.known.next.Unit(r.Unit).Spec)
 		s.leadWithOwnChange(ctx, r, d, s.known.next.Unit(r.Unit).Spec)
 	}
+}
+
+// addDestroyPlan copies the destroy plan of a marked Unit, if it has one, into its result.
+func (s *summary) addDestroyPlan(r *report.UnitResult) {
+	plan, ok := s.teardowns[r.Unit]
+	if !ok {
+		return
+	}
+	r.Changes = plan.Changes
+	r.PlanText = plan.PlanText
+	r.Warnings = plan.Warnings
+	r.Tool = plan.Tool
+	r.CheckOutput = plan.CheckOutput
+	r.Blocked = plan.Blocked
+	r.NeededApproval = plan.NeededApproval
+	if plan.Outcome == report.Failed {
+		r.Outcome = plan.Outcome
+		r.Action = plan.Action
+		r.Err = plan.Err
+	}
+}
+
+// readsPlannedOutputs reports whether a Unit has a producer, in any environment, whose outputs come from a plan.
+func (s *summary) readsPlannedOutputs(r *report.UnitResult) bool {
+	return slices.ContainsFunc(r.Producers, func(producer string) bool { return s.known.predicted[producer] != nil }) ||
+		slices.ContainsFunc(s.known.externalProducers(r.Unit), func(producer string) bool { return s.known.external[producer].planned })
 }
 
 // completeApproximate marks a plan with assumed values as approximate, or as deferred if it failed.
@@ -225,57 +237,4 @@ func (s *summary) diff(name string) (text string, changed bool) {
 		next = bytes.ReplaceAll(documentBytes(s.known.next, after), []byte(expression.Placeholder), []byte("(known after apply)"))
 	}
 	return apply.DocumentDiff(oldName, old, newName, next)
-}
-
-// setPosition sets the position of a changed Unit: its first changed field, else its first changed source line, else spec.source.
-func (s *summary) setPosition(ctx context.Context, r *report.UnitResult, d *desired.Decision, spec *document.Node) {
-	if d.Declaration == nil || d.Declaration.Unit == nil {
-		return
-	}
-	old := document.NewMap()
-	if u := s.known.current(r.Unit); u != nil {
-		old = u.Spec
-	}
-	pointer := firstDifference("", old.Without("source").Without("resolvedInputs"), spec.Without("source").Without("resolvedInputs"))
-	if pointer == "" && slices.ContainsFunc(d.Causes,
-		func(cause string) bool { return cause == "source inputs changed" || ownership.IsExternal(cause) }) {
-		pointer = "/source"
-		if at := s.changedSource(ctx, r.Unit); at.File != "" {
-			r.Position = at
-			return
-		}
-	}
-	for pointer != "" && !d.Declaration.Stored {
-		if line, column := d.Declaration.Unit.Spec.Locate(pointer); line > 0 {
-			r.Position = report.Position{File: d.Declaration.File, Line: int(line), Column: int(column), Pointer: "/spec" + pointer}
-			return
-		}
-		pointer = pointer[:strings.LastIndexByte(pointer, '/')]
-	}
-}
-
-// changedSource returns the first changed line in a Unit's source files, or the zero value if it is unknown.
-func (s *summary) changedSource(ctx context.Context, name string) report.Position {
-	old, next := s.known.current(name), s.known.next.Unit(name)
-	if old == nil || next == nil {
-		return report.Position{}
-	}
-	if old.Source() == nil || next.Source() == nil {
-		return report.Position{}
-	}
-	file, line := s.changedLine(ctx, old.Source().Revision, next.Source().Revision, next.Unit)
-	return report.Position{File: file, Line: line}
-}
-
-// firstDifference returns the pointer of the first field of next that differs from old.
-func firstDifference(at string, old, next *document.Node) string {
-	if !isMap(old) || !isMap(next) {
-		return at
-	}
-	for _, f := range next.Fields() {
-		if before := old.Get(f.Key); before == nil || !document.Equal(before, f.Value) {
-			return firstDifference(at+"/"+document.PointerToken(f.Key), before, f.Value)
-		}
-	}
-	return at
 }

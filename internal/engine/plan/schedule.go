@@ -57,7 +57,9 @@ func (p *planning) stateOf(name string) (schedule.State, error) {
 	d := p.known.decision(name)
 	waits := d != nil && len(d.Waits) > 0
 	if waits && p.known.recorded && p.known.assumed == nil {
-		return schedule.Busy, nil // a consumer with a dryFallback must wait for its planned outputs too
+		// This Unit is planned in the second round. Until then it blocks its consumers, which could otherwise be planned with
+		// their dryFallback values instead of its planned outputs.
+		return schedule.Busy, nil
 	}
 	status, err := p.known.next.Status(name)
 	if err != nil {
@@ -77,7 +79,7 @@ func (p *planning) replaces(name string) bool {
 
 // newTask returns the task that plans a Unit of the candidate.
 func (p *planning) newTask(ctx context.Context, name string) (runner.Task, error) {
-	// The published source says which of the recorded outputs are secret.
+	// A plan may print recorded outputs. Look up which are secret in the published state, whose source code produced them.
 	p.svc.Drivers.Runner.Secrets.RedactRecorded(ctx, p.view.State, append(p.known.next.Unit(name).Producers(), name)...)
 	next := *p.view
 	next.State = p.known.next
@@ -148,15 +150,16 @@ func (p *planning) collect(results []runner.Result) {
 	}
 }
 
-// predict returns the known part of the next Receipt's result: the planned outputs and, for an empty plan, the last outputs that the
-// Unit still observes.
+// predict returns the part of a Unit's next Receipt that its plan makes known, or nil. It has the planned outputs. If the
+// plan changes nothing, it also has the outputs of the last Receipt, as far as the new spec still records them.
 func predict(u *resource.Unit, plan driver.Plan, last *observed.Receipt) *document.Node {
 	outputs := document.NewMap()
 	if !plan.Changes.Any() && last != nil {
 		if known := last.Result.Get("outputs"); known != nil && known.Kind == document.Map {
-			outputs.Add(slices.DeleteFunc(slices.Clone(known.Fields()), func(f document.Field) bool {
+			noLongerRecorded := func(f document.Field) bool {
 				return resource.CheckResultPointer(u.Kind, u.Spec, "/outputs/"+document.PointerToken(f.Key)) != nil
-			})...)
+			}
+			outputs.Add(slices.DeleteFunc(slices.Clone(known.Fields()), noLongerRecorded)...)
 		}
 	}
 	for _, f := range plan.Outputs.Fields() {
@@ -165,7 +168,8 @@ func predict(u *resource.Unit, plan driver.Plan, last *observed.Receipt) *docume
 		}
 	}
 	result := document.NewMap(document.NewField("outputs", outputs))
-	// Units that read this one's state refer to its applied revision. Their plans are exact only if that state will not change.
+	// A Unit that reads this Unit's Terraform state refers to /applied/sourceRevision. Predict that value only for an empty
+	// plan. Otherwise the state will change, and the missing value keeps the consumer's plan from counting as exact.
 	recordsRevision := resource.CheckResultPointer(u.Kind, nil, "/applied/sourceRevision") == nil
 	if revision := u.Spec.Path("source", "revision"); recordsRevision && !plan.Changes.Any() && !revision.IsNull() {
 		return result.With("applied", document.NewMap(document.NewField("sourceRevision", revision),

@@ -8,8 +8,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
-// A Unit that reads an output with fromOutput runs again after its producer has changed outputs, although its own document stays
-// the same. It is therefore planned too, with the changing outputs unknown.
+// fromOutput passes a producer's output, typically a secret, to a consumer when its driver runs. The value is not in the
+// consumer's document, so that document stays the same when the output changes. A converge runs the consumer again
+// nevertheless. The plan must therefore include it too, with the changing outputs unknown.
 
 // An outputFate is the effect of a producer's apply on one of its outputs, as a consumer sees it. The values are
 // ordered by impact.
@@ -17,7 +18,8 @@ type outputFate int
 
 const (
 	outputStays outputFate = iota
-	// outputReread keeps the value that the state has now, but the consumer runs because a new output generation starts.
+	// outputReread means that the value stays, but the consumer runs anyway. When any output that Receipts do not record
+	// changes, all readers of such outputs run again.
 	outputReread
 	outputChanges
 )
@@ -42,14 +44,20 @@ func (k *forecast) fateOf(source resource.OutputSource) outputFate {
 	recorded := receipt.Result.Get("outputs")
 	changes := plan.result.Changes
 	planned := assumption{k}.result(producer).Get("outputs")
-	unlisted := changes.Outputs > len(changes.OutputNames) || (plan.inexact != "" && changes.Any())
-	switch {
-	case recorded.Has(source.Name) && changes.Any() && !document.Equal(recorded.Get(source.Name), planned.Get(source.Name)),
-		!recorded.Has(source.Name) && (unlisted || slices.Contains(changes.OutputNames, source.Name)):
+	if recorded.Has(source.Name) { // the Receipt has the value, so it can be compared
+		if changes.Any() && !document.Equal(recorded.Get(source.Name), planned.Get(source.Name)) {
+			return outputChanges
+		}
+		return outputStays
+	}
+	// For other outputs there is only the plan's list of changed names, which may be truncated or inexact.
+	listIncomplete := changes.Outputs > len(changes.OutputNames) || (plan.inexact != "" && changes.Any())
+	if listIncomplete || slices.Contains(changes.OutputNames, source.Name) {
 		return outputChanges
-	case recorded.Has(source.Name):
-	case slices.ContainsFunc(changes.OutputNames, func(name string) bool { return !recorded.Has(name) }),
-		attempt != nil && attempt.UnrecordedOutputs: // a failed run has changed the state already
+	}
+	anotherChanges := slices.ContainsFunc(changes.OutputNames, func(name string) bool { return !recorded.Has(name) })
+	changedByFailedRun := attempt != nil && attempt.UnrecordedOutputs
+	if anotherChanges || changedByFailedRun {
 		return outputReread
 	}
 	return outputStays
@@ -77,8 +85,8 @@ func (k *forecast) rereadReason(name string) string {
 	return ""
 }
 
-// willChange reports whether the deployment of a Unit may change something. Only the empty, exact plan of a driver that
-// proposes its changes rules that out.
+// willChange reports whether the deployment of a successfully planned Unit may change something. It returns false for an
+// empty and exact plan only if the Unit has a valid Receipt and its driver's plans list all changes.
 func (k *forecast) willChange(name string) bool {
 	plan := k.plans[name]
 	if plan == nil || plan.result.Outcome != report.Planned || plan.result.Restamped {

@@ -12,9 +12,11 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// Shards splits the desired and authored Units into at most n groups of similar size that share no dependency, so that each can run
-// in its own job. Behind a change gate, the Units that need a review share a group: merging one pull request would outdate the
-// others. A dry request is for jobs that only plan, and needs no such group.
+// Shards splits the desired and authored Units into at most n groups of similar size that share no dependency, so that each
+// group can run in its own job.
+//
+// Behind a change gate, all Units that need a review share one group. Several jobs would open several pull requests, and
+// merging one would outdate the others. Jobs that only plan open none, so a dry request skips this rule.
 func (svc *Service) Shards(ctx context.Context, r apply.Request, n int) ([][]string, error) {
 	s, err := svc.Environments.Open(ctx, r.Target)
 	if err != nil {
@@ -25,14 +27,16 @@ func (svc *Service) Shards(ctx context.Context, r apply.Request, n int) ([][]str
 	if err != nil {
 		return nil, err
 	}
-	if err := a.Builder.Expand(ctx, view); err != nil { // the jobs that converge may have access to a template that this one lacks
+	// A failure is only a warning: this job may lack access to a template that the jobs which converge can read.
+	if err := a.Builder.Expand(ctx, view); err != nil {
 		svc.Report.Emit(report.Problem{Severity: report.Warning, Message: "new Units of Stacks are in no shard: " + err.Error(),
 			Fix: "correct the Stack, or set template-token for prepare too"})
 	}
 	set := workset.Set{State: view.State, Documents: a.Documents}
+	// Units that are connected through producers share a group. To keep other Units together, the code below adds artificial edges.
 	producers := map[string][]string{}
-	templateOf := map[string]string{}
-	first := map[string]string{}
+	templateOf := map[string]string{} // by Stack
+	first := map[string]string{}      // the first Unit of each template
 	for _, stack := range a.Documents.Stacks {
 		templateOf[stack.Name] = stack.Spec.Get("template").Str()
 	}

@@ -27,7 +27,8 @@ func (p *planning) planTeardowns(ctx context.Context) {
 		drivers := p.svc.Drivers.Runner.Drivers
 		_, plans := drivers[u.Kind].(driver.DestroyPlanner)
 		namesLosses := plans && (u.Source() != nil || drivers.Capabilities(u.Kind).ListsLosses)
-		if namesLosses || p.session.Policy().Active() { // other kinds are reviewed as a whole
+		// Other drivers cannot list what they destroy. Their teardown is planned only if a review needs an entry for the whole Unit.
+		if namesLosses || p.session.Policy().Active() {
 			names = append(names, name)
 		}
 	}
@@ -67,8 +68,9 @@ func (p *planning) planRemovals(ctx context.Context, results []report.UnitResult
 	}
 }
 
-// dropReviewableCodes removes the approval codes from the results if a reviewed plan makes them unnecessary. It still
-// logs them, for an operator whose plan has no record.
+// dropReviewableCodes removes the approval codes from the results if the review of this plan already approves the changes.
+// The user then has no need to pass them to --approve. They stay if the policy forbids destroys or a check blocked a plan.
+// The codes of teardowns are still logged, in case this plan does not count as reviewed.
 func (p *planning) dropReviewableCodes(results []report.UnitResult) {
 	failedCheck := slices.ContainsFunc(results, func(r report.UnitResult) bool { return r.Blocked && r.NeededApproval != "" })
 	if p.session.Policy().ForbidDestroy || failedCheck {

@@ -14,22 +14,26 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// An assumption is an expression.Assumer for approximate plans. It supplies values that a producer's plan knows only
-// in part.
+// An assumption supplies the values for the second round of a plan. A producer's plan has placeholders for the outputs that
+// are known only after its apply, such as the ID of a new network. The assumption decides what a consumer is planned with in
+// their place.
 type assumption struct{ known *forecast }
 
-// Assume implements expression.Assumer. It returns the planned value, with last or fallback values for its unknown parts. Only a
-// recorded plan accepts placeholders for the rest.
+// Assume implements expression.Assumer. It returns the planned value, with its unknown parts taken from the last recorded
+// value. If unknown parts remain, only a recorded plan can use the result. Other plans get the last value as a whole. The
+// result is false if there is nothing to assume.
 func (a assumption) Assume(ref *expression.Reference) (expression.Evidence, bool) {
-	wholeResult := ref.Kind == expression.FromReceipt && strings.Count(ref.Pointer, "/") < 2
+	wholeResult := ref.Kind == expression.FromReceipt && strings.Count(ref.Pointer, "/") < 2 // such as /outputs
 	if !a.survives(ref.Unit) || (wholeResult && !a.known.recorded) {
 		return expression.Evidence{}, false
 	}
 	last := a.last(ref)
 	value := fillPlaceholders(a.planned(ref), last)
 	switch {
-	case len(expression.Placeholders(value)) == 0:
-	case !a.known.recorded, !a.willExist(ref), ref.Fallback != nil && value.Str() == expression.Placeholder:
+	case len(expression.Placeholders(value)) == 0: // the value is complete
+	case !a.known.recorded, !a.willExist(ref):
+		value = last
+	case ref.Fallback != nil && value.Str() == expression.Placeholder: // nothing is known, so leave it to the dryFallback
 		value = last
 	case isLiteral(ref.Fallback):
 		value = fillPlaceholders(value, ref.Fallback)
@@ -86,7 +90,7 @@ func (a assumption) survives(unit string) bool {
 // willExist reports whether the producer was planned, and its plan does not rule out the value.
 func (a assumption) willExist(ref *expression.Reference) bool {
 	if e, changed := a.known.external[ref.Unit]; changed && !e.planned {
-		return true // its document is all that is known
+		return true // it has no plan that could rule out the value
 	}
 	plan, result := a.known.plans[ref.Unit], a.result(ref.Unit)
 	readsOutput := ref.Kind == expression.FromReceipt && strings.HasPrefix(ref.Pointer, "/outputs/")
@@ -147,7 +151,8 @@ func (k *forecast) unknownValues(name string) []string {
 // unknown, because the merge will create a different commit.
 func (k *forecast) plannedCommits(u *resource.AuthoredUnit) (pointers []string) {
 	for _, template := range u.Templates() {
-		_ = expression.Walk(template.Pointer, template.Node, func(ref *expression.Reference) error { // the build has parsed it
+		_ = expression.Walk(template.Pointer, template.Node, func(ref *expression.Reference) error { // the build has reported invalid references
+			// The reference may read the commit itself, or a mapping that contains it.
 			below, holdsCommit := strings.CutPrefix("/applied/sourceRevision", ref.Pointer)
 			if !holdsCommit || ref.Kind != expression.FromReceipt {
 				return nil
@@ -162,7 +167,8 @@ func (k *forecast) plannedCommits(u *resource.AuthoredUnit) (pointers []string) 
 	return pointers
 }
 
-// upstream returns the planned states of a Unit's transitive producers.
+// upstream returns the planned states of a Unit's transitive producers. A driver uses them if the Unit reads a producer's
+// Terraform state directly.
 func (k *forecast) upstream(set workset.Set, name string) driver.Upstream {
 	upstream := driver.Upstream{ShowUnknown: k.recorded}
 	if len(k.states)+len(k.external) == 0 {

@@ -40,6 +40,7 @@ func (t *target) plan(ctx context.Context, r Request, run report.Run, a *apply.A
 	}
 	lifted := view.Holds.ChangedBy(a.Guards.Lift(view))
 	request := apply.Request{Target: t.scope.Target, Dry: true, Deploys: true}
+	// Switch to the Applier that the converge after the promotion will use.
 	if t.policy.ByPromotion() {
 		a, err = svc.Apply.WithoutDocuments(ctx, t.scope, after, request)
 	} else { // the converge applies the same documents
@@ -120,8 +121,9 @@ func (t *target) deployment(r Request, published *environment.View) *operation.D
 	return d
 }
 
-// affected returns the released Units of a limited promotion and their transitive consumers, or nil for all Units. The failure
-// of another service must not fail the plan.
+// affected returns the Units to plan and deploy after a promotion of selected Units or Stacks: those Units and their
+// transitive consumers. Others are left out, so that an unrelated failure does not fail the promotion. After a full
+// promotion it returns nil, which means all.
 func (t *target) affected(r Request, after *environment.View) []string {
 	if !t.svc.selection(r).Limited() {
 		return nil

@@ -81,7 +81,7 @@ func (t *target) dropped(ctx context.Context, view *environment.View, documents 
 			to := decision.Source.Revision
 			changed, err := files.Changed(ctx, inputs.OfDesired(view.Environment, current.Unit), from, to)
 			if err != nil || len(changed) == 0 {
-				continue // the list of changes says that the source was not compared
+				continue // after an error, the preview's list of changes shows that the source was not compared
 			}
 			if lost, err = t.svc.Sources.Commits(ctx, from, changed, to); err != nil {
 				return notes, err
@@ -103,7 +103,7 @@ func (t *target) droppedDocuments(ctx context.Context, view *environment.View, d
 	}
 	promoted, err := t.svc.Environments.Store.SourceSnapshot(ctx, origin.Document)
 	if err != nil {
-		return "", ctx.Err() // a commit that is gone cannot be named
+		return "", ctx.Err() // the promoted commit cannot be fetched, so there is nothing to compare with
 	}
 	now, err := t.svc.Environments.Store.SourceSnapshot(ctx, t.revision)
 	if err != nil {

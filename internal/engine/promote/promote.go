@@ -1,6 +1,11 @@
-// Package promote implements the promote operation. It builds the desired state of a target environment from the
-// target's own documents and the values that a source environment has deployed successfully, and publishes it through
-// package apply. A later converge deploys it.
+// Package promote implements the promote operation. It builds the desired state of a target environment from the target's
+// own documents and the values that a source environment has deployed successfully, and publishes it through package apply.
+// A later converge deploys it.
+//
+// The specification revision is the commit that the target's documents are read from. By default the Units' source files
+// come from that commit too. Under the policy `promote: proven`, each Unit instead gets the files that the source
+// environment has run, and single Units or Stacks can be promoted (docs/spec/proven-promotions.md). A hotfix is a promotion
+// whose specification revision the user chose, to deploy a fix that the source has not run.
 package promote
 
 import (
@@ -28,8 +33,8 @@ type Service struct {
 	Plan func(ctx context.Context, run report.Run, view, after *environment.View, a *apply.Applier, units []string) (operation.Outcome, error)
 }
 
-// A Request asks to build an environment's desired state from explicit documents, with the proven state of another environment for
-// fromPromotion to read (docs/spec/promotion-git-action.md, section 3).
+// A Request asks to promote from one environment to another (docs/spec/promotion-git-action.md, section 3). The
+// fromPromotion references in the target's documents read the values that the source has deployed.
 type Request struct {
 	// From may be "" if the target allows one source.
 	From, To string

@@ -23,7 +23,8 @@ func (t *target) avoidNeedlessReview(ctx context.Context, r Request, a *apply.Ap
 		if err != nil {
 			return nil, nil, err
 		}
-		a.OnlyUnitChanges = source.Lapsed == "" // a lapsed record has to be replaced
+		// If the recorded commits are no longer on the source's branches, the record must be replaced even if no Unit changes.
+		a.OnlyUnitChanges = source.Lapsed == ""
 	}
 	if r.CandidateRef != "" || t.pinned {
 		return t, a, nil

@@ -55,8 +55,8 @@ type target struct {
 	rebuilt []string
 }
 
-// openPromotionTarget reads both environments from the specification revision, not from the checkout
-// (docs/spec/promotion-git-action.md, section 2.2).
+// openPromotionTarget starts a promotion. It reads the configuration of both environments from the specification revision,
+// not from the checkout (docs/spec/promotion-git-action.md, section 2.2).
 func (svc *Service) openPromotionTarget(ctx context.Context, r Request) (*target, error) {
 	if slices.Contains(r.Files, "-") {
 		return nil, fmt.Errorf("a promotion reads its documents from the specification revision, not from standard input; commit the document and name its file")
@@ -208,6 +208,8 @@ func (t *target) chooseRelease(ctx context.Context, r Request, request apply.Req
 		return err
 	}
 	t.source.Needed = t.release.Needed
+	// Older releases planned a hotfix as its whole commit, and recorded no fork point. Such a plan does not show a release in
+	// which some Units keep other content.
 	plannedAsWhole := t.reviewed != nil && r.Hotfix && t.reviewed.Promotion.Fork == ""
 	if plannedAsWhole && t.release.Keeps {
 		return errors.New("the reviewed plan takes all documents, files and values from the hotfix, but a hotfix now brings only its own changes; " +
@@ -222,7 +224,7 @@ func (t *target) checkProven(ctx context.Context, r Request, c *desired.Candidat
 	if t.rebuilt, err = t.source.Rebuilt(c); err != nil {
 		return err
 	}
-	if r.Hotfix && t.release != nil && len(t.release.Unproven) > 0 { // only the target can build the fix
+	if r.Hotfix && t.release != nil && len(t.release.Unproven) > 0 { // the source lacks the fix, so a rebuild is expected
 		t.rebuilt = nil
 	}
 	if t.release != nil {

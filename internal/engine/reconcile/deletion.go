@@ -52,8 +52,8 @@ func (svc *Service) reconcileDeletion(ctx context.Context, view *environment.Vie
 	return result, result.Outcome == report.Destroyed, failure(result)
 }
 
-// reconcileFinalized releases the lease that the teardown of a deleted Unit may have left (docs/spec/reconcile.md, section 3.1 step
-// 7). ok is false if the Unit is not deleted.
+// reconcileFinalized handles a Unit whose deletion is already finished. The run that tore it down may have died before it
+// released its lease, so that is released now (docs/spec/reconcile.md, section 3.1 step 7). ok is false for any other Unit.
 func (svc *Service) reconcileFinalized(ctx context.Context, view *environment.View,
 	r Request) (result report.UnitResult, released, ok bool, err error) {
 	if view.State.Unit(r.Unit) != nil || !workset.Finalized(view.State, r.Unit) {

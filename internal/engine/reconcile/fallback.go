@@ -29,8 +29,9 @@ func (svc *Service) withFallbacks(ctx context.Context, view *environment.View, u
 	return &next, err
 }
 
-// dryCandidate resolves a Unit from its desired Stack, or else from its document at HEAD: the desired branch does not store the
-// references of other Units. The candidate is nil if there is no such definition.
+// dryCandidate builds a candidate in which a Unit's missing values are replaced by their dryFallback. That needs the Unit's
+// unresolved references. The desired branch has them only for the Units of a Stack, so other Units are read from their
+// document at HEAD. The candidate is nil if there is no such document.
 func (svc *Service) dryCandidate(ctx context.Context, view *environment.View, unit string) (*desired.Candidate, error) {
 	r := apply.Request{Target: view.Target, Dry: true}
 	if resource.StackOf(unit) != "" {

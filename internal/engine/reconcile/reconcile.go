@@ -148,7 +148,7 @@ func (svc *Service) reconcileUnit(ctx context.Context, view *environment.View, r
 		return none, false, err
 	}
 	var preview *runner.Preview
-	if r.Plan && view.State.Blocks[r.Unit] != "" {
+	if r.Plan && view.State.Blocks[r.Unit] != "" { // a waiting Unit can be planned if its references have dryFallback values
 		next, err := svc.withFallbacks(ctx, view, r.Unit)
 		if err != nil {
 			return none, false, err
@@ -175,12 +175,8 @@ func (svc *Service) reconcileUnit(ctx context.Context, view *environment.View, r
 	if u != nil && r.Rebuild && !rebuildable {
 		return none, false, fmt.Errorf("Unit %s is of kind %s, which has nothing to rebuild; omit --rebuild", r.Unit, u.Kind)
 	}
-	rerunRequested := r.Reapply || r.Plan
-	forced := status.Outdated && rerunRequested && kind.Reconciles(u.Spec)
-	plansWhenClean := r.Plan && len(kind.Artifacts) == 0
-	staysClean := status.Condition == observed.Clean && !r.Reapply && !plansWhenClean
 	switch {
-	case status.Condition == observed.Wait && !forced, status.Condition == observed.Materialized, staysClean:
+	case skipsDriver(r, u, kind, status):
 		svc.Report.Emit(report.UnitState{Unit: r.Unit, State: report.State(status.Condition), Reason: status.Reason})
 		return result, false, nil
 	case status.Condition == observed.Invalid && !r.Reapply && !r.Plan:
@@ -192,12 +188,29 @@ func (svc *Service) reconcileUnit(ctx context.Context, view *environment.View, r
 			view.Desired.Revision(), view.Refs.Desired, head)
 	}
 	if len(kind.Artifacts) == 0 && r.Reapply {
-		r.AcceptNewResult = true // consumers must read the current live values
+		r.AcceptNewResult = true // a reapply may change outputs, and consumers must get the live ones
 	}
 	if result, err = svc.runDriver(ctx, view, r, runReason(status, r), preview); err != nil {
 		return none, false, err
 	}
 	return result, result.Outcome == report.Applied, failure(result)
+}
+
+// skipsDriver reports whether a reconcile has nothing to run: the Unit waits, is clean, or is delivered by another controller.
+// --reapply and --plan still run a clean Unit, and one that waits only because its input values are outdated. The exception
+// is a clean Unit with Artifacts, which --plan alone skips.
+func skipsDriver(r Request, u *observed.Unit, kind resource.UnitKind, status observed.Status) bool {
+	switch status.Condition {
+	case observed.Wait:
+		rerunRequested := r.Reapply || r.Plan
+		forced := status.Outdated && rerunRequested && kind.Reconciles(u.Spec)
+		return !forced
+	case observed.Clean:
+		plansWhenClean := r.Plan && len(kind.Artifacts) == 0
+		return !r.Reapply && !plansWhenClean
+	default:
+		return status.Condition == observed.Materialized
+	}
 }
 
 // runDriver plans the Unit, or applies it after confirmation. preview may be nil.

@@ -45,7 +45,7 @@ func (svc *Service) RecoverLeases(ctx context.Context, r RecoverLeasesRequest) (
 	s := view.Scope
 	run := operation.NewRun("recover", view)
 	run.Result = report.RunUnchanged
-	if s.Leases == nil {
+	if s.Leases == nil { // without leases, only unsaved state on this machine can block a Unit
 		for _, unit := range r.Units {
 			if !r.StateRecovered {
 				return operation.Outcome{}, fmt.Errorf("the Project has no lease branch (spec.effectLease), so no run can hold Unit %s", unit)
@@ -63,7 +63,7 @@ func (svc *Service) RecoverLeases(ctx context.Context, r RecoverLeasesRequest) (
 		return operation.Outcome{}, err
 	}
 	released := false
-	left := false
+	left := false // some selected lease stays
 	if r.StateRecovered {
 		for _, unit := range r.Units {
 			here, err := svc.Runner.Unsaved.Confirm(s, unit)
@@ -101,8 +101,8 @@ func (svc *Service) RecoverLeases(ctx context.Context, r RecoverLeasesRequest) (
 	return operation.Outcome{Run: run, Reconciled: &released}, nil
 }
 
-// recoverLease releases one lease if the run that took it has finished, and returns the Unit's result. ended is the
-// value of leases.Lease.Ended.
+// recoverLease releases one lease if the run that took it has finished, and returns the Unit's result. ended is set if the
+// branches show that the work under the lease is complete.
 func (svc *Service) recoverLease(ctx context.Context, view *environment.View, r RecoverLeasesRequest,
 	l *resource.EffectLease, ended bool) (*report.UnitResult, error) {
 	result := &report.UnitResult{Unit: l.QualifiedName, Outcome: report.Waiting, State: report.Wait}
@@ -110,12 +110,13 @@ func (svc *Service) recoverLease(ctx context.Context, view *environment.View, r 
 		result.Kind = u.Kind
 	}
 	held, _ := svc.Runner.Leases.HolderOf(ctx, l)
+	// A run keeps its lease on purpose if its tool could not save its state. Only the user's confirmation releases such a lease.
 	_, _, kept := lease.Kept(l)
-	why := ""
+	why := "" // the reason to release the lease, if there is one
 	switch {
 	case kept && r.StateRecovered:
 		why = "its state was recovered"
-	case kept, held == leases.HolderRunning:
+	case kept, held == leases.HolderRunning: // the lease stays
 	case ended:
 		why = "its effect had ended"
 	case held == leases.HolderEnded:

@@ -62,7 +62,9 @@ type ConfirmRecoveryRequest struct {
 	Unit string
 }
 
-// ConfirmRecovery releases a Unit that needed state recovery. It returns the revision of the lease branch, or "" without leases.
+// ConfirmRecovery unblocks a Unit after the user has recovered its unsaved state. A run whose tool could not save its state
+// blocks the Unit on its own machine and keeps its lease. ConfirmRecovery removes both. It returns the new revision of the
+// lease branch, or "" if it released no lease.
 func (svc *Service) ConfirmRecovery(ctx context.Context, r ConfirmRecoveryRequest) (revision string, err error) {
 	s, err := svc.Environments.Open(ctx, r.Target)
 	if err != nil {
@@ -89,7 +91,7 @@ func (svc *Service) ConfirmRecovery(ctx context.Context, r ConfirmRecoveryReques
 		return "", fmt.Errorf("Unit %s needs no state recovery: there is no lease for it on %s", r.Unit, s.Leases.Ref())
 	}
 	if _, _, kept := lease.Kept(held); !kept {
-		if released { // the lease of a run that was killed, as any other such lease
+		if released { // the local block is removed; the lease is an ordinary one of a killed run, and is recovered separately
 			return "", nil
 		}
 		return "", fmt.Errorf("Unit %s needs no state recovery, but is leased by %s; gitopsctr status --environment %s shows the next step", r.Unit, held.Owner, s.Environment)

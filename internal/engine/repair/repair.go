@@ -1,8 +1,9 @@
 // Package repair corrects drift. It checks the deployed Units, reapplies the drifted ones in a converge, which also updates their
 // consumers, and checks the applied Units again.
 //
-// No Unit of that converge may destroy or replace resources, not even a consumer. A blocked consumer stays ready, and
-// the next scheduled run could not distinguish it from an ordinary pending change.
+// No Unit of that converge may destroy or replace resources. That includes the consumers, whose update the repair causes. A
+// consumer that is blocked for that reason stays ready, like any Unit with a pending change. The next scheduled run could
+// not distinguish the two, so the rule applies to all Units.
 package repair
 
 import (

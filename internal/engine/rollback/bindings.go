@@ -11,9 +11,15 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// rebind returns the spec of a current Stack (is) with new bindings for its restored Units. The bindings name the
-// projection of the earlier Stack (was), so that a run without documents does not undo the rollback
-// (docs/spec/stacks.md, section 7.7).
+// A desired Stack has two parts (docs/spec/stacks.md, section 7). Its structural projection has the Unit declarations that its
+// template expands to. Its active projection has a binding for each Unit, which holds the digest of the Unit's desired
+// document and the digest of the structural projection that this document was built from.
+//
+// A run without documents rebuilds the Units whose bindings name the Stack's current structural projection. So a rollback must
+// restore either the whole Stack or the bindings of the restored Units, or the next such run would undo it.
+
+// rebind returns the spec of the present Stack (is), with the bindings that its restored Units had in the earlier Stack (was).
+// It also restores the records of the Artifacts that those Units imported (docs/spec/stacks.md, section 7.7).
 func (b *Candidate) rebind(is, was *observed.Root) *document.Node {
 	bindings := is.Spec.Path("activeProjection", "units")
 	imports := is.Spec.Get("resolvedArtifactImports")
@@ -23,12 +29,14 @@ func (b *Candidate) rebind(is, was *observed.Root) *document.Node {
 		if !b.restores(name) {
 			continue
 		}
-		if b.translated[is.Name] { // no projection has declared this document
+		if b.translated[is.Name] {
+			// Renames have altered the restored document, so the earlier binding does not fit it. Make up one that matches no
+			// projection, by using the document's own digest for both.
 			digest := document.NewString(b.historic.Unit(name).BindingDigest())
 			old = f.Value.With("desiredDigest", digest).With("sourceProjectionDigest", digest)
 		}
 		if b.current.Blocks[name] == "" && document.Equal(old.Get("desiredDigest"), f.Value.Get("desiredDigest")) {
-			continue
+			continue // the Unit has the earlier document already, and no pending change
 		}
 		if b.onlyFilesDiffer(is, was, f.Key) {
 			old = stack.WithProvenance(old, is.Spec.Get("activeProjection"))
@@ -43,7 +51,8 @@ func (b *Candidate) rebind(is, was *observed.Root) *document.Node {
 	return stack.WithBindings(is.Spec, bindings).With("resolvedArtifactImports", imports)
 }
 
-// replaceRoots restores the selected Stacks and templates, keeping their current metadata.
+// replaceRoots writes the Stacks and templates that selectRoots chose into the tree. Each gets its earlier spec, or only
+// earlier bindings, and keeps its present metadata.
 func (b *Candidate) replaceRoots(t tree) error {
 	now, then, err := b.roots()
 	if err != nil {
@@ -82,7 +91,8 @@ func (b *Candidate) replaceRoots(t tree) error {
 	return nil
 }
 
-// withPresentUIDs returns the earlier spec of a Stack with the UIDs that its restored Units get.
+// withPresentUIDs returns the earlier spec of a Stack, with the UIDs in its bindings updated. A Unit that was deleted or
+// recreated since the target is restored with another UID than it had then.
 func (b *Candidate) withPresentUIDs(was *observed.Root) *document.Node {
 	bindings := was.Spec.Path("activeProjection", "units")
 	changed := false

@@ -48,15 +48,16 @@ type Candidate struct {
 	historic *observed.State
 	// renames maps the names at the target to the present ones.
 	renames references.Renames
-	// translated has the Stacks in which a rename changes a Unit.
+	// translated has the Stacks with a Unit that was renamed since the target, or that refers to a renamed Unit.
 	translated map[string]bool
-	// stacks and templates are restored with their Units, sorted. A full rollback needs them only if regrouped is set.
+	// stacks and templates are those that get their earlier documents. A full rollback lists them only if regrouped is set;
+	// otherwise it restores them all with the rest of the tree.
 	stacks, templates []string
 	// rebound are the Stacks of restored Units that keep their present document and only get new bindings.
 	rebound []string
 	// materialized are the Units whose documents are taken from history, sorted.
 	materialized []string
-	// derived are the encoded reference records of restored Units for which the target has none.
+	// derived has the encoded results of deriveRecords, by Unit.
 	derived map[string][]byte
 	// leftOut are the Units that the rollback cannot cover, each with the reason. They keep their documents, or stay deleted.
 	leftOut map[string]omission
@@ -67,7 +68,8 @@ type Candidate struct {
 	// covers all Units, and not only the selected ones and their producers.
 	proof       string
 	provenWhole bool
-	// keepWaiting leaves waiting Units and their blocks unchanged, as releases up to 3f76089 did.
+	// keepWaiting and wholeStacks are set only to replay the candidates of older releases. keepWaiting leaves waiting Units and
+	// their blocks unchanged, as releases up to 3f76089 did.
 	keepWaiting bool
 	// wholeStacks adds all Units of a Stack and of its changed template to the selection, as releases up to a7ca6196 did.
 	wholeStacks bool
@@ -113,7 +115,7 @@ func (m Builder) Replay(ctx context.Context, view *environment.View, r Selection
 	}
 	earlier := m.begin(view, r)
 	earlier.wholeStacks = true
-	more, _ := earlier.replay(ctx, view) // if it fails, an earlier release has refused the rollback
+	more, _ := earlier.replay(ctx, view) // on an error, an older release would have proposed nothing
 	return append(variants, more...), ctx.Err()
 }
 

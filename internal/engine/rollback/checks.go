@@ -43,8 +43,8 @@ func (b *Candidate) checkLeases(ctx context.Context, view *environment.View) err
 	return nil
 }
 
-// checkInventory refuses Units of a target that are being deleted, or have an unresolved reference, a damaged payload, another driver
-// version or a missing producer.
+// checkInventory checks that Units of the target can be deployed again. It refuses one that was being deleted, has an
+// unresolved reference, needs another driver version, has damaged rendered files or lacks a producer.
 func checkInventory(state *observed.State, units []string) error {
 	dependencies, err := teardown.Edges(state)
 	if err != nil {
@@ -89,7 +89,7 @@ func (b *Candidate) checkKind(name, why string) error {
 		"revert its document and converge, which deletes the present one first, or roll back other Units with --unit", name, why, now.Kind, then.Kind)
 }
 
-// checkReturns refuses to bring back a Unit whose teardown has finished but is not recorded yet.
+// checkReturns refuses to bring back a marked Unit that is already torn down. Its deletion must be finalized first.
 func (b *Candidate) checkReturns(view *environment.View, name string) error {
 	now := b.current.Unit(name)
 	if now == nil || now.Metadata.Deletion == nil {

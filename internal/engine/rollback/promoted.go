@@ -15,7 +15,8 @@ import (
 // restorePromoted resets the restored Units in the record of promoted Units to the commits that they had at the
 // target. Otherwise a run without documents would deploy the newer commits again once the hold is lifted.
 func (b *Candidate) restorePromoted(t tree) error {
-	t.replace(b.Head, promoted.PlanPath) // an earlier plan must not count a second time
+	// Keep the present promotion's reviewed plan. Restoring the target's plan would let it approve a second deployment.
+	t.replace(b.Head, promoted.PlanPath)
 	record, err := promoted.Read(b.Head)
 	if record == nil {
 		return err
@@ -33,8 +34,9 @@ func (b *Candidate) restorePromoted(t tree) error {
 	return err
 }
 
-// deriveRecords makes the reference records that the target lacks. Under promote: proven, a restored Unit has no other way to get
-// new values before its next promotion.
+// deriveRecords reconstructs the reference records that the target lacks, as a target from an older release may. Such a
+// record lists the references that a Unit's values came from. Under `promote: proven`, a restored Unit without one would get
+// no new values from its producers until it is promoted again.
 func (b *Candidate) deriveRecords(ctx context.Context, view *environment.View) (err error) {
 	b.derived = map[string][]byte{}
 	if b.Head.BlobID(promoted.Path) == "" {
@@ -68,12 +70,13 @@ func (b *Candidate) onlyFilesDiffer(is, was *observed.Root, unit string) bool {
 	if !stack.IsBound(was.Spec, unit) || !stack.IsActive(is.Spec) {
 		return false
 	}
+	// Compare the two declarations apart from their source revisions.
 	if revision := now.Path("spec", "source", "revision"); revision != nil && then.Path("spec", "source", "revision") != nil {
 		then = then.WithAt("/spec/source/revision", revision)
 	}
 	same := document.Equal(now, then) && document.Equal(is.Spec.Get("artifactImports"), was.Spec.Get("artifactImports"))
 	err := expression.Walk("", now.Get("spec"), func(r *expression.Reference) error {
-		same = same && r.Kind != expression.FromEnvironment // the Stack has the present Environment
+		same = same && r.Kind != expression.FromEnvironment // it would read the present Environment, which may differ
 		return nil
 	})
 	if err != nil {

@@ -38,7 +38,7 @@ func (b *Candidate) proveService(ctx context.Context, view *environment.View, un
 		return err
 	}
 	if checkInventory(b.atTarget, b.atTarget.Names()) != nil {
-		return nil //nolint:nilerr // the problem is that of another service
+		return nil //nolint:nilerr // the problem is in a Unit that is not needed; it only rules out a proof of the whole state
 	}
 	// If the whole state was deployed, the commit message names that proof instead, as the Python implementation
 	// does.
@@ -95,7 +95,7 @@ func (b *Candidate) prove(ctx context.Context, view *environment.View, units []s
 	if len(reconciled) == 0 {
 		return "", nil
 	}
-	missing := "" // at the newest commit
+	missing := "" // for the error: a Unit that the newest observed commit does not prove
 	if view.Observed.Revision() != "" {
 		proof, err := observed.ProvenAt(ctx, b.Store, view.Observed, func(at *gitstate.Snapshot) (observed.Status, error) {
 			unit, err := b.unprovenAt(at, reconciled, view.Cache)

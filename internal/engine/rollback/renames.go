@@ -19,8 +19,9 @@ import (
 // A rollback restores the content of Units but keeps their present names. So the target is first translated to the
 // present names, and then restored like any other state (docs/spec/moves.md).
 
-// findRenames maps the names that Units had at the target to their present names. It compares UIDs to distinguish a
-// renamed Unit from a new one that took its name.
+// findRenames maps the names that Units had at the target to their present names. A renamed Unit lists its former names in
+// its metadata. A former name counts only if the target has a Unit of that name, and that Unit does not still exist with the
+// same UID. It fails if the mapping is ambiguous.
 func (b *Candidate) findRenames() (references.Renames, error) {
 	keptName := func(name string) bool {
 		then, now := b.atTarget.Unit(name), b.current.Unit(name)
@@ -48,10 +49,11 @@ func (b *Candidate) findRenames() (references.Renames, error) {
 		}
 		unmatched := renames[name] == "" && !matched[name]
 		if unmatched && len(now.Metadata.FormerNames()) > 0 {
-			renames[name] = name // it had another name in between, and so has a new UID
+			renames[name] = name // it was renamed and then renamed back, which gave it a new UID
 		}
 	}
 	b.addFormerMembers(renames)
+	// Two Units of the target must not end up with the same name.
 	for _, former := range b.atTarget.Names() {
 		if name := renames[former]; name != "" && b.atTarget.Unit(name) != nil && renames[name] == "" {
 			return nil, b.ambiguous(fmt.Sprintf("%s is named %s now, which was the name of another Unit", former, name))
@@ -91,7 +93,7 @@ func (b *Candidate) translate(ctx context.Context, cache *observed.Cache) (err e
 	}
 	t := tree{}
 	t.copyFrom(b.Target, "")
-	for former := range b.renames { // first, because one Unit may take the name of another
+	for former := range b.renames { // remove all old files before writing any, because one Unit may take the name of another
 		t.replaceUnit(gitstate.EmptySnapshot(), former)
 		delete(t, references.Path(former))
 	}

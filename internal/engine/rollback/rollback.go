@@ -1,5 +1,9 @@
-// Package rollback implements the rollback operation. A rollback publishes an earlier desired state that was
-// observed to be clean as a new commit. Current deletions, leases and blocks are kept.
+// Package rollback implements the rollback operation. A rollback publishes an earlier desired state again, as a new commit,
+// for all Units or for some. It keeps the current deletions and leases. It also places a hold on the restored Units, so that
+// the next push does not undo it. A later converge deploys it.
+//
+// The earlier commit is called the target, and it must have been deployed successfully. In this package, the variables
+// "then" and "was" refer to the target, and "now" and "is" to the present state.
 package rollback
 
 import (
@@ -71,6 +75,7 @@ func (svc *Service) Rollback(ctx context.Context, r Request) (operation.Outcome,
 	svc.Report.Refs(view)
 	run := operation.NewRun("rollback", view)
 	base := view.Desired
+	// build runs again if another run pushes first. These variables hold the results of its last call.
 	var rollback *Candidate
 	var change *publish.Change
 	var restored *observed.State

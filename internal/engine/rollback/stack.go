@@ -11,9 +11,12 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// A rollback selects a Stack through its Units, because commit messages list Units, as in the Python implementation.
-// An environment stores only one text and one source commit per template. So a Stack's own document is restored only
-// if that affects no Unit outside the rollback. Otherwise only the Stack's bindings are restored.
+// A rollback selects Units, even if the user names a Stack. For each Stack of a restored Unit, the code in this file then
+// decides how much of the Stack to restore.
+//
+// A Stack's document declares all its Units, and an environment stores only one version of each template for all Stacks that
+// use it. So the earlier document and template are restored only if that affects no Unit outside the rollback. Otherwise the
+// Stack keeps its document, and only the bindings of the restored Units change; see rebind.
 
 // roots returns the current and the historic Stacks and StackTemplates.
 func (b *Candidate) roots() (now, then map[string]*observed.Root, err error) {
@@ -64,8 +67,8 @@ func (b *Candidate) joined(stack string) []string {
 	return slices.DeleteFunc(b.members(stack), func(name string) bool { return b.historic.Unit(name) != nil })
 }
 
-// needsDocument reports whether a Unit returns to a Stack, or to another Stack of its changed template. Bindings alone cannot
-// restore such a Unit.
+// needsDocument reports whether a Stack needs its earlier document because the rollback brings back a Unit that only that
+// document declares. It is also true if another Stack brings one back and shares a changed template with this one.
 func (b *Candidate) needsDocument(stack string) bool {
 	stacks := append(b.sharingChangedTemplate(stack), stack)
 	return slices.ContainsFunc(stacks, func(name string) bool { return len(b.broughtBack(name)) > 0 })
@@ -161,9 +164,12 @@ func (b *Candidate) selectRoots() error {
 func (b *Candidate) selectRoot(name string, now, then map[string]*observed.Root) error {
 	returning := b.broughtBack(name)
 	obstacle := b.documentObstacle(name, now, then)
-	others := slices.DeleteFunc(b.sharingChangedTemplate(name), func(other string) bool {
-		return len(b.members(other)) == 0 || b.documentObstacle(other, now, then) == ""
-	})
+	var others []string // the Stacks that share the changed template and cannot go back with it
+	for _, other := range b.sharingChangedTemplate(name) {
+		if len(b.members(other)) > 0 && b.documentObstacle(other, now, then) != "" {
+			others = append(others, other)
+		}
+	}
 	template := b.changedTemplate(name)
 	switch {
 	case obstacle == "" && len(others) == 0:
@@ -175,7 +181,8 @@ func (b *Candidate) selectRoot(name string, now, then map[string]*observed.Root)
 		b.rebound = append(b.rebound, name)
 	case obstacle != "":
 		return fmt.Errorf("cannot bring back %s: %s; roll back the other Units with --unit, or revert the source instead", wording.List(returning), obstacle)
-	case sameText(now["StackTemplate "+template], then["StackTemplate "+template]): // only its commit has moved
+	case sameText(now["StackTemplate "+template], then["StackTemplate "+template]):
+		// Only the commit of the template has changed, so the earlier document also fits the present template.
 		b.stacks = append(b.stacks, name)
 	default:
 		return fmt.Errorf("cannot bring back %s: that needs the earlier text of the template %s, which would also change %s; "+

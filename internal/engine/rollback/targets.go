@@ -29,8 +29,11 @@ const shownTargets = 10
 // maxTargets limits how many commits are searched for rollback targets.
 const maxTargets = 200
 
-// RollbackTargets returns the states to which the selection of a request can be rolled back, newest first. Each is the final state of
-// an earlier change, and includes that change's intermediate commits.
+// RollbackTargets returns up to limit states to which the selection of a request can be rolled back, newest first.
+//
+// One deployment can make several desired commits, one for each dependency level. Only the last of them is a useful target,
+// because Units still wait in the others. So each target is listed once, with the earlier commits of its deployment folded
+// in.
 func (svc *Service) RollbackTargets(ctx context.Context, r Request, limit int) ([]inspect.Event, error) {
 	view, err := svc.Environments.View(ctx, r.Target)
 	if err != nil {
@@ -81,9 +84,9 @@ func (s Selection) covers(unit string) bool {
 	return !s.limited() || slices.Contains(named, unit) || slices.Contains(named, resource.StackOf(unit))
 }
 
-// mergeEarlier folds an earlier commit into a change, which takes its description from its earliest commit. If
-// selective is set, commits that touch no selected Unit are ignored, although one of them may be the change's final
-// state.
+// mergeEarlier folds an earlier commit into the entry of a target. The entry takes its description from the earliest commit,
+// which started the deployment. selective is set if the user selected Units. Commits that touch none of them are then
+// ignored, and if the target itself touches none, it takes its time and author from the newest commit that does.
 func mergeEarlier(change *inspect.Event, earlier inspect.Event, selective bool) {
 	if selective && len(earlier.Units) == 0 {
 		return

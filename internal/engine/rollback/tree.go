@@ -70,11 +70,13 @@ func (t tree) keepForeign(s *gitstate.Snapshot) {
 	}
 }
 
-// Change builds the rollback's commit (docs/spec/promotion-git-action.md, section 4.1 steps 9 to 12).
+// Change builds the rollback's commit (docs/spec/promotion-git-action.md, section 4.1 steps 9 to 12). A full rollback starts
+// from the target's files, and a partial one from the present files with the restored Units replaced. Both then put back the
+// things that must not go back in time, such as deletions, leases and UIDs.
 func (b *Candidate) Change() (*publish.Change, error) {
 	t := tree{}
 	if len(b.request.Units) == 0 {
-		t.copyFrom(b.Head, references.Dir) // for a target from before the records
+		t.copyFrom(b.Head, references.Dir) // a target from an older release has no reference records, so start with the present ones
 		t.copyFrom(b.files, "")
 		t.keepForeign(b.Head)
 		b.keepLeftOut(t)
@@ -109,7 +111,7 @@ func (b *Candidate) Change() (*publish.Change, error) {
 	}
 	for _, name := range b.materialized {
 		if _, blocked := b.current.Blocks[name]; blocked && !kept[name] && !slices.Contains(c.Units, name) {
-			c.Units = append(c.Units, name) // its pending change is rolled back
+			c.Units = append(c.Units, name) // its document stays, but the rollback drops the change that it waited for
 		}
 	}
 	slices.Sort(c.Units)
@@ -130,7 +132,8 @@ func (b *Candidate) keepLeftOut(t tree) {
 	}
 }
 
-// keepCleanup preserves current deletions and leases (step 10). It returns the Units that keep their current documents.
+// keepCleanup puts back the present tombstones, opaque cleanup roots, leases and Units that are marked for deletion, so that
+// a rollback does not undo a deletion. It returns those Units.
 func (b *Candidate) keepCleanup(t tree) map[string]bool {
 	t.copyFrom(b.Head, resource.TombstonesPath)
 	t.replace(b.Head, resource.CleanupPath)
@@ -149,7 +152,9 @@ func (b *Candidate) keepCleanup(t tree) map[string]bool {
 // leasesDir holds the leases of a lease store that shares the desired branch.
 const leasesDir = ".gitopsctr/effect-leases"
 
-// keepBlocks drops the transition blocks of the restored Units, so that they run, and keeps the others (step 10).
+// keepBlocks writes the transition blocks, which are the stored reasons why Units wait. It drops those of the restored Units
+// and Stacks, so that they run, and keeps the others. kept has the Units that keep their present documents; with
+// keepWaiting, the waiting Units are added to it.
 func (b *Candidate) keepBlocks(t tree, kept map[string]bool) error {
 	blocks := resource.TransitionBlocks{}
 	restoresAllStacks := len(b.request.Units) == 0 && !b.regrouped
@@ -181,7 +186,7 @@ func (b *Candidate) keepBlocks(t tree, kept map[string]bool) error {
 func (b *Candidate) metadataOf(name string) resource.Metadata {
 	if now := b.current.Unit(name); now != nil {
 		metadata := now.Metadata
-		metadata.Deletion = nil // only a Unit that returns to its Stack is restored with a mark
+		metadata.Deletion = nil // cancels the pending deletion of a Unit that returns to its Stack
 		return metadata
 	}
 	then := b.historic.Unit(name)
@@ -203,7 +208,7 @@ func (b *Candidate) adopt(t tree, name string) error {
 	}
 	t.write(u.Path, data)
 	if record := references.Path(name); t[u.Path].blob != b.Head.BlobID(u.Path) && b.files.BlobID(record) == "" {
-		delete(t, record) // it describes another document, even if the values are equal
+		delete(t, record) // the target has no record, and the present one belongs to the document that is replaced
 	}
 	return nil
 }

@@ -58,7 +58,8 @@ func (t *Tracker) needsNewSchedule(set Set, changed []string) bool {
 	})
 }
 
-// A Throttle limits rebuilding the desired state to a tenth of the time of a run that has other work.
+// A Throttle limits how often a run rebuilds the desired state while it has other work. After a rebuild that took one
+// second, the next is due nine seconds later, so rebuilds take at most a tenth of the time.
 type Throttle struct{ next time.Time }
 
 // Due reports whether enough time has passed since the last rebuild.

@@ -81,10 +81,13 @@ func (s Set) Targets() []string {
 	if len(s.Units) > 0 {
 		return s.Units
 	}
-	return slices.DeleteFunc(s.Known(), func(name string) bool {
-		u := s.State.Unit(name)
-		return !s.Documents.Given[name] && (u == nil || s.State.Roots.PartitionOf(u) != s.Partition)
-	})
+	return slices.DeleteFunc(s.Known(), func(name string) bool { return !s.inPartition(name) })
+}
+
+// inPartition reports whether a Unit belongs to the selected partition: the run's documents declare it, or it is desired there.
+func (s Set) inPartition(name string) bool {
+	u := s.State.Unit(name)
+	return s.Documents.Given[name] || (u != nil && s.State.Roots.PartitionOf(u) == s.Partition)
 }
 
 // Covered returns the selected Units and, unless the selection leaves them out, their transitive producers, sorted.

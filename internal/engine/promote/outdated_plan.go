@@ -16,14 +16,15 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// checkReviewed refuses a reviewed plan that has become outdated. A plan is outdated if it would drop a commit that
-// the target received after the plan, or deploy a release that the source has since rolled back.
+// checkReviewed refuses a reviewed plan that became outdated while it waited for its approval. That is so if the source has
+// since rolled back the planned release, or if the target has since received a commit, such as a hotfix, that the promotion
+// would drop.
 func (t *target) checkReviewed(ctx context.Context, a *apply.Applier, view *environment.View, c *desired.Candidate) error {
 	if t.reviewed == nil {
 		return nil
 	}
 	planned := t.reviewed.Promotion
-	w, err := t.waiting(ctx, a, view, c)
+	w, err := t.comparedStates(ctx, a, view, c)
 	if err != nil {
 		return fmt.Errorf("compare the reviewed plan with the present state: %w", err)
 	}
@@ -54,9 +55,10 @@ func (t *target) checkReviewed(ctx context.Context, a *apply.Applier, view *envi
 		"merge them into the branch that %s runs, then plan and promote again", t.scope.Environment, strings.Join(drops, "; "), t.from.Name)
 }
 
-// waiting returns the three states of the target that checkReviewed compares: at the time of the plan, now, and after
+// comparedStates returns the three states of the target that checkReviewed compares: at the time of the plan, now, and after
 // the promotion.
-func (t *target) waiting(ctx context.Context, a *apply.Applier, view *environment.View, c *desired.Candidate) (w promotion.PlannedPromotion, err error) {
+func (t *target) comparedStates(ctx context.Context, a *apply.Applier, view *environment.View,
+	c *desired.Candidate) (w promotion.PlannedPromotion, err error) {
 	base := gitstate.EmptySnapshot()
 	if revision := t.reviewed.Promotion.Base; revision != "" {
 		if base, err = t.svc.Environments.Store.SourceSnapshot(ctx, revision); err != nil {
