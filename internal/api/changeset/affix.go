@@ -17,9 +17,12 @@ func affixOf(text string) Affix { return Affix{Length: len(text), Digest: digest
 // redaction is the text with which a Redactor replaces a secret.
 const redaction = "***"
 
-// aroundSecrets returns the prefix of a string before its first secret and the suffix after its last, so that a review still covers
-// those parts. Everyday words can become secrets, for example in a SOPS file, and must not exempt a whole image name from the review.
-// It returns nil if there are no such parts, and for text with white space, which may hold values derived from the secret.
+// aroundSecrets returns the prefix of a string before its first secret and the suffix after its last, so that a review still covers those
+// parts. For example, if a SOPS file makes the word "shop" a secret, the registry and the tag of "ghcr.io/acme-shop-api:1.4" must still
+// match.
+//
+// It returns nil if there are no such parts. It also returns nil for text with white space, which may hold values derived from the
+// secret.
 func aroundSecrets(v Value, redact Redactor) *[2]Affix {
 	if v.unknown || v.sensitive || v.scalar == nil {
 		return nil
@@ -27,13 +30,13 @@ func aroundSecrets(v Value, redact Redactor) *[2]Affix {
 	if strings.ContainsFunc(v.scalar.Text, unicode.IsSpace) {
 		return nil
 	}
-	// The characters next to an encoded secret depend on it.
-	encoding := func(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) || strings.ContainsRune("+/=", r) }
+	// If the secret is part of a base64 text, the characters next to it depend on the secret, so they are left out too.
+	isBase64 := func(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) || strings.ContainsRune("+/=", r) }
 	text := redact(v.scalar.Text)
 	prefix, _, _ := strings.Cut(text, redaction)
 	suffix := text[strings.LastIndexByte(text, '*')+1:]
-	prefix = strings.TrimRightFunc(prefix, encoding)
-	suffix = strings.TrimLeftFunc(suffix, encoding)
+	prefix = strings.TrimRightFunc(prefix, isBase64)
+	suffix = strings.TrimLeftFunc(suffix, isBase64)
 	if prefix == "" && suffix == "" {
 		return nil
 	}

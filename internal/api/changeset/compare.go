@@ -20,40 +20,55 @@ func (d Difference) String() string {
 	return text + ": unreviewed value for " + strings.Join(d.Unreviewed, ", ")
 }
 
-// Compare returns the parts of a plan that go beyond the reviewed changes, which may come from several records.
+// Compare returns the parts of a plan that go beyond the reviewed changes, which may come from several records. It runs before a plan is
+// applied. A plan may do less than was reviewed, but each of its actions, and each value that an action sets, must have been reviewed.
 func Compare(plan []Resource, reviewed []Change, redact Redactor) []Difference {
-	byAddress := map[string][]Change{}
+	all := reviews{byAddress: map[string][]Change{}, redact: redact}
 	for _, c := range reviewed {
-		byAddress[c.Address] = append(byAddress[c.Address], c)
-	}
-	reviewOf := func(address string) review {
-		if byAddress[address] == nil {
-			address = redact(address)
-		}
-		return review{byAddress[address], redact}
+		all.byAddress[c.Address] = append(all.byAddress[c.Address], c)
 	}
 	var differences []Difference
 	for _, r := range plan {
-		shown := reviewOf(r.Address)
-		reviewedAction := slices.ContainsFunc(shown.changes, func(c Change) bool { return c.Action.includes(r.Action) })
-		var paths []string
-		if reviewedAction {
-			paths = shown.unreviewed(r)
-		}
-		allowed := reviewedAction && len(paths) == 0
-		if !allowed && r.LeftoverOf != "" && reviewOf(r.LeftoverOf).allowsCleanup(r) {
-			// Removing the leftover is allowed, but an object that replaces it must still match the review.
-			paths = nil
-			if r.Action == Replace {
-				paths = shown.unreviewed(r.creation())
-			}
-			allowed = len(paths) == 0
-		}
-		if !allowed {
-			differences = append(differences, Difference{Change: r.Change(redact), Unreviewed: paths})
+		if unreviewed, allowed := all.check(r); !allowed {
+			differences = append(differences, Difference{Change: r.Change(redact), Unreviewed: unreviewed})
 		}
 	}
 	return differences
+}
+
+// reviews holds the reviewed changes of all addresses.
+type reviews struct {
+	byAddress map[string][]Change
+	redact    Redactor
+}
+
+// of returns the review of an address. Records store addresses in redacted form, so it also tries that form.
+func (all reviews) of(address string) review {
+	if all.byAddress[address] == nil {
+		address = all.redact(address)
+	}
+	return review{all.byAddress[address], all.redact}
+}
+
+// check reports whether a planned action is allowed. If the action is refused because of its values, unreviewed names those attributes.
+func (all reviews) check(r Resource) (unreviewed []string, allowed bool) {
+	own := all.of(r.Address)
+	if slices.ContainsFunc(own.changes, func(c Change) bool { return c.Action.includes(r.Action) }) {
+		unreviewed = own.unreviewed(r)
+		if len(unreviewed) == 0 {
+			return nil, true
+		}
+	}
+	isCleanup := r.LeftoverOf != "" && all.of(r.LeftoverOf).allowsCleanup(r)
+	if !isCleanup {
+		return unreviewed, false
+	}
+	if r.Action != Replace {
+		return nil, true
+	}
+	// Removing the leftover is allowed, but the object that replaces it must still match the review.
+	unreviewed = own.unreviewed(r.creation())
+	return unreviewed, len(unreviewed) == 0
 }
 
 // A review holds the reviewed changes of one address.
@@ -62,18 +77,21 @@ type review struct {
 	redact  Redactor
 }
 
-// has reports whether an action was reviewed. A change without an order matches any.
+// has reports whether an action was reviewed with the given order. A reviewed change that records no order matches any order.
 func (v review) has(action Action, order Order) bool {
 	return slices.ContainsFunc(v.changes, func(c Change) bool { return c.Action == action && (c.Order == "" || c.Order == order) })
 }
 
-// allowsCleanup reports whether the leftover object r may be removed, because that only finishes a reviewed change that failed.
+// allowsCleanup reports whether the review allows removing r, a tainted or deposed object that a failed apply left behind. No reviewer
+// saw that removal. It is allowed if it only finishes a reviewed creation or replacement.
 func (v review) allowsCleanup(r Resource) bool {
 	switch {
 	case r.Action == Forget:
 		return v.has(Create, "")
-	case !r.Action.Destructive(), v.has(Forget, ""): // it may be the object that was to be kept
+	case !r.Action.Destructive():
 		return false
+	case v.has(Forget, ""):
+		return false // the review promised to keep an object at this address, and r may be that object
 	case r.Action == Destroy:
 		return v.has(Create, "") || v.has(Replace, CreateFirst)
 	}
@@ -104,11 +122,11 @@ func (v review) unreviewed(r Resource) []string {
 // omitted returns the attributes that a new object lacks although every review showed them. Such an omission needs a review too,
 // because it selects a default that the reviewer did not see.
 func (v review) omitted(r Resource) []string {
-	reviews := 0
-	count := map[string]int{}
+	total := 0                // the reviewed changes that allow the action
+	count := map[string]int{} // how many of them set each attribute
 	for _, c := range v.changes {
 		if c.Action.includes(r.Action) {
-			reviews++
+			total++
 			for path := range c.Attributes {
 				count[path]++
 			}
@@ -116,14 +134,15 @@ func (v review) omitted(r Resource) []string {
 	}
 	var paths []string
 	for path, n := range count {
-		if n == reviews && r.After.lacks(path) {
+		if n == total && r.After.lacks(path) {
 			paths = append(paths, path)
 		}
 	}
 	return paths
 }
 
-// allows reports whether an edit was reviewed as a whole or item by item.
+// allows reports whether the edit of the attribute at path was reviewed. resource is the whole planned object. For a list of named
+// objects, such as containers, it is enough that the edit of each item was reviewed.
 func (v review) allows(resource Value, path string, e edit) bool {
 	if slices.ContainsFunc(v.changes, func(c Change) bool { return c.allows(resource, path, v.redact) }) {
 		return true

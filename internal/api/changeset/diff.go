@@ -31,7 +31,8 @@ func (r Resource) creation() Resource {
 func (changed edits) diff(path string, before, after Value) {
 	switch {
 	case equal(before, after):
-	case before.sensitive || after.sensitive: // even its keys are secret
+		return
+	case before.sensitive || after.sensitive: // do not descend: the keys of a sensitive object are secret too
 		changed[path] = edit{before, after.Sensitive()}
 	case before.objectOrNull() && after.objectOrNull() && len(before.fields)+len(after.fields) > 0:
 		for key := range union(before.fields, after.fields) {
@@ -54,7 +55,8 @@ func (e edit) items(path string) edits {
 	}
 	changed := edits{}
 	for key := range union(before, after) {
-		if item := path + "/" + document.PointerToken(key); before[key].null() || after[key].null() {
+		item := path + "/" + document.PointerToken(key)
+		if before[key].null() || after[key].null() {
 			changed[item] = edit{before[key], after[key]} // an item is added or removed as a whole
 		} else {
 			changed.diff(item, before[key], after[key])
@@ -63,8 +65,9 @@ func (e edit) items(path string) edits {
 	return changed
 }
 
-// byName returns the items of a list by their field "name", or nil if a name is missing, repeated or sensitive. Each item gets the
-// name of its predecessor as an extra field, so that reordering the list counts as a change.
+// byName returns the items of a list of named objects under keys such as "name=web". It returns nil if a name is missing, repeated or
+// sensitive. Each item but the first gets the name of its predecessor in the extra field "(follows)", so that reordering the list counts
+// as a change.
 func (v Value) byName() map[string]Value {
 	named := map[string]Value{}
 	for i, item := range v.items {

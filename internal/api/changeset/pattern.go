@@ -23,6 +23,7 @@ type Pattern struct {
 	Items  []Pattern          `json:"items,omitempty"`
 }
 
+// patternOf returns the pattern to record for a value. The pattern reveals no secret, and matches any value in place of an unknown part.
 func patternOf(v Value, redact Redactor) Pattern {
 	hidden := func(part Value) bool { return part.unknown || part.secret(redact) }
 	var p Pattern
@@ -78,14 +79,17 @@ func (p Pattern) matchesFields(fields map[string]Value) bool {
 	return true
 }
 
-// matchesItems reports whether each item can be paired with a different pattern (bipartite matching by augmenting paths). Order is
-// ignored because Terraform prints sets as lists and sorts them again once their values are known.
+// matchesItems reports whether each item can be paired with a different pattern. Order is ignored because Terraform prints sets as lists
+// and sorts them again once their values are known.
+//
+// An item may match several patterns, so taking the first free one is not enough. If the pattern for an item is taken, pair tries to move
+// the item that has it to another pattern (bipartite matching by augmenting paths).
 func (p Pattern) matchesItems(items []Value) bool {
-	paired := map[int]int{} // pattern to item
+	paired := map[int]int{} // the index of the item, by the index of its pattern
 	var pair func(item int, tried map[int]bool) bool
 	pair = func(item int, tried map[int]bool) bool {
 		for offset := range p.Items {
-			i := (item + offset) % len(p.Items) // most items keep their place
+			i := (item + offset) % len(p.Items) // start at the same index, because most items keep their place
 			if tried[i] || !p.Items[i].matches(items[item]) {
 				continue
 			}

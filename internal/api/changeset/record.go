@@ -21,7 +21,8 @@ const (
 	maxRecordSize = 64 << 20
 )
 
-// A Record is the stored plan of one environment.
+// A Record is the stored plan of one environment. It is written when a plan is shown for review, and the run that deploys the change
+// compares its own plan with it.
 type Record struct {
 	Format      string          `json:"format"`
 	Environment string          `json:"environment"`
@@ -44,9 +45,10 @@ type Promotion struct {
 	// Base is the target's desired revision when it was planned. It distinguishes a new plan from one that was deployed.
 	Base      string                      `json:"base,omitempty"`
 	Selection resource.PromotionSelection `json:"selection"`
-	// LiftsHolds has the IDs of the holds that the plan's --lift-hold covered.
+	// LiftsHolds lists the IDs of the holds that the promotion lifts, because it was planned with --lift-hold.
 	LiftsHolds []string `json:"liftsHolds,omitempty"`
-	// Fork is the fork point of a hotfix. Plans of earlier releases have none: their Units took all content from the hotfix.
+	// Fork is the commit at which a hotfix branched off. It is "" in plans of earlier releases, whose Units took all their content from
+	// the hotfix.
 	Fork string `json:"fork,omitempty"`
 }
 
@@ -70,19 +72,27 @@ func NewRecord(environment string) *Record {
 	return &Record{Format: format, Environment: environment, Units: map[string]Unit{}, ListsFiles: true}
 }
 
-// Of returns the plan of a Unit, which may have been made under one of its earlier names.
+// Of returns the plan of a Unit, and false if the record has none. A Unit that was renamed since the plan was made is found under one of
+// its former names.
 func (r *Record) Of(kind, name string, formerNames []string) (Unit, bool) {
-	unit, planned := r.Units[name]
+	if unit, found := r.Units[name]; found {
+		return unit, true
+	}
 	for _, former := range formerNames {
-		if earlier, found := r.Units[former]; found && !planned {
-			unit = Unit{Deployed: earlier.Deployed, Changes: slices.Clone(earlier.Changes)}
-			planned = true
-			if i := slices.IndexFunc(unit.Changes, func(c Change) bool { return c.Address == UnitAddress(kind, former) }); i >= 0 {
-				unit.Changes[i].Address = UnitAddress(kind, name)
-			}
+		if unit, found := r.Units[former]; found {
+			return unit.withAddress(UnitAddress(kind, former), UnitAddress(kind, name)), true
 		}
 	}
-	return unit, planned
+	return Unit{}, false
+}
+
+// withAddress returns a copy of the plan in which the first change of the address from has the address to.
+func (u Unit) withAddress(from, to string) Unit {
+	u.Changes = slices.Clone(u.Changes)
+	if i := slices.IndexFunc(u.Changes, func(c Change) bool { return c.Address == from }); i >= 0 {
+		u.Changes[i].Address = to
+	}
+	return u
 }
 
 // Change returns the stored form of the resource.
@@ -91,7 +101,8 @@ func (r Resource) Change(redact Redactor) Change {
 	if r.Action != Destroy && r.Action != Forget {
 		c.Attributes = map[string]Pattern{}
 	}
-	if r.Action == Replace { // an interrupted replacement resumes as a creation
+	if r.Action == Replace {
+		// A replacement that is interrupted after the destroy is planned as a creation next time, so record all attributes of the new object.
 		c.store(r.creation().edits(), redact)
 	}
 	c.store(r.edits(), redact)
@@ -102,7 +113,8 @@ func (r Resource) Change(redact Redactor) Change {
 func (c Change) store(changed edits, redact Redactor) {
 	for path, e := range changed {
 		redacted := redactPath(path, redact)
-		if redacted != path { // several attributes may now share this path
+		if redacted != path {
+			// Several attributes may have the same redacted path, so its pattern has to match any value.
 			e.after = e.after.Sensitive()
 		}
 		c.Attributes[redacted] = patternOf(e.after, redact)
@@ -146,7 +158,8 @@ func Decode(from io.Reader) (*Record, error) {
 	return &r, nil
 }
 
-// allowUnrecorded adds patterns for the values that earlier releases did not record.
+// allowUnrecorded upgrades a record of an earlier release. Those did not record the values of run actions and outputs, nor the changed
+// files of a Command, so it adds patterns that match any such value.
 func (r *Record) allowUnrecorded() {
 	for name, unit := range r.Units {
 		for i, c := range unit.Changes {
@@ -161,25 +174,38 @@ func (r *Record) allowUnrecorded() {
 	}
 }
 
-// Pack compresses the record into at most limit bytes of base64. If necessary it omits the Units with the most changes.
+// Pack compresses the record into at most limit bytes of base64, so that it fits into a pull request comment. If necessary it omits the
+// Units with the most changes, and returns their names.
 func (r *Record) Pack(limit int) (packed string, omitted []string, err error) {
 	rest := *r
 	rest.Units = maps.Clone(r.Units)
-	names := slices.Sorted(maps.Keys(r.Units))
-	slices.SortStableFunc(names, func(a, b string) int { return len(r.Units[b].Changes) - len(r.Units[a].Changes) })
-	for n := 0; ; {
-		var b bytes.Buffer
-		w := zlib.NewWriter(&b)
-		if err := errors.Join(json.NewEncoder(w).Encode(rest), w.Close()); err != nil {
+	largestFirst := slices.Sorted(maps.Keys(r.Units))
+	slices.SortStableFunc(largestFirst, func(a, b string) int { return len(r.Units[b].Changes) - len(r.Units[a].Changes) })
+	dropped := 0
+	for {
+		packed, err = rest.compress()
+		if err != nil {
 			return "", nil, err
 		}
-		if packed = base64.StdEncoding.EncodeToString(b.Bytes()); len(packed) <= limit || n == len(names) {
-			return packed, names[:n], nil
+		if len(packed) <= limit || dropped == len(largestFirst) {
+			return packed, largestFirst[:dropped], nil
 		}
-		for end := min(len(names), n+1+n/8); n < end; n++ { // growing steps keep thousands of Units fast
-			delete(rest.Units, names[n])
+		// Drop more Units in each round, so that a record with thousands of Units is not compressed thousands of times.
+		dropped = min(len(largestFirst), dropped+1+dropped/8)
+		for _, name := range largestFirst[:dropped] {
+			delete(rest.Units, name)
 		}
 	}
+}
+
+// compress returns the record as JSON, compressed with zlib and encoded in base64.
+func (r *Record) compress() (string, error) {
+	var b bytes.Buffer
+	w := zlib.NewWriter(&b)
+	if err := errors.Join(json.NewEncoder(w).Encode(r), w.Close()); err != nil {
+		return "", err
+	}
+	return base64.StdEncoding.EncodeToString(b.Bytes()), nil
 }
 
 // Unpack reads the output of Pack.

@@ -77,11 +77,14 @@ func (v Value) Sensitive() Value {
 // Known reports whether no part of the value is unknown.
 func (v Value) Known() bool { return !v.contains(func(part Value) bool { return part.unknown }) }
 
-func (v Value) null() bool         { return v.objectOrNull() && v.fields == nil && !v.sensitive }
-func (v Value) objectOrNull() bool { return v.scalar == nil && v.items == nil && !v.unknown }
-func (v Value) block() bool        { return len(v.items) == 1 && len(v.items[0].fields) > 0 }
+func (v Value) null() bool { return v.objectOrNull() && v.fields == nil && !v.sensitive }
 
-// at returns the part of the value at the path of an attribute.
+func (v Value) objectOrNull() bool { return v.scalar == nil && v.items == nil && !v.unknown }
+
+// block reports whether the value is a list of exactly one non-empty object, which is how Terraform represents a nested block.
+func (v Value) block() bool { return len(v.items) == 1 && len(v.items[0].fields) > 0 }
+
+// at returns the part of the value at an attribute's path, or null. In a list, a token is "0" for a nested block or a key of byName.
 func (v Value) at(path string) Value {
 	keys, _ := document.ParsePointer(path) // diff builds valid pointers
 	for _, key := range keys {

@@ -2,9 +2,11 @@ package document
 
 import "fmt"
 
-// Share returns a copy of n in which each list and mapping has an identity. A value with an identity that occurs several times in a
-// YAML document is written once with an anchor, and then as aliases (docs/spec/documents.md, section 4). With and Without drop the
-// identity.
+// Share returns a copy of n in which each list and mapping has an identity. If a value with an identity occurs several times in a YAML
+// document, it is written once with an anchor (&id001) and then as aliases (*id001). The Python implementation does that for values that
+// a Unit reads twice from its Environment, and our bytes have to match (docs/spec/documents.md, section 4).
+//
+// The copies that With and Without return have no identity.
 func (n *Node) Share() *Node {
 	if n == nil || (n.Kind != List && n.Kind != Map) {
 		return n
@@ -29,10 +31,11 @@ func (n *Node) Unshared() *Node {
 	return n.with(parts{items: n.Items(), fields: n.Fields()})
 }
 
-// anchors numbers the shared nodes of a document in the order of their second occurrence.
+// anchors decides which values of a document are written with a YAML anchor: those whose identity (see Share) occurs more than once. They
+// are numbered from 1, in the order of their second occurrence.
 type anchors struct {
-	ids  map[*Node]int // 0 if seen once
-	next int
+	ids  map[*Node]int // the number of the anchor by identity, or 0 if the value occurs only once
+	next int           // the highest number so far
 	// written are the nodes whose anchor has been emitted.
 	written map[*Node]bool
 }

@@ -168,6 +168,7 @@ func (d *jsonDecoder) object(n *Node) error {
 		return err
 	}
 	var b fieldBuilder
+	// The condition only detects {}. After a field the loop ends at the break, so that a trailing comma is refused.
 	for d.peek() != '}' || len(b.fields) > 0 {
 		if d.peek() != '"' {
 			return d.unexpected("a key in double quotes")
@@ -212,6 +213,7 @@ func (d *jsonDecoder) array(n *Node) error {
 	if err := d.open(); err != nil {
 		return err
 	}
+	// The condition only detects []. After an item the loop ends at the break, so that a trailing comma is refused.
 	for d.peek() != ']' || len(n.Items()) > 0 {
 		d.trail.pushIndex(len(n.Items()))
 		item, err := d.value()

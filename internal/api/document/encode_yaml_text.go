@@ -108,8 +108,11 @@ func (e *yamlEncoder) folded(s string, indent int, fold bool) {
 	}
 }
 
-// escaped writes a double-quoted scalar. Characters that need no escape are buffered as s[start:i], and count towards the width that
-// decides where the line is folded.
+// escaped writes a double-quoted scalar, and folds it exactly where the Python implementation does (docs/spec/documents.md, section 4,
+// "Folding"). A line that is too wide is folded before a space or after an escape, but never at the first or last character.
+//
+// Characters that need no escape are not written one by one. They are pending as s[start:i], and count towards the width of the line. i
+// counts bytes, and index counts characters.
 func (e *yamlEncoder) escaped(s string, indent int, fold bool) {
 	e.write(`"`)
 	start := 0
@@ -126,17 +129,17 @@ func (e *yamlEncoder) escaped(s string, indent int, fold bool) {
 		}
 		width := e.column() + i - start
 		if !literal {
-			width--
+			width-- // the specification counts one column less after an escape
 		}
 		inner := 0 < index && index < last
 		canFold := inner && (r == ' ' || i == start)
 		if fold && canFold && width > foldWidth {
 			e.write(s[start:i])
 			start = i
-			e.write(`\`)
+			e.write(`\`) // an escaped line break is not part of the value
 			e.newline(indent)
 			if i < len(s) && s[i] == ' ' {
-				e.write(`\`)
+				e.write(`\`) // without it, the space would be read as indentation
 			}
 		}
 		if literal {

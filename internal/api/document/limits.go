@@ -58,7 +58,7 @@ func tooManyValues(file string, limit int) *Error {
 	return &Error{File: file, Message: fmt.Sprintf("has more than %d values", limit), Fix: "split it into several documents"}
 }
 
-// add returns the value at which a limit is exceeded, or nil.
+// add counts n and all values below it. It returns the first value at which a limit is exceeded, or nil.
 func (m *meter) add(n *Node, depth int) *Node {
 	if n == nil {
 		return nil
@@ -84,7 +84,8 @@ func (m *meter) add(n *Node, depth int) *Node {
 
 // encodeWithinLimits refuses to write a document that DecodeLenient would refuse to read.
 func encodeWithinLimits(f Format, n *Node, encode func(*Node) []byte) ([]byte, error) {
-	// JSON counts an empty list or mapping as a level, and a written value takes at least four bytes.
+	// The depth limit is one lower, because the JSON decoder counts an empty list or mapping as a level and the meter does not. A written
+	// value takes at least four bytes, so a tree with more than MaxSize/4 values is refused before it is encoded.
 	m := meter{maxDepth: maxDepth - 1, maxValues: MaxSize / 4}
 	if err := m.check("", n); err != nil {
 		return nil, err
@@ -94,7 +95,9 @@ func encodeWithinLimits(f Format, n *Node, encode func(*Node) []byte) ([]byte, e
 		return nil, &Error{Message: fmt.Sprintf("would be stored as more than %d MiB and could not be read back", MaxSize>>20),
 			Fix: "move large values into files of the Unit's source"}
 	}
-	if f == YAML && m.values > maxAliased && bytes.Contains(data, []byte(" *id")) { // the emitter wrote aliases, possibly too many
+	// The aliases that the encoder wrote may stand for more values than the decoder allows. Reading the text back is the exact test.
+	mayExceedAliasLimit := f == YAML && m.values > maxAliased && bytes.Contains(data, []byte(" *id"))
+	if mayExceedAliasLimit {
 		if _, err := DecodeLenient("", data); err != nil {
 			return nil, err
 		}

@@ -16,7 +16,8 @@ type Spelling struct {
 	Line, Column int32
 }
 
-// written is the text that the author wrote for a scalar, and the numbers in it that have a Spelling.
+// written is the text that the author wrote for a scalar. spellings has one entry for a number with a Spelling, and one for each such
+// number in a string that Join made.
 type written struct {
 	text      string
 	spellings []Spelling
@@ -57,7 +58,8 @@ func (n *Node) AsWritten() *Node {
 	return &Node{Kind: String, Text: n.literal(), Line: n.Line, Column: n.Column, parts: &parts{written: n.parts.written}}
 }
 
-// Join concatenates scalars to a string. Numbers and booleans contribute their canonical JSON, and numbers keep their Spelling.
+// Join concatenates scalars to a string. Numbers and booleans contribute their canonical JSON. The result remembers the Spellings of its
+// numbers: joining "v" and 1.10 gives "v1.1", for which AsWritten returns "v1.10".
 func Join(scalars []*Node) *Node {
 	var canonical, literal strings.Builder
 	var spellings []Spelling

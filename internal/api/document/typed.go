@@ -34,6 +34,7 @@ type Entry[T any] struct {
 	Value T
 }
 
+// table is a marker method, by which reflection recognizes a Table of any element type.
 func (Table[T]) table() {}
 
 var (

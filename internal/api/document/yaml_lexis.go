@@ -3,7 +3,6 @@ package document
 import (
 	"bytes"
 	"regexp"
-	"unicode/utf8"
 
 	"go.yaml.in/yaml/v3"
 )
@@ -51,33 +50,6 @@ type lexisScan struct {
 // gluedComment matches a block scalar's header that is directly followed by a comment.
 var gluedComment = regexp.MustCompile(`[|>][-+0-9]*#`)
 
-// markNonSpecific treats scalars with the tag "!" as plain. In the Python implementation, ! '5' is a number.
-func markNonSpecific(data []byte, roots []*yaml.Node) {
-	if !nonSpecific.Match(data) {
-		return
-	}
-	lines := lineStarts(data)
-	var visit func(y *yaml.Node)
-	visit = func(y *yaml.Node) {
-		if y.Kind == yaml.ScalarNode && y.Style != 0 && !isTagged(y) {
-			if start := offsetOf(data, lines, y.Line, y.Column); start < len(data) && propertiesWithTag.Match(data[start:]) {
-				y.Style = 0
-			}
-		}
-		for _, c := range y.Content {
-			visit(c)
-		}
-	}
-	for _, root := range roots {
-		visit(root)
-	}
-}
-
-var (
-	nonSpecific       = regexp.MustCompile(`!\s`)
-	propertiesWithTag = regexp.MustCompile(`^(?:&\S+\s+)?!\s`)
-)
-
 // visit marks the scalars of a tree in document order.
 func (s *lexisScan) visit(y *yaml.Node) {
 	start := offsetOf(s.data, s.lines, y.Line, y.Column)
@@ -103,28 +75,46 @@ func (s *lexisScan) scalar(style yaml.Style, start int) {
 	default:
 		return
 	}
-	// Skip tags and anchors.
+	start = s.skipTagAndAnchor(start)
+	if start >= len(s.data) || bytes.IndexByte([]byte(opening), s.data[start]) < 0 {
+		return
+	}
+	if opening == `|>` {
+		s.blockScalar(start)
+		return
+	}
+	s.quotedScalar(start)
+}
+
+// skipTagAndAnchor returns the offset of the value itself, for a value that may begin with a !tag and an &anchor at start.
+func (s *lexisScan) skipTagAndAnchor(start int) int {
 	for start < len(s.data) && (s.data[start] == '!' || s.data[start] == '&') {
 		start += bytes.IndexAny(append(s.data[start:len(s.data):len(s.data)], ' '), " \t\r\n")
 		for start < len(s.data) && bytes.IndexByte([]byte(" \t\r\n"), s.data[start]) >= 0 {
 			start++
 		}
 	}
-	if start >= len(s.data) || bytes.IndexByte([]byte(opening), s.data[start]) < 0 {
-		return
+	return start
+}
+
+// blockScalar checks the header of the block scalar at start, and notes where its content begins.
+func (s *lexisScan) blockScalar(start int) {
+	if m := gluedComment.FindIndex(s.data[start:]); m != nil && m[0] == 0 && s.badComment < 0 {
+		s.badComment = start + m[1] - 1
 	}
-	if opening == `|>` {
-		if m := gluedComment.FindIndex(s.data[start:]); m != nil && m[0] == 0 && s.badComment < 0 {
-			s.badComment = start + m[1] - 1
-		}
-		if end := bytes.IndexByte(s.data[start:], '\n'); end >= 0 {
-			s.blockStart = start + end
-		}
-		return
+	if end := bytes.IndexByte(s.data[start:], '\n'); end >= 0 {
+		s.blockStart = start + end
 	}
+}
+
+// quotedScalar allows tabs in the quoted string at start. Between double quotes, it also looks for the escape \'.
+func (s *lexisScan) quotedScalar(start int) {
 	end := quoteEnd(s.data, start)
 	s.allow(start, end)
-	for i := start; s.data[start] == '"' && i < end && s.badEscape < 0; i++ {
+	if s.data[start] != '"' {
+		return
+	}
+	for i := start; i < end && s.badEscape < 0; i++ {
 		if s.data[i] == '\\' {
 			i++
 			if s.data[i] == '\'' {
@@ -140,10 +130,11 @@ func quoteEnd[T string | []byte](data T, start int) int {
 	for i := start + 1; i < len(data); i++ {
 		switch {
 		case data[i] == '\\' && quote == '"':
-			i++
+			i++ // skip the escaped character
 		case data[i] != quote:
+			continue
 		case quote == '\'' && i+1 < len(data) && data[i+1] == quote:
-			i++
+			i++ // two single quotes stand for one
 		default:
 			return i
 		}
@@ -179,37 +170,4 @@ func (s *lexisScan) allowComments() {
 			s.allowed[j] = true
 		}
 	}
-}
-
-// lineStarts returns the offset of each line, with the same line breaks as the parser.
-func lineStarts(data []byte) []int {
-	starts := []int{0}
-	if bytes.HasPrefix(data, []byte("\ufeff")) {
-		starts[0] = len("\ufeff") // a byte order mark takes no column
-	}
-	for i := 0; i < len(data); {
-		r, size := utf8.DecodeRune(data[i:])
-		i += size
-		if r == '\r' && i < len(data) && data[i] == '\n' {
-			continue
-		}
-		switch r {
-		case '\n', '\r', '\u0085', '\u2028', '\u2029':
-			starts = append(starts, i)
-		}
-	}
-	return starts
-}
-
-// offsetOf returns the byte index of a 1-based position.
-func offsetOf(data []byte, starts []int, line, column int) int {
-	if line < 1 || line > len(starts) {
-		return len(data)
-	}
-	at := starts[line-1]
-	for ; column > 1 && at < len(data); column-- {
-		_, size := utf8.DecodeRune(data[at:])
-		at += size
-	}
-	return at
 }

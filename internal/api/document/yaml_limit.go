@@ -14,14 +14,15 @@ const tokensPerValue = 10
 
 var errTooManyTokens = errors.New("too many tokens")
 
-// A parseLimit stops the parser once the text certainly has too many values. The parser needs about 200 bytes for each, so
-// counting them afterwards is too late. The zero parseLimit allows any number.
+// A parseLimit stops the parser once the text certainly has too many values. Counting them after parsing would be too late, because the
+// parser allocates about 200 bytes for each. The zero parseLimit allows any number.
 type parseLimit struct {
 	values      int
 	perDocument bool
 }
 
-// A limitedInput feeds a decoder until it has parsed too many tokens.
+// A limitedInput is the reader from which decoder reads text. It enforces a parseLimit by failing the next Read once the decoder has
+// parsed too many tokens.
 type limitedInput struct {
 	text     io.Reader
 	decoder  *yaml.Decoder

@@ -12,7 +12,11 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// parseYAML returns the root value of each document of a stream, after the checks that the parser does not make.
+// parseYAML returns the root value of each document of a stream. It has to accept the same texts as the Python implementation, and the
+// YAML library differs in both directions. So it works in three steps:
+//   - Text that the library would wrongly refuse is replaced by stand-ins.
+//   - The library parses the result, and the original text is put back into the tree.
+//   - checkLexis refuses the text that the library wrongly accepted.
 func parseYAML(file string, data []byte, limit parseLimit) (roots []*yaml.Node, err error) {
 	if err := checkYAMLText(file, data); err != nil {
 		return nil, err
@@ -26,7 +30,8 @@ func parseYAML(file string, data []byte, limit parseLimit) (roots []*yaml.Node, 
 	text, refused := replaceRefused(normalizeVersion(data))
 	text, slashes := replaceSlashEscapes(text)
 	roots, err = runParser(text, limit)
-	// The parser refuses a tab at the start of a block scalar, and has no error types. Try again with stand-ins for those tabs.
+	// The parser refuses a tab at the start of a block scalar, so try again with stand-ins for such tabs. The parser has no error types, which
+	// leaves only its message to recognize the case. If the second attempt finds a syntax error too, the first error is reported.
 	if err != nil && strings.Contains(err.Error(), "a tab") {
 		if tabs, found := refused.replaceTabs(text); found {
 			if again, againErr := runParser(tabs, limit); againErr == nil || errors.Is(againErr, errTooManyTokens) {
@@ -90,14 +95,17 @@ func parserError(file string, err error) *Error {
 
 var versionDirective = regexp.MustCompile(`^%YAML +1\.[0-9]+`)
 
-// normalizeVersion rewrites any %YAML 1.x directive to 1.1, which the parser accepts.
+// normalizeVersion rewrites a %YAML 1.x directive before the first content to 1.1, which the parser accepts. It pads the directive with
+// spaces, so that positions do not change.
 func normalizeVersion(data []byte) []byte {
 	for at := 0; at < len(data); {
 		line := data[at:]
 		if end := bytes.IndexByte(line, '\n'); end >= 0 {
 			line = line[:end+1]
 		}
-		if text := bytes.TrimLeft(line, " "); len(bytes.TrimSpace(text)) > 0 && text[0] != '#' && line[0] != '%' {
+		text := bytes.TrimLeft(line, " ")
+		isContent := len(bytes.TrimSpace(text)) > 0 && text[0] != '#' && line[0] != '%'
+		if isContent {
 			return data
 		}
 		if m := versionDirective.Find(line); m != nil {

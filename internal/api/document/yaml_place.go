@@ -10,7 +10,9 @@ import (
 // bisectLimit is the size of the largest document that firstBroken searches.
 const bisectLimit = 256 << 10
 
-// locateError improves the position and message of a syntax error. The parser reports the start of the enclosing collection.
+// locateError improves the position and message of a syntax error. The parser reports the start of the enclosing collection, which may be
+// far from the mistake. It has no error types, so three common mistakes are recognized by its message: an unknown anchor, a tab in the
+// indentation, and a wrongly indented line. Other errors are returned unchanged.
 func locateError(invalid *Error, text []byte) *Error {
 	lines := bytes.SplitAfter(text, []byte("\n"))
 	if m := unknownAnchor.FindStringSubmatch(invalid.Message); m != nil {
@@ -21,16 +23,7 @@ func locateError(invalid *Error, text []byte) *Error {
 		return invalid
 	}
 	if strings.HasSuffix(invalid.Message, "found character that cannot start any token") || strings.Contains(invalid.Message, "tab character") {
-		for i := reported - 1; i < min(reported+1, len(lines)); i++ { // the parser may name the line before
-			indent := lines[i][:len(lines[i])-len(bytes.TrimLeft(lines[i], " \t"))]
-			if at := bytes.IndexByte(indent, '\t'); at >= 0 {
-				invalid.Line, invalid.Column = int32(i+1), int32(at+1)
-				invalid.Message = "not valid YAML: a tab in the indentation"
-				invalid.Fix = "use spaces"
-				break
-			}
-		}
-		return invalid
+		return locateTab(invalid, lines)
 	}
 	const noKey, noItem = "did not find expected key", "did not find expected '-' indicator"
 	collection := "mapping"
@@ -44,6 +37,21 @@ func locateError(invalid *Error, text []byte) *Error {
 		invalid.Message += fmt.Sprintf(": this line does not continue the %s above it", collection)
 		invalid.Fix = "correct its indentation"
 		invalid.Line = int32(line)
+	}
+	return invalid
+}
+
+// locateTab looks for a tab in the indentation of the reported line and of the next, because the parser may report the line before the tab.
+func locateTab(invalid *Error, lines [][]byte) *Error {
+	reported := int(invalid.Line)
+	for i := reported - 1; i < min(reported+1, len(lines)); i++ {
+		indent := lines[i][:len(lines[i])-len(bytes.TrimLeft(lines[i], " \t"))]
+		if at := bytes.IndexByte(indent, '\t'); at >= 0 {
+			invalid.Line, invalid.Column = int32(i+1), int32(at+1)
+			invalid.Message = "not valid YAML: a tab in the indentation"
+			invalid.Fix = "use spaces"
+			break
+		}
 	}
 	return invalid
 }
@@ -64,7 +72,8 @@ func locateAlias(invalid *Error, lines [][]byte, name string) *Error {
 	return invalid
 }
 
-// firstBroken bisects for the first line that causes the error. It returns 0 if the document is too large.
+// firstBroken returns the number of the line that causes the error. It finds that line by bisection, as the end of the shortest prefix of
+// the document that fails with the same message. It returns 0 if the document is too large.
 func firstBroken(lines [][]byte, invalid *Error) int {
 	total := 0
 	for _, line := range lines {

@@ -32,7 +32,8 @@ var (
 	byteOrderMark   = []byte("\ufeff")
 )
 
-// replaceRefused substitutes surrogate escapes and U+FEFF.
+// replaceRefused substitutes the surrogate escapes and each U+FEFF in data, and returns the standIns that undo it. A byte order mark at
+// the start of the file stays.
 func replaceRefused(data []byte) ([]byte, *standIns) {
 	s := &standIns{next: firstPrivate}
 	if surrogateEscape.Match(data) {
@@ -74,7 +75,7 @@ func (s *standIns) choose(data []byte) rune {
 	return 0
 }
 
-// replaceEscapes substitutes each surrogate escape with an escape of the same length.
+// replaceEscapes substitutes each surrogate escape with an escape of the same length, for example \ud83d with \ue000.
 func (s *standIns) replaceEscapes(data []byte) []byte {
 	s.escapes = map[string]rune{}
 	out := bytes.Clone(data)
@@ -127,7 +128,9 @@ func (s *standIns) restore(y *yaml.Node) (bad *yaml.Node) {
 	if s.mark == 0 && s.tab == 0 && len(s.escapes) == 0 {
 		return nil
 	}
-	var escaped, text []string // replacement pairs for double-quoted strings, and for all others
+	// Between double quotes, the parser has turned a substituted escape into its character. Everywhere else a backslash is ordinary text, so
+	// the escape is still spelled out. Each case gets its own replacement pairs.
+	var escaped, text []string
 	for spelling, stand := range s.escapes {
 		digits := len(spelling) - 4
 		half, _ := strconv.ParseUint(spelling[digits:], 16, 32) // surrogateEscape has matched these digits

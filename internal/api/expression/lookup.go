@@ -9,10 +9,10 @@ type Lookup interface {
 	Receipt(unit string) (Evidence, error)
 	// Artifact returns the whole artifact document, and its descriptor's digest.
 	Artifact(ref *Reference) (Evidence, error)
-	// Promotion returns the spec and blob ID of a Unit in the source environment of a promotion. inferred is set if the reference has
-	// no pointer of its own. The promoted Unit must then have the same kind as the consumer.
+	// Promotion returns the spec and blob ID of a Unit in the source environment of a promotion. inferred is set if the reference has no
+	// pointer, and therefore reads the same place in that spec as it has in its own. Both Units must then have the same kind.
 	Promotion(unit string, inferred bool) (Evidence, error)
-	// Environment returns {name, …spec} of the Environment as authored.
+	// Environment returns the value that fromEnvironment reads: the Environment's name and the fields of its spec.
 	Environment() *document.Node
 }
 
@@ -26,7 +26,8 @@ type Evidence struct {
 	Artifact func(name string) (Evidence, error)
 	// Planned is set if Document comes from a plan instead of a Receipt. A reference then waits unless its value is fully known.
 	Planned bool
-	// KeepPartial makes a reference to a partly known value wait for an Assumer instead of taking its dryFallback.
+	// KeepPartial applies to a planned list or mapping of which only some parts are known. A reference to it then does not take its
+	// dryFallback, which would discard the known parts. It waits unless an Assumer completes the value.
 	KeepPartial bool
 }
 
@@ -61,8 +62,8 @@ type Unavailable struct {
 	Detail string
 	// Hint is an optional remedy for reports. It is not stored.
 	Hint string
-	// Invalid reports that the evidence exists but contradicts its producer. The reference waits for the repair. A dry run that
-	// would use its fallback fails instead.
+	// Invalid reports that the evidence exists but contradicts its producer. The reference waits until the evidence is repaired. A dry
+	// run fails instead of using the dryFallback.
 	Invalid bool
 
 	partial bool // see Evidence.KeepPartial

@@ -10,7 +10,8 @@ import (
 // label, so that most charts and API servers accept it.
 const Placeholder = "gitopsctr-known-after-apply"
 
-// An Assumer supplies values for references that would wait. A Lookup may implement it.
+// An Assumer supplies a substitute for a value that is not available yet, such as the producer's last output, so that the consumer can
+// still be planned. A Lookup may implement it.
 type Assumer interface {
 	// Assume returns evidence whose Document is the value of the reference itself. It returns false if the reference has to wait.
 	Assume(ref *Reference) (Evidence, bool)
@@ -21,7 +22,8 @@ func Placeholders(n *document.Node) []string {
 	return n.Find(func(value *document.Node) bool { return value.Str() == Placeholder })
 }
 
-// PlannedAt follows a pointer into a planned result, and returns nil if it leads nowhere. Any part of a placeholder is a placeholder.
+// PlannedAt returns the value at a pointer in a planned result, or nil if there is none. If a parent of that place is a Placeholder, it
+// returns the placeholder: when /outputs/db is unknown, so is /outputs/db/host.
 func PlannedAt(result *document.Node, pointer string) *document.Node {
 	for at := pointer; result != nil && at != ""; at = at[:strings.LastIndexByte(at, '/')] {
 		value, err := result.At(at)
@@ -35,7 +37,8 @@ func PlannedAt(result *document.Node, pointer string) *document.Node {
 	return nil
 }
 
-// awaitPlanned returns the reason to wait if a producer's plan does not fully know the value at a pointer. Otherwise it returns nil.
+// awaitPlanned returns the reason to wait if a producer's plan does not fully know the value at a pointer. Otherwise it returns nil. A
+// plan counts as evidence only for single outputs, so a pointer to /outputs or to the whole result always waits.
 func awaitPlanned(e Evidence, pointer, producer string) *Unavailable {
 	value := PlannedAt(e.Document, pointer)
 	withinOutput := strings.Count(pointer, "/") >= 2 // as in /outputs/id

@@ -184,7 +184,7 @@ func (r *Reference) set(at string, f document.Field) error {
 		if r.Fallback == nil {
 			r.Fallback = document.NewNull()
 		}
-		return Walk(r.At, r.Fallback, func(*Reference) error { return nil })
+		return Walk(r.At, r.Fallback, func(*Reference) error { return nil }) // validates the references in the fallback
 	}
 	if f.Value == nil || f.Value.Kind != document.String {
 		return errorAt(at, f.Value, fmt.Sprintf("%s must be a string, not %s", f.Key, kindOf(f.Value)), "quote the value")
@@ -227,8 +227,8 @@ func (r *Reference) set(at string, f document.Field) error {
 	return nil
 }
 
-// Walk calls visit for every outer reference in the template n, in document order; it stops at the first error. It does
-// not descend into a reference: fallbacks are parsed (an invalid one is an error) but not visited.
+// Walk calls visit for each reference in n, in document order, and stops at the first error. at is the JSON Pointer of n below spec.
+// References inside a dryFallback are validated but not visited.
 func Walk(at string, n *document.Node, visit func(*Reference) error) error {
 	return walk([]string{at}, n, visit)
 }
@@ -254,74 +254,6 @@ func childToken(n *document.Node, i int) string {
 		return document.PointerToken(n.Fields()[i].Key)
 	}
 	return strconv.Itoa(i)
-}
-
-// Normal returns the form of a template that is hashed and stored: the fields of each reference are ordered, and defaults are omitted.
-// typed is set if the reference replaces a field with a declared type. An empty pointer is then written too
-// (docs/spec/apply-references.md, section 5.1).
-func Normal(n *document.Node, typed bool) (*document.Node, error) {
-	ref, err := Parse("", n)
-	if err != nil {
-		return nil, err
-	}
-	if ref != nil {
-		return ref.normal(typed)
-	}
-	return n.Rewritten(func(_ int, child *document.Node) (*document.Node, error) { return Normal(child, typed) })
-}
-
-func (r *Reference) normal(typed bool) (*document.Node, error) {
-	target := document.NewMap()
-	text := map[string]string{"name": r.Name, "artifact": r.Name, "apiVersion": r.APIVersion, "kind": r.ArtifactKind, "pointer": r.Pointer}
-	text["environment"], text["unit"] = resource.SplitExternal(r.Unit)
-	for _, name := range fieldsOf[r.Kind] {
-		if name == "dryFallback" {
-			if r.Fallback != nil {
-				fallback, err := Normal(r.Fallback, false)
-				if err != nil {
-					return nil, err
-				}
-				target.Add(document.NewField(name, fallback))
-			}
-			continue
-		}
-		if r.omits(name, text[name], typed) {
-			continue
-		}
-		field := document.NewField(name, document.NewString(text[name]))
-		for _, authored := range r.Node.Get(string(r.Kind)).Fields() {
-			if authored.Key == name {
-				field.Line, field.Column = authored.Line, authored.Column
-			}
-		}
-		target.Add(field)
-	}
-	normal := document.NewMap(document.NewField(string(r.Kind), target))
-	normal.Line, normal.Column = r.Node.Line, r.Node.Column
-	return normal, nil
-}
-
-// omits reports whether the normal form leaves out a field, because the field has its default value.
-func (r *Reference) omits(field, value string, typed bool) bool {
-	switch field {
-	case "unit", "environment", "artifact":
-		return value == ""
-	case "pointer":
-		if r.Kind == FromPromotion {
-			return !r.HasPointer
-		}
-		return value == "" && !typed
-	}
-	return false
-}
-
-// Localize removes the field environment from the references that name the given one. This lets the producer's environment share
-// a StackTemplate with its consumers.
-func Localize(n *document.Node, environment string) *document.Node {
-	if kind := string(referenceKind(n)); kind != "" && environment != "" && n.Path(kind, "environment").Str() == environment {
-		n = n.With(kind, n.Get(kind).Without("environment"))
-	}
-	return n.Mapped(func(child *document.Node) *document.Node { return Localize(child, environment) })
 }
 
 // errorAt returns an error at the position of n, which may be nil. at is its JSON Pointer below spec.

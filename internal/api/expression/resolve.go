@@ -23,9 +23,13 @@ type Result struct {
 	Assumed []*Unavailable
 }
 
-// Resolve replaces the references in the template n, a part of a Unit's spec. at is the JSON Pointer of n below spec, and consumer is
-// the Unit's qualified name. If dry is set, a reference whose evidence is unavailable takes its dryFallback. An error is a
-// *document.Error that is located at the failed reference.
+// Resolve replaces the references in n, a part of a Unit's authored spec, with their values. The builder calls it to make the desired
+// Unit. For example, {fromReceipt: {unit: net, pointer: /outputs/id}} becomes the output id in the Receipt of the Unit net. That Receipt
+// is the evidence, net is the producer, and the Unit with the reference is the consumer. If net has not been deployed yet, the reference
+// waits, which is not an error.
+//
+// at is the JSON Pointer of n below spec, and consumer is the Unit's qualified name. If dry is set, a reference whose evidence is
+// unavailable takes its dryFallback. An error is a *document.Error that is located at the failed reference.
 func Resolve(at, consumer string, n *document.Node, lookup Lookup, dry bool) (Result, error) {
 	r := resolver{lookup: lookup, consumer: consumer, dry: dry}
 	value, err := r.template([]string{at}, n)
@@ -82,7 +86,8 @@ func (r *resolver) reference(at string, ref *Reference) (*document.Node, error) 
 	case errors.As(err, &wait):
 		return r.substituteOrWait(at, ref, wait)
 	case err != nil && len(r.waits) > 0:
-		return nil, nil // the error is reported once the earlier references no longer wait
+		// An earlier reference already makes the Unit wait. If the error remains, it is reported when that wait is over.
+		return nil, nil
 	case err != nil:
 		return nil, resolveError(at, ref, err)
 	}
@@ -102,7 +107,8 @@ func (r *resolver) substituteOrWait(at string, ref *Reference, wait *Unavailable
 	if assumed := r.assume(&waiting); assumed != nil {
 		return assumed, nil
 	}
-	if hasFallback && !wait.partial && wait.Cause != LapsedPromotion {
+	fallbackAllowed := !wait.partial && wait.Cause != LapsedPromotion
+	if hasFallback && fallbackAllowed {
 		r.fallbacks = append(r.fallbacks, ref)
 		return r.template([]string{at}, ref.Fallback)
 	}

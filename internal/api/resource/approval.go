@@ -6,9 +6,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/shape"
 )
 
-// An Approval records that one merge approved a whole change behind the change gate, including Units that still wait for their
-// producers. It exists until the last of those Units has its desired document. Other implementations ignore it, and drop it with their
-// next apply.
+// An Approval records that one merge approved a whole change behind the change gate, including Units that still wait for their producers.
+// Without it, each of those Units would need another pull request once its inputs are known. The record exists until the last of them has
+// its desired document. Other implementations ignore it, and drop it with their next apply.
 type Approval struct {
 	// SourceRevision is the commit whose documents are approved.
 	SourceRevision string `json:"sourceRevision"`

@@ -10,8 +10,9 @@ import (
 const firstGeneration = 1
 
 // TeardownSpec returns the spec with which a failed teardown is retried. It is the Unit's own spec, so that it locates the same
-// resources, with one possible update. A Terraform Unit takes its variables from next, the resolved spec of its successor, which may
-// be nil. A Command Unit takes its destroy command from the authored spec.
+// resources, but the user can correct one field in the Unit's document:
+//   - A Terraform Unit takes its variables from next, the resolved spec of its successor, which may be nil.
+//   - A Command Unit takes its destroy command from the authored spec.
 func TeardownSpec(u *Unit, authored, next *document.Node) *document.Node {
 	if variables := next.Path("terraform", "variables"); variables != nil && !u.Spec.Get("terraform").IsNull() {
 		return u.Spec.With("terraform", u.Spec.Get("terraform").With("variables", variables))

@@ -17,11 +17,13 @@ func DeploymentPath(qualified string) string { return DeploymentsPath + "/" + qu
 // A Deployment holds the facts about a Unit's last successful run for which a Receipt has no field
 // (docs/spec/deployments.md). The zero value stands for a missing record.
 type Deployment struct {
-	// UID ties the record to one incarnation of the Unit: older releases leave the file behind when they delete it.
+	// UID is the UID of the Unit. It distinguishes the record from one that an older release left behind when it deleted an earlier Unit
+	// of the same name.
 	UID string
-	// OutputGeneration counts the runs that changed outputs which the Receipt does not record.
+	// OutputGeneration counts the runs that changed outputs which the Receipt does not record, such as secrets. Consumers compare it to
+	// notice such a change.
 	OutputGeneration int64
-	// ChangeGeneration counts the runs after the first that changed something.
+	// ChangeGeneration counts the runs after the first that changed something. Units that name this one in rerunAfter compare it.
 	ChangeGeneration int64
 	// InputGenerations are the output generations of the Unit's producers when its driver started.
 	InputGenerations Generations
@@ -29,7 +31,9 @@ type Deployment struct {
 	State string
 	// Deferred is the reason why part of the work was postponed, or "".
 	Deferred string
-	// Repaired lists the versions of the Unit that drift repairs have superseded since its last run that was not a repair.
+	// Repaired lists the earlier versions of the Unit's results that were replaced only by drift repairs, as Receipt blob IDs and
+	// generation numbers. Any other run empties the list. It shows whether a consumer is out of date only because of a repair
+	// (docs/spec/policy.md).
 	Repaired []string
 	// CheckoutVersion identifies how the source files were checked out for the run.
 	CheckoutVersion CheckoutVersion

@@ -22,7 +22,8 @@ func ContentDigest(doc *document.Node) string {
 	return document.Digest(doc)
 }
 
-// BindingDigest returns the digest that a Stack's active projection records for the Unit. It covers the kind, local name and spec.
+// BindingDigest returns the digest by which a Stack identifies this version of its Unit, in spec.activeProjection. It covers the kind,
+// local name and spec, so a deletion mark does not change it.
 func (u *Unit) BindingDigest() string {
 	return document.Digest(document.NewMap(
 		document.NewField("apiVersion", document.NewString(UnitAPI)),
@@ -45,18 +46,19 @@ func TemplateContentDigest(spec *document.Node) string {
 	return document.Digest(content)
 }
 
-// StructuralProjectionDigest returns projectionDigest of a Stack's structuralProjection.
+// StructuralProjectionDigest returns the projectionDigest of a Stack's structuralProjection, which lists the Units that its template
+// declares.
 func StructuralProjectionDigest(projection *document.Node) string {
 	identity := projection.Get("identity").Without("projectionDigest")
 	return document.Digest(identity.With("units", withSortedDependencies(projection.Get("units"))))
 }
 
-// ActiveProjectionDigest returns projectionDigest of a Stack's activeProjection.
+// ActiveProjectionDigest returns the projectionDigest of a Stack's activeProjection, which lists its current desired Units.
 func ActiveProjectionDigest(projection *document.Node) string {
 	return document.Digest(projection.Without("projectionDigest").With("units", withSortedDependencies(projection.Get("units"))))
 }
 
-// ProjectionContextDigest returns the digest of a projection context record.
+// ProjectionContextDigest returns the digest of a projection context: the stored Project and Environment with which a Stack was expanded.
 func ProjectionContextDigest(record *document.Node) string {
 	return document.Digest(record.Without("digest"))
 }
@@ -76,7 +78,7 @@ func withSortedDependencies(units *document.Node) *document.Node {
 	return out
 }
 
-// An InputFile is one file of a Unit's inputs, of a payload or of a candidate.
+// An InputFile is a file that enters a digest: a source file of a Unit, a file that a Unit has rendered, or a file of a candidate.
 type InputFile struct {
 	// Path is relative and uses "/".
 	Path string
@@ -110,7 +112,7 @@ func bySegments(a, b InputFile) int {
 	return slices.Compare(strings.Split(a.Path, "/"), strings.Split(b.Path, "/"))
 }
 
-// MaterializationDigest returns the digest of a payload tree (docs/spec/apply-references.md, section 8).
+// MaterializationDigest returns the digest of the files that a Unit has rendered (docs/spec/apply-references.md, section 8).
 func MaterializationDigest(files []InputFile) string {
 	return document.Digest(document.NewMap(
 		document.NewField("materializationHashVersion", document.NewInt(1)),

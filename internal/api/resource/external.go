@@ -27,8 +27,8 @@ func SplitExternal(name string) (environment, unit string) {
 // IsExternal reports whether a name refers to a Unit of another environment.
 func IsExternal(name string) bool { return strings.Contains(name, ":") }
 
-// ExternalReceipts maps the external names of deployed producers to the blob IDs of their Receipts. A gated candidate records
-// them, so that it can be replayed after the other environments have changed.
+// ExternalReceipts maps the external names of deployed producers to the blob IDs of their Receipts. A candidate behind a change gate
+// records them, so that the gate check can rebuild the candidate from the same Receipts after the other environments have changed.
 type ExternalReceipts map[string]string
 
 var externalReceiptsShape = shape.Object("", needSchemaOne,

@@ -38,13 +38,14 @@ func (e *Environment) CheckPlacement() error {
 		if err != nil {
 			return err
 		}
-		if e.Policy == (Policy{}) && path.Base(field.Pointer) == "policy" && policyOf(value) != (Policy{}) {
+		setsPolicy := path.Base(field.Pointer) == "policy" && policyOf(value) != (Policy{})
+		if setsPolicy && e.Policy == (Policy{}) {
 			field.Message = "policy is outside spec, so it would not be enforced"
 			field.Fix = "indent it under spec"
 			return field
 		}
 		if e.ChangeGate == PullRequestGate {
-			continue
+			continue // spec already sets the gate, so a stray one does no harm
 		}
 		isGate := strings.EqualFold(strings.TrimSpace(path.Base(field.Pointer)), "changeGate")
 		setsGate := isGate && value.Str() != string(NoGate)
@@ -58,7 +59,8 @@ func (e *Environment) CheckPlacement() error {
 	return nil
 }
 
-// An ignoredField is an unknown field of an open document, with its warning.
+// An ignoredField is a field that a document accepts without declaring it. finding is the warning about it, and misplaced is set if the
+// field would have an effect at another level.
 type ignoredField struct {
 	finding   *document.Error
 	misplaced bool
@@ -116,7 +118,8 @@ func hasEffectAt(place shape.Place, value *document.Node) bool {
 	if place.Field.Name == "name" { // a copy of metadata.name
 		return false
 	}
-	// Deeper fields have common names such as type, which a user's own note may have too.
+	// Fields below the first level of spec have common names such as type, which a user may also have chosen for a note. Such a field counts
+	// as misplaced only if its value is valid at that place.
 	inSpec := len(place.Path) == 1
 	return inSpec || shape.Check("", "", place.Field.Shape, value) == nil
 }

@@ -52,7 +52,6 @@ var frontendS3Cloudfront = UnitKind{
 }
 
 var (
-	referenceOrText        = shape.OrReference(shape.AnyText, unitReference)
 	authoredFrontendInputs = shape.Widened(originalFrontendInputs, shape.Object("The bundle to publish and its destination.",
 		shape.Optional("bundle", referenceOrText, "The bundle: REPOSITORY@sha256:DIGEST, usually a fromArtifact reference."),
 		shape.Optional("bucket", referenceOrText, "Name of the S3 bucket."),

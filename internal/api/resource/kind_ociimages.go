@@ -1,14 +1,16 @@
 package resource
 
 import (
-	"maps"
-	"slices"
-
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/shape"
 )
 
-// ociImages describes the Unit kind OciImages (docs/spec/drivers.md, section 3.1).
+// ociImages describes the Unit kind OciImages (docs/spec/drivers.md, section 3.1). Such a Unit builds an image from a Dockerfile
+// (spec.build) or takes an existing one (spec.copy), and publishes it to each of its targets. Other Units read the published images from
+// its artifact "containers", so its Receipt has an empty result.
+//
+// The authored and the desired spec have mostly the same fields, but only the authored one accepts references. The functions below
+// therefore take the shapes that differ as arguments.
 var ociImages = UnitKind{
 	Kind: "OciImages", Driver: "oci-images", DriverVersion: 1, TextValues: "/build/args",
 	Artifacts: map[string]GVK{"containers": {ArtifactAPI, "ContainerImages"}},
@@ -20,7 +22,7 @@ var ociImages = UnitKind{
 			shape.Optional("publish", authoredImagePublish, "Where the image is published."),
 			shape.Optional("environment", shape.AnyText, "Kept for old documents; it only enters the input hash."),
 			imagePrepareField(),
-			imageCopyField(shape.OrReference(shape.AnyText, unitReference)),
+			imageCopyField(referenceOrText),
 		),
 		desired: unitSpec("Container images.",
 			specSchemaField,
@@ -39,18 +41,7 @@ var ociImages = UnitKind{
 		{path: []string{"publish"}, typed: authoredImagePublish},
 		{path: []string{"copy"}},
 	},
-	checkArtifact: func(spec *document.Node, pointer string, tokens []string) error {
-		if tokens[0] != "images" {
-			return nil
-		}
-		targets := map[string]bool{}
-		if n := spec.Path("publish", "targets"); n != nil {
-			for _, f := range n.Fields() {
-				targets[f.Key] = true
-			}
-		}
-		return declared(pointer, tokens, slices.Sorted(maps.Keys(targets)), "the Unit has no such target; its targets are")
-	},
+	checkArtifact: checkImageTarget,
 	Scaffold: Scaffold{Inputs: "**/*", Spec: `  build:
     # Relative to the repository root, which is also the build context.
     dockerfile: DOCKERFILE
@@ -65,8 +56,23 @@ var ociImages = UnitKind{
 `},
 }
 
-var authoredImagePublish = imagePublish(shape.Widened(shape.AnyText, shape.OrReference(shape.AnyText, unitReference)), shape.OrReference(shape.AnyText, unitReference))
+// checkImageTarget checks that a pointer such as /images/main/uri names one of the targets in the producer's spec.
+func checkImageTarget(spec *document.Node, pointer string, tokens []string) error {
+	if tokens[0] != "images" {
+		return nil
+	}
+	var targets []string
+	for _, target := range spec.Path("publish", "targets").Fields() {
+		targets = append(targets, target.Key)
+	}
+	return declared(pointer, tokens, sortedSet(targets), "the Unit has no such target; its targets are")
+}
 
+// authoredImagePublish is the shape of spec.publish in an authored Unit, where repositories and tags may be references. The Python
+// implementation accepts only a string as a repository, which Widened records.
+var authoredImagePublish = imagePublish(shape.Widened(shape.AnyText, referenceOrText), referenceOrText)
+
+// imageBuild returns the shape of spec.build. args is the shape of the build arguments.
 func imageBuild(args *shape.Shape) *shape.Shape {
 	return shape.Object("How the image is built.",
 		shape.Required("dockerfile", shape.AnyText, "Path of the Dockerfile, relative to the repository root."),
@@ -81,6 +87,7 @@ func imageBuild(args *shape.Shape) *shape.Shape {
 		shape.Added("secrets", shape.Table("", nil, secretSource), "Secrets for RUN --mount=type=secret, by ID."))
 }
 
+// imagePublish returns the shape of spec.publish, with the given shapes for a registry's repository and for an additional tag.
 func imagePublish(repository, tag *shape.Shape) *shape.Shape {
 	return shape.Object("Where the image is published.",
 		shape.Required("targets", shape.Table("Targets by name.", nil, shape.Union("A destination for the image.", "type",
@@ -99,35 +106,15 @@ func imagePublish(repository, tag *shape.Shape) *shape.Shape {
 			"Additional tags of the image in every registry. {revision} and {shortRevision} stand for the pinned commit."))
 }
 
+// imagePrepareField returns the common field spec.prepare, with a description that fits image builds.
 func imagePrepareField() shape.Field {
 	f := prepareField()
 	f.Doc = "Shell commands that run in source.path before a build, for example to compile a program that the Dockerfile copies."
 	return f
 }
 
+// imageCopyField returns the field spec.copy. uri is the shape of its value.
 func imageCopyField(uri *shape.Shape) shape.Field {
 	return shape.Added("copy", uri,
 		"An image to publish instead of building one: REPOSITORY@sha256:DIGEST, usually a fromPromotion reference. Excludes build.")
-}
-
-// RebuildsImage reports whether the Unit promoted would build the image of the Unit tested again, although it could copy that image.
-// The spec of promoted may be authored or desired.
-func RebuildsImage(tested, promoted *Unit) bool {
-	build := promoted.Spec.Get("build")
-	if tested.Kind != ociImages.Kind || promoted.Kind != ociImages.Kind || build.IsNull() {
-		return false
-	}
-	if tested.Spec.Has("copy") {
-		return tested.Metadata.Name == promoted.Metadata.Name
-	}
-	for _, field := range []string{"dockerfile", "context", "target", "args", "platform", "platforms"} {
-		if a, b := tested.Spec.Path("build", field), build.Get(field); (!a.IsNull() || !b.IsNull()) && !document.Equal(a, b) {
-			return false // it is meant to be another image
-		}
-	}
-	shared := slices.ContainsFunc(promoted.Spec.Path("publish", "targets").Fields(), func(target document.Field) bool {
-		repository := target.Value.Get("repository").Str()
-		return repository != "" && repository == tested.Spec.Path("publish", "targets", target.Key, "repository").Str()
-	})
-	return !shared || promoted.Source() == nil || tested.Source().InputHash != promoted.Source().InputHash
 }

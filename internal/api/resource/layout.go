@@ -33,7 +33,8 @@ func IsForeign(file string) bool {
 	return true
 }
 
-// A Mark says how strongly the path of a file indicates that gitopsctr uses its branch in a given role.
+// A Mark says how strongly the path of a file indicates that gitopsctr uses its branch in a given role. Marks serve to refuse a
+// configured branch that holds something else, such as the user's source code.
 type Mark int
 
 // The marks.

@@ -23,7 +23,7 @@ const (
 	PromoteProven      = "proven"
 )
 
-// A policyRule is a field of the Policy whose values are ordered.
+// A policyRule describes a field of the Policy whose values can be ordered by strictness. All fields but PlanCheck have one.
 type policyRule struct {
 	name string
 	// of returns the rule's field in a Policy.
@@ -53,7 +53,8 @@ var policyRules = []policyRule{
 func (r policyRule) value(p Policy) string   { return cmp.Or(*r.of(&p), r.fallback) }
 func (r policyRule) strictness(p Policy) int { return slices.Index(r.values, r.value(p)) }
 
-// Tighten returns p with those values of other that are at least as strict. Plan checks have no order, so p keeps its own.
+// Tighten returns p with each value that other sets and that is at least as strict. Two plan checks cannot be compared, so p keeps its
+// own.
 func (p Policy) Tighten(other Policy) Policy {
 	for _, r := range policyRules {
 		if *r.of(&other) != "" && r.strictness(other) >= r.strictness(p) {
@@ -63,7 +64,8 @@ func (p Policy) Tighten(other Policy) Policy {
 	return p
 }
 
-// WithOptions is like Tighten, but the options of a run also decide the fields that p does not set.
+// WithOptions returns the policy for a run with the given flags or Action inputs. An option can only tighten a field that p sets. It
+// decides a field that p leaves unset, even if it is looser than the default.
 func (p Policy) WithOptions(options Policy) Policy {
 	for _, r := range policyRules {
 		*r.of(&p) = cmp.Or(*r.of(&p), *r.of(&options))

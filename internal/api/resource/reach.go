@@ -9,8 +9,8 @@ import (
 // These functions check a JSON Pointer against the shape of a document that does not exist yet. They return a *document.PointerError that
 // lists the valid names.
 
-// CheckResultPointer checks that a pointer can exist in status.result of a Receipt of the given Unit kind. If spec, the producer's
-// spec, is not nil, it also checks the pointer against it, for example against observeOutputs.
+// CheckResultPointer checks that a pointer can exist in status.result of a Receipt of the given Unit kind. spec is the producer's spec,
+// or nil. With a spec, it also checks the names that the spec declares: /outputs/id needs id in observeOutputs.
 func CheckResultPointer(kind string, spec *document.Node, pointer string) error {
 	if err := shapesOf(kind).result.CheckPointer(pointer); err != nil {
 		return err

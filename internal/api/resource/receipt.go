@@ -72,7 +72,8 @@ func DecodeReceipt(file string, data []byte) (*Receipt, error) {
 	if err != nil {
 		return nil, err
 	}
-	return ReceiptFromNode(file, n.Compact()) // anchors of a Receipt must not reach the documents that use its values
+	// Compact drops YAML anchors, which must not be copied into the documents that use the Receipt's values.
+	return ReceiptFromNode(file, n.Compact())
 }
 
 // ReceiptFromNode reads a Receipt from a parsed document.
@@ -197,6 +198,7 @@ var anyReceiptShape = receiptDocument("The record of a successful deployment of 
 		shape.Required("qualifiedName", shape.Text(qualifiedName), "NAME, or STACK/NAME.")),
 	shape.AnyObject, shape.Table("Artifacts by name.", nil, descriptorShape))
 
+// receiptShape returns the shape of the Receipts of one Unit kind. result is the shape of its driver's result.
 func receiptShape(subject GVK, result *shape.Shape) *shape.Shape {
 	artifacts := shape.Object("Artifacts by name.")
 	kind, _ := UnitKindOf(subject.Kind)
@@ -212,6 +214,7 @@ func receiptShape(subject GVK, result *shape.Shape) *shape.Shape {
 		result, artifacts)
 }
 
+// receiptDocument returns the shape of a whole Receipt, given the shapes of the parts that depend on the Unit's kind.
 func receiptDocument(doc string, subject, result, artifacts *shape.Shape) *shape.Shape {
 	published := shape.Omitted("artifacts", shape.OrNull(artifacts), "Artifacts by name; absent when the kind has none.")
 	if artifacts.Kind == shape.ObjectKind && len(artifacts.Fields) > 0 {

@@ -11,7 +11,10 @@ import (
 
 // The shapes of values that may contain references.
 var (
+	// unitReference is a reference in a Unit, such as {fromReceipt: {unit: net, pointer: /outputs/id}}.
 	unitReference = newReference(false)
+	// referenceOrText is a string, or a reference in its place.
+	referenceOrText = shape.OrReference(shape.AnyText, unitReference)
 	// unitBindings is a mapping whose values may hold references: Terraform variables, Helm values.
 	unitBindings = &shape.Shape{Kind: shape.BindingsKind, Name: "bindings", Reference: unitReference,
 		Doc: "A mapping in which a value, at any depth, may be a reference such as {fromReceipt: {unit: net, pointer: /outputs/id}}."}
@@ -66,7 +69,7 @@ func newReference(parameters bool) *shape.Shape {
 				shape.Required("name", shape.Text(qualifiedName), "The name of the parameter.")), "The value of a parameter."))))
 	}
 	ref.Name = "reference"
-	template.Reference = ref
+	template.Reference = ref // closes the cycle: a dryFallback may contain references
 	return ref
 }
 

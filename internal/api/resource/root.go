@@ -46,7 +46,8 @@ func (r Root) Node() *document.Node {
 	return document.NewMap(append(envelope(GVK{CoreAPI, r.Kind}, Desired, r.Metadata.Node()), document.NewField("spec", r.Spec))...)
 }
 
-// Bindings returns the entries of a Stack's active projection. A StackTemplate has none.
+// Bindings returns an entry for each desired Unit that a Stack has now, by local name (spec.activeProjection.units). A StackTemplate has
+// none.
 func (r Root) Bindings() []document.Field { return r.Spec.Path("activeProjection", "units").Fields() }
 
 // Encode writes the document.

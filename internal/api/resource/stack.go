@@ -5,6 +5,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/shape"
 )
 
+// This file declares the shapes of a Stack, which instantiates a StackTemplate with parameter values (docs/spec/stacks.md). The published
+// Stack also records the outcome of that expansion, in two lists of Units that the format calls projections.
+
 var stackGVK = GVK{CoreAPI, "Stack"}
 
 var artifactImport = shape.Object("An artifact of the environment that is promoted from.",
@@ -15,6 +18,7 @@ var artifactImport = shape.Object("An artifact of the environment that is promot
 	shape.Required("fromPromotion", shape.Object("",
 		shape.Required("stack", shape.Text(identifier), "The Stack of the source environment.")), "Where it comes from."))
 
+// stackParts are the fields of spec that the authored and the desired Stack share.
 var stackParts = []shape.Field{
 	shape.Default("parameters", shape.AnyObject, document.NewMap(),
 		"Values of the template's parameters. They take precedence over the Environment's values and the defaults."),
@@ -32,6 +36,7 @@ var authoredStackShape = envelopeShape(stackGVK, "A set of Units made from a Sta
 		shape.Added("movedFrom", shape.Text(identifier), "The earlier name of this Stack. Its Units take over what those of that one deployed."),
 	}, stackParts...)...), "The Stack."))
 
+// stackShape is the shape of a desired Stack.
 var stackShape = envelopeShape(stackGVK, "A set of Units made from a StackTemplate, as published.", desiredMetadata(identifier),
 	shape.Required("spec", shape.Object("", append(append([]shape.Field{
 		shape.Required("templateRef", shape.Object("The exact template.",
@@ -44,6 +49,8 @@ var stackShape = envelopeShape(stackGVK, "A set of Units made from a StackTempla
 		shape.Required("structuralProjection", structuralProjection, "The Units as the template declares them."),
 		shape.Optional("activeProjection", activeProjection, "The Stack's current desired Units."))...), "The Stack."))
 
+// importedArtifact is the shape of an artifact that a Stack took from the source environment of a promotion: a copy of the artifact, and
+// the exact Unit and commits that it came from.
 var importedArtifact = shape.Object("Evidence of an imported artifact.",
 	shape.Required("sourceStack", shape.Text(identifier), "Stack of the source environment."),
 	shape.Required("sourceStackUid", shape.Text(identifier), "UID of that Stack."),
@@ -59,6 +66,9 @@ var importedArtifact = shape.Object("Evidence of an imported artifact.",
 	shape.Required("targetStackUid", shape.Text(identifier), "UID of this Stack."),
 	shape.Required("artifactDocument", shape.AnyObject, "The artifact."))
 
+// structuralProjection is the shape of the list of all Units that the Stack should have. Their specs are expanded from the template, but
+// references to other Units are not resolved. The projection context is a stored copy of the Project and Environment documents that were
+// used.
 var structuralProjection = shape.Object("The Units as the template declares them.",
 	shape.Required("identity", shape.Object("",
 		shape.Required("stackUid", shape.Text(identifier), "UID of this Stack."),
@@ -73,6 +83,8 @@ var structuralProjection = shape.Object("The Units as the template declares them
 		shape.Default("dependsOn", shape.List(shape.Text(identifier)), document.NewList(), "Units that are deployed first."))),
 		"Units by local name."))
 
+// activeProjection is the shape of the list of desired Units that the Stack has now. Each entry, a binding, identifies one Unit document.
+// The list lags behind the structural projection while Units wait for their producers.
 var activeProjection = shape.Object("The desired Units that stand for the declared ones.",
 	shape.Required("sourceProjectionDigest", shape.Text(sha256Digest), "Digest of the structural projection."),
 	shape.Required("projectionContextDigest", shape.Text(sha256Digest), "Digest of the projection context."),

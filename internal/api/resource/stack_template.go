@@ -18,6 +18,7 @@ var interpolateField = shape.Added("interpolate", shape.AnyFlag,
 var spellingsField = shape.Added("spellings", shape.Table("", nil, shape.Text(nonEmpty)),
 	"The text of numbers such as 1.10, by JSON Pointer below spec, for Units that receive them as text.")
 
+// unitTemplates returns the shape of spec.unitTemplates. spec is the shape of each Unit's spec.
 func unitTemplates(spec *shape.Shape) *shape.Shape {
 	s := shape.Table("Unit templates by local name.", identifier, shape.Object("A Unit of each Stack.",
 		shape.Required("apiVersion", shape.Text(apiVersion), "API version of the Unit, unit.gitopsctr.io/v1."),
@@ -35,6 +36,8 @@ var gitTemplateSource = shape.Object("A document in a Git repository.",
 	shape.Required("path", shape.Text(portablePath), "Path of the document in the repository."),
 	shape.Optional("documentDigest", shape.Text(sha256Digest), "Digest that the document must have; null: any."))
 
+// authoredStackTemplateShape is the shape of a StackTemplate as users write it (docs/spec/stacks.md). Its spec either contains the
+// template, or names a source to fetch it from.
 var authoredStackTemplateShape = envelopeShape(stackTemplateGVK,
 	"Parameters and Unit templates, from which Stacks are made.", authoredMetadata(identifier),
 	shape.Required("spec", shape.Union("The template, or where it comes from.", "",
@@ -51,6 +54,8 @@ var authoredStackTemplateShape = envelopeShape(stackTemplateGVK,
 			shape.Required("unitTemplates", unitTemplates(stackTemplated), "Unit templates by local name."))),
 	), "The template."))
 
+// stackTemplateShape is the shape of a desired StackTemplate. It always contains the template itself. Its field acquisition records the
+// source that the user asked for, and the exact commit that this source resolved to.
 var stackTemplateShape = envelopeShape(stackTemplateGVK, "Parameters and Unit templates, as published.", desiredMetadata(identifier),
 	shape.Required("spec", shape.Object("",
 		interpolateField,

@@ -156,7 +156,8 @@ func (s *Source) Node() *document.Node {
 	return n
 }
 
-// unitDocuments are the shapes of Unit documents by kind. Unknown top-level fields are ignored (docs/spec/documents.md, section 7).
+// unitDocuments holds, by kind, the shapes of whole documents: the authored Unit, the desired Unit and, in the field result, the Receipt.
+// Unknown top-level fields of a Unit are ignored (docs/spec/documents.md, section 7).
 var unitDocuments = func() map[string]unitShapes {
 	all := map[string]unitShapes{}
 	for _, kind := range UnitKinds() {

@@ -11,6 +11,9 @@ import (
 
 // A UnitKind describes a kind independently of its driver (docs/spec/drivers.md, section 1). Each has a file kind_*.go and an entry in
 // unitKinds.
+//
+// A Unit takes three forms, and a kind declares a shape for each. Users write the authored spec, which may contain references to other
+// Units. The builder resolves them and publishes the desired spec. The driver deploys that, and its result is stored in a Receipt.
 type UnitKind struct {
 	Kind string
 	// Driver and DriverVersion enter the input hash and desired documents.
@@ -30,9 +33,10 @@ type UnitKind struct {
 	instructions []shape.Field
 	// templates are the places of the authored spec that may hold references, in the order in which they are resolved.
 	templates []templatePlace
-	// materializes reports that the kind publishes a payload tree beside its desired document.
+	// materializes reports that the kind renders files, such as Kubernetes manifests, and publishes them beside its desired document.
 	materializes bool
-	// publishedOnly reports whether a spec is never reconciled; nil if the kind always is.
+	// publishedOnly reports whether a Unit with this spec is only published, so that no driver deploys it. It is nil if a driver deploys
+	// every Unit of the kind.
 	publishedOnly func(spec *document.Node) bool
 	// checkResult and checkArtifact, if set, check a reference's pointer against the producer's spec. They are called only for a
 	// non-empty pointer that the shape of the result or artifact allows.
@@ -95,7 +99,7 @@ func (k UnitKind) Reconciles(spec *document.Node) bool {
 	return k.publishedOnly == nil || !k.publishedOnly(spec)
 }
 
-// Materializes reports whether the kind publishes a payload tree beside its desired document.
+// Materializes reports whether the kind publishes rendered files, its payload, beside its desired document.
 func (k UnitKind) Materializes() bool { return k.materializes }
 
 // withInstructions returns the shape of an authored spec with the fields that only direct the builder, such as movedFrom. They are

@@ -41,6 +41,7 @@ func (u *AuthoredUnit) LocateErrors(err error) error {
 	return err
 }
 
+// place returns a copy of e that points into the StackTemplate and names the origin of the value. Placing an error twice changes nothing.
 func (u *AuthoredUnit) place(e *document.Error) *document.Error {
 	if e == nil {
 		return nil
@@ -55,7 +56,11 @@ func (u *AuthoredUnit) place(e *document.Error) *document.Error {
 	return &placed
 }
 
-// originOf returns the suffix for a message about the value at a pointer. It is "" for the template's own text.
+// originOf returns the suffix for a message about the value at a pointer, such as " (with the name of the Stack web)". It is "" for the
+// template's own text.
+//
+// If origins at several pointers cover the value, the pointer that was recorded last wins. That pointer may have several origins, for
+// example a string into which two parameters were interpolated.
 func (u *AuthoredUnit) originOf(pointer string) string {
 	var texts []string
 	last := ""

@@ -14,7 +14,7 @@ func Complete(s *Shape, n *document.Node) *document.Node {
 }
 
 // Normalize is like Complete, but also replaces each value that may contain references with the result of the function reference.
-// typed is set if the value is a reference in place of a field with a declared type (see Either).
+// typed is set if the value is a reference in place of a field with a declared type (see OrReference).
 func Normalize(s *Shape, n *document.Node, reference func(n *document.Node, typed bool) (*document.Node, error)) (*document.Node, error) {
 	return completion{rewriter: reference}.node(s, n)
 }
@@ -32,6 +32,7 @@ func (c completion) node(s *Shape, n *document.Node) (*document.Node, error) {
 		}
 		return n, nil
 	}
+	// A value that the Python implementation accepts keeps the normal form that it has there; see Widened.
 	if s.Original != nil && Check("", "", s.Original, n) == nil {
 		s = s.Original
 	}
@@ -81,8 +82,8 @@ func (c completion) rewrite(n *document.Node, typed bool) (*document.Node, error
 // object returns the normal form of a mapping with declared fields. It copies the fields only once one of them differs, so that a
 // mapping in normal form is returned as it is.
 func (c completion) object(s *Shape, n *document.Node) (*document.Node, error) {
-	same := 0 // the number of leading fields that are unchanged
-	var out []document.Field
+	same := 0                // the number of leading fields that are unchanged
+	var out []document.Field // the copy; nil until the first difference
 	startCopy := func() {
 		if out == nil {
 			out = append(make([]document.Field, 0, len(s.Fields)), n.Fields()[:same]...)
@@ -91,15 +92,13 @@ func (c completion) object(s *Shape, n *document.Node) (*document.Node, error) {
 	for i := range s.Fields {
 		f := &s.Fields[i]
 		present := n.Field(f.Name)
-		switch {
-		case f.Presence == IsDropped, present != nil && f.Presence == IsOmitted && present.Value.IsNull():
+		if isLeftOut(f, present) {
 			if present != nil {
 				startCopy()
 			}
 			continue
-		case present == nil && f.Presence == IsOmitted:
-			continue
-		case present == nil:
+		}
+		if present == nil {
 			startCopy()
 			value := f.Fallback
 			if value == nil {
@@ -112,7 +111,8 @@ func (c completion) object(s *Shape, n *document.Node) (*document.Node, error) {
 		if err != nil {
 			return nil, err
 		}
-		if out == nil && value == present.Value && n.Fields()[same].Key == f.Name {
+		stillUnchanged := out == nil && value == present.Value && n.Fields()[same].Key == f.Name
+		if stillUnchanged {
 			same++
 			continue
 		}
@@ -126,4 +126,10 @@ func (c completion) object(s *Shape, n *document.Node) (*document.Node, error) {
 	}
 	startCopy()
 	return n.WithFields(out), nil
+}
+
+// isLeftOut reports whether the normal form omits a declared field. present is that field in the document, or nil.
+func isLeftOut(declared *Field, present *document.Field) bool {
+	unset := present == nil || present.Value.IsNull()
+	return declared.Presence == IsDropped || (declared.Presence == IsOmitted && unset)
 }

@@ -22,8 +22,11 @@ func (p Place) Remedy() string {
 	return "move it under " + strings.Join(p.Path, ".")
 }
 
-// PlaceOf finds the mapping that declares the misplaced field f, in the document n of shape s. It prefers outer mappings, and searches
-// neither lists nor mappings with free keys. It skips a mapping in which the field is set already and f would add nothing.
+// PlaceOf finds the mapping that declares the misplaced field f, in the document n of shape s. For example, a changeGate at the top level
+// of an Environment belongs in spec.
+//
+// The search is breadth-first, so outer mappings win. It enters neither lists nor mappings with free keys. It skips a mapping that
+// already sets the field, unless f has further keys or items.
 func PlaceOf(s *Shape, n *document.Node, f *document.Field) (Place, bool) {
 	return object{shape: s, node: n}.placeOf(f)
 }
@@ -67,14 +70,14 @@ func (o object) children() []object {
 	return children
 }
 
-// includes reports whether the value set is not null and has all keys or items of other, which makes other redundant.
-func includes(set, other *document.Node) bool {
-	if set.IsNull() {
+// includes reports whether existing is not null and has all keys or items of other, which makes other redundant.
+func includes(existing, other *document.Node) bool {
+	if existing.IsNull() {
 		return false
 	}
-	lacksKey := slices.ContainsFunc(other.Fields(), func(f document.Field) bool { return !set.Has(f.Key) })
+	lacksKey := slices.ContainsFunc(other.Fields(), func(f document.Field) bool { return !existing.Has(f.Key) })
 	lacksItem := slices.ContainsFunc(other.Items(), func(item *document.Node) bool {
-		return !slices.ContainsFunc(set.Items(), func(own *document.Node) bool { return document.Equal(own, item) })
+		return !slices.ContainsFunc(existing.Items(), func(own *document.Node) bool { return document.Equal(own, item) })
 	})
 	return !lacksKey && !lacksItem
 }

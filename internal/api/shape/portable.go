@@ -13,8 +13,11 @@ func (c *Checker) Portable(s *Shape, n *document.Node) {
 		return
 	}
 	if s.Original != nil {
-		if n.Contains(func(v *document.Node) bool { return v.Has("fromParameter") }) || c.fitsOriginal(s, n) {
-			c.Portable(Widened(nil, s), n) // its references may have added fields
+		// A value with parameters cannot be checked against the narrower shape, because its content is not known yet.
+		hasParameters := n.Contains(func(v *document.Node) bool { return v.Has("fromParameter") })
+		if hasParameters || c.fitsOriginal(s, n) {
+			// The references in the value may still use fields that the Python implementation lacks. Look for them with the wide shape.
+			c.Portable(Widened(nil, s), n)
 		}
 		return
 	}
@@ -22,7 +25,7 @@ func (c *Checker) Portable(s *Shape, n *document.Node) {
 		s = s.Reference
 	}
 	switch s.Kind {
-	case BindingsKind, TemplateKind:
+	case BindingsKind, TemplateKind: // free-form values: only the references among their children can be unportable
 		if n.Kind == document.List {
 			c.Portable(List(s), n)
 		} else if !s.AnyKind {

@@ -31,8 +31,8 @@ func HasReferenceKey(n *document.Node) bool {
 // HasReferences reports whether the node contains a reference.
 func HasReferences(n *document.Node) bool { return n.Contains(HasReferenceKey) }
 
-// Template returns the shape of a value that may contain references. s must be the shape of a reference, whose dryFallback is such a
-// value.
+// Template returns the shape of a free-form value that may contain references. s must be the shape of a reference. Its dryFallback is
+// such a value, so Template takes the shape from there.
 func (s *Shape) Template() *Shape {
 	return s.Variants[0].Shape.Fields[0].Shape.Field("dryFallback").Shape
 }
@@ -108,8 +108,8 @@ func (c *Checker) reference(s *Shape, n *document.Node) {
 	c.Check(s, n)
 }
 
-// resolved refuses reference expressions in a desired document (docs/spec/apply-references.md, section 5.2; fromEnvironment is not
-// refused).
+// resolved checks that a value of a desired document has no unresolved fromReceipt, fromArtifact or fromPromotion. The key
+// fromEnvironment is allowed there (docs/spec/apply-references.md, section 5.2).
 func (c *Checker) resolved(n *document.Node) {
 	switch n.Kind {
 	case document.Map:

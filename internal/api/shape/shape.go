@@ -7,8 +7,13 @@ import "github.com/gitopsctr/gitopsctr/internal/api/document"
 // SchemaKey is the field that names a document's schema for editors.
 const SchemaKey = "$schema"
 
-// A Shape defines the valid content and the normal form of part of a document: field order, optional fields and defaults. Validation,
-// completion, input hashes and the published JSON Schemas all derive from it, so they cannot disagree.
+// A Shape defines the valid content of part of a document, and its normal form: the one way in which it is written, with its fields in
+// declared order and its defaults filled in. Validation, completion, input hashes and the published JSON Schemas all derive from it, so
+// they cannot disagree. Kind decides which of the other fields apply.
+//
+// This is the shape of a mapping with a required string and an optional boolean:
+//
+//	Object("A check.", Required("url", AnyText, "The address."), Omitted("insecure", AnyFlag, "Skip TLS verification."))
 type Shape struct {
 	Kind Kind
 	// Name makes the shape a definition of its own in a schema file; "" inlines it.
@@ -37,9 +42,10 @@ type Shape struct {
 	// default.
 	By       string
 	Variants []Variant
-	// Reference is the shape of a reference expression, for templates and typed references.
+	// Reference is the shape of the references that are allowed in a value of TemplateKind, BindingsKind or TypedKind.
 	Reference *Shape
-	// AnyKind marks the spec of a Unit template, which the caller of Portable checks against the shape of its kind.
+	// AnyKind marks the spec of a Unit in a StackTemplate, whose fields depend on the Unit's kind. Checker.Portable skips such a spec, so
+	// its caller has to check it against the shape of that kind.
 	AnyKind bool
 	// SpecOf returns the shape of a Unit kind's spec, for a shape with AnyKind. It serves to find the place of a misplaced field.
 	SpecOf func(kind string) *Shape
@@ -63,7 +69,7 @@ const (
 	FreeKind                 // any mapping, kept as it is
 	ResolvedKind             // any mapping that holds no reference expression at any depth
 	TemplateKind             // any value that may contain references
-	BindingsKind             // a mapping of templates that is not itself a reference
+	BindingsKind             // a mapping whose values may contain references, but which is not itself one
 	TypedKind                // a value of the shape Elem, or a reference expression in its place
 	UnionKind                // one of several objects
 )
