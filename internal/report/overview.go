@@ -23,8 +23,8 @@ type EnvironmentStatus struct {
 	// Hold is the reason of the rollback that holds the environment.
 	Hold  string       `json:"hold,omitzero"`
 	Units []UnitStatus `json:"units"`
-	// Undeployed lists the pushed changes that no run has applied. It is nil if they belong to the Promotion, or if no
-	// branch has the environment.
+	// Undeployed lists the pushed changes that no run has applied. It is nil if pushed changes reach the environment only by promotion,
+	// or if no source branch contains the environment.
 	Undeployed *Undeployed       `json:"undeployed,omitzero"`
 	Promotion  *PendingPromotion `json:"promotion,omitzero"`
 }
@@ -77,20 +77,24 @@ type Deployment struct {
 // A Flag marks a Unit that is not simply deployed and up to date.
 type Flag string
 
-// The flags. A Unit has at most one of those before FlagHeld.
+// The flags for a Unit's own condition. A Unit has at most one of these.
 const (
-	FlagFailed       Flag = "failed"
-	FlagBlocked      Flag = "blocked"
-	FlagUnfinished   Flag = "unfinished"
-	FlagPending      Flag = "pending"
-	FlagWaiting      Flag = "waiting"
-	FlagDeleting     Flag = "deleting"
-	FlagMaterialized Flag = "materialized"
-	FlagHeld         Flag = "held"
-	FlagBehind       Flag = "behind"
-	FlagUndeployed   Flag = "undeployed"
-	FlagLocked       Flag = "locked"
-	FlagRunning      Flag = "running"
+	FlagFailed       Flag = "failed"       // its last run failed, or its records are invalid
+	FlagBlocked      Flag = "blocked"      // the review of its plan stopped its last run
+	FlagUnfinished   Flag = "unfinished"   // its last run has not recorded an end, or skipped part of the Unit
+	FlagPending      Flag = "pending"      // it is ready to run
+	FlagWaiting      Flag = "waiting"      // it cannot run yet
+	FlagDeleting     Flag = "deleting"     // it is marked for deletion
+	FlagMaterialized Flag = "materialized" // its manifests are only published; no driver deploys them
+)
+
+// The flags that a Unit can have in addition.
+const (
+	FlagHeld       Flag = "held"       // a hold freezes it
+	FlagBehind     Flag = "behind"     // the next promotion would change it
+	FlagUndeployed Flag = "undeployed" // a pushed commit changes it, and no run has applied that commit
+	FlagLocked     Flag = "locked"     // a lease or unsaved state keeps it from running
+	FlagRunning    Flag = "running"    // a run that is still going holds its lease
 )
 
 // Undeployed lists the changes that are pushed, and that no run has applied.

@@ -1,10 +1,5 @@
 package report
 
-import (
-	"fmt"
-	"strings"
-)
-
 // Forecast describes a Unit's plan: its certainty, its unknown values and the change to its desired document.
 type Forecast struct {
 	Certainty Certainty `json:"certainty"`
@@ -32,7 +27,7 @@ const (
 	ExactPlanned Certainty = "exact with planned outputs"
 	// WithFallbacks plans use dryFallback values. The real ones may differ.
 	WithFallbacks Certainty = "with fallback values"
-	// Approximate plans hold the last values of producers in place of those that are known only after an apply.
+	// Approximate plans use a producer's last values in place of those that are known only after its apply.
 	Approximate Certainty = "approximate"
 	// Deferred Units cannot be planned before a producer has run.
 	Deferred Certainty = "deferred"
@@ -79,7 +74,8 @@ func (u UnitResult) Unplanned() bool {
 	return documentOnly || deferred
 }
 
-// Predicted summarizes the planned changes. A missing or approximate plan never yields "no changes".
+// Predicted summarizes the planned changes. It never says "no changes" for a missing or approximate plan, because the Unit may still
+// change.
 func (u UnitResult) Predicted() string {
 	switch {
 	case u.Unplanned():
@@ -98,148 +94,20 @@ func (u UnitResult) Unauthored() string {
 	return "not authored any more, stays until it is deleted: " + u.DeleteWith
 }
 
-// A PlanCount sums up the plan of an environment.
-type PlanCount struct {
-	Change    int // Units with changes, including deletions
-	Run       int // Units that would run without changing a resource
-	Unplanned int // Units whose changes are unknown
-	Waiting   int // Units that would not run
-	Failed    int
-	Unchanged int
-	Stays     int // unchanged Units whose documents were removed
-	// May counts Units whose approximate plan shows no change.
-	May int
-	// ApproximateChange is the part of Change that has approximate plans.
-	ApproximateChange    int
-	Certain, Approximate Losses // destructive changes, by certainty
-	Teardown             int    // Units
-	Unrefreshed          int    // Units whose plan did not read the live infrastructure
-}
-
-// Losses counts destroyed, replaced and forgotten resources.
-type Losses struct{ Destroy, Replace, Forget int }
-
-// CountPlan counts a plan's Units and destructive changes.
-func CountPlan(run Run) PlanCount {
-	var c PlanCount
-	for _, u := range run.Units {
-		if u.Changes.Unrefreshed {
-			c.Unrefreshed++
-		}
-		approximate := 0
-		losses := &c.Certain
-		if u.Approximate() {
-			approximate = 1
-			losses = &c.Approximate
-		}
-		if u.Outcome == Planned && !u.Teardown() {
-			losses.Destroy += u.Changes.Destroy
-			losses.Replace += u.Changes.Replace
-			losses.Forget += u.Changes.Forget
-		}
-		switch {
-		case u.Outcome == Failed || u.Outcome == Skipped:
-			c.Failed++
-		case u.Teardown():
-			c.Teardown++
-			c.Change++
-		case u.Unplanned():
-			c.Unplanned++
-		case u.Outcome == Waiting:
-			c.Waiting++
-		case u.Outcome == Planned && u.Changes.Any():
-			c.Change++
-			c.ApproximateChange += approximate
-		case u.Outcome == Planned && u.Approximate():
-			c.May++
-		case u.Outcome == Planned:
-			c.Run++
-		case u.DeleteWith != "":
-			c.Stays++
-		default:
-			c.Unchanged++
-		}
-	}
-	return c
-}
-
-// Destroys counts the destroyed or replaced resources and the deleted Units. It includes approximate plans.
-func (c PlanCount) Destroys() int {
-	return c.Certain.Destroy + c.Certain.Replace + c.Approximate.Destroy + c.Approximate.Replace + c.Teardown
-}
-
-// Destructive reports whether the plan destroys or replaces anything.
-func (c PlanCount) Destructive() bool { return c.Destroys() > 0 }
-
-// Forgets counts the resources that will no longer be managed. It includes approximate plans.
-func (c PlanCount) Forgets() int { return c.Certain.Forget + c.Approximate.Forget }
-
-// String returns the counts as one line: "2 to change (1 approximate), 1 not planned, 14 unchanged; 1 resource will be destroyed".
-func (c PlanCount) String() string {
-	var parts []string
-	add := func(n int, one, many string) {
-		if n == 1 {
-			parts = append(parts, "1 "+one)
-		} else if n > 1 {
-			parts = append(parts, fmt.Sprintf("%d %s", n, many))
-		}
-	}
-	of := func(approximate int) string {
-		if approximate == 0 {
-			return ""
-		}
-		return fmt.Sprintf(" (%d approximate)", approximate)
-	}
-	add(c.Failed, "failed", "failed")
-	add(c.Change, "to change"+of(c.ApproximateChange), "to change"+of(c.ApproximateChange))
-	add(c.May, "may change", "may change")
-	add(c.Unplanned, "not planned", "not planned")
-	add(c.Run, "to run without changes", "to run without changes")
-	add(c.Waiting, "waits", "wait")
-	add(c.Unchanged, "unchanged", "unchanged")
-	add(c.Stays, "not authored any more", "not authored any more")
-	if len(parts) == 0 {
-		parts = []string{"no units"}
-	}
-	text := strings.Join(parts, ", ")
-	if loss := c.loss(); loss != "" {
-		text += "; " + loss
-	}
-	if c.Unrefreshed > 0 {
-		text += fmt.Sprintf("; %d not refreshed", c.Unrefreshed)
-	}
-	return text
-}
-
-// loss describes the destructive changes, or returns "".
-func (c PlanCount) loss() string {
-	var parts []string
-	add := func(n int, noun, what string) {
-		if n == 1 {
-			parts = append(parts, "1 "+noun+" "+what)
-		} else if n > 1 {
-			parts = append(parts, fmt.Sprintf("%d %ss %s", n, noun, what))
-		}
-	}
-	for _, l := range []struct {
-		Losses
-		verb string
-	}{{c.Certain, "will"}, {c.Approximate, "may"}} {
-		add(l.Destroy, "resource", l.verb+" be destroyed")
-		add(l.Replace, "resource", l.verb+" be replaced")
-		if l.verb == "will" {
-			add(c.Teardown, "unit", "will be deleted with all that it manages")
-		}
-		add(l.Forget, "resource", l.verb+" no longer be managed")
-	}
-	return strings.Join(parts, ", ")
-}
+// unreviewedMessage is the message of Unreviewed. Saved plans contain it, so it must not be reworded; see IsUnreviewed.
+const unreviewedMessage = "the deployment will be blocked after the merge, because this plan ran no driver and does not count as reviewed"
 
 // Unreviewed returns the warning for a plan that ran no driver, in an environment that deploys only reviewed plans.
 func Unreviewed() Problem {
-	return Problem{Severity: Warning, Message: "the deployment will be blocked after the merge, because this plan ran no driver and does not count as reviewed",
+	return Problem{Severity: Warning, Message: unreviewedMessage,
 		Fix: "for a full plan, push a commit of your own to a branch of this repository; or approve the blocked run after the merge"}
 }
+
+// IsUnreviewed reports whether p is the warning that Unreviewed returns.
+//
+// It compares the message, because nothing else identifies the warning in a saved plan. The plan of an untrusted pull request is written as
+// JSON by one job, possibly with an older release, and rendered by another (see export.ReadPlan). A Problem has no type in that format.
+func (p Problem) IsUnreviewed() bool { return p.Message == unreviewedMessage }
 
 // RefreshNote returns the suffix ", not refreshed" if the plan did not read the live infrastructure, and "" otherwise.
 func (u UnitResult) RefreshNote() string {

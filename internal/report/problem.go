@@ -30,7 +30,9 @@ func AllProblems(run Run) []Problem {
 	return all
 }
 
-// Problems splits an error into one Problem per document error, with its position, and one per other joined error.
+// Problems converts an error into Problems. Each error of an errors.Join becomes a Problem of its own, and a *document.Error keeps its
+// position. An error that adds text to its causes stays one Problem with its whole message, unless a cause has a position. The causes are
+// then returned without the added text, so that annotations can point at the file.
 func Problems(err error) []Problem {
 	var inner []Problem
 	switch e := err.(type) { //nolint:errorlint // it walks the chain itself, link by link

@@ -29,7 +29,8 @@ type UnitResult struct {
 	State      State
 	// Stuck marks a waiting Unit that needs an operator, because of an abandoned lease or unsaved state.
 	Stuck bool
-	// Restamped marks an unchanged Unit whose last result was recorded for an equivalent new document.
+	// Restamped marks a Unit that did not run because its new desired document is equivalent to the deployed one. Its last result was
+	// recorded again for the new document.
 	Restamped bool
 	// Deferred reports that the driver succeeded but postponed part of its work, so the Unit stays ready.
 	Deferred bool
@@ -46,7 +47,8 @@ type UnitResult struct {
 	Warnings []string
 	// Err is the whole error text of a failed Unit.
 	Err string
-	// Blocked reports that a failed Unit was stopped by the review of its plan. Approval is the code that lifted such a block.
+	// Blocked reports that a failed Unit was stopped by the review of its plan. Approval is the code with which an operator let the Unit
+	// run despite that review.
 	Blocked  bool
 	Approval string
 	// Approver is the user who gave the Approval. NeededApproval is the code that would unblock the Unit, if there is one.

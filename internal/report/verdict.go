@@ -38,7 +38,7 @@ func NoOp(run Run) (string, bool) {
 	return fmt.Sprintf("%s: nothing to publish; %s", run.Environment, n.Left()), true
 }
 
-// Standings groups the remaining Units by their state after a run.
+// Standings groups the Units that still exist after a run by their state. The lists hold their names.
 type Standings struct {
 	Settled       int // clean, or complete without a driver
 	Ready, Waits  []string

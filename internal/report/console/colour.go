@@ -22,7 +22,7 @@ func Colour(getenv func(string) string, isTerminal, isRegularFile bool) bool {
 	return true
 }
 
-// A role determines the colour of a span (docs/spec/inspection.md, section 8).
+// A role is the meaning of a piece of text, such as a name or a warning. It determines the colour (docs/spec/inspection.md, section 8).
 type role int
 
 const (
@@ -68,7 +68,8 @@ func (r role) paint(s string) string {
 // PaintEntity colours the name of a Unit, a ref or an artifact.
 func PaintEntity(name string) string { return entity.paint(name) }
 
-// wordRole is the role of a status word; message is the rest of its line.
+// wordRole returns the role of the status word that begins a line. message is the rest of the line. It matters for RESULT, APPLY and
+// PLAN, whose colour follows the outcome: "APPLY FAILED: db" is red.
 func wordRole(word, message string) role {
 	switch word {
 	case "RESULT", "APPLY", "PLAN":

@@ -9,7 +9,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
-// remedies lists the remedies in the order of the NEXT line.
+// remedies has the words for each reason why Units wait, in the order in which the NEXT line lists them. %s stands for the Units' names.
 var remedies = []struct {
 	remedy report.Remedy
 	words  string

@@ -11,22 +11,22 @@ import (
 // shellLoop matches the semicolons of a for loop in a suggested command.
 var shellLoop = regexp.MustCompile(`^; (do gitopsctr|done)\b`)
 
-// remedyBelow puts each clause of a message on its own line. Errors are written as "problem; remedy", which suits JSON,
-// annotations and wrapping; logs show the remedy below the problem.
+// remedyBelow replaces each "; " in a message with a line break. Errors are written as "problem; remedy", which suits JSON, annotations
+// and wrapped errors, but a log is easier to read with the remedy below the problem.
 //
-// Only the first line is split, because later lines are tool output. Quoted and parenthesized text is kept whole.
-// Redact the message first: a secret is not recognized once it is split.
+// Only the first line is split, because later lines are tool output. Quoted and parenthesized text is kept whole. Redact the message
+// first: a secret is not recognized once it is split.
 func remedyBelow(message string) string {
 	out := []byte{}
-	var quote byte
-	depth := 0
+	var quote byte // the character that opened the current quotation, or 0
+	depth := 0     // the number of open parentheses
 	for i := 0; i < len(message); i++ {
 		c := message[i]
 		switch {
 		case c == '\n':
 			return string(out) + message[i:]
 		case quote == '"' && (strings.HasPrefix(message[i:], `\"`) || strings.HasPrefix(message[i:], `\\`)):
-			out = append(out, c)
+			out = append(out, c) // copy both characters, so that an escaped quote does not end the quotation
 			i++
 			c = message[i]
 		case quote != 0:

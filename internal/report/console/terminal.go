@@ -10,16 +10,21 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report/sanitize"
 )
 
-// Terminal writes events as aligned lines (docs/spec/inspection.md, section 8). Tool output is prefixed with "|", and with
-// the Unit's name where that is ambiguous.
+// Terminal is the report.Sink of the command line. A Transcript turns each event into lines, and the Terminal decides whether, when and
+// to which stream they are written (docs/spec/inspection.md, section 8).
+//
+// A Unit's tool output is handled in one of two ways. By default it is written as it arrives, prefixed with "|", and with the Unit's name
+// where that is ambiguous. With Brief, Watch or ReportTo it is buffered until the Unit ends, and written only if the Unit failed or
+// Verbose is set.
 type Terminal struct {
 	// Quiet omits everything but results, warnings and errors.
 	Quiet bool
 	// Verbose adds branches and commits, and the tool output of plans and drift checks.
 	Verbose bool
-	// Confirmed means that no prompt follows a preview, so Quiet omits that too.
+	// Confirmed is set if the user will not be asked to confirm a preview. Quiet then omits the preview too.
 	Confirmed bool
-	// ThenConverges omits the result of a publication, because the result of its converge follows.
+	// ThenConverges is set if the command converges after it has published. The result of the publication is then omitted, because the
+	// result of the converge follows.
 	ThenConverges bool
 	// Brief writes one line for each successful Unit and tool output only for a failed one, as with a live view.
 	Brief bool
@@ -51,10 +56,11 @@ func (s stream) paint(r role, text string) string {
 
 // activity is the state of a running Unit.
 type activity struct {
-	shownRecently, shown bool     // whether output was shown since the last heartbeat, and whether any was shown
-	opening              []Line   // heading lines that are not yet written
-	buffered             []string // tool output that is not yet written
-	last                 []string // the tail of the tool output, trimmed
+	shownRecently bool     // a line was written since the last heartbeat, so the next heartbeat is not needed
+	shown         bool     // some of the tool output was written
+	opening       []Line   // heading lines that are not yet written
+	buffered      []string // tool output that is not yet written
+	last          []string // the last lines of the tool output, trimmed, which an error need not repeat
 }
 
 // maxBuffered limits the lines of tool output that are kept for a failure.
@@ -140,7 +146,8 @@ func isStatus(event report.Event) bool {
 	return ok && started.Operation == "status"
 }
 
-// finished writes a Unit's buffered output and its result.
+// finished writes the result of a Unit. Before it come the Unit's heading and tool output if they were buffered and are needed, or its
+// plan.
 func (t *Terminal) finished(e report.UnitFinished) {
 	a := t.running[e.Result.Unit]
 	delete(t.running, e.Result.Unit)
@@ -152,16 +159,13 @@ func (t *Terminal) finished(e report.UnitFinished) {
 	to := t.to(e)
 	isPlan := t.reports || (t.buffers() && e.Result.Outcome == report.Planned)
 	showsOutput := failed || t.Verbose
-	if t.buffers() && !isPlan && !showsOutput {
-		t.leaveSection() // its result is its only line
+	onlyResult := t.buffers() && !isPlan && !showsOutput
+	if onlyResult {
+		t.leaveSection() // the Unit gets no heading, so its result belongs below the heading of the run
 	} else if a != nil {
 		t.lines(to, a.opening)
 		if showsOutput {
-			for _, line := range a.buffered {
-				a.shown = true
-				t.printed.toolLine(e.Result.Unit, line)
-				t.write(to, "    | "+line+"\n")
-			}
+			t.writeBuffered(to, e.Result.Unit, a)
 		}
 		if a.shown { // do not repeat the tool output
 			e.Result.Err = withoutOutput(e.Result.Err, a.last)
@@ -173,6 +177,15 @@ func (t *Terminal) finished(e report.UnitFinished) {
 	t.lines(to, t.transcript.Lines(e))
 	t.warn(nil, e.Result)
 	t.lastUnit = ""
+}
+
+// writeBuffered writes the tool output that was kept while a Unit ran.
+func (t *Terminal) writeBuffered(to stream, unit string, a *activity) {
+	for _, line := range a.buffered {
+		a.shown = true
+		t.printed.toolLine(unit, line)
+		t.write(to, "    | "+line+"\n")
+	}
 }
 
 // withoutOutput removes the tool output from a failure, keeping its cause and remedy.

@@ -20,7 +20,7 @@ func (t *Terminal) writeEvent(event report.Event, lines []Line) {
 	switch e := event.(type) {
 	case report.RunStarted:
 		if !t.Verbose && !t.reports && e.Operation != "status" {
-			t.runHeading = lines
+			t.runHeading = lines // the heading is written only when a line follows it
 			t.section = noSection
 			return
 		}
@@ -41,7 +41,7 @@ func (t *Terminal) writeEvent(event report.Event, lines []Line) {
 	t.lines(t.to(event), lines)
 }
 
-// leaveSection makes the next line appear below the heading of the run.
+// leaveSection ends the section of a preview, a Unit or a result, so that the heading of the run is written again before the next line.
 func (t *Terminal) leaveSection() {
 	if t.section == otherSection {
 		t.section = noSection

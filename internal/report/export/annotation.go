@@ -38,12 +38,13 @@ func Annotations(run report.Run) []Annotation {
 		i := levelIndex(r.Level)
 		byLevel[i] = append(byLevel[i], r)
 	}
-	hasProblem := map[string]bool{}
-	for i, p := range report.AllProblems(run) {
-		if i < len(run.Problems) { // a tool's warning does not replace the Unit's outcome
-			hasProblem[string(p.Severity)+" "+p.Unit] = true
-		}
+	for _, p := range report.AllProblems(run) {
 		add(remarkOf(run, p))
+	}
+	// Only the run's own Problems count here. The warnings of a Unit's tool do not replace the annotation of its outcome.
+	hasProblem := map[string]bool{}
+	for _, p := range run.Problems {
+		hasProblem[string(p.Severity)+" "+p.Unit] = true
 	}
 	for _, u := range run.Units {
 		r, ok := unitRemark(run, u)
@@ -71,6 +72,7 @@ type remark struct {
 	unit string
 }
 
+// remarkOf returns the annotation for a problem. The message omits the Unit, file and line, which the title and the position show.
 func remarkOf(run report.Run, p report.Problem) remark {
 	subject := cmp.Or(p.Unit, run.Environment, "gitopsctr")
 	title := map[report.Severity]string{report.Error: "Error in ", report.Warning: "Warning for "}[p.Severity]
@@ -93,7 +95,7 @@ func unitRemark(run report.Run, u report.UnitResult) (remark, bool) {
 		return remark{annotation(report.Warning, in+" has drifted", cmp.Or(u.Reason, u.Changes.String()), u.Position), u.Unit}, true
 	case report.Waiting:
 		if u.Teardown() {
-			break
+			break // it gets the warning about its deletion below
 		}
 		level := report.Notice // no action is needed
 		if u.Stuck {
@@ -207,8 +209,8 @@ func clip(s string, limit int) string {
 		return s
 	}
 	const mark = "…"
-	n := 0
-	cut := -1
+	n := 0    // the code units so far
+	cut := -1 // the offset of the first character that leaves no room for the mark
 	for i, r := range s {
 		if cut < 0 && n+utf16.RuneLen(r) > limit-1 {
 			cut = i

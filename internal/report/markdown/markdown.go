@@ -4,8 +4,6 @@ package markdown
 
 import (
 	"fmt"
-	"net/url"
-	"regexp"
 	"strings"
 	"unicode/utf8"
 
@@ -49,7 +47,7 @@ func link(text, address string) string {
 	return "[" + text + "](" + address + ")"
 }
 
-// shorten truncates the middle of s to fit limit bytes.
+// shorten cuts out the middle of s to fit limit bytes. A third of the remaining text is from the start, and the rest from the end.
 func shorten(s string, limit int) string {
 	const cut = "\n… left out …\n"
 	if len(s) <= limit {
@@ -69,7 +67,7 @@ func shorten(s string, limit int) string {
 	return s[:head] + cut + s[tail:]
 }
 
-// shortenLines is like shorten, but removes whole lines if it can.
+// shortenLines is like shorten, but removes whole lines and says how many. It falls back to shorten if no whole line fits at one end.
 func shortenLines(s string, limit int) string {
 	const room = 60 // reserved for the line that counts the omitted lines
 	if len(s) <= limit {
@@ -78,8 +76,8 @@ func shortenLines(s string, limit int) string {
 	if limit <= room {
 		return shorten(s, limit)
 	}
-	head := strings.LastIndexByte(s[:(limit-room)/3], '\n') + 1
-	from := len(s) - (limit - room) + (limit-room)/3
+	head := strings.LastIndexByte(s[:(limit-room)/3], '\n') + 1 // the end of the first lines that are kept
+	from := len(s) - (limit - room) + (limit-room)/3            // the last lines may start here at the earliest
 	next := strings.IndexByte(s[from:], '\n') + 1
 	if head == 0 || next == 0 || from+next == len(s) {
 		return shorten(s, limit)
@@ -88,60 +86,8 @@ func shortenLines(s string, limit int) string {
 	return fmt.Sprintf("%s… %s left out …\n%s", s[:head], wording.Count(strings.Count(s[head:tail], "\n"), "line"), s[tail:])
 }
 
-// A site builds the URLs of a repository's pages. The zero site returns "".
-type site struct{ base string }
-
-// newSite returns the site of a repository ("owner/name"), or the zero site if the server or the repository is invalid.
-func newSite(server, repository string) site {
-	u, err := url.Parse(server)
-	if err != nil {
-		return site{} // links are optional
-	}
-	isHTTP := u.Scheme == "https" || u.Scheme == "http"
-	usable := isHTTP && u.Host != "" && u.User == nil
-	owner, name, ok := strings.Cut(repository, "/")
-	if !ok || !usable {
-		return site{}
-	}
-	base := u.Scheme + "://" + u.Host + strings.TrimRight(u.EscapedPath(), "/")
-	return site{base + "/" + url.PathEscape(owner) + "/" + url.PathEscape(name)}
-}
-
-// blob returns the URL of a file at a commit, or "" if it cannot be linked.
-func (s site) blob(rev, path string) string {
-	if s.base == "" || path == "" || !commitID.MatchString(rev) {
-		return ""
-	}
-	segments := strings.Split(path, "/")
-	for i := range segments {
-		segments[i] = url.PathEscape(segments[i])
-	}
-	return s.base + "/blob/" + rev + "/" + strings.Join(segments, "/")
-}
-
-// commitID matches the revisions that may be linked. Others are unpublished, or untrusted text.
-var commitID = regexp.MustCompile(`^([0-9a-f]{40}|[0-9a-f]{64})$`)
-
-func (s site) commit(rev string) string {
-	if s.base == "" || !commitID.MatchString(rev) {
-		return ""
-	}
-	return s.base + "/commit/" + rev
-}
-
 // CodeBlock renders preformatted text, such as a table.
 func CodeBlock(text string) string { return fenced(text, "text") }
-
-var workflowRunPath = regexp.MustCompile(`^/actions/runs/\d+(/attempts/\d+)?$`)
-
-// workflowRun returns address if it is a workflow run of this repository, and "" otherwise. The address is untrusted,
-// because it was read from a branch.
-func (s site) workflowRun(address string) string {
-	if path, ok := strings.CutPrefix(address, s.base); ok && s.base != "" && workflowRunPath.MatchString(path) {
-		return address
-	}
-	return ""
-}
 
 // codeSpan renders untrusted text as inline code, in which forges neither link nor notify.
 func codeSpan(s string) string {

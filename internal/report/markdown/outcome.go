@@ -23,10 +23,11 @@ func OutcomeHeadline(run report.Run) string {
 	others := run
 	others.Units = slices.DeleteFunc(slices.Clone(run.Units), func(u report.UnitResult) bool { return u.Blocked })
 	text := report.Tally(others)
-	if n := len(run.Units) - len(others.Units); n > 0 && len(others.Units) > 0 {
-		text = fmt.Sprintf("%d blocked, %s", n, text)
-	} else if n > 0 {
-		text = fmt.Sprintf("%d blocked", n)
+	blocked := len(run.Units) - len(others.Units) // counted apart, because Tally would call them failed
+	if blocked > 0 && len(others.Units) > 0 {
+		text = fmt.Sprintf("%d blocked, %s", blocked, text)
+	} else if blocked > 0 {
+		text = fmt.Sprintf("%d blocked", blocked)
 	}
 	if run.Result == report.RunFailed && len(run.Units) == 0 {
 		text = "the converge failed"
@@ -41,8 +42,8 @@ func OutcomePage(run report.Run, o CommentOptions) string {
 	results := slices.Clone(run.Units)
 	slices.SortStableFunc(results, func(a, b report.UnitResult) int { return cmp.Compare(rowRank(a), rowRank(b)) })
 	head := "### Deployment to " + codeSpan(shorten(run.Environment, 100)) + "\n\n" + OutcomeHeadline(run) + "\n"
-	// The "Why" column is shown only if a Unit needs it, so that the table fits a phone. The plan already explains deployed Units.
-	reasons := slices.ContainsFunc(results, func(u report.UnitResult) bool { return !isUnchanged(u) && (!deployed(u) || u.State == report.Wait) })
+	// The "Why" column is shown only if a Unit needs it, so that the table fits a phone.
+	reasons := slices.ContainsFunc(results, func(u report.UnitResult) bool { return !isUnchanged(u) && !isComplete(u) })
 	rows := section{name: "row", open: "\n| Unit | Outcome | Changes |\n| --- | --- | --- |\n"}
 	if reasons {
 		rows.open = "\n| Unit | Outcome | Changes | Why |\n| --- | --- | --- | --- |\n"
@@ -74,6 +75,10 @@ var pastTense = strings.NewReplacer(" to create", " created", " to update", " up
 func deployed(u report.UnitResult) bool {
 	return u.Outcome == report.Applied || u.Outcome == report.Destroyed
 }
+
+// isComplete reports whether the run deployed the Unit and the Unit waits for nothing further. Its row needs no reason, because the plan in
+// the pull request has already said why it changes.
+func isComplete(u report.UnitResult) bool { return deployed(u) && u.State != report.Wait }
 
 func outcomeWord(u report.UnitResult) string {
 	if u.Blocked {
@@ -114,7 +119,7 @@ func outcomeRow(u report.UnitResult, reasons bool) string {
 	}
 	cells := []string{cellCode(shorten(u.Unit, 300)), state, changes}
 	switch {
-	case reasons && deployed(u) && u.State != report.Wait: // otherwise the reason explains the wait
+	case reasons && isComplete(u):
 		cells = append(cells, "")
 	case reasons:
 		cells = append(cells, strings.TrimPrefix(why(u), "blocked: "))
@@ -159,7 +164,8 @@ func outcomeSteps(run report.Run) section {
 	}
 	switch run.Result {
 	case report.RunFailed:
-		if approvable == 0 || approvable < len(report.Named(run, report.Failed)) {
+		approvalIsEnough := approvable > 0 && approvable >= len(report.Named(run, report.Failed))
+		if !approvalIsEnough {
 			add("Fix the errors in a new pull request, or run the job again if they were transient. Deployed units are not repeated.")
 		}
 	case report.RunHeld:

@@ -25,18 +25,19 @@ func (p planPage) details(results []report.UnitResult) section {
 			detailed++
 		}
 	}
-	share := max(1500, p.limit*3/5/max(1, detailed))
+	share := max(1500, p.limit*3/5/max(1, detailed)) // the Units share three fifths of the page
 	room := expandedLines
 	for _, u := range results {
-		if body := p.unitDetails(u, share); planRank(u) != rankUnchanged && body != "\n" {
-			head := codeHTML(u.Unit) + ": " + detailTitle(u)
-			text := folded(head, body)
-			if lines := strings.Count(body, "\n"); lines <= min(shortPlan, room) {
-				room -= lines
-				text = strings.Replace(text, "<details>", "<details open>", 1)
-			}
-			d.parts = append(d.parts, part{text, detailRank(u)})
+		body := p.unitDetails(u, share)
+		if planRank(u) == rankUnchanged || body == "\n" {
+			continue
 		}
+		text := folded(codeHTML(u.Unit)+": "+detailTitle(u), body)
+		if lines := strings.Count(body, "\n"); lines <= min(shortPlan, room) {
+			room -= lines
+			text = strings.Replace(text, "<details>", "<details open>", 1)
+		}
+		d.parts = append(d.parts, part{text, detailRank(u)})
 	}
 	return d
 }
@@ -46,7 +47,8 @@ func codeHTML(name string) string {
 	return "<code>" + html.EscapeString(sanitize.Line(shorten(name, 300))) + "</code>"
 }
 
-// detailRank ranks the details of failed and destructive Units above other Units' rows, and all other details last.
+// detailRank returns the rank of a Unit's details. Those of failed and destructive Units are as important as their rows. All other
+// details are among the first parts to be omitted.
 func detailRank(u report.UnitResult) int {
 	if rank := planRank(u); rank <= rankDestroyed {
 		return rank
@@ -73,7 +75,7 @@ func detailTitle(u report.UnitResult) string {
 	return text
 }
 
-// unitDetails returns the details of one Unit in about share bytes.
+// unitDetails returns the details of one Unit in about share bytes. Without any, it returns only a line break.
 func (p planPage) unitDetails(u report.UnitResult, share int) string {
 	var b strings.Builder
 	stack, _, inStack := strings.Cut(u.Unit, "/")
@@ -99,7 +101,8 @@ func (p planPage) unitDetails(u report.UnitResult, share int) string {
 	return strings.TrimRight(b.String(), "\n") + "\n"
 }
 
-// needsDocument reports whether only the diff of the desired document can explain the change of a Unit without plan text.
+// needsDocument reports whether to show the diff of the desired document in place of a plan. The diff is not shown if it would explain
+// nothing: for a failure, a plan without resource changes, a final deletion, or a change of digests only.
 func needsDocument(u report.UnitResult) bool {
 	f := u.Forecast
 	if f == nil || u.Outcome == report.Failed || keepsResources(u) {

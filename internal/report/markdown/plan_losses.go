@@ -12,8 +12,9 @@ import (
 // maxLostResources limits the addresses that the warning lists for one Unit. Its details have more.
 const maxLostResources = 20
 
-// losses returns the warning about destroyed, replaced and forgotten resources. It belongs to the head of the page, which is
-// never omitted. Units and addresses each get a tenth of the page, so that one large Unit cannot hide another.
+// losses returns the warning about destroyed, replaced and forgotten resources. It belongs to the head of the page, which is never
+// omitted. The lines that name Units may take a tenth of the page, and the lines with resource addresses another tenth. The budgets are
+// separate so that the addresses of one large Unit cannot push out the name of another.
 func (p planPage) losses(results []report.UnitResult) string {
 	results = slices.DeleteFunc(slices.Clone(results), func(u report.UnitResult) bool { return !losesResources(u) })
 	if len(results) == 0 {

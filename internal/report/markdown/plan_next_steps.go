@@ -31,7 +31,7 @@ func (p planPage) nextSteps() section {
 	if count.Teardown > 0 {
 		add("The next converge destroys units that are marked for deletion." + teardownNote)
 	}
-	blocked := slices.ContainsFunc(run.Problems, func(p report.Problem) bool { return p.Message == report.Unreviewed().Message })
+	blocked := slices.ContainsFunc(run.Problems, report.Problem.IsUnreviewed)
 	mergeDeploys := count.Failed == 0 && !blocked && !p.withoutMerge
 	toDeploy := count.Change - count.Teardown + count.May + count.Run + count.Unplanned
 	if toDeploy > 0 && mergeDeploys {

@@ -10,8 +10,11 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
-// arrange sorts a plan's Units by the length of the chain of changes that leads to each, so that the edited ones come first.
-// It separates the consumers that change no resource.
+// arrange sorts a plan's Units so that causes come before their effects. The depth of a Unit is the length of the longest chain of
+// changing producers that leads to it, so the Units that the user edited have depth 0 and come first.
+//
+// consumers are the Units that follow a changing producer but change no resource themselves. The page collapses them into one line.
+// listed are all other Units.
 func arrange(units []report.UnitResult) (listed, consumers []report.UnitResult) {
 	var changing graph.Graph
 	for _, u := range units {
@@ -25,9 +28,10 @@ func arrange(units []report.UnitResult) (listed, consumers []report.UnitResult) 
 			depth[name] = max(depth[name], depth[producer]+1)
 		}
 	}
-	for _, u := range slices.SortedStableFunc(slices.Values(units), func(a, b report.UnitResult) int {
+	sorted := slices.SortedStableFunc(slices.Values(units), func(a, b report.UnitResult) int {
 		return cmp.Or(cmp.Compare(depth[a.Unit], depth[b.Unit]), cmp.Compare(planRank(a), planRank(b)))
-	}) {
+	})
+	for _, u := range sorted {
 		if depth[u.Unit] > 0 && keepsResources(u) {
 			consumers = append(consumers, u)
 		} else {
@@ -37,7 +41,7 @@ func arrange(units []report.UnitResult) (listed, consumers []report.UnitResult) 
 	return listed, consumers
 }
 
-// keepsResources reports whether a Unit was planned, and its plan changes outputs at most.
+// keepsResources reports whether a Unit has a plan that changes no resource. The plan may still change outputs.
 func keepsResources(u report.UnitResult) bool {
 	hasPlan := u.Outcome == report.Planned && !u.Unplanned() && u.Err == ""
 	return hasPlan && !u.Changes.ChangesResources() && !u.Teardown()
@@ -46,7 +50,8 @@ func keepsResources(u report.UnitResult) bool {
 // namedConsumers limits the names in the line of folded consumers.
 const namedConsumers = 8
 
-// consumers folds Units into one line. It expands to their output changes, because a review covers those too.
+// consumers returns the collapsed section for the consumers that arrange has set apart. It contains their output changes, because the
+// review of the plan approves those too.
 func (p planPage) consumers(units []report.UnitResult) section {
 	s := section{name: "consumer", close: "</details>\n"}
 	var names []string

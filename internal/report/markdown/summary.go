@@ -34,20 +34,6 @@ const (
 	foldedUnits = 5 // more unchanged Units than this are folded
 )
 
-// The ranks of parts, most important first. A page that is too large omits the last ones first.
-const (
-	rankFailed = iota
-	rankDestroyed
-	rankProblem
-	rankAttention
-	rankFailure
-	rankWaiting
-	rankRefs
-	rankUnchanged
-	rankPlan
-	rankGraph
-)
-
 // Summary renders a run as a job summary within the size limit. Failures and destructive changes are omitted last.
 func Summary(run report.Run, o SummaryOptions) string {
 	limit := cmp.Or(o.Limit, SummaryLimit)
@@ -100,7 +86,7 @@ func isUnchanged(u report.UnitResult) bool {
 
 const tableHead = "| Unit | State | Action | Changes | Duration | Receipt |\n| --- | --- | --- | --- | --- | --- |\n"
 
-// table lists the Units, those that need attention first; many unchanged ones are left to the folded table.
+// table lists the Units, those that need attention first. If many Units are unchanged, those go into a separate, collapsed table.
 func (s summary) table() section {
 	t := section{name: "row", open: "\n" + tableHead}
 	results := slices.Clone(s.run.Units)

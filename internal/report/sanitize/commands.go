@@ -8,9 +8,11 @@ import (
 	"unicode/utf8"
 )
 
-// A Writer escapes workflow commands by inserting a space: "::name::" at the start of a line, and "##[name]" anywhere. It looks
-// past white space, escape sequences and invisible characters, because runners use culture-sensitive string matching. It is not
-// safe for concurrent use.
+// A Writer keeps untrusted text in a log from being executed as a workflow command. The Actions runner takes "::name::" at the start of a
+// line and "##[name]" anywhere for a command, so the Writer inserts a space: ": :name::" and "## [name]".
+//
+// The runner's culture-sensitive string matching skips invisible characters, so those do not hide a command from the Writer. Neither do
+// terminal escape sequences or leading white space. A Writer is not safe for concurrent use.
 type Writer struct {
 	w io.Writer
 	// bracket replaces "[" after "##".
@@ -24,13 +26,14 @@ type position struct {
 	inside bool // a visible character was read
 	colon  bool // the line so far is one colon
 	hashes int  // the number of "#" just read, at most 2
-	escape byte // the introducer of the current escape sequence, or 0
+	escape byte // ESC directly after an ESC, '[' inside a control sequence such as a colour, and otherwise 0
 }
 
 // NewWriter returns a Writer that writes to w.
 func NewWriter(w io.Writer) *Writer { return &Writer{w: w, bracket: " ["} }
 
-// JSON adapts a Writer to use JSON escapes, which preserve string values. Other writers are returned unchanged.
+// JSON returns a Writer for JSON output. It writes the bracket of "##[" as \u005b instead of inserting a space, so that string values do
+// not change. If w is not a *Writer, it is returned unchanged.
 func JSON(w io.Writer) io.Writer {
 	if e, ok := w.(*Writer); ok {
 		return &Writer{w: e.w, bracket: `\u005b`}
@@ -81,7 +84,7 @@ func (p *position) consume(r rune, bracket, text string) string {
 		}
 		return text
 	case p.escape == '[':
-		if r >= 0x40 && r <= 0x7e {
+		if r >= 0x40 && r <= 0x7e { // the final byte of the sequence
 			p.escape = 0
 		}
 		return text

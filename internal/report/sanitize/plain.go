@@ -62,7 +62,7 @@ func withoutEscapes(line string) string {
 			line = afterControlSequence(after[1:])
 		case ']', 'P', 'X', '^', '_':
 			line = afterControlString(after[1:])
-		default:
+		default: // a short sequence: any intermediate bytes, then one final byte
 			if line = strings.TrimLeft(after, " !\"#$%&'()*+,-./"); line != "" && line[0] >= 0x30 && line[0] <= 0x7e {
 				line = line[1:]
 			}
