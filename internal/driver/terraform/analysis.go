@@ -13,7 +13,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 )
 
-// An analyzer reads a Unit's document and root module without running the tool.
+// An analyzer reads a Unit's spec and its root module, without running Terraform or OpenTofu. It builds the driver.Analysis, which
+// tells the controller before any run whether the spec fits the module, which state the Unit uses, and which files it depends on.
 type analyzer struct {
 	driver  *Driver
 	subject driver.Subject
@@ -50,7 +51,8 @@ func (a *analyzer) module(dir string) *config.Module {
 	return a.driver.modules.Module(a.subject.Tree, dir, a.tofu)
 }
 
-// checkModule compares the spec with the root module and locates the state.
+// checkModule adds to out the errors that a comparison of the spec with the root module reveals. If it can predict which state the Unit
+// uses, it also sets out.Claim, with which the controller detects two Units that share a state.
 func (a *analyzer) checkModule(out *driver.Analysis) {
 	unit := a.spec.Terraform
 	module := a.module(a.dir)
@@ -80,8 +82,8 @@ func (a *analyzer) checkModule(out *driver.Analysis) {
 	}
 }
 
-// declaresString reports whether the root module declares the type string for the variable, or the part of it, at a pointer into the
-// spec.
+// declaresString reports whether the root module expects a string at a pointer into the spec. For example, it returns true for
+// /terraform/variables/tags/owner if the variable tags has the type map(string).
 func (a *analyzer) declaresString(pointer string) bool {
 	keys, err := document.ParsePointer(pointer)
 	if err != nil {
@@ -122,8 +124,9 @@ func undeclared(module *config.Module, unit settings, dir string) (errs []*drive
 	return errs
 }
 
-// mismatch describes the value that a type expects, or returns "" if Terraform may accept this one. Terraform converts between
-// scalars, and the elements of collections are not checked.
+// mismatch checks a value against the type of a variable. If Terraform would certainly reject the value, it returns the expected kind
+// of value, such as "a number". Otherwise it returns "". It allows the conversions between scalars that Terraform makes, and does not
+// check the elements of collections.
 func mismatch(typeName string, value *document.Node) string {
 	if value.IsNull() || (value.Kind == document.Map && isReference(value)) {
 		return ""
@@ -158,7 +161,7 @@ func mismatch(typeName string, value *document.Node) string {
 	return ""
 }
 
-// isReference reports whether a mapping is an unresolved reference.
+// isReference reports whether a mapping is a reference that is not resolved yet, such as {fromReceipt: …}.
 func isReference(n *document.Node) bool {
 	return len(n.Fields()) == 1 && strings.HasPrefix(n.Fields()[0].Key, "from")
 }

@@ -13,7 +13,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/plans"
 )
 
-// execute checks, reviews and applies an inspected plan. Every Reconcile and Destroy calls it, and changes nothing before that.
+// execute checks a plan, submits it for review and applies it. It is the step in which Reconcile and Destroy change the infrastructure.
+// It skips the apply if that would change neither the infrastructure nor the state.
 func (s *session) execute(ctx context.Context, p *plans.Plan) error {
 	if err := s.checkStateExists(ctx, p); err != nil {
 		return err
@@ -35,9 +36,11 @@ func (s *session) execute(ctx context.Context, p *plans.Plan) error {
 		args = append(args, s.planner.planFlags(planMode{destroy: p.Destroy})...)
 	}
 	progress := &progress{unit: s.unit}
-	// An empty plan only stores the refreshed state. Its apply prints the outputs, whose secrets are not all known.
+	// A plan with the origin FromState is empty, so its apply only stores the refreshed state. That apply is not logged: it prints
+	// the outputs, and without the JSON plan not all of their secrets are known to the masker.
 	st := step{name: "apply", args: args, effects: true, progress: progress, quiet: p.Origin == plans.FromState}
-	if p.Destroy && (!p.Saved || s.cli.module.Ephemeral) { // the apply needs the variables again
+	if p.Destroy && (!p.Saved || s.cli.module.Ephemeral) {
+		// This apply needs the variables again, so it gets all of TF_CLI_ARGS_destroy, including any -var flags.
 		extra, _ := driver.Lookup(s.cli.env, "TF_CLI_ARGS_destroy")
 		st.env = []string{"TF_CLI_ARGS_apply=" + extra}
 	}
@@ -59,17 +62,25 @@ func (s *session) changesUnrecordedOutputs(p *plans.Plan) bool {
 	if slices.ContainsFunc(p.Changes.OutputNames, unrecorded) {
 		return true
 	}
+	if p.Saved {
+		return false
+	}
 	// Without a saved plan, the remote run plans again and may change any output.
-	return !p.Saved && (!s.cli.module.Complete || slices.ContainsFunc(s.cli.module.Outputs, func(o config.Output) bool { return unrecorded(o.Name) }))
+	module := s.cli.module
+	return !module.Complete || slices.ContainsFunc(module.Outputs, func(o config.Output) bool { return unrecorded(o.Name) })
 }
 
 var (
+	// applyOnlyFlag matches the flags of destroy that plan does not accept.
 	applyOnlyFlag = regexp.MustCompile(`(^|\s)--?(auto-approve|backup|state-out)(=\S*)?`)
+	// narrowingFlag matches the flags that restrict a plan to some resources or to a refresh.
 	narrowingFlag = regexp.MustCompile(`(^|\s)--?(refresh-only(=\S+)?|(target|exclude)(-file)?[= ]\S+)`)
+	// executionFlag matches the flags that the apply of a saved plan accepts.
 	executionFlag = regexp.MustCompile(`(^|\s)--?(parallelism|lock-timeout|lock|backup|state-out)[= ]\S+`)
 )
 
-// useDestroyArguments makes the plan and apply of a teardown obey TF_CLI_ARGS_destroy, as the destroy command does.
+// useDestroyArguments makes a teardown obey TF_CLI_ARGS_destroy. The driver runs plan -destroy and apply in place of destroy, so it
+// passes to each of the two commands the flags that it accepts.
 func (c *cli) useDestroyArguments() {
 	args, _ := driver.Lookup(c.env, "TF_CLI_ARGS_destroy")
 	c.env = append(c.env,
@@ -77,14 +88,15 @@ func (c *cli) useDestroyArguments() {
 		"TF_CLI_ARGS_apply="+strings.Join(executionFlag.FindAllString(args, -1), " "))
 }
 
-// cliArgs returns the words that the environment adds to a subcommand.
+// cliArgs returns the arguments that TF_CLI_ARGS and TF_CLI_ARGS_<command> add to a subcommand.
 func cliArgs(env []string, command string) []string {
 	specific, _ := driver.Lookup(env, "TF_CLI_ARGS_"+command)
 	common, _ := driver.Lookup(env, "TF_CLI_ARGS")
 	return strings.Fields(specific + " " + common)
 }
 
-// checkReplaced refuses a replacement that the plan does not contain. The tool silently ignores a misspelled address.
+// checkReplaced returns an error if the user asked to replace a resource that the plan neither replaces nor creates. The tool itself
+// silently ignores a misspelled address in -replace.
 func (s *session) checkReplaced(p *plans.Plan) error {
 	for _, address := range s.unit.Replace {
 		if !slices.ContainsFunc(slices.Concat(p.Listed["replace"], p.Listed["create"]),

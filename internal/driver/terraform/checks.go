@@ -22,13 +22,15 @@ const (
 	checkTimeout = 30 * time.Second
 )
 
-// A checker runs the HTTP checks of a Unit. It never shows bodies, query strings or sensitive URLs.
+// A checker runs the HTTP checks of a Unit after its apply. Its messages never include response bodies, query strings or the URL of a
+// sensitive output.
 type checker struct {
 	options *Options
 	log     func(line string)
 }
 
-// runChecks runs the checks in order. A check passes with the first status below 400, including redirects.
+// runChecks runs the checks in order, and stops at the first that fails. A check passes as soon as a response has a status below 400.
+// Redirects are not followed, and so count as a pass.
 func (ch *checker) runChecks(ctx context.Context, checks []check, outputs observed) error {
 	for i, c := range checks {
 		output := outputs[c.Output]
@@ -119,7 +121,7 @@ func checkURL(value *document.Node, path string) (*url.URL, error) {
 	return u, nil
 }
 
-// publicURL is the part of a URL that may be shown.
+// publicURL returns a URL without its credentials, query and fragment, for use in messages.
 func publicURL(u *url.URL) string {
 	return (&url.URL{Scheme: u.Scheme, Host: u.Host, Path: u.Path}).String()
 }

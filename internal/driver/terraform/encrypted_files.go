@@ -50,7 +50,7 @@ func decryptFiles(ctx context.Context, u driver.Unit, s spec, optionalVariables 
 			return p, err
 		}
 		p.files = append(p.files, file)
-		// Removing it first leaves the target of a link as it is.
+		// The file may be a symbolic link. Remove it first, so that the plaintext does not overwrite the link's target.
 		if err := errors.Join(root.Remove(file), root.WriteFile(file, plain, privateFile)); err != nil {
 			return p, err
 		}

@@ -13,7 +13,8 @@ import (
 
 var _ driver.ToolRunner = (*Driver)(nil)
 
-// RunTool runs a subcommand in the Unit's initialized module, with its backend, workspace and variables.
+// RunTool implements gitopsctr exec. It runs a subcommand, such as "state list", in the Unit's initialized module, with its backend,
+// workspace and variables. It returns the exit code of the subcommand.
 func (d *Driver) RunTool(ctx context.Context, u driver.Unit, in driver.Invocation) (int, error) {
 	if len(in.Args) == 0 || in.Args[0] == "" || strings.HasPrefix(in.Args[0], "-") {
 		return 0, &driver.Error{Op: "exec", Detail: "the arguments must start with a subcommand", Fix: `for example "state list"`}
@@ -45,13 +46,14 @@ func (s *session) runTool(ctx context.Context, in driver.Invocation) error {
 			return &driver.Error{Op: "exec", Err: err}
 		}
 	}
-	// Flags go after a nested subcommand and before positional arguments.
+	// Our flags go after a nested subcommand, such as the "list" of "state list", and before the user's other arguments. nested is
+	// the number of arguments that stay in front of them.
 	nested := 0
 	hasSubcommands := command == "state" || command == "providers"
 	if hasSubcommands && len(args) > 0 && !strings.HasPrefix(args[0], "-") {
 		nested = 1
 	}
-	// A redacted state would be corrupt when pushed back.
+	// The output of "state pull" is not redacted, because the user may push it back, which would corrupt the state.
 	in.RawStdout = command == "state" && nested == 1 && args[0] == "pull"
 	if !in.RawStdout && !in.Terminal && command != "force-unlock" {
 		s.cli.maskStateSecrets(ctx)

@@ -10,9 +10,11 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/plans"
 )
 
-// heldText withholds the output of a plan until its secrets are known. The tool can print a sensitive value where another
-// attribute repeats it, and only the JSON plan reveals that. Refresh progress is logged at once, up to the first line that
-// may hold a value.
+// A heldText withholds the output of terraform plan from the log until it can be redacted.
+//
+// The tool hides sensitive attributes, but prints the same value in clear text where another attribute repeats it. The driver learns
+// which values are sensitive only afterwards, from the JSON plan. A heldText therefore logs the refresh progress at once, but from the
+// first line that may contain a value, it writes everything to a private file. drain and release later redact and log that file.
 type heldText struct {
 	log  io.Writer
 	mask *driver.Masker
@@ -52,7 +54,7 @@ func (h *heldText) release() {
 	}
 }
 
-// drain redacts the withheld text, writes it line by line and forgets it.
+// drain redacts the withheld text and writes it line by line. It then deletes the file, so a second call writes nothing.
 func (h *heldText) drain(to io.Writer) error {
 	file, err := h.file, h.err
 	h.file, h.err = nil, nil
@@ -65,7 +67,7 @@ func (h *heldText) drain(to io.Writer) error {
 	return errors.Join(err, seekErr, copyErr, lines.Close(), file.Close(), os.Remove(h.path))
 }
 
-// withoutValues drops the lines that may hold a value.
+// withoutValues is a writer that drops the lines that may contain a value, and passes on all others.
 type withoutValues struct{ to io.Writer }
 
 func (w withoutValues) Write(line []byte) (int, error) {

@@ -14,7 +14,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
 )
 
-// externalInputs returns the Unit's configuration files, and the local modules and files outside its directory that it uses.
+// externalInputs returns the files and directories that affect the Unit's result although source.inputs may not cover them. These are
+// its var files, backend files and version file, and the local modules and files outside its directory that its code names. A change to
+// one of them makes the Unit run again (docs/spec/terraform-runs.md, "Inputs").
 func (a *analyzer) externalInputs() []driver.Part {
 	tree := a.subject.Tree
 	dir := a.dir
@@ -47,7 +49,8 @@ func (a *analyzer) externalInputs() []driver.Part {
 			if named.OfModule {
 				at = path.Join(module, named.Name)
 			}
-			// A parent directory of the Unit is only the prefix of a computed path. If it were an input, every commit would change the Unit.
+			// Of a computed path such as "../${var.name}", only the leading directory is known. If that directory contains the Unit,
+			// it is skipped: as an input, it would make unrelated commits change the Unit.
 			above := at == "." || !fs.ValidPath(at) || strings.HasPrefix(dir+"/", at+"/")
 			known := slices.ContainsFunc(parts, func(p driver.Part) bool { return p.Path == at || strings.HasPrefix(at, p.Path+"/") })
 			if _, exists := tree.Real(at); exists && !above && !known {
@@ -59,7 +62,8 @@ func (a *analyzer) externalInputs() []driver.Part {
 }
 
 // inputs returns the Unit's var files, backend files and version file. They count as inputs even if source.inputs leaves them out. dir
-// is source.path. A version file in the directory own is left out, because it is an input already.
+// is source.path. own is the directory that the tool runs for, which differs from dir only in a Terragrunt stack. A version file in own
+// is left out, because it is an input already.
 func (s settings) inputs(tree fs.FS, dir, own string) []driver.Part {
 	var parts []driver.Part
 	for _, name := range slices.Concat(s.VarFiles, s.BackendFiles) {
@@ -78,8 +82,9 @@ func (s settings) inputs(tree fs.FS, dir, own string) []driver.Part {
 	return parts
 }
 
-// files returns the files that the module reads. Their paths may depend on string variables, so it first collects those in Terraform's
-// order of precedence.
+// files returns the files that the module reads with functions such as file and fileset. Their paths may contain variables, so it first
+// collects the string values of the variables in Terraform's order of precedence: TF_VAR_ variables, then var files, then
+// terraform.variables.
 func (a *analyzer) files() driver.FileUsage {
 	values := map[string]string{}
 	unit := a.spec.Terraform

@@ -21,9 +21,12 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/plans"
 )
 
-// An observer reads the outputs that a Receipt records, and refuses those that it must not record.
+// An observer reads the outputs that the Unit lists in terraform.observeOutputs. These "observed" outputs are committed to Git in the
+// Unit's Receipt, where other Units read them. The observer therefore refuses an output that has no value, and a sensitive one unless
+// the source allows it (see optIn).
 type observer struct {
-	cli   *cli
+	cli *cli
+	// names are the observed outputs.
 	names []string
 	// allowed names the sensitive outputs that may be observed.
 	allowed []string
@@ -137,7 +140,9 @@ func (ob *observer) outputs(ctx context.Context) (observed, error) {
 	err := ob.cli.runJSON(ctx, ob.cli.jsonStep("output"), func(stream *jsonstream.Reader) error {
 		return stream.Object("the outputs", func(name string) error {
 			output := observedOutput{sensitive: true}
-			values := hidden // a copy, which is kept only if the output is sensitive
+			// The field "value" may come before the field "sensitive". The strings are therefore added to a copy of hidden, which
+			// replaces hidden only if the output turns out to be sensitive.
+			values := hidden
 			err := stream.Object("the output "+name, func(key string) (err error) {
 				switch {
 				case key == "sensitive":
@@ -167,7 +172,8 @@ func (ob *observer) outputs(ctx context.Context) (observed, error) {
 	return ob.selectObserved(found)
 }
 
-// currentOutputs returns the observed outputs once the infrastructure matches p.
+// currentOutputs returns the observed outputs after p was applied, or after it turned out to need no apply. It takes them from the plan
+// if that has all their values, which saves a run of the tool, and otherwise reads them from the state.
 func (ob *observer) currentOutputs(ctx context.Context, p *plans.Plan) (observed, error) {
 	if p.KnowsOutputs(ob.names) {
 		found := observed{}
@@ -182,8 +188,8 @@ func (ob *observer) currentOutputs(ctx context.Context, p *plans.Plan) (observed
 	return ob.outputsAfterEffect(ctx)
 }
 
-// plannedOutputs returns the planned values of the observed outputs, with placeholders for unknown ones. A sensitive value also
-// becomes a placeholder, unless the last Receipt already records it.
+// plannedOutputs returns the values that the observed outputs will have after the apply, for the plans of the Units that read them.
+// Unknown values become placeholders. So does a sensitive value, unless the last Receipt has already recorded that same value.
 func (ob *observer) plannedOutputs(ctx context.Context, p *plans.Plan) *document.Node {
 	ob.addUnchangedOutputs(ctx, p)
 	outputs := document.NewMap()

@@ -9,7 +9,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
 )
 
-// Programs implements driver.ProgramLister. A Unit that names no tool gets OpenTofu, as in the container image.
+// Programs implements driver.ProgramLister. It returns the tool that the Unit needs in PATH, or none if the Unit pins a version, which
+// the driver can download. A Unit that names no tool gets OpenTofu, as in the container image.
 func (d *Driver) Programs(s driver.Subject) driver.Programs {
 	spec := document.As[spec](s.Spec)
 	p, _ := d.tools.Requested(spec.Terraform.toolRequest(), s.Tree, path.Clean(spec.Source.Path)) // the driver reports an invalid pin when it runs

@@ -28,9 +28,11 @@ func (d *Driver) ReadOutputs(ctx context.Context, u driver.Unit) (*document.Node
 	return operate(ctx, d, u, operation{[]string{"output"}, inspecting}, (*session).readOutputs)
 }
 
-// checkStateSelectors returns an error if this job cannot read a secret that selects the Unit's state. The tool would use the job's
-// own variable of that name, or the default, and could read another state with the same outputs. Missing credentials need no check,
-// because they make the tool fail.
+// checkStateSelectors returns an error if the Unit takes a variable that selects its state, such as TF_WORKSPACE, from a secret that
+// this job cannot read.
+//
+// The tool would then use the job's own variable of that name, or the default, and could silently return the outputs of another state.
+// Missing credentials need no such check, because they make the tool fail.
 func checkStateSelectors(u driver.Unit) error {
 	for _, v := range resource.SettingsOf(u.Spec).SecretEnv {
 		if _, resolved := u.Secrets[v.Value]; !resolved && slices.Contains(backend.Selectors(), v.Name) {

@@ -15,10 +15,11 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-// erroredState is the file for a state that the backend rejected. It is the only record of the new resources.
+// erroredState is the file to which the tool writes the state if it cannot store it in the backend. That file is then the only record
+// of the new resources, so it must be saved before the checkout is deleted.
 const erroredState = "errored.tfstate"
 
-// A fileStamp changes when its file is written.
+// A fileStamp holds the size and modification time of a file, to detect that a step has written it.
 type fileStamp struct {
 	size    int64
 	changed time.Time

@@ -8,7 +8,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/plans"
 )
 
-// readRemotePlan builds a plan from the output of a remote run, the module's declarations and the current state.
+// readRemotePlan builds the Plan of a run on HCP Terraform for which there is no JSON plan. It takes the changes from the text that the
+// run printed, and the names and sensitivity of the outputs from the module's source.
 func (pl *planner) readRemotePlan(ctx context.Context, output *plans.Output) (*plans.Plan, error) {
 	if !output.Empty() || output.ShowsValues {
 		pl.cli.maskStateSecrets(ctx)

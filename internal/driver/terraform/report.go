@@ -51,13 +51,15 @@ func writeReport(u driver.Unit, name string, write func(io.Writer) error) error 
 	return nil
 }
 
-// reportPlan releases the plan's output to the log, sets p.Text and writes the report files.
+// reportPlan redacts and logs the withheld output of the plan command, and sets p.Text. If the user asked for a report directory, it
+// also writes plan.txt and the saved plan there.
 func (pl *planner) reportPlan(p *plans.Plan) error {
 	text := &headBuffer{limit: maxPlanText}
 	err := writeReport(pl.unit, planTextName, func(file io.Writer) error {
 		section := &plans.Section{To: io.MultiWriter(text, file)}
 		to := io.MultiWriter(pl.unit.Log, section)
-		if p.Origin == plans.FromState { // not all secrets are known, and a for_each key in the refresh progress may be one
+		if p.Origin == plans.FromState {
+			// The JSON plan was not read, so not all secrets are known. Even a line of refresh progress may contain one, as a for_each key.
 			to = withoutValues{to}
 		}
 		return errors.Join(pl.held.drain(to), section.Err)

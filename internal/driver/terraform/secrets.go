@@ -23,8 +23,9 @@ import (
 // quoted matches the strings in the HCL or JSON value of a TF_VAR_ variable.
 var quoted = regexp.MustCompile(`"(?:[^"\\]|\\.)*"`)
 
-// maskVariables masks the values of sensitive variables before the tool runs. It reads both Terraform's and OpenTofu's files,
-// because a program's name does not prove which tool it is.
+// maskVariables registers the values of the module's sensitive variables for redaction, before the tool runs. It looks in the var
+// files, Terragrunt's -var flags, terraform.variables and the TF_VAR_ variables. It reads the declarations both as Terraform and as
+// OpenTofu would, because the name of a program does not prove which of the two it is.
 func (c *cli) maskVariables() {
 	sensitive := map[string]bool{}
 	for _, tofu := range []bool{false, true} {
@@ -58,14 +59,19 @@ func (c *cli) maskVariables() {
 		hidden.AddNode(c.spec.Terraform.Variables.Get(name))
 		value, _ := driver.Lookup(c.env, "TF_VAR_"+name)
 		hidden.Add(value)
-		for _, text := range quoted.FindAllString(value, -1) {
-			var plain string
-			if json.Unmarshal([]byte(text), &plain) == nil {
-				hidden.Add(plain)
-			}
-		}
+		addQuotedStrings(&hidden, value)
 	}
 	c.options.Mask.Add(hidden.Values...)
+}
+
+// addQuotedStrings adds each string inside a value such as ["a", "b"], because the tool prints the elements separately.
+func addQuotedStrings(hidden *plans.Secrets, value string) {
+	for _, text := range quoted.FindAllString(value, -1) {
+		var plain string
+		if json.Unmarshal([]byte(text), &plain) == nil {
+			hidden.Add(plain)
+		}
+	}
 }
 
 // exposedVariables returns a warning for each variable that gets a secret from fromOutput or fromSops but is not sensitive. It skips
@@ -87,7 +93,8 @@ func (c *cli) exposedVariables() (warnings []string) {
 	return warnings
 }
 
-// Secrets returns the strings of the sensitive outputs that the source allows a Receipt to record.
+// Secrets implements driver.SecretLister. A Receipt can contain sensitive outputs if the source allows that (see optIn). Secrets
+// returns their strings from the recorded result, so that they can be redacted.
 func (*Driver) Secrets(source fs.FS, desired, recorded *document.Node) ([]string, error) {
 	names, err := optedIn(source, path.Clean(filepath.ToSlash(document.As[spec](desired).Source.Path)))
 	if err != nil {

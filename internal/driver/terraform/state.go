@@ -15,8 +15,9 @@ func (a *analyzer) state(b *config.Backend) (backend.State, bool) {
 		Job: a.driver.options.Env, Own: unit.withWorkspace(a.unitEnvironment())})
 }
 
-// unitEnvironment returns the variables that a Unit sets. A value of secretEnv may differ between jobs and cannot be known
-// here, so it is represented by the name of its source and the Unit's environment.
+// unitEnvironment returns the environment variables that the Unit sets, for predicting its state. The value of a secretEnv entry is not
+// known here. It is replaced by a text that names the secret's source and the Unit's environment, so two Units have equal values only
+// if they read the same secret in the same environment.
 func (a *analyzer) unitEnvironment() []string {
 	var env []string
 	for _, v := range a.spec.Env {
@@ -28,14 +29,15 @@ func (a *analyzer) unitEnvironment() []string {
 	return env
 }
 
-// lostState returns the error for a state that does not outlive the run.
+// lostState returns the error for a state that would be deleted after the run, such as a local one in the checkout.
 func lostState(why string) *driver.Error {
 	return &driver.Error{Op: "spec/terraform/backend", Pointer: "/terraform/backend",
 		Detail: why + ": that is a private copy, removed after each run, and the next run would create every resource again",
 		Fix:    "use a remote backend (a backend or cloud block in the source, its settings in spec.terraform.backend), or for backend \"local\" an absolute path on a persistent disk"}
 }
 
-// claimState checks that the state which init selected is durable and belongs to no other Unit.
+// claimState reads which state init has selected, and stores it in s.state. It returns an error if that state would be deleted after
+// the run, or if another Unit uses it too.
 func (s *session) claimState() error {
 	st, err := backend.Read(s.cli.dataDir(), s.cli.env)
 	if err != nil {

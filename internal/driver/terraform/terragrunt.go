@@ -3,7 +3,6 @@ package terraform
 import (
 	"cmp"
 	"context"
-	"errors"
 	"io"
 	"os"
 	"path"
@@ -12,7 +11,6 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/platform"
-	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/plans"
@@ -21,7 +19,11 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
 )
 
-// throughTerragrunt starts Terragrunt, and initializes the session and runs work where Terragrunt would run terraform.
+// throughTerragrunt runs an operation on a Terragrunt unit. It is the counterpart of session.directly.
+//
+// It starts the real Terragrunt with the operation's command, such as "terragrunt apply", and gives it a relay program in place of
+// terraform. The relay passes each call back to this process. For the call to init, the session runs its own init. For the call to the
+// command itself, it runs work. Both use the directory, environment and arguments that Terragrunt has prepared.
 func (s *session) throughTerragrunt(ctx context.Context, op operation, work func() error) error {
 	c := s.cli
 	dir, err := realModulePath(s.unit.SourceDir, s.spec.Source.Path)
@@ -54,28 +56,36 @@ func (s *session) throughTerragrunt(ctx context.Context, op operation, work func
 	return unit.Run(ctx, terragrunt.Operation{Args: op.command,
 		Init: func(call relay.Call) error { return s.initAt(ctx, call) },
 		Work: func(call relay.Call) error {
-			c.enter(call)
 			s.warned = warned // drop the warnings of an earlier attempt if Terragrunt retries
-			var planFile string
-			if command := op.command[0]; command == "plan" || command == "apply" || command == "destroy" {
-				arguments := terragrunt.ParseArguments(call.Args)
-				planFile = arguments.Out
-				c.useExtraArguments(command, arguments)
-			} else {
-				c.extra.other = call.Args
-			}
-			if op.command[0] == "apply" && rendered.HasPlanSettings() {
-				s.planDeployment = func(ctx context.Context) (*plans.Plan, error) { return s.planThroughTerragrunt(ctx, unit, call) }
-			}
-			if err := work(); err != nil {
-				return err
-			}
-			if op.command[0] == "apply" && rendered.HasAfterHook("apply") { // its failure must count even after an empty plan
-				return s.unit.BeginChange(ctx, driver.Change{Step: "terragrunt after_hook"})
-			}
-			return s.planner.copyPlan(planFile)
+			return s.workAt(ctx, call, op.command[0], unit, rendered, work)
 		},
 	})
+}
+
+// workAt runs work where Terragrunt would run the terraform command, with the arguments that Terragrunt added to the call.
+func (s *session) workAt(ctx context.Context, call relay.Call, command string, unit *terragrunt.Unit, rendered terragrunt.Config,
+	work func() error) error {
+	c := s.cli
+	c.enter(call)
+	var planFile string
+	if command == "plan" || command == "apply" || command == "destroy" {
+		arguments := terragrunt.ParseArguments(call.Args)
+		planFile = arguments.Out
+		c.useExtraArguments(command, arguments)
+	} else {
+		c.extra.other = call.Args
+	}
+	if command == "apply" && rendered.HasPlanSettings() {
+		s.planDeployment = func(ctx context.Context) (*plans.Plan, error) { return s.planThroughTerragrunt(ctx, unit, call) }
+	}
+	if err := work(); err != nil {
+		return err
+	}
+	if command == "apply" && rendered.HasAfterHook("apply") {
+		// Terragrunt runs the hook next. Record an attempt even if the plan was empty, so that the Unit runs again if the hook fails.
+		return s.unit.BeginChange(ctx, driver.Change{Step: "terragrunt after_hook"})
+	}
+	return s.planner.copyPlan(planFile)
 }
 
 // initAt initializes the session where Terragrunt would run init.
@@ -84,8 +94,9 @@ func (s *session) initAt(ctx context.Context, call relay.Call) error {
 	return s.init(ctx, call.Args...)
 }
 
-// planThroughTerragrunt creates the plan of a deployment inside terragrunt plan, so that the arguments and hooks of that command
-// apply. The outer terragrunt apply, whose call is given, waits meanwhile.
+// planThroughTerragrunt creates the plan of a deployment for a unit that has hooks or extra_arguments for plan but not for apply.
+// Terragrunt uses those only for "terragrunt plan", so this function starts that command as well. The "terragrunt apply" of the
+// deployment waits meanwhile, and apply is its pending call to terraform.
 func (s *session) planThroughTerragrunt(ctx context.Context, unit *terragrunt.Unit, apply relay.Call) (p *plans.Plan, err error) {
 	c := s.cli
 	applyEnv := c.env
@@ -135,8 +146,8 @@ func (s *session) openTerragrunt(ctx context.Context, dir string) (*terragrunt.U
 		Env: c.env, Log: s.unit.Log, Mask: c.options.Mask, Grace: c.options.Timeouts.Grace, Tool: relayedTool{s}})
 }
 
-// followTerragrunt selects the tool that Terragrunt would, unless the Unit, the run or a version file has chosen one. binary is
-// terraform_binary, or "".
+// followTerragrunt makes the session use the program that Terragrunt itself would run as terraform. It does nothing if the Unit, the
+// run's options or a version file has chosen the tool. binary is the setting terraform_binary, or "".
 func (s *session) followTerragrunt(binary string) error {
 	if s.toolChosen {
 		return nil
@@ -155,7 +166,8 @@ func (s *session) followTerragrunt(binary string) error {
 	return nil
 }
 
-// enter moves the session to the directory and environment of a call.
+// enter makes later commands run in the directory and environment in which Terragrunt called terraform. It reads the module there,
+// which includes the files that Terragrunt has generated.
 func (c *cli) enter(call relay.Call) {
 	c.dir = call.Dir
 	c.env = call.Env
@@ -164,72 +176,14 @@ func (c *cli) enter(call relay.Call) {
 	c.maskVariables()
 }
 
-// extraArguments holds the part of Terragrunt's extra_arguments that is passed on the command line, not in TF_CLI_ARGS.
-type extraArguments struct {
-	// variables are the -var and -var-file flags of plan, apply or destroy.
-	variables []string
-	// other holds all arguments of any other command.
-	other []string
-	// lockTimeout reports that the arguments set -lock-timeout.
-	lockTimeout bool
-}
-
-func (e extraArguments) varFiles() (files []string) {
-	for _, flag := range e.variables {
-		if file, ok := strings.CutPrefix(flag, "-var-file="); ok {
-			files = append(files, file)
-		}
-	}
-	return files
-}
-
-// useExtraArguments distributes Terragrunt's arguments for plan, apply or destroy over the steps that the driver runs in place of that
-// command. For example, the variables of apply go to the plan step.
-func (c *cli) useExtraArguments(command string, parsed terragrunt.Arguments) {
-	c.extra.variables = parsed.Variables
-	c.extra.lockTimeout = slices.ContainsFunc(parsed.Plan, func(flag string) bool { return strings.HasPrefix(flag, "-lock-timeout=") })
-	add := func(step string, flags []string) {
-		value, _ := driver.Lookup(c.env, "TF_CLI_ARGS_"+step)
-		for _, flag := range flags {
-			value += " " + wording.ShellWord(flag)
-		}
-		if len(flags) > 0 {
-			c.env = append(c.env, "TF_CLI_ARGS_"+step+"="+value)
-		}
-	}
-	if command == "destroy" {
-		add("destroy", slices.Concat(parsed.Plan, parsed.Apply))
-	} else {
-		add("plan", parsed.Plan)
-		add("apply", parsed.Apply)
-	}
-	c.maskVariables()
-}
-
-// copyPlan writes the saved plan, if there is one, to the file that a hook reads.
-func (pl *planner) copyPlan(file string) error {
-	if file == "" {
-		return nil
-	}
-	data, err := os.ReadFile(pl.planFile)
-	if errors.Is(err, os.ErrNotExist) {
-		return nil
-	}
-	if err == nil {
-		err = os.WriteFile(platform.Absolute(pl.cli.dir, file), data, privateFile)
-	}
-	if err != nil {
-		return &driver.Error{Op: "write the plan for -out in extra_arguments", Err: err}
-	}
-	return nil
-}
-
-// A relayedTool runs the session's tool for dependencies and hooks.
+// A relayedTool implements terragrunt.Tool. It provides the session's tool for the calls that Terragrunt makes from hooks, or to read
+// the outputs of dependencies.
 type relayedTool struct{ s *session }
 
 func (t relayedTool) Path() string { return t.s.cli.tool.Path }
 
-// Init runs init through the driver, because the tool does not guard the shared provider cache against concurrent writes.
+// Init runs init for a dependency or a hook. It uses the driver's own runInit, because the tool does not guard the shared provider
+// cache against concurrent writes.
 func (t relayedTool) Init(ctx context.Context, call relay.Call) (string, error) {
 	temp, err := os.MkdirTemp(t.s.unit.TempDir, "dependency-")
 	if err != nil {

@@ -2,11 +2,8 @@ package terraform
 
 import (
 	"cmp"
-	"fmt"
 	"io/fs"
-	"maps"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -18,8 +15,11 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt"
 )
 
-// A terragruntAnalyzer analyzes a Terragrunt unit. Its module is only complete once Terragrunt has generated its files, so variables
-// and outputs are checked by the run.
+// A terragruntAnalyzer analyzes a Unit whose source is a Terragrunt unit. It evaluates the Terragrunt files with the package static,
+// without running Terragrunt, to find the files that the Unit depends on and the state that it uses.
+//
+// Unlike the analyzer of a plain module, it does not check variables and outputs. The module is complete only after Terragrunt has
+// generated its files, so the run checks those.
 type terragruntAnalyzer struct {
 	*analyzer
 	// env holds the Unit's own variables. Those of the job are left out, so that all jobs get the same result.
@@ -110,8 +110,12 @@ func (t *terragruntAnalyzer) externalInputs(unit *static.Unit) []driver.Part {
 	return parts
 }
 
-// stateParts returns the files that determine where the state of a dependency is, except those in known. Terragrunt reads them at the
-// consumer's revision, so that revision must advance when the state moves.
+// stateParts returns, as inputs of this Unit, the files that determine where the state of its dependency in dir is. It leaves out the
+// files that are inputs in known already.
+//
+// Terragrunt locates a dependency's state by reading these files in the checkout of this Unit, which is pinned to a commit. If the
+// state moves, the Unit must therefore move to the new commit, or it would read the old state. Other edits of these files do not count
+// as changes.
 func (t *terragruntAnalyzer) stateParts(dir string, known []driver.Part) (parts []driver.Part) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -146,7 +150,8 @@ func expand(tree fs.FS, patterns []string) (names []string) {
 	return names
 }
 
-// incidentalFiles returns the files that Terragrunt reads only to find the outputs of dependencies or to generate stacks.
+// incidentalFiles returns the files that Terragrunt reads only to find the outputs of dependencies or to generate stacks. They must be
+// in the checkout, but are not inputs of the Unit.
 func (t *terragruntAnalyzer) incidentalFiles(unit *static.Unit) []string {
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -154,69 +159,15 @@ func (t *terragruntAnalyzer) incidentalFiles(unit *static.Unit) []string {
 	return unitGraph{t.subject.Tree, t.reader, t.env}.files(t.own, dependencies, map[string]bool{t.dir: t.own != t.dir})
 }
 
-// selectsWorkspace matches a hook or a variable that may select a workspace, but not the backend's settings for them.
-var selectsWorkspace = regexp.MustCompile(`(?i)workspace\b`)
-
-// backendClaim predicts the state. It returns nil unless the repository and the Unit alone determine it.
-func (t *terragruntAnalyzer) backendClaim(unit *static.Unit) *driver.Claim {
-	b := unit.Backend
-	if b == nil || unit.LocalState || unit.Assumed {
-		return nil
-	}
-	if b.Settings["endpoints"] != "" || b.Settings["workspaces"] != "" { // nested settings are not evaluated
-		return nil
-	}
-	for _, file := range append([]string{unit.Config}, unit.Includes...) {
-		if text, err := t.subject.Tree.ReadFile(file); err != nil || selectsWorkspace.Match(text) {
-			return nil
-		}
-	}
-	// Read the unit again with the job's variables unknown. Their defaults would make the states of all environments look the same.
-	unknown := map[string]string{}
-	for name := range unit.Variables {
-		unknown[name] = config.Unknown
-	}
-	maps.Copy(unknown, t.env)
-	claim := t.claimOf(b)
-	if claim == nil || maps.Equal(unknown, t.env) {
-		return claim
-	}
-	if other := t.claimOf(t.read(t.dir, t.own, unknown).Backend); other == nil || other.Key != claim.Key {
-		return nil
-	}
-	return claim
-}
-
-// claimOf returns the claim on the state of a backend, or nil if there is no backend or a setting is unknown.
-func (t *terragruntAnalyzer) claimOf(b *config.Backend) *driver.Claim {
-	if b == nil {
-		return nil
-	}
-	st, known := t.state(b)
-	claim := st.Claim(t.subject)
-	if !known || claim == nil || strings.Contains(claim.Key, config.Unknown) {
-		return nil
-	}
-	claim.Pointer = "/source/path"
-	return claim
-}
-
-// directoryClaim returns the claim for a state that only Terragrunt can locate. It identifies the state by the environment, the
-// directory and the Unit's environment variables, because equal ones lead to the same state.
-func (t *terragruntAnalyzer) directoryClaim() *driver.Claim {
-	env := slices.Sorted(slices.Values(t.spec.Terraform.withWorkspace(t.unitEnvironment())))
-	return &driver.Claim{Key: fmt.Sprintf("terragrunt %q %q %q", t.subject.Environment, t.own, env),
-		Shown: "the state of the Terragrunt unit " + t.own, Pointer: "/source/path"}
-}
-
-// A checkoutTree lets the static reader read a checkout.
+// A checkoutTree adapts the file system of a checkout to config.Tree, which the package static reads.
 type checkoutTree struct{ fs.FS }
 
 func (t checkoutTree) ReadDir(name string) ([]fs.DirEntry, error) { return fs.ReadDir(t.FS, name) }
 func (t checkoutTree) ReadFile(name string) ([]byte, error)       { return fs.ReadFile(t.FS, name) }
 func (checkoutTree) ID(string) string                             { return "" }
 
-// predictBinary returns terraform_binary if it is known without Terragrunt, which needs a tool to evaluate the configuration.
+// predictBinary returns the unit's setting terraform_binary, or "" if it is not set or cannot be evaluated statically. Terragrunt
+// cannot be asked yet, because it needs a tool to evaluate the configuration.
 func predictBinary(checkout fs.FS, source, dir string, env []string) string {
 	unit, err := readUnit(static.NewReader(checkoutTree{checkout}, &config.Reader{}), source, dir, variablesOf(env))
 	if err != nil || strings.Contains(unit.Binary, config.Unknown) {

@@ -16,8 +16,13 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt"
 )
 
-// resolveDependencies passes the planned outputs of the Terragrunt dependencies to a plan, and refuses to deploy with substitutes such
-// as mock outputs. It also warns if the Unit lacks a dependency, or if an exclude block covers its directory.
+// resolveDependencies decides which outputs Terragrunt gets for the unit's dependency blocks. If a dependency was planned earlier in
+// this run, those are its planned outputs.
+//
+// Where the real value of an output is not known, a substitute stands in for it: a mock output, the old value or a placeholder. A
+// deployment or drift check that would use a substitute fails, and a plan warns if a substitute makes it inexact.
+//
+// The function also warns if the Unit's spec does not reference a dependency, or if an exclude block covers its directory.
 func (s *session) resolveDependencies(ctx context.Context, op operation, unit *terragrunt.Unit, rendered terragrunt.Config) error {
 	planned := map[string][]config.OutputChange{}
 	for _, upstream := range s.unit.Upstream.States {
@@ -59,7 +64,9 @@ func (s *session) unitsAt(dependencies []string) (dirs []string) {
 	return dirs
 }
 
-// showsSubstitutesAsUnknown reports whether the plan can treat everything that substitutes affect as unknown.
+// showsSubstitutesAsUnknown reports whether the plan will show the values that depend on substitutes as "known after apply". The caller
+// of the plan must have asked for unknown values, and the substitutes must affect only inputs, because only variables can be made
+// unknown.
 func (s *session) showsSubstitutesAsUnknown() bool {
 	return (s.unit.Upstream.ShowUnknown || len(s.unit.Unknown) > 0) && !s.resolution.BeyondInputs
 }
@@ -83,8 +90,11 @@ func (s *session) unknownInputs() (variables []config.PlannedVariable) {
 	return variables
 }
 
-// missingLinks returns a warning for each Terragrunt dependency that the Unit does not reference. A reference to /applied/path of the
-// dependency's Unit resolves to its directory, so that directory must be a value of spec.inputs.
+// missingLinks returns a warning for each Terragrunt dependency that the Unit does not reference in spec.inputs.
+//
+// gitopsctr orders Units by their references, not by Terragrunt's dependency blocks. A Unit therefore needs a fromReceipt reference to
+// /applied/path of each dependency's Unit. That reference resolves to the dependency's directory, which is the value that this function
+// looks for.
 func missingLinks(inputs *document.Node, dependencies []string) (warnings []string) {
 	for _, dir := range dependencies {
 		if slices.ContainsFunc(inputs.Fields(), func(f document.Field) bool { return f.Value.Str() != "" && path.Clean(f.Value.Str()) == dir }) {

@@ -18,7 +18,10 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt"
 )
 
-// generatedUnit returns terragrunt.unit, or "" unless source.path is a stack.
+// generatedUnit returns terraform.terragrunt.unit, which is set only if source.path is a Terragrunt stack.
+//
+// A Terragrunt stack, which is unrelated to the Stack resource of gitopsctr, is a directory with a terragrunt.stack.hcl. Its units are
+// not committed: "terragrunt stack generate" creates them, in directories such as .terragrunt-stack/vpc. A Unit deploys one of them.
 func (s settings) generatedUnit() string {
 	if s.Terragrunt == nil {
 		return ""
@@ -26,14 +29,18 @@ func (s settings) generatedUnit() string {
 	return s.Terragrunt.Unit
 }
 
-// checkDir checks that source.path has the Terragrunt file that the settings call for. It reports a missing file only if
-// complete is set.
+// checkDir checks that source.path, given as dir, is a Terragrunt stack if t.Unit is set, and a Terragrunt unit otherwise. If complete
+// is false, spec.prepare may still create files, so only the form of t.Unit is checked.
 func (t terragruntSettings) checkDir(tree fs.FS, dir string, complete bool) *driver.Error {
 	_, err := fs.Stat(tree, path.Join(dir, static.StackFile))
 	switch isStack := err == nil; {
 	case t.Unit != "" && (!fs.ValidPath(path.Clean(t.Unit)) || path.Clean(t.Unit) == "."):
 		return specError(unitPointer, fmt.Sprintf("%q is not below source.path", t.Unit), "write a path such as "+static.StackDir+"/NAME")
-	case !complete, t.Unit == "" && terragrunt.IsUnit(tree, dir), t.Unit != "" && isStack:
+	case !complete:
+		return nil
+	case t.Unit == "" && terragrunt.IsUnit(tree, dir):
+		return nil
+	case t.Unit != "" && isStack:
 		return nil
 	case t.Unit != "":
 		return specError(unitPointer, dir+" has no "+static.StackFile, "set source.path to the directory of the stack")
@@ -53,8 +60,8 @@ func notGenerated(stack, dir string, units []string) *driver.Error {
 		"correct the path; to destroy the unit, remove its Unit's document in the same commit as its block")
 }
 
-// generateStacks generates the Unit's own stack, if it has one, and those of its direct and indirect dependencies, whose
-// configurations Terragrunt reads. dir is source.path with links resolved.
+// generateStacks runs "terragrunt stack generate" for every stack that the Unit needs: its own, if it has one, and those of its direct
+// and indirect dependencies, whose configurations Terragrunt reads. dir is source.path with links resolved.
 func (s *session) generateStacks(ctx context.Context, unit *terragrunt.Unit, dir string) error {
 	tree := checkoutTree{os.DirFS(s.unit.SourceDir)}
 	env := variablesOf(s.cli.env)
@@ -79,25 +86,35 @@ func (s *session) generateStacks(ctx context.Context, unit *terragrunt.Unit, dir
 		}
 		seen[at] = true
 		if !terragrunt.IsUnit(tree, at) {
-			stack := reader.StackOf(at, env)
-			if _, err := fs.Stat(tree, path.Join(at, static.StackFile)); stack == "" && err == nil { // only Terragrunt can list its units
-				stack = at
-			}
-			if stack == "" || generated[stack] { // Terragrunt reports a missing dependency
-				continue
+			stack := stackToGenerate(tree, reader, at, env)
+			if stack == "" || generated[stack] {
+				continue // nothing is left to generate; if the dependency is missing, Terragrunt reports that
 			}
 			if err := unit.GenerateStack(ctx, stack); err != nil {
 				return err
 			}
 			generated[stack] = true
-			reader = static.NewReader(tree, &config.Reader{})
+			reader = static.NewReader(tree, &config.Reader{}) // the old one has cached the tree without the new files
 		}
 		pending = append(pending, reader.Dependencies(at, env)...)
 	}
-	if len(generated) > 0 && s.unit.Incidental != nil { // only now are the units from remote sources known
+	if len(generated) > 0 && s.unit.Incidental != nil {
+		// The analysis could not read the units that come from remote sources, so report the files that they need now.
 		s.unit.Incidental(unitGraph{tree, reader, env}.files(own, slices.Collect(maps.Keys(seen)), generated))
 	}
 	return nil
+}
+
+// stackToGenerate returns the directory of the stack that must be generated for a dependency on dir: the stack that generates dir, or
+// else dir itself if it is a stack. It returns "" if there is none.
+func stackToGenerate(tree fs.FS, reader *static.Reader, dir string, env map[string]string) string {
+	if stack := reader.StackOf(dir, env); stack != "" {
+		return stack
+	}
+	if _, err := fs.Stat(tree, path.Join(dir, static.StackFile)); err != nil {
+		return ""
+	}
+	return dir
 }
 
 // A unitGraph follows the dependencies of Terragrunt units in a tree.
@@ -107,8 +124,9 @@ type unitGraph struct {
 	env    map[string]string
 }
 
-// files returns the files that Terragrunt reads only to find the outputs of a unit's direct and indirect dependencies, or to generate
-// stacks. It adds the stacks of those dependencies to stacks.
+// files returns the files that Terragrunt reads only to find the outputs of the direct and indirect dependencies of the unit in own, or
+// to generate stacks. The keys of stacks whose value is true are the directories of the stacks to generate. files adds the stacks of
+// the dependencies to that map.
 func (g unitGraph) files(own string, dependencies []string, stacks map[string]bool) (names []string) {
 	seen := map[string]bool{own: true}
 	for pending := dependencies; len(pending) > 0; pending = pending[1:] {

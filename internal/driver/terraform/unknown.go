@@ -9,15 +9,12 @@ import (
 	"io/fs"
 	"maps"
 	"os"
-	"path"
 	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
-	"github.com/gitopsctr/gitopsctr/internal/driver"
-	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/backend"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/plans"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
@@ -25,8 +22,14 @@ import (
 
 const emptyState = `{"version": 4, "terraform_version": "1.0.0", "serial": 1, "lineage": "empty", "outputs": {}, "resources": []}`
 
-// previewUnknown plans with the inputs that the Unit will have after its producers' applies, so that the plan shows every
-// resource that they can change. If the tool cannot plan with them, it plans with last or fallback values.
+// previewUnknown plans a Unit whose inputs may come from other Units, its producers, that have been planned but not applied yet.
+//
+// For example, a pull request replaces a VPC, and this Unit takes the VPC's ID as a variable. With the old ID its plan would be empty,
+// although the apply will change it. The tool has no option for passing an unknown value, so the module is rewritten in the private
+// checkout (see config.Rewrite) to make the ID "known after apply". If the tool cannot plan with unknown values, the plan uses the last
+// applied values or the references' dryFallback values.
+//
+// fromTerragrunt holds the variables that get unknown values from Terragrunt's inputs.
 func (pl *planner) previewUnknown(ctx context.Context, fromTerragrunt []config.PlannedVariable) (*plans.Plan, error) {
 	secrets := pl.unknownSecrets()
 	in := config.PlannedInputs{Variables: slices.Concat(pl.unknownVariables(), secrets, fromTerragrunt),
@@ -46,24 +49,24 @@ func (pl *planner) previewUnknown(ctx context.Context, fromTerragrunt []config.P
 	return pl.previewInputs(ctx, in)
 }
 
-// previewInputs tries several rewrites of the module, from the most exact to the least, and returns the first plan that succeeds. If
-// all fail, it returns the error of the first attempt.
+// previewInputs plans with the given inputs. The tool rejects unknown values in some places, such as count, so each further attempt
+// rewrites the module with fewer of them. It returns the first plan that succeeds or, if all fail, the error of the first attempt.
 func (pl *planner) previewInputs(ctx context.Context, in config.PlannedInputs) (*plans.Plan, error) {
-	configured := in
-	configured.KeepProviderSources = true
-	counted := configured
-	counted.KeepCounts = true
+	knownProviders := in
+	knownProviders.KeepProviderSources = true
+	knownCounts := knownProviders
+	knownCounts.KeepCounts = true
 	attempts := []struct {
 		inputs  config.PlannedInputs
-		inexact string
+		inexact string // why the apply may do more than this plan shows
 	}{
 		{in, ""},
-		{configured, ""},
-		{counted, "a count or an import depends on an unknown value, so it is planned with the last or fallback value"},
+		{knownProviders, ""},
+		{knownCounts, "a count or an import depends on an unknown value, so it is planned with the last or fallback value"},
 		{config.PlannedInputs{Variables: in.Variables}, "it could only be planned with the last or fallback values of its inputs"},
 	}
-	var failure error
-	var failed config.Rewritten
+	var failure error // of the first attempt
+	var lastTried config.Rewritten
 	earlier := *pl.warned
 	for _, attempt := range attempts {
 		module, err := pl.rewrite(attempt.inputs)
@@ -71,10 +74,11 @@ func (pl *planner) previewInputs(ctx context.Context, in config.PlannedInputs) (
 			return nil, err
 		}
 		if failure != nil {
-			if ctx.Err() != nil || maps.EqualFunc(failed.Files, module.Files, bytes.Equal) {
+			sameAsBefore := maps.EqualFunc(lastTried.Files, module.Files, bytes.Equal)
+			if ctx.Err() != nil || sameAsBefore {
 				continue
 			}
-			*pl.warned = earlier
+			*pl.warned = earlier // drop the warnings of the failed attempt
 			pl.warned.add("The Unit cannot be planned with unknown inputs or planned outputs, so this plan uses last or fallback values:\n" + failure.Error())
 		}
 		p, err := pl.previewRewritten(ctx, module)
@@ -83,7 +87,7 @@ func (pl *planner) previewInputs(ctx context.Context, in config.PlannedInputs) (
 			return p, nil
 		}
 		failure = cmp.Or(failure, err)
-		failed = module
+		lastTried = module
 	}
 	return nil, failure
 }
@@ -167,7 +171,7 @@ func (pl *planner) previewRewritten(ctx context.Context, module config.Rewritten
 		}
 	}()
 	for file, data := range module.Files {
-		// Renaming also preserves symbolic links, whose targets other modules may share.
+		// Rename the file instead of overwriting it. It may be a symbolic link, whose target other modules share.
 		backup := file + ".gitopsctr-original"
 		switch err := os.Rename(file, backup); {
 		case err == nil:
@@ -182,26 +186,4 @@ func (pl *planner) previewRewritten(ctx context.Context, module config.Rewritten
 		}
 	}
 	return pl.preview(ctx, planMode{})
-}
-
-// plannedState carries a producer's planned outputs to the plans that read its state.
-type plannedState struct {
-	state config.PlannedState
-	// terragruntDir is the directory of a Terragrunt unit, by which dependency blocks name it, or "".
-	terragruntDir string
-}
-
-// String implements driver.PlannedState.
-func (plannedState) String() string { return "planned Terraform outputs" }
-
-// plannedStateOf returns the changes to the outputs of a state, or nil if there are none.
-func plannedStateOf(p *plans.Plan, st backend.State, unit spec) driver.PlannedState {
-	if p.Origin != plans.FromJSON || p.Changes.Outputs == 0 {
-		return nil
-	}
-	planned := p.PlannedState(st.Addresses())
-	if unit.Terraform.Terragrunt != nil {
-		return plannedState{planned, path.Join(unit.Source.Path, unit.Terraform.Terragrunt.Unit)}
-	}
-	return plannedState{state: planned}
 }

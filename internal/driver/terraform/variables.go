@@ -34,7 +34,8 @@ func (c *cli) overriddenVariables() (warnings []string) {
 		}
 		var field string
 		if value := c.spec.Terraform.Variables.Get(v.Name); value != nil {
-			if value.Str() != fromJob && !document.Equal(v.Parse(fromJob), value) && string(document.CanonicalJSON(value)) != fromJob {
+			same := value.Str() == fromJob || document.Equal(v.Parse(fromJob), value) || string(document.CanonicalJSON(value)) == fromJob
+			if !same {
 				field = "terraform.variables"
 			}
 		} else if own, set := driver.Lookup(c.unit.Env, "TF_VAR_"+v.Name); set && own != fromJob {
@@ -76,7 +77,9 @@ func (c *cli) variableFlags(command string, nested ...string) []string {
 	return flags
 }
 
-// detectEarlyVariables finds out whether the tool accepts variables for backends, module sources and encryption.
+// detectEarlyVariables sets c.earlyVariables, which is true for OpenTofu 1.8 and later. Those versions allow variables in backends,
+// module sources and encryption blocks, so commands such as output need the var files too. It asks for the version only if there may be
+// variables to pass.
 func (c *cli) detectEarlyVariables(ctx context.Context, finder *tools.Finder) error {
 	if c.tool.Product != tools.OpenTofu || (len(c.varFiles) == 0 && c.spec.Terraform.Terragrunt == nil) {
 		return nil
