@@ -108,9 +108,9 @@ func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
 	return plan, nil
 }
 
-// noChangesWarning returns a warning that quotes the output of a plan command that exited with 0, or nil if it printed nothing.
-// Reports omit a plan without changes, but most tools exit with 0 even when they list pending changes, which the user would
-// then not see.
+// noChangesWarning returns a warning that quotes the output of a plan command that exited with 0, or nil if it printed nothing. Exit
+// code 0 means "no changes", and reports omit such a plan. But most tools exit with 0 even when they list pending changes, so without
+// the warning the user would not see that list.
 func noChangesWarning(text string) []string {
 	const maxLines = 30
 	lines := strings.Split(strings.TrimSpace(text), "\n")
@@ -156,7 +156,8 @@ func (d *Driver) Verify(ctx context.Context, u driver.Unit) (driver.Drift, error
 		return driver.Drift{}, driver.ErrUnsupported
 	}
 	if s.skipsRollback(u) {
-		// The restored files would report the effects of the newer ones as drift, and a repair would then run the old apply command.
+		// The rollback restored the old commands but did not run them. The old verify command would report the effects of the newer
+		// version as drift, and a repair would then run the old apply command.
 		return driver.Drift{Unchecked: "rollbackPolicy is skip, and the rollback's hold lasts", Warnings: []string{skippedByRollback}}, nil
 	}
 	run, err := d.newRun(u, s, "verify", s.Commands.Verify)

@@ -87,8 +87,8 @@ func (s spec) unknownVariables(u driver.Unit) (unknown []string) {
 	return unknown
 }
 
-// skipRollbackState is the driver state of a Unit that was last deployed with skipRollback. It is recorded, because a rollback
-// may restore a document from before the setting was added.
+// skipRollbackState is the driver.Result.State of a Unit that was last deployed with "rollbackPolicy: skip". A rollback may restore a
+// document from before that setting was added. The recorded state then still shows that the commands must not run.
 const skipRollbackState = "rollbackPolicy=skip"
 
 // skipsRollback reports whether a rollback has restored the Unit and its commands must not run. Either the restored document or

@@ -27,8 +27,9 @@ func (*Driver) Analyze(s driver.Subject) driver.Analysis {
 	return analysis
 }
 
-// fileNeed returns whether the build may read a file of the checkout. It assumes that files that Git ignores, apart from .env
-// files, are build results, which the driver's own build creates again.
+// fileNeed implements driver.FileUsage.Needs for a file that the user's working tree has, but the Unit's checkout lacks. The build may
+// read any such file, so the result is Optional, which causes a warning. The exception are files that Git ignores, apart from .env
+// files: they are probably build results, which the driver's own build creates again.
 func fileNeed(file driver.LocalFile) driver.Need {
 	if file.Converted || strings.HasPrefix(path.Base(file.Path), ".env") || !file.Ignored() {
 		return driver.Optional

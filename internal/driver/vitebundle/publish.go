@@ -9,9 +9,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/oci/bundle"
 )
 
-// publish makes the Unit's tag name a bundle, and returns its digest. It reuses the recorded bundle if the registry still has
-// it, and otherwise builds one. If another run publishes the tag during the build, that run's bundle is kept, unless the user
-// asked for a rebuild.
+// publish makes the Unit's tag point to a bundle, and returns the bundle's digest. If the Unit's Receipt has recorded a bundle that is
+// still in the registry, it only tags that again. Otherwise it builds and pushes one. If another run publishes the tag during the
+// build, that run's bundle is kept. A rebuild that the user asked for always builds and pushes.
 func (s *session) publish(ctx context.Context) (digest string, err error) {
 	if !s.unit.Rebuild {
 		if retagged, err := s.tagRecorded(ctx); err != nil || retagged {
@@ -75,7 +75,8 @@ func (s *session) push(ctx context.Context, built *bundle.Local) (string, error)
 	return digest, nil
 }
 
-// keepReplaced tags the replaced bundle as digest-HEX. It may still be in use, and registries often delete untagged manifests.
+// keepReplaced gives the bundle that a rebuild is about to replace the tag digest-HEX. That bundle may still be deployed, and
+// registries often delete untagged manifests. digest is that of the new bundle.
 func (s *session) keepReplaced(ctx context.Context, digest string) error {
 	if s.replaces == "" || s.replaces == digest {
 		return nil

@@ -35,7 +35,7 @@ type spec struct {
 	Repository registry.Repository
 }
 
-// frontend is the payload of the Unit's Artifact. The result itself is empty.
+// frontend is the content of the Artifact "frontend", from which other Units read the bundle's address.
 type frontend struct {
 	Bundle struct {
 		URI          string `json:"uri"`

@@ -10,8 +10,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 )
 
-// Addresses returns the ways in which terraform_remote_state can name the state: by its workspace, or by the location that the
-// backend derives from the workspace.
+// Addresses returns the ways in which a terraform_remote_state data source can name the state. A state in a workspace often has two.
+// For example, the S3 state with the key "app" in the workspace "dev" can be read with that key and workspace, or directly with the key
+// "env:/dev/app" in the default workspace. It returns nil for an unknown type of backend.
 func (st State) Addresses() []config.StateAddress {
 	if _, known := backendTypes[st.Type]; !known {
 		return nil

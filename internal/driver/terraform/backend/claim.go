@@ -20,7 +20,8 @@ type backendType struct {
 	keys []setting
 	// server identifies the server or cluster.
 	server []setting
-	// jobScoped reports that the job chooses the server if no setting does, so environments cannot be compared.
+	// jobScoped reports that the job's environment chooses the server if no setting names one. The jobs of two environments may then reach
+	// different servers, so equal keys do not prove that they share a state.
 	jobScoped bool
 	// prefix is the setting that locates workspaces other than the default one.
 	prefix string
@@ -69,8 +70,11 @@ var backendTypes = map[string]backendType{
 		server: []setting{named("hostname").from("TF_CLOUD_HOSTNAME").or("app.terraform.io").normalized(strings.ToLower)}},
 }
 
-// Claim returns the identity of the state, which is used to detect two Units that share one. It returns nil for a Unit of another
-// environment if the identity depends on a variable that is specific to this job.
+// Claim returns the identity of the state. Two Units whose claims have the same Key share a state, which the controller refuses.
+//
+// A job also computes the claims of Units in other environments than its own, s.Run. If the state depends on a job variable that
+// contains the name of the job's environment, such as TF_WORKSPACE=app-dev, the other environment's job probably has another value.
+// Claim then returns nil.
 func (st State) Claim(s driver.Subject) *driver.Claim {
 	backend, known := backendTypes[st.Type]
 	if !known {

@@ -25,7 +25,8 @@ type State struct {
 	Settings map[string]string
 	// Workspace is "" for the default one.
 	Workspace string
-	// ambient are the values that came from the environment of this process.
+	// ambient holds the values that came from the job's environment variables instead of the source or the Unit. Other jobs may have other
+	// values.
 	ambient []string
 	// explicit reports that the root module has a backend block: without one Terraform ignores all settings.
 	explicit bool
@@ -88,7 +89,7 @@ func Predict(b *config.Backend, in Init) (State, bool) {
 	return st, len(unknown) == 0
 }
 
-// initArguments returns the -backend-config values in TF_CLI_ARGS. The Unit's own take precedence.
+// initArguments returns the values of the -backend-config flags in TF_CLI_ARGS_init and TF_CLI_ARGS.
 func initArguments(env []string) []string {
 	var out []string
 	for _, name := range []string{"TF_CLI_ARGS_init", "TF_CLI_ARGS"} {

@@ -10,8 +10,9 @@ import (
 	"strings"
 )
 
-// BackendText returns a module's backend and cloud blocks without comments and layout. It does not use the parser, because
-// it must work on broken modules.
+// BackendText returns the text of a module's backend and cloud blocks, without comments and layout. If two revisions of a module give
+// the same text, their backend blocks are the same. It does not use the HCL parser, because it must also work on modules with syntax
+// errors.
 func BackendText(files map[string][]byte) string {
 	var blocks []string
 	for _, name := range slices.Sorted(maps.Keys(files)) {

@@ -11,7 +11,7 @@ import (
 // A scope evaluates the expressions of one module from its variables, its locals and the workspace. Everything else is unknown.
 type scope struct {
 	*moduleSyntax
-	// workspace and each are the values of terraform.workspace and of each.
+	// workspace is the value of terraform.workspace. each is the object each, with key and value, inside a block with for_each.
 	workspace, each cty.Value
 	variables       map[string]cty.Value
 	// evaluated caches the local values.
@@ -84,7 +84,8 @@ func (s scope) argument(block hcl.Attributes, name string) cty.Value {
 	return s.evaluate(block[name].Expr)
 }
 
-// repetitions returns one scope per element of a block's for_each, and none if its count is zero.
+// repetitions returns a scope for each instance of a block: one per element of its for_each, or none if its count is zero. In all other
+// cases, including an unknown for_each, it returns s alone.
 func (s scope) repetitions(block hcl.Attributes) (scopes []scope) {
 	if stringOf(s.argument(block, "count")) == "0" {
 		return nil

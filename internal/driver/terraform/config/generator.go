@@ -10,8 +10,8 @@ import (
 )
 
 const (
-	// unknownIndex is an expression for a number that is unknown during a plan. As an index it is out of range, so applying that plan
-	// fails.
+	// unknownIndex is an expression for a number that is unknown during a plan, because timestamp() is. During an apply it would be out of
+	// range as an index, so a plan that uses it cannot be applied by accident.
 	unknownIndex = "length(timestamp())"
 	// unknownValue is an expression whose value and type are both unknown during a plan.
 	unknownValue = "[0][" + unknownIndex + "]"
@@ -59,7 +59,9 @@ func (g *generator) json(text string) string {
 	return fmt.Sprintf("local.gitopsctr_data[%d]", g.indexes[text])
 }
 
-// value returns an expression with the same type and the same unknown parts as v.
+// value returns an HCL expression that evaluates to v, with the same type and the same unknown parts. HCL has no syntax for a null or
+// an unknown value of a given type, so these are written as expressions from which Terraform infers the type: an unknown index into a
+// list that holds a sample of the type, or a condition whose unused branch is such a sample.
 func (g *generator) value(v cty.Value) string {
 	switch t := v.Type(); {
 	case !v.IsKnown() && t.HasDynamicTypes():
@@ -97,9 +99,11 @@ func (g *generator) collection(v cty.Value) string {
 		expression = objectOf(parts)
 	}
 	switch {
-	case !t.IsCollectionType(), t.HasDynamicTypes() && !v.IsWhollyKnown() && !t.IsSetType():
+	case !t.IsCollectionType(): // a tuple or an object needs no conversion
 		return expression
-	case len(parts) == 0 && !t.HasDynamicTypes(): // the other branch supplies the element type
+	case t.HasDynamicTypes() && !v.IsWhollyKnown() && !t.IsSetType(): // the element type of this list or map is not known yet
+		return expression
+	case len(parts) == 0 && !t.HasDynamicTypes(): // the unused branch gives the empty collection its element type
 		return "(true ? " + expression + " : " + g.value(sample(t)) + ")"
 	case t.IsSetType():
 		return "toset(" + expression + ")"

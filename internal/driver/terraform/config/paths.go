@@ -9,7 +9,8 @@ import (
 	"github.com/zclconf/go-cty/cty"
 )
 
-// A Path is a relative path with ".." that a string in a module names, such as the argument of file().
+// A Path is a relative path with ".." that a string in a module names, such as "${path.module}/../shared/policy.json". It suggests that
+// the module reads a file outside its directory.
 type Path struct {
 	// OfModule reports that Name is relative to the module instead of the root module.
 	OfModule bool
@@ -31,7 +32,8 @@ func (m *Module) readExpressions(body *hclsyntax.Body) {
 	})
 }
 
-// pathIn interprets a string template as a path. If a part is computed, the result ends with the last directory before it.
+// pathIn interprets a string template as a path. If a part is computed, the result ends with the last directory before that part:
+// "../policies/${var.name}.json" gives "../policies/".
 func pathIn(text *hclsyntax.TemplateExpr) Path {
 	var p Path
 	for i, part := range text.Parts {

@@ -11,8 +11,11 @@ import (
 	"github.com/zclconf/go-cty/cty"
 )
 
-// An Evaluator computes a module's expressions from its variables, its locals and the workspace. It runs functions and loops
-// without limits, so use it only on the user's own repository. It is not safe for concurrent use.
+// An Evaluator finds out, without running Terraform, which remote states and which workspaces a root module uses. The adoption of
+// existing modules needs that to propose Units and their dependencies. It evaluates expressions from the module's variables, its locals
+// and the workspace.
+//
+// It runs functions and loops without limits, so use it only on the user's own repository. It is not safe for concurrent use.
 type Evaluator struct {
 	tree   Tree
 	reader *Reader
@@ -50,8 +53,11 @@ func (e *Evaluator) stateReads(s scope, stack []string) (reads []StateRead) {
 	readsState := func(dir string) bool { return len(e.syntaxOf(dir).states) > 0 }
 	for _, name := range slices.Sorted(maps.Keys(calls)) {
 		child := path.Join(dir, calls[name])
-		if slices.Contains(stack, child) || !slices.ContainsFunc(append(e.reader.LocalModules(e.tree, child, true), child), readsState) {
+		if slices.Contains(stack, child) {
 			continue
+		}
+		if below := append(e.reader.LocalModules(e.tree, child, true), child); !slices.ContainsFunc(below, readsState) {
+			continue // neither the child nor a module that it calls reads a state
 		}
 		for _, each := range s.repetitions(s.calls[name]) {
 			arguments := Values{}
@@ -86,7 +92,8 @@ func (s scope) stateRead(key string, block hcl.Attributes) StateRead {
 	return read
 }
 
-// WorkspaceKeys returns the keys common to the maps that the module in dir indexes by terraform.workspace.
+// WorkspaceKeys guesses the workspaces of the module in dir from expressions such as local.sizes[terraform.workspace]. It returns the
+// keys that all such maps have in common.
 func (e *Evaluator) WorkspaceKeys(dir string, variables Values) (keys []string) {
 	s := newScope(e.syntaxOf(dir), cty.DynamicVal, variables)
 	for _, collection := range s.workspaceMaps {

@@ -10,7 +10,8 @@ import (
 	"github.com/hashicorp/hcl/v2/hclsyntax"
 )
 
-// PlannedInputs are the inputs that a module will have once its producers are applied.
+// PlannedInputs are the inputs that a module will have once its producers, the Units whose outputs it reads, are applied. Parts of them
+// may be unknown until then.
 type PlannedInputs struct {
 	Variables []PlannedVariable
 	States    []PlannedState
@@ -18,9 +19,10 @@ type PlannedInputs struct {
 	EmptyState string
 	// ShowUnknown makes the plan use unknown values even for inputs whose last applied value is known.
 	ShowUnknown bool
-	// KeepCounts exempts count arguments and import blocks from ShowUnknown, because the tool needs known values there.
+	// KeepCounts makes count arguments and import blocks use the last applied values despite ShowUnknown, because the tool needs known
+	// values there.
 	KeepCounts bool
-	// KeepProviderSources exempts the resources and modules that provider configurations read from ShowUnknown.
+	// KeepProviderSources does the same for the resources and modules that a provider configuration reads.
 	KeepProviderSources bool
 }
 
@@ -32,8 +34,18 @@ type Rewritten struct {
 	Inexact string
 }
 
-// Rewrite changes the module at the root of tree so that a plan uses the planned inputs. Terraform and OpenTofu have no option for
-// passing unknown values, so references to variables and remote states are replaced with references to generated local values.
+// Rewrite returns the changes to the module at the root of tree that make a plan use the planned inputs. It writes no file.
+//
+// Terraform and OpenTofu have no option for passing an unknown value. Rewrite therefore generates local values whose expressions are
+// unknown during a plan, and replaces the references to variables and remote states with them. For example,
+//
+//	vpc_id = var.vpc_id
+//
+// becomes
+//
+//	vpc_id = local.gitopsctr_var_vpc_id
+//
+// and the plan shows vpc_id as "known after apply".
 func Rewrite(tree fs.FS, tofu bool, in PlannedInputs) (Rewritten, error) {
 	r := &rewriter{gen: generator{indexes: map[string]int{}}, sources: map[string][]byte{}, locals: map[string]hcl.Expression{},
 		uses: map[string][]use{}, substitutes: map[string]substitute{}, edits: map[string][]edit{}, inputs: in}
@@ -175,7 +187,9 @@ func usesOf(e hcl.Expression, static bool) (uses []use) {
 	return uses
 }
 
-// substitute defines local values for the two expressions that replace references to an object. last may be the object's own address.
+// substitute registers the two expressions that replace the references to an object, and defines a local value for each that is needed.
+// If last is the object's own address, references that need the last value stay as they are. Without ShowUnknown, all references get
+// last.
 func (r *rewriter) substitute(address, unknown, last string) {
 	s := substitute{address, address}
 	if last != address {

@@ -39,7 +39,8 @@ func (r *rewriter) replaceReferences() (providerSources []string) {
 	return providerSources
 }
 
-// markStatic adds an object to found, with true if it keeps its last values. If it does, the objects that it reads are added too.
+// markStatic finds the objects that a provider configuration reads, starting at address. found maps each of them to whether it must
+// keep its last applied values. The search continues through the objects that do, and stops at the others.
 func (r *rewriter) markStatic(address string, found map[string]bool) {
 	if _, seen := found[address]; seen {
 		return
@@ -60,8 +61,8 @@ func isManaged(address string) bool {
 	return !slices.Contains([]string{"provider", "var", "local", "data", "ephemeral"}, kind)
 }
 
-// providerGuard returns a Terraform file that makes the plan fail if a provider setting is unknown. It holds a resource whose count
-// depends on all settings, and is zero if they are known.
+// providerGuard returns a Terraform file that makes the plan fail if a provider setting is unknown. The file declares a resource whose
+// count is computed from all settings. That count is zero if they are known. Otherwise it is unknown, which the tool rejects.
 func (r *rewriter) providerGuard() []byte {
 	var settings []string
 	var add func(*hclsyntax.Block)

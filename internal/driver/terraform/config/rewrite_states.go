@@ -6,11 +6,8 @@ import (
 	"slices"
 
 	"github.com/hashicorp/hcl/v2/hclsyntax"
-	"github.com/zclconf/go-cty/cty"
-	ctyjson "github.com/zclconf/go-cty/cty/json"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
-	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 )
 
 const remoteState = "terraform_remote_state"
@@ -41,9 +38,16 @@ type OutputChange struct {
 	Sensitive bool
 }
 
-// substituteStates makes the terraform_remote_state data sources return the planned outputs. It returns an override file that
-// redirects the data sources of states that may not exist yet. The generated expressions compare the addresses of the states during
-// the plan, so it does not matter how the module computes them.
+// substituteStates makes the module's terraform_remote_state data sources return planned outputs in place of the stored ones.
+//
+// It cannot know which state a data source reads, because the module may compute the address. It therefore generates HCL that finds
+// this out during the plan. In that HCL, d stands for the data source, and three generated parts work together:
+//
+//   - stateNumber compares the address of d with those of the planned states.
+//   - overlay replaces the outputs of d with the planned outputs of the state that matched.
+//   - redirect points d to an empty state file if its state may not exist yet, because reading a missing state fails.
+//
+// The result is an override file with the redirections, or nil if none is needed.
 func (r *rewriter) substituteStates(in PlannedInputs) (overrides []byte) {
 	if len(in.States) == 0 {
 		return nil
@@ -60,7 +64,8 @@ func (r *rewriter) substituteStates(in PlannedInputs) (overrides []byte) {
 	names := slices.Sorted(maps.Keys(sources))
 	for _, name := range names {
 		address := "data." + remoteState + "." + name
-		// format binds d to each instance of the data source.
+		// HCL has no way to name a value inside an expression, except with a for loop. format is a loop that evaluates an
+		// expression with d set to each instance of the data source.
 		format := "[for d in [%s] : %s][0]"
 		if sources[name]["count"] != nil {
 			format = "[for d in %s : %s]"
@@ -83,7 +88,8 @@ func (r *rewriter) substituteStates(in PlannedInputs) (overrides []byte) {
 // address stays as it is.
 func (r *rewriter) redirect(block hclsyntax.Attributes, in PlannedInputs) (arguments string) {
 	names := []string{"backend", "config", "workspace"}
-	choices := []string{"d"} // by stateNumber; d stands for the original arguments
+	// The result of stateNumber is an index into choices. The choice d keeps the original arguments.
+	choices := []string{"d"}
 	var original []string
 	for _, name := range names {
 		text := "null"
@@ -105,8 +111,8 @@ func (r *rewriter) redirect(block hclsyntax.Attributes, in PlannedInputs) (argum
 	return arguments
 }
 
-// redirectTag returns the workspace_dir that marks a data source as redirected from state i. The default workspace ignores that
-// setting.
+// redirectTag returns the workspace_dir of a data source that was redirected from state i to the empty state file. The setting has no
+// effect in the default workspace. It is only a mark, by which stateNumber still recognizes the original state.
 func redirectTag(i int) string { return fmt.Sprint("gitopsctr-state-", i) }
 
 // stateNumber returns an expression for the position in states, counted from 1, of the state that a data source reads. The
@@ -148,64 +154,4 @@ func (g *generator) overlay(states []PlannedState, showUnknown bool) string {
 			g.literal(document.NewStrings(changed)), objectOf(fields)))
 	}
 	return fmt.Sprintf("merge(d, {outputs = %s[%s]})", tupleOf(choices), g.stateNumber(states))
-}
-
-// An outputPatch writes the expression for a changed output. Unchanged parts are read from the stored state, which preserves their
-// types. Changed parts of a sensitive output are unknown, so no secret is passed on.
-type outputPatch struct {
-	g                      *generator
-	sensitive, showUnknown bool
-}
-
-// output returns the expression for the planned value of an output.
-func (p outputPatch) output(c OutputChange) string {
-	if value, ok := c.knownValue(); ok {
-		return p.g.value(value)
-	}
-	return p.part(c.Before, c.After, "d.outputs["+p.g.text(c.Name)+"]")
-}
-
-// knownValue returns After with its exact type. It returns false if the value is sensitive or partly unknown, or if it has no type
-// that fits.
-func (c OutputChange) knownValue() (cty.Value, bool) {
-	t, err := ctyjson.UnmarshalType(c.Type)
-	if err != nil || c.Sensitive || len(expression.Placeholders(c.After)) > 0 {
-		return cty.NilVal, false
-	}
-	value, err := ctyjson.Unmarshal(document.CanonicalJSON(c.After), t)
-	if err != nil {
-		return cty.NilVal, false
-	}
-	return value, true
-}
-
-// part returns the expression for a part of an output that changes from before to after. stored is the expression that reads that
-// part from the current state.
-func (p outputPatch) part(before, after *document.Node, stored string) string {
-	sameKeys := after.Kind == document.Map && slices.EqualFunc(before.Fields(), after.Fields(), func(a, b document.Field) bool { return a.Key == b.Key })
-	unknown := after.Str() == expression.Placeholder || (p.sensitive && !sameKeys)
-	unchanged := before != nil && document.Equal(before, after)
-	usesLastValue := unknown && !p.showUnknown && !before.IsNull()
-	keep := unchanged || usesLastValue
-	var parts []string
-	switch {
-	case keep && p.sensitive:
-		return "try(" + stored + ", null)" // it is evaluated for other states too
-	case keep:
-		return "try(" + stored + ", " + p.g.literal(before) + ")" // the elements of a set have no index
-	case unknown && p.sensitive:
-		return "sensitive(" + unknownValue + ")"
-	case after.Kind == document.Map:
-		for _, f := range after.Fields() {
-			parts = append(parts, p.g.field(f.Key, p.part(before.Get(f.Key), f.Value, stored+"["+p.g.text(f.Key)+"]")))
-		}
-		return objectOf(parts)
-	case after.Kind == document.List:
-		old := slices.Concat(before.Items(), make([]*document.Node, len(after.Items())))
-		for i, item := range after.Items() {
-			parts = append(parts, p.part(old[i], item, fmt.Sprintf("%s[%d]", stored, i)))
-		}
-		return tupleOf(parts)
-	}
-	return p.g.value(valueOf(after))
 }

@@ -42,7 +42,8 @@ func (r *rewriter) substituteVariable(v PlannedVariable) error {
 	return nil
 }
 
-// dropConstraints removes the type and the validations that would reject a placeholder.
+// dropConstraints removes the type of a variable, and the validations that read it. It is for a variable that the tool receives with a
+// placeholder. A placeholder is an arbitrary string, which those constraints might reject.
 func (r *rewriter) dropConstraints(name string) {
 	drop := func(at hcl.Range) { r.edits[at.Filename] = append(r.edits[at.Filename], edit{at: at}) }
 	for _, block := range r.blocks {

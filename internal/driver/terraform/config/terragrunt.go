@@ -9,14 +9,15 @@ import (
 	"github.com/zclconf/go-cty/cty/convert"
 )
 
-// An Expression describes the structure of an expression and the references in it, without evaluating it.
+// An Expression describes the structure of one of the inputs in a Terragrunt file and the references in it, without evaluating it.
 type Expression struct {
 	// Fields is set for an object constructor, and Items for a list constructor.
 	Fields map[string]Expression
 	Items  []Expression
-	// References holds the names and indexes of each reference in any other expression.
+	// References lists the references in an expression that is neither an object nor a list. Each is split into its steps, so
+	// dependency.vpc.outputs.id becomes ["dependency", "vpc", "outputs", "id"].
 	References [][]string
-	// Plain reports that the expression consists of its only reference.
+	// Plain reports that the whole expression is a single reference.
 	Plain bool
 }
 

@@ -13,7 +13,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/jsonstream"
 )
 
-// Read decodes the output of show -json field by field. It adds the old values of rotated secrets to mask.
+// Read fills p from the output of "terraform show -json". The output can be very large, so it is decoded one field at a time. Read
+// collects the sensitive values in p.Secrets. Where a change replaces a secret, it adds the old value to mask at once (see
+// maskRotated).
 func (p *Plan) Read(stream *jsonstream.Reader, mask *driver.Masker) error {
 	return stream.Object("the plan", func(key string) error {
 		switch key {
@@ -190,7 +192,9 @@ func (p *Plan) readModule(stream *jsonstream.Reader, label string, given map[str
 	})
 }
 
-// readCall reads a module call. Its arguments precede its declarations.
+// readCall reads a module call, to find the values that are passed to sensitive variables of the called module. from holds the values
+// of the calling module's variables. The tool prints the call's arguments ("expressions") before the called module's declarations
+// ("module"), so the arguments are known when readModule needs them.
 func (p *Plan) readCall(stream *jsonstream.Reader, label string, from map[string]Secrets) error {
 	given := map[string]Secrets{}
 	return stream.Object(label, func(key string) error {

@@ -13,8 +13,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 )
 
-// KnowsOutputs reports whether the plan already has the values that the output command would return after the apply. If an
-// output's planned value is wholly known, the tool stores it without evaluating it again, even if a provider returns something else.
+// KnowsOutputs reports whether the plan has the final values of the observed and of all sensitive outputs, so that the driver need not
+// run "terraform output" after the apply. A planned value that is wholly known is final: the tool stores it without evaluating it
+// again, even if a provider returns something else.
 func (p *Plan) KnowsOutputs(observe []string) bool {
 	if p.Origin == FromState {
 		return true

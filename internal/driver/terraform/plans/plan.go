@@ -36,10 +36,10 @@ type Plan struct {
 	Partial string
 	// Settled reports that an apply would change neither the infrastructure nor the state.
 	Settled bool
-	// Found reports that resources exist already, in the state or as imports, and Remains that some exist after the apply.
+	// Found reports that resources exist already, in the state or as imports. LeavesResources reports that some exist after the apply.
 	Found, LeavesResources bool
 
-	// Resources and outputChanges hold every change with its values, if Detailed is set.
+	// If the caller sets Detailed before Read, Resources and outputChanges hold every change with its values, for the plan's review.
 	Resources     []changeset.Resource
 	outputChanges map[string]*document.Node
 	Detailed      bool

@@ -10,8 +10,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 )
 
-// resourcesOf converts one entry of resource_changes to the form that reviews compare. r and entry are the same JSON object,
-// but only entry has exact numbers.
+// resourcesOf converts one entry of resource_changes to the form in which a reviewed plan is compared with the plan of the later apply.
+// One entry can give several results, such as a move and an update. r and entry are decoded from the same JSON object, but only entry
+// has exact numbers.
 func resourcesOf(r *tfjson.ResourceChange, entry *document.Node) []changeset.Resource {
 	change := entry.Get("change")
 	address := r.Address
@@ -44,11 +45,13 @@ func resourcesOf(r *tfjson.ResourceChange, entry *document.Node) []changeset.Res
 		object.Order = changeset.CreateFirst
 	case actions.DestroyBeforeCreate():
 		object.Order = changeset.DestroyFirst
-	case object.Action == changeset.Replace && slices.Contains(actions, tfjson.ActionForget): // must not allow a deletion
+	case object.Action == changeset.Replace && slices.Contains(actions, tfjson.ActionForget):
+		// The old object is forgotten, not destroyed. Record that as two changes, because a reviewed "replace" would allow a deletion.
 		resources = append(resources, changeset.Resource{Address: address, Action: changeset.Forget, LeftoverOf: object.LeftoverOf})
 		object.Action = changeset.Create
 		object.Before = changeset.Value{}
-	case object.Action == "": // an action of a later version of the tool matches only itself
+	case object.Action == "":
+		// A newer tool has planned an action that is unknown here. Keep its own name, so that it matches only the same action.
 		var names []string
 		for _, action := range actions {
 			names = append(names, string(action))
@@ -89,7 +92,8 @@ func (p *Plan) OutputChange(name string, observed bool) changeset.Resource {
 	return r
 }
 
-// marks are the masks of the plan JSON for one value. Each is true, or has the shape of the value.
+// marks hold the fields after_unknown, after_sensitive and before_sensitive of the JSON plan for one value. Each is a mask: either true
+// for the whole value, or a structure like that of the value with true at the marked parts, as in {"password": true}.
 type marks struct{ unknown, sensitive, wasSensitive *document.Node }
 
 // below returns the marks of a field or item, which part selects from each mask.

@@ -7,8 +7,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-// maskRotated redacts the old values of the attributes that a change sets to a secret. The tool shows them unless the variable is
-// declared sensitive, and until the apply they are the live secrets.
+// maskRotated redacts the old value of each attribute that a change sets to a known secret. When a password is rotated, the run knows
+// only the new one as a secret. The plan would show the old one unless its variable is declared sensitive, and that password stays
+// valid until the apply.
 func maskRotated(mask *driver.Masker, before, after *document.Node) {
 	mask.AddReplaced(before.Str(), after.Str())
 	for _, f := range after.Fields() {

@@ -12,8 +12,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 )
 
-// States are the two state snapshots inside a saved plan. If the plan is empty, the driver reads them instead of running
-// show and apply, which would start the providers again.
+// States are the two state snapshots inside a saved plan file, which is a zip archive: the stored state, and the state after the
+// refresh. For a plan without changes, they tell the driver the outputs, and whether an apply would store anything. That saves running
+// show and apply, each of which would start the providers again.
 type States struct{ stored, refreshed *document.Node }
 
 // maxSnapshot limits the snapshots that are decoded in memory, in bytes.
@@ -59,13 +60,16 @@ func readSnapshot(archive fs.FS, name string) *document.Node {
 // flags count, because a later destroy relies on them. Results of data sources do not: every plan reads them again.
 func (s *States) Unchanged() bool {
 	before, after := s.stored, s.refreshed
-	return after.Get("lineage").Str() != "" && equivalent(before.Get("outputs"), after.Get("outputs")) &&
-		slices.EqualFunc(before.Get("resources").Items(), after.Get("resources").Items(), func(a, b *document.Node) bool {
-			if a.Get("mode").Str() == "data" {
-				a, b = a.Without("instances"), b.Without("instances")
-			}
-			return equivalent(a, b)
-		})
+	exists := after.Get("lineage").Str() != ""
+	if !exists || !equivalent(before.Get("outputs"), after.Get("outputs")) {
+		return false
+	}
+	return slices.EqualFunc(before.Get("resources").Items(), after.Get("resources").Items(), func(a, b *document.Node) bool {
+		if a.Get("mode").Str() == "data" {
+			a, b = a.Without("instances"), b.Without("instances")
+		}
+		return equivalent(a, b)
+	})
 }
 
 // equivalent compares values, treating null and empty collections as equal. Many providers store null when they create a

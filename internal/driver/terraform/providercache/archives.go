@@ -19,9 +19,12 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
 )
 
-// A lock file has the checksums of all platforms' archives (zh:), but that of the unpacked files (h1:) only for the platforms on which
-// init has run. The tool needs the second to accept a cached package. If it is missing, the archive is kept instead of the files, and
-// the checksum of its files is added to the checkout's lock file, as init does after a download.
+// A lock file has two kinds of checksums. Those of a provider's archives (zh:) cover all platforms. That of its unpacked files (h1:) is
+// there only for the platforms on which the user ran init, which often excludes that of the CI job. The tool accepts a cached package
+// only by its h1: checksum.
+//
+// If that checksum is missing, this file keeps the provider's archive between runs in place of its files. A later run verifies the
+// archive by its zh: checksum, unpacks it, and adds the h1: checksum to the checkout's lock file, as init does after a download.
 
 const (
 	archiveFile   = "package.zip"
@@ -61,7 +64,8 @@ func catchArchives(dir string, init func(env ...string) error) (archives []strin
 	return archives, err
 }
 
-// keepArchive saves the archive of a package for later runs, and reports whether it is in one of the directories.
+// keepArchive looks for the archive of a package in dirs, which catchArchives returned, and saves it for later runs. It reports whether
+// it found the archive.
 func (c *Cache) keepArchive(p lockedPackage, dirs []string) bool {
 	i := slices.IndexFunc(dirs, func(dir string) bool { return c.verifyArchive(p, dir) })
 	if i >= 0 {
@@ -70,7 +74,8 @@ func (c *Cache) keepArchive(p lockedPackage, dirs []string) bool {
 	return i >= 0
 }
 
-// restoreArchive reports whether the lock file verifies the kept archive of a package, and unpacks it if asked.
+// restoreArchive reports whether an archive of the package was kept and the lock file verifies it. If unpack is set, it also unpacks
+// the archive into the cache.
 func (c *Cache) restoreArchive(in Installation, p lockedPackage, unpack bool) bool {
 	known := slices.ContainsFunc(p.Hashes, func(hash string) bool { return c.archives()[hash] != "" })
 	if known && !unpack {

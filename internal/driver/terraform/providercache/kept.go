@@ -27,7 +27,8 @@ func (c *Cache) fill(in Installation) error {
 	return c.download(in, c.dir, packages, c.isKept)
 }
 
-// download runs init with the cache in dir, and keeps its packages for later runs. It updates isKept.
+// download runs init with the cache in dir, and then saves the packages for later runs. It saves the unpacked files of a package if the
+// lock file can verify them, and otherwise its archive (see archives.go). It adds the saved packages to isKept.
 func (c *Cache) download(in Installation, dir string, packages []lockedPackage, isKept map[string]bool) error {
 	if len(packages) == 0 {
 		return c.init(in, dir)
@@ -43,11 +44,14 @@ func (c *Cache) download(in Installation, dir string, packages []lockedPackage, 
 	}
 	for _, p := range packages {
 		switch info, err := os.Lstat(p.dir); {
-		case err != nil || !info.IsDir(): // a link leads to an unpacked mirror
+		case err != nil || !info.IsDir():
+			// The package is missing, or is a link to an unpacked mirror. There is nothing to keep.
 		case !isKept[p.name] && p.verified():
 			c.kept.Save(p.name, p.dir)
 			isKept[p.name] = true
-		case c.keepArchive(p, archives): // OpenTofu downloads a cached package again if this lock file cannot verify it
+		case c.keepArchive(p, archives):
+			// The archive is kept even if the unpacked files already are. If this module's lock file cannot verify those files,
+			// OpenTofu downloads the package again.
 			isKept[p.name] = true
 		case !isKept[p.name]:
 			in.Unverifiable(p.Address)
@@ -62,7 +66,8 @@ type lockedPackage struct {
 	name, dir string
 }
 
-// locked returns the packages of a root module that can be kept, with their places in the cache in dir.
+// locked returns the packages that the root module's lock file lists, with their paths in the cache directory dir. It returns none if
+// packages are not kept between runs.
 func (c *Cache) locked(in Installation, dir string) (packages []lockedPackage) {
 	for _, provider := range config.ReadLockFile(filepath.Join(in.Dir, tools.LockFile)) {
 		name := provider.Address + "/" + provider.Version + "/" + runtime.GOOS + "_" + runtime.GOARCH

@@ -31,14 +31,18 @@ const (
 // checksumMismatch matches init's error for a rejected package, wherever its lines wrap.
 var checksumMismatch = regexp.MustCompile(`match\s+any\s+of\s+the\s+checksums`)
 
-// A Cache is a directory of provider packages that Units share. The tool does not guard it against concurrent
-// writes, so only one init at a time is given its path. An init that probably needs no download does not wait: it gets a
-// private directory with links to the complete packages, where a wrong guess costs a download and harms nothing.
+// A Cache is a directory of provider packages that the Units of a run share as TF_PLUGIN_CACHE_DIR.
+//
+// The tool does not guard that directory against concurrent writes, so only one init at a time gets its path and "fills" it. Most inits
+// need not wait for that. The cache is "warm" for a module if an init of the same module, or with the same lock file, has filled it
+// before. Such an init gets a private directory with links to the complete packages. If it lacks a package after all, it downloads that
+// into its private directory, which harms no other Unit.
 type Cache struct {
 	dir     string
 	mode    fs.FileMode
 	filling *semaphore.Weighted
-	// kept stores packages between runs. isKept names the verified packages in it, and is guarded by filling.
+	// kept is the directory that stores packages between runs. isKept names the packages that are known to be there and that a lock file
+	// has verified. It is guarded by filling.
 	kept   cache.Dir
 	isKept map[string]bool
 
@@ -116,7 +120,7 @@ func (c *Cache) Install(ctx context.Context, in Installation) error {
 	if err := c.filling.Acquire(ctx, 1); err != nil {
 		return &driver.Error{Op: "init", Detail: "cancelled while waiting for the provider cache", Err: err}
 	}
-	if packages, warm := c.lookup(keys); warm {
+	if packages, warm := c.lookup(keys); warm { // another init has filled the cache while this one waited
 		c.filling.Release(1)
 		return c.initWithLinks(in, packages)
 	}
@@ -141,8 +145,8 @@ func (c *Cache) markWarm(keys []string) {
 	names, _ := fs.Glob(os.DirFS(c.dir), "*/*/*/*/*") // host, namespace, type, version, platform
 	for _, name := range names {
 		path := filepath.Join(c.dir, name)
-		// A link leads to an unpacked mirror. The tool hashes a package from there twice and a cached one three times, which takes
-		// a second each for a large provider.
+		// Skip symbolic links, which the tool creates for packages from an unpacked mirror. Installing from the mirror is faster: the
+		// tool hashes such a package twice, but a cached one three times, and each time takes a second for a large provider.
 		if info, err := os.Lstat(path); err == nil && info.IsDir() {
 			packages[name] = path
 		}

@@ -21,8 +21,11 @@ import (
 // CacheDir is the directory, below a unit's, in which Terragrunt runs terraform by default.
 const CacheDir = ".terragrunt-cache"
 
-// answerOther answers a call to terraform for a dependency, from a hook or for the version. Each dependency's outputs are read
-// only once, so that all evaluations of an operation see the same values. Outputs in replaced take precedence over those.
+// answerOther answers a call from Terragrunt to terraform that is not the unit's own init or command. Such a call comes from a hook,
+// asks for the version, or reads the outputs of a dependency.
+//
+// Most calls are passed to the real tool. The outputs of each dependency are read only once and then answered from u.stored, so that
+// all evaluations of an operation see the same values. If replaced has outputs for the dependency, it answers with those instead.
 func (u *Unit) answerOther(ctx context.Context, call relay.Call, replaced answers) relay.Reply {
 	switch {
 	case len(call.Args) == 0, fromHook(call):
@@ -75,7 +78,9 @@ func (u *Unit) pass(ctx context.Context, call relay.Call) relay.Reply {
 	return relay.Reply{Stdout: stdout.Bytes(), Stderr: stderr.Bytes(), Code: code}
 }
 
-// owner returns the directory of the unit for which terraform runs in dir. If download_dir hides that, it returns dir.
+// owner identifies the unit for which Terragrunt runs terraform in dir. That is usually a copy of the module in
+// UNIT/.terragrunt-cache/…, and owner returns UNIT. If the setting download_dir puts the copy elsewhere, or in a cache that several
+// units share, the unit's directory cannot be derived. owner then returns dir itself, which belongsTo can still match with a unit.
 func (u *Unit) owner(dir string) string {
 	dir = platform.RealPath(dir)
 	parent, below, cached := strings.Cut(dir, string(filepath.Separator)+CacheDir+string(filepath.Separator))

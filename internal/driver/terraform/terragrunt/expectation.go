@@ -11,11 +11,17 @@ import (
 // probeValue replaces a substitute to find out what depends on it.
 const probeValue = "gitopsctr-probe"
 
-// An expectation builds the outputs that a command gets from one dependency, and remembers which parts are substitutes.
+// An expectation builds the outputs that Terragrunt will be given for one dependency. Unit.Resolve starts it with the outputs in the
+// dependency's state, applies the changes that its plan announced, and adds the mock outputs that Terragrunt would add. The expectation
+// records which parts of the result are substitutes for real values, so that probes can test whether the unit uses them.
 type expectation struct {
+	// owner identifies the dependency (see Unit.owner), and path is its directory in the repository. command is the terraform command,
+	// which decides whether mock outputs are allowed.
 	owner, path, command string
-	// blocks is empty for a dependency of a file that the unit reads with read_terragrunt_config, or of another dependency.
-	blocks  []dependency
+	// blocks are the unit's dependency blocks for this dependency. There are none if it is declared elsewhere: in a file that the unit
+	// reads with read_terragrunt_config, or by another dependency.
+	blocks []dependency
+	// outputs is the result so far, and parts lists its substituted parts.
 	outputs outputs
 	parts   []part
 }
@@ -106,7 +112,9 @@ func (e *expectation) merge(output, pointer string, value, mock *document.Node) 
 // probes returns one probe for each kind of substitute.
 func (e *expectation) probes() (probes []probe) {
 	other := document.NewString(probeValue)
-	if len(e.blocks) == 0 && e.outputs.empty() { // any output keeps Terragrunt from using mock outputs that we cannot see
+	if len(e.blocks) == 0 && e.outputs.empty() {
+		// The dependency has no outputs, and its block is not visible here, so it may have mock outputs. Terragrunt stops using
+		// those as soon as there is any output. A probe that adds one therefore reveals whether they matter.
 		return []probe{{Substitute{Dependency: e.path}, e.owner, e.outputs.with(probeValue, other, nil)}}
 	}
 	for _, kind := range []SubstituteKind{Mock, Old, Placeholder} {

@@ -10,7 +10,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 )
 
-// outputs are those of one dependency, in the format of terraform output -json. Methods return changed copies.
+// outputs holds the outputs of one dependency, in the format of "terraform output -json". It is immutable: with returns a changed copy.
 type outputs struct{ byName *document.Node }
 
 // answers holds the outputs of dependencies, keyed by the directory that Unit.owner returns.

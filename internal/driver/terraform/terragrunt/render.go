@@ -115,7 +115,8 @@ func (c Config) unitAt(path string) string {
 	return platform.RealPath(path)
 }
 
-// effective returns the parts of the configuration that reach terraform or a hook.
+// effective returns the configuration without its dependency and locals blocks. A value in those matters only if another part of the
+// configuration uses it.
 func (c Config) effective() *document.Node { return c.root.Without("dependency").Without("locals") }
 
 // mocks returns the mock outputs that a command may use, or nil.

@@ -2,7 +2,6 @@ package terragrunt
 
 import (
 	"context"
-	"maps"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -13,21 +12,23 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 )
 
-// A Resolution lists the outputs of dependencies that a command uses although their real values are not known.
+// A Resolution is the result of Resolve. It lists the substitutes that a command really uses, and the parts of the configuration that
+// depend on them.
 type Resolution struct {
 	Substitutes []Substitute
-	// Inputs are the inputs that depend on them.
+	// Inputs are the entries of the unit's inputs that depend on a substitute.
 	Inputs []Input
-	// BeyondInputs reports that other parts of the configuration do too, such as a generate block.
+	// BeyondInputs reports that other parts of the configuration, such as a generate block, may depend on a substitute too.
 	BeyondInputs bool
 }
 
-// A Substitute stands in for outputs of one dependency.
+// A Substitute describes values that stand in for outputs of one dependency, because the real values are not known. That happens if the
+// dependency has not been deployed yet, or if its pending apply will change the outputs.
 type Substitute struct {
-	// Dependency is its directory in the repository.
+	// Dependency is the dependency's directory in the repository.
 	Dependency string
 	Kind       SubstituteKind
-	// Outputs is empty if the names are not known.
+	// Outputs names the substituted outputs. It is empty if their names are not known.
 	Outputs []string
 	// Cause is the error of reading the real outputs, or "".
 	Cause string
@@ -104,8 +105,9 @@ func (u *Unit) Resolve(ctx context.Context, c Config, command string, planned ma
 	return resolution, err
 }
 
-// mocksWithoutState reports whether a dependency's mock outputs are used without its outputs having been read. The relay cannot
-// replace such mocks in a probe. With skip_outputs, the rendered configuration is therefore searched for their strings.
+// mocksWithoutState reports whether Terragrunt uses the mock outputs of a dependency whose outputs it did not read, because that failed
+// or because of skip_outputs. A probe cannot test such mocks, since it works by changing the reply to "terraform output". They count as
+// used after a failure. With skip_outputs, they count as used if one of their strings occurs in the rendered configuration.
 func (u *Unit) mocksWithoutState(c Config, d dependency, command string) bool {
 	mocks := d.mocks(command)
 	if !d.skipsOutputs() {
@@ -118,106 +120,6 @@ func (u *Unit) mocksWithoutState(c Config, d dependency, command string) bool {
 			return text == mock || (len(mock) >= distinctive && strings.Contains(text, mock))
 		})
 	})
-}
-
-// A probe is a dependency's outputs with other values in place of one substitute.
-type probe struct {
-	Substitute
-	owner   string
-	outputs outputs
-}
-
-// runProbes adds the substitutes whose variation changes the configuration or makes it fail.
-func (u *Unit) runProbes(ctx context.Context, probes []probe, resolution *Resolution) error {
-	base, err := u.render(ctx, u.answers)
-	if err != nil {
-		return err
-	}
-	varied := make([]*document.Node, len(probes))
-	for i, p := range probes {
-		replaced := maps.Clone(u.answers)
-		replaced[p.owner] = p.outputs
-		c, err := u.render(ctx, replaced)
-		if ctx.Err() != nil {
-			return err
-		}
-		if err == nil { // after a failure, the entry stays nil
-			varied[i] = c.effective()
-		}
-	}
-	if !slices.ContainsFunc(varied, func(n *document.Node) bool { return !document.Equal(n, base.effective()) }) {
-		return nil
-	}
-	control, err := u.render(ctx, u.answers) // reveals values that differ in every run, such as timestamp()
-	if err != nil {
-		return err
-	}
-	resolution.addDifferences(probes, base, control, varied)
-	return nil
-}
-
-// addDifferences records the substitutes that affect the configuration, and the inputs that depend on them. base and control are
-// two renderings without a probe. varied holds the rendering of each probe, or nil if it failed.
-func (r *Resolution) addDifferences(probes []probe, base, control Config, varied []*document.Node) {
-	known := base.effective()
-	for i, p := range probes {
-		marked := markDifferences(base.effective(), control.effective(), varied[i])
-		if document.Equal(marked, base.effective()) && p.Kind != Placeholder {
-			continue
-		}
-		r.Substitutes = append(r.Substitutes, p.Substitute)
-		if varied[i] == nil || marked.Get("inputs").Str() == expression.Placeholder {
-			r.BeyondInputs = true
-			continue
-		}
-		for _, pointer := range expression.Placeholders(marked) {
-			r.BeyondInputs = r.BeyondInputs || !strings.HasPrefix(pointer, "/inputs/")
-			if _, err := known.At(pointer); err == nil { // otherwise a parent is unknown already
-				known = known.WithAt(pointer, placeholder())
-			}
-		}
-	}
-	for _, f := range known.Get("inputs").Fields() {
-		if len(expression.Placeholders(f.Value)) > 0 {
-			given := wholePlaceholders(base.root.Path("inputs", f.Key))
-			r.Inputs = append(r.Inputs, Input{Name: f.Key, Value: f.Value, Given: given})
-		}
-	}
-}
-
-// markDifferences returns base with placeholders for the parts that differ in varied, but not in control.
-func markDifferences(base, control, varied *document.Node) *document.Node {
-	sameKeys := func(a, b document.Field) bool { return a.Key == b.Key }
-	switch {
-	case document.Equal(base, varied):
-		return base
-	case len(base.Fields()) > 0 && slices.EqualFunc(base.Fields(), varied.Fields(), sameKeys):
-		marked := document.NewMap()
-		for _, f := range base.Fields() {
-			marked.Add(document.NewField(f.Key, markDifferences(f.Value, control.Get(f.Key), varied.Get(f.Key))))
-		}
-		return marked
-	case len(base.Items()) > 0 && len(base.Items()) == len(varied.Items()) && len(base.Items()) == len(control.Items()):
-		marked := document.NewList()
-		for i, item := range base.Items() {
-			marked.Append(markDifferences(item, control.Items()[i], varied.Items()[i]))
-		}
-		return marked
-	case base.Kind == document.String && !document.Equal(base, control) && !strings.Contains(varied.Str(), probeValue):
-		return base
-	}
-	return placeholder()
-}
-
-// wholePlaceholders replaces each string that was built from a placeholder by a placeholder.
-func wholePlaceholders(n *document.Node) *document.Node {
-	switch {
-	case strings.Contains(n.Str(), expression.Placeholder):
-		return placeholder()
-	case n.Kind == document.Map || n.Kind == document.List:
-		return n.Mapped(wholePlaceholders)
-	}
-	return n
 }
 
 func placeholder() *document.Node { return document.NewString(expression.Placeholder) }

@@ -13,7 +13,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt/relay"
 )
 
-// marker identifies the operation's own call. Terraform rejects it, so nothing is applied if Terragrunt bypasses the relay.
+// marker is a flag that Run adds to the command, to recognize the resulting call among Terragrunt's other calls to terraform. It is
+// also a safeguard: the real terraform rejects the flag, so nothing is applied if Terragrunt bypasses the relay.
 const marker = "-relayed-by-gitopsctr"
 
 // An Operation holds the functions that run in place of terraform for the unit itself. Terragrunt's retry rules can repeat them.
@@ -85,7 +86,8 @@ func (r *run) answer(ctx context.Context, call relay.Call) relay.Reply {
 	return relay.Reply{Stderr: []byte(text), Code: 1}
 }
 
-// repeatable reports whether the tool itself failed, and left nothing that makes another attempt unsafe.
+// repeatable reports whether Terragrunt may retry an operation after err. That is so only if the tool exited with an error, its effects
+// are known, and it left no unsaved state.
 func repeatable(err error) bool {
 	failure, fromDriver := errors.AsType[*driver.Error](err)
 	_, exited := driver.ExitCode(err)

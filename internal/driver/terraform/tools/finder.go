@@ -154,7 +154,8 @@ func (f *Finder) fetch(ctx context.Context, p Pin) (string, error) {
 // maxVersionOutput limits the output of the version command, in bytes.
 const maxVersionOutput = 1 << 20
 
-// Version runs a program in dir to get its version, and caches it under key. The directory matters to version managers.
+// Version runs a program in dir to get its version. A version manager's shim may select another version in each directory, so the
+// result is cached by the program's path together with key, which is the version that dir pins, or "".
 func (f *Finder) Version(ctx context.Context, program Program, dir, key string) (string, error) {
 	name, path := program.Name, program.Path
 	f.mu.Lock()

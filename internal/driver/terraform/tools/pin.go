@@ -65,7 +65,8 @@ func FindVersionFile(tree fs.FS, dir string, product Product) (Pin, error) {
 			}
 			p, err := onlyPin(pins)
 			if err != nil && (at != dir || names[0] == toolVersionsFile) {
-				// A shared file also serves other programs, and a version manager on PATH may resolve it.
+				// The pin is ambiguous or not exact. That is only a warning in a parent directory or in .tool-versions, because
+				// such a file also serves other programs, and a version manager on PATH may be able to resolve it.
 				return Pin{Product: product, Warning: "The tool on PATH is used instead of a pinned version: " + err.Error()}, nil
 			}
 			return p, err

@@ -11,8 +11,10 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 )
 
-// backend returns the backend of a unit, or nil. It takes the backend block from the module, the unit's directory or a generated
-// file, and adds the settings of remote_state. The type is config.Unknown if the unit may have a backend that cannot be computed.
+// backend returns the backend that a unit will use, or nil if it has none. merged is the unit's configuration with its includes, and
+// module the directory of its root module, or "". The backend block comes from a generate block, or else from the .tf files in the
+// unit's directory or the module. The settings of remote_state are added to it. The type is config.Unknown if the unit may have a
+// backend that cannot be computed.
 func (e *evaluation) backend(merged cty.Value, module string) *config.Backend {
 	var b *config.Backend
 	for _, dir := range []string{module, e.unit} {
@@ -26,8 +28,8 @@ func (e *evaluation) backend(merged cty.Value, module string) *config.Backend {
 	}
 	state := field(merged, "remote_state")
 	if state.IsNull() {
-		if b != nil && len(fields(field(merged, "terraform", "extra_arguments"))) > 0 { // they may pass -backend-config or a workspace
-			return unknownBackend()
+		if b != nil && len(fields(field(merged, "terraform", "extra_arguments"))) > 0 {
+			return unknownBackend() // extra_arguments may pass -backend-config or select a workspace
 		}
 		return b
 	}

@@ -20,7 +20,8 @@ type Discovery struct {
 }
 
 // Discover finds the units that Terragrunt would deploy. dirs are the directories with a ConfigFile, and stackDirs those with a
-// StackFile. All environment variables have their defaults.
+// StackFile. Not every ConfigFile belongs to such a unit: Discover leaves out those that other units include, the templates that stacks
+// copy, and those without Terraform code. It evaluates get_env with its defaults.
 func (r *Reader) Discover(dirs, stackDirs []string) Discovery {
 	d := Discovery{Unreadable: map[string]error{}, Opaque: map[string][]string{}}
 	stacks, templates, generated := r.deployedStacks(stackDirs)
@@ -63,8 +64,8 @@ func (r *Reader) Discover(dirs, stackDirs []string) Discovery {
 		if u.Stack != "" {
 			return false
 		}
-		// A configuration that needs values from a stack is a template.
-		return included[u.Config] || slices.Contains(u.Unresolved, valuesFile) || !r.hasModule(u, parents[u.Dir])
+		isTemplate := slices.Contains(u.Unresolved, valuesFile) // it reads values, which only a stack can supply
+		return included[u.Config] || isTemplate || !r.hasModule(u, parents[u.Dir])
 	})
 	return d
 }

@@ -14,7 +14,9 @@ import (
 	"github.com/zclconf/go-cty/cty/function"
 )
 
-// An evaluation is one reading of a unit. It records everything that the configuration uses.
+// An evaluation is one pass over the configuration of a unit: its terragrunt.hcl, the files that this includes, and those that it reads
+// with functions. While it computes their values, it records the files, environment variables and external commands that they use.
+// Those records become the fields of the resulting Unit.
 type evaluation struct {
 	*Reader
 	// unit is the unit's directory, and env holds the environment variables that are known.
@@ -25,7 +27,7 @@ type evaluation struct {
 	// values are the values that a stack passes to the unit, or null.
 	values cty.Value
 
-	// The fields below collect Variables, Files, Data, External, Unresolved and Modules of the Unit.
+	// The fields below collect the values for the Unit's fields of the same names. moduleDirs becomes Modules.
 	variables                         map[string]string
 	files, data, external, unresolved map[string]bool
 	moduleDirs                        map[string]bool
@@ -40,7 +42,8 @@ func (r *Reader) newEvaluation(unit string, env map[string]string) *evaluation {
 		configurations: map[string]cty.Value{}}
 }
 
-// A file is a configuration file during an evaluation.
+// A file is one configuration file during an evaluation. The result of functions such as get_terragrunt_dir depends on the unit, so a
+// file that several units include is parsed once, but evaluated for each of them.
 type file struct {
 	*evaluation
 	path string
@@ -173,7 +176,7 @@ func (f *file) bodyValue(body *hclsyntax.Body) cty.Value {
 	}
 	for _, block := range body.Blocks {
 		value := f.bodyValue(block.Body)
-		if block.Type == "dependency" {
+		if block.Type == "dependency" { // only a run can read the outputs and inputs of another unit
 			value = overlay(value, cty.ObjectVal(map[string]cty.Value{"outputs": cty.DynamicVal, "inputs": cty.DynamicVal}), 1)
 		}
 		for _, label := range slices.Backward(block.Labels) {
@@ -204,7 +207,8 @@ func (f *file) evaluate(expression hcl.Expression) cty.Value {
 	}
 	names["local"] = cty.ObjectVal(locals)
 	value, diagnostics := expression.Value(&hcl.EvalContext{Variables: names, Functions: f.functions})
-	if diagnostics.HasErrors() && value.IsKnown() && value.Type() == cty.String { // a template omits some parts that fail
+	if diagnostics.HasErrors() && value.IsKnown() && value.Type() == cty.String {
+		// A string template may leave out the parts that failed, so its result would be wrong.
 		return cty.DynamicVal
 	}
 	return value
@@ -220,7 +224,8 @@ func (f *file) local(name string) cty.Value {
 	return f.evaluated[name]
 }
 
-// variable returns the value of the first name of a reference, such as include or feature. It is unknown for any other name.
+// variable returns the value of the first name in a reference, for the names include, feature, unit, stack and values. Any other name,
+// such as dependency, has an unknown value.
 func (f *file) variable(name string) cty.Value {
 	values := map[string]cty.Value{}
 	switch name {
@@ -278,39 +283,4 @@ func (e *evaluation) readConfig(name string) cty.Value {
 	}
 	e.configurations[name] = f.merged()
 	return e.configurations[name]
-}
-
-// merged returns the configuration with its includes merged in.
-func (f *file) merged() cty.Value {
-	result := f.value
-	for _, included := range slices.Backward(f.includes) {
-		if included.strategy != "no_merge" {
-			result = inherit(result, included.value, included.strategy)
-		}
-	}
-	if len(fields(f.autoinclude)) > 0 {
-		result = inherit(f.autoinclude, result, "deep")
-	}
-	return result
-}
-
-// inherit merges an included configuration into a configuration, whose own settings win. strategy is the merge_strategy.
-func inherit(configuration, included cty.Value, strategy string) cty.Value {
-	values := fields(configuration)
-	for name, inherited := range fields(without(included, "locals")) {
-		switch own, ok := values[name]; {
-		case name == "skip":
-			continue // not inherited: a root file sets it to keep itself out of run --all
-		case !ok:
-			values[name] = inherited
-		case name == "dependencies":
-			paths := append(items(field(inherited, "paths")), items(field(own, "paths"))...)
-			values[name] = cty.ObjectVal(map[string]cty.Value{"paths": cty.TupleVal(paths)})
-		case name == "terraform", name == "dependency", name == "inputs" && strategy == "deep":
-			values[name] = overlay(inherited, own, 2)
-		case name == "inputs", name == "generate", name == "unit", name == "stack":
-			values[name] = overlay(inherited, own, 1)
-		}
-	}
-	return cty.ObjectVal(values)
 }

@@ -102,6 +102,8 @@ func (f *file) fileSet(dir, glob string) cty.Value {
 		f.files[match] = true
 		names = append(names, cty.StringVal(relative(base, match)))
 	}
+	// fixed is the directory before the first wildcard. If it contains the unit, it would make unrelated files count as read, so the
+	// pattern is recorded instead. That is possible only if its sole wildcard is "*".
 	if fixed, _ := doublestar.SplitPattern(path.Join(base, glob)); !within(f.unit, fixed) {
 		f.files[fixed] = true
 	} else if !strings.ContainsAny(glob, "{[?") && !strings.Contains(glob, "**") {

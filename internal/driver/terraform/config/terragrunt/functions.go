@@ -115,7 +115,8 @@ func (f *file) call(name string, arguments []cty.Value) (cty.Value, error) {
 		f.read(name, first, f.dir, path.Dir(f.path))
 	case "run_cmd":
 		f.recordMentions(cty.TupleVal(arguments), f.dir, path.Dir(f.path))
-		for _, word := range arguments { // it runs in the directory of the file
+		// An argument with an extension may name a script or a data file. The command runs in the directory of this file.
+		for _, word := range arguments {
 			if name := text(word); !isUnknown(name) && path.Ext(name) != "" {
 				f.read("", name, path.Dir(f.path))
 			}
@@ -128,6 +129,7 @@ func (f *file) call(name string, arguments []cty.Value) (cty.Value, error) {
 			return cty.DynamicVal, nil
 		}
 	}
+	// The remaining functions read from outside the repository: run_cmd, sops_decrypt_file, get_aws_*, timestamp and uuid.
 	f.external[name] = true
 	return unknownText, nil
 }

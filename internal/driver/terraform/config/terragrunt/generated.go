@@ -47,6 +47,7 @@ func (s *stack) read(c *component) (*evaluation, *Unit, error) {
 	for i, name := range u.Includes {
 		u.Includes[i] = s.source(name)
 	}
+	// The unit also depends on the files and variables that the stack files above it read.
 	read := maps.Clone(e.files)
 	for _, from := range c.origin {
 		maps.Copy(read, from.files)
@@ -54,6 +55,7 @@ func (s *stack) read(c *component) (*evaluation, *Unit, error) {
 			u.Variables[name] = cmp.Or(u.Variables[name], fallback)
 		}
 	}
+	// Replace each generated path with the committed path that it is copied from.
 	clear(e.files)
 	for name := range read {
 		if name, ok := s.committed(name); ok {
@@ -70,8 +72,9 @@ func (s *stack) read(c *component) (*evaluation, *Unit, error) {
 // conventionalUnit is the configuration that is assumed for a unit from a remote catalog. The units of most catalogs contain it.
 const conventionalUnit = `include "root" { path = find_in_parent_folders("root.hcl") }`
 
-// assume describes a unit whose template is not in the repository. It assumes that the unit includes root.hcl, may read the other
-// configuration files above it, and depends on the units whose paths the stack passes to it as values.
+// assume describes a generated unit whose template is in another repository, and so cannot be read. It guesses from the usual
+// conventions: the unit includes root.hcl, may read the other configuration files above it, and depends on the units whose paths the
+// stack passes to it as values.
 func (s *stack) assume(e *evaluation, c *component) *Unit {
 	name := path.Join(c.dir, ConfigFile)
 	root := e.newFile(name, c.dir, parseText(name, []byte(conventionalUnit)))
@@ -96,7 +99,9 @@ func (s *stack) assume(e *evaluation, c *component) *Unit {
 		switch {
 		case !inside || !isPath || within(c.dir, dir):
 			continue
-		case s.units[dir] != nil, !s.covers(dir) && s.isUnit(dir):
+		case s.units[dir] != nil: // another unit of this stack
+			u.Dependencies = append(u.Dependencies, dir)
+		case !s.covers(dir) && s.isUnit(dir): // a unit outside this stack
 			u.Dependencies = append(u.Dependencies, dir)
 		default:
 			e.recordMentions(value, c.dir)

@@ -7,7 +7,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 )
 
-// mounts maps the directories that a stack generates to the templates that Terragrunt copies there.
+// mounts maps each directory that a Terragrunt stack would generate to its template, the committed directory that Terragrunt would copy
+// there. With mounts, a Reader can read a generated unit although nothing was generated.
 type mounts map[string]string
 
 // source maps a path in a generated directory to the path in its template, whether or not that exists. The innermost generated

@@ -11,13 +11,14 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 )
 
-// top stands for the absolute path of the repository during an evaluation. The real path differs between clones, so top contains
-// config.Unknown.
+// top stands for the absolute path of the repository during an evaluation, for example in the result of get_repo_root. The real path
+// differs between clones. top therefore contains config.Unknown, which makes any value that is built from it count as not fully known.
 const top = "/" + config.Unknown + "repository"
 
 func absolute(name string) string { return path.Join(top, name) }
 
-// resolve makes a path relative to the top of the repository, and reports whether it is inside.
+// resolve returns the path, relative to the top of the repository, of a name that is absolute or relative to the directory base. It
+// returns false if that path is outside the repository.
 func resolve(base, name string) (string, bool) {
 	if !path.IsAbs(name) {
 		name = path.Join(top, base, name)
@@ -57,8 +58,12 @@ func (r *Reader) inBase(name string) bool {
 // pattern turns the unknown parts of a path into wildcards, and lets "?" match a literal bracket.
 var pattern = strings.NewReplacer(config.Unknown, "*", "[", "?").Replace
 
-// read records a path as an input of the unit, and returns the files that match it. The path may be relative to any of the bases.
-// by is the function or setting that reads it, which is recorded as unresolved if too little of the path is known.
+// read records in e.files that the configuration reads the path name, and returns the matching paths of the repository. A relative name
+// is tried against each of the bases.
+//
+// Unknown parts of name act as wildcards, so "../envs/${unknown}.yaml" matches all YAML files in ../envs. If so little of name is known
+// that it would match unrelated units, nothing matches, and by is recorded as unresolved instead. by names the function or setting that
+// reads the path.
 func (e *evaluation) read(by, name string, bases ...string) (found []string) {
 	for _, base := range bases {
 		at, inside := resolve(base, name)
@@ -70,8 +75,10 @@ func (e *evaluation) read(by, name string, bases ...string) (found []string) {
 				e.files[at] = true
 				return []string{at}
 			}
-		case strings.HasPrefix(name, config.Unknown), strings.HasSuffix(at, config.Unknown) && within(e.unit, path.Dir(at)):
-			e.unresolved[by] = true // as a pattern, it would match every unit nearby
+		case strings.HasPrefix(name, config.Unknown): // the path may lead anywhere
+			e.unresolved[by] = true
+		case strings.HasSuffix(at, config.Unknown) && within(e.unit, path.Dir(at)): // a pattern such as ../* would match other units
+			e.unresolved[by] = true
 		default:
 			if matches := e.matches(at); len(matches) > 0 {
 				e.files[at] = true
@@ -138,7 +145,7 @@ func (e *evaluation) useFilesIn(dir string) {
 
 // hasUnit reports whether there is a Terragrunt configuration in or below dir.
 func (r *Reader) hasUnit(dir string) (found bool) {
-	// The wrapper keeps the walk from following links. The callback returns no error.
+	// The struct hides the other methods of the tree, which keeps the walk from following links. The callback returns no error.
 	_ = fs.WalkDir(struct{ fs.FS }{r.tree}, dir, func(_ string, entry fs.DirEntry, err error) error {
 		if err != nil || !IsConfigFile(entry.Name()) {
 			return nil
@@ -149,8 +156,9 @@ func (r *Reader) hasUnit(dir string) (found bool) {
 	return found
 }
 
-// outsideFiles returns the recorded paths as patterns, except for those inside the unit's directory or covered by another path. It
-// also drops the parents of the unit, which are recorded only as the known start of a longer path.
+// outsideFiles returns Unit.Files: the recorded paths as patterns. It leaves out a path that is inside the unit's directory or covered
+// by another one. It also leaves out the directories above the unit, which were recorded only because they are the known start of a
+// computed path.
 func (e *evaluation) outsideFiles() (patterns []string) {
 	names := slices.DeleteFunc(keys(e.files), func(name string) bool { return within(name, e.unit) || within(e.unit, name) })
 	for _, name := range names {

@@ -39,7 +39,8 @@ var pureFunctions = map[string]function.Function{
 	"lookup":      implementation(lookup).function(),
 }
 
-// try differs from Terraform's in that it accepts a value with unknown parts, and so keeps the known ones.
+// try implements the function try. If an expression has unknown parts, Terraform's version makes the whole result unknown. This one
+// returns the value as it is, which keeps the known parts.
 var try = function.New(&function.Spec{
 	VarParam: &function.Parameter{Type: customdecode.ExpressionClosureType},
 	Type:     function.StaticReturnType(cty.DynamicPseudoType),

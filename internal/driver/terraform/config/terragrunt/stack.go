@@ -13,9 +13,20 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 )
 
-// A stack predicts the result of terragrunt stack generate for one committed StackFile, including the stacks that it generates.
+// A stack predicts the result of "terragrunt stack generate" for one committed StackFile, without running it.
+//
+// For each block such as
+//
+//	unit "vpc" {
+//	  source = "../../units/vpc"
+//	  path   = "vpc"
+//	}
+//
+// Terragrunt copies the source directory, here called the template, to the generated directory .terragrunt-stack/vpc. A stack block
+// does the same with a nested stack, which is then generated in turn. The prediction copies nothing. It "mounts" the template instead,
+// so that its Reader shows the template's files in the generated directory.
 type stack struct {
-	// Reader shows the local templates in the generated directories.
+	// Reader reads the repository with the templates of this stack mounted.
 	*Reader
 	dir            string
 	env            map[string]string
@@ -116,8 +127,9 @@ func generatedDir(dir string, block cty.Value) string {
 	return at
 }
 
-// add records a unit block or a stack block. place names the block in messages. If the repository does not determine its result,
-// add uses the files that Terragrunt has already generated, if there are any.
+// add records the unit or nested stack that a block generates. kind is "unit" or "stack", and place names the block in messages. If the
+// block's path cannot be computed, add falls back to the units that an earlier run of Terragrunt has generated. Without any, it lists
+// the block as opaque.
 func (s *stack) add(c *component, kind, place string) {
 	e := c.origin[len(c.origin)-1]
 	if text(field(c.block, "enabled")) == "false" {
@@ -148,7 +160,8 @@ func (s *stack) add(c *component, kind, place string) {
 	}
 }
 
-// mount makes a component's template appear in its directory, if the repository has the template.
+// mount makes a component's template appear in its generated directory, if the template is in the repository. base is the directory of
+// the stack file. It fails if the source is a local path that does not exist.
 func (s *stack) mount(c *component, base string) error {
 	source := text(field(c.block, "source"))
 	name, _, _ := strings.Cut(strings.TrimPrefix(source, "file://"), "?")
@@ -166,14 +179,16 @@ func (s *stack) mount(c *component, base string) error {
 		return fmt.Errorf("its source %s is not in the repository", at)
 	}
 	if _, subdirectory, ok := strings.Cut(strings.Replace(name, "://", "", 1), "//"); ok && s.exists(path.Clean(subdirectory)) {
-		s.templates = append(s.templates, path.Clean(subdirectory)) // the repository is probably its own remote catalog
+		// The source is remote, as in URL//units/vpc, but this repository has that directory too. The URL probably names this
+		// repository, so the directory counts as a template and not as a unit to deploy.
+		s.templates = append(s.templates, path.Clean(subdirectory))
 	}
 	return nil
 }
 
 // addPresentUnits adds the units that exist below dir, and reports whether there are any.
 func (s *stack) addPresentUnits(dir string, origin []*evaluation) (found bool) {
-	// The wrapper keeps the walk from following links. The callback returns no error.
+	// The struct hides the other methods of the tree, which keeps the walk from following links. The callback returns no error.
 	_ = fs.WalkDir(struct{ fs.FS }{s.base}, dir, func(name string, entry fs.DirEntry, err error) error {
 		switch at := path.Dir(name); {
 		case err != nil:
@@ -195,8 +210,8 @@ func (s *stack) addPresentUnits(dir string, origin []*evaluation) (found bool) {
 // isToolDir reports whether a directory is a hidden one of a tool, such as .terragrunt-cache.
 func isToolDir(name string) bool { return strings.HasPrefix(name, ".") && name != StackDir }
 
-// committed maps a path to the committed path from which it is copied, if any. It returns false if the path exists only in a
-// generated directory.
+// committed returns the committed path that a path stands for: the path in the template if name is in a mounted directory, and
+// otherwise name itself. It returns false if the path exists only after generation.
 func (s *stack) committed(name string) (string, bool) {
 	name = s.mounts.source(name)
 	for dir := name; dir != "."; dir = path.Dir(dir) {
@@ -260,7 +275,7 @@ func (r *Reader) UnitsAt(dir string, env map[string]string) []string {
 // the stacks in subdirectories, so their files are included.
 func (r *Reader) StackFiles(dir string, env map[string]string) []string {
 	found := map[string]bool{}
-	// The wrapper keeps the walk from following links. The callback returns no error.
+	// The struct hides the other methods of the tree, which keeps the walk from following links. The callback returns no error.
 	_ = fs.WalkDir(struct{ fs.FS }{r.tree}, dir, func(name string, entry fs.DirEntry, err error) error {
 		switch {
 		case err != nil:

@@ -126,8 +126,11 @@ func (r *Reader) ReadAny(dir string, env map[string]string) (*Unit, error) {
 	return r.Read(dir, env)
 }
 
-// readTwice calls read with the defaults of the environment variables that env lacks. If there are such variables, it calls read
-// again with unknown values for them and adds the files of that reading, so that Files covers any value.
+// readTwice evaluates a unit once or twice, and completes its Files. name is the file to name in errors.
+//
+// A path may depend on an environment variable, as in "${get_env("STAGE", "dev")}.yaml". The first pass uses the defaults of the
+// variables that env lacks, and gives the result. If there are such variables, a second pass treats them as unknown. It adds the files
+// that it reads, here *.yaml, so that Files is right for any value that a job may set.
 func readTwice(name string, env map[string]string, read func(ignoreDefaults bool) (*evaluation, *Unit, error)) (u *Unit, err error) {
 	defer func() {
 		if cause := recover(); cause != nil { // cty panics on a value of an unexpected type
