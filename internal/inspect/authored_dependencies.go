@@ -13,8 +13,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// authoredDependencies reads the dependencies of the authored Units and Stacks. A Stack that cannot be expanded is an error
-// only if the request needs one of its Units.
+// authoredDependencies builds the dependency graph of an environment from the documents in a source tree. It expands each Stack into
+// its Units. That is not always possible, for example if the template is in another repository. Such a Stack is an error only if the
+// request needs one of its Units.
 func authoredDependencies(tree *authored.Tree, r DependenciesRequest) (*graph.Graph, error) {
 	p, err := environment.LoadProject(tree)
 	if err != nil {
@@ -57,7 +58,9 @@ func authoredDependencies(tree *authored.Tree, r DependenciesRequest) (*graph.Gr
 	return all, requireExpanded(all, r, unexpanded)
 }
 
-// requireExpanded returns an error if the request needs a Unit of a Stack that could not be expanded.
+// requireExpanded returns the error of a Stack that could not be expanded, if the request needs one of its Units: because it selects
+// all Units, names that Stack or Unit, or selects a Unit that depends on it. unexpanded holds the error of each Stack, which is nil for
+// an expanded one.
 func requireExpanded(all *graph.Graph, r DependenciesRequest, unexpanded map[string]error) error {
 	if len(r.Units) == 0 {
 		for _, name := range slices.Sorted(maps.Keys(unexpanded)) {

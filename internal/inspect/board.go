@@ -16,13 +16,19 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// A board collects the rows of one environment. Each row has everything that is known about its Unit: its state, its last run, its
-// lease, its holds and its pushed changes.
+// A board builds the table that gitopsctr status prints for one environment. Each row has everything that is known about one Unit: its
+// state, its last run, and the following, which add a flag and lines of detail:
+//
+//   - its lease, with which a run locks the Unit while it changes it;
+//   - the holds that freeze it, for example after a rollback;
+//   - its pushed changes, which are on the source branch but have not been applied;
+//   - the changes that the next promotion would make.
 type board struct {
 	reader *Reader
 	view   *environment.View
 	leases map[string]LockedUnit
-	// undeployed and promoted hold the pushed changes and those of the next promotion. The key is a Unit, or a Stack if it is new.
+	// undeployed holds the pushed changes, and promoted the changes of the next promotion. Both are keyed by Unit. A new Stack has one
+	// entry under its own name for all its Units.
 	undeployed, promoted map[string][]report.UnitChange
 	// shownHolds are the IDs of the holds that an earlier row has explained.
 	shownHolds map[string]bool
@@ -65,8 +71,8 @@ func changesTo(changes map[string][]report.UnitChange, unit string) []report.Uni
 	return slices.Concat(changes[resource.StackOf(unit)], changes[unit])
 }
 
-// pushedUnits returns the Units that have pushed changes, including Units that the worktree lacks. A new Stack is listed under its own
-// name only if the worktree lacks it.
+// pushedUnits returns the names that need a row because they have pushed changes. The worktree may lack them, if it is behind the
+// remote. A new Stack that the worktree does have is left out, because its Units get rows of their own.
 func (b *board) pushedUnits() []string {
 	stacks := b.reader.stackFiles(b.view)
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(b.undeployed)), func(name string) bool { return stacks[name] != "" })
@@ -125,6 +131,7 @@ func (b *board) row(ctx context.Context, name string, explanation []report.Note)
 	return row, nil
 }
 
+// explain adds a line of detail below a row. kind is the line's label.
 func explain(row *report.UnitStatus, kind, text string) {
 	row.Details = append(row.Details, report.Detail{Kind: kind, Text: text})
 }
@@ -165,7 +172,9 @@ func (b *board) addChanges(row *report.UnitStatus) {
 	}
 }
 
-// addLock flags a Unit that has a lease, or unsaved state on this machine.
+// addLock flags a Unit that is running or locked, and adds the reason. A Unit is locked by a lease whose holder is not known to be
+// running, or by a state that a failed run could not save and left on this machine. A lease whose work is recorded as finished locks
+// nothing, so it only gets a line of detail.
 func (b *board) addLock(row *report.UnitStatus) error {
 	unsaved, err := b.reader.Runner.Unsaved.Reason(b.view.Scope, row.Unit)
 	if err != nil {

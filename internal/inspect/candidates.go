@@ -13,7 +13,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// candidates lists the proposed changes of an environment.
+// candidates answers gitopsctr get candidates for one environment. If an environment has a change gate, a change of its desired state
+// is pushed to a candidate branch, and takes effect when its pull request is merged. Each item is one such branch, with its pull
+// request and the step that it waits for.
 func (g *getter) candidates(ctx context.Context, t getTarget) (List, error) {
 	desired := g.heads[t.refs.Desired]
 	if desired == nil {
@@ -70,7 +72,8 @@ func (g *getter) candidates(ctx context.Context, t getTarget) (List, error) {
 // shortName returns the last segment of a branch name.
 func shortName(ref string) string { return ref[strings.LastIndexByte(ref, '/')+1:] }
 
-// reviews returns the pull requests of open candidates if the output shows them, or nil. It does not retry a forge that failed.
+// reviews returns the pull requests of the open candidates, by branch. It returns nil without asking the forge if no candidate is open,
+// or if only names are printed. After the forge has failed once, it returns that error for all further environments.
 func (g *getter) reviews(ctx context.Context, desired string, open []string) (map[string]forge.Review, error) {
 	switch {
 	case len(open) == 0 || g.Output == Name:
@@ -88,7 +91,8 @@ func (g *getter) reviews(ctx context.Context, desired string, open []string) (ma
 	return reviews, nil
 }
 
-// waitsFor describes a candidate's next step. review may be nil; asked reports whether the forge responded.
+// waitsFor returns the WAITS-FOR cell, which names the next step of a candidate. review is its pull request, or nil. asked reports that
+// the forge was queried successfully, so that nil means that there is no pull request.
 func waitsFor(c publish.Candidate, desired string, review *forge.Review, asked bool) string {
 	switch c.Standing {
 	case publish.Outdated:

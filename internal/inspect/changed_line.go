@@ -9,8 +9,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// ChangedLine returns a function that locates the first changed line of a Unit's source between two revisions. The location is "" if it is
-// unknown or files were only removed. Only a few revisions are read, each once.
+// ChangedLine returns a function that finds the first changed file and line in a Unit's source between the revisions before and now, so
+// that a plan can point to it. The file is "" if the location is unknown, or if files were only removed. The function caches the
+// revisions that it reads, and gives up on new ones after a few.
 func (r *Reader) ChangedLine(s *environment.Scope) func(ctx context.Context, before, now string, u *resource.Unit) (file string, line int) {
 	const most = 5 // limits the revisions that are read, because each may cost a fetch
 	files := sourceHistory{reader: r, scope: s}

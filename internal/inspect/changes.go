@@ -15,15 +15,20 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// changesOf returns the changes that a candidate makes to the definitions and files of Units. It leaves out new fingerprints, and new
-// commits with equal content. It also leaves out new values from producers, because they result from the producers' own changes.
+// changesOf lists, for status, how a candidate changes the Units of an environment. The candidate is the desired state that the next
+// apply or promotion would publish, and view has the current one.
+//
+// It lists only changes that a user made to documents or source files. It leaves out a new commit or input hash with equal content, and
+// new values from the Units that a Unit reads, which result from the changes of those Units. A new Stack is one change, not one per
+// Unit.
 func (r *Reader) changesOf(ctx context.Context, view *environment.View, c *desired.Candidate) []report.UnitChange {
 	d := &differ{reader: r, view: view, candidate: c, files: r.comparer(view)}
 	roots, _ := view.State.Roots.All() // the build has read them
 	changes := []report.UnitChange{}
 	for _, decision := range c.Decisions {
 		stack := resource.StackOf(decision.Unit)
-		if stack == "" || decision.MovedFrom != "" || roots["Stack "+stack] != nil {
+		inNewStack := stack != "" && roots["Stack "+stack] == nil
+		if !inNewStack || decision.MovedFrom != "" {
 			changes = append(changes, d.unit(ctx, decision)...)
 			continue
 		}
@@ -51,7 +56,9 @@ func (d *differ) unit(ctx context.Context, decision desired.Decision) []report.U
 		return nil
 	case decision.Disposition == desired.Marked:
 		return []report.UnitChange{d.edit(decision, "marked for deletion")}
-	case decision.Declaration == nil, current == nil && alreadyBlocked:
+	case decision.Declaration == nil: // the Unit has no document
+		return nil
+	case current == nil && alreadyBlocked: // the Unit was applied before, and still waits for its inputs
 		return nil
 	case current == nil:
 		return []report.UnitChange{d.edit(decision, "new Unit")}
@@ -65,6 +72,7 @@ func (d *differ) unit(ctx context.Context, decision desired.Decision) []report.U
 	if len(changes) > 0 || alreadyBlocked {
 		return changes
 	}
+	// No field or file differs. The Unit still changes if it would now fail or wait, or if its input hash changes.
 	before := current.Source()
 	next := decision.Source
 	switch {
@@ -95,6 +103,7 @@ func (d *differ) fields(decision desired.Decision, current *observed.Unit) (chan
 	}
 	before := specification(current.Unit).Without("materialization")
 	after := specification(next).Without("materialization")
+	// Give each existing reference its old value, so that only edits remain as differences.
 	for _, ref := range decision.Declaration.References() {
 		value, missing := before.At(ref.At)
 		if missing != nil || !d.follows(current, ref) {
@@ -114,8 +123,8 @@ func (d *differ) fields(decision desired.Decision, current *observed.Unit) (chan
 	return changes
 }
 
-// follows reports whether the current Unit already takes this field from the same producer. Older releases did not record fields, so
-// for their Units the producer alone decides.
+// follows reports whether the current Unit already has this reference, so that a new value in its field comes from the producer and is
+// not an edit. Older releases did not record references. For their Units, it is enough that the Unit reads anything from that producer.
 func (d *differ) follows(current *observed.Unit, ref *expression.Reference) bool {
 	if !ref.ReadsProducer() || !slices.Contains(slices.Concat(current.Producers(), current.ExternalProducers()), ref.Unit) {
 		return false

@@ -9,7 +9,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// Collect runs the query on one environment. In the scan, a branch that the query does not need is empty.
+// Collect runs the query on one environment. v holds the documents of the environment's desired and observed branches. A branch that
+// the query does not need may be empty there.
 func (q *Query) Collect(environment string, v *observed.Scan) (List, error) {
 	chosen, err := selected(q.Selector)
 	if err != nil {
@@ -48,7 +49,9 @@ func (c *collector) addErrors(err error) {
 	}
 }
 
-// wants reports whether an error concerns the query. A query by name ignores other documents.
+// wants reports whether an unreadable document matters to the query, so that its error must be reported. That is so if the query
+// selects the document. An error without a Family concerns the desired state as a whole, and matters only if the query shows the states
+// that are derived from it.
 func (c *collector) wants(failure observed.ScanError) bool {
 	if c.Name != "" && failure.Name != c.Name {
 		return failure.Family == "" && c.rows()

@@ -14,7 +14,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// A CompareRequest selects two states. By default, each desired Unit is compared with its last deployed version.
+// A CompareRequest selects the two states that gitopsctr diff compares. By default, each desired Unit is compared with its last
+// deployed version.
 type CompareRequest struct {
 	environment.Target
 	// Units are those to compare, nil for all.
@@ -125,10 +126,11 @@ func (r *Reader) sides(ctx context.Context, q CompareRequest, s *environment.Sco
 	return from, to, err
 }
 
-// whole is the filter that keeps a document unchanged; portable is the other one.
+// whole is the filter for formatDocument that keeps all of a document.
 func whole(n *document.Node) *document.Node { return n }
 
-// portable removes the fields that always differ between environments: identities and resolved inputs.
+// portable is the filter for comparing two environments. It removes the fields that always differ between them: UIDs, owner references
+// and resolved inputs.
 func portable(n *document.Node) *document.Node {
 	m, spec := n.Get("metadata"), n.Get("spec")
 	if m != nil {

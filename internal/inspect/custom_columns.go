@@ -38,7 +38,8 @@ func (q *Query) customColumns() ([]customColumn, error) {
 	return all, nil
 }
 
-// customTable prints a row for each document. Paths can also select the address, provenance and inspection of a ResourceList.
+// customTable prints a row for each document. A column's path selects a field of the document, such as .metadata.name, or one of the
+// fields that a ResourceList adds to it: address, provenance and inspection.
 func (q *Query) customTable(list List) ([]byte, error) {
 	columns, err := q.customColumns()
 	if err != nil {

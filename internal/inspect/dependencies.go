@@ -10,7 +10,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/graph"
 )
 
-// Dependencies are the producers that some Units need, directly or not (docs/spec/inspection.md, section 7).
+// Dependencies is the result of gitopsctr dependencies: some target Units and their direct and indirect producers, which are the Units
+// that they read from or wait for (docs/spec/inspection.md, section 7).
 type Dependencies struct {
 	Environment string
 	// SourceRevision or DesiredRevision is the commit that was read; both are "" for the working tree.
@@ -61,8 +62,8 @@ func missingProducers(all *graph.Graph, targets []string, depth int) []graph.Edg
 	return all.Missing(consumers...)
 }
 
-// Tree draws one tree for each target, producers below their consumer. In a whole environment, the trees start at the Units that
-// no other reads, and the producers of each Unit are drawn once. paint colours a name.
+// Tree draws one tree for each target, with the producers below their consumer. If the targets are the whole environment, the trees
+// start at the Units without consumers, and the producers of each Unit are drawn only once. paint colours a name.
 func (d Dependencies) Tree(paint func(string) string) string {
 	t := &treeDrawing{Dependencies: d, paint: paint, drawn: map[string]bool{}}
 	roots := d.Targets

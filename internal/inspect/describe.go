@@ -89,7 +89,7 @@ func (r *Reader) Describe(ctx context.Context, t environment.Target, name string
 	}
 	d.LastFailure = report.FailureOf(attempt)
 	if r.Runner != nil && !r.Environments.Offline {
-		held, err := r.heldUnits(ctx, view.Scope, view.Desired, view.Observed)
+		held, err := r.leaseLookup(ctx, view.Scope, view.Desired, view.Observed)
 		if err != nil {
 			return d, err
 		}

@@ -10,7 +10,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// Endpoints returns the public URLs in the Receipts of a run's Units. A partition, if given, limits the Units.
+// Endpoints returns the URLs among the recorded results of a run's Units, so that a report can link to them. It skips URLs that may
+// contain a secret. If partition is not "", it considers only the Units of that partition.
 func (r *Reader) Endpoints(ctx context.Context, t environment.Target, partition string, units []report.UnitResult) ([]report.Endpoint, error) {
 	view, err := r.Environments.View(ctx, t)
 	if err != nil {
@@ -29,7 +30,8 @@ func (r *Reader) Endpoints(ctx context.Context, t environment.Target, partition 
 		if err != nil {
 			return nil, err
 		}
-		if receipt == nil || !receipt.Current(u.Blob) { // an older source may have had other sensitive outputs
+		if receipt == nil || !receipt.Current(u.Blob) {
+			// The secrets in a Receipt are identified from the Unit's current source, which may miss those of an older Receipt.
 			continue
 		}
 		r.Runner.Secrets.RedactRecorded(ctx, view.State, u.Name)

@@ -8,7 +8,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// Authored answers the query for one authored Environment. scan is nil when no rows are asked for.
+// Authored answers gitopsctr get environments for one Environment document of the working tree. scan holds the environment's branches,
+// which only a table needs. It is nil for other outputs.
 func (q *Query) Authored(env *resource.Environment, scan *observed.Scan) List {
 	if q.Name != "" && q.Name != env.Name {
 		return List{}
@@ -43,7 +44,8 @@ func (q *Query) Authored(env *resource.Environment, scan *observed.Scan) List {
 	return list
 }
 
-// environmentCells returns the row of an Environment (docs/spec/inspection.md, section 3.2), even with an error.
+// environmentCells returns the table row of an Environment (docs/spec/inspection.md, section 3.2). If the states of its Units cannot be
+// computed, it returns both the error and a row that says INVALID.
 func environmentCells(name string, v *observed.Scan) ([]string, error) {
 	at := func(p observed.Plane) string {
 		if p.Revision == "" {

@@ -11,7 +11,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// differingCommits lists the source commits of the Units that are pinned to different commits in different environments.
+// differingCommits lists the source commits of the Units that are pinned to different commits in different environments. alignVersions
+// compares those commits, so the overview fetches them together beforehand.
 func differingCommits(views map[string]*environment.View) (commits []string) {
 	byUnit := map[string][]string{}
 	for _, view := range views {
@@ -32,8 +33,11 @@ func differingCommits(views map[string]*environment.View) (commits []string) {
 	return slices.Compact(commits)
 }
 
-// alignVersions gives equal releases equal labels. If a Unit is labelled with its commit, and an earlier environment runs the same
-// files from another commit, it gets that environment's label.
+// alignVersions makes the overview show the same version for a Unit in all environments that run the same files.
+//
+// A Unit without a version number or an image is labelled with its source commit. Suppose that dev runs commit A and prod runs commit
+// B, and that the Unit's files are equal in both. Two labels would suggest that prod is out of date, so the Unit gets the label of the
+// earlier environment, A, in both.
 func (r *Reader) alignVersions(ctx context.Context, overview report.Overview, views map[string]*environment.View) {
 	earlier := map[string][]string{} // the commits that label each Unit
 	for _, e := range overview {
@@ -45,7 +49,10 @@ func (r *Reader) alignVersions(ctx context.Context, overview report.Overview, vi
 		for _, status := range e.Units {
 			d := status.Deployed
 			u := view.State.Unit(status.Unit)
-			if d == nil || u.Source() == nil || !strings.HasPrefix(d.SourceRevision, d.Version) {
+			if d == nil || u.Source() == nil {
+				continue
+			}
+			if labelledByCommit := strings.HasPrefix(d.SourceRevision, d.Version); !labelledByCommit {
 				continue
 			}
 			same := slices.IndexFunc(earlier[u.Name], func(other string) bool {

@@ -3,16 +3,15 @@ package inspect
 import (
 	"cmp"
 	"fmt"
-	"slices"
-	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// A missing or altered artifact makes its producer INVALID. The Unit fails the run, its consumers wait, and reconcile --reapply rewrites
-// the evidence (docs/spec/reconcile.md, section 3.1).
+// The evidence of a deployment is its Receipt and the artifacts that the Receipt lists, on the observed branch. If one of those
+// artifacts is missing or was altered, the Unit is INVALID. It then fails the run, and its consumers wait, until the file is restored
+// or reconcile --reapply writes it again (docs/spec/reconcile.md, section 3.1).
 
 // invalidEvidence describes the problem and its remedy.
 func invalidEvidence(state *observed.State, status observed.Status) string {
@@ -20,7 +19,8 @@ func invalidEvidence(state *observed.State, status observed.Status) string {
 		status.Reason, cmp.Or(state.Environment, "ENVIRONMENT"), status.Unit)
 }
 
-// An InvalidEvidenceError reports that recorded evidence was changed; the run's results say how, and what to do.
+// An InvalidEvidenceError reports the Units whose recorded evidence was changed. The details and the remedy are in the results of those
+// Units.
 type InvalidEvidenceError struct{ Units []string }
 
 func (e *InvalidEvidenceError) Error() string {
@@ -45,58 +45,4 @@ func InvalidUnits(results []report.UnitResult) []string {
 		}
 	}
 	return names
-}
-
-// Results returns the current state of the named Units as results for a report, sorted by name.
-func Results(state *observed.State, names []string) ([]report.UnitResult, error) {
-	statuses, err := state.Statuses(names)
-	if err != nil {
-		return nil, err
-	}
-	out := make([]report.UnitResult, 0, len(statuses))
-	for _, status := range statuses {
-		r := report.UnitResult{Unit: status.Unit, State: report.State(status.Condition), Reason: status.Reason, Outcome: report.Unchanged}
-		switch status.Condition {
-		case observed.Wait:
-			r.Outcome = report.Waiting
-		case observed.Invalid:
-			r.Outcome = report.Failed
-			r.Err = invalidEvidence(state, status)
-		}
-		if u := state.Unit(status.Unit); u != nil {
-			r.Kind = u.Kind
-			r.Producers = u.Producers()
-			r.Template = TemplateOf(state, u)
-			r.SourceDir = u.Spec.Path("source", "path").Str()
-		}
-		receipt, err := state.Receipt(status.Unit)
-		if err != nil {
-			return nil, err
-		}
-		if receipt != nil {
-			r.Receipt = receipt.Path
-			r.ReceiptRevision = state.Observed.Revision
-		}
-		attempt, err := state.Attempt(status.Unit)
-		if err != nil {
-			return nil, err
-		}
-		r.LastFailure = report.FailureOf(attempt)
-		out = append(out, r)
-	}
-	slices.SortFunc(out, func(a, b report.UnitResult) int { return strings.Compare(a.Unit, b.Unit) })
-	return out, nil
-}
-
-// TemplateOf returns the StackTemplate of a Unit as "name@digest", with the digest abbreviated. It returns "" if the Unit
-// belongs to no Stack, or if the Stack cannot be read.
-func TemplateOf(state *observed.State, u *observed.Unit) string {
-	owner := u.Metadata.Owner
-	roots, err := state.Roots.All()
-	if owner == nil || err != nil || roots[owner.Kind+" "+owner.Name] == nil {
-		return ""
-	}
-	ref := roots[owner.Kind+" "+owner.Name].Spec.Get("templateRef")
-	digest := strings.TrimPrefix(ref.Get("contentDigest").Str(), "sha256:")
-	return ref.Get("name").Str() + "@" + digest[:min(12, len(digest))]
 }

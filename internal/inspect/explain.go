@@ -18,8 +18,9 @@ const maxLinesPerKind = 5
 // noPriorUnit is the explanation of a Unit that has never been deployed.
 const noPriorUnit = "no prior desired unit is available for comparison"
 
-// An explainer lists the fields, commits and files that changed since a ready Unit's Receipt (docs/spec/inspection.md, section 6). It
-// omits data that it cannot read, such as a missing commit.
+// An explainer finds the reasons that status prints for a READY Unit, which is one that needs to run. It compares the Unit's desired
+// document with the one that was last deployed, and lists the fields, commits and files that changed (docs/spec/inspection.md, section
+// 6). It omits data that it cannot read, such as a missing commit.
 type explainer struct {
 	reader  *Reader
 	scope   *environment.Scope

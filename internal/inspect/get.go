@@ -12,8 +12,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// Get runs a query (docs/spec/inspection.md, section 2), reading only the branches that it needs. Unreadable documents are listed in
-// Errors; an error means that the whole query failed.
+// Get answers gitopsctr get (docs/spec/inspection.md, section 2). It loads the selected environments, fetches only the branches that
+// the query needs, and collects the matching documents. An unreadable document is listed in List.Errors beside the other results. A
+// returned error means that the whole query failed.
 func (r *Reader) Get(ctx context.Context, q Query) (List, error) {
 	if err := q.Check(); err != nil {
 		return List{}, err
@@ -36,6 +37,7 @@ func (r *Reader) Get(ctx context.Context, q Query) (List, error) {
 		where = "all environments"
 		err = g.open(known, true)
 	case !slices.Contains(known, q.Environment):
+		// Prefer a more specific error, if the Environment is not checked out or was removed while its Units are deployed.
 		_, _, missing := environment.Load(r.Environments.Work, p, q.Environment)
 		if failure := r.Environments.Missing(ctx, q.Environment, missing); !errors.Is(failure, missing) {
 			return List{}, failure
@@ -83,7 +85,8 @@ func (g *getter) keepNamed(where string) error {
 		known = append(known, nameOf(item))
 	}
 	for _, name := range g.Names {
-		if !slices.Contains(known, name) && len(g.list.Errors) == 0 { // a failure may be about this very document
+		// If the list has errors, the document may exist but be unreadable.
+		if !slices.Contains(known, name) && len(g.list.Errors) == 0 {
 			family := g.Family()
 			if g.Selector == "all" {
 				family = "document"
@@ -115,7 +118,8 @@ type getTarget struct {
 	refs        resource.Refs
 }
 
-// open reads the Environments. If there are several, an invalid one does not fail the query.
+// open loads the named Environments into g.targets. If several is set, an invalid one is added to the list's errors instead of failing
+// the query.
 func (g *getter) open(names []string, several bool) error {
 	for _, name := range names {
 		target, err := g.loadTarget(name)
@@ -142,34 +146,6 @@ func (g *getter) loadTarget(name string) (getTarget, error) {
 		return getTarget{}, err
 	}
 	return getTarget{env, refs}, nil
-}
-
-// overrides returns the query's --desired-ref and --observed-ref, each only if the query reads that branch.
-func (g *getter) overrides() resource.RefOverrides {
-	var o resource.RefOverrides
-	if g.ReadsDesired() {
-		o.Desired = g.DesiredRef
-	}
-	if g.ReadsObserved() {
-		o.Observed = g.ObservedRef
-	}
-	return o
-}
-
-// fetch reads all refs of all environments at once.
-func (g *getter) fetch(ctx context.Context) error {
-	var refs []string
-	for _, t := range g.targets {
-		if g.ReadsDesired() {
-			refs = append(refs, t.refs.Desired)
-		}
-		if g.ReadsObserved() {
-			refs = append(refs, t.refs.Observed)
-		}
-	}
-	var err error
-	g.heads, err = g.reader.Environments.Heads(ctx, refs...)
-	return err
 }
 
 // collect runs the query on each environment and adds the results to g.list.
@@ -229,7 +205,8 @@ func (g *getter) collectDocuments(ctx context.Context, t getTarget, scan *observ
 	return nil
 }
 
-// leaseStates returns the lease states for a table of Units, and nil for other outputs. See heldUnits.
+// leaseStates returns the function for Query.Lease. It returns nil unless the output is a table of the current Units, and the leases
+// can be read.
 func (g *getter) leaseStates(ctx context.Context, t getTarget) (func(unit string) (word, reason string), error) {
 	desired := g.heads[t.refs.Desired]
 	showsCurrentUnits := g.ShowsUnitStates() && g.DesiredRevision == "" && desired != nil
@@ -246,59 +223,7 @@ func (g *getter) leaseStates(ctx context.Context, t getTarget) (func(unit string
 	if observed == nil {
 		observed = gitstate.EmptySnapshot()
 	}
-	return g.reader.heldUnits(ctx, s, desired, observed)
-}
-
-// scan reads the planes of one environment; nil when the query reads none.
-func (g *getter) scan(ctx context.Context, t getTarget) (*observed.Scan, error) {
-	if !g.ReadsDesired() && !g.ReadsObserved() {
-		return nil, nil
-	}
-	desired, err := g.plane(ctx, t, g.ReadsDesired(), t.refs.Desired, g.DesiredRef != "", g.DesiredRevision)
-	if err != nil {
-		return nil, err
-	}
-	seen, err := g.plane(ctx, t, g.ReadsObserved(), t.refs.Observed, g.ObservedRef != "", g.ObservedRevision)
-	if err != nil {
-		return nil, err
-	}
-	scan := observed.NewScan(desired, seen)
-	if !g.ReadsObserved() || g.ObservedRevision != "" || g.DesiredRevision != "" {
-		return scan, nil
-	}
-	s := &environment.Scope{Target: environment.Target{Environment: t.environment.Name}, Project: g.project}
-	return scan, g.reader.Environments.CheckInputs(ctx, s, scan.State, g.heads[t.refs.Desired])
-}
-
-// plane returns the tree of a ref at its head, or at revision if that is set. The tree is empty unless read is set.
-// named means that the user specified the ref. A missing ref is an error if it is named or has a revision, and otherwise empty.
-func (g *getter) plane(ctx context.Context, t getTarget, read bool, ref string, named bool, revision string) (observed.Plane, error) {
-	snapshot := g.heads[ref]
-	unknown := g.reader.Environments.NotFetched(ref, snapshot)
-	if ref == t.refs.Observed && g.heads[t.refs.Desired] != nil && !named {
-		unknown = nil // a clone that has the desired branch lacks this one because there is none yet
-	}
-	switch {
-	case !read:
-		snapshot = gitstate.EmptySnapshot()
-	case unknown != nil:
-		return observed.Plane{}, unknown
-	case snapshot == nil && (named || revision != ""):
-		return observed.Plane{}, &environment.MissingRefError{Ref: ref}
-	case snapshot == nil:
-		snapshot = gitstate.EmptySnapshot()
-	case revision != "":
-		full, err := g.reader.Environments.Store.ResolveIn(ctx, snapshot.Revision(), revision)
-		if err != nil {
-			return observed.Plane{}, fmt.Errorf("%s: %w", ref, err)
-		}
-		if full != snapshot.Revision() {
-			if snapshot, err = g.reader.Environments.Store.SourceSnapshot(ctx, full); err != nil {
-				return observed.Plane{}, err
-			}
-		}
-	}
-	return observed.Plane{Ref: ref, Revision: snapshot.Revision(), Tree: snapshot}, nil
+	return g.reader.leaseLookup(ctx, s, desired, observed)
 }
 
 // notFound returns the error for an unknown name. It repeats the query without the name, to suggest existing ones.

@@ -64,10 +64,14 @@ func (r *Reader) History(ctx context.Context, t environment.Target, unit string,
 // recentCommits limits the search of describe, so that its cost does not grow with the age of the environment.
 const recentCommits = 500
 
-// searchHistory returns up to limit events within depth commits, starting at a revision. truncated reports that older commits may
-// hold more.
+// searchHistory returns up to limit events of the desired branch, newest first. It starts at the commit from, and looks at no more than
+// depth commits. If unit is not "", it returns only the events that changed that Unit. truncated reports that the search ended before
+// it reached limit or the first commit.
+//
+// An event is the difference between a commit and its parent. The walk therefore describes each commit one step late, when it arrives
+// at the parent.
 func (r *Reader) searchHistory(ctx context.Context, from, unit string, limit, depth int) (events []Event, truncated bool, err error) {
-	var child *gitstate.Snapshot
+	var child *gitstate.Snapshot // the commit that is described next
 	add := func(before *gitstate.Snapshot) {
 		if e := r.event(child, before); unit == "" || slices.Contains(e.Units, unit) {
 			events = append(events, e)
@@ -76,7 +80,7 @@ func (r *Reader) searchHistory(ctx context.Context, from, unit string, limit, de
 	err = r.Environments.Store.History.Walk(ctx, from, func(at *gitstate.Snapshot) (bool, error) {
 		if child != nil {
 			if !slices.Contains(child.Parents(), at.Revision()) {
-				return true, nil // on a merged branch
+				return true, nil // skip the commits of a merged side branch
 			}
 			add(at)
 		}
@@ -90,11 +94,12 @@ func (r *Reader) searchHistory(ctx context.Context, from, unit string, limit, de
 	if len(child.Parents()) > 0 {
 		return events, true, nil
 	}
-	add(gitstate.EmptySnapshot())
+	add(gitstate.EmptySnapshot()) // the first commit has no parent
 	return events, false, nil
 }
 
-// lastChanges returns the recent changes of a Unit or, if it has none, the last one. receipt may be nil.
+// lastChanges returns the changes of a Unit within the last recentCommits commits. If there are none, it searches further back for the
+// most recent one. receipt may be nil.
 func (r *Reader) lastChanges(ctx context.Context, view *environment.View, u *observed.Unit,
 	receipt *observed.Receipt) (events []Event, truncated bool, err error) {
 	from := view.Desired.Revision()
@@ -103,7 +108,8 @@ func (r *Reader) lastChanges(ctx context.Context, view *environment.View, u *obs
 		return events, truncated, err
 	}
 	if receipt != nil && receipt.Current(u.Blob) && r.commit(ctx, receipt.DesiredRevision) != nil {
-		from = receipt.DesiredRevision // it was deployed soon after that change
+		// The document has not changed since this commit, and was probably deployed soon after its last change.
+		from = receipt.DesiredRevision
 	}
 	events, _, err = r.searchHistory(ctx, from, u.Name, 1, math.MaxInt)
 	return events, truncated, err

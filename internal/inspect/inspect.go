@@ -18,7 +18,8 @@ type Item struct {
 	Family Family
 	// Environment is "" for the project's own documents.
 	Environment string
-	// Plane is "source", "desired" or "observed"; Ref and Revision are "" for the working tree.
+	// Plane says where the document was read: "desired" or "observed" for those branches, and "source" for the working tree. Ref and
+	// Revision are "" for the working tree.
 	Plane, Ref, Revision, Path string
 	// Name is the qualified name, Type "apiVersion/Kind".
 	Name, Type string

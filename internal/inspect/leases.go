@@ -10,13 +10,15 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/lease"
 )
 
-// A LockedUnit is a lease and its holder.
+// A LockedUnit describes the lease of a Unit for the user. A run takes that lease before it changes the Unit, so that no other run does
+// so at the same time. That run is the lease's holder.
 type LockedUnit struct {
 	Report report.Lease
 	// Reason names the holder and the remedy.
 	Reason string
-	// Running reports that the holder is known to be at work. Release is the command that removes the lease.
+	// Running reports that the holder is known to be still running, and has not left the lease to an operator.
 	Running bool
+	// Release is the command that removes the lease.
 	Release string
 }
 
@@ -59,9 +61,9 @@ func (r *Reader) leaseReport(ctx context.Context, s *environment.Scope, held lea
 	return out
 }
 
-// heldUnits returns a function that looks up the status word and the reason for a Unit's lease. The word is RUNNING while the
+// leaseLookup returns a function that looks up the status word and the reason for a Unit's lease. The word is RUNNING while the
 // holder may be active, LEASED once it has ended, and "" without a lease.
-func (r *Reader) heldUnits(ctx context.Context, s *environment.Scope, desired,
+func (r *Reader) leaseLookup(ctx context.Context, s *environment.Scope, desired,
 	observed *gitstate.Snapshot) (func(unit string) (word, reason string), error) {
 	held, err := r.Leases(ctx, s, desired, observed)
 	if err != nil {

@@ -14,31 +14,39 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// PendingMoves are the renames that the documents ask for with movedFrom, and that an environment has not received yet, for example
-// because they wait for a promotion or a review. The earlier name has no document, but it was not removed (docs/spec/moves.md).
+// PendingMoves are the renames that the documents ask for with movedFrom, but that an environment has not received yet, for example
+// because they wait for a promotion or a review (docs/spec/moves.md).
+//
+// Suppose that units/db.yaml became units/database.yaml with "movedFrom: db", while the desired state still has db. The Unit db then
+// has no document, and looks as if the user had removed it. PendingMoves lets callers see that it must not be deleted.
 type PendingMoves struct {
-	// heirs returns the new names. The key is the Unit or Stack whose deletion would destroy the renamed Unit.
-	heirs func() map[deletionTarget]string
+	// newNames returns the new name of each renamed Unit or Stack. The key is the existing resource whose deletion would destroy it.
+	newNames func() map[deletionTarget]string
 }
 
+// A deletionTarget is a resource that can be deleted: a Stack, or a Unit that belongs to none.
 type deletionTarget struct{ kind, name string }
 
-// NewPendingMoves returns the pending moves of a tree, which it reads on first use. acquired has the text of templates from other
-// repositories, if the caller has fetched them. Otherwise their desired text is used.
+// NewPendingMoves returns the pending moves in the documents of tree, which it reads on first use. acquired holds the StackTemplates
+// from other repositories that the caller has fetched, and may be nil. For any other such template, the copy on the desired branch is
+// used.
 func NewPendingMoves(tree *authored.Tree, s *environment.Scope, state *observed.State, acquired []desired.TemplateInput) PendingMoves {
-	return PendingMoves{heirs: sync.OnceValue(func() map[deletionTarget]string {
-		f := &moveFinder{tree: tree, scope: s, state: state, acquired: acquired, heirs: map[deletionTarget]string{}}
+	return PendingMoves{newNames: sync.OnceValue(func() map[deletionTarget]string {
+		f := &moveFinder{tree: tree, scope: s, state: state, acquired: acquired, newNames: map[deletionTarget]string{}}
 		f.readDocuments()
-		return f.heirs
+		return f.newNames
 	})}
 }
 
-// NewName returns the new name of a Unit or Stack with a pending rename, or that of the Stack's renamed Unit. Otherwise it returns "".
-func (m PendingMoves) NewName(kind, name string) string { return m.heirs()[deletionTarget{kind, name}] }
+// NewName returns the name that a desired Unit or Stack is about to get, or "" if no rename is pending. For a Stack that keeps its name
+// while one of its Units is renamed, it returns the new name of that Unit.
+func (m PendingMoves) NewName(kind, name string) string {
+	return m.newNames()[deletionTarget{kind, name}]
+}
 
 // Or wraps isAuthored, so that a Unit also counts as authored if deleting it would destroy a Unit with a pending rename.
 func (m PendingMoves) Or(isAuthored func(unit string) bool) func(unit string) bool {
-	return func(unit string) bool { return isAuthored(unit) || m.heirs()[targetOf(unit)] != "" }
+	return func(unit string) bool { return isAuthored(unit) || m.newNames()[targetOf(unit)] != "" }
 }
 
 // targetOf returns the resource whose deletion destroys a Unit.
@@ -55,7 +63,7 @@ type moveFinder struct {
 	scope    *environment.Scope
 	state    *observed.State
 	acquired []desired.TemplateInput
-	heirs    map[deletionTarget]string
+	newNames map[deletionTarget]string
 }
 
 func (f *moveFinder) readDocuments() {
@@ -69,15 +77,16 @@ func (f *moveFinder) readDocuments() {
 	}
 }
 
-// add records a rename to heir from the first of names that is a desired Unit. It records nothing if heir was already
-// renamed, because the earlier name then belongs to another Unit.
-func (f *moveFinder) add(heir string, names ...string) {
-	if u := f.state.Unit(heir); u != nil && len(u.Metadata.FormerNames()) > 0 {
+// add records that a Unit is renamed to newName. names are its possible earlier names, of which the first that is a desired Unit
+// counts. It records nothing if the desired state shows that the rename has happened, because a Unit with the earlier name is then
+// another Unit.
+func (f *moveFinder) add(newName string, names ...string) {
+	if u := f.state.Unit(newName); u != nil && len(u.Metadata.FormerNames()) > 0 {
 		return
 	}
-	i := slices.IndexFunc(names, func(name string) bool { return name != heir && f.state.Unit(name) != nil })
+	i := slices.IndexFunc(names, func(name string) bool { return name != newName && f.state.Unit(name) != nil })
 	if i >= 0 {
-		f.heirs[targetOf(names[i])] = heir
+		f.newNames[targetOf(names[i])] = newName
 	}
 }
 
@@ -87,8 +96,9 @@ func (f *moveFinder) addStack(s *resource.AuthoredRoot) {
 		d := desired.Declaration{Unit: &resource.AuthoredUnit{Name: local, Spec: spec}, Owner: &resource.OwnerReference{Name: s.Name}}
 		f.add(d.Name(), d.MovedFrom(former)...)
 	}
-	if former != "" && former != s.Name && !f.hasMoved(s.Name) { // this holds even if the template is unknown
-		f.heirs[deletionTarget{"Stack", former}] = s.Name
+	if former != "" && former != s.Name && !f.hasMoved(s.Name) {
+		// The whole Stack is renamed. Record that even if its template, and so its Units, are unknown.
+		f.newNames[deletionTarget{"Stack", former}] = s.Name
 	}
 }
 

@@ -13,8 +13,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/promoted"
 )
 
-// A Previewer builds candidates with the code that applies and promotes. It starts no tool, logs nothing and publishes nothing.
-// revision is the commit of the documents.
+// A Previewer computes the desired state, called the candidate, that an apply or a promotion would publish. It uses the code of those
+// operations, but starts no tool, logs nothing and publishes nothing. revision is the source commit whose documents it reads.
 type Previewer interface {
 	PreviewApply(ctx context.Context, view *environment.View, revision string) (*desired.Candidate, error)
 	PreviewPromotion(ctx context.Context, view, source *environment.View, revision string) (PromotionPreview, error)
@@ -30,13 +30,16 @@ type PromotionPreview struct {
 	Warnings []report.Note
 }
 
-// An outlook holds the changes that have not reached an environment's desired state. Both parts may be nil.
+// An outlook holds the changes that are on their way to an environment, but have not reached its desired state. undeployed lists those
+// that were pushed to the source branch and not applied yet. promotion lists those that the next promotion from another environment
+// would bring. Either may be nil.
 type outlook struct {
 	undeployed *report.Undeployed
 	promotion  *report.PendingPromotion
 }
 
-// promotionSource returns the source of an environment's last promotion, or else the first allowed one, or "".
+// promotionSource returns the environment from which the next promotion is expected: the source of the last promotion, or else the
+// first allowed source. It returns "" if none is allowed.
 func promotionSource(view *environment.View) string {
 	allowed := view.Configuration.AllowedSources
 	last, _ := promoted.Last(view.Desired) // the promotion reports an invalid record
@@ -108,6 +111,7 @@ func (r *Reader) pushedCommit(ctx context.Context, view *environment.View) (bran
 	store := r.Environments.Store
 	defaultBranch := cmp.Or(r.Environments.SourceBranch, store.Remote.DefaultBranch(), store.Clone.KnownDefaultBranch(r.Environments.Remote))
 	applied := publish.Parse(view.Desired.Message()).Source
+	// The default branch comes first. There is only one entry if the two are equal, or if one of them is not known.
 	branches := slices.Compact([]string{cmp.Or(defaultBranch, store.Clone.CurrentBranch()), cmp.Or(store.Clone.CurrentBranch(), defaultBranch)})
 	for _, name := range branches {
 		head := r.headWith(ctx, view, name)
@@ -117,10 +121,11 @@ func (r *Reader) pushedCommit(ctx context.Context, view *environment.View) (bran
 		if len(branches) == 1 || applied == "" {
 			return name, head
 		}
-		if contains, _ := store.History.IsAncestor(ctx, applied, head); contains { // no branch has a lost commit
+		// An error counts as "not contained": the applied commit may no longer exist.
+		if contains, _ := store.History.IsAncestor(ctx, applied, head); contains {
 			return name, head
 		}
-		if revision == "" {
+		if revision == "" { // the first branch is the result if neither contains the applied commit
 			branch = name
 			revision = head
 		}

@@ -47,7 +47,8 @@ func (q *Query) encode(n *document.Node) ([]byte, error) {
 	return document.InspectionYAML(n), nil
 }
 
-// node is the one exact document that was asked for (docs/spec/inspection.md, section 5.1), or a ResourceList (5.2).
+// node returns the document to print. For a query of one name with one match, that is the stored document (docs/spec/inspection.md,
+// section 5.1). Otherwise it is a ResourceList of all items (section 5.2).
 func (q *Query) node(list List) *document.Node {
 	wantsOne := q.Name != "" && !q.AsList && !q.Artifacts
 	if wantsOne && len(list.Items) == 1 {
@@ -68,7 +69,7 @@ func (q *Query) node(list List) *document.Node {
 	return n
 }
 
-// node is an entry of a ResourceList.
+// node returns the item as an entry of a ResourceList: its document, its address and where it was read.
 func (i *Item) node() *document.Node {
 	inspection := document.NewNull()
 	if i.Authentication != "" {
@@ -114,20 +115,8 @@ func (q *Query) tables(list List) []byte {
 	for start := 0; start < len(list.Items); {
 		family := list.Items[start].Family
 		end := start
-		var rows [][]string
-		for ; end < len(list.Items) && list.Items[end].Family == family; end++ {
-			cells := slices.Clone(list.Items[end].Cells)
-			if q.Selector == "all" && q.NoHeaders {
-				cells[0] = string(family) + "/" + cells[0]
-			}
-			if q.AllEnvironments {
-				cells = append([]string{orDash(list.Items[end].Environment)}, cells...)
-			}
-			rows = append(rows, cells)
-		}
-		head := columns(family, q.Output == Wide)
-		if q.AllEnvironments {
-			head = append([]string{"ENVIRONMENT"}, head...)
+		for end < len(list.Items) && list.Items[end].Family == family {
+			end++
 		}
 		if q.Selector == "all" && !q.NoHeaders {
 			if start > 0 {
@@ -135,11 +124,35 @@ func (q *Query) tables(list List) []byte {
 			}
 			b.WriteString(strings.ToUpper(string(family)) + "S\n")
 		}
-		if q.NoHeaders {
-			head = nil
-		}
-		writeTable(&b, head, rows)
+		writeTable(&b, q.tableHead(family), q.tableRows(list.Items[start:end]))
 		start = end
 	}
 	return []byte(b.String())
+}
+
+// tableHead returns the headings of a family's table, or nil if the query asks for none.
+func (q *Query) tableHead(family Family) []string {
+	if q.NoHeaders {
+		return nil
+	}
+	head := columns(family, q.Output == Wide)
+	if q.AllEnvironments {
+		head = append([]string{"ENVIRONMENT"}, head...)
+	}
+	return head
+}
+
+// tableRows returns the cells of the items. If tables of several families are printed without headings, each name includes its family.
+func (q *Query) tableRows(items []Item) (rows [][]string) {
+	for _, item := range items {
+		cells := slices.Clone(item.Cells)
+		if q.Selector == "all" && q.NoHeaders {
+			cells[0] = string(item.Family) + "/" + cells[0]
+		}
+		if q.AllEnvironments {
+			cells = append([]string{orDash(item.Environment)}, cells...)
+		}
+		rows = append(rows, cells)
+	}
+	return rows
 }

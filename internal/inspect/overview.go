@@ -12,8 +12,10 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// overview shows what is deployed in the named environments (docs/spec/inspection.md, section 6). It fetches their branches
-// together, and then the older commits that it needs. An environment that cannot be read has an Error, and hides no other.
+// overview builds the table that status prints without --environment: what is deployed where, with one column per environment
+// (docs/spec/inspection.md, section 6). The source of a promotion comes before its target. To save round trips, it fetches the branches
+// of all environments together, and then all older commits that it needs. An environment that cannot be read gets an Error, and the
+// others are still shown.
 func (r *Reader) overview(ctx context.Context, names []string) report.Overview {
 	views, failures := r.Environments.ReadAll(ctx, names)
 	var order graph.Graph
@@ -77,7 +79,9 @@ func (r *Reader) columnOf(ctx context.Context, view *environment.View, views map
 	return b.status, nil
 }
 
-// flagOf classifies a Unit. An attempt at an earlier document counts only if it may have changed the infrastructure.
+// flagOf returns the flag that summarizes a Unit's state in status, or "" for a clean Unit. u is nil if the Unit has no desired
+// document yet. attempt is the record of its runs since its last success, or nil. An attempt at an earlier version of the document
+// counts only if it may have changed the infrastructure.
 func flagOf(u *observed.Unit, condition observed.Condition, attempt *resource.Attempt) report.Flag {
 	switch {
 	case condition == observed.Clean:

@@ -64,7 +64,7 @@ type Query struct {
 	Artifacts bool
 	// Labels keep the documents that have all of them.
 	Labels map[string]string
-	// Lease, if set, returns the lease state and holder of a Unit for a table.
+	// Lease, if set, returns the status word and the reason to show for a Unit that has a lease, and "" for any other Unit.
 	Lease func(unit string) (word, reason string)
 }
 
@@ -161,10 +161,10 @@ func (q *Query) checkNames(family Family) error {
 	return nil
 }
 
-// ReadsDesired reports whether the answer needs the desired plane.
+// ReadsDesired reports whether the answer needs the desired branch.
 func (q *Query) ReadsDesired() bool { return q.reads(readsDesired) }
 
-// ReadsObserved reports whether the answer needs the observed plane.
+// ReadsObserved reports whether the answer needs the observed branch.
 func (q *Query) ReadsObserved() bool { return q.reads(readsObserved) }
 
 func (q *Query) reads(plane func(Family, bool) bool) bool {

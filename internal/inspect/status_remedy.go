@@ -11,8 +11,11 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
-// remedy returns the action that unblocks a waiting Unit. Another implementation may have written the reason, so only Unit names and the
-// word promotion are read from it.
+// remedy returns the action that status suggests for a Unit in the state WAIT. It returns "" for other Units, and if the user has
+// nothing to do yet.
+//
+// A Unit is blocked if the last apply could not resolve its inputs. The desired branch then has the reason as free text. The Python
+// implementation words that text differently, so remedy only looks in it for names of Units and for the word "promotion".
 func (r *Reader) remedy(s *environment.Scope, state *observed.State, status observed.Status) report.Remedy {
 	if status.Condition != observed.Wait {
 		return ""
@@ -25,7 +28,9 @@ func (r *Reader) remedy(s *environment.Scope, state *observed.State, status obse
 	}
 	deleting := u != nil && u.Metadata.Deletion != nil
 	switch {
-	case u == nil && state.OpaqueRoot(status.Unit), deleting && !r.TearsDown(u):
+	case u == nil && state.OpaqueRoot(status.Unit): // only a cleanup record of the Unit is left
+		return report.RemedyRecover
+	case deleting && !r.TearsDown(u):
 		return report.RemedyRecover
 	case deleting && len(teardown.Blockers(state, u.Name)) > 0:
 		return report.RemedyConsumer
@@ -39,7 +44,7 @@ func (r *Reader) remedy(s *environment.Scope, state *observed.State, status obse
 		return report.RemedyPromote
 	}
 	if namedProducersDeployed(state, status.Unit, reason) {
-		return apply // nothing else is missing
+		return apply // the inputs exist now, so the next apply can resolve them
 	}
 	return ""
 }

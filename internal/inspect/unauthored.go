@@ -19,9 +19,11 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// MarkUnauthored adds a delete command to the result of each desired Unit whose document, or whose Stack's document, was removed.
-// Removing a document destroys nothing, so reports must show that the Unit is still deployed. Members of a partition are left
-// out: the next apply of the partition deletes them.
+// MarkUnauthored adds a delete command to the result of each "unauthored" Unit: one that is in the desired state although the user has
+// removed its document, or that of its Stack, from the source.
+//
+// Removing a document destroys nothing, so reports must show that the Unit is still deployed. Members of a partition are left out,
+// because the next apply of the partition deletes them.
 func MarkUnauthored(results []report.UnitResult, state *observed.State, environment string, isAuthored func(unit string) bool) {
 	for i := range results {
 		if root, removed := Unauthored(state, results[i].Unit, isAuthored); removed {
@@ -55,8 +57,12 @@ func (r *Reader) AuthoredIn(documents *builder.Documents, s *environment.Scope, 
 	return NewPendingMoves(cmp.Or(documents.Source, r.Environments.Work), s, state, documents.Templates).Or(documents.Defines)
 }
 
-// Authored is AuthoredIn for the worktree. unitFiles come from UnitFiles. If the worktree has no document of a kind at all, the Unit
-// may have been applied from other files, so it counts as authored unless history shows that its document was removed.
+// Authored returns a function that reports whether the worktree still defines or renames a Unit or its Stack. unitFiles is the result
+// of UnitFiles.
+//
+// Usually that just means that the worktree has the document. But if the environment's directory for Units, or that for Stacks, has no
+// documents at all, the user may apply them from other files. A Unit then counts as authored, unless the Git history shows that its
+// document was once in that directory.
 func (r *Reader) Authored(ctx context.Context, view *environment.View, unitFiles map[string]string) func(unit string) bool {
 	stacks := authored.StacksOf(view.Project.EnvironmentsPath, view.Environment)
 	stackFiles, stacksErr := authored.ByName(r.Environments.Work, stacks)
@@ -82,9 +88,9 @@ func (r *Reader) Authored(ctx context.Context, view *environment.View, unitFiles
 	})
 }
 
-// documentsInHistory searches the history of HEAD for the documents of Units without a source, and returns the paths that it
-// finds, without their suffix. A search is needed because no record says which commit such a Unit came from. It covers only
-// the directories that have no documents now.
+// documentsInHistory returns the paths, without extension, of the documents of desired Units and Stacks that some commit in the history
+// of HEAD had. It searches only for Units without a source, because no record says from which commit they were applied, and only in the
+// directories that have no documents now.
 func (r *Reader) documentsInHistory(view *environment.View, unitFiles, stackFiles map[string]string) map[string]bool {
 	wanted := map[string]string{} // the path without a suffix, by file
 	for _, name := range view.State.Names() {
@@ -102,7 +108,7 @@ func (r *Reader) documentsInHistory(view *environment.View, unitFiles, stackFile
 		}
 	}
 	found := map[string]bool{}
-	for len(wanted) > 0 {
+	for len(wanted) > 0 { // each round finds the newest commit that has any of the remaining documents
 		commit, _ := r.Environments.Store.LastWith(slices.Collect(maps.Keys(wanted))...)
 		if commit == nil {
 			break

@@ -22,7 +22,7 @@ type StatusQuery struct {
 	Earlier bool
 }
 
-// A Status is the state of one environment.
+// A Status is the result of gitopsctr status for one environment.
 type Status struct {
 	// Results are the desired Units, and those that the worktree adds. They decide the exit code.
 	Results []report.UnitResult
@@ -75,7 +75,8 @@ func (r *Reader) Status(ctx context.Context, view *environment.View, q StatusQue
 	return Status{Results: results, Table: b.status, Notes: b.remainingNotes()}, ctx.Err()
 }
 
-// explainedResults returns the results of the selected Units. files are the documents of direct Units.
+// explainedResults returns a result for each selected Unit, with the explanation of its state and a remedy. names lists all Units of
+// the environment, and files is the result of UnitFiles.
 func (r *Reader) explainedResults(ctx context.Context, view *environment.View, names []string, files map[string]string,
 	q StatusQuery) (selected []report.UnitResult, err error) {
 	results, err := Results(view.State, names)
@@ -136,7 +137,8 @@ func (r *Reader) selectedOutlook(ctx context.Context, view *environment.View, q 
 	}
 	unselected := func(change report.UnitChange) bool {
 		concerns := func(unit string) bool { return unit == change.Unit || resource.StackOf(unit) == change.Unit }
-		return len(q.Units) > 0 && !slices.ContainsFunc(q.Units, concerns)
+		selected := len(q.Units) == 0 || slices.ContainsFunc(q.Units, concerns)
+		return !selected
 	}
 	if o.undeployed != nil {
 		o.undeployed.Changes = slices.DeleteFunc(o.undeployed.Changes, unselected)
@@ -147,7 +149,8 @@ func (r *Reader) selectedOutlook(ctx context.Context, view *environment.View, q 
 	return o
 }
 
-// unitNames returns the desired Units and those that wait for their first document, sorted. files are the documents of direct Units.
+// unitNames returns the sorted names of all Units that status shows: those in the desired state, those that wait to get there, and
+// those that only the worktree has. files is the result of UnitFiles.
 func (r *Reader) unitNames(view *environment.View, files map[string]string) []string {
 	waitingMembers := slices.DeleteFunc(view.State.Blocks.Units(), func(name string) bool { return resource.StackOf(name) == "" })
 	names := slices.Concat(view.State.Names(), slices.Collect(maps.Keys(files)), waitingMembers, r.unitsOfNewStacks(view))

@@ -8,8 +8,10 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-const invalid = "INVALID" // the state is unknown; Errors has the reason
+// invalid is the cell for a state that cannot be computed. List.Errors has the reason.
+const invalid = "INVALID"
 
+// unit adds a desired Unit to the result of gitopsctr get. If the Unit has a lease, its row shows that in place of its condition.
 func (c *collector) unit(u *observed.Unit) {
 	c.addErrors(c.scan.CheckAddress(u))
 	item := Item{Family: observed.UnitFamily, Plane: "desired", Path: u.Path, Name: u.Name, Type: u.GVK().String()}
@@ -59,6 +61,7 @@ func (c *collector) partitionOf(name string) string {
 	return c.partition(u.Metadata)
 }
 
+// artifacts adds the selected artifacts of the observed branch. Their names have the form PRODUCER/NAME.
 func (c *collector) artifacts() {
 	files, errs := c.scan.Artifacts()
 	for _, failure := range errs {

@@ -18,7 +18,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// deployment describes the last successful deployment of a Unit, or returns nil if there was none.
+// deployment describes the last successful deployment of a Unit for status, or returns nil if there was none. Its Version is the most
+// telling label that is available: the version that the driver reads from the source, such as a chart's, and the Unit's images, or else
+// the source commit.
 func (r *Reader) deployment(ctx context.Context, state *observed.State, u *observed.Unit, condition observed.Condition) (*report.Deployment, error) {
 	d := &report.Deployment{Version: "unknown"}
 	deployed := u.Unit
@@ -28,7 +30,7 @@ func (r *Reader) deployment(ctx context.Context, state *observed.State, u *obser
 			return nil, err
 		}
 		d.Time = receipt.Controller.Get("observed_at").Str()
-		if !receipt.Current(u.Blob) {
+		if !receipt.Current(u.Blob) { // the deployed document is an older one
 			if deployed = unitOfBlob(r.commit(ctx, receipt.DesiredRevision), u.Path, receipt.UnitBlob); deployed == nil {
 				return d, nil
 			}

@@ -13,8 +13,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 )
 
-// An analyzer reads a Unit's spec and its root module, without running Terraform or OpenTofu. It builds the driver.Analysis, which
-// tells the controller before any run whether the spec fits the module, which state the Unit uses, and which files it depends on.
+// An analyzer reads a Unit's spec and its root module, without running Terraform or OpenTofu. It builds the driver.Analysis, from which
+// the controller learns before any run whether the spec fits the module, which state the Unit uses, and which files it depends on.
 type analyzer struct {
 	driver  *Driver
 	subject driver.Subject

@@ -15,8 +15,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt"
 )
 
-// A terragruntAnalyzer analyzes a Unit whose source is a Terragrunt unit. It evaluates the Terragrunt files with the package static,
-// without running Terragrunt, to find the files that the Unit depends on and the state that it uses.
+// A terragruntAnalyzer analyzes a Unit whose source is a Terragrunt unit. It evaluates the Terragrunt files without running Terragrunt,
+// to find the files that the Unit depends on and the state that it uses.
 //
 // Unlike the analyzer of a plain module, it does not check variables and outputs. The module is complete only after Terragrunt has
 // generated its files, so the run checks those.
@@ -159,7 +159,7 @@ func (t *terragruntAnalyzer) incidentalFiles(unit *static.Unit) []string {
 	return unitGraph{t.subject.Tree, t.reader, t.env}.files(t.own, dependencies, map[string]bool{t.dir: t.own != t.dir})
 }
 
-// A checkoutTree adapts the file system of a checkout to config.Tree, which the package static reads.
+// A checkoutTree adapts the file system of a checkout to config.Tree, so that a static.Reader can read it.
 type checkoutTree struct{ fs.FS }
 
 func (t checkoutTree) ReadDir(name string) ([]fs.DirEntry, error) { return fs.ReadDir(t.FS, name) }

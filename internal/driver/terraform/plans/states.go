@@ -13,8 +13,8 @@ import (
 )
 
 // States are the two state snapshots inside a saved plan file, which is a zip archive: the stored state, and the state after the
-// refresh. For a plan without changes, they tell the driver the outputs, and whether an apply would store anything. That saves running
-// show and apply, each of which would start the providers again.
+// refresh. If a plan has no changes, the driver reads the outputs from them, and sees whether an apply would store anything. That saves
+// running show and apply, each of which would start the providers again.
 type States struct{ stored, refreshed *document.Node }
 
 // maxSnapshot limits the snapshots that are decoded in memory, in bytes.
