@@ -31,7 +31,7 @@ func (r *Reader) Endpoints(ctx context.Context, t environment.Target, partition 
 			return nil, err
 		}
 		if receipt == nil || !receipt.Current(u.Blob) {
-			// The secrets in a Receipt are identified from the Unit's current source, which may miss those of an older Receipt.
+			// Skip a Receipt of an older document. Its source may have had other sensitive outputs than the current one.
 			continue
 		}
 		r.Runner.Secrets.RedactRecorded(ctx, view.State, u.Name)

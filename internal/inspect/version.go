@@ -18,9 +18,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// deployment describes the last successful deployment of a Unit for status, or returns nil if there was none. Its Version is the most
-// telling label that is available: the version that the driver reads from the source, such as a chart's, and the Unit's images, or else
-// the source commit.
+// deployment describes the last successful deployment of a Unit for status, or returns nil if there was none. Its Version combines the
+// version that the driver reads from the source, such as a chart's, with the Unit's images. Without either, it is the source commit.
 func (r *Reader) deployment(ctx context.Context, state *observed.State, u *observed.Unit, condition observed.Condition) (*report.Deployment, error) {
 	d := &report.Deployment{Version: "unknown"}
 	deployed := u.Unit
