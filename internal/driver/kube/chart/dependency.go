@@ -34,8 +34,9 @@ func (e *MissingError) Error() string {
 
 const localScheme = "file://"
 
-// addDependencies loads the dependencies that are not in a chart's charts/ directory, and returns those that must be fetched
-// first. chain lists the directories from the top chart to this one.
+// addDependencies adds to c the dependencies that are not in its charts/ directory: local ones from the repository, and remote ones
+// from r.Charts. It returns the remote ones that r.Charts lacks. chain lists the directories from the top chart down to c, to
+// detect cycles.
 func (r Request) addDependencies(c *chart.Chart, chain []string) (missing []Dependency, err error) {
 	vendored := slices.Clone(c.Dependencies())
 	added := map[Dependency]bool{} // one chart may have several aliases
@@ -51,7 +52,7 @@ func (r Request) addDependencies(c *chart.Chart, chain []string) (missing []Depe
 			}
 		}
 		switch {
-		case added[d]:
+		case added[d]: // an earlier alias has handled it
 		case local:
 			more, err := r.addLocal(c, wanted, chain)
 			if err != nil {
@@ -108,7 +109,7 @@ func LocalDependencies(tree fs.FS, dir string) (paths []string) {
 	return paths
 }
 
-// exactVersion matches a complete version. 1.2 is a range.
+// exactVersion matches a complete version such as 1.2.3. It does not match 1.2, which Helm reads as a range.
 var exactVersion = regexp.MustCompile(`^v?\d+\.\d+\.\d+([-+][0-9A-Za-z.+-]+)?$`)
 
 // locked returns the chart's i-th dependency at the version that Chart.lock pins, so that a commit always means the same chart.

@@ -9,9 +9,11 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-// ExternalInputs returns the files and directories outside dir that a chart or kustomization in dir reads. It considers the given
-// files, which are relative to dir, and the directories that dir refers to, directly or indirectly. references lists the relative
-// paths that one directory refers to; LocalDependencies is such a function.
+// ExternalInputs returns the files and directories outside dir that the chart or kustomization in dir reads, such as
+// ../common/values.yaml or ../base. They count as inputs of the Unit, although they are not below its source.path.
+//
+// files are values files, relative to dir. references returns the relative paths of the directories that one directory refers to,
+// as LocalDependencies does. ExternalInputs follows these references from dir, also through other directories.
 func ExternalInputs(tree driver.Tree, dir string, files []string, references func(fs.FS, string) []string) (parts []driver.Part) {
 	if tree == nil {
 		return nil
@@ -35,7 +37,7 @@ func ExternalInputs(tree driver.Tree, dir string, files []string, references fun
 		for _, reference := range references(tree, queue[0]) {
 			name := path.Join(queue[0], reference)
 			if !fs.ValidPath(name) {
-				continue // rendering reports it
+				continue // it is outside the repository, which fails the rendering
 			}
 			add("directory", name)
 			if target, exists := tree.Real(name); exists && !seen[target] {

@@ -26,12 +26,15 @@ import (
 
 // repositories downloads charts from HTTP repositories.
 type repositories struct {
-	mask    *driver.Masker
-	logins  []registry.Login
-	file    string // repositories.yaml, where "helm repo add" keeps credentials
+	mask   *driver.Masker
+	logins []registry.Login
+	// file is the path of repositories.yaml, where "helm repo add" keeps credentials. entries is its content, and err is set if it
+	// cannot be read.
+	file    string
 	entries []repositoryEntry
-	indexes map[string]*repositoryIndex // by URL
-	err     error                       // of reading the file
+	err     error
+	// indexes caches the downloaded indexes by the URL of their repository.
+	indexes map[string]*repositoryIndex
 }
 
 // A repositoryEntry is one repository that Helm knows.

@@ -76,8 +76,8 @@ func (c *Cluster) ToDiscoveryClient() (discovery.CachedDiscoveryInterface, error
 // ToRESTMapper returns the cached mapping of kinds to resources, for other clients to share.
 func (c *Cluster) ToRESTMapper() (meta.RESTMapper, error) { return c.mapper, nil }
 
-// inCluster selects the cluster that runs this pod. It is never a fallback: a job whose login step is missing
-// must not deliver to the cluster that runs the jobs.
+// inCluster is the context name that selects the cluster in which this program runs as a pod. A Unit must name it explicitly. If it
+// were the fallback for a missing context, a job without its login step would deploy to the cluster of the CI runners.
 const inCluster = "in-cluster"
 
 // restConfig returns the connection settings and the default namespace of a context. It reads the kubeconfig files as kubectl

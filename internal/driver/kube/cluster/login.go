@@ -26,9 +26,9 @@ const (
 	keepToken = time.Hour
 )
 
-// A plugin is a program that a kubeconfig names for credentials, such as "aws eks get-token". It is untrusted like every other
-// tool, so this package runs it: client-go would give it this process's standard error and environment. client-go still caches its
-// tokens.
+// A plugin is a program that a kubeconfig names for credentials, such as "aws eks get-token". client-go could run it, but would
+// give it this process's whole environment and its unredacted standard error. So this package runs the plugin like any other
+// untrusted tool, and client-go only caches the tokens.
 type plugin struct {
 	connector *Connector
 	context   string

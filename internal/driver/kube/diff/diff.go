@@ -1,4 +1,5 @@
-// Package diff describes changes to Kubernetes objects and prints them without the values of Secrets.
+// Package diff describes changes to Kubernetes objects, for the Helm and Kubernetes drivers. It prints them without the values of
+// Secrets, and converts them for a review, which checks that an apply makes only the changes of an approved plan.
 package diff
 
 import (
@@ -48,8 +49,9 @@ func Between(id manifest.ID, before, after *unstructured.Unstructured) Change {
 	return c
 }
 
-// Manifests compares two payloads without a cluster. Objects match across API versions. Since the default namespace is
-// unknown, an object without a namespace also matches an otherwise unmatched one that has a namespace.
+// Manifests returns the changes from one set of manifests to another, without a cluster. It pairs objects by group, kind, namespace
+// and name, so their API versions may differ. The default namespace is unknown, so a second pass pairs the remaining objects if one
+// of the two has no namespace.
 func Manifests(before, after manifest.Objects) []Change {
 	unmatched := slices.Clone(before)
 	matches := make([]*unstructured.Unstructured, len(after))

@@ -31,17 +31,7 @@ func (c *Change) SetUnknown(pointers []string) {
 // Hide replaces the values of the sensitive fields in Before and After with asterisks. The diff still shows which of them change,
 // and a review accepts any new value for those.
 func (c *Change) Hide(sensitive func(pointer string) bool) {
-	valuesOf := func(o *unstructured.Unstructured) map[string]any {
-		values := map[string]any{}
-		rewrite(o, func(pointer string, value any) (any, bool) {
-			if sensitive(pointer) {
-				values[pointer] = value
-			}
-			return value, sensitive(pointer)
-		})
-		return values
-	}
-	before, after := valuesOf(c.Before), valuesOf(c.After)
+	before, after := valuesAt(c.Before, sensitive), valuesAt(c.After, sensitive)
 	hide := func(o *unstructured.Unstructured, changed string) *unstructured.Unstructured {
 		return rewrite(o, func(pointer string, value any) (any, bool) {
 			switch {
@@ -61,10 +51,23 @@ func (c *Change) Hide(sensitive func(pointer string) bool) {
 	c.Before, c.After = hide(c.Before, "*** (before)"), hide(c.After, "*** (after)")
 }
 
+// valuesAt returns the values of the selected fields of an object, by JSON Pointer. It does not look inside a selected field.
+func valuesAt(o *unstructured.Unstructured, selected func(pointer string) bool) map[string]any {
+	values := map[string]any{}
+	rewrite(o, func(pointer string, value any) (any, bool) {
+		if selected(pointer) {
+			values[pointer] = value
+		}
+		return value, selected(pointer)
+	})
+	return values
+}
+
 // Redact applies a Replacer to all strings in Before and After. It skips the data of a Secret, which is hidden anyway.
 func (c *Change) Redact(secrets *strings.Replacer) {
 	redact := func(pointer string, value any) (any, bool) {
-		if text, ok := value.(string); ok && (!c.IsSecret() || !strings.HasPrefix(pointer, "/data/")) {
+		secretData := c.IsSecret() && strings.HasPrefix(pointer, "/data/")
+		if text, ok := value.(string); ok && !secretData {
 			return secrets.Replace(text), true
 		}
 		return value, false

@@ -74,8 +74,11 @@ func toDocument(o *unstructured.Unstructured) (*document.Node, error) {
 	return document.DecodeLenient("object.json", data)
 }
 
-// MarkUnknown replaces the strings that contain a placeholder with "(known after apply)". That turns an unchanged object into an
-// update. If a ConfigMap or Secret is affected, it also replaces the checksum annotations by which charts restart their Pods.
+// MarkUnknown replaces the strings that contain a placeholder with "(known after apply)". A placeholder is the text that a plan
+// renders in place of a value that another Unit has yet to produce. Marking turns an unchanged object into an update.
+//
+// If a ConfigMap or Secret is affected, MarkUnknown also marks the checksum annotations of all objects. Charts put a hash of their
+// configuration there, to restart Pods when it changes.
 func MarkUnknown(changes []*Change, placeholders []string) {
 	if len(placeholders) == 0 {
 		return

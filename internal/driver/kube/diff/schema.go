@@ -49,6 +49,7 @@ func takeSchemas(crd map[string]any) map[string]any {
 // schemaFields maps the path of each field to its own keywords, without its description and its children.
 type schemaFields map[string]map[string]any
 
+// add records an OpenAPI schema under path, and its children under paths such as ".spec.ports[].name".
 func (f schemaFields) add(path string, schema any) {
 	if schema == nil {
 		return

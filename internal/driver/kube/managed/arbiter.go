@@ -47,8 +47,9 @@ const (
 	reclaim                // the Unit takes the field, because its controller no longer maintains it
 )
 
-// Apply sends a server-side apply. If that meets conflicts, it removes the ceded fields from body and sends it again.
-// options.Force says whether to override the disputed conflicts.
+// Apply sends a server-side apply, at first without force, to learn of its conflicts. If there are any, it removes the ceded fields
+// from body and sends it again. That second apply is forced if it has to reclaim a field and no conflict is disputed. If one is
+// disputed, options.Force decides.
 func (a *Arbiter) Apply(ctx context.Context, body *unstructured.Unstructured, options metav1.ApplyOptions) (out Outcome, err error) {
 	force := options.Force
 	options.Force = false
@@ -79,9 +80,11 @@ func (a *Arbiter) Apply(ctx context.Context, body *unstructured.Unstructured, op
 	return out, err
 }
 
-// Settle resolves conflicts as Apply does, but sends no apply and reads only the live object's managed fields. It removes the
-// ceded fields from body, and adds the reclaimed ones to the takeover. The Outcome has no Object, and may list conflicts that the
-// server would not report.
+// Settle resolves conflicts as Apply does, but sends no apply. It is for callers that leave the apply to Helm, or whose credentials
+// cannot send one. It treats every field that body sets and another manager owns as a possible conflict.
+//
+// Settle removes the ceded fields from body, and adds the reclaimed ones to the takeover. The Outcome has no Object, and may list
+// conflicts that the server would not report.
 func (a *Arbiter) Settle(ctx context.Context, body, live *unstructured.Unstructured, t *Takeover) (out Outcome) {
 	leaves := FieldsOfOthers(live, nil).Leaves()
 	for _, entry := range live.GetManagedFields() {
@@ -106,7 +109,7 @@ func (a *Arbiter) Settle(ctx context.Context, body, live *unstructured.Unstructu
 	return out
 }
 
-// controlledFields are the last path elements of fields that well-known controllers rewrite, by field manager.
+// controlledFields maps the field manager of a well-known controller to the name of the field that it rewrites.
 var controlledFields = map[string]string{
 	"cert-manager-cainjector": ".caBundle",
 	"pilot-discovery":         ".failurePolicy",     // Istio enables its webhook once it is ready
@@ -116,17 +119,23 @@ var controlledFields = map[string]string{
 
 // rule decides who gets the field of a conflict. path locates the field, and is nil if the live object no longer has it.
 func (a *Arbiter) rule(ctx context.Context, body, live *unstructured.Unstructured, c cluster.Conflict, path fieldpath.Path) ruling {
-	suffix, known := controlledFields[c.Manager]
-	switch {
-	case path == nil:
-	case path.Equals(replicasPath):
-		return a.autoscalers.rule(ctx, body, live, c.Manager)
-	case c.Field == ".rules" && c.Manager == "clusterrole-aggregation-controller":
+	if path == nil {
+		return disputed
+	}
+	if path.Equals(replicasPath) {
+		return a.ruleOnReplicas(ctx, body, live, c.Manager)
+	}
+	// The controller fills in the rules of a ClusterRole only for as long as that has an aggregationRule.
+	if c.Field == ".rules" && c.Manager == "clusterrole-aggregation-controller" {
 		if body.Object["aggregationRule"] == nil {
 			return reclaim
 		}
 		return cede
-	case known && strings.HasSuffix(c.Field, suffix), !isDeployer(c.Manager) && isPlaceholder(body, path):
+	}
+	if suffix, known := controlledFields[c.Manager]; known && strings.HasSuffix(c.Field, suffix) {
+		return cede
+	}
+	if !isDeployer(c.Manager) && isPlaceholder(body, path) {
 		return cede
 	}
 	return disputed

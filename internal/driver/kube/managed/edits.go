@@ -16,9 +16,10 @@ import (
 // ReclaimEdits adds manually edited fields to a takeover, so that they do not block the apply. It returns the edits that the apply
 // will revert.
 //
-// After the manifest in Git has adopted the value of an edit, the editor still owns the field. The server would then report a
-// conflict at the next change, and would never remove the field. Reclaiming such a field loses nothing. A rollback also reclaims,
-// and so reverts, the edits that Git has not adopted.
+// For example, an operator raises a memory limit with kubectl edit, and then commits the same value. The manifest has now adopted
+// the edit, but kubectl still owns the field. The server would report a conflict at the next change of the limit, and would never
+// remove it. Reclaiming such a field loses nothing. An edit that the manifest has not adopted remains a conflict, except in a
+// rollback, which reclaims the field and so reverts the edit.
 func (a *Arbiter) ReclaimEdits(ctx context.Context, body, live *unstructured.Unstructured, t *Takeover) (undone []cluster.Conflict) {
 	editors, deployers := t.otherManagers(live)
 	if len(editors) == 0 {
@@ -32,34 +33,39 @@ func (a *Arbiter) ReclaimEdits(ctx context.Context, body, live *unstructured.Uns
 		Declared(body, edited.Intersection(reclaimable)).Iterate(func(path fieldpath.Path) {
 			c := cluster.Conflict{Field: path.String(), Manager: entry.Manager}
 			if sameAt(body, live, path) || a.rule(ctx, body, live, c, path) != disputed {
-				return
+				return // there is no conflict, or it is one with a controller
 			}
-			// The value may differ only in its form, as 0.5 and 500m do. A null has no such form: it removes the value.
+			// The manifest may have the edited value in another form, such as 0.5 for 500m. A null is never such a form, because it
+			// removes the value.
 			equivalent := FieldAt(body.Object, path) != nil && sameAt(predicted(), live, path)
+			// An edit makes the editor the only owner. If we own the field too, we have applied the edited value since.
 			adopted := own.Has(path) || equivalent
-			if !adopted && !a.rolledBack {
-				return
-			}
-			t.Fields = append(t.Fields, path.Copy())
-			if !adopted {
+			switch {
+			case adopted:
+				t.Fields = append(t.Fields, path.Copy())
+			case a.rolledBack:
+				t.Fields = append(t.Fields, path.Copy())
 				undone = append(undone, c)
 			}
 		})
-		if isKubectl(entry.Manager) { // a controller may depend on a field that leaves the manifest
+		// Also reclaim the edits that have left the manifest, so that the apply removes them. That is safe only for kubectl: any
+		// other editor may really be a controller that depends on the field.
+		if isKubectl(entry.Manager) {
 			dropped(body, edited, own).Difference(deployers).Iterate(func(path fieldpath.Path) { t.Fields = append(t.Fields, path.Copy()) })
 		}
 	}
 	return undone
 }
 
-// otherManagers returns the entries of manual edits, and the fields of other deployers. Editors such as k9s and web consoles have
-// no common name, but they send updates, while deployers use server-side apply.
+// otherManagers sorts the field managers that are not part of the takeover into editors and deployers. It returns the entries of
+// the editors, and the fields of the deployers. kubectl always counts as an editor. Other editors, such as k9s and web consoles,
+// have no common name. They are recognized by sending updates instead of server-side applies.
 func (t Takeover) otherManagers(live metav1.Object) (editors []metav1.ManagedFieldsEntry, deployers *fieldpath.Set) {
 	deployers = fieldpath.NewSet()
 	for _, entry := range live.GetManagedFields() {
 		updates := entry.Operation == metav1.ManagedFieldsOperationUpdate && !isDeployer(entry.Manager)
 		switch {
-		case t.includes(entry), entry.Subresource == "status":
+		case t.includes(entry), entry.Subresource == "status": // neither an editor nor another deployer
 		case updates, isKubectl(entry.Manager):
 			editors = append(editors, entry)
 		default:
@@ -71,8 +77,9 @@ func (t Takeover) otherManagers(live metav1.Object) (editors []metav1.ManagedFie
 
 func isKubectl(manager string) bool { return strings.HasPrefix(manager, "kubectl") }
 
-// dropped returns the manually edited list items and keys that an earlier manifest adopted and that body no longer has. It never
-// returns spec.replicas, which is removed from a manifest when an autoscaler takes over.
+// dropped returns the manually edited list items and map keys that an earlier manifest adopted and that body no longer has. edited
+// are the fields of the editor, and own those of the deployer, so a field in both sets was adopted. dropped never returns
+// spec.replicas, which users remove from a manifest when an autoscaler takes over.
 func dropped(body *unstructured.Unstructured, edited, own *fieldpath.Set) *fieldpath.Set {
 	shared := edited.Intersection(own)
 	leaves := edited.Leaves()

@@ -1,5 +1,16 @@
-// Package managed interprets the managed fields of live objects, for every driver that applies manifests. It decides which fields
-// stay with controllers, and passes those of earlier deployers to the present one. It does not know which Unit declares an object.
+// Package managed interprets the metadata.managedFields of live objects, for the drivers that apply manifests
+// (docs/spec/kubernetes.md). Kubernetes records there which field manager owns each field, and reports a conflict if an apply
+// changes a field of another manager. The package resolves the conflicts that need no decision by the user. It does not know which
+// Unit declares an object.
+//
+// It distinguishes three kinds of field managers:
+//
+//   - A deployer applies manifests for a user: a Unit, kubectl apply or Helm. A [Takeover] passes the fields of earlier deployers
+//     to the present one.
+//   - A controller, such as an autoscaler, maintains a field by itself. An [Arbiter] leaves that field to it.
+//   - An editor changes an object by hand, for example with kubectl edit. See [Arbiter.ReclaimEdits].
+//
+// Throughout the package, body is the manifest that is about to be applied, and live is the object in the cluster.
 package managed
 
 import (
@@ -43,7 +54,8 @@ func Fields(o metav1.Object, names ...string) *fieldpath.Set {
 	return fields
 }
 
-// FieldsOfOthers returns the fields of subresources and of all managers but the named ones.
+// FieldsOfOthers returns the fields of all managers but the named ones. Fields that were written through a subresource, such as
+// scale, are included whoever wrote them. With no names, it returns every field that has an owner.
 func FieldsOfOthers(o metav1.Object, names []string) *fieldpath.Set {
 	fields := fieldpath.NewSet()
 	for _, entry := range o.GetManagedFields() {

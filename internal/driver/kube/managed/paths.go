@@ -9,6 +9,10 @@ import (
 	"sigs.k8s.io/structured-merge-diff/v6/value"
 )
 
+// This file reads and edits unstructured objects by the paths of managed fields, such as .spec.containers[name="web"].image. Each
+// element of a path is a field name, or selects a list item by its keys or its value. A fieldpath.Set is a tree of such paths:
+// Members are the paths that end at its top level, and WithPrefix(e) is the subtree below the element e.
+
 // OwnedPath finds the field that a conflict names. It returns nil if the object no longer has it.
 func OwnedPath(live *unstructured.Unstructured, field string) (path fieldpath.Path) {
 	if live == nil {
@@ -30,8 +34,11 @@ func RemoveField(o *unstructured.Unstructured, path fieldpath.Path) {
 	}
 }
 
-// CopyAtomicFields copies the live values of atomic maps, such as selectors, into original, if they are among fields. A
-// client-side apply that starts from original then removes the keys that others have added, as a server-side apply does.
+// CopyAtomicFields makes a client-side apply treat atomic maps, such as selectors, as a server-side apply does, which replaces them
+// as a whole.
+//
+// A client-side apply removes only the keys that are in original, the manifest that was applied before. So CopyAtomicFields
+// overwrites each atomic map of original that is among fields with its live value, including the keys that others have added.
 func CopyAtomicFields(original, live *unstructured.Unstructured, fields *fieldpath.Set) {
 	Declared(original, fields.Intersection(FieldsOfOthers(live, nil).Leaves())).Iterate(func(path fieldpath.Path) {
 		parent, _ := FieldAt(original.Object, path[:len(path)-1]).(map[string]any)
@@ -76,19 +83,13 @@ func Declared(body *unstructured.Unstructured, fields *fieldpath.Set) *fieldpath
 
 // RemoveFields deletes the fields in drop from a JSON value, except those that lead to a field in keep. It modifies maps in place.
 func RemoveFields(node any, drop, keep *fieldpath.Set) any {
-	removed := func(e fieldpath.PathElement) bool {
-		// An apply records only the fields of a struct, but the server removes the struct with the last of them.
-		implied := e.FieldName != nil && *e.FieldName != "metadata" && !drop.WithPrefix(e).Empty()
-		kept := keep.Members.Has(e) || !keep.WithPrefix(e).Empty()
-		return (implied || drop.Members.Has(e)) && !kept
-	}
 	if drop.Empty() {
 		return node
 	}
 	switch node := node.(type) {
 	case map[string]any:
 		for name, child := range node {
-			if e := (fieldpath.PathElement{FieldName: &name}); removed(e) {
+			if e := (fieldpath.PathElement{FieldName: &name}); removes(e, drop, keep) {
 				delete(node, name)
 			} else {
 				node[name] = RemoveFields(child, drop.WithPrefix(e), keep.WithPrefix(e))
@@ -100,7 +101,7 @@ func RemoveFields(node any, drop, keep *fieldpath.Set) any {
 			switch e, found := elementOf(drop, item); {
 			case !found:
 				items = append(items, item)
-			case !removed(e):
+			case !removes(e, drop, keep):
 				items = append(items, RemoveFields(item, drop.WithPrefix(e), keep.WithPrefix(e)))
 			}
 		}
@@ -109,7 +110,23 @@ func RemoveFields(node any, drop, keep *fieldpath.Set) any {
 	return node
 }
 
-// Extract returns a JSON value that has only the given fields of node. The result shares their values with node.
+// removes reports whether RemoveFields deletes the child e of a value as a whole.
+func removes(e fieldpath.PathElement, drop, keep *fieldpath.Set) bool {
+	if hasAtOrBelow(keep, e) {
+		return false
+	}
+	// Managed fields list the fields of a struct, but not the struct itself. The server removes the struct with its last field.
+	emptiesStruct := e.FieldName != nil && *e.FieldName != "metadata" && !drop.WithPrefix(e).Empty()
+	return emptiesStruct || drop.Members.Has(e)
+}
+
+// hasAtOrBelow reports whether a set has the child e, or any field inside that child.
+func hasAtOrBelow(fields *fieldpath.Set, e fieldpath.PathElement) bool {
+	return fields.Members.Has(e) || !fields.WithPrefix(e).Empty()
+}
+
+// Extract returns a JSON value that has only the given fields of node. The result shares their values with node. An empty set
+// selects all of node, as it does below a field that is selected as a whole.
 func Extract(node any, fields *fieldpath.Set) any {
 	if fields.Empty() {
 		return node
@@ -118,7 +135,7 @@ func Extract(node any, fields *fieldpath.Set) any {
 	case map[string]any:
 		extracted := map[string]any{}
 		for name, child := range node {
-			if e := (fieldpath.PathElement{FieldName: &name}); fields.Members.Has(e) || !fields.WithPrefix(e).Empty() {
+			if e := (fieldpath.PathElement{FieldName: &name}); hasAtOrBelow(fields, e) {
 				extracted[name] = Extract(child, fields.WithPrefix(e))
 			}
 		}
@@ -135,7 +152,7 @@ func Extract(node any, fields *fieldpath.Set) any {
 	return node
 }
 
-// withKeys adds the keys of a list item to its fields.
+// withKeys returns the fields of a list item together with its key fields, without which the item could not be identified.
 func withKeys(fields *fieldpath.Set, item fieldpath.PathElement) *fieldpath.Set {
 	keys := fieldpath.NewSet()
 	if item.Key != nil {
@@ -158,17 +175,31 @@ func elementOf(fields *fieldpath.Set, item any) (element fieldpath.PathElement, 
 	return element, found
 }
 
-// selects reports whether a path element identifies a list item, by value or by key fields. A manifest may omit a key that has a
-// default, such as the protocol of a port.
+// selects reports whether a path element identifies a list item, by its value or by its key fields, such as [name="web"].
 func selects(e fieldpath.PathElement, item any) bool {
 	if e.Value != nil {
 		return value.Equals(*e.Value, value.NewValueInterface(item))
 	}
-	fields, ok := item.(map[string]any)
-	return ok && e.Key != nil && !slices.ContainsFunc(*e.Key, func(key value.Field) bool {
-		if fields[key.Name] == nil {
-			return key.Name == "protocol" && key.Value.Unstructured() != "TCP"
+	fields, isMap := item.(map[string]any)
+	if !isMap || e.Key == nil {
+		return false
+	}
+	for _, key := range *e.Key {
+		if !matchesKey(fields, key) {
+			return false
 		}
-		return !value.Equals(key.Value, value.NewValueInterface(fields[key.Name]))
-	})
+	}
+	return true
+}
+
+// matchesKey reports whether a list item has the value of one key field. A manifest may omit a key field that has a default. An
+// omitted protocol means TCP, and any other omitted field matches every value.
+func matchesKey(item map[string]any, key value.Field) bool {
+	if item[key.Name] != nil {
+		return value.Equals(key.Value, value.NewValueInterface(item[key.Name]))
+	}
+	if key.Name == "protocol" {
+		return key.Value.Unstructured() == "TCP"
+	}
+	return true
 }

@@ -32,9 +32,12 @@ func Contains(live, wanted any) bool {
 	return part{written: wanted, own: fieldpath.NewSet(), all: fieldpath.NewSet()}.matches(live)
 }
 
-// A part is a value in a manifest, with the facts that its comparison with the live value needs.
+// A part is one value of a manifest: the whole object, or a field or list item at any depth. Predict and Matches descend through
+// the manifest and the live object together. Each step to a child narrows the stored form and the sets of managed fields to that
+// child.
 type part struct {
-	// written is the value in the manifest. stored is its form in the server, or nil if the server drops it.
+	// written is the value in the manifest. stored is the same value as the server would store it (see storedForm), or nil if the
+	// server drops it.
 	written, stored any
 	// own holds the fields below the value that the deployer owns, and all holds those that any manager owns. The sets also show
 	// which keys identify list items.
@@ -45,10 +48,13 @@ type part struct {
 	atomic bool
 }
 
+// rootOf returns the part for a whole manifest.
 func rootOf(body, live *unstructured.Unstructured, applied *fieldpath.Set) part {
 	return part{written: body.Object, stored: storedForm(body), own: applied, all: FieldsOfOthers(live, nil)}
 }
 
+// child returns the part for the field or list item e. If no manager owns anything inside the child, but one owns the child itself,
+// then the server treats the child as one atomic value.
 func (p part) child(e fieldpath.PathElement, written, stored any) part {
 	c := part{written: written, stored: stored, own: p.own.WithPrefix(e), all: p.all.WithPrefix(e), atomic: p.atomic}
 	if c.all.Empty() {
@@ -93,12 +99,13 @@ func (p part) matches(live any) bool {
 		}
 		return true
 	}
-	if live == nil {
+	if live == nil { // the server may drop a zero value, such as hostNetwork: false
 		return p.stored == nil && reflect.ValueOf(p.written).IsZero()
 	}
 	return live == p.written || reflect.DeepEqual(live, p.stored)
 }
 
+// matchesFields is matches for a map. The live map may have further keys, unless it is atomic and they are not defaults.
 func (p part) matchesFields(written map[string]any, live any) bool {
 	if live == nil && p.stored != nil {
 		return false
@@ -124,7 +131,9 @@ func (p part) matchesFields(written map[string]any, live any) bool {
 
 // overlay merges the manifest's value into the live value and returns the result. It modifies the maps in live.
 func (p part) overlay(live any) any {
-	emptied := reflect.DeepEqual(live, map[string]any{}) // a struct keeps its owner when its last field is removed
+	// A value that the deployer still owns has not been edited. An empty struct is the exception, because a struct keeps its owner
+	// when someone removes its last field.
+	emptied := reflect.DeepEqual(live, map[string]any{})
 	if (p.applied && !emptied) || p.matches(live) {
 		return live
 	}
@@ -144,7 +153,7 @@ func (p part) overlay(live any) any {
 		}
 		return fields
 	case []any:
-		if p.all.Empty() { // its keys are unknown
+		if p.all.Empty() { // without managed fields, the keys that identify its items are unknown
 			return written
 		}
 		items, _ := live.([]any)

@@ -43,7 +43,8 @@ var atomicDefaults = map[string]string{
 	"volumeMode": "Filesystem",                // volumeClaimTemplates
 }
 
-// isDefault reports whether the server has added a field of an atomic value. Managed fields do not reach inside such a value.
+// isDefault reports whether a field inside an atomic value looks like a default that the server has added. It must guess from the
+// name and the value, because managed fields record no owners inside an atomic value.
 func isDefault(name string, value any) bool {
 	if name == "status" { // of volumeClaimTemplates
 		_, isStruct := value.(map[string]any)

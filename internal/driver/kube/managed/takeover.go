@@ -36,14 +36,15 @@ const rollingUpdate = "RollingUpdate"
 func NewTakeover(manager string, from []string, body, live *unstructured.Unstructured) Takeover {
 	t := Takeover{Manager: manager, From: slices.Compact(slices.Sorted(slices.Values(from)))}
 	id := manifest.IDOf(live)
-	if id.IsSecret() {
+	if id.IsSecret() { // take the keys that have left the manifest, so that the apply removes them
 		keys := SecretKeys(t.Owned(live))
 		keys.Difference(Declared(body, keys)).Iterate(func(p fieldpath.Path) { t.Fields = append(t.Fields, p.Copy()) })
 	}
 	if !id.Is("apps", "Deployment", "StatefulSet") {
 		return t
 	}
-	// The defaulted rollingUpdate settings are invalid with any other strategy.
+	// The server fills in rollingUpdate settings, but rejects them together with any other strategy. If the manifest switches to
+	// another strategy, take those settings, so that the apply removes them.
 	for _, field := range []string{"strategy", "updateStrategy"} {
 		defaults, found, _ := unstructured.NestedMap(live.Object, "spec", field, "rollingUpdate")
 		if next := manifest.String(body, "spec", field, "type"); found && next != "" && next != rollingUpdate {
@@ -57,7 +58,8 @@ func NewTakeover(manager string, from []string, body, live *unstructured.Unstruc
 	return t
 }
 
-// SecretKeys returns the keys of a Secret's data that were applied as stringData. The server records no owner for them.
+// SecretKeys returns the path .data.KEY for each path .stringData.KEY in applied. The server moves such a value to data, but
+// records an owner only for stringData.
 func SecretKeys(applied *fieldpath.Set) *fieldpath.Set {
 	keys := fieldpath.NewSet()
 	applied.WithPrefix(fieldpath.MakePathOrDie("stringData")[0]).Members.Iterate(func(key fieldpath.PathElement) {
@@ -92,14 +94,16 @@ func (t Takeover) DryRunBody(body *unstructured.Unstructured) *unstructured.Unst
 	return body
 }
 
+// setStrategy sets the type of a workload's strategy. It does nothing unless the apply switches away from RollingUpdate.
 func (t Takeover) setStrategy(o *unstructured.Unstructured, name string) {
 	if t.strategy != "" {
 		_ = unstructured.SetNestedField(o.Object, name, "spec", t.strategy, "type") // NewTakeover has read this path
 	}
 }
 
-// Preview completes the dry run of an apply, which cannot include the takeover. It removes the fields that the real apply will
-// remove, and lets the server restore their defaults in a second dry run.
+// Preview returns the object as the takeover and the apply together would leave it. after is the result of a dry run of the apply
+// alone, so it still has the fields that only the previous owners set. Preview removes those from after, and sends it as a second
+// dry run, in which the server restores their defaults.
 func (t Takeover) Preview(ctx context.Context, c *cluster.Cluster, after *unstructured.Unstructured) (*unstructured.Unstructured, error) {
 	if !t.Needed() {
 		return after, nil
@@ -146,7 +150,8 @@ func (t Takeover) Execute(ctx context.Context, c *cluster.Cluster, id manifest.I
 	})
 }
 
-// transfer returns the managed fields after the takeover.
+// transfer returns the managed fields after the takeover. The entries of t.Manager and t.From become one entry of t.Manager, which
+// also gets t.Fields. All other entries lose t.Fields.
 func (t Takeover) transfer(live *unstructured.Unstructured) ([]metav1.ManagedFieldsEntry, error) {
 	var entries []metav1.ManagedFieldsEntry
 	taken := fieldpath.NewSet(t.Fields...)

@@ -12,7 +12,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-// An Object is one manifest of a payload.
+// An Object is one parsed manifest. All the manifest files that a Unit has rendered are called its payload.
 type Object struct {
 	ID
 	// Location is its file and line. Template is the chart file that produced it, if any.

@@ -42,7 +42,7 @@ func Read(files map[string][]byte) (Objects, error) {
 
 // readFile reads a stream of YAML documents as kubectl does.
 func readFile(name string, data []byte) (found Objects, err error) {
-	// The line feed is for the reader, which loses the last line of some files without one.
+	// Append a line feed, because the YAML reader can lose the last line of a file that does not end with one.
 	reader := utilyaml.NewYAMLReader(bufio.NewReader(bytes.NewReader(append(bytes.Clone(data), '\n'))))
 	at := position{file: name, rest: data, line: 1}
 	for {
@@ -59,7 +59,7 @@ func readFile(name string, data []byte) (found Objects, err error) {
 			return nil, errorAt(place, err.Error())
 		}
 		var content any
-		if err := json.Unmarshal(plain, &content); err != nil { // integers stay integers
+		if err := json.Unmarshal(plain, &content); err != nil { // unlike encoding/json, this package decodes integers as int64
 			return nil, errorAt(place, err.Error())
 		}
 		keepLetters(text, content)
@@ -76,7 +76,8 @@ func readFile(name string, data []byte) (found Objects, err error) {
 	}
 }
 
-// A position tracks the line of each document in a file.
+// A position finds the line at which each YAML document of a file starts, which the YAML reader does not report. rest is the text
+// after the last document that was found, and line is the number of its first line.
 type position struct {
 	file string
 	rest []byte
@@ -144,6 +145,7 @@ func (o Objects) withContent(place string, content any) (Objects, error) {
 		{[]string{"metadata", "name"}, &id.Name, false},
 		{[]string{"metadata", "namespace"}, &id.Namespace, true},
 	} {
+		// A List has no name, so it must be recognized as soon as the kind has been read.
 		if items, isList := fields["items"].([]any); isList && strings.HasSuffix(id.Kind, "List") {
 			return o.withItems(place, id, items)
 		}

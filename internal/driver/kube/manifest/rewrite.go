@@ -37,17 +37,18 @@ func (replace Replacer) visit(pointer string, value any) any {
 	return value
 }
 
-// Differences compares JSON values and calls found for each innermost part in which they differ, with that part's JSON Pointer and
-// its value in each. Maps with different keys, and lists of different lengths, differ as a whole. pointer locates the values.
+// Differences compares two or more JSON values and calls found for each innermost part in which they differ. found gets the JSON
+// Pointer of that part, prefixed with pointer, and the part's value in each of the inputs. For {"a": 1, "b": 2} and {"a": 1, "b":
+// 3}, it gets "/b" and [2, 3]. Maps with different keys, and lists of different lengths, differ as a whole.
 func Differences(pointer string, values []any, found func(pointer string, values []any)) {
-	if !slices.ContainsFunc(values[1:], func(v any) bool { return !reflect.DeepEqual(values[0], v) }) {
+	if allEqual(values) {
 		return
 	}
 	parts := make([]map[string]any, len(values))
 	for i, value := range values {
 		parts[i] = children(value)
-		if parts[i] == nil || reflect.TypeOf(value) != reflect.TypeOf(values[0]) ||
-			!maps.EqualFunc(parts[i], parts[0], func(_, _ any) bool { return true }) {
+		isScalar := parts[i] == nil
+		if isScalar || reflect.TypeOf(value) != reflect.TypeOf(values[0]) || !sameKeys(parts[i], parts[0]) {
 			found(pointer, values)
 			return
 		}
@@ -59,6 +60,19 @@ func Differences(pointer string, values []any, found func(pointer string, values
 		}
 		Differences(pointer+"/"+token, below, found)
 	}
+}
+
+func allEqual(values []any) bool {
+	for _, value := range values[1:] {
+		if !reflect.DeepEqual(values[0], value) {
+			return false
+		}
+	}
+	return true
+}
+
+func sameKeys(a, b map[string]any) bool {
+	return maps.EqualFunc(a, b, func(_, _ any) bool { return true })
 }
 
 // children returns the fields or items of a JSON value by pointer token, or nil for a scalar.
