@@ -33,7 +33,8 @@ const recordGrace = 5 * time.Second
 
 // A client connects Helm to one namespace of a cluster.
 //
-// Helm's actions ignore their context or leave a goroutine behind, so cancellation fails their requests instead.
+// Helm's actions cannot be cancelled reliably: some ignore their context, and others return but go on working in a goroutine. So
+// the client's HTTP transport fails all requests once the context has ended.
 type client struct {
 	config *action.Configuration
 	core   corev1.CoreV1Interface

@@ -17,6 +17,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
+// This file handles the crds/ directory of a chart. Its CustomResourceDefinitions are not part of the release, and other releases
+// may use them too. The driver applies them itself, before Helm runs, as far as spec.crds allows.
+
 // appliesCRDs reports whether a step applies the chart's crds/ directory. The upgrade that deploys a rollback does not, because
 // that could downgrade the definitions.
 func (s spec) appliesCRDs(next step, rolledBack bool) bool {
@@ -26,12 +29,14 @@ func (s spec) appliesCRDs(next step, rolledBack bool) bool {
 	return next == upgrade && s.CRDs == upgradeCRDs && !rolledBack
 }
 
-// crdsOf returns the crds/ directories of a chart and of the dependencies that the values enable.
+// crdsOf returns the objects in the crds/ directories of a chart and of the dependencies that the values enable. loaded is a copy
+// of the chart c, and is not modified.
 func (rd *renderer) crdsOf(c *loadedChart, loaded *helmchart.Chart, v tree) (crds []object, err error) {
 	if rd.spec.CRDs == skipCRDs || len(loaded.CRDObjects()) == 0 {
 		return nil, nil
 	}
-	if len(loaded.Dependencies()) > 0 { // Helm cannot process the same copy twice
+	if len(loaded.Dependencies()) > 0 {
+		// Remove the disabled dependencies from a fresh copy. The dry run will do the same to loaded, which works only once.
 		if loaded, err = c.load(); err != nil {
 			return nil, err
 		}
@@ -69,14 +74,21 @@ func (c *comparer) definitions() []object {
 	if c.spec.appliesCRDs(c.intent.step, c.rolledBack) {
 		return r.crds
 	}
-	return slices.DeleteFunc(slices.Clone(r.crds), func(crd object) bool {
-		return !slices.ContainsFunc(r.objects, func(obj object) bool {
+	var missing []object
+	for _, crd := range r.crds {
+		needsIt := func(obj object) bool {
 			return obj.Key().GroupKind == manifest.DefinedKind(crd.Content) && c.lacksType(obj.ID)
-		})
-	})
+		}
+		if slices.ContainsFunc(r.objects, needsIt) {
+			missing = append(missing, crd)
+		}
+	}
+	return missing
 }
 
-// replacesDefinition reports whether the step applies an object of crds/ over the live one, which other releases may use.
+// replacesDefinition reports whether the step applies an object of crds/ over the live one. That needs the setting "crds: upgrade"
+// and a definition that differs. An installation leaves a definition that would only lose fields, because it is probably newer and
+// in use by another release.
 func (c *comparer) replacesDefinition(e *effect) bool {
 	versions := func(crd *unstructured.Unstructured) any {
 		found, _, _ := unstructured.NestedFieldNoCopy(crd.Object, "spec", "versions")
@@ -135,7 +147,8 @@ func (d *deployer) applyCRDs(ctx context.Context) error {
 			return err
 		case live == nil:
 			bodies = append(bodies, e.next.Body())
-		case e.live != nil: // otherwise another Unit has created it since the preview
+		case e.live == nil: // another Unit has created it since the preview, so it stays as it is
+		default:
 			bodies = append(bodies, d.intent.writer.prepareShared(ctx, e.next.Body(), live).body)
 		}
 	}

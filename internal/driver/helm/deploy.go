@@ -13,7 +13,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
 )
 
-// A deployer runs the Helm action of an intent. Each action has its own file.
+// A deployer runs the Helm action of a previewed intent. It is the only part of an operation that changes the cluster. Each action
+// has its own file, such as install.go.
 type deployer struct {
 	*liveRelease
 	intent *intent
@@ -96,9 +97,9 @@ func (d *deployer) adopts() bool {
 	return slices.ContainsFunc(d.intent.effects, func(e effect) bool { return e.foreign && !e.shared })
 }
 
-// deleteLeftovers deletes the objects that were planned for deletion and that Helm has missed. Helm compares with only one earlier
-// revision, so it misses the objects of failed revisions. It also misses objects in an API version that the cluster no longer
-// serves.
+// deleteLeftovers deletes the objects that the preview planned to delete and that Helm has missed. Helm finds obsolete objects by
+// comparing with a single earlier revision, so it misses those that only a failed revision created. It also misses objects whose
+// stored manifest has an API version that the cluster no longer serves.
 func (d *deployer) deleteLeftovers(ctx context.Context) error {
 	live := d.history.live()
 	hasFailedRevisions := len(live) > 1 || live.current() == nil

@@ -16,9 +16,13 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/managed"
 )
 
+// This file has the comparisons that need the server. They send the write of an object as a dry run, to learn its result, its
+// conflicts with other field managers and whether it is valid. If a dry run fails, the result is predicted locally.
+
 // drifted reports whether applying the stored manifest would change the live object.
 func (c *comparer) drifted(ctx context.Context, e *effect) bool {
 	w := c.prepare(ctx, e, e.stored)
+	// Matches saves the dry run, but it cannot see the fields that a write would remove because of an earlier revision or manager.
 	if !w.inherits && managed.Matches(w.body, e.live) {
 		return false
 	}
@@ -52,8 +56,8 @@ func (c *comparer) compareLive(ctx context.Context, e *effect, w write) {
 	}
 }
 
-// findConflicts sets e.conflict if the apply of an object that has not drifted would fail. That can happen because another field
-// manager may own a field even though the field has the deployed value.
+// findConflicts sets e.conflict if the apply of an object that has not drifted would fail. Another field manager may have applied
+// the deployed value of a field too. That is no drift, but it causes a conflict as soon as the step changes the value.
 func (c *comparer) findConflicts(ctx context.Context, e *effect, w write) {
 	if len(w.Conflicts) == 0 || !c.intent.writer.serverSide || c.forces(e) {
 		return
@@ -75,7 +79,7 @@ func (c *comparer) warnAboutConflicts(e *effect, w write) {
 	}
 }
 
-// prepare returns the write that brings an object to one of its manifests.
+// prepare returns the write that would apply obj, which is e.next or e.stored.
 func (c *comparer) prepare(ctx context.Context, e *effect, obj *object) write {
 	switch {
 	case e.live == nil:
@@ -86,7 +90,8 @@ func (c *comparer) prepare(ctx context.Context, e *effect, obj *object) write {
 	return c.intent.writer.prepare(ctx, c.spec.owned(obj.Body()), e.live)
 }
 
-// forces reports whether conflicts with other field managers are overridden for an object.
+// forces reports whether conflicts with other field managers are overridden for an object. They are if the Unit says so, if an
+// upgrade replaces a definition from crds/, or if the release adopts the object.
 func (c *comparer) forces(e *effect) bool {
 	if c.force {
 		return true
@@ -114,7 +119,7 @@ func conflictError(e *effect, conflicts []cluster.Conflict) error {
 // dryRun sends a write as a dry run and returns the resulting object. If the server reports conflicts, dryRun repeats the request
 // with force, and also returns the conflicts that the takeover does not resolve.
 func (c *comparer) dryRun(ctx context.Context, e *effect, w write) (result managed.Outcome, err error) {
-	if w.original != nil {
+	if w.original != nil { // a client-side apply, which has no conflicts
 		result.Object, err = c.helm.dryRunPatch(w.original, w.body)
 		return result, err
 	}
@@ -137,20 +142,21 @@ func (c *comparer) dryRun(ctx context.Context, e *effect, w write) (result manag
 // Helm owns keeps its live value if the write has the same value for it as the deployed revision.
 func (c *comparer) predict(e *effect, w write) managed.Outcome {
 	own := managed.Fields(e.live, fieldManager)
-	applied := fieldpath.NewSet()
-	dropped := fieldpath.NewSet()
+	deployed := fieldpath.NewSet()  // the fields that the deployed revision sets and Helm still owns
+	unchanged := fieldpath.NewSet() // those of them to which the write gives the same value
 	if e.stored != nil && c.spec.owns(e.live) {
 		stored := e.stored.Body()
-		dropped = managed.Declared(stored, own)
-		dropped.Iterate(func(path fieldpath.Path) {
+		deployed = managed.Declared(stored, own)
+		deployed.Iterate(func(path fieldpath.Path) {
 			if reflect.DeepEqual(managed.FieldAt(stored.Object, path), managed.FieldAt(w.body.Object, path)) {
-				applied.Insert(path.Copy())
+				unchanged.Insert(path.Copy())
 			}
 		})
 	}
-	after := managed.Predict(w.body, e.live, applied)
+	after := managed.Predict(w.body, e.live, unchanged)
+	// The apply removes a deployed field unless the write still sets it or another manager owns it too.
 	keep := managed.Declared(w.body, own).Union(managed.FieldsOfOthers(e.live, []string{fieldManager}))
-	managed.RemoveFields(after.Object, dropped, keep)
+	managed.RemoveFields(after.Object, deployed, keep)
 	return managed.Outcome{Object: after}
 }
 

@@ -13,11 +13,12 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
-// valuesToDeploy returns the Unit's values.
+// valuesToDeploy returns the Unit's values, or the values that an earlier version of gitopsctr made of the same spec.
 //
-// Earlier versions of gitopsctr read inline values in Helm's YAML dialect, which takes strings such as "012345678901" for numbers.
-// A document that was deployed in this way keeps those values, in drift checks, repairs and rollbacks. The correction arrives with
-// the Unit's next change, where it is planned and reviewed.
+// Earlier versions read spec.values in Helm's YAML dialect, which takes a string such as "012345678901" for a number. Upgrading
+// gitopsctr must not change a release by itself. So if the history shows that this spec was deployed with the earlier reading,
+// drift checks, repairs and rollbacks keep that reading. The correct one arrives with the Unit's next change, where it is planned
+// and reviewed.
 func (o *operation) valuesToDeploy(ctx context.Context) (values, error) {
 	inline, err := o.loader.inlineValues()
 	if err != nil {
@@ -40,10 +41,12 @@ func (o *operation) valuesToDeploy(ctx context.Context) (values, error) {
 		return values{}, err
 	}
 	earlierAt, presentAt := o.history.indexOf(earlier), o.history.indexOf(present)
-	switch {
-	case earlierAt < 0:
+	if earlierAt < 0 {
 		return present, nil
-	case presentAt < 0, unchanged && earlierAt < presentAt:
+	}
+	onlyEarlierDeployed := presentAt < 0
+	earlierDeployedLast := earlierAt < presentAt // the history is sorted newest first
+	if onlyEarlierDeployed || (unchanged && earlierDeployedLast) {
 		return earlier, nil
 	}
 	return present, nil

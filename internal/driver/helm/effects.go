@@ -13,15 +13,17 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
-// An effect is the change that a step makes to one object.
+// An effect is the change that a step makes to one object. It has up to three states of the object: next, stored and live.
 //
-// It compares the stored manifest with the new one, so it does not depend on the server's defaults and a plan matches its apply.
-// Only an object that has drifted, or that the release does not have yet, is compared with a dry run.
+// Normally the change is the difference between the stored manifest and the next one. That does not depend on the server's
+// defaults, so a plan and its apply find the same change. If the object has drifted, or the release does not have it yet, the
+// change is instead the difference between the live object and the result of a dry run.
 type effect struct {
 	diff.Change
 	// next is the new manifest, and stored is the manifest in the deployed revision. Either may be nil.
 	next, stored *object
-	live         *unstructured.Unstructured
+	// live is the object in the cluster. It is nil if the object does not exist or was not read.
+	live *unstructured.Unstructured
 	// sensitive lists the fields that depend on a secret in any of these states.
 	sensitive []string
 	// shared marks an object that Helm applies without owning it: the namespace, or a definition from crds/.
@@ -34,7 +36,8 @@ type effect struct {
 	left bool
 }
 
-// A comparer previews a step: it compares the step's manifests with the release and the cluster to find the effects.
+// A comparer finds the effects of a step before it runs. It compares three states of each object: the manifest that the step would
+// apply, the manifest in Helm's deployed revision, and the live object. It only reads and sends dry runs.
 type comparer struct {
 	*liveRelease
 	intent    *intent
@@ -71,7 +74,8 @@ func (c *comparer) findEffects(ctx context.Context) error {
 	c.intent.conflicts = nil
 	var conflicts []error
 	for _, e := range all {
-		if e.Action != diff.None || (e.After != nil && len(e.next.unknown) > 0) {
+		mayChange := e.After != nil && len(e.next.unknown) > 0 // it has a field whose value is known only at the apply
+		if e.Action != diff.None || mayChange {
 			c.intent.effects = append(c.intent.effects, *e)
 		}
 		if e.left {
@@ -85,7 +89,8 @@ func (c *comparer) findEffects(ctx context.Context) error {
 	return err
 }
 
-// needsLiveState reports whether the comparison needs the live object. For a hook, it does only if recreating the hook loses data.
+// needsLiveState reports whether the comparison needs the live object. Hooks are normally deleted and created again, so their live
+// state does not matter. The exceptions are volumes and Namespaces, whose deletion loses data.
 func (e *effect) needsLiveState() bool {
 	isHook := e.next != nil && e.next.hook != ""
 	return !isHook || e.IsVolume() || e.IsNamespace()
@@ -112,8 +117,11 @@ func (c *comparer) candidates() ([]*effect, error) {
 	return c.addStoredObjects(all)
 }
 
-// addStoredObjects matches the effects with the manifests of the stored revisions. It appends an effect for each stored object
-// that may still exist and that the step no longer has.
+// addStoredObjects completes the effects with Helm's stored revisions, from the oldest to the newest.
+//
+// It gives each effect its manifest in the deployed revision, and the sensitive fields of all revisions. If a revision whose
+// objects may still exist has an object that the step lacks, it appends an effect without a next manifest, which stands for a
+// removal.
 func (c *comparer) addStoredObjects(all []*effect) ([]*effect, error) {
 	byKey := map[manifest.Key]*effect{}
 	for _, e := range all {
@@ -126,12 +134,12 @@ func (c *comparer) addStoredObjects(all []*effect) ([]*effect, error) {
 		if err != nil {
 			return nil, err
 		}
-		live := slices.Contains(c.history.live(), revision)
+		mayExist := slices.Contains(c.history.live(), revision)
 		current := revision == c.history.current()
 		c.intent.writer.remember(stored.objects, current)
 		for _, obj := range stored.objects {
 			e := byKey[obj.Key()]
-			if e == nil && !live {
+			if e == nil && !mayExist {
 				continue
 			}
 			if e == nil {
@@ -166,8 +174,8 @@ func (e *effect) compareManifests() {
 	}
 }
 
-// remove plans the deletion of the object. If state, its live object or manifest, has the resource policy keep, the object stays
-// and is no longer managed.
+// remove plans the deletion of the object. state is its live object or its manifest. If that has the annotation
+// "helm.sh/resource-policy: keep", the object stays instead and is no longer managed.
 func (e *effect) remove(state *unstructured.Unstructured) {
 	e.Action = diff.Destroy
 	switch {
@@ -196,12 +204,14 @@ func (c *comparer) compare(ctx context.Context, e *effect) error {
 		}
 		return nil
 	case e.live == nil:
-		if c.intent.step != restore || !manifest.SelfDeleting(e.next.Content) {
+		// A Job that deleted itself after finishing has not drifted.
+		finishedJob := c.intent.step == restore && manifest.SelfDeleting(e.next.Content)
+		if !finishedJob {
 			e.Change = diff.Between(e.ID, nil, e.next.Body())
 		}
 		return nil
 	case e.shared && (e.IsNamespace() || !c.replacesDefinition(e)):
-		return nil
+		return nil // it exists and stays as it is
 	}
 	if err := c.checkOwner(e); err != nil || e.left {
 		return err

@@ -55,8 +55,8 @@ func (h history) live() history {
 	return h
 }
 
-// traceable returns the revisions whose fields may be in the cluster: the live ones, and all failures. Helm does not remove the fields
-// of a failed revision that it applied client-side.
+// traceable returns the revisions that may have left fields in the cluster: the live ones, and the failed ones before them. The
+// latter count because Helm never removes the fields that a failed revision applied client-side.
 func (h history) traceable() history {
 	live := h.live()
 	earlier := slices.DeleteFunc(slices.Clone(h[len(live):]), func(r *release.Release) bool { return r.Info.Status != status.StatusFailed })

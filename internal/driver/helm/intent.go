@@ -24,7 +24,8 @@ func (s step) command() string {
 	return "helm " + string(s)
 }
 
-// An intent is a step with its inputs and its expected effects.
+// An intent is the work that an operation has decided on: a step with its chart and values, and the effects that its preview has
+// found.
 type intent struct {
 	step   step
 	values values

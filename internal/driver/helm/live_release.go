@@ -15,7 +15,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
-// A liveRelease is the Unit's release in its cluster: the connection and the revisions. All parts of an operation share one.
+// A liveRelease is the Unit's Helm release in its cluster: the Unit's spec, the connection and the stored revisions. The parts of
+// an operation, such as the renderer and the deployer, share one.
 type liveRelease struct {
 	spec spec
 	// self is the Unit that works on the release.
@@ -66,7 +67,8 @@ func (s *liveRelease) lacksType(id manifest.ID) bool {
 	return meta.IsNoMatchError(err)
 }
 
-// clusterScoped are the built-in kinds without a namespace that charts commonly have, for plans without a cluster.
+// clusterScoped are the built-in kinds without a namespace that charts commonly have. A plan without a cluster uses this list,
+// because it cannot ask the server.
 var clusterScoped = []string{"APIService", "CSIDriver", "ClusterRole", "ClusterRoleBinding", "CustomResourceDefinition", "IngressClass",
 	"MutatingWebhookConfiguration", "Namespace", "PersistentVolume", "PriorityClass", "RuntimeClass", "StorageClass",
 	"ValidatingAdmissionPolicy", "ValidatingAdmissionPolicyBinding", "ValidatingWebhookConfiguration"}
@@ -90,9 +92,11 @@ func (s *liveRelease) attemptEntry(revision int) string {
 	return fmt.Sprintf("%s %s/%s %d", s.identity, s.spec.Namespace, s.spec.ReleaseName, revision)
 }
 
-// checkUnfinished returns an error if the last revision is unfinished and another program may still be working on it. A revision
-// that this Unit began counts as abandoned, because the Unit's runs exclude each other. Any other revision counts as abandoned
-// after three timeouts: one for each hook phase and one for the wait.
+// checkUnfinished returns an error if the last revision is unfinished and another program may still be working on it.
+//
+// If the Unit's journal shows that it began the revision, that run must have died, because two runs of one Unit never overlap. Any
+// other revision counts as abandoned after three times the Unit's timeout: Helm may spend one each on the pre hooks, the wait and
+// the post hooks.
 func (s *liveRelease) checkUnfinished(ctx context.Context, u driver.Unit) error {
 	last := s.history.last()
 	if !unfinished(last) {

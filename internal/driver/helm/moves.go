@@ -5,9 +5,15 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
 )
 
-// checkOwner handles a live object of the step's manifests that the release does not own. If the release had the object and
-// another release or Unit has taken it over, the object may stay with the new owner. Any other such object is adopted if
-// takeOwnership is set, and is an error otherwise.
+// This file handles objects that move between deployers, for example a ConfigMap that one commit removes from this chart and adds
+// to another release. The two Units may run in either order, and this release must neither delete nor overwrite the object once the
+// other has it (docs/spec/kubernetes.md, "Moved objects").
+
+// checkOwner decides what happens to an existing object that the step would apply, if the release does not own it. It sets
+// e.foreign and e.left.
+//
+// If the release had the object and another release or Unit has taken it over, staysWithNewOwner decides. If the object is new to
+// the release, it is adopted if takeOwnership is set, and is an error otherwise.
 func (c *comparer) checkOwner(e *effect) error {
 	e.foreign = e.stored == nil && !c.spec.owns(e.live)
 	if e.shared {
@@ -31,8 +37,10 @@ func (c *comparer) checkOwner(e *effect) error {
 }
 
 // staysWithNewOwner reports whether an object that was taken over stays with its new owner, although the step's manifests still
-// have it. Another release keeps the object for as long as its own revisions have it. The cluster has no such record for a
-// KubernetesManifests Unit, so that Unit keeps the object unless takeOwnership is set. A rollback never takes it from the Unit.
+// have it.
+//
+// Another release keeps the object for as long as its own revisions have it. A KubernetesManifests Unit stores no revisions in the
+// cluster that could be checked. It keeps the object, unless this Unit sets takeOwnership and is not deploying a rollback.
 func (c *comparer) staysWithNewOwner(e *effect) (bool, error) {
 	if other, found := c.spec.otherRelease(e.live); found {
 		return c.neighbors.stillHas(other, e.ID)
@@ -53,7 +61,7 @@ func (c *comparer) compareRemoval(e *effect) error {
 	}
 	switch {
 	case !c.spec.owns(e.live) && (c.intent.step == uninstall || e.stored == nil):
-		return nil
+		return nil // Helm does not delete it: it lacks the release's label or annotations
 	case c.intent.step == uninstall:
 		e.remove(e.Before)
 	default:

@@ -68,8 +68,9 @@ func (n *neighbors) stillHas(other releaseName, id manifest.ID) (bool, error) {
 	return slices.ContainsFunc(revisions.live(), func(r *release.Release) bool { return n.has(r, id) }), err
 }
 
-// heir returns another release of the namespace whose deployed revision contains an object, or nil. If rolledBack is set, earlier
-// revisions count too: the rollback may undo a move, and the other release may be rolled back later.
+// heir returns another release of the namespace that needs an object which this release would delete, or nil. Normally only the
+// deployed revisions of other releases count. If rolledBack is set, all their revisions count: the rollback may undo the object's
+// move from that release, which needs the object again once it is rolled back too.
 func (n *neighbors) heir(id manifest.ID, rolledBack bool) (*releaseName, error) {
 	query := revisionQuery{releaseName: releaseName{namespace: n.spec.Namespace}}
 	if !rolledBack {
@@ -84,6 +85,7 @@ func (n *neighbors) heir(id manifest.ID, rolledBack bool) (*releaseName, error) 
 	return nil, err
 }
 
+// revisions returns the revisions that match a query, from the cache if possible.
 func (n *neighbors) revisions(query revisionQuery) (history, error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()

@@ -27,14 +27,18 @@ type parser struct {
 	liveRelease *liveRelease
 	secrets     *redactor
 
-	mu    sync.Mutex
+	mu sync.Mutex
+	// known holds the function that reader has returned for each text.
 	known map[string]func() (manifest.Objects, error)
 }
 
+// sourceComment precedes the output of each template in a rendered chart.
 const sourceComment = "\n---\n# Source: "
 
-// parse splits Helm's output at its "# Source:" comments and parses each part. It keeps the whitespace at the end of a part, which
-// may belong to a block scalar. It cuts only the final line feed, which manifest.Read adds again.
+// parse parses a rendered chart. It splits the text before each "# Source:" comment, so that the parts can be cached separately.
+//
+// The parts are not trimmed, because whitespace at their end may belong to a YAML block scalar. Each loses only its final line
+// feed, which manifest.Read adds again.
 func (p *parser) parse(text string) (all manifest.Objects, _ error) {
 	for i, part := range strings.Split("\n"+strings.TrimSuffix(text, "\n"), sourceComment) {
 		if i > 0 {
@@ -109,7 +113,12 @@ func (p *parser) read(revision *release.Release) (*rendering, error) {
 // hooksOf returns the hooks that run before or after a step.
 func (r *rendering) hooksOf(s step) (hooks []object) {
 	for _, obj := range r.hooks {
-		phases := slices.DeleteFunc([]string{"pre-" + string(s), "post-" + string(s)}, func(phase string) bool { return !obj.RunsIn(manifest.Phase(phase)) })
+		var phases []string
+		for _, phase := range []string{"pre-" + string(s), "post-" + string(s)} {
+			if obj.RunsIn(manifest.Phase(phase)) {
+				phases = append(phases, phase)
+			}
+		}
 		obj.hook = strings.Join(phases, " and ")
 		if obj.hook != "" {
 			hooks = append(hooks, obj)

@@ -11,8 +11,15 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
 )
 
-// An operation is one driver call. It orders the stages, and its parts do the work: the loader reads the inputs, the renderer and
-// a comparer preview the step, and a deployer runs it.
+// An operation is one call of the driver for one Unit. A reconcile has four stages, and a plan or a drift check stops after the
+// third:
+//
+//   - connect reads the release's history from the cluster.
+//   - decide has the loader read the chart and the values, and chooses the step: the Helm action that the Unit needs.
+//   - preview has the renderer render the chart, and a comparer find the effects: the step's change to each object.
+//   - execute has the effects reviewed, and a deployer run the step.
+//
+// An intent carries the step, its inputs and its effects from one stage to the next.
 type operation struct {
 	*liveRelease
 	driver *Driver
@@ -55,6 +62,7 @@ func (o *operation) decide(ctx context.Context) (in *intent, err error) {
 // chooseStep returns the step that deploys the chart and values of an intent. For a restore or a rollback, it also returns the
 // stored revision to deploy again.
 func (o *operation) chooseStep(in *intent) (step, *release.Release) {
+	// at is the index of the newest revision with the same chart and values. The history is sorted newest first.
 	at := slices.IndexFunc(o.history, func(revision *release.Release) bool { return o.hasSameInputs(revision, in) })
 	switch {
 	case o.history.current() == nil:
@@ -80,7 +88,8 @@ func (o *operation) hasSameInputs(revision *release.Release, in *intent) bool {
 	return sameChart && len(in.values.unknown) == 0 && in.values.equal(revision.Config)
 }
 
-// needsMissingType reports whether the definition of one of a revision's objects was deleted. Only an upgrade can restore that.
+// needsMissingType reports whether the cluster no longer serves the type of one of a revision's objects, as after its CRD was
+// deleted. Only an upgrade can bring the CRD back, because a stored revision is deployed without the chart's crds/ directory.
 func (o *operation) needsMissingType(revision *release.Release) bool {
 	objects, _ := o.parser.objectsOf(revision.Manifest) // the preview reports a damaged revision
 	return slices.ContainsFunc(objects, func(obj object) bool { return o.lacksType(obj.ID) })
@@ -134,7 +143,7 @@ func (o *operation) execute(ctx context.Context, in *intent, changes []diff.Chan
 	if err := in.review(ctx, o.liveRelease, o.unit.Reviewer, changes); err != nil {
 		return err
 	}
-	if in.idle() && o.history.owner() == o.self {
+	if in.idle() && o.history.owner() == o.self { // with another owner, the deployer must still label the release as the Unit's
 		o.out.log("HELM    revision %d of %s is up to date", in.target.Version, o.spec)
 		return nil
 	}
@@ -149,9 +158,11 @@ func (o *operation) execute(ctx context.Context, in *intent, changes []diff.Chan
 	return (&deployer{liveRelease: o.liveRelease, intent: in, parser: o.parser, out: o.out, force: o.forces()}).run(ctx)
 }
 
-// redactStoredValues registers the secrets that the manifests of stored revisions may contain. A revision that was deployed with
-// the helm command does not record which of its values are secret. They are probably at the same paths as the Unit's present
-// secrets, but may be anywhere, so its other values are redacted too.
+// redactStoredValues registers the secret values of the stored revisions for redaction, because a plan shows their manifests. These
+// are the values that a revision records as secret, and those at the paths of the Unit's present secrets.
+//
+// A revision that was deployed with the helm command records nothing. Any of its values may be a secret, so the others are
+// registered too.
 func (o *operation) redactStoredValues(present values) {
 	for _, revision := range o.history.traceable() {
 		o.driver.options.Mask.Add(stringsBelow(revision.Config, slices.Concat(present.secret, secrecyOf(revision).Values))...)

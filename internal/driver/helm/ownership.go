@@ -95,7 +95,8 @@ func (g *ownerGuard) unitsWithSameRelease(ctx context.Context) ([]driver.Peer, e
 	ownership, err := g.unit.Ownership(ctx)
 	return slices.DeleteFunc(ownership.Peers, func(peer driver.Peer) bool {
 		theirs := decodeSpec(peer.Spec)
-		otherNamespace := theirs.Namespace != g.spec.Namespace && theirs.Namespace != "" // "" is an unresolved reference
+		// The namespace is "" while it is an unresolved reference, and may then turn out to be ours.
+		otherNamespace := theirs.Namespace != g.spec.Namespace && theirs.Namespace != ""
 		return peer.Deleting || theirs.ReleaseName != g.spec.ReleaseName || otherNamespace
 	}), err
 }

@@ -14,7 +14,12 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
 )
 
-// plan previews reconcile. Without access to the cluster, as is common in pull requests, it compares renderings.
+// plan previews reconcile. Without access to the cluster, as is common in pull requests, it compares two renderings of the chart
+// instead (previewOffline).
+//
+// A plan may run before the Units that this one depends on are applied. So it tolerates a cluster that does not exist yet, and a
+// chart that fails on values that are still unknown. Plan.Inexact then gives the reason if the apply may make changes that the plan
+// lacks.
 func (o *operation) plan(ctx context.Context) (driver.Plan, error) {
 	if o.loader.chartUnknown() {
 		return driver.Plan{Inexact: "its chart is known only after an apply"}, nil
@@ -59,7 +64,7 @@ func (o *operation) plan(ctx context.Context) (driver.Plan, error) {
 		}
 	}
 	o.warnAboutLeftovers(in)
-	var alternatives []diff.Change
+	var alternatives []diff.Change // changes that the reviewed plan permits besides those that it shows
 	if newCluster && in.step != install {
 		o.out.warn("its cluster is known only after an apply; if that is replaced, the release is installed in the new one")
 		alternatives = append(alternatives, in.installation(o.spec))
@@ -100,8 +105,11 @@ func (o *operation) mayRenderLater(ctx context.Context, in *intent, failure erro
 	return len(ownership.Pending) > 0
 }
 
-// previewOffline compares the chart with a rendering of the document that was deployed last. Both are rendered as
-// installations, because charts refuse an upgrade if lookup finds nothing.
+// previewOffline previews an upgrade without the cluster, and so without Helm's history. It renders the chart and values of the
+// Unit's last deployment again, puts the result into a history of one made-up revision, and compares the new rendering with that.
+//
+// Both are rendered as installations. lookup finds nothing without a cluster, and many charts refuse an upgrade if it does not find
+// their password.
 func (o *operation) previewOffline(ctx context.Context, in *intent) error {
 	deployed := &release.Release{Info: &release.Info{Status: status.StatusDeployed,
 		Description: describedAs + string(document.As[result](o.unit.Previous).Release.Chart)}}

@@ -60,7 +60,7 @@ func (o *operation) prepare(ctx context.Context) (*intent, error) {
 	if err := o.preview(ctx, in); err != nil {
 		return nil, err
 	}
-	if in.idle() && o.unit.Redeploy { // nothing needs repair, so upgrade to run the lookups and hooks again
+	if in.idle() && o.unit.Redeploy { // a redeployment is requested although nothing has drifted: upgrade, to run lookups and hooks again
 		in.step = upgrade
 		in.target = nil
 		if err := o.loadChart(ctx, in); err != nil {

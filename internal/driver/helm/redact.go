@@ -11,8 +11,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-// A redactor removes a release's secrets from its own plan and errors. They stay out of the run's Masker, because charts also put
-// host names and whole configuration files into Secrets. It is safe for concurrent use.
+// A redactor removes a release's secrets from the plan and the errors of that release. They are not added to the Masker that
+// redacts the whole run, because charts also put host names and configuration files into Secrets, which would then be hidden for
+// every Unit. It is safe for concurrent use.
 type redactor struct {
 	mu sync.Mutex
 	// values are the secrets to redact from errors.
@@ -57,13 +58,14 @@ func (r *redactor) addDerived(from *rendering) {
 // publicKeys are the keys of values that are never secret, and that often change when a Unit takes a release over.
 var publicKeys = []string{"tag", "version", "image", "repository"}
 
-// addForeign registers the values of a revision that no Unit deployed. Any of them may be a secret, unless the Unit has it too.
+// addForeign registers the values of a revision that was deployed with the helm command. Any of its strings may be a secret. Exempt
+// are those under publicKeys, and those that the Unit's present values contain too.
 func (r *redactor) addForeign(stored tree, present values) {
 	known := strings.Join(stringsBelow(present.tree, []string{""}), "\n")
 	eachLeaf("", stored, func(pointer string, value any) any {
 		if text, ok := value.(string); ok && !slices.Contains(publicKeys, path.Base(pointer)) {
 			parts := []string{text}
-			for line := range strings.Lines(text) { // a chart may indent it
+			for line := range strings.Lines(text) { // a chart may indent a text of several lines, so each line must match by itself
 				parts = append(parts, strings.TrimSpace(line))
 			}
 			r.add(0, slices.DeleteFunc(parts, func(part string) bool { return strings.Contains(known, part) })...)
@@ -76,7 +78,8 @@ func (r *redactor) addForeign(stored tree, present values) {
 func (r *redactor) replacer() *strings.Replacer {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	slices.SortFunc(r.forms, func(a, b string) int { return cmp.Or(len(b)-len(a), strings.Compare(a, b)) }) // the first match wins
+	// A Replacer uses the first match, so the longest secrets go first.
+	slices.SortFunc(r.forms, func(a, b string) int { return cmp.Or(len(b)-len(a), strings.Compare(a, b)) })
 	r.forms = slices.Compact(r.forms)
 	var pairs []string
 	for _, form := range r.forms {

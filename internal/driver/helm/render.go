@@ -35,7 +35,8 @@ type renderer struct {
 	out    *transcript
 	// rolledBack is set while the Unit deploys a rollback.
 	rolledBack bool
-	// unattended is set for a deployment without a reviewer. It can skip the extra rendering that finds generated fields.
+	// unattended is set for a deployment that has no reviewer to compare it with a plan. Unless it has secret values, it skips the
+	// rendering that finds the unknown fields.
 	unattended bool
 	// foundSecret is set once the chart has read a Secret with lookup.
 	foundSecret atomic.Bool
@@ -53,8 +54,15 @@ type variant struct {
 	otherSecrets bool
 }
 
-// render previews an installation or upgrade. It marks the fields that are generated or depend on unknown values, and those
-// that depend on secrets.
+// render renders the chart for an installation or upgrade, and marks the fields that a plan cannot show as they are.
+//
+// Templates can transform a value in any way, so such fields cannot be found by searching for the value. Instead, render changes
+// one kind of input, renders the chart again and looks at which fields differ:
+//
+//   - later has another time and revision number, new random values, and other values for the unknown ones. Differences are marked
+//     as unknown.
+//   - varied has other secret values. Differences are marked as sensitive.
+//   - lookedUp has other data in the Secrets that the chart reads with lookup. Differences are marked as sensitive too.
 func (rd *renderer) render(ctx context.Context, s step, c *loadedChart, v values) (*rendering, error) {
 	var (
 		result, later, varied, lookedUp *rendering
@@ -129,8 +137,8 @@ func (r *rendering) compare(other *rendering, mark func(*object, []string)) (abs
 	return append(absent, compareObjects(r.hooks, other.hooks, mark)...)
 }
 
-// compareObjects does the work of compare for one list. It pairs objects by ID first. It then pairs the rest by kind and template,
-// because their names may be generated.
+// compareObjects does the work of compare for one list. It pairs the objects in two passes: first by ID, and then the rest by kind
+// and template, because a chart may generate their names.
 func compareObjects(ours, theirs []object, mark func(*object, []string)) (absent []*object) {
 	sameID := func(x, y object) bool { return x.ID == y.ID }
 	sameTemplate := func(x, y object) bool { return x.Kind == y.Kind && x.Template == y.Template }
@@ -138,11 +146,14 @@ func compareObjects(ours, theirs []object, mark func(*object, []string)) (absent
 	matched := make([]bool, len(ours))
 	for _, same := range []func(x, y object) bool{sameID, sameTemplate} {
 		for i := range ours {
-			at := slices.IndexFunc(unmatched, func(obj object) bool { return !matched[i] && same(ours[i], obj) })
+			if matched[i] {
+				continue
+			}
+			at := slices.IndexFunc(unmatched, func(obj object) bool { return same(ours[i], obj) })
 			if at < 0 {
 				continue
 			}
-			if ours[i].Content != unmatched[at].Content {
+			if ours[i].Content != unmatched[at].Content { // the parser returns the same pointer for the same text
 				mark(&ours[i], diff.Differing(ours[i].Body(), unmatched[at].Body()))
 			}
 			matched[i] = true

@@ -51,8 +51,8 @@ func (s spec) releaseID() manifest.ID {
 // releaseChange returns the plan entry of the release itself, which shows the step and the chart.
 func (in *intent) releaseChange(s *liveRelease) diff.Change {
 	c := diff.Change{ID: s.spec.releaseID(), Action: diff.Update, Notes: []string{in.step.command()}}
-	// The digest of a chart at source.path is left out, and only its effects on objects are reviewed. Otherwise two pull requests
-	// that change the chart could not be deployed together.
+	// Only a published chart is named. If two pull requests change a chart at source.path and are deployed together, its digest is
+	// in neither reviewed plan. So such a chart is reviewed only by its effects on objects.
 	published := func(id chartID) *unstructured.Unstructured {
 		if id == "" || s.spec.Chart == nil {
 			return &unstructured.Unstructured{Object: tree{}}
@@ -90,11 +90,11 @@ func (in *intent) installation(s spec) diff.Change {
 	return c
 }
 
-// review passes the changes of an intent to the Unit's reviewer.
+// review passes the changes of an intent to the Unit's reviewer, which records them in a plan and compares them with that record in
+// an apply. alternatives are further changes that a plan permits, in case the apply finds another cluster.
 //
-// An installation is reviewed by its chart and values instead of its new objects. These depend on the cluster's version and
-// types, which a plan cannot know if the same pull request creates the cluster or installs a definition. alternatives are
-// further changes that the plan permits, in case the apply finds another cluster.
+// An installation is reviewed by its chart and values instead of its new objects. Those objects depend on the cluster's version and
+// types, which a plan cannot know if the same pull request creates the cluster or installs a CRD.
 func (in *intent) review(ctx context.Context, s *liveRelease, reviewer driver.Reviewer, changes []diff.Change, alternatives ...diff.Change) error {
 	if reviewer == nil {
 		return nil
@@ -103,7 +103,7 @@ func (in *intent) review(ctx context.Context, s *liveRelease, reviewer driver.Re
 	if err != nil {
 		return err
 	}
-	if in.step == install {
+	if in.step == install { // keep the entry of the release itself, adopted objects and destructive changes
 		existing := map[string]bool{s.spec.releaseID().String(): true}
 		for _, e := range in.effects {
 			existing[e.String()] = e.foreign
@@ -112,7 +112,7 @@ func (in *intent) review(ctx context.Context, s *liveRelease, reviewer driver.Re
 			return !existing[r.Address] && !r.Action.Destructive()
 		})
 	}
-	if in.step == uninstall { // the release stands for its objects, which a plan without a cluster cannot list
+	if in.step == uninstall { // keep only the entry of the release, because a plan without a cluster cannot list its objects
 		proposal.Resources = proposal.Resources[:1]
 	}
 	permitted, err := diff.Proposal(alternatives)

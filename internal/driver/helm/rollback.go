@@ -22,6 +22,7 @@ func (d *deployer) rollBack(ctx context.Context) error {
 	if err := a.Run(d.spec.ReleaseName); err != nil {
 		return err
 	}
+	// The new revision has the owner labels of the target, which may name another Unit or none.
 	if d.history.owner() == d.self && (history{d.intent.target}).owner() == d.self {
 		return nil
 	}

@@ -46,6 +46,7 @@ func (r *rendering) annotate(c *helmchart.Chart, v values) error {
 	return err
 }
 
+// secrecyOf returns the secrecy that annotate has stored in a revision, or the zero value.
 func secrecyOf(revision *release.Release) (s secrecy) {
 	if revision.Chart != nil && revision.Chart.Metadata != nil {
 		_ = json.Unmarshal([]byte(revision.Chart.Metadata.Annotations[secrecyAnnotation]), &s) // most revisions have none
@@ -62,9 +63,11 @@ func (s secrecy) mark(objects []object) {
 	}
 }
 
-// withoutKeywords returns the pointers of the secret values, except those whose value is a literal that the templates compare
-// with. SOPS also encrypts settings such as "production". Those are not secret, and varying them would hide whole parts of the
-// objects.
+// withoutKeywords returns the pointers of the secret values that a rendering should vary. It leaves out keywords: values that a
+// template compares with a literal, as in eq .Values.mode "production".
+//
+// SOPS encrypts such settings along with the real secrets of a file. Varying one would switch whole parts of the objects on or off,
+// and the plan would hide all of them as sensitive.
 func (c *loadedChart) withoutKeywords(v values) []string {
 	loaded, err := c.load()
 	if err != nil { // rendering reports it

@@ -123,7 +123,8 @@ func (d *Driver) Analyze(subject driver.Subject) driver.Analysis {
 
 var digestPattern = regexp.MustCompile(`^sha256:[0-9a-f]{64}$`)
 
-// textRules validate the string fields that may also be references. The schema cannot restrict those fields.
+// textRules validate the string fields in which a Unit may also write a reference to another Unit's output. The schema has to
+// accept references there, so it cannot check the form of the string.
 var textRules = []struct {
 	pointer     string
 	valid       func(string) bool

@@ -137,7 +137,7 @@ func (v values) varied(pointers []string) tree {
 		case float64:
 			return value + 1
 		}
-		return value // a flag usually decides which objects exist, which a plan cannot leave open
+		return value // booleans stay: they often decide whether an object exists, and a plan cannot show that as unknown
 	})
 	return other
 }

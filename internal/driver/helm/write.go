@@ -17,9 +17,12 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
-// A writer adapts a release's manifests to the live objects before they are applied. Dry runs and Helm's actions share it, so both
-// send the same request. It is needed because Helm compares with only one stored revision, and treats a controller like any other
-// field manager.
+// A writer adapts a release's manifests to the live objects before they are applied. The preview's dry runs and Helm's actions use
+// the same writer, so both send the same requests.
+//
+// It makes up for two limits of Helm. Helm treats a controller like any other field manager, so it would fail on autoscaled
+// replicas or reset them. And Helm compares with only one stored revision, so it would never remove a field that a failed revision
+// or an earlier deployer of the object has set.
 type writer struct {
 	arbiter *managed.Arbiter
 	// serverSide is set if Helm will use server-side apply. Helm keeps a release's apply method, so a release from Helm 3 stays
@@ -33,7 +36,8 @@ type writer struct {
 	// deployed and failed are the manifests of the deployed revision and of the failed ones.
 	deployed map[manifest.Key]object
 	failed   map[manifest.Key][]object
-	// dropped holds the types that stored manifests use and the step's manifests do not.
+	// dropped is true for the types that stored manifests use and the step's manifests do not. writingClient.Build tolerates that
+	// the cluster no longer serves such a type.
 	dropped map[schema.GroupVersionKind]bool
 	// next are the step's manifests.
 	next []object
@@ -69,7 +73,7 @@ type write struct {
 	managed.Outcome
 	// body is the manifest without the fields that controllers maintain.
 	body *unstructured.Unstructured
-	// takeover precedes a server-side apply.
+	// takeover transfers fields of other managers to Helm before a server-side apply.
 	takeover managed.Takeover
 	// original is set only for a client-side apply. That apply removes the fields that are in original but not in body.
 	original *unstructured.Unstructured
@@ -81,16 +85,7 @@ type write struct {
 
 // prepare returns the write of one of the release's own objects. It modifies body.
 func (wr *writer) prepare(ctx context.Context, body, live *unstructured.Unstructured) write {
-	var earlierManagers []string
-	for _, entry := range managed.Entries(live) {
-		clientSide := entry.Manager == fieldManager && entry.Operation == metav1.ManagedFieldsOperationUpdate
-		byUnit := strings.HasPrefix(entry.Manager, managed.UnitPrefix)
-		inheritsFromUnit := byUnit && !wr.restores
-		becomesServerSide := clientSide && wr.serverSide
-		if inheritsFromUnit || becomesServerSide {
-			earlierManagers = append(earlierManagers, entry.Manager)
-		}
-	}
+	earlierManagers := wr.earlierManagers(live)
 	key := manifest.IDOf(live).Key()
 	w := write{body: body, takeover: managed.NewTakeover(fieldManager, earlierManagers, body, live)}
 	failedWithOtherContent := slices.ContainsFunc(wr.failed[key], func(obj object) bool { return obj.Content != wr.deployed[key].Content })
@@ -98,11 +93,26 @@ func (wr *writer) prepare(ctx context.Context, body, live *unstructured.Unstruct
 	wr.arbiter.KeepReplicas(ctx, body, live, w.takeover)
 	w.undone = wr.arbiter.ReclaimEdits(ctx, body, live, &w.takeover)
 	w.Outcome = wr.arbiter.Settle(ctx, body, live, &w.takeover)
-	if !wr.serverSide {
+	if !wr.serverSide { // a client-side apply ignores field ownership, so original takes the place of the takeover
 		w.original = wr.original(ctx, w, live)
 		w.takeover = managed.Takeover{}
 	}
 	return w
+}
+
+// earlierManagers returns the field managers whose fields pass to the release: the KubernetesManifests Units that deployed the
+// object before, and Helm's own client-side entry if the release now uses server-side apply.
+func (wr *writer) earlierManagers(live *unstructured.Unstructured) (names []string) {
+	for _, entry := range managed.Entries(live) {
+		clientSide := entry.Manager == fieldManager && entry.Operation == metav1.ManagedFieldsOperationUpdate
+		byUnit := strings.HasPrefix(entry.Manager, managed.UnitPrefix)
+		inheritsFromUnit := byUnit && !wr.restores
+		becomesServerSide := clientSide && wr.serverSide
+		if inheritsFromUnit || becomesServerSide {
+			names = append(names, entry.Manager)
+		}
+	}
+	return names
 }
 
 // prepareShared returns the write of an object that the release does not own. It modifies body.
@@ -110,14 +120,17 @@ func (wr *writer) prepareShared(ctx context.Context, body, live *unstructured.Un
 	return write{body: body, Outcome: wr.arbiter.Settle(ctx, body, live, &managed.Takeover{Manager: fieldManager})}
 }
 
-// original returns the fields that a client-side apply may remove: those of the deployed revision, and those that only a failed
-// revision or an earlier field manager has set.
+// original returns the object from which a client-side apply computes its removals: it removes the fields that are in original and
+// not in w.body.
+//
+// Helm would use the manifest of the deployed revision as it is. original takes out the fields that are left to controllers, so
+// that they stay. It adds the fields that only a failed revision or an earlier field manager has set, so that they are removed.
 func (wr *writer) original(ctx context.Context, w write, live *unstructured.Unstructured) *unstructured.Unstructured {
 	key := manifest.IDOf(live).Key()
 	original := w.body.DeepCopy()
 	if obj, found := wr.deployed[key]; found {
 		original = obj.Body()
-		wr.arbiter.Settle(ctx, original, live, &w.takeover)
+		wr.arbiter.Settle(ctx, original, live, &w.takeover) // removes the fields of controllers from original
 	}
 	for _, ceded := range w.Ceded {
 		managed.RemoveField(original, managed.OwnedPath(live, ceded.Field))
@@ -130,6 +143,8 @@ func (wr *writer) original(ctx context.Context, w write, live *unstructured.Unst
 	for _, obj := range wr.failed[key] {
 		inherited = inherited.Union(managed.Declared(obj.Body(), managed.Fields(live, fieldManager)))
 	}
+	// The inherited fields are in no single manifest. So build original from the live object: take the fields that it has so far, and
+	// the inherited ones that no other manager owns.
 	all := managed.FieldsOfOthers(live, nil).Leaves()
 	others := managed.FieldsOfOthers(live, append([]string{fieldManager}, w.takeover.From...))
 	fields := managed.Declared(original, all).Union(inherited.Intersection(all).Difference(others))
@@ -137,4 +152,5 @@ func (wr *writer) original(ctx context.Context, w write, live *unstructured.Unst
 	return original
 }
 
+// identityFields are the fields without which original would not be a valid object.
 var identityFields = fieldpath.NewSet(fieldpath.MakePathOrDie("apiVersion"), fieldpath.MakePathOrDie("kind"), fieldpath.MakePathOrDie("metadata", "name"))

@@ -32,13 +32,17 @@ type writingClient struct {
 func (c writingClient) Build(manifests io.Reader, validate bool) (kube.ResourceList, error) {
 	objects, err := c.Client.Build(manifests, validate)
 	objects = objects.Filter(func(info *resource.Info) bool { return !c.writer.left[c.idOf(info).Key()] })
-	return objects, utilerrors.FilterOut(err, func(err error) bool {
-		missing, ok := errors.AsType[*meta.NoKindMatchError](err)
-		return ok && slices.ContainsFunc(missing.SearchedVersions, func(v string) bool { return c.writer.dropped[missing.GroupKind.WithVersion(v)] })
-	})
+	return objects, utilerrors.FilterOut(err, c.isAboutDroppedType)
 }
 
-// Update prepares the write of each object that exists, and then lets Helm send them.
+// isAboutDroppedType reports whether err says that the cluster lacks a type that only stored manifests use.
+func (c writingClient) isAboutDroppedType(err error) bool {
+	missing, ok := errors.AsType[*meta.NoKindMatchError](err)
+	return ok && slices.ContainsFunc(missing.SearchedVersions, func(v string) bool { return c.writer.dropped[missing.GroupKind.WithVersion(v)] })
+}
+
+// Update prepares the write of each object that exists, and then lets Helm send them. targets are the manifests to apply. originals
+// are those of the earlier revision, from which Helm learns which objects and fields to remove.
 func (c writingClient) Update(originals, targets kube.ResourceList, options ...kube.ClientUpdateOption) (*kube.Result, error) {
 	replaced := make(kube.ResourceList, len(targets))
 	indexes := make([]int, len(targets))
@@ -56,7 +60,7 @@ func (c writingClient) Update(originals, targets kube.ResourceList, options ...k
 		return &kube.Result{}, err
 	}
 	for _, original := range replaced {
-		if original != nil { // Helm uses the first match
+		if original != nil { // put it before the stored manifest, because Helm uses the first original of an object
 			originals = append(kube.ResourceList{original}, originals...)
 		}
 	}
