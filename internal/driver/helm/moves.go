@@ -61,7 +61,7 @@ func (c *comparer) compareRemoval(e *effect) error {
 	}
 	switch {
 	case !c.spec.owns(e.live) && (c.intent.step == uninstall || e.stored == nil):
-		return nil // Helm does not delete it: it lacks the release's label or annotations
+		return nil // the live object is not marked as the release's, so it stays
 	case c.intent.step == uninstall:
 		e.remove(e.Before)
 	default:

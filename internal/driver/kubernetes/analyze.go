@@ -53,7 +53,7 @@ func checkSpec(authored *document.Node, spec config.Spec) error {
 			return driver.Invalid(fmt.Sprintf("/materialize/valuesFiles/%d", i), file+" is outside the repository", "write a path relative to source.path")
 		}
 	}
-	// The struct cannot distinguish a zero value from an absent field.
+	// Look for empty strings and zeros in the document, because the struct cannot distinguish them from absent fields.
 	sections := []string{"/materialize", "/delivery", "/delivery/observer"}
 	for i := range spec.Delivery.Wait {
 		sections = append(sections, fmt.Sprintf("/delivery/wait/%d", i))

@@ -14,7 +14,11 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-// An application holds the relevant fields of an Argo CD Application.
+// An application holds the relevant fields of an Argo CD Application. A Unit with an observer leaves the delivery to Argo CD, and
+// reads from these fields whether its manifests have arrived.
+//
+// Argo CD reports two activities, which may be at different commits. It compares the cluster with a commit (Status.Sync), and it
+// syncs, that is applies, a commit (Status.OperationState).
 type application struct {
 	Spec *argoSources `json:"spec"`
 	// Operation is set while a sync is requested or running.
@@ -146,7 +150,8 @@ func (a *application) progress(ctx context.Context, u driver.Unit) (progress, er
 	return pending, nil
 }
 
-// progressOf returns the progress of the source with the given index.
+// progressOf returns the progress of the source with the given index. It is pending until Argo CD has compared the cluster with a
+// commit that has the Unit's manifests. A failed sync counts only if it was a sync of those manifests.
 func (a *application) progressOf(ctx context.Context, u driver.Unit, source int) (progress, error) {
 	status := a.Status
 	last := a.Status.OperationState
@@ -158,7 +163,7 @@ func (a *application) progressOf(ctx context.Context, u driver.Unit, source int)
 	if last.Operation.Sync.DryRun {
 		attempted = ""
 	}
-	// An Application that is out of sync at a later commit gets another sync, which may repair it.
+	// If it is out of sync and the last sync was for another commit, a new sync is still to come, and its result decides.
 	synced := status.Sync.Status == "Synced"
 	if !synced && attempted != compared {
 		return pending, nil
@@ -196,7 +201,8 @@ func (a *application) comparedToSpec() bool {
 
 func payloadPath(u driver.Unit) string { return resource.MaterializedPath + "/" + u.QualifiedName }
 
-// sourcesOf returns the indexes of the sources that can include the Unit's manifests.
+// sourcesOf returns the indexes of the Application's sources that can include the Unit's manifests: by naming their directory or
+// one in it, by recursing into it, or by building with kustomize or a plugin.
 func (a *application) sourcesOf(u driver.Unit) (indexes []int) {
 	within := func(name, dir string) bool { return dir == "." || strings.HasPrefix(name+"/", dir+"/") }
 	for i, source := range a.Spec.all() {

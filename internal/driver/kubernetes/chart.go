@@ -25,8 +25,12 @@ type chartRendering struct {
 	Warnings  []string
 }
 
-// examineChart renders a chart. It also renders it with stand-ins for the random and time functions, and as an upgrade, to find
-// the generated fields and the differences from a Helm release.
+// examineChart renders a chart for the payload, and finds out where the result differs from a release that Helm would install. It
+// runs in the child process, and renders the chart several times:
+//
+//   - First with stand-ins for the random and time functions (package generated). If the chart calls none, that is the payload.
+//   - Otherwise with the real functions for the payload, and with other stand-ins to find the generated fields.
+//   - Finally as an upgrade, to warn if the chart would then render other objects.
 func examineChart(ctx context.Context, request chart.Request) (out chartRendering, err error) {
 	var lookups []string
 	render := func(upgrade bool, standIns template.FuncMap) ([]byte, error) {
@@ -55,7 +59,7 @@ func examineChart(ctx context.Context, request chart.Request) (out chartRenderin
 	}
 	if out.Unstable {
 		second, err := render(false, generated.Second().Funcs())
-		if firstErr != nil || err != nil { // the chart inspects a generated value, so only actual ones will do
+		if firstErr != nil || err != nil { // the chart rejects a stand-in, so compare with a second real rendering instead
 			if second, err = render(false, nil); err != nil {
 				return out, err
 			}
@@ -98,7 +102,7 @@ func (r *chartRendering) compareWithUpgrade(install []byte, render func() ([]byt
 	upgrade, err := render()
 	switch {
 	case err != nil && r.Unstable:
-		return // such charts refuse an upgrade that would generate a password again, which has its own warning
+		return // charts that generate passwords often refuse an upgrade without lookup, and findGenerated has warned about those
 	case err != nil:
 		names = []string{"it fails as an upgrade"}
 	case bytes.Equal(install, upgrade):

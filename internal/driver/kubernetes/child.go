@@ -53,7 +53,8 @@ func (d *Driver) runChild(ctx context.Context, r driver.Rendering, op string, re
 	output := driver.Answer{Most: 2 * maxPayload}
 	command := driver.Command{
 		Name: op, Path: d.options.Program, Args: []string{RenderArgument}, Dir: r.TempDir, Env: []string{"HOME=" + r.TempDir, "TZ=UTC"},
-		Stdin: &input, Stdout: &output, Log: r.Log, Mask: d.options.Mask, Grace: 1, ReadOnly: true, // it has nothing to clean up
+		Stdin: &input, Stdout: &output, Log: r.Log, Mask: d.options.Mask, ReadOnly: true,
+		Grace: 1, // kill it at once on cancellation, since it has nothing to clean up
 	}
 	err = command.Run(limited)
 	encoded, overflow := output.Bytes()

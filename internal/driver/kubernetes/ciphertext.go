@@ -36,7 +36,7 @@ func checkValuesFiles(dir string, spec config.Spec) error {
 func checkCiphertext(objects manifest.Objects, external bool) (warnings []string, err error) {
 	for _, o := range objects {
 		if o.Content.Object["sops"] != nil && (external || !isBuiltIn(o.Content.GroupVersionKind().Group)) {
-			continue // for Flux, Argo CD or an operator
+			continue // a whole encrypted manifest, which Flux, Argo CD or an operator decrypts
 		}
 		switch values := ciphertextsIn(reflect.ValueOf(o.Content.Object)); {
 		case slices.ContainsFunc(values, driver.HasBareCiphertext):

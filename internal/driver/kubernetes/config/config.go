@@ -147,7 +147,8 @@ type Observer struct {
 	TimeoutSeconds       int    `json:"timeoutSeconds"`
 }
 
-// Metadata describes a rendered payload. ReleaseName and Namespace are always null.
+// Metadata describes a rendered payload in the desired document. ReleaseName and Namespace are part of the stored format, but are
+// always null.
 type Metadata struct {
 	Renderer    string        `json:"renderer"`
 	Inventory   []manifest.ID `json:"inventory"`

@@ -55,7 +55,8 @@ func stageOf(id manifest.ID) stage {
 	return ordinary
 }
 
-// applyAll executes writes stage by stage. The writes of one stage run concurrently.
+// applyAll executes writes stage by stage. The writes of one stage run concurrently. After the CRDs, it waits until their types are
+// served, and then validates the new objects that could not be validated without them.
 func (a *applier) applyAll(ctx context.Context, writes []*write, previewer *previewer) error {
 	for current := range stages {
 		if current == ordinary {
@@ -97,7 +98,7 @@ func (a *applier) checkLate(ctx context.Context, w *write) error {
 		_, err := a.cluster.Apply(ctx, o.Body(), metav1.ApplyOptions{FieldManager: a.manager, Force: true, DryRun: dryRun})
 		switch {
 		case !cluster.IsInvalid(err) && !cluster.IsMissingPrerequisite(err):
-			return nil // the real request decides
+			return nil // it succeeded, or failed for a reason that the real apply will report if it persists
 		case w.redefined:
 			return retry.Transient(applyError(a.spec, o.ID, err))
 		}
@@ -108,7 +109,8 @@ func (a *applier) checkLate(ctx context.Context, w *write) error {
 // terminationGrace is how long a release waits for a declared object that something else is deleting.
 const terminationGrace = 30 * time.Second
 
-// schemaReload retries a request while the server still validates against the previous version of a CRD.
+// schemaReload is the retry policy for an object whose CRD was just changed. The server goes on validating against the previous
+// schema for a moment.
 var schemaReload = retry.Policy{Attempts: 7, Delay: 100 * time.Millisecond, MaxDelay: 2 * time.Second}
 
 // write executes one planned write, and logs it if it changes the object.
@@ -164,7 +166,8 @@ func replacePropagation(w *write) metav1.DeletionPropagation {
 // apply sends one manifest and remembers the result. force overrides conflicts whatever the Unit's settings are.
 func (a *applier) apply(ctx context.Context, o manifest.Object, force bool) (*unstructured.Unstructured, error) {
 	planned := o.Key()
-	o.ID = a.cluster.WithNamespace(o.ID, "") // the scope of a new type was unknown during planning
+	// Planning took a type that did not exist yet for namespaced. Remove the namespace if the type has turned out to have none.
+	o.ID = a.cluster.WithNamespace(o.ID, "")
 	result, err := a.arbiter.Apply(ctx, o.Body(), metav1.ApplyOptions{FieldManager: a.manager, Force: force || a.spec.Delivery.ForceConflicts})
 	if err != nil {
 		return nil, applyError(a.spec, o.ID, err)

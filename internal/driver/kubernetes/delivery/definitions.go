@@ -26,15 +26,17 @@ import (
 // fields that it drops. CRDs have no version number, so a downgrade is recognized from the schema, from field ownership and from
 // an annotation that a rollback leaves.
 
-// supersededAnnotation lists the digests of the definitions that rollbacks did not restore. It protects the live definition
-// after the rollback's hold is lifted.
+// supersededAnnotation lists the digests of the older definitions that rollbacks did not restore. The Unit may still have such a
+// definition when it no longer counts as rolled back. The annotation keeps that later run from applying it.
 const supersededAnnotation = "gitopsctr.io/superseded-definitions"
 
 var versionsPath = fieldpath.MakePathOrDie("spec", "versions")
 
 // leaveDefinition cancels the write of a CustomResourceDefinition if it may downgrade the live one, and reports whether it did so.
-// If it lets a chart's CRD through as an upgrade, it sets w.force. result comes from the forced dry run; its Object is nil if the
-// server refused that.
+// The first matching case decides, as in the table "Custom resource definitions" of docs/spec/kubernetes.md.
+//
+// Several Units may deliver the CRDs of one chart. So if a chart's CRD counts as an upgrade, leaveDefinition sets w.force to
+// override their conflicts. result is the outcome of the write's dry run. Its Object is nil if the server refused that.
 func (v *previewer) leaveDefinition(w *write, result managed.Outcome, mode purpose) bool {
 	fromChart := v.spec.Helm()
 	added, lost := diff.DefinedFields(w.live, w.object.Content)

@@ -1,21 +1,20 @@
-// Package delivery deploys a rendered payload to a cluster and removes it again.
+// Package delivery deploys a payload, the rendered manifests of a KubernetesManifests Unit, to a cluster and removes it again
+// (docs/spec/kubernetes.md). One deployment is called a release, whether or not the manifests come from a Helm chart.
 //
-// Every operation has two stages. The first only reads and sends dry runs, and produces a changeSet with the action for
-// each object. Plan and Verify report it; Reconcile and Teardown pass it to begin and then execute it. Execution may do
-// less than the changeSet says, but never deletes an object that it does not list.
+// Every operation has two stages. The first only reads and sends dry runs, and produces a changeSet with the action for each
+// object. Plan and Verify report it; Reconcile and Teardown pass it to begin and then execute it. Execution may do less than the
+// changeSet says, but never deletes an object that it does not list.
 //
-// Git records which objects the Unit owns (history.go) and which objects other Units declare (peers.go).
+// Git records which objects the Unit owns, its inventory (history.go), and which objects the other Units of the environment, its
+// peers, declare in their manifests (peers.go).
 package delivery
 
 import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
-	"io"
 	"slices"
 	"strings"
-	"sync"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
@@ -193,36 +192,4 @@ func (d *Delivery) report(changes []diff.Change) driver.Plan {
 	}
 	plan.Warnings = d.out.warnings
 	return plan
-}
-
-// A transcript reports progress and collects warnings. It is safe for concurrent use.
-type transcript struct {
-	output   io.Writer
-	changed  func(driver.ResourceChange)
-	mu       sync.Mutex
-	warnings []string
-}
-
-func (t *transcript) log(format string, args ...any) {
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	_, _ = fmt.Fprintf(t.output, format+"\n", args...) // a full transcript must not stop the delivery
-}
-
-// warn adds a warning to the result and to the transcript.
-func (t *transcript) warn(format string, args ...any) {
-	text := fmt.Sprintf(format, args...)
-	t.log("WARN    %s", text)
-	t.mu.Lock()
-	defer t.mu.Unlock()
-	t.warnings = append(t.warnings, text)
-}
-
-// abridge joins the first names of a list and counts the rest.
-func abridge(names []string) string {
-	const shown = 20
-	if len(names) > shown {
-		return fmt.Sprintf("%s and %d more", strings.Join(names[:shown], ", "), len(names)-shown)
-	}
-	return strings.Join(names, ", ")
 }

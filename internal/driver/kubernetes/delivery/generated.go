@@ -11,7 +11,10 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/generated"
 )
 
-// generatedFields returns the generated fields that the header of a chart's payload lists, by the Place of their object. Other
+// A chart may generate a field anew in each rendering, such as a random password (see package generated). A pull request's plan and
+// its deployment render separately and so get different values. This file keeps that from failing the review of the plan.
+
+// generatedFields returns the generated fields that the header of a chart's payload lists, by the Location of their object. Other
 // payloads have no header, and their first lines are the user's own text.
 func generatedFields(spec *config.Spec, files map[string][]byte, all manifest.Objects) map[string][]generated.Field {
 	if !spec.Helm() {
@@ -66,6 +69,7 @@ func (d *Delivery) maskGenerated(changes []diff.Change) []diff.Change {
 			if len(fields) == 0 || c.ID != o.ID || c.After == nil {
 				continue
 			}
+			// Mask leaves a value that equals the live one. If the chart is rendered again, that value will not stay equal.
 			kept := c.Before
 			if rendersAgain {
 				kept = nil

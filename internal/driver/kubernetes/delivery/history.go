@@ -12,7 +12,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/config"
 )
 
-// A history holds the objects and progress of the Unit's earlier runs in one cluster.
+// A history is what Git records about the Unit's earlier runs in one cluster. Its main part is owned: the objects that the Unit may
+// delete once it no longer declares them. They come from the inventory of the last successful run, from the journal of the attempts
+// that have failed since, and from other Units that have passed a deletion on to this one.
 type history struct {
 	cluster  *cluster.Cluster
 	identity cluster.Identity
@@ -33,7 +35,7 @@ type record struct {
 	delivered bool
 	// deferred is set if an earlier run wanted to delete the object but had to keep it.
 	deferred bool
-	// inherited is set if that run was another Unit's, which passed the deletion to this one.
+	// inherited is set if another Unit deferred the deletion, and named this Unit as an heir that may complete it.
 	inherited bool
 }
 
@@ -41,12 +43,15 @@ type record struct {
 type marker string
 
 const (
-	hooksStarted  marker = "hooks-started"
-	installed     marker = "installed"
+	// hooksStarted means that the attempt may have run install, upgrade or rollback hooks, so the next run must run hooks too.
+	hooksStarted marker = "hooks-started"
+	// installed means that the attempt found the release installed, so the next run must not run the install hooks.
+	installed marker = "installed"
+	// preDeleteDone means that a teardown has completed its pre-delete hooks.
 	preDeleteDone marker = "pre-delete-done"
 )
 
-// attemptEntry returns the journal entry for an encoded ID or a marker. The entry starts with the cluster's identity.
+// attemptEntry returns the journal entry for an encoded object ID or a marker: "CLUSTER VALUE", where CLUSTER is the identity.
 func (h *history) attemptEntry(value string) string { return string(h.identity) + " " + value }
 
 // load merges the last successful run, the attempts since then and the deletions that other Units deferred.
@@ -81,7 +86,7 @@ func (h *history) loadLastDelivery(ctx context.Context, u driver.Unit, others *p
 	if receipt == nil {
 		return nil
 	}
-	if inventory == nil || inventory.Digest != receipt.ManifestDigest { // an older release wrote the Receipt
+	if inventory == nil || inventory.Digest != receipt.ManifestDigest { // an older gitopsctr wrote the Receipt, without an inventory
 		return h.loadReceipt(ctx, receipt, previousDelivery(ctx, u), others)
 	}
 	h.elsewhere = !h.identity.Same(cluster.Identity(inventory.Location))
@@ -95,8 +100,8 @@ func (h *history) loadLastDelivery(ctx context.Context, u driver.Unit, others *p
 	return err
 }
 
-// loadReceipt records the objects that a Receipt lists. The Receipt names neither the cluster nor the default namespace, so both
-// are derived from the previous delivery settings.
+// loadReceipt records the objects that a Receipt lists, for a run that stored no inventory. A Receipt names neither the cluster nor
+// the default namespace, so both are derived from previous, the delivery settings of that run.
 func (h *history) loadReceipt(ctx context.Context, receipt *config.Applied, previous config.Delivery, others *peers) error {
 	at := others.locateContext(ctx, cmp.Or(previous.KubeContext, others.spec.Delivery.KubeContext))
 	h.elsewhere = !at.here || at.namespace == ""

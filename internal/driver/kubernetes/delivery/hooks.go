@@ -23,7 +23,9 @@ type hookRun struct {
 	phase  manifest.Phase
 }
 
-// planReleaseHooks adds the install, upgrade or rollback hooks, unless this payload is already completely deployed.
+// planReleaseHooks adds a chart's hooks to a changeSet, unless this payload is already completely deployed. Helm chooses between
+// install and upgrade hooks by its stored release. This driver stores none, so it chooses by the Unit's history and the live
+// objects.
 func (d *Delivery) planReleaseHooks(set *changeSet) {
 	if len(d.payload.hooks) == 0 {
 		return
@@ -34,7 +36,8 @@ func (d *Delivery) planReleaseHooks(set *changeSet) {
 	}
 	pre, post := manifest.PreInstall, manifest.PostInstall
 	set.markers = append(set.markers, hooksStarted)
-	if d.history.digest != "" || d.history.markers[installed] || slices.ContainsFunc(set.writes, d.continuesRelease) {
+	recordedAsInstalled := d.history.digest != "" || d.history.markers[installed]
+	if recordedAsInstalled || slices.ContainsFunc(set.writes, d.continuesRelease) {
 		pre, post = manifest.PreUpgrade, manifest.PostUpgrade
 		if d.unit.RolledBack {
 			pre, post = manifest.PreRollback, manifest.PostRollback
@@ -93,7 +96,7 @@ func (r *hookRunner) runHooks(ctx context.Context, hooks []hookRun) (err error) 
 		}
 		if err != nil {
 			err = errors.Join(err, r.deleteHook(ctx, h.object, manifest.OnFailure))
-			hooks = hooks[:i]
+			hooks = hooks[:i] // only the hooks before this one have succeeded
 			break
 		}
 	}

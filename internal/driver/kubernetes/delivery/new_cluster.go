@@ -21,11 +21,14 @@ func (d *Delivery) open() (*cluster.Cluster, error) {
 // clusterMayChange reports whether another Unit of a plan may create or replace the cluster.
 func (d *Delivery) clusterMayChange() bool { return cluster.MayChange(d.unit, config.ClusterPointer) }
 
-// forNewCluster adapts the resources of a review for a Unit with delivery.cluster, whose cluster may not exist when it is planned.
-// Without a server, the defaults of new objects are unknown. So the first delivery to a cluster is reviewed by its manifests as
-// they are written. A plan lists those too if the cluster may be replaced.
+// forNewCluster adapts the resources of a review so that a plan made before the cluster exists matches the first delivery to it.
+// That concerns Units with delivery.cluster, whose address may be an output of another Unit.
+//
+// A review normally compares the results of dry runs, which such a plan cannot send. So for a first delivery, the creations are
+// replaced with the manifests as they are written, in the plan and in the apply. If another Unit may replace an existing cluster,
+// the plan lists those manifests in addition to its changes, so that the apply may do either.
 func (d *Delivery) forNewCluster(resources []changeset.Resource) ([]changeset.Resource, error) {
-	if d.spec.Delivery.Cluster == nil || d.unit.DeletionGeneration != 0 {
+	if d.spec.Delivery.Cluster == nil || d.unit.DeletionGeneration != 0 { // a teardown creates nothing
 		return resources, nil
 	}
 	firstDelivery := d.unit.Previous == nil || (d.history != nil && d.history.digest == "")

@@ -8,13 +8,14 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/generated"
 )
 
-// A payload is the Unit's manifests. Connecting to the cluster assigns their final namespaces.
+// A payload holds the Unit's parsed manifests, divided into regular objects and Helm hooks. Delivery.place assigns their default
+// namespace once the cluster is connected.
 type payload struct {
 	spec           *config.Spec
 	objects, hooks manifest.Objects
 	// declared are the objects that the Unit still needs. It is empty in a teardown.
 	declared map[manifest.Key]manifest.ID
-	// generated are the fields that differ in each rendering of a chart, by the Place of their object.
+	// generated are the fields that differ in each rendering of a chart, by the Location of their object.
 	generated map[string][]generated.Field
 }
 
@@ -25,7 +26,8 @@ func (p *payload) tracked() manifest.Objects {
 	return slices.DeleteFunc(p.all(), p.outlivesRelease).Distinct()
 }
 
-// outlivesRelease reports whether an object holds data that helm uninstall leaves in place.
+// outlivesRelease reports whether an object of a chart is never pruned, because it holds data and helm uninstall would leave it
+// too. That applies to the crds/ directory, and to hooks that are volumes, Namespaces or CRDs.
 func (p *payload) outlivesRelease(o manifest.Object) bool {
 	if !p.spec.Helm() {
 		return false

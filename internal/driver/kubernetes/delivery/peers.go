@@ -8,7 +8,6 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
@@ -22,8 +21,11 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/config"
 )
 
-// peers finds out which objects the environment's other Units need. When in doubt, it assumes that a Unit uses this cluster and
-// any namespace, which can only prevent deletions.
+// peers answers questions about the environment's other Units, chiefly whether one of them needs an object that this Unit would
+// delete. It reads their manifests from the desired branch, so it also knows objects that they have yet to apply.
+//
+// It cannot always tell which cluster and default namespace a peer uses (locate.go). It then assumes this cluster and any
+// namespace, which can only prevent deletions.
 type peers struct {
 	// unit, spec and manager describe the Unit that asks. cluster is nil in an offline plan.
 	unit     driver.Unit
@@ -49,12 +51,6 @@ type peer struct {
 	purging bool
 	ids     []manifest.ID
 	objects func() (manifest.Objects, error)
-}
-
-// A location says whether a Unit delivers to this cluster, and to which default namespace ("" if unknown).
-type location struct {
-	here      bool
-	namespace string
 }
 
 // load reads the current desired state.
@@ -85,9 +81,18 @@ func (ps *peers) load(ctx context.Context) (err error) {
 	return nil
 }
 
-// declaring returns the Units that need an object.
+// declaring returns the Units whose manifests may have an object, except those that are about to delete their objects.
 func (ps *peers) declaring(ctx context.Context, key manifest.Key) []*peer {
-	return slices.DeleteFunc(slices.Clone(ps.all), func(p *peer) bool { return p.purging || !ps.declares(ctx, p, key) })
+	return ps.filter(func(p *peer) bool { return !p.purging && ps.declares(ctx, p, key) })
+}
+
+func (ps *peers) filter(matches func(*peer) bool) (found []*peer) {
+	for _, p := range ps.all {
+		if matches(p) {
+			found = append(found, p)
+		}
+	}
+	return found
 }
 
 func (ps *peers) declares(ctx context.Context, p *peer, key manifest.Key) bool {
@@ -102,16 +107,18 @@ func (ps *peers) mayBeIn(ctx context.Context, p *peer, id manifest.ID, namespace
 		return false
 	}
 	at := ps.locate(ctx, p)
-	return at.here && (namespace == "" || cmp.Or(id.Namespace, at.namespace, namespace) == namespace)
+	theirs := cmp.Or(id.Namespace, at.namespace) // "" if it is unknown
+	namespaceMayMatch := namespace == "" || theirs == "" || theirs == namespace
+	return at.here && namespaceMayMatch
 }
 
 // inside returns the Units that need objects in a Namespace, or of the type that a CRD defines.
 func (ps *peers) inside(ctx context.Context, container *unstructured.Unstructured) []*peer {
-	return slices.DeleteFunc(slices.Clone(ps.all), func(p *peer) bool {
+	return ps.filter(func(p *peer) bool {
 		if p.purging && !p.hasDeleteHooks() {
-			return true
+			return false
 		}
-		return !slices.ContainsFunc(p.ids, func(id manifest.ID) bool { return ps.mayContain(ctx, container, p, id) })
+		return slices.ContainsFunc(p.ids, func(id manifest.ID) bool { return ps.mayContain(ctx, container, p, id) })
 	})
 }
 
@@ -127,13 +134,16 @@ func (ps *peers) mayContain(ctx context.Context, container *unstructured.Unstruc
 	return namespaced && ps.mayBeIn(ctx, p, id, container.GetName())
 }
 
-// unrendered returns the Units that still wait to be rendered, and to which an object may therefore have moved. Only Units of the
-// same Stack count, or other direct Units for a direct Unit: one stuck preview must not stop the pruning of all others.
+// unrendered returns the Units whose next manifests are unknown, because they wait for another Unit's output. An object that this
+// Unit no longer declares may have moved to one of them.
+//
+// Only Units of the same Stack count, and the Units outside any Stack form one such group. Otherwise one stuck Stack, such as a
+// pull request's preview, would stop the pruning of all others.
 func (ps *peers) unrendered(ctx context.Context) []*peer {
 	stack := path.Dir(ps.unit.QualifiedName)
-	return slices.DeleteFunc(slices.Clone(ps.all), func(p *peer) bool {
+	return ps.filter(func(p *peer) bool {
 		waitingSibling := p.Waiting && !p.Deleting && path.Dir(p.Name) == stack
-		return !waitingSibling || !ps.locate(ctx, p).here
+		return waitingSibling && ps.locate(ctx, p).here
 	})
 }
 
@@ -162,58 +172,6 @@ func (ps *peers) byManager(manager string) *peer {
 		return ps.all[i]
 	}
 	return nil
-}
-
-// locate finds out whether a peer delivers to this cluster, and to which default namespace.
-func (ps *peers) locate(ctx context.Context, p *peer) location {
-	at := location{here: true}
-	if p.spec.Kubeconfig() == ps.spec.Kubeconfig() {
-		at = ps.locateContext(ctx, p.spec.Delivery.KubeContext)
-	}
-	// Without access to the Unit's context, its last delivery shows which cluster it uses.
-	deliveredDirectly := p.Location != "" && !p.spec.External()
-	if at.namespace == "" && deliveredDirectly && ps.cluster != nil {
-		at.here = ps.identity.Same(cluster.Identity(p.Location))
-	}
-	at.namespace = cmp.Or(p.spec.Delivery.Namespace, at.namespace)
-	return at
-}
-
-// identifyTimeout bounds the request that identifies another context's cluster.
-const identifyTimeout = 15 * time.Second
-
-// locateContext finds out whether a kubeconfig context points at this cluster. It caches the answers that need a request.
-func (ps *peers) locateContext(ctx context.Context, name string) location {
-	switch {
-	case name == "":
-		return location{here: true}
-	case ps.cluster == nil: // offline, another context counts as another cluster, so the plan may show too many deletions
-		return location{here: name == ps.spec.Delivery.KubeContext}
-	case name == ps.spec.Delivery.KubeContext:
-		return location{here: true, namespace: ps.cluster.Namespace}
-	}
-	ps.mu.Lock()
-	defer ps.mu.Unlock()
-	if at, known := ps.locations[name]; known {
-		return at
-	}
-	ps.locations[name] = ps.identifyContext(ctx, name)
-	return ps.locations[name]
-}
-
-// identifyContext asks a context's cluster for its identity. If that fails, it assumes that the cluster is this one.
-func (ps *peers) identifyContext(ctx context.Context, name string) location {
-	other, err := ps.options.Clusters.Connect(name, "")
-	if err != nil {
-		return location{here: true}
-	}
-	ctx, cancel := context.WithTimeout(ctx, identifyTimeout)
-	defer cancel()
-	identity, err := other.Identify(ctx)
-	if err != nil {
-		return location{here: true}
-	}
-	return location{here: identity.Same(ps.identity), namespace: other.Namespace}
 }
 
 // hasDeleteHooks reports whether the Unit has delete hooks, for which its teardown may still need its Namespace and CRDs. An
@@ -246,8 +204,11 @@ func namesOf(units []*peer) []string {
 	return names
 }
 
-// foreignUnit returns the field manager of a Unit that may want an object although no peer declares it: a Unit of another
-// environment or repository, or one that orphaned the object.
+// foreignUnit returns the field manager of another Unit that has applied an object and may still want it, although no peer declares
+// the object. It returns "" if there is none, and ignores the managers in except.
+//
+// Such a Unit either is no peer, for example because it belongs to another environment, or is a peer that does not prune and so has
+// left the object in place on purpose.
 func (ps *peers) foreignUnit(o metav1.Object, except ...string) string {
 	for _, manager := range managed.Appliers(o) {
 		if manager == ps.manager || !strings.HasPrefix(manager, managed.UnitPrefix) || slices.Contains(except, manager) {

@@ -20,7 +20,8 @@ import (
 
 var dryRun = []string{metav1.DryRunAll}
 
-// A previewer predicts the effect of writes by dry runs.
+// A previewer plans the write of each object, in the first stage of an operation. It sends the manifest as a dry run, to learn how
+// the object would change and whether the apply would meet conflicts or be rejected.
 type previewer struct {
 	cluster *cluster.Cluster
 	spec    *config.Spec
@@ -43,12 +44,14 @@ type write struct {
 	needed bool
 	// redefined is set if the same release changes the object's CustomResourceDefinition.
 	redefined bool
-	takeover  managed.Takeover
-	// force is set for a chart's CustomResourceDefinition, which no other deployer can claim.
+	// takeover transfers the fields of earlier deployers to the Unit before the apply.
+	takeover managed.Takeover
+	// force overrides conflicts whatever the Unit's settings are. It is set for the upgrade of a chart's CustomResourceDefinition,
+	// which several Units may share.
 	force bool
 	// left is set for a CustomResourceDefinition that is not written, because that might downgrade it.
 	left bool
-	// superseded is set if it is left because of a rollback.
+	// superseded is set together with left if the reason is a rollback. See supersededAnnotation.
 	superseded bool
 
 	// conflict is the error that conflicts with other field managers would cause.
@@ -62,7 +65,8 @@ func (w *write) owns(field fieldpath.Path) bool {
 	return w.takeover.Owned(w.live).Has(field)
 }
 
-// preview fills in a write from a dry run. It returns an error only if the cluster is inaccessible.
+// preview completes a write that has only its object and live state, by sending a dry run. A failed dry run is stored in
+// w.dryRunErr. preview itself returns an error only if the cluster is inaccessible.
 func (v *previewer) preview(ctx context.Context, w *write, mode purpose) error {
 	o := w.object
 	body := w.object.Body()
@@ -79,7 +83,8 @@ func (v *previewer) preview(ctx context.Context, w *write, mode purpose) error {
 		w.dryRunErr = v.previewUpdate(ctx, w, mode)
 	case w.live != nil:
 		w.Notes = append(w.Notes, "the live object is terminating")
-	case mode != forVerify: // forced, in case another Unit has created the object meanwhile
+	case mode != forVerify:
+		// Validate the new object. The dry run is forced, in case another Unit has created the object since it was read.
 		_, err := v.cluster.Apply(ctx, body, metav1.ApplyOptions{FieldManager: v.manager, Force: true, DryRun: dryRun})
 		w.dryRunErr = v.validateElsewhere(ctx, o, err)
 	}
@@ -120,7 +125,8 @@ func (v *previewer) recordUpdate(w *write, result managed.Outcome, undone []clus
 	after := result.Object
 	conflicts := result.Conflicts
 	w.Change = diff.Between(w.ID, w.live, after)
-	w.needed = w.Action != diff.None || w.takeover.Needed() || !managed.Fields(w.live, v.manager).Equals(managed.Fields(after, v.manager))
+	changesOwners := w.takeover.Needed() || !managed.Fields(w.live, v.manager).Equals(managed.Fields(after, v.manager))
+	w.needed = w.Action != diff.None || changesOwners
 	if len(w.takeover.From) > 0 {
 		w.Action = cmp.Or(w.Action, diff.Import)
 		w.Notes = append(w.Notes, "adopted from "+strings.Join(w.takeover.From, ", "))
@@ -197,7 +203,7 @@ func applyError(spec *config.Spec, id manifest.ID, err error) error {
 		e.Fix = "add the Namespace to the manifests"
 	case cluster.IsNamespaceMissing(err):
 		e.Fix = "add the Namespace to the manifests, or have it created with delivery.createNamespace if it is the Unit's own"
-	case !cluster.IsImmutable(err):
+	case !cluster.IsImmutable(err): // keep the general remedy
 	case spec.Delivery.Recreate || id.Cascades() || id.IsVolume():
 		e.Fix = "revert the change or delete the object yourself; volumes, Namespaces, CRDs, and protected or shared objects are never recreated"
 	default:

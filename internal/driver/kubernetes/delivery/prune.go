@@ -17,7 +17,10 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/config"
 )
 
-// A pruner decides which undeclared objects to delete, and deletes them. cluster and waiter are nil in an offline plan.
+// A pruner handles the objects that the Unit owns and no longer declares. It decides for each whether to delete it (verdict.go),
+// and does so. cluster and waiter are nil in an offline plan.
+//
+// A deletion that is not safe yet is deferred: the object stays in the Unit's inventory, and a later run judges it again.
 type pruner struct {
 	cluster *cluster.Cluster
 	spec    *config.Spec
@@ -33,11 +36,13 @@ type pruner struct {
 // A removal is the plan for a live object that the Unit owns and no longer declares. The object may be deleted or kept.
 type removal struct {
 	diff.Change
+	// record is the object's entry in the Unit's history.
 	record record
 	// protection is a reason to keep the object that only its manifest shows.
 	protection string
 	verdict    verdict
-	postponed  bool
+	// postponed is set if the deletion is deferred only because another Unit's manifests are not known yet.
+	postponed bool
 }
 
 // decide stores a verdict and sets the action and notes that a plan shows for it.
@@ -79,9 +84,10 @@ func deferredWork(removals []*removal) string {
 	return "pruning of " + abridge(objects) + " is deferred until Unit " + abridge(units) + " is rendered"
 }
 
-// planRemovals returns a removal for every owned object that exists and is no longer declared, in deletion order. If postpone is
-// set, a deletion that was deferred before stays deferred while other Units wait to be rendered. Repeated runs then record no new
-// attempt.
+// planRemovals returns a removal for every owned object that exists and is no longer declared, in deletion order.
+//
+// If postpone is set, a deletion that an earlier run deferred is postponed right away while other Units wait to be rendered.
+// Otherwise every run would announce the deletion and record an attempt, only to postpone it in remove.
 func (pr *pruner) planRemovals(ctx context.Context, owned map[manifest.Key]record, postpone bool) ([]*removal, error) {
 	protections := pr.payload.manifestProtections()
 	var removals []*removal
@@ -92,7 +98,7 @@ func (pr *pruner) planRemovals(ctx context.Context, owned map[manifest.Key]recor
 	}
 	err := cluster.Each(ctx, removals, func(r *removal) (err error) {
 		if r.Before, err = pr.cluster.Get(ctx, r.ID); r.record.inherited && cluster.IsDenied(err) {
-			return nil // it stays in the inventory of the Unit that created it
+			return nil // these credentials cannot read it, so the Unit that created it must delete it
 		}
 		return err
 	})
@@ -146,7 +152,8 @@ func (pr *pruner) remove(ctx context.Context, r *removal, others []*removal) err
 			return err
 		}
 		r.decide(v)
-		if len(pr.payload.declared) > 0 { // a teardown has no later run, and was postponed as a whole instead
+		// A teardown cannot leave a deletion to a later run. Delivery.Teardown has already checked that no Unit is waiting.
+		if isRelease := len(pr.payload.declared) > 0; isRelease {
 			r.postpone(pr.peers.unrendered(ctx))
 		}
 	}

@@ -20,8 +20,11 @@ type rejectedError struct{ error }
 
 func (e *rejectedError) Unwrap() error { return e.error }
 
-// judgeDryRuns returns a *rejectedError if conflicts or failed dry runs show that the apply would fail. It tolerates a failed dry
-// run if an earlier part of the same change may remove the cause.
+// judgeDryRuns returns a *rejectedError if conflicts or failed dry runs show that the apply would fail. It runs before the first
+// write, so that an invalid manifest does not leave a release half applied.
+//
+// A dry run sees the cluster as it is now. It also fails for a valid object whose Namespace or CRD comes with the same change. Such
+// a failure is tolerated if an earlier part of the change may remove its cause.
 func (v *previewer) judgeDryRuns(ctx context.Context, set *changeSet, mode purpose) error {
 	redefined := map[schema.GroupKind]bool{}
 	relabelled := map[string]bool{}
@@ -29,7 +32,7 @@ func (v *previewer) judgeDryRuns(ctx context.Context, set *changeSet, mode purpo
 		switch {
 		case w.IsCRD() && w.Action != diff.None:
 			redefined[manifest.DefinedKind(w.object.Content)] = true
-		case w.IsNamespace() && w.Action == diff.Update: // its labels select admission policies
+		case w.IsNamespace() && w.Action == diff.Update: // new labels may select other admission policies
 			relabelled[w.Name] = true
 		}
 	}
@@ -60,7 +63,8 @@ func (v *previewer) judgeDryRuns(ctx context.Context, set *changeSet, mode purpo
 func (v *previewer) judgeDryRun(ctx context.Context, set *changeSet, w *write, relabelled bool, mode purpose) error {
 	failure := applyError(v.spec, w.ID, w.dryRunErr)
 	missing := cluster.IsMissingPrerequisite(w.dryRunErr)
-	checkedLate := mode == forApply && w.live == nil // see checkLate
+	// An apply repeats the dry run of a new object once the Namespaces and CRDs exist (applier.checkLate).
+	checkedLate := mode == forApply && w.live == nil
 
 	needsPrerequisite := w.redefined || (missing && mode == forVerify)
 	if !needsPrerequisite && (mode == forPlan || checkedLate) {
@@ -75,6 +79,7 @@ func (v *previewer) judgeDryRun(ctx context.Context, set *changeSet, w *write, r
 	}
 
 	typeMissing := missing && meta.IsNoMatchError(w.dryRunErr)
+	// Each of these cases is a reason why the apply may succeed although the dry run has failed.
 	switch {
 	case len(set.preHooks) > 0 && (mode == forApply || typeMissing): // a hook may remove the cause
 	case missing && v.peers.unpredictable(): // another Unit may create the prerequisite
@@ -137,8 +142,8 @@ func (v *previewer) peerChangesCRD(ctx context.Context, kind schema.GroupKind) b
 	return false
 }
 
-// validateHooks returns the errors of the hooks that the server rejects as invalid. An apply ignores those that an earlier hook
-// may resolve.
+// validateHooks returns the errors of the hooks that the server rejects as invalid. An apply reports only the hooks that can never
+// be valid, because an earlier hook may remove the cause of any other rejection.
 func (v *previewer) validateHooks(ctx context.Context, set *changeSet, redefined map[schema.GroupKind]bool, mode purpose) (rejections []error) {
 	for _, h := range slices.Concat(set.preHooks, set.postHooks) {
 		err := v.validateElsewhere(ctx, h.object, v.cluster.ValidateNew(ctx, h.object))
@@ -169,7 +174,8 @@ func alwaysInvalid(id manifest.ID, err error) bool {
 	return malformed(err) && scheme.Scheme.IsGroupRegistered(id.GVK().Group)
 }
 
-// malformed reports whether the server rejected a manifest itself, whatever else the cluster holds.
+// malformed reports whether the server rejected a manifest for its own content. That excludes rejections that depend on the rest of
+// the cluster: those of admission policies, and those for a port or IP address that is already allocated.
 func malformed(err error) bool {
 	return cluster.IsInvalid(err) && !deniedByPolicy(err) && !strings.Contains(err.Error(), "already allocated")
 }

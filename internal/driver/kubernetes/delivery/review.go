@@ -16,7 +16,7 @@ func (d *Delivery) review(ctx context.Context, changes []diff.Change) error {
 	if err != nil {
 		return err
 	}
-	if len(d.payload.generated) > 0 { // the text and the plan check keep the actual values
+	if len(d.payload.generated) > 0 { // mask only the resources that are compared; the text and the JSON keep the actual values
 		masked, err := diff.Proposal(d.maskGenerated(changes))
 		if err != nil {
 			return err

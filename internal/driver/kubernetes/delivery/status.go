@@ -35,7 +35,8 @@ func (c condition) lookup(in *cluster.Cluster, pointer string) (manifest.ID, err
 	return id, nil
 }
 
-// names reports whether the condition is about the given object, which must be a Job or Pod. Unlike lookup, it needs no cluster.
+// names reports whether the condition is about the given Job or Pod. Unlike lookup, it needs no cluster: it accepts any beginning
+// of the kind's plural as the type, as in job/migrate, jobs.batch/migrate or po/test.
 func (c condition) names(id manifest.ID) bool {
 	typeName, name, _ := strings.Cut(strings.ToLower(c.Resource), "/")
 	typeName, _, _ = strings.Cut(typeName, ".")

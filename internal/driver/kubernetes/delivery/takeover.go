@@ -11,8 +11,11 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
-// planTakeover returns the fields that pass to the Unit before it applies an object. It takes those of the Units that have given
-// the object up and, at its first delivery, those of kubectl and Helm.
+// planTakeover returns the fields that pass to the Unit before it applies an existing object. Without a takeover, a field that an
+// earlier deployer has set could be neither changed nor removed.
+//
+// The Unit always takes the fields of its predecessors: the Units that have given the object up, as after a rename. At its first
+// delivery of the object, it also takes the fields of kubectl and Helm.
 func (v *previewer) planTakeover(ctx context.Context, o manifest.Object, live *unstructured.Unstructured) managed.Takeover {
 	var tools, from []string
 	delivered := fieldpath.NewSet() // by this Unit or its predecessors
@@ -33,7 +36,9 @@ func (v *previewer) planTakeover(ctx context.Context, o manifest.Object, live *u
 		from = append(from, tools...)
 	}
 	t := managed.NewTakeover(v.manager, from, o.Body(), live)
-	if !first && own.uid == "" && len(tools) > 0 { // an older gitopsctr, which stored no UIDs, delivered without a takeover
+	// A record without a UID may come from an older gitopsctr, which did no takeover at the first delivery. Make up for that now, as
+	// far as it does not change the object.
+	if !first && own.uid == "" && len(tools) > 0 {
 		delivered = delivered.Union(managed.SecretKeys(delivered))
 		v.redundantFields(ctx, live, delivered, t.From).Iterate(func(p fieldpath.Path) { t.Fields = append(t.Fields, p.Copy()) })
 	}
@@ -47,7 +52,8 @@ func (v *previewer) redundantFields(ctx context.Context, live *unstructured.Unst
 	others := managed.FieldsOfOthers(live, slices.Concat(managed.ToolManagers, predecessors, []string{v.manager}))
 	stripped := live.DeepCopy()
 	managed.RemoveFields(stripped.Object, theirs, delivered.Union(others))
-	// A manager loses the fields that an update changes, so it keeps those that the server restores as defaults.
+	// Send the object without their other fields as a dry run. A manager loses the fields that an update changes, so the tools still
+	// own exactly the fields that kept their values: those that were not removed, and those that the server restored as defaults.
 	defaulted, err := v.cluster.DryRunReplace(ctx, stripped)
 	if err != nil { // the object is not valid without their fields
 		return theirs.Intersection(delivered).Difference(others)

@@ -82,7 +82,8 @@ func (d *Delivery) planTeardown(ctx context.Context) (*changeSet, error) {
 			Fix:    "run with the kubeconfig of that cluster, or finish the deletion with delete unit --torn-down-by-hand if it is gone"}}
 	}
 	deployed := d.history.digest != "" || d.history.markers[hooksStarted]
-	for _, o := range d.payload.all() { // older releases kept no record of failed runs
+	// Add the payload's objects to the history. An older gitopsctr may have created them in a failed run, of which it kept no record.
+	for _, o := range d.payload.all() {
 		d.history.remember(record{id: o.ID})
 	}
 	d.spec.Delivery.Prune = true
@@ -137,7 +138,8 @@ func (d *Delivery) uninstall(ctx context.Context, set *changeSet) error {
 	if err := d.hookRunner.runHooks(ctx, set.preHooks); err != nil {
 		return err
 	}
-	if len(set.preHooks) > 0 { // they cannot be repeated once the objects that they use are gone
+	// Record that the hooks are done. A run that resumes the teardown could not repeat them once the objects that they use are gone.
+	if len(set.preHooks) > 0 {
 		done := driver.Change{Step: step, Planned: diff.Count(set.changes()), Inventory: []string{d.history.attemptEntry(string(preDeleteDone))}}
 		if err := d.unit.BeginChange(ctx, done); err != nil {
 			return err

@@ -25,7 +25,7 @@ type verdict struct {
 	reason string
 	// deferred keeps the object in the inventory, so that this Unit or one of the heirs deletes it later.
 	deferred bool
-	// heirs are the Units that still need the object, or may need it.
+	// heirs are the other Units that still need the object, or may need it. Their runs may complete a deferred deletion.
 	heirs []string
 	// shared is set if another deployer has applied the object, so that the Unit can drop its own fields.
 	shared bool
@@ -55,6 +55,7 @@ func (pr *pruner) judgeDeclarations(ctx context.Context, id manifest.ID, object 
 		if v.shared || !prune {
 			return v
 		}
+		// The other Unit has not applied the object yet. Keep it in the inventory, so that it is still pruned if that never happens.
 		return v.deferTo(owners)
 	}
 	switch protection := manifest.Protection(object); {
@@ -80,8 +81,8 @@ func (pr *pruner) judgeDeclarations(ctx context.Context, id manifest.ID, object 
 	return verdict{action: diff.Destroy, reason: "also deletes all of its objects"}
 }
 
-// judge decides whether to delete the live object of a removal. others are all removals of the run. Those that are not a Namespace
-// or CRD must have been judged before any that is.
+// judge decides whether to delete the live object of a removal. others are all removals of the run. The verdict on a Namespace or
+// CRD depends on the verdicts on the objects in it, so those must be judged first.
 func (pr *pruner) judge(ctx context.Context, r *removal, others []*removal) (verdict, error) {
 	live := r.Before
 	applied := slices.Contains(managed.Appliers(live), pr.manager)
@@ -92,7 +93,8 @@ func (pr *pruner) judge(ctx context.Context, r *removal, others []*removal) (ver
 	if !sameUID && !applied && !appliedBare {
 		return keep("this Unit did not create the live object"), nil
 	}
-	// An heir that does not prune completes only deletions that cannot affect its own objects.
+	// A deletion that another Unit has passed on is completed even if this Unit does not prune, provided that it cannot affect this
+	// Unit's own objects.
 	safeToComplete := r.record.inherited && !applied && !r.Cascades()
 	prune := pr.spec.Delivery.Prune || safeToComplete
 	v := pr.judgeDeclarations(ctx, r.ID, live, prune)
@@ -134,7 +136,7 @@ func (pr *pruner) judgeContents(ctx context.Context, container *unstructured.Uns
 	for _, id := range slices.SortedFunc(maps.Keys(contents.Objects), manifest.ID.Compare) {
 		o := contents.Objects[id]
 		switch protection, unit := manifest.Protection(o), pr.peers.foreignUnit(o); {
-		case listed[id.Key()] || terminating(o):
+		case listed[id.Key()] || terminating(o): // it is deleted anyway
 		case protection != "":
 			return keep("deleting it would delete %s, which is protected by %s", id, protection).deferTo(nil), nil
 		case unit != "":
@@ -152,11 +154,15 @@ func (pr *pruner) judgeContents(ctx context.Context, container *unstructured.Uns
 	return v, nil
 }
 
-// otherDeployer returns another tool that applies the object. A controller that only adds fields does not count.
+// otherDeployer returns the field manager of another tool that deploys the object, or "". A manager that applies only other fields
+// than this Unit does not count, since it is probably a controller that adds to the object.
 func (pr *pruner) otherDeployer(o metav1.Object) string {
 	all := managed.Appliers(o)
 	for _, manager := range all {
-		if !strings.HasPrefix(manager, managed.UnitPrefix) && (!slices.Contains(all, pr.manager) || shareFields(o, manager, pr.manager)) {
+		if strings.HasPrefix(manager, managed.UnitPrefix) { // see foreignUnit
+			continue
+		}
+		if !slices.Contains(all, pr.manager) || shareFields(o, manager, pr.manager) {
 			return manager
 		}
 	}
@@ -166,8 +172,9 @@ func (pr *pruner) otherDeployer(o metav1.Object) string {
 	return ""
 }
 
-// adoptedByHelm reports whether a release that uses client-side apply has adopted an object after the manager's last apply. An
-// object that came from a release may still have its annotations.
+// adoptedByHelm reports whether a Helm release that uses client-side apply has adopted an object since the manager last applied it.
+// Helm's annotation alone does not show that, because it also remains on an object that the manager has taken over from a release.
+// So the times of the two writes are compared.
 func adoptedByHelm(o metav1.Object, manager string) bool {
 	var adopted, applied *metav1.Time
 	for _, entry := range managed.Entries(o) {

@@ -1,10 +1,13 @@
-// Package generated handles the fields that a chart renders differently each time: random strings, times, keys and anything
-// derived from them. A plan, the deployment and the check of a candidate each render on their own, and must still agree.
+// Package generated handles the fields that a chart renders differently each time: random strings, times, keys and anything derived
+// from them. A pull request's plan, its deployment and the check of a change that awaits approval each render the chart on their
+// own, and must still agree.
 //
-// The chart is also rendered with two fixed sets of stand-ins for those functions. The fields in which the renderings differ are
-// generated. A header in the payload lists them, each with a digest of its stand-in value, which depends only on the chart and its
-// values. Reviews compare that digest in place of the value. Deployed values always come from Helm's own functions, because
-// values derived from a seed could be guessed.
+// To find these fields, the chart is also rendered with two fixed sets of stand-ins for the random and time functions. For example,
+// randAlphaNum 4 returns "aaaa" in one and "bbbb" in the other. The fields in which the renderings differ are generated.
+//
+// A header in the rendered manifests lists these fields, each with a digest of its stand-in value, which depends only on the chart
+// and its values. Reviews compare that digest in place of the value. Stand-ins are never deployed, and neither are values from a
+// seeded generator, because both could be guessed.
 package generated
 
 import (

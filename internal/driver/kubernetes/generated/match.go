@@ -9,8 +9,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
-// Equivalent reports whether other could be another rendering of the chart that produced payload. The two may differ only in the
-// given generated fields, and other's values must match their patterns. other is untrusted.
+// Equivalent reports whether other could be another rendering of the chart that produced payload. The driver then reuses other,
+// which is already under review, instead of proposing new random values. other is untrusted, so it may differ only in the given
+// generated fields, and only by values that match their patterns.
 func Equivalent(payload []byte, fields []Field, other []byte) bool {
 	ours, err := manifest.Read(map[string][]byte{"": payload})
 	theirs, otherErr := manifest.Read(map[string][]byte{"": other})
@@ -60,10 +61,12 @@ const (
 	anything = `(?s:.*)`
 )
 
+// tokens splits a text into words and single other characters.
 var tokens = regexp.MustCompile(word + `|(?s:.)`)
 
 // pattern returns a regular expression for a generated value. It keeps the text that the two stand-in values share, and replaces
-// the rest with the strictest wildcard for which all three values match.
+// the rest with the strictest wildcard for which all three values match. For example, "app:aaaa@db" and "app:bbbb@db" give "app:",
+// then a word, then "@db".
 func pattern(first, second, actual string) string {
 	a, b := tokens.FindAllString(first, -1), tokens.FindAllString(second, -1)
 	for _, hole := range []string{word, line, anything} {
@@ -77,8 +80,9 @@ func pattern(first, second, actual string) string {
 	return anything
 }
 
-// withHoles returns a regular expression that matches the tokens that two lists share literally. Each run of differing tokens
-// becomes the wildcard hole.
+// withHoles returns a regular expression that matches the tokens that two lists share literally, and has the wildcard hole in place
+// of the others. Lists of equal length are compared token by token, and each run of differences becomes one hole. Lists of
+// different lengths keep only their common beginning and end, with one hole in between.
 func withHoles(first, second []string, hole string) string {
 	var parts []string
 	for len(first) > 0 && len(second) > 0 {
@@ -92,8 +96,8 @@ func withHoles(first, second []string, hole string) string {
 		}
 		first, second = first[1:], second[1:]
 	}
-	if len(first)+len(second) > 0 { // the lists have different lengths, so only their ends can be aligned
-		shared := 0
+	if len(first)+len(second) > 0 { // the lists have different lengths
+		shared := 0 // the length of their common end
 		for shared < min(len(first), len(second)) && first[len(first)-1-shared] == second[len(second)-1-shared] {
 			shared++
 		}

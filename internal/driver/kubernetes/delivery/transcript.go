@@ -1,0 +1,42 @@
+package delivery
+
+import (
+	"fmt"
+	"io"
+	"strings"
+	"sync"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+)
+
+// A transcript reports progress and collects warnings. It is safe for concurrent use.
+type transcript struct {
+	output   io.Writer
+	changed  func(driver.ResourceChange)
+	mu       sync.Mutex
+	warnings []string
+}
+
+func (t *transcript) log(format string, args ...any) {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	_, _ = fmt.Fprintf(t.output, format+"\n", args...) // a full transcript must not stop the delivery
+}
+
+// warn adds a warning to the result and to the transcript.
+func (t *transcript) warn(format string, args ...any) {
+	text := fmt.Sprintf(format, args...)
+	t.log("WARN    %s", text)
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.warnings = append(t.warnings, text)
+}
+
+// abridge joins the first names of a list and counts the rest.
+func abridge(names []string) string {
+	const shown = 20
+	if len(names) > shown {
+		return fmt.Sprintf("%s and %d more", strings.Join(names[:shown], ", "), len(names)-shown)
+	}
+	return strings.Join(names, ", ")
+}
