@@ -42,8 +42,9 @@ func (*Driver) Analyze(s driver.Subject) driver.Analysis {
 	return analysis
 }
 
-// externalInputs returns the build's inputs outside dir, which is source.path. A COPY of the whole repository is ignored,
-// because every commit would then build an image.
+// externalInputs returns the files that the build reads outside dir, which is source.path: the Dockerfile, its companion files and
+// the sources of COPY. The input hash does not cover them, so the tag gets a suffix with their own hash (registry.InputTag). A COPY
+// of the whole repository is ignored, because every commit would then build an image.
 func externalInputs(dir string, files buildFiles, tree fs.FS) (parts []driver.Part) {
 	if dir == "." {
 		return nil
@@ -54,7 +55,8 @@ func externalInputs(dir string, files buildFiles, tree fs.FS) (parts []driver.Pa
 		parts = append(parts, driver.Part{Path: file, Name: "Dockerfile " + file})
 	}
 	for _, companion := range files.companions() {
-		// The root's .dockerignore counts only with an external Dockerfile. Any other rule would change existing tags.
+		// If the context is the repository root, its .dockerignore counts only together with an external Dockerfile. Counting it for
+		// other Units would change the tags of their published images, and so rebuild them.
 		externalCompanion := files.context != "." && !isWithin(dir, companion)
 		if externalDockerfile || externalCompanion {
 			parts = append(parts, driver.Part{Path: companion, Name: "Dockerfile " + file + "'s " + companion})

@@ -154,8 +154,8 @@ func (b *builder) buildLayout(ctx context.Context, file string, kit buildKit) (*
 		args = append(args, "--provenance=false", "--sbom=false")
 	}
 	output := "type=oci,"
-	// buildx passes SOURCE_DATE_EPOCH as a build argument, and a new value invalidates the cache from the first WORKDIR on. The
-	// commit's time therefore goes only to the exporter.
+	// buildx passes SOURCE_DATE_EPOCH as a build argument, and a new value invalidates the cache from the first WORKDIR on. So the
+	// variable gets a constant. The commit's time goes only to the exporter, which rewrites the timestamps after the build.
 	epoch := b.jobTime(fixedTime)
 	if kit.rewritesTimestamps() {
 		output += "rewrite-timestamp=true,"

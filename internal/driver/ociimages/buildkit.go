@@ -88,7 +88,7 @@ func (b *builder) probeBuildKit(ctx context.Context) buildKit {
 // that disable them. An unknown version counts as new.
 func (k buildKit) addsAttestations() bool {
 	match := buildxVersion.FindStringSubmatch(k.versionOutput)
-	return match == nil || len(match[1]) > 1
+	return match == nil || len(match[1]) > 1 // a minor version of two digits is at least 10
 }
 
 // rewritesTimestamps reports whether BuildKit can rewrite file timestamps, as it can from 0.13 on.

@@ -18,8 +18,9 @@ type dockerfileInputs struct {
 	// Sources are the paths that COPY, ADD and bind mounts read from the build context. Variables in them have the defaults of the ARG
 	// instructions before the first FROM. A path with any other variable is left out.
 	Sources []operand
-	// ComputedSources are the further paths that result from a stage's variables and the Unit's build arguments. A variable whose value
-	// is not known before the build becomes "*". These paths do not count as external inputs, because that would change existing tags.
+	// ComputedSources are the further paths that result from a stage's variables and the Unit's build arguments. A variable whose
+	// value is not known before the build becomes "*", so COPY config/$STAGE.json may yield "config/*.json". These paths serve only
+	// for warnings. Unlike Sources, they do not affect the image's tag, because that would change the tags of published images.
 	ComputedSources []operand
 	// Bases are the images that FROM names, except scratch and earlier stages.
 	Bases []operand

@@ -14,8 +14,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-// fileUsage returns which files of a checkout the build needs. Docker reads the whole context, but only the paths that the
-// Dockerfile copies affect the image.
+// fileUsage returns which files the build needs. The controller builds from a checkout of a commit. It asks this about files that
+// only the user's working tree has, such as untracked ones, to decide whether to warn or to stop. Docker reads the whole context,
+// but only the paths that the Dockerfile copies affect the image.
 func fileUsage(tree driver.Tree, files buildFiles) driver.FileUsage {
 	inputs, _ := files.readInputs(tree) // the build reports a missing or invalid Dockerfile
 	ignored := ignoreRules(tree, files)

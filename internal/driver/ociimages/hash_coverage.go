@@ -27,7 +27,8 @@ func unhashedInputs(source resource.Source, files buildFiles, tree fs.FS) (notes
 	return notes, inputs.unpinnedBases()
 }
 
-// A hashCoverage decides which paths of the repository contribute to a Unit's tag.
+// A hashCoverage decides which paths of the repository contribute to a Unit's tag. An image is built only when its tag changes, so
+// editing a file that the build reads but the tag does not cover would silently deploy nothing.
 type hashCoverage struct {
 	source resource.Source
 	tree   fs.FS

@@ -144,13 +144,7 @@ func (b *builder) addLayers(ctx context.Context, base string, to map[v1.Hash]v1.
 	if err := b.access.LogInTo(ctx, r, func(string) {}); err != nil {
 		return
 	}
-	digest := ref.Identifier()
-	if _, tagged := ref.(name.Tag); tagged {
-		digest, err = b.access.Head(ctx, r, digest)
-	} else if there, headErr := b.access.HeadDigest(ctx, r, digest); !there {
-		digest = ""
-		err = headErr
-	}
+	digest, err := b.servedDigest(ctx, r, ref)
 	if err != nil || digest == "" {
 		b.logf("NOTE    the layers of %s are recompressed: its registry does not serve them (%v)", base, err)
 		return
@@ -174,6 +168,18 @@ func (b *builder) addLayers(ctx context.Context, base string, to map[v1.Hash]v1.
 		}
 		to[diffID] = l
 	}
+}
+
+// servedDigest returns the digest of the image that a tag or a digest names in a repository, or "" if it has no such image.
+func (b *builder) servedDigest(ctx context.Context, r registry.Repository, ref name.Reference) (string, error) {
+	if _, tagged := ref.(name.Tag); tagged {
+		return b.access.Head(ctx, r, ref.Identifier())
+	}
+	exists, err := b.access.HeadDigest(ctx, r, ref.Identifier())
+	if !exists {
+		return "", err
+	}
+	return ref.Identifier(), nil
 }
 
 // pulledReference returns NAME@DIGEST for the version of a base image that the engine pulled. If that is unknown, it returns

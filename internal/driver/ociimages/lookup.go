@@ -54,8 +54,11 @@ func (s *session) newPublisher(ctx context.Context) *publisher {
 	return &publisher{session: s, lookups: lookups}
 }
 
-// lookUpTag returns the digest that the Unit's tag has in a repository, or "" if the tag is absent. For a Unit with spec.copy, a tag
-// on another image counts as absent. The recorded image also counts if it has only the tag of the input hash, without any suffix.
+// lookUpTag returns the digest that the Unit's tag has in a repository, or "" if the tag is absent. For a Unit with spec.copy, a
+// tag on another image than the original counts as absent.
+//
+// The Unit's tag is "input-HASH", which may have suffixes for external inputs and build arguments. If it is absent but plain
+// "input-HASH" names the image that the Receipt recorded, lookUpTag returns that image.
 func (s *session) lookUpTag(ctx context.Context, r registry.Repository, recorded string) (string, error) {
 	digest, err := s.access.Head(ctx, r, s.spec.Tag)
 	if original := s.spec.original; original != nil && digest != original.digest {

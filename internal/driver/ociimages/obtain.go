@@ -9,7 +9,14 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/oci/registry"
 )
 
-// obtainImage returns the image to publish. It prefers an existing image to a build, because a copy keeps the digest.
+// obtainImage returns the image to publish. It prefers an existing image to a build, because a copy keeps the digest. It takes the
+// first of these that exists:
+//
+//   - The image that spec.copy names.
+//   - The image that has the Unit's tag in one of its registries.
+//   - The image of the last Receipt, if a registry still has it without the tag.
+//   - The image of an earlier version of the Unit that differs only in its targets and tags.
+//   - A new build.
 func (p *publisher) obtainImage(ctx context.Context) (*image, error) {
 	if p.spec.original != nil {
 		return p.copyOriginal(ctx)

@@ -1,8 +1,9 @@
-// Package ociimages is the driver of OciImages Units. It builds one container image and publishes it to registries and local clusters
-// (docs/spec/drivers.md, section 3.1).
+// Package ociimages is the driver of OciImages Units. It builds one container image and publishes it to registries and local
+// clusters (docs/spec/drivers.md, section 3.1).
 //
-// The tag is derived from the input hash and acts as a cache key: an image that any target has is copied, not rebuilt. The docker
-// command builds. Registry requests are made in this process, so credentials stay in memory.
+// The Unit's tag is derived from its input hash, the hash of its spec and its source files. The tag acts as a cache key: an image
+// that any target has is copied, not rebuilt. The digest that was published is recorded with the Unit's Receipt, the record of its
+// last successful run. The docker command builds. Registry requests are made in this process, so credentials stay in memory.
 package ociimages
 
 import (
@@ -118,8 +119,12 @@ func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
 	return driver.Plan{Changes: plan.changes, Text: s.redact(plan.text), Warnings: notes}, nil
 }
 
-// Reconcile publishes the image to every target that lacks it. It returns the artifact "containers", which names the image for
-// each target: first the registries and then the local clusters, both in the order of the document.
+// Reconcile publishes the image to every target that lacks it. It looks up the Unit's tag in each registry, and checks that the
+// images it finds agree with each other and with the last Receipt. It then copies or builds the image, pushes it, and moves the
+// additional tags.
+//
+// It returns the artifact "containers", which names the image for each target: first the registries and then the local clusters,
+// both in the order of the document.
 func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, error) {
 	spec, err := parseSpec(ctx, u)
 	if err != nil {

@@ -6,17 +6,18 @@ import (
 	"strings"
 )
 
-// patternSelects reports whether a glob pattern selects a file, or anything in a directory. Both paths are given as their components.
-// The root directory counts as selected only if the pattern is empty or starts with "**".
+// patternSelects reports whether a glob pattern selects a file, or anything in a directory. Both are given as their path
+// components. For example, src/*.go selects the file src/main.go and the directory src. The root directory counts as selected only
+// if the pattern is empty or starts with "**".
 func patternSelects(pattern, name []string, nameIsFile bool) bool {
 	switch {
 	case len(pattern) == 0:
 		return true // selecting a directory selects its content
-	case len(name) == 0 && nameIsFile:
+	case len(name) == 0 && nameIsFile: // the path is used up, so the rest of the pattern must be able to match nothing
 		return !slices.ContainsFunc(pattern, func(part string) bool { return part != "**" })
 	case len(name) == 0:
 		return pattern[0] == "**"
-	case pattern[0] == "**":
+	case pattern[0] == "**": // it matches no component, or the first one and possibly more
 		return patternSelects(pattern[1:], name, nameIsFile) || patternSelects(pattern, name[1:], nameIsFile)
 	case !componentMatches(pattern[0], name[0]):
 		return false

@@ -32,9 +32,9 @@ func (b *builder) sourceTime() time.Time {
 	return b.jobTime(time.Unix(max(b.commitTime.Unix(), fixedTime.Unix()), 0).UTC())
 }
 
-// buildRecorded builds the image, and tries to reproduce the digest that the Receipt recorded. If the digest differs, an older
-// release of gitopsctr may have built the recorded image, so it builds once more with fixedTime. If that does not help, it returns
-// the first build.
+// buildRecorded builds the image. If a Receipt has recorded a digest for the same inputs, that image was lost and the build should
+// reproduce it. An older release of gitopsctr may have built it with fixedTime instead of the commit's time. So if the digest
+// differs, buildRecorded builds once more with fixedTime. If that does not match either, it returns the first build.
 func (b *builder) buildRecorded(ctx context.Context, lookups []lookup) (*image, error) {
 	built, err := b.build(ctx)
 	if err != nil {

@@ -93,8 +93,8 @@ func decodeSpec(n *document.Node) spec {
 	return s
 }
 
-// pending reports whether the value at a JSON pointer is not known yet: it contains a reference, or a plan's placeholder for
-// one.
+// pending reports whether the value at a JSON pointer is not known yet. It then contains a reference to another Unit's output, or
+// the placeholder that a plan puts in place of an output that does not exist yet.
 func (s *spec) pending(pointer string) bool {
 	n, _ := s.node.At(pointer) // nil if absent
 	return shape.HasReferences(n) || (n != nil && len(expression.Placeholders(n)) > 0)

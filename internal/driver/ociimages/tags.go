@@ -42,7 +42,8 @@ func checkTag(tag string) error {
 	return nil
 }
 
-// A staleTag is an additional tag that is not known to name the Unit's image.
+// A staleTag is an additional tag in one registry, such as "latest" from publish.tags, that is missing, names another image or
+// could not be looked up. Reconcile moves it to the Unit's image after publishing that.
 type staleTag struct {
 	name string
 	// lookup is the registry's state of the Unit's own tag. Once the image is published, it has the digest that this tag should

@@ -19,12 +19,11 @@ const (
 	maxRepeats = 50
 )
 
-// invalidate invalidates the whole site in CloudFront and waits for that to finish. changed reports whether this run changed
-// files.
+// invalidate invalidates the whole site in CloudFront and waits for that to finish. changed reports whether this run changed files.
 //
-// The caller reference is derived from the Unit and the desired revision, so a repeated run gets the same invalidation back. If
-// that one has completed already, it does not cover the files that this run changed, and the reference gets the next number as
-// a suffix.
+// CloudFront identifies an invalidation by a caller reference, and returns the existing one if the reference is used again. Ours is
+// derived from the Unit and the desired revision, so a repeated run starts no second invalidation. But one that has already
+// completed cannot cover the files that this run changed. invalidate then tries the reference with the suffixes -2, -3 and so on.
 func (s *session) invalidate(ctx context.Context, changed bool) error {
 	if s.spec.Inputs.Distribution == "" {
 		return nil

@@ -26,9 +26,13 @@ type difference struct {
 
 // diff compares the files of the site with the objects of the bucket.
 //
-// The listing is enough for most files. An object's metadata is requested only if its ETag is not the file's MD5, as with
-// multipart uploads and KMS, or if its headers must be checked. Headers are always checked for the index and the runtime
-// configuration, for service workers if the Unit has header rules, and for all files after the rules have changed.
+// The bucket's listing is enough for most files, because an object's ETag is usually the MD5 of its content. An object needs a HEAD
+// request of its own in two cases:
+//
+//   - Its ETag is not the file's MD5. After a multipart upload or with KMS, only its metadata shows whether the content is the
+//     same.
+//   - Its headers must be checked. They always are for the index and the runtime configuration, for service workers if the Unit has
+//     header rules, and for all files after those rules have changed.
 func (s *session) diff(ctx context.Context, site []file, objects []listedObject) (d difference, err error) {
 	wanted := make(map[string]file, len(site))
 	for _, f := range site {
@@ -40,7 +44,7 @@ func (s *session) diff(ctx context.Context, site []file, objects []listedObject)
 	}
 	rules := s.spec.Headers.fingerprint()
 	rulesChanged := cmp.Or(indexHead.Metadata[rulesMetadata], noRules) != rules
-	var unsure []file
+	var unsure []file // the files that need a HEAD request
 	checksHeaders := func(f file) bool {
 		workerWithRules := f.stage() == stageWorkers && rules != noRules
 		return rulesChanged || f.stage() == stageRuntimeConfig || workerWithRules

@@ -75,8 +75,8 @@ func (s *session) lastReleaseKeys(ctx context.Context, last published) map[strin
 	return keys
 }
 
-// foreignAtRisk returns the foreign objects that a release would remove unless its bundle has them. It serves a plan whose
-// inputs are not all known, and returns nil if the bucket is unknown or cannot be read.
+// foreignAtRisk returns the foreign objects that a release might remove, for a plan that does not know all inputs yet. If the
+// bundle is among the unknown ones, any object may be missing from it. It returns nil if the bucket is unknown or cannot be read.
 func (d *Driver) foreignAtRisk(ctx context.Context, u driver.Unit, spec spec) []object {
 	if spec.Inputs.Bucket == "" {
 		return nil

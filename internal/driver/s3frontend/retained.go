@@ -42,6 +42,7 @@ func (s *session) retain(ctx context.Context, d *difference) (err error) {
 			return err
 		}
 	}
+	// The digest is "" in a plan whose bundle is yet to be built.
 	newRelease := s.spec.Digest == "" || document.As[result](s.unit.Previous).Published.ArtifactDigest != s.spec.Digest
 	now := time.Now().UTC().Truncate(time.Second)
 	period := s.spec.keepAssets()
@@ -49,19 +50,19 @@ func (s *session) retain(ctx context.Context, d *difference) (err error) {
 	if period <= 0 {
 		return nil
 	}
-	d.removed = slices.DeleteFunc(d.removed, func(o object) bool {
+	for _, o := range d.removed {
 		since, listed := d.storedList[o.Key]
-		if !listed {
-			if !newRelease || !s.isAsset(o.Key) {
-				return false
-			}
-			since = now
+		expired := newRelease && now.Sub(since) >= period
+		switch {
+		case listed && !expired:
+			d.kept[o.Key] = since
+		case !listed && newRelease && s.isAsset(o.Key): // this release supersedes it
+			d.kept[o.Key] = now
 		}
-		if expired := newRelease && now.Sub(since) >= period; expired {
-			return false
-		}
-		d.kept[o.Key] = since
-		return true
+	}
+	d.removed = slices.DeleteFunc(d.removed, func(o object) bool {
+		_, kept := d.kept[o.Key]
+		return kept
 	})
 	return nil
 }

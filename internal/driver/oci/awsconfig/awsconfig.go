@@ -18,8 +18,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-// Load is config.LoadDefaultConfig as if the variables of env ("NAME=value") were set in the process. An empty value unsets
-// a variable. Options take precedence.
+// Load is config.LoadDefaultConfig as if the variables of env ("NAME=value") were set in the process. An empty value unsets a
+// variable. Options take precedence. Load selects credentials itself only if env changes a variable that selects them and no option
+// names a profile. Otherwise the SDK's own choice is already right.
 func Load(ctx context.Context, env []string, options ...func(*config.LoadOptions) error) (aws.Config, error) {
 	process, err := config.NewEnvConfig()
 	if err != nil {
@@ -39,7 +40,7 @@ func Load(ctx context.Context, env []string, options ...func(*config.LoadOptions
 		case id.keyID != "" && id.secret != "":
 			o.Credentials = credentials.NewStaticCredentialsProvider(id.keyID, id.secret, id.token)
 		case id.tokenFile != "":
-			assumeRole = true
+			assumeRole = true // the provider needs an STS client, and so the loaded configuration
 		default: // naming a profile makes the SDK ignore the credentials of the process
 			o.SharedConfigProfile = cmp.Or(id.profile, config.DefaultSharedConfigProfile)
 		}

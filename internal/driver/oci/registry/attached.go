@@ -94,8 +94,8 @@ func (m rawManifest) RawManifest() ([]byte, error) { return m, nil }
 // MediaType returns the manifest's media type.
 func (m rawManifest) MediaType() (types.MediaType, error) { return types.OCIManifestSchema1, nil }
 
-// EachAttached calls visit for each referrer of an image that wanted selects, until visit returns false. wanted is also called
-// without Content, to avoid downloads.
+// EachAttached calls visit for each referrer of an image that wanted selects, until visit returns false. To avoid downloads,
+// wanted is first called with only the type and annotations from the registry's list, and then again with the Content.
 func (s *Session) EachAttached(ctx context.Context, r Repository, digest string, wanted func(Attached) bool,
 	visit func(Attached) bool) error {
 	op := "read the referrers of " + r.At(digest)
