@@ -6,45 +6,14 @@ import (
 	"path"
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/document"
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/ownership"
-	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
-
-// analyze runs the driver's static analysis, which compares a Unit's document with the declarations in its source. It skips a Unit
-// with a pinned revision, whose source is not in this tree.
-func (v *validation) analyze(u *resource.AuthoredUnit) error {
-	if !u.Spec.Path("source", "revision").IsNull() {
-		return nil
-	}
-	v.analyzed = v.analyzed || v.drivers.Capabilities(u.Kind).Claims
-	analysis := v.drivers.Analyze(u.Kind, driver.Subject{Run: v.onlyEnvironment(), Spec: u.Spec, Tree: v.modules})
-	warnings := analysis.Warnings
-	if analysis.Broken != nil {
-		warnings = append(warnings, analysis.Broken)
-	}
-	for _, w := range warnings {
-		line, column := u.Spec.Locate(w.Pointer)
-		v.problems.warn(&document.Error{File: u.File, Line: line, Column: column, Pointer: u.At + "/spec" + w.Pointer,
-			Message: w.Detail, Fix: w.Fix})
-	}
-	return ownership.ErrorsAt(u, analysis)
-}
-
-// onlyEnvironment returns the validated environment, or "" if there are several.
-func (v *validation) onlyEnvironment() string {
-	if len(v.request.Environments) == 1 {
-		return v.request.Environments[0]
-	}
-	return ""
-}
 
 // checkClaims returns an error for Units that manage the same thing, such as one Terraform state. It compares all environments, but reports
 // only conflicts that involve a selected document.
 func (v *validation) checkClaims() error {
-	if !v.analyzed {
+	if !v.analyzer.sawClaims {
 		return nil
 	}
 	names, err := environment.Names(v.tree, v.project)
@@ -77,11 +46,7 @@ func (v *validation) claimants(names []string) []*ownership.Claimant {
 		}
 		for _, name := range slices.Sorted(maps.Keys(units)) {
 			u := units[name]
-			if !u.Spec.Path("source", "revision").IsNull() {
-				continue
-			}
-			if c := v.drivers.Analyze(u.Kind, driver.Subject{Environment: environment, Run: v.onlyEnvironment(), Spec: u.Spec,
-				Tree: v.modules}).Claim; c != nil {
+			if c := v.analyzer.claim(environment, u); c != nil {
 				all = append(all, &ownership.Claimant{Environment: environment, Unit: name, Kind: u.Kind,
 					Where: u.File, Claim: *c, Authored: u})
 			}
@@ -90,7 +55,7 @@ func (v *validation) claimants(names []string) []*ownership.Claimant {
 	return all
 }
 
-// isSelected reports whether a Unit's document was selected.
+// isSelected reports whether the request selects a Unit's document, by its file or by its environment.
 func (v *validation) isSelected(c *ownership.Claimant) bool {
 	return v.valid[path.Clean(c.Where)] || v.units[c.Environment] != nil
 }

@@ -4,19 +4,16 @@ import (
 	"cmp"
 	"fmt"
 	"io/fs"
-	"maps"
 	"path"
-	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 )
 
-// Definitions looks up producers among all documents of a deployment's tree, including the documents that the deployment does not
-// select.
+// Definitions distinguishes a misspelt reference from a reference to a Unit that is not deployed yet. It looks up the producer, the Unit that a
+// reference reads, among all documents of a deployment's tree, including the documents that the deployment does not select.
 type Definitions struct {
 	v           *validation
 	environment string
@@ -47,9 +44,9 @@ func (d Definitions) hasLooseDocument(environment, unit string) bool {
 	for _, dir := range collections {
 		skipped[dir] = true
 	}
-	name, isOfStack := strings.CutSuffix(unit, "/"+resource.LocalName(unit))
+	name, isOfStack := strings.CutSuffix(unit, "/"+resource.LocalName(unit)) // for "shop/db", the document is the Stack shop
 	found := false
-	d.v.eachLikelyDocument(".", skipped, func(file, kind string) {
+	eachLikelyDocument(d.v.tree, ".", skipped, func(file, kind string) {
 		_, isUnit := resource.UnitKindOf(kind)
 		hasKind := isUnit
 		if isOfStack {
@@ -58,7 +55,7 @@ func (d Definitions) hasLooseDocument(environment, unit string) bool {
 		if found || !hasKind {
 			return
 		}
-		n, _ := d.v.read(file) // an invalid file defines nothing
+		n, _ := d.v.documents.read(file) // an invalid file defines nothing
 		found = n.Path("metadata", "name").Str() == name
 	})
 	return found
@@ -72,24 +69,4 @@ func (d Definitions) UndefinedError(u *resource.AuthoredUnit, name, producer str
 		fix = fmt.Sprintf("did you mean %q?", near)
 	}
 	return errorAt(referenceTo(u, producer), fmt.Sprintf("neither the documents nor the desired state have the Unit %q", producer), fix)
-}
-
-// mayDefine reports whether the environment has a Unit, or a document for it whose content is unknown.
-func (g *unitGraph) mayDefine(unit string) bool {
-	return g.units[unit] != nil || g.invalid[unit] || g.unexpanded[resource.StackOf(unit)]
-}
-
-// nearest returns the Unit that a consumer probably means by a name, or "". The Units of its own Stack need no prefix.
-func (g *unitGraph) nearest(consumer, name string) string {
-	var known []string
-	for _, other := range slices.Sorted(maps.Keys(g.units)) {
-		if other == consumer {
-			continue
-		}
-		if owner := resource.StackOf(other); owner != "" && owner == resource.StackOf(consumer) {
-			known = append(known, resource.LocalName(other))
-		}
-		known = append(known, other)
-	}
-	return wording.Nearest(name, known)
 }

@@ -9,13 +9,12 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
-	"github.com/gitopsctr/gitopsctr/internal/project/stack"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 )
 
 // checkEnvironment checks an Environment's documents, one by one and against each other.
 func (v *validation) checkEnvironment(env *resource.Environment) {
-	v.lint(env.File, env.Document)
+	v.documents.lint(env.File, env.Document)
 	v.problems.fail(env.CheckPlacement())
 	v.checkAllowedSources(env)
 	own := v.readUnits(env.Name)
@@ -29,26 +28,11 @@ func (v *validation) checkEnvironment(env *resource.Environment) {
 	v.checkExternalCycles(env.Name)
 }
 
-// A unitGraph holds the valid Units of an environment by qualified name, including those of Stacks.
-type unitGraph struct {
-	units map[string]*resource.AuthoredUnit
-	// dependsOn has, for each Unit of a Stack, the Units that its template orders before it.
-	dependsOn map[string][]string
-	// invalid is true for the direct Units whose documents have errors.
-	invalid map[string]bool
-	// unexpanded is true for the Stacks whose Units are not all known.
-	unexpanded map[string]bool
-	// imported has the key STACK/UNIT for each Unit from which a Stack imports an Artifact.
-	imported map[string]bool
-	// templates has the template of each Stack, or nil if its content is unknown.
-	templates []*stack.Template
-}
-
 // readUnits checks an environment's documents one by one, and returns the graph of its valid Units.
 func (v *validation) readUnits(environment string) *unitGraph {
 	direct := map[string]*resource.AuthoredUnit{}
 	v.units[environment] = direct
-	invalid := v.eachDocument(authored.UnitsOf(v.project.EnvironmentsPath, environment), func(file string, n *document.Node) error {
+	invalid := v.documents.eachDocument(authored.UnitsOf(v.project.EnvironmentsPath, environment), func(file string, n *document.Node) error {
 		u, err := v.checkUnit(file, n)
 		if err != nil {
 			return err
@@ -57,7 +41,7 @@ func (v *validation) readUnits(environment string) *unitGraph {
 		v.record(file, v.checkKind(file, n))
 		return nil
 	})
-	v.checkTemplates(v.templateDirs(environment)[0])
+	v.templates.checkDirectory(v.layout.templateDirs(environment)[0])
 	for _, u := range direct {
 		u.Spec = resource.LocalizeOutputs(u.Kind, expression.Localize(u.Spec, environment), environment)
 	}

@@ -11,16 +11,11 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// graphOf returns the Units of any environment. It reads an environment that was not checked yet with a separate validation, and
-// discards the findings of that one.
+// graphOf returns the Units of any environment. An environment that has not been checked is read by a second validation whose findings
+// are discarded, so that a reference to another environment does not report the problems of that environment.
 func (v *validation) graphOf(name string) *unitGraph {
 	if v.graphs[name] == nil {
-		silent := newValidation(v.tree, v.drivers, Request{})
-		silent.project = v.project
-		silent.modules = v.modules
-		silent.inputs = v.inputs
-		silent.decoded = v.decoded
-		silent.skipSchemas = true
+		silent := newValidation(v.target, Request{}, mode{skipSchemas: true})
 		v.graphs[name] = silent.readUnits(name)
 	}
 	return v.graphs[name]
@@ -51,12 +46,27 @@ func (v *validation) checkExternalProducers(own *unitGraph) {
 // checkExternalCycles reports the cycles across environments that the Units of one environment are part of or wait for.
 // Environments may read each other as long as their Units form no cycle.
 func (v *validation) checkExternalCycles(own string) {
+	all, external := v.externalDependencies(own)
+	for _, cycle := range all.Cycles() {
+		// Report a cycle at its first reference to another environment. A cycle without one is reported by checkCycles.
+		for i, producer := range cycle[1:] {
+			if slices.Contains(external, graph.Edge{Consumer: cycle[i], Producer: producer}) {
+				from, unit := resource.SplitExternal(cycle[i])
+				v.problems.failOnce("", CycleError(v.graphOf(from).units[unit], producer, cycle))
+				break
+			}
+		}
+	}
+}
+
+// externalDependencies returns the graph of the Units that an environment reads from other environments, and of all Units that those
+// wait for. Its nodes are named by resource.ExternalName. external lists the edges that lead from one environment to another.
+func (v *validation) externalDependencies(own string) (all *graph.Graph, external []graph.Edge) {
 	var queue []string
 	for _, u := range v.graphOf(own).units {
 		queue = append(queue, desired.ExternalProducers(u)...)
 	}
-	all := &graph.Graph{}
-	var external []graph.Edge // the references that cross environments
+	all = &graph.Graph{}
 	for ; len(queue) > 0; queue = queue[1:] {
 		from, unit := resource.SplitExternal(queue[0])
 		g := v.graphOf(from)
@@ -73,13 +83,5 @@ func (v *validation) checkExternalCycles(own string) {
 		all.Add(queue[0], producers...)
 		queue = append(queue, producers...)
 	}
-	for _, cycle := range all.Cycles() {
-		for i, producer := range cycle[1:] {
-			if slices.Contains(external, graph.Edge{Consumer: cycle[i], Producer: producer}) {
-				from, unit := resource.SplitExternal(cycle[i])
-				v.problems.failOnce("", CycleError(v.graphOf(from).units[unit], producer, cycle))
-				break
-			}
-		}
-	}
+	return all, external
 }

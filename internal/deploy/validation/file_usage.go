@@ -13,10 +13,10 @@ import (
 )
 
 // checkFileUsage warns about files that a Unit's source reads but that are not its inputs, so that their changes would not be deployed.
-func (v *validation) checkFileUsage(u *resource.AuthoredUnit, analysis driver.Analysis, tree *source.Index) {
+func (c *sourceChecker) checkFileUsage(u *resource.AuthoredUnit, analysis driver.Analysis, tree *source.Index) {
 	warn := func(message, fix string) {
 		line, column := u.Spec.Locate("/source/path")
-		v.problems.warn(&document.Error{File: u.File, Line: line, Column: column, Pointer: u.At + "/spec/source/path", Message: message, Fix: fix})
+		c.problems.warn(&document.Error{File: u.File, Line: line, Column: column, Pointer: u.At + "/spec/source/path", Message: message, Fix: fix})
 	}
 	usage := analysis.Files()
 	if len(usage.Reads) == 0 {

@@ -41,14 +41,16 @@ type Document struct {
 func Findings(d Deployment) []report.Problem {
 	names := []string{d.Scope.Environment}
 	v := d.validation()
-	v.checkTemplates(v.project.StackTemplatesPath)
+	v.templates.checkDirectory(v.project.StackTemplatesPath)
 	v.checkUnread(path.Join(v.project.EnvironmentsPath, d.Scope.Environment), names)
 	v.checkEnvironment(d.Scope.Configuration)
-	for _, given := range slices.DeleteFunc(slices.Clone(d.Documents), func(given Document) bool { return v.linted[given.File] }) {
+	// The checks above read the environment's directories. The documents that they did not read come from elsewhere.
+	unchecked := slices.DeleteFunc(slices.Clone(d.Documents), func(given Document) bool { return v.documents.linted[given.File] })
+	for _, given := range unchecked {
 		if given.Node.Get("metadata").Has("uid") {
 			continue // a desired document
 		}
-		v.lint(given.File, given.Node)
+		v.documents.lint(given.File, given.Node)
 		if u, err := resource.AuthoredUnitFromNode(given.File, given.Node); err == nil {
 			u.Spec = resource.AsWritten(u.Kind, u.Spec, nil)
 			v.problems.fail(v.checkDeployable(u))
@@ -63,15 +65,18 @@ func Findings(d Deployment) []report.Problem {
 
 // validation returns a validation of the deployment's tree that reuses the decoded documents.
 func (d Deployment) validation() *validation {
-	v := newValidation(d.Tree, d.Drivers, Request{Environments: []string{d.Scope.Environment}})
-	v.project = d.Scope.Project
-	v.modules = d.Sources.FileSystem()
-	v.skipSchemas = true
-	v.inputs = func() (inputTrees, error) { return inputTrees{files: d.Sources}, nil }
-	for _, given := range d.Documents {
-		v.decoded[given.File] = given.Node
+	t := target{
+		tree:    d.Tree,
+		project: d.Scope.Project,
+		drivers: d.Drivers,
+		modules: d.Sources.FileSystem(),
+		inputs:  func() (inputTrees, error) { return inputTrees{files: d.Sources}, nil },
+		decoded: map[string]*document.Node{},
 	}
-	return v
+	for _, given := range d.Documents {
+		t.decoded[given.File] = given.Node
+	}
+	return newValidation(t, Request{Environments: []string{d.Scope.Environment}}, mode{skipSchemas: true})
 }
 
 // UnauthoredTemplates warns about desired StackTemplates that have no file in the tree and that no Stack uses. It skips members of a

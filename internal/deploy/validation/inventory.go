@@ -3,10 +3,8 @@ package validation
 import (
 	"context"
 	"slices"
-	"sync"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/ownership"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
@@ -30,13 +28,11 @@ func (in Inventory) Producers(unit string) []string {
 
 // Inventories reads every environment of the checkout. It leaves out the invalid documents, which Validate reports.
 func (c Validator) Inventories(ctx context.Context) (all []Inventory) {
-	v := newValidation(c.Repository.Work, c.Drivers, Request{})
-	v.modules = ownership.Worktree{FS: v.tree, Dir: c.Root}
-	v.inputs = sync.OnceValues(func() (inputTrees, error) { return c.inputTrees(ctx) })
-	var err error
-	if v.project, err = environment.LoadProject(v.tree); err != nil {
+	project, err := environment.LoadProject(c.Repository.Work)
+	if err != nil {
 		return nil
 	}
+	v := newValidation(c.target(ctx, project), Request{}, mode{})
 	names, _ := environment.Names(v.tree, v.project) // Validate reports the error
 	for _, name := range names {
 		env, _, err := environment.Load(v.tree, v.project, name)

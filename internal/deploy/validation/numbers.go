@@ -8,8 +8,10 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
-// numberUses records, for each number such as 1.10 that YAML would change, whether every Unit that uses it gets it as written. The
-// keys are the positions of the numbers, without Pointer.
+// numberUses finds the warnings about numbers that are false alarms. YAML reads an unquoted 1.10 as the number 1.1, and lint warns about
+// that. But some fields pass the text to the tool as it was written (see resource.AsWritten), and then nothing is lost.
+//
+// The keys are the positions of such numbers, without Pointer. A value is true if every Unit that uses the number gets it as written.
 type numberUses map[report.Position]bool
 
 // add records the uses in the specs of Units.

@@ -22,13 +22,14 @@ func (v *validation) checkOutputs(environment string, u *resource.AuthoredUnit) 
 		finding := &document.Error{File: u.File, Line: line, Column: column, Pointer: u.At + "/spec" + use.At + "/fromOutput/name",
 			Message: fmt.Sprintf("Unit %s declares no output %q", use.Output.Producer(), use.Output.Name),
 			Fix:     "correct the name, or declare the output"}
+		// An OutputReader reads outputs from the tool's state. With other drivers, only the outputs in the producer's Receipt can be read.
 		if _, hasState := v.drivers[producer.Kind].(driver.OutputReader); !hasState && lacksInReceipt(producer, use.Output.Name) {
 			finding.Fix = "correct the name, or add it to that Unit's observeOutputs, which are committed to Git"
 			v.problems.warn(finding)
 			continue
 		}
 		if !producer.Spec.Path("source", "revision").IsNull() {
-			continue
+			continue // a pinned source is not in this tree
 		}
 		declares := v.drivers.Analyze(producer.Kind, driver.Subject{Spec: producer.Spec, Tree: v.modules}).DeclaresOutput
 		if declares != nil && !declares(use.Output.Name) {

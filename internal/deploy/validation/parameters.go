@@ -3,10 +3,8 @@ package validation
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
-	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/project/stack"
 )
@@ -26,18 +24,4 @@ func (v *validation) checkParameters(env *resource.Environment, g *unitGraph) {
 		v.problems.warn(&document.Error{File: env.File, Line: f.Line, Column: f.Column, Pointer: "/spec" + pointer,
 			Message: fmt.Sprintf("no template of this environment's Stacks declares the parameter %q", f.Key), Fix: "correct the name, or remove it"})
 	}
-}
-
-// readsEnvironment reports whether a fromEnvironment reference reads a value, a part of it or its parent.
-func (g *unitGraph) readsEnvironment(pointer string) (found bool) {
-	for _, u := range g.units {
-		_ = expression.Walk("", u.Spec, func(r *expression.Reference) error { // checkReferences reports the errors
-			overlaps := strings.HasPrefix(r.Pointer+"/", pointer+"/") || strings.HasPrefix(pointer, r.Pointer+"/")
-			if r.Kind == expression.FromEnvironment && overlaps {
-				found = true
-			}
-			return nil
-		})
-	}
-	return found
 }

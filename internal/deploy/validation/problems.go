@@ -35,7 +35,8 @@ func (l *problemList) fail(err error) {
 }
 
 // failOnce is like fail, but skips an error whose position and message were reported before. stack names the Stack that has the
-// errors, or is "". Messages that differ only in the name of their Stack count as equal.
+// errors, or is "". Messages that differ only in the name of their Stack count as equal: an error in a template that is found for the
+// Units shop/db and blog/db is reported once.
 func (l *problemList) failOnce(stack string, err error) {
 	for _, p := range report.Problems(err) {
 		unqualified := fmt.Sprint(p.Position, strings.ReplaceAll(p.Message, stack+"/", ""))

@@ -14,13 +14,13 @@ import (
 )
 
 // checkScripts warns about files that a Unit's shell commands start, if they are not executable or have CRLF line endings.
-func (v *validation) checkScripts(u *resource.AuthoredUnit, tree *source.Index) {
+func (c *sourceChecker) checkScripts(u *resource.AuthoredUnit, tree *source.Index) {
 	warn := func(message, fix string) {
 		line, column := u.Spec.Locate("/source/path")
-		v.problems.warn(&document.Error{File: u.File, Line: line, Column: column, Pointer: u.At + "/spec/source/path", Message: message, Fix: fix})
+		c.problems.warn(&document.Error{File: u.File, Line: line, Column: column, Pointer: u.At + "/spec/source/path", Message: message, Fix: fix})
 	}
 	scripts := resource.SettingsOf(u.Spec).Prepare
-	if lister, ok := v.drivers[u.Kind].(driver.ProgramLister); ok {
+	if lister, ok := c.drivers[u.Kind].(driver.ProgramLister); ok {
 		scripts = slices.Concat(scripts, lister.Programs(driver.Subject{Spec: u.Spec, Tree: tree.FileSystem()}).Scripts)
 	}
 	changesModes := strings.Contains(strings.Join(scripts, "\n"), "chmod")

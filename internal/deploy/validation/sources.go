@@ -12,51 +12,65 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/project/source"
 	"github.com/gitopsctr/gitopsctr/internal/project/stack"
 )
 
+// A sourceChecker checks the files that a Unit's spec.source selects. These files are the Unit's inputs: a change to one of them
+// redeploys the Unit. Most checks warn about files that the Unit uses but that are not inputs.
+type sourceChecker struct {
+	tree     *authored.Tree
+	drivers  driver.Registry
+	inputs   func() (inputTrees, error)
+	problems *problemList
+	// analyzeFiles is mode.analyzeFiles.
+	analyzeFiles bool
+}
+
 // inputTrees are the trees from which inputs are selected.
 type inputTrees struct {
+	// files is the worktree or commit that is validated.
 	files *source.Index
-	// committed is HEAD if the worktree uses Git LFS, which hides pointer files; otherwise nil.
+	// committed is HEAD if the worktree uses Git LFS, and otherwise nil. LFS replaces pointer files with their content in the worktree, so
+	// only the commit shows which files are pointers.
 	committed *source.Index
 }
 
-// checkSource returns an error for inputs that no apply can use: files in Git LFS or a submodule, names that are not UTF-8, and links that
+// check returns an error for inputs that no apply can use: files in Git LFS or a submodule, names that are not UTF-8, and links that
 // leave the repository. A path that does not exist is only a warning, because another commit may have it.
-func (v *validation) checkSource(u *resource.AuthoredUnit) error {
+func (c *sourceChecker) check(u *resource.AuthoredUnit) error {
 	s := u.Source()
 	if s == nil || s.Revision != "" { // a pinned source is not in this tree
 		return nil
 	}
-	trees, err := v.inputs()
+	trees, err := c.inputs()
 	if err != nil {
 		return err
 	}
 	if err := trees.check(s); err != nil {
-		return v.inputError(u, err)
+		return c.inputError(u, err)
 	}
-	analysis := v.drivers.Analyze(u.Kind, driver.Subject{Spec: u.Spec, Tree: trees.files.FileSystem()})
-	v.checkExcludedFiles(u, analysis, trees.files)
-	v.checkSubmodules(u, analysis, trees.files)
-	if v.analyzeFiles {
-		v.checkFileUsage(u, analysis, trees.files)
-		v.checkScripts(u, trees.files)
+	analysis := c.drivers.Analyze(u.Kind, driver.Subject{Spec: u.Spec, Tree: trees.files.FileSystem()})
+	c.checkExcludedFiles(u, analysis, trees.files)
+	c.checkSubmodules(u, analysis, trees.files)
+	if c.analyzeFiles {
+		c.checkFileUsage(u, analysis, trees.files)
+		c.checkScripts(u, trees.files)
 	}
 	return nil
 }
 
 // inputError converts an error from selecting a Unit's inputs into an error at the field. For a missing path it reports a warning and
 // returns nil.
-func (v *validation) inputError(u *resource.AuthoredUnit, err error) error {
+func (c *sourceChecker) inputError(u *resource.AuthoredUnit, err error) error {
 	var problem *source.InputError
 	if !errors.As(err, &problem) {
 		return err
 	}
 	if errors.Is(problem, source.ErrMissing) || errors.Is(problem, source.ErrNoMatch) {
-		if !stack.HasExpression(problem.Pattern) { // lint reports the cause
-			v.problems.warn(v.missingSource(u, problem))
+		if !stack.HasExpression(problem.Pattern) { // otherwise lint warns about the unexpanded expression
+			c.problems.warn(c.missingSource(u, problem))
 		}
 		return nil
 	}
@@ -71,7 +85,7 @@ func (v *validation) inputError(u *resource.AuthoredUnit, err error) error {
 }
 
 // missingSource returns the warning for a missing source directory or input, and suggests a similar directory.
-func (v *validation) missingSource(u *resource.AuthoredUnit, problem *source.InputError) *document.Error {
+func (c *sourceChecker) missingSource(u *resource.AuthoredUnit, problem *source.InputError) *document.Error {
 	at := problem.Pointer()
 	what := fmt.Sprintf("%q matches no file", problem.Pattern)
 	fix := "correct the pattern, or remove it"
@@ -79,7 +93,7 @@ func (v *validation) missingSource(u *resource.AuthoredUnit, problem *source.Inp
 		at = "/source/path"
 		what = fmt.Sprintf("there is no directory %q", problem.Pattern)
 		fix = "correct the path"
-		if meant := v.nearestDirectory(problem.Pattern); meant != "" {
+		if meant := c.nearestDirectory(problem.Pattern); meant != "" {
 			fix = fmt.Sprintf("did you mean %q?", meant)
 		}
 	}
@@ -89,10 +103,10 @@ func (v *validation) missingSource(u *resource.AuthoredUnit, problem *source.Inp
 }
 
 // nearestDirectory corrects each misspelt part of a path. It returns "" if that leads to no directory.
-func (v *validation) nearestDirectory(dir string) string {
+func (c *sourceChecker) nearestDirectory(dir string) string {
 	corrected := "."
 	for part := range strings.SplitSeq(path.Clean(dir), "/") {
-		entries, err := fs.ReadDir(v.tree, corrected)
+		entries, err := fs.ReadDir(c.tree, corrected)
 		if err != nil {
 			return ""
 		}
@@ -107,7 +121,7 @@ func (v *validation) nearestDirectory(dir string) string {
 		}
 		corrected = path.Join(corrected, part)
 	}
-	if corrected == path.Clean(dir) { // it has no file that Git would commit
+	if corrected == path.Clean(dir) { // the directory exists, but has no file that Git would commit
 		return ""
 	}
 	return corrected
@@ -130,20 +144,20 @@ func (c Validator) inputTrees(ctx context.Context) (inputTrees, error) {
 }
 
 // check returns an error if the inputs of a source cannot be selected, or include Git LFS pointer files.
-func (c inputTrees) check(s *resource.Source) error {
-	selected, err := c.files.Select(s)
+func (t inputTrees) check(s *resource.Source) error {
+	selected, err := t.files.Select(s)
 	if err != nil {
 		return err
 	}
-	if err := c.files.CheckPointers(selected); err != nil {
+	if err := t.files.CheckPointers(selected); err != nil {
 		return err
 	}
-	if c.committed == nil {
+	if t.committed == nil {
 		return nil
 	}
-	selected, err = c.committed.Select(s)
+	selected, err = t.committed.Select(s)
 	if err != nil {
 		return nil //nolint:nilerr // only the worktree is validated
 	}
-	return c.committed.CheckPointers(selected)
+	return t.committed.CheckPointers(selected)
 }

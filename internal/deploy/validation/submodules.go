@@ -13,7 +13,7 @@ import (
 
 // checkSubmodules warns about modules in Git submodules that are not inputs. The checkout lacks their files, and their updates would
 // not be deployed.
-func (v *validation) checkSubmodules(u *resource.AuthoredUnit, analysis driver.Analysis, tree *source.Index) {
+func (c *sourceChecker) checkSubmodules(u *resource.AuthoredUnit, analysis driver.Analysis, tree *source.Index) {
 	if len(tree.Submodules()) == 0 {
 		return
 	}
@@ -28,7 +28,7 @@ func (v *validation) checkSubmodules(u *resource.AuthoredUnit, analysis driver.A
 		dir, _ := tree.Real(src.Path)
 		fromUnit, _ := filepath.Rel(dir, submodule) // both are relative to the root
 		line, column := u.Spec.Locate("/source/path")
-		v.problems.warn(&document.Error{File: u.File, Line: line, Column: column, Pointer: u.At + "/spec/source/path",
+		c.problems.warn(&document.Error{File: u.File, Line: line, Column: column, Pointer: u.At + "/spec/source/path",
 			Message: fmt.Sprintf("the module %s is in the Git submodule %s, which is not an input, so its updates are not deployed", module, submodule),
 			Fix: fmt.Sprintf("add %q to source.extraInputs, and fetch it in spec.prepare: git submodule update --init %s",
 				submodule, wording.ShellWord(filepath.ToSlash(fromUnit)))})
@@ -38,7 +38,7 @@ func (v *validation) checkSubmodules(u *resource.AuthoredUnit, analysis driver.A
 // inputPaths returns the paths whose changes redeploy a Unit.
 func inputPaths(src *resource.Source, analysis driver.Analysis, tree *source.Index) *source.Paths {
 	paths := &source.Paths{}
-	selected, _ := tree.Select(src) // checkSource reports the error
+	selected, _ := tree.Select(src) // sourceChecker.check reports the error
 	for _, in := range selected {
 		paths.Add(in.File.Path)
 	}

@@ -12,14 +12,14 @@ import (
 )
 
 // checkExcludedFiles warns about files that the tool reads but source.inputs excludes.
-func (v *validation) checkExcludedFiles(u *resource.AuthoredUnit, analysis driver.Analysis, files *source.Index) {
+func (c *sourceChecker) checkExcludedFiles(u *resource.AuthoredUnit, analysis driver.Analysis, files *source.Index) {
 	s := u.Source()
 	if analysis.Loads == nil || s.Inputs == nil {
 		return
 	}
 	selected, err := files.Select(s)
 	if err != nil {
-		return // checkSource reports the error
+		return // sourceChecker.check reports the error
 	}
 	covered := map[string]bool{}
 	for _, in := range selected {
@@ -40,7 +40,7 @@ func (v *validation) checkExcludedFiles(u *resource.AuthoredUnit, analysis drive
 	}
 	kind, _ := resource.UnitKindOf(u.Kind)
 	line, column := u.Spec.Locate("/source/inputs")
-	v.problems.warn(&document.Error{File: u.File, Line: line, Column: column, Pointer: u.At + "/spec/source/inputs",
+	c.problems.warn(&document.Error{File: u.File, Line: line, Column: column, Pointer: u.At + "/spec/source/inputs",
 		Message: fmt.Sprintf("%s reads %s in %s, but source.inputs excludes it, so changes are not deployed",
 			kind.Driver, wording.Some(left, 5), s.Path),
 		Fix: "add it to the inputs, or remove source.inputs to include all files"})

@@ -59,10 +59,13 @@ type Result struct {
 
 // Validate checks the selected documents.
 func (c Validator) Validate(ctx context.Context, r Request) Result {
-	v := newValidation(c.Repository.Work, c.Drivers, r)
-	v.modules = ownership.Worktree{FS: v.tree, Dir: c.Root}
-	v.inputs = sync.OnceValues(func() (inputTrees, error) { return c.inputTrees(ctx) })
-	v.analyzeFiles = true
+	project, err := loadProject(c.Repository.Work)
+	if err != nil {
+		problems := newProblemList(r.FailFast)
+		problems.fail(err)
+		return Result{Problems: problems.all, Errors: problems.errors}
+	}
+	v := newValidation(c.target(ctx, project), r, mode{analyzeFiles: true})
 	v.checkAll(ctx, c.Repository)
 	v.result.Documents = len(v.valid)
 	v.result.Errors = v.problems.errors
@@ -70,54 +73,92 @@ func (c Validator) Validate(ctx context.Context, r Request) Result {
 	return v.result
 }
 
-// A validation runs the checks on one tree, and caches the documents that they share.
-type validation struct {
-	request Request
-	drivers driver.Registry
+// target returns the worktree of the checkout as the target of a validation.
+func (c Validator) target(ctx context.Context, project environment.Project) target {
+	return target{
+		tree:    c.Repository.Work,
+		project: project,
+		drivers: c.Drivers,
+		modules: ownership.Worktree{FS: c.Repository.Work, Dir: c.Root},
+		inputs:  sync.OnceValues(func() (inputTrees, error) { return c.inputTrees(ctx) }),
+		decoded: map[string]*document.Node{},
+	}
+}
+
+// A target is the worktree or commit that is checked. Several validations can share one.
+type target struct {
 	project environment.Project
+	drivers driver.Registry
 	// tree, modules and inputs are three views of the same files: for reading documents, for static analysis, and for selecting inputs.
 	tree    *authored.Tree
 	modules driver.Tree
 	inputs  func() (inputTrees, error)
-	// skipSchemas leaves documents to the decoders, which apply the same rules much faster.
+	// decoded caches the documents of tree by file.
+	decoded map[string]*document.Node
+}
+
+// A mode selects how thorough a validation is.
+type mode struct {
+	// skipSchemas skips the JSON Schemas of Units. The decoders apply the same rules much faster.
 	skipSchemas bool
 	// analyzeFiles enables the checks that are too slow for deployments, such as checkFileUsage, which parses every module again.
 	analyzeFiles bool
+}
 
-	// decoded caches documents by file. linted and valid are sets of files.
-	decoded       map[string]*document.Node
-	linted, valid map[string]bool
-	// configured are the branches of all environments, nil until they are read.
-	configured []environment.RoleRef
+// A validation is one run of the checks on a target. It decides their order, and itself makes the checks that compare Units with each
+// other. It leaves single documents, templates and source files to its parts, which all report to the same problemList.
+type validation struct {
+	target
+	request Request
+	mode    mode
+
+	layout    layout
+	documents *documentReader
+	templates *templateChecker
+	sources   *sourceChecker
+	analyzer  *unitAnalyzer
+
+	// valid is the set of the files that count for Result.Documents.
+	valid map[string]bool
 	// units are the direct Units of each environment that was checked as a whole.
 	units map[string]map[string]*resource.AuthoredUnit
-	// templates caches readTemplate.
-	templates map[string]*stack.Template
 	// graphs caches graphOf.
 	graphs map[string]*unitGraph
 	// numbers collects the uses of numbers in all Units.
 	numbers numberUses
-	// analyzed is set once a Unit whose driver makes ownership claims has been analyzed.
-	analyzed bool
 
 	problems *problemList
 	// result is completed by Validate, which adds the problems.
 	result Result
 }
 
-func newValidation(tree *authored.Tree, drivers driver.Registry, r Request) *validation {
-	return &validation{request: r, tree: tree, drivers: drivers, decoded: map[string]*document.Node{},
-		linted: map[string]bool{}, valid: map[string]bool{}, problems: newProblemList(r.FailFast), numbers: numberUses{},
-		units: map[string]map[string]*resource.AuthoredUnit{}, graphs: map[string]*unitGraph{}, templates: map[string]*stack.Template{}}
+func newValidation(t target, r Request, m mode) *validation {
+	v := &validation{
+		target:   t,
+		request:  r,
+		mode:     m,
+		layout:   layout{environmentsPath: t.project.EnvironmentsPath, templatesPath: t.project.StackTemplatesPath},
+		valid:    map[string]bool{},
+		units:    map[string]map[string]*resource.AuthoredUnit{},
+		graphs:   map[string]*unitGraph{},
+		numbers:  numberUses{},
+		problems: newProblemList(r.FailFast),
+	}
+	v.documents = &documentReader{tree: t.tree, layout: v.layout, problems: v.problems, portable: r.Portable,
+		decoded: t.decoded, linted: map[string]bool{}}
+	v.templates = &templateChecker{tree: t.tree, layout: v.layout, documents: v.documents, numbers: v.numbers, problems: v.problems,
+		analyzeFiles: m.analyzeFiles, byFile: map[string]*stack.Template{}}
+	v.sources = &sourceChecker{tree: t.tree, drivers: t.drivers, inputs: t.inputs, problems: v.problems, analyzeFiles: m.analyzeFiles}
+	v.analyzer = &unitAnalyzer{drivers: t.drivers, modules: t.modules, problems: v.problems}
+	if len(r.Environments) == 1 {
+		v.analyzer.run = r.Environments[0]
+	}
+	return v
 }
 
 // checkAll runs the checks of the validate command.
 func (v *validation) checkAll(ctx context.Context, repository *environment.Repository) {
-	if err := v.loadProject(); err != nil {
-		v.problems.fail(err)
-		return
-	}
-	v.lint(v.project.File, v.project.Document)
+	v.documents.lint(v.project.File, v.project.Document)
 	for _, file := range v.request.Files {
 		v.record(path.Clean(file), v.checkFile(path.Clean(file)))
 	}
@@ -128,6 +169,7 @@ func (v *validation) checkAll(ctx context.Context, repository *environment.Repos
 	if len(v.request.Files) == 0 && len(names) == 0 {
 		names = v.checkProjectFiles()
 	}
+	refs := &refChecker{repository: repository, tree: v.tree, project: v.project}
 	for _, name := range names {
 		v.result.Environments++
 		env, file, err := v.loadEnvironment(name)
@@ -135,7 +177,7 @@ func (v *validation) checkAll(ctx context.Context, repository *environment.Repos
 		if err != nil {
 			continue
 		}
-		v.problems.fail(v.checkRefs(ctx, repository, env))
+		v.problems.fail(refs.check(ctx, env))
 		v.checkEnvironment(env)
 		v.recommendProven(env)
 	}
@@ -145,12 +187,13 @@ func (v *validation) checkAll(ctx context.Context, repository *environment.Repos
 	}
 }
 
-// loadProject sets v.project and checks it against its schema.
-func (v *validation) loadProject() (err error) {
-	if v.project, err = environment.LoadProject(v.tree); err != nil {
-		return err
+// loadProject reads the Project and checks it against its schema.
+func loadProject(tree *authored.Tree) (environment.Project, error) {
+	project, err := environment.LoadProject(tree)
+	if err != nil {
+		return project, err
 	}
-	return resource.CheckSchema(v.project.File, v.project.Document, resource.NoProfile)
+	return project, resource.CheckSchema(project.File, project.Document, resource.NoProfile)
 }
 
 // loadEnvironment reads an Environment and checks it against its schema.
@@ -165,7 +208,7 @@ func (v *validation) loadEnvironment(name string) (env *resource.Environment, fi
 // checkProjectFiles checks the files that belong to no environment, and returns the names of all environments.
 func (v *validation) checkProjectFiles() []string {
 	v.valid[v.project.File] = true
-	v.checkTemplates(v.project.StackTemplatesPath)
+	v.templates.checkDirectory(v.project.StackTemplatesPath)
 	names, err := environment.Names(v.tree, v.project)
 	switch {
 	case err != nil:

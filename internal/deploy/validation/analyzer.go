@@ -1,0 +1,49 @@
+package validation
+
+import (
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/ownership"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+)
+
+// A unitAnalyzer runs the drivers' static analysis, which reads a Unit's spec and source files without starting a tool.
+type unitAnalyzer struct {
+	drivers  driver.Registry
+	modules  driver.Tree
+	problems *problemList
+	// run is the selected environment if exactly one is selected, and otherwise "".
+	run string
+
+	// sawClaims is set once check has analyzed a Unit whose driver makes claims. Until then no claims need to be compared.
+	sawClaims bool
+}
+
+// check runs the driver's static analysis, which compares a Unit's document with the declarations in its source. It skips a Unit
+// with a pinned revision, whose source is not in this tree.
+func (a *unitAnalyzer) check(u *resource.AuthoredUnit) error {
+	if !u.Spec.Path("source", "revision").IsNull() {
+		return nil
+	}
+	a.sawClaims = a.sawClaims || a.drivers.Capabilities(u.Kind).Claims
+	analysis := a.drivers.Analyze(u.Kind, driver.Subject{Run: a.run, Spec: u.Spec, Tree: a.modules})
+	warnings := analysis.Warnings
+	if analysis.Broken != nil {
+		warnings = append(warnings, analysis.Broken)
+	}
+	for _, w := range warnings {
+		line, column := u.Spec.Locate(w.Pointer)
+		a.problems.warn(&document.Error{File: u.File, Line: line, Column: column, Pointer: u.At + "/spec" + w.Pointer,
+			Message: w.Detail, Fix: w.Fix})
+	}
+	return ownership.ErrorsAt(u, analysis)
+}
+
+// claim returns the resource that a Unit of an environment manages, such as a Terraform state. It returns nil if the analysis finds
+// none, or if the Unit has a pinned revision.
+func (a *unitAnalyzer) claim(environment string, u *resource.AuthoredUnit) *driver.Claim {
+	if !u.Spec.Path("source", "revision").IsNull() {
+		return nil
+	}
+	return a.drivers.Analyze(u.Kind, driver.Subject{Environment: environment, Run: a.run, Spec: u.Spec, Tree: a.modules}).Claim
+}
