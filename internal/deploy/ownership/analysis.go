@@ -31,7 +31,7 @@ func ErrorsAt(u *resource.AuthoredUnit, analysis driver.Analysis) error {
 	return u.LocateErrors(errors.Join(errs...))
 }
 
-// A Worktree is a driver.Tree of files on disk. Dir identifies it.
+// A Worktree is a driver.Tree of files on disk. Dir is their directory, and is used only to tell worktrees apart in ID.
 type Worktree struct {
 	fs.FS
 	Dir string
@@ -40,7 +40,7 @@ type Worktree struct {
 // ReadFile implements driver.Tree.
 func (w Worktree) ReadFile(name string) ([]byte, error) { return fs.ReadFile(w.FS, name) }
 
-// ReadDir implements driver.Tree.
+// ReadDir implements driver.Tree. It describes a symbolic link as the file or directory that it leads to.
 func (w Worktree) ReadDir(name string) ([]fs.DirEntry, error) {
 	entries, err := fs.ReadDir(w.FS, name)
 	for i, e := range entries {

@@ -38,8 +38,10 @@ func (c *Claimant) String() string {
 
 // A SharedError refuses to run a Unit on something that another Unit manages.
 type SharedError struct {
+	// Unit and Environment name the refused Unit. Shown describes the shared resource, and Other the Unit that also has it.
 	Unit, Environment, Shown, Other string
-	Fix                             string
+	// Fix is the remedy.
+	Fix string
 }
 
 func (e *SharedError) Error() string {
@@ -47,7 +49,8 @@ func (e *SharedError) Error() string {
 		e.Unit, e.Environment, e.Other, e.Shown, e.Fix)
 }
 
-// Conflict returns the first other Unit that is confirmed to have claimant's claim, or nil.
+// Conflict returns the first other Unit that has the same claim as claimant, or nil. all are the Units that seem to have it. Those with
+// a Confirm function count only if their own revision has the claim too.
 func Conflict(ctx context.Context, claimant *Claimant, all []*Claimant) (*Claimant, error) {
 	for _, c := range all {
 		if c == claimant || c.Same(claimant) {
@@ -82,10 +85,10 @@ func ConflictError(claimant, other *Claimant) error {
 // Remedy explains how to resolve a shared claim.
 func Remedy(claimant, other *Claimant) string {
 	own := "give Unit " + claimant.Unit + " one of its own"
-	switch unauthored := other.Desired && other.UID != ""; {
-	case unauthored && other.Environment == claimant.Environment:
+	switch isDesired := other.Desired && other.UID != ""; {
+	case isDesired && other.Environment == claimant.Environment:
 		return fmt.Sprintf("if %s was renamed, %s; otherwise %s", other.Unit, renameRemedy(claimant, other), own)
-	case unauthored:
+	case isDesired:
 		return fmt.Sprintf("if %s was moved from %s to %s, stop managing it there, which destroys nothing, and run this again: %s; otherwise %s",
 			other.Unit, other.Environment, claimant.Environment, other.releaseCommand(), own)
 	case other.Environment != claimant.Environment:

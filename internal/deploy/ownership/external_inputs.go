@@ -14,7 +14,7 @@ import (
 // The input hash does not cover external inputs, such as local modules and link targets. If their content differs between the Unit's
 // revision and the run's, the Unit moves to the run's revision (docs/spec/apply-references.md, section 3.4).
 
-// LinkTargets returns the link targets outside a Unit's source.
+// LinkTargets returns the files and directories outside a Unit's source that symbolic links in the source lead to.
 func LinkTargets(tree *source.Index, src *resource.Source) []driver.Part {
 	var parts []driver.Part
 	for _, target := range tree.LinksOut(src) {

@@ -44,24 +44,7 @@ func (g *Guard) Check(ctx context.Context, unit string, action report.Action, cl
 		}
 	}
 	me := &Claimant{Environment: g.scope.Environment, Unit: unit, Claim: claim}
-	others := slices.DeleteFunc(slices.Clone(g.known[claim.Key]), func(o *Claimant) bool {
-		return o.Environment == me.Environment && slices.Contains(predecessors, o.Unit)
-	})
-	if teardown {
-		var staying []*Claimant
-		for _, o := range others {
-			if !o.Deleting {
-				staying = append(staying, o)
-			}
-		}
-		others = staying
-		for _, o := range g.analyzer.authoredHere(g.scope) {
-			if o.Claim.Key == claim.Key {
-				others = append(others, o)
-			}
-		}
-	}
-	other, err := Conflict(ctx, me, others)
+	other, err := Conflict(ctx, me, g.rivals(me, predecessors, teardown))
 	if err != nil {
 		return err
 	}
@@ -77,6 +60,25 @@ func (g *Guard) Check(ctx context.Context, unit string, action report.Action, cl
 	return nil
 }
 
+// rivals returns the Units that seem to have the same claim as me, without its predecessors. For a teardown, it omits the Units that are
+// being deleted too, and adds those of the worktree's documents.
+func (g *Guard) rivals(me *Claimant, predecessors []string, teardown bool) []*Claimant {
+	others := slices.DeleteFunc(slices.Clone(g.known[me.Claim.Key]), func(o *Claimant) bool {
+		return o.Environment == me.Environment && slices.Contains(predecessors, o.Unit)
+	})
+	if !teardown {
+		return others
+	}
+	others = slices.DeleteFunc(others, func(o *Claimant) bool { return o.Deleting })
+	for _, o := range g.analyzer.authoredHere(g.scope) {
+		if o.Claim.Key == me.Claim.Key {
+			others = append(others, o)
+		}
+	}
+	return others
+}
+
+// refusal returns the error for the Unit me, whose claim belongs to other.
 func (g *Guard) refusal(me, other *Claimant, teardown bool) error {
 	e := &SharedError{Unit: me.Unit, Environment: me.Environment, Shown: me.Claim.Shown, Other: other.String(), Fix: Remedy(me, other)}
 	if teardown {

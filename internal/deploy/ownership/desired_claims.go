@@ -5,31 +5,33 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"io/fs"
 	"maps"
 	"path"
 	"runtime"
 	"slices"
-	"strings"
 
 	"golang.org/x/sync/errgroup"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
-	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// An Origin says where desired Units come from, and how to analyze them.
+// An Origin says which desired branch Units come from, and how to find their claims.
+//
+// A desired Unit is pinned to a source revision, and only that revision shows its claim for certain. Reading the revisions of all Units
+// would be slow. Each Unit is therefore analyzed in the source tree that the run already has, and its own revision is read only if that
+// yields no claim, or to confirm a conflict (see Claimant.Confirm).
 type Origin struct {
 	// Environment and Ref are the Units' environment and desired branch. Run is the environment that this run works on.
 	Environment, Run, Ref string
-	// Present is the source tree of this run, or nil. Units are analyzed in it first, which saves reading their own revisions.
+	// Present is the source tree of this run, or nil if every Unit is to be analyzed at its own revision.
 	Present driver.Tree
 	// Known, if set, selects the Units to skip because the caller already has their claims.
 	Known func(name string) bool
-	// exact is a source.path, or "". Units with that path are always analyzed at their own revision.
+	// exact is a source.path, or "". Units with that path are always analyzed at their own revision. The Guard sets it to the path of the
+	// Unit that is about to run.
 	exact string
 }
 
@@ -51,7 +53,7 @@ func (s *Analyzer) claimant(ctx context.Context, from Origin, name, file string,
 	}
 	c = &Claimant{Environment: from.Environment, Unit: name, Kind: u.Kind, Where: file + " on " + from.Ref, UID: u.Metadata.UID,
 		Desired: true, Deleting: u.Metadata.Deletion != nil}
-	exact := func(ctx context.Context) (*driver.Claim, error) {
+	atOwnRevision := func(ctx context.Context) (*driver.Claim, error) {
 		analysis, err := s.AnalyzeDesired(ctx, from.Environment, from.Run, u)
 		return analysis.Claim, err
 	}
@@ -59,12 +61,12 @@ func (s *Analyzer) claimant(ctx context.Context, from Origin, name, file string,
 	if from.usesPresent(u) {
 		claim = s.drivers.Analyze(u.Kind, driver.Subject{Environment: from.Environment, Run: from.Run,
 			Spec: u.Spec, Tree: from.Present}).Claim
-		c.Confirm = exact
+		c.Confirm = atOwnRevision
 	}
 	if claim == nil {
 		var err error
-		if claim, err = exact(ctx); err != nil {
-			return nil, false // its source is gone, so that it can neither run nor be torn down
+		if claim, err = atOwnRevision(ctx); err != nil {
+			return nil, false // a Unit whose source is gone can neither run nor be torn down
 		}
 		c.Confirm = nil
 	}
@@ -75,30 +77,13 @@ func (s *Analyzer) claimant(ctx context.Context, from Origin, name, file string,
 	return c, true
 }
 
-// InOtherEnvironments returns the desired claimants of the other environments, with one fetch. It skips the environment
-// named except. If that is "", the scope's own environment is included. present and exact are described at Origin.
+// InOtherEnvironments returns the claimants on the desired branches of the Project's environments, which it reads with one fetch. except
+// is the scope's own environment, to leave it out, or "" to include it. present and exact are described at Origin.
 func (s *Analyzer) InOtherEnvironments(ctx context.Context, scope *environment.Scope, except string, present driver.Tree,
 	exact string) ([]*Claimant, error) {
-	environments := map[string]string{} // desired ref → environment
-	if except == "" {
-		environments[scope.Refs.Desired] = scope.Environment
-	}
-	tree := cmp.Or(scope.Tree, s.environments.Work)
-	names, err := environment.Names(tree, scope.Project)
+	environments, err := s.desiredBranches(scope, except)
 	if err != nil {
 		return nil, err
-	}
-	for _, name := range names {
-		if name == except || name == scope.Environment {
-			continue
-		}
-		env, _, err := environment.Load(tree, scope.Project, name)
-		if err != nil {
-			continue // reported by runs on that environment
-		}
-		if refs, err := scope.Project.Refs(env, resource.RefOverrides{}); err == nil && refs.Desired != scope.Refs.Desired {
-			environments[refs.Desired] = name
-		}
 	}
 	if len(environments) == 0 {
 		return nil, nil
@@ -122,9 +107,41 @@ func (s *Analyzer) InOtherEnvironments(ctx context.Context, scope *environment.S
 	return out, nil
 }
 
-// A desiredFile is the cache key for the claim of a desired Unit. run is the environment of the run. present is the ID of
-// the source tree in which the claim was found, or "" if that was the Unit's own revision.
-type desiredFile struct{ run, ref, path, blob, present string }
+// desiredBranches maps the desired branch of each environment that InOtherEnvironments reads to the name of the environment.
+func (s *Analyzer) desiredBranches(scope *environment.Scope, except string) (map[string]string, error) {
+	environments := map[string]string{}
+	if except == "" {
+		environments[scope.Refs.Desired] = scope.Environment
+	}
+	tree := cmp.Or(scope.Tree, s.environments.Work)
+	names, err := environment.Names(tree, scope.Project)
+	if err != nil {
+		return nil, err
+	}
+	for _, name := range names {
+		if name == except || name == scope.Environment {
+			continue
+		}
+		env, _, err := environment.Load(tree, scope.Project, name)
+		if err != nil {
+			continue // reported by runs on that environment
+		}
+		if refs, err := scope.Project.Refs(env, resource.RefOverrides{}); err == nil && refs.Desired != scope.Refs.Desired {
+			environments[refs.Desired] = name
+		}
+	}
+	return environments, nil
+}
+
+// A desiredFile is the cache key for the claim of a desired Unit.
+type desiredFile struct {
+	// run is the environment of the run.
+	run string
+	// ref, path and blob identify the Unit's document: its branch, its file and its content.
+	ref, path, blob string
+	// present is the ID of the source tree in which the claim was found, or "" if that was the Unit's own revision.
+	present string
+}
 
 // A finding is the cached claim of a desired Unit.
 type finding struct {
@@ -150,7 +167,7 @@ func (s *Analyzer) Desired(ctx context.Context, from Origin, tree observed.Tree,
 			continue
 		}
 		key := desiredFile{run: from.Run, ref: from.Ref, path: f.Path, blob: f.Blob}
-		if known, ok := s.found(key, present, from.exact); ok {
+		if known, ok := s.cachedClaimant(key, present, from.exact); ok {
 			found[i] = known
 			continue
 		}
@@ -173,7 +190,7 @@ func (s *Analyzer) analyzeFile(ctx context.Context, from Origin, tree observed.T
 			return nil, err
 		}
 		if !s.MayClaim(data) {
-			s.keep(key, finding{})
+			s.cache(key, finding{})
 			return nil, nil
 		}
 		if u, err = resource.DecodeUnit(key.path, data); err != nil {
@@ -181,7 +198,7 @@ func (s *Analyzer) analyzeFile(ctx context.Context, from Origin, tree observed.T
 		}
 	}
 	c, known := s.claimant(ctx, from, name, key.path, u)
-	if c != nil && c.Confirm != nil {
+	if c != nil && c.Confirm != nil { // the claim was found in from.Present, and holds only for that tree
 		c.Confirm = s.confirmFile(from, tree, key.path)
 		if present == "" {
 			return c, nil // a source without an ID cannot be cached
@@ -189,7 +206,7 @@ func (s *Analyzer) analyzeFile(ctx context.Context, from Origin, tree observed.T
 		key.present = present
 	}
 	if known && u.Source() != nil {
-		s.keep(key, finding{c, path.Clean(u.Source().Path)})
+		s.cache(key, finding{c, path.Clean(u.Source().Path)})
 	}
 	return c, nil
 }
@@ -210,9 +227,10 @@ func (s *Analyzer) confirmFile(from Origin, tree observed.Tree, file string) fun
 	}
 }
 
-// found returns a cached claim. It prefers one from the Unit's own revision. One from the source tree with the ID present
-// counts too, unless the Unit's source.path equals exact.
-func (s *Analyzer) found(d desiredFile, present, exact string) (*Claimant, bool) {
+// cachedClaimant returns the cached claimant of a desired Unit, which is nil if the Unit claims nothing, and whether there is an entry.
+// It prefers a result from the Unit's own revision. A result from the source tree with the ID present counts too, unless the Unit's
+// source.path equals exact.
+func (s *Analyzer) cachedClaimant(d desiredFile, present, exact string) (*Claimant, bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	f, ok := s.findings[d]
@@ -224,13 +242,13 @@ func (s *Analyzer) found(d desiredFile, present, exact string) (*Claimant, bool)
 	return f.Claimant, ok
 }
 
-func (s *Analyzer) keep(d desiredFile, f finding) {
+func (s *Analyzer) cache(d desiredFile, f finding) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	s.findings[d] = f
 }
 
-// MayClaim reports whether a document may be of a kind that has claims.
+// MayClaim reports whether a document contains the name of a kind that has claims. It is a quick filter that saves decoding the others.
 func (s *Analyzer) MayClaim(data []byte) bool {
 	for kind := range s.drivers {
 		if s.drivers.Capabilities(kind).Claims && bytes.Contains(data, []byte(kind)) {
@@ -238,59 +256,4 @@ func (s *Analyzer) MayClaim(data []byte) bool {
 		}
 	}
 	return false
-}
-
-// authoredHere returns the claimants among the worktree's documents. They block a teardown even before they are desired.
-func (s *Analyzer) authoredHere(scope *environment.Scope) []*Claimant {
-	s.hereMu.Lock()
-	defer s.hereMu.Unlock()
-	now := s.documentsHere(scope)
-	known := s.here[scope.Environment]
-	if known == nil || known.documents != now {
-		known = &authoredClaims{documents: now, all: s.readAuthored(scope)}
-		s.here[scope.Environment] = known
-	}
-	return known.all
-}
-
-// authoredClaims caches the claims of the worktree's documents, which may change during a run.
-type authoredClaims struct {
-	documents string
-	all       []*Claimant
-}
-
-// documentsHere returns a fingerprint of the worktree's documents.
-func (s *Analyzer) documentsHere(scope *environment.Scope) string {
-	names, _ := environment.Names(s.environments.Work, scope.Project) // reported when the documents are read
-	var out strings.Builder
-	for _, name := range names {
-		files, _ := authored.Documents(s.environments.Work, authored.UnitsOf(scope.Project.EnvironmentsPath, name))
-		for _, file := range files {
-			if info, err := fs.Stat(s.environments.Work, file); err == nil {
-				_, _ = fmt.Fprintln(&out, file, info.Size(), info.ModTime().UnixNano()) // never fails
-			}
-		}
-	}
-	return out.String()
-}
-
-// readAuthored returns the claimants among the worktree's Unit documents of all environments.
-func (s *Analyzer) readAuthored(scope *environment.Scope) []*Claimant {
-	names, err := environment.Names(s.environments.Work, scope.Project)
-	if err != nil {
-		return nil
-	}
-	tree := Worktree{FS: s.environments.Work, Dir: s.environments.Store.Clone.Root()}
-	var out []*Claimant
-	for _, environment := range names {
-		units := authored.Units(s.environments.Work, authored.UnitsOf(scope.Project.EnvironmentsPath, environment))
-		for _, name := range slices.Sorted(maps.Keys(units)) {
-			u := units[name]
-			if c := s.drivers.Analyze(u.Kind, driver.Subject{Environment: environment, Run: scope.Environment, Spec: u.Spec,
-				Tree: tree}).Claim; c != nil {
-				out = append(out, &Claimant{Environment: environment, Unit: name, Kind: u.Kind, Where: u.File, Claim: *c, Authored: u})
-			}
-		}
-	}
-	return out
 }
