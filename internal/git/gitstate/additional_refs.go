@@ -9,7 +9,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 )
 
-// AdditionalRefs are updates of other branches that are sent in the same atomic push as a published branch.
+// AdditionalRefs are updates of other branches that are sent in the same atomic push as a published branch. For example, a desired commit
+// is pushed with the pins that keep its source commits reachable. Unlike an Extra, they are required: if they fail, the publication fails.
 type AdditionalRefs struct {
 	Updates []RefUpdate
 	// Fallback, if set, replaces Updates when the repository's rules reject the push.

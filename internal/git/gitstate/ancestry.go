@@ -115,8 +115,9 @@ func (h *History) Ancestors(ctx context.Context, revision string, visit func(rev
 		func(c *object.Commit) (bool, error) { return visit(c.Hash.String()), nil })
 }
 
-// commitsDeepening returns a commit reader that fetches depth commits whenever one is missing. A server that serves only
-// the tips of refs counts the depth from there, so deeper fetches may have to follow.
+// commitsDeepening returns a function that reads a commit, and fetches depth commits of its history if it is missing. Some servers serve
+// only the tips of refs. The depth then counts from the tips and may not reach the commit, so a deeper fetch follows, and finally one of
+// the whole history.
 func (h *History) commitsDeepening(ctx context.Context, depth int) func(plumbing.Hash) (*object.Commit, error) {
 	return func(id plumbing.Hash) (*object.Commit, error) {
 		c, err := h.objects.commit(id)

@@ -17,10 +17,11 @@ type batch struct {
 	attempt int // counted from 1
 }
 
-// tryBatch makes one attempt to publish updates to ref. It returns the updates that are not finished, and the reason.
+// tryBatch makes one attempt to publish updates to ref. It returns the updates that are not finished, and the error that stopped them.
 //
-// The first attempt builds on the cached heads, which the push verifies, so a publication without competition needs no fetch.
-// Results that need no push (no change, or an error) are decided only on freshly fetched heads.
+// The first attempt builds on the cached heads, those that this run last fetched or pushed. The push fails if they are outdated, so a
+// publication without competition needs no fetch. An update that fails or changes nothing has no push that would detect outdated heads.
+// In that case the attempt is repeated on freshly fetched heads.
 func (p *Publisher) tryBatch(ctx context.Context, ref string, updates []*update, attempt int) ([]*update, error) {
 	b := &batch{ref: ref, refs: branchesOf(ref, updates), updates: updates, attempt: attempt}
 	var cachedHeads map[string]*Snapshot
@@ -41,6 +42,8 @@ func (p *Publisher) tryBatch(ctx context.Context, ref string, updates []*update,
 	if err != nil {
 		return updates, err
 	}
+	// If ref itself has moved, another run competes for it, and the caller retries after a delay. If only another branch has moved, the
+	// batch is built again at once.
 	if lostRace != nil && heads[ref].revisionOrNone() != cachedHeads[ref].revisionOrNone() {
 		p.remote.markContended(ref)
 		return updates, lostRace
@@ -131,8 +134,11 @@ func (p *Publisher) pushRound(ctx context.Context, b *batch, r *round) (revision
 	return revision, nil
 }
 
-// conditions returns the requirements of the push on the batch's other branches. Those in locked are part of the atomic push,
-// and those in expect are checked at its start.
+// conditions returns the requirements of the push on the batch's other branches.
+//
+// expect lists the branches that are compared at the start of the push: those that an update pins (see UpdatePinned), and all of them if
+// the heads are cached. locked lists the pinned branches that exist, as updates from their head to the same head. Such an update changes
+// nothing, but makes the server refuse the atomic push if the branch has moved.
 func (b *batch) conditions(heads map[string]*Snapshot, cached bool) (locked, expect []RefUpdate) {
 	for _, other := range b.refs {
 		if other == b.ref {

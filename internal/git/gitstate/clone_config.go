@@ -62,6 +62,7 @@ func (c *Clone) checkPushURL(ctx context.Context, settings *config.Config, name,
 
 // sameRepository reports whether two addresses name one repository, ignoring the protocol.
 func (c *Clone) sameRepository(a, b string) bool {
+	// location turns both git@example.com:Team/app.git and https://example.com/team/app into example.com/team/app.
 	location := func(address string) string {
 		identity, err := c.RepositoryIdentity(address)
 		if err != nil {

@@ -82,15 +82,18 @@ func (d *draft) open(name string) *draft {
 func (d *draft) remove(names []string) {
 	name := names[0]
 	file, dir := d.lookup(name)
-	switch {
-	case dir && len(names) > 1:
+	if !file && !dir {
+		return
+	}
+	if len(names) > 1 {
+		if !dir { // no path exists below a file
+			return
+		}
 		below := d.open(name)
 		below.remove(names[1:])
 		if below.live > 0 {
 			return
 		}
-	case !dir && (!file || len(names) > 1): // the path does not exist
-		return
 	}
 	d.changes[name] = &change{}
 	d.live--
@@ -103,6 +106,7 @@ func (d *draft) build(o *objects) *tree {
 		return d.old
 	}
 	chunks := make([][]entry, 0, len(d.old.chunks)+len(edits)/chunkSize+1)
+	// Each chunk takes the edits that sort before the next chunk. A chunk without edits is shared with the old tree.
 	for i, chunk := range d.old.chunks {
 		chunkEdits := edits
 		if i+1 < len(d.old.chunks) { // the last chunk takes all remaining edits
@@ -117,7 +121,7 @@ func (d *draft) build(o *objects) *tree {
 		}
 		chunks = appendChunk(chunks, merge(chunk, chunkEdits))
 	}
-	return o.withChunks(appendChunk(chunks, merge(nil, edits)))
+	return o.withChunks(appendChunk(chunks, merge(nil, edits))) // edits remain only if the old tree is empty
 }
 
 // appendChunk adds entries as one chunk, or as several when they have become too many.

@@ -2,8 +2,6 @@ package gitstate
 
 import (
 	"context"
-	"crypto/sha1"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -102,6 +100,7 @@ func (x *Exporter) sharedFiles(ctx context.Context, commit *Snapshot) (map[strin
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return nil, err
 	}
+	// If the clone lacks a parent, the commit is marked as shallow, so that Git does not look for its history.
 	if slices.ContainsFunc(commit.parents, func(parent string) bool { return !objects.disk.inClone(plumbing.NewHash(parent)) }) {
 		shallow = append(shallow, commit.revision+"\n"...)
 	}
@@ -176,34 +175,4 @@ func (d *diskObjects) inClone(id plumbing.Hash) bool {
 	}
 	_, err := d.readWithGit(id, plumbing.ErrObjectNotFound)
 	return err == nil
-}
-
-// encodeIndex returns a Git index (gitformat-index, version 3) of a commit's files with their sizes and times in the worktree,
-// so that Git finds the worktree clean without reading them. Files that the worktree lacks are marked as in a sparse checkout.
-// go-git's encoder is not used because it is slow, and every Command Unit needs an index.
-func encodeIndex(commit *Snapshot, worktree string) []byte {
-	const maxNameLength, extended, skipWorktree = 0xfff, 0x4000, 0x4000
-	out := binary.BigEndian.AppendUint32([]byte("DIRC\x00\x00\x00\x03"), uint32(commit.root.count()))
-	commit.root.walk("", func(path string, e entry) {
-		start := len(out)
-		flags := []uint16{uint16(min(len(path), maxNameLength))}
-		var modified, size uint32
-		if info, err := os.Lstat(worktree + "/" + path); err == nil {
-			modified = uint32(info.ModTime().Unix())
-			size = uint32(info.Size())
-		} else {
-			flags = []uint16{flags[0] | extended, skipWorktree}
-		}
-		for _, field := range [10]uint32{2: modified, 6: uint32(e.mode), 9: size} { // Git is configured to ignore the others
-			out = binary.BigEndian.AppendUint32(out, field)
-		}
-		out = append(out, e.id[:]...)
-		for _, field := range flags {
-			out = binary.BigEndian.AppendUint16(out, field)
-		}
-		out = append(out, path...)
-		out = append(out, make([]byte, 8-(len(out)-start)%8)...) // one to eight NULs pad the entry to a multiple of eight bytes
-	})
-	sum := sha1.Sum(out)
-	return append(out, sum[:]...)
 }

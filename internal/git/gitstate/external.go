@@ -152,7 +152,8 @@ func (x *External) Resolve(ctx context.Context, revision string) (string, error)
 func (x *External) refs(ctx context.Context) (map[string]plumbing.Hash, error) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	if !x.listed && (x.Identity != "." || x.remote.Refs() == nil) {
+	fetchedAsState := x.Identity == "." && x.remote.Refs() != nil // a fetch of the state branches has listed them
+	if !x.listed && !fetchedAsState {
 		if _, err := listRefs(ctx, x.remote); err != nil {
 			return nil, err
 		}

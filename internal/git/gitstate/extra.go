@@ -8,8 +8,10 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 )
 
-// An Extra is a change to a second branch that is sent in the same atomic push as an update, to save a push of its own. It is
-// published with the update's commits or not at all, and it never prevents their publication. It is left out if the server does
+// An Extra is a change to a second branch that is sent in the same atomic push as an update, to save a push of its own. For example, the
+// release of a Unit's lease is sent with the Unit's Receipt.
+//
+// It is published with the update's commits or not at all, and it never prevents their publication. It is left out if the server does
 // not support atomic pushes or refuses it, if Build fails, or if other runs compete for the branches.
 type Extra struct {
 	Ref string

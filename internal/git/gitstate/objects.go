@@ -20,7 +20,7 @@ type objects struct {
 	built map[plumbing.Hash]*tree
 	// parsed caches stored trees only while a snapshot uses them, so that a walk through history does not keep them all.
 	parsed map[plumbing.Hash]weak.Pointer[tree]
-	// created are the commits that this store made and that the remote is not known to have.
+	// created are the commits that a push has to send: those that this store made or markForPush marked, until the remote has them.
 	created map[plumbing.Hash]bool
 	// imported are the commits from external repositories.
 	imported map[plumbing.Hash]bool

@@ -9,10 +9,11 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 )
 
-// MayPublish checks for permission to push a branch, without changing it. It repeats the push that created the last known head.
-// That push must lose the compare-and-swap, but the server checks credentials, rules and hooks first, and only their refusal is
-// returned. If the branch is missing, the probe uses the head of the branch other. A branch that cannot be probed counts as
-// writable.
+// MayPublish checks for permission to push a branch, without changing it. It sends a push with a wrong old value, which the server's
+// compare-and-swap must refuse. The server checks credentials, rules and hooks before that, and MayPublish returns only their refusals.
+//
+// For an existing branch, the push repeats the last one: from the head's parent to the head. For a missing branch, it pretends that the
+// branch is at the head of the branch other. A branch that cannot be probed in either way counts as writable.
 func (p *Publisher) MayPublish(ctx context.Context, ref, other string) error {
 	if err := checkBranch(ref); err != nil {
 		return err

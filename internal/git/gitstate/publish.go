@@ -1,31 +1,34 @@
 package gitstate
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
 	"sync"
 	"sync/atomic"
-	"time"
 
 	"github.com/go-git/go-git/v5/plumbing"
 	"github.com/go-git/go-git/v5/plumbing/protocol/packp"
-
-	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 )
 
 // A Publisher moves the remote's branches by compare-and-swap.
+//
+// Publish and Push send commits that the caller has made. Update and its variants make the commits themselves, so that they can start
+// over when another run has moved the branch first (a lost race). Such a call passes through these types:
+//
+//   - An update is the call. It waits in the queue of its branch.
+//   - A batch is the updates that leave the queue together and share one push.
+//   - A round is the chain of commits that one attempt of a batch builds on the branch's head.
 type Publisher struct {
 	objects    *objects
 	remote     *Remote
 	history    *History
 	committer  *Committer
 	retry      Retry
-	pushURLErr error // see MayPush
-	// restricted is set once a push succeeded only with its fallback refs. Later pushes use those at once.
+	pushURLErr error // see CheckPushURL
+	// restricted is set once a push succeeded only with AdditionalRefs.Fallback. Later pushes use those at once.
 	restricted atomic.Bool
-	// withoutExtras is set once a push with an Extra was refused or lost a race. Later pushes have none.
+	// withoutExtras is set once a push with an Extra was refused or lost a race. Later pushes leave extras out.
 	withoutExtras atomic.Bool
 
 	mu         sync.Mutex
@@ -40,8 +43,8 @@ func (p *Publisher) Publish(ctx context.Context, ref, head, expected string) (re
 	return p.publishExpecting(ctx, ref, head, expected, nil, nil)
 }
 
-// publishExpecting is like Publish, with conditions on other branches. The same atomic push moves or pins the branches in
-// locked. Those in others are only checked at the start of the push.
+// publishExpecting is like Publish, with conditions on other branches. The updates in locked are part of the same atomic push, so the
+// server compares those branches while it holds their locks. The branches in others are only compared at the start of the push.
 func (p *Publisher) publishExpecting(ctx context.Context, ref, head, expected string, locked, others []RefUpdate) (revision string, err error) {
 	if expected != "" {
 		base := plumbing.NewHash(expected)
@@ -110,27 +113,6 @@ func (p *Publisher) publish(ctx context.Context, updates, additional []RefUpdate
 	return revision, nil
 }
 
-// checkOutcome returns the published revision if a push took effect despite its failure. Otherwise it returns the failure, updated
-// with the findings. Only updates have to be at their new commits, because the additional refs may have moved again.
-func (p *Publisher) checkOutcome(ctx context.Context, failure *transport.PushError, updates, additional []RefUpdate) (string, error) {
-	switch failure.Kind {
-	case transport.Auth, transport.NotFound, transport.Locked, transport.Limited:
-		return "", failure // nothing was accepted
-	}
-	revision, moved, err := p.landed(ctx, updates, failure.Unconfirmed)
-	if err != nil {
-		failure.Detail += "; the outcome could not be checked: " + err.Error()
-		return "", failure
-	}
-	if revision != "" {
-		return revision, nil
-	}
-	if failure.Kind == transport.Other && (moved || p.remote.anyMoved(additional)) {
-		failure.MarkMoved()
-	}
-	return "", failure
-}
-
 // command validates an update and converts it to a command of the push protocol.
 func command(u RefUpdate) (*packp.Command, error) {
 	if err := checkBranch(u.Ref); err != nil {
@@ -165,75 +147,6 @@ func (p *Publisher) published(heads []plumbing.Hash) {
 			queue = append(queue, c.ParentHashes...)
 		}
 	}
-}
-
-// outcomeTimeout limits the check for the outcome of a cancelled push.
-const outcomeTimeout = 10 * time.Second
-
-// landed checks whether a failed push took effect. If so, it returns the revision of the first ref, and otherwise "". moved
-// reports that a ref is at neither its old nor its new commit. unconfirmed means that the server's response was lost, so that
-// other runs may already have built on our commit.
-func (p *Publisher) landed(ctx context.Context, updates []RefUpdate, unconfirmed bool) (revision string, moved bool, err error) {
-	if ctx.Err() != nil {
-		var cancel context.CancelFunc
-		ctx, cancel = context.WithTimeout(context.WithoutCancel(ctx), outcomeTimeout)
-		defer cancel()
-	}
-	refs := make([]string, len(updates))
-	for i, u := range updates {
-		refs[i] = u.Ref
-	}
-	heads, err := p.remote.Fetch(ctx, refs...)
-	if err != nil {
-		return "", false, err
-	}
-	allLanded := true
-	for i, u := range updates {
-		current := heads[u.Ref].revisionOrNone()
-		if current == u.New {
-			continue
-		}
-		if current != u.Expected {
-			moved = true
-		}
-		published, err := p.publishedAs(ctx, heads[u.Ref], u, unconfirmed)
-		if err != nil {
-			return "", moved, err
-		}
-		if published == "" {
-			allLanded = false
-		} else if i == 0 {
-			revision = published
-		}
-	}
-	if !allLanded {
-		return "", moved, nil
-	}
-	return cmp.Or(revision, updates[0].New), moved, nil
-}
-
-// publishedAs returns the revision under which the branch at head contains an update, or "". That is head itself if it has the
-// same tree and parent as the update's commit. After an unconfirmed push, it is also the update's commit if that is an ancestor
-// of head.
-func (p *Publisher) publishedAs(ctx context.Context, head *Snapshot, u RefUpdate, unconfirmed bool) (string, error) {
-	if head == nil || head.Revision() == u.Expected || u.New == "" {
-		return "", nil
-	}
-	want, err := p.objects.snapshot(plumbing.NewHash(u.New))
-	if err != nil {
-		return "", err
-	}
-	if len(want.parents) <= 1 && slices.Equal(want.parents, head.parents) && want.root.id == head.root.id {
-		return head.Revision(), nil
-	}
-	if !unconfirmed {
-		return "", nil
-	}
-	found, err := p.history.reaches(ctx, plumbing.NewHash(head.Revision()), plumbing.NewHash(u.New), plumbing.NewHash(u.Expected))
-	if err != nil || !found {
-		return "", err
-	}
-	return u.New, nil
 }
 
 // A RefUpdate moves one branch by compare-and-swap.

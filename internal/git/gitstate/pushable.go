@@ -10,8 +10,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 )
 
-// EnsurePushable reports whether a push may refer to a commit: either the remote has it, or the store has its whole
-// history and will send it.
+// EnsurePushable reports whether a branch on the remote can be pointed at a commit. That is so if the remote has the commit, or if the
+// store has the history that the remote lacks. In the second case it marks that history, so that the push of the commit sends it.
 func (s *Store) EnsurePushable(ctx context.Context, revision string) (bool, error) {
 	id, err := parseRevision(revision)
 	if err != nil {
@@ -60,16 +60,17 @@ func (s *Store) fetchForPush(ctx context.Context, revision string) (bool, error)
 // markForPush marks a commit and the ancestors that the remote lacks, so that the next pack includes them. It marks nothing and
 // returns false if one of them is not stored with its trees.
 func (h *History) markForPush(ctx context.Context, id plumbing.Hash) (bool, error) {
-	known := map[plumbing.Hash]bool{}
+	remoteTips := map[plumbing.Hash]bool{}
 	for _, tip := range h.remote.conn.Refs() {
-		known[tip] = true
+		remoteTips[tip] = true
 	}
 	var send []plumbing.Hash
 	_, err := h.breadthFirst(ctx, []plumbing.Hash{id}, func(at plumbing.Hash) bool {
-		if !known[at] {
-			send = append(send, at)
+		if remoteTips[at] {
+			return false
 		}
-		return !known[at]
+		send = append(send, at)
+		return true
 	})
 	if err != nil || slices.ContainsFunc(send, func(at plumbing.Hash) bool { return !h.objects.hasTree(at) }) {
 		return false, err

@@ -10,9 +10,12 @@ import (
 // A queue holds the pending updates of one branch. Their callers take turns, and the one that has the turn publishes a batch
 // that includes the updates of the others.
 type queue struct {
-	turn   chan struct{} // capacity 1; full while another caller publishes
-	urgent chan struct{} // capacity 1; full while an urgent update waits
-	// pushing has capacity 1, and is full during an attempt of any queue that moves this branch.
+	// turn is a lock: its one slot is full while a caller gathers and publishes a batch of this queue.
+	turn chan struct{}
+	// urgent is a signal: its one slot is full while an update from UpdateNow waits.
+	urgent chan struct{}
+	// pushing is a lock: its one slot is full during an attempt to move this branch. The attempt can belong to the queue of another
+	// branch, whose push carries an Extra for this one.
 	pushing chan struct{}
 
 	mu      sync.Mutex
@@ -96,14 +99,13 @@ func (q *queue) add(u *update) {
 	}
 }
 
-// filesPerUpdate sets the minimum batch size for an urgent push: it includes the other waiting updates only if there is at least
-// one for every filesPerUpdate files in the branch. Their commit rewrites a tree that lists all Units, so its cost per update
-// stays constant only if batches grow with the branch.
+// filesPerUpdate decides whether the push of an urgent update takes the other waiting updates along. It does so only if there is at
+// least one of them for every filesPerUpdate files in the branch, such as 10 for 2,560 files. Their commit rewrites a tree that lists all
+// Units, so its cost per update stays constant only if batches grow with the branch.
 const filesPerUpdate = 256
 
-// drain removes and returns the next batch, which is not empty if any update waits. That is usually all updates. If some are
-// urgent and the others are too few for the size of the branch, the others keep waiting, unless one of them would have waited
-// for maxWait by the end of this push.
+// drain removes and returns the next batch, which is not empty if any update waits. That is usually all updates. While batching is on,
+// urgent updates go alone if the others are too few (see filesPerUpdate) and can wait for another push without exceeding maxWait.
 func (q *queue) drain(maxWait time.Duration) []*update {
 	q.mu.Lock()
 	defer q.mu.Unlock()

@@ -20,7 +20,7 @@ type Remote struct {
 
 	mu        sync.Mutex
 	heads     map[string]plumbing.Hash // as last fetched or pushed; zero for a missing branch
-	contended map[string]bool          // branches that other runs publish too
+	contended map[string]bool          // branches on which this run has lost a race; their cached heads are not used
 }
 
 // URL returns the address without credentials, with insteadOf rules applied.

@@ -33,12 +33,13 @@ func (r Retry) publish(ctx context.Context, push func() error) error {
 	outages := retry.Policy{Attempts: r.Attempts, Delay: r.Delay, MaxDelay: 2 * time.Second, Jitter: 0.5}
 	window := retryWindow{end: time.Now().Add(r.Window)}
 	var lock lockWatch
+	// The inner loop repeats attempt after lost races. The outer loop starts the inner one again after an outage.
 	attempt := func() error {
 		start := time.Now()
 		err := push()
 		window.extendAfterTimeout(err, start)
 		if lock.stale(err) {
-			return err
+			return err // a lock file counts as a lost race, but no retry gets past an abandoned one
 		}
 		if transport.KindOf(err) == transport.Moved && window.allowsRetry(ctx, err) {
 			return retry.Transient(err)

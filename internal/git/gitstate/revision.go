@@ -53,7 +53,7 @@ func (s *Store) ResolveIn(ctx context.Context, head, revision string) (string, e
 		return "", err
 	}
 	if abbreviation.MatchString(revision) {
-		// A search that cannot succeed fetches the whole history, without files.
+		// Only the whole history shows whether an abbreviation is unique. A search for the zero ID fetches it, without files.
 		if _, err := s.History.reaches(ctx, from, plumbing.ZeroHash, plumbing.ZeroHash); err != nil {
 			return "", fmt.Errorf("revision %q: %w", revision, err)
 		}

@@ -5,14 +5,15 @@ import (
 	"strings"
 )
 
-// A round builds the chain of commits on one branch for one push attempt.
+// A round builds the chain of commits on one branch for one push attempt. The updates of a batch are added in order, and each normally
+// gets its own commits on top of those before it. On a large branch, several updates share one commit instead; see separateFiles.
 type round struct {
 	committer *Committer
-	heads     map[string]*Snapshot // of all branches that the updates read
-	cached    bool                 // heads were taken from the cache, not fetched
+	heads     map[string]*Snapshot // the heads of all branches that the updates read
+	cached    bool                 // heads were taken from the cache, and may be outdated
 	base      *Snapshot            // the branch before the round
 	head      *Snapshot            // the branch with the commits so far
-	open      []*update            // the updates that the push will finish
+	open      []*update            // the updates that were added without error, and wait for the push
 
 	sharing bool         // changes that allow it are combined into one commit
 	shared  sharedCommit // the changes that wait for that commit
@@ -33,19 +34,22 @@ func newRound(committer *Committer, heads map[string]*Snapshot, ref string, upda
 	return &round{committer: committer, heads: heads, base: base, head: base, sharing: sharing}
 }
 
-// add commits one update's changes, or keeps them for the shared commit. An update that fails is finished with its error.
+// add commits one update's changes, or keeps them for the shared commit. An update that fails is finished with its error, and the round
+// continues. The only error that add returns is errNeedFetch.
 func (r *round) add(u *update) error {
 	u.result = UpdateResult{}
 	changes, err := r.build(u)
 	if err != nil {
 		return r.conclude(u, err)
 	}
+	// A single change with a SharedSubject joins the shared commit. If it does not fit there, that commit is created first, and the change
+	// is built again on top of it.
 	if r.sharing && len(changes) == 1 && changes[0].SharedSubject != "" {
 		if r.shared.conflictsWith(changes[0]) {
 			if err := r.flush(); err != nil {
 				return err
 			}
-			if changes, err = r.build(u); err != nil { // again, on the new head
+			if changes, err = r.build(u); err != nil {
 				return r.conclude(u, err)
 			}
 		}
@@ -54,11 +58,13 @@ func (r *round) add(u *update) error {
 			return nil
 		}
 	}
+	// Other changes get their own commits. They were built without the pending shared changes, so those are committed first, and the
+	// changes are built again.
 	if len(changes) > 0 && len(r.shared.changes) > 0 {
 		if err := r.flush(); err != nil {
 			return err
 		}
-		if changes, err = r.build(u); err != nil { // again, on the new head
+		if changes, err = r.build(u); err != nil {
 			return r.conclude(u, err)
 		}
 	}
@@ -70,8 +76,8 @@ func (r *round) add(u *update) error {
 	return r.conclude(u, nil)
 }
 
-// conclude records the result of committing an update. A failed update is finished, and any other waits for the push. On cached
-// heads, a result that no push would verify returns errNeedFetch instead.
+// conclude records the result of committing an update. A failed update is finished, and any other waits for the push. If the heads are
+// cached, a failure or an empty result may be due to outdated heads, so conclude returns errNeedFetch instead.
 func (r *round) conclude(u *update, failure error) error {
 	switch {
 	case r.cached && (failure != nil || len(u.result.Commits) == 0):

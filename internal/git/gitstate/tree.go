@@ -16,8 +16,8 @@ import (
 	"github.com/go-git/go-git/v5/plumbing/filemode"
 )
 
-// A tree is an immutable directory. Versions share unchanged subtrees and chunks, so that memory does not grow with the number
-// of commits times the number of Units.
+// A tree is an immutable directory. Its entries are split into chunks, so that an edit copies only the chunks that it touches. The old
+// and the new tree share all other chunks and subtrees. Otherwise each commit would copy a directory that lists every Unit.
 type tree struct {
 	id plumbing.Hash
 	// chunks hold the entries in Git's order. No chunk is empty.
@@ -81,7 +81,8 @@ func compareEntries(aName string, aDir bool, bName string, bDir bool) int {
 	return cmp.Compare(nameEnd(aName, aDir, n), nameEnd(bName, bDir, n))
 }
 
-// nameEnd returns name[n], or the terminator that Git sorts by.
+// nameEnd returns name[n]. Past the end of the name, it returns "/" for a directory and 0 for a file, because Git sorts a directory as if
+// its name ended in a slash.
 func nameEnd(name string, dir bool, n int) byte {
 	switch {
 	case n < len(name):
@@ -92,8 +93,9 @@ func nameEnd(name string, dir bool, n int) byte {
 	return 0
 }
 
-// get finds a directory if dir is set, and otherwise a file.
+// get returns the entry with a name: a directory if dir is set, and otherwise a file. The two sort differently, so the search must know.
 func (t *tree) get(name string, dir bool) (entry, bool) {
+	// Find the last chunk that does not begin after the name, then the name in that chunk.
 	at := sort.Search(len(t.chunks), func(i int) bool {
 		first := &t.chunks[i][0]
 		return compareEntries(first.name, first.dir != nil, name, dir) > 0
@@ -101,7 +103,7 @@ func (t *tree) get(name string, dir bool) (entry, bool) {
 	if at < 0 {
 		return entry{}, false
 	}
-	chunk := t.chunks[at] // the last one that does not begin after the name
+	chunk := t.chunks[at]
 	i := sort.Search(len(chunk), func(i int) bool { return compareEntries(chunk[i].name, chunk[i].dir != nil, name, dir) >= 0 })
 	if i == len(chunk) || compareEntries(chunk[i].name, chunk[i].dir != nil, name, dir) != 0 {
 		return entry{}, false

@@ -10,8 +10,8 @@ import (
 type Change struct {
 	Message string
 	Edits   []Edit
-	// SharedSubject, if set, lets concurrent changes share a commit. It is that commit's subject, with %d for their number. The
-	// change must depend only on the paths that it edits.
+	// SharedSubject, if set, lets concurrent changes share a commit. It is that commit's subject, with %d for their number, as in
+	// "Observe %d Units". The change must depend only on the paths that it edits, because it is built without seeing the others.
 	SharedSubject string
 }
 
@@ -67,7 +67,7 @@ func (p *Publisher) update(ref string, u *update) (UpdateResult, error) {
 		select {
 		case <-u.done:
 		case q.turn <- struct{}{}:
-			if !u.finished() {
+			if !u.finished() { // the caller that had the turn before may have published it
 				q.gather(ctx, p.retry.Gather)
 				begun := time.Now()
 				updates := q.drain(p.retry.Gather)
@@ -79,7 +79,7 @@ func (p *Publisher) update(ref string, u *update) (UpdateResult, error) {
 			if q.withdraw(u) {
 				return UpdateResult{}, fmt.Errorf("publish %s: %w", ref, ctx.Err())
 			}
-			<-u.done
+			<-u.done // it is part of a batch already, and the caller must learn whether it was published
 		}
 	}
 	return u.result, u.err
@@ -113,7 +113,7 @@ func (u *update) finish(err error) {
 	close(u.done)
 }
 
-// publishBatch retries until each update is published or has failed. It is cancelled when all updates are.
+// publishBatch retries until each update is published or has failed. It is cancelled only when the contexts of all updates are.
 func (p *Publisher) publishBatch(ref string, updates []*update) {
 	ctx, cancel := joinContexts(updates)
 	defer cancel()

@@ -25,7 +25,8 @@ const minQuerySecret = 6
 
 var schemeOf = regexp.MustCompile(`^[A-Za-z][A-Za-z0-9+.-]*://`)
 
-// parseAddress parses a URL, user@host:path or a path. Its errors never quote the input, which may contain a password.
+// parseAddress parses a URL, user@host:path or a path. It returns a form that is safe to show, and the secrets that the address contains,
+// so that they can be redacted from messages. Its errors never quote the input, which may contain a password.
 func parseAddress(raw string) (address, error) {
 	if strings.ContainsFunc(raw, unicode.IsControl) {
 		return address{}, errors.New("the remote's URL has a control character in it; correct it with: git remote set-url")
@@ -41,7 +42,8 @@ func parseAddress(raw string) (address, error) {
 			"write user@host:path and use a key, or an https:// URL with a token from the environment")
 	}
 	a := address{shown: RedactURLs(raw)}
-	if found := scpInText.FindString(raw); found != "" && a.shown != raw { // "//user:password@host": a URL that lost its scheme
+	// A URL that lost its scheme, such as //user:password@host/path, counts as a path, but its password is still a secret.
+	if found := scpInText.FindString(raw); found != "" && a.shown != raw {
 		_, password, _ := strings.Cut(found[:strings.LastIndex(found, "@")], ":")
 		a.secrets = append(a.secrets, secret{"", password})
 	}
@@ -115,7 +117,9 @@ func isPort(port string) bool {
 }
 
 var (
+	// urlInText matches a URL within a message.
 	urlInText = regexp.MustCompile("[A-Za-z][A-Za-z0-9+.-]*://[^\\s\"'<>`]+")
+	// scpInText matches user:password@host, followed by a colon or slash. It captures the part after the @.
 	scpInText = regexp.MustCompile(`[^\s"'<>/@:]+:[^\s"'<>@]+@([A-Za-z0-9][A-Za-z0-9.-]*[:/])`)
 )
 

@@ -2,7 +2,6 @@ package transport
 
 import (
 	"context"
-	"net/http"
 	"net/url"
 	"slices"
 	"strings"
@@ -31,8 +30,8 @@ type Credentials struct {
 	KnownHostsFiles []string
 	// SSHVariables names the SSH variables that are set but ignored, such as GIT_SSH_COMMAND. Errors mention them.
 	SSHVariables []string
-	// GitFallback enables http.extraHeader and credential helpers. A token takes precedence over their authorization, and
-	// helpers are never asked to store or erase.
+	// GitFallback allows credentials from Git's configuration: http.extraHeader and credential helpers. Token takes precedence over
+	// both. Helpers are only asked for credentials, and never to store or erase them.
 	GitFallback bool
 	// Web configures TLS and proxies for HTTP remotes.
 	Web HTTPSettings
@@ -113,7 +112,8 @@ func newAuthenticator(
 	return a
 }
 
-// method returns the credentials for the first attempt; nil means those in the URL, if any.
+// method returns the credentials for the first attempt, and remembers the choice. For HTTP it prefers the token, then a password in the
+// URL, then an Authorization header from Git's http.extraHeader. A nil result makes go-git use the credentials in the URL, if any.
 func (a *authenticator) method(ctx context.Context) (transport.AuthMethod, error) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -182,53 +182,3 @@ func (a *authenticator) sshCommands(ctx context.Context) []string {
 
 // fallback reports whether Git's configuration may be used for credentials.
 func (a *authenticator) fallback() bool { return a.credentials.GitFallback && a.git != nil }
-
-// A headerAuth is one HTTP header that authenticates, to the server or to a gateway before it.
-type headerAuth struct{ name, value string }
-
-func (h *headerAuth) Name() string              { return "http-header-auth" }
-func (h *headerAuth) String() string            { return h.Name() }
-func (h *headerAuth) SetAuth(req *http.Request) { req.Header.Set(h.name, h.value) }
-
-// minSecret is the length from which the value of a header other than Authorization is redacted. Gateways take tokens in
-// such headers, but redacting short words would garble messages.
-const minSecret = 8
-
-// secret returns the part of the header to redact. That is the user name and password of basic authentication, any other
-// Authorization value without its scheme, or the whole value of another header.
-func (h *headerAuth) secret() (user, secret string) {
-	if h.name != "Authorization" {
-		if len(h.value) < minSecret {
-			return "", ""
-		}
-		return "", h.value
-	}
-	req := http.Request{Header: http.Header{}}
-	h.SetAuth(&req)
-	if user, password, ok := req.BasicAuth(); ok {
-		return user, password
-	}
-	_, secret, _ = strings.Cut(h.value, " ")
-	return "", strings.TrimSpace(secret)
-}
-
-// headerTransport adds headers to the requests for one server. They do not follow a redirect to another server.
-type headerTransport struct {
-	next    http.RoundTripper
-	server  *url.URL
-	headers []headerAuth
-}
-
-func (t headerTransport) RoundTrip(req *http.Request) (*http.Response, error) {
-	if len(t.headers) == 0 || req.URL.Scheme != t.server.Scheme || req.URL.Host != t.server.Host {
-		return t.next.RoundTrip(req)
-	}
-	req = req.Clone(req.Context())
-	for _, h := range t.headers { // configured headers replace those that the client has set
-		req.Header.Del(h.name)
-	}
-	for _, h := range t.headers {
-		req.Header.Add(h.name, h.value)
-	}
-	return t.next.RoundTrip(req)
-}

@@ -41,7 +41,7 @@ func (r *Remote) diagnose(err error, detail string) (c diagnosis, known bool) {
 	case strings.Contains(detail, "object-format=sha256"):
 		return diagnosis{Other, "the repository has the object format sha256, which is not supported",
 			"documents name commits and files by SHA-1; use a repository with SHA-1"}, true
-	case errors.As(err, &key) && len(key.Want) > 0:
+	case errors.As(err, &key) && len(key.Want) > 0: // Want lists the keys that are known for the host
 		was := key.Want[0]
 		return diagnosis{Auth, fmt.Sprintf("the server's host key differs from the one at %s:%d", was.Filename, was.Line),
 			"the connection may be intercepted. If the server did get a new key, compare it with what its operator publishes, and replace that line"}, true

@@ -34,7 +34,8 @@ func (a Advertisement) Serves(id plumbing.Hash) bool {
 	return false
 }
 
-// WantsFor returns ids if the server serves them all, and otherwise every tip.
+// WantsFor returns the IDs to request in order to get the commits ids. Some servers accept only requests for the tips of refs. If the
+// server would refuse one of the commits, the result is therefore every tip, in whose history the commits may be.
 func (a Advertisement) WantsFor(ids []plumbing.Hash) []plumbing.Hash {
 	for _, id := range ids {
 		if !a.Serves(id) {
@@ -119,6 +120,7 @@ func download(
 		req.Depth = packp.DepthCommits(r.Depth)
 	}
 	if len(r.Haves) > 0 && enable(capability.Shallow) {
+		// The caller may lack the history of these commits. Declaring them shallow keeps the server from assuming that it has it.
 		req.Haves = r.Haves
 		req.Shallows = r.Haves
 	}

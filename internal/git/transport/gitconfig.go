@@ -21,30 +21,22 @@ func (git GitCommand) extraHeaders(ctx context.Context, target *url.URL) []heade
 	if err != nil { // none, or no Git
 		return nil
 	}
-	// Git has to decide which URL patterns match, but --get-urlmatch returns only one value per key. So it is asked about a
-	// generated configuration in which the pattern of entry N has a key hN of its own.
+	// Each entry is "http.PATTERN.extraheader" or "http.extraheader", a line break, and the value.
 	entries := strings.Split(strings.TrimSuffix(string(out), "\x00"), "\x00")
 	patterns := make([]string, len(entries))
-	var probeConfig strings.Builder
 	for i, entry := range entries {
 		key, _, _ := strings.Cut(entry, "\n")
 		patterns[i] = strings.TrimSuffix(strings.TrimSuffix(strings.TrimPrefix(key, "http."), "extraheader"), ".")
-		section := "http"
-		if patterns[i] != "" {
-			section += ` "` + strings.NewReplacer(`\`, `\\`, `"`, `\"`).Replace(patterns[i]) + `"`
-		}
-		fmt.Fprintf(&probeConfig, "[%s]\nh%d = x\n", section, i)
 	}
-	if out, err = git(ctx, []byte(probeConfig.String()), "config", "-z", "--file", "-", "--get-urlmatch", "http",
-		withoutUser(target)); err != nil {
+	matches, err := git.matchURL(ctx, patterns, target)
+	if err != nil {
 		return nil
 	}
 	var headers []headerAuth
 	var best [2]int
 	for i, entry := range entries {
 		rank := exactness(patterns[i])
-		matchesURL := strings.Contains("\x00"+string(out), fmt.Sprintf("\x00http.h%d\n", i))
-		if !matchesURL || slices.Compare(rank[:], best[:]) < 0 {
+		if !matches[i] || slices.Compare(rank[:], best[:]) < 0 {
 			continue
 		}
 		best = rank
@@ -57,6 +49,30 @@ func (git GitCommand) extraHeaders(ctx context.Context, target *url.URL) []heade
 		}
 	}
 	return headers
+}
+
+// matchURL reports for each URL pattern of a Git setting whether it matches target. The pattern "" matches every URL.
+//
+// Git has to decide that, but --get-urlmatch returns only one value per key. So it is asked about a generated configuration in which
+// pattern N has a key hN of its own.
+func (git GitCommand) matchURL(ctx context.Context, patterns []string, target *url.URL) ([]bool, error) {
+	var probeConfig strings.Builder
+	for i, pattern := range patterns {
+		section := "http"
+		if pattern != "" {
+			section += ` "` + strings.NewReplacer(`\`, `\\`, `"`, `\"`).Replace(pattern) + `"`
+		}
+		fmt.Fprintf(&probeConfig, "[%s]\nh%d = x\n", section, i)
+	}
+	out, err := git(ctx, []byte(probeConfig.String()), "config", "-z", "--file", "-", "--get-urlmatch", "http", withoutUser(target))
+	if err != nil {
+		return nil, err
+	}
+	matches := make([]bool, len(patterns))
+	for i := range patterns {
+		matches[i] = strings.Contains("\x00"+string(out), fmt.Sprintf("\x00http.h%d\n", i))
+	}
+	return matches, nil
 }
 
 // exactness ranks the URL patterns of Git settings by the length of the host, then of the path.

@@ -41,7 +41,9 @@ func (r *Remote) Push(ctx context.Context, updates []*packp.Command, pack []byte
 				return fmt.Errorf("%w: %s is at %s, but expected %s", errMoved, u.Name.Short(), refState(current), refState(u.Old))
 			}
 		}
-		if !server.Capabilities.Supports(capability.Atomic) { // the check above has to suffice for pinned refs
+		// An update from a commit to the same commit only requires that its ref has not moved. A server without atomic pushes cannot
+		// enforce that, so such updates are not sent, and the comparison above has to suffice.
+		if !server.Capabilities.Supports(capability.Atomic) {
 			updates = slices.DeleteFunc(slices.Clone(updates), func(u *packp.Command) bool { return u.Old == u.New })
 		}
 		return send(ctx, session, server.Capabilities, updates, pack, &progress)
@@ -173,15 +175,15 @@ func (t *tail) Write(p []byte) (int, error) {
 
 func (t *tail) String() string { return string(bytes.ToValidUTF8(t.buf, nil)) }
 
-// Probe sends an update that the server's compare-and-swap must refuse, to learn whether a hook or rule refuses it first.
-// It sends nothing if the update could succeed.
+// Probe sends an update with a wrong old value, which the server's compare-and-swap must refuse, to learn whether a hook or rule refuses
+// it first. It sends nothing unless the ref is missing or already at the new value, and differs from the old value.
 func (r *Remote) Probe(ctx context.Context, c *packp.Command) *PushError {
 	var progress tail
 	err := r.pushSession(ctx, func(ctx context.Context, session transport.ReceivePackSession, server *packp.AdvRefs) error {
 		current := server.References[string(c.Name)]
 		moved := current != c.New && !current.IsZero()
 		if moved || current == c.Old {
-			return errMoved // the update could succeed
+			return errMoved // the ref is not where the caller saw it, so the refusal is no longer certain
 		}
 		return send(ctx, session, server.Capabilities, []*packp.Command{c}, emptyPack(), &progress)
 	})

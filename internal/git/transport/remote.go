@@ -37,9 +37,9 @@ type Remote struct {
 	maxWait  time.Duration  // the longest Retry-After that a read honours
 
 	mu            sync.Mutex
-	defaultBranch string // as of the last fetch
-	refs          map[string]plumbing.Hash
-	atomic        bool // as of the last push
+	defaultBranch string                   // see DefaultBranch
+	refs          map[string]plumbing.Hash // see Refs
+	atomic        bool                     // see Atomic
 }
 
 // Options configure a [Remote].

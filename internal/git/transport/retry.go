@@ -20,7 +20,7 @@ func (r *Remote) retryRead(ctx context.Context, read func() error) error {
 		var window time.Duration // stays 0 for a success, and for failures that are not retried
 		switch KindOf(err) {
 		case Timeout:
-			window = r.IdleTimeout * 3 / 2
+			window = r.IdleTimeout * 3 / 2 // it is still open after one timeout, and closed after two
 		case Unavailable, Limited:
 			window = max(r.IdleTimeout*3/2, minReadWindow)
 		}
@@ -57,7 +57,8 @@ func RetryAfter(err error) time.Duration {
 	return 0
 }
 
-// Rejected reports whether the server refused a push in a way that a retry cannot solve, but different refs might.
+// Rejected reports whether the server refused a push, for example by a rule or hook. Repeating that push is useless, but a push of other
+// refs may succeed.
 func Rejected(err error) bool {
 	push, ok := errors.AsType[*PushError](err)
 	if !ok || push.cause != nil {
