@@ -44,7 +44,7 @@ func (e *Error) Error() string {
 	return fmt.Sprintf("%s: %s (HTTP %d)", e.Op, e.Message, e.Status)
 }
 
-// OutcomeUnknown reports whether the outcome is unknown: there was no response or a server error, so the request may have succeeded.
+// OutcomeUnknown reports whether the request may have succeeded despite the error, because there was no response or a server error.
 func (e *Error) OutcomeUnknown() bool {
 	return e.Status == 0 || e.Status >= http.StatusInternalServerError
 }

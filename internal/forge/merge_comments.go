@@ -35,7 +35,7 @@ func (m *Merges) Comments(ctx context.Context, pull Merge) ([]Comment, error) {
 	if !m.gitea && len(m.threads) >= firstThreads {
 		switch err := m.recent.extend(ctx, m.repo, pull.opened); {
 		case errors.Is(err, ErrForbidden), errors.Is(err, ErrNotFound): // the token may still read single pull requests
-			m.recent.pages = maxCommentPages
+			m.recent.pages = maxCommentPages // so that the list is not requested again
 		case err != nil:
 			return nil, err
 		}
@@ -57,9 +57,9 @@ func (m *Merges) Comments(ctx context.Context, pull Merge) ([]Comment, error) {
 // recentComments holds the newest comments of all issues and pull requests.
 type recentComments struct {
 	byID     map[int64]*github.IssueComment // pages overlap if a comment is added meanwhile
-	pages    int
-	oldest   time.Time
-	complete bool
+	pages    int                            // the number of pages that were read
+	oldest   time.Time                      // when the oldest comment in byID was created
+	complete bool                           // the last page was read
 }
 
 // reaches reports whether all comments since a time have been read.

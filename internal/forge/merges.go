@@ -12,7 +12,8 @@ import (
 	"github.com/google/go-github/v88/github"
 )
 
-// Merges finds merged pull requests and their comments, and caches them. It is safe for concurrent use.
+// Merges finds merged pull requests and their comments, and caches them. A deployment uses it to read the plans that were reviewed for
+// its commits, and to post its outcome. It is safe for concurrent use.
 //
 // GitHub gives all jobs of a repository 1,000 requests per hour, so the cost must not grow with the history that is searched.
 // Single items are read first, because most runs deliver one pull request. Longer searches use lists, up to fixed limits.
@@ -20,7 +21,7 @@ type Merges struct {
 	repo *Repository
 
 	mu sync.Mutex
-	// gitea marks Gitea and Forgejo, which have another endpoint and no quota.
+	// gitea is set once the forge turns out to be Gitea or Forgejo, which have another endpoint and no quota.
 	gitea   bool
 	known   map[branchCommit]Merge // the zero Merge if a lookup found none
 	listed  map[string]bool        // the branches whose pull requests were listed
@@ -55,9 +56,11 @@ func (m *Merges) Find(ctx context.Context, commit, branch string) (Merge, error)
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	key := branchCommit{branch, commit}
+	// Most runs need only one commit, so the first is looked up directly. For later ones the list comes first, which covers many commits
+	// with one request.
 	steps := []func(context.Context, branchCommit) error{m.list, m.lookUp}
 	if m.lookups == 0 {
-		slices.Reverse(steps) // most runs need only one commit, so the first is looked up directly
+		slices.Reverse(steps)
 	}
 	for _, step := range steps {
 		if m.known[key].Number != 0 {
@@ -99,7 +102,7 @@ func (m *Merges) lookUp(ctx context.Context, key branchCommit) (err error) {
 	return nil
 }
 
-// list reads the branch's most recently updated pull requests, once.
+// list caches the merged ones among the branch's most recently updated pull requests. It reads one page per branch, and only on GitHub.
 func (m *Merges) list(ctx context.Context, key branchCommit) error {
 	if m.gitea || m.listed[key.branch] {
 		return nil

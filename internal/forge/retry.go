@@ -23,8 +23,8 @@ const (
 // secondaryLimitWait is the minimum that GitHub asks for after a secondary rate limit without Retry-After.
 const secondaryLimitWait = time.Minute
 
-// do sends a request and retries it after a rate limit or an outage. A request that creates something is not repeated
-// if it may have succeeded; the caller checks and decides.
+// do sends a request and retries it after a rate limit. If repeat is retryable, it also retries after an outage. Requests that create
+// something pass once instead, because they may have succeeded despite the error; the caller has to check that.
 func (r *Repository) do(ctx context.Context, op string, repeat safety, request func() (*github.Response, error)) error {
 	policy := retry.Policy{Attempts: 4, Delay: time.Second, MaxDelay: 8 * time.Second, Sleep: r.sleep}
 	return policy.Do(ctx, func() error {

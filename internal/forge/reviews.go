@@ -53,10 +53,13 @@ func (r *Repository) Reviews(ctx context.Context, base string, heads []string) (
 	if err != nil {
 		return nil, err
 	}
+	// GitHub says whether a pull request can be merged. On Gitea and Forgejo that has to be worked out from the branch's rules.
 	var rules *branchRules
 	for _, p := range found {
-		if rules == nil && !p.GetDraft() && p.Mergeable != nil { // only Gitea and Forgejo set Mergeable in a list
+		isGitea := p.Mergeable != nil // GitHub does not set the field in a list
+		if isGitea && !p.GetDraft() {
 			rules = r.rulesOf(ctx, base)
+			break
 		}
 	}
 	reviews := make([]Review, len(heads))
@@ -82,7 +85,9 @@ func (r *Repository) review(ctx context.Context, pull *github.PullRequest, rules
 	}
 	latest, err := r.verdicts(ctx, pull.GetNumber())
 	review.Unknown = err != nil
-	if rules == nil { // other forges also list reviewers who have responded
+	// On GitHub, these fields have the open requests for a review. Gitea and Forgejo also list reviewers there who have responded, so
+	// their requests are taken from the verdicts.
+	if rules == nil {
 		for _, user := range pull.RequestedReviewers {
 			latest.add(verdict{user: user.GetLogin(), state: asked})
 		}
@@ -90,19 +95,7 @@ func (r *Repository) review(ctx context.Context, pull *github.PullRequest, rules
 			latest.add(verdict{team: team.GetName(), state: asked})
 		}
 	}
-	approvals := 0
-	for _, reviewer := range latest {
-		switch {
-		case reviewer.state == asked && reviewer.team != "":
-			review.Teams = append(review.Teams, plain(reviewer.team))
-		case reviewer.state == asked:
-			review.Reviewers = append(review.Reviewers, plain(reviewer.user))
-		case reviewer.state == objected:
-			review.Objectors = append(review.Objectors, plain(reviewer.user))
-		case reviewer.official:
-			approvals++
-		}
-	}
+	approvals := review.noteVerdicts(latest)
 	switch {
 	case rules != nil:
 		review.Approvals = max(0, rules.Approvals-approvals)
@@ -114,6 +107,23 @@ func (r *Repository) review(ctx context.Context, pull *github.PullRequest, rules
 		slices.Sort(names)
 	}
 	return review
+}
+
+// noteVerdicts adds the reviewers who have objected or not responded yet, and returns the number of approvals that count.
+func (v *Review) noteVerdicts(latest verdicts) (approvals int) {
+	for _, reviewer := range latest {
+		switch {
+		case reviewer.state == asked && reviewer.team != "":
+			v.Teams = append(v.Teams, plain(reviewer.team))
+		case reviewer.state == asked:
+			v.Reviewers = append(v.Reviewers, plain(reviewer.user))
+		case reviewer.state == objected:
+			v.Objectors = append(v.Objectors, plain(reviewer.user))
+		case reviewer.official:
+			approvals++
+		}
+	}
+	return approvals
 }
 
 // Review states.

@@ -8,7 +8,7 @@ import (
 	"github.com/google/go-github/v88/github"
 )
 
-// A Run is the completion state of one attempt of a workflow run.
+// A Run is the completion state of one attempt of a workflow run. It helps to decide whether the job that took a lease can still be working.
 type Run struct {
 	// Over reports that the attempt has ended. On a persistent runner, its processes may still be exiting.
 	Over bool

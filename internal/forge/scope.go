@@ -15,7 +15,9 @@ const (
 	publicAPI    = "https://api.github.com"
 )
 
-// A TokenScope limits a token to a URL prefix. An API gets the token only if the API or the repository is below that prefix.
+// A TokenScope limits a token to a URL prefix, so that a token for one server is never sent to another. An API gets the token if its own
+// URL is below the prefix. The API of the job's forge also gets it for a repository whose web address is below the prefix. For example,
+// a token for https://github.com/acme/ is sent to https://api.github.com for the repository acme/shop.
 type TokenScope struct {
 	// Below is the URL prefix that the token is valid for.
 	Below string

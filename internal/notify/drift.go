@@ -33,11 +33,12 @@ func driftMark(key string) string {
 	return "<!-- gitopsctr:drift " + url.Values{"key": {key}}.Encode() + " -->\n"
 }
 
-// UpdateDriftIssue maintains one issue per environment, which is open until every Unit that drifted has passed a check.
+// UpdateDriftIssue maintains one issue per environment, which is open until every Unit that drifted has passed a check. The issue itself
+// stores the list of those Units in a hidden line (see sinceMark), so a check of only some Units does not forget the others.
 func (n Notifier) UpdateDriftIssue(ctx context.Context, check DriftCheck) (err error) {
 	run := check.Run
 	if run.Result == report.RunFailed && len(run.Units) == 0 {
-		return nil
+		return nil // the run failed before it checked anything
 	}
 	ctx, cancel := context.WithTimeout(ctx, Timeout)
 	defer cancel()
@@ -60,9 +61,11 @@ func (n Notifier) UpdateDriftIssue(ctx context.Context, check DriftCheck) (err e
 		since = ""
 	}
 	body := mark + since + comments.Escape(markdown.DriftIssue(run, n.page(comments.Limit-len(mark)-len(since)), facts))
+	noDriftLeft := len(facts.Since) == 0
+	nothingNew := len(report.Named(run, report.Drifted)) == 0 && len(facts.Applied) == 0
 	switch {
-	case len(facts.Since) == 0 && mayClose(issues, check):
-		if len(issues) == 0 && len(facts.Applied) > 0 { // a closed issue records the repair
+	case noDriftLeft && mayClose(issues, check):
+		if len(issues) == 0 && len(facts.Applied) > 0 { // an issue is opened and closed at once, as a record of the repair
 			issue, err := repo.CreateIssue(ctx, title, body)
 			if err != nil {
 				return err
@@ -70,8 +73,8 @@ func (n Notifier) UpdateDriftIssue(ctx context.Context, check DriftCheck) (err e
 			issues = append(issues, issue)
 		}
 		return closeIssues(ctx, repo, issues, body)
-	case len(report.Named(run, report.Drifted))+len(facts.Applied) == 0:
-		return nil // nothing is new, so the issue keeps its last plans
+	case nothingNew:
+		return nil // the issue keeps its last plans
 	case len(issues) == 0:
 		return n.openIssue(ctx, repo, mark, title, body)
 	}
@@ -105,8 +108,9 @@ const maxSince = 16_000
 // sinceMark matches the hidden line of an issue that stores when the drift of each Unit was first detected.
 var sinceMark = regexp.MustCompile(`(?m)^<!-- gitopsctr:since (\S*) -->`)
 
-// driftedSince returns when the drift of each Unit was first detected, and the mark that stores it in the issue. A Unit that
-// was not checked keeps its entry.
+// driftedSince returns the Units that count as drifted, each with the time when its drift was first detected, and the line that stores them
+// in the issue. These are the Units that drifted in this run, and the Units in the oldest issue that this run did not verify. A Unit that
+// a check of all Units does not have at all is dropped, because it no longer exists.
 func driftedSince(run report.Run, partial bool, issues []forge.Issue, now time.Time) (since map[string]time.Time, mark string) {
 	before := url.Values{}
 	if len(issues) > 0 {

@@ -11,7 +11,8 @@ import (
 
 var workflowName = regexp.MustCompile(`(?m)^name:[ \t]*["']?([^"'\n#]+)`)
 
-// reapplyWorkflow returns the name and URL of a manual workflow that reapplies a Unit, or empty strings.
+// reapplyWorkflow returns the name and URL of a manual workflow that reapplies a Unit, or empty strings. The drift issue links to it. It
+// takes the first workflow file that contains the words workflow_dispatch and reapply.
 func (n Notifier) reapplyWorkflow(workspace string) (name, address string) {
 	if workspace == "" || n.ServerURL == "" || n.Repository == "" {
 		return "", ""

@@ -42,10 +42,11 @@ func (n Notifier) PostOutcome(ctx context.Context, deployed Deployment) (string,
 	}}
 	hasApproval := slices.ContainsFunc(deployed.Run.Units, func(u report.UnitResult) bool { return u.Approval != "" })
 	d.resolves = markdown.Settled(d.text.Line) || hasApproval
-	if err := d.announce(ctx, deployed); !denied(err) {
-		return d.url, err
+	err = d.announce(ctx, deployed)
+	if denied(err) {
+		return d.url, nil
 	}
-	return d.url, nil
+	return d.url, err
 }
 
 // A delivery posts one outcome on pull requests.
@@ -55,7 +56,7 @@ type delivery struct {
 	text     comments.Text
 	seen     map[int]bool // the pull requests that were already handled
 	url      string       // of the first comment that was posted
-	resolves bool         // the outcome replaces earlier failures
+	resolves bool         // the deployment succeeded or was approved, so its outcome replaces earlier failures
 }
 
 // announce posts on the pull request whose merge started the run, then on earlier ones.
@@ -64,7 +65,7 @@ func (d *delivery) announce(ctx context.Context, deployed Deployment) error {
 	if deployed.Pushed {
 		pull, err := d.forge.Merges.Find(ctx, deployed.Commit, deployed.Branch)
 		if err != nil {
-			return nil //nolint:nilerr // no pull request is known to miss the outcome
+			return nil //nolint:nilerr // without the lookup, it is unknown whether any pull request needs the outcome
 		}
 		number = pull.Number
 	}
@@ -80,14 +81,16 @@ func (d *delivery) announce(ctx context.Context, deployed Deployment) error {
 	return d.catchUp(ctx, deployed.Run.DesiredRef, deployed.Recent.Desired)
 }
 
-// catchUp posts the outcome on the pull requests of earlier commits, newest first, if their plan has changes but no outcome
-// because their run was skipped or cancelled. A success or an approval also replaces earlier failures. The search ends at the
-// first outcome of another run that is not replaced.
+// catchUp posts the outcome on the pull requests of earlier commits, whose changes this deployment has delivered too. For example, #1 and
+// #2 are merged in quick succession, and the run for #1 is cancelled. The run for #2 then reports on both.
+//
+// It goes through the commits newest first, and posts where a plan has changes but no outcome. If d.resolves is set, it also replaces the
+// failures of other runs. It stops at the first outcome of another run that stays, because that run has reported on the older commits.
 func (d *delivery) catchUp(ctx context.Context, branch string, commits []string) error {
 	for _, commit := range commits {
 		pull, err := d.forge.Merges.Find(ctx, commit, branch)
 		if err != nil {
-			return nil //nolint:nilerr // no pull request is known to miss the outcome
+			return nil //nolint:nilerr // without the lookup, it is unknown whether any pull request needs the outcome
 		}
 		if pull.Number == 0 || d.seen[pull.Number] {
 			continue

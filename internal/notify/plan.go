@@ -22,7 +22,8 @@ type PullRequest struct {
 	Head, Base, BaseRef string
 }
 
-// A PlanComment is the comment of a plan that is in progress.
+// A PlanComment is the pull request comment of a plan that is in progress. BeginPlan creates it, Event marks the previous plan as outdated,
+// Attach adds the review record, and Finish posts the new plan.
 type PlanComment struct {
 	notifier Notifier
 	forge    *forge.Repository
@@ -93,7 +94,7 @@ const afterCancel = 3 * time.Second
 func (c *PlanComment) Finish(ctx context.Context, run report.Run) (string, error) {
 	c.begun.Wait()
 	if ctx.Err() != nil {
-		if c.begin != nil {
+		if c.begin != nil { // Event has not marked the earlier plan as outdated
 			c.markOutdated(context.WithoutCancel(ctx), afterCancel)
 		}
 		return "", nil
@@ -136,7 +137,8 @@ func (n Notifier) PostUntrustedPlan(ctx context.Context, owner, branch, head str
 	return c.post(ctx, run)
 }
 
-// wanted reports whether the plan is to be posted.
+// wanted reports whether the plan is to be posted. With OnlyChanges, a plan that has nothing to review only replaces an existing comment,
+// and a plan of an outdated commit is not posted. A plan with a review record is refused once the pull request is merged.
 func (c *PlanComment) wanted(ctx context.Context, run report.Run) (bool, error) {
 	if c.notifier.OnlyChanges && unaffected(run) {
 		if exists, err := c.thread.Has(ctx, c.notifier.key()); !exists {
@@ -144,7 +146,7 @@ func (c *PlanComment) wanted(ctx context.Context, run report.Run) (bool, error) 
 		}
 	}
 	if c.record == "" && !c.notifier.OnlyChanges {
-		return true, nil
+		return true, nil // the state of the pull request does not matter
 	}
 	switch pull, err := c.forge.PullRequest(ctx, c.thread.Number); {
 	case err != nil && c.record != "":

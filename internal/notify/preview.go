@@ -44,11 +44,12 @@ func (n Notifier) PostPreview(ctx context.Context, p Preview) error {
 			page.Head = p.Head
 			return markdown.Preview(p.Run, p.Endpoints, page)
 		}})
-	switch {
-	case denied(err):
+	if denied(err) {
 		n.Log("to post the preview's URLs on the pull request, give the job pull-requests: write")
-	case !errors.As(err, new(*comments.OutdatedError)):
-		return err
+		return nil
 	}
-	return nil
+	if errors.As(err, new(*comments.OutdatedError)) {
+		return nil
+	}
+	return err
 }

@@ -4,9 +4,12 @@
 // Forges have no compare-and-swap for comments, and matrix jobs write concurrently. Each job therefore writes only its own
 // environment's comment. The index is derived from those, and every writer checks it again afterwards.
 //
-// Two runs for one environment use timed mutual exclusion (Fischer's algorithm). A run writes only within a deadline after it
-// has read the comment. A run that takes over the comment of another waits until that deadline has passed for all earlier reads,
-// and then reads the comment again to check that it was not overwritten.
+// Two runs for one environment can also overlap, and the newer run's text must win. They use timed mutual exclusion (Fischer's
+// algorithm): a run writes only within a deadline after it has read the comment. For example, run 7 reads the comment, run 8 replaces
+// it, and then the write of run 7 arrives. So run 8 waits after its edit until the deadline has passed for all earlier reads. It then
+// reads the comment again, and repeats the edit if it was overwritten.
+//
+// Each comment starts with a marker: a hidden line that names its environment and the run that wrote it.
 package comments
 
 import (
@@ -78,21 +81,23 @@ const Lag = 2 * time.Second
 // reserve is the number of bytes that a plan leaves for the marker, the outdated notice and the outcome.
 const reserve = 5_000
 
-// A Thread is one job's view of a pull request's comments. It is not safe for concurrent use.
+// A Thread writes one job's comments on the pull request Number. It remembers its own writes, because the forge's list of comments may
+// not show them for a while (see Lag). It is not safe for concurrent use.
 type Thread struct {
 	Forge  Forge
 	Number int
 	// Recreate posts a new comment instead of editing the old one.
 	Recreate bool
-	Pause    func(ctx context.Context, d time.Duration) error
+	// Pause waits for a duration, or until ctx ends.
+	Pause func(ctx context.Context, d time.Duration) error
 
 	login   *string                 // the token's user; nil until it is looked up
 	author  string                  // the author of this job's comments, for a token that cannot look up its user
 	created map[int64]forge.Comment // the comments that this job created; lists may not show them yet
 
 	editedAt         time.Time // when this job last edited its comment
-	takenOverAt      time.Time // when it last made an edit that an older run could overwrite
-	olderRunMayWrite bool      // that edit still has to be confirmed by a read after the settle time
+	takenOverAt      time.Time // when it last made an edit that an older run could still overwrite
+	olderRunMayWrite bool      // the job has yet to wait for the settle time after that edit
 
 	index indexState
 }
@@ -102,7 +107,7 @@ type Thread struct {
 func (t *Thread) MarkOutdated(ctx context.Context, key string, by Run, line, notice string) error {
 	_, err := t.put(ctx, Text{Key: key, By: by, Line: line}, func(existing note, limit int) string {
 		earlier := existing.earlier()
-		if len(notice)+len(earlier) > limit+reserve/2 {
+		if len(notice)+len(earlier) > limit+reserve/2 { // the notice may use half of the reserve; beyond that, the old plan is dropped
 			earlier = ""
 		}
 		return notice + beforeMark + earlier

@@ -20,6 +20,15 @@ type indexState struct {
 	writtenAt time.Time
 }
 
+// mustUpdateIndex reports whether this job has to correct the index. Each job is responsible only for the row of its own comment. Once
+// it has written the index, it may have overwritten the rows of others, and so it is responsible for all of them.
+func (t *Thread) mustUpdateIndex(p page, own note) bool {
+	if p.indexed() {
+		return false
+	}
+	return t.index.attempted || !p.lists(own)
+}
+
 // updateIndex takes the next step towards a single, current index. It first waits, then creates the index or updates the oldest
 // one, and finally deletes duplicates.
 func (t *Thread) updateIndex(ctx context.Context, p page) error {

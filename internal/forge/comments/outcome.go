@@ -64,6 +64,7 @@ func withOutcome(notes []note, outcome Text, limit int) note {
 	if plan != "" {
 		text += "\n---\n\n"
 	}
+	// Unlike a plan, the outcome may use the reserve.
 	available := limit + reserve - len(noteFor(outcome, text).Body)
 	return noteFor(outcome, text+Escape(outcome.Body(max(available, headline))))
 }

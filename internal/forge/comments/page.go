@@ -33,7 +33,13 @@ func normal(body string) string {
 	return strings.TrimRight(strings.ReplaceAll(body, "\r\n", "\n"), "\n") + "\n"
 }
 
-// A note is the comment of one environment, with the values from its marker.
+// A note is the comment of one environment, with the values from its marker. Its body has these parts, of which only the marker is required:
+//
+//	<!-- gitopsctr:plan attempt=1&digest=…&key=…&line=…&run=7&sha=… -->
+//	a notice that the plan is outdated, and beforeMark
+//	the plan
+//	recordMark and the review record
+//	outcomeMark and the outcome of the deployment
 type note struct {
 	forge.Comment
 	key  string
@@ -82,10 +88,10 @@ func noteOf(c forge.Comment) (note, bool) {
 		digest: values.Get("digest")}, runErr == nil && attemptErr == nil
 }
 
-// A page holds our comments on a pull request.
+// A page is the result of one read of a pull request's comments: the notes of the environments, and the indexes that list them.
 type page struct {
-	notes   []note          // by key, then newest run, then oldest comment
-	indexes []forge.Comment // oldest first
+	notes   []note          // sorted by key, then newest run first, then oldest comment first
+	indexes []forge.Comment // oldest first; more than one if jobs created them at the same time
 }
 
 // pageOf sorts the comments that have a marker into notes and indexes. It does not check their authors.

@@ -9,7 +9,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/forge"
 )
 
-// A submission is the state of one call of put.
+// A submission is one text on its way into a comment. It holds the state of one call of put.
 type submission struct {
 	text Text
 	// rewrite, which only MarkOutdated sets, derives the new body from the existing comment.
@@ -21,7 +21,8 @@ type submission struct {
 // final reports whether this is the run's report, and not the notice that MarkOutdated writes before it.
 func (s *submission) final() bool { return s.rewrite == nil }
 
-// needsNoNotice reports whether MarkOutdated has nothing to mark as outdated: there is no comment, or this run had written it before.
+// needsNoNotice reports whether MarkOutdated has nothing to mark as outdated. That is so if there is no comment, or if the first read
+// finds a comment that this run wrote. After the first read wanted is set, and a comment of this run is the notice itself.
 func (s *submission) needsNoNotice(notes []note) bool {
 	if len(notes) == 0 {
 		return true
@@ -42,8 +43,10 @@ func (s *submission) render(notes []note, number int) {
 	}
 }
 
-// put reads the comments and makes one correction at a time, until they are up to date. It returns the comment's URL. If rewrite
-// is set, it only changes an existing comment, and leaves the wait for older runs to the next call.
+// put reconciles the pull request's comments with a text, and returns the comment's URL. It reads the comments, makes one correction (see
+// correct), and starts over until none is needed.
+//
+// If rewrite is set, put only changes an existing comment. It then does not wait for older runs, which the later Put of the same run does.
 func (t *Thread) put(ctx context.Context, text Text, rewrite func(existing note, limit int) string) (string, error) {
 	s := &submission{text: text, rewrite: rewrite, limit: Limit - reserve}
 	failures := 0
@@ -58,6 +61,7 @@ func (t *Thread) put(ctx context.Context, text Text, rewrite func(existing note,
 			return "", nil
 		}
 		s.render(notes, t.Number)
+		// A newer run has reported. If this job has created comments meanwhile, correct deletes them first.
 		if superseded(notes, text.By) && len(t.madeBy(notes, text.By)) == 0 {
 			return "", &OutdatedError{notes[0].by}
 		}
@@ -101,6 +105,9 @@ func superseded(notes []note, by Run) bool { return len(notes) > 0 && notes[0].b
 
 // correct makes the next write or wait that the comments need. done reports that they need none. p and notes are the result of
 // the read that started at readAt.
+//
+// The cases are in order of priority. First the environment's comment must exist and have the wanted text. Then its duplicates are
+// deleted, and the index is brought up to date. Last, the job waits until no older run can overwrite the comment.
 func (t *Thread) correct(ctx context.Context, s *submission, p page, notes []note, readAt time.Time) (done bool, err error) {
 	if len(notes) == 0 {
 		return false, t.create(ctx, s.wanted.Body)
@@ -126,7 +133,7 @@ func (t *Thread) correct(ctx context.Context, s *submission, p page, notes []not
 	case !t.index.visibleIn(p): // a stale list cannot confirm the index
 		t.index.writtenAt = time.Time{}
 		return false, t.Pause(ctx, Lag)
-	case !p.indexed() && (t.index.attempted || !p.lists(existing)): // other jobs are responsible for their own rows
+	case t.mustUpdateIndex(p, existing):
 		return false, t.updateIndex(ctx, p)
 	case t.olderRunMayWrite && s.final():
 		return false, t.awaitOlderRuns(ctx)
@@ -178,7 +185,9 @@ func (t *Thread) create(ctx context.Context, body string) error {
 func (t *Thread) update(ctx context.Context, readAt time.Time, existing, wanted note) error {
 	ctx, cancel := context.WithDeadline(ctx, writeDeadline(readAt))
 	defer cancel()
-	t.olderRunMayWrite = existing.by != wanted.by || readAt.Sub(t.takenOverAt) < settle
+	takesOver := existing.by != wanted.by
+	unsettled := readAt.Sub(t.takenOverAt) < settle // the read was too early to confirm the last takeover
+	t.olderRunMayWrite = takesOver || unsettled
 	written, err := t.Forge.UpdateComment(ctx, existing.ID, wanted.Body)
 	t.editedAt = time.Now()
 	if t.olderRunMayWrite {
@@ -196,8 +205,9 @@ func (t *Thread) update(ctx context.Context, readAt time.Time, existing, wanted 
 	return nil
 }
 
-// awaitNextRead waits after an edit if the next read would only lead to a wait and a further read. That saves a request, of
-// which a job's token has 1,000 per hour. listed reports that the index needs no change for the edit.
+// awaitNextRead makes the wait that the next round of put would make after an edit: for other jobs to update the index, or for older runs.
+// Waiting now saves the read before that wait, and a job's token has only 1,000 requests per hour. listed reports that the index needs no
+// change for the edit.
 func (t *Thread) awaitNextRead(ctx context.Context, listed, final bool) error {
 	switch {
 	case !listed:
@@ -253,7 +263,8 @@ func (t *Thread) isCreated(id int64) bool {
 	return ours
 }
 
-// createdFirst moves this job's comment to the front, so that the run's other comments are deleted.
+// createdFirst moves the comment that this job created to the front, so that it is kept and the others are deleted. It changes nothing if
+// the newest comment is from another run.
 func (t *Thread) createdFirst(notes []note, by Run) []note {
 	i := slices.IndexFunc(notes, func(n note) bool { return n.by == by && t.isCreated(n.ID) })
 	if i < 1 || notes[0].by != by {

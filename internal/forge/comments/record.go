@@ -40,7 +40,9 @@ func checksum(number int, key, head, body, record string) string {
 	return digest(fmt.Sprintf("%d\n%s\n%s\n%s\n%s", number, key, head, record, visible))
 }
 
-// Trusted lists the accounts that may write records, besides a job's own token.
+// Trusted lists the accounts that may write review records, besides a job's own token. A review record is the machine-readable form of a
+// plan, hidden in the plan's comment. After the merge, a deployment compares its own plan with the record, so a forged record would pass
+// off changes as reviewed.
 type Trusted []string
 
 func (t Trusted) includes(login string) bool {
