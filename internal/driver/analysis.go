@@ -106,13 +106,3 @@ type Part struct {
 	// Relevant, if set, extracts the content that matters to the Unit. An edit that leaves it equal is not a change.
 	Relevant func(Tree) string
 }
-
-// These are the usual prefixes of a Part's Name. ownership.IsExternal recognizes a changed Part by them.
-const (
-	ModulePrefix       = "local module "
-	LinkTargetPrefix   = "link target "
-	DockerfilePrefix   = "Dockerfile "
-	BuildContextPrefix = "build context "
-	FilePrefix         = "file "
-	DirectoryPrefix    = "directory "
-)

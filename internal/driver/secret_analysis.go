@@ -32,7 +32,7 @@ func (a *Analysis) analyzeSecrets(kind string, s Subject) {
 			continue
 		}
 		if dir, exists := s.Tree.Real(path.Clean(s.Spec.Path("source", "path").Str())); exists {
-			part := Part{Path: path.Join(dir, use.Sops.File), Name: FilePrefix + use.Sops.File}
+			part := Part{Path: path.Join(dir, use.Sops.File), Name: "file " + use.Sops.File}
 			if a.checkSopsFile(s.Tree, part.Path, use) && !slices.ContainsFunc(parts, func(p Part) bool { return p.Path == part.Path }) {
 				parts = append(parts, part)
 			}

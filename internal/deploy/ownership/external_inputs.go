@@ -8,7 +8,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/project/source"
-	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 )
 
 // The input hash does not cover external inputs, such as local modules and link targets. If their content differs between the Unit's
@@ -18,7 +17,7 @@ import (
 func LinkTargets(tree *source.Index, src *resource.Source) []driver.Part {
 	var parts []driver.Part
 	for _, target := range tree.LinksOut(src) {
-		parts = append(parts, driver.Part{Path: target, Name: driver.LinkTargetPrefix + target})
+		parts = append(parts, driver.Part{Path: target, Name: "link target " + target})
 	}
 	return parts
 }
@@ -68,21 +67,14 @@ func (s *Analyzer) ExternalInputCauses(ctx context.Context, environment string, 
 		return nil
 	}
 	for i := range changed {
-		changed[i] += desired.ChangedSuffix
+		changed[i] += " changed"
 	}
 	return changed
 }
 
-// externalInputPrefixes are the prefixes of the Part names that IsExternal recognizes.
-var externalInputPrefixes = []string{driver.ModulePrefix, driver.LinkTargetPrefix, driver.DockerfilePrefix, driver.BuildContextPrefix,
-	driver.FilePrefix, driver.DirectoryPrefix}
-
-// IsExternal reports whether a cause in a desired.Decision names a changed external input, as "local module ../net changed" does. A plan
-// uses it to point its annotation at the Unit's source.
-//
-// It compares text because it does not match every external input: some of Terragrunt's have none of the prefixes. A typed cause would
-// match those too, and would change the positions that plans report for them.
+// IsExternal reports whether a cause comes from ExternalInputCauses.
 func IsExternal(cause string) bool {
-	return strings.HasSuffix(cause, desired.ChangedSuffix) &&
-		slices.ContainsFunc(externalInputPrefixes, func(prefix string) bool { return strings.HasPrefix(cause, prefix) })
+	prefixes := []string{"local module ", "link target ", "Dockerfile ", "build context ", "file ", "directory "}
+	return strings.HasSuffix(cause, " changed") &&
+		slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(cause, prefix) })
 }

@@ -52,14 +52,14 @@ func externalInputs(dir string, files buildFiles, tree fs.FS) (parts []driver.Pa
 	file := files.dockerfile
 	externalDockerfile := !isWithin(dir, file)
 	if externalDockerfile {
-		parts = append(parts, driver.Part{Path: file, Name: driver.DockerfilePrefix + file})
+		parts = append(parts, driver.Part{Path: file, Name: "Dockerfile " + file})
 	}
 	for _, companion := range files.companions() {
 		// If the context is the repository root, its .dockerignore counts only together with an external Dockerfile. Counting it for
 		// other Units would change the tags of their published images, and so rebuild them.
 		externalCompanion := files.context != "." && !isWithin(dir, companion)
 		if externalDockerfile || externalCompanion {
-			parts = append(parts, driver.Part{Path: companion, Name: driver.DockerfilePrefix + file + "'s " + companion})
+			parts = append(parts, driver.Part{Path: companion, Name: "Dockerfile " + file + "'s " + companion})
 		}
 	}
 	inputs, err := files.readInputs(tree)
@@ -70,7 +70,7 @@ func externalInputs(dir string, files buildFiles, tree fs.FS) (parts []driver.Pa
 	for _, copied := range inputs.Sources {
 		if isExternal(dir, copied.Text) && !seen[copied.Text] {
 			seen[copied.Text] = true
-			parts = append(parts, driver.Part{Path: copied.Text, Name: driver.BuildContextPrefix + copied.Text})
+			parts = append(parts, driver.Part{Path: copied.Text, Name: "build context " + copied.Text})
 		}
 	}
 	return parts

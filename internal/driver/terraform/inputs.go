@@ -24,19 +24,19 @@ func (a *analyzer) externalInputs() []driver.Part {
 	if !a.module(dir).Complete {
 		return parts
 	}
-	addIfOutside := func(at, prefix string) {
+	addIfOutside := func(at, kind string) {
 		real, exists := tree.Real(at)
 		inside := real == dir || dir == "." || strings.HasPrefix(real, dir+"/")
 		if exists && inside {
 			return
 		}
 		if from, err := filepath.Rel(dir, at); err == nil {
-			parts = append(parts, driver.Part{Path: at, Name: prefix + from})
+			parts = append(parts, driver.Part{Path: at, Name: kind + " " + from})
 		}
 	}
 	modules := a.driver.modules.LocalModules(tree, dir, a.tofu)
 	for _, at := range modules {
-		addIfOutside(at, driver.ModulePrefix)
+		addIfOutside(at, "local module")
 	}
 	for _, module := range append([]string{dir}, modules...) {
 		m := a.module(module)
@@ -54,7 +54,7 @@ func (a *analyzer) externalInputs() []driver.Part {
 			above := at == "." || !fs.ValidPath(at) || strings.HasPrefix(dir+"/", at+"/")
 			known := slices.ContainsFunc(parts, func(p driver.Part) bool { return p.Path == at || strings.HasPrefix(at, p.Path+"/") })
 			if _, exists := tree.Real(at); exists && !above && !known {
-				addIfOutside(at, driver.FilePrefix)
+				addIfOutside(at, "file")
 			}
 		}
 	}
@@ -68,13 +68,13 @@ func (s settings) inputs(tree fs.FS, dir, own string) []driver.Part {
 	var parts []driver.Part
 	for _, name := range slices.Concat(s.VarFiles, s.BackendFiles) {
 		if at := path.Join(dir, name); fs.ValidPath(at) {
-			parts = append(parts, driver.Part{Path: at, Name: driver.FilePrefix + name})
+			parts = append(parts, driver.Part{Path: at, Name: "file " + name})
 		}
 	}
 	pin, err := tools.FindVersionFile(tree, dir, tools.ProductNamed(s.Tool))
 	pinnedByFile := err == nil && s.Version == "" && pin.Version != ""
 	if pinnedByFile && path.Dir(pin.From) != own {
-		parts = append(parts, driver.Part{Path: pin.From, Name: driver.FilePrefix + pin.From, Relevant: func(tree driver.Tree) string {
+		parts = append(parts, driver.Part{Path: pin.From, Name: "file " + pin.From, Relevant: func(tree driver.Tree) string {
 			selected, _ := tools.FindVersionFile(tree, dir, tools.ProductNamed(s.Tool)) // an invalid file selects nothing
 			return string(selected.Product) + " " + selected.Version
 		}})

@@ -135,8 +135,7 @@ func (t *terragruntAnalyzer) stateParts(dir string, known []driver.Part) (parts 
 	for _, name := range slices.Compact(slices.Sorted(slices.Values(expand(tree, slices.Concat(own, dependency.Data, dependency.Files))))) {
 		isInput := slices.ContainsFunc(known, func(p driver.Part) bool { return p.Path == name && p.Relevant == nil })
 		if info, err := fs.Stat(tree, name); err == nil && !info.IsDir() && !isInput {
-			parts = append(parts, driver.Part{Path: name, Name: driver.FilePrefix + name + ", which locates the state of " + dir + ",",
-				Relevant: location})
+			parts = append(parts, driver.Part{Path: name, Name: "file " + name + ", which locates the state of " + dir + ",", Relevant: location})
 		}
 	}
 	return parts

@@ -125,11 +125,11 @@ func (w workspace) externalInputs() (parts []driver.Part) {
 	}
 	for _, name := range names {
 		if file := path.Join(w.root, name); w.has(name) {
-			parts = append(parts, driver.Part{Path: file, Name: driver.FilePrefix + file})
+			parts = append(parts, driver.Part{Path: file, Name: "file " + file})
 		}
 	}
 	for _, dir := range w.dependencies() {
-		parts = append(parts, driver.Part{Path: dir, Name: driver.DirectoryPrefix + dir})
+		parts = append(parts, driver.Part{Path: dir, Name: "directory " + dir})
 	}
 	return parts
 }

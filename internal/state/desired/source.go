@@ -84,9 +84,6 @@ func (s *Source) pin(ctx context.Context, in *unitInput, current *observed.Unit)
 	return nil
 }
 
-// ChangedSuffix follows the name of an external input in a cause, as in "local module ../net changed".
-const ChangedSuffix = " changed"
-
 // keepRevision keeps the pinned revision unless external inputs, such as local modules above source.path, have changed. The input hash
 // does not cover them, so only a new revision redeploys the Unit.
 func (s *Source) keepRevision(ctx context.Context, in *unitInput, revision string) error {
@@ -102,7 +99,7 @@ func (s *Source) keepRevision(ctx context.Context, in *unitInput, revision strin
 		return nil
 	}
 	for _, part := range changed {
-		in.causes.add(part + ChangedSuffix)
+		in.causes.add(part + " changed")
 	}
 	return nil
 }

@@ -23,14 +23,14 @@ func ExternalInputs(tree driver.Tree, dir string, files []string, references fun
 		return nil
 	}
 	within := func(name, dir string) bool { return dir == "." || strings.HasPrefix(name+"/", dir+"/") }
-	add := func(prefix, name string) {
+	add := func(kind, name string) {
 		covered := slices.ContainsFunc(parts, func(p driver.Part) bool { return within(name, p.Path) })
 		if fs.ValidPath(name) && !within(name, root) && !covered {
-			parts = append(parts, driver.Part{Path: name, Name: prefix + name})
+			parts = append(parts, driver.Part{Path: name, Name: kind + " " + name})
 		}
 	}
 	for _, file := range files {
-		add(driver.FilePrefix, path.Join(root, file))
+		add("file", path.Join(root, file))
 	}
 	seen := map[string]bool{root: true}
 	for queue := []string{root}; len(queue) > 0; queue = queue[1:] {
@@ -39,7 +39,7 @@ func ExternalInputs(tree driver.Tree, dir string, files []string, references fun
 			if !fs.ValidPath(name) {
 				continue // it is outside the repository, which fails the rendering
 			}
-			add(driver.DirectoryPrefix, name)
+			add("directory", name)
 			if target, exists := tree.Real(name); exists && !seen[target] {
 				seen[target] = true
 				queue = append(queue, target)
