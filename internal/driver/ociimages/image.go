@@ -14,7 +14,7 @@ import (
 type image struct {
 	// content is the image, or the index of the images of several platforms.
 	content remote.Taggable
-	// single returns the image for the Unit's platform.
+	// single returns the image for the Unit's platform. It fails for an image that this run built for several.
 	single func() (v1.Image, error)
 	// multiple reports that content is an index.
 	multiple bool

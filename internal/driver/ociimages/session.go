@@ -89,14 +89,15 @@ func (s *session) temp(name string) string { return filepath.Join(s.unit.TempDir
 // logLine is logf for a line that needs no formatting.
 func (s *session) logLine(line string) { s.logf("%s", line) }
 
-// platform returns the option that selects the Unit's platform when an index is read from a registry. It returns nil if the
-// Unit builds for several platforms.
+// platform returns the option that selects the Unit's platform when an index is read from a registry. Of several platforms it
+// selects the first.
 func (s *session) platform() []remote.Option {
 	if s.spec.Build == nil {
 		return []remote.Option{remote.WithPlatform(v1.Platform{OS: "linux", Architecture: runtime.GOARCH})} // for a local cluster
 	}
-	p, err := v1.ParsePlatform(s.spec.Build.Platform)
-	if err != nil || strings.Contains(s.spec.Build.Platform, ",") {
+	first, _, _ := strings.Cut(s.spec.Build.Platform, ",")
+	p, err := v1.ParsePlatform(first)
+	if err != nil {
 		return nil
 	}
 	return []remote.Option{remote.WithPlatform(*p)}

@@ -7,6 +7,9 @@ import (
 	"testing"
 
 	"github.com/google/go-containerregistry/pkg/authn"
+	v1 "github.com/google/go-containerregistry/pkg/v1"
+	"github.com/google/go-containerregistry/pkg/v1/empty"
+	"github.com/google/go-containerregistry/pkg/v1/mutate"
 	"github.com/google/go-containerregistry/pkg/v1/random"
 	"github.com/google/go-containerregistry/pkg/v1/remote"
 
@@ -103,5 +106,28 @@ func TestAnAuthorsOwnLabelStays(t *testing.T) {
 	f.uris(u)
 	if calls := f.calls(u)[0]; strings.Contains(calls, "image.source=") || !strings.Contains(calls, "--label org.opencontainers.image.revision=abc") {
 		t.Errorf("want the revision and not the source, got %s", calls)
+	}
+}
+
+func TestUnrecordedIndexWithoutAMD64IsCopied(t *testing.T) {
+	t.Parallel()
+	image, err := mutate.Config(empty.Image, v1.Config{Labels: map[string]string{"dev.gitopsctr.input-hash": "sha256:" + inputHex}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	index := mutate.AppendManifests(empty.Index,
+		mutate.IndexAddendum{Add: image, Descriptor: v1.Descriptor{Platform: &v1.Platform{OS: "linux", Architecture: "arm64"}}},
+		mutate.IndexAddendum{Add: image, Descriptor: v1.Descriptor{Platform: &v1.Platform{OS: "linux", Architecture: "arm", Variant: "v7"}}})
+	f, s := newFixture(t, nil), newServer(t, nil)
+	if err := remote.WriteIndex(s.ref("a"), index); err != nil {
+		t.Fatal(err)
+	}
+	u := f.unit("{build: {dockerfile: app/Dockerfile, platform: 'linux/arm64,linux/arm/v7'}, publish: {credentialProvider: null, targets: " +
+		"{a: {type: registry, repository: " + s.Host + "/a}, b: {type: registry, repository: " + s.Host + "/b}}}}")
+	if _, err := f.reconcile(u); err != nil {
+		t.Fatal(err)
+	}
+	if want, got := digestOf(t, index), s.digest("b", authn.Anonymous); got != want {
+		t.Errorf("want %s in the second registry, got %q", want, got)
 	}
 }
