@@ -26,6 +26,7 @@ func (b *Builder) acquire(ctx context.Context, view *environment.View) error {
 	for _, t := range b.Documents.Templates {
 		from := t.Spec.Get("source")
 		current := roots["StackTemplate "+t.Name]
+		var err error
 		switch {
 		case from == nil:
 			// An inline template has its content already.
