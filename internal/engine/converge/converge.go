@@ -102,7 +102,9 @@ func (svc *Service) Converge(ctx context.Context, r Request) (operation.Outcome,
 	begun := refused == nil || refused.Begun // if the user refused the first prompt, nothing ran and no result is logged
 
 	res := result{svc: svc, view: view, source: src, ledger: l.ledger}
-	res.fill(ctx, &run, err != nil)
+	if fillErr := res.fill(ctx, &run, err != nil); err == nil && !stale {
+		err = fillErr
+	}
 	if begun {
 		res.emit(run.Units)
 	}

@@ -25,15 +25,15 @@ type result struct {
 	ledger *ledger
 }
 
-// fill sets the revisions, Units and verdict of a run.
-func (res result) fill(ctx context.Context, run *report.Run, failed bool) {
+// fill sets the revisions, Units and verdict of a run. After an error, the run is reported as failed and has no Units.
+func (res result) fill(ctx context.Context, run *report.Run, failed bool) error {
 	run.DesiredRevision = res.view.Desired.Revision()
 	run.ObservedRevision = cmp.Or(res.ledger.observed, res.view.Observed.Revision())
 	run.DriversRan = res.ledger.driversRan
 	run.Result = report.RunFailed
 	units, err := res.states(ctx)
 	if err != nil {
-		return // the run is reported as failed, without Units
+		return err
 	}
 	failedProducer := res.ledger.blockedBy(res.ledger.failed)
 	lockedProducer := res.ledger.blockedBy(res.ledger.locked)
@@ -62,6 +62,7 @@ func (res result) fill(ctx context.Context, run *report.Run, failed bool) {
 	default:
 		run.Result = report.RunClean
 	}
+	return nil
 }
 
 // cycles returns the cycles that the documents form among the covered Units.
