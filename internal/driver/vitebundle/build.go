@@ -119,7 +119,7 @@ func (s *session) pack(ctx context.Context, source *os.Root) (string, error) {
 		return "", &driver.Error{Op: "pack the bundle", Detail: err.Error(), Err: err}
 	}
 	defer func() { _ = dist.Close() }()
-	if err := checkCiphertext(dist.FS()); err != nil {
+	if err := checkCiphertext(dist.FS(), output); err != nil {
 		return "", err
 	}
 	archive := filepath.Join(s.unit.TempDir, bundle.ArchiveName)

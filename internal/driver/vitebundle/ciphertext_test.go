@@ -1,6 +1,7 @@
 package vitebundle
 
 import (
+	"strings"
 	"testing"
 	"testing/fstest"
 )
@@ -11,8 +12,12 @@ func TestCiphertextInABundleIsRefused(t *testing.T) {
 		`const key = "ENC[AES256_GCM,data:YWJj,iv:ZGVm,tag:Z2hp,type:str]"`: true,
 		`const isSealed = text => text.startsWith("ENC[AES256_GCM,")`:       false,
 	} {
-		if err := checkCiphertext(fstest.MapFS{"assets/index.js": {Data: []byte(script)}}); (err != nil) != refused {
+		err := checkCiphertext(fstest.MapFS{"assets/index.js": {Data: []byte(script)}}, "build")
+		if (err != nil) != refused {
 			t.Errorf("%s: want refused %t, got %v", script, refused, err)
+		}
+		if err != nil && !strings.Contains(err.Error(), "build/assets/index.js") {
+			t.Errorf("want the file's path in the output directory, got %v", err)
 		}
 	}
 }
