@@ -75,8 +75,8 @@ func (x *explainer) explainReady(ctx context.Context, status observed.Status) ([
 		{Word: "CURRENT", Text: "desired " + x.described(ctx, x.view.Desired.Revision()) + "; source " + x.described(ctx, now)},
 	}
 	files := x.sources.changedFiles(ctx, before, now, current.Unit)
-	notes = append(notes, x.lines("CAUSE", causes(prior, current.Unit, len(files) > 0,
-		x.sources.analyzer.ExternalInputCauses(ctx, x.scope.Environment, prior, current.Unit)))...)
+	external := x.sources.analyzer.ChangedExternalInputs(ctx, x.scope.Environment, prior, current.Unit)
+	notes = append(notes, x.lines("CAUSE", causes(prior, current.Unit, len(files) > 0, external).Texts())...)
 	if len(files) > 0 {
 		notes = append(notes, x.lines("COMMIT", x.sources.commits(ctx, before, now, current.Unit))...)
 	}

@@ -5,47 +5,50 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 )
 
 // causes lists the differences between two desired documents of one Unit (docs/spec/inspection.md, section 6). filesChanged reports a
-// change in its input files, and external lists the changed external inputs.
-func causes(prior, current *resource.Unit, filesChanged bool, external []string) []string {
-	var out []string
+// change in its input files, and external names the changed external inputs.
+func causes(prior, current *resource.Unit, filesChanged bool, external []string) desired.Causes {
+	var out desired.Causes
 	oldSource := prior.Source()
 	newSource := current.Source()
 	haveSources := oldSource != nil && newSource != nil
 	versionChanged := haveSources && oldSource.DriverVersion != newSource.DriverVersion
 	if prior.Kind != current.Kind || versionChanged {
-		out = append(out, "reconciliation driver changed")
+		out.Add("reconciliation driver changed")
 	}
 	hashChanged := haveSources && oldSource.InputHash != newSource.InputHash
 	if hashChanged && filesChanged {
-		out = append(out, "source inputs changed")
+		out = append(out, desired.InputsChanged())
 	}
-	out = append(out, external...)
+	for _, name := range external {
+		out = append(out, desired.ExternalInputChanged(name))
+	}
 	resolved := func(key string) []string {
 		return document.ChangedKeys(prior.Spec.Path("resolvedInputs", key), current.Spec.Path("resolvedInputs", key))
 	}
 	if names := resolved("receipts"); len(names) > 0 {
-		out = append(out, "upstream observations changed: "+strings.Join(names, ", "))
+		out.Add("upstream observations changed: " + strings.Join(names, ", "))
 	}
 	for _, key := range []string{"artifacts", "importedArtifacts"} {
 		if names := resolved(key); len(names) > 0 {
-			out = append(out, "upstream artifacts changed: "+strings.Join(names, ", "))
+			out.Add("upstream artifacts changed: " + strings.Join(names, ", "))
 		}
 	}
 	if keys := resolved("promotions"); len(keys) > 0 {
-		out = append(out, "reviewed promotion inputs changed: "+strings.Join(keys, ", "))
+		out.Add("reviewed promotion inputs changed: " + strings.Join(keys, ", "))
 	}
 	if !document.Equal(specification(prior), specification(current)) {
-		out = append(out, "unit specification changed")
+		out = append(out, desired.SpecChanged())
 	}
 	switch {
 	case len(out) > 0:
 	case hashChanged:
-		out = append(out, "source input fingerprint changed")
+		out.Add("source input fingerprint changed")
 	default:
-		out = append(out, "desired unit content changed")
+		out.Add("desired unit content changed")
 	}
 	return out
 }
@@ -66,5 +69,5 @@ func changedFields(at string, a, b *document.Node) []string {
 	return out
 }
 
-// Causes are the differences between two desired documents of one Unit, in words.
-func Causes(before, now *resource.Unit) []string { return causes(before, now, true, nil) }
+// Causes returns the differences between two desired documents of one Unit.
+func Causes(before, now *resource.Unit) desired.Causes { return causes(before, now, true, nil) }

@@ -2,8 +2,6 @@ package ownership
 
 import (
 	"context"
-	"slices"
-	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
@@ -45,8 +43,8 @@ func Differs(part driver.Part, a, b *source.Index) bool {
 	return a.ID(part.Path) != b.ID(part.Path) && (part.Relevant == nil || part.Relevant(a.FileSystem()) != part.Relevant(b.FileSystem()))
 }
 
-// ExternalInputCauses lists the external inputs that changed between two desired documents, if their revisions can be read.
-func (s *Analyzer) ExternalInputCauses(ctx context.Context, environment string, prior, current *resource.Unit) []string {
+// ChangedExternalInputs names the external inputs that changed between two desired documents, if their revisions can be read.
+func (s *Analyzer) ChangedExternalInputs(ctx context.Context, environment string, prior, current *resource.Unit) []string {
 	before := prior.Source()
 	now := current.Source()
 	if before == nil || now == nil {
@@ -66,15 +64,5 @@ func (s *Analyzer) ExternalInputCauses(ctx context.Context, environment string, 
 	if err != nil {
 		return nil
 	}
-	for i := range changed {
-		changed[i] += " changed"
-	}
 	return changed
-}
-
-// IsExternal reports whether a cause comes from ExternalInputCauses.
-func IsExternal(cause string) bool {
-	prefixes := []string{"local module ", "link target ", "Dockerfile ", "build context ", "file ", "directory "}
-	return strings.HasSuffix(cause, " changed") &&
-		slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(cause, prefix) })
 }

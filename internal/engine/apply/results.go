@@ -201,7 +201,7 @@ func DryRunEvent(c *desired.Candidate, s *environment.Scope) report.Event {
 		case d.Disposition == desired.Marked:
 			units = append(units, d.Unit+" (marked for deletion)")
 		case d.Changed && len(d.Causes) > 0:
-			units = append(units, d.Unit+" ("+strings.Join(d.Causes, ", ")+")")
+			units = append(units, d.Unit+" ("+d.Causes.String()+")")
 		case d.Changed:
 			units = append(units, d.Unit)
 		}

@@ -2,11 +2,9 @@ package plan
 
 import (
 	"context"
-	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/ownership"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 )
@@ -23,8 +21,8 @@ func (s *summary) setPosition(ctx context.Context, r *report.UnitResult, d *desi
 		old = u.Spec
 	}
 	pointer := firstDifference("", old.Without("source").Without("resolvedInputs"), spec.Without("source").Without("resolvedInputs"))
-	if pointer == "" && slices.ContainsFunc(d.Causes,
-		func(cause string) bool { return cause == "source inputs changed" || ownership.IsExternal(cause) }) {
+	filesChanged := d.Causes.Has(desired.InputChange) || d.Causes.Has(desired.ExternalInputChange)
+	if pointer == "" && filesChanged {
 		pointer = "/source"
 		if at := s.changedSource(ctx, r.Unit); at.File != "" {
 			r.Position = at

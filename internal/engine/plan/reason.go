@@ -31,14 +31,15 @@ func (s *summary) leadWithOwnChange(ctx context.Context, r *report.UnitResult, d
 		return
 	}
 	causes := []string{wording.Some(own, 3) + " changed"}
-	rest, ok := strings.CutPrefix(r.Reason, strings.Join(d.Causes, ", "))
+	rest, ok := strings.CutPrefix(r.Reason, d.Causes.String())
 	if !ok || len(d.Causes) == 0 {
 		r.Reason = causes[0] + "; " + r.Reason
 		return
 	}
 	for _, cause := range d.Causes {
-		if cause != "unit specification changed" && cause != "source inputs changed" && cause != causes[0] {
-			causes = append(causes, cause)
+		alreadyNamed := cause.Kind == desired.SpecChange || cause.Kind == desired.InputChange || cause.Text == causes[0]
+		if !alreadyNamed {
+			causes = append(causes, cause.Text)
 		}
 	}
 	r.Reason = strings.Join(causes, "; ") + rest

@@ -4,7 +4,6 @@ package workset
 import (
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/schedule"
@@ -141,7 +140,7 @@ func Empty(view *environment.View) bool {
 // candidate may be nil.
 func Reason(c *desired.Candidate, name string, status observed.Status) string {
 	if d, _ := c.Decision(name); len(d.Causes) > 0 {
-		return strings.Join(d.Causes, ", ")
+		return d.Causes.String()
 	}
 	return status.Reason
 }

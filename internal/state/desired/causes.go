@@ -8,46 +8,84 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// causes collects why a Unit's new document differs from its current one, for Decision.Causes (docs/spec/inspection.md, section 6).
-type causes struct {
-	// inputsChanged is set if the input hash differs. It is not among others, because addSpecChanges may withdraw it.
-	inputsChanged bool
-	others        []string
+// A Cause is one reason why a Unit's new document differs from its current one (docs/spec/inspection.md, section 6).
+type Cause struct {
+	Kind CauseKind
+	// Text describes the cause to the user.
+	Text string
 }
 
-func (c *causes) add(text string) { c.others = append(c.others, text) }
+// A CauseKind identifies the causes that a report treats specially.
+type CauseKind int
 
-// texts returns the descriptions of the causes, or nil if there are none.
-func (c *causes) texts() []string {
-	if c.inputsChanged {
-		return slices.Concat([]string{"source inputs changed"}, c.others)
+// The kinds of causes.
+const (
+	// OtherChange is any cause without a kind of its own.
+	OtherChange CauseKind = iota
+	// SpecChange is a change of the Unit's spec, apart from its source and the fingerprints of its producers.
+	SpecChange
+	// InputChange is a change of the files that the input hash covers.
+	InputChange
+	// ExternalInputChange is a change of a file that the Unit uses outside those, such as a local module.
+	ExternalInputChange
+)
+
+// SpecChanged returns the cause for a changed spec.
+func SpecChanged() Cause { return Cause{Kind: SpecChange, Text: "unit specification changed"} }
+
+// InputsChanged returns the cause for changed input files.
+func InputsChanged() Cause { return Cause{Kind: InputChange, Text: "source inputs changed"} }
+
+// ExternalInputChanged returns the cause for the changed external input with the given name, such as "local module ../net".
+func ExternalInputChanged(name string) Cause {
+	return Cause{Kind: ExternalInputChange, Text: name + " changed"}
+}
+
+// Causes are the reasons why one Unit changes, in the order in which they are reported.
+type Causes []Cause
+
+// Add appends a cause of the kind OtherChange.
+func (c *Causes) Add(text string) { *c = append(*c, Cause{Text: text}) }
+
+// Has reports whether a cause has the given kind.
+func (c Causes) Has(kind CauseKind) bool {
+	return slices.ContainsFunc(c, func(cause Cause) bool { return cause.Kind == kind })
+}
+
+// Texts returns the description of each cause.
+func (c Causes) Texts() (texts []string) {
+	for _, cause := range c {
+		texts = append(texts, cause.Text)
 	}
-	return c.others
+	return texts
 }
+
+// String returns the descriptions, separated by commas.
+func (c Causes) String() string { return strings.Join(c.Texts(), ", ") }
 
 // addSpecChanges adds the differences between a Unit's current document, which may be nil, and its new spec.
-func (c *causes) addSpecChanges(current *observed.Unit, spec *document.Node) {
+func (c *Causes) addSpecChanges(current *observed.Unit, spec *document.Node) {
 	if current == nil {
-		c.add("new Unit")
+		c.Add("new Unit")
 		return
 	}
 	oldInputs, newInputs := current.ResolvedInputs(), spec.Get("resolvedInputs")
 	if changed := document.ChangedKeys(oldInputs.Get("receipts"), newInputs.Get("receipts")); len(changed) > 0 {
-		c.add("upstream observations changed: " + strings.Join(changed, ", "))
+		c.Add("upstream observations changed: " + strings.Join(changed, ", "))
 	}
 	if changed := document.ChangedKeys(oldInputs.Get("artifacts"), newInputs.Get("artifacts")); len(changed) > 0 {
-		c.add("upstream artifacts changed: " + strings.Join(changed, ", "))
+		c.Add("upstream artifacts changed: " + strings.Join(changed, ", "))
 	}
 	if !document.Equal(withoutInputs(current.Spec), withoutInputs(spec)) {
 		if document.Equal(oldInputs, newInputs) {
 			// No reference brought a new value, so the author edited the spec. The input hash covers the spec, so a new hash no
 			// longer shows that a file changed.
-			c.inputsChanged = false
+			*c = slices.DeleteFunc(*c, func(cause Cause) bool { return cause.Kind == InputChange })
 		}
-		c.add("unit specification changed")
+		*c = append(*c, SpecChanged())
 	}
-	if !c.inputsChanged && len(c.others) == 0 {
-		c.add("desired unit content changed")
+	if len(*c) == 0 {
+		c.Add("desired unit content changed")
 	}
 }
 

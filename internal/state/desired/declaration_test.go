@@ -89,7 +89,7 @@ func TestOwnedUnitsMoveWithTheirTemplate(t *testing.T) {
 		t.Errorf("the template moves: changed Units (-want +got):\n%s", diff)
 	}
 	d, _ := c.Decision("shop/api")
-	if diff := cmp.Diff([]string{"source revision refreshed", "desired unit content changed"}[:len(d.Causes)], d.Causes); diff != "" || len(d.Causes) == 0 {
+	if diff := cmp.Diff([]string{"source revision refreshed", "desired unit content changed"}[:len(d.Causes)], d.Causes.Texts()); diff != "" || len(d.Causes) == 0 {
 		t.Errorf("causes (-want +got):\n%s", diff)
 	}
 }

@@ -221,7 +221,7 @@ func (c *Candidate) addMoves(moves []move, files map[string]File) {
 		d := &c.Decisions[i]
 		d.MovedFrom = m.from.Name
 		d.Changed = true
-		d.Causes = append([]string{"moved from " + m.from.Name}, d.Causes...)
+		d.Causes = append(Causes{{Text: "moved from " + m.from.Name}}, d.Causes...)
 	}
 }
 

@@ -9,7 +9,7 @@ import (
 
 // Proposed describes an existing commit, next, as a Candidate on top of current, so that a proposed change can be planned without
 // its documents. The decisions have no declarations. causes returns the Decision.Causes of a changed Unit.
-func Proposed(current, next *observed.State, causes func(now, next *resource.Unit) []string) *Candidate {
+func Proposed(current, next *observed.State, causes func(now, next *resource.Unit) Causes) *Candidate {
 	c := &Candidate{Files: map[string]File{}, Blocks: next.Blocks, current: current.Desired.Tree}
 	for _, f := range next.Desired.Tree.Files("") {
 		c.Files[f.Path] = File{Blob: f.Blob}
@@ -23,7 +23,7 @@ func Proposed(current, next *observed.State, causes func(now, next *resource.Uni
 			if now := current.Unit(name); now != nil {
 				d.Causes = causes(now.Unit, next.Unit(name).Unit)
 			} else {
-				d.Causes = []string{"new Unit"}
+				d.Causes.Add("new Unit")
 			}
 		}
 		c.Decisions = append(c.Decisions, d)

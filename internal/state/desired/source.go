@@ -58,14 +58,14 @@ func (s *Source) pin(ctx context.Context, in *unitInput, current *observed.Unit)
 	}
 	prior := current.Source()
 	if prior.InputHash != hash {
-		in.causes.inputsChanged = true
+		in.causes = append(in.causes, InputsChanged())
 		return nil
 	}
 	switch pinned := authored.Revision != ""; {
 	case prior.Revision == revision:
 		return nil
 	case pinned && in.doc.Pinning == MoveAlways:
-		in.causes.add("source revision refreshed")
+		in.causes.Add("source revision refreshed")
 		return nil
 	case pinned && in.doc.Pinning == MoveIfRehashed:
 		in.source.Revision = prior.Revision
@@ -80,7 +80,7 @@ func (s *Source) pin(ctx context.Context, in *unitInput, current *observed.Unit)
 	}
 	// The Project's policy for lost revisions does not cover a commit that a Stack or a promotion chose.
 	in.revisionLost = in.doc.SourceRevision() == ""
-	in.causes.add("source revision refreshed")
+	in.causes.Add("source revision refreshed")
 	return nil
 }
 
@@ -99,7 +99,7 @@ func (s *Source) keepRevision(ctx context.Context, in *unitInput, revision strin
 		return nil
 	}
 	for _, part := range changed {
-		in.causes.add(part + " changed")
+		in.causes = append(in.causes, ExternalInputChanged(part))
 	}
 	return nil
 }

@@ -32,7 +32,7 @@ type unitInput struct {
 	assumed   []*expression.Unavailable
 	draft     *document.Node
 	fallbacks []*expression.Reference
-	causes    causes
+	causes    Causes
 	// refused is the error for a value that cannot be stored or a failed rendering; it becomes Decision.Err. refusedReason is the reason
 	// to store for it.
 	refused       error
