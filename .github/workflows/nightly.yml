@@ -51,6 +51,8 @@ jobs:
             run: bash hack/test.sh --cover
           - name: estate
             run: bash hack/suites/estate.sh
+          - name: schema-cache
+            run: bash hack/suites/schema-cache.sh
           - name: fuzz
             run: bash hack/suites/fuzz.sh 3m
           # Only root can start buildkitd.

@@ -52,6 +52,8 @@ type Command struct {
 	Script bool
 	// Install is the remedy if the program is missing.
 	Install string
+	// Started, if set, receives the ID of the process, which is also that of its group. It must not block.
+	Started func(pid int)
 }
 
 // Run waits for the command and its process group. When ctx ends, the group gets one SIGINT (a second would make Terraform abandon its
@@ -80,6 +82,9 @@ func (c Command) Run(ctx context.Context) error {
 		return c.startError(err)
 	}
 	streams.start()
+	if c.Started != nil {
+		c.Started(cmd.Process.Pid)
+	}
 	killed, waitErr := c.supervise(ctx, cmd)
 	streams.finish()
 	log.flush()

@@ -16,6 +16,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/s3frontend"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/install"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/schemacache"
 	"github.com/gitopsctr/gitopsctr/internal/driver/vitebundle"
 )
 
@@ -36,6 +37,7 @@ func drivers(s *cli.IO, settings cli.Settings, token, temp string, masker *drive
 		SkipRefresh:      settings.SkipRefresh,
 		PluginCacheDir:   filepath.Join(temp, "plugins"),
 		Cache:            installer.Cache,
+		Schemas:          schemaCache(s, temp),
 		Timeouts:         driver.Timeouts{Grace: grace, Lock: settings.LockTimeout},
 		Mask:             masker,
 	}), helm.New(helm.Options{
@@ -73,6 +75,14 @@ func drivers(s *cli.IO, settings cli.Settings, token, temp string, masker *drive
 		DeleteObjects: s.Getenv("GITOPSCTR_DELETE_OBJECTS") == "true",
 		Mask:          masker,
 	}))
+}
+
+// schemaCache returns the run's cache of provider schemas, or nil if the user has turned it off.
+func schemaCache(s *cli.IO, temp string) *schemacache.Cache {
+	if s.Getenv("GITOPSCTR_SCHEMA_CACHE") == "false" {
+		return nil
+	}
+	return &schemacache.Cache{Dir: temp, MinSize: schemacache.DefaultMinSize}
 }
 
 // program returns the path of this executable.

@@ -15,6 +15,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/jsonstream"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/schemacache"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
 )
 
@@ -33,6 +34,8 @@ type cli struct {
 	varFiles []string
 	// earlyVariables reports that the tool evaluates variables in every command, as OpenTofu does since 1.8.
 	earlyVariables bool
+	// schemas is nil if the module does not use the schema cache.
+	schemas *schemacache.Session
 }
 
 // A step is one command of the tool.
@@ -53,6 +56,8 @@ type step struct {
 	progress io.Writer
 	// ok lists the exit codes besides 0 that mean success.
 	ok []int
+	// planFile is the saved plan that the step writes or inspects. If the schema cache fails such a step, the planner plans again.
+	planFile string
 }
 
 // run runs one step and returns its exit code. After a failure, plan.txt in the report holds the tool's output.
@@ -71,7 +76,11 @@ func (c *cli) run(ctx context.Context, st step) (int, error) {
 	command := c.command(st)
 	command.Log = io.MultiWriter(logs...)
 	before := recoveryFiles(c.dir)
-	err := c.saveRecoveryFiles(st, before, command.Run(ctx))
+	err := c.start(ctx, st, command)
+	if errors.Is(err, schemacache.ErrRepeat) {
+		return 0, err
+	}
+	err = c.saveRecoveryFiles(st, before, err)
 	code, exited := driver.ExitCode(err)
 	acceptedExit := exited && ctx.Err() == nil && slices.Contains(st.ok, code)
 	if err == nil || acceptedExit {
@@ -181,8 +190,15 @@ func (c *cli) runJSON(ctx context.Context, st step, read func(*jsonstream.Reader
 		}
 		finished <- err
 	}()
-	st.stdout, st.quiet = io.MultiWriter(cmp.Or(st.stdout, io.Discard), to), true
+	stdout := &watchedWriter{to: io.MultiWriter(cmp.Or(st.stdout, io.Discard), to)}
+	st.stdout = stdout
+	st.quiet = true
 	_, err := c.run(ctx, st)
+	// A step that inspects a new plan is repeated by the planner, together with that plan.
+	repeatable := st.planFile == "" && !stdout.written
+	if errors.Is(err, schemacache.ErrRepeat) && repeatable {
+		_, err = c.run(ctx, st)
+	}
 	_ = to.CloseWithError(err) // the end of the stream when there is no error
 	if readErr := <-finished; err == nil || (readErr != nil && !errors.Is(readErr, err)) {
 		return readErr // if the tool failed as well, then because it was stopped

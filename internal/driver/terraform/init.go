@@ -21,6 +21,7 @@ func (s *session) init(ctx context.Context, extra ...string) error {
 	if err != nil {
 		return err
 	}
+	s.initOutput = output
 	if output == "" { // a wrapper may silence the tool, so look for its files too
 		if _, err := os.Stat(s.cli.dataDir()); err != nil {
 			return s.cli.wrongProgram("init", s.cli.tool.Path+" printed nothing and initialized nothing", nil)

@@ -46,7 +46,7 @@ func operate[R any](ctx context.Context, d *Driver, u driver.Unit, op operation,
 		return result, err
 	}
 	run := func() (err error) {
-		if err := s.begin(); err != nil {
+		if err := s.begin(ctx); err != nil {
 			return err
 		}
 		defer func() { s.planner.held.release() }()

@@ -11,6 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/jsonstream"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/plans"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/schemacache"
 )
 
 // A planMode selects the kind of plan.
@@ -105,7 +106,10 @@ func (pl *planner) planOnce(ctx context.Context, mode planMode, save bool) (*pla
 	output := &plans.Output{Parsed: plans.New()}
 	output.Parsed.Saved = save
 	var err error
-	output.ExitCode, err = pl.cli.run(ctx, step{name: "plan", args: args, progress: output, ok: []int{2}, held: pl.held})
+	output.ExitCode, err = pl.cli.run(ctx, step{name: "plan", args: args, progress: output, ok: []int{2}, held: pl.held, planFile: pl.planFile})
+	if errors.Is(err, schemacache.ErrRepeat) {
+		return pl.planOnce(ctx, mode, save)
+	}
 	if err == nil && save {
 		if err := os.Chmod(pl.planFile, privateFile); err != nil {
 			return output, pl.cli.wrongProgram("plan", pl.cli.tool.Path+" wrote no plan file", err)
@@ -146,7 +150,12 @@ func (pl *planner) inspect(ctx context.Context, mode planMode, output *plans.Out
 		p = states.EmptyPlan()
 		pl.cli.options.Mask.Add(p.Secrets.Values...)
 	default:
-		p, err = pl.readPlan(ctx, io.Discard)
+		show := pl.showStep()
+		show.planFile = pl.planFile
+		p, err = pl.readPlan(ctx, show)
+	}
+	if errors.Is(err, schemacache.ErrRepeat) { // the plan may have lacked the same schema as show
+		return pl.plan(ctx, mode)
 	}
 	if err != nil {
 		return nil, err
@@ -170,12 +179,12 @@ func (pl *planner) inspect(ctx context.Context, mode planMode, output *plans.Out
 	return p, pl.reportPlan(p)
 }
 
-// readPlan decodes the saved plan's JSON, and copies it to w.
-func (pl *planner) readPlan(ctx context.Context, w io.Writer) (*plans.Plan, error) {
+func (pl *planner) showStep() step { return pl.cli.jsonStep("show", pl.planFile) }
+
+// readPlan runs a showStep and decodes the saved plan's JSON.
+func (pl *planner) readPlan(ctx context.Context, show step) (*plans.Plan, error) {
 	p := plans.New()
 	p.Detailed = pl.unit.Reviewer != nil
-	show := pl.cli.jsonStep("show", pl.planFile)
-	show.stdout = w
 	err := pl.cli.runJSON(ctx, show, func(a *jsonstream.Reader) error { return p.Read(a, pl.cli.options.Mask) })
 	pl.cli.options.Mask.Add(p.Secrets.Values...)
 	if err != nil {

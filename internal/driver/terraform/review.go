@@ -39,6 +39,8 @@ func (pl *planner) writePlanJSON(ctx context.Context, p *plans.Plan, w io.Writer
 		return &driver.Error{Op: pl.cli.tool.Name + " show", Detail: "the remote run has no plan JSON",
 			Fix: "use local execution for the workspace, or HCP Terraform's own policy checks"}
 	}
-	_, err := pl.readPlan(ctx, w) // also learns the secrets that a check might print
+	show := pl.showStep()
+	show.stdout = w
+	_, err := pl.readPlan(ctx, show) // also learns the secrets that a check might print
 	return err
 }

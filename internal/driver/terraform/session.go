@@ -30,6 +30,8 @@ type session struct {
 	planner  *planner
 	observer *observer
 
+	// initOutput is the text that init printed.
+	initOutput string
 	// toolChosen reports that the Unit, the run or a version file selects the tool.
 	toolChosen bool
 	// resolution describes the substitutes, such as mock outputs, for the outputs of Terragrunt dependencies.
@@ -55,7 +57,7 @@ func (s *session) directly(ctx context.Context, work func() error) error {
 }
 
 // begin checks that the state of the initialized module is durable and belongs to this Unit, and readies the session.
-func (s *session) begin() error {
+func (s *session) begin(ctx context.Context) error {
 	if err := s.claimState(); err != nil {
 		return err
 	}
@@ -66,6 +68,7 @@ func (s *session) begin() error {
 	}
 	s.warned.add(c.exposedVariables()...)
 	s.warned.add(c.overriddenVariables()...)
+	s.openSchemaCache(ctx)
 	s.planner = &planner{cli: c, unit: s.unit, settings: s.spec.Terraform, warned: &s.warned,
 		backend: s.state.Type, planFile: filepath.Join(s.unit.TempDir, planName)}
 	s.observer = &observer{cli: c, names: s.spec.Terraform.Observe, allowed: allowed, warned: &s.warned}

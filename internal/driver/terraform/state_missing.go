@@ -105,7 +105,7 @@ func (c *cli) stateHasOutputs(ctx context.Context) bool {
 // first access, so only a serial above 1 counts: it takes two writes to store a resource and remove it.
 func (c *cli) stateWasUsed(ctx context.Context) (bool, error) {
 	serial, hasContent := int64(0), false
-	err := c.runJSON(ctx, step{name: "state", args: append([]string{"pull"}, c.variableFlags("state")...)}, func(a *jsonstream.Reader) error {
+	err := c.runJSON(ctx, c.pullStateStep(), func(a *jsonstream.Reader) error {
 		err := a.Object("the state", func(key string) error {
 			switch key {
 			case "serial":

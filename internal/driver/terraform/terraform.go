@@ -25,6 +25,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/plans"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/providercache"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/schemacache"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
 )
@@ -45,7 +46,9 @@ type Options struct {
 	// "" is no cache.
 	PluginCacheDir string
 	// Cache keeps the providers of PluginCacheDir between runs.
-	Cache    cache.Dir
+	Cache cache.Dir
+	// Schemas holds the schemas of large providers for the steps that only read; nil is no cache.
+	Schemas  *schemacache.Cache
 	Timeouts driver.Timeouts
 	// SkipRefresh makes Plan and PlanTeardown use the stored state. Other operations always refresh.
 	SkipRefresh bool

@@ -1,0 +1,92 @@
+package schemacache
+
+import (
+	"bytes"
+	"context"
+	"encoding/json"
+	"errors"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/platform"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
+)
+
+// A Module is a root module that init has just initialized, and that runs on this machine.
+type Module struct {
+	Tool tools.Program
+	// Version returns the tool's version. It is called only if the module has providers.
+	Version func(context.Context) (string, error)
+	// Dir is the root module, and DataDir the directory in which init installed its providers and child modules.
+	Dir, DataDir string
+	// Env is the tool's environment.
+	Env []string
+	// InitOutput is the text that init printed.
+	InitOutput string
+	// Encrypted reports that saved plans may be encrypted. They cannot be checked then, so schemas are not reduced.
+	Encrypted bool
+}
+
+// knownVersions are the releases for which plans with and without the cache were compared, and those between them. Before adding
+// one, run hack/suites/schema-cache.sh with it.
+var knownVersions = map[tools.Product]*regexp.Regexp{
+	tools.Terraform: regexp.MustCompile(`^1\.1[1-5]\.\d+$`),
+	tools.OpenTofu:  regexp.MustCompile(`^1\.11\.\d+$`),
+}
+
+// Supports reports whether the cache is used with a version of a tool.
+func Supports(product tools.Product, version string) bool {
+	known := knownVersions[product]
+	return known != nil && known.MatchString(version)
+}
+
+// customized reports whether the user debugs or replaces providers, or runs the tool through a wrapper script. A wrapper may give
+// providers other credentials than the cache would.
+func (m Module) customized() bool {
+	for name, value := range variables(m.Env) {
+		debugging := name == reattachVariable || strings.HasPrefix(name, "TF_LOG")
+		if debugging && value != "" {
+			return true
+		}
+	}
+	return strings.Contains(m.InitOutput, "Provider development overrides are in effect") || !isBinary(m.Tool.Path)
+}
+
+func isBinary(path string) bool {
+	f, err := os.Open(path)
+	if err != nil {
+		return false
+	}
+	defer func() { _ = f.Close() }()
+	magic := make([]byte, 4)
+	if _, err := io.ReadFull(f, magic); err != nil {
+		return false
+	}
+	return bytes.Equal(magic, []byte("\x7fELF"))
+}
+
+// directories returns the directories of the root module and of all installed modules.
+func (m Module) directories() ([]string, error) {
+	dirs := []string{m.Dir}
+	data, err := os.ReadFile(filepath.Join(m.DataDir, "modules", "modules.json"))
+	if errors.Is(err, fs.ErrNotExist) {
+		return dirs, nil
+	}
+	if err != nil {
+		return nil, err
+	}
+	var manifest struct{ Modules []struct{ Key, Dir string } }
+	if err := json.Unmarshal(data, &manifest); err != nil {
+		return nil, err
+	}
+	for _, child := range manifest.Modules {
+		if child.Key != "" {
+			dirs = append(dirs, platform.Absolute(m.Dir, child.Dir))
+		}
+	}
+	return dirs, nil
+}

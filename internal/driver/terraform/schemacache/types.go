@@ -1,0 +1,131 @@
+package schemacache
+
+import (
+	"archive/zip"
+	"encoding/hex"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
+)
+
+// A typeSet holds names of resource types and data sources.
+type typeSet map[string]bool
+
+// maxWord is the length of the longest type name that can be omitted.
+const maxWord = 255
+
+// A typeFinder finds type names among the words of the text that is written to it. It knows no syntax, so it cannot miss a kind
+// of block. A name in a comment or a value only keeps a type that is not needed. It retains nothing else, because states hold secrets.
+type typeFinder struct {
+	wanted, found typeSet
+	word          []byte
+}
+
+func newTypeFinder(wanted typeSet) *typeFinder { return &typeFinder{wanted: wanted, found: typeSet{}} }
+
+func (f *typeFinder) Write(text []byte) (int, error) {
+	for _, b := range text {
+		switch {
+		case isSeparator(b):
+			f.endWord()
+		case len(f.word) <= maxWord:
+			f.word = append(f.word, b)
+		}
+	}
+	return len(text), nil
+}
+
+func (f *typeFinder) endWord() {
+	if f.wanted[string(f.word)] {
+		f.found[string(f.word)] = true
+	}
+	f.word = f.word[:0]
+}
+
+func isSeparator(b byte) bool {
+	switch {
+	case 'a' <= b && b <= 'z', 'A' <= b && b <= 'Z', '0' <= b && b <= '9':
+		return false
+	}
+	return b != '_' && b != '-'
+}
+
+func isWord(name []byte) bool {
+	return len(name) <= maxWord && !slices.ContainsFunc(name, isSeparator)
+}
+
+// asciiEscape matches the escape sequences with which HCL and JSON can spell a character of a block's label.
+var asciiEscape = regexp.MustCompile(`\\(u|U0000)00[0-7][[:xdigit:]]`)
+
+// scanSource reads a configuration file.
+func (f *typeFinder) scanSource(source []byte) {
+	_, _ = f.Write(asciiEscape.ReplaceAllFunc(source, func(escape []byte) []byte {
+		character, _ := hex.AppendDecode(nil, escape[len(escape)-2:]) // the pattern ends with two digits
+		return character
+	}))
+	f.endWord()
+}
+
+// scanModules reads the configuration files of all installed modules, for both tools and in both syntaxes.
+func (f *typeFinder) scanModules(m Module) error {
+	dirs, err := m.directories()
+	if err != nil {
+		return err
+	}
+	slices.Sort(dirs)
+	for _, dir := range slices.Compact(dirs) {
+		entries, err := os.ReadDir(dir)
+		if err != nil {
+			return err
+		}
+		for _, e := range entries {
+			if e.IsDir() || !config.IsModuleFile(e.Name()) {
+				continue
+			}
+			source, err := os.ReadFile(filepath.Join(dir, e.Name()))
+			if err != nil {
+				return err
+			}
+			f.scanSource(source)
+		}
+	}
+	return nil
+}
+
+// scanPlan reads the configuration and the state from which a saved plan was made.
+func (f *typeFinder) scanPlan(file string) error {
+	archive, err := zip.OpenReader(file)
+	if err != nil {
+		return err
+	}
+	defer func() { _ = archive.Close() }()
+	sources := 0
+	for _, entry := range archive.File {
+		if !strings.HasPrefix(entry.Name, "tfconfig/m-") {
+			continue
+		}
+		source, err := fs.ReadFile(archive, entry.Name)
+		if err != nil {
+			return err
+		}
+		f.scanSource(source)
+		sources++
+	}
+	if sources == 0 {
+		return fmt.Errorf("its configuration: %w", fs.ErrNotExist)
+	}
+	state, err := archive.Open("tfstate-prev")
+	if err != nil {
+		return err
+	}
+	defer func() { _ = state.Close() }()
+	_, err = io.Copy(f, state)
+	return err
+}

@@ -1,0 +1,56 @@
+package terraform
+
+import (
+	"context"
+	"errors"
+	"io"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/backend"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/schemacache"
+)
+
+// openSchemaCache lets the reading steps of an initialized module use the schema cache. Remote runs start no providers here.
+// Terragrunt's hooks and arguments can change providers and their environment after init.
+func (s *session) openSchemaCache(ctx context.Context) {
+	if backend.IsHCP(s.state.Type) || s.spec.Terraform.Terragrunt != nil {
+		return
+	}
+	c := s.cli
+	c.schemas = c.options.Schemas.Open(ctx, schemacache.Module{
+		Tool: c.tool, Dir: c.dir, DataDir: c.dataDir(), Env: c.env, InitOutput: s.initOutput, Encrypted: c.module.Encryption,
+		Version: func(ctx context.Context) (string, error) { return s.driver.tools.Version(ctx, c.tool, c.dir, "") },
+	})
+}
+
+// start runs the command of a step. Only plan, show and output use the schema cache, and may return schemacache.ErrRepeat.
+func (c *cli) start(ctx context.Context, st step, command driver.Command) error {
+	var err error
+	switch st.name {
+	case "plan":
+		err = c.schemas.Plan(ctx, command, c.command(c.pullStateStep()), st.planFile)
+	case "show", "output":
+		err = c.schemas.Read(ctx, command)
+	default:
+		return command.Run(ctx)
+	}
+	if errors.Is(err, schemacache.ErrRepeat) {
+		c.note(c.options.Mask.String("Running again, because " + err.Error() + "."))
+	}
+	return err
+}
+
+func (c *cli) pullStateStep() step {
+	return step{name: "state", args: append([]string{"pull"}, c.variableFlags("state")...)}
+}
+
+// A watchedWriter records whether anything was written to it.
+type watchedWriter struct {
+	to      io.Writer
+	written bool
+}
+
+func (w *watchedWriter) Write(p []byte) (int, error) {
+	w.written = true
+	return w.to.Write(p)
+}
