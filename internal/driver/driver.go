@@ -37,11 +37,11 @@ type Capabilities struct {
 	// ListsLosses promises to call Unit.ReviewLosses, if set, in Plan and before the first side effect of Reconcile. The review of
 	// the whole Unit waits for that call.
 	ListsLosses bool
-	// Replaces reports that Plan and Reconcile honor Unit.Replace.
+	// Replaces reports that Plan and Reconcile honor Mode.Replace.
 	Replaces bool
 	// Claims reports that an Analysis may have a Claim.
 	Claims bool
-	// Stateful reports that the tool keeps a state, which Unit.Rebuild allows to be empty.
+	// Stateful reports that the tool keeps a state, which Mode.Rebuild allows to be empty.
 	Stateful bool
 	// BuildContext reports that the checkout is sent to a builder. It then keeps symbolic links that lead out of the
 	// repository, which the driver must not follow.

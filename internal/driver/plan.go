@@ -117,7 +117,7 @@ type Result struct {
 	Artifacts map[string]*document.Node
 	// Inventory, if set, is stored with the Receipt for Unit.Ownership.
 	Inventory *Inventory
-	// State describes the tool's own state, for Unit.PreviousState. It is committed to Git: no secrets.
+	// State describes the tool's own state, for Previous.State. It is committed to Git: no secrets.
 	State string
 	// Deferred is the reason why part of the work was postponed. The Unit is not clean until a run returns "".
 	Deferred string

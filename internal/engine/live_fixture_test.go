@@ -174,7 +174,7 @@ func (s *system) changes(u driver.Unit) driver.Changes {
 	switch live := s.live[u.QualifiedName]; {
 	case live == "":
 		return driver.Changes{Create: 1}
-	case len(u.Replace) > 0, live != valueOf(u) && s.immutable[u.QualifiedName]:
+	case len(u.Mode.Replace) > 0, live != valueOf(u) && s.immutable[u.QualifiedName]:
 		return driver.Changes{Replace: 1}
 	case live != valueOf(u):
 		return driver.Changes{Update: 1}

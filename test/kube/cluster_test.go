@@ -133,7 +133,7 @@ func (c *cluster) unit(manifests, delivery string, previous *document.Node) driv
 		document.NewField("mediaType", document.NewString(payload.MediaType)),
 		document.NewField("metadata", payload.Metadata)))
 	return driver.Unit{
-		Environment: c.namespace, QualifiedName: "web", Kind: kubernetes.Kind, Spec: spec, Payload: payload.Files, Previous: previous,
+		Environment: c.namespace, QualifiedName: "web", Kind: kubernetes.Kind, Spec: spec, Payload: payload.Files, Previous: driver.Previous{Result: previous},
 		DesiredRevision: strings.Repeat("a", 40), TempDir: c.t.TempDir(), Log: c.log,
 	}
 }

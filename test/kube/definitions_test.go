@@ -48,7 +48,7 @@ func TestRollbackOfPlainDefinitions(t *testing.T) {
 	last = c.deliver(c.next(last, thingCRD("depth", "v1"), direct))
 	for _, manifests := range []string{thingCRD("width", "v1"), configMap("a", "")} {
 		u := c.next(last, manifests, direct)
-		u.RolledBack = true
+		u.Mode.RolledBack = true
 		last = c.deliver(u)
 		c.wantAlive(crds, "things.NS.example.test", true)
 		c.contains(c.definedThing(), "depth")

@@ -150,7 +150,7 @@ func errorText(_ driver.Result, err error) string {
 func TestDrift(t *testing.T) {
 	c := newCluster(t)
 	u := c.unit(configMap("a", "x: one, v: two")+configMap("b", "x: one"), direct, nil)
-	u.Previous = c.reconcile(u)
+	u.Previous.Result = c.reconcile(u)
 	drift, err := c.driver.Verify(t.Context(), u)
 	check(t, err)
 	if drift.Drifted {
@@ -217,7 +217,7 @@ spec:
 	if plan.Changes.String() != "2 to create" {
 		t.Errorf("plan: got %s", plan.Changes)
 	}
-	u.Previous = c.reconcile(u)
+	u.Previous.Result = c.reconcile(u)
 	if drift, err := c.driver.Verify(t.Context(), u); err != nil || drift.Drifted {
 		t.Errorf("want no drift, got %v\n%s", err, drift.Text)
 	}
@@ -263,7 +263,7 @@ func TestWait(t *testing.T) {
 func TestDeletion(t *testing.T) {
 	c := newCluster(t)
 	u := c.unit(configMap("a", "x: one")+configMap("b", "x: one"), direct, nil)
-	u.Previous = c.reconcile(u)
+	u.Previous.Result = c.reconcile(u)
 	if _, err := c.driver.Destroy(t.Context(), u); !errors.Is(err, driver.ErrUnsupported) {
 		t.Errorf("want %v, got %v", driver.ErrUnsupported, err)
 	}

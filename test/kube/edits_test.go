@@ -115,7 +115,7 @@ func TestRollbackKeepsTheFieldsOfAnotherDeployer(t *testing.T) {
 	last := c.deliver(c.unit(configMap("a", "x: two"), direct, nil))
 	c.kubectlApply(configMap("a", "x: theirs"), "--server-side", "--force-conflicts", "--field-manager", "argocd-controller")
 	u := c.next(last, configMap("a", "x: one"), direct)
-	u.RolledBack = true
+	u.Mode.RolledBack = true
 	c.refused(u, `.data.x belongs to "argocd-controller"`)
 	c.contains(c.value("a", "x"), "theirs")
 }

@@ -129,7 +129,7 @@ func (s simulator) Plan(_ context.Context, u driver.Unit) (driver.Plan, error) {
 func (s simulator) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, error) {
 	source, value := u.Spec.Get("source"), valueOf(u.Spec)
 	if s.cloud.readsFiles {
-		file, err := os.ReadFile(filepath.Join(u.SourceDir, source.Get("path").Str(), "version"))
+		file, err := os.ReadFile(filepath.Join(u.Checkout.Dir, source.Get("path").Str(), "version"))
 		if err != nil {
 			return driver.Result{}, err
 		}
@@ -174,7 +174,7 @@ func (s simulator) change(ctx context.Context, u driver.Unit, action, value stri
 	own, used := s.cloud.credentials(key)
 	inputs, _ := s.cloud.credentials(u.Environment + "/" + producers[identity(u.QualifiedName)])
 	inputs.id = u.Spec.Path("terraform", "variables", "id").Str()
-	live, replace := s.cloud.values()[key], slices.Clone(u.Replace)
+	live, replace := s.cloud.values()[key], slices.Clone(u.Mode.Replace)
 	if live[0] != value {
 		replace = append(replace, "id")
 	}

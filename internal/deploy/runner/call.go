@@ -88,10 +88,10 @@ func (w *Session) callDriver(ctx context.Context, t Task, warn func(string),
 		Spec: t.Unit.Spec, DesiredRevision: t.revision(), TempDir: temp, ReportDir: t.ReportDir,
 		KeepDir: cmp.Or(t.ReportDir, e.Unsaved.KeepDir(w.scope, t.Unit.Name)), ReportTrees: e.trees(), Log: e.Masker.Writer(log),
 	}
-	u.AcceptNewResult = t.Accept
-	u.Rebuild = t.Rebuild
-	u.Replace = t.Replace
-	u.Repository = e.Repository
+	u.Mode.AcceptNewResult = t.Accept
+	u.Mode.Rebuild = t.Rebuild
+	u.Mode.Replace = t.Replace
+	u.Checkout.Repository = e.Repository
 	u.Journal = cmp.Or(t.journal, w.newJournal(t, ""))
 	if err := w.attachHistory(t, &u); err != nil {
 		return err
@@ -103,7 +103,7 @@ func (w *Session) callDriver(ctx context.Context, t Task, warn func(string),
 	if action != report.Verify && src != nil {
 		u.Claim = func(c driver.Claim) error { return w.checkClaim(ctx, t, c) }
 		if t.receipt != nil && action != report.Destroy {
-			u.MovedFrom = func(ctx context.Context) string { return w.movedFrom(ctx, t) }
+			u.Previous.MovedFrom = func(ctx context.Context) string { return w.movedFrom(ctx, t) }
 		}
 	}
 	if t.Unit.Metadata.Deletion != nil {
@@ -117,7 +117,7 @@ func (w *Session) callDriver(ctx context.Context, t Task, warn func(string),
 			return fmt.Errorf("check out its source: %w", err)
 		}
 		defer files.Close()
-		u.SourceDir = files.Dir()
+		u.Checkout.Dir = files.Dir()
 	}
 	if err := driver.CheckCiphertext(u.Kind, u.Spec); err != nil && t.Unit.Metadata.Deletion == nil {
 		return err

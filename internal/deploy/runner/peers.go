@@ -32,9 +32,9 @@ func (w *Session) Compare(ctx context.Context, t Task) (driver.Plan, error) {
 // ownership records and the payload. The payload is the set of rendered files, such as manifests, that the desired branch stores for some
 // kinds.
 func (w *Session) attachPayload(t Task, u *driver.Unit) (err error) {
-	u.RolledBack = t.preview().RolledBack
+	u.Mode.RolledBack = t.preview().RolledBack
 	if t.receipt != nil {
-		u.PreviousSpec = func(ctx context.Context) *document.Node {
+		u.Previous.Spec = func(ctx context.Context) *document.Node {
 			if previous := w.executor.Environments.UnitAt(ctx, t.receipt.DesiredRevision, t.receipt.Subject.QualifiedName); previous != nil {
 				return previous.Spec
 			}

@@ -13,7 +13,7 @@ import (
 
 // attachHistory gives a driver the results of the Unit's last successful run.
 func (w *Session) attachHistory(t Task, u *driver.Unit) error {
-	u.Reapply = t.Reapply
+	u.Mode.Reapply = t.Reapply
 	if t.receipt == nil {
 		return nil
 	}
@@ -23,20 +23,20 @@ func (w *Session) attachHistory(t Task, u *driver.Unit) error {
 	}
 	if t.receipt.Current(t.Unit.Blob) {
 		// The Artifacts were built for this document. Consumers have pinned them, so they count even if a later run failed.
-		u.Recorded = artifacts
+		u.Previous.Recorded = artifacts
 	}
-	u.Previous = t.receipt.Result
-	u.PreviousState = t.receipt.Deployment.State
-	u.WithPrevious = func(ctx context.Context, call func(driver.Unit) error) error { return w.withPrevious(ctx, t, call) }
-	u.Earlier = func(ctx context.Context) map[string]*document.Node {
+	u.Previous.Result = t.receipt.Result
+	u.Previous.State = t.receipt.Deployment.State
+	u.Previous.WithUnit = func(ctx context.Context, call func(driver.Unit) error) error { return w.withPrevious(ctx, t, call) }
+	u.Previous.Earlier = func(ctx context.Context) map[string]*document.Node {
 		if artifacts == nil || !w.sameBuild(ctx, t) {
 			return nil
 		}
 		return artifacts
 	}
 	if t.Reapply && !t.Preserve { // an operator has asked for the reapply; a drift repair would have set Preserve
-		u.Redeploy, err = t.view.State.Deployed(t.Unit.Name, t.Unit.Blob)
-		u.Clean = t.inputs.clean
+		u.Mode.Redeploy, err = t.view.State.Deployed(t.Unit.Name, t.Unit.Blob)
+		u.Mode.Clean = t.inputs.clean
 	}
 	return err
 }
@@ -50,7 +50,7 @@ func (w *Session) previousUnit(ctx context.Context, t Task) *resource.Unit {
 	return previous
 }
 
-// withPrevious implements driver.Unit.WithPrevious.
+// withPrevious implements driver.Previous.WithUnit.
 func (w *Session) withPrevious(ctx context.Context, t Task, call func(driver.Unit) error) error {
 	revision := t.receipt.DesiredRevision
 	previous := w.previousUnit(ctx, t)
@@ -81,7 +81,7 @@ func (w *Session) sameBuild(ctx context.Context, t Task) bool {
 	return w.checkouts.SameInputs(ctx, prior, t.Unit.Unit)
 }
 
-// movedFrom implements driver.Unit.MovedFrom. If static analysis shows that the deployed version of the Unit managed something else, such
+// movedFrom implements driver.Previous.MovedFrom. If static analysis shows that the deployed version of the Unit managed something else, such
 // as another Terraform state, it returns a description of that. Otherwise it returns "".
 func (w *Session) movedFrom(ctx context.Context, t Task) string {
 	before := w.previousUnit(ctx, t)

@@ -34,8 +34,8 @@ func (r *unitReview) reviewWhole(ctx context.Context, withFiles bool, losses []s
 		return r.Review(ctx, proposal)
 	}
 	var deployed *document.Node
-	if u.PreviousSpec != nil {
-		deployed = u.PreviousSpec(ctx)
+	if u.Previous.Spec != nil {
+		deployed = u.Previous.Spec(ctx)
 	}
 	shown.Action = changeset.Update
 	shown.After = reviewedFields(u.Spec)

@@ -75,7 +75,7 @@ const skippedByRollback = "rollbackPolicy is skip, so no command runs while the 
 func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
 	s := document.As[spec](u.Spec)
 	if s.skipsRollback(u) {
-		return driver.Plan{Warnings: []string{skippedByRollback}, Outputs: document.As[result](u.Previous).Outputs}, nil
+		return driver.Plan{Warnings: []string{skippedByRollback}, Outputs: document.As[result](u.Previous.Result).Outputs}, nil
 	}
 	plan := driver.Plan{Changes: applyChange(u), Outputs: s.plannedOutputs(nil)}
 	if s.Commands.Plan == "" {
@@ -124,8 +124,8 @@ func noChangesWarning(text string) []string {
 // Reconcile runs the apply command and records its observed outputs.
 func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, error) {
 	s := document.As[spec](u.Spec)
-	if s.skipsRollback(u) && !u.Redeploy {
-		return driver.Result{Result: u.Previous, State: skipRollbackState, Warnings: []string{skippedByRollback}}, nil
+	if s.skipsRollback(u) && !u.Mode.Redeploy {
+		return driver.Result{Result: u.Previous.Result, State: skipRollbackState, Warnings: []string{skippedByRollback}}, nil
 	}
 	run, err := d.newRun(u, s, "apply", s.Commands.Apply)
 	if err != nil {
@@ -194,7 +194,7 @@ func (d *Driver) Destroy(ctx context.Context, u driver.Unit) (*document.Node, er
 
 // applyChange describes a run of the apply command as the change of one resource, because the driver cannot know its effects.
 func applyChange(u driver.Unit) driver.Changes {
-	if u.Previous == nil {
+	if u.Previous.Result == nil {
 		return driver.Changes{Create: 1, Resources: []driver.ResourceChange{{Address: "commands.apply", Action: "create"}}}
 	}
 	return driver.Changes{Update: 1, Resources: []driver.ResourceChange{{Address: "commands.apply", Action: "update"}}}

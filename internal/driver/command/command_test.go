@@ -41,7 +41,7 @@ func TestInputsArriveAsText(t *testing.T) {
 	t.Parallel()
 	d, u := fixture(t, `inputs: {TEXT: "a $(b) 'c' \"d\"\n*", EMPTY: "", NUMBER: 12345678901234567890, FLAG: true, NONE: null, MAP: {a: [1, x]}}`,
 		"apply", `printf '[%s]' "$TEXT" "$EMPTY" "$NUMBER" "$FLAG" "$NONE" "$MAP" "$GITOPSCTR_ENVIRONMENT" "$GITOPSCTR_UNIT" "$(cat "$GITOPSCTR_PREVIOUS_OUTPUTS")"`)
-	u.Previous = decode(t, "outputs: {id: 7}")
+	u.Previous.Result = decode(t, "outputs: {id: 7}")
 	got, err := d.Reconcile(t.Context(), u)
 	if err != nil {
 		t.Fatal(err)

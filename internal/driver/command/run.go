@@ -39,7 +39,7 @@ func (d *Driver) newRun(u driver.Unit, s spec, name, script string) (*run, error
 		return nil, err
 	}
 	previousFile := filepath.Join(u.TempDir, "previous-outputs.json")
-	previous := document.As[result](u.Previous).Outputs
+	previous := document.As[result](u.Previous.Result).Outputs
 	if previous == nil {
 		previous = document.NewMap()
 	}
@@ -49,7 +49,7 @@ func (d *Driver) newRun(u driver.Unit, s spec, name, script string) (*run, error
 	dir := filepath.Join(u.TempDir, "work")
 	revision := ""
 	if s.Source != nil {
-		dir = filepath.Join(u.SourceDir, filepath.FromSlash(s.Source.Path))
+		dir = filepath.Join(u.Checkout.Dir, filepath.FromSlash(s.Source.Path))
 		revision = s.Source.Revision
 	} else if err := os.Mkdir(dir, 0o700); err != nil {
 		return nil, err
@@ -129,7 +129,7 @@ func (r *run) check(ctx context.Context) (changes bool, err error) {
 // execute logs the command's name and runs it.
 func (r *run) execute(ctx context.Context) error {
 	_, _ = fmt.Fprintln(r.unit.Log, "RUN     "+r.command.Name) // a full log must not stop the command
-	return r.unit.WithGit(ctx, driver.GitInParent, func() error { return r.command.Run(ctx) })
+	return r.unit.Checkout.WithGit(ctx, driver.GitInParent, func() error { return r.command.Run(ctx) })
 }
 
 // A transcript keeps the first lines of a command's redacted output. Each Write is one line.

@@ -94,8 +94,8 @@ const skipRollbackState = "rollbackPolicy=skip"
 // skipsRollback reports whether a rollback has restored the Unit and its commands must not run. Either the restored document or
 // the last deployment may ask for that.
 func (s spec) skipsRollback(u driver.Unit) bool {
-	optsOut := s.RollbackPolicy == skipRollback || u.PreviousState == skipRollbackState
-	return u.RolledBack && u.Previous != nil && optsOut
+	optsOut := s.RollbackPolicy == skipRollback || u.Previous.State == skipRollbackState
+	return u.Mode.RolledBack && u.Previous.Result != nil && optsOut
 }
 
 // state returns driver.Result.State for a run of the apply command.

@@ -95,7 +95,7 @@ func (l *loader) pinnedDigest(h history) string {
 	if l.spec.Chart.Digest != "" {
 		return l.spec.Chart.Digest
 	}
-	deployed := []chartID{document.As[result](l.unit.Previous).Release.Chart}
+	deployed := []chartID{document.As[result](l.unit.Previous.Result).Release.Chart}
 	for _, revision := range h {
 		deployed = append(deployed, chartOf(revision))
 	}
@@ -133,7 +133,7 @@ func (l *loader) readChart(ctx context.Context) (*loadedChart, error) {
 
 // source returns the request that loads the chart at source.path of the checkout.
 func (l *loader) source() (chart.Request, error) {
-	root, err := filepath.EvalSymlinks(l.unit.SourceDir)
+	root, err := filepath.EvalSymlinks(l.unit.Checkout.Dir)
 	if err != nil {
 		return chart.Request{}, err
 	}

@@ -32,8 +32,8 @@ func (o *operation) valuesToDeploy(ctx context.Context) (values, error) {
 	if err != nil || reflect.DeepEqual(inline, asYAML) { // values that are unreadable as YAML were never deployed in that way
 		return present, nil
 	}
-	unchanged := o.unit.PreviousSpec != nil && document.Equal(o.unit.PreviousSpec(ctx), o.unit.Spec)
-	if !unchanged && !o.unit.RolledBack {
+	unchanged := o.unit.Previous.Spec != nil && document.Equal(o.unit.Previous.Spec(ctx), o.unit.Spec)
+	if !unchanged && !o.unit.Mode.RolledBack {
 		return present, nil
 	}
 	earlier, err := o.loader.loadValues(ctx, asYAML)

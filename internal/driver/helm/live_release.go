@@ -55,7 +55,7 @@ func (s *liveRelease) connect(ctx context.Context, clusters *cluster.Connector, 
 
 // inOtherCluster reports whether the Unit was last deployed to another cluster.
 func (s *liveRelease) inOtherCluster(u driver.Unit) bool {
-	return s.cluster != nil && u.PreviousState != "" && !s.identity.Same(cluster.Identity(u.PreviousState))
+	return s.cluster != nil && u.Previous.State != "" && !s.identity.Same(cluster.Identity(u.Previous.State))
 }
 
 // lacksType reports whether the cluster is known not to serve an object's type in its API version.

@@ -38,7 +38,7 @@ func newOperation(d *Driver, u driver.Unit) *operation {
 	p := &parser{liveRelease: s, secrets: out.secrets}
 	return &operation{liveRelease: s, driver: d, unit: u, out: out, parser: p,
 		loader:   newLoader(u, s.spec, d.charts),
-		renderer: &renderer{liveRelease: s, parser: p, out: out, rolledBack: u.RolledBack},
+		renderer: &renderer{liveRelease: s, parser: p, out: out, rolledBack: u.Mode.RolledBack},
 		owners:   &ownerGuard{liveRelease: s, unit: u}}
 }
 
@@ -71,7 +71,7 @@ func (o *operation) chooseStep(in *intent) (step, *release.Release) {
 		return upgrade, nil
 	case at == 0 && o.history.last().Info.Status == status.StatusDeployed:
 		return restore, o.history[at]
-	case o.unit.RolledBack:
+	case o.unit.Mode.RolledBack:
 		return rollback, o.history[at]
 	}
 	return upgrade, nil
@@ -125,17 +125,17 @@ func (o *operation) preview(ctx context.Context, in *intent) (err error) {
 
 // compare sets the effects of an intent whose objects are known.
 func (o *operation) compare(ctx context.Context, in *intent) error {
-	in.writer = newWriter(o.liveRelease, in, o.unit.RolledBack)
+	in.writer = newWriter(o.liveRelease, in, o.unit.Mode.RolledBack)
 	return o.comparer(in).findEffects(ctx)
 }
 
 func (o *operation) comparer(in *intent) *comparer {
-	return &comparer{liveRelease: o.liveRelease, intent: in, parser: o.parser, out: o.out, rolledBack: o.unit.RolledBack, force: o.forces(),
+	return &comparer{liveRelease: o.liveRelease, intent: in, parser: o.parser, out: o.out, rolledBack: o.unit.Mode.RolledBack, force: o.forces(),
 		neighbors: &neighbors{liveRelease: o.liveRelease, parser: o.parser, queries: map[revisionQuery]history{}}}
 }
 
 // forces reports whether the Unit overrides conflicts with other field managers.
-func (o *operation) forces() bool { return o.spec.ForceConflicts || o.unit.Reapply }
+func (o *operation) forces() bool { return o.spec.ForceConflicts || o.unit.Mode.Reapply }
 
 // execute passes the changes to the reviewer, records the attempt and runs the step. It stops after the review if the release is
 // up to date.

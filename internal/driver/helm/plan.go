@@ -29,7 +29,7 @@ func (o *operation) plan(ctx context.Context) (driver.Plan, error) {
 	switch err := o.connect(ctx, o.driver.clusters, o.unit); {
 	case ctx.Err() != nil:
 		return driver.Plan{}, context.Cause(ctx)
-	case err != nil && newCluster && o.unit.Previous == nil:
+	case err != nil && newCluster && o.unit.Previous.Result == nil:
 		o.out.log("the cluster does not exist yet, so the chart is rendered without lookups")
 	case err != nil:
 		o.out.warn("the cluster was not asked, so this plan only compares renderings of the chart: %v", err)
@@ -45,7 +45,7 @@ func (o *operation) plan(ctx context.Context) (driver.Plan, error) {
 	if err != nil {
 		return driver.Plan{}, err
 	}
-	if o.cluster == nil && o.unit.Previous != nil {
+	if o.cluster == nil && o.unit.Previous.Result != nil {
 		err = o.previewOffline(ctx, in)
 	} else {
 		err = o.preview(ctx, in)
@@ -112,18 +112,18 @@ func (o *operation) mayRenderLater(ctx context.Context, in *intent, failure erro
 // their password.
 func (o *operation) previewOffline(ctx context.Context, in *intent) error {
 	deployed := &release.Release{Info: &release.Info{Status: status.StatusDeployed,
-		Description: describedAs + string(document.As[result](o.unit.Previous).Release.Chart)}}
+		Description: describedAs + string(document.As[result](o.unit.Previous.Result).Release.Chart)}}
 	o.history = history{deployed}
 	in.step = upgrade
 	next, err := o.renderer.render(ctx, install, in.chart, in.values)
 	if err != nil {
 		return err
 	}
-	if o.unit.WithPrevious == nil {
+	if o.unit.Previous.WithUnit == nil {
 		return driver.ErrUnsupported
 	}
 	var previous *intent
-	err = o.unit.WithPrevious(ctx, func(u driver.Unit) (err error) {
+	err = o.unit.Previous.WithUnit(ctx, func(u driver.Unit) (err error) {
 		earlier := newOperation(o.driver, u)
 		if previous, err = earlier.decide(ctx); err != nil {
 			return err
@@ -150,7 +150,7 @@ func (o *operation) previewOffline(ctx context.Context, in *intent) error {
 // warnAboutLeftovers warns about side effects that the list of changes does not show: a release that stays installed under the
 // Unit's previous name or in its previous cluster, and Secret data that the chart generates again.
 func (o *operation) warnAboutLeftovers(in *intent) {
-	last := document.As[result](o.unit.Previous).Release
+	last := document.As[result](o.unit.Previous.Result).Release
 	switch {
 	case last.Name != "" && (last.Name != o.spec.ReleaseName || last.Namespace != o.spec.Namespace):
 		o.out.warn("the release %s/%s is no longer managed and stays installed; remove it with helm uninstall %[2]s --namespace %[1]s", last.Namespace, last.Name)

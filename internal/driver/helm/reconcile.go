@@ -37,8 +37,8 @@ func (o *operation) reconcile(ctx context.Context) (driver.Result, error) {
 func (o *operation) recordedRevision(ctx context.Context, in *intent) int {
 	u := o.unit
 	switch {
-	case u.PreviousSpec != nil && !u.SecretsChanged && document.Equal(u.PreviousSpec(ctx), u.Spec):
-		return document.As[result](u.Previous).Release.Revision
+	case u.Previous.Spec != nil && !u.SecretsChanged && document.Equal(u.Previous.Spec(ctx), u.Spec):
+		return document.As[result](u.Previous.Result).Release.Revision
 	case in.idle():
 		return in.target.Version
 	}
@@ -60,7 +60,7 @@ func (o *operation) prepare(ctx context.Context) (*intent, error) {
 	if err := o.preview(ctx, in); err != nil {
 		return nil, err
 	}
-	if in.idle() && o.unit.Redeploy { // a redeployment is requested although nothing has drifted: upgrade, to run lookups and hooks again
+	if in.idle() && o.unit.Mode.Redeploy { // a redeployment is requested although nothing has drifted: upgrade, to run lookups and hooks again
 		in.step = upgrade
 		in.target = nil
 		if err := o.loadChart(ctx, in); err != nil {

@@ -95,7 +95,7 @@ func (d *Driver) observe(ctx context.Context, u driver.Unit) (driver.Result, err
 	}
 	observed := &config.Observed{Application: o.name, DesiredRevision: u.DesiredRevision, SyncStatus: "Synced", HealthStatus: "Healthy"}
 	// Unchanged manifests keep the revision of the previous result. If the comparison fails, the new revision is correct too.
-	if last := document.As[config.Result](u.Previous).Observed; last != nil {
+	if last := document.As[config.Result](u.Previous.Result).Observed; last != nil {
 		if same, err := sameManifests(ctx, u, last.DesiredRevision); err == nil && same {
 			observed.DesiredRevision = last.DesiredRevision
 		}

@@ -137,7 +137,7 @@ func (a *attester) readOriginals(ctx context.Context) error {
 // origin returns the inputs of the build, for its provenance.
 func (a *attester) origin() attestation.Origin {
 	origin := attestation.Origin{
-		Repository: a.unit.Repository, Revision: a.spec.Source.Revision,
+		Repository: a.unit.Checkout.Repository, Revision: a.spec.Source.Revision,
 		Parameters: map[string]any{
 			"unit": a.unit.QualifiedName, "path": a.spec.Source.Path, "inputHash": a.spec.Source.InputHash,
 			"dockerfile": a.spec.Build.Dockerfile, "platform": a.spec.Build.Platform, "target": a.settings.Target,

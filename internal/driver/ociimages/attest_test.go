@@ -236,7 +236,7 @@ func TestCosignAndWeUnderstandEachOther(t *testing.T) {
 		SBOM: true, Provenance: true, Builder: "https://forge.example/acme/shop/.github/workflows/deploy.yml@refs/heads/main",
 	})
 	u := f.with("{a: {type: registry, repository: " + s.Host + "/team/a}}")
-	u.Repository = "https://forge.example/acme/shop"
+	u.Checkout.Repository = "https://forge.example/acme/shop"
 	f.uris(u)
 	if out, err := run("verify", "--key", "cosign.pub", "--private-infrastructure", s.Host+"/team/a@"+digest); err != nil {
 		t.Errorf("cosign verify: %v\n%s", err, out)

@@ -28,7 +28,7 @@ type builder struct {
 }
 
 func (s *session) newBuilder() *builder {
-	return &builder{session: s, commitTime: s.unit.SourceTime, workDir: s.unit.TempDir}
+	return &builder{session: s, commitTime: s.unit.Checkout.Time, workDir: s.unit.TempDir}
 }
 
 func (b *builder) workFile(name string) string { return filepath.Join(b.workDir, name) }
@@ -42,8 +42,8 @@ func (b *builder) build(ctx context.Context) (*image, error) {
 	if err := b.redactSecrets(); err != nil {
 		return nil, err
 	}
-	if b.unit.CheckoutDifferences != nil {
-		for _, difference := range b.unit.CheckoutDifferences() {
+	if b.unit.Checkout.Differences != nil {
+		for _, difference := range b.unit.Checkout.Differences() {
 			b.logf("NOTE    unlike in a checkout of git, %s", difference)
 		}
 	}
@@ -67,12 +67,12 @@ func (b *builder) build(ctx context.Context) (*image, error) {
 // prepare completes the checkout, checks the files of the build, and returns the Dockerfile's path on disk. It refuses a
 // Dockerfile, context or companion file that is a link out of the source, because the Docker client would follow it.
 func (b *builder) prepare(ctx context.Context) (string, error) {
-	if b.unit.Prepare != nil {
-		if err := b.unit.Prepare(ctx); err != nil {
+	if b.unit.Checkout.Prepare != nil {
+		if err := b.unit.Checkout.Prepare(ctx); err != nil {
 			return "", err
 		}
 	}
-	root, err := os.OpenRoot(b.unit.SourceDir)
+	root, err := os.OpenRoot(b.unit.Checkout.Dir)
 	if err != nil {
 		return "", &driver.Error{Op: "open the source", Detail: err.Error(), Err: err}
 	}
@@ -91,7 +91,7 @@ func (b *builder) prepare(ctx context.Context) (string, error) {
 				"replace the link with its target")
 		}
 	}
-	return filepath.Join(b.unit.SourceDir, b.spec.Build.Dockerfile), nil
+	return filepath.Join(b.unit.Checkout.Dir, b.spec.Build.Dockerfile), nil
 }
 
 func noDockerfile(file string) *driver.Error {
@@ -106,20 +106,20 @@ func noContext(dir string) *driver.Error {
 
 // contextDir returns the build context's path on disk.
 func (b *builder) contextDir() string {
-	return filepath.Join(b.unit.SourceDir, b.spec.Build.files().context)
+	return filepath.Join(b.unit.Checkout.Dir, b.spec.Build.files().context)
 }
 
 // sharedArgs returns the arguments that docker build and docker buildx build both take. The labels record the image's origin,
 // which checkOrigin checks before a later run copies the image.
 func (b *builder) sharedArgs(buildx bool) []string {
 	args := []string{"--platform", b.spec.Build.Platform}
-	if b.unit.Rebuild {
+	if b.unit.Mode.Rebuild {
 		args = append(args, "--pull", "--no-cache")
 	}
 	dockerfile := b.read(b.spec.Build.Dockerfile)
 	for _, label := range []struct{ key, value string }{
 		{hashLabel, b.spec.Source.InputHash}, {"org.opencontainers.image.revision", b.spec.Source.Revision},
-		{"org.opencontainers.image.source", b.unit.Repository},
+		{"org.opencontainers.image.source", b.unit.Checkout.Repository},
 	} {
 		if label.value != "" && !bytes.Contains(dockerfile, []byte(label.key)) { // a label that the Dockerfile sets is kept
 			args = append(args, "--label", label.key+"="+label.value)
@@ -130,7 +130,7 @@ func (b *builder) sharedArgs(buildx bool) []string {
 
 // read returns the content of a file of the source, or nil if it cannot be read. The build reports unreadable files.
 func (b *builder) read(name string) []byte {
-	root, err := os.OpenRoot(b.unit.SourceDir)
+	root, err := os.OpenRoot(b.unit.Checkout.Dir)
 	if err != nil {
 		return nil
 	}

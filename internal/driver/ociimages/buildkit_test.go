@@ -81,10 +81,10 @@ func TestBuildKitGivesTheSameImageOnAnotherMachine(t *testing.T) {
 		f.Options.Env = newBuildKit(t, machine)
 		f.writeRunningSource(program)
 		u := f.with("{a: {type: registry, repository: " + s.Host + "/a}}")
-		u.SourceTime = time.Unix(1700000000, 0)
+		u.Checkout.Time = time.Unix(1700000000, 0)
 		f.uris(u)
-		if got := newestFile(t, s.ref("a")); !got.Equal(u.SourceTime) {
-			t.Errorf("want the date of the commit, %s, as the newest in the image, got %s", u.SourceTime, got)
+		if got := newestFile(t, s.ref("a")); !got.Equal(u.Checkout.Time) {
+			t.Errorf("want the date of the commit, %s, as the newest in the image, got %s", u.Checkout.Time, got)
 		}
 		digests = append(digests, s.digest("a", authn.Anonymous))
 		if !strings.Contains(f.Log.String(), "with docker buildx") {

@@ -246,7 +246,7 @@ func TestGoogleServiceAccountKey(t *testing.T) {
 func (f *fixture) leftBehind(u driver.Unit) string {
 	f.t.Helper()
 	var all strings.Builder
-	for _, dir := range []string{u.TempDir, u.SourceDir} {
+	for _, dir := range []string{u.TempDir, u.Checkout.Dir} {
 		if err := filepath.WalkDir(dir, func(path string, e os.DirEntry, err error) error {
 			if err != nil || e.IsDir() {
 				return err

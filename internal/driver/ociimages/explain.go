@@ -85,7 +85,7 @@ func (b *builder) missingFileFix(detail string) (fix string) {
 	}
 	name := strings.TrimPrefix(cmp.Or(missing[1], missing[2]), "/")
 	for _, dir := range []string{b.spec.Source.Path, path.Dir(b.spec.Build.Dockerfile)} {
-		if _, err := os.Stat(filepath.Join(b.unit.SourceDir, dir, name)); err != nil || path.Clean(dir) == "." {
+		if _, err := os.Stat(filepath.Join(b.unit.Checkout.Dir, dir, name)); err != nil || path.Clean(dir) == "." {
 			continue
 		}
 		fix = fmt.Sprintf("the build context is the root of the repository: write %s in place of %s in %s, or set build.context: %s",

@@ -111,7 +111,7 @@ func (f *fixture) calls(u driver.Unit) []string {
 		f.t.Fatal(err)
 	}
 	var calls []string
-	for line := range strings.Lines(strings.NewReplacer(u.TempDir, "TEMP", u.SourceDir, "SOURCE", inputHex, "HEX").Replace(string(data))) {
+	for line := range strings.Lines(strings.NewReplacer(u.TempDir, "TEMP", u.Checkout.Dir, "SOURCE", inputHex, "HEX").Replace(string(data))) {
 		switch line = strings.TrimSpace(line); {
 		case strings.HasSuffix(line, "buildx version"), strings.HasSuffix(line, "buildx inspect"), strings.Contains(line, "docker info"):
 		default:
@@ -140,7 +140,7 @@ func (f *fixture) unit(spec string) driver.Unit {
 	}
 	return driver.Unit{
 		Environment: "dev", QualifiedName: "shop/images", Kind: "OciImages", UID: "d1-fba433b64fee80f595991824a16e60b7",
-		Spec: n, SourceDir: f.Source, TempDir: f.t.TempDir(), Log: f.Log,
+		Spec: n, Checkout: driver.Checkout{Dir: f.Source}, TempDir: f.t.TempDir(), Log: f.Log,
 	}
 }
 

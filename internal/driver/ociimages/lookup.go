@@ -94,7 +94,7 @@ func (p *publisher) lookAgain(ctx context.Context) error {
 
 // recordedDigest returns the digest that the last Receipt of this document has for a target, or "".
 func recordedDigest(u driver.Unit, t registryTarget) string {
-	for _, image := range document.As[containers](u.Recorded["containers"]).Images {
+	for _, image := range document.As[containers](u.Previous.Recorded["containers"]).Images {
 		if digest, ok := strings.CutPrefix(image.Value.URI, t.Repository.Text+"@"); ok && image.Name == t.Name {
 			return digest
 		}

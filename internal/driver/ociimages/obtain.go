@@ -31,7 +31,7 @@ func (p *publisher) obtainImage(ctx context.Context) (*image, error) {
 	if recorded != nil {
 		return p.copyTrusted(ctx, *recorded)
 	}
-	if !p.unit.Rebuild {
+	if !p.unit.Mode.Rebuild {
 		if earlier := p.findEarlier(ctx); earlier != nil {
 			p.logf("SAME    only the targets or tags changed since %s was built", earlier)
 			return p.copyTrusted(ctx, *earlier)
@@ -78,10 +78,10 @@ func (p *publisher) findRecorded(ctx context.Context) (*imageRef, error) {
 // findEarlier returns the image of an earlier document of the Unit that differs only in targets and tags. It returns nil if a target
 // has the image already, or if no readable registry has an earlier one. Errors are ignored, because a build is still possible.
 func (p *publisher) findEarlier(ctx context.Context) *imageRef {
-	if p.unit.Earlier == nil || p.spec.original != nil || p.firstWithImage() != nil {
+	if p.unit.Previous.Earlier == nil || p.spec.original != nil || p.firstWithImage() != nil {
 		return nil
 	}
-	for _, entry := range document.As[containers](p.unit.Earlier(ctx)["containers"]).Images {
+	for _, entry := range document.As[containers](p.unit.Previous.Earlier(ctx)["containers"]).Images {
 		text, digest, hasDigest := strings.Cut(entry.Value.URI, "@")
 		r, err := registry.ParseRepository(text)
 		if !hasDigest || err != nil {
@@ -106,7 +106,7 @@ func (p *publisher) buildImage(ctx context.Context) (*image, error) {
 		return nil, err
 	}
 	img, err := p.newBuilder().buildRecorded(ctx, p.lookups)
-	if err != nil || p.unit.Rebuild {
+	if err != nil || p.unit.Mode.Rebuild {
 		return img, err
 	}
 	if err := p.lookAgain(ctx); err != nil {

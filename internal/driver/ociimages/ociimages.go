@@ -140,7 +140,7 @@ func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, e
 			return driver.Result{}, l.err
 		}
 	}
-	if u.Rebuild {
+	if u.Mode.Rebuild {
 		p.markReplaced()
 	}
 	if err := p.checkSameDigest(); err != nil {

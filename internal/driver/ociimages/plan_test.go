@@ -158,7 +158,7 @@ func TestWhatLiesBesideTheSourceIsInTheTag(t *testing.T) {
 	image, digest := randomImage(t)
 	f, s := newFixture(t, nil), newServer(t, nil)
 	u := f.with("{a: {type: registry, repository: " + s.Host + "/a}}")
-	u.ExternalInputs = func(context.Context) (string, error) { return strings.Repeat("0123456789abcdef", 4), nil }
+	u.Checkout.ExternalInputs = func(context.Context) (string, error) { return strings.Repeat("0123456789abcdef", 4), nil }
 	s.put("a", image)
 	plan := func() string {
 		p, err := ociimages.New(f.Options).Plan(t.Context(), u)

@@ -13,7 +13,7 @@ import (
 func (p *publisher) checkRecorded() error {
 	for _, l := range p.lookups {
 		overwritten := l.recorded != "" && l.digest != "" && l.digest != l.recorded
-		if !overwritten || p.unit.AcceptNewResult {
+		if !overwritten || p.unit.Mode.AcceptNewResult {
 			continue
 		}
 		return &driver.Error{
@@ -37,7 +37,7 @@ func (p *publisher) checkRebuilt(img *image) error {
 		if l.recorded == "" || l.recorded == digest {
 			continue
 		}
-		if p.unit.AcceptNewResult {
+		if p.unit.Mode.AcceptNewResult {
 			p.logf("ACCEPT  %s in place of %s", digest, l.recorded)
 			continue
 		}

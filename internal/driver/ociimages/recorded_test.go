@@ -27,7 +27,7 @@ func (f *fixture) buildx() {
 // record gives the Unit the artifact of a Receipt.
 func record(u driver.Unit, target, uri string) driver.Unit {
 	image := document.NewMap(document.NewField("uri", document.NewString(uri)))
-	u.Recorded = map[string]*document.Node{"containers": document.NewMap(document.NewField("images", document.NewMap(document.NewField(target, image))))}
+	u.Previous.Recorded = map[string]*document.Node{"containers": document.NewMap(document.NewField("images", document.NewMap(document.NewField(target, image))))}
 	return u
 }
 
@@ -69,7 +69,7 @@ func TestAVanishedImageIsHealed(t *testing.T) {
 				}
 			}
 			u := record(f.with("{app: {type: registry, repository: "+s.Host+"/app}}"), "app", s.Host+"/app@"+test.recorded)
-			u.AcceptNewResult = test.accept
+			u.Mode.AcceptNewResult = test.accept
 			_, err := f.reconcile(u)
 			if (err != nil) != (test.wantErr != nil) {
 				t.Fatalf("want an error: %t, got %v", test.wantErr != nil, err)

@@ -40,7 +40,7 @@ func (b *builder) buildRecorded(ctx context.Context, lookups []lookup) (*image, 
 	if err != nil {
 		return built, err
 	}
-	if b.unit.Rebuild || matchesRecorded(built, lookups) {
+	if b.unit.Mode.Rebuild || matchesRecorded(built, lookups) {
 		return built, nil
 	}
 	older := &builder{session: b.session, commitTime: fixedTime, workDir: b.workFile("older")}

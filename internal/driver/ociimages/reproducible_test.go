@@ -37,7 +37,7 @@ func TestTheSameSourceGivesTheSameImage(t *testing.T) {
 			for range 2 {
 				s := newServer(t, nil)
 				u := f.with("{a: {type: registry, repository: " + s.Host + "/a}}")
-				u.QualifiedName, u.Rebuild = "same-"+hex.EncodeToString(unique), true
+				u.QualifiedName, u.Mode.Rebuild = "same-"+hex.EncodeToString(unique), true
 				f.uris(u)
 				digests = append(digests, s.digest("a", authn.Anonymous))
 				if out, err := docker(env, "image", "rm", "--force", u.QualifiedName+":"+inputHex); err != nil {
@@ -166,7 +166,7 @@ func TestTheCommitTimeGoesOnlyToTheExporter(t *testing.T) {
 	f.buildx()
 	f.answer("buildx-inspect", "Driver: docker-container\nBuildKit version: v0.13.0\n")
 	u := f.with("{app: {type: registry, repository: " + s.Host + "/app}}")
-	u.SourceTime = time.Unix(1700000000, 0)
+	u.Checkout.Time = time.Unix(1700000000, 0)
 	f.uris(u)
 	if calls := strings.Join(f.calls(u), "\n"); !strings.Contains(calls, ",rewrite-timestamp=true,source-date-epoch=1700000000,") {
 		t.Errorf("want the time of the commit in %s", calls)
@@ -190,7 +190,7 @@ func TestALostImageOfAnOlderReleaseIsRebuiltWithItsDate(t *testing.T) {
 		t.Fatal(err)
 	}
 	u := f.with("{app: {type: registry, repository: " + after.Host + "/app}}")
-	u.SourceTime, u.Recorded = time.Unix(1700000000, 0), map[string]*document.Node{"containers": recorded}
+	u.Checkout.Time, u.Previous.Recorded = time.Unix(1700000000, 0), map[string]*document.Node{"containers": recorded}
 	if got := f.uris(u); got[0] != "app="+uri || !strings.Contains(f.Log.String(), "trying the date 1980-01-02") {
 		t.Errorf("want %s from a second build, got %v:\n%s", uri, got, f.Log)
 	}

@@ -40,7 +40,7 @@ func (s *session) readSource() (notes, bases []string, err error) {
 	if s.spec.Build == nil {
 		return nil, nil, nil
 	}
-	root, err := os.OpenRoot(s.unit.SourceDir)
+	root, err := os.OpenRoot(s.unit.Checkout.Dir)
 	if err != nil {
 		return nil, nil, &driver.Error{Op: "open the source", Detail: err.Error(), Err: err}
 	}
@@ -67,7 +67,7 @@ func (s *session) logf(format string, args ...any) {
 func (s *session) command(name, tool string, args ...string) driver.Command {
 	o := s.driver.options
 	return driver.Command{
-		Name: name, Path: tool, Args: args, Dir: s.unit.SourceDir, Env: s.env(), Log: s.access.Secrets().Writer(s.unit.Log), Mask: o.Mask,
+		Name: name, Path: tool, Args: args, Dir: s.unit.Checkout.Dir, Env: s.env(), Log: s.access.Secrets().Writer(s.unit.Log), Mask: o.Mask,
 		Grace: o.Timeouts.Grace, Install: "install " + tool,
 	}
 }

@@ -52,7 +52,7 @@ tags: [latest, "1.2"]
 	}
 	f.answer("fail-docker-buildx", "no buildx any more")
 	f.answer("fail-docker-build", "npm says "+canary)
-	u.Rebuild = true
+	u.Mode.Rebuild = true
 	if _, err := f.reconcile(u); err == nil || strings.Contains(err.Error()+f.Log.String(), canary) {
 		t.Errorf("want a failure without the secret, got %v", err)
 	}
@@ -105,8 +105,8 @@ func TestANewTargetNeedsNoBuild(t *testing.T) {
 	f, s := newFixture(t, nil), newServer(t, nil)
 	s.put("old", image)
 	u := f.with("{new: {type: registry, repository: " + s.Host + "/new}}")
-	earlier := record(u, "old", s.Host+"/old@"+digest).Recorded
-	u.Earlier = func(context.Context) map[string]*document.Node { return earlier }
+	earlier := record(u, "old", s.Host+"/old@"+digest).Previous.Recorded
+	u.Previous.Earlier = func(context.Context) map[string]*document.Node { return earlier }
 	f.uris(u)
 	if got := s.digest("new", authn.Anonymous); got != digest || f.built() {
 		t.Errorf("want %s without a build, got %s", digest, got)

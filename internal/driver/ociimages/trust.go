@@ -12,7 +12,7 @@ import (
 // the Unit's inputs. Otherwise anyone who can push to one target could have this job copy an image to all the others. The check is
 // skipped if no registry needs a copy, or if the user accepts a new result.
 func (p *publisher) checkOrigin(from lookup, img *image) error {
-	if !p.anyLacksImage() || from.recorded == from.digest || p.unit.AcceptNewResult {
+	if !p.anyLacksImage() || from.recorded == from.digest || p.unit.Mode.AcceptNewResult {
 		return nil
 	}
 	name := from.target.Repository.At(from.digest)
@@ -51,7 +51,7 @@ func (p *publisher) checkSigned(ctx context.Context) error {
 // enforceSigning applies the signing policy to a published image. It adds a missing signature if the image is trusted or the
 // user accepts a new result, and fails if a required signature is missing.
 func (p *publisher) enforceSigning(ctx context.Context, r registry.Repository, digest string, trusted bool) error {
-	signed, err := p.driver.options.Attestations.Enforce(ctx, p.access, r, digest, trusted || p.unit.AcceptNewResult)
+	signed, err := p.driver.options.Attestations.Enforce(ctx, p.access, r, digest, trusted || p.unit.Mode.AcceptNewResult)
 	if signed {
 		p.logf("ATTEST  %s with a signature", r.At(digest))
 	}

@@ -60,7 +60,7 @@ func TestRebuild(t *testing.T) {
 	f.buildx()
 	s.put("a", old)
 	u := record(f.with("{a: {type: registry, repository: "+s.Host+"/a}, b: {type: registry, repository: "+s.Host+"/b}}"), "a", s.Host+"/a@"+before)
-	u.Rebuild, u.AcceptNewResult = true, true
+	u.Mode.Rebuild, u.Mode.AcceptNewResult = true, true
 	f.uris(u)
 	if a, b := s.digest("a", authn.Anonymous), s.digest("b", authn.Anonymous); a != digest || b != digest {
 		t.Errorf("want the new image %s, got %s and %s", digest, a, b)
@@ -101,7 +101,7 @@ func TestAnAuthorsOwnLabelStays(t *testing.T) {
 	f, s := newFixture(t, image), newServer(t, nil)
 	f.write(filepath.Join(f.Source, "app", "Dockerfile"), "FROM scratch\nLABEL org.opencontainers.image.source=https://example.com/mine\n")
 	u := f.with("{a: {type: registry, repository: " + s.Host + "/a}}")
-	u.Repository = "https://forge.example/acme/shop"
+	u.Checkout.Repository = "https://forge.example/acme/shop"
 	u.Spec = u.Spec.With("source", u.Spec.Get("source").With("revision", document.NewString("abc")))
 	f.uris(u)
 	if calls := f.calls(u)[0]; strings.Contains(calls, "image.source=") || !strings.Contains(calls, "--label org.opencontainers.image.revision=abc") {

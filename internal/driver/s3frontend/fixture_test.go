@@ -289,7 +289,7 @@ func (f *fixture) with(spec string) driver.Unit {
 	}
 	return driver.Unit{
 		QualifiedName: "site", UID: "d1-5539e497743f83ed06d6ed79aec75e73", DesiredRevision: f.revision, Spec: n,
-		Previous: f.previous, TempDir: f.t.TempDir(), Log: &f.log,
+		Previous: driver.Previous{Result: f.previous}, TempDir: f.t.TempDir(), Log: &f.log,
 	}
 }
 

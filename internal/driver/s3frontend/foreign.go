@@ -19,7 +19,7 @@ import (
 // needed: assets of earlier releases are not in the last bundle, and a file that the bucket already had was never uploaded and
 // so lacks the metadata.
 func (s *session) findForeign(ctx context.Context, objects []object) ([]object, error) {
-	last := document.As[result](s.unit.Previous).Published
+	last := document.As[result](s.unit.Previous.Result).Published
 	if last.Bundle == "" || len(objects) == 0 {
 		return objects, nil
 	}

@@ -43,7 +43,7 @@ func (s *session) retain(ctx context.Context, d *difference) (err error) {
 		}
 	}
 	// The digest is "" in a plan whose bundle is yet to be built.
-	newRelease := s.spec.Digest == "" || document.As[result](s.unit.Previous).Published.ArtifactDigest != s.spec.Digest
+	newRelease := s.spec.Digest == "" || document.As[result](s.unit.Previous.Result).Published.ArtifactDigest != s.spec.Digest
 	now := time.Now().UTC().Truncate(time.Second)
 	period := s.spec.keepAssets()
 	d.kept = retained{}

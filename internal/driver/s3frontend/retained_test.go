@@ -30,7 +30,7 @@ func (f *fixture) deploy(u driver.Unit) {
 	if err != nil {
 		f.t.Fatal(err)
 	}
-	f.previous, u.Previous = result.Result, result.Result
+	f.previous, u.Previous.Result = result.Result, result.Result
 	if drift, err := d.Verify(f.t.Context(), u); err != nil || drift.Drifted {
 		f.t.Fatalf("want no drift, got %q, %v", drift.Text, err)
 	}

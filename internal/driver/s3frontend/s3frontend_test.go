@@ -135,7 +135,7 @@ func TestTeardownTakesWhatTheReceiptNames(t *testing.T) {
 		want     string
 		left     int
 	}{{nil, "0", 5}, {result.Result, "4", 1}, {result.Result, "0", 1}} {
-		u.Previous, u.TempDir = test.previous, t.TempDir()
+		u.Previous.Result, u.TempDir = test.previous, t.TempDir()
 		evidence, err := s3frontend.New(f.options).Destroy(t.Context(), u)
 		if err != nil {
 			t.Fatal(err)
@@ -393,7 +393,7 @@ func TestDeletionPolicy(t *testing.T) {
 		left        int
 	}{{"", false, driver.ErrUnsupported, 4}, {"manual", true, driver.ErrUnsupported, 4}, {"orphan", true, nil, 4}, {"delete", false, nil, 0}} {
 		u := f.unit(uri)
-		u.Spec, u.Previous, f.options.EmptyBucket = u.Spec.With("deletionPolicy", document.NewString(test.policy)), result.Result, test.emptyBucket
+		u.Spec, u.Previous.Result, f.options.EmptyBucket = u.Spec.With("deletionPolicy", document.NewString(test.policy)), result.Result, test.emptyBucket
 		_, err := s3frontend.New(f.options).Destroy(t.Context(), u)
 		if !errors.Is(err, test.want) || len(f.objects()) != test.left {
 			t.Errorf("policy %q: want %v and %d objects left, got %v and %v", test.policy, test.want, test.left, err, f.objects())

@@ -14,7 +14,7 @@ func TestOnlyALaterReleaseSupersedesFiles(t *testing.T) {
 	first := f.published(f.bundle(release("app-1.js")))
 	for want, previous := range []driver.Result{{}, first} {
 		u := f.unit(f.bundle(release("app-2.js")))
-		u.Previous, u.Spec = previous.Result, u.Spec.With("keepAssets", document.NewString("0s"))
+		u.Previous.Result, u.Spec = previous.Result, u.Spec.With("keepAssets", document.NewString("0s"))
 		plan, err := s3frontend.New(f.options).Plan(t.Context(), u)
 		if err != nil || plan.Changes.Destroy != 1 || plan.Changes.Superseded != want {
 			t.Errorf("want 1 removed and %d superseded, got %#v: %v", want, plan.Changes, err)

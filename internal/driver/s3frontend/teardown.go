@@ -95,7 +95,9 @@ func (d *Driver) PlanTeardown(ctx context.Context, u driver.Unit) (driver.Plan, 
 }
 
 // lastBundle returns the bundle in the Unit's Receipt, or "" if it has none.
-func lastBundle(u driver.Unit) string { return document.As[result](u.Previous).Published.Bundle }
+func lastBundle(u driver.Unit) string {
+	return document.As[result](u.Previous.Result).Published.Bundle
+}
 
 // teardownEvidence returns the result of Destroy: the number of objects that it removed.
 func teardownEvidence(removed int) *document.Node {

@@ -98,7 +98,7 @@ func cliArgs(env []string, command string) []string {
 // checkReplaced returns an error if the user asked to replace a resource that the plan neither replaces nor creates. The tool itself
 // silently ignores a misspelled address in -replace.
 func (s *session) checkReplaced(p *plans.Plan) error {
-	for _, address := range s.unit.Replace {
+	for _, address := range s.unit.Mode.Replace {
 		if !slices.ContainsFunc(slices.Concat(p.Listed["replace"], p.Listed["create"]),
 			func(r driver.ResourceChange) bool { return r.Address == address }) {
 			return &driver.Error{Op: "replace", Detail: fmt.Sprintf("the Unit has no resource instance %s", address),

@@ -21,12 +21,12 @@ type plaintexts struct {
 // decryptFiles decrypts the Unit's var files and backend files. With optionalVariables, a var file that cannot be decrypted is
 // emptied instead. The caller must call remove on the result.
 func decryptFiles(ctx context.Context, u driver.Unit, s spec, optionalVariables bool) (p plaintexts, err error) {
-	p.checkout = u.SourceDir
-	dir, err := realModulePath(u.SourceDir, s.Source.Path)
+	p.checkout = u.Checkout.Dir
+	dir, err := realModulePath(u.Checkout.Dir, s.Source.Path)
 	if err != nil {
 		return p, nil //nolint:nilerr // the session reports a missing module
 	}
-	root, err := os.OpenRoot(u.SourceDir)
+	root, err := os.OpenRoot(u.Checkout.Dir)
 	if err != nil {
 		return p, err
 	}

@@ -59,7 +59,7 @@ func newFixture(t *testing.T, files map[string]string) *fixture {
 	f := &fixture{t: t, Module: filepath.Join(root, "source", "infra"), StateFile: filepath.Join(root, "state", "x.tfstate"), Log: &transcript{}}
 	f.unit = driver.Unit{
 		Environment: "dev", QualifiedName: "infra", Kind: "Terraform", UID: "d1-5cd756b11ed9358584d6890f4d5b2cbd",
-		SourceDir: filepath.Join(root, "source"), Log: f.Log,
+		Checkout: driver.Checkout{Dir: filepath.Join(root, "source")}, Log: f.Log,
 	}
 	f.write(files)
 	return f

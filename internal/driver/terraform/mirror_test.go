@@ -107,7 +107,7 @@ func TestPlanRefreshes(t *testing.T) {
 	f := newFixture(t, map[string]string{"main.tf": backendBlock + requireProvider("local") +
 		fmt.Sprintf("resource \"local_file\" \"f\" {\n  filename = %q\n  content = \"x\"\n}\n", live)})
 	options := terraform.Options{Env: append(realEnv(t), mirrorSetting(t, providerMirror(t)))}
-	f.unit.Previous = mustReconcile(t, terraform.New(options), f.with(plainSpec)).Result
+	f.unit.Previous.Result = mustReconcile(t, terraform.New(options), f.with(plainSpec)).Result
 	check := func(skipRefresh bool, want driver.Changes, warning string) {
 		t.Helper()
 		options.SkipRefresh = skipRefresh

@@ -107,7 +107,7 @@ terraform {
 			if got := jsonOf(result.Result.Get("outputs")); got != `{"o":1}` {
 				t.Errorf("outputs: got %s", got)
 			}
-			f.unit.Previous = result.Result
+			f.unit.Previous.Result = result.Result
 			if _, err := d.Destroy(t.Context(), f.with(spec)); err != nil {
 				t.Error(err)
 			}

@@ -55,11 +55,11 @@ func operate[R any](ctx context.Context, d *Driver, u driver.Unit, op operation,
 	}
 	switch {
 	case s.spec.Terraform.Terragrunt != nil: // get_repo_root() of newer versions ignores core.worktree
-		err = u.WithGit(ctx, driver.GitInRoot, func() error { return s.throughTerragrunt(ctx, op, run) })
-	case u.CheckoutVersion == resource.FirstCheckout:
+		err = u.Checkout.WithGit(ctx, driver.GitInRoot, func() error { return s.throughTerragrunt(ctx, op, run) })
+	case u.Checkout.Version == resource.FirstCheckout:
 		err = s.directly(ctx, run)
 	default:
-		err = u.WithGit(ctx, driver.GitInParent, func() error { return s.directly(ctx, run) })
+		err = u.Checkout.WithGit(ctx, driver.GitInParent, func() error { return s.directly(ctx, run) })
 	}
 	return result, err
 }

@@ -198,7 +198,7 @@ func (ob *observer) plannedOutputs(ctx context.Context, p *plans.Plan) *document
 			continue
 		}
 		value := p.PlannedOutput(name)
-		if value.IsNull() || (p.Sensitive(name) && !document.Equal(value, ob.cli.unit.Previous.Path("outputs", name))) {
+		if value.IsNull() || (p.Sensitive(name) && !document.Equal(value, ob.cli.unit.Previous.Result.Path("outputs", name))) {
 			value = document.NewString(expression.Placeholder)
 		} else if !p.Sensitive(name) {
 			ob.warnOfSecret(name, value)

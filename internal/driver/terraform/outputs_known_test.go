@@ -81,7 +81,7 @@ func TestOutputRunsOnlyForValuesThatThePlanLacks(t *testing.T) {
 				test.observed, test.other, test.sensitive), `{"a":{"sensitive":false,"value":"stored"}}`)
 			s.options.Env = append(s.options.Env, strings.Fields(test.env)...)
 			u := newFixture(t, nil).with("{backend: {}, variables: {}, observeOutputs: [a]}")
-			u.Redeploy = true
+			u.Mode.Redeploy = true
 			if got := mustReconcile(t, terraform.New(s.options), u).Result.Path("outputs", "a").Str(); got != test.want {
 				t.Errorf("want the %s value, got %q", test.want, got)
 			}

@@ -15,7 +15,7 @@ const targeting = "resource targeting"
 //
 // There is one exception: an operator may partially reapply a document that is already deployed, unless the flag is -destroy.
 func (s *session) checkComplete(p *plans.Plan) error {
-	if p.Partial == "" || (s.unit.Redeploy && !strings.HasPrefix(p.Partial, "-destroy")) {
+	if p.Partial == "" || (s.unit.Mode.Redeploy && !strings.HasPrefix(p.Partial, "-destroy")) {
 		return nil
 	}
 	return &driver.Error{Op: s.cli.tool.Name + " " + p.Operation(), Err: driver.ErrIncomplete,

@@ -127,7 +127,7 @@ func (pl *planner) planFlags(mode planMode) []string {
 	if mode.skipRefresh {
 		flags = append(flags, "-refresh=false")
 	}
-	for _, address := range pl.unit.Replace {
+	for _, address := range pl.unit.Mode.Replace {
 		flags = append(flags, "-replace="+address)
 	}
 	if mode.unlocked {

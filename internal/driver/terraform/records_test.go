@@ -18,7 +18,7 @@ func TestMissingStateIsRefused(t *testing.T) {
 		deploy := func() {
 			t.Helper()
 			result := mustReconcile(t, d, f.with(plainSpec))
-			f.unit.Previous, f.unit.PreviousState = result.Result, result.State
+			f.unit.Previous.Result, f.unit.Previous.State = result.Result, result.State
 		}
 		loseState := func() {
 			if err := os.Remove(f.StateFile); err != nil {
@@ -47,11 +47,11 @@ func TestMissingStateIsRefused(t *testing.T) {
 		_, err = d.Destroy(t.Context(), f.with(plainSpec))
 		refused("--torn-down-by-hand", err)
 
-		f.unit.Rebuild = true
+		f.unit.Mode.Rebuild = true
 		if deploy(); f.resources() != 1 {
 			t.Errorf("rebuild: got %d resources", f.resources())
 		}
-		f.unit.Rebuild = false
+		f.unit.Mode.Rebuild = false
 		for range 2 { // a state that was emptied is not missing
 			if _, err := d.Destroy(t.Context(), f.with(plainSpec)); err != nil {
 				t.Error(err)
@@ -95,8 +95,8 @@ output "password" {
 	} {
 		f.write(map[string]string{"x.tf": step.source})
 		u, journal := f.with("{backend: BACKEND, variables: {}, observeOutputs: [id]}"), &lastChange{}
-		u.Journal, u.Replace, u.Env = journal, strings.Fields(step.replace), driver.Overrides{"TF_CLI_ARGS_plan=" + step.args}
-		u.Redeploy = true
+		u.Journal, u.Mode.Replace, u.Env = journal, strings.Fields(step.replace), driver.Overrides{"TF_CLI_ARGS_plan=" + step.args}
+		u.Mode.Redeploy = true
 		mustReconcile(t, d, u)
 		if got := journal.change.UnrecordedOutputs; got != step.want {
 			t.Errorf("%s: want %v, got %v", step.name, step.want, got)

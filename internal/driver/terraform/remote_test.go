@@ -129,7 +129,7 @@ func TestRemoteRuns(t *testing.T) {
 				"../tfrc": fmt.Sprintf("host %q {\nservices = { \"tfe.v2\" = %q, \"tfe.v2.1\" = %[2]q }\n}\ncredentials %[1]q { token = \"test\" }\n", host, server.URL+"/api/v2/"),
 			})
 			d := newDriver(t, func(o *terraform.Options) {
-				o.Tool, o.Env = hosttest.Tool(t, "terraform"), append(o.Env, "TF_CLI_CONFIG_FILE="+filepath.Join(f.unit.SourceDir, "tfrc"))
+				o.Tool, o.Env = hosttest.Tool(t, "terraform"), append(o.Env, "TF_CLI_CONFIG_FILE="+filepath.Join(f.unit.Checkout.Dir, "tfrc"))
 			})
 			u := f.with("{backend: {}, variables: {v: from-the-unit}, observeOutputs: []}")
 			var got driver.Changes

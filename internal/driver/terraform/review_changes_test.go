@@ -23,8 +23,8 @@ func boundUnit(t *testing.T, b *binding, state, module string) driver.Unit {
 	if err != nil {
 		t.Fatal(err)
 	}
-	u := driver.Unit{QualifiedName: "app", Spec: spec, SourceDir: t.TempDir(), TempDir: t.TempDir(), Log: io.Discard, Reviewer: b}
-	gittest.Write(t, filepath.Join(u.SourceDir, "main.tf"), "terraform {\n  backend \"local\" {}\n}\n"+module)
+	u := driver.Unit{QualifiedName: "app", Spec: spec, Checkout: driver.Checkout{Dir: t.TempDir()}, TempDir: t.TempDir(), Log: io.Discard, Reviewer: b}
+	gittest.Write(t, filepath.Join(u.Checkout.Dir, "main.tf"), "terraform {\n  backend \"local\" {}\n}\n"+module)
 	return u
 }
 

@@ -73,9 +73,9 @@ func testPlansBind(t *testing.T, tool string) {
 	unit := func(variables string, unknown ...string) driver.Unit {
 		spec, err := document.Decode("spec.yaml", fmt.Appendf(nil, "{source: {path: ., revision: %s}, terraform: {backend: {path: %q}, variables: {%s}, observeOutputs: []}}",
 			strings.Repeat("a", 40), state, variables))
-		u := driver.Unit{QualifiedName: "app", Spec: spec, SourceDir: t.TempDir(), TempDir: t.TempDir(), Log: io.Discard, Reviewer: b, Unknown: unknown}
+		u := driver.Unit{QualifiedName: "app", Spec: spec, Checkout: driver.Checkout{Dir: t.TempDir()}, TempDir: t.TempDir(), Log: io.Discard, Reviewer: b, Unknown: unknown}
 		if err == nil {
-			err = os.WriteFile(filepath.Join(u.SourceDir, "main.tf"), []byte(reviewedModule), 0o600)
+			err = os.WriteFile(filepath.Join(u.Checkout.Dir, "main.tf"), []byte(reviewedModule), 0o600)
 		}
 		if err != nil {
 			t.Fatal(err)

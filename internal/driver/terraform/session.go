@@ -77,9 +77,9 @@ func (s *session) begin(ctx context.Context) error {
 
 // prepare chooses the tool, reads the module and writes the session's files.
 func (s *session) prepare(ctx context.Context) error {
-	tree := os.DirFS(s.unit.SourceDir)
-	dir, err := realModulePath(s.unit.SourceDir, s.spec.Source.Path)
-	s.cli.dir = filepath.Join(s.unit.SourceDir, dir)
+	tree := os.DirFS(s.unit.Checkout.Dir)
+	dir, err := realModulePath(s.unit.Checkout.Dir, s.spec.Source.Path)
+	s.cli.dir = filepath.Join(s.unit.Checkout.Dir, dir)
 	s.cli.sourceDir = s.cli.dir
 	if info, statErr := os.Stat(s.cli.dir); err != nil || statErr != nil || !info.IsDir() {
 		return specError("/source/path", fmt.Sprintf("the source has no directory %q", s.spec.Source.Path),

@@ -44,7 +44,7 @@ func (s *session) claimState() error {
 		return &driver.Error{Op: s.cli.tool.Name + " init", Detail: "its backend metadata cannot be read", Err: err}
 	}
 	s.state = st
-	if why := cmp.Or(st.EphemeralReason(), st.InCheckoutReason(s.unit.SourceDir)); why != "" {
+	if why := cmp.Or(st.EphemeralReason(), st.InCheckoutReason(s.unit.Checkout.Dir)); why != "" {
 		return lostState(why)
 	}
 	if s.unit.Claim == nil {

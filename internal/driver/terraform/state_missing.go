@@ -33,22 +33,22 @@ func stateAfter(p *plans.Plan, previous string) string {
 // create them twice, and a teardown would leave them behind.
 func (s *session) checkStateExists(ctx context.Context, p *plans.Plan) error {
 	u := s.unit
-	mayHaveResources := u.Previous != nil && u.PreviousState != stateEmpty
-	if !mayHaveResources || u.Rebuild || p.Found {
+	mayHaveResources := u.Previous.Result != nil && u.Previous.State != stateEmpty
+	if !mayHaveResources || u.Mode.Rebuild || p.Found {
 		return nil
 	}
 	createsNothing := !p.Destroy && p.Changes.Create == 0
-	fullPlanWithoutRecord := u.PreviousState == "" && p.Partial == ""
+	fullPlanWithoutRecord := u.Previous.State == "" && p.Partial == ""
 	if createsNothing && (fullPlanWithoutRecord || p.Origin == plans.FromText) {
 		return nil // nothing suggests that resources should exist
 	}
-	if len(document.As[result](u.Previous).Outputs.Fields()) > 0 && s.cli.stateHasOutputs(ctx) {
+	if len(document.As[result](u.Previous.Result).Outputs.Fields()) > 0 && s.cli.stateHasOutputs(ctx) {
 		return nil
 	}
 	if used, err := s.cli.stateWasUsed(ctx); err != nil || used {
 		return err
 	}
-	if u.PreviousState == "" && s.driver.deployedNothing(ctx, u) { // older releases wrote no record
+	if u.Previous.State == "" && s.driver.deployedNothing(ctx, u) { // older releases wrote no record
 		return nil
 	}
 	consequence := "every resource would be created again"
@@ -68,11 +68,11 @@ func (s *session) checkStateExists(ctx context.Context, p *plans.Plan) error {
 
 // deployedNothing plans the document of the last Receipt, and reports whether neither it nor its state has resources.
 func (d *Driver) deployedNothing(ctx context.Context, u driver.Unit) bool {
-	if u.WithPrevious == nil {
+	if u.Previous.WithUnit == nil {
 		return false
 	}
 	empty := false
-	err := u.WithPrevious(ctx, func(previous driver.Unit) error {
+	err := u.Previous.WithUnit(ctx, func(previous driver.Unit) error {
 		previous.Log = io.Discard
 		previous.Env = append(previous.Env, "TF_DATA_DIR=.terraform") // the caller may be using a shared one
 		p, err := operate(ctx, d, previous, operation{[]string{"plan"}, deploying}, func(s *session, ctx context.Context) (*plans.Plan, error) {
@@ -128,12 +128,12 @@ func (c *cli) stateWasUsed(ctx context.Context) (bool, error) {
 
 // checkMoved refuses an empty state if the Unit has resources in another one, which the apply would duplicate and orphan.
 func (s *session) checkMoved(ctx context.Context, p *plans.Plan) error {
-	if p.Found || p.Changes.Create == 0 || s.unit.MovedFrom == nil {
+	if p.Found || p.Changes.Create == 0 || s.unit.Previous.MovedFrom == nil {
 		return nil
 	}
-	from := s.unit.MovedFrom(ctx)
+	from := s.unit.Previous.MovedFrom(ctx)
 	// Check the old state even if it was recorded as empty, because a failed apply or an import may have added resources since.
-	if from == "" || (s.unit.PreviousState != stateHasResources && s.driver.deployedNothing(ctx, s.unit)) {
+	if from == "" || (s.unit.Previous.State != stateHasResources && s.driver.deployedNothing(ctx, s.unit)) {
 		return nil
 	}
 	u := s.unit

@@ -95,7 +95,7 @@ func TestReconcileMakesTheReceiptOfTheVector(t *testing.T) {
 		}
 	}
 	for _, name := range []string{".reconcile.tfplan", "plan.tfplan"} {
-		if _, err := os.Stat(filepath.Join(u.SourceDir, name)); err == nil {
+		if _, err := os.Stat(filepath.Join(u.Checkout.Dir, name)); err == nil {
 			t.Errorf("%s is in the source", name)
 		}
 	}

@@ -26,7 +26,7 @@ import (
 // command itself, it runs work. Both use the directory, environment and arguments that Terragrunt has prepared.
 func (s *session) throughTerragrunt(ctx context.Context, op operation, work func() error) error {
 	c := s.cli
-	dir, err := realModulePath(s.unit.SourceDir, s.spec.Source.Path)
+	dir, err := realModulePath(s.unit.Checkout.Dir, s.spec.Source.Path)
 	if err != nil {
 		return err
 	}
@@ -127,7 +127,7 @@ func (s *session) planThroughTerragrunt(ctx context.Context, unit *terragrunt.Un
 // resolved. The caller closes the result.
 func (s *session) openTerragrunt(ctx context.Context, dir string) (*terragrunt.Unit, error) {
 	c := s.cli
-	tree := os.DirFS(s.unit.SourceDir)
+	tree := os.DirFS(s.unit.Checkout.Dir)
 	own := path.Join(dir, s.spec.Terraform.generatedUnit())
 	if !s.toolChosen {
 		if err := s.followTerragrunt(predictBinary(tree, dir, own, c.env)); err != nil {
@@ -142,7 +142,7 @@ func (s *session) openTerragrunt(ctx context.Context, dir string) (*terragrunt.U
 	if err != nil {
 		return nil, err
 	}
-	return terragrunt.Open(terragrunt.Options{Program: program, Checkout: s.unit.SourceDir, Path: own, TempDir: s.unit.TempDir,
+	return terragrunt.Open(terragrunt.Options{Program: program, Checkout: s.unit.Checkout.Dir, Path: own, TempDir: s.unit.TempDir,
 		Env: c.env, Log: s.unit.Log, Mask: c.options.Mask, Grace: c.options.Timeouts.Grace, Tool: relayedTool{s}})
 }
 
@@ -193,6 +193,6 @@ func (t relayedTool) Init(ctx context.Context, call relay.Call) (string, error) 
 		module: &config.Module{}}
 	parent, _, _ := strings.Cut(call.Dir, terragrunt.CacheDir)
 	c.spec.Source.Revision = t.s.spec.Source.Revision
-	c.spec.Source.Path = strings.TrimPrefix(parent, t.s.unit.SourceDir)
+	c.spec.Source.Path = strings.TrimPrefix(parent, t.s.unit.Checkout.Dir)
 	return c.runInit(ctx, t.s.driver.providers.For(call.Env), call.Args[1:])
 }

@@ -57,7 +57,7 @@ func (s *session) resolveDependencies(ctx context.Context, op operation, unit *t
 
 // unitsAt replaces each stack among the dependencies by its units.
 func (s *session) unitsAt(dependencies []string) (dirs []string) {
-	reader := static.NewReader(checkoutTree{os.DirFS(s.unit.SourceDir)}, &config.Reader{})
+	reader := static.NewReader(checkoutTree{os.DirFS(s.unit.Checkout.Dir)}, &config.Reader{})
 	for _, dir := range dependencies {
 		dirs = append(dirs, reader.UnitsAt(dir, variablesOf(s.cli.env))...)
 	}

@@ -63,7 +63,7 @@ func notGenerated(stack, dir string, units []string) *driver.Error {
 // generateStacks runs "terragrunt stack generate" for every stack that the Unit needs: its own, if it has one, and those of its direct
 // and indirect dependencies, whose configurations Terragrunt reads. dir is source.path with links resolved.
 func (s *session) generateStacks(ctx context.Context, unit *terragrunt.Unit, dir string) error {
-	tree := checkoutTree{os.DirFS(s.unit.SourceDir)}
+	tree := checkoutTree{os.DirFS(s.unit.Checkout.Dir)}
 	env := variablesOf(s.cli.env)
 	own := path.Join(dir, s.spec.Terraform.generatedUnit())
 	generated := map[string]bool{}
@@ -98,9 +98,9 @@ func (s *session) generateStacks(ctx context.Context, unit *terragrunt.Unit, dir
 		}
 		pending = append(pending, reader.Dependencies(at, env)...)
 	}
-	if len(generated) > 0 && s.unit.Incidental != nil {
+	if len(generated) > 0 && s.unit.Checkout.Incidental != nil {
 		// The analysis could not read the units that come from remote sources, so report the files that they need now.
-		s.unit.Incidental(unitGraph{tree, reader, env}.files(own, slices.Collect(maps.Keys(seen)), generated))
+		s.unit.Checkout.Incidental(unitGraph{tree, reader, env}.files(own, slices.Collect(maps.Keys(seen)), generated))
 	}
 	return nil
 }

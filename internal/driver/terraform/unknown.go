@@ -147,13 +147,13 @@ func (pl *planner) rewrite(in config.PlannedInputs) (config.Rewritten, error) {
 func (c *cli) childModules() (dirs []string) {
 	var manifest struct{ Modules []struct{ Dir string } }
 	data, err := os.ReadFile(filepath.Join(c.dataDir(), "modules", "modules.json"))
-	root, relErr := filepath.Rel(c.unit.SourceDir, c.dir)
+	root, relErr := filepath.Rel(c.unit.Checkout.Dir, c.dir)
 	if err != nil || relErr != nil || json.Unmarshal(data, &manifest) != nil {
 		return nil // init installed no modules
 	}
 	for _, m := range manifest.Modules {
-		if dir, err := realModulePath(c.unit.SourceDir, filepath.Join(root, m.Dir)); err == nil && filepath.IsLocal(dir) && dir != root {
-			dirs = append(dirs, filepath.Join(c.unit.SourceDir, dir))
+		if dir, err := realModulePath(c.unit.Checkout.Dir, filepath.Join(root, m.Dir)); err == nil && filepath.IsLocal(dir) && dir != root {
+			dirs = append(dirs, filepath.Join(c.unit.Checkout.Dir, dir))
 		}
 	}
 	slices.Sort(dirs)

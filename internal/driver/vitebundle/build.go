@@ -19,7 +19,7 @@ import (
 
 // build builds the site and returns the path of its archive. It publishes nothing.
 func (s *session) build(ctx context.Context) (archive string, err error) {
-	source, err := os.OpenRoot(s.unit.SourceDir)
+	source, err := os.OpenRoot(s.unit.Checkout.Dir)
 	if err != nil {
 		return "", &driver.Error{Op: "open the source", Detail: err.Error(), Err: err}
 	}
@@ -39,7 +39,7 @@ func (s *session) build(ctx context.Context) (archive string, err error) {
 	s.logf("BUILD   %s", s.spec.describeBuild())
 	for _, command := range commands {
 		s.logf("RUN     %s", command.Name)
-		if err := s.unit.WithGit(ctx, driver.GitInParent, func() error { return command.Run(ctx) }); err != nil {
+		if err := s.unit.Checkout.WithGit(ctx, driver.GitInParent, func() error { return command.Run(ctx) }); err != nil {
 			return "", err
 		}
 	}
@@ -92,7 +92,7 @@ func (s *session) command(dir, tool string, args ...string) driver.Command {
 	o := s.driver.options
 	env := slices.DeleteFunc(slices.Clone(o.Env), func(entry string) bool { return strings.HasPrefix(entry, "VITE_") })
 	return driver.Command{
-		Name: tool + " " + strings.Join(args, " "), Path: tool, Args: args, Dir: filepath.Join(s.unit.SourceDir, dir),
+		Name: tool + " " + strings.Join(args, " "), Path: tool, Args: args, Dir: filepath.Join(s.unit.Checkout.Dir, dir),
 		Env: append(s.unit.Env.Apply(env), "GITOPSCTR_SOURCE_REVISION="+s.spec.Source.Revision),
 		Log: s.access.Secrets().Writer(s.unit.Log), Mask: o.Mask, Grace: o.Timeouts.Grace, Script: true,
 		Install: "put " + strings.TrimSpace("Node.js "+s.spec.nodeVersion()) +

@@ -13,7 +13,7 @@ import (
 // still in the registry, it only tags that again. Otherwise it builds and pushes one. If another run publishes the tag during the
 // build, that run's bundle is kept. A rebuild that the user asked for always builds and pushes.
 func (s *session) publish(ctx context.Context) (digest string, err error) {
-	if !s.unit.Rebuild {
+	if !s.unit.Mode.Rebuild {
 		if retagged, err := s.tagRecorded(ctx); err != nil || retagged {
 			return s.recordedDigest(), err
 		}
@@ -30,7 +30,7 @@ func (s *session) publish(ctx context.Context) (digest string, err error) {
 	if digest, err = s.access.Head(ctx, r, s.spec.Tag); err != nil {
 		return "", err
 	}
-	if digest != "" && !s.unit.Rebuild {
+	if digest != "" && !s.unit.Mode.Rebuild {
 		s.logf("ADOPT   another run published %s meanwhile", r.At(digest))
 		return digest, s.checkRecorded(digest)
 	}
@@ -93,7 +93,7 @@ func (s *session) keepReplaced(ctx context.Context, digest string) error {
 // enforceSigning applies the signing policy to a published bundle. trusted reports that the bundle comes from a Receipt or from
 // this run, so that a missing signature may be added.
 func (s *session) enforceSigning(ctx context.Context, digest string, trusted bool) error {
-	signed, err := s.driver.options.Attestations.Enforce(ctx, s.access, s.spec.Repository, digest, trusted || s.unit.AcceptNewResult)
+	signed, err := s.driver.options.Attestations.Enforce(ctx, s.access, s.spec.Repository, digest, trusted || s.unit.Mode.AcceptNewResult)
 	if signed {
 		s.logf("ATTEST  %s with a signature", s.spec.Repository.At(digest))
 	}

@@ -15,7 +15,7 @@ import (
 
 // recordedDigest returns the digest that the last Receipt of this document has for the repository, or "".
 func (s *session) recordedDigest() string {
-	uri := document.As[frontend](s.unit.Recorded["frontend"]).Bundle.URI
+	uri := document.As[frontend](s.unit.Previous.Recorded["frontend"]).Bundle.URI
 	if repository, digest, ok := strings.Cut(uri, "@"); ok && repository == s.spec.Repository.Text {
 		return digest
 	}
@@ -27,7 +27,7 @@ func (s *session) checkRecorded(digest string) error {
 	r := s.spec.Repository
 	recorded := s.recordedDigest()
 	overwritten := recorded != "" && digest != "" && digest != recorded
-	if !overwritten || s.unit.AcceptNewResult {
+	if !overwritten || s.unit.Mode.AcceptNewResult {
 		return nil
 	}
 	return &driver.Error{
@@ -45,7 +45,7 @@ func (s *session) checkRebuilt(digest string) error {
 	switch {
 	case recorded == "" || recorded == digest:
 		return nil
-	case s.unit.AcceptNewResult:
+	case s.unit.Mode.AcceptNewResult:
 		s.logf("ACCEPT  %s in place of %s", digest, recorded)
 		return nil
 	}

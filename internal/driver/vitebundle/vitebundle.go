@@ -111,7 +111,7 @@ func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, e
 		return driver.Result{}, err
 	}
 	changes := driver.Changes{}
-	if u.Rebuild {
+	if u.Mode.Rebuild {
 		s.replaces = digest
 		digest = ""
 	}

@@ -167,17 +167,17 @@ func (c *Checkout) Close() {
 // Prepare sets the fields of u that describe the checkout, runs spec.prepare and checks the working tree. For a build
 // context, the last two steps wait until the driver calls u.Prepare, because most calls build nothing.
 func (c *Checkout) Prepare(ctx context.Context, unit *resource.Unit, u *driver.Unit) error {
-	u.CheckoutDifferences = c.files.DifferencesFromGit
-	u.SourceTime = c.date
-	u.AttachGit = c.attachGit
-	u.CheckoutVersion = c.call.Version
-	u.ExternalInputs = func(ctx context.Context) (string, error) { return c.sources.externalInputs(ctx, unit) }
-	u.Incidental = func(paths []string) { c.usage.Incidental = slices.Concat(c.usage.Incidental, paths) }
+	u.Checkout.Differences = c.files.DifferencesFromGit
+	u.Checkout.Time = c.date
+	u.Checkout.AttachGit = c.attachGit
+	u.Checkout.Version = c.call.Version
+	u.Checkout.ExternalInputs = func(ctx context.Context) (string, error) { return c.sources.externalInputs(ctx, unit) }
+	u.Checkout.Incidental = func(paths []string) { c.usage.Incidental = slices.Concat(c.usage.Incidental, paths) }
 	if !c.sources.Drivers.Capabilities(u.Kind).BuildContext {
 		return c.prepare(ctx, *u)
 	}
 	done := false
-	u.Prepare = func(ctx context.Context) error {
+	u.Checkout.Prepare = func(ctx context.Context) error {
 		if done {
 			return nil
 		}
@@ -189,7 +189,7 @@ func (c *Checkout) Prepare(ctx context.Context, unit *resource.Unit, u *driver.U
 
 func (c *Checkout) prepare(ctx context.Context, u driver.Unit) error {
 	if scripts := resource.SettingsOf(u.Spec).Prepare; len(scripts) > 0 {
-		err := u.WithGit(ctx, driver.GitInParent, func() error { return c.runPrepare(ctx, u, scripts) })
+		err := u.Checkout.WithGit(ctx, driver.GitInParent, func() error { return c.runPrepare(ctx, u, scripts) })
 		c.prepared, _ = c.files.Reads() // Close reports if they cannot be observed
 		if err != nil && c.call.Warn != nil {
 			c.warnUntracked(c.worktree(ctx).lacking(c.named(scripts)))
@@ -207,7 +207,7 @@ func (c *Checkout) runPrepare(ctx context.Context, u driver.Unit, scripts []stri
 		command := driver.Command{
 			Name: fmt.Sprintf("prepare command %d of %d", i+1, len(scripts)),
 			Path: "sh", Args: []string{"-e", "-c", script}, Install: "spec.prepare needs a POSIX shell in PATH",
-			Dir: filepath.Join(u.SourceDir, filepath.FromSlash(c.call.Source.Path)), Env: u.Env.Apply(c.sources.Env),
+			Dir: filepath.Join(u.Checkout.Dir, filepath.FromSlash(c.call.Source.Path)), Env: u.Env.Apply(c.sources.Env),
 			Log: u.Log, Mask: c.sources.Masker, ReadOnly: true, Script: true,
 		}
 		_, _ = fmt.Fprintln(u.Log, "RUN     "+command.Name)

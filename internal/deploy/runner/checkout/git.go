@@ -10,7 +10,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
-// attachGit implements driver.Unit.AttachGit. The Git directory is written at the first call, beside the checkout.
+// attachGit implements driver.Checkout.AttachGit. The Git directory is written at the first call, beside the checkout.
 func (c *Checkout) attachGit(ctx context.Context, at driver.GitLink) (detach func(), err error) {
 	gitDir := c.Dir() + ".git"
 	if !c.exported {

@@ -14,7 +14,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/project/source"
 )
 
-// externalInputs implements driver.Unit.ExternalInputs for a desired Unit.
+// externalInputs implements driver.Checkout.ExternalInputs for a desired Unit.
 func (s *Sources) externalInputs(ctx context.Context, u *resource.Unit) (string, error) {
 	index, err := s.Index(ctx, u.Source().Revision)
 	if err != nil {

@@ -43,14 +43,14 @@ func (b *Blocks) NoteRun(s *environment.Scope, u driver.Unit, src *resource.Sour
 		return nil
 	}
 	note := effectNote{
-		Unit: u.QualifiedName, Environment: s.Environment, UID: u.UID, Source: u.SourceDir, Keep: u.KeepDir,
+		Unit: u.QualifiedName, Environment: s.Environment, UID: u.UID, Source: u.Checkout.Dir, Keep: u.KeepDir,
 		Block: b.localBlockPath(s, u.QualifiedName), Commit: src.Revision, Path: resource.AppliedPath(u.Spec),
 	}
 	data, err := json.Marshal(note)
 	if err != nil {
 		return err
 	}
-	path := filepath.Join(filepath.Dir(u.SourceDir), effectNoteName)
+	path := filepath.Join(filepath.Dir(u.Checkout.Dir), effectNoteName)
 	if err := os.WriteFile(path+".new", data, 0o600); err != nil {
 		return err
 	}

@@ -23,7 +23,7 @@ func (g *Guard) CheckOutputs(d driver.Driver, u driver.Unit, outputs *document.N
 			if !anyText(output.Value, reveals) {
 				continue
 			}
-			if anyText(u.Spec, reveals) || anyText(u.Previous, reveals) {
+			if anyText(u.Spec, reveals) || anyText(u.Previous.Result, reveals) {
 				continue // the value is in Git already
 			}
 			if resource.CheckResultPointer(u.Kind, u.Spec, "/outputs/"+document.PointerToken(output.Name)) != nil {
@@ -90,5 +90,5 @@ func allowedSecrets(d driver.Driver, u driver.Unit, outputs *document.Node) ([]s
 	if !ok {
 		return nil, nil
 	}
-	return lister.Secrets(os.DirFS(u.SourceDir), u.Spec, document.NewMap(document.NewField("outputs", outputs)))
+	return lister.Secrets(os.DirFS(u.Checkout.Dir), u.Spec, document.NewMap(document.NewField("outputs", outputs)))
 }

@@ -41,7 +41,7 @@ func TestCheckOutputs(t *testing.T) {
 	} {
 		g := NewGuard([]string{"OWN=" + tc.own, "OTHER=" + tc.other}, nil, nil, nil)
 		g.Declare("Terraform", node(`secretEnv: {A: OTHER}`))
-		u := driver.Unit{Kind: "Terraform", Previous: node(tc.previous),
+		u := driver.Unit{Kind: "Terraform", Previous: driver.Previous{Result: node(tc.previous)},
 			Spec: node(`secretEnv: {A: OWN}, terraform: {observeOutputs: [x], variables: {` + tc.variables + `}}`)}
 		if err := g.CheckOutputs(drivertest.Stub{}, u, node(tc.outputs)); (err != nil) != tc.refused {
 			t.Errorf("%s: want refused %t, got %v", tc.name, tc.refused, err)

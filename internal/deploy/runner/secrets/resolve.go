@@ -28,7 +28,7 @@ type Output struct {
 // An OutputFunc reads a producer's whole output. It ignores the source's pointer.
 type OutputFunc func(context.Context, resource.OutputSource) (Output, error)
 
-// Resolve sets u.Secrets, u.Env and u.Sops from u.Spec and the checkout in u.SourceDir. A source that fails does not stop
+// Resolve sets u.Secrets, u.Env and u.Sops from u.Spec and u.Checkout. A source that fails does not stop
 // the others. The errors of optional and of required sources are returned separately. Encrypted files are read last, because
 // another source may hold their key.
 func (g *Guard) Resolve(ctx context.Context, u *driver.Unit, outputs OutputFunc, need func(pointer string) driver.SecretNeed) (optional, required error) {
@@ -78,10 +78,10 @@ func (g *Guard) Resolve(ctx context.Context, u *driver.Unit, outputs OutputFunc,
 	tool := sops{guard: g, owner: ownerOf(*u), env: u.Env.Apply(g.job), tempDir: u.TempDir}
 	documents := map[string]*document.Node{}
 	resolve(isEncrypted, func(source resource.SecretSource) (driver.Secret, error) {
-		if u.SourceDir == "" {
+		if u.Checkout.Dir == "" {
 			return driver.Secret{}, errors.New("fromSops needs spec.source, because its file is relative to source.path")
 		}
-		value, err := tool.read(ctx, u.SourceDir, filepath.FromSlash(u.Spec.Path("source", "path").Str()), source.Sops, documents)
+		value, err := tool.read(ctx, u.Checkout.Dir, filepath.FromSlash(u.Spec.Path("source", "path").Str()), source.Sops, documents)
 		if err != nil {
 			return driver.Secret{}, err
 		}

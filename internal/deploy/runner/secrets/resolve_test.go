@@ -82,7 +82,7 @@ func TestResolve(t *testing.T) {
 		{source: "{fromOutput: {unit: db, name: changing, pointer: /a}}", want: expression.Placeholder, public: true},
 		{source: "SEALED", err: "SEALED holds SOPS ciphertext"},
 	} {
-		u := driver.Unit{Kind: "Terraform", SourceDir: dir, TempDir: t.TempDir(), Spec: decode(t, "source: {path: .}\nsecretEnv: {A: "+tt.source+"}")}
+		u := driver.Unit{Kind: "Terraform", Checkout: driver.Checkout{Dir: dir}, TempDir: t.TempDir(), Spec: decode(t, "source: {path: .}\nsecretEnv: {A: "+tt.source+"}")}
 		_, err := g.Resolve(t.Context(), &u, outputs, required)
 		if (err != nil) != (tt.err != "") || err != nil && !strings.Contains(err.Error(), tt.err) {
 			t.Errorf("%s: want the error %q, got %v", tt.source, tt.err, err)

@@ -61,11 +61,11 @@ func New(u driver.Unit, o Options) (*Delivery, error) {
 	}
 	o.Clusters.Mask.Add(all.SecretValues()...)
 	spec := config.Decode(u.Spec)
-	spec.Delivery.ForceConflicts = spec.Delivery.ForceConflicts || u.Reapply
+	spec.Delivery.ForceConflicts = spec.Delivery.ForceConflicts || u.Mode.Reapply
 	d := &Delivery{unit: u, spec: &spec, options: o, out: &transcript{output: u.Log, changed: u.Changed},
 		payload: &payload{spec: &spec, declared: map[manifest.Key]manifest.ID{}},
 		peers:   &peers{unit: u, spec: &spec, options: o, manager: fieldManager(u.Environment, u.QualifiedName)}}
-	d.pruner = &pruner{spec: &spec, manager: d.peers.manager, rolledBack: u.RolledBack, payload: d.payload, peers: d.peers, out: d.out}
+	d.pruner = &pruner{spec: &spec, manager: d.peers.manager, rolledBack: u.Mode.RolledBack, payload: d.payload, peers: d.peers, out: d.out}
 	d.payload.objects, d.payload.hooks = split(&spec, all)
 	d.payload.generated = generatedFields(&spec, u.Payload, all)
 	return d, nil
@@ -88,7 +88,7 @@ func (d *Delivery) Reconcile(ctx context.Context) (driver.Result, error) {
 
 // Plan previews Reconcile. If the cluster is inaccessible, as is common in pull requests, it compares manifests instead.
 func (d *Delivery) Plan(ctx context.Context) (driver.Plan, error) {
-	if d.clusterMayChange() && d.unit.Previous != nil {
+	if d.clusterMayChange() && d.unit.Previous.Result != nil {
 		d.out.warn("its cluster is known only after an apply; if that is replaced, all objects are created in the new one")
 	}
 	set, err := d.planRelease(ctx, forPlan)
@@ -106,7 +106,7 @@ func (d *Delivery) planWithoutCluster(ctx context.Context, cause error) (driver.
 	if d.unit.Published == nil || ctx.Err() != nil || errors.As(cause, new(*rejectedError)) {
 		return driver.Plan{}, cause
 	}
-	if d.clusterMayChange() && d.unit.Previous == nil { // the cluster does not exist yet, so all objects are new
+	if d.clusterMayChange() && d.unit.Previous.Result == nil { // the cluster does not exist yet, so all objects are new
 		return d.compareManifests(ctx, nil, d.unit.Payload)
 	}
 	d.out.warn("the cluster was not asked, so this is the difference between the manifests only: %v", cause)
@@ -152,8 +152,8 @@ func (d *Delivery) attach(identity cluster.Identity) {
 	manager := d.peers.manager
 	d.history = &history{cluster: c, identity: identity, owned: map[manifest.Key]record{}, markers: map[marker]bool{}}
 	d.waiter = &waiter{cluster: c, timeout: d.spec.Delivery.Timeout(), out: d.out}
-	arbiter := managed.NewArbiter(c, d.payload.objects, d.prunes, d.unit.RolledBack)
-	d.previewer = &previewer{cluster: c, spec: d.spec, manager: manager, rolledBack: d.unit.RolledBack, arbiter: arbiter,
+	arbiter := managed.NewArbiter(c, d.payload.objects, d.prunes, d.unit.Mode.RolledBack)
+	d.previewer = &previewer{cluster: c, spec: d.spec, manager: manager, rolledBack: d.unit.Mode.RolledBack, arbiter: arbiter,
 		payload: d.payload, history: d.history, peers: d.peers, out: d.out}
 	d.applier = &applier{cluster: c, spec: d.spec, manager: manager, arbiter: arbiter, waiter: d.waiter, out: d.out,
 		applied: map[manifest.Key]*unstructured.Unstructured{}}

@@ -81,7 +81,7 @@ func (h *history) load(ctx context.Context, u driver.Unit, others *peers) error 
 
 // loadLastDelivery records the objects of the last successful run, unless that run went to another cluster.
 func (h *history) loadLastDelivery(ctx context.Context, u driver.Unit, others *peers) (err error) {
-	receipt := document.As[config.Result](u.Previous).Applied
+	receipt := document.As[config.Result](u.Previous.Result).Applied
 	inventory := others.ownership.Inventory
 	if receipt == nil {
 		return nil
@@ -118,10 +118,10 @@ func (h *history) loadReceipt(ctx context.Context, receipt *config.Applied, prev
 
 // previousDelivery returns the settings of the last successful run. They are empty if that document is not available.
 func previousDelivery(ctx context.Context, u driver.Unit) config.Delivery {
-	if u.PreviousSpec == nil {
+	if u.Previous.Spec == nil {
 		return config.Delivery{}
 	}
-	return config.Decode(u.PreviousSpec(ctx)).Delivery
+	return config.Decode(u.Previous.Spec(ctx)).Delivery
 }
 
 // rememberStored is remember for a record whose ID is still encoded.

@@ -39,7 +39,7 @@ func (d *Delivery) planReleaseHooks(set *changeSet) {
 	recordedAsInstalled := d.history.digest != "" || d.history.markers[installed]
 	if recordedAsInstalled || slices.ContainsFunc(set.writes, d.continuesRelease) {
 		pre, post = manifest.PreUpgrade, manifest.PostUpgrade
-		if d.unit.RolledBack {
+		if d.unit.Mode.RolledBack {
 			pre, post = manifest.PreRollback, manifest.PostRollback
 		}
 		set.markers = append(set.markers, installed)

@@ -31,7 +31,7 @@ func (d *Delivery) forNewCluster(resources []changeset.Resource) ([]changeset.Re
 	if d.spec.Delivery.Cluster == nil || d.unit.DeletionGeneration != 0 { // a teardown creates nothing
 		return resources, nil
 	}
-	firstDelivery := d.unit.Previous == nil || (d.history != nil && d.history.digest == "")
+	firstDelivery := d.unit.Previous.Result == nil || (d.history != nil && d.history.digest == "")
 	if !firstDelivery && !d.clusterMayChange() {
 		return resources, nil
 	}

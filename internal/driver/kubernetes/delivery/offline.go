@@ -45,7 +45,7 @@ func (d *Delivery) compareManifests(ctx context.Context, before, after map[strin
 	}
 	changes := diff.Manifests(old, next)
 	for i, c := range changes {
-		guardedCRD := c.IsCRD() && (d.spec.Helm() || d.unit.RolledBack)
+		guardedCRD := c.IsCRD() && (d.spec.Helm() || d.unit.Mode.RolledBack)
 		switch {
 		case d.spec.External(): // the other controller's rules apply
 		case c.Action == diff.Update && guardedCRD:

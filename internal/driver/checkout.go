@@ -1,0 +1,59 @@
+package driver
+
+import (
+	"context"
+	"time"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+)
+
+// A Checkout is the directory in which a driver finds a Unit's source: the files of the repository at source.revision. It belongs to
+// one driver call. For a Unit without a source, Dir is "" and the functions are nil.
+type Checkout struct {
+	// Dir is the absolute path of the directory. The driver may write into it.
+	Dir string
+	// Repository is the web address of the source's repository, or "" if the remote has none.
+	Repository string
+	// Prepare runs the commands of spec.prepare once. It is set for a driver with Capabilities.BuildContext, which must call it
+	// before it builds.
+	Prepare func(ctx context.Context) error
+	// Time is the date of the commit and of the files in Dir. It is set together with Prepare.
+	Time time.Time
+	// AttachGit makes Dir a Git repository until detach is called. Drivers use it through WithGit.
+	AttachGit func(ctx context.Context, link GitLink) (detach func(), err error)
+	// Version is the version of the rules by which Dir was made (docs/spec/deployments.md). A driver must not add newer behavior
+	// to a checkout of an older version, because a drift check would report the difference.
+	Version resource.CheckoutVersion
+	// Differences lists how Dir differs from a checkout that Git would make, such as missing submodules.
+	Differences func() []string
+	// ExternalInputs returns a hash of the files that the Unit uses outside source.inputs, or "" if there are none.
+	ExternalInputs func(ctx context.Context) (string, error)
+	// Incidental adds to FileUsage.Incidental the paths that only the run reveals.
+	Incidental func(paths []string)
+}
+
+// A GitLink is the place of the file .git, which names the repository of a checkout.
+type GitLink int
+
+// The values of GitLink.
+const (
+	// GitInParent leaves the checkout a plain directory. With .git in it, copies and archives would include the file, and git init
+	// would reuse the repository, so a script could push the whole source history.
+	GitInParent GitLink = iota
+	// GitInRoot is for a tool that takes the nearest .git for the root of the repository.
+	GitInRoot
+)
+
+// WithGit runs work while the checkout is a Git repository at the pinned commit. At other times tools find no repository, so that a
+// builder adds no commit to its result.
+func (c Checkout) WithGit(ctx context.Context, link GitLink, work func() error) error {
+	if c.AttachGit == nil {
+		return work()
+	}
+	detach, err := c.AttachGit(ctx, link)
+	if err != nil {
+		return &Error{Op: "give the checkout a Git repository", Err: err}
+	}
+	defer detach()
+	return work()
+}

@@ -1,0 +1,27 @@
+package driver
+
+import (
+	"context"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+)
+
+// Previous holds the results of a Unit's earlier runs. Drivers use it to reuse an image that they have built, or to find the objects
+// that they deployed and that the Unit no longer has. Result, Spec, WithUnit and MovedFrom are nil if the Unit has no Receipt.
+type Previous struct {
+	// Result is status.result of the Unit's last Receipt.
+	Result *document.Node
+	// State is the field State of the Result that the last successful run returned, or "" if none was recorded.
+	State string
+	// Spec returns the last deployed spec, or nil if that is unavailable.
+	Spec func(ctx context.Context) *document.Node
+	// WithUnit passes the last deployed version of the Unit to call, in a checkout of its own. call must not change anything.
+	WithUnit func(ctx context.Context, call func(Unit) error) error
+	// MovedFrom describes the Claim of the last deployed document if it is known to differ from the current one, and otherwise
+	// returns "".
+	MovedFrom func(ctx context.Context) string
+	// Recorded holds the intact Artifacts of a Receipt for this same document, which consumers have pinned.
+	Recorded map[string]*document.Node
+	// Earlier returns the Artifacts of an older document with the same build inputs, or nil. It may fetch: call it only before a build.
+	Earlier func(ctx context.Context) map[string]*document.Node
+}
