@@ -35,7 +35,7 @@ type Module struct {
 // one, run hack/suites/schema-cache.sh with it.
 var knownVersions = map[tools.Product]*regexp.Regexp{
 	tools.Terraform: regexp.MustCompile(`^1\.1[1-5]\.\d+$`),
-	tools.OpenTofu:  regexp.MustCompile(`^1\.11\.\d+$`),
+	tools.OpenTofu:  regexp.MustCompile(`^1\.1[12]\.\d+$`),
 }
 
 // Supports reports whether the cache is used with a version of a tool.
