@@ -86,8 +86,8 @@ func (c *chooser) describeBuilds(ctx context.Context, tracer *promotion.Tracer, 
 	return nil
 }
 
-// runningVersion returns the commit at which a Unit of the target runs the given files, as its own source or in an Artifact. It
-// returns "" if the Unit does not run them, or the commit cannot be read.
+// runningVersion returns the source commit of the given files as a Unit of the target has them deployed, either as its own source or
+// built into an Artifact. It returns "" if the Unit does not use them, or the commit cannot be read.
 func (c *chooser) runningVersion(ctx context.Context, tracer *promotion.Tracer, u *unit, files inputs.Unit) (string, error) {
 	if u.current == nil {
 		return "", nil

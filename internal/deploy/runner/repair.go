@@ -39,7 +39,7 @@ func (t Task) compareWithDeployed(ctx context.Context, store *gitstate.Store) (u
 	if t.receipt.UnitBlob == t.Unit.Blob {
 		return true, repaired > 0
 	}
-	// The document has changed. Without a repaired producer that is an edit, and the deployed document need not be fetched.
+	// The document has changed. If no producer was repaired, the change is an edit, and the deployed document need not be fetched.
 	if !state.ReadsRepaired(t.Unit) {
 		return false, false
 	}

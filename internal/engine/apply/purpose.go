@@ -124,7 +124,8 @@ func (a *Applier) message(units []string) string {
 }
 
 // candidateMessage returns the commit message of a candidate. The Python implementation recognizes candidates by their
-// message, so it normally has no trailers.
+// message, so it gets trailers only in two cases that the Python implementation lacks: the user allowed an older source commit, or
+// the candidate is a later level of an approved chain.
 func (a *Applier) candidateMessage(units []string) publish.Message {
 	m := publish.Message{Subject: a.purpose.Message, OlderThan: a.Guards.Older.Than, OlderWhy: a.Guards.Older.Why}
 	if a.Chain != nil {

@@ -70,9 +70,9 @@ func (p *planning) carry(t runner.Task) {
 	p.settle(name, t.Receipt().Result)
 }
 
-// withAppliedPath adds /applied/path to the predicted result of a plan that changes resources but no output. A Unit that
-// reads the producer's Terraform state may refer to that path only to declare the dependency. If the path stayed unknown,
-// that Unit would wait, and could not be carried.
+// withAppliedPath adds the field /applied/path to the predicted result of a plan that changes resources but no output. A Unit that
+// reads the producer's Terraform state may refer to that field only to declare the dependency. If the field stayed unknown,
+// that Unit would wait, and the plan could not show that it keeps its last result without running.
 func withAppliedPath(predicted *document.Node, u *resource.Unit, plan driver.Plan) *document.Node {
 	path := resource.AppliedPath(u.Spec)
 	if predicted.Has("applied") || plan.Changes.Outputs > 0 || plan.Inexact != "" {

@@ -230,7 +230,8 @@ func writeDeadline(readAt time.Time) time.Time {
 	return earliest
 }
 
-// remove deletes comments, before the deadline of the read that found them.
+// remove deletes comments that were read at readAt. Like every write, it must finish within writeDeadline of that read, because
+// another run may change the comments after that.
 func (t *Thread) remove(ctx context.Context, readAt time.Time, notes []note) error {
 	writing, cancel := context.WithDeadline(ctx, writeDeadline(readAt))
 	defer cancel()

@@ -99,7 +99,8 @@ func DropUnbound(bindings []document.Field) (rest []document.Field, dropped []st
 	}
 }
 
-// IsActive reports whether a desired Stack's active projection was made for its structural projection.
+// IsActive reports whether a desired Stack's list of published Units (its active projection) refers to the present expansion of its
+// template (its structural projection), and not to an earlier one.
 func IsActive(spec *document.Node) bool { return madeFor(spec, spec.Get("activeProjection")) }
 
 // IsBound reports whether a Unit of a desired Stack was resolved from the current structural projection. Otherwise the Unit waits, was

@@ -19,7 +19,7 @@ type root struct {
 	// units, where it is the unit's own directory.
 	home   string
 	module *config.Module
-	// dirEnvironment is the element of home that names an environment, if any.
+	// dirEnvironment is the directory name in the root's path that names its environment, such as prod in envs/prod/vpc, or "".
 	dirEnvironment string
 	// files are the var files and backend files that may apply to the root.
 	files []*valueFile

@@ -115,7 +115,7 @@ type outcome struct {
 	files map[string]File // its document, payload and reference record
 	unit  *candidateUnit  // nil unless the document is resolved
 	block string          // the reason to store, if any
-	// correctsRecord is set if the Unit's spec is unchanged, but now comes from other references than its reference record lists.
+	// correctsRecord is set if only the Unit's reference record must be rewritten: its references have changed, but give the same spec.
 	correctsRecord bool
 }
 

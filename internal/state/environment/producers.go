@@ -196,8 +196,8 @@ func (r *Repository) whenDeployed(ctx context.Context, current *observed.State, 
 	return found, err
 }
 
-// stateOfReceipt returns the State of the observed commit receipts and the desired commit that a Unit's Receipt there names. If the
-// Receipt names none, it uses the desired head.
+// stateOfReceipt returns the State in which a Unit was deployed. It pairs the given observed commit with the desired commit that the
+// Unit's Receipt names, or with the desired head if the Receipt names none.
 func (r *Repository) stateOfReceipt(ctx context.Context, head, receipts observed.Plane, unit string) (*observed.State, error) {
 	state, err := observed.Load(head, receipts, nil)
 	if err != nil {
