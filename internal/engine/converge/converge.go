@@ -102,6 +102,7 @@ func (svc *Service) Converge(ctx context.Context, r Request) (operation.Outcome,
 	begun := refused == nil || refused.Begun // if the user refused the first prompt, nothing ran and no result is logged
 
 	res := result{svc: svc, view: view, source: src, ledger: l.ledger}
+	// An earlier error takes precedence, and a stale run must not fail just because its Units cannot be listed.
 	if fillErr := res.fill(ctx, &run, err != nil); err == nil && !stale {
 		err = fillErr
 	}

@@ -49,9 +49,14 @@ func (f *typeFinder) endWord() {
 	f.word = f.word[:0]
 }
 
+// isSeparator reports whether a byte ends a word. Words consist of ASCII letters, digits, underscores and hyphens.
 func isSeparator(b byte) bool {
 	switch {
-	case 'a' <= b && b <= 'z', 'A' <= b && b <= 'Z', '0' <= b && b <= '9':
+	case 'a' <= b && b <= 'z':
+		return false
+	case 'A' <= b && b <= 'Z':
+		return false
+	case '0' <= b && b <= '9':
 		return false
 	}
 	return b != '_' && b != '-'
