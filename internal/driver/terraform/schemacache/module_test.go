@@ -1,0 +1,25 @@
+package schemacache
+
+import (
+	"os"
+	"regexp"
+	"testing"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
+)
+
+// The cache leaves an unknown version alone, so an update of the image would otherwise turn it off unnoticed.
+func TestOpenTofuOfTheImageIsSupported(t *testing.T) {
+	t.Parallel()
+	dockerfile, err := os.ReadFile("../../../../Dockerfile")
+	if err != nil {
+		t.Fatal(err)
+	}
+	match := regexp.MustCompile(`(?m)^ARG TOFU_IMAGE=\S+:(\d+\.\d+\.\d+)`).FindSubmatch(dockerfile)
+	if match == nil {
+		t.Fatal("the Dockerfile names no version of OpenTofu")
+	}
+	if version := string(match[1]); !Supports(tools.OpenTofu, version) {
+		t.Errorf("the image has OpenTofu %s; test the cache with it, and add it to knownVersions", version)
+	}
+}
