@@ -19,21 +19,59 @@ type lab struct {
 	env []string
 }
 
+// gitConfig turns off automatic maintenance, which starts a process after each commit, fetch and push.
+const gitConfig = `[user]
+name = test
+email = test@example.test
+[init]
+defaultBranch = main
+[maintenance]
+auto = false
+[receive]
+autogc = false
+`
+
+// newLab returns a lab whose repositories are empty.
 func newLab(t *testing.T) *lab {
+	t.Helper()
+	l := labWithoutFiles(t)
+	writeFile(t, l.path(".gitconfig"), gitConfig)
+	for _, name := range []string{"bin", "clone", "live", "saved", "tmp"} {
+		check(t, os.Mkdir(l.path(name), 0o750))
+	}
+	for _, tool := range []string{"terraform", "deploy"} {
+		script, err := filepath.Abs("testdata/" + tool + ".sh")
+		check(t, err)
+		check(t, os.Symlink(script, l.path("bin/"+tool)))
+	}
+	l.shell("cd .. && git init --quiet --template= --bare remote && git clone --quiet --template= remote clone")
+	return l
+}
+
+func labWithoutFiles(t *testing.T) *lab {
 	t.Helper()
 	testdata, err := filepath.Abs("testdata")
 	check(t, err)
 	dir := t.TempDir()
-	l := &lab{t: t, dir: dir, env: []string{
+	return &lab{t: t, dir: dir, env: []string{
 		"PATH=" + filepath.Join(dir, "bin") + string(os.PathListSeparator) + os.Getenv("PATH"),
 		"LAB=" + dir, "HOME=" + dir, "TMPDIR=" + filepath.Join(dir, "tmp"), "TESTDATA=" + testdata,
 		"GIT_CONFIG_NOSYSTEM=1", "NO_COLOR=1", "GORACE=atexit_sleep_ms=0", "GOGC=400",
 	}}
-	writeFile(t, l.path(".gitconfig"), "[user]\nname = test\nemail = test@example.test\n[init]\ndefaultBranch = main\n")
-	check(t, os.Mkdir(l.path("clone"), 0o750))
-	l.shell(`cd .. && mkdir bin live saved tmp && ln -s "$TESTDATA/terraform.sh" bin/terraform && ln -s "$TESTDATA/deploy.sh" bin/deploy &&
-		git init --quiet --template= --bare remote && git clone --quiet --template= remote clone`)
-	return l
+}
+
+// copy returns an independent lab in the same state. Unlike restore, it starts no process.
+func (l *lab) copy(t *testing.T) *lab {
+	t.Helper()
+	copied := labWithoutFiles(t)
+	check(t, os.CopyFS(copied.dir, os.DirFS(l.dir)))
+	file := copied.path("clone/.git/config")
+	config := readFile(t, file)
+	if !strings.Contains(config, l.dir) {
+		t.Fatalf("the clone's remote is not in %s:\n%s", l.dir, config)
+	}
+	writeFile(t, file, strings.ReplaceAll(config, l.dir, copied.dir))
+	return copied
 }
 
 // snapshot records the remote's branches, the live values, the plan record and the files in saved. It leaves out the history of the
@@ -59,9 +97,12 @@ func (l *lab) snapshot(known ...string) *txtar.Archive {
 func restore(t *testing.T, snapshots ...*txtar.Archive) *lab {
 	t.Helper()
 	l := newLab(t)
-	for _, snapshot := range snapshots {
+	for i, snapshot := range snapshots {
+		if i > 0 {
+			l.shell("cd ../remote && git for-each-ref --format='delete %(refname)' | git update-ref --stdin")
+		}
 		writeFile(t, l.path("branches"), section(snapshot, "branches"))
-		l.shell(`cd ../remote && git for-each-ref --format='delete %(refname)' | git update-ref --stdin && git fast-import --quiet <../branches`)
+		l.shell("git -C ../remote fast-import --quiet <../branches")
 	}
 	l.shell("git fetch --quiet --tags && git reset --quiet --hard origin/main")
 

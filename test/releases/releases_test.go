@@ -17,6 +17,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -49,6 +50,8 @@ func TestReleases(t *testing.T) {
 		return
 	}
 	differences := readArchive(t, "testdata/differences.txtar")
+	var readFlags sync.Once // reading them runs the program for every command
+	var flags []string
 	var files []string
 	for _, release := range releases {
 		files = append(files, recordings(t, "testdata/"+release+"/*.txtar")...)
@@ -58,13 +61,18 @@ func TestReleases(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			recording := readArchive(t, file)
+			var restored *lab
 			for _, recorded := range recording.Files {
 				var got []string
 				switch call, isCall := strings.CutPrefix(recorded.Name, "$ "); {
+				case recorded.Name == "branches": // precedes the calls
+					restored = restore(t, recording)
+					continue
 				case isCall:
-					got = restore(t, recording).facts(current, call)
+					got = restored.copy(t).facts(current, call)
 				case recorded.Name == "flags":
-					got = newLab(t).flags(current)
+					readFlags.Do(func() { flags = newLab(t).flags(current) })
+					got = flags
 				case recorded.Name == "action.yml":
 					got = actionInterface(t, readFile(t, "../../action.yml"))
 				default:

@@ -107,11 +107,11 @@ only_from() { # RELEASE LINE...: prints further lines for ran, if that release r
 	printf '%s\n' "$@"
 }
 changes_nothing() { # STEP...: the step runs no Unit and moves no branch
-	branches=$(git ls-remote origin)
+	branches=$(git -C "$LAB/remote" for-each-ref)
 	"$@"
 	ran
-	moved=$(git ls-remote origin | grep -vxF "$branches" || true)
-	[ "$(git ls-remote origin)" = "$branches" ] || fail "branches changed: $moved"
+	branches_now=$(git -C "$LAB/remote" for-each-ref)
+	[ "$branches_now" = "$branches" ] || fail "branches changed: $(echo "$branches_now" | grep -vxF "$branches")"
 }
 settled() { # ENVIRONMENT...: each is clean, and its scheduled run changes nothing
 	for name; do
