@@ -34,7 +34,17 @@ var (
 )
 
 // releases lists the released commits, oldest first.
-var releases = []string{"fccebba", "3f76089", "c8cc895", "a7ca6196", "2b050b37"}
+var releases = []string{"fccebba", "3f76089", "c8cc895", "a7ca6196", "2b050b37", "be5e45c7"}
+
+// releasesSince returns a release and all later ones.
+func releasesSince(t *testing.T, first string) []string {
+	t.Helper()
+	i := slices.Index(releases, first)
+	if i < 0 {
+		t.Fatalf("%q is not a release", first)
+	}
+	return releases[i:]
+}
 
 // current is the program under test, which TestMain puts on PATH.
 const current = "gitopsctr"

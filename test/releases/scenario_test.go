@@ -19,6 +19,7 @@ var projects = map[string]string{"head": "a7ca6196", "proven": "2b050b37"}
 type scenario struct {
 	name     string
 	projects []string // the variants of testdata/project.sh in which it starts
+	since    string   // the first release that is recorded in it; optional
 	before   string   // the script that a release ran while it was recorded
 	after    string   // the script that the current program runs
 }
@@ -30,7 +31,7 @@ type scenario struct {
 func TestReleasesInScenarios(t *testing.T) {
 	t.Parallel()
 	for project, first := range projects {
-		for _, release := range releases[slices.Index(releases, first):] {
+		for _, release := range releasesSince(t, first) {
 			if *record != "" && *record != release {
 				continue
 			}
@@ -56,7 +57,8 @@ func runScenarios(t *testing.T, release, project string) {
 	}
 	start := readArchive(t, startFile)
 	for _, s := range readScenarios(t) {
-		if !slices.Contains(s.projects, project) {
+		coversRelease := s.since == "" || slices.Contains(releasesSince(t, s.since), release)
+		if !coversRelease || !slices.Contains(s.projects, project) {
 			continue
 		}
 		t.Run(s.name, func(t *testing.T) {
@@ -94,6 +96,7 @@ func readScenarios(t *testing.T) []scenario {
 		s := scenario{
 			name:     strings.TrimSuffix(filepath.Base(file), ".txtar"),
 			projects: lines(section(archive, "projects")),
+			since:    strings.TrimSpace(section(archive, "since")),
 			before:   section(archive, "before"),
 			after:    section(archive, "after"),
 		}

@@ -41,6 +41,13 @@ gate() { # ENVIRONMENT: requires pull requests, each of which covers a whole cha
 	edit "$environments/$1/environment.yaml" 'policy: {' 'policy: {gateCovers: chain, '
 	push
 }
+collect_garbage() { # removes the commits that no ref of the remote retains, and continues in a new clone without a cache
+	git -C "$LAB/remote" gc --quiet --prune=now
+	cd "$LAB"
+	rm -rf clone .cache
+	git clone --quiet --template= remote clone
+	cd clone
+}
 
 # Steps of gitopsctr
 
@@ -70,8 +77,11 @@ roll_back() { # ENVIRONMENT MARK FLAG...
 	shift 2
 	gitopsctr rollback --environment "$environment" --to-desired-revision "$revision" --reason errors "$@"
 }
-lift_hold() { # ENVIRONMENT
-	gitopsctr lift-hold --environment "$1"
+hold() { # ENVIRONMENT FLAG...
+	gitopsctr hold --reason freeze --environment "$@"
+}
+lift_hold() { # ENVIRONMENT FLAG...
+	gitopsctr lift-hold --environment "$@"
 }
 merge_candidate() { # ENVIRONMENT: runs the required check on the only open candidate, and merges it
 	git fetch --quiet --prune
