@@ -8,8 +8,6 @@ import (
 	"strings"
 	"testing"
 
-	"sigs.k8s.io/yaml"
-
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 )
 
@@ -135,16 +133,12 @@ func (l *lab) flags(program string, command ...string) []string {
 // actionInterface returns the inputs, defaults and outputs that an action.yml declares.
 func actionInterface(t *testing.T, text string) []string {
 	t.Helper()
-	var action struct {
-		Inputs  map[string]struct{ Default string }
-		Outputs map[string]struct{}
-	}
-	check(t, yaml.Unmarshal([]byte(text), &action))
+	declared := parseAction(t, text)
 	var facts []string
-	for name, input := range action.Inputs {
+	for name, input := range declared.Inputs {
 		facts = append(facts, fmt.Sprintf("input %s default %q", name, input.Default))
 	}
-	for name := range action.Outputs {
+	for name := range declared.Outputs {
 		facts = append(facts, "output "+name)
 	}
 	slices.Sort(facts)

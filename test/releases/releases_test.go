@@ -3,11 +3,12 @@
 // testdata/RELEASE holds the flags and Action interface of a release and, for each state, the branches that it wrote and the facts
 // that it produced for a list of calls. The current program must produce at least the same facts, except those in
 // testdata/differences.txtar. The scenarios in testdata/scenarios go further: a release runs their first half, and the current program
-// the second.
+// the second. TestReleasesWorkflow runs the current program under the workflow that a release generated.
 //
 // To record a release from its binary and its Git revision, add it to releases and run:
 //
 //	go test ./test/releases -run 'TestReleases(InScenarios)?$' -record REVISION -binary /path/to/gitopsctr
+//	go test ./test/releases -run TestReleasesWorkflow -record REVISION -binary /path/to/gitopsctr
 //	PACKAGES=./test/releases bash hack/suites/kube.sh -run TestCluster -record REVISION -binary /path/to/gitopsctr
 package releases
 

@@ -1,0 +1,16 @@
+# Extends the project proven by a stage of two environments, and generates the workflow. It runs only while recording.
+# The Unit site runs v1 in dev, staging-eu and staging-us.
+for stage in staging-eu staging-us; do
+	mkdir -p $environments/$stage/units
+	sed "s/name: dev/name: $stage/" $environments/dev/environment.yaml >$environments/$stage/environment.yaml
+done
+for stage in dev staging-eu staging-us; do
+	sed 's/net/site/g' $environments/dev/units/net.yaml >$environments/$stage/units/site.yaml
+done
+version v1 site
+mkdir .github
+gitopsctr create workflow --action example/gitopsctr@released
+push
+for stage in dev staging-eu staging-us; do
+	converge $stage
+done

@@ -1,0 +1,188 @@
+package releases
+
+import (
+	"path/filepath"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
+	"github.com/rogpeppe/go-internal/txtar"
+)
+
+// firstWorkflow is the first release whose generated workflow is recorded.
+const firstWorkflow = "be5e45c7"
+
+// An expectedRun is one run of a workflow, with the jobs and the Units that must run in it.
+type expectedRun struct {
+	script  string // runs first, with the functions of testdata/steps.sh
+	trigger string // see runWorkflow
+	jobs    string
+	ran     []string // in any order
+}
+
+const (
+	manual    = "workflow_dispatch operation="
+	checkJobs = "check(dev) check(staging-eu) check(staging-us) check(prod)"
+)
+
+// workflowRuns holds sequences of runs. Each sequence starts in the state after testdata/workflow.sh.
+var workflowRuns = map[string][]expectedRun{
+	"stages": {
+		{script: "git checkout --quiet -b change; version v2 site; push", trigger: "pull_request", jobs: checkJobs},
+		{
+			script:  "git checkout --quiet -B main; git push --quiet origin main",
+			trigger: "push", jobs: "route deploy-dev stage-2(staging-eu) stage-2(staging-us)",
+			ran: []string{"dev site v2", "staging-eu site v2", "staging-us site v2"},
+		},
+		{
+			script:  "edit $environments/staging-us/units/site.yaml 'apply: deploy' 'apply: deploy large'; push",
+			trigger: manual + "converge", jobs: "route stage-2(staging-us)",
+			ran: []string{"staging-us site v2 large"},
+		},
+		{trigger: "schedule", jobs: checkJobs + " route"},
+		{
+			script:  "version v3 site; edit $environments/dev/units/site.yaml 'apply: deploy' 'apply: exit 1'; push",
+			trigger: "push", jobs: "route deploy-dev:failed",
+		},
+	},
+	"promotion": {
+		{
+			script:  "version v3 orders-app worker; push; converge dev",
+			trigger: manual + "plan-promotion environment=prod", jobs: "route plan-promotion",
+		},
+		{
+			trigger: manual + "promote environment=prod from=dev stack=orders", jobs: "route plan-promotion deploy-prod",
+			ran: []string{"prod orders/app v3 server=2 zone=v1 size=1 text=t1"},
+		},
+		{
+			trigger: manual + "rollback environment=prod stack=orders revision=prod-two reason=errors", jobs: "route deploy-prod",
+			ran: []string{"prod orders/app v2 server=2 zone=v1 size=1 text=t1"},
+		},
+	},
+	"hold": {
+		{trigger: manual + "hold environment=dev reason=freeze", jobs: "route deploy-dev"},
+		{script: "version v3 worker; push", trigger: "push", jobs: "route:failed"},
+		{trigger: manual + "lift-hold environment=dev", jobs: "route deploy-dev"},
+		{trigger: manual + "converge environment=dev", jobs: "route deploy-dev", ran: []string{"dev worker v3 image=i2 zone=v1"}},
+	},
+	"maintenance": {
+		{trigger: manual + "status", jobs: "route"},
+		{trigger: manual + "recover environment=dev", jobs: "route deploy-dev"},
+		{trigger: manual + "reapply environment=staging-eu unit=site", jobs: "route stage-2(staging-eu)", ran: []string{"staging-eu site v1"}},
+		{
+			script:  "rm $environments/dev/units/site.yaml $environments/dev/units/worker.yaml; push",
+			trigger: manual + "delete environment=dev unit=site", jobs: "route deploy-dev",
+			ran: []string{"dev site destroyed"},
+		},
+		{trigger: manual + "delete-removed environment=dev", jobs: "route deploy-dev", ran: []string{"dev worker destroyed"}},
+	},
+}
+
+// TestReleasesWorkflow upgrades the Action under a workflow that a release generated.
+//
+// testdata/RELEASE/workflow/generated.txtar has the commits of testdata/workflow.sh, one of which adds the workflow's file.
+func TestReleasesWorkflow(t *testing.T) {
+	t.Parallel()
+	for _, release := range releasesSince(t, firstWorkflow) {
+		if *record != "" && *record != release {
+			continue
+		}
+		t.Run(release, func(t *testing.T) {
+			t.Parallel()
+			testWorkflow(t, release)
+		})
+	}
+}
+
+// testWorkflow tests the recorded workflow of a release, or with -record writes it.
+func testWorkflow(t *testing.T, release string) {
+	start := readArchive(t, filepath.Join("testdata", release, "proven", "start.txtar"))
+	file := filepath.Join("testdata", release, "workflow", "generated.txtar")
+	if *record != "" {
+		recording := recordScenario(t, scenario{before: `. "$TESTDATA/workflow.sh"`}, "proven", start)
+		writeFile(t, file, string(txtar.Format(recording)))
+		return
+	}
+	restored := restore(t, start, readArchive(t, file))
+	released := restored.workflow()
+	t.Run("interface", func(t *testing.T) {
+		released.wantDeclared(t)
+		for _, operation := range released.On.Form.Inputs["operation"].Options {
+			if !hasRun(operation) {
+				t.Errorf("workflowRuns lacks the form's operation %s", operation)
+			}
+		}
+	})
+	t.Run("update", func(t *testing.T) {
+		t.Parallel()
+		restored.copy(t).wantWorkflowUpdate()
+	})
+	for name, runs := range workflowRuns {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			l := restored.copy(t)
+			for _, run := range runs {
+				l.wantRun(run)
+			}
+		})
+	}
+}
+
+func hasRun(operation string) bool {
+	for _, runs := range workflowRuns {
+		for _, run := range runs {
+			if slices.Contains(strings.Fields(run.trigger), "operation="+operation) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+func (l *lab) wantRun(want expectedRun) {
+	l.t.Helper()
+	l.play(want.script)
+	writeFile(l.t, l.path("effects"), "")
+	run := l.runWorkflow(want.trigger)
+	if got := strings.Join(run.jobs, " "); got != want.jobs {
+		l.t.Fatalf("%s: want the jobs %q, got %q\n%s", want.trigger, want.jobs, got, run.log.String())
+	}
+	ran := lines(readFile(l.t, l.path("effects")))
+	if diff := cmp.Diff(want.ran, ran, cmpopts.EquateEmpty(), cmpopts.SortSlices(strings.Compare)); diff != "" {
+		l.t.Fatalf("%s: Units that ran (-want +got):\n%s\n%s", want.trigger, diff, run.log.String())
+	}
+}
+
+// wantWorkflowUpdate checks that an update adds a new environment, and keeps the team's step and the ref of the Action.
+func (l *lab) wantWorkflowUpdate() {
+	t := l.t
+	released := l.workflow()
+	const deliverStep = "      - name: Deploy, or run the manual operation\n"
+	const login = "example/login@v1"
+	file := l.path("clone/" + workflowFile)
+	writeFile(t, file, strings.Replace(readFile(t, file), deliverStep, "      - uses: "+login+"\n"+deliverStep, 1))
+	l.play(`
+		cp -R $environments/staging-eu $environments/qa
+		edit $environments/qa/environment.yaml staging-eu qa
+		gitopsctr create workflow --force`)
+
+	updated := l.workflow()
+	updated.wantDeclared(t)
+	if want, got := "dev qa staging-eu,staging-us prod", updated.Env["GITOPSCTR_STAGES"]; got != want {
+		t.Errorf("want the stages %q, got %q", want, got)
+	}
+	if want, got := released.gitopsctrStep(t, "deploy-dev").Uses, updated.gitopsctrStep(t, "deploy-qa").Uses; got != want {
+		t.Errorf("want the new job to use %s, got %s", want, got)
+	}
+	if !slices.ContainsFunc(updated.Jobs["deploy-dev"].Steps, func(step workflowStep) bool { return step.Uses == login }) {
+		t.Errorf("deploy-dev lost the step %s", login)
+	}
+
+	first := readFile(t, file)
+	l.play("gitopsctr create workflow --force")
+	if diff := cmp.Diff(first, readFile(t, file)); diff != "" {
+		t.Errorf("a second update changed the file (-first +second):\n%s", diff)
+	}
+}
