@@ -10,7 +10,6 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/rogpeppe/go-internal/testscript"
 	"golang.org/x/tools/txtar"
@@ -53,7 +52,6 @@ func TestDriverContract(t *testing.T) {
 			params := scriptParams(t)
 			params.Dir, params.Files = "", []string{"contract/contract.txtar"}
 			params.Condition = func(name string) (bool, error) { return name == fixture.teardown, nil }
-			params.Cmds["await"] = cmdAwait
 			r := &contractRun{T: t, vars: map[string]string{"HIDDEN": contractSecret, "STATE": t.TempDir()}}
 			live := fixture.start(r)
 			params.Cmds["live"] = func(ts *testscript.TestScript, _ bool, args []string) {
@@ -125,14 +123,4 @@ func (r *contractRun) serveFaulty(h http.Handler, errorFormat string) string {
 			h.ServeHTTP(w, request)
 		}
 	}))
-}
-
-// cmdAwait waits until a file exists.
-func cmdAwait(ts *testscript.TestScript, _ bool, args []string) {
-	for start := time.Now(); time.Since(start) < 2*time.Minute; time.Sleep(20 * time.Millisecond) {
-		if _, err := os.Stat(args[0]); err == nil {
-			return
-		}
-	}
-	ts.Fatalf("%s did not appear", args[0])
 }

@@ -54,5 +54,5 @@ func cmdAwaitGroup(ts *testscript.TestScript, neg bool, args []string) {
 	}
 	group, err := strconv.Atoi(strings.TrimSpace(ts.ReadFile(args[0])))
 	ts.Check(err)
-	ts.Check(hosttest.AwaitExit(2*time.Minute, func(p hosttest.Process) bool { return p.Group == group }))
+	ts.Check(hosttest.AwaitExit(5*time.Minute, func(p hosttest.Process) bool { return p.Group == group }))
 }

@@ -70,6 +70,10 @@ func scriptParams(t *testing.T) testscript.Params {
 	if err != nil {
 		t.Fatal(err)
 	}
+	tools, err := filepath.Abs("tools")
+	if err != nil {
+		t.Fatal(err)
+	}
 	return testscript.Params{
 		Dir:                 "testdata",
 		RequireExplicitExec: true,
@@ -84,6 +88,7 @@ func scriptParams(t *testing.T) testscript.Params {
 				"SOURCE_DATE=2024-01-02T03:04:05Z", "EXAMPLES="+examples, "PROJECT="+filepath.Dir(examples),
 				"GOGC=400",                 // scripts consist of short processes
 				"GORACE=atexit_sleep_ms=0") // a program with the race detector sleeps for a second at its end otherwise
+			env.Setenv("PATH", tools+string(filepath.ListSeparator)+env.Getenv("PATH"))
 			env.Values[registryKey{}] = newScriptRegistry()
 			env.Values[forgeKey{}] = &scriptForge{}
 			env.Values[reviewsKey{}] = &forgetest.Server{}
