@@ -2,6 +2,7 @@ package faults
 
 import (
 	"fmt"
+	"maps"
 	"math/rand/v2"
 	"os"
 	"regexp"
@@ -93,8 +94,8 @@ func (c *chaos) author(t *testing.T, name string) {
 func (c *chaos) changeSome(t *testing.T, chance *rand.Rand) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	for name, producer := range allChaosUnits() {
-		if c.authored[name] && producer == "" && !c.images[name] && chance.IntN(2) == 0 {
+	for _, name := range slices.Sorted(maps.Keys(allChaosUnits())) {
+		if c.authored[name] && soakUnits[name] == "" && !c.images[name] && chance.IntN(2) == 0 {
 			c.author(t, name)
 		}
 	}

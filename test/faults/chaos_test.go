@@ -10,48 +10,45 @@ import (
 	"strings"
 	"sync"
 	"testing"
-	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 )
 
-var chaosTime = flag.Duration("chaos", 0, "how long the chaos test runs (default: 5s, or 60s with the build tag faults)")
+var chaosRounds = flag.Uint("chaos", 0, "number of steps of the chaos test, each a round of all writers (default: 2, or 20 with the build tag faults)")
 
 // TestChaos lets three writers at a time do to one environment what they like: converge, apply, delete, bring back, change kinds,
 // roll back, while runs are killed, terminated and cut off from the server. It is the soak test with all of it at once, and with
 // a world: the states of the stub for terraform. Effects never overlap, a run never tears down beside its applies, no evidence
 // and no state is lost, and whenever the writers rest the environment settles.
 //
-//	go test -tags faults ./test/faults/ -run Chaos -chaos 1h -timeout 0 -v
+//	go test -tags faults ./test/faults/ -run Chaos -chaos 1000 -timeout 0 -v
 func TestChaos(t *testing.T) {
 	t.Parallel()
-	duration, seed := *chaosTime, chosenSeed()
-	if duration == 0 {
-		duration = 5 * time.Second
-		if full {
-			duration = time.Minute
-		}
-	}
+	rounds, seed := chosenSteps(*chaosRounds, 2, 20), chosenSeed()
 	c := newChaos(t, seed)
 	defer func() {
 		if t.Failed() {
 			t.Logf("seed %d; the last actions:\n%s", seed, strings.Join(c.history, "\n"))
 		}
 	}()
-	for end := time.Now().Add(duration); time.Now().Before(end) && !t.Failed(); {
-		for range 1 + c.chance.IntN(3) {
+	for c.rounds < rounds && !t.Failed() {
+		for range min(1+c.schedule.IntN(3), rounds-c.rounds) {
 			c.round(t)
 		}
 		if !t.Failed() {
 			c.rest(t)
 		}
 	}
+	deployed := c.counts["converge"] > 0 && len(c.shop.tool.effects(t)) > 0
+	if isDefaultRun(*chaosRounds) && !deployed {
+		t.Errorf("want convergences and effects, got the actions %v and the effects %v", c.counts, c.shop.tool.effects(t))
+	}
 	for why, n := range c.reasons {
 		t.Logf("%d runs failed by themselves: %s", n, why)
 	}
 	overlaps := len(overlapping(c.shop.tool.log(t))) + len(c.shop.tool.mixed(t))
-	t.Logf("seed %d: %d rounds and %d rests in %s: %v; runs ended: %v; %d effects, %d overlaps; %s desired and %s observed commits, %d leases recovered, %d Units finalized",
-		seed, c.rounds, c.rests, duration, c.counts, c.ends, len(c.shop.tool.log(t))/2, overlaps,
+	t.Logf("seed %d: %d rounds and %d rests: %v; runs ended: %v; %d effects, %d overlaps; %s desired and %s observed commits, %d leases recovered, %d Units finalized",
+		seed, c.rounds, c.rests, c.counts, c.ends, len(c.shop.tool.log(t))/2, overlaps,
 		c.commits(t, desiredRef), c.commits(t, observedRef), c.recovered, c.graves(t))
 }
 
@@ -64,6 +61,9 @@ var chaosUnits = map[string]string{"k1": "", "k2": ""}
 // chaos is the soak test's generator with several writers. What they share is locked.
 type chaos struct {
 	*generator
+	// schedule seeds the rounds. It is separate from the generator's source, of which a rest uses more or less depending on timing.
+	schedule *rand.Rand
+
 	mu     sync.Mutex // over the source, the generator and what follows
 	images map[string]bool
 	inputs map[string]string // of authored Terraform Units: the input, or "@NAME"
@@ -78,6 +78,7 @@ type chaos struct {
 func newChaos(t *testing.T, seed uint64) *chaos {
 	t.Helper()
 	c := &chaos{generator: newGenerator(t, seed), images: map[string]bool{}, inputs: map[string]string{}, counts: map[string]int{}, ends: map[string]int{}, reasons: map[string]int{}}
+	c.schedule = rand.New(rand.NewPCG(seed, 0))
 	for name, producer := range soakUnits {
 		c.inputs[name] = "v0"
 		if producer != "" {
@@ -99,7 +100,7 @@ func (c *chaos) round(t *testing.T) {
 	c.history = nil
 	var all sync.WaitGroup
 	for range writers {
-		chance := rand.New(rand.NewPCG(c.chance.Uint64(), 0))
+		chance := rand.New(rand.NewPCG(c.schedule.Uint64(), 0))
 		all.Go(func() {
 			for range 1 + chance.IntN(3) {
 				c.act(t, chance)

@@ -132,7 +132,7 @@ type run struct {
 }
 
 // patience is how long a run may take; none of the faults lasts longer than a few seconds.
-const patience = 2 * time.Minute
+const patience = 5 * time.Minute
 
 // run runs the program to its end.
 func (s *shop) run(t *testing.T, args ...string) run {

@@ -10,8 +10,8 @@ import (
 )
 
 var (
-	soakTime = flag.Duration("soak", 0, "how long the soak test runs (default: 5s, or 60s with the build tag faults)")
-	soakSeed = flag.Uint64("seed", 0, "seed of the soak test's operations (default: 1, or the time with the build tag faults)")
+	soakSteps = flag.Uint("soak", 0, "number of steps of the soak test (default: 8, or 100 with the build tag faults)")
+	soakSeed  = flag.Uint64("seed", 0, "seed of the soak test's operations (default: 1, or the time with the build tag faults)")
 )
 
 // chosenSeed keeps the short form repeatable and lets the long form explore.
@@ -25,17 +25,25 @@ func chosenSeed() uint64 {
 	return 1
 }
 
+// chosenSteps returns the number of steps that a flag requests, or else the default of the short or the long form.
+func chosenSteps(requested uint, short, long int) int {
+	switch {
+	case requested != 0:
+		return int(requested)
+	case full:
+		return long
+	}
+	return short
+}
+
+// isDefaultRun reports whether no flag sets the steps or the seed. Other runs may be too short to include every kind of step.
+func isDefaultRun(requestedSteps uint) bool { return requestedSteps == 0 && *soakSeed == 0 }
+
 // TestSoak does to one environment whatever users, other jobs and bad luck do, in a random order, and checks all invariants
 // after each step. Now and then everything must settle.
 func TestSoak(t *testing.T) {
 	t.Parallel()
-	duration, seed := *soakTime, chosenSeed()
-	if duration == 0 {
-		duration = 5 * time.Second
-		if full {
-			duration = time.Minute
-		}
-	}
+	steps, seed := chosenSteps(*soakSteps, 8, 100), chosenSeed()
 	g := newGenerator(t, seed)
 	counts := map[string]int{}
 	defer func() {
@@ -43,19 +51,19 @@ func TestSoak(t *testing.T) {
 			t.Logf("seed %d; the last steps:\n%s", seed, strings.Join(g.history, "\n"))
 		}
 	}()
-	for end := time.Now().Add(duration); time.Now().Before(end) && !t.Failed(); {
+	for range steps {
 		counts[g.step(t)]++
+		if t.Failed() {
+			return
+		}
 	}
-	if !t.Failed() {
-		g.note("calm at the end")
-		g.calm(t)
-		g.inspect(t)
+	if isDefaultRun(*soakSteps) && len(g.shop.tool.effects(t)) == 0 {
+		t.Errorf("no effect finished in %d steps: %v", steps, counts)
 	}
-	steps := 0
-	for _, n := range counts {
-		steps += n
-	}
-	t.Logf("seed %d: %d steps in %s: %v; %d effects, %s desired and %s observed commits, %d leases recovered, %d Units finalized", seed, steps, duration, counts,
+	g.note("calm at the end")
+	g.calm(t)
+	g.inspect(t)
+	t.Logf("seed %d: %d steps: %v; %d effects, %s desired and %s observed commits, %d leases recovered, %d Units finalized", seed, steps, counts,
 		len(g.shop.tool.log(t))/2, g.commits(t, desiredRef), g.commits(t, observedRef), g.recovered, g.graves(t))
 }
 

@@ -146,7 +146,7 @@ func (l *tool) effects(t *testing.T) map[string]int {
 // quiet waits until no tool works any more: the tools of a killed run go on for a moment.
 func (l *tool) quiet(t *testing.T) {
 	t.Helper()
-	for range 1000 {
+	for end := time.Now().Add(patience); time.Now().Before(end); {
 		running := 0
 		for _, e := range l.log(t) {
 			if e.what == "begin" {

@@ -8,7 +8,6 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 )
@@ -76,7 +75,7 @@ func (l *tool) mixed(t *testing.T) []string {
 // gone waits until no process of the tools is there any more. A killed run's tool that has not begun is in no log.
 func (l *tool) gone(t *testing.T) {
 	t.Helper()
-	err := hosttest.AwaitExit(time.Minute, func(p hosttest.Process) bool {
+	err := hosttest.AwaitExit(patience, func(p hosttest.Process) bool {
 		return strings.Contains(p.Command, l.dir+"/") && !strings.HasPrefix(p.Command, *binary)
 	})
 	if err != nil {
