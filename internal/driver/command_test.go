@@ -209,12 +209,13 @@ func TestCommandCancellation(t *testing.T) {
 			grace: 50 * time.Millisecond, want: "killed, since it did not end after SIGINT (enough)", wantLog: []string{"ready\n"},
 		},
 		"interrupted once, ends by itself": {
-			script: `n=0; trap 'n=$((n+1))' INT; echo ready; i=0; while [ $i -lt 5 ]; do sleep 0.1; i=$((i+1)); done; echo "interrupts $n"; exit 9`,
-			grace:  20 * time.Second, want: "interrupted (enough), exit status 9", wantLog: []string{"ready\n", "interrupts 1\n"},
+			// The last pause gives a second interrupt time to arrive.
+			script: `n=0; trap 'n=$((n+1))' INT; echo ready; while [ $n = 0 ]; do sleep 0.05; done; sleep 0.3; echo "interrupts $n"; exit 9`,
+			grace:  time.Minute, want: "interrupted (enough), exit status 9", wantLog: []string{"ready\n", "interrupts 1\n"},
 		},
 		"finishes in spite of the interrupt": {
-			script: `trap '' INT; echo ready; sleep 0.3; echo done`,
-			grace:  20 * time.Second, wantLog: []string{"ready\n", "done\n"},
+			script: `n=0; trap 'n=1' INT; echo ready; while [ $n = 0 ]; do sleep 0.05; done; echo done`,
+			grace:  time.Minute, wantLog: []string{"ready\n", "done\n"},
 		},
 		"killed after the grace": {
 			script: `trap '' INT; echo ready; sleep 60`,
@@ -280,7 +281,7 @@ func TestCommandLeavesNoProcessBehind(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if err := hosttest.AwaitExit(5*time.Second, func(p hosttest.Process) bool { return p.PID == pid }); err != nil {
+	if err := hosttest.AwaitExit(time.Minute, func(p hosttest.Process) bool { return p.PID == pid }); err != nil {
 		t.Error(err)
 	}
 }

@@ -34,6 +34,19 @@ func Tool(t testing.TB, name string) string {
 	return path
 }
 
+// Timeout bounds a wait for an event that must happen. It is long enough for a busy machine, so only a hang reaches it.
+const Timeout = 5 * time.Minute
+
+// Await polls until happened returns true. After Timeout it ends the test with an error that names the event.
+func Await(t testing.TB, event string, happened func() bool) {
+	t.Helper()
+	for deadline := time.Now().Add(Timeout); !happened(); time.Sleep(10 * time.Millisecond) {
+		if time.Now().After(deadline) {
+			t.Fatalf("timed out after %s waiting for %s", Timeout, event)
+		}
+	}
+}
+
 // A Process is a running process.
 type Process struct {
 	PID, Group int

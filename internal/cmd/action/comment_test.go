@@ -12,6 +12,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/forge"
 	"github.com/gitopsctr/gitopsctr/internal/forge/forgetest"
@@ -188,9 +189,7 @@ func TestOutdatedCommentSaysSo(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	j.events = driverStarts
 	j.before = func() {
-		for !strings.Contains(strings.Join(j.bodies(), ""), "Outdated") {
-			time.Sleep(time.Millisecond)
-		}
+		hosttest.Await(t, "the notice", func() bool { return strings.Contains(strings.Join(j.bodies(), ""), "Outdated") })
 		cancel()
 	}
 	j.runIn(ctx, planOf("dev", "b"), context.Canceled)

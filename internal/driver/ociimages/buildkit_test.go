@@ -56,7 +56,7 @@ func newBuildKit(t *testing.T, builder string) []string {
 		t.Fatal(err)
 	}
 	env := slices.Concat(driver.Environment(os.Environ()), []string{"DOCKER_CONFIG=" + config, "DOCKER_BUILDKIT=1", "PATH=" + filepath.Dir(client) + ":" + os.Getenv("PATH")})
-	for until := time.Now().Add(time.Minute); ; time.Sleep(200 * time.Millisecond) {
+	for until := time.Now().Add(5 * time.Minute); ; time.Sleep(200 * time.Millisecond) {
 		out, err := docker(env, "buildx", "create", "--use", "--name", builder, "--driver", "remote", socket)
 		if err == nil {
 			out, err = docker(env, "buildx", "inspect", "--bootstrap")

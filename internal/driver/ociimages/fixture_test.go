@@ -230,7 +230,7 @@ func realRegistry(t *testing.T) http.Handler {
 	dial := func(ctx context.Context, _, _ string) (net.Conn, error) {
 		return new(net.Dialer).DialContext(ctx, "unix", socket)
 	}
-	for until := time.Now().Add(30 * time.Second); ; time.Sleep(20 * time.Millisecond) {
+	for until := time.Now().Add(5 * time.Minute); ; time.Sleep(20 * time.Millisecond) {
 		if probe, err := dial(t.Context(), "", ""); err == nil {
 			_ = probe.Close()
 			break

@@ -181,7 +181,7 @@ func driverError(t *testing.T, err error) *driver.Error {
 
 func newDriver(t *testing.T, change func(*terraform.Options)) *terraform.Driver {
 	t.Helper()
-	o := terraform.Options{Env: realEnv(t), Timeouts: driver.Timeouts{Grace: 30 * time.Second, Lock: 20 * time.Second}}
+	o := terraform.Options{Env: realEnv(t), Timeouts: driver.Timeouts{Grace: 2 * time.Minute, Lock: 20 * time.Second}}
 	if change != nil {
 		change(&o)
 	}

@@ -24,7 +24,7 @@ if [ "$1" = init ]; then
   if [ -f meet ]; then
     : > "here.$$"
     i=0
-    while [ $i -lt 200 ]; do
+    while [ $i -lt 2400 ]; do
       set -- here.*
       if [ $# -ge 4 ]; then echo met >> trace; break; fi
       sleep 0.05

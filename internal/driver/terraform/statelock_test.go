@@ -18,7 +18,7 @@ terraform {
 }
 resource "terraform_data" "slow" {
   provisioner "local-exec" {
-    command = "echo holding; sleep 120"
+    command = "echo holding; sleep 600"
   }
 }
 `})
@@ -31,7 +31,7 @@ resource "terraform_data" "slow" {
 	group.Go(func() { _, _ = newDriver(t, nil).Reconcile(ctx, holder) })
 	select {
 	case <-holding:
-	case <-time.After(time.Minute):
+	case <-time.After(5 * time.Minute):
 		t.Fatal("the first run never got the lock")
 	}
 	d := newDriver(t, func(o *terraform.Options) { o.Timeouts.Lock = 0 })

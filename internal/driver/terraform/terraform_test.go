@@ -303,7 +303,7 @@ resource "terraform_data" "slow" {
 		locked = fileExists(lock)
 		cancel()
 	}
-	_, err := d.Reconcile(ctx, f.with("{backend: BACKEND, variables: {seconds: 120}, observeOutputs: []}"))
+	_, err := d.Reconcile(ctx, f.with("{backend: BACKEND, variables: {seconds: 600}, observeOutputs: []}"))
 	e := driverError(t, err)
 	if !errors.Is(err, context.Canceled) || e.EffectUnknown || e.Op != toolName(t)+" apply" {
 		t.Errorf("want the apply cancelled with known effect, got %#v", e)
@@ -311,7 +311,7 @@ resource "terraform_data" "slow" {
 	if !locked || fileExists(lock) {
 		t.Errorf("the state's lock was held: %t; is held: %t", locked, fileExists(lock))
 	}
-	if process == 0 || hosttest.AwaitExit(5*time.Second, func(p hosttest.Process) bool { return p.PID == process }) != nil {
+	if process == 0 || hosttest.AwaitExit(time.Minute, func(p hosttest.Process) bool { return p.PID == process }) != nil {
 		t.Errorf("the provisioner's process %d still runs", process)
 	}
 	if n := f.resources(); n == 0 {

@@ -77,7 +77,7 @@ func TestFaultyHTTPServer(t *testing.T) {
 				case "silent":
 					gitstate.SetIdleTimeout(s, 300*time.Millisecond)
 				case "silent once": // and then answers, on a busy machine too
-					gitstate.SetIdleTimeout(s, 2*time.Second)
+					gitstate.SetIdleTimeout(s, 5*time.Second)
 				}
 				faulty.Store(true)
 				var err error

@@ -20,6 +20,7 @@ import (
 	"golang.org/x/crypto/ssh"
 	"golang.org/x/crypto/ssh/knownhosts"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 	"github.com/gitopsctr/gitopsctr/internal/git/transport"
@@ -78,7 +79,7 @@ func TestFaultySSHServer(t *testing.T) {
 		}
 	}
 	hangsUp := func(conn net.Conn) { _ = conn.Close() }
-	const short, long = 300 * time.Millisecond, 2 * time.Second // the long one is for a server that then answers, on a busy machine too
+	const short, long = 300 * time.Millisecond, 5 * time.Second // the long one is for a server that then answers, on a busy machine too
 	for name, tc := range map[string]struct {
 		serve func(net.Conn)
 		times int32          // that it serves so; 0: always
@@ -155,10 +156,10 @@ func TestFaultySSHServer(t *testing.T) {
 			_, _, _, s, fail, seen := start(t)
 			gitstate.SetIdleTimeout(s, 24*time.Hour)
 			fail(true)
-			ctx, cancel := context.WithCancel(t.Context())
+			ctx, cancel := context.WithTimeout(t.Context(), hosttest.Timeout)
 			defer cancel()
 			go func() {
-				for seen.Load() == 0 {
+				for seen.Load() == 0 && ctx.Err() == nil {
 					time.Sleep(time.Millisecond)
 				}
 				cancel()

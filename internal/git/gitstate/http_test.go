@@ -277,8 +277,12 @@ func TestFetchErrors(t *testing.T) {
 		"no answer":            {slow.URL + "/x.git", transport.Timeout},
 		"other server's token": {strings.Replace(url, "127.0.0.1", "localhost", 1), transport.Auth},
 	} {
+		idleTimeout := time.Minute
+		if c.want == transport.Timeout {
+			idleTimeout = 300 * time.Millisecond
+		}
 		s := open(t, gitstate.Options{
-			RemoteURL: c.url, Timeout: 5 * time.Second, Credentials: transport.Credentials{Token: canary, TokenURLs: []string{url[:len(url)-len("remote.git")]}},
+			RemoteURL: c.url, Timeout: idleTimeout, Credentials: transport.Credentials{Token: canary, TokenURLs: []string{url[:len(url)-len("remote.git")]}},
 		})
 		_, err := s.Remote.Fetch(t.Context(), "b")
 		var fault *transport.FetchError

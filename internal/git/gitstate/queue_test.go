@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 )
@@ -38,9 +39,7 @@ func TestUrgentUpdateTakesAlongOnlyFullBatches(t *testing.T) {
 					}
 				})
 			}
-			for gitstate.Waiting(s, "b") < test.gathered {
-				time.Sleep(time.Millisecond)
-			}
+			hosttest.Await(t, "the queued updates", func() bool { return gitstate.Waiting(s, "b") >= test.gathered })
 			r, err := s.Publisher.UpdateNow(t.Context(), "b", nil, func(current *gitstate.Snapshot, _ map[string]*gitstate.Snapshot) ([]gitstate.Change, error) {
 				return put("m", map[string]string{"urgent": ""})(current)
 			})

@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 	"github.com/gitopsctr/gitopsctr/internal/git/transport"
@@ -52,7 +53,10 @@ func TestCancelledPushLeavesNoLock(t *testing.T) {
 	remote := gittest.Bare(t)
 	s := open(t, gitstate.Options{RemoteURL: remote})
 	publish(t, s, "b", "first", map[string]string{"a": "1"})
-	hook(t, remote, "reference-transaction", `test "$1" = prepared || exit 0; touch begun; sleep 1`)
+	hook(t, remote, "reference-transaction", `test "$1" = prepared || exit 0; touch begun
+i=0
+until test -e cancelled; do test $i -lt 3000 || exit 1; i=$((i+1)); sleep 0.1; done
+sleep 0.5 # time for the cancellation to take effect`)
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	done := make(chan error, 1)
@@ -60,13 +64,12 @@ func TestCancelledPushLeavesNoLock(t *testing.T) {
 		_, err := s.Publisher.Update(ctx, "b", put("second", map[string]string{"a": "2"}))
 		done <- err
 	}()
-	for {
-		if _, err := os.Stat(filepath.Join(remote, "begun")); err == nil {
-			break
-		}
-		time.Sleep(5 * time.Millisecond)
-	}
+	hosttest.Await(t, "the hook to start", func() bool {
+		_, err := os.Stat(filepath.Join(remote, "begun"))
+		return err == nil
+	})
 	cancel()
+	gittest.Write(t, filepath.Join(remote, "cancelled"), "")
 	if err := <-done; err != nil {
 		t.Errorf("the push was carried to its end, but the update says %v", err)
 	}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 	"github.com/gitopsctr/gitopsctr/internal/git/transport"
@@ -215,9 +216,7 @@ func TestGather(t *testing.T) {
 			}
 		})
 	}
-	for gitstate.Waiting(s, "b") < len(results) {
-		time.Sleep(time.Millisecond)
-	}
+	hosttest.Await(t, "the queued updates", func() bool { return gitstate.Waiting(s, "b") >= len(results) })
 	s.Publisher.SetBatching("b", false)
 	group.Wait()
 	for _, r := range results {
@@ -305,9 +304,7 @@ func TestChangesShareACommitInLargeTrees(t *testing.T) {
 	b := update("Set b", "Set %d", map[string]string{"d/b": "1"}, nil)
 	c := update("Set c", "", map[string]string{"c": "1"}, nil)
 	update("Set e", "Set %d", map[string]string{"e": "1"}, errors.New("no"))
-	for gitstate.Waiting(s, "b") < 4 {
-		time.Sleep(time.Millisecond)
-	}
+	hosttest.Await(t, "the queued updates", func() bool { return gitstate.Waiting(s, "b") >= 4 })
 	close(proceed)
 	all.Wait()
 	if len(a.Commits) != 1 || len(b.Commits) != 1 || len(c.Commits) != 1 || c.Commits[0] == a.Commits[0] {

@@ -28,19 +28,13 @@ func TestLocalLock(t *testing.T) {
 	if _, _, err := Acquire(over, dir, Name("/repo", "dev", "app"), func() {}); err == nil || err.Error() != "told to stop" {
 		t.Errorf("cancelled: got %v", err)
 	}
-	second := make(chan bool)
-	go func() {
-		f, waited, err := Acquire(t.Context(), dir, Name("/repo", "dev", "app"), func() {})
-		if err == nil {
-			Release(f)
-		}
-		second <- err == nil && waited
-	}()
-	time.Sleep(50 * time.Millisecond)
-	Release(first)
-	if !<-second {
-		t.Error("want the second to wait for the first, then to have the lock")
+	ctx, stop := context.WithTimeout(t.Context(), time.Minute)
+	defer stop()
+	second, waited, err := Acquire(ctx, dir, Name("/repo", "dev", "app"), func() { Release(first) })
+	if second == nil || !waited || err != nil {
+		t.Errorf("want the second to wait for the first, then to have the lock; waited %v, %v", waited, err)
 	}
+	Release(second)
 	if left, err := os.ReadDir(dir); err != nil || len(left) > 0 {
 		t.Errorf("want no file left behind, got %v, %v", left, err)
 	}
