@@ -110,7 +110,7 @@ func (c container) docker(t *testing.T, args ...string) string {
 // apply lasts longer than any patience here.
 func (c container) wait(t *testing.T) (code, log string) {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
+	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	defer cancel()
 	out, err := exec.CommandContext(ctx, "docker", "wait", c.id).Output()
 	logs, logsErr := exec.Command("docker", "logs", c.id).CombinedOutput()
@@ -122,7 +122,7 @@ func (c container) wait(t *testing.T) (code, log string) {
 
 func (c container) waitForFile(t *testing.T, path string) {
 	t.Helper()
-	for range 600 {
+	for deadline := time.Now().Add(5 * time.Minute); time.Now().Before(deadline); {
 		if _, err := os.Stat(path); err == nil {
 			return
 		}

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 )
 
@@ -97,9 +98,11 @@ func cancelStep(t *testing.T, step *exec.Cmd, started string) {
 		case <-time.After(d):
 		}
 	}
-	for _, err := os.Stat(started); err != nil; _, err = os.Stat(started) {
+	hosttest.Await(t, "the tool to start", func() bool {
 		keepsRunning(100 * time.Millisecond)
-	}
+		_, err := os.Stat(started)
+		return err == nil
+	})
 	_ = step.Process.Signal(syscall.SIGINT)
 	keepsRunning(7500 * time.Millisecond)
 	_ = step.Process.Signal(syscall.SIGTERM)

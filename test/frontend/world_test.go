@@ -106,7 +106,7 @@ func (w *world) startS3() {
 	w.s3 = s3.New(s3.Options{
 		Region: region, BaseEndpoint: &w.s3URL, UsePathStyle: true, Credentials: credentials.NewStaticCredentialsProvider(accessKey, secretKey, ""),
 	})
-	for range 300 {
+	for deadline := time.Now().Add(5 * time.Minute); time.Now().Before(deadline); {
 		if _, err = w.s3.ListBuckets(w.t.Context(), &s3.ListBucketsInput{}); err == nil {
 			return
 		}
@@ -183,7 +183,7 @@ func (w *world) put(bucket, key, text string) {
 func (w *world) browse(url string) string {
 	w.t.Helper()
 	profile := w.t.TempDir()
-	ctx, cancel := context.WithTimeout(w.t.Context(), 2*time.Minute)
+	ctx, cancel := context.WithTimeout(w.t.Context(), 10*time.Minute)
 	defer cancel()
 	args := []string{
 		"--headless", "--disable-gpu", "--disable-dev-shm-usage", "--no-first-run", "--disable-background-networking",

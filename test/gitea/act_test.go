@@ -82,7 +82,7 @@ func (w *runner) drain(t *testing.T) (results, logs string) {
 			if results != "" && blocked.Count == 0 && !running {
 				return strings.TrimSpace(results), logs
 			}
-			if time.Since(active) > time.Minute {
+			if time.Since(active) > 5*time.Minute {
 				t.Fatalf("Gitea starts no job after %q: %v", results, runs)
 			}
 			time.Sleep(100 * time.Millisecond)

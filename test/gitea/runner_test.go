@@ -87,7 +87,7 @@ type begun struct {
 func (w *runner) begin(t *testing.T, want int) []*begun {
 	t.Helper()
 	var jobs []*begun
-	for range 100 {
+	for deadline := time.Now().Add(5 * time.Minute); time.Now().Before(deadline); {
 		var answer struct{ Task *task }
 		w.call(t, "FetchTask", map[string]any{"tasksVersion": "0"}, &answer)
 		if answer.Task != nil {

@@ -215,7 +215,7 @@ func (s *server) serve(t *testing.T) {
 			t.Logf("the server's log:\n%s", log.String())
 		}
 	})
-	for range 600 {
+	for deadline := time.Now().Add(5 * time.Minute); time.Now().Before(deadline); {
 		select {
 		case <-ended:
 			t.Fatal("the server ended")

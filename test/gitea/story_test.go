@@ -10,7 +10,6 @@ import (
 	"strings"
 	"syscall"
 	"testing"
-	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 )
@@ -266,12 +265,9 @@ func stoppedJobs(t *testing.T, w *team) {
 
 	w.api(t, "POST", w.path("/actions/workflows/operate.yml/dispatches"), map[string]any{"ref": "main", "inputs": map[string]string{"operation": "converge", "environment": "dev"}}, nil)
 	stop(func(pid int) error { return syscall.Kill(-pid, syscall.SIGKILL) })
-	for range 600 { // the tool goes on to its end
-		if content(filepath.Join(w.states, ".dev-app.tfstate.lock.info")) == "" {
-			break
-		}
-		time.Sleep(100 * time.Millisecond)
-	}
+	hosttest.Await(t, "the killed job's tool to unlock the state", func() bool {
+		return content(filepath.Join(w.states, ".dev-app.tfstate.lock.info")) == ""
+	})
 
 	w.replace(t, "infrastructure/app/main.tf", "sleep 20", "true")
 	w.push(t, "main", "Do not wait")

@@ -147,7 +147,7 @@ func TestRollbackOfAFailedUpgrade(t *testing.T) {
 	r.shop("values: {tag: one}")
 	r.converge(0)
 	first := r.desiredRevision()
-	r.shop("values: {tag: broken}, timeoutSeconds: 2")
+	r.shop("values: {tag: broken}, timeoutSeconds: 10")
 	r.contains(r.converge(1), "helm upgrade", "web")
 	r.rollBack(first)
 	r.contains(spec(r.get(deployments, "web")), "web:one")

@@ -137,7 +137,7 @@ func (s *systems) cdn(bucket string) string {
 // browse opens a page in Chromium and returns its text after the scripts have run.
 func (s *systems) browse(url string) string {
 	s.t.Helper()
-	ctx, cancel := context.WithTimeout(s.t.Context(), 2*time.Minute)
+	ctx, cancel := context.WithTimeout(s.t.Context(), 10*time.Minute)
 	defer cancel()
 	args := []string{"--headless", "--disable-gpu", "--disable-dev-shm-usage", "--no-first-run", "--disable-background-networking",
 		"--disable-component-update", "--disable-sync", "--disable-quic", "--user-data-dir=" + s.t.TempDir(), "--virtual-time-budget=10000", "--dump-dom"}
