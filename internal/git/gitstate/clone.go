@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/go-git/go-git/v5/config"
 )
@@ -23,6 +24,9 @@ type Clone struct {
 	// untrusted reports that another user owns the clone. Its credential helpers, filters and hooks must not run.
 	untrusted bool
 	partial   bool // objects may be missing because the clone was made with a filter
+
+	symbolicMu   sync.Mutex
+	symbolicRefs map[string]string // targets of the symbolic refs that were read
 }
 
 // Root returns the top level of the clone's worktree, or "" if the Store was opened without a clone.
@@ -54,7 +58,7 @@ func openClone(dir string) (*Clone, error) {
 
 // newClone locates the Git directories and object directories of the worktree at root.
 func newClone(root string) (*Clone, error) {
-	c := &Clone{root: root, gitDir: filepath.Join(root, ".git")}
+	c := &Clone{root: root, gitDir: filepath.Join(root, ".git"), symbolicRefs: map[string]string{}}
 	info, err := os.Stat(c.gitDir)
 	if err != nil {
 		return nil, fmt.Errorf("repository %s: %w", root, err)

@@ -56,11 +56,22 @@ func (c *Clone) KnownNames(remoteName string) (branches, tags []string) {
 	return slices.Compact(branches), tags
 }
 
-// symbolic returns the target of a symbolic ref of the clone, or "".
+// symbolic returns the target of a symbolic ref of the clone, or "". The result is cached, because reading it starts a process.
 func (c *Clone) symbolic(name string) string {
 	if c == nil {
 		return ""
 	}
+	c.symbolicMu.Lock()
+	defer c.symbolicMu.Unlock()
+	target, cached := c.symbolicRefs[name]
+	if !cached {
+		target = c.readSymbolic(name)
+		c.symbolicRefs[name] = target
+	}
+	return target
+}
+
+func (c *Clone) readSymbolic(name string) string {
 	// Only Git reads every ref format. It exits with 1 for a ref that is not symbolic.
 	out, err := c.git(context.Background(), nil, "symbolic-ref", "--quiet", name)
 	exit, exited := errors.AsType[*exec.ExitError](err)
