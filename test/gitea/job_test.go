@@ -18,6 +18,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 )
 
@@ -27,7 +28,7 @@ type program struct{ path, terraform string }
 func buildProgram(t *testing.T) program {
 	t.Helper()
 	p := program{path: filepath.Join(t.TempDir(), "gitopsctr")}
-	if out, err := exec.CommandContext(t.Context(), "go", "build", "-o", p.path, "../..").CombinedOutput(); err != nil {
+	if out, err := exec.CommandContext(t.Context(), "go", "build", "-ldflags=-w", "-o", p.path, "../..").CombinedOutput(); err != nil {
 		t.Fatalf("go build: %v\n%s", err, out)
 	}
 	for _, tool := range []string{"terraform", "tofu"} {
@@ -247,7 +248,7 @@ func (j *running) wait(t *testing.T) job {
 // until waits for a text in the log of a job that goes on.
 func (j *running) until(t *testing.T, text string) {
 	t.Helper()
-	for range 1200 {
+	for start := time.Now(); time.Since(start) < hosttest.Timeout; {
 		if strings.Contains(j.log.String(), text) {
 			return
 		}
