@@ -3,9 +3,8 @@
 
 tools_for_lint() {
     need shellcheck shellcheck
-    need_go golangci-lint github.com/golangci/golangci-lint/v2/cmd/golangci-lint "$GOLANGCI_LINT_VERSION"
-    need_conda actionlint "${ACTIONLINT_VERSION#v}" --no-deps "actionlint=${ACTIONLINT_VERSION#v}" ||
-        need_go actionlint github.com/rhysd/actionlint/cmd/actionlint "$ACTIONLINT_VERSION"
+    need_prebuilt golangci-lint github.com/golangci/golangci-lint/v2/cmd/golangci-lint "$GOLANGCI_LINT_VERSION"
+    need_prebuilt actionlint github.com/rhysd/actionlint/cmd/actionlint "$ACTIONLINT_VERSION"
 }
 
 # The tools of hack/test.sh --all.
@@ -27,6 +26,7 @@ tools_for_test() {
     optional need fish fish
     [ -e /usr/share/bash-completion/bash_completion ] || optional install_package bash-completion
     python3 -c 'import yaml' 2>/dev/null || optional install_package python3-yaml
+    export GITOPSCTR_TEST_TOOLS=all
 }
 
 tools_for_e2e() {
@@ -36,7 +36,7 @@ tools_for_e2e() {
     need_terraform
     need_terragrunt
     need_sops
-    need_go act github.com/nektos/act "$ACT_VERSION"
+    need_prebuilt act github.com/nektos/act "$ACT_VERSION"
     bash hack/with-docker.sh bash hack/image/base-images.sh
 }
 
@@ -56,6 +56,24 @@ tools_for_frontend() {
     (need_conda node "$OLD_NODE_VERSION" "nodejs=$OLD_NODE_VERSION") ||
         echo "without micromamba, Node.js 22 must be given in GITOPSCTR_TEST_NODE_22" >&2
     export GITOPSCTR_TEST_NODE_22=${GITOPSCTR_TEST_NODE_22:-$tools_dir/node-$OLD_NODE_VERSION/bin}
+}
+
+# The other programs in the packages of Gitea and OpenTofu stay off PATH.
+tools_for_gitea() {
+    need git git
+    need_terraform
+    need_node
+    need_prebuilt act github.com/nektos/act "$ACT_VERSION"
+
+    export GITOPSCTR_GITEA GITOPSCTR_TOFU GITOPSCTR_PROVIDERS=
+    GITOPSCTR_GITEA=$(need_conda gitea "$GITEA_VERSION" "gitea=$GITEA_VERSION"; command -v gitea) || {
+        echo "Gitea is missing: install it or micromamba" >&2
+        return 1
+    }
+    GITOPSCTR_TOFU=$(need_conda opentofu "$OPENTOFU_VERSION" "opentofu=$OPENTOFU_VERSION"; command -v tofu) || true
+    if need_conda terraform-provider-archive 2.8.0 terraform-provider-archive=2.8.0; then
+        GITOPSCTR_PROVIDERS=$tools_dir/terraform-provider-archive-2.8.0/plugins
+    fi
 }
 
 tools_for_kube() {

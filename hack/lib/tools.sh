@@ -1,12 +1,13 @@
 # shellcheck shell=bash disable=SC2034 # the versions are used by the scripts that source this
 # The tools that the checks need, with their versions. Sourced by the scripts of hack/; installs what is missing.
 
-ACTIONLINT_VERSION=v1.7.12
-ACT_VERSION=v0.2.89
+ACTIONLINT_VERSION=1.7.12
+ACT_VERSION=0.2.87
 BUILDX_VERSION=0.34.1
 BUN_VERSION=1.5.0
 COSIGN_VERSION=3.0.4
-GOLANGCI_LINT_VERSION=v2.15.0
+GITEA_VERSION=1.25.5
+GOLANGCI_LINT_VERSION=2.12.2
 GORELEASER_VERSION=2.11.2
 HELM_VERSION=4.2.0
 KUBERNETES_VERSION=1.34.3
@@ -24,7 +25,7 @@ VERSITYGW_VERSION=v1.8.0
 # from removing unused code.
 export CGO_ENABLED=0
 
-# hack/lint.sh runs vet. Inside go test it has other flags, and would analyze all dependencies again.
+# golangci-lint runs vet. Inside go test it has other flags, and would analyze all dependencies again.
 GOFLAGS=$(go env GOFLAGS)
 [[ $GOFLAGS == *-vet=* ]] || GOFLAGS+=" -vet=off"
 export GOFLAGS
@@ -90,6 +91,11 @@ need_conda() {
         touch "$dir/complete"
     fi
     export PATH="$dir/bin:$PATH"
+}
+
+# need_prebuilt NAME PACKAGE VERSION: a Go tool from conda-forge, or built from its module on a machine without micromamba.
+need_prebuilt() {
+    need_conda "$1" "$3" --no-deps "$1=$3" || need_go "$1" "$2" "v$3"
 }
 
 # need_attesters: cosign and syft.
