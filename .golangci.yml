@@ -1,8 +1,8 @@
 version: "2"
 
 run:
-  timeout: 20m
-  build-tags: [buildkit, e2e, faults, gitea]
+  timeout: 40m
+  build-tags: [buildkit, e2e, gitea]
 
 linters:
   default: none

@@ -15,8 +15,8 @@ if [ -n "$unformatted" ]; then
     exit 1
 fi
 go mod tidy -diff
-go vet -tags buildkit,e2e,gitea ./...
 go test -run TestProgramFitsOtherSystems ./internal/architecture
 GOMEMLIMIT=6GiB golangci-lint run ./... # it holds the syntax of all dependencies
-shellcheck entrypoint.sh .ci/run bin/* hack/*.sh hack/*/*.sh
+golangci-lint run --build-tags faults ./test/faults # the tag replaces a file
+shellcheck entrypoint.sh .ci/run bin/* hack/*.sh hack/*/*.sh test/scripts/tools/*
 actionlint .github/workflows/*.yml examples/workflows/*.yml examples/shop/.github/workflows/*.yml
