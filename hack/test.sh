@@ -3,9 +3,9 @@
 #   hack/test.sh                                the package tests, the model test and the core scripts; installs only OpenTofu
 #   hack/test.sh -run Name ./internal/engine    one test
 #   hack/test.sh --cover                        the default tests, and their coverage of the core layers
-#   hack/test.sh --all                          all tests; installs their tools, some of them as root
-#   hack/test.sh --all ./test/scripts           all tests of some packages, with the race detector
-#   hack/test.sh --compile-all                  only compiles for --all
+#   hack/test.sh --all                          all tests that need no server; installs their tools, some of them as root
+#   hack/test.sh --all ./test/scripts           all tests of some packages
+#   hack/test.sh --race ./internal/engine       the same with the race detector
 set -euo pipefail
 cd "$(dirname "$0")/.."
 # shellcheck source=hack/lib/tools.sh
@@ -18,10 +18,11 @@ short=(-short -skip '^(TestDriverContract|TestSites)$' ./internal/... ./schemas 
 # The race detector needs cgo. With cgo, Kustomize's support for Go plugins, which is never enabled, makes every link slow.
 race=(-race -tags kustomize_disable_go_plugin_support)
 
-# Tests that need another tool are skipped, also in CI. There, --all runs them.
+# Tests that need another tool are skipped, also in CI, unless the caller has installed all tools with tools_for_test.
 test_with_tofu() {
     need_terraform
-    env -u CI go test "$@"
+    [ "${GITOPSCTR_TEST_TOOLS:-}" = all ] || unset CI
+    go test -timeout 30m "$@"
 }
 
 # cover: fails if the tests execute less than 75% of the statements of a core layer. The scripts' processes count too.
@@ -48,18 +49,17 @@ cover() {
 case ${1:-} in
 '') test_with_tofu "${short[@]}" ;;
 --cover) cover "${@:2}" ;;
---compile-all) CGO_ENABLED=1 exec go list -export -deps -test "${race[@]}" ./... >/dev/null ;;
 --all)
+    shift
+    tools_for_test
+    go test -timeout 60m "${@:-./...}"
+    ;;
+--race)
     shift
     tools_for_test
     # Otherwise every program with the race detector sleeps for a second before it exits.
     export GORACE="atexit_sleep_ms=0 ${GORACE:-}"
-    [ "$#" -eq 0 ] || CGO_ENABLED=1 exec go test "${race[@]}" -timeout 60m "$@"
-    # The race detector more than doubles the time of scripts and release scenarios, so they get it in the nightly workflow.
-    mapfile -t packages < <(go list ./... | grep -Ev '/test/(scripts|releases)$')
-    # hack/lint.sh runs the skipped test, which only checks types.
-    CGO_ENABLED=1 go test "${race[@]}" -timeout 30m -skip '^TestProgramFitsOtherSystems$' "${packages[@]}"
-    go test -timeout 45m ./test/scripts ./test/releases
+    CGO_ENABLED=1 go test "${race[@]}" -timeout 60m "${@:-./...}"
     ;;
 *) test_with_tofu "$@" ;;
 esac

@@ -2,10 +2,12 @@
 package scripts
 
 import (
+	"flag"
 	"os"
 	"os/exec"
 	"os/signal"
 	"path/filepath"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -39,13 +41,30 @@ func defaultSignals() {
 func TestScripts(t *testing.T) {
 	t.Parallel()
 	params := scriptParams(t)
-	if testing.Short() {
-		params.Dir = ""
-		for _, name := range coreScripts {
-			params.Files = append(params.Files, filepath.Join("testdata", name+".txtar"))
-		}
-	}
+	params.Dir, params.Files = "", selectScripts(t)
 	testscript.Run(t, params)
+}
+
+var skipCore = flag.Bool("skip-core", false, "leave out the scripts of a short run")
+
+// selectScripts returns the files of all scripts, or of those that -short or -skip-core selects.
+func selectScripts(t *testing.T) []string {
+	t.Helper()
+	var core []string
+	for _, name := range coreScripts {
+		core = append(core, filepath.Join("testdata", name+".txtar"))
+	}
+	if testing.Short() {
+		return core
+	}
+	all, err := filepath.Glob("testdata/*.txtar")
+	if err != nil || len(all) == 0 {
+		t.Fatalf("no scripts: %v", err)
+	}
+	if *skipCore {
+		return slices.DeleteFunc(all, func(file string) bool { return slices.Contains(core, file) })
+	}
+	return all
 }
 
 // coreScripts are the scripts of a short run. Together they use every operation, and need only Git and Terraform or OpenTofu.

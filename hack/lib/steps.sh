@@ -1,0 +1,56 @@
+# shellcheck shell=bash
+# The steps that every change must pass. .ci/run calls step_NAME in a subshell. Each step installs its own tools.
+
+# with_engine COMMAND…: runs tests that build images, and makes them fail without a Docker daemon.
+with_engine() { GITOPSCTR_TEST_DOCKER=1 bash hack/with-docker.sh "$@"; }
+
+# These two prepare the others, so that concurrent steps neither install nor compile the same thing.
+step_tools() { bash hack/install.sh lint test frontend gitea kube shop e2e; }
+step_compile() { compile_tests ./...; }
+
+step_lint() { bash hack/lint.sh; }
+
+# README's command. With all tools installed, it skips no test for a missing one.
+step_test() {
+    tools_for_test
+    with_engine bash hack/test.sh
+}
+
+# The tests that -short reduces, and the suites without a step of their own.
+step_long() {
+    local files tests packages
+    mapfile -t files < <(git grep --files-with-matches 'testing\.Short()' -- internal schemas test/model)
+    tests=$(sed -En 's/^func (Test[A-Za-z0-9_]+).*/\1/p' "${files[@]}" | paste -sd '|' -)
+    packages=("${files[@]%/*}")
+    # hack/lint.sh runs the skipped test, which only checks types.
+    bash hack/test.sh --all -run "^($tests)\$" -skip '^TestProgramFitsOtherSystems$' "${packages[@]/#/./}"
+
+    mapfile -t packages < <(go list ./test/... | grep -Ev '/(bench|frontend|kube|model|releases|scripts|shop)$')
+    bash hack/test.sh --all "${packages[@]}"
+}
+
+# The scripts that README's command leaves out.
+step_scripts() { with_engine bash hack/test.sh --all ./test/scripts -run '^(TestScripts|TestDriverContract|TestSites)$' -skip-core; }
+
+step_releases() { bash hack/test.sh --all ./test/releases; }
+
+# The packages in which goroutines share state. The detector compiles all dependencies again, so the drivers that import the
+# Kubernetes, Helm or BuildKit libraries get it only in the step race-all.
+step_race() {
+    bash hack/test.sh --race -short \
+        ./internal/base/{outfile,parallel,pause} ./internal/cmd/action ./internal/deploy/runner/... ./internal/driver \
+        ./internal/driver/{s3frontend,terraform/schemacache} ./internal/engine ./internal/forge ./internal/git/{gitstate,transport} \
+        ./internal/project/{authored,source} ./internal/report ./internal/state/observed
+    bash hack/test.sh --race ./internal/driver/terraform -run 'SchemaCache|ProviderCache|CachedProvider'
+    # The converge loop, with concurrent Units and jobs. The skipped tests take it through more sequences.
+    bash hack/test.sh --race ./test/model -sequences 2 -skip '^(TestProvenPromotions|TestRegressionSeeds|TestServicesAreIndependent)$'
+}
+
+step_frontend() { bash hack/suites/frontend.sh -v; }
+step_kube() { bash hack/suites/kube.sh -v; }
+step_shop() { bash hack/suites/shop.sh -v; }
+step_e2e() { bash hack/suites/e2e.sh -v; }
+
+# The step forge runs the other tests on Gitea.
+workflow_tests='^TestWorkflow(Access|Releases)$'
+step_workflow() { bash hack/suites/gitea.sh -v -run "$workflow_tests"; }
