@@ -6,8 +6,8 @@
 //
 // Everything quick runs with the other tests. The long forms, and the soak run, have the build tag faults:
 //
-//	go test -tags faults ./test/faults/ -run Soak -soak 10m -v
-//	go test -tags faults ./test/faults/ -run Chaos -chaos 1h -timeout 0 -v
+//	go test -tags faults ./test/faults/ -run Soak -soak 800 -timeout 0 -v
+//	go test -tags faults ./test/faults/ -run Chaos -chaos 1000 -timeout 0 -v
 package faults
 
 import (

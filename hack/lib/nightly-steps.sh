@@ -1,0 +1,84 @@
+# shellcheck shell=bash disable=SC2154 # runner.sh sets run_dir, and steps.sh sets workflow_tests
+# The steps that take too long for every change. They run with reduced counts and fixed seeds, unless NIGHTLY=true.
+
+is_nightly() { [ "${NIGHTLY:-}" = true ]; }
+
+# sized REDUCED NIGHTLY: prints the value for this run.
+sized() { if is_nightly; then echo "$2"; else echo "$1"; fi; }
+
+# first_seed: prints a seed beyond those of the required steps.
+first_seed() { sized 1000 "$(date +%s)000"; }
+
+step_faults() {
+    go test -tags faults -timeout 80m -v ./test/faults -soak "$(sized 30 800)" -chaos "$(sized 6 350)" -seed "$(first_seed)"
+}
+
+step_model() { go test -timeout 80m ./test/model -run TestModel -sequences "$(sized 20 2000)"; }
+
+# In batches, because the test's memory grows with the number of sequences.
+step_model-seeds() {
+    for _ in $(seq "$(sized 1 8)"); do
+        go test -timeout 20m ./test/model -sequences "$(sized 5 250)" -seed "$(first_seed)"
+    done
+}
+
+step_differential() {
+    need_tofu
+    need_conda terraform "$TERRAFORM_VERSION" "terraform=$TERRAFORM_VERSION"
+    go test -timeout 80m ./test/differential -seeds "$(sized 3 200)" -seed "$(first_seed)"
+}
+
+# New releases of the tools, before users meet them. Tests run terraform if PATH has it, and otherwise tofu.
+step_newest-terraform() { test_newest terraform; }
+step_newest-tofu() {
+    tools_for_test
+    hide_program terraform
+    # Some tests need Terraform itself, and in CI they would fail without it. The step above runs them.
+    unset CI
+    test_newest opentofu
+}
+
+# test_newest PACKAGE: runs the tests that use Terraform with the newest releases of the package and of Terragrunt.
+test_newest() {
+    need_newest "$1"
+    need_newest terragrunt
+    if is_nightly; then
+        bash hack/test.sh --all ./internal/driver/terraform/... ./test/scripts
+    else
+        bash hack/test.sh --all ./test/scripts -run '^TestScripts$/^(converge_cascade|drift_repair|reviewed_file|state_moved|terragrunt_.*)$'
+    fi
+}
+
+# hide_program NAME: replaces each directory of PATH that has the program by one with links to its other files.
+hide_program() {
+    local directories i links
+    IFS=: read -ra directories <<<"$PATH"
+    for i in "${!directories[@]}"; do
+        [ -e "${directories[i]}/$1" ] || continue
+        links=$(mktemp -d "$run_dir/path.XXXXXX")
+        ln -s "${directories[i]}"/* "$links"
+        rm "$links/$1"
+        directories[i]=$links
+    done
+    PATH=$(IFS=:; echo "${directories[*]}")
+}
+
+step_first-converge() { go test -v -short="$(sized true false)" -run - -bench FirstConverge -benchtime 1x -timeout 80m ./test/bench; }
+step_coverage() { bash hack/test.sh --cover; }
+step_estate() { bash hack/suites/estate.sh; }
+step_schema-cache() { bash hack/suites/schema-cache.sh; }
+step_fuzz() { bash hack/suites/fuzz.sh "$(sized 2000x 3m)"; }
+step_forge() { bash hack/suites/gitea.sh -v -skip "$workflow_tests"; }
+
+# Only root can start buildkitd.
+step_images() { as_root env "PATH=$PATH" CI=true bash hack/suites/images.sh; }
+
+# The script rewrites the expected manifests with helm, so a difference shows as a changed file.
+step_helm-charts() {
+    bash hack/suites/helm-charts.sh
+    git diff --exit-code -- internal/driver/kube/chart/testdata
+}
+
+# .ci/run --full leaves these out. The first downloads public charts, and the second compiles every dependency again.
+step_helm-releases() { bash hack/suites/helm-releases.sh; }
+step_race-all() { with_engine bash hack/test.sh --race; }
