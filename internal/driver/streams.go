@@ -93,21 +93,39 @@ func (s *streams) open(to io.Writer) (*os.File, error) {
 // buffers are pooled because a large environment runs tens of thousands of tools.
 var buffers = sync.Pool{New: func() any { b := make([]byte, 32<<10); return &b }}
 
-// start begins reading. Readers continue after a write error, so that the tool never blocks.
+// pipeCapacity is the most that a pipe holds, see widen.
+const pipeCapacity = 1 << 20
+
+// start begins reading.
 func (s *streams) start() {
 	s.closeSharedEnds()
 	for _, p := range s.pipes {
 		_ = p.write.Close()
-		s.running.Add(1)
-		go func() {
-			defer s.running.Done()
-			buffer, _ := buffers.Get().(*[]byte) // the pool has one type
-			defer buffers.Put(buffer)
-			from := struct{ io.Reader }{p.read} // hides File.WriteTo, which would allocate its own buffer
-			if _, err := io.CopyBuffer(struct{ io.Writer }{p.to}, from, *buffer); err != nil {
-				_, _ = io.CopyBuffer(struct{ io.Writer }{io.Discard}, from, *buffer)
-			}
-		}()
+		s.running.Go(p.forward)
+	}
+}
+
+// forward copies the pipe to its writer. It continues to read after a write error, so that the tool never blocks.
+func (p pipe) forward() {
+	buffer, _ := buffers.Get().(*[]byte) // the pool has one type
+	defer buffers.Put(buffer)
+	from := struct{ io.Reader }{p.read} // hides File.WriteTo, which would allocate its own buffer
+	_, err := io.CopyBuffer(struct{ io.Writer }{p.to}, from, *buffer)
+	switch {
+	case errors.Is(err, os.ErrDeadlineExceeded):
+		p.forwardRemainder()
+	case err != nil:
+		_, _ = io.CopyBuffer(struct{ io.Writer }{io.Discard}, from, *buffer)
+	}
+}
+
+// forwardRemainder copies the output that a slow writer has left in the pipe at the deadline of finish. It reads only once,
+// because a process that outlives the tool may write forever.
+func (p pipe) forwardRemainder() {
+	remainder := make([]byte, pipeCapacity)
+	_ = p.read.SetReadDeadline(time.Now().Add(drainTime / 4))
+	if n, _ := p.read.Read(remainder); n > 0 {
+		_, _ = p.to.Write(remainder[:n])
 	}
 }
 
