@@ -200,7 +200,7 @@ func newServer(t *testing.T, before func(http.ResponseWriter, *http.Request) boo
 }
 
 // realRegistry is the reference implementation of a registry instead of one in this process, when GITOPSCTR_TEST_REGISTRY names its
-// program (Debian's docker-registry), as hack/test.sh does.
+// program (Debian's docker-registry), as hack/suites/images.sh does.
 func realRegistry(t *testing.T) http.Handler {
 	t.Helper()
 	program := os.Getenv("GITOPSCTR_TEST_REGISTRY")

@@ -41,7 +41,7 @@ func needProgram(t *testing.T, name string) string {
 	if err != nil && os.Getenv("CI") == "true" {
 		t.Fatal(err)
 	} else if err != nil {
-		t.Skipf("%v; hack/test.sh installs it", err)
+		t.Skipf("%v; hack/test.sh --all installs it", err)
 	}
 	return path
 }
