@@ -22,7 +22,14 @@ type InputFile struct {
 
 // A Hasher hashes files and caches the digests, because Units share files. The zero value is ready for concurrent use.
 type Hasher struct {
-	digests sync.Map // by blob ID
+	mu      sync.Mutex
+	digests map[string]*cachedDigest // by blob ID
+}
+
+// A cachedDigest is empty until its blob has been read successfully. Concurrent callers wait for that read instead of repeating it.
+type cachedDigest struct {
+	mu    sync.Mutex
+	value string
 }
 
 // Hash returns the entries of the input hash for the result of Select, in the same order.
@@ -48,18 +55,30 @@ func (h *Hasher) digest(t Tree, f File) (string, error) {
 	if f.Mode == ModeSubmodule {
 		return hexDigest([]byte(f.Blob)), nil
 	}
-	cached, _ := h.digests.Load(f.Blob)
-	if digest, ok := cached.(string); ok {
-		return digest, nil
+	if f.Blob == "" {
+		return readDigest(t, f.Path)
 	}
-	digest, err := readDigest(t, f.Path)
-	if err != nil {
-		return "", err
+	cached := h.entry(f.Blob)
+	cached.mu.Lock()
+	defer cached.mu.Unlock()
+	var err error
+	if cached.value == "" {
+		cached.value, err = readDigest(t, f.Path)
 	}
-	if f.Blob != "" {
-		h.digests.Store(f.Blob, digest)
+	return cached.value, err
+}
+
+// entry returns the cache entry of a blob, which it adds if necessary.
+func (h *Hasher) entry(blob string) *cachedDigest {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if h.digests == nil {
+		h.digests = map[string]*cachedDigest{}
 	}
-	return digest, nil
+	if h.digests[blob] == nil {
+		h.digests[blob] = new(cachedDigest)
+	}
+	return h.digests[blob]
 }
 
 func readDigest(t Tree, path string) (string, error) {
