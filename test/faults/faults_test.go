@@ -102,7 +102,9 @@ func TestFaults(t *testing.T) {
 					if !hit {
 						t.Fatalf("the run makes no such request:\n%s", r.stderr)
 					}
-					if trouble.refuses {
+					// The driver's outcome stands if only the release of its lease is refused.
+					onlyRelease := strings.Contains(r.stderr, "its lease was not released")
+					if trouble.refuses && !onlyRelease {
 						explained(t, r)
 					} else if r.code != 0 {
 						t.Errorf("the run ended with %d:\n%s", r.code, r.stderr)
@@ -188,7 +190,13 @@ func TestOutage(t *testing.T) {
 					s.withoutAtomicPushes(t)
 				}
 				s.remote.disturb(fault{on: q.on, ref: q.ref, do: trouble.do})
-				explained(t, s.converge(t, "--max-parallel", "1"))
+				r := s.converge(t, "--max-parallel", "1")
+				unansweredProbe := away && q.on == question // only a refusal of the probe stops a run
+				if !unansweredProbe {
+					explained(t, r)
+				} else if r.code != 0 {
+					t.Errorf("the run ended with %d:\n%s", r.code, r.stderr)
+				}
 				s.settle(t)
 				sameOutcome(t, want, s.outcome(t))
 			})

@@ -53,6 +53,19 @@ func (s *shop) stackOutcome(t *testing.T) outcome {
 	return out
 }
 
+// withRepeatedRuns adjusts the outcome of a run without changes to the attempts that a killed run has left. A run that follows such an
+// attempt counts as a change (docs/spec/deployments.md, "Reruns").
+func withRepeatedRuns(undisturbed, killed outcome) outcome {
+	for name, content := range undisturbed {
+		file, isDeployment := strings.CutPrefix(name, observedRef+":.gitopsctr/deployments/")
+		interrupted := isDeployment && killed[observedRef+":.gitopsctr/attempts/"+file] != nil
+		if deployment, ok := content.(map[string]any); ok && interrupted {
+			deployment["changeGeneration"] = 1
+		}
+	}
+	return undisturbed
+}
+
 var sourceRevisions = regexp.MustCompile(`(?m)^ *revision: '?([0-9a-f]{40})'?$`)
 
 // checkPins fails unless each source commit that the desired branch names is held by a pin. With exactly, no other one is.
@@ -91,7 +104,6 @@ func TestKillWhileStacksMove(t *testing.T) {
 	calm.moveTemplate(t)
 	calm.settle(t)
 	calm.checkPins(t, "undisturbed", true)
-	want := calm.stackOutcome(t)
 	for nth := 1; ; nth++ {
 		killed := false
 		for _, before := range []bool{true, false} {
@@ -112,6 +124,7 @@ func TestKillWhileStacksMove(t *testing.T) {
 			}
 			killed = true
 			s.checkPins(t, when, false)
+			want := withRepeatedRuns(calm.stackOutcome(t), s.outcome(t))
 			s.settle(t)
 			s.checkPins(t, when+", and settled", true)
 			sameOutcome(t, want, s.stackOutcome(t))
