@@ -103,12 +103,23 @@ func (p planPage) unchanged(results []report.UnitResult) section {
 	})
 }
 
-// idle lists the Units that run without changes in a collapsed section.
+// idle lists the Units that run without changes in a collapsed section, with their reasons, such as a rename.
 func (p planPage) idle(results []report.UnitResult) section {
-	return foldedNames(results, "to run without changes", runsWithoutChanges)
+	var items []string
+	for _, u := range results {
+		if !runsWithoutChanges(u) {
+			continue
+		}
+		item := codeSpan(shorten(u.Unit, 300))
+		if reason := why(u); reason != "" {
+			item += ": " + reason
+		}
+		items = append(items, item)
+	}
+	return foldedItems(items, "to run without changes")
 }
 
-// foldedNames returns a collapsed list of the matching Units, titled with their number and the label.
+// foldedNames returns a collapsed list of the names of the matching Units.
 func foldedNames(results []report.UnitResult, label string, matches func(report.UnitResult) bool) section {
 	var names []string
 	for _, u := range results {
@@ -116,13 +127,18 @@ func foldedNames(results []report.UnitResult, label string, matches func(report.
 			names = append(names, codeSpan(shorten(u.Unit, 300)))
 		}
 	}
-	if len(names) == 0 {
+	return foldedItems(names, label)
+}
+
+// foldedItems returns a collapsed list with one item for each Unit, titled with their number and the label.
+func foldedItems(items []string, label string) section {
+	if len(items) == 0 {
 		return section{}
 	}
-	title := wording.Count(len(names), "unit") + " " + label
+	title := wording.Count(len(items), "unit") + " " + label
 	s := section{name: "unit " + label, open: "\n<details><summary>" + title + "</summary>\n\n", close: "\n</details>\n"}
-	for _, name := range names {
-		s.parts = append(s.parts, part{"- " + name + "\n", rankUnchanged})
+	for _, item := range items {
+		s.parts = append(s.parts, part{"- " + item + "\n", rankUnchanged})
 	}
 	return s
 }
