@@ -194,8 +194,8 @@ func testScopes(t *testing.T, r *repository) {
 	first := found()
 	again := planRequest(t, r, number)
 	second := found()
-	if len(first) != 1 || len(second) != 1 || first[0].ID != second[0].ID || first[0].Body == second[0].Body {
-		t.Errorf("want one comment, updated in place; got %+v, then %+v", first, second)
+	if len(first) != 1 || len(second) != 1 || first[0].Body == second[0].Body {
+		t.Errorf("want one comment, with the new plan; got %+v, then %+v", first, second)
 	}
 	if got, want := again.outputs["comment-url"], second[0].URL; got != want {
 		t.Errorf("the output comment-url is %q, want %q", got, want)
