@@ -147,7 +147,7 @@ func testModule(dir string) Module {
 	self, err := os.Executable()
 	must(err)
 	return Module{Tool: tools.Program{Path: self, Product: tools.Terraform}, Dir: dir, DataDir: filepath.Join(dir, ".terraform"),
-		Env: []string{"REGION=north", "LOADS=" + filepath.Join(dir, "loads"), "GORACE=atexit_sleep_ms=0"}, Encrypted: true,
+		Env: []string{"REGION=north", "LOADS=" + filepath.Join(dir, "loads"), "GORACE=atexit_sleep_ms=0", "GOCOVERDIR=" + os.Getenv("GOCOVERDIR")}, Encrypted: true,
 		Version: func(context.Context) (string, error) { return "1.15.5", nil }}
 }
 
