@@ -29,6 +29,7 @@ test_with_tofu() {
 cover() {
     local layers=(api project state deploy engine inspect) packages profile=${TMPDIR:-/tmp}/gitopsctr-coverage.out
     packages=$(printf './internal/%s/...,' "${layers[@]}")
+    need_sops # its tests are part of the layer deploy
     test_with_tofu -coverpkg "${packages%,}" -coverprofile "$profile" "$@" "${short[@]}" | sed 's/[[:space:]]coverage: .*//'
     echo "To see the lines: go tool cover -html $profile"
     # Each test binary lists each block: FILE:RANGE STATEMENTS COUNT
