@@ -63,6 +63,11 @@ inputs:
     description: >-
       Reason for the rollback or the hold, recorded in the commit.
     default: ""
+  hold:
+    description: >-
+      Comma-separated IDs of the holds to lift, as shown by status. Without it, all holds of the selected Units are
+      lifted.
+    default: ""
   dry:
     description: >-
       Preview the change without publishing it.

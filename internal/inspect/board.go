@@ -44,11 +44,14 @@ func (r *Reader) newBoard(ctx context.Context, view *environment.View, o outlook
 		return nil, err
 	}
 	var reasons []string
+	var inForce []report.HoldStatus
 	for _, h := range view.Holds {
-		reasons = append(reasons, cmp.Or(h.Reason, "no reason given"))
+		reason := r.redact(cmp.Or(h.Reason, "no reason given"))
+		reasons = append(reasons, reason)
+		inForce = append(inForce, report.HoldStatus{ID: h.ID(), Reason: reason, Scope: h.Scope(), Lift: h.LiftCommand()})
 	}
 	b := &board{reader: r, view: view, leases: leases, shownHolds: map[string]bool{}, status: report.EnvironmentStatus{Name: view.Environment,
-		Hold: r.redact(strings.Join(reasons, "; ")), Units: []report.UnitStatus{}, Undeployed: o.undeployed, Promotion: o.promotion}}
+		Hold: strings.Join(reasons, "; "), Holds: inForce, Units: []report.UnitStatus{}, Undeployed: o.undeployed, Promotion: o.promotion}}
 	if o.undeployed != nil {
 		b.undeployed = byUnit(o.undeployed.Changes)
 	}
@@ -223,11 +226,10 @@ func (b *board) addHolds(row *report.UnitStatus) {
 	if !row.Has(report.FlagHeld) {
 		return
 	}
-	freezing := b.view.Origins().Freezing([]string{row.Unit})
-	for i, h := range freezing {
+	for _, h := range b.view.Origins().Freezing([]string{row.Unit}) {
 		if !b.shownHolds[h.ID()] {
 			explain(row, "hold", h.Text())
-			explain(row, "lift", b.view.Holds.LiftCommand(freezing[i:i+1]))
+			explain(row, "lift", h.LiftCommand())
 		}
 		b.shownHolds[h.ID()] = true
 	}
@@ -242,7 +244,7 @@ func (b *board) remainingNotes() (notes []report.Note) {
 	}
 	for _, h := range b.view.Holds {
 		if !b.shownHolds[h.ID()] {
-			notes = append(notes, report.Notef("HELD", "%s", h.Text()))
+			notes = append(notes, report.Notef("HELD", "%s; to lift it: %s", h.Text(), h.LiftCommand()))
 		}
 	}
 	return notes

@@ -126,6 +126,7 @@ func maskedNote(n Note, hide func(string) string) Note {
 func maskedStatus(status EnvironmentStatus, hide func(string) string) EnvironmentStatus {
 	status.Error = hide(status.Error)
 	status.Hold = hide(status.Hold)
+	status.Holds = masked(status.Holds, hide, maskedHold)
 	status.Units = masked(status.Units, hide, maskedUnitStatus)
 	if status.Undeployed != nil {
 		undeployed := *status.Undeployed
@@ -165,4 +166,9 @@ func maskedUnitChange(c UnitChange, hide func(string) string) UnitChange {
 	c.From = hide(c.From)
 	c.To = hide(c.To)
 	return c
+}
+
+func maskedHold(h HoldStatus, hide func(string) string) HoldStatus {
+	h.Reason = hide(h.Reason)
+	return h
 }

@@ -20,8 +20,9 @@ type EnvironmentStatus struct {
 	Name string `json:"name"`
 	// Error is set instead of the other fields if the environment cannot be read.
 	Error string `json:"error,omitzero"`
-	// Hold is the reason of the rollback that holds the environment.
+	// Hold joins the reasons of the Holds.
 	Hold  string       `json:"hold,omitzero"`
+	Holds []HoldStatus `json:"holds,omitempty"`
 	Units []UnitStatus `json:"units"`
 	// Undeployed lists the pushed changes that no run has applied. It is nil if pushed changes reach the environment only by promotion,
 	// or if no source branch contains the environment.
@@ -215,6 +216,15 @@ func (u *UnitStatus) Cell(now time.Time) (version, age, flags string) {
 	return version, age, strings.TrimPrefix(flags, ",")
 }
 
+// A HoldStatus describes one hold of an environment.
+type HoldStatus struct {
+	ID     string `json:"id"`
+	Reason string `json:"reason"`
+	// Scope names the frozen Units, and Lift is the command that ends the hold.
+	Scope string `json:"-"`
+	Lift  string `json:"-"`
+}
+
 // A Remark is a sentence below the tables, with an optional list and the warnings about it.
 type Remark struct {
 	Text            string
@@ -227,8 +237,8 @@ func (o Overview) Remarks() (remarks []Remark) {
 		if e.Error != "" {
 			remarks = append(remarks, Remark{Text: fmt.Sprintf("Cannot show the Units of %s: %s", e.Name, e.Error)})
 		}
-		if e.Hold != "" {
-			remarks = append(remarks, Remark{Text: fmt.Sprintf("%s is on hold (%s). To resume: gitopsctr lift-hold -e %[1]s", e.Name, e.Hold)})
+		for _, h := range e.Holds {
+			remarks = append(remarks, Remark{Text: fmt.Sprintf("%s is on hold (%s) for changes to %s. To resume: %s", e.Name, h.Reason, h.Scope, h.Lift)})
 		}
 		remarks = slices.Concat(remarks, e.Undeployed.Remarks(e.Name), e.Promotion.Remarks(e.Name))
 	}

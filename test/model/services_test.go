@@ -19,6 +19,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/converge"
 	"github.com/gitopsctr/gitopsctr/internal/engine/deletion"
+	"github.com/gitopsctr/gitopsctr/internal/engine/hold"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/engine/promote"
 	"github.com/gitopsctr/gitopsctr/internal/engine/rollback"
@@ -300,7 +301,7 @@ func (c *company) edit(service, file string) {
 
 var (
 	otherChanges = regexp.MustCompile(`to deploy the other changes: gitopsctr \S+ \S+ \S+ --unit (\S+)`)
-	liftCommand  = regexp.MustCompile(`to lift the hold: gitopsctr lift-hold --environment (\S+)(?: --unit (\S+))?`)
+	liftCommand  = regexp.MustCompile(`to lift the hold: gitopsctr lift-hold --environment (\S+) --hold (\S+)`)
 )
 
 // printed returns the submatches of a remedy in the problems of a run, or nil.
@@ -518,7 +519,7 @@ func (c *company) followRemedies(run func() report.Run) {
 			return
 		}
 		c.t.Log("follow the printed remedy", match[0])
-		c.must(liftHold(match[1], strings.FieldsFunc(match[2], func(r rune) bool { return r == ',' })...))
+		c.must(call((*engine.Engine).LiftHold, hold.Request{Target: target(match[1]), IDs: strings.Split(match[2], ",")}))
 	}
 	c.t.Fatal("the printed remedies do not end the holds")
 }

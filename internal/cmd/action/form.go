@@ -29,7 +29,7 @@ var formFields = map[string][]string{
 	"promote":        {"unit", "stack", "from", "revision", "approve"},
 	"rollback":       {"unit", "stack", "revision", "reason", "approve"},
 	"hold":           {"unit", "stack", "reason"},
-	"lift-hold":      {"unit", "stack"},
+	"lift-hold":      {"unit", "stack", "revision"},
 	"reapply":        {"unit", "approve"},
 	"delete":         {"unit", "stack", "approve"},
 	"delete-removed": {"approve"},
@@ -98,7 +98,10 @@ func (f form) deployment(environment string) []preset {
 		p["stacks"] = f["stack"]
 		p["rollback-revision"] = f["revision"]
 		p["reason"] = f["reason"]
-	case "hold", "lift-hold":
+	case "lift-hold":
+		p["stacks"] = f["stack"]
+		p["hold"] = f["revision"] // the forms of all releases have this field
+	case "hold":
 		p["stacks"] = f["stack"]
 		p["reason"] = f["reason"]
 	case "reapply":

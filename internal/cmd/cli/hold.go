@@ -38,11 +38,14 @@ changes.`,
 func newLiftHold(o *globalOptions) *cobra.Command {
 	var r hold.Request
 	c := &cobra.Command{
-		Use:   "lift-hold [-e ENVIRONMENT] [--unit U...] [--stack S...]",
+		Use:   "lift-hold [-e ENVIRONMENT] [--hold ID...] [--unit U...] [--stack S...]",
 		Short: "Resume deployments after a rollback or a hold",
 		Long: `A rollback and the hold command keep later runs from changing some Units.
 Lift-hold frees the selected Units, or all of them, and changes nothing else.
 The next apply, converge or promote can change those Units again.
+
+With --hold it ends only that hold, so the end of a freeze leaves rollbacks in
+place. Hold, rollback and status print the command for each hold.
 
 To lift the hold and publish in one run, pass --lift-hold to apply, converge or
 promote. It frees the Units that the run selects.`,

@@ -93,7 +93,7 @@ func RollbackFields(r *rollback.Request) Fields {
 
 // HoldFields binds the options of hold and lift-hold.
 func HoldFields(r *hold.Request) Fields {
-	return TargetFields(&r.Target).With(Fields{"unit": &r.Units, "stacks": &r.Stacks, "reason": &r.Reason})
+	return TargetFields(&r.Target).With(Fields{"unit": &r.Units, "stacks": &r.Stacks, "reason": &r.Reason, "hold": &r.IDs})
 }
 
 // DeleteFields binds the options of delete.

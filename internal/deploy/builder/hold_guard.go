@@ -36,10 +36,10 @@ func (e *HeldError) Error() string {
 	for i, h := range e.Holds {
 		reasons[i] = h.Text()
 	}
-	text := fmt.Sprintf("%s stays as it is: the documents would change %s, and %s; to lift the hold: %s (the operation lift-hold)",
-		e.Ref, wording.Some(e.Units, 5), strings.Join(reasons, ", and "), e.Remedy)
+	text := fmt.Sprintf("%s stays as it is: the documents would change %s, and %s; to lift the hold: %s (%s)",
+		e.Ref, wording.Some(e.Units, 5), strings.Join(reasons, ", and "), e.Remedy, holds.LiftInForm)
 	if e.Lifting {
-		text += "; this run lifts only the holds that it found at its start, for the Units that it selects"
+		text += "; this run lifts only the holds that it found at its start or in its reviewed plan, for the Units that it selects"
 	} else {
 		text += ", or pass --lift-hold to apply in the same run"
 	}
@@ -61,7 +61,7 @@ func (g *Guards) NotHeld(ctx context.Context, view *environment.View, c *desired
 		return nil
 	}
 	freezing := view.Origins().Freezing(units)
-	refusal := &HeldError{Ref: view.Refs.Desired, Units: units, Holds: freezing, Remedy: view.Holds.LiftCommand(freezing),
+	refusal := &HeldError{Ref: view.Refs.Desired, Units: units, Holds: freezing, Remedy: freezing.LiftCommand(),
 		Lifting: g.builder.Request.LiftHold}
 	switch promoting := g.builder.Promoting; {
 	case promoting == nil:

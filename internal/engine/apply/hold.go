@@ -25,13 +25,21 @@ func (svc *Service) LiftHolds(ctx context.Context, view *environment.View, lift 
 	}
 	view.Holds = view.Holds.After(lift)
 	for _, h := range lifted {
-		scope := view.Environment
-		if remainsForOtherUnits := slices.Contains(view.Holds.IDs(), h.ID()); remainsForOtherUnits {
-			scope = wording.Some(frozenBy(h, lift.Units), 5) + " in " + view.Environment
-		}
-		svc.Report.Emit(report.Notef("LIFTED", "the hold on %s (%s)", scope, h.Reason))
+		svc.Report.Emit(liftedNote(h, lift, view))
 	}
 	return true, nil
+}
+
+// liftedNote describes the effect of a lift on one hold. The view has the holds that remain.
+func liftedNote(h holds.Hold, lift holds.Lift, view *environment.View) report.Note {
+	if remainsForOtherUnits := slices.Contains(view.Holds.IDs(), h.ID()); remainsForOtherUnits {
+		return report.Notef("LIFTED", "the hold on %s in %s (%s)", wording.Some(frozenBy(h, lift.Units), 5), view.Environment, h.Reason)
+	}
+	effect := "stopped changes to"
+	if h.IsRollback() {
+		effect = "kept the rollback of"
+	}
+	return report.Notef("LIFTED", "the hold on %s (%s), which %s %s", view.Environment, h.Reason, effect, h.Scope())
 }
 
 // frozenBy returns those of the Units that a hold freezes.
@@ -86,7 +94,7 @@ func (a *Applier) ReportReverted(view *environment.View) []report.Problem {
 		return nil
 	}
 	note := report.Notef("NOTE", "the documents match the rollback, but its hold remains and will stop the next change to %s; "+
-		"to lift it: %s (the operation lift-hold)", wording.Some(reverted.Units(), 5), view.Holds.LiftCommand(reverted))
+		"to lift it: %s (%s)", wording.Some(reverted.Units(), 5), reverted.LiftCommand(), holds.LiftInForm)
 	return []report.Problem{a.svc.Report.Problem(report.Notice, note)}
 }
 

@@ -6,6 +6,8 @@ import (
 	"cmp"
 	"context"
 	"crypto/rand"
+	"fmt"
+	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
@@ -32,6 +34,8 @@ type Request struct {
 	Units, Stacks []string
 	// Reason is recorded with a new hold.
 	Reason string
+	// IDs limit a lift to these holds. Empty selects all that are in force.
+	IDs []string
 }
 
 // Hold freezes Units as they are desired now. Without a selection it also keeps new Units out.
@@ -59,7 +63,7 @@ func (svc *Service) Hold(ctx context.Context, r Request) (operation.Outcome, err
 		return operation.Outcome{Run: svc.Report.Fail(run, start)}, err
 	}
 	svc.Report.Emit(report.Notef("HOLD", "no run applies documents that change %s until it is lifted (%s)",
-		h.Scope(), view.Holds.With(h).LiftCommand(holds.List{h})))
+		h.Scope(), h.LiftCommand()))
 	run.Result = report.RunPublished
 	run.Problems = append(operation.HoldNotices(view.Holds.With(h)), svc.reportPublishedWork(ctx, view, h)...)
 	svc.Report.Finish(&run, start)
@@ -80,9 +84,12 @@ func newHold(view *environment.View, units []string) holds.Hold {
 	return h
 }
 
-// LiftHold frees Units of all their holds. It applies nothing.
+// LiftHold frees Units of the named holds, or of all their holds. It applies nothing.
 func (svc *Service) LiftHold(ctx context.Context, r Request) (operation.Outcome, error) {
 	start := svc.Report.Now()
+	if err := r.checkIDs(); err != nil {
+		return operation.Outcome{}, err
+	}
 	view, err := svc.Report.Start(ctx, svc.Environments, r.Target, "lift-hold", "")
 	if err != nil {
 		return operation.Outcome{}, err
@@ -92,19 +99,45 @@ func (svc *Service) LiftHold(ctx context.Context, r Request) (operation.Outcome,
 		return operation.Outcome{}, err
 	}
 	run := operation.NewRun("lift-hold", view)
-	lifted, err := svc.Apply.LiftHolds(ctx, view, holds.Lift{IDs: view.Holds.IDs(), Units: units})
+	lifted, err := svc.Apply.LiftHolds(ctx, view, holds.Lift{IDs: svc.selectHolds(view, r.IDs), Units: units})
 	if err != nil {
 		return operation.Outcome{Run: svc.Report.Fail(run, start)}, err
 	}
 	run.Result = report.RunPublished
 	if !lifted {
 		run.Result = report.RunUnchanged
+	}
+	if !lifted && len(r.IDs) == 0 {
 		svc.Report.Emit(report.Notef("NONE", "nothing holds %s", cmp.Or(wording.Some(units, 5), r.Environment)))
 	}
 	for _, h := range view.Holds {
-		svc.Report.Emit(report.Notef("HELD", "%s", h.Text()))
+		svc.Report.Emit(report.Notef("HELD", "%s; to lift it: %s", h.Text(), h.LiftCommand()))
 	}
 	run.Problems = operation.HoldNotices(view.Holds)
 	svc.Report.Finish(&run, start)
 	return operation.Outcome{Run: run, Reconciled: &lifted}, nil
+}
+
+// checkIDs refuses a value that cannot be an ID, which would otherwise look like a hold that has ended.
+func (r Request) checkIDs() error {
+	for _, id := range r.IDs {
+		if !holds.IsID(id) {
+			return &operation.UsageError{Message: fmt.Sprintf("%q is not the ID of a hold; gitopsctr status -e %s shows the IDs", id, r.Environment)}
+		}
+	}
+	return nil
+}
+
+// selectHolds returns the IDs of the holds to lift, and logs the named ones that are not in force.
+func (svc *Service) selectHolds(view *environment.View, named []string) []string {
+	inForce := view.Holds.IDs()
+	if len(named) == 0 {
+		return inForce
+	}
+	for _, id := range named {
+		if !slices.Contains(inForce, id) {
+			svc.Report.Emit(report.Notef("NONE", "the hold %s is not in force in %s", id, view.Environment))
+		}
+	}
+	return named
 }

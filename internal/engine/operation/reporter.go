@@ -67,7 +67,7 @@ func (rep Reporter) PinnedInputs(state *observed.State, results []report.UnitRes
 func HoldNotices(inForce holds.List) (notices []report.Problem) {
 	for _, h := range inForce {
 		notices = append(notices, report.Problem{Severity: report.Notice, Message: h.Text(),
-			Fix: "run " + inForce.LiftCommand(holds.List{h}) + ", or the operation lift-hold, when newer documents may be applied again"})
+			Fix: "when newer documents may be applied again, run " + h.LiftCommand() + " (" + holds.LiftInForm + ")"})
 	}
 	return notices
 }

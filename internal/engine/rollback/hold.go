@@ -50,7 +50,7 @@ func (h *holdPlacer) place(ctx context.Context, b *Candidate, c *publish.Change)
 	}
 	h.placed = hold.ID()
 	h.svc.Report.Emit(report.Notef("HOLD", "%sno run applies documents that change %s until it is lifted (%s)",
-		when, hold.Scope(), view.Holds.With(hold).LiftCommand(holds.List{hold})))
+		when, hold.Scope(), hold.LiftCommand()))
 	return nil
 }
 

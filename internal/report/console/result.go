@@ -113,7 +113,7 @@ func holdResult(run report.Run) string {
 	case run.Operation != "lift-hold":
 		return ""
 	case run.Result == report.RunUnchanged:
-		return "UNCHANGED: nothing was held"
+		return "UNCHANGED: no hold was lifted"
 	}
-	return "LIFTED: documents may change the selected Units of " + run.Environment + " again"
+	return "LIFTED: documents may change the selected Units of " + run.Environment + " again, unless another hold covers them"
 }

@@ -60,14 +60,22 @@ func (h Hold) Restores(unit string) bool {
 // Waits reports whether a Unit had a published change that waited for values when the hold was placed.
 func (h Hold) Waits(unit string) bool { return contains(h.Waiting, unit) }
 
+const idLength = 16
+
 // ID identifies a hold. It stays the same when single Units are lifted, and when the same rollback is proposed again.
 func (h Hold) ID() string {
 	parts := []string{h.From, h.Target, h.Tree}
 	if h.Tree == "" {
 		parts = append(parts, h.Reason, h.By, h.At.UTC().Format(time.RFC3339), h.Nonce)
 	}
-	return document.SHA256Hex([]byte(strings.Join(parts, "\x00")))[:16]
+	return document.SHA256Hex([]byte(strings.Join(parts, "\x00")))[:idLength]
 }
+
+// IsID reports whether a string has the form of a hold's ID.
+func IsID(id string) bool { return len(id) == idLength && strings.Trim(id, "0123456789abcdef") == "" }
+
+// LiftCommand returns the command line that lifts this hold and no other.
+func (h Hold) LiftCommand() string { return List{h}.LiftCommand() }
 
 // Text returns a message that says who placed the hold, when and why, and which Units it freezes.
 func (h Hold) Text() string {

@@ -74,12 +74,17 @@ func (l List) ChangedBy(lift Lift) List {
 	})
 }
 
-// LiftCommand returns the command line that lifts some of the holds in the list. It adds --unit if other Units must stay frozen.
-func (l List) LiftCommand(some List) string {
-	command := "gitopsctr lift-hold --environment " + some[0].Environment
-	coversAll := slices.ContainsFunc(some, func(h Hold) bool { return h.All })
-	if coversAll || slices.Equal(some.Units(), l.Units()) {
-		return command
-	}
-	return command + " --unit " + strings.Join(some.Units(), ",")
+// LiftInForm tells users of the generated workflow how to run a LiftCommand.
+const LiftInForm = "in the workflow's form: lift-hold, with the ID as revision"
+
+// LiftCommand returns the command line that lifts these holds of one environment, and no later ones.
+func (l List) LiftCommand() string {
+	return "gitopsctr lift-hold --environment " + l[0].Environment + " --hold " + strings.Join(l.IDs(), ",")
+}
+
+// reinstating returns the list with some holds as they were before a lift.
+func (l List) reinstating(earlier List) List {
+	all := slices.Concat(earlier, l.After(Lift{IDs: earlier.IDs()}))
+	slices.SortStableFunc(all, func(a, b Hold) int { return a.At.Compare(b.At) })
+	return all
 }

@@ -40,6 +40,15 @@ func (b Branch) Lift(ctx context.Context, lift Lift) error {
 	return nil
 }
 
+// Reinstate undoes a lift, given the holds as they were before it.
+func (b Branch) Reinstate(ctx context.Context, earlier List) error {
+	err := b.update(ctx, "Reinstate the hold on "+b.Environment, func(current List) List { return current.reinstating(earlier) })
+	if err != nil {
+		return fmt.Errorf("reinstate the hold on %s: %w", b.Environment, err)
+	}
+	return nil
+}
+
 // StoreImplied writes the holds that Implied finds to the branch. Implied looks back only to the last apply, so they would be lost
 // with the next one.
 func (b Branch) StoreImplied(ctx context.Context) error {
