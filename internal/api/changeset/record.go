@@ -29,6 +29,8 @@ type Record struct {
 	Units       map[string]Unit `json:"units"`
 	// ListsFiles is false in the records of releases that did not compare files.
 	ListsFiles bool `json:"listsFiles"`
+	// Holds lists the IDs of the holds that were in force. It is nil in the records of releases up to be5e45c7.
+	Holds []string `json:"holds,omitzero"`
 	// Promotion is set in the plan of a promotion.
 	Promotion *Promotion `json:"promotion,omitempty"`
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/holds"
 )
 
 // An Applier builds and publishes the desired state for one request. A converge calls it repeatedly, because new
@@ -36,7 +37,8 @@ type Applier struct {
 
 	svc             *Service
 	purpose         Purpose
-	selected        []string // the Units that a proposal is limited to, sorted; nil for all
+	selected        []string   // the Units that a proposal is limited to, sorted; nil for all
+	lifted          holds.List // the holds that the current Apply has lifted, as they were before
 	loggedLocks     map[string]bool
 	loggedConsumers map[string]bool
 }
@@ -48,6 +50,17 @@ type Guard func(context.Context, *environment.View, *desired.Candidate) error
 // the hold branch moves before the push, the build and all guards are repeated. The publication is empty for a no-op and a
 // dry run. confirm, if set, is the last guard before a publication.
 func (a *Applier) Apply(ctx context.Context, view *environment.View, confirm Guard) (*desired.Candidate, publish.Publication, error) {
+	a.lifted = nil
+	base := view.Desired
+	candidate, publication, err := a.apply(ctx, view, confirm)
+	withheld := len(a.Locked) > 0 && publication.Revision == ""
+	if err != nil || withheld {
+		a.reinstateHolds(ctx, view, base)
+	}
+	return candidate, publication, err
+}
+
+func (a *Applier) apply(ctx context.Context, view *environment.View, confirm Guard) (*desired.Candidate, publish.Publication, error) {
 	candidate, err := a.prepare(ctx, view, confirm)
 	if err != nil {
 		return nil, publish.Publication{}, err
@@ -98,7 +111,7 @@ func (a *Applier) prepare(ctx context.Context, view *environment.View, confirm G
 				return nil, err
 			}
 		}
-		if _, err := a.svc.LiftHolds(ctx, view, a.Guards.Lift(view)); err != nil {
+		if err := a.lift(ctx, view); err != nil {
 			return nil, err
 		}
 	}

@@ -117,6 +117,9 @@ func (svc *Service) New(s *environment.Scope, r Request, in *builder.Documents, 
 }
 
 func (svc *Service) applier(b *builder.Builder, p Purpose) *Applier {
+	if b.Request.LiftHold && b.Request.LiftOnly == nil {
+		b.Request.LiftOnly = plannedHolds(svc.Runner.Review.Files)
+	}
 	return &Applier{Scope: b.Scope, Documents: b.Documents, Builder: b, Guards: builder.NewGuards(b),
 		Reported: map[string]string{}, svc: svc, purpose: p, loggedLocks: map[string]bool{}, loggedConsumers: map[string]bool{}}
 }

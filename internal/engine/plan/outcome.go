@@ -52,7 +52,11 @@ func (p *planning) outcome(ctx context.Context, run report.Run, start time.Time)
 	}
 	run.Problems = append(run.Problems, p.applier.Findings()...)
 	svc.Report.Finish(&run, start)
-	return operation.Outcome{Run: run, Record: p.session.Record(), RecordRequired: p.session.Policy().Mode == review.Require,
+	record := p.session.Record()
+	if record != nil {
+		record.Holds = p.view.Holds.IDs()
+	}
+	return operation.Outcome{Run: run, Record: record, RecordRequired: p.session.Policy().Mode == review.Require,
 		Declined: p.declined}, operation.DriversFailed(run.Units)
 }
 

@@ -55,6 +55,7 @@ func (t *target) plan(ctx context.Context, r Request, run report.Run, a *apply.A
 	if err != nil || outcome.Record == nil {
 		return outcome, err
 	}
+	outcome.Record.Holds = view.Holds.IDs() // the planned view lacks the lifted ones
 	outcome.Record.Promotion = t.planned(r, view, lifted.IDs())
 	return outcome, nil
 }

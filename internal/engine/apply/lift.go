@@ -1,0 +1,79 @@
+package apply
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/holds"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// This file implements --lift-hold. The holds are lifted before the publication, and reinstated if it fails. In the other order, a run
+// that dies in between would leave a new release under a rollback's hold, and the next run would deploy it without review.
+
+// reinstateTimeout limits the time that a failed or cancelled run spends on reinstating holds.
+const reinstateTimeout = 30 * time.Second
+
+// plannedHolds returns the IDs of the holds that reviewed plans have seen, or nil if that is unknown.
+func plannedHolds(plans []*changeset.Record) []string {
+	if len(plans) == 0 {
+		return nil
+	}
+	ids := []string{}
+	for _, plan := range plans {
+		if plan.Holds == nil {
+			return nil
+		}
+		ids = append(ids, plan.Holds...)
+	}
+	return ids
+}
+
+// lift ends the holds that the request lifts, and keeps them for reinstateHolds.
+func (a *Applier) lift(ctx context.Context, view *environment.View) error {
+	lift := a.Guards.Lift(view)
+	affected := view.Holds.ChangedBy(lift)
+	if _, err := a.svc.LiftHolds(ctx, view, lift); err != nil {
+		return err
+	}
+	a.lifted = slices.Concat(a.lifted, affected.After(holds.Lift{IDs: a.lifted.IDs()}))
+	return nil
+}
+
+// reinstateHolds undoes the lift of a publication that failed. base is the desired commit before it. An error is only logged, so that
+// the run ends with the error of the publication.
+func (a *Applier) reinstateHolds(ctx context.Context, view *environment.View, base *gitstate.Snapshot) {
+	if len(a.lifted) == 0 {
+		return
+	}
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), reinstateTimeout)
+	defer cancel()
+	if err := a.reinstate(ctx, view, base); err != nil {
+		a.svc.Report.Problem(report.Warning, report.Notef("LIFTED", "the holds may stay lifted although the publication failed: %s; "+
+			"check gitopsctr status -e %s", err, view.Environment))
+	}
+}
+
+func (a *Applier) reinstate(ctx context.Context, view *environment.View, base *gitstate.Snapshot) error {
+	if err := view.Refresh(ctx, nil); err != nil {
+		return err
+	}
+	// The push may have succeeded despite its error, or another run may have published meanwhile. Those Units stay free.
+	earlier := a.lifted
+	changed := slices.DeleteFunc(observed.ChangedUnits(base, view.Desired), func(name string) bool { return view.Origins().Hold(name).Frozen() })
+	if len(changed) > 0 {
+		earlier = earlier.After(holds.Lift{IDs: earlier.IDs(), Units: changed})
+	}
+	if err := view.HoldBranch().Reinstate(ctx, earlier); err != nil {
+		return err
+	}
+	for _, h := range earlier {
+		a.svc.Report.Emit(report.Notef("HELD", "the hold on %s (%s) is in force again, because the change was not published", view.Environment, h.Reason))
+	}
+	return view.FetchHolds(ctx)
+}
