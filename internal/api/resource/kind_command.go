@@ -57,5 +57,5 @@ func commandSpec(source, inputs *shape.Shape, tail ...shape.Field) *shape.Shape 
 			"Names of the outputs to record in the Receipt, where other Units can read them."),
 		shape.Omitted("rollbackPolicy", shape.OneOf("apply", "skip"),
 			"What a rollback does: apply the earlier version (the default), or skip the Unit and keep its last outputs."),
-	}, append(tail, prepareField())...)...)
+	}, append(tail, prepareField(), gitInRootField())...)...)
 }

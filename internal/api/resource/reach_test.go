@@ -31,7 +31,7 @@ func TestPointersThatCanNeverExist(t *testing.T) {
 		{"another artifact", CheckArtifactPointer(GVK{ArtifactAPI, "Charts"}, "", nil, ""), "artifact.gitopsctr.io/v1/Charts is not a supported artifact type"},
 		{"a variable", CheckSpecPointer("Terraform", "/terraform/variables/x/y"), ""},
 		{"a fingerprint", CheckSpecPointer("Terraform", "/resolvedInputs/receipts/net"), ""},
-		{"metadata", CheckSpecPointer("Terraform", "/metadata"), `JSON Pointer "/metadata": at "metadata": is not there; available keys: dependsOn, env, inputs, prepare, rerunAfter, resolvedInputs, retry, secretEnv, source, terraform, timeout`},
+		{"metadata", CheckSpecPointer("Terraform", "/metadata"), `JSON Pointer "/metadata": at "metadata": is not there; available keys: dependsOn, env, gitInRoot, inputs, prepare, rerunAfter, resolvedInputs, retry, secretEnv, source, terraform, timeout`},
 		{"helm or plain", CheckSpecPointer("KubernetesManifests", "/materialize/values/a"), ""},
 		{"no pointer", CheckSpecPointer("Terraform", "x"), `JSON Pointer "x": must be empty or start with "/"`},
 	} {

@@ -23,6 +23,8 @@ type Settings struct {
 	SecretEnv document.Table[SecretSource] `json:"secretEnv"`
 	// Prepare holds shell commands that run in source.path before the driver.
 	Prepare []string `json:"prepare"`
+	// GitInRoot puts .git into the root of the checkout while the Unit's own commands run.
+	GitInRoot bool `json:"gitInRoot"`
 }
 
 // Retry says which failures of a driver are retried.
@@ -106,6 +108,12 @@ func unitSpec(doc string, fields ...shape.Field) *shape.Shape {
 func prepareField() shape.Field {
 	return shape.Added("prepare", shape.List(shape.Text(nonEmpty)),
 		"Shell commands that run in source.path before every operation, for example to build a zip file.")
+}
+
+// gitInRootField returns the declaration of spec.gitInRoot, for the kinds that have spec.prepare.
+func gitInRootField() shape.Field {
+	return shape.Added("gitInRoot", shape.AnyFlag,
+		"Puts .git into the root of the checkout while prepare and commands run, for tools such as husky and setuptools-scm.")
 }
 
 // checkSettings checks the rules of an authored Unit's settings that a JSON Schema cannot express.

@@ -73,7 +73,7 @@ func (w *Session) sameBuild(ctx context.Context, t Task) bool {
 	if prior == nil || prior.Source() == nil {
 		return false
 	}
-	for _, field := range []string{"build", "prepare", "env", "secretEnv"} {
+	for _, field := range []string{"build", "prepare", "gitInRoot", "env", "secretEnv"} {
 		if !document.Equal(prior.Spec.Get(field), t.Unit.Spec.Get(field)) {
 			return false
 		}

@@ -189,7 +189,7 @@ func (c *Checkout) Prepare(ctx context.Context, unit *resource.Unit, u *driver.U
 
 func (c *Checkout) prepare(ctx context.Context, u driver.Unit) error {
 	if scripts := resource.SettingsOf(u.Spec).Prepare; len(scripts) > 0 {
-		err := u.Checkout.WithGit(ctx, driver.GitInParent, func() error { return c.runPrepare(ctx, u, scripts) })
+		err := u.RunScripts(ctx, func() error { return c.runPrepare(ctx, u, scripts) })
 		c.prepared, _ = c.files.Reads() // Close reports if they cannot be observed
 		if err != nil && c.call.Warn != nil {
 			c.warnUntracked(c.worktree(ctx).lacking(c.named(scripts)))
