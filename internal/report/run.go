@@ -120,6 +120,8 @@ type Run struct {
 	Problems               []Problem
 	// NextPromotion are the planned changes that wait for a promotion. They are no part of the Result.
 	NextPromotion []UnitResult
+	// LeftOut are the services whose documents the run did not apply. In a plan, the deployment will leave them out.
+	LeftOut []LeftOut
 	// Status is set by status.
 	Status *EnvironmentStatus
 	// Leases are sorted by Unit, and read only for machine-readable reports.

@@ -25,6 +25,7 @@ const (
 	LeasesPath           = ".gitopsctr/effect-leases/units"
 	LeaseStorePath       = ".gitopsctr/effect-leases/.store"
 	ApprovalPath         = ".gitopsctr/approval.json" // not in the Python implementation
+	ServicesPath         = ".gitopsctr/services.json"
 	ExternalReceiptsPath = ".gitopsctr/external-receipts.json"
 )
 

@@ -11,19 +11,23 @@ import (
 
 // A Policy holds the deployment rules of an Environment (docs/spec/policy.md). An empty field is not set.
 type Policy struct {
-	ReviewedPlan, PlanCheck, Destroy, ChangesBy, Promote, GateCovers, EqualInputs string
+	ReviewedPlan, PlanCheck, Destroy, ChangesBy, Promote, GateCovers, EqualInputs, Services string
 }
+
+// Independent reports whether references between services carry only values, and neither versions nor holds.
+func (p Policy) Independent() bool { return p.Services == ServicesIndependent }
 
 // Values of a Policy's fields.
 const (
-	ReviewWarn         = "warn"
-	ReviewRequire      = "require"
-	DestroyApprove     = "approve"
-	ChangesByPromotion = "promotion"
-	PromoteProven      = "proven"
+	ReviewWarn          = "warn"
+	ReviewRequire       = "require"
+	DestroyApprove      = "approve"
+	ChangesByPromotion  = "promotion"
+	PromoteProven       = "proven"
+	ServicesIndependent = "independent"
 )
 
-// A policyRule describes a field of the Policy whose values can be ordered by strictness. All fields but PlanCheck have one.
+// A policyRule describes a field of the Policy whose values can be ordered by strictness. All fields but PlanCheck and Services have one.
 type policyRule struct {
 	name string
 	// of returns the rule's field in a Policy.
@@ -53,8 +57,8 @@ var policyRules = []policyRule{
 func (r policyRule) value(p Policy) string   { return cmp.Or(*r.of(&p), r.fallback) }
 func (r policyRule) strictness(p Policy) int { return slices.Index(r.values, r.value(p)) }
 
-// Tighten returns p with each value that other sets and that is at least as strict. Two plan checks cannot be compared, so p keeps its
-// own.
+// Tighten returns p with each value that other sets and that is at least as strict. PlanCheck and Services have no order, so p keeps
+// its own.
 func (p Policy) Tighten(other Policy) Policy {
 	for _, r := range policyRules {
 		if *r.of(&other) != "" && r.strictness(other) >= r.strictness(p) {
@@ -90,7 +94,7 @@ func (p Policy) LoosenedBy(next Policy) (changes []string) {
 }
 
 func policyOf(n *document.Node) Policy {
-	p := Policy{PlanCheck: n.Get("planCheck").Str()}
+	p := Policy{PlanCheck: n.Get("planCheck").Str(), Services: n.Get("services").Str()}
 	for _, r := range policyRules {
 		*r.of(&p) = n.Get(r.name).Str()
 	}
@@ -117,6 +121,9 @@ func policyField() shape.Field {
 	for _, r := range policyRules {
 		fields = append(fields, shape.Omitted(r.name, shape.OneOf(r.values...), r.doc+" Default: "+r.fallback+"."))
 	}
-	fields = append(fields, shape.Omitted("planCheck", shape.Text(nonEmpty), "Shell command that must accept each Unit's plan JSON."))
+	fields = append(fields,
+		shape.Omitted("services", shape.OneOf("together", ServicesIndependent),
+			"independent: a release, rollback or hold of one service changes only the values that other services read from it. Default: together."),
+		shape.Omitted("planCheck", shape.Text(nonEmpty), "Shell command that must accept each Unit's plan JSON."))
 	return shape.Added("policy", shape.Object(doc, fields...), doc)
 }

@@ -29,6 +29,7 @@ func TestInvalidPolicy(t *testing.T) {
 		"{changesBy: promotion}":               "allowedSources",
 		"{promote: proven}":                    "/spec/policy/promote",
 		"{promote: proven, changesBy: commit}": "promote: proven deploys only promotions",
+		"{services: apart}":                    "/spec/policy/services",
 		"strict":                               "/spec/policy",
 	} {
 		_, err := DecodeEnvironment("environment.yaml",

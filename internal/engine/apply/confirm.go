@@ -27,7 +27,10 @@ func (svc *Service) PublishChange(ctx context.Context, view *environment.View, b
 				return nil, refused
 			}
 			c, err := build()
-			if err != nil || len(c.Edits) == 0 {
+			if err != nil {
+				return nil, err
+			}
+			if c.Edits, err = view.RecordServices(c.Edits, nil); err != nil || len(c.Edits) == 0 {
 				return c, err
 			}
 			if confirmation == nil {

@@ -100,6 +100,10 @@ func (a *Applier) change(ctx context.Context, view *environment.View, c *desired
 		out.Message = a.message(out.Units)
 		return out, nil
 	}
+	var err error
+	if out.Edits, err = view.RecordServices(out.Edits, report.UnitsLeftOut(a.Builder.Request.LeaveOut)); err != nil {
+		return nil, err
+	}
 	out.Message = a.candidateMessage(out.Units).String()
 	review := a.review
 	if a.purpose.Review != nil {

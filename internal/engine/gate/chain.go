@@ -116,13 +116,15 @@ func (svc *Service) proveChain(ctx context.Context, s *environment.Scope, view *
 	if err != nil {
 		return err
 	}
+	if err := then.Replay(c.Merge); err != nil {
+		return apply.Uncovered("%s", err)
+	}
 	if _, err := environment.PinnedReceipts(c.Merge); err != nil {
 		return apply.Uncovered("%s", err)
 	}
 	if err := then.PinProducers(ctx, c.Merge); err != nil {
 		return err
 	}
-	then.Replayed = c.Merge
 	r := &replay{svc: svc, scope: s, view: then, head: c.Merge, heads: heads, approval: c.Approval,
 		changed: observed.ChangedUnits(c.Before, c.Merge)}
 	for _, attempt := range []func(context.Context) (string, error){r.promotion, r.apply} {

@@ -60,13 +60,15 @@ func (svc *Service) replay(ctx context.Context, head, base *gitstate.Snapshot, c
 	if err != nil {
 		return "", err
 	}
+	if err := view.Replay(head); err != nil {
+		return "", err
+	}
 	if err := view.FetchHolds(ctx); err != nil { // holds affect which Units a run without documents updates
 		return "", err
 	}
 	if err := view.PinProducers(ctx, head); err != nil {
 		return "", err
 	}
-	view.Replayed = head
 	r := &replay{svc: svc, scope: s, view: view, head: head, heads: heads, approval: approval, changed: observed.ChangedUnits(base, head)}
 	r.refs, r.messages = svc.candidateBranches(ctx, s, head, heads, c)
 	if made, err := r.followUp(ctx); err != nil || made != "" {
@@ -146,6 +148,10 @@ func (r *replay) proposedState() (*observed.State, error) {
 
 // reproduces reports whether edits of the base produce the candidate's tree, and records the closest mismatch.
 func (r *replay) reproduces(ctx context.Context, edits []gitstate.Edit) (bool, error) {
+	edits, err := r.view.RecordServices(edits, r.view.ReplayedLeftOut)
+	if err != nil {
+		return false, err
+	}
 	made, err := r.svc.Environments.Store.Committer.Draft(ctx, r.view.Desired, publish.Comparable(edits, r.view.Desired, r.head))
 	if err != nil {
 		return false, err

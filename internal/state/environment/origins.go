@@ -15,7 +15,7 @@ func (v *View) Origins() origin.Set { return v.origins.At(v.Desired, v.State, v.
 // newOrigins returns a reader of origins for an environment.
 func (r *Repository) newOrigins(s *Scope) *origin.Reader {
 	byPromotion := s.Configuration != nil && s.Configuration.Policy.ChangesBy == resource.ChangesByPromotion
-	return &origin.Reader{History: history{r}, ByPromotion: byPromotion}
+	return &origin.Reader{History: history{r}, ByPromotion: byPromotion, Independent: s.independent()}
 }
 
 // history implements origin.History.

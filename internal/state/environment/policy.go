@@ -13,7 +13,8 @@ import (
 )
 
 // A Policy is the strictest combination of a run's own Environment document and those at the heads of the default branch and the
-// source branch. An uncommitted edit, an old commit or an unmerged pull request therefore cannot loosen it.
+// source branch. An uncommitted edit, an old commit or an unmerged pull request therefore cannot loosen it. Services has no stricter
+// value, so the document on Branch decides it.
 type Policy struct {
 	resource.Policy
 	// Checks are the plan checks of all these documents.
@@ -97,6 +98,7 @@ func (r *Repository) readPolicy(ctx context.Context, s *Scope) (_ *Policy, err e
 		if env != nil {
 			policy.add(env.Policy, head.Revision())
 			policy.Branch = branch
+			policy.Services = env.Policy.Services
 			policy.Loosened = env.Policy.LoosenedBy(own)
 		}
 	}

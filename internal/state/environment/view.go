@@ -24,10 +24,12 @@ type View struct {
 	HoldRevision string
 	Cache        *observed.Cache
 	// Replayed is set while a change gate verifies a candidate by building it again on this view. It is that candidate's commit.
-	Replayed   *gitstate.Snapshot
-	repository *Repository
-	origins    *origin.Reader
-	freshness  *freshness.Checker
+	// ReplayedLeftOut are the Units that it records as left out.
+	Replayed        *gitstate.Snapshot
+	ReplayedLeftOut []string
+	repository      *Repository
+	origins         *origin.Reader
+	freshness       *freshness.Checker
 	// noImpliedHold is set once the history is known to imply no hold, so that a refresh need not search it again.
 	noImpliedHold bool
 	// producersPinned is set once PinProducers has fixed the producers in other environments.
@@ -98,6 +100,9 @@ func (r *Repository) viewOf(ctx context.Context, s *Scope, heads map[string]*git
 	}
 	if err := r.CheckHeads(s.stateRefs(), heads); err != nil {
 		return nil, s.Placed(err)
+	}
+	if _, err := r.Policy(ctx, s); err != nil { // it decides whether services are independent
+		return nil, err
 	}
 	v, err := r.ReadAt(s, heads[s.Refs.Desired], heads[s.Refs.Observed])
 	if err != nil {

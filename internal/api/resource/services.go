@@ -1,0 +1,25 @@
+package resource
+
+import "github.com/gitopsctr/gitopsctr/internal/api/shape"
+
+// A ServicesRecord marks a candidate that was built under policy.services: independent. The change gate builds the candidate again with
+// the recorded rules, because the policy and the holds may have changed since.
+type ServicesRecord struct {
+	// LeftOut are the Units of the services whose documents the run did not apply, sorted.
+	LeftOut []string `json:"leftOut"`
+}
+
+// DecodeServicesRecord reads the file at ServicesPath.
+func DecodeServicesRecord(data []byte) (*ServicesRecord, error) {
+	return decodeRecord[ServicesRecord](ServicesPath, data, servicesRecordShape)
+}
+
+// Encode writes the file.
+func (r ServicesRecord) Encode() ([]byte, error) {
+	r.LeftOut = append([]string{}, r.LeftOut...)
+	return encodeRecord("IndependentServices", r)
+}
+
+var servicesRecordShape = shape.Object("", needSchemaOne,
+	shape.Required("kind", shape.OneOf("IndependentServices"), ""),
+	shape.Required("leftOut", shape.List(shape.Text(qualifiedName)), ""))
