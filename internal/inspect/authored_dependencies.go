@@ -99,7 +99,7 @@ func requireExpanded(all *graph.Graph, r DependenciesRequest, unexpanded map[str
 
 // addStack expands a Stack and adds its Units and their dependencies to the graph.
 func addStack(all *graph.Graph, tree *authored.Tree, p environment.Project, env *resource.Environment, s *resource.AuthoredRoot) error {
-	name := s.Spec.Get("template").Str()
+	name := s.TemplateName()
 	template, err := authoredTemplate(tree, p, env.Name, name)
 	if err != nil {
 		return err

@@ -27,7 +27,7 @@ func (r *Reader) changesOf(ctx context.Context, view *environment.View, c *desir
 	changes := []report.UnitChange{}
 	for _, decision := range c.Decisions {
 		stack := resource.StackOf(decision.Unit)
-		inNewStack := stack != "" && roots["Stack "+stack] == nil
+		inNewStack := stack != "" && roots.Stack(stack) == nil
 		if !inNewStack || decision.MovedFrom != "" {
 			changes = append(changes, d.unit(ctx, decision)...)
 			continue

@@ -27,7 +27,7 @@ func causes(prior, current *resource.Unit, filesChanged bool, external []string)
 		out = append(out, desired.ExternalInputChanged(name))
 	}
 	resolved := func(key string) []string {
-		return document.ChangedKeys(prior.Spec.Path("resolvedInputs", key), current.Spec.Path("resolvedInputs", key))
+		return document.ChangedKeys(prior.ResolvedInputs().Get(key), current.ResolvedInputs().Get(key))
 	}
 	if names := resolved("receipts"); len(names) > 0 {
 		out.Add("upstream observations changed: " + strings.Join(names, ", "))

@@ -70,7 +70,7 @@ func (f *moveFinder) readDocuments() {
 	environments := f.scope.Project.EnvironmentsPath
 	name := f.scope.Environment
 	for _, u := range authored.Units(f.tree, authored.UnitsOf(environments, name)) {
-		f.add(u.Name, u.Spec.Get("movedFrom").Str())
+		f.add(u.Name, u.MovedFrom())
 	}
 	for _, s := range authored.Stacks(f.tree, authored.StacksOf(environments, name)) {
 		f.addStack(s)
@@ -91,7 +91,7 @@ func (f *moveFinder) add(newName string, names ...string) {
 }
 
 func (f *moveFinder) addStack(s *resource.AuthoredRoot) {
-	former := s.Spec.Get("movedFrom").Str()
+	former := s.MovedFrom()
 	for local, spec := range f.unitSpecs(s) {
 		d := desired.Declaration{Unit: &resource.AuthoredUnit{Name: local, Spec: spec}, Owner: &resource.OwnerReference{Name: s.Name}}
 		f.add(d.Name(), d.MovedFrom(former)...)
@@ -112,7 +112,7 @@ func (f *moveFinder) hasMoved(stackName string) bool {
 // unitSpecs returns the specs of a Stack's Units by local name. If the Stack cannot be expanded, they are only its overrides.
 func (f *moveFinder) unitSpecs(s *resource.AuthoredRoot) map[string]*document.Node {
 	specs := map[string]*document.Node{}
-	template := f.template(s.Spec.Get("template").Str())
+	template := f.template(s.TemplateName())
 	if template != nil {
 		units, _ := template.For(f.scope.Configuration, s.File, s.Name, s.Spec).Expand() // none after an error
 		for _, u := range units {
@@ -138,8 +138,8 @@ func (f *moveFinder) template(name string) *stack.Template {
 	if t, err := authoredTemplate(f.tree, f.scope.Project, f.scope.Environment, name); err == nil && t != nil {
 		specs = append(specs, t.Spec)
 	}
-	if roots, err := f.state.Roots.All(); err == nil && roots["StackTemplate "+name] != nil {
-		specs = append(specs, roots["StackTemplate "+name].Spec)
+	if roots, err := f.state.Roots.All(); err == nil && roots.Template(name) != nil {
+		specs = append(specs, roots.Template(name).Spec)
 	}
 	i := slices.IndexFunc(specs, func(spec *document.Node) bool { return len(spec.Get("unitTemplates").Fields()) > 0 })
 	if i < 0 {

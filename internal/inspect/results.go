@@ -54,10 +54,10 @@ func Results(state *observed.State, names []string) ([]report.UnitResult, error)
 func TemplateOf(state *observed.State, u *observed.Unit) string {
 	owner := u.Metadata.Owner
 	roots, err := state.Roots.All()
-	if owner == nil || err != nil || roots[owner.Kind+" "+owner.Name] == nil {
+	if owner == nil || err != nil || roots.Get(owner.Kind, owner.Name) == nil {
 		return ""
 	}
-	ref := roots[owner.Kind+" "+owner.Name].Spec.Get("templateRef")
+	ref := roots.Get(owner.Kind, owner.Name).Spec.Get("templateRef")
 	digest := strings.TrimPrefix(ref.Get("contentDigest").Str(), "sha256:")
 	return ref.Get("name").Str() + "@" + digest[:min(12, len(digest))]
 }

@@ -28,8 +28,8 @@ func (c *collector) stack(s *observed.Root) {
 		ref := s.Spec.Get("templateRef")
 		template := orDash(ref.Get("name").Str())
 		digest := ref.Get("contentDigest").Str()
-		declared := sortedFields(s.Spec.Path("structuralProjection", "units"))
-		active := sortedFields(s.Spec.Path("activeProjection", "units"))
+		declared := sortedFields(s.ProjectedUnits())
+		active := sortedFields(s.ActiveUnits())
 		partition := c.partition(s.Metadata)
 		state := observed.Lifecycle(s.Metadata)
 		if c.Output != Wide {
@@ -38,7 +38,7 @@ func (c *collector) stack(s *observed.Root) {
 		}
 		return []string{
 			s.Name, s.Metadata.UID, template, orDash(ref.Get("uid").Str()), orDash(digest), partition,
-			structuralCell(s.Spec.Get("structuralProjection"), declared), activeCell(s.Spec.Get("activeProjection"), active),
+			structuralCell(s.StructuralProjection(), declared), activeCell(s.ActiveProjection(), active),
 			topologyCell(declared), observation, state,
 		}
 	})

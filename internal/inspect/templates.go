@@ -15,7 +15,7 @@ func (c *collector) template(t *observed.Root) {
 	item := Item{Family: observed.StackTemplateFamily, Plane: "desired", Path: t.Path, Name: t.Name,
 		Type: resource.CoreAPI + "/StackTemplate"}
 	c.add(c.scan.Desired, item, t.Metadata.Labels, func() []string {
-		digest := t.Spec.Get("contentDigest").Str()
+		digest := t.ContentDigest()
 		parameters := fmt.Sprint(len(t.Spec.Get("parameters").Items()))
 		units := fmt.Sprint(len(sortedFields(t.Spec.Get("unitTemplates"))))
 		partition := c.partition(t.Metadata)
@@ -25,7 +25,7 @@ func (c *collector) template(t *observed.Root) {
 			return []string{t.Name, shortDigest(digest), sourceContext(t, shortRevision), parameters, units, partition, references, state}
 		}
 		return []string{
-			t.Name, t.Metadata.UID, orDash(digest), acquisition(t.Spec.Get("acquisition")), sourceContext(t, orDash),
+			t.Name, t.Metadata.UID, orDash(digest), acquisition(t.Acquisition()), sourceContext(t, orDash),
 			parameters, units, partition, references, state,
 		}
 	})
@@ -45,7 +45,7 @@ func (c *collector) references(t *observed.Root) string {
 
 // sourceContext returns the SOURCE cell of a template, "repository@revision". The function revision formats the commit.
 func sourceContext(t *observed.Root, revision func(string) string) string {
-	context := t.Spec.Get("sourceContext")
+	context := t.SourceContext()
 	if context.IsNull() {
 		return "-"
 	}

@@ -172,7 +172,7 @@ func (r *Reader) unitsOfNewStacks(view *environment.View) (names []string) {
 		return nil // the check of the graph reports it
 	}
 	for name, file := range r.stackFiles(view) {
-		if roots["Stack "+name] != nil {
+		if roots.Stack(name) != nil {
 			continue
 		}
 		units, err := r.unitsOfStack(view, file)

@@ -21,15 +21,27 @@ type Fact struct{ Name, Value string }
 
 // A ProposedUnit is a Unit whose desired document a candidate changes, or one that waits.
 type ProposedUnit struct {
-	Unit string
-	// Change is "added", "changed", "removed", "marked for deletion" or "waits".
-	Change string
+	Unit   string
+	Change ChangeKind
 	Reason string
 	// Diff compares the accepted document with the proposed one; "" when there is none.
 	Diff string
 	// Level is the Unit's level in an approved chain, where the merge publishes level 1. It is 0 outside a chain.
 	Level int
 }
+
+// A ChangeKind says what a candidate does to a Unit's desired document.
+type ChangeKind string
+
+// The kinds of change, as they are printed.
+const (
+	ChangeAdded   ChangeKind = "added"
+	ChangeEdited  ChangeKind = "changed"
+	ChangeRemoved ChangeKind = "removed"
+	ChangeMarked  ChangeKind = "marked for deletion"
+	ChangeWaits   ChangeKind = "waits"   // an input is missing, so the document stays
+	ChangeFollows ChangeKind = "follows" // it changes on a later level of an approved chain
+)
 
 // A RollbackPreview describes a rollback that is not published.
 type RollbackPreview struct {

@@ -21,6 +21,12 @@ type AuthoredRoot struct {
 	Spec *document.Node
 }
 
+// TemplateName returns the name of a Stack's template.
+func (r AuthoredRoot) TemplateName() string { return r.Spec.Get("template").Str() }
+
+// MovedFrom returns a Stack's former name, or "".
+func (r AuthoredRoot) MovedFrom() string { return r.Spec.Get("movedFrom").Str() }
+
 var rootDocuments = map[string]struct{ authored, desired *shape.Shape }{
 	"Stack":         {authoredStackShape, stackShape},
 	"StackTemplate": {authoredStackTemplateShape, stackTemplateShape},
@@ -45,10 +51,6 @@ func DecodeRoot(kind, file string, data []byte) (*Root, error) {
 func (r Root) Node() *document.Node {
 	return document.NewMap(append(envelope(GVK{CoreAPI, r.Kind}, Desired, r.Metadata.Node()), document.NewField("spec", r.Spec))...)
 }
-
-// Bindings returns an entry for each desired Unit that a Stack has now, by local name (spec.activeProjection.units). A StackTemplate has
-// none.
-func (r Root) Bindings() []document.Field { return r.Spec.Path("activeProjection", "units").Fields() }
 
 // Encode writes the document.
 func (r Root) Encode(f document.Format) ([]byte, error) { return document.Encode(f, r.Node()) }

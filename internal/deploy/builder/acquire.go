@@ -25,7 +25,7 @@ func (b *Builder) acquire(ctx context.Context, view *environment.View) error {
 	var kept []desired.TemplateInput
 	for _, t := range b.Documents.Templates {
 		from := t.Spec.Get("source")
-		current := roots["StackTemplate "+t.Name]
+		current := roots.Template(t.Name)
 		var err error
 		switch {
 		case from == nil:
@@ -55,11 +55,11 @@ func (b *Builder) acquire(ctx context.Context, view *environment.View) error {
 
 // reuseTemplate gives t the content and the origin of the template that the environment already has.
 func reuseTemplate(t *desired.TemplateInput, current *observed.Root) {
-	from := current.Spec.Get("acquisition")
+	from := current.Acquisition()
 	t.Spec = current.Spec
 	t.DocumentDigest = from.Get("documentDigest").Str()
 	t.Acquired = &desired.Acquisition{File: current.Path, Requested: from.Get("requestedSource"),
-		Resolved: from.Get("resolvedSource"), Context: current.Spec.Get("sourceContext")}
+		Resolved: from.Get("resolvedSource"), Context: current.SourceContext()}
 }
 
 // readDocument reads a regular file of a commit; links are not followed (docs/spec/stacks.md, section 4.3).

@@ -91,9 +91,9 @@ func (g *gitTemplate) identify() (err error) {
 	if g.current == nil {
 		return nil
 	}
-	g.sameSource = document.Equal(g.current.Spec.Path("acquisition", "requestedSource"), g.requested)
-	g.currentCommit = g.current.Spec.Path("sourceContext", "revision").Str()
-	if g.current.Spec.Path("sourceContext", "repository").Str() == g.identity {
+	g.sameSource = document.Equal(g.current.RequestedSource(), g.requested)
+	g.currentCommit = g.current.SourceRevision()
+	if g.current.SourceRepository() == g.identity {
 		g.knownCommits = append(g.knownCommits, g.currentCommit)
 	}
 	return nil
@@ -183,11 +183,11 @@ func (g *gitTemplate) proposedRevision(ctx context.Context, now string) string {
 		return ""
 	}
 	roots, _ := proposed.Roots.All() // an unreadable candidate is not reproduced
-	root := roots["StackTemplate "+g.input.Name]
-	if root == nil || !document.Equal(root.Spec.Path("acquisition", "requestedSource"), g.requested) {
+	root := roots.Template(g.input.Name)
+	if root == nil || !document.Equal(root.RequestedSource(), g.requested) {
 		return ""
 	}
-	then := root.Spec.Path("acquisition", "resolvedSource", "fromGit", "revision").Str()
+	then := root.ResolvedRevision()
 	if within, err := g.reader.Store.History.IsAncestor(ctx, then, now); err != nil || !within {
 		return ""
 	}

@@ -56,7 +56,7 @@ func (docs *Documents) unexpandedInExternal() error {
 		}
 		found = append(found, stack.UnexpandedInTemplate(t.Acquired.File, t.Spec)...)
 		for _, s := range docs.Stacks {
-			if s.Spec.Get("template").Str() == t.Name {
+			if s.TemplateName() == t.Name {
 				found = append(found, stack.UnexpandedInOverrides(s.File, t.Name, s.Spec.Get("overrides"))...)
 			}
 		}

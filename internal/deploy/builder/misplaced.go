@@ -173,7 +173,7 @@ func projectedEnvironments(view *environment.View) (versions [][]byte) {
 	stacks, _ := view.State.Roots.Stacks() // an error would have failed the build
 	files := map[string]bool{}
 	for _, s := range stacks {
-		files[stack.ContextPath(s.Spec.Path("structuralProjection", "identity", "projectionContextDigest").Str())] = true
+		files[stack.ContextPath(s.ContextDigest())] = true
 	}
 	for file := range files {
 		data, _ := view.Desired.ReadFile(file) // a missing record does not decode

@@ -45,7 +45,7 @@ func (b *Builder) Restrict(units []string) {
 	docs.Units = slices.DeleteFunc(slices.Clone(docs.Units), func(d desired.Declaration) bool { return !names[d.Name()] })
 	docs.Stacks = slices.DeleteFunc(slices.Clone(docs.Stacks), func(s desired.StackInput) bool { return !stacks[s.Name] })
 	for _, s := range docs.Stacks {
-		templates[s.Spec.Get("template").Str()] = true
+		templates[s.TemplateName()] = true
 	}
 	docs.Templates = slices.DeleteFunc(slices.Clone(docs.Templates), func(t desired.TemplateInput) bool { return !templates[t.Name] })
 	docs.Set(docs.Units)

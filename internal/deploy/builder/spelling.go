@@ -27,7 +27,7 @@ func (docs *Documents) keepSpelling(state *observed.State) {
 	}
 	roots, _ := state.Roots.All() // the build reports an unreadable root
 	for i, t := range docs.Templates {
-		docs.Templates[i] = t.AsWritten(roots["StackTemplate "+t.Name])
+		docs.Templates[i] = t.AsWritten(roots.Template(t.Name))
 	}
 }
 

@@ -13,7 +13,7 @@ import (
 func (docs *Documents) addImpliedTemplates(tree *authored.Tree, s *environment.Scope) error {
 	wanted := map[string]bool{}
 	for _, st := range docs.Stacks {
-		wanted[st.Spec.Get("template").Str()] = true
+		wanted[st.TemplateName()] = true
 	}
 	for _, t := range docs.Templates {
 		delete(wanted, t.Name)

@@ -114,7 +114,7 @@ func (docs *Documents) AdoptStack(from *Version, name string, p resource.Promoti
 	if docs.context == nil {
 		docs.context = from.Documents.context
 	}
-	template := from.Template(s.Spec.Get("template").Str())
+	template := from.Template(s.TemplateName())
 	if template != nil && !slices.ContainsFunc(docs.Templates, func(t desired.TemplateInput) bool { return t.Name == template.Name }) {
 		docs.Templates = append(docs.Templates, *template)
 	}
@@ -135,7 +135,7 @@ func (docs *Documents) DropStack(name string) {
 // KeepTemplate replaces the text of t with that of the stored template. If the stored template came from Git or a promotion, t also
 // takes its recorded origin.
 func KeepTemplate(t *desired.TemplateInput, stored *observed.Root) {
-	if stored.Spec.Path("acquisition", "requestedSource").Has("fromInput") {
+	if stored.RequestedSource().Has("fromInput") {
 		*t = t.WithText(stored)
 		return
 	}

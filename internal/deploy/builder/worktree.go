@@ -101,7 +101,7 @@ func untrackedTemplates(work, committed *authored.Tree, s *environment.Scope) []
 	}
 	named := map[string]bool{}
 	for _, stack := range authored.Stacks(work, authored.StacksOf(s.Project.EnvironmentsPath, s.Environment)) {
-		named[stack.Spec.Get("template").Str()] = true
+		named[stack.TemplateName()] = true
 	}
 	return slices.DeleteFunc(files, func(file string) bool {
 		name, _ := authored.Stem(file)

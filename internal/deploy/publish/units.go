@@ -46,12 +46,12 @@ func Units(base *gitstate.Snapshot, edits []gitstate.Edit) []report.ProposedUnit
 	out := make([]report.ProposedUnit, 0, len(names))
 	for _, name := range names {
 		v := all[name]
-		u := report.ProposedUnit{Unit: name, Change: "changed"}
+		u := report.ProposedUnit{Unit: name, Change: report.ChangeEdited}
 		switch {
 		case v.oldPath == "/dev/null":
-			u.Change = "added"
+			u.Change = report.ChangeAdded
 		case v.newPath == "/dev/null":
-			u.Change = "removed"
+			u.Change = report.ChangeRemoved
 		}
 		_, u.Diff, _ = strings.Cut(string(diff.Diff(v.oldPath, []byte(v.old), v.newPath, []byte(v.next))),
 			"\n") // without diff's own headline

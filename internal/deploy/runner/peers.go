@@ -42,7 +42,7 @@ func (w *Session) attachPayload(t Task, u *driver.Unit) (err error) {
 		}
 	}
 	u.Ownership = func(ctx context.Context) (driver.Ownership, error) { return w.ownership(ctx, t) }
-	if t.Unit.Spec.Get("materialization").IsNull() {
+	if !t.Unit.HasPayload() {
 		return nil
 	}
 	if u.Payload, err = t.view.State.Payload(t.Unit.Name); err != nil || t.preview().Published == nil {
@@ -128,8 +128,8 @@ func (w *Session) ownership(ctx context.Context, t Task) (result driver.Ownershi
 // only the name of such a Unit. The kind is "" if its document is not found.
 func (w *Session) declared(t Task, state *observed.State, name string) (kind string, spec *document.Node) {
 	if stack := resource.StackOf(name); stack != "" {
-		if roots, err := state.Roots.All(); err == nil && roots["Stack "+stack] != nil {
-			unit := roots["Stack "+stack].Spec.Path("structuralProjection", "units", path.Base(name))
+		if roots, err := state.Roots.All(); err == nil && roots.Stack(stack) != nil {
+			unit := roots.Stack(stack).ProjectedUnits().Get(path.Base(name))
 			return unit.Get("kind").Str(), unit.Get("spec")
 		}
 		return "", nil

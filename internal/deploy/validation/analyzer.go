@@ -22,7 +22,7 @@ type unitAnalyzer struct {
 // check runs the driver's static analysis, which compares a Unit's document with the declarations in its source. It skips a Unit
 // with a pinned revision, whose source is not in this tree.
 func (a *unitAnalyzer) check(u *resource.AuthoredUnit) error {
-	if !u.Spec.Path("source", "revision").IsNull() {
+	if u.PinsRevision() {
 		return nil
 	}
 	a.sawClaims = a.sawClaims || a.drivers.Capabilities(u.Kind).Claims
@@ -42,7 +42,7 @@ func (a *unitAnalyzer) check(u *resource.AuthoredUnit) error {
 // claim returns the resource that a Unit of an environment manages, such as a Terraform state. It returns nil if the analysis finds
 // none, or if the Unit has a pinned revision.
 func (a *unitAnalyzer) claim(environment string, u *resource.AuthoredUnit) *driver.Claim {
-	if !u.Spec.Path("source", "revision").IsNull() {
+	if u.PinsRevision() {
 		return nil
 	}
 	return a.drivers.Analyze(u.Kind, driver.Subject{Environment: environment, Run: a.run, Spec: u.Spec, Tree: a.modules}).Claim

@@ -88,7 +88,7 @@ func UnauthoredTemplates(tree *authored.Tree, view *environment.View) []report.P
 	}
 	used := map[string]bool{}
 	for _, root := range roots {
-		used[root.Spec.Path("templateRef", "name").Str()] = true
+		used[root.TemplateName()] = true
 	}
 	dirs := authored.TemplatesOf(view.Project.EnvironmentsPath, view.Environment, view.Project.StackTemplatesPath)
 	var warnings []report.Problem

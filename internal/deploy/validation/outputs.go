@@ -28,7 +28,7 @@ func (v *validation) checkOutputs(environment string, u *resource.AuthoredUnit) 
 			v.problems.warn(finding)
 			continue
 		}
-		if !producer.Spec.Path("source", "revision").IsNull() {
+		if producer.PinsRevision() {
 			continue // a pinned source is not in this tree
 		}
 		declares := v.drivers.Analyze(producer.Kind, driver.Subject{Spec: producer.Spec, Tree: v.modules}).DeclaresOutput

@@ -29,14 +29,14 @@ func ProposedUnits(base *gitstate.Snapshot, c *desired.Candidate) []report.Propo
 		case !changed && !waits:
 			continue
 		case !changed:
-			units = append(units, report.ProposedUnit{Unit: d.Unit, Change: "waits", Reason: waitReason(d)})
+			units = append(units, report.ProposedUnit{Unit: d.Unit, Change: report.ChangeWaits, Reason: waitReason(d)})
 		case waits:
 			units[i].Reason = waitReason(d)
 		default:
 			units[i].Reason = d.Causes.String()
 		}
 		if changed && d.Disposition == desired.Marked {
-			units[i].Change = "marked for deletion"
+			units[i].Change = report.ChangeMarked
 		}
 	}
 	slices.SortFunc(units, func(a, b report.ProposedUnit) int { return strings.Compare(a.Unit, b.Unit) })

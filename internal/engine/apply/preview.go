@@ -47,14 +47,14 @@ func MarkPlanned(results []report.UnitResult, after *observed.State, units []rep
 	for i := range results {
 		r := &results[i]
 		u, changed := changes[r.Unit]
-		if !changed || u.Change == "waits" || r.Outcome == report.Failed {
+		if !changed || u.Change == report.ChangeWaits || r.Outcome == report.Failed {
 			continue
 		}
 		if waitsForValue := after.Blocks[r.Unit] != "" && after.Unit(r.Unit).Metadata.Deletion == nil; waitsForValue {
 			continue
 		}
 		r.Outcome = report.Planned
-		r.Reason = "its desired document would be " + u.Change
+		r.Reason = "its desired document would be " + string(u.Change)
 		if u.Reason != "" {
 			r.Reason += ": " + u.Reason
 		}

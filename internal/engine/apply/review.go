@@ -42,7 +42,7 @@ func (a *Applier) addCoverage(ctx context.Context, view *environment.View, c *de
 			if _, shown := at[name]; !shown {
 				at[name] = len(text.Units)
 				text.Units = append(text.Units,
-					report.ProposedUnit{Unit: name, Change: "follows", Reason: "its inputs will change"})
+					report.ProposedUnit{Unit: name, Change: report.ChangeFollows, Reason: "its inputs will change"})
 			}
 			u := &text.Units[at[name]]
 			u.Level = i + 1

@@ -57,7 +57,7 @@ func (a *Applier) limitsDocuments(view *environment.View, selection workset.Sele
 
 // hasTemplateOf reports whether the documents include the template of a Stack.
 func (a *Applier) hasTemplateOf(s desired.StackInput) bool {
-	return slices.ContainsFunc(a.Documents.Templates, func(t desired.TemplateInput) bool { return t.Name == s.Spec.Get("template").Str() })
+	return slices.ContainsFunc(a.Documents.Templates, func(t desired.TemplateInput) bool { return t.Name == s.TemplateName() })
 }
 
 // onlySelected is the guard that refuses a pull request which edits unselected Units. That happens if the change to a

@@ -65,9 +65,9 @@ func CancelChange(view *environment.View, r Request) (*publish.Change, error) {
 	c := cancellation{view, roots, &publish.Change{Operation: publish.CancelDeletion,
 		Context: r.identity().With("cancel", document.NewBool(true)), Message: "Cancel deletion of " + kind + " " + r.Name}}
 	if kind != "Unit" {
-		return c.change, c.unmarkRoot(roots[kind+" "+r.Name])
+		return c.change, c.unmarkRoot(roots.Get(kind, r.Name))
 	}
-	if owner := roots["Stack "+resource.StackOf(r.Name)]; owner != nil && owner.Metadata.Deletion != nil {
+	if owner := roots.Stack(resource.StackOf(r.Name)); owner != nil && owner.Metadata.Deletion != nil {
 		return nil, fmt.Errorf("%s is being deleted with its Stack; use gitopsctr delete stack %s --cancel", r.Name, owner.Name)
 	}
 	return c.change, c.unmarkUnit(r.Name)
@@ -76,7 +76,7 @@ func CancelChange(view *environment.View, r Request) (*publish.Change, error) {
 // A cancellation collects the edits that remove marks.
 type cancellation struct {
 	view   *environment.View
-	roots  map[string]*observed.Root
+	roots  observed.RootIndex
 	change *publish.Change
 }
 
@@ -110,7 +110,7 @@ func (c cancellation) unmarkRoot(root *observed.Root) error {
 		}
 	}
 	slices.Sort(c.change.Units)
-	if err := c.unmarkRoot(c.roots["StackTemplate "+root.Spec.Path("templateRef", "name").Str()]); err != nil {
+	if err := c.unmarkRoot(c.roots.Template(root.TemplateName())); err != nil {
 		return err
 	}
 	return c.write(root.Path, unmarked.Encode)

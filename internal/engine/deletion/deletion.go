@@ -142,7 +142,7 @@ func presentUID(view *environment.View, r Request) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	if root := roots[r.Kind+" "+r.Name]; root != nil {
+	if root := roots.Get(r.Kind, r.Name); root != nil {
 		return root.Metadata.UID, nil
 	}
 	return "", nil

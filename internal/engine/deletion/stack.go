@@ -20,7 +20,7 @@ func requestedRoot(view *environment.View, r Request) (*observed.Root, error) {
 	if err != nil {
 		return nil, err
 	}
-	root := roots[r.Kind+" "+r.Name]
+	root := roots.Get(r.Kind, r.Name)
 	switch {
 	case root == nil:
 		return nil, fmt.Errorf("environment %s has no %s %q on %s", view.Environment, r.Kind, r.Name, view.Refs.Desired)

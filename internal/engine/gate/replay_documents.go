@@ -141,7 +141,7 @@ func (r *replay) selections() [][]string {
 	was, _ := before.Roots.All() // the replay reports unreadable roots
 	is, _ := after.Roots.All()
 	for _, name := range slices.Concat(after.Names(), after.Blocks.Units()) {
-		old, next := was["Stack "+resource.StackOf(name)], is["Stack "+resource.StackOf(name)]
+		old, next := was.Stack(resource.StackOf(name)), is.Stack(resource.StackOf(name))
 		switch {
 		case before.Blocks[name] != after.Blocks[name]:
 			wide = append(wide, name)

@@ -75,7 +75,7 @@ func HoldNotices(inForce holds.List) (notices []report.Problem) {
 // Diffs shows a dry run's planned changes in the log.
 func (rep Reporter) Diffs(units []report.ProposedUnit) {
 	for _, u := range units {
-		if u.Change == "waits" {
+		if u.Change == report.ChangeWaits {
 			rep.Emit(report.Notef("DIFF", "%s waits: %s", u.Unit, u.Reason))
 		} else {
 			rep.Emit(report.Notef("DIFF", "%s is %s", u.Unit, u.Change))

@@ -77,7 +77,7 @@ func (k *forecast) rereadReason(name string) string {
 	if uses := k.outputsRead(name, outputReread); len(uses) > 0 {
 		return "outputs of " + uses[0].Output.Producer() + " will change"
 	}
-	for _, producer := range k.next.Unit(name).Spec.Get("rerunAfter").Strs() {
+	for _, producer := range k.next.Unit(name).RerunAfter() {
 		if k.willChange(producer) {
 			return "it reruns after " + producer
 		}

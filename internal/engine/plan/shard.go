@@ -38,7 +38,7 @@ func (svc *Service) Shards(ctx context.Context, r apply.Request, n int) ([][]str
 	templateOf := map[string]string{} // by Stack
 	first := map[string]string{}      // the first Unit of each template
 	for _, stack := range a.Documents.Stacks {
-		templateOf[stack.Name] = stack.Spec.Get("template").Str()
+		templateOf[stack.Name] = stack.TemplateName()
 	}
 	for _, name := range workset.Names(view.State, a.Documents.Declarations) {
 		producers[name] = set.Producers(name)

@@ -87,7 +87,7 @@ func describeUnits(units []report.ProposedUnit) string {
 	}
 	parts := make([]string, len(units))
 	for i, u := range units {
-		parts[i] = u.Unit + " (" + u.Change + ")"
+		parts[i] = u.Unit + " (" + string(u.Change) + ")"
 	}
 	return strings.Join(parts, "; ")
 }

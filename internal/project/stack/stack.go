@@ -46,6 +46,9 @@ type Unit struct {
 	origins []resource.Origin
 }
 
+// SourceRevision returns the commit of the Unit's files, or "" for a Unit without a source.
+func (u Unit) SourceRevision() string { return u.Spec.Path("source", "revision").Str() }
+
 // Equal reports whether two declarations give the same Unit.
 func (u Unit) Equal(other Unit) bool {
 	if u.Name != other.Name || u.Kind != other.Kind {

@@ -59,7 +59,7 @@ func proposedChanges(units []report.ProposedUnit) (rows, diffs section) {
 			level = fmt.Sprintf("| %d ", u.Level)
 		}
 		reason, _, _ := strings.Cut(u.Reason, " (/spec") // the pointer would make the table too wide
-		rows.parts = append(rows.parts, part{level + fmt.Sprintf("| %s | %s | %s |\n", inline(u.Unit), inline(u.Change),
+		rows.parts = append(rows.parts, part{level + fmt.Sprintf("| %s | %s | %s |\n", inline(u.Unit), inline(string(u.Change)),
 			inline(shorten(reason, 300))), rankAttention})
 		if u.Diff != "" {
 			summary := html.EscapeString(sanitize.Line(u.Unit))

@@ -22,8 +22,8 @@ type binder struct {
 	*Input
 	candidate *Candidate
 	units     outcomes
-	roots     map[string]*observed.Root // the current Stacks and StackTemplates
-	replaced  int                       // counts the outcomes that omit and retain have replaced
+	roots     observed.RootIndex // the current Stacks and StackTemplates
+	replaced  int                // counts the outcomes that omit and retain have replaced
 }
 
 // bind adds the projection to a candidate. It replaces the outcomes of Units that cannot be bound yet.
@@ -69,7 +69,7 @@ type cachedStack struct {
 func (b *binder) bindingKey(s *projectedStack) string {
 	name := s.resource.Metadata.Name
 	var key strings.Builder
-	if was := b.roots["Stack "+name]; was != nil {
+	if was := b.roots.Stack(name); was != nil {
 		key.WriteString(was.Path + " " + was.Blob)
 	}
 	for _, u := range s.declared {
@@ -112,10 +112,10 @@ func (b *binder) bindStack(s *projectedStack) error {
 // request keeps its previous one. A new Unit is omitted while one of its dependencies has no binding.
 func (b *binder) bindUnits(s *projectedStack) error {
 	name := s.resource.Metadata.Name
-	structural := s.resource.Spec.Get("structuralProjection")
+	structural := s.resource.StructuralProjection()
 	var previous *document.Node
-	if was := b.roots["Stack "+name]; was != nil {
-		previous = was.Spec.Get("activeProjection")
+	if was := b.roots.Stack(name); was != nil {
+		previous = was.ActiveProjection()
 	}
 	previous = b.withMovedUnits(s, previous)
 	var bindings []document.Field
@@ -190,7 +190,7 @@ func (b *binder) boundUnit(name string) *resource.Unit {
 // source revision although the template has moved to another. Its binding must name the new structural projection: with an older
 // one, the run that ends the wait would move the Unit to the template's revision (see pinning).
 func (b *binder) stagedBinding(name string, structural *document.Node, u stack.Unit, old *document.Node) *document.Node {
-	if source := b.units[name].Source; source == nil || source.Revision == u.Spec.Path("source", "revision").Str() {
+	if source := b.units[name].Source; source == nil || source.Revision == u.SourceRevision() {
 		return old
 	}
 	return stack.WithProvenance(old, stack.Active(structural, nil))
@@ -210,7 +210,7 @@ func (b *binder) writeStack(s *projectedStack, active *document.Node) error {
 	root := *s.resource
 	path := rootPath(resource.StacksPath, s.resource.Metadata.Name, b.Project.WriteFormat)
 	root.Spec = root.Spec.With("activeProjection", active).With("resolvedArtifactImports", b.resolvedImports(s))
-	was := b.roots["Stack "+root.Metadata.Name]
+	was := b.roots.Stack(root.Metadata.Name)
 	samePath := was != nil && was.Path == path
 	if samePath && was.Metadata.Equal(root.Metadata) && document.Equal(was.Spec, root.Spec) {
 		b.writeRoot(path, File{Blob: was.Blob})

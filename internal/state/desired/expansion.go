@@ -42,7 +42,7 @@ func (p *projector) expandAll() {
 		if e.err == nil {
 			e.context, e.err = p.context(e.contextDigest)
 		}
-		if root := cmp.Or(p.roots["Stack "+e.metadata.Name], p.roots["Stack "+e.spec.Get("movedFrom").Str()]); root != nil {
+		if root := cmp.Or(p.roots.Stack(e.metadata.Name), p.roots.Stack(e.spec.Get("movedFrom").Str())); root != nil {
 			e.current = root.Spec
 		}
 	}

@@ -137,7 +137,7 @@ func (b *binder) resolvedImports(s *projectedStack) *document.Node {
 		if unit == nil || s.resource.Spec.Get("artifactImports").IsNull() {
 			continue
 		}
-		for _, f := range unit.Spec.Path("resolvedInputs", "importedArtifactEvidence").Fields() {
+		for _, f := range unit.ImportEvidence() {
 			if !all.Has(f.Key) {
 				all.Add(f)
 			}

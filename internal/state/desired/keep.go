@@ -54,15 +54,15 @@ func (c *Candidate) keepBinding(name string) {
 			continue
 		}
 		next, err := resource.DecodeRoot("Stack", path, f.Content)
-		if err != nil || next.Spec.Get("activeProjection").IsNull() {
+		if err != nil || next.ActiveProjection().IsNull() {
 			continue
 		}
 		roots, _ := c.resolved.State.Roots.All() // Build has read them
-		was := roots["Stack "+owner]
-		active := next.Spec.Get("activeProjection")
+		was := roots.Stack(owner)
+		active := next.ActiveProjection()
 		bindings := active.Get("units").Without(local)
 		if was != nil { // a new Stack has no earlier binding
-			if old := was.Spec.Path("activeProjection", "units", local); old != nil {
+			if old := was.Binding(local); old != nil {
 				// With the old projection's digest, the Unit would count as left out on purpose (see staysOutdated). With the new
 				// one, the next run without documents publishes its change.
 				bindings = active.Get("units").With(local, stack.WithProvenance(old, active))

@@ -69,8 +69,8 @@ func (r *resolver) materialization(ctx context.Context, in *unitInput, spec, inp
 	if !kind.Materializes() {
 		return nil, nil
 	}
-	if current := r.State.Unit(in.name); current != nil && in.blocked == "" && !current.Spec.Get("materialization").IsNull() {
-		payload := current.Spec.Get("materialization")
+	if current := r.State.Unit(in.name); current != nil && in.blocked == "" && current.HasPayload() {
+		payload := current.Materialization()
 		same, err := resource.BuildDesiredSpec(kind.Kind, spec, in.source, inputs, payload)
 		if err != nil {
 			return nil, in.typeError(err)

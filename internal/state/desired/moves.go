@@ -49,7 +49,7 @@ func findMoves(in *Input) ([]move, error) {
 // of its Stack. For the Unit shop/db with movedFrom "pg", in a Stack with movedFrom "store", they are store/db, store/pg, shop/pg
 // and the direct Unit pg. An empty movedFrom gives names that no Unit has.
 func (d *Declaration) MovedFrom(ofStack string) []string {
-	name := d.Unit.Spec.Get("movedFrom").Str()
+	name := d.Unit.MovedFrom()
 	if d.Owner == nil {
 		return []string{name}
 	}
@@ -229,7 +229,7 @@ func (c *Candidate) addMoves(moves []move, files map[string]File) {
 // with the new names in dependsOn. Without that binding, a moved Unit that waits would be taken for a new one.
 func (b *binder) withMovedUnits(s *projectedStack, previous *document.Node) *document.Node {
 	prefix := s.resource.Metadata.Name + "/"
-	structural := s.resource.Spec.Get("structuralProjection")
+	structural := s.resource.StructuralProjection()
 	var bindings []document.Field
 	renamed := map[string]string{} // local names by earlier qualified name
 	for _, declared := range s.declared {

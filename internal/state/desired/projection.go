@@ -23,6 +23,12 @@ type StackInput struct {
 	Context *document.Node
 }
 
+// TemplateName returns the name of the Stack's template.
+func (s StackInput) TemplateName() string { return s.Spec.Get("template").Str() }
+
+// MovedFrom returns the Stack's former name, or "".
+func (s StackInput) MovedFrom() string { return s.Spec.Get("movedFrom").Str() }
+
 // A ProjectionInput holds the inputs of Project (docs/spec/stacks.md, section 7.4).
 type ProjectionInput struct {
 	Project     *resource.Project
@@ -91,7 +97,7 @@ type projectedStack struct {
 // A projector holds the working state of one call of Project.
 type projector struct {
 	ProjectionInput
-	roots      map[string]*observed.Root
+	roots      observed.RootIndex
 	out        *Projection
 	templates  map[string]*projectedTemplate
 	errs       []error

@@ -30,7 +30,7 @@ type TemplateInput struct {
 // WithText returns a copy of an inline template that has the content of a template on the desired branch.
 func (t TemplateInput) WithText(stored *observed.Root) TemplateInput {
 	t.Spec = stored.Spec
-	t.DocumentDigest = stored.Spec.Path("acquisition", "documentDigest").Str()
+	t.DocumentDigest = stored.Acquisition().Get("documentDigest").Str()
 	t.stored = true
 	return t
 }
@@ -82,7 +82,7 @@ func (p *projector) registerTemplate(in *TemplateInput) error {
 	if p.templates[in.Name] != nil {
 		return fmt.Errorf("%s: the StackTemplate %q is given twice", in.File, in.Name)
 	}
-	current := p.roots["StackTemplate "+in.Name]
+	current := p.roots.Template(in.Name)
 	partition := p.Partition
 	if in.Implied {
 		partition = ""
@@ -114,8 +114,8 @@ func (p *projector) registerTemplate(in *TemplateInput) error {
 	case p.SourceRevision != "":
 		t.sourceContext = document.NewMap(document.NewField("repository", document.NewString(".")),
 			document.NewField("revision", document.NewString(p.SourceRevision)))
-	case current != nil && current.Spec.Get("contentDigest").Str() == t.digest:
-		t.sourceContext = current.Spec.Get("sourceContext")
+	case current != nil && current.ContentDigest() == t.digest:
+		t.sourceContext = current.SourceContext()
 	default:
 		return &document.Error{File: in.File, Pointer: "/spec/unitTemplates",
 			Message: "a Unit takes files of the repository, but no source revision is given to pin them to",
@@ -153,7 +153,7 @@ func (p *projector) writeTemplate(in *TemplateInput) error {
 		return nil
 	}
 	var current *document.Node
-	if root := p.roots["StackTemplate "+in.Name]; root != nil {
+	if root := p.roots.Template(in.Name); root != nil {
 		current = root.Spec
 	}
 	var units []stack.Unit
@@ -179,17 +179,17 @@ func (p *projector) writeTemplate(in *TemplateInput) error {
 // neither the template nor the files of any requested Unit. Otherwise every unrelated commit would change all Stacks of the
 // template.
 func (p *projector) keepSourceContext(template *projectedTemplate) error {
-	current := p.roots["StackTemplate "+template.content.Name]
+	current := p.roots.Template(template.content.Name)
 	if current == nil || !template.sameApartFromCommit(current) {
 		return nil
 	}
-	from, to := current.Spec.Path("sourceContext", "revision").Str(), template.sourceContext.Get("revision").Str()
+	from, to := current.SourceRevision(), template.sourceContext.Get("revision").Str()
 	if from == to {
 		return nil
 	}
 	seen := map[string]bool{}
 	for _, s := range p.Stacks {
-		if s.Spec.Get("template").Str() != template.content.Name {
+		if s.TemplateName() != template.content.Name {
 			continue
 		}
 		bound, err := p.context(p.contextOf(&s))
@@ -218,9 +218,9 @@ func (p *projector) keepSourceContext(template *projectedTemplate) error {
 			}
 		}
 	}
-	template.sourceContext = current.Spec.Get("sourceContext")
+	template.sourceContext = current.SourceContext()
 	if template.acquisition.Path("resolvedSource", "fromGit") != nil { // both must name the same commit
-		template.acquisition = current.Spec.Get("acquisition")
+		template.acquisition = current.Acquisition()
 	}
 	return nil
 }
@@ -228,25 +228,25 @@ func (p *projector) keepSourceContext(template *projectedTemplate) error {
 // sameApartFromCommit reports whether the desired template has the same content, requested source and source repository. It is
 // false if either has no source context.
 func (t *projectedTemplate) sameApartFromCommit(current *observed.Root) bool {
-	if current.Spec.Get("contentDigest").Str() != t.digest {
+	if current.ContentDigest() != t.digest {
 		return false
 	}
-	if current.Spec.Get("sourceContext").IsNull() || t.sourceContext.IsNull() {
+	if current.SourceContext().IsNull() || t.sourceContext.IsNull() {
 		return false
 	}
-	sameRepository := current.Spec.Path("sourceContext", "repository").Str() == t.sourceContext.Get("repository").Str()
-	return sameRepository && document.Equal(current.Spec.Path("acquisition", "requestedSource"), t.acquisition.Get("requestedSource"))
+	sameRepository := current.SourceRepository() == t.sourceContext.Get("repository").Str()
+	return sameRepository && document.Equal(current.RequestedSource(), t.acquisition.Get("requestedSource"))
 }
 
 // overridesSource reports whether a Stack of a template, in the request or desired, sets a source in an override.
 func (p *projector) overridesSource(template string) bool {
 	for _, root := range p.roots {
-		if root.Spec.Path("templateRef", "name").Str() == template && stack.OverridesSource(root.Spec) {
+		if root.TemplateName() == template && stack.OverridesSource(root.Spec) {
 			return true
 		}
 	}
 	return slices.ContainsFunc(p.Stacks, func(s StackInput) bool {
-		return s.Spec.Get("template").Str() == template && stack.OverridesSource(s.Spec)
+		return s.TemplateName() == template && stack.OverridesSource(s.Spec)
 	})
 }
 
@@ -255,7 +255,7 @@ func (p *projector) templateOf(name string) (*projectedTemplate, error) {
 	if t := p.templates[name]; t != nil {
 		return t, nil
 	}
-	root := p.roots["StackTemplate "+name]
+	root := p.roots.Template(name)
 	if root == nil {
 		return nil, nil
 	}
@@ -264,7 +264,7 @@ func (p *projector) templateOf(name string) (*projectedTemplate, error) {
 		return nil, err
 	}
 	t := &projectedTemplate{content: content, digest: content.ContentDigest(), metadata: root.Metadata,
-		sourceContext: root.Spec.Get("sourceContext"), stored: true}
+		sourceContext: root.SourceContext(), stored: true}
 	p.templates[name] = t
 	return t, nil
 }

@@ -21,7 +21,7 @@ func (p *Promotion) state() (*observed.State, error) {
 }
 
 // stack returns the promoted state, its roots and the named Stack. It is an error if the Stack is missing or is being deleted.
-func (p *Promotion) stack(name string) (*observed.State, map[string]*observed.Root, *observed.Root, error) {
+func (p *Promotion) stack(name string) (*observed.State, observed.RootIndex, *observed.Root, error) {
 	state, err := p.state()
 	if err != nil {
 		return nil, nil, nil, err
@@ -30,7 +30,7 @@ func (p *Promotion) stack(name string) (*observed.State, map[string]*observed.Ro
 	if err != nil {
 		return nil, nil, nil, fmt.Errorf("the promoted state of environment %s: %w", p.Environment, err)
 	}
-	root := roots["Stack "+name]
+	root := roots.Stack(name)
 	switch {
 	case root == nil:
 		return nil, nil, nil, fmt.Errorf("the promoted state of environment %s has no Stack %q", p.Environment, name)
@@ -48,13 +48,13 @@ func (p *Promotion) Template(stackName, name string) (*TemplateInput, error) {
 		return nil, err
 	}
 	ref := root.Spec.Get("templateRef")
-	template := roots["StackTemplate "+ref.Get("name").Str()]
+	template := roots.Template(ref.Get("name").Str())
 	switch {
 	case ref.Get("name").Str() != name:
 		return nil, fmt.Errorf("the Stack %q of environment %s is made from the template %q, not %q", stackName,
 			p.Environment, ref.Get("name").Str(), name)
 	case template == nil || template.Metadata.UID != ref.Get("uid").Str() ||
-		template.Spec.Get("contentDigest").Str() != ref.Get("contentDigest").Str():
+		template.ContentDigest() != ref.Get("contentDigest").Str():
 		return nil, fmt.Errorf("the template %q of environment %s is not the one that its Stack %q was made from",
 			name, p.Environment, stackName)
 	case template.Metadata.Deletion != nil:
@@ -74,6 +74,6 @@ func (p *Promotion) Template(stackName, name string) (*TemplateInput, error) {
 			document.NewField("stack", text(stackName)), document.NewField("stackUid", text(root.Metadata.UID)),
 			document.NewField("template", text(name)), document.NewField("templateUid", text(template.Metadata.UID)),
 			document.NewField("templateContentDigest", template.Spec.Get("contentDigest"))))),
-		Context: orNull(template.Spec.Get("sourceContext")),
+		Context: orNull(template.SourceContext()),
 	}}, nil
 }

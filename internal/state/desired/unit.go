@@ -279,7 +279,7 @@ func (r *resolver) writeCanonical(in *unitInput) error {
 		present bool
 		what    string
 	}{{u.Metadata.Owner != nil, "an owner reference"}, {u.Metadata.Deletion != nil, "a deletion mark"},
-		{!u.Spec.Get("materialization").IsNull(), "spec.materialization"}} {
+		{u.HasPayload(), "spec.materialization"}} {
 		if forbidden.present {
 			return in.errorAt("", "a desired Unit given as input must not carry "+forbidden.what, "remove it")
 		}

@@ -139,7 +139,7 @@ func (r *Repository) SourceRepositories(revision string) []string {
 	}
 	var exact, others []string
 	for _, root := range roots {
-		switch from := root.Spec.Get("sourceContext"); {
+		switch from := root.SourceContext(); {
 		case from.IsNull() || from.Get("repository").Str() == ".":
 		case from.Get("revision").Str() == revision:
 			exact = append(exact, from.Get("repository").Str())

@@ -67,7 +67,7 @@ func (s *State) InputGenerations(u *Unit) (resource.Generations, error) {
 			generations[use.Output.Producer()+"#"+use.Output.Name] = outputVersion(owner.Unit(producer), receipt, use.Output.Name)
 		}
 	}
-	for _, producer := range u.Spec.Get("rerunAfter").Strs() {
+	for _, producer := range u.RerunAfter() {
 		if version := s.deploymentVersion(producer); version != 0 {
 			generations[producer+resource.RerunSuffix] = version
 		}
@@ -82,7 +82,7 @@ func (s *State) RerunDue(name string) string {
 	if u == nil || receipt == nil {
 		return ""
 	}
-	for _, producer := range u.Spec.Get("rerunAfter").Strs() {
+	for _, producer := range u.RerunAfter() {
 		if version := s.deploymentVersion(producer); version != 0 && version != receipt.Deployment.InputGenerations[producer+resource.RerunSuffix] {
 			return producer
 		}
@@ -98,7 +98,7 @@ func (s *State) deploymentVersion(name string) int64 {
 		return 0
 	}
 	if kind, _ := resource.UnitKindOf(u.Kind); !kind.Reconciles(u.Spec) {
-		return versionNumber(u, "payload "+u.Spec.Path("materialization", "digest").Str())
+		return versionNumber(u, "payload "+u.PayloadDigest())
 	}
 	receipt, _ := s.Receipt(name) // its own status reports an invalid one
 	if receipt == nil {

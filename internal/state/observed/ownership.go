@@ -84,7 +84,7 @@ func (v *Scan) CheckAddress(u *Unit) error {
 // TemplateOf returns the StackTemplate of a Stack, and checks their UIDs and digests (docs/spec/inspection.md, section 4.5).
 func (v *Scan) TemplateOf(stack *Root) (*Root, error) {
 	ref := stack.Spec.Get("templateRef")
-	identity := stack.Spec.Path("structuralProjection", "identity")
+	identity := stack.ProjectionIdentity()
 	template := v.Templates[ref.Get("name").Str()]
 	errorAt := func(pointer, message string) (*Root, error) {
 		return nil, fmt.Errorf("read %s: %w", v.Desired.Ref, &document.Error{File: stack.Path, Pointer: pointer, Message: message})
@@ -93,7 +93,7 @@ func (v *Scan) TemplateOf(stack *Root) (*Root, error) {
 		return errorAt("/spec/templateRef", fmt.Sprintf("the StackTemplate %s with UID %s is not on this ref",
 			ref.Get("name").Str(), ref.Get("uid").Str()))
 	}
-	digest := template.Spec.Get("contentDigest").Str()
+	digest := template.ContentDigest()
 	switch {
 	case ref.Get("contentDigest").Str() != digest:
 		return errorAt("/spec/templateRef/contentDigest", "is not that of the StackTemplate "+template.Name)

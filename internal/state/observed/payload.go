@@ -12,7 +12,7 @@ import (
 // that does not exist or has no payload.
 func (s *State) Payload(name string) (map[string][]byte, error) {
 	u := s.units[name]
-	if u == nil || u.Spec.Get("materialization").IsNull() {
+	if u == nil || !u.HasPayload() {
 		return nil, nil
 	}
 	return s.Desired.payload(u)
@@ -43,7 +43,7 @@ func (p Plane) payload(u *Unit) (map[string][]byte, error) {
 		files[name] = data
 		hashed = append(hashed, resource.InputFile{Path: name, Mode: "100644", SHA256: document.SHA256Hex(data)})
 	}
-	want := u.Spec.Path("materialization", "digest").Str()
+	want := u.PayloadDigest()
 	if got := resource.MaterializationDigest(hashed); got != want {
 		return nil, fmt.Errorf("the manifests of %s on %s were changed: the digest of %s is %s, but the Unit says %s; "+
 			"put the files back, for example with git revert on that branch", u.Name, p.Ref, prefix, got, want)

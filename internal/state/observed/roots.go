@@ -24,7 +24,8 @@ type Roots struct {
 
 // A rootSet is the result of reading the roots of one commit. err is the first error of any root, and stacksErr that of a Stack.
 type rootSet struct {
-	byName, byFile map[string]*Root
+	byName         RootIndex
+	byFile         map[string]*Root
 	stacks         []*Root
 	err, stacksErr error
 }
@@ -52,7 +53,7 @@ func readRoots(desired Plane, known *rootSet) *rootSet {
 	if len(scan.errs) > 0 {
 		return &rootSet{stacks: stacks, err: scan.errs[0].Err}
 	}
-	set := &rootSet{stacks: stacks, byName: map[string]*Root{}, byFile: map[string]*Root{}}
+	set := &rootSet{stacks: stacks, byName: RootIndex{}, byFile: map[string]*Root{}}
 	for _, root := range append(slices.Collect(maps.Values(scan.Templates)), stacks...) {
 		set.byName[root.Kind+" "+root.Name] = root
 		set.byFile[root.Path+" "+root.Blob] = root
@@ -70,8 +71,8 @@ func (r *Roots) next(desired Plane, differences []gitstate.Difference) *Roots {
 	return r
 }
 
-// All returns the roots by kind and name ("Stack app"), or the first error. The caller must not modify the map.
-func (r *Roots) All() (map[string]*Root, error) { return r.read().byName, r.read().err }
+// All returns the roots, or the first error. The caller must not modify the map.
+func (r *Roots) All() (RootIndex, error) { return r.read().byName, r.read().err }
 
 // Stacks returns the Stacks in file order. An unreadable StackTemplate is no error here.
 func (r *Roots) Stacks() ([]*Root, error) { return r.read().stacks, r.read().stacksErr }
@@ -79,7 +80,7 @@ func (r *Roots) Stacks() ([]*Root, error) { return r.read().stacks, r.read().sta
 // owner returns the Stack of a Unit. It is empty for a direct Unit, and for a missing Stack, which CheckGraph reports.
 func (r *Roots) owner(u *Unit) Root {
 	if owner := u.Metadata.Owner; owner != nil {
-		if root := r.read().byName[owner.Kind+" "+owner.Name]; root != nil {
+		if root := r.read().byName.Get(owner.Kind, owner.Name); root != nil {
 			return *root
 		}
 	}
@@ -91,8 +92,8 @@ func (r *Roots) StackSpec(u *Unit) *document.Node { return r.owner(u).Spec }
 
 // SourceRepository returns the repository of a Unit's source: "." unless its template comes from an external repository.
 func (r *Roots) SourceRepository(u *Unit) string {
-	if template := r.read().byName["StackTemplate "+r.owner(u).Spec.Path("templateRef", "name").Str()]; template != nil {
-		return cmp.Or(template.Spec.Path("sourceContext", "repository").Str(), ".")
+	if template := r.read().byName.Template(r.owner(u).TemplateName()); template != nil {
+		return cmp.Or(template.SourceRepository(), ".")
 	}
 	return "."
 }
@@ -108,7 +109,7 @@ func (r *Roots) PartitionOf(u *Unit) string {
 // TemplateDependencies returns the qualified names of the Units that a Unit's template lists in dependsOn.
 func (r *Roots) TemplateDependencies(u *Unit) []string {
 	owner := r.owner(u)
-	names := owner.Spec.Path("activeProjection", "units", u.Metadata.Name, "dependsOn").Strs()
+	names := owner.Binding(u.Metadata.Name).Get("dependsOn").Strs()
 	for i, name := range names {
 		names[i] = owner.Name + "/" + name
 	}

@@ -49,7 +49,7 @@ func (s Set) derivePromotions() (*promoted.Record, error) {
 	last, _ := promoted.Last(s.desired) // a promotion replaces an invalid record
 	for _, name := range slices.Concat(s.state.Names(), s.state.Blocks.Units()) {
 		promotion := last
-		if root := roots["Stack "+resource.StackOf(name)]; root != nil {
+		if root := roots.Stack(resource.StackOf(name)); root != nil {
 			promotion = s.promotionOfStack(root.Spec)
 		}
 		if promotion == nil {

@@ -55,18 +55,18 @@ func Required(environment string, state *observed.State) ([]Pin, error) {
 	}
 	for _, root := range roots {
 		if root.Kind == "StackTemplate" {
-			need(root.Spec.Path("sourceContext", "revision").Str(), root.Metadata.Name, root.Metadata.UID)
+			need(root.SourceRevision(), root.Metadata.Name, root.Metadata.UID)
 			continue
 		}
-		stackPath := []string{root.Spec.Path("templateRef", "name").Str(), root.Spec.Path("templateRef", "uid").Str(), "stacks",
+		stackPath := []string{root.TemplateName(), root.TemplateUID(), "stacks",
 			root.Metadata.Name, root.Metadata.UID}
 		var revisions []string // usually one for all Units
-		for _, f := range fields(root.Spec.Path("structuralProjection", "units")) {
+		for _, f := range fields(root.ProjectedUnits()) {
 			revisions = append(revisions, f.Value.Path("spec", "source", "revision").Str())
 		}
-		for _, f := range fields(root.Spec.Path("activeProjection", "units")) {
+		for _, f := range fields(root.ActiveUnits()) {
 			if u := state.Unit(root.Metadata.Name + "/" + f.Key); u != nil {
-				revisions = append(revisions, u.Spec.Path("source", "revision").Str())
+				revisions = append(revisions, u.SourceRevision())
 			}
 		}
 		slices.Sort(revisions)

@@ -57,14 +57,14 @@ func FinalizableRoots(state *observed.State, gone string) ([]*observed.Root, err
 }
 
 // needed reports whether a root still owns a Unit other than gone, or is the template of a Stack in roots.
-func needed(state *observed.State, roots map[string]*observed.Root, root *observed.Root, gone string) bool {
+func needed(state *observed.State, roots observed.RootIndex, root *observed.Root, gone string) bool {
 	for _, name := range state.Names() {
 		if name != gone && Owns(root, state.Unit(name)) {
 			return true
 		}
 	}
 	for _, other := range roots {
-		if root.Kind == "StackTemplate" && other.Kind == "Stack" && other.Spec.Path("templateRef", "uid").Str() == root.Metadata.UID {
+		if root.Kind == "StackTemplate" && other.Kind == "Stack" && other.TemplateUID() == root.Metadata.UID {
 			return true
 		}
 	}
@@ -104,7 +104,7 @@ func Cascade(tree *gitstate.Snapshot, state *observed.State, u *observed.Unit) (
 	}
 	owner := roots[i]
 	for _, root := range roots {
-		uses := root.Kind == "StackTemplate" && owner.Spec.Path("templateRef", "uid").Str() == root.Metadata.UID
+		uses := root.Kind == "StackTemplate" && owner.TemplateUID() == root.Metadata.UID
 		related := root == owner || uses
 		if !related || root.Metadata.Partition() != owner.Metadata.Partition() {
 			continue
