@@ -16,6 +16,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
 // Documents are the documents of one request and the tree in which their sources are hashed. They are read once per run.
@@ -26,6 +27,8 @@ type Documents struct {
 	Given map[string]bool
 	// Producers lists, for each declaration, the Units that it reads values from.
 	Producers map[string][]string
+	// Edges also says how each of those producers is used.
+	Edges selection.Map
 	// Units, Templates and Stacks are the documents as they were read.
 	Units     []desired.Declaration
 	Templates []desired.TemplateInput
@@ -216,12 +219,14 @@ func (docs *Documents) Set(documents []desired.Declaration) {
 	docs.Declarations = documents
 	docs.external = nil
 	docs.Producers = make(map[string][]string, len(documents))
+	docs.Edges = make(selection.Map, len(documents))
 	docs.Given = make(map[string]bool, len(documents))
 	for i := range documents {
 		name := documents[i].Name()
 		docs.Given[name] = true
 		if documents[i].Unit != nil {
-			docs.Producers[name] = desired.Producers(documents[i].Unit)
+			docs.Edges[name] = selection.Authored(documents[i].Unit)
+			docs.Producers[name] = docs.Edges[name].Producers
 			docs.external = append(docs.external, desired.ExternalProducers(documents[i].Unit)...)
 		}
 	}

@@ -9,11 +9,11 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/base/schedule"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/holds"
+	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
 // A HeldError reports that documents were not applied because they would change frozen Units. It does not fail the run.
@@ -85,16 +85,16 @@ func (g *Guards) independentChanges(view *environment.View, c *desired.Candidate
 			shrinking[resource.StackOf(name)] = true
 		}
 	}
-	isRefused := func(name string) bool { return slices.Contains(refused, name) || shrinking[resource.StackOf(name)] }
-	dependent := schedule.New(g.documents.Producers).Behind(isRefused)
 	for _, d := range c.Decisions {
+		if shrinking[resource.StackOf(d.Unit)] {
+			refused = append(slices.Clip(refused), d.Unit)
+		}
 		changes := d.Declaration != nil && (d.Changed || d.Reason != "")
-		free := !isRefused(d.Unit) && !view.Origins().Hold(d.Unit).Frozen()
-		if changes && free && dependent[d.Unit] == "" {
+		if changes && !view.Origins().Hold(d.Unit).Frozen() {
 			names = append(names, d.Unit)
 		}
 	}
-	return names
+	return selection.New(g.documents.Edges).Unblocked(names, refused)
 }
 
 // Select sets the Units that the run selects. --lift-hold then lifts the holds of only these Units.

@@ -11,6 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
 // plan previews the resource changes of a promotion and of the converge that deploys it. A successful plan's record
@@ -129,13 +130,5 @@ func (t *target) affected(r Request, after *environment.View) []string {
 	if !t.svc.selection(r).Limited() {
 		return nil
 	}
-	units := t.release.Names()
-	for i := 0; i < len(units); i++ {
-		for _, consumer := range after.State.Consumers(units[i]) {
-			if !slices.Contains(units, consumer) {
-				units = append(units, consumer)
-			}
-		}
-	}
-	return units
+	return selection.OfState(after.State).Deployment(t.release.Names())
 }

@@ -83,7 +83,7 @@ func (b *Candidate) checkKind(name, why string) error {
 		return nil
 	}
 	if why != "" {
-		why = " (it " + why + ", so it is rolled back too)"
+		why = " (" + why + ", so it is rolled back too)"
 	}
 	return fmt.Errorf("Unit %s%s is of kind %s now and was of kind %s then: a rollback would orphan its current resources; "+
 		"revert its document and converge, which deletes the present one first, or roll back other Units with --unit", name, why, now.Kind, then.Kind)

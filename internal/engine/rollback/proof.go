@@ -5,14 +5,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
-	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
+	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
 // A rollback restores only documents that were deployed. The proof is a commit of the observed branch that has valid
@@ -29,11 +28,8 @@ func (e *undeployedError) Error() string {
 
 // proveService sets b.proof to an observed commit at which the given Units and their producers were deployed. Other
 // Units need not have been.
-func (b *Candidate) proveService(ctx context.Context, view *environment.View, units []string) error {
-	needed, err := b.withProducers(units)
-	if err != nil {
-		return err
-	}
+func (b *Candidate) proveService(ctx context.Context, view *environment.View, units []string) (err error) {
+	needed := selection.OfState(b.atTarget).WithProducers(units)
 	if b.proof, err = b.prove(ctx, view, needed); err != nil {
 		return err
 	}
@@ -67,22 +63,6 @@ func (b *Candidate) wasDeployed(ctx context.Context, view *environment.View, uni
 		return false, err
 	}
 	return true, nil
-}
-
-// withProducers returns Units of the target with their transitive producers, sorted.
-func (b *Candidate) withProducers(units []string) ([]string, error) {
-	edges, err := teardown.Edges(b.atTarget)
-	if err != nil {
-		return nil, err
-	}
-	found := map[string]bool{}
-	for queue := slices.Clone(units); len(queue) > 0; queue = queue[1:] {
-		if name := queue[0]; !found[name] && b.atTarget.Unit(name) != nil {
-			found[name] = true
-			queue = append(queue, edges[name]...)
-		}
-	}
-	return slices.Sorted(maps.Keys(found)), nil
 }
 
 // prove returns the newest observed commit with valid Receipts for Units of the target, or an *undeployedError. It returns "" if no

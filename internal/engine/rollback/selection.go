@@ -3,13 +3,13 @@ package rollback
 import (
 	"context"
 	"fmt"
-	"maps"
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/schedule"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
@@ -86,54 +86,27 @@ func (b *Candidate) expandRequest(view *environment.View) error {
 // withConsumers returns the requested Units and their present transitive consumers, each with the reason to restore
 // it. It leaves out a consumer whose document at the target was never deployed, and the Units that are reached only
 // through that consumer.
-func (b *Candidate) withConsumers(ctx context.Context, view *environment.View) (map[string]string, error) {
-	edges, err := teardown.Edges(b.current)
-	if err != nil {
-		return nil, err
+func (b *Candidate) withConsumers(ctx context.Context, view *environment.View) (selection.Result, error) {
+	options := selection.RollbackOptions{Restorable: func(unit string) (bool, error) { return b.restorable(ctx, view, unit) }}
+	if b.wholeStacks {
+		options.Companions = b.companions
 	}
-	consumers := map[string][]string{}
-	for _, name := range slices.Sorted(maps.Keys(edges)) {
-		for _, producer := range edges[name] {
-			consumers[producer] = append(consumers[producer], name)
-		}
+	return selection.OfState(b.current).Rollback(b.requested(), options)
+}
+
+// restorable reports whether the selection may include a consumer. It records one that is left out as undeployed.
+func (b *Candidate) restorable(ctx context.Context, view *environment.View, unit string) (bool, error) {
+	if b.current.Unit(unit).Metadata.Deletion != nil {
+		return false, nil
 	}
-	selected := map[string]string{}
-	queue := b.requested()
-	for _, name := range queue {
-		selected[name] = ""
+	if b.historic.Unit(unit) == nil {
+		return true, nil // accept leaves it out, but its consumers are restored
 	}
-	add := func(name, why string) error {
-		_, known := selected[name]
-		if known || b.current.Unit(name) == nil || b.current.Unit(name).Metadata.Deletion != nil {
-			return nil
-		}
-		if b.historic.Unit(name) != nil {
-			if deployed, err := b.wasDeployed(ctx, view, b.nameAtTarget(name)); err != nil || !deployed {
-				b.leftOut[name] = undeployed
-				return err
-			}
-		}
-		selected[name] = why
-		queue = append(queue, name)
-		return nil
+	deployed, err := b.wasDeployed(ctx, view, b.nameAtTarget(unit))
+	if !deployed {
+		b.leftOut[unit] = undeployed
 	}
-	for ; len(queue) > 0; queue = queue[1:] {
-		name := queue[0]
-		for _, consumer := range consumers[name] {
-			if err := add(consumer, "reads from "+name); err != nil {
-				return nil, err
-			}
-		}
-		if !b.wholeStacks {
-			continue
-		}
-		for _, other := range b.companions(resource.StackOf(name)) {
-			if err := add(other, "shares a Stack or template with "+name); err != nil {
-				return nil, err
-			}
-		}
-	}
-	return selected, nil
+	return deployed, err
 }
 
 // selectAll chooses the Units of a full rollback: all of the target, apart from the services that were deleted since.
@@ -144,18 +117,19 @@ func (b *Candidate) selectAll(ctx context.Context, view *environment.View) (err 
 	if err := b.leaveOutDeletedStacks(); err != nil {
 		return err
 	}
-	selected := map[string]string{}
+	var selected []string
 	for _, name := range b.historic.Names() {
 		if _, omitted := b.leftOut[name]; !omitted {
-			selected[name] = ""
+			selected = append(selected, name)
 		}
 	}
 	for _, name := range b.current.Names() {
 		if b.historic.Unit(name) == nil && b.current.Unit(name).Metadata.Deletion == nil {
-			selected[name] = ""
+			selected = append(selected, name)
 		}
 	}
-	if err := b.accept(view, selected); err != nil {
+	slices.Sort(selected)
+	if err := b.accept(view, selection.Result{Units: selected}); err != nil {
 		return err
 	}
 	if b.regrouped, err = b.hasRegrouped(); err != nil || !b.regrouped {
@@ -184,13 +158,17 @@ func (b *Candidate) leaveOutDeletedStacks() error {
 }
 
 // accept sets the Units to restore. It leaves out the selected ones that the target does not have.
-func (b *Candidate) accept(view *environment.View, selected map[string]string) error {
-	for _, name := range slices.Sorted(maps.Keys(selected)) {
+func (b *Candidate) accept(view *environment.View, selected selection.Result) error {
+	why := map[string]string{}
+	for _, added := range selected.Added {
+		why[added.Unit] = added.Why()
+	}
+	for _, name := range selected.Units {
 		if b.historic.Unit(name) == nil {
 			b.leftOut[name] = newer
 			continue
 		}
-		if err := b.checkKind(name, selected[name]); err != nil {
+		if err := b.checkKind(name, why[name]); err != nil {
 			return err
 		}
 		if b.canReturn(name) {

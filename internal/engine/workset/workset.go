@@ -2,7 +2,6 @@
 package workset
 
 import (
-	"maps"
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
@@ -12,6 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
 // A Selection limits a run to some Units. The zero value selects all.
@@ -22,6 +22,18 @@ type Selection struct {
 	Partition string
 	// WithoutDependencies leaves out the producers of the selected Units.
 	WithoutDependencies bool
+
+	// independent and initial are set by In.
+	independent bool
+	initial     *observed.State
+}
+
+// In returns the selection under the policy.services of a view. Call it once, at the start of a run: a producer that the environment
+// lacks at that time stays selected after it has been deployed.
+func (s Selection) In(view *environment.View) Selection {
+	s.independent = view.Independent()
+	s.initial = view.State
+	return s
 }
 
 // Limited reports whether the selection may leave Units out.
@@ -68,14 +80,13 @@ func (s Set) Producers(name string) []string {
 	if u := s.State.Unit(name); u != nil {
 		names = append(u.Producers(), s.State.Roots.TemplateDependencies(u)...)
 	}
-	return sorted(append(names, s.Documents.Producers[name]...))
+	return sorted(append(names, s.Documents.Edges[name].Producers...))
 }
 
 // Targets returns the Units of a limited selection, without their producers.
 func (s Set) Targets() []string {
 	if len(s.Stacks) > 0 {
-		members := slices.DeleteFunc(s.Known(), func(name string) bool { return !slices.Contains(s.Stacks, resource.StackOf(name)) })
-		return sorted(append(members, s.Units...))
+		return sorted(append(selection.Named(s.Known(), nil, s.Stacks), s.Units...))
 	}
 	if len(s.Units) > 0 {
 		return s.Units
@@ -89,21 +100,39 @@ func (s Set) inPartition(name string) bool {
 	return s.Documents.Given[name] || (u != nil && s.State.Roots.PartitionOf(u) == s.Partition)
 }
 
-// Covered returns the selected Units and, unless the selection leaves them out, their transitive producers, sorted.
-func (s Set) Covered() []string {
+// Covered returns the selected Units and the producers that run with them, sorted.
+func (s Set) Covered() []string { return s.Selected().Units }
+
+// Selected returns the covered Units, with the reason for each that the selection does not name.
+func (s Set) Selected() selection.Result {
 	if !s.Limited() {
-		return s.Known()
+		return selection.Result{Units: s.Known()}
 	}
-	seen := map[string]bool{}
-	for queue := slices.Clone(s.Targets()); len(queue) > 0; queue = queue[1:] {
-		if name := queue[0]; s.has(name) && !seen[name] {
-			seen[name] = true
-			if !s.WithoutDependencies {
-				queue = append(queue, s.Producers(name)...)
-			}
-		}
+	return s.Graph().Converge(s.Targets(), selection.ConvergeOptions{WithoutProducers: s.WithoutDependencies, Independent: s.independent})
+}
+
+// Graph returns the graph of all known Units, with the edges of both their desired and their authored documents.
+func (s Set) Graph() *selection.Graph { return selection.New(knownUnits{s}) }
+
+type knownUnits struct{ Set }
+
+func (k knownUnits) Names() []string { return k.Known() }
+
+func (k knownUnits) Lookup(name string) (selection.Unit, bool) {
+	u := selection.Desired(k.State, name).Merge(k.Documents.Edges[name])
+	u.Missing = k.independent && neverDeployed(k.initial, name)
+	return u, k.has(name)
+}
+
+// neverDeployed reports whether a Unit is not desired, or still lacks its first Receipt.
+func neverDeployed(state *observed.State, name string) bool {
+	u := state.Unit(name)
+	if u == nil {
+		return true
 	}
-	return slices.Sorted(maps.Keys(seen))
+	kind, _ := resource.UnitKindOf(u.Kind)
+	receipt, _ := state.Receipt(name) // the Unit's status reports an invalid one
+	return receipt == nil && kind.Reconciles(u.Spec)
 }
 
 // Schedule returns the dependency order of the covered Units.

@@ -1,0 +1,130 @@
+package selection
+
+import (
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+)
+
+// ConvergeOptions are the options of Graph.Converge. Here and in the other options, Independent is policy.services: independent.
+type ConvergeOptions struct {
+	WithoutProducers bool
+	Independent      bool
+}
+
+// Converge selects the Units of a converge or a plan: the named ones and their producers.
+func (g *Graph) Converge(named []string, o ConvergeOptions) Result {
+	named = where(named, g.has)
+	if o.WithoutProducers {
+		return g.grow(named)
+	}
+	return g.grow(named, g.neededProducers(o.Independent))
+}
+
+// A PromotionKind says what a promotion brings.
+type PromotionKind int
+
+// The kinds of promotion.
+const (
+	Release PromotionKind = iota // adds producers and tests
+	Setting                      // adds only the producers that the environment lacks
+	Hotfix                       // adds neither
+)
+
+// PromotionOptions are the options of Graph.Promotion.
+type PromotionOptions struct {
+	Kind        PromotionKind
+	Independent bool
+	// Regrouped reports whether a Stack gains or loses Units. Such a Stack is released only as a whole. It may be nil.
+	Regrouped func(stack string) bool
+	// RenamedReaders has the present consumers of each Unit that the promotion renames, by the Unit's new name.
+	RenamedReaders map[string][]string
+}
+
+// Promotion selects the Units to release: the named ones and those that must change with them.
+func (g *Graph) Promotion(named []string, o PromotionOptions) Result {
+	regrouped := func(unit string) bool {
+		stack := resource.StackOf(unit)
+		return stack != "" && o.Regrouped != nil && o.Regrouped(stack)
+	}
+	readers := func(unit string) []Addition { return additions(o.RenamedReaders[unit], ReadsRenamed, unit) }
+	members := func(unit string) []Addition {
+		if !regrouped(unit) {
+			return nil
+		}
+		return additions(g.ServiceOf(unit).Units, StackRegrouped, unit)
+	}
+	switch o.Kind {
+	case Hotfix:
+		return g.grow(named, readers, members)
+	case Setting:
+		return g.grow(named, only(g.toProducers, g.isMissing), readers, members)
+	default:
+		released := g.grow(named, g.neededProducers(o.Independent), readers, members)
+		return g.addTests(released, func(a Addition) bool { return !regrouped(a.Unit) && (!o.Independent || g.withinService(a)) })
+	}
+}
+
+// RollbackOptions are the options of Graph.Rollback.
+type RollbackOptions struct {
+	Independent bool
+	// Restorable reports whether a Unit that was not named can be restored. The selection does not grow through one that cannot.
+	Restorable func(unit string) (bool, error)
+	// Companions returns the Units that share a Stack's documents. It is set only to replay the candidate of an older release.
+	Companions func(stack string) []string
+}
+
+// Rollback selects the Units to restore: the named ones and their consumers. A named Unit need not be in the Graph, because a rollback
+// can bring it back.
+func (g *Graph) Rollback(named []string, o RollbackOptions) (Result, error) {
+	var err error
+	restorable := map[string]bool{}
+	for _, name := range named {
+		restorable[name] = true
+	}
+	allowed := func(a Addition) bool {
+		if err != nil || (o.Independent && !g.withinService(a)) {
+			return false
+		}
+		if _, asked := restorable[a.Unit]; !asked {
+			restorable[a.Unit], err = o.Restorable(a.Unit)
+		}
+		return restorable[a.Unit]
+	}
+	steps := []step{only(g.toConsumers, allowed)}
+	if o.Companions != nil {
+		companions := func(unit string) []Addition {
+			return additions(o.Companions(resource.StackOf(unit)), SharesDocuments, unit)
+		}
+		steps = append(steps, only(companions, allowed))
+	}
+	r := g.grow(named, steps...)
+	return r, err
+}
+
+// Deployment selects the Units that --converge runs after a promotion or a rollback: the given ones and their consumers in any service.
+// A given Unit need not be in the Graph, because it may still wait for its first document.
+func (g *Graph) Deployment(changed []string) []string { return g.grow(changed, g.toConsumers).Units }
+
+// Lift returns the Units of a selection that --lift-hold frees. Under independent, a Unit that was added from another service keeps its
+// holds.
+func (g *Graph) Lift(named, selected []string, independent bool) []string {
+	return where(selected, func(unit string) bool { return !independent || g.inServices(unit, named) })
+}
+
+// Unblocked returns those of the changed Units that can be deployed although a hold refuses others. It leaves out the refused Units and
+// their consumers, because selecting a Unit also selects its producers.
+func (g *Graph) Unblocked(changed, refused []string) []string {
+	blocked := g.grow(refused, g.toConsumers).Units
+	return where(changed, func(unit string) bool { return !slices.Contains(blocked, unit) })
+}
+
+// WithProducers returns some Units and their transitive producers in any service, sorted.
+func (g *Graph) WithProducers(units []string) []string {
+	return g.Converge(units, ConvergeOptions{}).Units
+}
+
+// WithTests returns some Units and those whose rerunAfter names one of them, sorted.
+func (g *Graph) WithTests(units []string) []string {
+	return g.addTests(g.grow(units), func(Addition) bool { return true }).Units
+}

@@ -1,0 +1,107 @@
+package selection
+
+import (
+	"errors"
+	"strings"
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+)
+
+var names = strings.Fields
+
+// shop has three Stacks on a shared network, and a test of two of them. The environment lacks the queue.
+func shop() *Graph {
+	return New(Map{
+		"vpc":       {},
+		"net":       {Producers: names("vpc unknown")},
+		"queue":     {Missing: true},
+		"api/image": {},
+		"api/app":   {Producers: names("api/image net"), Artifacts: names("api/image")},
+		"api/check": {Producers: names("api/app"), Tested: names("api/app")},
+		"web/app":   {Producers: names("api/app net")},
+		"jobs/app":  {Producers: names("api/image net queue"), Artifacts: names("api/image")},
+		"smoke":     {Producers: names("api/app web/app"), Tested: names("api/app web/app")},
+	})
+}
+
+func TestOperations(t *testing.T) {
+	g := shop()
+	converge := func(named string, o ConvergeOptions) []string { return g.Converge(names(named), o).Units }
+	promote := func(named string, o PromotionOptions) []string { return g.Promotion(names(named), o).Units }
+	rollBack := func(named, undeployed string, o RollbackOptions) []string {
+		o.Restorable = func(unit string) (bool, error) { return unit != undeployed, nil }
+		r, err := g.Rollback(names(named), o)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return r.Units
+	}
+	isAPI := func(stack string) bool { return stack == "api" }
+	for _, c := range []struct {
+		name, want string
+		got        []string
+	}{
+		{"converge adds all producers", "api/app api/image net vpc web/app", converge("web/app", ConvergeOptions{})},
+		{"converge without producers", "web/app", converge("web/app", ConvergeOptions{WithoutProducers: true})},
+		{"converge of a deleted Unit is empty and not nil", "", converge("gone", ConvergeOptions{})},
+		{"independent converge leaves other services", "web/app", converge("web/app", ConvergeOptions{Independent: true})},
+		{"independent converge grows within a service", "net vpc", converge("net", ConvergeOptions{Independent: true})},
+		{"independent converge adds missing producers and Artifacts", "api/image jobs/app queue", converge("jobs/app", ConvergeOptions{Independent: true})},
+
+		{"a release adds tests without their producers", "api/app api/check api/image net smoke vpc", promote("api/app", PromotionOptions{})},
+		{"an independent release adds its own tests", "api/app api/check api/image", promote("api/app", PromotionOptions{Independent: true})},
+		{"a setting adds missing producers", "jobs/app queue", promote("jobs/app", PromotionOptions{Kind: Setting})},
+		{"a hotfix adds nothing", "api/app jobs/app", promote("api/app jobs/app", PromotionOptions{Kind: Hotfix})},
+		{"a regrouped Stack is whole", "api/app api/check api/image", promote("api/app", PromotionOptions{Kind: Hotfix, Regrouped: isAPI})},
+		{"a rename adds readers", "net vpc", promote("vpc", PromotionOptions{Kind: Hotfix, RenamedReaders: map[string][]string{"vpc": {"net"}}})},
+
+		{"a rollback adds all consumers", "api/app api/check smoke web/app", rollBack("api/app", "", RollbackOptions{})},
+		{"a rollback stops at an undeployed consumer", "vpc", rollBack("vpc", "net", RollbackOptions{})},
+		{"a rollback keeps a Unit that returns", "api/old", rollBack("api/old", "", RollbackOptions{})},
+		{"an independent rollback stays in its Stack", "api/app api/check api/image", rollBack("api/image", "", RollbackOptions{Independent: true})},
+		{"an independent rollback stays in its group", "net vpc", rollBack("vpc", "", RollbackOptions{Independent: true})},
+		{"an old rollback adds companions", "jobs/app smoke web/app",
+			rollBack("jobs/app", "", RollbackOptions{Companions: func(string) []string { return names("web/app") }})},
+
+		{"a deployment adds consumers and keeps waiting Units", "new smoke web/app", g.Deployment(names("web/app new"))},
+		{"a lift frees the selection", "api/image jobs/app", g.Lift(names("jobs/app"), names("api/image jobs/app"), false)},
+		{"an independent lift frees the named services", "api/app api/image", g.Lift(names("api/app"), names("api/app api/image net"), true)},
+		{"a lift of nothing is not nil", "", g.Lift(nil, nil, false)},
+		{"a hold blocks consumers", "jobs/app", g.Unblocked(names("api/app jobs/app web/app"), names("api/app"))},
+		{"tests", "smoke web/app", g.WithTests(names("web/app"))},
+		{"whole services", "api/app api/check api/image net vpc", g.WholeServices(names("vpc api/app"))},
+
+		{"--stack names members", "a/x", Named(names("a a/x b/x"), nil, names("a"))},
+		{"--unit names a Unit before a Stack", "a b/x", Named(names("a a/x b/x"), names("a b"), nil)},
+	} {
+		if diff := cmp.Diff(names(c.want), c.got); diff != "" {
+			t.Errorf("%s (-want +got):\n%s", c.name, diff)
+		}
+	}
+}
+
+func TestAdditionsHaveReasons(t *testing.T) {
+	var got []string
+	for _, a := range shop().Promotion(names("api/app"), PromotionOptions{Independent: true}).Added {
+		got = append(got, a.Unit+": "+a.Why())
+	}
+	if diff := cmp.Diff([]string{"api/image: api/app depends on it", "api/check: it tests api/app"}, got); diff != "" {
+		t.Error(diff)
+	}
+}
+
+func TestServicesAreStacksOrConnectedDirectUnits(t *testing.T) {
+	want := []Service{{"api", names("api/app api/check api/image")}, {"gone", names("gone")}, {"smoke", names("smoke")}, {"net", names("net vpc")}}
+	if diff := cmp.Diff(want, shop().Services(names("vpc smoke api/app api/new gone"))); diff != "" {
+		t.Error(diff)
+	}
+}
+
+func TestRollbackReturnsTheErrorOfAProof(t *testing.T) {
+	want := errors.New("unreadable")
+	_, err := shop().Rollback(names("net"), RollbackOptions{Restorable: func(string) (bool, error) { return false, want }})
+	if !errors.Is(err, want) {
+		t.Errorf("want %v, got %v", want, err)
+	}
+}

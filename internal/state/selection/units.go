@@ -1,0 +1,65 @@
+package selection
+
+import (
+	"path"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/expression"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// OfState returns the Graph of the desired Units.
+func OfState(state *observed.State) *Graph { return New(desiredUnits{state}) }
+
+type desiredUnits struct{ *observed.State }
+
+func (d desiredUnits) Lookup(name string) (Unit, bool) {
+	return Desired(d.State, name), d.Unit(name) != nil
+}
+
+// Desired returns the edges of a Unit's desired document, including the order that its template gives. It returns no edges for a Unit
+// that is not desired.
+func Desired(state *observed.State, name string) Unit {
+	u := state.Unit(name)
+	if u == nil {
+		return Unit{}
+	}
+	node := Unit{Producers: union(u.Producers(), state.Roots.TemplateDependencies(u)), Tested: u.Spec.Get("rerunAfter").Strs()}
+	for _, artifact := range u.ResolvedInputs().Get("artifacts").Fields() {
+		node.Artifacts = append(node.Artifacts, path.Dir(artifact.Key))
+	}
+	return node
+}
+
+// Authored returns the edges of an authored document.
+func Authored(u *resource.AuthoredUnit) Unit {
+	node := Unit{Producers: desired.Producers(u), Tested: u.Spec.Get("rerunAfter").Strs()}
+	_ = expression.Walk("", u.Spec, func(r *expression.Reference) error { // validation reports parse errors
+		if r.Kind == expression.FromArtifact {
+			node.Artifacts = append(node.Artifacts, r.Unit)
+		}
+		return nil
+	})
+	return node
+}
+
+// Merge returns the Unit with the edges of another of its documents added.
+func (u Unit) Merge(other Unit) Unit {
+	u.Producers = union(u.Producers, other.Producers)
+	u.Artifacts = union(u.Artifacts, other.Artifacts)
+	u.Tested = union(u.Tested, other.Tested)
+	return u
+}
+
+// Named returns those of the known Units that --unit and --stack name, sorted. A Stack stands for its Units. --unit accepts a Stack too
+// unless a Unit has that name, so that one input can select any service.
+func Named(known, units, stacks []string) []string {
+	return where(known, func(name string) bool {
+		stack := resource.StackOf(name)
+		stackAsUnit := slices.Contains(units, stack) && !slices.Contains(known, stack)
+		stackNamed := stack != "" && (stackAsUnit || slices.Contains(stacks, stack))
+		return stackNamed || slices.Contains(units, name)
+	})
+}
