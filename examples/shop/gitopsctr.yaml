@@ -2,4 +2,5 @@ apiVersion: gitopsctr.io/v1
 kind: Project
 metadata: {name: shop}
 spec:
-  effectLease: null
+  effectLease:
+    store: {branch: {ref: "gitopsctr/leases/{environment}"}}

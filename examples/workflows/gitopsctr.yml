@@ -94,6 +94,8 @@ jobs:
       TRUSTED: |-
         ${{ github.event_name == 'schedule'
         || github.event.pull_request.head.repo.full_name == github.repository }}
+      # Dependabot's runs have no credentials for a full plan.
+      DOCUMENTS_ONLY: ${{ github.event_name != 'schedule' && github.actor == 'dependabot[bot]' }}
     steps:
       - name: Check out the repository
         uses: actions/checkout@v7
@@ -116,8 +118,7 @@ jobs:
           environment: ${{ matrix.environment }}
           comment-mode: ${{ github.event_name == 'schedule' && 'update' || 'changes' }}
           drift-issue: ${{ github.event_name == 'schedule' }}
-          # Dependabot's runs have no credentials for a full plan.
-          documents-only: ${{ github.event_name != 'schedule' && github.actor == 'dependabot[bot]' }}
+          documents-only: ${{ env.DOCUMENTS_ONLY }}
 
   # This job, and then each stage, starts the next stage that has work, so nobody is asked to approve an empty one.
   route:

@@ -68,6 +68,7 @@ func (e *Engine) CreateWorkflow(ctx context.Context, r WorkflowRequest) (file Wo
 	if file.Data, file.Warnings, err = w.Update(existing); err != nil {
 		return file, fmt.Errorf("cannot update %s: %w; correct it, or remove it to start again", file.Path, err)
 	}
+	w = w.WithStagesOf(file.Data)
 	file.Warnings = append(file.Warnings, w.Warnings()...)
 	file.Setup = w.Setup()
 	switch {

@@ -45,6 +45,8 @@ type Workflow struct {
 
 	// host selects the variant of the Action that runs directly on the runner, even if no Unit needs it.
 	host bool
+	// omitted are the environments that the team has left out of the stages. onlyChecked are those of them that the job check still plans.
+	omitted, onlyChecked []string
 	// tests maps the ID of each generated job to the team's own jobs that it waits for.
 	tests map[string][]string
 	// passesNext keeps the job output next. Earlier releases wrote it, and one of the team's own jobs still reads it.
@@ -56,7 +58,7 @@ var workflowTemplate string
 
 // YAML renders the workflow.
 func (w Workflow) YAML() ([]byte, error) {
-	functions := template.FuncMap{"join": strings.Join, "item": flowItem, "value": blockValue, "list": listEntry,
+	functions := template.FuncMap{"join": strings.Join, "stages": formatStages, "item": flowItem, "value": blockValue, "list": listEntry,
 		"expression": expressionEntry, "condition": conditionEntry}
 	t, err := template.New("workflow").Delims("<%", "%>").Funcs(functions).Parse(workflowTemplate)
 	if err != nil {
@@ -77,6 +79,9 @@ func (w Workflow) environments() (names []string) {
 	return names
 }
 
+// checked lists the environments that the job check plans.
+func (w Workflow) checked() []string { return append(w.environments(), w.onlyChecked...) }
+
 // needs combines the needs of environments.
 func (w Workflow) needs(environments ...string) (n Needs) {
 	for _, name := range environments {
@@ -88,15 +93,15 @@ func (w Workflow) needs(environments ...string) (n Needs) {
 // workflowData provides the values that the template reads.
 type workflowData struct {
 	Workflow
-	Environments []string
+	Environments, Omitted []string
 }
 
-func (w Workflow) data() workflowData { return workflowData{w, w.environments()} }
+func (w Workflow) data() workflowData { return workflowData{w, w.environments(), w.omitted} }
 
 // Host reports whether the jobs use the host variant of the Action instead of the container. All jobs use the same variant, so that
 // plans and deployments run the same tools.
 func (w workflowData) Host() bool {
-	return w.host || w.Action.host || w.needs(w.Environments...).Host
+	return w.host || w.Action.host || w.needs(w.checked()...).Host
 }
 
 // Uses returns the value of "uses" for the Action.

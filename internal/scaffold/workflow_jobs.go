@@ -14,6 +14,12 @@ const (
 	promotionJob = "plan-promotion"
 )
 
+// Conditions on the variables of the job check.
+const (
+	isTrusted   = "env.TRUSTED == 'true'"
+	runsDrivers = "env.DOCUMENTS_ONLY != 'true'"
+)
+
 // A job holds the values from which the template renders one job. Each run of it serves one of Environments.
 type job struct {
 	W  workflowData
@@ -65,7 +71,7 @@ func (w workflowData) PlanPromotion() job {
 
 // Check returns the job that plans pull requests and checks for drift.
 func (w workflowData) Check() job {
-	j := w.newJob(checkJob, "matrix.environment", w.Environments)
+	j := w.newJob(checkJob, "matrix.environment", w.checked())
 	j.If = expression{"github.event_name != 'push' && github.event_name != 'workflow_dispatch'"}
 	j.Needs = w.tests[checkJob]
 	if len(j.Needs) > 0 {
@@ -106,22 +112,23 @@ func (w workflowData) newJob(id, selector string, environments []string) job {
 		j.Environment = environments[0]
 		documents = path.Join(documents, environments[0])
 	}
-	var trusted []string
+	var trusted, logsIn []string
 	if id == checkJob {
-		trusted = []string{"env.TRUSTED == 'true'"}
+		trusted = []string{isTrusted}
+		logsIn = []string{isTrusted, runsDrivers}
 	}
-	if w.needs(w.Environments...).Host {
+	if w.needs(w.checked()...).Host {
 		j.Steps = setupSteps(needs.Toolchains)
 	}
 	for _, c := range clouds {
 		if slices.Contains(needs.Clouds, c) && !w.Gitea {
-			j.Steps = append(j.Steps, c.login(trusted))
+			j.Steps = append(j.Steps, c.login(logsIn))
 			j.Permissions = []string{"id-token: write # the cloud login"}
 		}
 	}
 	if needs.Packages == "write" && deploys {
 		j.Permissions = append(j.Permissions, "packages: write")
-	} else if w.needs(w.Environments...).Packages != "" { // a Unit may read the Artifact of another environment
+	} else if w.needs(w.checked()...).Packages != "" { // a Unit may read the Artifact of another environment
 		j.Permissions = append(j.Permissions, "packages: read")
 	}
 	j.Secrets = w.secrets(selector, environments, trusted)

@@ -78,7 +78,7 @@ var (
 
 func TestWorkflowWarnsAboutASharedGitHubEnvironment(t *testing.T) {
 	t.Parallel()
-	if got := (Workflow{Stages: [][]string{{"dev", "dev-plan", "qa-plan"}}}).Warnings(); len(got) != 1 || !strings.Contains(got[0], "dev-plan") {
+	if got := (Workflow{Stages: [][]string{{"dev", "dev-plan", "qa-plan"}}, Leases: true}).Warnings(); len(got) != 1 || !strings.Contains(got[0], "dev-plan") {
 		t.Errorf("want one warning about dev-plan, got %q", got)
 	}
 }

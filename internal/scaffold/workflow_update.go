@@ -14,7 +14,7 @@ import (
 // Update renders the workflow and keeps the team's edits to the existing file, which may be empty or come from an earlier release.
 // "The team" are the users who own the file: they may have added jobs, steps and settings, and changed generated values.
 //
-// Update renders a fresh workflow and copies those edits into it. Only the keys that connect the jobs, such as needs, if and outputs, are
+// Update renders a fresh workflow and copies those edits into it. Only the keys that connect the jobs, such as needs and if, are
 // always generated anew. It returns the existing text if that is up to date.
 func (w Workflow) Update(existing []byte) (text []byte, warnings []string, err error) {
 	var before, after map[string]any
@@ -22,6 +22,9 @@ func (w Workflow) Update(existing []byte) (text []byte, warnings []string, err e
 		return nil, nil, err
 	}
 	u := newUpdate(w, string(existing))
+	if len(u.Stages) == 0 && len(w.Stages) > 0 {
+		return nil, nil, fmt.Errorf("%s names no environment of the Project", stagesVariable)
+	}
 	if text, err = u.YAML(); err != nil || len(before) == 0 {
 		return text, u.actionWarnings(), err
 	}
@@ -63,13 +66,13 @@ type update struct {
 var earlierComments = regexp.MustCompile(`(?m)^ *# Add logins and set-up steps here .*\n| # on every runner, later steps can read .*$`)
 
 func newUpdate(w Workflow, existing string) *update {
-	u := &update{Workflow: w, existing: earlierComments.ReplaceAllString(existing, ""), replacesAction: w.Action != Action{}}
+	u := &update{Workflow: w.WithStagesOf([]byte(existing)), existing: earlierComments.ReplaceAllString(existing, ""), replacesAction: w.Action != Action{}}
 	old := parseNode(u.existing)
 	jobs := field(old, "jobs")
 	u.existingAction = actionIn(jobs)
 	u.Action = cmp.Or(w.Action, u.existingAction)
 	u.host = u.existingAction.host || strings.Contains(existing, "/host@")
-	u.keepOrder(textOf(field(old, "env", "GITOPSCTR_STAGES")))
+	u.warnOfStages(textOf(field(old, "env", stagesVariable)), w.Stages)
 	u.classify(jobs)
 	u.tests = map[string][]string{}
 	for _, id := range keys(jobs) {
@@ -93,19 +96,19 @@ func (u *update) actionWarnings() []string {
 		"that the file uses; change it with --action OWNER/REPO@REF"}
 }
 
-// keepOrder keeps the order of the existing file if it has the same environments. text is its value of GITOPSCTR_STAGES.
-func (u *update) keepOrder(text string) {
-	var kept Workflow
-	for stage := range strings.FieldsSeq(text) {
-		kept.Stages = append(kept.Stages, strings.Split(stage, ","))
-	}
+// warnOfStages reports how the stages differ from the existing file's value of stagesVariable, or else from the suggested ones.
+func (u *update) warnOfStages(existing string, suggested [][]string) {
+	stages := formatStages(u.Stages)
+	suggestion := formatStages(limitStages(suggested, u.environments()))
 	switch {
-	case text == "" || reflect.DeepEqual(kept.Stages, u.Stages):
-	case slices.Equal(slices.Sorted(slices.Values(kept.environments())), slices.Sorted(slices.Values(u.environments()))):
-		u.warnings = append(u.warnings, fmt.Sprintf("the order in GITOPSCTR_STAGES is kept; the documents suggest %v", u.Stages))
-		u.Stages = kept.Stages
-	default:
-		u.warnings = append(u.warnings, fmt.Sprintf("the stages are now %v; to change them, edit GITOPSCTR_STAGES and update the file again", u.Stages))
+	case existing == "":
+	case stages != existing:
+		u.warnings = append(u.warnings, fmt.Sprintf("the stages are now %q; to change them, edit %s and update the file again", stages, stagesVariable))
+	case stages != suggestion:
+		u.warnings = append(u.warnings, fmt.Sprintf("the order in %s is kept; the documents suggest %q", stagesVariable, suggestion))
+	}
+	for _, name := range u.omitted {
+		u.warnings = append(u.warnings, fmt.Sprintf("the workflow does not deploy %s, because %s leaves it out", name, stagesVariable))
 	}
 }
 
@@ -153,7 +156,7 @@ func (u *update) carrySettings(fresh *yaml.Node) {
 	remove(form, "operation", "environment", "from", "revision", "unit", "uid")
 	remove(field(form, "stack"), "description") // these two descriptions list operations, which may have changed
 	remove(field(form, "reason"), "description")
-	remove(field(old, "env"), "GITOPSCTR_STAGES")
+	remove(field(old, "env"), stagesVariable, omittedVariable)
 	remove(old, "jobs")
 	overlay(fresh, old, "jobs")
 }
@@ -167,7 +170,9 @@ func (u *update) carryJobs(jobs *yaml.Node) {
 		u.keepVersions(job)
 		switch {
 		case u.existingAction.stepIn(field(old, id)) != nil:
-			u.carryJob(job, parseNode(u.existing), id)
+			workflow := parseNode(u.existing)
+			u.skipDependabotLogins(field(workflow, "jobs", checkJob))
+			u.carryJob(job, workflow, id)
 		case id == routeJob:
 			if runner := field(old, checkJob, "runs-on"); runner != nil {
 				*field(job, "runs-on") = *runner
@@ -187,11 +192,12 @@ func (u *update) carryJobs(jobs *yaml.Node) {
 
 // copyCheck gives a new job for the plan of a promotion the settings and steps of the job that plans pull requests.
 func (u *update) copyCheck(job *yaml.Node) {
-	workflow := parseNode(strings.NewReplacer("matrix.environment", "inputs.environment", "env.TRUSTED", "'true'").Replace(u.existing))
+	manual := strings.NewReplacer("matrix.environment", "inputs.environment", "env.TRUSTED", "'true'", " && "+runsDrivers, "")
+	workflow := parseNode(manual.Replace(u.existing))
 	check := field(workflow, "jobs", checkJob)
 	remove(u.existingAction.stepIn(check), "name")
 	u.copyJob(job, promotionJob, workflow, checkJob)
-	remove(field(job, "env"), "TRUSTED")
+	remove(field(job, "env"), "TRUSTED", "DOCUMENTS_ONLY")
 	if len(keys(field(job, "env"))) == 0 {
 		remove(job, "env")
 	}
@@ -227,14 +233,27 @@ func (u *update) carryJob(job, workflow *yaml.Node, source string) {
 	u.removeGeneratedSecrets(field(old, "env"), field(oldStep, "env"))
 	remove(field(step, "env"), keys(field(old, "env"))...) // a step's variables would hide the team's values in the job
 	field(job, "steps").Content = u.mergeSteps(stepsOf(job), stepsOf(old), step, oldStep)
-	remove(old, "needs", "if", "strategy", "outputs", "concurrency", "permissions", "steps")
+	removeGeneratedOutputs(field(old, "outputs"))
+	remove(old, "needs", "if", "strategy", "concurrency", "permissions", "steps")
 	overlay(job, old, "steps")
+}
+
+// generatedOutput matches the job outputs with which any release starts a stage, as "NAME: VALUE".
+var generatedOutput = regexp.MustCompile(`^(next|matrix|deploy-\S+|stage-\S+): \$\{\{ steps\.gitopsctr\.outputs\.(next|matrix)\s`)
+
+// removeGeneratedOutputs leaves only the team's own entries in a job's outputs.
+func removeGeneratedOutputs(outputs *yaml.Node) {
+	for _, name := range keys(outputs) {
+		if generatedOutput.MatchString(name + ": " + textOf(field(outputs, name))) {
+			remove(outputs, name)
+		}
+	}
 }
 
 // removeGeneratedSecrets removes the generated entries for secrets from env mappings of the existing file, so that they do not
 // override the fresh ones. Entries that the team has changed stay.
 func (u *update) removeGeneratedSecrets(envs ...*yaml.Node) {
-	for _, variable := range u.needs(u.environments()...).Secrets {
+	for _, variable := range u.needs(u.checked()...).Secrets {
 		generated := regexp.MustCompile(`(?s)^\$\{\{ (.*\s&& )?secrets\.` + regexp.QuoteMeta(secretName(variable)) + `( \|\| '')? \}\}$`)
 		for _, env := range envs {
 			if generated.MatchString(textOf(field(env, variable))) {

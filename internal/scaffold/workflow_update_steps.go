@@ -78,6 +78,24 @@ func mergeSetup(step, old *yaml.Node) *yaml.Node {
 	return old
 }
 
+// earlierLogin matches the condition of a cloud login in earlier releases' files.
+var earlierLogin = regexp.MustCompile(`^` + regexp.QuoteMeta(isTrusted) + `( && vars\.\w+)$`)
+
+// skipDependabotLogins makes the logins in an earlier release's job check depend on DOCUMENTS_ONLY. It does nothing if the team has changed
+// the input documents-only, as it does to give Dependabot full plans.
+func (u *update) skipDependabotLogins(check *yaml.Node) {
+	with := field(u.existingAction.stepIn(check), "with")
+	if textOf(field(with, "documents-only")) != "${{ github.event_name != 'schedule' && github.actor == 'dependabot[bot]' }}" {
+		return
+	}
+	remove(with, "documents-only")
+	for _, step := range stepsOf(check) {
+		if condition := field(step, "if"); condition != nil {
+			condition.Value = earlierLogin.ReplaceAllString(condition.Value, isTrusted+" && "+runsDrivers+"$1")
+		}
+	}
+}
+
 // keepVersions gives the generated steps of a job the versions of their actions that the team pinned or raised in the existing file.
 func (u *update) keepVersions(job *yaml.Node) {
 	for _, step := range stepsOf(job) {
