@@ -56,7 +56,9 @@ on:
         description: "promote: the source, if there are several; NAME@COMMIT for an earlier state"
         type: string
       revision:
-        description: "rollback: the desired commit, or empty to list them; lift-hold: the ID of one hold; promote: a hotfix commit"
+        description: |-
+          rollback: the desired commit, or empty to list them;
+          lift-hold: the ID of one hold; promote: a hotfix commit
         type: string
       reason:
         description: "rollback, hold: the reason"

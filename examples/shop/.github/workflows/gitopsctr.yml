@@ -56,7 +56,9 @@ on:
         description: "promote: the source, if there are several; NAME@COMMIT for an earlier state"
         type: string
       revision:
-        description: "rollback: the desired commit, or empty to list them; lift-hold: the ID of one hold; promote: a hotfix commit"
+        description: |-
+          rollback: the desired commit, or empty to list them;
+          lift-hold: the ID of one hold; promote: a hotfix commit
         type: string
       reason:
         description: "rollback, hold: the reason"
@@ -95,6 +97,8 @@ jobs:
       TRUSTED: |-
         ${{ github.event_name == 'schedule'
         || github.event.pull_request.head.repo.full_name == github.repository }}
+      # Dependabot's runs have no credentials for a full plan.
+      DOCUMENTS_ONLY: ${{ github.event_name != 'schedule' && github.actor == 'dependabot[bot]' }}
     steps:
       - name: Check out the repository
         uses: actions/checkout@v7
@@ -124,7 +128,7 @@ jobs:
           node-version: "24"
           package-manager-cache: false
       - name: Log in to AWS
-        if: env.TRUSTED == 'true' && vars.AWS_ROLE
+        if: env.TRUSTED == 'true' && env.DOCUMENTS_ONLY != 'true' && vars.AWS_ROLE
         uses: aws-actions/configure-aws-credentials@v6
         with:
           role-to-assume: ${{ vars.AWS_ROLE }}
@@ -137,8 +141,7 @@ jobs:
           environment: ${{ matrix.environment }}
           comment-mode: ${{ github.event_name == 'schedule' && 'update' || 'changes' }}
           drift-issue: ${{ github.event_name == 'schedule' }}
-          # Dependabot's runs have no credentials for a full plan.
-          documents-only: ${{ github.event_name != 'schedule' && github.actor == 'dependabot[bot]' }}
+          documents-only: ${{ env.DOCUMENTS_ONLY }}
         env:
           DB_ADMIN_PASSWORD: |-
             ${{ env.TRUSTED == 'true'
@@ -233,8 +236,8 @@ jobs:
       pull-requests: write # change gates and deployment outcomes
       actions: read # the leases of killed runs
       id-token: write # the cloud login
-    # A hold runs no driver, so it need not wait in the queue.
-    concurrency: gitopsctr-shared${{ inputs.operation == 'hold' && github.run_id || '' }}
+    # A newer job cancels a queued one, so manual runs stay out of the queue. Leases keep them apart.
+    concurrency: gitopsctr-shared${{ inputs.operation && github.run_id }}
     outputs:
       deploy-dev: ${{ steps.gitopsctr.outputs.next == '2' && 'start' || '' }}
       deploy-production: ${{ steps.gitopsctr.outputs.next == '3' && 'start' || '' }}
@@ -289,8 +292,8 @@ jobs:
       pull-requests: write # change gates and deployment outcomes
       actions: read # the leases of killed runs
       id-token: write # the cloud login
-    # A hold runs no driver, so it need not wait in the queue.
-    concurrency: gitopsctr-dev${{ inputs.operation == 'hold' && github.run_id || '' }}
+    # A newer job cancels a queued one, so manual runs stay out of the queue. Leases keep them apart.
+    concurrency: gitopsctr-dev${{ inputs.operation && github.run_id }}
     outputs:
       deploy-production: ${{ steps.gitopsctr.outputs.next == '3' && 'start' || '' }}
     env:
@@ -359,8 +362,8 @@ jobs:
       pull-requests: write # change gates and deployment outcomes
       actions: read # the leases of killed runs
       id-token: write # the cloud login
-    # A hold runs no driver, so it need not wait in the queue.
-    concurrency: gitopsctr-production${{ inputs.operation == 'hold' && github.run_id || '' }}
+    # A newer job cancels a queued one, so manual runs stay out of the queue. Leases keep them apart.
+    concurrency: gitopsctr-production${{ inputs.operation && github.run_id }}
     env:
       DB_ADMIN_PASSWORD: ${{ secrets.DB_ADMIN_PASSWORD }}
     steps:
