@@ -40,6 +40,8 @@ func (f *Fingerprints) node() *document.Node {
 // Inputs are the fingerprints of all evidence that a Unit read (docs/spec/apply-references.md, section 5.3).
 type Inputs struct {
 	Promotions, Receipts, Artifacts, ImportedArtifacts, ImportedEvidence Fingerprints
+	// Images has the uri of each image whose digest or tag was read, by the JSON Pointer of the field that took it.
+	Images Fingerprints
 }
 
 // Merge adds the entries of other; an equal key keeps its place and takes the later value.
@@ -49,18 +51,24 @@ func (i *Inputs) Merge(other Inputs) {
 	i.Artifacts.merge(other.Artifacts)
 	i.ImportedArtifacts.merge(other.ImportedArtifacts)
 	i.ImportedEvidence.merge(other.ImportedEvidence)
+	i.Images.merge(other.Images)
 }
 
-// Node returns spec.resolvedInputs: null without fingerprints, else an object with all five keys, null where empty.
+// Node returns spec.resolvedInputs: null without fingerprints, else an object with all five keys, null where empty. The added key
+// images is omitted if it is empty.
 func (i *Inputs) Node() *document.Node {
 	if i.Promotions.Len()+i.Receipts.Len()+i.Artifacts.Len()+i.ImportedArtifacts.Len()+i.ImportedEvidence.Len() == 0 {
 		return document.NewNull()
 	}
-	return document.NewMap(
+	n := document.NewMap(
 		document.NewField("promotions", i.Promotions.node()),
 		document.NewField("receipts", i.Receipts.node()),
 		document.NewField("artifacts", i.Artifacts.node()),
 		document.NewField("importedArtifacts", i.ImportedArtifacts.node()),
 		document.NewField("importedArtifactEvidence", i.ImportedEvidence.node()),
 	)
+	if i.Images.Len() > 0 {
+		n.Add(document.NewField("images", i.Images.node()))
+	}
+	return n
 }

@@ -149,7 +149,7 @@ func (r *resolver) read(at string, ref *Reference) (*document.Node, error) {
 	case FromReceipt:
 		return r.readReceipt(ref)
 	case FromArtifact:
-		return r.readArtifact(ref)
+		return r.readArtifact(at, ref)
 	case FromPromotion:
 		return r.readPromotion(at, ref)
 	case FromEnvironment:
@@ -168,16 +168,16 @@ func (r *resolver) readReceipt(ref *Reference) (*document.Node, error) {
 	return readEvidence(evidence, ref.Pointer, &r.inputs.Receipts, ref.Unit)
 }
 
-func (r *resolver) readArtifact(ref *Reference) (*document.Node, error) {
+func (r *resolver) readArtifact(at string, ref *Reference) (*document.Node, error) {
 	evidence, err := r.lookup.Artifact(ref)
 	if err != nil {
 		return nil, err
 	}
 	key := ref.Unit + "/" + ref.Name
 	if evidence.Imported == nil {
-		return readEvidence(evidence, ref.Pointer, &r.inputs.Artifacts, key)
+		return r.readArtifactValue(at, evidence, ref.Pointer, &r.inputs.Artifacts, key)
 	}
-	value, err := readEvidence(evidence, ref.Pointer, &r.inputs.ImportedArtifacts, key)
+	value, err := r.readArtifactValue(at, evidence, ref.Pointer, &r.inputs.ImportedArtifacts, key)
 	if err != nil {
 		return nil, err
 	}
@@ -196,13 +196,16 @@ func (r *resolver) readPromotion(at string, ref *Reference) (*document.Node, err
 	if err != nil {
 		return nil, err
 	}
-	if ref.Name != "" {
-		evidence, err = evidence.Artifact(ref.Name)
-		if err != nil {
-			return nil, err
-		}
+	key := unit + "#" + ref.Name + pointer
+	if ref.Name == "" {
+		r.inheritImages(at, evidence.Document, pointer)
+		return readEvidence(evidence, pointer, &r.inputs.Promotions, key)
 	}
-	return readEvidence(evidence, pointer, &r.inputs.Promotions, unit+"#"+ref.Name+pointer)
+	evidence, err = evidence.Artifact(ref.Name)
+	if err != nil {
+		return nil, err
+	}
+	return r.readArtifactValue(at, evidence, pointer, &r.inputs.Promotions, key)
 }
 
 // readEvidence returns the value at a pointer, and records the evidence's fingerprint under key.

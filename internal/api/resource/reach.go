@@ -27,6 +27,9 @@ func CheckArtifactPointer(gvk GVK, kind string, spec *document.Node, pointer str
 	if !ok || gvk.APIVersion != ArtifactAPI {
 		return fmt.Errorf("%s is not a supported artifact type", gvk)
 	}
+	if gvk.Kind == "ContainerImages" && imageField.MatchString(pointer) {
+		artifact = imageFieldsShape()
+	}
 	if err := artifact.CheckPointer(pointer); err != nil {
 		return err
 	}

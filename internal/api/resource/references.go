@@ -39,6 +39,8 @@ func newReference(parameters bool) *shape.Shape {
 		return shape.Default("pointer", text(jsonPointer), document.NewString(""),
 			"JSON Pointer into "+what+", for example "+example+"; empty is the whole value.")
 	}
+	inArtifact := at("the artifact document", "/images/app/uri")
+	inArtifact.Shape = shape.Widened(shape.Text(storedPointer), inArtifact.Shape)
 	ref := shape.Union("A reference to a value in another document. It must be the only key of its mapping.", "",
 		shape.Case("fromReceipt", shape.Object("Reads a Unit's recorded result, such as a Terraform output.",
 			shape.Required("fromReceipt", shape.Object("", environment,
@@ -50,7 +52,7 @@ func newReference(parameters bool) *shape.Shape {
 				shape.Required("name", text(qualifiedName), "The name of the artifact, for example containers."),
 				shape.Required("apiVersion", text(apiVersion), "The API version of the artifact, artifact.gitopsctr.io/v1."),
 				shape.Required("kind", text(kindName), "The kind of the artifact: ContainerImages or FrontendBundle."),
-				at("the artifact document", "/images/app/uri"), fallback), "A value from an artifact of another Unit."))),
+				inArtifact, fallback), "A value from an artifact of another Unit."))),
 		shape.Case("fromPromotion", shape.Object("A value from the source environment of a promotion.",
 			shape.Required("fromPromotion", shape.Object("",
 				shape.Omitted("unit", text(qualifiedName), "The Unit of the source environment; this Unit when absent."),

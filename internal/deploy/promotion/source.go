@@ -221,6 +221,7 @@ func (s *Source) Images() ([]string, error) {
 		if err != nil {
 			return nil, err
 		}
+		n = n.WithAt("/spec", resource.WithWholeImages(n.Get("spec")))
 		out = append(out, slices.DeleteFunc(n.Texts(), func(text string) bool { return !immutableImage.MatchString(text) })...)
 	}
 	slices.Sort(out)

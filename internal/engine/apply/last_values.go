@@ -5,6 +5,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -30,7 +31,7 @@ func (l lastValues) Assume(ref *expression.Reference) (expression.Evidence, bool
 		}
 	case expression.FromArtifact:
 		artifacts, _ := observed.ArtifactsOf(l.state).Last(ref.Unit)
-		recorded = artifacts[ref.Name]
+		recorded = resource.ArtifactFor(artifacts[ref.Name], ref.Pointer)
 	}
 	if recorded == nil {
 		return expression.Evidence{}, false

@@ -65,7 +65,7 @@ func (a assumption) last(ref *expression.Reference) *document.Node {
 	if ref.Kind == expression.FromArtifact {
 		kind := resource.GVK{APIVersion: ref.APIVersion, Kind: ref.ArtifactKind}
 		payload, _ := observed.ArtifactsOf(owner).LastValue(local, ref.Name, kind) // nil if unreadable
-		return partOf(payload, ref.Pointer)
+		return partOf(resource.ArtifactFor(payload, ref.Pointer), ref.Pointer)
 	}
 	receipt, err := owner.LastReceipt(local)
 	if err != nil || receipt == nil {

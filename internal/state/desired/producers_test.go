@@ -58,7 +58,7 @@ func TestCheckReferences(t *testing.T) {
 		{in: artifact("img", "containers", "ContainerImages", "/images")},
 		{in: artifact("img", "containers", "ContainerImages", "/producer/name")},
 		{in: artifact("img", "containers", "ContainerImages", "/images/web/uri"), strict: `its targets are ["app"]`},
-		{in: artifact("img", "containers", "ContainerImages", "/images/app/digest"), strict: "available keys: uri"},
+		{in: artifact("img", "containers", "ContainerImages", "/images/app/id"), strict: "available keys: digest, path, registry, repository, tag, uri"},
 		{in: artifact("vit", "frontend", "FrontendBundle", "/bundle/uri")},
 		{in: artifact("vit", "frontend", "FrontendBundle", "/images"), strict: "available keys: apiVersion, bundle, kind, metadata, producer"},
 		{in: artifact("img", "charts", "ContainerImages", "''"), apply: `makes no artifact "charts"`},

@@ -68,23 +68,25 @@ func importedUnit(entry *document.Node) string {
 	return entry.Path("fromPromotion", "stack").Str() + "/" + entry.Get("unit").Str()
 }
 
-// Value returns the value of one of a declaration's reads.
+// Value returns the value of one of a declaration's reads, for display: the digest or tag of an image is replaced by its uri.
 func (p *Promotion) Value(read PromotedRead) (*document.Node, error) {
+	inArtifact := resource.WholeImagePointer(read.Pointer)
 	if read.entry != nil {
 		evidence, _, err := p.artifact(read.entry, read.ref)
 		if err != nil {
 			return nil, err
 		}
-		return evidence.Get("artifactDocument").At(read.Pointer)
+		return resource.ArtifactFor(evidence.Get("artifactDocument"), inArtifact).At(inArtifact)
 	}
 	evidence, err := unitLookup{promotion: p}.Promotion(read.Unit, false)
 	if err != nil {
 		return nil, err
 	}
-	if read.Artifact != "" {
-		if evidence, err = evidence.Artifact(read.Artifact); err != nil {
-			return nil, err
-		}
+	if read.Artifact == "" {
+		return resource.WithWholeImages(evidence.Document).At(read.Pointer)
 	}
-	return evidence.Document.At(read.Pointer)
+	if evidence, err = evidence.Artifact(read.Artifact); err != nil {
+		return nil, err
+	}
+	return resource.ArtifactFor(evidence.Document, inArtifact).At(inArtifact)
 }

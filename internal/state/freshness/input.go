@@ -73,6 +73,14 @@ func (in input) kind() expression.Kind {
 	return expression.FromArtifact
 }
 
+// valueAt returns the value that a reference with the given pointer would take now.
+func (in input) valueAt(pointer string) (*document.Node, error) {
+	if in.artifact == "" {
+		return in.current.At(pointer)
+	}
+	return resource.ArtifactFor(in.current, pointer).At(pointer)
+}
+
 // outdated returns the finding for an input that has changed, with the remedy that the consumer's link to it allows.
 func (in input) outdated(u *observed.Unit, record references.Record, change string, link origin.Link) observed.OutdatedInput {
 	found := observed.OutdatedInput{UnitBlob: u.Blob, Producer: in.producer, Artifact: in.artifact, Change: change,
@@ -113,7 +121,7 @@ func (in input) describeChange(u *observed.Unit, record references.Record) strin
 	var parts []string
 	for _, ref := range record.To(in.producer, in.artifact) {
 		taken, _ := u.Spec.At(ref.At) // Read has checked the pointer
-		now, gone := in.current.At(ref.Pointer)
+		now, gone := in.valueAt(ref.Pointer)
 		part := cmp.Or(ref.Pointer, "its result")
 		if observed.IsImagePin(taken.Str()) && observed.IsImagePin(now.Str()) {
 			part += " from " + taken.Str() + " to " + now.Str()

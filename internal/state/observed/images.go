@@ -25,6 +25,7 @@ var pinnedImage = regexp.MustCompile(`^[^\s@]+/[^\s@]+@sha256:[0-9a-f]{64}$`)
 func IsImagePin(s string) bool { return pinnedImage.MatchString(s) }
 
 // ImagePins returns the distinct images in a desired Unit, in document order. A Unit that reads no artifact or promotion has none.
+// An image that the Unit took in parts is found in spec.resolvedInputs.images.
 func (as Artifacts) ImagePins(name string) []ImagePin {
 	u := as.state.Unit(name)
 	if u == nil {
