@@ -18,7 +18,7 @@ import (
 //
 // The source's documents may define the counterpart, or a Unit that u reads with fromPromotion, although the source has not deployed it
 // yet. u is then pending, and findCounterpart returns a message that says why. Otherwise it returns "".
-func (c *chooser) findCounterpart(ctx context.Context, u *unit) (pending string) {
+func (c *comparer) findCounterpart(ctx context.Context, u *unit) (pending string) {
 	name := u.Name()
 	key := declaredKey(u.Declaration)
 	for _, read := range desired.PromotedUnits(u.Declaration) {
@@ -68,12 +68,12 @@ func keyOf(kind string, source *resource.Source) sourceKey {
 	return sourceKey{kind, path.Clean(source.Path)}
 }
 
-func (c *chooser) notDeployed(name string) string {
+func (c *comparer) notDeployed(name string) string {
 	return fmt.Sprintf("%s has not deployed %s as its documents define it", c.From.Environment, name)
 }
 
 // deployed returns a Unit of the source that is not being deleted, or nil.
-func (c *chooser) deployed(name string) *observed.Unit {
+func (c *comparer) deployed(name string) *observed.Unit {
 	if u := c.source.Unit(name); u != nil && u.Metadata.Deletion == nil {
 		return u
 	}
@@ -82,14 +82,14 @@ func (c *chooser) deployed(name string) *observed.Unit {
 
 // authoredUnits returns the Units that the source's documents define at the specification revision. It reads them on first use,
 // because most promotions do not need them.
-func (c *chooser) authoredUnits(ctx context.Context) map[string]*desired.Declaration {
+func (c *comparer) authoredUnits(ctx context.Context) map[string]*desired.Declaration {
 	if c.authored == nil && c.unreadable == nil {
 		c.authored, c.unreadable = c.readSourceDocuments(ctx)
 	}
 	return c.authored
 }
 
-func (c *chooser) readSourceDocuments(ctx context.Context) (map[string]*desired.Declaration, error) {
+func (c *comparer) readSourceDocuments(ctx context.Context) (map[string]*desired.Declaration, error) {
 	request := builder.Request{Target: c.From.Target, Authored: true, SourceRevision: c.documents.Revision}
 	documents, err := c.reader.Read(ctx, c.From, request)
 	if err != nil {
@@ -103,7 +103,7 @@ func (c *chooser) readSourceDocuments(ctx context.Context) (map[string]*desired.
 }
 
 // currentOf returns the target's desired Unit that a declaration updates or renames, or nil.
-func (c *chooser) currentOf(d *desired.Declaration) *observed.Unit {
+func (c *comparer) currentOf(d *desired.Declaration) *observed.Unit {
 	var stackMovedFrom string
 	for _, s := range c.documents.Stacks {
 		if s.Name == resource.StackOf(d.Name()) {

@@ -17,19 +17,19 @@ import (
 // An environment stores one text per template. If the Stacks "shop" and "blog" share a template and only "shop" is released, the new text
 // is stored for both, but the Units of "blog" keep their desired documents. That works only if the new text gives "blog" the same Units
 // and dependencies as before.
-func (c *chooser) checkOtherStacks() error {
+func (d *draft) checkOtherStacks() error {
 	released := map[string]bool{}
-	for name := range c.release.Units {
+	for name := range d.result.Units {
 		released[resource.StackOf(name)] = true
-		released[resource.StackOf(c.units[name].formerName())] = true
+		released[resource.StackOf(d.units[name].formerName())] = true
 	}
-	for _, t := range c.documents.Templates {
-		used := slices.ContainsFunc(c.stacksOf(t.Name), func(s desired.StackInput) bool { return released[s.Name] })
-		current := c.storedInTarget(t.Name)
+	for _, t := range d.documents.Templates {
+		used := slices.ContainsFunc(d.stacksOf(t.Name), func(s desired.StackInput) bool { return released[s.Name] })
+		current := d.storedInTarget(t.Name)
 		if !used || current == nil || hasText(current, t) {
 			continue
 		}
-		if err := c.checkUsers(t, current, released); err != nil {
+		if err := d.checkUsers(t, current, released); err != nil {
 			return err
 		}
 	}
@@ -38,16 +38,16 @@ func (c *chooser) checkOtherStacks() error {
 
 // checkUsers is checkOtherStacks for one template whose text changes from current to t. It adds a note about the Stacks that keep
 // their text.
-func (c *chooser) checkUsers(t desired.TemplateInput, current *observed.Root, released map[string]bool) error {
+func (d *draft) checkUsers(t desired.TemplateInput, current *observed.Root, released map[string]bool) error {
 	// regrouped are the Stacks that the new text does not fit, or would give other Units or dependencies. keeping are those whose
 	// Units it would change only in their specs.
 	var regrouped, keeping []string
-	stacks, _ := c.Target.State.Roots.Stacks() // storedInTarget has read them
+	stacks, _ := d.Target.State.Roots.Stacks() // storedInTarget has read them
 	for _, s := range stacks {
-		if s.Spec.Path("templateRef", "name").Str() != t.Name || s.Metadata.Deletion != nil || c.followsTemplate(s.Name) {
+		if s.Spec.Path("templateRef", "name").Str() != t.Name || s.Metadata.Deletion != nil || d.followsTemplate(s.Name) {
 			continue
 		}
-		environment := environmentOf(c.Target.State, s, c.Target.Configuration)
+		environment := environmentOf(d.Target.State, s, d.Target.Configuration)
 		before, _ := expand(t.WithText(current), environment, s.Path, s.Name, s.Spec) // a text that does not fit declares nothing
 		after, err := expand(t, environment, s.Path, s.Name, s.Spec)
 		switch {
@@ -59,9 +59,9 @@ func (c *chooser) checkUsers(t desired.TemplateInput, current *observed.Root, re
 		case !slices.EqualFunc(before, after, stack.Unit.Equal):
 			keeping = append(keeping, s.Name)
 		}
-		if name := c.firstWaiting(s.Name, before, after); name != "" {
+		if name := d.firstWaiting(s.Name, before, after); name != "" {
 			return fmt.Errorf("%s waits for its producers, and would then get the new text of the template %s, although this promotion leaves it out; "+
-				"converge %s first, or promote them together", name, t.Name, c.Target.Environment)
+				"converge %s first, or promote them together", name, t.Name, d.Target.Environment)
 		}
 	}
 	if len(regrouped) > 0 {
@@ -72,26 +72,26 @@ func (c *chooser) checkUsers(t desired.TemplateInput, current *observed.Root, re
 	}
 	if len(keeping) > 0 {
 		slices.Sort(keeping)
-		c.release.Complete = false
-		c.release.Notes = append(c.release.Notes, report.Notef("OMITS", "%s: the text of the template %s stays as it is", wording.Some(keeping, 10), t.Name))
+		d.result.Complete = false
+		d.result.Notes = append(d.result.Notes, report.Notef("OMITS", "%s: the text of the template %s stays as it is", wording.Some(keeping, 10), t.Name))
 	}
 	return nil
 }
 
 // followsTemplate reports whether a desired Stack that is not among the documents gets the new text of its template. It does in an
 // ordinary promotion without a selection, unless the Stack is skipped.
-func (c *chooser) followsTemplate(name string) bool {
-	releasesAll := !c.Selection.Limited() && !c.isPatch()
-	return releasesAll && c.skippedStacks[name] == "" && c.members[name] == nil
+func (d *draft) followsTemplate(name string) bool {
+	releasesAll := !d.Selection.Limited() && !d.isPatch()
+	return releasesAll && d.skippedStacks[name] == "" && d.members[name] == nil
 }
 
 // firstWaiting returns the first Unit of the Stack owner that waits for values, is not released, and differs between the expansions
 // before and after. It returns "" if there is none.
-func (c *chooser) firstWaiting(owner string, before, after []stack.Unit) string {
+func (d *draft) firstWaiting(owner string, before, after []stack.Unit) string {
 	for _, u := range after {
 		name := owner + "/" + u.Name
-		_, released := c.release.Units[name]
-		if !released && c.Target.State.Blocks[name] != "" && !slices.ContainsFunc(before, u.Equal) {
+		_, released := d.result.Units[name]
+		if !released && d.Target.State.Blocks[name] != "" && !slices.ContainsFunc(before, u.Equal) {
 			return name
 		}
 	}

@@ -6,45 +6,37 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// A hotfix is a promotion for which the user names the specification revision. A setting is a promotion with
-// --source-desired-revision last, which releases the target's own changes and keeps the source state that was promoted last.
-//
 // A hotfix and a setting are patches: they change the Units that the target runs, instead of replacing them with the source's. A Unit
 // has three parts, each of which comes from one commit: its documents, its template text and its files. It keeps every part that
 // the patch has not changed. For example, a hotfix of a chart gives a Unit new files, and leaves it the documents that it runs, even if
 // the hotfix's branch has older ones.
 //
-// This file puts the documents and texts together before they are expanded. patch_documents.go decides on them for each Unit, and
-// patch_files.go chooses the files.
+// This file puts the documents and texts together before they are expanded. patch_documents.go decides on them for each Unit.
 
-// A patch holds the state of a chooser that only hotfixes and settings need.
+// A patch has the state and the steps that a hotfix and a setting share.
 type patch struct {
+	*draft
+	history *history
 	// requested are the documents of the request, as they were read.
 	requested *builder.Version
-	// fork is the fork point of a hotfix, or "" if its Units get all of its content.
-	fork string
 	// decisions has the decision for each patched Unit.
 	decisions map[string]*decision
-	// adopted has, for each direct Unit or Stack that keeps its document, the version that the document is taken from.
-	adopted map[root]*builder.Version
 	// keptTexts has, by template, the stored text that it keeps.
 	keptTexts map[string]*observed.Root
-	// partial is set if documents were dropped.
-	partial bool
-	// versions and bases cache version and mergeBase.
-	versions map[string]*builder.Version
-	bases    map[string]string
 }
 
-func newPatch() patch {
-	return patch{decisions: map[string]*decision{}, adopted: map[root]*builder.Version{}, keptTexts: map[string]*observed.Root{},
+func newPatch(d *draft) *patch {
+	h := &history{reader: d.reader, scope: d.Target.Scope, request: d.Trial.Request, head: d.documents.Revision,
 		versions: map[string]*builder.Version{}, bases: map[string]string{}}
+	return &patch{draft: d, history: h, decisions: map[string]*decision{}, keptTexts: map[string]*observed.Root{}}
 }
 
 // A decision records which documents and which template text a patch must give to a Unit of the target.
@@ -66,232 +58,151 @@ type decision struct {
 // changes reports whether the patch changes any part of the Unit.
 func (d *decision) changes() bool { return d.edited || d.fixed }
 
-// isPatch reports whether the promotion is a hotfix or a setting.
-func (c *chooser) isPatch() bool { return c.Selection.Hotfix || c.Selection.Setting }
+// readRequest reads a copy of the request's documents, which later steps do not change.
+func (p *patch) readRequest(ctx context.Context) (err error) {
+	p.requested, err = p.reader.ReadVersion(ctx, p.Target.Scope, p.Trial.Request)
+	return err
+}
 
-// compose prepares c.documents for a patch. They start as those of the request. Each document that the patch has not changed is replaced
-// with the version that the target runs. compose also chooses the template texts that are kept.
-func (c *chooser) compose(ctx context.Context) (err error) {
-	if c.requested, err = c.reader.ReadVersion(ctx, c.Target.Scope, c.Trial.Request); err != nil {
-		return err
-	}
-	names := c.patchedUnits()
-	if c.Selection.Hotfix {
-		if err := c.findFork(ctx, names); err != nil {
-			return err
-		}
-		if err := c.checkFormerNames(ctx); err != nil {
-			return err
-		}
-		if c.fork == "" {
-			return nil
-		}
-		if err := c.dropUnaffected(ctx); err != nil {
-			return err
-		}
-	}
+// compose prepares the documents of the named Units. They start as those of the request. Each document that the patch has not changed
+// is replaced with the version that the target runs. compose also chooses the template texts that are kept.
+func (p *patch) compose(ctx context.Context, names []string, decide func(context.Context, string) (*decision, error)) (err error) {
 	byRoot := map[root][]string{}
 	for _, name := range names {
-		if c.decisions[name], err = c.decide(ctx, name); err != nil {
+		if p.decisions[name], err = decide(ctx, name); err != nil {
 			return fmt.Errorf("%s cannot be promoted: %w", name, err)
 		}
 		byRoot[rootOf(name)] = append(byRoot[rootOf(name)], name)
 	}
 	for _, name := range names {
 		if members := byRoot[rootOf(name)]; members[0] == name { // once per root
-			if err := c.chooseDocument(members); err != nil {
+			if err := p.chooseDocument(members); err != nil {
 				return err
 			}
 		}
 	}
-	c.chooseTexts(names)
+	p.chooseTexts(names)
 	return nil
 }
 
 // patchedUnits returns the selected Units of the target, including those that wait for their first document, sorted.
-func (c *chooser) patchedUnits() []string {
-	state := c.Target.State
+func (p *patch) patchedUnits() []string {
+	state := p.Target.State
 	names := slices.Compact(slices.Sorted(slices.Values(slices.Concat(state.Names(), state.Blocks.Units()))))
-	onlyGivenFiles := !c.Selection.Authored && c.Selection.Partition == ""
+	onlyGivenFiles := !p.Selection.Authored && p.Selection.Partition == ""
 	return slices.DeleteFunc(names, func(name string) bool {
 		if u := state.Unit(name); u != nil && u.Metadata.Deletion != nil {
 			return true
 		}
-		selected := !c.Selection.Limited() || c.isNamed(name)
-		return !selected || (onlyGivenFiles && rootOf(name).settings(c.requested) == nil)
+		selected := !p.Selection.Limited() || p.isNamed(name)
+		return !selected || (onlyGivenFiles && rootOf(name).settings(p.requested) == nil)
 	})
-}
-
-// selects reports whether the selection includes a Unit of a root.
-func (c *chooser) selects(r root) bool {
-	switch {
-	case !c.Selection.Limited():
-		return true
-	case r.stack:
-		return c.selectsIn(r.name)
-	}
-	return c.isNamed(r.name)
-}
-
-// dropUnaffected removes the documents that a hotfix does not need. With a selection, these are the Stacks outside it. Without one,
-// they are the documents that the target lacks and the hotfix has not changed. The hotfix's commit may be old, so these documents may
-// no longer be valid for the target.
-func (c *chooser) dropUnaffected(ctx context.Context) error {
-	fork, err := c.version(ctx, c.fork)
-	if err != nil {
-		return err
-	}
-	roots := rootsOf(c.requested)
-	// A rename also releases the consumers of the renamed Unit. They may be in any Stack, so no Stack can be dropped then.
-	renames := slices.ContainsFunc(roots, func(r root) bool {
-		return c.selects(r) && r.former(c.requested).name != "" && !c.inTarget(r)
-	})
-	for _, r := range roots {
-		switch {
-		case c.Selection.Limited():
-			if !r.stack || c.selects(r) || renames {
-				continue
-			}
-		case c.inTarget(r) || !sameSettings(r.settings(fork), r.settings(c.requested)):
-			continue // the target has it, or the hotfix has changed it
-		default:
-			c.release.Keeps = true
-		}
-		c.partial = true
-		if r.stack {
-			c.documents.DropStack(r.name)
-		} else {
-			c.documents.DropUnit(r.name)
-		}
-	}
-	return nil
-}
-
-// checkFormerNames refuses a hotfix that selects a service by a name which it no longer has. That would deploy it a second time.
-func (c *chooser) checkFormerNames(ctx context.Context) error {
-	for _, r := range rootsOf(c.requested) {
-		if !c.Selection.Limited() || !c.selects(r) || c.inTarget(r) {
-			continue
-		}
-		last, err := c.version(ctx, c.lastSpecification())
-		if err != nil {
-			return err
-		}
-		for _, other := range rootsOf(last) {
-			if other.former(last) == r && c.inTarget(other) {
-				return fmt.Errorf("%s has renamed %s to %s; select that name", c.Target.Environment, r.name, other.name)
-			}
-		}
-	}
-	return nil
-}
-
-// inTarget reports whether the target has a Unit of a root, or waits to create one.
-func (c *chooser) inTarget(r root) bool {
-	belongs := func(name string) bool { return rootOf(name) == r }
-	return slices.ContainsFunc(c.Target.State.Names(), belongs) || slices.ContainsFunc(c.Target.State.Blocks.Units(), belongs)
 }
 
 // chooseDocument chooses one version of a root's document for all of its Units, the members. A member that needs another version gets
 // a conflict.
-func (c *chooser) chooseDocument(members []string) error {
+func (p *patch) chooseDocument(members []string) error {
 	r := rootOf(members[0])
-	leader := c.leaderOf(members)
+	leader := p.leaderOf(members)
 	version := func(name string) *builder.Version {
-		if kept := c.decisions[name].kept; kept != nil {
+		if kept := p.decisions[name].kept; kept != nil {
 			return kept
 		}
-		return c.requested
+		return p.requested
 	}
-	kept := c.decisions[leader].kept
+	kept := p.decisions[leader].kept
 	for _, name := range members {
 		if !sameSettings(r.settings(version(name)), r.settings(version(leader))) {
-			c.decisions[name].conflict = leader
+			p.decisions[name].conflict = leader
 		}
 	}
 	if kept == nil {
 		return nil
 	}
-	c.release.Keeps = true
-	c.adopted[r] = kept
+	p.result.Keeps = true
+	p.adopted[r] = kept
 	if r.stack {
-		return c.documents.AdoptStack(kept, r.name, c.origin(leader).Promotion)
+		return p.documents.AdoptStack(kept, r.name, p.origin(leader).Promotion)
 	}
-	c.documents.AdoptUnit(kept, r.name)
+	p.documents.AdoptUnit(kept, r.name)
 	return nil
 }
 
 // chooseTexts chooses one text of each template for all of its Units. A Unit that needs another text gets a conflict.
-func (c *chooser) chooseTexts(names []string) {
+func (p *patch) chooseTexts(names []string) {
 	users := map[string][]string{}
 	for _, name := range names {
-		if d := c.decisions[name]; d.template != "" && d.conflict == "" {
+		if d := p.decisions[name]; d.template != "" && d.conflict == "" {
 			users[d.template] = append(users[d.template], name)
 		}
 	}
 	for _, template := range slices.Sorted(maps.Keys(users)) {
-		leader := c.leaderOf(users[template])
+		leader := p.leaderOf(users[template])
 		// Switch to the text of a Unit that would have a conflict, if that text also suits the leader and all Units that change.
 		for _, name := range users[template] {
-			if !c.acceptsText(name, leader) && c.acceptsText(leader, name) && c.allAccept(users[template], name) {
+			if !p.acceptsText(name, leader) && p.acceptsText(leader, name) && p.allAccept(users[template], name) {
 				leader = name
 			}
 		}
-		c.keptTexts[template] = c.decisions[leader].text
+		p.keptTexts[template] = p.decisions[leader].text
 		for _, name := range users[template] {
-			if !c.acceptsText(name, leader) {
-				c.decisions[name].conflict = leader
+			if !p.acceptsText(name, leader) {
+				p.decisions[name].conflict = leader
 			}
 		}
 	}
 }
 
 // allAccept reports whether each of the named Units that the patch changes accepts the template text of the Unit other.
-func (c *chooser) allAccept(names []string, other string) bool {
-	return !slices.ContainsFunc(names, func(name string) bool { return c.decisions[name].changes() && !c.acceptsText(name, other) })
+func (p *patch) allAccept(names []string, other string) bool {
+	return !slices.ContainsFunc(names, func(name string) bool { return p.decisions[name].changes() && !p.acceptsText(name, other) })
 }
 
 // acceptsText reports whether the Unit name can use the template text that was decided for the Unit other. It can if that is the text
 // decided for itself, or if both are stored texts that expand to the same Unit.
-func (c *chooser) acceptsText(name, other string) bool {
-	ours := c.decisions[name].text
-	theirs := c.decisions[other].text
+func (p *patch) acceptsText(name, other string) bool {
+	ours := p.decisions[name].text
+	theirs := p.decisions[other].text
 	if ours != nil && theirs != nil {
-		return sameWith(c.Target.State, c.Target.Configuration, name, ours, theirs)
+		return sameWith(p.Target.State, p.Target.Configuration, name, ours, theirs)
 	}
-	requested := digestOf(c.requested.Template(c.decisions[name].template), cmp.Or(ours, theirs))
+	requested := digestOf(p.requested.Template(p.decisions[name].template), cmp.Or(ours, theirs))
 	return cmp.Or(textDigest(ours), requested) == cmp.Or(textDigest(theirs), requested)
 }
 
 // leaderOf returns the Unit whose version of a document or template is used for a group of Units that share it. That is the first Unit
 // that the patch changes, or else the first that is up to date with its Stack (see followsStack), or else the first of all.
-func (c *chooser) leaderOf(names []string) string {
-	if i := slices.IndexFunc(names, func(name string) bool { return c.decisions[name].changes() }); i >= 0 {
+func (p *patch) leaderOf(names []string) string {
+	if i := slices.IndexFunc(names, func(name string) bool { return p.decisions[name].changes() }); i >= 0 {
 		return names[i]
 	}
-	return names[max(0, slices.IndexFunc(names, func(name string) bool { return followsStack(c.Target.State, name) }))]
+	return names[max(0, slices.IndexFunc(names, func(name string) bool { return followsStack(p.Target.State, name) }))]
 }
 
-// completePatch records the commits that a Unit keeps, once its files are chosen. A Unit with a conflict is left out if the patch does
+// complete records the commits that a Unit keeps, once its files are chosen. A Unit with a conflict is left out if the patch does
 // not change it, and is an error otherwise.
-func (c *chooser) completePatch(u *unit) error {
-	previous := c.origin(u.formerName())
-	d := c.decisions[u.Name()]
+func (p *patch) complete(ctx context.Context, u *unit) error {
+	if err := p.proveText(ctx, u); err != nil {
+		return err
+	}
+	previous := p.origin(u.formerName())
+	d := p.decisions[u.Name()]
 	if d != nil && d.conflict != "" {
 		if d.edited || u.newFiles {
 			return fmt.Errorf("it runs another version of its Stack or template than %s, and one promotion brings one version; "+
 				"promote them one after the other, with --stack or --unit", d.conflict)
 		}
 		u.omitted = true
-		c.release.Keeps = true
+		p.result.Keeps = true
 		return nil
 	}
-	kept := c.adopted[rootOf(u.Name())]
-	if c.keepsValues(u) {
-		otherState := previous.Promotion.DesiredRevision != c.Source.Desired.Revision()
+	kept := p.adopted[rootOf(u.Name())]
+	u.keepsValues = p.keepsValues(u)
+	if u.keepsValues {
+		otherState := previous.Promotion.DesiredRevision != p.Source.Desired.Revision()
 		if kept != nil || (otherState && readsPromotion(u)) {
 			u.choice.Promotion = previous.Promotion
-			c.release.Keeps = true
+			p.result.Keeps = true
 		}
 	}
 	// Record the commit of the documents that the Unit keeps. For "", Release.Promoted fills in the commit of this promotion.
@@ -304,11 +215,11 @@ func (c *chooser) completePatch(u *unit) error {
 
 // keepsValues reports whether a Unit keeps taking its promoted values from the source state of its last promotion. It does not if it
 // now reads a source Unit that it did not read before, because that state may not prove the Unit.
-func (c *chooser) keepsValues(u *unit) bool {
-	if !c.KeepValues || c.origin(u.formerName()).Promotion.Environment != c.From.Environment {
+func (p *patch) keepsValues(u *unit) bool {
+	if !p.KeepValues || p.origin(u.formerName()).Promotion.Environment != p.From.Environment {
 		return false
 	}
-	if d := c.decisions[u.Name()]; d != nil && !d.edited {
+	if d := p.decisions[u.Name()]; d != nil && !d.edited {
 		return true
 	}
 	if u.current == nil {
@@ -316,6 +227,15 @@ func (c *chooser) keepsValues(u *unit) bool {
 	}
 	read := promotedInputs(u.current.Unit)
 	return !slices.ContainsFunc(desired.PromotedUnits(u.Declaration), func(name string) bool { return !slices.Contains(read, name) })
+}
+
+// promotedInputs returns the Units of the source that a desired Unit has read with fromPromotion.
+func promotedInputs(u *resource.Unit) (names []string) {
+	for _, f := range u.ResolvedInputs().Get("promotions").Fields() {
+		name, _, _ := strings.Cut(f.Key, "#")
+		names = append(names, name)
+	}
+	return names
 }
 
 func readsPromotion(u *unit) bool { return u.Imports != nil || desired.ReadsPromotion(*u.Declaration) }
@@ -335,6 +255,6 @@ func (e *MergeError) Error() string {
 		"merge commit %.12s into its branch, and promote again", e.Ours, e.Part, e.Environment, e.Theirs)
 }
 
-func (c *chooser) mergeError(part, theirs string) error {
-	return &MergeError{Environment: c.Target.Environment, Part: part, Ours: c.documents.Revision, Theirs: theirs}
+func (p *patch) mergeError(part, theirs string) error {
+	return &MergeError{Environment: p.Target.Environment, Part: part, Ours: p.documents.Revision, Theirs: theirs}
 }

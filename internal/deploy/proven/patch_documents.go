@@ -1,16 +1,15 @@
 package proven
 
 import (
+	"cmp"
 	"context"
-	"errors"
-	"path"
-	"strings"
+	"fmt"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
-	"github.com/gitopsctr/gitopsctr/internal/git/transport"
+	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
@@ -19,73 +18,71 @@ import (
 // runs and those of the request. The Unit keeps its own unless the patch has changed them since the fork point. A change must have
 // started from the version that the Unit runs, or it would undo that version.
 
-// decide decides which documents and which template text a Unit of the target gets from a patch.
-func (c *chooser) decide(ctx context.Context, name string) (*decision, error) {
+// patchRules are the decisions about documents in which a hotfix and a setting differ.
+type patchRules interface {
+	// forkFrom returns the fork point for the documents that a Unit has from a commit. older is set if the request precedes that commit.
+	forkFrom(ctx context.Context, commit string) (fork string, older bool, err error)
+	// bringsText reports whether a Unit gets the text of t in place of its current one.
+	bringsText(ctx context.Context, unit string, t *desired.TemplateInput, current *observed.Root) (bool, error)
+}
+
+// decideParts decides which documents and which template text a Unit of the target gets from a patch.
+func (p *patch) decideParts(ctx context.Context, name string, rules patchRules) (*decision, error) {
 	d := &decision{}
-	if err := c.decideDocuments(ctx, name, d); err != nil {
+	if err := p.decideDocuments(ctx, name, rules, d); err != nil {
 		return nil, err
 	}
-	if err := c.decideText(ctx, name, d); err != nil {
-		return nil, err
-	}
-	if !c.Selection.Hotfix {
-		return d, nil
-	}
-	var err error
-	d.fixed, err = c.changesFiles(ctx, name, c.fork)
-	return d, err
+	return d, p.decideText(ctx, name, rules, d)
 }
 
 // decideDocuments decides whether a Unit keeps its documents, and records that in d. The Unit gets the documents of the request if its
 // own are not known, as before its first promotion.
-func (c *chooser) decideDocuments(ctx context.Context, name string, d *decision) error {
+func (p *patch) decideDocuments(ctx context.Context, name string, rules patchRules, d *decision) error {
 	r := rootOf(name)
-	commit := c.origin(name).Document
-	own, err := c.version(ctx, commit)
+	commit := p.origin(name).Document
+	own, err := p.history.version(ctx, commit)
 	if err != nil {
 		return err
 	}
 	has := r.settings(own)
-	if has == nil || sameSettings(has, r.settings(c.requested)) {
+	if has == nil || sameSettings(has, r.settings(p.requested)) {
 		d.edited = has == nil
 		return nil
 	}
-	fork := c.fork
-	if c.Selection.Setting {
-		if fork, err = c.mergeBase(ctx, commit); err != nil {
-			return err
-		}
-		if fork == c.documents.Revision { // the request is older than the Unit's document; Guards.NotOlder decides whether that is allowed
-			d.edited = true
-			return nil
-		}
+	fork, older, err := rules.forkFrom(ctx, commit)
+	if err != nil {
+		return err
 	}
-	changed, err := c.changesDocuments(ctx, r, r.former(own), fork)
+	if older { // Guards.NotOlder decides whether that is allowed
+		d.edited = true
+		return nil
+	}
+	changed, err := p.changesDocuments(ctx, r, r.former(own), fork)
 	if err != nil || !changed {
 		d.kept = own
 		return err
 	}
 	d.edited = true
-	return c.checkDocuments(ctx, r, own)
+	return p.checkDocuments(ctx, r, own)
 }
 
 // checkDocuments refuses a patch whose history lacks the target's version of a root's document or of the Environment. It searches for
 // each separately, because a squash may have brought them in different commits.
-func (c *chooser) checkDocuments(ctx context.Context, r root, own *builder.Version) error {
+func (p *patch) checkDocuments(ctx context.Context, r root, own *builder.Version) error {
 	commit := own.Documents.Revision
 	for _, part := range []struct {
 		file    string
 		content func(*builder.Version) *document.Node
 	}{{r.file(own), r.spec}, {own.Environment.File, environmentValues}} {
-		known, err := c.startedFrom(ctx, commit, []string{part.file}, func(at *gitstate.Snapshot) (bool, error) {
-			then, err := c.version(ctx, at.Revision())
+		known, err := p.history.startedFrom(ctx, commit, []string{part.file}, func(at *gitstate.Snapshot) (bool, error) {
+			then, err := p.history.version(ctx, at.Revision())
 			return sameSettings(part.content(own), part.content(then)), err
 		})
 		if err != nil {
 			return err
 		}
 		if !known {
-			return c.mergeError("documents", commit)
+			return p.mergeError("documents", commit)
 		}
 	}
 	return nil
@@ -99,52 +96,54 @@ func environmentValues(v *builder.Version) *document.Node {
 }
 
 // changesDocuments reports whether the request has changed a root since a fork point, under its present or its former name.
-func (c *chooser) changesDocuments(ctx context.Context, r, former root, fork string) (bool, error) {
-	before, err := c.version(ctx, fork)
+func (p *patch) changesDocuments(ctx context.Context, r, former root, fork string) (bool, error) {
+	before, err := p.history.version(ctx, fork)
 	if err != nil {
 		return false, err
 	}
-	if r.settings(before) == nil && r.settings(c.requested) == nil {
+	if r.settings(before) == nil && r.settings(p.requested) == nil {
 		r = former
 	}
-	return !sameSettings(r.settings(before), r.settings(c.requested)), nil
+	return !sameSettings(r.settings(before), r.settings(p.requested)), nil
 }
 
 // decideText decides whether a Stack's Unit keeps its template text, and records that in d.
-func (c *chooser) decideText(ctx context.Context, name string, d *decision) error {
-	from := c.requested
+func (p *patch) decideText(ctx context.Context, name string, rules patchRules, d *decision) error {
+	from := p.requested
 	if d.kept != nil {
 		from = d.kept
 	}
-	s := c.stackFor(from, resource.StackOf(name))
+	s := p.stackFor(from, resource.StackOf(name))
 	if s == nil {
 		return nil
 	}
 	d.template = s.Spec.Get("template").Str()
-	current, err := c.textOf(ctx, c.Target.State, name)
+	current, err := p.textOf(ctx, p.Target.State, name)
 	if err != nil || current == nil || current.Name != d.template {
 		d.edited = true
 		return err
 	}
-	t := c.requested.Template(d.template)
+	t := p.requested.Template(d.template)
 	if t == nil || hasText(current, *t) {
 		d.text = current
 		return nil
 	}
-	keeps, err := c.keepsText(ctx, t)
-	if err != nil || keeps {
-		d.text = current
+	var brings bool
+	if t.Spec.Get("source").Has("fromPromotion") { // such a template is kept if the promoted values are
+		brings = !p.KeepValues
+	} else if brings, err = rules.bringsText(ctx, name, t, current); err != nil {
 		return err
 	}
-	d.edited = d.edited || !t.Spec.Has("source")
-	if c.Selection.Setting || t.Spec.Has("source") {
+	if !brings {
+		d.text = current
 		return nil
 	}
-	return c.checkText(ctx, name, t, current)
+	d.edited = d.edited || !t.Spec.Has("source")
+	return nil
 }
 
 // stackFor returns the document in v for a Stack of the target: the one with its name, or the one that renames it. It may be nil.
-func (c *chooser) stackFor(v *builder.Version, name string) *desired.StackInput {
+func (p *patch) stackFor(v *builder.Version, name string) *desired.StackInput {
 	if s := v.Stack(name); s != nil || name == "" {
 		return s
 	}
@@ -156,70 +155,41 @@ func (c *chooser) stackFor(v *builder.Version, name string) *desired.StackInput 
 	return nil
 }
 
-// keepsText reports whether a patch leaves the text of a template as the target has it. A hotfix brings the templates that it has
-// changed, and a setting only those that the target does not share with the source. A template that comes from a promotion is kept if the
-// promoted values are.
-func (c *chooser) keepsText(ctx context.Context, t *desired.TemplateInput) (bool, error) {
-	origin := t.Spec.Get("source")
-	switch {
-	case origin.Has("fromPromotion"):
-		return c.KeepValues, nil
-	case c.Selection.Hotfix:
-		changed, err := c.changesText(ctx, t.Name, c.fork)
-		return !changed, err
-	case origin != nil:
-		return !c.ownsTemplate(t), nil
+// keepText gives a template the text that the Units of a patch have in the target.
+func (p *patch) keepText(t *desired.TemplateInput, kept *observed.Root) {
+	theirs, _ := p.source.Roots.All() // storedInSource has read them, or the build does
+	samePromoted := t.Spec.Path("source", "fromPromotion") != nil && textDigest(theirs["StackTemplate "+t.Name]) == textDigest(kept)
+	if hasText(kept, *t) || samePromoted {
+		return
 	}
-	shared, err := c.storedInSource(t)
-	return shared != nil, err
+	builder.KeepTemplate(t, kept)
+	p.skipUnfit(*t, p.Target.Environment)
 }
 
-// ownsTemplate reports whether a template is in the target's directory.
-func (c *chooser) ownsTemplate(t *desired.TemplateInput) bool {
-	return strings.HasPrefix(t.File, path.Join(c.Target.Project.EnvironmentsPath, c.Target.Environment)+"/")
-}
-
-// changesText reports whether the request has changed the document of a template since a fork point.
-func (c *chooser) changesText(ctx context.Context, template, fork string) (bool, error) {
-	before, err := c.version(ctx, fork)
-	was := before.Template(template)
-	is := c.requested.Template(template)
-	return is != nil && (was == nil || !document.Equal(was.Spec, is.Spec)), err
-}
-
-// checkText refuses a hotfix that edits a template without having started from the text that a Unit currently has.
-func (c *chooser) checkText(ctx context.Context, name string, t *desired.TemplateInput, current *observed.Root) error {
-	commit := c.origin(name).Document
-	if commit == "" {
+// proveText marks a Unit of a patch as unproven if it gets a text of a shared template that its counterpart does not run.
+func (p *patch) proveText(ctx context.Context, u *unit) error {
+	t := p.templateOf(u)
+	if t == nil || p.shared[t.Name] == nil {
 		return nil
 	}
-	known, err := c.startedFrom(ctx, commit, []string{t.File}, func(at *gitstate.Snapshot) (bool, error) {
-		then, err := c.version(ctx, at.Revision())
-		return digestOf(then.Template(t.Name), current) == textDigest(current), err
-	})
-	if err != nil || known {
+	ours, err := p.textOf(ctx, p.Target.State, u.formerName())
+	if err != nil {
 		return err
 	}
-	return c.mergeError("template "+t.Name, commit)
-}
-
-// version returns the documents of the request as they are at a commit. It returns nil if the commit is "" or no longer exists, or if
-// its documents are invalid.
-func (c *chooser) version(ctx context.Context, commit string) (*builder.Version, error) {
-	if v, known := c.versions[commit]; known || commit == "" {
-		return v, nil
+	theirs := p.shared[t.Name]
+	if !followsStack(p.source, u.Name()) {
+		if theirs, err = p.textOf(ctx, p.source, u.Name()); err != nil {
+			return err
+		}
 	}
-	request := c.Trial.Request
-	request.SourceRevision = commit
-	v, err := c.reader.ReadVersion(ctx, c.Target.Scope, request)
-	if unreachable(ctx, err) {
-		return nil, err
+	kept := hasText(ours, *t) || sameWith(p.Target.State, p.Target.Configuration, u.formerName(), ours, p.keptTexts[t.Name])
+	switch {
+	case hasText(theirs, *t):
+		u.needsProof = u.needsProof || !kept
+	case kept: // it keeps its text, and so its earlier mark: its deployment may still wait for an approval
+		u.choice.Unproven = cmp.Or(u.choice.Unproven, p.origin(u.formerName()).Unproven)
+	default:
+		u.choice.Unproven = fmt.Sprintf("%s has not run %s of commit %s", p.From.Environment, t.File, report.Abbreviate(p.documents.Revision))
 	}
-	c.versions[commit] = v
-	return v, nil
-}
-
-// unreachable reports whether an error is a failed fetch or a cancellation, and so does not prove that a commit is missing.
-func unreachable(ctx context.Context, err error) bool {
-	return err != nil && (errors.As(err, new(*transport.FetchError)) || ctx.Err() != nil)
+	return nil
 }

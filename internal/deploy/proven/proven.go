@@ -12,7 +12,8 @@
 // is its content; see texts.go. "The request" means the target's documents at the commit that is promoted, which is the specification
 // revision.
 //
-// A hotfix and a setting start from the content that the target runs instead; see patch.go.
+// A hotfix and a setting start from the content that the target runs instead; see patch.go. The types release, hotfix and
+// setting have the rules of the three kinds of promotion. They read both environments through a comparer, and fill in a draft.
 package proven
 
 import (
@@ -24,12 +25,9 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion"
 	"github.com/gitopsctr/gitopsctr/internal/report"
-	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
-	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 	"github.com/gitopsctr/gitopsctr/internal/state/promoted"
 )
 
@@ -88,136 +86,63 @@ func (r *Release) Promoted(p resource.Promotion) map[string]promoted.Unit {
 	return units
 }
 
-// A chooser holds the state of one call of Choose, and fills in its Release.
-type chooser struct {
-	Request
-	reader    *builder.Reader
-	documents *builder.Documents // the target's documents, which are those of Trial
-	source    *observed.State    // the pinned state of the source environment
-	previous  *promoted.Record   // the last promotion of each Unit of the target
-	files     *inputs.Comparer
-
-	units map[string]*unit
-	// members are the Units of each Stack among the documents, sorted.
-	members map[string][]string
-	// skippedStacks maps each Stack that cannot be released to the reason.
-	skippedStacks map[string]string
-	// shared has the source's copies of the templates that both environments take from the same file.
-	shared map[string]*observed.Root
-	// texts caches textOf, by the digest of the projection.
-	texts map[string]*observed.Root
-	// authored caches authoredUnits. unreadable is the reason why it is incomplete, or nil.
-	authored   map[string]*desired.Declaration
-	unreadable error
-
-	patch
-	release Release
+// rules are the steps in which a release, a hotfix and a setting differ. Each step adds its choices to a draft.
+type rules interface {
+	// chooseDocuments chooses the documents and the template texts, before the Stacks are expanded.
+	chooseDocuments(ctx context.Context) error
+	// chooseFiles chooses the commit of a Unit's files, or skips the Unit. pending is the result of findCounterpart.
+	chooseFiles(ctx context.Context, u *unit, pending string) error
+	// finish checks and describes the released Units.
+	finish(ctx context.Context) error
 }
 
-// A unit is a declared Unit of the target, with the choices made for it.
-type unit struct {
-	*desired.Declaration
-	// current is its desired document in the target, or nil. Before a rename it has another name.
-	current *observed.Unit
-	// counterpart is the corresponding Unit of the source, or nil.
-	counterpart *observed.Unit
-	// skipped is the reason why it cannot be released, or "".
-	skipped string
-	// omitted is set if a patch has nothing for it, and leaves it out.
-	omitted bool
-	// choice is its entry in Release.Units.
-	choice promoted.Unit
-	// newFiles is set if a patch changes its files.
-	newFiles bool
-	// needsProof is set if it gets content because its counterpart runs it. The counterpart must then be clean.
-	needsProof bool
-}
-
-// formerName returns the name that the Unit has in the target, which differs before a rename.
-func (u *unit) formerName() string {
-	if u.current != nil {
-		return u.current.Name
+func rulesFor(d *draft) rules {
+	switch {
+	case d.Selection.Hotfix:
+		return &hotfix{patch: newPatch(d)}
+	case d.Selection.Setting:
+		return &setting{patch: newPatch(d)}
 	}
-	return u.Name()
+	return &release{draft: d}
 }
 
 // Choose returns the content of a promotion. It chooses the template texts, expands the Stacks, selects the Units, chooses the commit of
 // each Unit's files, and finds the Units that must be clean in the source. The chosen texts, and the documents that a patch keeps,
 // replace those in the documents of r.Trial.
-func Choose(ctx context.Context, reader *builder.Reader, r Request) (_ *Release, err error) {
-	c := &chooser{Request: r, reader: reader, documents: r.Trial.Documents, units: map[string]*unit{}, members: map[string][]string{},
-		skippedStacks: map[string]string{}, shared: map[string]*observed.Root{}, texts: map[string]*observed.Root{}, patch: newPatch()}
-	if c.source, err = r.Source.State(); err != nil {
+func Choose(ctx context.Context, reader *builder.Reader, r Request) (*Release, error) {
+	compare, err := newComparer(reader, r)
+	if err != nil {
 		return nil, err
 	}
-	if c.previous, err = r.Target.Origins().Promotions(); err != nil {
+	d := newDraft(compare)
+	rules := rulesFor(d)
+	if err := rules.chooseDocuments(ctx); err != nil {
 		return nil, err
 	}
-	if c.files, err = reader.NewComparer().WithoutDocuments(r.Target.Project, c.documents.Source); err != nil {
+	if err := d.readUnits(ctx); err != nil {
 		return nil, err
 	}
-	if c.isPatch() {
-		if err := c.compose(ctx); err != nil {
-			return nil, err
-		}
-	}
-	if err := c.chooseTemplates(ctx); err != nil {
-		return nil, err
-	}
-	if err := c.readUnits(ctx); err != nil {
-		return nil, err
-	}
-	selected, err := c.selectUnits()
+	selected, err := d.selectUnits()
 	if err != nil {
 		return nil, err
 	}
 	for _, name := range selected {
-		if err := c.chooseFiles(ctx, c.units[name]); err != nil {
+		u := d.units[name]
+		if err := rules.chooseFiles(ctx, u, d.findCounterpart(ctx, u)); err != nil {
 			return nil, fmt.Errorf("%s cannot be promoted: %w", name, err)
 		}
 	}
-	if err := c.collect(selected); err != nil {
+	if err := d.collect(selected); err != nil {
 		return nil, err
 	}
-	if err := c.checkOtherStacks(); err != nil {
+	if err := d.checkOtherStacks(); err != nil {
 		return nil, err
 	}
-	if err := c.requireProof(ctx, selected); err != nil {
+	if err := rules.finish(ctx); err != nil {
 		return nil, err
 	}
-	return &c.release, c.describe(ctx)
-}
-
-// readUnits expands the documents of the target.
-func (c *chooser) readUnits(ctx context.Context) error {
-	declarations, err := c.Trial.Authored(ctx, c.Target)
-	if err != nil {
-		return err
+	if r.Selection.Limited() || r.KeepValues {
+		d.result.Needed = d.needed(selected, slices.Collect(maps.Keys(d.result.Values)))
 	}
-	for _, name := range slices.Sorted(maps.Keys(declarations)) {
-		c.units[name] = &unit{Declaration: declarations[name], current: c.currentOf(declarations[name])}
-		if stack := resource.StackOf(name); stack != "" {
-			c.members[stack] = append(c.members[stack], name)
-		}
-	}
-	return nil
-}
-
-// collect puts the selected Units into the Release, except those that are skipped. Skipping a Unit that the user named is an error.
-func (c *chooser) collect(selected []string) error {
-	c.skipDependents(selected)
-	c.release.Units = map[string]promoted.Unit{}
-	for _, name := range selected {
-		switch u := c.units[name]; {
-		case u.omitted:
-		case u.skipped == "":
-			c.release.Units[name] = u.choice
-		case c.isNamed(name):
-			return fmt.Errorf("%s cannot be promoted: %s", name, u.skipped)
-		default:
-			c.release.Warnings = append(c.release.Warnings, report.Notef("SKIPS", "%s is not promoted: %s", name, u.skipped))
-		}
-	}
-	c.release.Complete = len(c.release.Units) == len(c.units) && len(c.skippedStacks) == 0 && !c.partial
-	return nil
+	return &d.result, nil
 }

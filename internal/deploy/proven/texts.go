@@ -4,10 +4,13 @@ import (
 	"context"
 	"path"
 	"slices"
+	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/project/stack"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -21,7 +24,7 @@ import (
 
 // textOf returns the desired template that a Stack's Unit was made from, or for which it waits. It is nil if the state does not have
 // the Stack, or its history does not have the projection.
-func (c *chooser) textOf(ctx context.Context, state *observed.State, unit string) (*observed.Root, error) {
+func (c *comparer) textOf(ctx context.Context, state *observed.State, unit string) (*observed.Root, error) {
 	roots, err := state.Roots.All()
 	owner := roots["Stack "+resource.StackOf(unit)]
 	if err != nil || owner == nil {
@@ -50,7 +53,7 @@ func followsStack(state *observed.State, unit string) bool {
 }
 
 // findText searches the history of a desired branch for a projection of a Stack, and returns the template of that commit, or nil.
-func (c *chooser) findText(ctx context.Context, head, name, projection string) (text *observed.Root, err error) {
+func (c *comparer) findText(ctx context.Context, head, name, projection string) (text *observed.Root, err error) {
 	tried := map[string]bool{}
 	err = c.reader.Store.History.Walk(ctx, head, func(at *gitstate.Snapshot) (bool, error) {
 		file := fileIn(at, resource.StacksPath, name)
@@ -160,4 +163,52 @@ func expand(t desired.TemplateInput, environment *resource.Environment, file, na
 		return nil, err
 	}
 	return content.For(environment, file, name, spec).Expand()
+}
+
+// storedInSource returns the source's copy of a template that both environments take from the same file, or nil.
+func (c *comparer) storedInSource(t *desired.TemplateInput) (*observed.Root, error) {
+	p := c.Target.Project
+	if t.Spec.Has("source") || c.ownsTemplate(t) {
+		return nil, nil
+	}
+	file, err := authored.FindTemplate(c.documents.Source, authored.TemplatesOf(p.EnvironmentsPath, c.From.Environment, p.StackTemplatesPath), t.Name)
+	if err != nil {
+		return nil, err
+	}
+	roots, err := c.source.Roots.All()
+	stored := roots["StackTemplate "+t.Name]
+	if err != nil || stored == nil {
+		return nil, err
+	}
+	origin := stored.Spec.Path("acquisition", "requestedSource")
+	usesOtherFile := file != "" && file != t.File && !origin.Has("fromPromotion")
+	if origin.Has("fromGit") || usesOtherFile {
+		return nil, nil
+	}
+	return stored, nil
+}
+
+// storedInTarget returns a desired template of the target, or nil.
+func (c *comparer) storedInTarget(name string) *observed.Root {
+	roots, _ := c.Target.State.Roots.All() // the build reports an unreadable root
+	return roots["StackTemplate "+name]
+}
+
+// ownsTemplate reports whether a template is in the target's directory.
+func (c *comparer) ownsTemplate(t *desired.TemplateInput) bool {
+	return strings.HasPrefix(t.File, path.Join(c.Target.Project.EnvironmentsPath, c.Target.Environment)+"/")
+}
+
+// templateOf returns the template of a Unit among the documents, or nil.
+func (c *comparer) templateOf(u *unit) *desired.TemplateInput {
+	documents := &builder.Version{Documents: c.documents}
+	if s := documents.Stack(resource.StackOf(u.Name())); s != nil {
+		return documents.Template(s.Spec.Get("template").Str())
+	}
+	return nil
+}
+
+// stacksOf returns the Stacks among the documents that use a template.
+func (c *comparer) stacksOf(template string) []desired.StackInput {
+	return slices.DeleteFunc(slices.Clone(c.documents.Stacks), func(s desired.StackInput) bool { return s.Spec.Get("template").Str() != template })
 }

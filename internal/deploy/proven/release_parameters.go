@@ -8,7 +8,6 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/project/stack"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
@@ -16,56 +15,56 @@ import (
 
 // describeParameters warns about parameters that the source has changed since a Stack's last promotion, while the target keeps its own
 // value. Keeping it is right for a size, but a surprise for an image or a version.
-func (c *chooser) describeParameters(ctx context.Context, tracer *promotion.Tracer, s desired.StackInput, warnings *findings) error {
-	i := slices.IndexFunc(c.members[s.Name], func(name string) bool {
-		_, released := c.release.Units[name]
-		return released && c.origin(name).Promotion.Environment == c.From.Environment
+func (r *release) describeParameters(ctx context.Context, s desired.StackInput, warnings *findings) error {
+	i := slices.IndexFunc(r.members[s.Name], func(name string) bool {
+		_, released := r.result.Units[name]
+		return released && r.origin(name).Promotion.Environment == r.From.Environment
 	})
 	if i < 0 {
 		return nil
 	}
-	member := c.members[s.Name][i]
-	last, err := tracer.SourceOf(ctx, c.origin(member).Promotion)
+	member := r.members[s.Name][i]
+	last, err := r.tracer.SourceOf(ctx, r.origin(member).Promotion)
 	if last == nil {
 		return err
 	}
 	earlier := parametersAt(last.Desired, s.Name)
-	theirs := parametersAt(c.Source.Desired, s.Name)
-	has := parametersAt(c.Target.Desired, s.Name)
-	gets := parametersOf(c.Target.Configuration.Parameters(), s.Spec)
+	theirs := parametersAt(r.Source.Desired, s.Name)
+	has := parametersAt(r.Target.Desired, s.Name)
+	gets := parametersOf(r.Target.Configuration.Parameters(), s.Spec)
 	for _, name := range slices.Sorted(maps.Keys(theirs)) {
-		sourceChanged := !sameValue(earlier[name], theirs[name])
-		targetKeeps := sameValue(has[name], gets[name])
+		sourceChanged := !sameSettings(earlier[name], theirs[name])
+		targetKeeps := sameSettings(has[name], gets[name])
 		if !sourceChanged || !targetKeeps {
 			continue
 		}
-		if c.hasEffect(s, c.templateOf(c.units[member]), name, theirs[name]) {
+		if r.hasEffect(s, r.templateOf(r.units[member]), name, theirs[name]) {
 			warnings.add("IGNORES", s.Name, fmt.Sprintf("%s has changed the parameter %s to %.100s, and %s keeps its own value; "+
 				"to promote it, override the fields that use it with {fromPromotion: {}}",
-				c.From.Environment, name, document.CanonicalJSON(theirs[name]), c.Target.Environment))
+				r.From.Environment, name, document.CanonicalJSON(theirs[name]), r.Target.Environment))
 		}
 	}
 	return nil
 }
 
 // hasEffect reports whether another value of a parameter would change a Unit of a Stack.
-func (c *chooser) hasEffect(s desired.StackInput, t *desired.TemplateInput, name string, value *document.Node) bool {
+func (r *release) hasEffect(s desired.StackInput, t *desired.TemplateInput, name string, value *document.Node) bool {
 	if t == nil {
 		return false
 	}
 	if t.Spec.Has("source") { // its text is not known yet
-		stored := c.storedInTarget(t.Name)
+		stored := r.storedInTarget(t.Name)
 		if stored == nil {
 			return false
 		}
 		t = new(t.WithText(stored))
 	}
-	own, err := expand(*t, c.Target.Configuration, s.File, s.Name, s.Spec)
+	own, err := expand(*t, r.Target.Configuration, s.File, s.Name, s.Spec)
 	if err != nil {
 		return false
 	}
 	parameters := document.NewMap(s.Spec.Get("parameters").Fields()...).With(name, value)
-	other, err := expand(*t, c.Target.Configuration, s.File, s.Name, s.Spec.With("parameters", parameters))
+	other, err := expand(*t, r.Target.Configuration, s.File, s.Name, s.Spec.With("parameters", parameters))
 	if err != nil { // the template does not have the parameter
 		return false
 	}
@@ -97,11 +96,4 @@ func parametersOf(shared, spec *document.Node) map[string]*document.Node {
 		values[f.Key] = f.Value
 	}
 	return values
-}
-
-func sameValue(a, b *document.Node) bool {
-	if a == nil || b == nil {
-		return a == b
-	}
-	return document.Equal(a, b)
 }
