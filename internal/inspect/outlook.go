@@ -10,7 +10,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
-	"github.com/gitopsctr/gitopsctr/internal/state/promoted"
 )
 
 // A Previewer computes the desired state, called the candidate, that an apply or a promotion would publish. It uses the code of those
@@ -42,7 +41,7 @@ type outlook struct {
 // first allowed source. It returns "" if none is allowed.
 func promotionSource(view *environment.View) string {
 	allowed := view.Configuration.AllowedSources
-	last, _ := promoted.Last(view.Desired) // the promotion reports an invalid record
+	last, _ := view.Promotions().Last() // the promotion reports an invalid record
 	if last != nil && slices.Contains(allowed, last.Environment) {
 		return last.Environment
 	}
@@ -94,7 +93,7 @@ func (r *Reader) isPromoted(ctx context.Context, view *environment.View) bool {
 	if len(view.Configuration.AllowedSources) == 0 {
 		return false
 	}
-	if last, _ := promoted.Last(view.Desired); last != nil || len(view.State.Names()) == 0 { // the promotion reports an invalid record
+	if last, _ := view.Promotions().Last(); last != nil || len(view.State.Names()) == 0 { // the promotion reports an invalid record
 		return true
 	}
 	policy, err := r.Environments.Policy(ctx, view.Scope)

@@ -295,7 +295,7 @@ func (b *Builder) promoted(ctx context.Context, view *environment.View) (*desire
 	if !b.cache.readsPromotion {
 		return nil, nil
 	}
-	recorded, err := promoted.Last(view.Desired)
+	recorded, err := view.Promotions().Last()
 	if recorded == nil || err != nil {
 		return nil, err
 	}

@@ -12,7 +12,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/project/stack"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
-	"github.com/gitopsctr/gitopsctr/internal/state/promoted"
 )
 
 // A MisplacedError refuses a field that is on the wrong level of its document, where it has no effect.
@@ -132,7 +131,7 @@ func (b *Builder) tolerates(ctx context.Context, view *environment.View, doc ope
 // appliedCommits returns the source commits that the desired state names, and newest, the commit from its trailers. Some may be "".
 func appliedCommits(view *environment.View, newest string) ([]string, error) {
 	commits := map[string]bool{newest: true}
-	if last, _ := promoted.Last(view.Desired); last != nil { // a promotion replaces an invalid record
+	if last, _ := view.Promotions().Last(); last != nil { // a promotion replaces an invalid record
 		commits[last.SpecificationRevision] = true
 	}
 	for _, name := range view.State.Names() {

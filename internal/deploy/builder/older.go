@@ -12,7 +12,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
-	"github.com/gitopsctr/gitopsctr/internal/state/promoted"
 )
 
 // A queued or repeated run may start after a newer commit was applied. Applying its own commit would be an unintended rollback.
@@ -126,7 +125,7 @@ func (g *Guards) findNewer(ctx context.Context, view *environment.View, c *desir
 	if p := g.builder.Promoting; p != nil && p.Proven != nil {
 		return g.findNewerRelease(ctx, view, stale)
 	}
-	if recorded, _ := promoted.Last(view.Desired); recorded != nil && g.builder.Promoting != nil { // a promotion replaces an invalid record
+	if recorded, _ := view.Promotions().Last(); recorded != nil && g.builder.Promoting != nil { // a promotion replaces an invalid record
 		if newer, err := g.isOlderThan(ctx, recorded.SpecificationRevision); newer || err != nil {
 			stale.Theirs = recorded.SpecificationRevision
 			return stale, err

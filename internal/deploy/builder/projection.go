@@ -11,7 +11,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/project/stack"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
-	"github.com/gitopsctr/gitopsctr/internal/state/promoted"
 )
 
 // A Stack names a StackTemplate and gives it parameters. Projecting the Stack expands the template into Units: a Stack "shop" whose
@@ -76,7 +75,7 @@ func projectionKey(view *environment.View) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	_, promotion, err := promoted.LastFile(view.Desired)
+	promotion, err := view.Promotions().LastID()
 	if err != nil {
 		return "", err
 	}
@@ -109,7 +108,7 @@ func (b *Builder) contextRecord(view *environment.View) (*document.Node, error) 
 	c := *b.Documents.context
 	if b.Promoting != nil {
 		c.Promotion = b.Promoting.Document
-	} else if recorded, err := promoted.Last(view.Desired); err != nil {
+	} else if recorded, err := view.Promotions().Last(); err != nil {
 		return nil, err
 	} else if recorded != nil {
 		c.Promotion = recorded.Node()

@@ -12,7 +12,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
-	"github.com/gitopsctr/gitopsctr/internal/state/promoted"
 )
 
 // forPromotion is ForStacks for an environment with the policy changesBy: promotion.
@@ -24,7 +23,7 @@ func (r *Reader) forPromotion(ctx context.Context, s *environment.Scope, view *e
 	request := Request{Target: q.Target, Deploys: q.Deploys, Dry: q.Dry, Untrusted: q.Untrusted,
 		AllowUnpushed: true} // promote has checked the commit
 	b := r.New(s, request, NoDocuments(), nil)
-	recorded, err := promoted.Last(view.Desired)
+	recorded, err := view.Promotions().Last()
 	if err != nil {
 		return nil, err
 	}
@@ -123,7 +122,7 @@ func (r *Reader) readPromoted(ctx context.Context, s environment.Scope, view *en
 	}
 	q.Authored = false
 	documents.context = nil
-	documents.followed = view.Desired.BlobID(promoted.Path)
+	documents.followed = view.Promotions().PromotedID()
 	trial := r.New(&s, q, documents, nil)
 	trial.Restrict(names)
 	candidate, err := trial.buildCandidate(ctx, view, Predictions{})

@@ -6,7 +6,6 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
-	"github.com/gitopsctr/gitopsctr/internal/state/promoted"
 )
 
 // An UnpromotedError refuses documents that no promotion has released.
@@ -27,7 +26,7 @@ func (g *Guards) Promoted(ctx context.Context, view *environment.View, _ *desire
 	if !policy.ByPromotion() || g.builder.Promoting != nil || withoutDocuments {
 		return nil
 	}
-	recorded, err := promoted.Last(view.Desired)
+	recorded, err := view.Promotions().Last()
 	if err != nil {
 		return err
 	}
@@ -35,7 +34,7 @@ func (g *Guards) Promoted(ctx context.Context, view *environment.View, _ *desire
 		return &UnpromotedError{view.Environment}
 	}
 	sameCommit := recorded.SpecificationRevision == g.documents.Revision
-	sameRecord := !g.documents.FromDesiredState || g.documents.followed == view.Desired.BlobID(promoted.Path)
+	sameRecord := !g.documents.FromDesiredState || g.documents.followed == view.Promotions().PromotedID()
 	if sameCommit && sameRecord {
 		return nil
 	}

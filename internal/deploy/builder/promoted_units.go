@@ -22,7 +22,7 @@ import (
 // readPromotedUnits loads the record of promoted Units into the cache, unless it is unchanged. The cached record is nil for documents
 // that no proven promotion has released.
 func (b *Builder) readPromotedUnits(view *environment.View) (err error) {
-	blob := view.Desired.BlobID(promoted.Path)
+	blob := view.Promotions().PromotedID()
 	if b.cache.promotedRead && b.cache.promotedBlob == blob {
 		return nil
 	}
@@ -37,7 +37,7 @@ func (b *Builder) readPromotedUnits(view *environment.View) (err error) {
 	case b.Promoting != nil || b.Request.NextPromotion || blob == "":
 		// No record applies.
 	case b.Documents.FromDesiredState || b.Documents.followed != "":
-		b.cache.promotedUnits, err = promoted.Read(view.Desired)
+		b.cache.promotedUnits, err = view.Promotions().Promoted()
 	default:
 		err = b.repeatPromotion(view, first)
 	}
@@ -47,11 +47,11 @@ func (b *Builder) readPromotedUnits(view *environment.View) (err error) {
 // repeatPromotion handles documents that are read again from the last promoted commit, as in an approved chain. It loads the record of
 // promoted Units. If restrict is set, it also limits the documents to the Units and template texts that the promotion released.
 func (b *Builder) repeatPromotion(view *environment.View, restrict bool) error {
-	last, err := promoted.Last(view.Desired)
+	last, err := view.Promotions().Last()
 	if err != nil || last == nil || last.SpecificationRevision != b.Documents.Revision {
 		return err
 	}
-	if b.cache.promotedUnits, err = promoted.Read(view.Desired); err != nil || !restrict {
+	if b.cache.promotedUnits, err = view.Promotions().Promoted(); err != nil || !restrict {
 		return err
 	}
 	var released []string

@@ -9,14 +9,13 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
-	"github.com/gitopsctr/gitopsctr/internal/state/promoted"
 )
 
 // unprovenSources warns about promoted Units that the documents would move to files which the upstream environment, the source of the
 // last promotion, has not run. That happens when a user runs converge without options in a promoted environment, because that applies
 // HEAD. A promotion has its own check.
 func (b *Builder) unprovenSources(ctx context.Context, view *environment.View) []report.Problem {
-	if file, _, err := promoted.LastFile(view.Desired); err != nil || file == "" || b.Promoting != nil {
+	if last, err := view.Promotions().LastID(); err != nil || last == "" || b.Promoting != nil {
 		return nil
 	}
 	if policy, err := b.reader.Environments.Policy(ctx, view.Scope); err != nil || policy.Proven() {

@@ -6,7 +6,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
-	"github.com/gitopsctr/gitopsctr/internal/state/promoted"
+	"github.com/gitopsctr/gitopsctr/internal/state/origin"
 )
 
 // countedCommits limits the count of commits by which the source is ahead.
@@ -15,13 +15,13 @@ const countedCommits = 50
 // Lineage returns a desired state's promotion and how far its source has advanced since. It is informational, and nil if there is no
 // promotion or it cannot be read.
 func (r Reader) Lineage(ctx context.Context, environment string, head *gitstate.Snapshot) *report.Lineage {
-	p, err := promoted.Last(head)
+	p, err := origin.RecordsAt(head).Last()
 	if p == nil || err != nil {
 		return nil
 	}
 	l := &report.Lineage{Environment: environment, Source: p.Environment, SourceRevision: p.DesiredRevision,
 		SpecificationRevision: p.SpecificationRevision}
-	if record, _ := promoted.Read(head); record != nil { // an unreadable record only leaves the selection out
+	if record, _ := origin.RecordsAt(head).Promoted(); record != nil { // an unreadable record only leaves the selection out
 		l.Selected = slices.Concat(record.Selection.Stacks, record.Selection.Units)
 	}
 	heads, err := r.Store.Remote.Fetch(ctx, p.DesiredRef)

@@ -25,7 +25,7 @@ type Stage struct {
 // precedence.
 func (s *Stage) documentsOf(unit string) string {
 	last := s.promotions.Unit(unit).Promotion.SpecificationRevision
-	if s.Desired.BlobID(promoted.Path) != "" {
+	if origin.RecordsAt(s.Desired).Proven() {
 		return last
 	}
 	return cmp.Or(publish.Parse(s.Desired.Message()).Source, last)

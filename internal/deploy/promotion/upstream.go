@@ -8,7 +8,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
-	"github.com/gitopsctr/gitopsctr/internal/state/promoted"
+	"github.com/gitopsctr/gitopsctr/internal/state/origin"
 )
 
 // Upstream lists the source revisions that the source environment of a recorded promotion is known to have run: those of the promoted
@@ -36,7 +36,7 @@ func (u *Upstream) Ran(ctx context.Context, files *inputs.Comparer, unit inputs.
 
 // Upstream reads the upstream environment of a desired commit, which must record a promotion.
 func (r Reader) Upstream(ctx context.Context, target *gitstate.Snapshot) (*Upstream, error) {
-	recorded, err := promoted.Last(target)
+	recorded, err := origin.RecordsAt(target).Last()
 	if err != nil {
 		return nil, err
 	}

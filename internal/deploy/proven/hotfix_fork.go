@@ -7,7 +7,6 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
 	"github.com/gitopsctr/gitopsctr/internal/report"
-	"github.com/gitopsctr/gitopsctr/internal/state/promoted"
 )
 
 // findFork sets h.fork, the commit against which the changes of a hotfix are measured. In the simple case the target runs commit A, the
@@ -108,7 +107,7 @@ func (h *hotfix) changesFiles(ctx context.Context, name, fork string) (bool, err
 
 // lastSpecification returns the specification revision of the target's last promotion, or "".
 func (h *hotfix) lastSpecification() string {
-	last, _ := promoted.Last(h.Target.Desired) // a promotion replaces an invalid record
+	last, _ := h.Target.Promotions().Last() // a promotion replaces an invalid record
 	if last == nil {
 		return ""
 	}

@@ -1,14 +1,13 @@
 package review
 
 import (
-	"bytes"
 	"context"
-	"fmt"
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/state/origin"
 	"github.com/gitopsctr/gitopsctr/internal/state/promoted"
 )
 
@@ -19,7 +18,7 @@ func (r *Reviewer) fromPromotions(ctx context.Context, s Subject, versions []str
 	if err != nil {
 		return true, err
 	}
-	for n := 0; n < maxCommits && commit.BlobID(promoted.PlanPath) != ""; n++ {
+	for n := 0; n < maxCommits && origin.RecordsAt(commit).PlanID() != ""; n++ {
 		if s.Receipt != nil && commit.Revision() == s.Receipt.DesiredRevision {
 			break
 		}
@@ -29,7 +28,7 @@ func (r *Reviewer) fromPromotions(ctx context.Context, s Subject, versions []str
 				return true, err
 			}
 		}
-		if parent.BlobID(promoted.PlanPath) != commit.BlobID(promoted.PlanPath) { // this commit published a plan
+		if origin.RecordsAt(parent).PlanID() != origin.RecordsAt(commit).PlanID() { // this commit published a plan
 			record, err := r.promotionPlan(commit)
 			if err != nil {
 				return false, err
@@ -49,14 +48,9 @@ func (r *Reviewer) promotionPlan(commit *gitstate.Snapshot) (*changeset.Record, 
 	if known := r.promotions[commit.Revision()]; known != nil {
 		return known, nil
 	}
-	data, err := commit.ReadFile(promoted.PlanPath)
-	if err != nil {
-		return nil, err
-	}
-	if r.promotions[commit.Revision()], err = changeset.Decode(bytes.NewReader(data)); err != nil {
-		return nil, fmt.Errorf("%s at desired revision %.12s: %w", promoted.PlanPath, commit.Revision(), err)
-	}
-	return r.promotions[commit.Revision()], nil
+	plan, err := origin.RecordsAt(commit).Plan()
+	r.promotions[commit.Revision()] = plan
+	return plan, err
 }
 
 // unproven returns an objection if the plan deploys, for the first time, content that the source of a promotion has not run.
@@ -92,9 +86,9 @@ func (r *Reviewer) promotedAt(ctx context.Context, revision, unit string) (promo
 	if err != nil {
 		return promoted.Unit{}, err
 	}
-	blob := commit.BlobID(promoted.Path)
+	blob := origin.RecordsAt(commit).PromotedID()
 	if r.promoted[blob] == nil {
-		r.promoted[blob], err = promoted.Read(commit)
+		r.promoted[blob], err = origin.RecordsAt(commit).Promoted()
 	}
 	return r.promoted[blob].Unit(unit), err
 }

@@ -151,10 +151,8 @@ func (a *Applier) CheckCovered(_ context.Context, view *environment.View, c *des
 		return Uncovered("another change was merged meanwhile")
 	}
 	merge := a.Chain.Merge
-	for _, path := range resource.Representations(resource.PromotionStem) {
-		if merge.BlobID(path) != view.Desired.BlobID(path) {
-			return Uncovered("another promotion was recorded meanwhile")
-		}
+	if !view.Promotions().SameLast(merge) {
+		return Uncovered("another promotion was recorded meanwhile")
 	}
 	for _, name := range c.ChangedUnits() {
 		if !unchangedSince(merge, view, name) && !onlyReferencesChange(view, c, name) {

@@ -9,7 +9,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
-	"github.com/gitopsctr/gitopsctr/internal/state/promoted"
+	"github.com/gitopsctr/gitopsctr/internal/state/origin"
 )
 
 // try replays one operation. It describes the candidate if that operation produces it, and returns "" otherwise.
@@ -42,7 +42,7 @@ func (r *replay) try(ctx context.Context, operation publish.Operation) (string, 
 
 // promotion tries the promotion that the candidate records.
 func (r *replay) promotion(ctx context.Context) (string, error) {
-	recorded, err := promoted.Last(r.head)
+	recorded, err := origin.RecordsAt(r.head).Last()
 	if recorded == nil || err != nil {
 		return "", err
 	}
@@ -51,7 +51,7 @@ func (r *replay) promotion(ctx context.Context) (string, error) {
 		return "", err
 	}
 	try := r.promotesHead
-	if policy.Proven() || r.head.BlobID(promoted.Path) != "" {
+	if policy.Proven() || origin.RecordsAt(r.head).Proven() {
 		try = r.promotesProven
 	}
 	if ok, err := try(ctx, recorded); err != nil || !ok {
@@ -73,7 +73,7 @@ func (r *replay) promotesHead(ctx context.Context, recorded *resource.Promotion)
 // promotesProven reports whether a proven promotion with the recorded selection reproduces the candidate. It does not
 // trust the recorded commits of the Units, and chooses them again.
 func (r *replay) promotesProven(ctx context.Context, recorded *resource.Promotion) (bool, error) {
-	record, err := promoted.Read(r.head)
+	record, err := origin.RecordsAt(r.head).Promoted()
 	if record == nil {
 		return false, r.recordFailure(ctx, "promote", cmp.Or(err, errors.New("the candidate was not made under promote: proven; promote again")))
 	}

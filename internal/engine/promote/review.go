@@ -9,7 +9,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
-	"github.com/gitopsctr/gitopsctr/internal/state/promoted"
+	"github.com/gitopsctr/gitopsctr/internal/state/origin"
 )
 
 // avoidNeedlessReview returns the target and Applier to use behind a change gate. A promotion records its commits, so
@@ -52,7 +52,7 @@ func (t *target) avoidNeedlessReview(ctx context.Context, r Request, a *apply.Ap
 
 // recordedIn returns the promotion of a desired tree, or nil if it has no readable one.
 func recordedIn(tree *gitstate.Snapshot) *resource.Promotion {
-	recorded, err := promoted.Last(tree)
+	recorded, err := origin.RecordsAt(tree).Last()
 	if err != nil {
 		return nil
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/project/stack"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+	"github.com/gitopsctr/gitopsctr/internal/state/origin"
 	"github.com/gitopsctr/gitopsctr/internal/state/promoted"
 	"github.com/gitopsctr/gitopsctr/internal/state/references"
 )
@@ -17,11 +18,11 @@ import (
 func (b *Candidate) restorePromoted(t tree) error {
 	// Keep the present promotion's reviewed plan. Restoring the target's plan would let it approve a second deployment.
 	t.replace(b.Head, promoted.PlanPath)
-	record, err := promoted.Read(b.Head)
+	record, err := origin.RecordsAt(b.Head).Promoted()
 	if record == nil {
 		return err
 	}
-	earlier, err := promoted.Read(b.Target)
+	earlier, err := origin.RecordsAt(b.Target).Promoted()
 	if err != nil {
 		return err
 	}
@@ -39,7 +40,7 @@ func (b *Candidate) restorePromoted(t tree) error {
 // no new values from its producers until it is promoted again.
 func (b *Candidate) deriveRecords(ctx context.Context, view *environment.View) (err error) {
 	b.derived = map[string][]byte{}
-	if b.Head.BlobID(promoted.Path) == "" {
+	if !origin.RecordsAt(b.Head).Proven() {
 		return nil
 	}
 	for _, name := range b.materialized {
@@ -64,7 +65,7 @@ func (b *Candidate) onlyFilesDiffer(is, was *observed.Root, unit string) bool {
 		return root.Spec.Path("structuralProjection", "units", unit)
 	}
 	now, then := declared(is), declared(was)
-	if b.Head.BlobID(promoted.Path) == "" || b.translated[is.Name] {
+	if !origin.RecordsAt(b.Head).Proven() || b.translated[is.Name] {
 		return false
 	}
 	if !stack.IsBound(was.Spec, unit) || !stack.IsActive(is.Spec) {

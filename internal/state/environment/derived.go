@@ -15,6 +15,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/project/stack"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+	"github.com/gitopsctr/gitopsctr/internal/state/origin"
 	"github.com/gitopsctr/gitopsctr/internal/state/references"
 )
 
@@ -151,10 +152,9 @@ func (r *Repository) authoringCommits(ctx context.Context, state *observed.State
 		visited++
 		return visited < maxTrailerSearch, nil
 	})
-	for _, file := range resource.Representations(resource.PromotionStem) { // a merged candidate has no trailer
-		data, _ := state.Desired.Tree.ReadFile(file)
-		if promotion, err := resource.DecodePromotion(file, data); err == nil {
-			add(promotion.SpecificationRevision)
+	if at, err := r.Store.SourceSnapshot(ctx, state.Desired.Revision); err == nil { // a merged candidate has no trailer
+		if last, _ := origin.RecordsAt(at).Last(); last != nil {
+			add(last.SpecificationRevision)
 		}
 	}
 	for _, name := range append(u.Producers(), state.Names()...) {

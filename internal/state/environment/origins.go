@@ -12,6 +12,9 @@ import (
 // Origins returns where the Units of the view come from, and what may change them.
 func (v *View) Origins() origin.Set { return v.origins.At(v.Desired, v.State, v.Holds) }
 
+// Promotions returns the records that promotions have written to the view's desired commit.
+func (v *View) Promotions() origin.Records { return origin.RecordsAt(v.Desired) }
+
 // newOrigins returns a reader of origins for an environment.
 func (r *Repository) newOrigins(s *Scope) *origin.Reader {
 	byPromotion := s.Configuration != nil && s.Configuration.Policy.ChangesBy == resource.ChangesByPromotion

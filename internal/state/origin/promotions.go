@@ -26,7 +26,7 @@ func (s Set) promotions() (*promoted.Record, error) {
 	if record, known := s.reader.promotions.get(s.desired.Revision()); known {
 		return record, nil
 	}
-	record, err := promoted.Read(s.desired)
+	record, err := RecordsAt(s.desired).Promoted()
 	if err != nil {
 		return nil, err
 	}
@@ -46,7 +46,7 @@ func (s Set) derivePromotions() (*promoted.Record, error) {
 	if err != nil {
 		return nil, err
 	}
-	last, _ := promoted.Last(s.desired) // a promotion replaces an invalid record
+	last, _ := RecordsAt(s.desired).Last() // a promotion replaces an invalid record
 	for _, name := range slices.Concat(s.state.Names(), s.state.Blocks.Units()) {
 		promotion := last
 		if root := roots.Stack(resource.StackOf(name)); root != nil {

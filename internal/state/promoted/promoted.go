@@ -1,18 +1,16 @@
-// Package promoted reads and writes the record of promoted Units on a desired branch (docs/spec/proven-promotions.md).
+// Package promoted encodes and decodes the record of promoted Units on a desired branch (docs/spec/proven-promotions.md).
 //
 // A Promotion document has one set of commits. Under promote: proven, services are released one at a time and each Unit has its
-// own source revision, so this record keeps the commits of every Unit.
+// own source revision, so this record keeps the commits of every Unit. Package origin reads it from a branch.
 package promoted
 
 import (
 	"errors"
-	"fmt"
 	"maps"
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 )
 
 // The files that promotions add to a desired branch.
@@ -55,23 +53,8 @@ type storedPromotion struct {
 	Units     map[string]Unit `json:"units"`
 }
 
-// Read returns the record of a desired commit, or nil if it has none.
-func Read(desired *gitstate.Snapshot) (*Record, error) {
-	if desired.BlobID(Path) == "" {
-		return nil, nil
-	}
-	data, err := desired.ReadFile(Path)
-	if err != nil {
-		return nil, err
-	}
-	record, err := decode(data)
-	if err != nil {
-		return nil, fmt.Errorf("the record %s at desired revision %.12s: %w; restore the file from an earlier commit", Path, desired.Revision(), err)
-	}
-	return record, nil
-}
-
-func decode(data []byte) (*Record, error) {
+// Decode returns the record in the content of its file.
+func Decode(data []byte) (*Record, error) {
 	n, err := document.DecodeLenient(Path, data)
 	if err != nil {
 		return nil, err

@@ -1,0 +1,87 @@
+package origin
+
+import (
+	"bytes"
+	"fmt"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/state/promoted"
+)
+
+// Records are the files that promotions have written to one desired commit. They describe promotions as a whole. For the commits of
+// one Unit use Set.Of, which also covers the states without a record of promoted Units.
+type Records struct{ desired *gitstate.Snapshot }
+
+// RecordsAt returns the records of a desired commit.
+func RecordsAt(desired *gitstate.Snapshot) Records { return Records{desired} }
+
+// Last returns the newest promotion, or nil.
+func (r Records) Last() (*resource.Promotion, error) {
+	file, err := r.lastFile()
+	if err != nil || file == "" {
+		return nil, err
+	}
+	data, err := r.desired.ReadFile(file)
+	if err != nil {
+		return nil, err
+	}
+	return resource.DecodePromotion(file, data)
+}
+
+// LastID identifies the result of Last without decoding it. It is "" if there has been no promotion.
+func (r Records) LastID() (string, error) {
+	file, err := r.lastFile()
+	return r.desired.BlobID(file), err
+}
+
+// SameLast reports whether another desired commit has the same newest promotion.
+func (r Records) SameLast(other *gitstate.Snapshot) bool {
+	differs := func(path string) bool { return r.desired.BlobID(path) != other.BlobID(path) }
+	return !slices.ContainsFunc(resource.Representations(resource.PromotionStem), differs)
+}
+
+func (r Records) lastFile() (string, error) {
+	return resource.Representation(resource.PromotionStem, func(path string) bool { return r.desired.BlobID(path) != "" })
+}
+
+// Proven reports whether the commit has a record of promoted Units, which only proven promotions write.
+func (r Records) Proven() bool { return r.PromotedID() != "" }
+
+// Promoted returns the stored record of promoted Units, or nil.
+func (r Records) Promoted() (*promoted.Record, error) {
+	if !r.Proven() {
+		return nil, nil
+	}
+	data, err := r.desired.ReadFile(promoted.Path)
+	if err != nil {
+		return nil, err
+	}
+	record, err := promoted.Decode(data)
+	if err != nil {
+		return nil, fmt.Errorf("the record %s at desired revision %.12s: %w; restore the file from an earlier commit",
+			promoted.Path, r.desired.Revision(), err)
+	}
+	return record, nil
+}
+
+// PromotedID identifies the result of Promoted without decoding it. It is "" if there is no record.
+func (r Records) PromotedID() string { return r.desired.BlobID(promoted.Path) }
+
+// Plan returns the last plan that was published with a promotion. It fails if there is none.
+func (r Records) Plan() (*changeset.Record, error) {
+	data, err := r.desired.ReadFile(promoted.PlanPath)
+	if err != nil {
+		return nil, err
+	}
+	plan, err := changeset.Decode(bytes.NewReader(data))
+	if err != nil {
+		return nil, fmt.Errorf("%s at desired revision %.12s: %w", promoted.PlanPath, r.desired.Revision(), err)
+	}
+	return plan, nil
+}
+
+// PlanID identifies the result of Plan without decoding it. It is "" if there is no plan.
+func (r Records) PlanID() string { return r.desired.BlobID(promoted.PlanPath) }
