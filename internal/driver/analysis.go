@@ -30,6 +30,8 @@ type Analysis struct {
 	FreshFiles bool
 	// StateFiles lists the files, relative to source.path and possibly outside it, that the spec names to locate the state.
 	StateFiles []string
+	// SettingFiles lists the var, backend and values files, relative to source.path, that the tool reads only because the spec names them.
+	SettingFiles []string
 
 	// ExternalInputs returns the parts of the tree that affect the result although the input hash does not cover them.
 	ExternalInputs func() []Part

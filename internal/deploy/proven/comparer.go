@@ -113,7 +113,23 @@ func (c *comparer) sharedChanges(ctx context.Context, u *unit, from, to string) 
 	if u.counterpart == nil || u.counterpart.Source() == nil {
 		return nil, nil
 	}
-	return c.files.NotRun(ctx, c.inputsOf(u), to, inputs.OfDesired(c.From.Environment, u.counterpart.Unit).At(from))
+	theirs := inputs.OfDesired(c.From.Environment, u.counterpart.Unit)
+	changed, err := c.files.NotRun(ctx, c.inputsOf(u), to, theirs.At(from))
+	if err != nil || c.SharedSettings {
+		return changed, err
+	}
+	return c.files.WithoutOwnSettings(ctx, changed, c.inputsOf(u), theirs, to)
+}
+
+// behindCounterpart reports whether the commit of a Unit's counterpart is newer than revision, and changes a file that both have as
+// input. That includes a setting file of the target in their common directory.
+func (c *comparer) behindCounterpart(ctx context.Context, u *unit, revision string) (bool, error) {
+	theirs := inputs.OfDesired(c.From.Environment, u.counterpart.Unit)
+	changed, err := c.files.NotRun(ctx, c.inputsOf(u), revision, theirs)
+	if err != nil || len(changed) == 0 {
+		return false, err
+	}
+	return c.reader.Store.History.IsAncestor(ctx, revision, theirs.Source.Revision)
 }
 
 // heldBack returns the commits of the request that a Unit's chosen files lack, and the files that differ.

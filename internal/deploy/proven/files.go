@@ -30,22 +30,32 @@ func (d *draft) chooseProvenFiles(ctx context.Context, u *unit, pending string) 
 // takeProvenFiles chooses a commit at which the shared files are those that the counterpart runs. It tries the commit of the
 // documents, then the Unit's current commit, and then the counterpart's.
 func (d *draft) takeProvenFiles(ctx context.Context, u *unit) error {
-	revisions := []string{d.requestedRevision(u)}
-	if current := d.currentRevision(ctx, u); current != "" && d.files.Exist(ctx, u.Unit.Source(), current) {
-		revisions = append(revisions, current)
-	}
-	for _, revision := range revisions {
-		u.choice.Revision = revision
-		if unproven, err := d.unprovenFiles(ctx, u, revision); err != nil || len(unproven) == 0 {
-			return err
-		}
+	u.choice.Revision = d.requestedRevision(u)
+	if unproven, err := d.unprovenFiles(ctx, u, u.choice.Revision); err != nil || len(unproven) == 0 {
+		return err
 	}
 	// Only a Unit whose counterpart has files can have unproven ones, so the counterpart is not nil here.
+	u.choice.Revision = d.currentRevision(ctx, u)
+	if stays, err := d.canStayAt(ctx, u, u.choice.Revision); err != nil || stays {
+		return err
+	}
 	u.choice.Revision = u.counterpart.Source().Revision
 	if !d.files.Exist(ctx, u.Unit.Source(), u.choice.Revision) {
 		u.skipped = fmt.Sprintf("%s runs commit %s, which does not have all of its inputs", d.From.Environment, report.Abbreviate(u.choice.Revision))
 	}
 	return nil
+}
+
+// canStayAt reports whether a Unit would gain nothing by moving from its current commit, which may be "", to its counterpart's.
+func (d *draft) canStayAt(ctx context.Context, u *unit, current string) (bool, error) {
+	if current == "" || !d.files.Exist(ctx, u.Unit.Source(), current) {
+		return false, nil
+	}
+	if unproven, err := d.unprovenFiles(ctx, u, current); err != nil || len(unproven) > 0 {
+		return false, err
+	}
+	behind, err := d.behindCounterpart(ctx, u, current)
+	return !behind, err
 }
 
 // takeGivenFiles chooses a commit that the user has given, as a hotfix or as a revision in the documents, whether or not the source has

@@ -45,6 +45,9 @@ type Request struct {
 	// KeepValues is set if Source is the state that the Units of a hotfix or setting were last promoted from. Each Unit then keeps the
 	// promoted values of its own last promotion.
 	KeepValues bool
+	// SharedSettings counts a var, backend or values file in a common directory as shared, although only one environment names it.
+	// Releases up to be5e45c7 did so, and a change gate must reproduce their candidates.
+	SharedSettings bool
 }
 
 // A Release is the content of a promotion.

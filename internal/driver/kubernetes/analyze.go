@@ -20,6 +20,7 @@ func (d *Driver) Analyze(s driver.Subject) driver.Analysis {
 	a := driver.Analysis{Invalid: checkSpec(s.Spec, spec), ManualTeardown: !d.destroys(spec),
 		ExternalInputs: func() []driver.Part { return externalInputs(s.Tree, spec) }}
 	if spec.Helm() {
+		a.SettingFiles = chart.SettingFiles(spec.Materialize.ValuesFiles)
 		a.Version = func(tree fs.FS) string { return chart.Label(tree, spec.Source.Path) }
 	}
 	if !spec.Helm() && !spec.Kustomize() {

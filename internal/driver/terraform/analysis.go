@@ -28,7 +28,8 @@ type analyzer struct {
 // Analyze implements driver.Driver.
 func (d *Driver) Analyze(s driver.Subject) driver.Analysis {
 	a := &analyzer{driver: d, subject: s, spec: document.As[spec](s.Spec)}
-	out := driver.Analysis{Errors: missingFields(s.Spec), StateFiles: a.spec.Terraform.BackendFiles, StateLocation: config.BackendText, Loads: loads}
+	out := driver.Analysis{Errors: missingFields(s.Spec), StateFiles: a.spec.Terraform.BackendFiles, StateLocation: config.BackendText, Loads: loads,
+		SettingFiles: a.settingFiles()}
 	if a.spec.Terraform.Terragrunt != nil {
 		return a.analyzeTerragrunt()
 	}
@@ -184,4 +185,11 @@ func suggestion[D any](name string, declared []D, nameOf func(D) string) string 
 		return fmt.Sprintf(" (it declares %d others)", len(names))
 	}
 	return " (it declares " + strings.Join(names, ", ") + ")"
+}
+
+// settingFiles returns the named var and backend files, except those that the tool loads in every environment.
+func (a *analyzer) settingFiles() []string {
+	return slices.DeleteFunc(slices.Concat(a.spec.Terraform.VarFiles, a.spec.Terraform.BackendFiles), func(name string) bool {
+		return path.Dir(name) == "." && loads(path.Base(name))
+	})
 }

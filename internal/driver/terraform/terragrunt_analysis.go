@@ -32,7 +32,7 @@ type terragruntAnalyzer struct {
 }
 
 func (a *analyzer) analyzeTerragrunt() driver.Analysis {
-	out := driver.Analysis{Errors: missingFields(a.subject.Spec), StateFiles: []string{static.ConfigFile},
+	out := driver.Analysis{Errors: missingFields(a.subject.Spec), StateFiles: []string{static.ConfigFile}, SettingFiles: a.settingFiles(),
 		Loads: func(name string) bool { return loads(name) || static.IsConfigFile(name) }}
 	generated := a.spec.Terraform.generatedUnit()
 	if generated != "" {

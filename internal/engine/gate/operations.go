@@ -9,6 +9,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
+	"github.com/gitopsctr/gitopsctr/internal/engine/promote"
 	"github.com/gitopsctr/gitopsctr/internal/state/origin"
 )
 
@@ -77,22 +78,22 @@ func (r *replay) promotesProven(ctx context.Context, recorded *resource.Promotio
 	if record == nil {
 		return false, r.recordFailure(ctx, "promote", cmp.Or(err, errors.New("the candidate was not made under promote: proven; promote again")))
 	}
-	ok, err := r.repeatsProven(ctx, recorded, record.Selection, false)
-	if ok || err != nil || !record.Selection.Hotfix {
-		return ok, err
+	for _, variant := range promote.VariantsOf(record.Selection) {
+		if ok, err := r.repeatsProven(ctx, recorded, record.Selection, variant); ok || err != nil {
+			return ok, err
+		}
 	}
-	// Another promotion may have been published between the plan of a hotfix and the hotfix itself.
-	return r.repeatsProven(ctx, recorded, record.Selection, true)
+	return false, nil
 }
 
-// repeatsProven replays a proven promotion once and reports whether it reproduces the candidate. See
-// promote.Service.RecordedProven for late.
-func (r *replay) repeatsProven(ctx context.Context, recorded *resource.Promotion, selection resource.PromotionSelection, late bool) (bool, error) {
+// repeatsProven replays a proven promotion once and reports whether it reproduces the candidate.
+func (r *replay) repeatsProven(ctx context.Context, recorded *resource.Promotion, selection resource.PromotionSelection,
+	variant promote.Variant) (bool, error) {
 	covers := apply.CoversStep
 	if r.approval != nil {
 		covers = apply.CoversChain
 	}
-	a, err := r.svc.Promote.RecordedProven(ctx, r.view, recorded, selection, covers, late)
+	a, err := r.svc.Promote.RecordedProven(ctx, r.view, recorded, selection, covers, variant)
 	if err != nil {
 		return false, r.recordFailure(ctx, "promote", err)
 	}

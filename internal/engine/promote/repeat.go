@@ -121,18 +121,33 @@ func (svc *Service) Recorded(ctx context.Context, to string, recorded *resource.
 	return t.scope, purpose, err
 }
 
+// A Variant holds the circumstances of a proven promotion that its candidate does not record.
+type Variant struct {
+	// LateHotfix is set for a hotfix whose Units were promoted again between its plan and its publication.
+	LateHotfix bool
+	// SharedSettings is set for the candidate of an earlier release; see proven.Request.
+	SharedSettings bool
+}
+
+// VariantsOf returns the variants that a promotion may have been made in, the usual one first.
+func VariantsOf(selection resource.PromotionSelection) []Variant {
+	if selection.Hotfix {
+		return []Variant{{}, {LateHotfix: true}, {SharedSettings: true}, {LateHotfix: true, SharedSettings: true}}
+	}
+	return []Variant{{}, {SharedSettings: true}}
+}
+
 // RecordedProven returns the Applier that replays a recorded proven promotion on a view. gateCovers is the value for
-// Request.GateCovers. late is set for a planned hotfix whose source state was the last promoted one when it was
-// planned, but no longer was when it was published.
+// Request.GateCovers.
 func (svc *Service) RecordedProven(ctx context.Context, view *environment.View, recorded *resource.Promotion,
-	selection resource.PromotionSelection, gateCovers string, late bool) (*apply.Applier, error) {
+	selection resource.PromotionSelection, gateCovers string, variant Variant) (*apply.Applier, error) {
 	r := Request{From: recorded.Environment, To: view.Environment, SpecificationRevision: recorded.SpecificationRevision, GateCovers: gateCovers}
 	svc.selectAgain(&r, selection)
 	t, err := svc.openRecorded(ctx, r, recorded)
 	if err != nil {
 		return nil, err
 	}
-	t.lateHotfix = late
+	t.variant = variant
 	t.policy = &environment.Policy{Policy: resource.Policy{Promote: resource.PromoteProven}}
 	return t.applier(ctx, r, view)
 }

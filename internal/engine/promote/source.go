@@ -108,7 +108,7 @@ func (t *target) keepsValues(ctx context.Context, r Request, view *environment.V
 	if !r.Hotfix {
 		return r.SourceDesiredRevision == LastPromoted, nil
 	}
-	if t.lateHotfix {
+	if t.variant.LateHotfix {
 		return true, nil
 	}
 	if t.reviewed != nil && t.reviewed.Promotion.Base != view.Desired.Revision() {

@@ -42,9 +42,8 @@ type target struct {
 	// allowsUnclean is set if the source need not be clean yet. unclean then collects the Units that are not.
 	allowsUnclean bool
 	unclean       []string
-	// lateHotfix is set when replaying a planned hotfix whose Units were promoted again between the plan and its
-	// publication.
-	lateHotfix bool
+	// variant is set when a change gate replays the promotion.
+	variant Variant
 	// reviewed is the plan record that is published with the promotion, or nil.
 	reviewed *changeset.Record
 	// release lists the Units, files and values to promote under the policy `promote: proven`. It is nil otherwise.
@@ -203,7 +202,7 @@ func (t *target) chooseRelease(ctx context.Context, r Request, request apply.Req
 	}
 	reader := t.svc.Apply.Builder
 	t.release, err = proven.Choose(ctx, reader, proven.Request{Selection: t.svc.selection(r), Source: t.source, From: t.fromScope(), Target: view,
-		Trial: reader.New(t.scope, request, in, purpose.Promoting), KeepValues: keepValues})
+		Trial: reader.New(t.scope, request, in, purpose.Promoting), KeepValues: keepValues, SharedSettings: t.variant.SharedSettings})
 	if err != nil {
 		return err
 	}

@@ -48,3 +48,8 @@ func ExternalInputs(tree driver.Tree, dir string, files []string, references fun
 	}
 	return parts
 }
+
+// SettingFiles returns the values files of a Unit without the chart's own values.yaml, which Helm reads in every environment.
+func SettingFiles(valuesFiles []string) []string {
+	return slices.DeleteFunc(slices.Clone(valuesFiles), func(name string) bool { return path.Clean(name) == "values.yaml" })
+}
