@@ -2,6 +2,7 @@ package builder
 
 import (
 	"context"
+	"fmt"
 	"io/fs"
 	"path"
 	"slices"
@@ -21,17 +22,15 @@ const maxUncommitted = 20
 // branch that needs a pull. It logs nothing unless the run applies the checked-out commit. Call it after the Stacks are expanded.
 func (g *Guards) ReportClone(ctx context.Context) {
 	head, known := g.reader.Store.Known(ctx, "HEAD")
-	if !known || head.Revision() != g.documents.Revision || g.documents.Revision == g.reader.Commit {
+	if !known || head.Revision() != g.documents.Revision {
 		return
 	}
 	committed := authored.Follow(head)
-	var leftOut []string
-	for _, file := range slices.Concat(g.changedDocuments(committed), g.changedSources(ctx)) {
-		if !slices.Contains(leftOut, file) {
-			leftOut = append(leftOut, file)
-		}
+	if g.documents.Revision == g.reader.Commit {
+		g.warnAboutJobEdits(ctx, committed)
+		return
 	}
-	if len(leftOut) > 0 {
+	if leftOut := g.changedFiles(ctx, committed, g.reader.Store.Clone.Uncommitted); len(leftOut) > 0 {
 		g.reader.Emit(report.Notef("LOCAL", "%s changed in the worktree; commit %s is used instead\n"+
 			"commit and push the changes, or preview them with gitopsctr plan --worktree",
 			wording.Some(leftOut, maxUncommitted), report.Abbreviate(head.Revision())))
@@ -39,6 +38,40 @@ func (g *Guards) ReportClone(ctx context.Context) {
 	if g.unpulled = g.unpulledBranch(ctx); g.unpulled != "" {
 		g.reader.Emit(report.Notef("LOCAL", "%s has commits on %s that this clone lacks; run git pull", g.reader.Environments.Remote, g.unpulled))
 	}
+}
+
+// warnAboutJobEdits warns about the files that an earlier step of the job edited. Untracked source files are usually build outputs,
+// and missing files the result of a sparse checkout, so neither counts.
+func (g *Guards) warnAboutJobEdits(ctx context.Context, committed *authored.Tree) {
+	modified := func(ctx context.Context, dirs []string) []string {
+		files, _ := g.reader.Store.Clone.Modified(ctx, dirs) // if Git cannot be used, only the documents are compared
+		return files
+	}
+	edited := slices.DeleteFunc(g.changedFiles(ctx, committed, modified), func(file string) bool {
+		_, err := fs.Stat(g.reader.Work, file)
+		return err != nil
+	})
+	if len(edited) == 0 {
+		return
+	}
+	g.reader.warn([]report.Problem{{
+		Message: fmt.Sprintf("%s changed in the job; commit %s is used instead",
+			wording.Some(edited, maxUncommitted), report.Abbreviate(g.documents.Revision)),
+		Fix: "commit and push the changes; for an image tag, see \"Deploy an image that another job built\" in docs/guides/recipes.md",
+	}})
+}
+
+// A changeLister returns the changed files of the worktree below some directories.
+type changeLister func(ctx context.Context, dirs []string) []string
+
+// changedFiles returns the changed documents and input files of the run, each once.
+func (g *Guards) changedFiles(ctx context.Context, committed *authored.Tree, list changeLister) (files []string) {
+	for _, file := range slices.Concat(g.changedDocuments(committed), g.changedSources(ctx, list)) {
+		if !slices.Contains(files, file) {
+			files = append(files, file)
+		}
+	}
+	return files
 }
 
 // unpulledBranch returns the checked-out branch if the remote has newer commits on it, or "".
@@ -122,8 +155,8 @@ func untracked(work, committed *authored.Tree, dir string) []string {
 	})
 }
 
-// changedSources returns the input files that are edited, removed or new in the worktree.
-func (g *Guards) changedSources(ctx context.Context) []string {
+// changedSources returns the input files among those that list returns.
+func (g *Guards) changedSources(ctx context.Context, list changeLister) []string {
 	var sources []*resource.Source
 	for _, d := range g.documents.Declarations {
 		if d.Unit != nil && !d.FixedSource && d.Unit.Source() != nil {
@@ -133,7 +166,7 @@ func (g *Guards) changedSources(ctx context.Context) []string {
 	if len(sources) == 0 || g.documents.Index == nil {
 		return nil
 	}
-	changed := g.reader.Store.Clone.Uncommitted(ctx, directoriesOf(sources))
+	changed := list(ctx, directoriesOf(sources))
 	if len(changed) == 0 {
 		return nil
 	}

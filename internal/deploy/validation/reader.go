@@ -46,7 +46,8 @@ func (r *documentReader) read(file string) (*document.Node, error) {
 // lint makes the checks that apply to documents of every kind.
 func (r *documentReader) lint(file string, n *document.Node) {
 	r.linted[file] = true
-	warnings := slices.Concat(document.Surprises(file, n), document.NoBreakSpaces(file, n), resource.Ignored(file, n), stack.Unexpanded(file, n))
+	warnings := slices.Concat(document.Surprises(file, n), document.NoBreakSpaces(file, n), resource.Ignored(file, n),
+		stack.Unexpanded(file, n), stack.WorkflowExpressions(file, n))
 	r.problems.warn(warnings...)
 	if r.portable {
 		r.problems.failOnce("", resource.CheckPortable(file, n))

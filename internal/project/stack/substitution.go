@@ -99,7 +99,11 @@ func (s *substitution) keys(at string, n *document.Node) *document.Node {
 func (s *substitution) parse(at string, n *document.Node) []segment {
 	segments, err := parseInterpolation(n.Text)
 	if err != nil {
-		s.fail(at, n, err.Error(), "write ${{ stack }}, ${{ environment }} or ${{ parameters.NAME }}, or $${{ for a literal ${{")
+		fix := "write ${{ stack }}, ${{ environment }} or ${{ parameters.NAME }}, or $${{ for a literal ${{"
+		if properties := workflowPropertiesIn(n.Text); len(properties) > 0 {
+			fix = workflowRemedy(properties[0]) + "; write $${{ for a literal ${{"
+		}
+		s.fail(at, n, err.Error(), fix)
 	}
 	return segments
 }

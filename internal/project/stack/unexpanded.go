@@ -60,27 +60,36 @@ type unexpandedVariable struct {
 func warnAbout(file string, found []unexpandedVariable, reason, fix string) []*document.Error {
 	var out []*document.Error
 	for _, m := range found {
-		out = append(out, &document.Error{File: file, Line: m.line, Column: m.column, Pointer: m.pointer,
-			Message: fmt.Sprintf("${{ %s }} is deployed as text, because %s", m.variable, reason), Fix: fix})
+		out = append(out, m.warning(file, reason, fix))
 	}
 	return out
 }
 
-// unexpandedIn returns the variables in the strings and keys of n, the value at a JSON Pointer.
+func (v unexpandedVariable) warning(file, reason, fix string) *document.Error {
+	return &document.Error{File: file, Line: v.line, Column: v.column, Pointer: v.pointer,
+		Message: fmt.Sprintf("${{ %s }} is deployed as text, because %s", v.variable, reason), Fix: fix}
+}
+
+// unexpandedIn returns the variables that a template could expand in n, the value at a JSON Pointer.
 func unexpandedIn(at string, n *document.Node) []unexpandedVariable {
+	return findVariables(at, n, variablesIn)
+}
+
+// findVariables returns the first variable that scan finds in each string and key of n.
+func findVariables(at string, n *document.Node, scan func(string) []string) []unexpandedVariable {
 	var found []unexpandedVariable
-	if variables := variablesIn(n.Str()); len(variables) > 0 {
+	if variables := scan(n.Str()); len(variables) > 0 {
 		found = append(found, unexpandedVariable{variables[0], at, n.Line, n.Column})
 	}
 	for i, item := range n.Items() {
-		found = append(found, unexpandedIn(at+"/"+strconv.Itoa(i), item)...)
+		found = append(found, findVariables(at+"/"+strconv.Itoa(i), item, scan)...)
 	}
 	for _, f := range n.Fields() {
 		pointer := at + "/" + document.PointerToken(f.Key)
-		if variables := variablesIn(f.Key); len(variables) > 0 {
+		if variables := scan(f.Key); len(variables) > 0 {
 			found = append(found, unexpandedVariable{variables[0], pointer, f.Line, f.Column})
 		}
-		found = append(found, unexpandedIn(pointer, f.Value)...)
+		found = append(found, findVariables(pointer, f.Value, scan)...)
 	}
 	return found
 }
