@@ -13,8 +13,9 @@ type Programs struct {
 	Named []Program
 	// Scripts are the user's shell commands, which run in source.path and may start any program.
 	Scripts []string
-	// ReadsHome reports that a login in the user's home directory is needed, such as a kubeconfig.
-	ReadsHome bool
+	// Kubeconfig reports that the Unit reads the job's kubeconfig. KubeContext is its context, or "" if a reference supplies it.
+	Kubeconfig  bool
+	KubeContext string
 }
 
 // A Program is a command name, and a version if the Unit requires one.

@@ -25,6 +25,8 @@ type CreateRequest struct {
 	Document scaffold.Document
 	// Environment is the environment that the document belongs to, "" for documents of the project.
 	Environment string
+	// Images connect the chart of a new Unit to the images of other Units. They have the form [VALUE=]UNIT.
+	Images []string
 	// Replace allows overwriting an existing document.
 	Replace bool
 	// Dry returns the text and writes nothing.
@@ -34,6 +36,9 @@ type CreateRequest struct {
 // Create writes a new document, and returns its path in the repository and its text. Nothing is committed.
 func (co *Checkout) Create(r CreateRequest) (file string, data []byte, err error) {
 	if u, isUnit := r.Document.(scaffold.Unit); isUnit {
+		if u, err = co.fitApplication(u, r.Images); err != nil {
+			return "", nil, err
+		}
 		r.Document = adopt.Fit(ownership.Worktree{FS: co.work, Dir: co.root}, u)
 	}
 	stem, suffix, err := co.place(r)

@@ -16,10 +16,11 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/scaffold"
 	"github.com/gitopsctr/gitopsctr/internal/scaffold/adopt"
+	"github.com/gitopsctr/gitopsctr/internal/scaffold/application"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// An InitRequest asks for the documents of an existing Terraform repository.
+// An InitRequest asks for the documents of an existing repository.
 type InitRequest struct {
 	// Project is the name of the project. Environment is the default for root modules whose environment cannot be
 	// inferred.
@@ -47,6 +48,8 @@ type InitResult struct {
 	MarkedExisting int
 	// Environments are the names of the adopted environments, in the order of deployment.
 	Environments []string
+	// Suggestions are the commands for the Dockerfiles and charts that have no Unit.
+	Suggestions []application.Suggestion
 }
 
 // A WrittenFile is a file that Init writes, or would write.
@@ -68,16 +71,18 @@ func (e *Engine) Init(ctx context.Context, r InitRequest) (InitResult, error) {
 		layout = scaffold.Layout{EnvironmentsPath: p.EnvironmentsPath, StackTemplatesPath: p.StackTemplatesPath}
 	}
 	existing := adopt.ExistingUnits(co.work, layout)
-	for _, in := range e.validator().Inventories(ctx) { // add the Units that Stacks declare, which have no file of their own
+	inventories := e.validator().Inventories(ctx)
+	for _, in := range inventories { // add the Units that Stacks declare, which have no file of their own
 		maps.DeleteFunc(in.Units, func(name string, _ *resource.AuthoredUnit) bool { return resource.StackOf(name) == "" })
 		existing = append(existing, adopt.Existing(in.Environment.Name, in.Units)...)
 	}
 	proposal, err := adopt.Propose(ownership.Worktree{FS: co.work, Dir: co.root},
 		adopt.Options{Project: r.Project, Environment: r.Environment, Answers: r.Answers, Workflow: r.Workflow != "",
-			Existing: existing, Unmanaged: unmanaged, AtAdoption: func() (driver.Tree, error) { return co.treeAtAdoption(ctx, existing) }})
+			Existing: existing, Unmanaged: unmanaged, HasEnvironments: len(inventories) > 0,
+			AtAdoption: func() (driver.Tree, error) { return co.treeAtAdoption(ctx, existing) }})
 	result := InitResult{Notes: proposal.Notes, Skipped: proposal.Skipped, MarkedExisting: proposal.MarkedExisting, Environments: slices.Concat(proposal.Stages...)}
 	var answer *adopt.AnswerError
-	switch empty := len(proposal.Units)+proposal.Skipped == 0; {
+	switch empty := len(proposal.Units)+proposal.Skipped+len(proposal.ApplicationFiles) == 0; {
 	case errors.As(err, &answer):
 		return result, &operation.UsageError{Message: answer.Error()}
 	case err != nil:
@@ -86,7 +91,7 @@ func (e *Engine) Init(ctx context.Context, r InitRequest) (InitResult, error) {
 		return result, &operation.UsageError{Message: "no root module can be adopted yet; see the LOOK AT lines"}
 	case empty:
 		return result, &operation.UsageError{Message: "no Terraform root module found: no directory has a backend or a terragrunt.hcl, or configures a provider; " +
-			"use gitopsctr create for single documents and the workflow, or gitopsctr demo for an example"}
+			"there is no Dockerfile or chart either; use gitopsctr create for single documents and the workflow, or gitopsctr demo for an example"}
 	}
 	sources, notes, err := co.promotionSources(r.Promotions, proposal.Environments)
 	result.Notes = append(result.Notes, notes...)
@@ -96,6 +101,7 @@ func (e *Engine) Init(ctx context.Context, r InitRequest) (InitResult, error) {
 	if result.Files, err = co.proposedFiles(r, proposal, layout, sources); err != nil {
 		return result, err
 	}
+	result.Suggestions = e.suggestUnits(ctx, r.Project, proposal, result.Files, slices.Collect(maps.Keys(sources)))
 	if r.Workflow != "" && len(proposal.Environments) > 0 {
 		if err := e.addWorkflow(ctx, &result, r, proposal.Stages, slices.Collect(maps.Keys(sources))); err != nil {
 			return result, err

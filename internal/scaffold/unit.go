@@ -18,6 +18,13 @@ type Unit struct {
 	Registry string
 	// Bundle is the Unit whose frontend bundle the new one may publish; "" means the Unit named frontend.
 	Bundle string
+	// Dockerfile and Context build an image. The defaults are the Dockerfile in SourcePath and the repository root.
+	Dockerfile, Context string
+	// CopiedTarget, if set, makes the Unit copy that image of its counterpart in a promotion, instead of building one.
+	CopiedTarget string
+	// ValuesFiles and ImageValues configure a chart.
+	ValuesFiles []string
+	ImageValues []ImageValue
 }
 
 // KindOf returns the Unit kind with the given name or driver name.
@@ -56,7 +63,8 @@ func (u Unit) YAML() string {
 		"MANIFESTS", manifests,
 		"NAME", u.Name,
 		"REGISTRY", cmp.Or(u.Registry, "registry.example.com/team"),
-		"DOCKERFILE", scalar(path.Join(u.SourcePath, "Dockerfile")),
+		"IMAGE", u.imageOrigin(),
+		"VALUES", u.chartValues(),
 		"BUNDLE", cmp.Or(u.Bundle, "frontend"),
 	).Replace(kind.Scaffold.Spec)
 	return head(gvk, resource.Authored, u.Name) + "spec:\n" + u.source(kind.Scaffold.Inputs) + spec + optionalSettings
@@ -71,7 +79,7 @@ const optionalSettings = `  # Optional settings; gitopsctr explain describes the
 `
 
 func (u Unit) source(inputs string) string {
-	if inputs == "" {
+	if inputs == "" || u.CopiedTarget != "" {
 		return ""
 	}
 	return fmt.Sprintf(`  source:

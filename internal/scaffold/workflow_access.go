@@ -1,6 +1,7 @@
 package scaffold
 
 import (
+	"cmp"
 	"fmt"
 	"io/fs"
 	"path"
@@ -10,6 +11,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 )
 
 // A cloud is a provider that accepts the OIDC token of a job.
@@ -56,6 +58,7 @@ func accessOf(tree fs.FS, dir string, u *resource.AuthoredUnit) (n Needs) {
 	} else if forgeRegistry.MatchString(text) {
 		n.Packages = "read"
 	}
+	n.Logins = registryLogins(u)
 	n.Downloads = u.Spec.Has("terraform") || strings.Contains(text, `"fromSops"`)
 	if u.Spec.Has("terraform") {
 		text += terraformText(tree, dir)
@@ -67,6 +70,26 @@ func accessOf(tree fs.FS, dir string, u *resource.AuthoredUnit) (n Needs) {
 		}
 	}
 	return n
+}
+
+// registryLogins describes the logins that a Unit needs to publish. The job's token and a credential provider need none.
+func registryLogins(u *resource.AuthoredUnit) (logins []string) {
+	publish := u.Spec.Get("publish")
+	if !publish.Get("credentialProvider").IsNull() {
+		return nil
+	}
+	repositories := []*document.Node{publish.Get("repository")}
+	for _, target := range publish.Get("targets").Fields() {
+		repositories = append(repositories, target.Value.Get("repository"))
+	}
+	for _, repository := range repositories {
+		if repository.IsNull() || forgeRegistry.Match(document.CanonicalJSON(repository)) {
+			continue
+		}
+		host, _, _ := strings.Cut(repository.Str(), "/")
+		logins = append(logins, "a docker login to "+cmp.Or(host, "the registry of "+u.Name))
+	}
+	return logins
 }
 
 // terraformText returns the joined text of the Terraform files in dir, and of the .hcl files in dir and its parents, which
@@ -87,8 +110,25 @@ func terraformText(tree fs.FS, dir string) string {
 	return text.String()
 }
 
-// Setup returns the settings that the team must make on the forge, one per line.
-func (w Workflow) Setup() (lines []string) {
+// Setup returns the settings and steps that the team must add, one per line.
+func (w Workflow) Setup() []string { return append(w.forgeSetup(), w.loginSetup()...) }
+
+// loginSetup lists the logins for which the workflow has no generated step.
+func (w Workflow) loginSetup() (lines []string) {
+	for _, name := range w.environments() {
+		if logins := slices.Compact(slices.Sorted(slices.Values(w.Needs[name].Logins))); len(logins) > 0 {
+			lines = append(lines, fmt.Sprintf("the jobs that plan and deploy %s need steps for %s", name, wording.All(logins)))
+		}
+	}
+	if len(lines) > 0 && !w.data().Host() {
+		lines = append(lines, "the Action's container sees a docker login only if that step sets DOCKER_CONFIG to a directory that it reads; "+
+			"see docs/reference/drivers/ociimages.md#credentials")
+	}
+	return lines
+}
+
+// forgeSetup lists the settings of the forge.
+func (w Workflow) forgeSetup() (lines []string) {
 	if w.Gitea {
 		return []string{"this forge has no environments: add the secrets that the file names to the repository, where every branch can " +
 			"read them, and give each environment's Units their own secret names"}

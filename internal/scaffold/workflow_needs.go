@@ -1,6 +1,7 @@
 package scaffold
 
 import (
+	"cmp"
 	"io/fs"
 	"maps"
 	"path"
@@ -25,12 +26,15 @@ type Needs struct {
 	Packages string
 	// Downloads reports that gitopsctr downloads tools or providers, which the job should cache.
 	Downloads bool
+	// Logins describe the access for which the team must add a step. They may repeat.
+	Logins []string
 }
 
 // with returns the union of two Needs. For Packages, "write" sorts after "read" and so wins.
 func (n Needs) with(other Needs) Needs {
 	return Needs{n.Host || other.Host, slices.Concat(n.Toolchains, other.Toolchains), slices.Concat(n.Secrets, other.Secrets),
-		slices.Concat(n.Clouds, other.Clouds), max(n.Packages, other.Packages), n.Downloads || other.Downloads}
+		slices.Concat(n.Clouds, other.Clouds), max(n.Packages, other.Packages), n.Downloads || other.Downloads,
+		slices.Concat(n.Logins, other.Logins)}
 }
 
 // A WorkflowEnvironment is an environment as its documents describe it.
@@ -118,7 +122,10 @@ func needsOf(tree driver.Tree, drivers driver.Registry, u *resource.AuthoredUnit
 	}
 	dir := path.Clean(u.Spec.Path("source", "path").Str())
 	n = accessOf(tree, dir, u)
-	n.Host = n.Host || programs.ReadsHome
+	if programs.Kubeconfig {
+		n.Host = true // the container has its own home directory
+		n.Logins = append(n.Logins, "a kubeconfig with the context "+cmp.Or(programs.KubeContext, "of "+u.Name))
+	}
 	for _, p := range programs.Named {
 		// The container image includes OpenTofu, and gitopsctr downloads a pinned version of Terraform. Other programs need the runner.
 		runsInContainer := p.Name == string(openTofuTool) || p.Name == string(terraformTool)

@@ -39,8 +39,7 @@ var helmRelease = UnitKind{
   releaseName: "NAME"
   namespace: "NAME"
   createNamespace: true
-  # valuesFiles: [values-dev.yaml]  # relative to source.path; may be encrypted with SOPS
-  values: {}  # references may stand anywhere below, for example the image that another Unit built
+VALUES
   # secretValues:
   #   /auth/password: {fromOutput: {unit: database, name: password}}
   cluster:

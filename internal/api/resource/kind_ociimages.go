@@ -44,10 +44,7 @@ var ociImages = UnitKind{
 		{path: []string{"copy"}},
 	},
 	checkArtifact: checkImageTarget,
-	Scaffold: Scaffold{Inputs: "**/*", Spec: `  build:
-    # Relative to the repository root, which is also the build context.
-    dockerfile: DOCKERFILE
-    platform: linux/amd64
+	Scaffold: Scaffold{Inputs: "**/*", Spec: `IMAGE
   publish:
     # Each target is one image in the artifact "containers": other Units read
     #   fromArtifact: {unit: NAME, name: containers, apiVersion: artifact.gitopsctr.io/v1, kind: ContainerImages, pointer: /images/main/uri}

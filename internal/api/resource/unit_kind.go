@@ -45,8 +45,8 @@ type UnitKind struct {
 }
 
 // A Scaffold is the text of a new Unit of a kind (docs/spec/documents.md, section 9). NAME stands for the Unit's name, REGISTRY for the
-// registry and the path that the repository publishes below, DOCKERFILE for the Dockerfile in the Unit's source, and BUNDLE for the Unit
-// that makes its bundle. MANIFESTS is the prefix of Kubernetes manifests below the source.
+// registry and the path that the repository publishes below, and BUNDLE for the Unit that makes its bundle. MANIFESTS is the prefix of
+// Kubernetes manifests below the source. IMAGE and VALUES stand for whole fields: the origin of an image, and the values of a chart.
 type Scaffold struct {
 	// Inputs is the glob for source.inputs, which selects the files whose changes redeploy the Unit. It is "" for a kind without a
 	// source.

@@ -20,8 +20,19 @@ func newCreateUnit(o *globalOptions) *cobra.Command {
 	var d scaffold.Unit
 	var kindName string
 	c := &cobra.Command{
-		Use:     "unit NAME [-e ENVIRONMENT] --kind KIND",
-		Short:   "Write the document of a new Unit",
+		Use:   "unit NAME [-e ENVIRONMENT] --kind KIND",
+		Short: "Write the document of a new Unit",
+		Long: `Create unit writes a Unit for the files at --source-path.
+
+An image gets the build context that its Dockerfile needs. If the environment
+takes proven promotions and its source has an image Unit of the same name, the
+new Unit copies that image instead.
+
+A chart gets the environment's values file, such as values-prod.yaml. --image
+sets its value "image", or another one such as worker.image, to the image of a
+Unit, in the form that values.yaml has.
+
+Then fill in the image's repository, or the chart's cluster and namespace.`,
 		Example: `  gitopsctr create unit network -e dev --kind Terraform --source-path infrastructure/network`,
 		RunE: func(c *cobra.Command, _ []string) error {
 			if err := require(c, "environment", "kind"); err != nil {
@@ -43,7 +54,8 @@ func newCreateUnit(o *globalOptions) *cobra.Command {
 	f.StringVar(&kindName, "kind", "", "kind of the Unit: "+strings.Join(resource.UnitKinds(), ", ")+" (required)")
 	f.StringVar(&kindName, "driver", "", "same as --kind")
 	c.MarkFlagsMutuallyExclusive("kind", "driver")
-	f.StringVar(&d.SourcePath, "source-path", ".", "directory of the Unit's files")
+	f.StringVar(&d.SourcePath, "source-path", ".", "directory of the Unit's files, or a Dockerfile")
+	f.StringArrayVar(&r.Images, "image", nil, "`[VALUE=]UNIT` whose image the chart runs (repeatable)")
 	createFlags(c, &r, "force")
 	for _, flag := range []string{"kind", "driver"} {
 		_ = c.RegisterFlagCompletionFunc(flag, cobra.FixedCompletions(resource.UnitKinds(), cobra.ShellCompDirectiveNoFileComp)) // it exists

@@ -14,6 +14,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/report/sanitize"
 	"github.com/gitopsctr/gitopsctr/internal/scaffold/adopt"
+	"github.com/gitopsctr/gitopsctr/internal/scaffold/application"
 )
 
 func newInit(o *globalOptions) *cobra.Command {
@@ -21,11 +22,12 @@ func newInit(o *globalOptions) *cobra.Command {
 	var noWorkflow bool
 	c := &cobra.Command{
 		Use:   "init",
-		Short: "Adopt an existing Terraform repository",
+		Short: "Adopt an existing repository",
 		Long: `Init finds the Terraform and OpenTofu root modules and the Terragrunt units in
 the repository. It writes gitopsctr.yaml, the Environments, one Unit per state,
 and a workflow if the forge is known. It overwrites nothing, runs nothing and
-commits nothing.
+commits nothing. For each Dockerfile and Helm chart without a Unit, it prints
+the command that creates one.
 
 Environments come from directories, var files, backend files, workspaces,
 atlantis.yaml and the variable with which Terragrunt selects a state. A root
@@ -134,6 +136,7 @@ func (o *globalOptions) printInit(result engine.InitResult, dry bool) error {
 	if result.MarkedExisting > 0 {
 		_, _ = fmt.Fprintf(o.io.Err, existingNotice, wording.Count(result.MarkedExisting, "Unit"))
 	}
+	o.printSuggestions(result.Suggestions)
 	o.printWarnings(result.Warnings)
 	isNewGitHubFile := func(f engine.WrittenFile) bool { return !f.Kept && strings.HasPrefix(f.Path, ".github/") }
 	if !dry && slices.ContainsFunc(result.Files, isNewGitHubFile) {
@@ -152,12 +155,35 @@ func (o *globalOptions) printInit(result engine.InitResult, dry bool) error {
 	return err
 }
 
+const suggestionAdvice = `    NOTE     to deploy these, run their commands for each environment, and fill in the registry and cluster
+             then update the workflow, if you have one: gitopsctr create workflow --force
+`
+
+func (o *globalOptions) printSuggestions(suggestions []application.Suggestion) {
+	for _, s := range suggestions {
+		text := singleLine(s.File)
+		if s.Unconnected {
+			text += ", which matches no image: it runs its default images, unless you add --image or set its values"
+		}
+		if s.Command != "" {
+			text += "\n             " + singleLine(s.Command)
+		}
+		_, _ = fmt.Fprintf(o.io.Err, "    FOUND    %s\n", text)
+	}
+	if len(suggestions) > 0 && suggestions[0].Command != "" {
+		_, _ = fmt.Fprint(o.io.Err, suggestionAdvice)
+	}
+}
+
+// singleLine makes text from the repository safe for one line of a log.
+func singleLine(text string) string { return strings.Join(sanitize.Lines(text), " ") }
+
 func (o *globalOptions) printNotes(notes []adopt.Note) {
 	for _, note := range notes {
 		text := note.Short()
 		if o.verbose {
 			text = note.String()
 		}
-		_, _ = fmt.Fprintf(o.io.Err, "    LOOK AT  %s\n", strings.Join(sanitize.Lines(text), " "))
+		_, _ = fmt.Fprintf(o.io.Err, "    LOOK AT  %s\n", singleLine(text))
 	}
 }

@@ -3,6 +3,7 @@ package ociimages
 import (
 	"bytes"
 	"fmt"
+	"io/fs"
 	"maps"
 	"path"
 	"slices"
@@ -61,6 +62,17 @@ func parseDockerfile(text []byte, buildArgs map[string]string) (dockerfileInputs
 		}
 	}
 	return inputs, nil
+}
+
+// CopiedPaths returns the paths and patterns that a Dockerfile reads from its context, whose root is "". It returns none for a missing
+// or invalid file, which the build reports.
+func CopiedPaths(tree fs.FS, dockerfile string) (paths []string) {
+	text, _ := fs.ReadFile(tree, dockerfile)
+	inputs, _ := parseDockerfile(text, nil)
+	for _, source := range slices.Concat(inputs.Sources, inputs.ComputedSources) {
+		paths = append(paths, source.Text)
+	}
+	return paths
 }
 
 // baseImages returns the images that the stages start from, except scratch and earlier stages.

@@ -37,6 +37,8 @@ type Options struct {
 	AtAdoption func() (driver.Tree, error)
 	// Unmanaged holds the Project's patterns of directories that get no Unit.
 	Unmanaged []string
+	// HasEnvironments reports that the Project already has an Environment.
+	HasEnvironments bool
 }
 
 // An ExistingUnit is a Unit that already has a document. Propose matches it to an instance, and never changes the document.
@@ -64,6 +66,8 @@ type Proposal struct {
 	// MarkedExisting counts the new Units that are marked as existing.
 	MarkedExisting int
 	Notes          []Note
+	// ApplicationFiles are the Dockerfiles and each Chart.yaml, which get no Unit here.
+	ApplicationFiles []string
 }
 
 // An adoption is the working state of one call of Propose: the roots that its rootFinder found, and their instances. The larger
@@ -150,7 +154,23 @@ func (a *adoption) proposal() Proposal {
 	})
 	p.Notes = a.notes.distinct()
 	p.Stages = stages(filter(a.instances, func(in *instance) bool { return !in.skipped() }))
+	p.ApplicationFiles = filter(a.applicationFiles, func(file string) bool { return a.included(path.Dir(file)) })
+	if len(a.instances) == 0 && len(p.ApplicationFiles) > 0 {
+		p.Environments = a.environmentsWithoutRoots()
+		p.Stages = emptyStages(p.Environments)
+	}
 	return p
+}
+
+// environmentsWithoutRoots returns the environments of a repository that has only images and charts.
+func (a *adoption) environmentsWithoutRoots() []string {
+	if len(a.declared) > 0 {
+		return slices.Sorted(slices.Values(a.declared))
+	}
+	if a.HasEnvironments && a.Answers.Environment == "" {
+		return nil
+	}
+	return []string{a.fallback}
 }
 
 // Unit proposes the Unit of one directory. It returns false if the directory is not a readable module.

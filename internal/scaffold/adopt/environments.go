@@ -1,6 +1,7 @@
 package adopt
 
 import (
+	"cmp"
 	"maps"
 	"path"
 	"slices"
@@ -21,6 +22,16 @@ var (
 	containers = slices.Concat(environmentParents, []string{terragrunt.StackDir}, strings.Fields(`terraform tf tofu opentofu infra
 		infrastructure iac live stacks roots deployments deployment deploy accounts projects components`))
 )
+
+// EarliestEnvironment returns the environment that is likely to get a release first, judging by the names. It returns "" for none.
+func EarliestEnvironment(names []string) string {
+	for _, common := range commonEnvironments {
+		if i := slices.IndexFunc(names, func(name string) bool { return slices.Contains(words(name), common) }); i >= 0 {
+			return names[i]
+		}
+	}
+	return cmp.Or(names...)
+}
 
 // oneOf reports whether a list of lower-case words contains word, in any case.
 func oneOf(list []string, word string) bool { return slices.Contains(list, strings.ToLower(word)) }

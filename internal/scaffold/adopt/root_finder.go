@@ -11,6 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config/terragrunt"
+	"github.com/gitopsctr/gitopsctr/internal/scaffold/application"
 )
 
 // A rootFinder searches a repository for its roots. That is the first step of Propose, and Coverage repeats it.
@@ -38,8 +39,12 @@ func (f *rootFinder) findRoots() error {
 	for _, r := range f.roots {
 		usedByTerragrunt[r.dir] = true
 	}
+	excludable := slices.Concat(dirs, f.terragruntDirs, f.stackDirs)
+	for _, file := range f.applicationFiles {
+		excludable = append(excludable, path.Dir(file))
+	}
 	for _, pattern := range f.exclude {
-		if !slices.ContainsFunc(slices.Concat(dirs, f.terragruntDirs, f.stackDirs), func(dir string) bool { return matches(pattern, dir) }) {
+		if !slices.ContainsFunc(excludable, func(dir string) bool { return matches(pattern, dir) }) {
 			return &AnswerError{"exclude", noSuchRoot(pattern)}
 		}
 	}
@@ -103,6 +108,9 @@ func (f *rootFinder) index() error {
 	return fs.WalkDir(struct{ fs.FS }{f.tree}, ".", func(file string, entry fs.DirEntry, err error) error {
 		name := path.Base(file)
 		dir := path.Dir(file)
+		if err == nil && !entry.IsDir() && application.IsDefinition(name) {
+			f.applicationFiles = append(f.applicationFiles, file)
+		}
 		switch extension := path.Ext(strings.TrimSuffix(name, ".json")); {
 		case file == ".":
 			return err

@@ -45,6 +45,8 @@ type repository struct {
 	moduleDirs, tofuDirs                   map[string]bool
 	terragruntDirs, stackDirs              []string
 	valueFiles, lockFiles, automationFiles []string
+	// applicationFiles are the Dockerfiles and each Chart.yaml.
+	applicationFiles []string
 }
 
 func newRepository(tree config.Tree) *repository {

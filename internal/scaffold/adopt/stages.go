@@ -19,3 +19,12 @@ func stages(instances []*instance) [][]string {
 	}
 	return scaffold.Stages(all)
 }
+
+// emptyStages orders environments that have no Units.
+func emptyStages(environments []string) [][]string {
+	var nodes []*scaffold.UnitNode
+	for _, name := range environments {
+		nodes = append(nodes, &scaffold.UnitNode{Environment: name})
+	}
+	return scaffold.Stages(nodes)
+}

@@ -9,7 +9,8 @@ import (
 // cluster is the part of a spec that has the kubeContext or server field.
 func Programs(cluster *document.Node) (programs driver.Programs) {
 	context := cluster.Get("kubeContext")
-	programs.ReadsHome = !context.IsNull() && context.Str() != "in-cluster"
+	programs.Kubeconfig = !context.IsNull() && context.Str() != "in-cluster"
+	programs.KubeContext = context.Str()
 	if command := cluster.Path("exec", "command").Str(); command != "" && command != "aws" { // EKS tokens are built in
 		programs.Named = []driver.Program{{Name: command}}
 	}

@@ -1,0 +1,68 @@
+package scaffold
+
+import (
+	"cmp"
+	"fmt"
+	"path"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+)
+
+// An ImageValue is a value of a chart that takes a field of an image, such as its tag.
+type ImageValue struct {
+	// Keys are the path of the value.
+	Keys []string
+	// Unit publishes the image as Target.
+	Unit, Target, Field string
+}
+
+func imagePointer(target, field string) string {
+	return "/images/" + document.PointerToken(target) + "/" + field
+}
+
+// imageOrigin renders the field that builds or copies an image.
+func (u Unit) imageOrigin() string {
+	if u.CopiedTarget != "" {
+		return `  # A promotion copies the image that the source environment runs. To build one here, write source and build instead.
+  copy: {fromPromotion: {artifact: containers, pointer: ` + imagePointer(u.CopiedTarget, "uri") + "}}"
+	}
+	return fmt.Sprintf(`  build:
+    # Both paths are relative to the repository root.
+    context: %s
+    dockerfile: %s
+    platform: linux/amd64`, scalar(cmp.Or(u.Context, ".")), scalar(cmp.Or(u.Dockerfile, path.Join(u.SourcePath, "Dockerfile"))))
+}
+
+// chartValues renders the fields valuesFiles and values.
+func (u Unit) chartValues() string {
+	files := "# valuesFiles: [values-dev.yaml]"
+	if len(u.ValuesFiles) > 0 {
+		files = "valuesFiles: [" + strings.Join(u.ValuesFiles, ", ") + "]"
+	}
+	text := "  " + files + "  # relative to source.path; may be encrypted with SOPS\n  values:"
+	if len(u.ImageValues) == 0 {
+		return text + " {}  # references may stand anywhere below, for example the image that another Unit built"
+	}
+	return text + nestedValues(u.ImageValues)
+}
+
+// nestedValues renders values as the nested mappings below spec.values. Each line starts with a line break.
+func nestedValues(values []ImageValue) string {
+	const reference = "fromArtifact: {unit: %s, name: containers, apiVersion: artifact.gitopsctr.io/v1, kind: ContainerImages, pointer: %s}"
+	var text strings.Builder
+	writeLine := func(depth int, line string) { text.WriteString("\n    " + strings.Repeat("  ", depth) + line) }
+	var previous []string
+	for _, v := range slices.SortedFunc(slices.Values(values), func(a, b ImageValue) int { return slices.Compare(a.Keys, b.Keys) }) {
+		for depth, key := range v.Keys {
+			isOpen := depth < len(previous) && slices.Equal(previous[:depth+1], v.Keys[:depth+1])
+			if !isOpen {
+				writeLine(depth, scalar(key)+":")
+			}
+		}
+		writeLine(len(v.Keys), fmt.Sprintf(reference, scalar(v.Unit), imagePointer(v.Target, v.Field)))
+		previous = v.Keys
+	}
+	return text.String()
+}
