@@ -20,6 +20,8 @@ type Lookup interface {
 type Evidence struct {
 	Document    *document.Node
 	Fingerprint string
+	// Kept has the values to use for pointers that Document no longer has.
+	Kept map[string]*document.Node
 	// Imported records where an artifact that a Stack imports came from. It is nil for an artifact of this environment.
 	Imported *document.Node
 	// Artifact is set for a promoted Unit. It returns an artifact that the Unit had in the promoted state.
@@ -48,6 +50,8 @@ const (
 	DependencyNotReady Cause = "dependency is not ready"
 	// NotDeployed means that a producer in another environment has no Receipt for its current desired document.
 	NotDeployed Cause = "producer is not deployed"
+	// OutputRolledBack means that a producer in another service was rolled back to a version without the output.
+	OutputRolledBack Cause = "output is missing after a rollback"
 	// NotPlanned means that the producer's plan does not know the value. It occurs only in plans.
 	NotPlanned Cause = "value is known after apply"
 )

@@ -165,6 +165,10 @@ func (r *resolver) readReceipt(ref *Reference) (*document.Node, error) {
 	if err != nil {
 		return nil, err
 	}
+	if kept := evidence.Kept[ref.Pointer]; kept != nil {
+		r.inputs.Receipts.set(ref.Unit, document.NewString(evidence.Fingerprint))
+		return kept, nil
+	}
 	return readEvidence(evidence, ref.Pointer, &r.inputs.Receipts, ref.Unit)
 }
 

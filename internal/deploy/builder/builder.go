@@ -227,6 +227,7 @@ func (b *Builder) buildCandidate(ctx context.Context, view *environment.View, va
 		Materializer:      b.materializer(),
 		State:             view.State,
 		Promotion:         from,
+		Followed:          view.Origins().Followed(),
 		Partition:         b.Request.Partition,
 		Partial:           b.Documents.partial,
 		FinishesDeletions: b.Request.Deploys,
@@ -235,7 +236,7 @@ func (b *Builder) buildCandidate(ctx context.Context, view *environment.View, va
 		Previous:          b.cache.last,
 		Predictions:       values,
 	}
-	if b.Documents.byPromotion {
+	if b.Documents.byPromotion || (b.Documents.FromDesiredState && followsHolds(view)) {
 		b.addFollowers(ctx, view, &input)
 	}
 	var candidate *desired.Candidate

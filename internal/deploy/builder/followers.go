@@ -16,6 +16,10 @@ import (
 // which field came from which producer, so the build can update just those fields. Such a Unit is a follower (docs/spec/deployments.md,
 // "Units without a document").
 
+// followsHolds reports whether an environment has followers even without promotion. Independent services exchange values while one of
+// them is held, and the run that deploys a rollback reads no documents.
+func followsHolds(view *environment.View) bool { return view.Independent() && len(view.Holds) > 0 }
+
 // addFollowers adds the Units without a document to the input of a build. For these Units and for frozen ones, it also sets the
 // recorded references that they follow.
 func (b *Builder) addFollowers(ctx context.Context, view *environment.View, in *desired.Input) {
@@ -45,9 +49,9 @@ func (b *Builder) addFollowers(ctx context.Context, view *environment.View, in *
 // hold or a rollback decides the value (docs/spec/holds.md, "Values").
 func (b *Builder) liveReferences(ctx context.Context, view *environment.View, u *observed.Unit) references.Record {
 	producers := u.ExternalProducers()
-	// Producers in the same environment count only under promote: proven. Without that policy, a promotion that leaves a Unit out
-	// also withholds their new values from it.
-	if b.cache.promotedUnits != nil {
+	// Producers in the same environment count only under promote: proven or services: independent. Otherwise a promotion that leaves
+	// a Unit out also withholds their new values from it.
+	if b.cache.promotedUnits != nil || view.Independent() {
 		producers = append(producers, u.Producers()...)
 	}
 	if len(producers) == 0 {

@@ -87,7 +87,8 @@ func (b *Candidate) expandRequest(view *environment.View) error {
 // it. It leaves out a consumer whose document at the target was never deployed, and the Units that are reached only
 // through that consumer.
 func (b *Candidate) withConsumers(ctx context.Context, view *environment.View) (selection.Result, error) {
-	options := selection.RollbackOptions{Restorable: func(unit string) (bool, error) { return b.restorable(ctx, view, unit) }}
+	options := selection.RollbackOptions{Independent: view.Independent(),
+		Restorable: func(unit string) (bool, error) { return b.restorable(ctx, view, unit) }}
 	if b.wholeStacks {
 		options.Companions = b.companions
 	}

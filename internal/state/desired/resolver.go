@@ -74,7 +74,7 @@ func sameRequest(previous, next *Input) bool {
 		return false
 	case previous.Partition != next.Partition, previous.FinishesDeletions != next.FinishesDeletions, previous.Dry != next.Dry:
 		return false
-	case !slices.Equal(previous.Frozen, next.Frozen), len(next.Follows) > 0:
+	case !slices.Equal(previous.Frozen, next.Frozen), !slices.Equal(previous.Followed, next.Followed), len(next.Follows) > 0:
 		return false
 	case (previous.Predictions.Assumed == nil) != (next.Predictions.Assumed == nil):
 		return false

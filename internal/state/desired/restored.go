@@ -44,6 +44,12 @@ func (r *resolver) resolveFrozen(ctx context.Context, in *unitInput, current *ob
 		in.out.keepAttachments(r.State)
 		return r.write(in, current.Spec)
 	}
+	// A producer from which the Unit keeps an older value keeps its fingerprint too, so that status goes on reporting that value.
+	for _, pinned := range r.State.OutdatedInputs(in.name, observed.LiftHold) {
+		if pinned.Artifact == "" {
+			fingerprints = fingerprints.WithAt("/receipts/"+document.PointerToken(pinned.Producer), current.ResolvedInputs().Path("receipts", pinned.Producer))
+		}
+	}
 	return r.complete(ctx, in, spec, fingerprints)
 }
 

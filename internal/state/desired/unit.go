@@ -147,8 +147,9 @@ func (r *resolver) lookup(in *unitInput) expression.Lookup {
 		own.Env = in.doc.Environment
 		evidence = &own
 	}
-	present := unitLookup{Evidence: evidence, promotion: r.promotionOf(in.doc), kind: in.doc.Kind(), imports: in.doc.Imports,
+	stored := unitLookup{Evidence: evidence, promotion: r.promotionOf(in.doc), kind: in.doc.Kind(), imports: in.doc.Imports,
 		known: func(unit string) bool { return r.inputs[unit] != nil || r.State.Unit(unit) != nil }}
+	present := vanishedLookup{Lookup: stored, resolver: r, consumer: in}
 	if r.Predictions.Planned != nil {
 		return plannedLookup{Lookup: present, receipt: r.Predictions.Planned}
 	}

@@ -52,7 +52,7 @@ func (c *Checker) find(ctx context.Context, state *observed.State, origins origi
 				return nil, err
 			}
 			if change != "" {
-				found = append(found, in.outdated(u, record, change, origins.Link(ctx, u, in.producer, in.kind())))
+				found = append(found, in.findings(ctx, origins, u, record, change)...)
 			}
 		}
 		if len(found) > 0 {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"path"
 	"slices"
 
@@ -99,6 +100,25 @@ func (in input) outdated(u *observed.Unit, record references.Record, change stri
 	return found
 }
 
+// findings returns the findings for an input that has changed: one for each link that the changed fields have.
+func (in input) findings(ctx context.Context, origins origin.Set, u *observed.Unit, record references.Record, change string) []observed.OutdatedInput {
+	if record == nil {
+		return []observed.OutdatedInput{in.outdated(u, nil, change, origins.Link(ctx, u, in.producer, in.kind()))}
+	}
+	byLink := map[origin.Link]references.Record{}
+	for _, ref := range record.To(in.producer, in.artifact) {
+		link := origins.LinkOf(ctx, u, ref)
+		byLink[link] = append(byLink[link], ref)
+	}
+	var found []observed.OutdatedInput
+	for _, link := range slices.Sorted(maps.Keys(byLink)) {
+		if change := in.describeChange(u, byLink[link]); change != "" {
+			found = append(found, in.outdated(u, byLink[link], change, link))
+		}
+	}
+	return found
+}
+
 // compare describes how an input has changed for a consumer, or returns "" if no value that the consumer reads has. It also returns
 // the references that it compared. For a consumer without a reference record it first compares the whole result, because deriving a
 // record is expensive and works only after a rollback.
@@ -119,6 +139,7 @@ func (c *Checker) compare(ctx context.Context, origins origin.Set, u *observed.U
 // describeChange names the parts of an input that differ from the values which a consumer took. It returns "" if there are none.
 func (in input) describeChange(u *observed.Unit, record references.Record) string {
 	var parts []string
+	verb := " no longer has "
 	for _, ref := range record.To(in.producer, in.artifact) {
 		taken, _ := u.Spec.At(ref.At) // Read has checked the pointer
 		now, gone := in.valueAt(ref.Pointer)
@@ -128,12 +149,15 @@ func (in input) describeChange(u *observed.Unit, record references.Record) strin
 		}
 		if (gone != nil || !document.Equal(taken, now)) && !slices.Contains(parts, part) {
 			parts = append(parts, part)
+			if gone == nil {
+				verb = " has changed "
+			}
 		}
 	}
 	if len(parts) == 0 {
 		return ""
 	}
-	return in.producer + " has changed " + wording.Some(parts, 3)
+	return in.producer + verb + wording.Some(parts, 3)
 }
 
 // possibleChange describes the change of an input for a consumer without a reference record. The fields that it reads are

@@ -99,10 +99,10 @@ func (s Set) Predates(ctx context.Context, unit string) bool {
 
 // LeftInPlace reports whether the rollback of a producer left a consumer unchanged because the restored state did not have the
 // consumer. The producer may now lack the outputs that the consumer reads, so the consumer gets new values only when its
-// documents are applied.
+// documents are applied. A consumer in another independent service follows the rollback instead.
 func (s Set) LeftInPlace(ctx context.Context, consumer, producer string) bool {
 	h := s.Hold(producer)
-	if !h.Restored() || s.Hold(consumer).Restored() {
+	if !h.Restored() || s.Hold(consumer).Restored() || s.crossesServices(consumer, producer) {
 		return false
 	}
 	rollback := h.lastRollback()

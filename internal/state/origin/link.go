@@ -4,11 +4,11 @@ import (
 	"context"
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/state/holds"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+	"github.com/gitopsctr/gitopsctr/internal/state/references"
 )
 
 // A Link says whether a consumer takes the new values of a producer (docs/spec/holds.md, "Values").
@@ -31,13 +31,18 @@ const (
 // LinkOf returns the link of one of a consumer's references. Values that no producer supplies are part of the consumer's definition,
 // and so are pinned.
 func (s Set) LinkOf(ctx context.Context, consumer *observed.Unit, ref *expression.Reference) Link {
-	if !ref.ReadsProducer() {
+	if !ref.ReadsProducer() || s.vanished(consumer.Name, ref) {
 		return Pinned
 	}
-	return s.Link(ctx, consumer, ref.Unit, ref.Kind)
+	link := s.Link(ctx, consumer, ref.Unit, ref.Kind)
+	if link == Pinned && s.takesAddress(ctx, consumer, ref) {
+		return Live
+	}
+	return link
 }
 
-// Link returns the link between a consumer and a producer, for references of the kind FromReceipt or FromArtifact.
+// Link returns the link between a consumer and a producer, for references of the kind FromReceipt or FromArtifact. Between
+// independent services, LinkOf can give another answer for a single reference.
 func (s Set) Link(ctx context.Context, consumer *observed.Unit, producer string, kind expression.Kind) Link {
 	consumerHold := s.Hold(consumer.Name)
 	producerHold := s.Hold(producer)
@@ -76,19 +81,29 @@ func (s Set) takesSharedValue(ctx context.Context, u *observed.Unit, producer st
 	if !s.reader.ByPromotion || !resource.IsExternal(producer) {
 		return false
 	}
-	if !s.rollbacksKept(ctx, u, producer) {
+	return s.rollbacksKept(ctx, u, s.Recorded(u).From(producer)) && s.rollbackDeployed(ctx, u)
+}
+
+// takesAddress is takesSharedValue under policy.services: independent. It decides for each value of a Receipt, from another service of
+// any environment. A manual hold still pins the value.
+func (s Set) takesAddress(ctx context.Context, u *observed.Unit, ref *expression.Reference) bool {
+	otherService := s.crossesServices(u.Name, ref.Unit) || (s.reader.Independent && resource.IsExternal(ref.Unit))
+	if !otherService || ref.Kind != expression.FromReceipt || !s.heldTogether(s.Hold(u.Name).Manual, ref.Unit) {
 		return false
 	}
+	return s.Recorded(u).Has(ref) && s.rollbacksKept(ctx, u, references.Record{ref}) && s.rollbackDeployed(ctx, u)
+}
+
+// rollbackDeployed reports whether a rolled-back Unit has run its restored document.
+func (s Set) rollbackDeployed(ctx context.Context, u *observed.Unit) bool {
 	deployed, _ := s.state.Deployed(u.Name, u.Blob) // the Unit's status reports an invalid Receipt
 	kind, _ := resource.UnitKindOf(u.Kind)
 	// A Unit that is only published has nothing to deploy. One that has already taken a value was deployed before that.
 	return deployed || !kind.Reconciles(u.Spec) || s.tookSharedValue(ctx, u)
 }
 
-// rollbacksKept reports whether every rollback of a Unit left its values from a producer unchanged. It is false if the fields
-// that read the producer are not recorded.
-func (s Set) rollbacksKept(ctx context.Context, u *observed.Unit, producer string) bool {
-	fields := s.Recorded(u).From(producer)
+// rollbacksKept reports whether every rollback of a Unit left some recorded fields unchanged. It is false if there are none.
+func (s Set) rollbacksKept(ctx context.Context, u *observed.Unit, fields references.Record) bool {
 	restored, _ := s.restoredSpec(ctx, u)
 	if len(fields) == 0 || restored == nil {
 		return false
@@ -102,13 +117,20 @@ func (s Set) rollbacksKept(ctx context.Context, u *observed.Unit, producer strin
 	return true
 }
 
-// tookSharedValue reports whether a restored Unit has got a value from another environment since its rollback.
+// tookSharedValue reports whether a restored Unit has got a value since its rollback from another environment, or from an independent
+// service that is not restored.
 func (s Set) tookSharedValue(ctx context.Context, u *observed.Unit) bool {
-	var restored *document.Node
-	if len(u.ExternalProducers()) > 0 {
-		restored, _ = s.restoredSpec(ctx, u)
+	shared := u.ExternalProducers()
+	for _, producer := range u.Producers() {
+		if s.crossesServices(u.Name, producer) && !s.Hold(producer).Restored() {
+			shared = append(shared, producer)
+		}
 	}
-	return restored != nil && slices.ContainsFunc(u.ExternalProducers(), func(producer string) bool {
+	if len(shared) == 0 {
+		return false
+	}
+	restored, _ := s.restoredSpec(ctx, u)
+	return restored != nil && slices.ContainsFunc(shared, func(producer string) bool {
 		return !s.Recorded(u).From(producer).SameValues(restored, u.Spec)
 	})
 }

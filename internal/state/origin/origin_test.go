@@ -156,7 +156,7 @@ func TestRollbacksKeepASharedValueOnlyIfNoneChangedIt(t *testing.T) {
 			t.Parallel()
 			set := origins(t, history, history["1"], tt.holds...)
 			app := set.state.Unit("app")
-			if got := set.rollbacksKept(t.Context(), app, resource.ExternalName("shared", "dns")); got != tt.want {
+			if got := set.rollbacksKept(t.Context(), app, set.Recorded(app)); got != tt.want {
 				t.Errorf("want %t, got %t", tt.want, got)
 			}
 		})

@@ -11,9 +11,13 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/references"
 )
 
-// Restoring reports whether a Unit's next run deploys its rollback and nothing else. Such a run needs no review. The result is
-// false again once the Unit has had one complete, successful run after the rollback, even if the hold stays.
+// Restoring reports whether a Unit's next run deploys its rollback, or follows that of another service, and nothing else. Such a run
+// needs no review. The result is false again once the Unit has had one complete, successful run after the rollback, even if the
+// hold stays.
 func (s Set) Restoring(ctx context.Context, unit string) (bool, error) {
+	if s.follows(ctx, unit) {
+		return true, nil
+	}
 	h := s.Hold(unit)
 	if !h.Restored() {
 		return false, nil
@@ -51,7 +55,7 @@ func (s Set) asRestored(ctx context.Context, unit string, known map[string]bool)
 	h := s.Hold(unit)
 	switch {
 	case u == nil, u.Metadata.Deletion != nil, !h.Restored():
-	case h.RolledBack: // it is frozen, so only a value from another environment can have changed it
+	case h.RolledBack: // it is frozen, so only a value from another environment or service can have changed it
 		known[unit] = !s.tookSharedValue(ctx, u)
 	default: // documents may have edited it since
 		known[unit] = s.equalsRestored(ctx, u, known)
