@@ -167,7 +167,7 @@ func unaffected(run report.Run) bool {
 	if run.Result == report.RunFailed || hasError {
 		return false
 	}
-	return report.CountPlan(run).Unchanged == len(run.Units) && len(run.NextPromotion) == 0
+	return report.CountPlan(run).Unchanged == len(run.Units) && len(run.NextPromotion)+len(run.LeftOut) == 0
 }
 
 // post writes the comment and returns its URL, or "" if a newer run has already reported.

@@ -1,6 +1,10 @@
 package report
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+)
 
 // A LeftOut is a service whose documents a run did not apply. The service keeps its release and its settings.
 type LeftOut struct {
@@ -29,4 +33,28 @@ func UnitsLeftOut(services []LeftOut) []string {
 	}
 	slices.Sort(units)
 	return slices.Compact(units)
+}
+
+// MarkHeld sets the result of a run that left services out, unless it failed, is stale or has Units that still wait.
+func (r *Run) MarkHeld() {
+	if len(r.LeftOut) > 0 && !slices.Contains([]Result{RunFailed, RunStale, RunWaiting}, r.Result) {
+		r.Result = RunHeld
+	}
+}
+
+// HeldText says which documents a held run did not apply.
+func (r *Run) HeldText() string {
+	if r.Stopped || len(r.LeftOut) == 0 {
+		return "no documents were applied"
+	}
+	return ServicesLeftOut(r.LeftOut) + " left out"
+}
+
+// ServicesLeftOut names the services for a message.
+func ServicesLeftOut(services []LeftOut) string {
+	names := make([]string, len(services))
+	for i, service := range services {
+		names[i] = service.Service
+	}
+	return wording.Some(names, 5)
 }

@@ -50,6 +50,11 @@ func Masked(e Event, hide func(string) string) Event {
 // MaskedRun redacts a run with hide.
 func MaskedRun(run Run, hide func(string) string) Run {
 	run.Units = masked(run.Units, hide, MaskedResult)
+	run.LeftOut = masked(run.LeftOut, hide, func(l LeftOut, hide func(string) string) LeftOut {
+		l.Reason = hide(l.Reason)
+		return l
+	})
+	run.AfterLift = masked(run.AfterLift, hide, MaskedResult)
 	run.NextPromotion = masked(run.NextPromotion, hide, MaskedResult)
 	run.Problems = masked(run.Problems, hide, maskedProblem)
 	run.Leases = slices.Clone(run.Leases)

@@ -12,6 +12,8 @@ type Forecast struct {
 	Diff    string `json:"diff"`
 	// Teardown reports that the Unit is marked for deletion: everything that it manages will be destroyed.
 	Teardown bool `json:"teardown"`
+	// Held reports that the change comes from a new value that the Unit's hold refuses.
+	Held bool `json:"held,omitempty"`
 	// Remade reports that the Unit is created again after its teardown.
 	Remade bool `json:"remade,omitempty"`
 }
@@ -57,6 +59,9 @@ func (u UnitResult) Losses() int { return u.Changes.Destroy + u.Changes.Replace 
 
 // Teardown reports whether the Unit is marked for deletion by the plan.
 func (u UnitResult) Teardown() bool { return u.Forecast != nil && u.Forecast.Teardown }
+
+// Held reports whether a hold will stop the planned change.
+func (u UnitResult) Held() bool { return u.Forecast != nil && u.Forecast.Held }
 
 // Approximate reports whether the plan was made with last values in place of those that are known only after an apply.
 func (u UnitResult) Approximate() bool {

@@ -122,6 +122,10 @@ type Run struct {
 	NextPromotion []UnitResult
 	// LeftOut are the services whose documents the run did not apply. In a plan, the deployment will leave them out.
 	LeftOut []LeftOut
+	// AfterLift are the planned changes that wait until those services are released. They are no part of the Result.
+	AfterLift []UnitResult
+	// Stopped is set if a hold refuses all documents of the run.
+	Stopped bool
 	// Status is set by status.
 	Status *EnvironmentStatus
 	// Leases are sorted by Unit, and read only for machine-readable reports.

@@ -14,7 +14,7 @@ func NoOp(run Run) (string, bool) {
 	moved := run.DesiredRevision != run.DesiredBefore || run.ObservedRevision != run.ObservedBefore
 	didWork := moved || len(run.DriversRan) > 0 || len(Named(run, Applied, Destroyed)) > 0
 	settled := run.Result == RunClean || run.Result == RunUnchanged
-	if didWork || !settled || len(run.NextPromotion) > 0 {
+	if didWork || !settled || len(run.NextPromotion)+len(run.LeftOut) > 0 {
 		return "", false
 	}
 	n := Standing(run.Units)

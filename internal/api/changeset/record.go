@@ -49,6 +49,8 @@ type Promotion struct {
 	Selection resource.PromotionSelection `json:"selection"`
 	// LiftsHolds lists the IDs of the holds that the promotion lifts, because it was planned with --lift-hold.
 	LiftsHolds []string `json:"liftsHolds,omitempty"`
+	// LeftOut lists the Units of the services that the plan left out.
+	LeftOut []string `json:"leftOut,omitempty"`
 	// Fork is the commit at which a hotfix branched off. It is "" in plans of earlier releases, whose Units took all their content from
 	// the hotfix.
 	Fork string `json:"fork,omitempty"`

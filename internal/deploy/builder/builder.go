@@ -153,6 +153,9 @@ type Builder struct {
 	cache     cache
 	ownership ownershipCheck
 
+	leftOutServices []report.LeftOut
+	leftOut         desired.LeftOut // their Units
+
 	reviewed        bool             // the documents have passed the checks of Builder.review
 	templateNotices []report.Problem // nil until they are emitted
 }
@@ -192,6 +195,13 @@ func (r *Reader) New(s *environment.Scope, request Request, documents *Documents
 
 // Build returns the candidate for a view.
 func (b *Builder) Build(ctx context.Context, view *environment.View, values Predictions) (*desired.Candidate, error) {
+	candidate, err := b.build(ctx, view, values)
+	b.reportTemplates(candidate)
+	return candidate, err
+}
+
+// build is Build without the report of changed templates, for a candidate that may be discarded.
+func (b *Builder) build(ctx context.Context, view *environment.View, values Predictions) (*desired.Candidate, error) {
 	b.Documents.keepSpelling(view.State)
 	candidate, err := b.buildCandidate(ctx, view, values)
 	if b.reader.Inspecting {
@@ -203,7 +213,7 @@ func (b *Builder) Build(ctx context.Context, view *environment.View, values Pred
 	return candidate, nil
 }
 
-// buildCandidate is Build without the review of the documents.
+// buildCandidate is build without the review of the documents.
 func (b *Builder) buildCandidate(ctx context.Context, view *environment.View, values Predictions) (*desired.Candidate, error) {
 	from, err := b.promoted(ctx, view)
 	if err != nil {
@@ -239,6 +249,9 @@ func (b *Builder) buildCandidate(ctx context.Context, view *environment.View, va
 	if b.Documents.byPromotion || (b.Documents.FromDesiredState && followsHolds(view)) {
 		b.addFollowers(ctx, view, &input)
 	}
+	if !b.leftOut.Empty() {
+		b.addLeftOut(ctx, view, &input)
+	}
 	var candidate *desired.Candidate
 	if b.Documents.FromDesiredState && len(view.Holds) > 0 {
 		candidate, err = b.buildFrozen(ctx, view, input)
@@ -254,9 +267,6 @@ func (b *Builder) buildCandidate(ctx context.Context, view *environment.View, va
 	}
 	if err := b.checkCandidate(ctx, view, candidate); err != nil {
 		return nil, err
-	}
-	if projection != nil {
-		b.reportTemplates(projection, candidate)
 	}
 	return candidate, b.recordPromoted(candidate)
 }

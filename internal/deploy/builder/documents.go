@@ -42,7 +42,7 @@ type Documents struct {
 	// Snapshot is the unmodified source commit, nil without a revision. tree indexes it; see openTree.
 	Snapshot source.Tree
 	tree     *source.Index
-	treeOnce sync.Once
+	treeOnce *sync.Once
 	treeErr  error
 	// Source is Snapshot with symbolic links followed.
 	Source *authored.Tree
@@ -71,9 +71,17 @@ type Documents struct {
 
 // NoDocuments returns an empty set of documents.
 func NoDocuments() *Documents {
-	docs := &Documents{}
+	docs := &Documents{treeOnce: new(sync.Once)}
 	docs.Set(nil)
 	return docs
+}
+
+// Copy returns the documents for another Builder, with their Stacks not expanded.
+func (docs *Documents) Copy() *Documents {
+	other := *docs
+	other.treeOnce = new(sync.Once)
+	other.Set(other.Units)
+	return &other
 }
 
 // Empty reports whether there are no documents.
@@ -85,7 +93,7 @@ var ErrNoDocuments = errors.New("no documents: the given paths hold none; an emp
 // Read selects and reads the documents of a request (docs/spec/apply-references.md, section 2). It returns ErrNoDocuments, or an
 // *authored.SelectionError, for paths that select nothing.
 func (r *Reader) Read(ctx context.Context, s *environment.Scope, request Request) (*Documents, error) {
-	docs := &Documents{}
+	docs := &Documents{treeOnce: new(sync.Once)}
 	var tree source.Tree
 	selection := authored.Selection{Root: r.Root, Directory: r.Directory, Files: request.Files, Own: request.Authored,
 		Collections: authored.Collections(s.Project.EnvironmentsPath, s.Environment), Skipped: r.reportSkipped}
@@ -191,7 +199,8 @@ func (docs *Documents) Defines(unit string) bool {
 	if owner := resource.StackOf(unit); owner != "" {
 		return slices.ContainsFunc(docs.Stacks, func(s desired.StackInput) bool { return s.Name == owner })
 	}
-	return docs.Given[unit]
+	// A Unit that is left out has a document, but no declaration.
+	return docs.Given[unit] || slices.ContainsFunc(docs.Units, func(d desired.Declaration) bool { return d.Name() == unit })
 }
 
 // FirstDesired returns the file of the first document that is in desired form, "" when all are authored.

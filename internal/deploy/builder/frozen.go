@@ -93,7 +93,7 @@ func (b *Builder) frozenChanges(ctx context.Context, view *environment.View, c *
 		}
 	}
 	slices.Sort(changed)
-	return changed
+	return slices.DeleteFunc(changed, b.leftOut.Has) // no document applies to those
 }
 
 // keepsFrozen reports whether a candidate leaves a frozen Unit with its definition, its files and its pinned values.
@@ -122,6 +122,9 @@ func (b *Builder) keepsFrozen(ctx context.Context, view *environment.View, c *de
 	mayChange := func(r *expression.Reference) bool {
 		known := sameReferences || origins.Recorded(current).Has(r)
 		return known && reads(current, r.Unit) && origins.LinkOf(ctx, current, r) != origin.Pinned
+	}
+	if slices.ContainsFunc(d.Assumed, func(w *expression.Unavailable) bool { return w.Reference.ReadsProducer() && !mayChange(w.Reference) }) {
+		return false // a plan has only guessed the value
 	}
 	return d.Declaration.References().EqualExcept(current.Spec.Without("source"), next.Spec.Without("source"), mayChange)
 }

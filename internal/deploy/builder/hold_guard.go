@@ -10,6 +10,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/holds"
@@ -29,15 +30,13 @@ type HeldError struct {
 	Remedy string
 	// Lifting is set if the run has --lift-hold, but that did not cover the Holds.
 	Lifting bool
+	// Services are the services of the Units under policy.services: independent, and nil otherwise.
+	Services []report.LeftOut
 }
 
 func (e *HeldError) Error() string {
-	reasons := make([]string, len(e.Holds))
-	for i, h := range e.Holds {
-		reasons[i] = h.Text()
-	}
 	text := fmt.Sprintf("%s stays as it is: the documents would change %s, and %s; to lift the hold: %s (%s)",
-		e.Ref, wording.Some(e.Units, 5), strings.Join(reasons, ", and "), e.Remedy, holds.LiftInForm)
+		e.Ref, wording.Some(e.Units, 5), reasonOf(e.Holds), e.Remedy, holds.LiftInForm)
 	if e.Lifting {
 		text += "; this run lifts only the holds that it found at its start or in its reviewed plan, for the Units that it selects"
 	} else {
@@ -47,6 +46,15 @@ func (e *HeldError) Error() string {
 		return text
 	}
 	return fmt.Sprintf("%s; to deploy the other changes: %s --unit %s (the input units)", text, e.Command, strings.Join(e.Others, ","))
+}
+
+// reasonOf says who placed the holds, when and why.
+func reasonOf(list holds.List) string {
+	reasons := make([]string, len(list))
+	for i, h := range list {
+		reasons[i] = h.Text()
+	}
+	return strings.Join(reasons, ", and ")
 }
 
 // NotHeld returns a *HeldError if the documents would change frozen Units, unless the run lifts their holds. It accepts every build
@@ -63,6 +71,10 @@ func (g *Guards) NotHeld(ctx context.Context, view *environment.View, c *desired
 	freezing := view.Origins().Freezing(units)
 	refusal := &HeldError{Ref: view.Refs.Desired, Units: units, Holds: freezing, Remedy: freezing.LiftCommand(),
 		Lifting: g.builder.Request.LiftHold}
+	if view.Independent() {
+		refusal.Services = withCause(g.builder.servicesOf(view, units), reasonOf(freezing), refusal.Remedy)
+		return refusal
+	}
 	switch promoting := g.builder.Promoting; {
 	case promoting == nil:
 		refusal.Command = "gitopsctr converge --environment " + view.Environment
@@ -112,6 +124,12 @@ func (g *Guards) Lift(view *environment.View) holds.Lift {
 	lift := holds.Lift{IDs: g.firstHolds.IDs(), Units: g.selection(view)}
 	if request.LiftOnly != nil {
 		lift.IDs = request.LiftOnly
+	}
+	if b := g.builder; !b.leftOut.Empty() { // a service that is not released keeps its holds
+		if lift.Units == nil {
+			lift.Units = b.knownUnits(view)
+		}
+		lift.Units = slices.DeleteFunc(slices.Clone(lift.Units), b.leftOut.Has)
 	}
 	return lift
 }

@@ -24,7 +24,7 @@ import (
 // desired branch; any other returns nil if it has no Stacks or templates. The result is cached while projectionKey stays the same.
 func (b *Builder) project(ctx context.Context, view *environment.View) (*desired.Projection, error) {
 	docs := b.Documents
-	if !b.Documents.FromDesiredState && len(docs.Templates)+len(docs.Stacks) == 0 {
+	if !b.Documents.FromDesiredState && len(docs.Templates)+len(docs.Stacks) == 0 && b.leftOut.Empty() {
 		return nil, nil
 	}
 	key, err := projectionKey(view)
@@ -53,7 +53,10 @@ func (b *Builder) project(ctx context.Context, view *environment.View) (*desired
 	// A build without documents projects the frozen Units too. buildFrozen then keeps them from changing.
 	if !docs.FromDesiredState {
 		input.Selected = b.Documents.selected
-		input.Frozen = view.Origins().Frozen()
+		input.LeftOut = b.leftOut
+		input.Frozen = slices.DeleteFunc(view.Origins().Frozen(), func(name string) bool {
+			return b.leftOut.Has(name) && view.Origins().Unfinished(name)
+		})
 	}
 	projection, err := desired.Project(input)
 	if err != nil {
@@ -61,7 +64,8 @@ func (b *Builder) project(ctx context.Context, view *environment.View) (*desired
 	}
 	b.cache.projection = projection
 	b.cache.projectedFor = key
-	docs.Set(append(slices.Clone(docs.Units), projection.Declarations...))
+	direct := slices.DeleteFunc(slices.Clone(docs.Units), func(d desired.Declaration) bool { return b.leftOut.Has(d.Name()) })
+	docs.Set(append(direct, projection.Declarations...))
 	b.cache.analyses = nil // the new declarations have to be analyzed
 	b.cache.analysisErr = nil
 	return projection, nil

@@ -20,7 +20,7 @@ import (
 // new values from its producers, the Builder needs its authored document. It reads that from the commit that was promoted, the
 // specification revision.
 func (r *Reader) forPromotion(ctx context.Context, s *environment.Scope, view *environment.View, q Request) (*Builder, error) {
-	request := Request{Target: q.Target, Deploys: q.Deploys, Dry: q.Dry, Untrusted: q.Untrusted,
+	request := Request{Target: q.Target, Deploys: q.Deploys, Dry: q.Dry, Untrusted: q.Untrusted, LeaveOut: q.LeaveOut,
 		AllowUnpushed: true} // promote has checked the commit
 	b := r.New(s, request, NoDocuments(), nil)
 	recorded, err := view.Promotions().Last()

@@ -3,7 +3,6 @@ package builder
 import (
 	"context"
 	"fmt"
-	"maps"
 	"path"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
@@ -85,7 +84,11 @@ func (b *Builder) withReleased(view *environment.View) (*promoted.Record, error)
 		return nil, err
 	}
 	record.Selection = b.Promoting.Proven.Selection
-	maps.Copy(record.Units, b.Promoting.Proven.Units)
+	for name, u := range b.Promoting.Proven.Units {
+		if !b.leftOut.Has(name) {
+			record.Units[name] = u
+		}
+	}
 	return record, nil
 }
 

@@ -10,8 +10,9 @@ import (
 )
 
 // reportTemplates logs, once and before confirmation, how many Units each changed template affects.
-func (b *Builder) reportTemplates(projection *desired.Projection, candidate *desired.Candidate) {
-	if b.templateNotices != nil {
+func (b *Builder) reportTemplates(candidate *desired.Candidate) {
+	projection := b.cache.projection
+	if projection == nil || candidate == nil || b.templateNotices != nil {
 		return
 	}
 	b.templateNotices = []report.Problem{}

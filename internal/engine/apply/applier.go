@@ -157,7 +157,7 @@ func (a *Applier) Candidate(ctx context.Context, view *environment.View) (*desir
 // with such values must not be published.
 func (a *Applier) Predict(ctx context.Context, view *environment.View, values builder.Predictions) (*desired.Candidate, error) {
 	values.Payloads = a.proposedPayloads(view)
-	candidate, err := a.Builder.Build(ctx, view, values)
+	candidate, err := a.Guards.BuildAroundHolds(ctx, view, values)
 	if a.ReportsClone { // also if the build failed, because an uncommitted file may be the cause
 		a.ReportsClone = false
 		a.Guards.ReportClone(ctx)

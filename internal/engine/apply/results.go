@@ -22,10 +22,12 @@ func (a *Applier) Conclude(ctx context.Context, run *report.Run, view *environme
 	run.Problems = slices.Concat(run.Problems, a.Findings(), a.ReportReverted(view))
 	run.DesiredRevision = view.Desired.Revision()
 	run.Result = report.RunUnchanged
+	a.ReportLeftOut(run)
 	if a.Builder.Request.Dry {
 		if len(c.Edits()) > 0 {
 			run.Result = report.RunPlanned
 		}
+		run.MarkHeld()
 		run.Units, err = a.preview(ctx, view, c)
 		return err
 	}
@@ -33,6 +35,7 @@ func (a *Applier) Conclude(ctx context.Context, run *report.Run, view *environme
 	if p.Revision != "" {
 		run.Result = p.Result()
 	}
+	run.MarkHeld()
 	run.Units, err = a.Results(view, c)
 	MarkProposed(run.Units, c, p)
 	return err

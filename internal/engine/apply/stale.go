@@ -23,6 +23,7 @@ func Declined(err error) report.Result {
 
 // RecordDeclined sets the result of a run whose documents were declined, and logs and records the cause.
 func (svc *Service) RecordDeclined(run *report.Run, cause error) {
+	ReportStopped(run, cause)
 	if run.Result = Declined(cause); run.Result == report.RunHeld {
 		run.Problems = append(run.Problems, svc.Report.Problem(report.Warning, report.Notef("HELD", "%s", cause)))
 	} else {

@@ -172,6 +172,9 @@ func (s *source) resumeChain(ctx context.Context) error {
 // proposes reports whether new desired state needs a review.
 func (s *source) proposes() bool { return s.mode != desiredOnly && s.applier.Proposes() }
 
+// leavesOut reports whether the documents of some services are not applied.
+func (s *source) leavesOut() bool { return s.mode != desiredOnly && len(s.applier.LeftOut()) > 0 }
+
 // proposesLast reports whether the run deploys the already merged state first and opens its pull request at the end.
 // Otherwise every Receipt would open another pull request.
 func (s *source) proposesLast() bool { return s.proposes() && s.view.Desired.Revision() != "" }
@@ -223,7 +226,7 @@ func (s *source) publish(ctx context.Context) error {
 	}
 	if publication.CandidateRef != "" {
 		s.proposed = candidate.ChangedUnits()
-	} else if publication.Revision != "" && s.mode == stacksOnly && len(s.view.Holds) > 0 {
+	} else if publication.Revision != "" && (s.mode == stacksOnly || s.leavesOut()) && len(s.view.Holds) > 0 {
 		// A rollback is published level by level, and normally a finished driver triggers the next level. A restored Unit
 		// whose document is deployed already runs no driver, so publish again until nothing changes.
 		return s.publish(ctx)
@@ -269,6 +272,7 @@ func (s *source) noteUncovered(cause error) {
 // report adds the source's findings to a run.
 func (s *source) report(run *report.Run) {
 	if s.held != nil {
+		apply.ReportStopped(run, s.held)
 		s.note(report.Warning, report.Notef("HELD", "%s", s.held))
 		if run.Result == report.RunClean {
 			run.Result = report.RunHeld
@@ -290,6 +294,8 @@ func (s *source) report(run *report.Run) {
 	if s.mode != desiredOnly {
 		run.SourceRevision = s.applier.Documents.Revision
 		run.Problems = append(run.Problems, s.applier.Findings()...)
+		s.applier.ReportLeftOut(run)
+		run.MarkHeld()
 	}
 }
 
@@ -304,7 +310,7 @@ func (s *source) units(state *observed.State) workset.Set {
 
 // checkSelection refuses a --unit, --stack or --partition that selects nothing.
 func (s *source) checkSelection(state *observed.State) error {
-	if s.held != nil {
+	if s.held != nil || s.leavesOut() {
 		return nil // the selection was checked against the documents, and may name a Unit that the hold keeps out
 	}
 	set := s.units(state)
@@ -319,7 +325,7 @@ func (s *source) checkSelection(state *observed.State) error {
 // create one.
 func (s *source) checkNothingDesired() error {
 	switch {
-	case s.held != nil:
+	case s.held != nil, s.leavesOut():
 		return nil // a hold keeps the first Units out
 	case s.mode != desiredOnly && (s.applier.Documents.Empty() || s.proposes()):
 		return nil // the applier has reported that there are no Units, or that all of them wait

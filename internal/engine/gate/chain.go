@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
@@ -119,6 +120,11 @@ func (svc *Service) proveChain(ctx context.Context, s *environment.Scope, view *
 	if err := then.Replay(c.Merge); err != nil {
 		return apply.Uncovered("%s", err)
 	}
+	if len(then.ReplayedLeftOut) > 0 { // the holds decide which values those Units took
+		if err := then.FetchHolds(ctx); err != nil {
+			return err
+		}
+	}
 	if _, err := environment.PinnedReceipts(c.Merge); err != nil {
 		return apply.Uncovered("%s", err)
 	}
@@ -158,6 +164,11 @@ func (svc *Service) ChainApplier(ctx context.Context, s *environment.Scope, c *a
 	scope.Configuration = then.Configuration
 	request := svc.approvedRequest(s.Target, c.Approval)
 	request.Deploys = deploys
+	leftOut, err := environment.LeftOutOf(c.Merge)
+	if err != nil {
+		return nil, err
+	}
+	request.LeaveOut = builder.LeavingOut(leftOut, "the approved change does not include it")
 	a, err := svc.Apply.Open(ctx, &scope, request)
 	if err != nil {
 		return nil, err

@@ -33,6 +33,7 @@ func (p *planning) outcome(ctx context.Context, run report.Run, start time.Time)
 	svc.Inspect.ReportInvalid(run.Units)
 	p.dropReviewableCodes(run.Units)
 	run.DriversRan = p.ran
+	p.reportHolds(ctx, &run)
 	run = report.MaskedRun(run, svc.Drivers.Runner.Masker.String)
 	run.Result = runResult(run.Units)
 	published := cmp.Or(p.certain, p.known.candidate)
@@ -55,6 +56,7 @@ func (p *planning) outcome(ctx context.Context, run report.Run, start time.Time)
 	record := p.session.Record()
 	if record != nil {
 		record.Holds = p.view.Holds.IDs()
+		p.recordAfterLift(record, run.AfterLift)
 	}
 	return operation.Outcome{Run: run, Record: record, RecordRequired: p.session.Policy().Mode == review.Require,
 		Declined: p.declined}, operation.DriversFailed(run.Units)

@@ -14,6 +14,7 @@ import (
 	"errors"
 	"time"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
@@ -106,6 +107,7 @@ func (svc *Service) Plan(ctx context.Context, r Request) (operation.Outcome, err
 	if err := p.run(ctx); err != nil {
 		return operation.Outcome{Run: svc.Report.Fail(run, start)}, err
 	}
+	p.addAfterLift(ctx, &run)
 	documents := a.Documents
 	if unpromoted {
 		if documents, err = p.addNextPromotion(ctx, &run); err != nil {
@@ -150,6 +152,8 @@ type planning struct {
 	ran []string
 	// declined is the refusal with which a converge would stop, or nil.
 	declined error
+	// afterLift is the record of the plan of the left-out services, or nil.
+	afterLift *changeset.Record
 	// teardowns are the destroy plans of marked Units.
 	teardowns map[string]report.UnitResult
 	tracker   workset.Tracker

@@ -27,6 +27,7 @@ func (t *target) plan(ctx context.Context, r Request, run report.Run, a *apply.A
 		return svc.Apply.Abort(run, start, err)
 	}
 	run.Operation = "plan"
+	a.ReportLeftOut(&run)
 	run.Problems = slices.Concat(run.Problems, t.reportUntested(), a.Findings())
 	if err := apply.FailUnrenderable(&run, candidate); err != nil {
 		for _, name := range candidate.Failed() {
@@ -46,6 +47,7 @@ func (t *target) plan(ctx context.Context, r Request, run report.Run, a *apply.A
 		a, err = svc.Apply.WithoutDocuments(ctx, t.scope, after, request)
 	} else { // the converge applies the same documents
 		request.SourceRevision = t.revision
+		request.LeaveOut = a.LeftOut()
 		a = svc.Apply.New(t.scope, request, a.Documents, apply.Purpose{})
 	}
 	if err != nil {
@@ -58,6 +60,7 @@ func (t *target) plan(ctx context.Context, r Request, run report.Run, a *apply.A
 	}
 	outcome.Record.Holds = view.Holds.IDs() // the planned view lacks the lifted ones
 	outcome.Record.Promotion = t.planned(r, view, lifted.IDs())
+	outcome.Record.Promotion.LeftOut = report.UnitsLeftOut(run.LeftOut)
 	return outcome, nil
 }
 

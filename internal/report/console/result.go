@@ -30,6 +30,10 @@ func (t *Transcript) runFinished(run report.Run) []Line {
 			many(report.Named(next, report.Planned, report.Waiting, report.Failed, report.Unchanged)), report.CountPlan(next))
 		lines = append(lines, Line{Word: "NEXT", spans: []span{{text, sentence}}})
 	}
+	if units := run.AfterLift; len(units) > 0 {
+		sentence := fmt.Sprintf("once the hold is lifted: %s", report.CountPlan(report.Run{Units: units}))
+		lines = append(lines, Line{Word: "NEXT", spans: []span{{text, sentence}}})
+	}
 	if codes := report.TeardownApproval(run); codes != "" {
 		sentence := "to approve the whole teardown, run converge with --approve, or start a manual run with the input approve, set to " + codes
 		lines = append(lines, Line{Word: "NEXT", spans: []span{{text, sentence}}})
@@ -88,9 +92,9 @@ func verdict(run report.Run) string {
 		return "STALE: " + run.DesiredRef + " stays as it is; " + drivers
 	case report.RunHeld:
 		if n.All() == 0 {
-			return "HELD: no documents were applied"
+			return "HELD: " + run.HeldText()
 		}
-		return "HELD: no documents were applied; " + tally + gone + " clean; " + drivers
+		return "HELD: " + run.HeldText() + "; " + tally + gone + " clean; " + drivers
 	case report.RunUnchanged:
 		if left := n.Left(); left != "" && run.Operation != "reconcile" {
 			return "UNCHANGED: " + drivers + "; " + left

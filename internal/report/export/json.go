@@ -25,6 +25,8 @@ func WriteJSON(w io.Writer, run report.Run) error {
 		Desired:        jsonRef{run.DesiredRef, run.DesiredBefore, run.DesiredRevision},
 		Observed:       jsonRef{run.ObservedRef, run.ObservedBefore, run.ObservedRevision},
 		DriversRan:     append([]string{}, run.DriversRan...),
+		LeftOut:        run.LeftOut,
+		Stopped:        run.Stopped,
 		Lineage:        run.Lineage,
 		Units:          make([]jsonUnit, len(run.Units)),
 		Leases:         []jsonLease{},
@@ -42,6 +44,9 @@ func WriteJSON(w io.Writer, run report.Run) error {
 	}
 	for _, u := range run.NextPromotion {
 		out.NextPromotion = append(out.NextPromotion, jsonUnitOf(u))
+	}
+	for _, u := range run.AfterLift {
+		out.AfterLift = append(out.AfterLift, jsonUnitOf(u))
 	}
 	if run.Status != nil {
 		out.Undeployed = run.Status.Undeployed
@@ -69,6 +74,9 @@ type jsonRun struct {
 	Lineage        *report.Lineage          `json:"lineage,omitempty"`
 	Units          []jsonUnit               `json:"units"`
 	NextPromotion  []jsonUnit               `json:"nextPromotion,omitempty"`
+	LeftOut        []report.LeftOut         `json:"leftOut,omitempty"`
+	AfterLift      []jsonUnit               `json:"afterLift,omitempty"`
+	Stopped        bool                     `json:"stopped,omitempty"`
 	Undeployed     *report.Undeployed       `json:"undeployed,omitempty"`
 	Promotion      *report.PendingPromotion `json:"promotion,omitempty"`
 	Leases         []jsonLease              `json:"leases"`

@@ -35,7 +35,7 @@ func ReadPlan(r io.Reader) (report.Run, error) {
 		Operation: "plan", Environment: in.Environment, Result: in.Result, Duration: time.Duration(in.DurationMS) * time.Millisecond,
 		DesiredRef: in.Desired.Ref, DesiredBefore: in.Desired.Before, DesiredRevision: in.Desired.Revision,
 		ObservedRef: in.Observed.Ref, ObservedBefore: in.Observed.Before, ObservedRevision: in.Observed.Revision,
-		SourceRevision: in.SourceRevision, DriversRan: in.DriversRan, Problems: in.Problems,
+		SourceRevision: in.SourceRevision, DriversRan: in.DriversRan, Problems: in.Problems, LeftOut: in.LeftOut, Stopped: in.Stopped,
 	}
 	if !slices.Contains([]report.Result{report.RunClean, report.RunWaiting, report.RunFailed, report.RunPlanned, report.RunUnchanged}, run.Result) {
 		return report.Run{}, errors.New("the plan has an unknown result")
@@ -45,17 +45,27 @@ func ReadPlan(r io.Reader) (report.Run, error) {
 			return report.Run{}, errors.New("the plan has a problem of an unknown severity")
 		}
 	}
-	for _, u := range slices.Concat(in.Units, in.NextPromotion) {
+	if run.Units, err = resultsOf(in.Units); err != nil {
+		return report.Run{}, err
+	}
+	if run.NextPromotion, err = resultsOf(in.NextPromotion); err != nil {
+		return report.Run{}, err
+	}
+	if run.AfterLift, err = resultsOf(in.AfterLift); err != nil {
+		return report.Run{}, err
+	}
+	return run, nil
+}
+
+func resultsOf(units []jsonUnit) (results []report.UnitResult, _ error) {
+	for _, u := range units {
 		result, err := u.result()
 		if err != nil {
-			return report.Run{}, err
+			return nil, err
 		}
-		run.Units = append(run.Units, result)
+		results = append(results, result)
 	}
-	// Both lists were converted together, so separate them again.
-	run.NextPromotion = append(run.NextPromotion, run.Units[len(in.Units):]...)
-	run.Units = slices.Clip(run.Units[:len(in.Units)])
-	return run, nil
+	return results, nil
 }
 
 // result validates a Unit of an untrusted plan and converts it.

@@ -169,7 +169,7 @@ func outcomeSteps(run report.Run) section {
 			add("Fix the errors in a new pull request, or run the job again if they were transient. Deployed units are not repeated.")
 		}
 	case report.RunHeld:
-		add("The changed units are on hold. `gitopsctr status` shows each hold, and the command that lifts it.")
+		add("Some changes are on hold. `gitopsctr status` shows each hold, and the command that lifts it.")
 	case report.RunProposed:
 		add("The environment has a change gate: review and merge the pull request of the candidate.")
 	case report.RunStale:

@@ -32,10 +32,16 @@ func (p planPage) nextSteps() section {
 		add("The next converge destroys units that are marked for deletion." + teardownNote)
 	}
 	blocked := slices.ContainsFunc(run.Problems, report.Problem.IsUnreviewed)
-	mergeDeploys := count.Failed == 0 && !blocked && !p.withoutMerge
-	toDeploy := count.Change - count.Teardown + count.May + count.Run + count.Unplanned
+	mergeDeploys := count.Failed == 0 && !blocked && !p.withoutMerge && !run.Stopped
+	free := report.CountPlan(report.Run{Units: slices.DeleteFunc(slices.Clone(run.Units), report.UnitResult.Held)})
+	toDeploy := free.Change - free.Teardown + free.May + free.Run + free.Unplanned
 	if toDeploy > 0 && mergeDeploys {
 		add("Merge to deploy " + wording.Count(toDeploy, "unit") + ".")
+	}
+	if run.Stopped {
+		add("A hold stops these changes. They are deployed only after it is lifted; the warning above has the command.")
+	} else if len(run.LeftOut) > 0 {
+		add("The deployment leaves out " + codeSpan(shorten(report.ServicesLeftOut(run.LeftOut), 300)) + "; the warnings above say why.")
 	}
 	return s
 }

@@ -45,7 +45,7 @@ func (p planPage) render() string {
 		p.idle(results),
 		p.unchanged(results),
 	}
-	sections = append(sections, p.nextPromotion()...)
+	sections = slices.Concat(sections, p.afterLift(), p.nextPromotion())
 	sections = append(sections, summary{run: p.run, graphSize: p.graphSize}.graph(p.mermaid), p.refs())
 	return page{head: head + p.losses(results), where: p.where(), sections: sections}.render(p.limit)
 }

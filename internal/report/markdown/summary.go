@@ -74,7 +74,7 @@ func (s summary) headline() string {
 	}
 	tally := report.Tally(s.run)
 	if s.run.Result == report.RunHeld {
-		tally = "no documents were applied, " + tally
+		tally = inline(s.run.HeldText()) + ", " + tally
 	}
 	return head + "**" + inline(s.run.Environment) + ": " + tally + "**\n"
 }

@@ -48,6 +48,8 @@ type ProjectionInput struct {
 	// Selected, if not nil, is the set of Units that the request may change. Frozen are the Units that a hold protects from it.
 	Selected map[string]bool
 	Frozen   []string
+	// LeftOut has the Stacks that are expanded as they are desired, whatever their documents say.
+	LeftOut LeftOut
 	// MoveUnits makes every template of the request, even an implied one, pin its Units to the request's commit. Releases up to
 	// a7ca6196 did that, so verifying their candidates needs it.
 	MoveUnits bool
@@ -119,19 +121,23 @@ func Project(in ProjectionInput) (*Projection, error) {
 	if p.roots, err = in.State.Roots.All(); err != nil {
 		return nil, err
 	}
-	for i := range in.Templates {
-		p.addError(p.registerTemplate(&in.Templates[i]))
+	p.dropLeftOut()
+	for i := range p.Templates {
+		p.addError(p.registerTemplate(&p.Templates[i]))
 	}
 	if err := errors.Join(p.errs...); err != nil {
 		return nil, err
 	}
-	for i := range in.Templates {
-		p.addError(p.recordAcquisition(&in.Templates[i]))
+	for i := range p.Templates {
+		p.addError(p.recordAcquisition(&p.Templates[i]))
 	}
 	p.chooseStacks()
 	p.expandAll()
-	for i := range in.Templates {
-		p.addError(p.writeTemplate(&in.Templates[i]))
+	if err := p.checkLeftOut(); err != nil {
+		return nil, err
+	}
+	for i := range p.Templates {
+		p.addError(p.writeTemplate(&p.Templates[i]))
 	}
 	for _, e := range p.expansions {
 		if e.err == nil {

@@ -47,6 +47,10 @@ func (p *projector) affectedStacks(asked map[string]*StackInput) map[string]*obs
 		if !isStack || root.Metadata.Deletion != nil || asked[name] != nil {
 			continue
 		}
+		if p.LeftOut.stacks[name] { // its Units may take new values, which changes their bindings
+			affected[name] = root
+			continue
+		}
 		if p.Partition != "" && root.Metadata.Partition() == p.Partition {
 			continue // it has left the partition and will be deleted
 		}

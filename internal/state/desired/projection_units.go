@@ -28,7 +28,9 @@ const (
 )
 
 // selects reports whether the request's selection, if it has one, includes a Unit.
-func (p *projector) selects(unit string) bool { return p.Selected == nil || p.Selected[unit] }
+func (p *projector) selects(unit string) bool {
+	return (p.Selected == nil || p.Selected[unit]) && !p.LeftOut.Has(unit)
+}
 
 // requests reports whether the request includes a Unit of an expanded Stack.
 func (p *projector) requests(e *expansion, unit string) bool {
@@ -60,6 +62,7 @@ func (p *projector) pinning(e *expansion, u stack.Unit) Pinning {
 
 // retained returns the local names of the Units that get no declaration. They keep their documents, as direct Units outside the
 // request do, until a request includes them. Only existing Units outside the request are retained, in these cases:
+//   - Its Stack is left out; see retainsLeftOut.
 //   - The Unit is frozen, or was left at an older projection before.
 //   - The new projection changes the Unit, and the request has a selection or changes the files of such a Unit in this Stack.
 //
@@ -74,27 +77,24 @@ func (p *projector) retained(e *expansion) (map[string]bool, error) {
 			continue
 		}
 		outdated := !stack.IsBound(e.before, u.Name)
-		previousSpec := e.before.Path("structuralProjection", "units", u.Name, "spec")
-		from, to := previousSpec.Path("source", "revision").Str(), u.Spec.Path("source", "revision").Str()
-		otherCommit := from != to && from != "" && to != ""
-		followsTemplate := otherCommit && !u.OwnRevision
-		if followsTemplate { // the template's new commit alone is no change of the spec
-			previousSpec = previousSpec.WithAt("/source/revision", document.NewString(to))
+		if p.LeftOut.Has(name) {
+			var err error
+			if retained[u.Name], err = p.retainsLeftOut(e, i); err != nil {
+				return nil, err
+			}
+			continue
 		}
 		if (outdated && p.staysOutdated(e, name)) || slices.Contains(p.Frozen, name) {
 			retained[u.Name] = true
 			mayStayBound := p.PromotedSources && !outdated && !e.asked
-			p.out.staysBound[name] = mayStayBound && document.Equal(previousSpec, u.Spec)
+			p.out.staysBound[name] = mayStayBound && !changesSpec(e.before, u)
 			continue
 		}
-		filesChanged := false
-		if followsTemplate && !p.PromotedSources {
-			var err error
-			if filesChanged, err = p.SourceChanged(&Declaration{File: e.template.content.File, Unit: e.authored[i].unit}, from, to); err != nil {
-				return nil, err
-			}
+		filesChanged, err := p.changesFiles(e, e.before, i)
+		if err != nil {
+			return nil, err
 		}
-		if filesChanged || !document.Equal(previousSpec, u.Spec) {
+		if filesChanged || changesSpec(e.before, u) {
 			changed = append(changed, u.Name)
 			anyFilesChanged = anyFilesChanged || filesChanged
 		}
@@ -105,6 +105,32 @@ func (p *projector) retained(e *expansion) (map[string]bool, error) {
 		}
 	}
 	return retained, nil
+}
+
+// templateMove returns the commits of a Unit's files in the desired Stack before and in its new expansion. moves reports whether they
+// differ because of the template's commit.
+func templateMove(before *document.Node, u stack.Unit) (from, to string, moves bool) {
+	from = before.Path("structuralProjection", "units", u.Name, "spec", "source", "revision").Str()
+	to = u.Spec.Path("source", "revision").Str()
+	return from, to, from != to && from != "" && to != "" && !u.OwnRevision
+}
+
+// changesSpec reports whether an expanded Unit differs from its declaration in the desired Stack, apart from the template's commit.
+func changesSpec(before *document.Node, u stack.Unit) bool {
+	previous := before.Path("structuralProjection", "units", u.Name, "spec")
+	if _, to, moves := templateMove(before, u); moves {
+		previous = previous.WithAt("/source/revision", document.NewString(to))
+	}
+	return !document.Equal(previous, u.Spec)
+}
+
+// changesFiles reports whether the template's new commit changes the files of the expansion's Unit i.
+func (p *projector) changesFiles(e *expansion, before *document.Node, i int) (bool, error) {
+	from, to, moves := templateMove(before, e.units[i])
+	if !moves || p.PromotedSources {
+		return false, nil
+	}
+	return p.SourceChanged(&Declaration{File: e.template.content.File, Unit: e.authored[i].unit}, from, to)
 }
 
 // staysOutdated reports whether a Unit outside the request that is bound to an older projection keeps its document. With a

@@ -24,7 +24,7 @@ func carryUndeclared(in *Input, c *Candidate, units outcomes) error {
 		return err
 	}
 	for name, reason := range in.State.Blocks {
-		if in.Partial && units[name] == nil {
+		if (in.Partial || in.LeftOut.Has(name)) && units[name] == nil {
 			c.Blocks[name] = reason
 		}
 	}
@@ -74,7 +74,7 @@ func deletionReason(in *Input, u *observed.Unit, pruned map[string]bool) string 
 	owner := u.Metadata.Owner
 	prunes := in.Partition != "" && !in.Partial
 	switch {
-	case u.Metadata.Deletion != nil || in.Projection.Retains(u.Name):
+	case u.Metadata.Deletion != nil || in.Projection.Retains(u.Name) || in.LeftOut.Has(u.Name):
 		return ""
 	case owner != nil && in.Projection.projects(owner):
 		return "the Stack " + owner.Name + " no longer has it"

@@ -1,0 +1,36 @@
+package apply
+
+import (
+	"errors"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+)
+
+// LeftOut returns the services that the Applier's candidates leave out.
+func (a *Applier) LeftOut() []report.LeftOut { return a.Builder.LeftOut() }
+
+// ReportLeftOut logs the services that were left out, and adds them to the report of a run.
+func (a *Applier) ReportLeftOut(run *report.Run) {
+	for _, service := range a.LeftOut() {
+		if slices.ContainsFunc(run.LeftOut, func(known report.LeftOut) bool { return known.Service == service.Service }) {
+			continue
+		}
+		run.LeftOut = append(run.LeftOut, service)
+		run.Problems = append(run.Problems, a.svc.Report.Problem(report.Warning, report.Notef("HELD", "%s", service)))
+	}
+}
+
+// ReportStopped notes in the report of a run that a hold refused all its documents. It ignores any other cause.
+func ReportStopped(run *report.Run, cause error) {
+	if held, ok := errors.AsType[*builder.HeldError](cause); ok {
+		run.Stopped = true
+		run.LeftOut = held.Services
+	}
+}
+
+// Again returns a new Applier for the same request, which has left nothing out yet.
+func (a *Applier) Again() *Applier {
+	return a.svc.New(a.Scope, a.Builder.Request, a.Documents.Copy(), a.purpose)
+}
