@@ -60,12 +60,14 @@ nav:
       - Overview: README.md
       - installation.md
       - tutorial.md
+      - tutorial-application.md
       - how-it-works.md
   - Guides:
       - guides/existing-terraform.md
       - guides/existing-terragrunt.md
       - guides/atlantis.md
       - guides/how-to.md
+      - guides/recipes.md
       - guides/stacks.md
       - guides/secrets.md
       - guides/workflow.md

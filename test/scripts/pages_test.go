@@ -36,18 +36,20 @@ var (
 	prompt  = regexp.MustCompile(`(?m)^\$ `)
 )
 
-// blocksOf takes a page apart. YAML is checked against the schemas (internal/cmd/cli) and pictures by the site's generator.
+// blocksOf takes a page apart. YAML blocks come last, so that they hide no command with the same start. Pictures are left out.
 func blocksOf(page, text string) []block {
 	generated := strings.HasPrefix(page, "docs/reference/cli/")
 	if generated {
 		_, text, _ = strings.Cut(text, "### Examples\n")
 		text, _, _ = strings.Cut(text, "### Options\n")
 	}
-	var blocks []block
+	var blocks, documents []block
 	for _, m := range fenced.FindAllStringSubmatch(text, -1) {
 		b := block{page: page, skipped: m[1], language: m[2], text: m[3]}
 		switch {
-		case b.language == "yaml" || b.language == "mermaid":
+		case b.language == "mermaid":
+		case b.language == "yaml":
+			documents = append(documents, b)
 		case generated:
 			for command := range strings.SplitSeq(strings.ReplaceAll(indents.ReplaceAllString(b.text, ""), "\\\n  ", ""), "\n") {
 				if command != "" {
@@ -74,7 +76,7 @@ func blocksOf(page, text string) []block {
 			blocks = append(blocks, b)
 		}
 	}
-	return blocks
+	return append(blocks, documents...)
 }
 
 // allBlocks are those of the pages for people who use the program.
@@ -258,7 +260,7 @@ func TestPagesAreRun(t *testing.T) {
 	}
 	type use struct{ page, start string }
 	var uses []use
-	for _, file := range files {
+	for _, file := range append(files, applicationTutorial) {
 		script, err := txtar.ParseFile(file)
 		if err != nil {
 			t.Fatal(err)
@@ -281,6 +283,7 @@ func TestPagesAreRun(t *testing.T) {
 	for _, b := range blocks {
 		used := slices.ContainsFunc(uses, func(u use) bool { return b.covers(u.page, u.start) })
 		switch {
+		case b.language == "yaml": // internal/cmd/cli checks it against the schemas
 		case b.skipped != "" && used:
 			t.Errorf("%s: a script runs this, so it needs no reason why not:\n%s", b.page, b.text)
 		case b.skipped != "":
