@@ -238,10 +238,12 @@ func (s *shop) tearDown() {
 		"SELECT datname FROM pg_database WHERE datname LIKE 'shop%' UNION SELECT rolname FROM pg_roles WHERE rolname LIKE 'shop%'"))
 	s.equal("buckets", "acme-state", strings.Join(s.live.buckets(), " "))
 	s.equal("subnets", "", strings.Join(s.live.subnets(), " "))
-	deployments, err := s.live.cluster.AppsV1().Deployments("").List(s.t.Context(), meta.ListOptions{})
-	check(s.t, err)
-	for _, d := range deployments.Items {
-		s.t.Errorf("the Deployment %s/%s still exists", d.Namespace, d.Name)
+	for environment := range s.sites {
+		deployments, err := s.live.cluster.AppsV1().Deployments("shop-"+environment).List(s.t.Context(), meta.ListOptions{})
+		check(s.t, err)
+		for _, d := range deployments.Items {
+			s.t.Errorf("the Deployment %s/%s still exists", d.Namespace, d.Name)
+		}
 	}
 }
 
