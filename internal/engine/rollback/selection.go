@@ -76,7 +76,12 @@ func (b *Candidate) expandRequest(view *environment.View) error {
 		if b.liveStack(name) == nil {
 			return fmt.Errorf("the Stack %s is being deleted; cancel that with delete stack --cancel, or roll back other Stacks", name)
 		}
-		units = slices.Concat(units, b.members(name), b.returning(name))
+		members := slices.Concat(b.members(name), b.returning(name))
+		if len(members) == 0 {
+			return fmt.Errorf("all Units of the Stack %s are being deleted, and it has none at %s; choose a later revision",
+				name, report.Abbreviate(b.Target.Revision()))
+		}
+		units = append(units, members...)
 	}
 	b.request.Units = units
 	b.request.Stacks = nil
