@@ -26,6 +26,8 @@ type HeldError struct {
 	// Others are the other Units that would change and can be deployed on their own. Command selects them.
 	Others  []string
 	Command string
+	// WithoutProducers is set if a test among the Others also depends on a refused Unit, which the command must not select.
+	WithoutProducers bool
 	// Remedy is the command that lifts the Holds.
 	Remedy string
 	// Lifting is set if the run has --lift-hold, but that did not cover the Holds.
@@ -45,7 +47,11 @@ func (e *HeldError) Error() string {
 	if len(e.Others) == 0 {
 		return text
 	}
-	return fmt.Sprintf("%s; to deploy the other changes: %s --unit %s (the input units)", text, e.Command, strings.Join(e.Others, ","))
+	text += fmt.Sprintf("; to deploy the other changes: %s --unit %s", e.Command, strings.Join(e.Others, ","))
+	if e.WithoutProducers {
+		return text + " --with-dependencies=false (the inputs units and with-dependencies)"
+	}
+	return text + " (the input units)"
 }
 
 // reasonOf says who placed the holds, when and why.
@@ -84,7 +90,16 @@ func (g *Guards) NotHeld(ctx context.Context, view *environment.View, c *desired
 		return refusal // only a proven promotion can select Units
 	}
 	refusal.Others = g.independentChanges(view, c, units)
+	if g.builder.Promoting == nil { // a promotion runs the tests of its Units anyway
+		refusal.addTests(selection.New(g.documents.Edges))
+	}
 	return refusal
+}
+
+// addTests adds the tests of the Others, unless they are refused themselves.
+func (e *HeldError) addTests(graph *selection.Graph) {
+	e.Others = slices.DeleteFunc(graph.WithTests(e.Others), func(name string) bool { return slices.Contains(e.Units, name) })
+	e.WithoutProducers = len(graph.Unblocked(e.Others, e.Units)) < len(e.Others)
 }
 
 // independentChanges returns the changed or waiting Units that could be deployed without the refused ones. It leaves out frozen Units,
@@ -140,7 +155,9 @@ func (g *Guards) selection(view *environment.View) []string {
 		return g.selected
 	}
 	if p := g.builder.Promoting; p != nil && p.Proven != nil && p.Proven.Selection.Limited() {
-		return slices.Sorted(maps.Keys(p.Proven.Units))
+		released := slices.Sorted(maps.Keys(p.Proven.Units))
+		named := selection.Named(released, p.Proven.Selection.Units, p.Proven.Selection.Stacks)
+		return selection.New(g.documents.Edges).Lift(named, released, view.Independent())
 	}
 	partition := cmp.Or(g.builder.Request.Partition, g.documents.stacksOf)
 	if partition == "" && (g.builder.Request.Authored || g.documents.FromDesiredState) {
