@@ -40,10 +40,11 @@ func (e *Engine) PromoteAndConverge(ctx context.Context, r promote.Request, conf
 // RollbackAndConverge publishes a rollback and deploys it. It applies no documents, which would undo it.
 func (e *Engine) RollbackAndConverge(ctx context.Context, r rollback.Request) (operation.Outcome, error) {
 	published, err := e.Rollback(ctx, r)
-	if err != nil {
+	if err != nil || published.Deployment == nil {
 		return published, err
 	}
-	return e.deploy(ctx, published, converge.Request{ApplyRequest: converge.ApplyRequest{Target: r.Target}})
+	d := published.Deployment
+	return e.deploy(ctx, published, converge.Request{ApplyRequest: d.Request, Units: d.Units, WithoutDependencies: true})
 }
 
 // deploy runs the converge that follows a promotion or rollback, and adds the publication and its problems to the outcome.

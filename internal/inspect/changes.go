@@ -111,6 +111,11 @@ func (d *differ) fields(decision desired.Decision, current *observed.Unit) (chan
 		}
 		after = after.WithAt(ref.At, value)
 	}
+	return d.between(decision, before, after)
+}
+
+// between returns a change for each field in which two specs of a Unit differ.
+func (d *differ) between(decision desired.Decision, before, after *document.Node) (changes []report.UnitChange) {
 	for _, pointer := range changedFields("", before, after) {
 		change := d.edit(decision, pointer)
 		from := d.versionAt(before, pointer)

@@ -35,6 +35,7 @@ const (
 	WillPropose  Verb = "PROPOSE"  // a candidate behind a change gate
 	WillTakeOver Verb = "TAKEOVER" // a lease that another run left behind
 	WillMark     Verb = "MARK"     // a deletion mark; converge tears down later
+	WillRestore  Verb = "RESTORE"  // an earlier document; converge deploys it later
 	WillDestroy  Verb = "DESTROY"
 	WillApply    Verb = "APPLY"
 	MayApply     Verb = "THEN" // applies if its inputs change or become available

@@ -169,7 +169,7 @@ func (in inputs) followUp(first Call) Call {
 		return nil
 	}
 	next := bound(in, params.ConvergeFields)
-	// Drop the selection, because a rollback also restores the consumers of the selected Units.
+	// Drop the selection. The result of a rollback says which Units to deploy; see limitTo.
 	next.Units = nil
 	next.Stacks = nil
 	if c, ok := first.(*engineCall[deletion.Request]); ok {

@@ -87,6 +87,8 @@ type step struct {
 	all report.Run
 	// tally sums up the operations for the step's outputs.
 	tally tally
+	// previous is the result of the last operation.
+	previous Result
 	// repair is the result of the step's drift repair, if it made one.
 	repair Result
 }

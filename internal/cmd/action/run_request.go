@@ -25,7 +25,9 @@ func (s *step) runRequest(ctx context.Context, req Request, requestCount int, op
 	stop := bus.Heartbeat(ctx, heartbeat)
 	req.Review.PullRequests = s.notifier(req).ReviewedPlans(req.PlanAuthor)
 	req.ListCommits = s.postsOutcome(req)
+	req.limitTo(s.previous.Outcome)
 	done, err := s.runOnce(ctx, req, bus, ops)
+	s.previous = done
 	err = errors.Join(err, s.keepRecord(req, comment, &done))
 	run := done.Run
 	s.tally.changed = union(s.tally.changed, done.Publication.Units)

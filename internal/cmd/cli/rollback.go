@@ -22,8 +22,9 @@ Without --to-desired-revision, it lists the possible revisions and changes
 nothing.
 
 --unit and --stack restore only the named Units and Stacks and their consumers.
-Only they and their producers must have been deployed at that revision. Units
-that have left a Stack since then return.
+Under the policy services: independent, consumers in other services keep their
+releases. Only the named Units and their producers must have been deployed at
+that revision. Units that have left a Stack since then return.
 
 Your source files do not change. A hold stops later runs from changing the
 restored Units until you run lift-hold. Documents that you revert to match are

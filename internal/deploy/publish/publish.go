@@ -26,6 +26,8 @@ type Change struct {
 	Message string
 	Edits   []gitstate.Edit
 	Units   []string // the Units whose files change, sorted
+	// Actions are listed below the publication when the user is asked to confirm it.
+	Actions []report.PlannedAction
 	// Review is the pull request to open; nil leaves that to the calling workflow. Head and Base are filled in here.
 	Review *forge.PullRequest
 }

@@ -14,6 +14,7 @@ import (
 	"os"
 	"regexp"
 	"slices"
+	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
@@ -94,6 +95,15 @@ func (p Policy) CheckApprovals() error {
 		}
 	}
 	return nil
+}
+
+// ApprovedUnits returns the Units that the approval codes name.
+func (p Policy) ApprovedUnits() (units []string) {
+	for _, code := range p.Approvals {
+		unit, _, _ := strings.Cut(code, ":")
+		units = append(units, unit)
+	}
+	return units
 }
 
 // ErrNothingBlocked refuses approval codes that would never be compared with a plan: the operator expects only the approved

@@ -3,6 +3,7 @@ package apply
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
@@ -40,7 +41,7 @@ func (svc *Service) PublishChange(ctx context.Context, view *environment.View, b
 			if view.Gated() {
 				act.Verb = report.WillPropose
 			}
-			if refused = confirmation.Ask(ctx, append([]report.PlannedAction{act}, editedActs(view.Desired, c)...)...); refused != nil {
+			if refused = confirmation.Ask(ctx, slices.Concat([]report.PlannedAction{act}, c.Actions, editedActs(view.Desired, c))...); refused != nil {
 				return nil, refused
 			}
 			for _, step := range steps {

@@ -40,7 +40,7 @@ type Outcome struct {
 	Rollback *report.RollbackPreview
 	// Promotion holds the outputs of promote. After a dry run or plan it has at most a summary.
 	Promotion *Promotion
-	// Deployment is set by a promotion that was neither declined nor a preview.
+	// Deployment is set by a promotion or rollback that was neither declined nor a preview.
 	Deployment *Deployment
 	// Revision is the resolved desired revision of prepare.
 	Revision string
@@ -58,10 +58,10 @@ type Outcome struct {
 	Repaired []string
 }
 
-// A Deployment describes the converge that deploys a promotion.
+// A Deployment describes the converge that deploys a promotion or a rollback.
 type Deployment struct {
 	Request builder.Request
-	// Units are those that the promotion affects, or nil for all.
+	// Units are those that it affects, or nil for all.
 	Units []string
 }
 

@@ -11,7 +11,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
-	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
 // plan previews the resource changes of a promotion and of the converge that deploys it. A successful plan's record
@@ -53,7 +52,7 @@ func (t *target) plan(ctx context.Context, r Request, run report.Run, a *apply.A
 	if err != nil {
 		return operation.Outcome{}, err
 	}
-	outcome, err := svc.Plan(ctx, run, view, after, a, t.affected(r, after))
+	outcome, err := svc.Plan(ctx, run, view, after, a, t.affected(r, after, candidate))
 	outcome.Promotion = t.preview()
 	if err != nil || outcome.Record == nil {
 		return outcome, err
@@ -112,8 +111,8 @@ func (t *target) after(ctx context.Context, a *apply.Applier, view *environment.
 }
 
 // deployment describes the converge that deploys a published promotion. It is the converge that plan previews.
-func (t *target) deployment(r Request, published *environment.View) *operation.Deployment {
-	d := &operation.Deployment{Request: apply.Request{Target: environment.Target{Environment: r.To}}, Units: t.affected(r, published)}
+func (t *target) deployment(r Request, published *environment.View, c *desired.Candidate) *operation.Deployment {
+	d := &operation.Deployment{Request: apply.Request{Target: environment.Target{Environment: r.To}}, Units: t.affected(r, published, c)}
 	if !t.policy.ByPromotion() { // it applies the same documents
 		d.Request.Files = r.Files
 		d.Request.Authored = r.Authored
@@ -124,14 +123,4 @@ func (t *target) deployment(r Request, published *environment.View) *operation.D
 		d.Request.AllowUnpushed = r.AllowUnpushed
 	}
 	return d
-}
-
-// affected returns the Units to plan and deploy after a promotion of selected Units or Stacks: those Units and their
-// transitive consumers. Others are left out, so that an unrelated failure does not fail the promotion. After a full
-// promotion it returns nil, which means all.
-func (t *target) affected(r Request, after *environment.View) []string {
-	if !t.svc.selection(r).Limited() {
-		return nil
-	}
-	return selection.OfState(after.State).Deployment(t.release.Names())
 }

@@ -154,7 +154,7 @@ func (svc *Service) Promote(ctx context.Context, r Request) (operation.Outcome, 
 	}
 	if !r.Dry {
 		svc.Apply.ReportLineage(ctx, &run, view.Desired)
-		outcome.Deployment = t.deployment(r, view)
+		outcome.Deployment = t.deployment(r, view, candidate)
 		outcome.Deployment.Request.LeaveOut = a.LeftOut()
 	}
 	refused := cmp.Or(apply.FailUnrenderable(&run, candidate), a.InvalidInPreview(&run))

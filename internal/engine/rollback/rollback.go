@@ -21,6 +21,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
 // A Service rolls environments back.
@@ -90,6 +91,7 @@ func (svc *Service) Rollback(ctx context.Context, r Request) (operation.Outcome,
 		if restored, err = rollback.preview(ctx, view, change); err != nil {
 			return nil, err
 		}
+		change.Actions = restoreActions(change.Units, svc.Inspect.RestoredChanges(ctx, view, restored, change.Units))
 		older = svc.findOlderSecrets(ctx, rollback)
 		change.Review = rollback.review(publish.Units(rollback.Head, change.Edits), restored, older)
 		return change, svc.Apply.Publisher.CheckChange(ctx, view, change)
@@ -123,6 +125,7 @@ func (svc *Service) Rollback(ctx context.Context, r Request) (operation.Outcome,
 	}
 	if !r.Dry {
 		svc.Apply.Tidy(ctx, view)
+		outcome.Deployment = rollback.deployment(r.Target, restored)
 	}
 	outcome.Provenance = document.EncodeJSON(rollback.Provenance())
 	run.DesiredRevision = view.Desired.Revision()
@@ -152,4 +155,13 @@ func (svc *Service) Rollback(ctx context.Context, r Request) (operation.Outcome,
 	svc.Report.Finish(&run, start)
 	outcome.Run = run
 	return outcome, nil
+}
+
+// deployment describes the converge that deploys the rollback. With a selection, it runs only the restored Units and their consumers.
+func (b *Candidate) deployment(t environment.Target, restored *observed.State) *operation.Deployment {
+	d := &operation.Deployment{Request: apply.Request{Target: t}}
+	if b.request.limited() {
+		d.Units = selection.OfState(restored).Deployment(b.materialized)
+	}
+	return d
 }

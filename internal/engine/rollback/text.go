@@ -1,6 +1,7 @@
 package rollback
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -78,6 +79,20 @@ func (b *Candidate) review(units []report.ProposedUnit, restored *observed.State
 				b.scope.Environment),
 		}),
 	}
+}
+
+// restoreActions lists each Unit that the rollback changes for the confirmation.
+func restoreActions(units []string, changes map[string][]report.UnitChange) (actions []report.PlannedAction) {
+	const maxChanges = 8
+	for _, name := range units {
+		var parts []string
+		for _, change := range changes[name] {
+			parts = append(parts, change.Description())
+		}
+		reason := cmp.Or(wording.Some(parts, maxChanges), "same files and settings")
+		actions = append(actions, report.PlannedAction{Verb: report.WillRestore, On: name, Reason: reason})
+	}
+	return actions
 }
 
 // describeUnits lists the changes of Units in one line.

@@ -1,0 +1,24 @@
+package action
+
+import (
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/engine/converge"
+	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
+)
+
+// limitTo limits a converge to the Units that the preceding promotion or rollback affects, and to those that the operator has approved.
+// It does nothing after any other operation.
+func (r Request) limitTo(previous operation.Outcome) {
+	c, isConverge := r.Call.(*engineCall[converge.Request])
+	if !isConverge || previous.Deployment == nil || previous.Deployment.Units == nil {
+		return
+	}
+	c.Request.Units = slices.Clone(previous.Deployment.Units)
+	c.Request.WithoutDependencies = true
+	for _, u := range previous.Run.Units {
+		if slices.Contains(r.Review.ApprovedUnits(), u.Unit) {
+			c.Request.Units = append(c.Request.Units, u.Unit)
+		}
+	}
+}
