@@ -137,6 +137,54 @@ func TestLinks(t *testing.T) {
 	}
 }
 
+func TestIndependentServicesDifferByStack(t *testing.T) {
+	t.Parallel()
+	set := origins(t, nil, state(t, "v1", "north"))
+	set.reader.Independent = true
+	for pair, want := range map[[2]string]bool{
+		{"app", "db"}: false, {"a/app", "a/db"}: false, {"a/app", "db"}: true, {"app", "a/db"}: true, {"a/app", "b/db"}: true,
+	} {
+		if got := set.crossesServices(pair[0], pair[1]); got != want {
+			t.Errorf("%v: want %t, got %t", pair, want, got)
+		}
+	}
+}
+
+func TestRolledBackServiceTakesAnAddress(t *testing.T) {
+	t.Parallel()
+	// later has taken a value since its rollback, which shows that the rollback was deployed.
+	later := state(t, "v1", "west")
+	later["units/app.yaml"] = strings.Replace(later["units/app.yaml"], "spec: {",
+		fmt.Sprintf("spec: {resolvedInputs: {receipts: {%q: %s}}, ", resource.ExternalName("shared", "dns"), strings.Repeat("a", 40)), 1)
+	history := commits{"1": state(t, "v1", "north"), "2": state(t, "v2", "north"), "3": state(t, "v3", "south")}
+	record := references.Read(history["1"], "app", observed.UnitIn(history["1"], "app").Spec)
+	encoded, err := record.Encode(observed.UnitIn(later, "app").Spec)
+	if err != nil {
+		t.Fatal(err)
+	}
+	later[references.Path("app")] = string(encoded)
+	for _, tt := range []struct {
+		name        string
+		independent bool
+		present     tree
+		holds       holds.List
+		want        Link
+	}{
+		{"the rollback kept it", true, later, holds.List{rollback("2", "1", "app")}, Live},
+		{"services deploy together", false, later, holds.List{rollback("2", "1", "app")}, Pinned},
+		{"the rollback changed it", true, later, holds.List{rollback("3", "1", "app")}, Pinned},
+		{"the rollback is not deployed", true, history["1"], holds.List{rollback("2", "1", "app")}, Pinned},
+		{"it is also on hold", true, later, holds.List{rollback("2", "1", "app"), manual("app")}, Pinned},
+	} {
+		set := origins(t, history, tt.present, tt.holds...)
+		set.reader.ByPromotion = false
+		set.reader.Independent = tt.independent
+		if got := set.LinkOf(t.Context(), set.state.Unit("app"), record[0]); got != tt.want {
+			t.Errorf("%s: want %d, got %d", tt.name, tt.want, got)
+		}
+	}
+}
+
 func TestRollbacksKeepASharedValueOnlyIfNoneChangedIt(t *testing.T) {
 	t.Parallel()
 	history := commits{"0": state(t, "v0", "north"), "1": state(t, "v1", "north"), "2": state(t, "v2", "north"), "3": state(t, "v3", "south")}
