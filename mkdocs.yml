@@ -88,6 +88,7 @@ nav:
       - reference/unit-settings.md
       - reference/source-revisions.md
       - reference/promote-head.md
+      - reference/rollback.md
       - Drivers:
           - reference/drivers/terraform.md
           - reference/drivers/terragrunt.md
