@@ -28,7 +28,7 @@ func (t *target) affected(r Request, after *environment.View, c *desired.Candida
 			units = append(units, name)
 		}
 	}
-	units = slices.DeleteFunc(units, func(name string) bool { return !slices.Contains(known, name) })
+	units = slices.DeleteFunc(units, func(name string) bool { return after.State.Unit(name) == nil && after.State.Blocks[name] == "" })
 	if len(units) == 0 { // the named Units are only proposed, and an empty list would mean all
 		return slices.Concat(named.Units, named.Stacks)
 	}

@@ -8,6 +8,8 @@ package selection
 import (
 	"maps"
 	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
 // A Graph has the Units of one environment and their dependencies. It looks Units up on demand, so following producers costs no more
@@ -15,6 +17,7 @@ import (
 type Graph struct {
 	units     Units
 	consumers map[string][]string // nil until first used
+	members   map[string][]string // by Stack; nil until first used
 	services  map[string]*Service // by Unit; filled on demand
 }
 
@@ -71,6 +74,26 @@ func (g *Graph) consumersOf(producer string) []string {
 		}
 	}
 	return g.consumers[producer]
+}
+
+// membersOf returns the Units of a Stack, sorted.
+func (g *Graph) membersOf(stack string) []string {
+	if g.members == nil {
+		g.members = map[string][]string{}
+		for _, name := range g.units.Names() {
+			owner := resource.StackOf(name)
+			g.members[owner] = append(g.members[owner], name)
+		}
+	}
+	return g.members[stack]
+}
+
+func setOf(names []string) map[string]bool {
+	set := make(map[string]bool, len(names))
+	for _, name := range names {
+		set[name] = true
+	}
+	return set
 }
 
 // union returns the names of all lists, sorted and without duplicates. It never returns nil, which many requests read as "all Units".

@@ -1,8 +1,6 @@
 package selection
 
 import (
-	"slices"
-
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
@@ -78,10 +76,7 @@ type RollbackOptions struct {
 // can bring it back.
 func (g *Graph) Rollback(named []string, o RollbackOptions) (Result, error) {
 	var err error
-	restorable := map[string]bool{}
-	for _, name := range named {
-		restorable[name] = true
-	}
+	restorable := setOf(named)
 	allowed := func(a Addition) bool {
 		if err != nil || (o.Independent && !g.withinService(a)) {
 			return false
@@ -109,14 +104,18 @@ func (g *Graph) Deployment(changed []string) []string { return g.grow(changed, g
 // Lift returns the Units of a selection that --lift-hold frees. Under independent, a Unit that was added from another service keeps its
 // holds.
 func (g *Graph) Lift(named, selected []string, independent bool) []string {
-	return where(selected, func(unit string) bool { return !independent || g.inServices(unit, named) })
+	services := map[serviceID]bool{}
+	for _, unit := range named {
+		services[g.idOf(unit)] = true
+	}
+	return where(selected, func(unit string) bool { return !independent || services[g.idOf(unit)] })
 }
 
 // Unblocked returns those of the changed Units that can be deployed although a hold refuses others. It leaves out the refused Units and
 // their consumers, because selecting a Unit also selects its producers.
 func (g *Graph) Unblocked(changed, refused []string) []string {
-	blocked := g.grow(refused, g.toConsumers).Units
-	return where(changed, func(unit string) bool { return !slices.Contains(blocked, unit) })
+	blocked := setOf(g.grow(refused, g.toConsumers).Units)
+	return where(changed, func(unit string) bool { return !blocked[unit] })
 }
 
 // WithProducers returns some Units and their transitive producers in any service, sorted.

@@ -17,16 +17,14 @@ type Service struct {
 
 // ServiceOf returns the service of a Unit. A direct Unit that the Graph does not have is a service of its own.
 func (g *Graph) ServiceOf(unit string) Service {
+	if stack := resource.StackOf(unit); stack != "" {
+		return Service{Name: stack, Units: g.membersOf(stack)}
+	}
 	if known := g.services[unit]; known != nil {
 		return *known
 	}
-	service := &Service{Name: resource.StackOf(unit)}
-	if service.Name != "" {
-		service.Units = Named(g.units.Names(), nil, []string{service.Name})
-	} else {
-		service.Units = union(g.grow(where([]string{unit}, g.has), g.directNeighbours).Units, []string{unit})
-		service.Name = service.Units[0]
-	}
+	units := union(g.grow(where([]string{unit}, g.has), g.directNeighbours).Units, []string{unit})
+	service := &Service{Name: units[0], Units: units}
 	for _, member := range service.Units {
 		g.services[member] = service
 	}
@@ -50,10 +48,10 @@ func (g *Graph) SameService(a, b string) bool {
 // Services returns the services of some Units, each once, in the order of the sorted Units.
 func (g *Graph) Services(units []string) []Service {
 	var services []Service
-	var seen []string
+	seen := map[serviceID]bool{}
 	for _, unit := range union(units) {
-		if !g.inServices(unit, seen) {
-			seen = append(seen, unit)
+		if id := g.idOf(unit); !seen[id] {
+			seen[id] = true
 			services = append(services, g.ServiceOf(unit))
 		}
 	}
@@ -69,7 +67,12 @@ func (g *Graph) WholeServices(units []string) []string {
 	return union(all)
 }
 
-// inServices reports whether a Unit shares its service with one of the others.
-func (g *Graph) inServices(unit string, others []string) bool {
-	return slices.ContainsFunc(others, func(other string) bool { return g.SameService(unit, other) })
+// A serviceID identifies a service. A name does not, because a Stack and a direct Unit can share it.
+type serviceID struct {
+	name    string
+	isStack bool
+}
+
+func (g *Graph) idOf(unit string) serviceID {
+	return serviceID{name: g.ServiceOf(unit).Name, isStack: resource.StackOf(unit) != ""}
 }

@@ -51,10 +51,7 @@ type filter func(Addition) bool
 // grow applies the steps to the named Units and to each Unit that they add, breadth first.
 func (g *Graph) grow(named []string, steps ...step) Result {
 	r := Result{Units: union(named)}
-	selected := map[string]bool{}
-	for _, name := range r.Units {
-		selected[name] = true
-	}
+	selected := setOf(r.Units)
 	for i := 0; i < len(r.Units); i++ {
 		for _, next := range steps {
 			for _, a := range next(r.Units[i]) {
@@ -77,12 +74,13 @@ func (r *Result) add(a Addition) {
 // addTests adds the Units whose rerunAfter names a selected Unit. A test brings in nothing else: its producers are all the services that
 // it tests, and selecting one of them must not select the others.
 func (g *Graph) addTests(r Result, allowed filter) Result {
-	tested := slices.Clone(r.Units)
+	tested := setOf(r.Units)
 	for _, name := range g.units.Names() {
 		for _, producer := range g.unit(name).Tested {
 			a := Addition{Unit: name, Reason: Test, Because: producer}
-			if slices.Contains(tested, producer) && !slices.Contains(r.Units, name) && allowed(a) {
+			if tested[producer] && !tested[name] && allowed(a) {
 				r.add(a)
+				break
 			}
 		}
 	}

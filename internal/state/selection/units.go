@@ -2,7 +2,6 @@ package selection
 
 import (
 	"path"
-	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
@@ -56,10 +55,11 @@ func (u Unit) Merge(other Unit) Unit {
 // Named returns those of the known Units that --unit and --stack name, sorted. A Stack stands for its Units. --unit accepts a Stack too
 // unless a Unit has that name, so that one input can select any service.
 func Named(known, units, stacks []string) []string {
+	isKnown, inUnits, inStacks := setOf(known), setOf(units), setOf(stacks)
 	return where(known, func(name string) bool {
 		stack := resource.StackOf(name)
-		stackAsUnit := slices.Contains(units, stack) && !slices.Contains(known, stack)
-		stackNamed := stack != "" && (stackAsUnit || slices.Contains(stacks, stack))
-		return stackNamed || slices.Contains(units, name)
+		stackAsUnit := inUnits[stack] && !isKnown[stack]
+		stackNamed := stack != "" && (stackAsUnit || inStacks[stack])
+		return stackNamed || inUnits[name]
 	})
 }
