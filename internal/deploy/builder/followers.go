@@ -9,6 +9,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 	"github.com/gitopsctr/gitopsctr/internal/state/origin"
 	"github.com/gitopsctr/gitopsctr/internal/state/references"
+	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
 // In a promoted environment, a Unit that was rolled back or left out of a promotion has no authored document until it is promoted again.
@@ -24,18 +25,19 @@ func followsHolds(view *environment.View) bool { return view.Independent() && le
 // recorded references that they follow.
 func (b *Builder) addFollowers(ctx context.Context, view *environment.View, in *desired.Input) {
 	in.Follows = map[string]references.Record{}
+	abandoned := b.abandonedWaits(view)
 	for _, name := range view.State.Names() {
 		u := view.State.Unit(name)
 		inPartition := func() bool {
 			return b.Documents.stacksOf == "" || view.State.Roots.PartitionOf(u) == b.Documents.stacksOf
 		}
-		settled := view.State.Blocks[name] == "" && u.Metadata.Deletion == nil
+		settled := (view.State.Blocks[name] == "" || abandoned[name]) && u.Metadata.Deletion == nil
 		undeclared := b.undeclared(in, u) && settled && inPartition()
 		if !undeclared && !view.Origins().Hold(name).Frozen() {
 			continue
 		}
 		record := b.liveReferences(ctx, view, u)
-		if len(record) == 0 {
+		if len(record) == 0 && !abandoned[name] {
 			continue
 		}
 		in.Follows[name] = record
@@ -43,6 +45,20 @@ func (b *Builder) addFollowers(ctx context.Context, view *environment.View, in *
 			freeze(in, u)
 		}
 	}
+}
+
+// abandonedWaits returns the direct Units that wait behind a restored Unit, typically for the release that failed. Without promotion, only
+// the next push has their documents. Until then they stop waiting, and follow the rollback with the documents that they have.
+func (b *Builder) abandonedWaits(view *environment.View) map[string]bool {
+	if b.Documents.byPromotion {
+		return nil
+	}
+	abandoned := map[string]bool{}
+	for _, name := range selection.OfState(view.State).Deployment(view.Origins().Followed()) {
+		direct := view.State.Unit(name).Metadata.Owner == nil
+		abandoned[name] = direct && view.State.Blocks[name] != "" && !view.Origins().Hold(name).Frozen()
+	}
+	return abandoned
 }
 
 // liveReferences returns the recorded references of a Unit that may take their producers' current values. It leaves out those for which a
