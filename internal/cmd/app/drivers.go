@@ -35,6 +35,7 @@ func drivers(s *cli.IO, settings cli.Settings, token, temp string, masker *drive
 		Installer:        install.Releases{Dir: filepath.Join(temp, "tools"), Cache: installer.Cache},
 		Releases:         installer,
 		SkipRefresh:      settings.SkipRefresh,
+		Verbose:          settings.Verbose,
 		PluginCacheDir:   filepath.Join(temp, "plugins"),
 		Cache:            installer.Cache,
 		Schemas:          schemaCache(s, temp),

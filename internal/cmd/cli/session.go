@@ -23,8 +23,10 @@ import (
 // Settings configure the engine of one command.
 type Settings struct {
 	params.Settings
-	Remote string
-	Sink   report.Sink
+	// Verbose asks drivers for more explanations.
+	Verbose bool
+	Remote  string
+	Sink    report.Sink
 	// Confirm asks the user before anything changes. If it is nil, changes need no confirmation.
 	Confirm func(ctx context.Context, preview report.Preview) error
 	// Offline reads the branches as the clone last fetched them.
@@ -77,7 +79,7 @@ func (o *globalOptions) run(c *cobra.Command, prompt *prompt,
 		beat = refresh
 	}
 	defer bus.Heartbeat(c.Context(), beat)()
-	settings := Settings{Settings: o.settings, Remote: o.remote, Sink: bus, Offline: o.offline}
+	settings := Settings{Settings: o.settings, Remote: o.remote, Verbose: o.verbose, Sink: bus, Offline: o.offline}
 	if prompt != nil {
 		settings.Confirm = prompt.ask
 	}

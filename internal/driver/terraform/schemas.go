@@ -13,14 +13,26 @@ import (
 // openSchemaCache lets the reading steps of an initialized module use the schema cache. Remote runs start no providers here.
 // Terragrunt's hooks and arguments can change providers and their environment after init.
 func (s *session) openSchemaCache(ctx context.Context) {
-	if backend.IsHCP(s.state.Type) || s.spec.Terraform.Terragrunt != nil {
+	c := s.cli
+	switch {
+	case backend.IsHCP(s.state.Type):
+		c.noteCacheOff("the plan may run remotely")
+		return
+	case s.spec.Terraform.Terragrunt != nil:
+		c.noteCacheOff("the Unit runs through Terragrunt")
 		return
 	}
-	c := s.cli
 	c.schemas = c.options.Schemas.Open(ctx, schemacache.Module{
 		Tool: c.tool, Dir: c.dir, DataDir: c.dataDir(), Env: c.env, InitOutput: s.initOutput, Encrypted: c.module.Encryption,
+		Off:     c.noteCacheOff,
 		Version: func(ctx context.Context) (string, error) { return s.driver.tools.Version(ctx, c.tool, c.dir, "") },
 	})
+}
+
+func (c *cli) noteCacheOff(reason string) {
+	if c.options.Verbose {
+		c.note("The schema cache is off, because " + reason + ".")
+	}
 }
 
 // start runs the command of a step. Only plan, show and output use the schema cache, and may return schemacache.ErrRepeat.

@@ -52,6 +52,8 @@ type Options struct {
 	Timeouts driver.Timeouts
 	// SkipRefresh makes Plan and PlanTeardown use the stored state. Other operations always refresh.
 	SkipRefresh bool
+	// Verbose logs why a Unit does not use the schema cache.
+	Verbose bool
 	// Mask hides secrets in the transcript, in plans and in errors.
 	Mask *driver.Masker
 	// HTTPClient does the HTTP checks; nil is a plain client. Redirects are never followed.

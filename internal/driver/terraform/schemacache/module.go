@@ -29,6 +29,8 @@ type Module struct {
 	InitOutput string
 	// Encrypted reports that saved plans may be encrypted. They cannot be checked then, so schemas are not reduced.
 	Encrypted bool
+	// Off, if set, receives the reason why the module does not use the cache.
+	Off func(reason string)
 }
 
 // knownVersions are the releases for which plans with and without the cache were compared, and those between them. Before adding
@@ -44,16 +46,32 @@ func Supports(product tools.Product, version string) bool {
 	return known != nil && known.MatchString(version)
 }
 
-// customized reports whether the user debugs or replaces providers, or runs the tool through a wrapper script. A wrapper may give
-// providers other credentials than the cache would.
-func (m Module) customized() bool {
+// customization describes how the user debugs or replaces providers, or runs the tool through a wrapper, and is "" if they do not. A
+// wrapper may give providers other credentials than the cache would.
+func (m Module) customization() string {
 	for name, value := range variables(m.Env) {
 		debugging := name == reattachVariable || strings.HasPrefix(name, "TF_LOG")
 		if debugging && value != "" {
-			return true
+			return name + " is set"
 		}
 	}
-	return strings.Contains(m.InitOutput, "Provider development overrides are in effect") || !isBinary(m.Tool.Path)
+	switch {
+	case strings.Contains(m.InitOutput, "Provider development overrides are in effect"):
+		return "the CLI configuration has dev_overrides"
+	case !isBinary(m.Tool.Path):
+		return m.Tool.Path + " is a wrapper script"
+	case isShim(m.Tool.Path):
+		return m.Tool.Path + " is a shim of another program"
+	}
+	return ""
+}
+
+// isShim reports whether a path is a link to a program that starts the tool, as those of mise and aqua are.
+func isShim(path string) bool {
+	target, err := filepath.EvalSymlinks(path)
+	name := filepath.Base(target)
+	isTool := name == filepath.Base(path) || strings.Contains(name, "terraform") || strings.Contains(name, "tofu")
+	return err == nil && !isTool
 }
 
 func isBinary(path string) bool {

@@ -31,18 +31,38 @@ type Session struct {
 
 // Open returns the Session of a module, or nil if the cache must leave it alone. Call it directly after init.
 func (c *Cache) Open(ctx context.Context, m Module) *Session {
-	if c == nil || !available || m.customized() {
-		return nil
-	}
 	installed := installedProviders(m)
 	if len(installed) == 0 {
 		return nil
 	}
-	version, err := m.Version(ctx)
-	if err != nil || !Supports(m.Tool.Product, version) {
+	if reason := c.obstacle(ctx, m); reason != "" {
+		if m.Off != nil {
+			m.Off(reason)
+		}
 		return nil
 	}
 	return &Session{cache: c, module: m, installed: installed}
+}
+
+// obstacle returns the reason why a module cannot use the cache, or "".
+func (c *Cache) obstacle(ctx context.Context, m Module) string {
+	switch {
+	case c == nil:
+		return "GITOPSCTR_SCHEMA_CACHE is false"
+	case !available:
+		return "it needs Linux"
+	}
+	if reason := m.customization(); reason != "" {
+		return reason
+	}
+	version, err := m.Version(ctx)
+	switch {
+	case err != nil:
+		return "the version of " + m.Tool.Name + " is unknown"
+	case !Supports(m.Tool.Product, version):
+		return "it is not tested with " + m.Tool.Name + " " + version
+	}
+	return ""
 }
 
 // Plan runs a plan command with -detailed-exitcode that saves its plan in file. pullState is the command that prints the state.

@@ -257,3 +257,23 @@ func TestOnlyResourcesAndDataSourcesAreOmitted(t *testing.T) {
 		t.Errorf("identities: got %q", got)
 	}
 }
+
+func TestAShimIsDetectedBeforeThePlan(t *testing.T) {
+	t.Parallel()
+	for target, wantOff := range map[string]bool{"mise": true, "aqua-proxy": true, "terraform_1.11.4": false, "tofu": false} {
+		t.Run(target, func(t *testing.T) {
+			m, dir := newModule(t, ""), t.TempDir()
+			gittest.Write(t, filepath.Join(dir, target), "\x7fELF")
+			m.Tool.Path = filepath.Join(dir, "terraform")
+			if err := os.Symlink(target, m.Tool.Path); err != nil {
+				t.Fatal(err)
+			}
+			reason := ""
+			m.Off = func(text string) { reason = text }
+			off := newCache(t).Open(t.Context(), m) == nil
+			if off != wantOff || strings.Contains(reason, "is a shim") != wantOff {
+				t.Errorf("want off = %t, got %t with the reason %q", wantOff, off, reason)
+			}
+		})
+	}
+}
