@@ -22,6 +22,8 @@ type lock struct {
 	release *gitstate.Extra
 	// journal is set if the task's attempt record may have been pushed with the lease.
 	journal *journal.Journal
+	// attemptPushed reports that the observed branch has accepted that record.
+	attemptPushed bool
 	// file holds the lock of this machine, nil without one.
 	file *os.File
 }
@@ -54,14 +56,15 @@ func (e *Executor) lock(ctx context.Context, t Task) (unitLock *lock, result rep
 			return nil, result, false
 		}
 	}
-	if t.evidence == nil { // after a finished teardown, no driver runs
-		if err := e.checkRecordable(ctx, s); err != nil {
-			return nil, e.lockFailure(ctx, t, err), false
-		}
-	}
 	unitLock, waited, err := e.lockOrLease(ctx, t)
 	if err != nil {
 		return nil, e.lockFailure(ctx, t, err), false
+	}
+	if t.evidence == nil { // after a finished teardown, no driver runs
+		if err := e.checkRecordable(ctx, s, unitLock.attemptPushed); err != nil {
+			e.unlock(ctx, s, unitLock)
+			return nil, e.lockFailure(ctx, t, err), false
+		}
 	}
 	if waited || t.tearsDown() {
 		if result, ok := e.stillNeeded(ctx, t); !ok {
@@ -148,6 +151,7 @@ func (e *Executor) lockOrLease(ctx context.Context, t Task) (unitLock *lock, wai
 		return nil, false, err
 	}
 	unitLock.lease = l
+	unitLock.attemptPushed = attempt.Published()
 	unitLock.release = s.Leases.Releasing(l)
 	return unitLock, true, nil
 }

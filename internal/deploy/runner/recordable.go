@@ -15,15 +15,19 @@ type recording struct {
 }
 
 // checkRecordable checks once per run that the observed branch accepts pushes.
-// Otherwise drivers would make changes whose Receipts cannot be published.
-func (e *Executor) checkRecordable(ctx context.Context, s *environment.Scope) error {
+// Otherwise drivers would make changes whose Receipts cannot be published. pushed is set if the branch has just accepted a push,
+// which saves the probe.
+func (e *Executor) checkRecordable(ctx context.Context, s *environment.Scope, pushed bool) error {
 	e.recording.mu.Lock()
 	defer e.recording.mu.Unlock()
 	ref := s.Refs.Observed
 	if known, ok := e.recording.known[ref]; ok {
 		return known
 	}
-	err := e.store.Publisher.MayPublish(ctx, ref, s.Refs.Desired)
+	var err error
+	if !pushed {
+		err = e.store.Publisher.MayPublish(ctx, ref, s.Refs.Desired)
+	}
 	if err != nil {
 		err = fmt.Errorf("the remote would refuse the Receipts on %s, and every run would do it again: %w", ref, err)
 	}
