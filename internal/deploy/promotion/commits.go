@@ -10,7 +10,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
-// Commits searches at most searchedCommits, and names at most listedCommits.
+// Commits finds at most searchedCommits, and names at most listedCommits.
 const (
 	searchedCommits = 200
 	listedCommits   = 10
@@ -19,39 +19,36 @@ const (
 // Commits lists the first-parent commits of head that change any of the sorted files, newest first. It leaves out the histories of the
 // known commits. The result is for messages, and "" if there are none.
 func (r Reader) Commits(ctx context.Context, head string, files []string, known ...string) (string, error) {
-	commit, err := r.Store.SourceSnapshot(ctx, head)
-	if err != nil {
+	if _, err := r.Store.SourceSnapshot(ctx, head); err != nil { // it may be in an external repository
 		return "", err
 	}
 	if older, err := r.inHistory(ctx, head, known); older || err != nil {
 		return "", err
 	}
-	isListed := func(d gitstate.Difference) bool {
-		_, listed := slices.BinarySearch(files, d.Path)
+	isListed := func(path string) bool {
+		_, listed := slices.BinarySearch(files, path)
 		return listed
 	}
 	var found []string
-	for n := 0; !slices.Contains(known, commit.Revision()) && len(commit.Parents()) > 0; n++ {
-		if n == searchedCommits {
-			return wording.List(append(found[:min(len(found), listedCommits)], "commits before "+report.Abbreviate(commit.Revision()))), nil
-		}
-		var parent *gitstate.Snapshot
-		takeFirst := func(s *gitstate.Snapshot) (bool, error) {
-			parent = s
-			return false, nil
-		}
-		if err := r.Store.History.Walk(ctx, commit.Parents()[0], takeFirst); err != nil {
-			return "", err
-		}
-		if slices.ContainsFunc(commit.Since(parent), isListed) {
-			if older, err := r.inHistory(ctx, commit.Revision(), known); older || err != nil {
-				return wording.Some(found, listedCommits), err
+	visited := 0
+	err := r.Store.History.Log(ctx, head, func(c gitstate.LogEntry) (bool, error) {
+		visited++
+		relevant := slices.ContainsFunc(c.Paths, isListed)
+		// The walk never meets a known commit on another branch, so it also checks from time to time whether it has passed the fork.
+		if relevant || visited%searchedCommits == 0 {
+			if older, err := r.inHistory(ctx, c.Revision, known); older || err != nil {
+				return false, err
 			}
-			found = append(found, fmt.Sprintf("%s %q", report.Abbreviate(commit.Revision()), commit.Subject()))
 		}
-		commit = parent
+		if relevant {
+			found = append(found, fmt.Sprintf("%s %q", report.Abbreviate(c.Revision), c.Subject))
+		}
+		return len(found) <= searchedCommits && !slices.Contains(known, c.Parent), nil
+	})
+	if len(found) > searchedCommits {
+		return wording.List(append(found[:listedCommits], fmt.Sprintf("over %d more", searchedCommits-listedCommits))), err
 	}
-	return wording.Some(found, listedCommits), nil
+	return wording.Some(found, listedCommits), err
 }
 
 // inHistory reports whether a commit is one of the heads, or an ancestor of one.

@@ -14,10 +14,11 @@ import (
 // source's branches, the promotion lapses: Units that read it wait with their values, and the others continue.
 func (r Reader) Open(ctx context.Context, recorded *resource.Promotion) (*desired.Promotion, error) {
 	promotion := &desired.Promotion{Environment: recorded.Environment}
-	heads, err := r.Store.Remote.Fetch(ctx, recorded.DesiredRef, recorded.ObservedRef)
+	heads, err := r.Store.Remote.Branches(ctx, "") // they were listed with the record or later
 	if err != nil {
 		return nil, err
 	}
+	r.Store.Remote.Prefetch(ctx, []string{heads[recorded.DesiredRef], heads[recorded.ObservedRef]})
 	for _, pinned := range []struct{ ref, revision string }{
 		{recorded.DesiredRef, recorded.DesiredRevision}, {recorded.ObservedRef, recorded.ObservedRevision},
 	} {
@@ -25,11 +26,11 @@ func (r Reader) Open(ctx context.Context, recorded *resource.Promotion) (*desire
 			continue // the source had no observed state
 		}
 		head := heads[pinned.ref]
-		if head == nil {
+		if head == "" {
 			promotion.Lapsed = fmt.Sprintf("the branch %s does not exist any more; promote %s again", pinned.ref, recorded.Environment)
 			return promotion, nil
 		}
-		kept, err := r.Store.History.IsAncestor(ctx, pinned.revision, head.Revision())
+		kept, err := r.Store.History.IsAncestor(ctx, pinned.revision, head)
 		if err != nil {
 			return nil, fmt.Errorf("look for the promoted commit on %s: %w", pinned.ref, err)
 		}

@@ -68,6 +68,7 @@ func (t *Tracer) SourceOf(ctx context.Context, p resource.Promotion) (*Stage, er
 	if s, known := t.stages[p.DesiredRevision]; known {
 		return s, nil
 	}
+	p.ObservedRevision = "" // a Stage has no Receipts, so their history need not be fetched
 	opened, err := t.reader.Open(ctx, &p)
 	if err != nil {
 		return nil, err

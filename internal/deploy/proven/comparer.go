@@ -40,6 +40,10 @@ func newComparer(reader *builder.Reader, r Request) (_ *comparer, err error) {
 	if c.source, err = r.Source.State(); err != nil {
 		return nil, err
 	}
+	origin.ExpectCommits(reader.Store.Remote, r.Source.Desired, c.source)
+	if !r.Selection.Limited() {
+		reader.Store.Remote.ExpectAll()
+	}
 	if c.previous, err = r.Target.Origins().Promotions(); err != nil {
 		return nil, err
 	}

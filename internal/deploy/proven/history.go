@@ -88,20 +88,28 @@ func (h *history) startedFrom(ctx context.Context, commit string, files []string
 	if base == commit {
 		return true, nil
 	}
-	found, err := h.search(ctx, h.head, files, same)
+	found, err := h.search(ctx, h.head, base, files, same)
 	return found != "", err
 }
 
 // search returns the newest commit in the history of from for which matches reports true, or "". matches must depend only on the given
-// files, because it is called once for each combination of their versions. search visits at most maxCommits commits.
-func (h *history) search(ctx context.Context, from string, files []string, matches func(*gitstate.Snapshot) (bool, error)) (found string, err error) {
+// files, because it is called once for each combination of their versions.
+//
+// The search ends after maxCommits commits. Until it reaches the fork point base, which may be "", only the commits with a new version of
+// the files count, so that the work of other teams does not use up the limit.
+func (h *history) search(ctx context.Context, from, base string, files []string,
+	matches func(*gitstate.Snapshot) (bool, error)) (found string, err error) {
 	tried := map[string]bool{}
 	visited := 0
+	beforeFork := base == ""
 	err = h.reader.Store.History.Walk(ctx, from, func(at *gitstate.Snapshot) (bool, error) {
-		visited++
 		key := ""
 		for _, file := range files {
 			key += at.BlobID(file) + " "
+		}
+		beforeFork = beforeFork || at.Revision() == base
+		if beforeFork || !tried[key] {
+			visited++
 		}
 		if tried[key] {
 			return visited < maxCommits, nil

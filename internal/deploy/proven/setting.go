@@ -131,7 +131,7 @@ func (s *setting) takeOwnFiles(ctx context.Context, u *unit, has string, pending
 		missing, err := s.files.Changed(ctx, s.inputsOf(u), at.Revision(), given)
 		return len(common(own, missing)) == 0, err
 	}
-	found, err := s.history.search(ctx, given, differing, hasOnlyOwnChanges)
+	found, err := s.history.search(ctx, given, base, differing, hasOnlyOwnChanges)
 	if err != nil {
 		return err
 	}

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"github.com/go-git/go-git/v5/plumbing"
 	"github.com/go-git/go-git/v5/plumbing/object"
@@ -26,11 +27,62 @@ func (h *History) IsAncestor(ctx context.Context, ancestor, descendant string) (
 	if err != nil {
 		return false, err
 	}
+	if h.precedes(ctx, from, target) { // otherwise only the whole history of descendant would show that the answer is no
+		return false, nil
+	}
 	found, err := h.reaches(ctx, from, target, plumbing.ZeroHash)
 	if err != nil {
 		return false, fmt.Errorf("is %s in the history of %s: %w", ancestor, descendant, err)
 	}
 	return found, nil
+}
+
+// precedes reports whether older was found among the proper ancestors of newer. It searches only the commits between their dates, so
+// false proves nothing.
+func (h *History) precedes(ctx context.Context, older, newer plumbing.Hash) bool {
+	first, err := h.node(older)
+	if err != nil || older == newer {
+		return false
+	}
+	found := false
+	between := func(id plumbing.Hash) bool {
+		if found = found || id == older; found {
+			return false
+		}
+		n, err := h.node(id)
+		if err != nil {
+			return id != newer // a missing ancestor is fetched below
+		}
+		return !n.date.Before(first.date)
+	}
+	for _, depth := range deepening {
+		missing, _ := h.breadthFirst(ctx, []plumbing.Hash{newer}, between) // the caller's own search reports errors
+		if found || len(missing) == 0 || depth == 0 || h.deepen(ctx, missing, depth) != nil {
+			break
+		}
+	}
+	return found
+}
+
+// A node is the part of a commit that ancestry queries need.
+type node struct {
+	parents []plumbing.Hash
+	date    time.Time
+}
+
+// node reads a stored commit once. It returns plumbing.ErrObjectNotFound if the store does not have it.
+func (h *History) node(id plumbing.Hash) (node, error) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	if n, cached := h.nodes[id]; cached {
+		return n, nil
+	}
+	c, err := h.objects.commit(id)
+	if err != nil {
+		return node{}, err
+	}
+	h.nodes[id] = node{parents: c.ParentHashes, date: c.Committer.When}
+	return h.nodes[id], nil
 }
 
 // reaches reports whether target is in the history of from, without going beyond stop. An incomplete history is an error.
@@ -85,13 +137,13 @@ func (h *History) breadthFirst(ctx context.Context, from []plumbing.Hash, visit 
 		if err := ctx.Err(); err != nil {
 			return nil, err
 		}
-		switch c, err := h.objects.commit(id); {
+		switch n, err := h.node(id); {
 		case errors.Is(err, plumbing.ErrObjectNotFound):
 			missing = append(missing, id)
 		case err != nil:
 			return nil, fmt.Errorf("commit %s: %w", id, err)
 		default:
-			queue = append(queue, c.ParentHashes...)
+			queue = append(queue, n.parents...)
 		}
 	}
 	return missing, nil

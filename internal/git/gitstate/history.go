@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"sync"
 
 	"github.com/go-git/go-git/v5/plumbing"
 	"github.com/go-git/go-git/v5/plumbing/object"
@@ -15,6 +16,10 @@ import (
 type History struct {
 	objects *objects
 	remote  *Remote
+
+	mu    sync.Mutex
+	log   map[plumbing.Hash]LogEntry // see Log
+	nodes map[plumbing.Hash]node     // see History.node
 }
 
 // firstHistoryStep is the number of commits in the first fetch of a history. Each further fetch is four times as large.
@@ -27,16 +32,11 @@ func (h *History) Walk(ctx context.Context, revision string, visit func(*Snapsho
 	if err != nil {
 		return err
 	}
-	step := firstHistoryStep
-	loaded := 0
+	fetcher := h.newFetcher(from)
 	load := func(id plumbing.Hash) (*object.Commit, error) {
-		if !h.objects.hasSnapshot(id) {
-			if err := h.fetchHistory(ctx, from, id, loaded, step); err != nil {
-				return nil, fmt.Errorf("history of %s: %w", revision, err)
-			}
-			step *= 4
+		if err := fetcher.ensure(ctx, id); err != nil {
+			return nil, fmt.Errorf("history of %s: %w", revision, err)
 		}
-		loaded++
 		return h.objects.commit(id)
 	}
 	return newestFirst(ctx, from, load, func(c *object.Commit) (bool, error) {
@@ -46,6 +46,30 @@ func (h *History) Walk(ctx context.Context, revision string, visit func(*Snapsho
 		}
 		return visit(snapshot)
 	})
+}
+
+// A historyFetcher downloads the commits of one walk from head, with their files.
+type historyFetcher struct {
+	history *History
+	head    plumbing.Hash
+	// distance counts the commits that the walk has passed. step is the size of the next fetch.
+	distance, step int
+}
+
+func (h *History) newFetcher(head plumbing.Hash) *historyFetcher {
+	return &historyFetcher{history: h, head: head, step: firstHistoryStep}
+}
+
+// ensure fetches the next commit of the walk and some of its ancestors, unless it is stored.
+func (f *historyFetcher) ensure(ctx context.Context, id plumbing.Hash) error {
+	if !f.history.objects.hasSnapshot(id) {
+		if err := f.history.fetchHistory(ctx, f.head, id, f.distance, f.step); err != nil {
+			return err
+		}
+		f.step *= 4
+	}
+	f.distance++
+	return nil
 }
 
 // newestFirst visits a commit and its ancestors by descending committer date, until visit returns false.

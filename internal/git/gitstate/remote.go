@@ -15,8 +15,9 @@ import (
 
 // A Remote reads the branches of the state repository and remembers their heads.
 type Remote struct {
-	conn    *transport.Remote
-	objects *objects
+	conn     *transport.Remote
+	objects  *objects
+	expected expectedCommits
 
 	mu        sync.Mutex
 	heads     map[string]plumbing.Hash // as last fetched or pushed; zero for a missing branch
@@ -183,6 +184,9 @@ func (r *Remote) anyMoved(updates []RefUpdate) bool {
 
 // snapshot reads a commit from the clone or the remote.
 func (r *Remote) snapshot(ctx context.Context, id plumbing.Hash) (*Snapshot, error) {
+	if !r.objects.hasSnapshot(id) {
+		r.fetchExpected(ctx, id.String())
+	}
 	if !r.objects.hasSnapshot(id) {
 		if err := r.fetchCommit(ctx, id); err != nil {
 			return nil, err

@@ -112,7 +112,7 @@ func Open(ctx context.Context, o Options) (_ *Store, err error) {
 	}
 
 	s.Remote = &Remote{conn: conn, objects: s.objects, heads: map[string]plumbing.Hash{}, contended: map[string]bool{}}
-	s.History = &History{objects: s.objects, remote: s.Remote}
+	s.History = &History{objects: s.objects, remote: s.Remote, log: map[plumbing.Hash]LogEntry{}, nodes: map[plumbing.Hash]node{}}
 	s.Committer = &Committer{objects: s.objects, identity: o.Identity, signingKey: o.SigningKey, now: o.Now}
 	s.Publisher = &Publisher{
 		objects: s.objects, remote: s.Remote, history: s.History, committer: s.Committer, retry: o.Retry,
@@ -159,18 +159,23 @@ func (s *Store) SourceSnapshot(ctx context.Context, revision string) (*Snapshot,
 	return found, err
 }
 
+// Stored reads a commit by its full ID if that needs no request.
+func (s *Store) Stored(revision string) (*Snapshot, bool) {
+	id, err := parseRevision(revision)
+	if err != nil || !s.objects.hasSnapshot(id) {
+		return nil, false
+	}
+	snapshot, err := s.objects.snapshot(id)
+	return snapshot, err == nil
+}
+
 // Known reads the commit that a revision names in the clone. It returns false if the commit is missing or incomplete.
 func (s *Store) Known(ctx context.Context, ref string) (*Snapshot, bool) {
 	revision, err := s.Resolve(ctx, ref)
 	if err != nil {
 		return nil, false
 	}
-	id := plumbing.NewHash(revision)
-	if !s.objects.hasSnapshot(id) {
-		return nil, false
-	}
-	snapshot, err := s.objects.snapshot(id)
-	return snapshot, err == nil
+	return s.Stored(revision)
 }
 
 // maxLastWith bounds how many commits LastWith looks at.
