@@ -136,6 +136,7 @@ func scriptParams(t *testing.T) testscript.Params {
 			"engine-name":  cmdEngineName,
 			"image-files":  cmdImageFiles,
 			"http-backend": cmdHTTPBackend,
+			"git-server":   cmdGitServer,
 			"page":         cmdPage,
 			"conforms":     cmdConforms,
 			"examples":     cmdExamples,

@@ -37,3 +37,20 @@ func portableUnit(c *shape.Checker, unit *document.Node) {
 	}
 	c.Portable(unitDocuments[name.Str()].authored, unit)
 }
+
+// Portable reports whether the Python implementation can read a desired Unit.
+func (u *Unit) Portable() bool {
+	if kind := unitKindOf(u.Kind); kind == nil || kind.added {
+		return false
+	}
+	return portableSpec(unitDocuments[u.Kind].desired, u.Spec)
+}
+
+// Portable reports whether the Python implementation can read the fields of a desired Stack or StackTemplate, apart from its Units.
+func (r *Root) Portable() bool { return portableSpec(rootDocuments[r.Kind].desired, r.Spec) }
+
+func portableSpec(whole *shape.Shape, spec *document.Node) bool {
+	var c shape.Checker
+	c.Portable(whole.Field("spec").Shape, spec)
+	return c.Err() == nil
+}

@@ -1,12 +1,15 @@
 package environment
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 	"github.com/gitopsctr/gitopsctr/internal/state/pins"
 )
 
@@ -24,56 +27,79 @@ func (r *Repository) KeepPins(s *Scope, branch string) {
 
 // pinsOf returns the pin updates to push with a commit.
 func (r *Repository) pinsOf(ctx context.Context, s *Scope, branch string, head *gitstate.Snapshot) (gitstate.AdditionalRefs, error) {
-	required, err := r.requiredPins(s, head)
+	keeper, required, err := r.keeperAt(s, head)
 	if err != nil {
 		return gitstate.AdditionalRefs{}, err
 	}
-	return r.keeper(s).ForPublication(ctx, branch, head.Revision(), required)
+	return keeper.ForPublication(ctx, branch, head.Revision(), required)
 }
 
-// requiredPins returns the pins that a commit of a desired or candidate branch needs.
-func (r *Repository) requiredPins(s *Scope, head *gitstate.Snapshot) ([]pins.Pin, error) {
+// keeperAt returns the Keeper for a commit of a desired or candidate branch, and the pins that the commit needs.
+func (r *Repository) keeperAt(s *Scope, head *gitstate.Snapshot) (*pins.Keeper, []pins.Pin, error) {
 	if len(head.Files(resource.StackTemplatesPath+"/"))+len(head.Files(resource.StacksPath+"/")) == 0 {
-		return nil, nil // only Stacks need pins
+		return r.keeper(s), nil, nil // only Stacks need pins
 	}
 	state, err := r.LoadDesired(s, head)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	return pins.Required(s.Environment, state)
+	return r.keeperOf(s, state)
+}
+
+// keeperOf is keeperAt for a loaded state.
+func (r *Repository) keeperOf(s *Scope, state *observed.State) (*pins.Keeper, []pins.Pin, error) {
+	keeper := r.keeper(s)
+	required, err := pins.Required(s.Environment, state)
+	if len(required) > 0 && !keeper.LockOnly {
+		keeper.LockOnly = !portable(state)
+	}
+	return keeper, required, err
 }
 
 func (r *Repository) keeper(s *Scope) *pins.Keeper {
-	return &pins.Keeper{Store: r.Store, Environment: s.Environment, Now: time.Now, Lost: r.LostPin}
+	unportable := cmp.Or(resource.CheckPortable("", s.Project.Document), resource.CheckPortable("", s.Configuration.Document))
+	return &pins.Keeper{Store: r.Store, Environment: s.Environment, Desired: s.Refs.Desired, Gated: s.Gated(), LockOnly: unportable != nil,
+		Now: time.Now, Lost: r.LostPin}
+}
+
+// portable reports whether the Python implementation can read the documents of a desired state.
+func portable(state *observed.State) bool {
+	roots, _ := state.Roots.All() // pins.Required has reported any error
+	for _, root := range roots {
+		if !root.Portable() {
+			return false
+		}
+	}
+	return !slices.ContainsFunc(state.Names(), func(name string) bool { return !state.Unit(name).Portable() })
 }
 
 // TidyPins adds missing pins at the end of a run and, if the run published, removes unused ones. An error affects only the pins.
 func (r *Repository) TidyPins(ctx context.Context, v *View) error {
 	desired := v.Refs.Desired
 	if _, published := r.publishedWithPins.Load(desired); !published {
-		required, err := pins.Required(v.Environment, v.State)
+		keeper, required, err := r.keeperOf(v.Scope, v.State)
 		if err != nil {
 			return err
 		}
-		return r.keeper(v.Scope).Complete(ctx, desired, v.Desired.Revision(), required)
+		return keeper.Complete(ctx, v.Desired.Revision(), required)
 	}
 	heads, err := r.Store.Remote.Fetch(ctx, desired)
 	if err != nil {
 		return fmt.Errorf("read pins: %w", err)
 	}
 	head := orEmpty(heads[desired])
-	required, err := r.requiredPins(v.Scope, head)
+	keeper, required, err := r.keeperAt(v.Scope, head)
 	if err != nil {
 		return err
 	}
-	return r.keeper(v.Scope).Tidy(ctx, desired, head.Revision(), required)
+	return keeper.Tidy(ctx, head.Revision(), required)
 }
 
-// KeepCandidatePins adds the missing owner refs of an existing candidate.
+// KeepCandidatePins retains the sources of an existing candidate, if nothing does yet.
 func (r *Repository) KeepCandidatePins(ctx context.Context, s *Scope, branch string, candidate *gitstate.Snapshot) error {
-	required, err := r.requiredPins(s, candidate)
+	keeper, required, err := r.keeperAt(s, candidate)
 	if err != nil {
 		return err
 	}
-	return r.keeper(s).PinCandidate(ctx, branch, candidate.Revision(), required)
+	return keeper.PinCandidate(ctx, branch, candidate.Revision(), required)
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/holds"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 	"github.com/gitopsctr/gitopsctr/internal/state/origin"
+	"github.com/gitopsctr/gitopsctr/internal/state/pins"
 )
 
 // A View is a snapshot of an environment: its configuration, its branches and the state of its Units. It is refreshed after a
@@ -90,7 +91,7 @@ func (s *Scope) viewRefs() (refs []string) {
 	for _, own := range s.stateRefs() {
 		refs = append(refs, own.Ref)
 	}
-	return append(refs, holds.Ref(s.Refs.Desired))
+	return append(refs, holds.Ref(s.Refs.Desired), pins.LockRef(s.Refs.Desired)) // the lock would cost its own request later
 }
 
 // viewOf checks the fetched heads of an environment and builds its view, with holds, external producers and outdated inputs.
@@ -108,6 +109,7 @@ func (r *Repository) viewOf(ctx context.Context, s *Scope, heads map[string]*git
 	if err != nil {
 		return nil, err
 	}
+	origin.ExpectCommits(r.Store.Remote, v.Desired, v.State)
 	if err := v.readHolds(ctx, heads[v.HoldRef()]); err != nil {
 		return nil, err
 	}

@@ -14,6 +14,11 @@ import (
 type Keeper struct {
 	Store       *gitstate.Store
 	Environment string
+	// Desired is the environment's desired branch. Gated is set if it also has candidates.
+	Desired string
+	Gated   bool
+	// LockOnly selects a retaining lock in place of pins and owner refs.
+	LockOnly bool
 	// Now returns the current time, to decide which claims have expired.
 	Now func() time.Time
 	// Lost is called for each required commit that exists nowhere and cannot be pinned.
@@ -34,17 +39,22 @@ func (e *ConflictError) Error() string {
 // every later push.
 //
 // If the remote rejects these refs, the Fallback is pushed instead: a lock that retains the source commits by itself (see lock.go).
+// With LockOnly, that lock is the only ref.
 func (k *Keeper) ForPublication(ctx context.Context, branch, revision string, required []Pin) (gitstate.AdditionalRefs, error) {
 	var none gitstate.AdditionalRefs
 	refs, err := k.Store.Remote.Branches(ctx, "")
 	if err != nil {
 		return none, err
 	}
-	if len(required) == 0 && refs[lockRef(branch)] == "" {
+	if len(required) == 0 && refs[LockRef(branch)] == "" {
 		return none, nil
 	}
 	if required, err = k.pushable(ctx, refs, required); err != nil {
 		return none, err
+	}
+	retaining, err := k.newLock(ctx, refs, branch, revision, required)
+	if err != nil || k.LockOnly {
+		return gitstate.AdditionalRefs{Updates: []gitstate.RefUpdate{retaining}}, err
 	}
 	var updates []gitstate.RefUpdate
 	for _, pin := range required {
@@ -67,24 +77,19 @@ func (k *Keeper) ForPublication(ctx context.Context, branch, revision string, re
 		}
 	}
 	plain, err := k.newLock(ctx, refs, branch, revision, nil)
-	if err != nil {
-		return none, err
-	}
-	retaining, err := k.newLock(ctx, refs, branch, revision, required)
 	return gitstate.AdditionalRefs{Updates: append(updates, plain), Fallback: []gitstate.RefUpdate{retaining}}, err
 }
 
 // pushable returns the pins whose commits the remote already has or can be sent. It calls Lost for the other commits.
 func (k *Keeper) pushable(ctx context.Context, refs map[string]string, required []Pin) ([]Pin, error) {
-	available := map[string]bool{}
-	for _, head := range refs {
-		available[head] = true
+	available, err := k.reachable(ctx, refs, required)
+	if err != nil {
+		return nil, err
 	}
 	var out []Pin
 	for _, pin := range required {
 		exists, checked := available[pin.Revision]
 		if !checked {
-			var err error
 			if exists, err = k.Store.EnsurePushable(ctx, pin.Revision); err != nil {
 				return nil, fmt.Errorf("pin the source commit %s: %w", pin.Revision, err)
 			}
@@ -98,4 +103,23 @@ func (k *Keeper) pushable(ctx context.Context, refs map[string]string, required 
 		}
 	}
 	return out, nil
+}
+
+// reachable returns commits that the remote is known to keep without asking for them: the heads of its branches and, if these do not
+// cover the pins, the parents of the environment's locks.
+func (k *Keeper) reachable(ctx context.Context, refs map[string]string, pins []Pin) (map[string]bool, error) {
+	commits := map[string]bool{}
+	for _, head := range refs {
+		commits[head] = true
+	}
+	if !slices.ContainsFunc(pins, func(p Pin) bool { return !commits[p.Revision] }) {
+		return commits, nil
+	}
+	locks, err := k.readLocks(ctx, refs)
+	for _, lock := range locks {
+		for _, parent := range lock.Parents() {
+			commits[parent] = true
+		}
+	}
+	return commits, err
 }

@@ -1,10 +1,14 @@
 package pins
 
 import (
+	"cmp"
 	"context"
 	"crypto/sha256"
 	"encoding/hex"
+	"maps"
+	"net/url"
 	"slices"
+	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 )
@@ -13,12 +17,12 @@ import (
 //
 // First, every publication moves the lock, so a cleanup can detect that another run has published meanwhile.
 //
-// Second, it is the fallback when the remote rejects pins. GitHub can limit the number of refs in a push, and does not let a
-// job's token create a branch with an outdated workflow file. A "retaining" lock has the source commits as parents, which keeps
-// them reachable without pins. This is safe with older releases, which replace a lock only in a push that creates their own pins.
+// Second, a "retaining" lock has the source commits as parents, which keeps them reachable without pins. It is also the fallback when the
+// remote rejects pins: GitHub can limit the number of refs in a push, and does not let a job's token create a branch with an outdated
+// workflow file. This is safe with older releases, which replace a lock only in a push that creates their own pins.
 
-// lockRef returns the name of the lock of a desired or candidate branch.
-func lockRef(branch string) string { return Locks + escape(branch) }
+// LockRef returns the name of the lock of a desired or candidate branch.
+func LockRef(branch string) string { return Locks + escape(branch) }
 
 // newLock returns the ref update that moves a branch's lock for the publication of revision. The new lock retains the commits of
 // the given pins, if any. refs holds the heads of the remote's branches.
@@ -30,13 +34,48 @@ func (k *Keeper) newLock(ctx context.Context, refs map[string]string, branch, re
 		return gitstate.RefUpdate{}, err
 	}
 	if len(retain) > 0 {
-		lock, err = k.Store.Committer.EmptyCommit(ctx, message, retainingParents(lock.Revision(), retain)...)
+		lock, err = k.Store.Committer.EmptyCommit(ctx, message+k.trailer(), retainingParents(lock.Revision(), retain)...)
 		if err != nil {
 			return gitstate.RefUpdate{}, err
 		}
 	}
-	ref := lockRef(branch)
+	ref := LockRef(branch)
 	return gitstate.RefUpdate{Ref: ref, New: lock.Revision(), Expected: refs[ref]}, nil
+}
+
+// trailer returns the end of a retaining lock's message. It names the environment of a candidate whose branch is gone.
+func (k *Keeper) trailer() string { return "\n\nDesired-Ref: " + k.Desired + "\n" }
+
+// readLocks returns the locks that may be the environment's, by the branch that each belongs to.
+func (k *Keeper) readLocks(ctx context.Context, refs map[string]string) (map[string]*gitstate.Snapshot, error) {
+	heads := map[string]string{}
+	for ref, head := range refs {
+		escaped, isLock := strings.CutPrefix(ref, Locks)
+		branch, err := url.PathUnescape(escaped)
+		if isLock && err == nil && (k.Gated || branch == k.Desired) {
+			heads[branch] = head
+		}
+	}
+	k.Store.Remote.Prefetch(ctx, slices.Collect(maps.Values(heads)))
+	locks := map[string]*gitstate.Snapshot{}
+	for branch, head := range heads {
+		lock, err := k.readLock(ctx, branch, head)
+		if err != nil {
+			return nil, err
+		}
+		locks[branch] = lock
+	}
+	return locks, nil
+}
+
+// readLock returns the lock of a branch, which was listed at head. Unless that commit is stored, it reads the current lock, because a
+// server may refuse a commit that another run has replaced. A push that depends on the lock then loses its race.
+func (k *Keeper) readLock(ctx context.Context, branch, head string) (*gitstate.Snapshot, error) {
+	if lock, stored := k.Store.Stored(head); stored {
+		return lock, nil
+	}
+	heads, err := k.Store.Remote.Fetch(ctx, LockRef(branch))
+	return cmp.Or(heads[LockRef(branch)], gitstate.EmptySnapshot()), err
 }
 
 // retainingParents returns the parents of a retaining lock: an empty commit, followed by each pinned commit once. The empty
@@ -53,15 +92,15 @@ func retainingParents(emptyCommit string, pins []Pin) []string {
 
 // unretained returns the pins whose commits are not parents of the branch's lock.
 func (k *Keeper) unretained(ctx context.Context, refs map[string]string, branch string, pins []Pin) ([]Pin, error) {
-	ref := lockRef(branch)
+	ref := LockRef(branch)
 	if len(pins) == 0 || refs[ref] == "" {
 		return pins, nil
 	}
-	heads, err := k.Store.Remote.Fetch(ctx, ref)
-	if err != nil || heads[ref] == nil {
-		return pins, err
+	lock, err := k.readLock(ctx, branch, refs[ref])
+	if err != nil {
+		return nil, err
 	}
-	retained := heads[ref].Parents()
+	retained := lock.Parents()
 	return slices.DeleteFunc(slices.Clone(pins), func(p Pin) bool { return slices.Contains(retained, p.Revision) }), nil
 }
 

@@ -2,7 +2,10 @@
 // (docs/spec/stacks.md, section 9). It uses three kinds of branches:
 //   - A pin points at a source commit, so that Git does not collect it.
 //   - An owner ref records that one commit of a desired or candidate branch needs a pin. A pin that nothing needs can be deleted.
-//   - A lock moves with every publication; see lock.go.
+//   - A lock moves with every publication, and can retain the commits by itself; see lock.go.
+//
+// Pins and owner refs are the Python implementation's format, and every request to the server lists them all. So an environment that
+// only gitopsctr can read has just the lock.
 //
 // The required pins follow from a desired tree alone, and are created in the atomic push that publishes the tree. Unneeded refs are
 // removed afterwards by comparing all refs with the desired head, so the next run finishes the cleanup of a killed one.

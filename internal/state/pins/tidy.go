@@ -15,40 +15,46 @@ import (
 // Complete is the cleanup for a run that has published nothing. It creates the missing pins of the desired head, for example after
 // a merge. If closed candidates or killed runs have left refs behind, it calls Tidy instead. It does not push merely to remove the
 // owner refs of earlier desired heads, which the Python implementation keeps.
-func (k *Keeper) Complete(ctx context.Context, desired, head string, required []Pin) error {
+func (k *Keeper) Complete(ctx context.Context, head string, required []Pin) error {
 	refs, err := k.Store.Remote.Branches(ctx, "")
-	if err != nil || refs[desired] != head {
+	if err != nil || refs[k.Desired] != head {
 		return err // the run that published meanwhile completes the pins
 	}
-	unneeded, err := superfluous(k.Environment, desired, refs, required, k.Now(),
+	if k.LockOnly {
+		return k.completeLock(ctx, refs, required)
+	}
+	unneeded, err := superfluous(k.Environment, k.Desired, refs, required, k.Now(),
 		func(o owner) (bool, error) { return k.alive(ctx, refs, head, o) })
 	if err != nil {
 		return err
 	}
 	for _, ref := range unneeded {
-		if o, isOwner := parseOwner(ref); !isOwner || o.branch != desired {
-			return k.Tidy(ctx, desired, head, required)
+		if o, isOwner := parseOwner(ref); !isOwner || o.branch != k.Desired {
+			return k.Tidy(ctx, head, required)
 		}
 	}
-	updates, err := k.missing(ctx, refs, desired, required)
+	updates, err := k.missing(ctx, refs, required)
 	if err != nil || len(updates) == 0 {
 		return err
 	}
-	return ignoreRace(k.update(ctx, refs, desired, required, updates, nil))
+	return ignoreRace(k.update(ctx, refs, required, updates, nil))
 }
 
 // Tidy creates missing pins, and removes outdated owner refs, unowned pins and expired claims. The pins of the desired
 // head and of mergeable candidates stay. It uses cached refs, and does nothing if one of them has moved.
-func (k *Keeper) Tidy(ctx context.Context, desired, head string, required []Pin) error {
+func (k *Keeper) Tidy(ctx context.Context, head string, required []Pin) error {
 	refs, err := k.Store.Remote.Branches(ctx, "")
-	if err != nil || refs[desired] != head {
+	if err != nil || refs[k.Desired] != head {
 		return err
 	}
-	updates, err := k.missing(ctx, refs, desired, required)
+	if k.LockOnly {
+		return k.tidyLock(ctx, refs, required)
+	}
+	updates, err := k.missing(ctx, refs, required)
 	if err != nil {
 		return err
 	}
-	unneeded, err := superfluous(k.Environment, desired, refs, required, k.Now(),
+	unneeded, err := superfluous(k.Environment, k.Desired, refs, required, k.Now(),
 		func(o owner) (bool, error) { return k.alive(ctx, refs, head, o) })
 	if err != nil || len(updates)+len(unneeded) == 0 {
 		return err
@@ -57,7 +63,7 @@ func (k *Keeper) Tidy(ctx context.Context, desired, head string, required []Pin)
 	for _, ref := range unneeded {
 		deletions = append(deletions, gitstate.RefUpdate{Ref: ref, Expected: refs[ref]})
 	}
-	return ignoreRace(k.update(ctx, refs, desired, required, updates, deletions))
+	return ignoreRace(k.update(ctx, refs, required, updates, deletions))
 }
 
 // deletionsPerPush keeps a push, with its checks of the desired branch and the lock, within GitHub's suggested five refs.
@@ -66,11 +72,11 @@ const deletionsPerPush = 3
 // update creates and deletes refs, provided that the desired branch and its lock have not moved. If the repository rejects
 // the single push, a retaining lock replaces the new pins, and the deletions follow in small pushes.
 func (k *Keeper) update(
-	ctx context.Context, refs map[string]string, desired string, required []Pin, creations, deletions []gitstate.RefUpdate,
+	ctx context.Context, refs map[string]string, required []Pin, creations, deletions []gitstate.RefUpdate,
 ) error {
 	push := func(updates []gitstate.RefUpdate) error {
-		updates = append(slices.Clone(updates), assertHead(desired, refs[desired]))
-		if lock := lockRef(desired); refs[lock] != "" {
+		updates = append(slices.Clone(updates), assertHead(k.Desired, refs[k.Desired]))
+		if lock := LockRef(k.Desired); refs[lock] != "" {
 			updates = append(updates, assertHead(lock, refs[lock]))
 		}
 		return k.Store.Publisher.Push(ctx, updates)
@@ -79,7 +85,7 @@ func (k *Keeper) update(
 		return err
 	}
 	if len(creations) > 0 {
-		if err := k.pushRetainingLock(ctx, refs, desired, required); err != nil {
+		if err := k.pushRetainingLock(ctx, refs, k.Desired, required); err != nil {
 			return err
 		}
 	}
@@ -137,7 +143,7 @@ func (k *Keeper) PinCandidate(ctx context.Context, branch, candidate string, req
 		return nil
 	}
 	additional, err := k.ForPublication(ctx, branch, candidate, required)
-	if err != nil || len(additional.Updates) <= 1 { // only the lock
+	if hasAllPins := !k.LockOnly && len(additional.Updates) <= 1; err != nil || hasAllPins {
 		return err
 	}
 	refs, err := k.Store.Remote.Branches(ctx, Locks)
@@ -147,7 +153,8 @@ func (k *Keeper) PinCandidate(ctx context.Context, branch, candidate string, req
 	if unretained, err := k.unretained(ctx, refs, branch, required); err != nil || len(unretained) == 0 {
 		return err
 	}
-	if err := k.Store.Publisher.Push(ctx, append(additional.Updates, assertHead(branch, candidate))); !transport.Rejected(err) {
+	err = k.Store.Publisher.Push(ctx, append(additional.Updates, assertHead(branch, candidate)))
+	if k.LockOnly || !transport.Rejected(err) {
 		return err
 	}
 	return k.Store.Publisher.Push(ctx, append(additional.Fallback, assertHead(branch, candidate)))
@@ -159,7 +166,7 @@ func assertHead(branch, at string) gitstate.RefUpdate {
 }
 
 // missing returns the updates that create the required pins which neither exist nor are retained by the lock.
-func (k *Keeper) missing(ctx context.Context, refs map[string]string, desired string, required []Pin) ([]gitstate.RefUpdate, error) {
+func (k *Keeper) missing(ctx context.Context, refs map[string]string, required []Pin) ([]gitstate.RefUpdate, error) {
 	var absent []Pin
 	for _, pin := range required {
 		switch at := refs[Pins+pin.Name]; at {
@@ -170,7 +177,7 @@ func (k *Keeper) missing(ctx context.Context, refs map[string]string, desired st
 			return nil, &ConflictError{Ref: Pins + pin.Name, Revision: at, Want: pin.Revision}
 		}
 	}
-	absent, err := k.unretained(ctx, refs, desired, absent)
+	absent, err := k.unretained(ctx, refs, k.Desired, absent)
 	if err != nil {
 		return nil, err
 	}
