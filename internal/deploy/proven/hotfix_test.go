@@ -1,0 +1,25 @@
+package proven_test
+
+import (
+	"testing"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+)
+
+// The rows follow docs/spec/proven-promotions.md, "Hotfixes and settings".
+func TestHotfix(t *testing.T) {
+	t.Parallel()
+	runTable(t, resource.PromotionSelection{Hotfix: true}, []row{
+		{name: "brings files and keeps newer documents", history: "document2 text2 deploy release branch shared2", want: "shared2 document2 text2 unproven"},
+		{name: "brings a document and keeps newer files", history: "shared2 deploy release branch document2", want: "shared2 document2"},
+		{name: "brings a text", history: "branch text2", want: "text2 unproven"},
+		{name: "needs no approval for files of the target alone", history: "branch own2", want: "own2"},
+		{name: "needs no approval for files that the source runs", history: "shared2 deploy branch shared2", want: "shared2"},
+		{name: "refuses files from another version", history: "shared2 deploy release branch shared3", wantError: "changes its files"},
+		{name: "refuses a document from another version", history: "document2 release branch document3", wantError: "changes its documents"},
+		{name: "refuses a text from another version", history: "text2 deploy release branch text3", wantError: "changes its template"},
+		{name: "accepts a cherry-pick of the target's version", history: "document2 release branch document2 document3", want: "document3"},
+		{name: "releases a pending Unit", history: "branch add-blog", want: "blog/app unproven"},
+		{name: "warns if it changes nothing", history: "branch", want: "NOTHING"},
+	})
+}
