@@ -51,6 +51,16 @@ func (r Reader) Commits(ctx context.Context, head string, files []string, known 
 	return wording.Some(found, listedCommits), err
 }
 
+// firstParent returns the first parent of a commit that has one. It reads it through History, which fetches its ancestors in the same
+// round trip.
+func (r Reader) firstParent(ctx context.Context, commit *gitstate.Snapshot) (parent *gitstate.Snapshot, err error) {
+	err = r.Store.History.Walk(ctx, commit.Parents()[0], func(s *gitstate.Snapshot) (bool, error) {
+		parent = s
+		return false, nil
+	})
+	return parent, err
+}
+
 // inHistory reports whether a commit is one of the heads, or an ancestor of one.
 func (r Reader) inHistory(ctx context.Context, commit string, heads []string) (bool, error) {
 	for _, head := range heads {
@@ -59,4 +69,32 @@ func (r Reader) inHistory(ctx context.Context, commit string, heads []string) (b
 		}
 	}
 	return false, nil
+}
+
+// MergeBase returns the newest commit in the histories of two commits, or "".
+func (r Reader) MergeBase(ctx context.Context, a, b string) (string, error) {
+	history := r.Store.History
+	contained, err := history.IsAncestor(ctx, b, a)
+	if err != nil {
+		return "", err
+	}
+	if contained {
+		return b, nil
+	}
+	ofB := map[string]bool{}
+	collect := func(commit string) bool {
+		ofB[commit] = true
+		return true
+	}
+	if err := history.Ancestors(ctx, b, collect); err != nil {
+		return "", err
+	}
+	base := ""
+	err = history.Ancestors(ctx, a, func(commit string) bool {
+		if ofB[commit] {
+			base = commit
+		}
+		return base == ""
+	})
+	return base, err
 }

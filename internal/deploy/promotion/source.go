@@ -184,14 +184,14 @@ func (s *Source) unclean(state *observed.State) ([]observed.Status, error) {
 	if err != nil {
 		return nil, err
 	}
-	return slices.DeleteFunc(statuses, func(u observed.Status) bool { return Promotable(s.Environment, u) || !s.dependsOn(u.Unit) }), nil
+	return slices.DeleteFunc(statuses, func(u observed.Status) bool { return Promotable(s.Environment, u) || !Concerns(s.Needed, u.Unit) }), nil
 }
 
-// dependsOn reports whether a Unit's status matters to the promotion: the Unit is needed, or belongs to the same Stack as a needed one. A
+// Concerns reports whether a Unit's status matters to a promotion: the Unit is needed, or belongs to the same Stack as a needed one. A
 // Unit that is being deleted from another service therefore does not stop the promotion.
-func (s *Source) dependsOn(unit string) bool {
+func Concerns(needed []string, unit string) bool {
 	owner := resource.StackOf(unit)
-	return s.Needed == nil || slices.ContainsFunc(s.Needed, func(name string) bool {
+	return needed == nil || slices.ContainsFunc(needed, func(name string) bool {
 		return name == unit || (owner != "" && resource.StackOf(name) == owner)
 	})
 }

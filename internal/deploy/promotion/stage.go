@@ -83,3 +83,23 @@ func (t *Tracer) SourceOf(ctx context.Context, p resource.Promotion) (*Stage, er
 	}
 	return t.Stage(p.Environment, desired)
 }
+
+// AppliedFrom returns the source commit whose documents gave a Unit of a Stage its present spec, or "" if that is not recorded.
+func (t *Tracer) AppliedFrom(ctx context.Context, s *Stage, unit string) (string, error) {
+	u := s.State.Unit(unit)
+	if u == nil || origin.RecordsAt(s.Desired).Proven() {
+		return s.promotions.Unit(unit).Promotion.SpecificationRevision, nil
+	}
+	at := s.Desired
+	for n := 0; len(at.Parents()) > 0; n++ {
+		parent, err := t.reader.firstParent(ctx, at)
+		if err != nil || n == searchedCommits {
+			return "", err
+		}
+		if parent.BlobID(u.Path) != u.Blob {
+			break
+		}
+		at = parent
+	}
+	return publish.Parse(at.Message()).Source, nil
+}

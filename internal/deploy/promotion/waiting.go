@@ -2,11 +2,9 @@ package promotion
 
 import (
 	"context"
-	"fmt"
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
-	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 )
 
 // A PlannedPromotion is a promotion that is about to be published. Both environments may have changed since its plan was read
@@ -25,7 +23,7 @@ func (w PlannedPromotion) Drops(ctx context.Context, unit string, documents []st
 		return lost, err
 	}
 	return w.lost(ctx, w.Planned.documentsOf(unit), w.Now.documentsOf(unit), w.After.documentsOf(unit), func(from, to string) ([]string, error) {
-		return w.changedDocuments(ctx, documents, from, to)
+		return w.Tracer.reader.changedDocuments(ctx, documents, from, to)
 	})
 }
 
@@ -86,17 +84,4 @@ func (w PlannedPromotion) lost(ctx context.Context, planned, now, after string, 
 		return "", nil
 	}
 	return w.Tracer.reader.Commits(ctx, now, files, known...)
-}
-
-// changedDocuments returns those of the documents that differ between two commits.
-func (w PlannedPromotion) changedDocuments(ctx context.Context, documents []string, from, to string) ([]string, error) {
-	var commits [2]*gitstate.Snapshot
-	for i, revision := range []string{from, to} {
-		commit, err := w.Tracer.reader.Store.SourceSnapshot(ctx, revision)
-		if err != nil {
-			return nil, fmt.Errorf("read its documents: %w", err)
-		}
-		commits[i] = commit
-	}
-	return slices.DeleteFunc(slices.Clone(documents), func(file string) bool { return commits[0].BlobID(file) == commits[1].BlobID(file) }), nil
 }

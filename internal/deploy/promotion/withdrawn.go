@@ -8,7 +8,6 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
 	"github.com/gitopsctr/gitopsctr/internal/state/holds"
 )
 
@@ -108,8 +107,5 @@ func (w PlannedPromotion) sameVersion(ctx context.Context, unit string, a, b *St
 	if !document.Equal(settings(ours.Spec), settings(theirs.Spec)) {
 		return false
 	}
-	if ours.Source() == nil || theirs.Source() == nil {
-		return ours.Source() == nil && theirs.Source() == nil
-	}
-	return w.Files.Same(ctx, inputs.OfDesired(a.Environment, ours.Unit), ours.Source().Revision, theirs.Source().Revision)
+	return sameFiles(ctx, w.Files, a.Environment, ours.Unit, theirs.Unit)
 }

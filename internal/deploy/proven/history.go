@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -44,38 +45,12 @@ func (h *history) mergeBase(ctx context.Context, other string) (string, error) {
 	if base, known := h.bases[other]; known || other == "" {
 		return base, nil
 	}
-	base, err := mergeBase(ctx, h.reader.Store.History, h.head, other)
+	base, err := promotion.Reader{Store: h.reader.Store}.MergeBase(ctx, h.head, other)
 	if unreachable(ctx, err) {
 		return "", err
 	}
 	h.bases[other] = base
 	return base, nil
-}
-
-func mergeBase(ctx context.Context, history *gitstate.History, a, b string) (string, error) {
-	contained, err := history.IsAncestor(ctx, b, a)
-	if err != nil {
-		return "", err
-	}
-	if contained {
-		return b, nil
-	}
-	ofB := map[string]bool{}
-	collect := func(commit string) bool {
-		ofB[commit] = true
-		return true
-	}
-	if err := history.Ancestors(ctx, b, collect); err != nil {
-		return "", err
-	}
-	base := ""
-	err = history.Ancestors(ctx, a, func(commit string) bool {
-		if ofB[commit] {
-			base = commit
-		}
-		return base == ""
-	})
-	return base, err
 }
 
 // startedFrom reports whether the history of the request contains commit, or a commit with the same content, as after a squash or a

@@ -21,6 +21,8 @@ type Policy struct {
 	Checks []PlanCheck
 	// Branch is the source branch if it has the environment, or else the default branch if that has it, or "".
 	Branch string
+	// BranchHead is the present commit of Branch, or "".
+	BranchHead string
 	// Loosened lists the fields in which the run's own document allows more than the one on Branch.
 	Loosened []string
 }
@@ -98,6 +100,7 @@ func (r *Repository) readPolicy(ctx context.Context, s *Scope) (_ *Policy, err e
 		if env != nil {
 			policy.add(env.Policy, head.Revision())
 			policy.Branch = branch
+			policy.BranchHead = head.Revision()
 			policy.Services = env.Policy.Services
 			policy.Loosened = env.Policy.LoosenedBy(own)
 		}

@@ -3,6 +3,7 @@ package holds
 import (
 	"context"
 	"fmt"
+	"math"
 
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -19,12 +20,21 @@ type Rollback struct {
 
 // RollbacksSince returns the rollbacks on a desired branch after one of its commits, newest first.
 func RollbacksSince(ctx context.Context, store *gitstate.Store, head *gitstate.Snapshot, since string) ([]Rollback, error) {
+	return rollbacksWithin(ctx, store, head, since, math.MaxInt)
+}
+
+// RecentRollbacks returns the rollbacks among the last commits of a desired branch, newest first.
+func RecentRollbacks(ctx context.Context, store *gitstate.Store, head *gitstate.Snapshot, commits int) ([]Rollback, error) {
+	return rollbacksWithin(ctx, store, head, "", commits)
+}
+
+func rollbacksWithin(ctx context.Context, store *gitstate.Store, head *gitstate.Snapshot, since string, commits int) ([]Rollback, error) {
 	var found []Rollback
-	for at := head; at.Revision() != since && len(at.Parents()) > 0; {
+	for at := head; commits > 0 && at.Revision() != since && len(at.Parents()) > 0; commits-- {
 		parents := at.Parents()
 		parent, err := commitAt(ctx, store, parents[len(parents)-1]) // a merge's last parent is the candidate
 		if err != nil {
-			return nil, fmt.Errorf("look for rollbacks since %.12s: %w", since, err)
+			return nil, fmt.Errorf("look for rollbacks before %.12s: %w", at.Revision(), err)
 		}
 		if subject := rollbackSubject.FindStringSubmatch(at.Subject()); subject != nil && len(parents) == 1 {
 			found = append(found, Rollback{Commit: at, Target: subject[2], Reason: reasonOf(at), Units: observed.ChangedUnits(parent, at)})

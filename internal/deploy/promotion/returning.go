@@ -1,0 +1,100 @@
+package promotion
+
+import (
+	"context"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/expression"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/holds"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+	"github.com/gitopsctr/gitopsctr/internal/state/references"
+)
+
+// RecentRollbacks returns the rollbacks among the recent commits of a desired branch, newest first.
+func (r Reader) RecentRollbacks(ctx context.Context, head *gitstate.Snapshot) ([]holds.Rollback, error) {
+	if head.Revision() == "" {
+		return nil, nil
+	}
+	return holds.RecentRollbacks(ctx, r.Store, head, searchedCommits)
+}
+
+// Returning returns the Units to which a candidate gives the release that a rollback took from them. now is the state that the candidate
+// is built on.
+func (r Reader) Returning(ctx context.Context, files *inputs.Comparer, rollback holds.Rollback, now *observed.State,
+	c *desired.Candidate) (units []string, err error) {
+	before, err := r.firstParent(ctx, rollback.Commit)
+	if err != nil {
+		return nil, err
+	}
+	for _, name := range rollback.Units {
+		withdrawn := observed.UnitIn(before, name)
+		next := c.Unit(name)
+		if withdrawn == nil || next == nil || next.Metadata.Deletion != nil {
+			continue
+		}
+		restored := observed.UnitIn(rollback.Commit, name)
+		fields := undoneFields(withdrawn, restored, references.Read(before, name, withdrawn.Spec))
+		hasRelease := func(u *resource.Unit) bool {
+			if u == nil || u.Metadata.Deletion != nil {
+				return false
+			}
+			return sameFields(fields, withdrawn.Spec, u.Spec) && sameFiles(ctx, files, now.Environment, withdrawn, u)
+		}
+		if hasRelease(next) && !hasRelease(restored) && !hasRelease(observed.UnitIn(now.Desired.Tree, name)) {
+			units = append(units, name)
+		}
+	}
+	return units, nil
+}
+
+// undoneFields returns the JSON Pointers of the settings and promoted values that a rollback changed. Values from producers are not part
+// of the Unit's own release. restored may be nil.
+func undoneFields(withdrawn, restored *resource.Unit, read references.Record) []string {
+	if restored == nil {
+		return nil
+	}
+	var fields []string
+	for _, u := range []*resource.Unit{withdrawn, restored} {
+		fields = append(fields, leaves("", u.Spec.Without("source").Without("resolvedInputs").Without("materialization"))...)
+	}
+	return slices.DeleteFunc(fields, func(field string) bool {
+		fromProducer := slices.ContainsFunc(read, func(ref *expression.Reference) bool { return ref.ReadsProducer() && overlap(ref.At, field) })
+		return fromProducer || sameFields([]string{field}, withdrawn.Spec, restored.Spec)
+	})
+}
+
+// leaves returns the JSON Pointers of the values below a node that have no fields.
+func leaves(at string, n *document.Node) (pointers []string) {
+	if len(n.Fields()) == 0 {
+		return []string{at}
+	}
+	for _, f := range n.Fields() {
+		pointers = append(pointers, leaves(at+"/"+document.PointerToken(f.Key), f.Value)...)
+	}
+	return pointers
+}
+
+// sameFields reports whether each field has one value in both specs, or is in neither.
+func sameFields(fields []string, a, b *document.Node) bool {
+	return !slices.ContainsFunc(fields, func(field string) bool {
+		ours, errA := a.At(field)
+		theirs, errB := b.At(field)
+		if errA != nil || errB != nil {
+			return errA == nil || errB == nil
+		}
+		return !document.Equal(ours, theirs)
+	})
+}
+
+// sameFiles reports whether two versions of a Unit have the same input files.
+func sameFiles(ctx context.Context, files *inputs.Comparer, environment string, a, b *resource.Unit) bool {
+	if a.Source() == nil || b.Source() == nil {
+		return a.Source() == nil && b.Source() == nil
+	}
+	return files.Same(ctx, inputs.OfDesired(environment, a), a.Source().Revision, b.Source().Revision)
+}
