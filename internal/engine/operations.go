@@ -78,7 +78,7 @@ func (e *Engine) wire(documents *builder.Reader) {
 
 	applier := &apply.Service{Environments: e.environments, Builder: documents, Publisher: e.changes, Runner: e.runner,
 		Inspect: e.Inspect, Confirm: confirm, Report: e.report}
-	promoter := &promote.Service{Environments: e.environments, Apply: applier, Report: e.report,
+	promoter := &promote.Service{Environments: e.environments, Apply: applier, Trials: e.newPreviewer().apply, Report: e.report,
 		Sources: promotion.Reader{Store: e.store, Emit: e.emit}}
 	e.gate = &gate.Service{Environments: e.environments, Apply: applier, Promote: promoter, Rollbacks: restorer,
 		Report: e.report}

@@ -94,6 +94,7 @@ func (s *step) reportResult(ctx context.Context, req Request, done Result, comme
 		code = max(code, s.fail(bus, err))
 	}
 	s.tally.add(done.Run)
+	s.tally.idle = done.Idle
 	s.tally.planJSON = s.savePlanFiles(req, done.Run)
 	s.postOutcomeOrDrift(ctx, req, done)
 	if err := s.files().Outputs(outputsOf(done, s.tally)); err != nil {

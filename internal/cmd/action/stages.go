@@ -88,6 +88,10 @@ func (s *step) deliver(ctx context.Context, ops Operations) int {
 		if code := s.runPresets(ctx, ops, form.promotionPlan()); code != exitOK || form["operation"] != "promote" {
 			return code
 		}
+		if s.tally.idle {
+			s.note("the promotion changes nothing in " + form["environment"] + ", so its job is not started")
+			return exitOK
+		}
 		return s.startSelected(all)
 	}
 	own := all.indexOf(environment, s.gh.Getenv("GITHUB_JOB"))

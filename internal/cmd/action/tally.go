@@ -16,6 +16,7 @@ type tally struct {
 	changed                       []string
 	destroys                      int // resources that a plan destroys or replaces, and Units that it deletes
 	changes                       driver.Changes
+	idle                          bool // see operation.Outcome.Idle
 	planJSON, commentURL          string
 }
 

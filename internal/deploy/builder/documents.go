@@ -80,6 +80,9 @@ func NoDocuments() *Documents {
 func (docs *Documents) Copy() *Documents {
 	other := *docs
 	other.treeOnce = new(sync.Once)
+	other.Units = slices.Clone(docs.Units)
+	other.Templates = slices.Clone(docs.Templates)
+	other.Stacks = slices.Clone(docs.Stacks)
 	other.Set(other.Units)
 	return &other
 }

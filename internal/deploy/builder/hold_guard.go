@@ -140,6 +140,12 @@ func (g *Guards) Lift(view *environment.View) holds.Lift {
 	if request.LiftOnly != nil {
 		lift.IDs = request.LiftOnly
 	}
+	if len(request.LeaveOut) > 0 { // a service that is left out keeps its holds
+		if lift.Units == nil {
+			lift.Units = g.builder.knownUnits(view)
+		}
+		lift.Units = slices.DeleteFunc(slices.Clone(lift.Units), desired.LeaveOut(report.UnitsLeftOut(request.LeaveOut)).Has)
+	}
 	if b := g.builder; !b.leftOut.Empty() { // a service that is not released keeps its holds
 		if lift.Units == nil {
 			lift.Units = b.knownUnits(view)

@@ -155,6 +155,34 @@ func (c *comparer) running(ctx context.Context, name string) ([]promotion.Files,
 	return c.tracer.FilesRunBy(ctx, target, name)
 }
 
+// runsSameFiles reports whether a Unit of the target and one of the source are known to run the same shared files, including those of
+// their Artifacts.
+func (c *comparer) runsSameFiles(ctx context.Context, ours, theirs string) (bool, error) {
+	has, err := c.running(ctx, ours)
+	if err != nil {
+		return false, err
+	}
+	source, err := c.tracer.Stage(c.From.Environment, c.Source.Desired)
+	if err != nil {
+		return false, err
+	}
+	ran, err := c.tracer.FilesRunBy(ctx, source, theirs)
+	if err != nil {
+		return false, err
+	}
+	for _, f := range has {
+		for _, other := range ran {
+			if keyOf(f.Inputs.Kind, f.Inputs.Source) != keyOf(other.Inputs.Kind, other.Inputs.Source) {
+				continue
+			}
+			if differing, err := c.files.NotRun(ctx, f.Inputs, f.Revision(), other.Inputs); err != nil || len(differing) > 0 {
+				return false, ctx.Err() // a lost commit, such as that of a hotfix, counts as another version
+			}
+		}
+	}
+	return true, nil
+}
+
 // runningVersion returns the source commit of the given files as a Unit of the target has them deployed, either as its own source or
 // built into an Artifact. It returns "" if the Unit does not use them, or the commit cannot be read.
 func (c *comparer) runningVersion(ctx context.Context, u *unit, files inputs.Unit) (string, error) {

@@ -12,12 +12,14 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 	"github.com/gitopsctr/gitopsctr/internal/state/promoted"
+	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
 // A draft is a Release in the making. It has the choices made so far, and the steps that all kinds of promotion share.
 type draft struct {
 	*comparer
 	units map[string]*unit
+	graph *selection.Graph // of units
 	// members are the Units of each Stack among the documents, sorted.
 	members map[string][]string
 	// skippedStacks maps each Stack that cannot be released to the reason.
@@ -29,12 +31,15 @@ type draft struct {
 	// dropped are the documents that a hotfix has removed from the request.
 	dropped []root
 
+	// changing are the released Units of the target that get new content and have consumers.
+	changing []string
+
 	result Release
 }
 
 func newDraft(compare *comparer) *draft {
 	return &draft{comparer: compare, units: map[string]*unit{}, members: map[string][]string{}, skippedStacks: map[string]string{},
-		shared: map[string]*observed.Root{}, adopted: map[root]*builder.Version{}}
+		shared: map[string]*observed.Root{}, adopted: map[root]*builder.Version{}, result: Release{otherTexts: map[string]string{}}}
 }
 
 // A unit is a declared Unit of the target, with the choices made for it.
@@ -75,12 +80,17 @@ func (d *draft) readUnits(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	nodes := selection.Map{}
 	for _, name := range slices.Sorted(maps.Keys(declarations)) {
+		node := selection.Authored(declarations[name].Unit)
+		node.Missing = d.Target.State.Unit(name) == nil
+		nodes[name] = node
 		d.units[name] = &unit{Declaration: declarations[name], current: d.currentOf(declarations[name])}
 		if stack := resource.StackOf(name); stack != "" {
 			d.members[stack] = append(d.members[stack], name)
 		}
 	}
+	d.graph = selection.New(nodes)
 	return nil
 }
 

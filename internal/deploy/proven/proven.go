@@ -45,6 +45,9 @@ type Request struct {
 	// KeepValues is set if Source is the state that the Units of a hotfix or setting were last promoted from. Each Unit then keeps the
 	// promoted values of its own last promotion.
 	KeepValues bool
+	// LeaveOut are the Units of the services that the build leaves out. They need no proof and are not described. The content of the
+	// other Units does not depend on them.
+	LeaveOut []string
 	// SharedSettings counts a var, backend or values file in a common directory as shared, although only one environment names it.
 	// Releases up to be5e45c7 did so, and a change gate must reproduce their candidates.
 	SharedSettings bool
@@ -54,8 +57,11 @@ type Request struct {
 type Release struct {
 	// Units are the released Units. The Promotion field of each has only the commits that the Unit keeps; Promoted fills in the rest.
 	Units map[string]promoted.Unit
-	// Complete is set if no document is left out.
+	// Complete is set if the build gets all documents. Otherwise it gets those of Chosen, which are the released and the left-out Units.
 	Complete bool
+	Chosen   []string
+	// Services are the released services if they are independent, and nil otherwise.
+	Services []Service
 	// Needed are the Units that must be clean in the source; nil for all.
 	Needed []string
 	// Values has, for each Unit of the source, the producers whose current values it must have run with.
@@ -68,12 +74,29 @@ type Release struct {
 	Notes, Warnings []report.Note
 	// Unproven describes the new content that the source has not run.
 	Unproven []string
+	// otherTexts has the results of OtherText.
+	otherTexts map[string]string
 	// promotedValues are kept for DescribeDigests.
 	promotedValues []promotedValues
 }
 
 // Names returns the released Units, sorted.
 func (r *Release) Names() []string { return slices.Sorted(maps.Keys(r.Units)) }
+
+// Has reports whether a Unit is released.
+func (r *Release) Has(unit string) bool {
+	_, released := r.Units[unit]
+	return released
+}
+
+// OtherText returns the file of a Unit's template if the Unit gets the source's text in place of that file's, or else "". The Release may
+// be nil.
+func (r *Release) OtherText(unit string) string {
+	if r == nil {
+		return ""
+	}
+	return r.otherTexts[resource.StackOf(unit)]
+}
 
 // Promoted returns the entries of the released Units for the record of a promotion.
 func (r *Release) Promoted(p resource.Promotion) map[string]promoted.Unit {
@@ -141,11 +164,13 @@ func Choose(ctx context.Context, reader *builder.Reader, r Request) (*Release, e
 	if err := d.checkOtherStacks(); err != nil {
 		return nil, err
 	}
+	selected = d.leaveOut(selected)
 	if err := rules.finish(ctx); err != nil {
 		return nil, err
 	}
-	if r.Selection.Limited() || r.KeepValues {
-		d.result.Needed = d.needed(selected, slices.Collect(maps.Keys(d.result.Values)))
+	d.requireProof(selected)
+	if r.Target.Independent() {
+		d.result.Services = d.services(selected)
 	}
 	return &d.result, nil
 }

@@ -3,12 +3,12 @@ package proven
 import (
 	"context"
 	"fmt"
-	"path"
+	"maps"
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/document"
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
@@ -24,10 +24,13 @@ func (r *release) chooseFiles(ctx context.Context, u *unit, pending string) erro
 }
 
 func (r *release) finish(ctx context.Context) error {
-	if err := r.followValues(ctx); err != nil {
+	if err := r.findChanging(ctx); err != nil {
 		return err
 	}
 	if err := describe(ctx, r.draft, r.omitted); err != nil {
+		return err
+	}
+	if err := r.describeProducers(ctx); err != nil {
 		return err
 	}
 	var warnings findings
@@ -54,15 +57,11 @@ func (r *release) omitted(ctx context.Context, u *unit) (string, error) {
 	return text, err
 }
 
-// followValues sets Release.Values. A released producer that gets new content may get new outputs. Its consumers in the target take those
-// whether they are released or not, and may pass new values on to their own consumers. followValues finds all these consumers, and
-// requires that the counterpart of each has run with the current values of the producer's counterpart.
-func (r *release) followValues(ctx context.Context) error {
-	state := r.Target.State
-	var changing []string
+// findChanging finds the released producers that get new content, and so may get new outputs.
+func (r *release) findChanging(ctx context.Context) error {
 	for _, name := range r.result.Names() {
 		u := r.units[name]
-		if u.current == nil || len(state.Consumers(u.current.Name)) == 0 {
+		if u.current == nil || len(r.Target.State.Consumers(u.current.Name)) == 0 {
 			continue
 		}
 		changes, err := r.getsNewContent(ctx, u)
@@ -70,23 +69,7 @@ func (r *release) followValues(ctx context.Context) error {
 			return err
 		}
 		if changes {
-			changing = append(changing, u.current.Name)
-		}
-	}
-	r.result.Values = map[string][]string{}
-	for i := 0; i < len(changing); i++ { // changing grows, so this follows consumers transitively
-		producer := state.Unit(changing[i])
-		for _, name := range state.Consumers(producer.Name) {
-			consumer := state.Unit(name)
-			if consumer.Metadata.Deletion != nil || !takesValues(consumer.Unit, producer.Name) {
-				continue
-			}
-			if !slices.Contains(changing, name) {
-				changing = append(changing, name)
-			}
-			if theirs := r.counterpartName(consumer); theirs != "" {
-				r.result.Values[theirs] = append(r.result.Values[theirs], r.counterpartName(producer))
-			}
+			r.changing = append(r.changing, name)
 		}
 	}
 	return nil
@@ -115,27 +98,54 @@ func (r *release) getsNewContent(ctx context.Context, u *unit) (bool, error) {
 	return len(changed) > 0, err
 }
 
-// counterpartName returns the name of the counterpart of a desired Unit of the target, or "".
-func (r *release) counterpartName(ours *observed.Unit) string {
-	for _, u := range r.units {
-		if u.current == ours && u.counterpart != nil {
-			return u.counterpart.Name
+// describeProducers names the producers in other services that are not released, and that the source runs in another version. Their
+// consumers have not been tested with the version that they will read.
+func (r *release) describeProducers(ctx context.Context) error {
+	readers := map[string][]string{}
+	for _, name := range r.result.Names() {
+		for _, producer := range desired.Producers(r.units[name].Unit) {
+			if !r.result.Has(producer) && r.onlyReads(r.units[name], producer) {
+				readers[producer] = append(readers[producer], name)
+			}
 		}
 	}
-	if r.deployed(ours.Name) != nil {
-		return ours.Name
-	}
-	for _, name := range r.source.Names() {
-		if theirs := r.deployed(name); theirs != nil && ours.Source() != nil && deployedKey(theirs) == deployedKey(ours) {
-			return name
+	for _, producer := range slices.Sorted(maps.Keys(readers)) {
+		same, err := r.runsSameVersion(ctx, r.Target.State.Unit(producer))
+		if err != nil {
+			return err
+		}
+		if !same {
+			r.result.Notes = append(r.result.Notes, report.Notef("DIFFERS", "%s: %s keeps its version, and %s runs %s with another one",
+				producer, r.Target.Environment, r.From.Environment, wording.Some(readers[producer], 5)))
 		}
 	}
-	return ""
+	return nil
 }
 
-// takesValues reports whether a Unit reads the outputs or Artifacts of a producer, and does not just run after it.
-func takesValues(u *resource.Unit, producer string) bool {
-	read := u.ResolvedInputs()
-	return read.Get("receipts").Has(producer) || slices.Contains(resource.OutputProducers(u.Kind, u.Spec), producer) ||
-		slices.ContainsFunc(read.Get("artifacts").Fields(), func(f document.Field) bool { return path.Dir(f.Key) == producer })
+// runsSameVersion reports whether a Unit of the target has the shared files, the Artifacts, the promoted values and the template text of
+// its counterpart. It is true without a counterpart.
+func (r *release) runsSameVersion(ctx context.Context, ours *observed.Unit) (bool, error) {
+	theirs := r.counterpartName(ours)
+	if theirs == "" {
+		return true, nil
+	}
+	if same, err := r.runsSameFiles(ctx, ours.Name, theirs); err != nil || !same {
+		return false, err
+	}
+	u := r.units[ours.Name]
+	if u == nil {
+		return true, nil
+	}
+	if !u.SamePromoted(ours.Unit, r.Trial.Promoting.From) {
+		return false, nil
+	}
+	if t := r.templateOf(u); t == nil || r.shared[t.Name] == nil {
+		return true, nil
+	}
+	ourText, err := r.textOf(ctx, r.Target.State, ours.Name)
+	if err != nil {
+		return false, err
+	}
+	theirText, err := r.textOf(ctx, r.source, theirs)
+	return sameWith(r.Target.State, r.Target.Configuration, ours.Name, ourText, theirText), err
 }

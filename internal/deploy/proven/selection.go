@@ -9,6 +9,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
 // selectUnits returns the Units to release, sorted: all, or the named ones and those that must change with them.
@@ -20,49 +21,28 @@ func (d *draft) selectUnits() ([]string, error) {
 	if err := d.checkNames(all); err != nil {
 		return nil, err
 	}
-	selected := slices.DeleteFunc(slices.Clone(all), func(name string) bool { return !d.isNamed(name) })
-	add := func(name, why string) {
-		if d.units[name] != nil && !slices.Contains(selected, name) {
-			selected = append(selected, name)
-			d.result.Notes = append(d.result.Notes, report.Notef("INCLUDES", "%s is promoted too, because %s", name, why))
-		}
+	selected := d.withCompanions(slices.DeleteFunc(all, func(name string) bool { return !d.isNamed(name) }))
+	for _, added := range selected.Added {
+		d.result.Notes = append(d.result.Notes, report.Notef("INCLUDES", "%s is promoted too, because %s", added.Unit, added.Why()))
 	}
-	for i := 0; i < len(selected); i++ { // selected grows, so companions get their companions too
-		d.addCompanions(d.units[selected[i]], add)
-	}
-	// A Unit whose rerunAfter names a selected Unit tests it, and is released with it. A test gets no companions: its producers are all
-	// the services that it tests, and releasing one of them must not release the others.
-	tested := slices.Clone(selected)
-	for _, name := range all {
-		for _, producer := range d.units[name].Unit.Spec.Get("rerunAfter").Strs() {
-			if slices.Contains(tested, producer) && !d.isPatch() && !d.changesMembers(resource.StackOf(name)) {
-				add(name, "it tests "+producer)
-			}
-		}
-	}
-	slices.Sort(selected)
-	return selected, nil
+	return selected.Units, nil
 }
 
-// addCompanions adds the Units that must be released with a Unit: its producers, its consumers if it is renamed, and its whole Stack
-// if that gains or loses Units. A hotfix adds no producers, and a setting only new ones.
-func (d *draft) addCompanions(u *unit, add func(name, why string)) {
-	for _, producer := range desired.Producers(u.Unit) {
-		isNew := d.Target.State.Unit(producer) == nil
-		if !d.isPatch() || (d.Selection.Setting && isNew) {
-			add(producer, u.Name()+" depends on it")
+// withCompanions returns some Units and those that must be released with them.
+func (d *draft) withCompanions(units []string) selection.Result {
+	options := selection.PromotionOptions{Independent: d.Target.Independent(), Regrouped: d.changesMembers, RenamedReaders: map[string][]string{}}
+	switch {
+	case d.Selection.Hotfix:
+		options.Kind = selection.Hotfix
+	case d.Selection.Setting:
+		options.Kind = selection.Setting
+	}
+	for name, u := range d.units {
+		if u.formerName() != name {
+			options.RenamedReaders[name] = d.Target.State.Consumers(u.formerName())
 		}
 	}
-	if u.current != nil && u.current.Name != u.Name() {
-		for _, consumer := range d.Target.State.Consumers(u.current.Name) {
-			add(consumer, "it reads "+u.Name()+", which is renamed")
-		}
-	}
-	if stack := resource.StackOf(u.Name()); d.changesMembers(stack) {
-		for _, sibling := range d.members[stack] {
-			add(sibling, "its Stack gains or loses Units")
-		}
-	}
+	return d.graph.Promotion(units, options)
 }
 
 // changesMembers reports whether the documents add Units to a Stack or remove some. The Stack can then be released only as a whole.
@@ -128,7 +108,7 @@ func (d *draft) skipDependents(selected []string) {
 		for _, name := range selected {
 			u := d.units[name]
 			stack := resource.StackOf(name)
-			needs := desired.Producers(u.Unit)
+			needs := slices.DeleteFunc(desired.Producers(u.Unit), func(producer string) bool { return d.onlyReads(u, producer) })
 			if slices.ContainsFunc(d.members[stack], isSkipped) && d.changesMembers(stack) {
 				needs = append(needs, d.members[stack]...)
 			}

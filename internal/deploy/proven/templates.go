@@ -33,7 +33,7 @@ func (d *draft) chooseTemplates(ctx context.Context, chooseText func(context.Con
 		switch reason := d.skippedStacks[name]; {
 		case d.selectsIn(name):
 			return fmt.Errorf("the Stack %s cannot be promoted: %s", name, reason)
-		case !d.Selection.Limited():
+		case !d.Selection.Limited() && !d.leavesOut(name):
 			d.result.Warnings = append(d.result.Warnings, report.Notef("SKIPS", "the Stack %s is not promoted: %s", name, reason))
 		}
 	}
@@ -80,6 +80,9 @@ func (d *draft) takeProvenText(ctx context.Context, t *desired.TemplateInput) er
 		*t = t.WithText(text)
 		d.result.Notes = append(d.result.Notes, report.Notef("OMITS", "the template %s gets the text that %s runs, not that of %s", t.Name, from, t.File))
 		d.skipUnfit(*t, from)
+		for _, name := range stacks {
+			d.result.otherTexts[name] = t.File
+		}
 	}
 	for _, name := range stacks {
 		if !runsText(name, text) {

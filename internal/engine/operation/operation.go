@@ -40,6 +40,8 @@ type Outcome struct {
 	Rollback *report.RollbackPreview
 	// Promotion holds the outputs of promote. After a dry run or plan it has at most a summary.
 	Promotion *Promotion
+	// Idle is set by the plan of a promotion that has nothing to deploy, and nothing to record that a later run needs.
+	Idle bool
 	// Deployment is set by a promotion or rollback that was neither declined nor a preview.
 	Deployment *Deployment
 	// Revision is the resolved desired revision of prepare.

@@ -85,6 +85,11 @@ func (t *target) comparedStates(ctx context.Context, a *apply.Applier, view *env
 
 // documentsOf returns the files that declare a Unit, sorted: its own or those of its Stack and template, and the Environment's.
 func (t *target) documentsOf(in *builder.Documents, unit string) []string {
+	return declaringFiles(in, t.scope.Configuration, unit)
+}
+
+// declaringFiles is documentsOf for any environment.
+func declaringFiles(in *builder.Documents, env *resource.Environment, unit string) []string {
 	documents := &builder.Version{Documents: in}
 	var files []string
 	if s := documents.Stack(resource.StackOf(unit)); s != nil {
@@ -97,5 +102,5 @@ func (t *target) documentsOf(in *builder.Documents, unit string) []string {
 	} else {
 		return nil
 	}
-	return slices.Sorted(slices.Values(append(files, t.scope.Configuration.File)))
+	return slices.Sorted(slices.Values(append(files, env.File)))
 }

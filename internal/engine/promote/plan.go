@@ -39,6 +39,10 @@ func (t *target) plan(ctx context.Context, r Request, run report.Run, a *apply.A
 	if err != nil {
 		return operation.Outcome{}, err
 	}
+	idle, err := t.isIdle(ctx, r, a, view, after, candidate)
+	if err != nil {
+		return operation.Outcome{}, err
+	}
 	lifted := view.Holds.ChangedBy(a.Guards.Lift(view))
 	request := apply.Request{Target: t.scope.Target, Dry: true, Deploys: true}
 	// Switch to the Applier that the converge after the promotion will use.
@@ -54,6 +58,7 @@ func (t *target) plan(ctx context.Context, r Request, run report.Run, a *apply.A
 	}
 	outcome, err := svc.Plan(ctx, run, view, after, a, t.affected(r, after, candidate))
 	outcome.Promotion = t.preview()
+	outcome.Idle = idle
 	if err != nil || outcome.Record == nil {
 		return outcome, err
 	}

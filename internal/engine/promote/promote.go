@@ -28,6 +28,8 @@ type Service struct {
 	Apply        *apply.Service
 	Sources      promotion.Reader
 	Report       operation.Reporter
+	// Trials builds candidates that are only compared. It logs and renders nothing.
+	Trials *apply.Service
 	// Plan previews a promotion. The view after contains its unpublished desired commit, and the Applier builds the
 	// later dependency levels on that commit.
 	Plan func(ctx context.Context, run report.Run, view, after *environment.View, a *apply.Applier, units []string) (operation.Outcome, error)
@@ -98,6 +100,9 @@ func (svc *Service) Promote(ctx context.Context, r Request) (operation.Outcome, 
 		if t, a, err = t.avoidNeedlessReview(ctx, r, a, view); err != nil {
 			return operation.Outcome{}, err
 		}
+	}
+	if t.risks, err = t.findRisks(ctx, a, view); err != nil {
+		return operation.Outcome{}, err
 	}
 	a.ReportsClone = true
 	if t.release != nil {

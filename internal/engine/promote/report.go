@@ -14,25 +14,27 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// reportRelease logs the content of a proven promotion, and returns its warnings.
+// reportRelease logs the content of a promotion, and returns its warnings.
 func (t *target) reportRelease() (warnings []report.Problem) {
 	for _, note := range t.notes() {
 		t.svc.Report.Emit(note)
 	}
+	notes := t.risks
 	if t.release != nil {
-		for _, note := range t.release.Warnings {
-			warnings = append(warnings, note.Problem(report.Warning))
-		}
+		notes = slices.Concat(t.release.Warnings, t.risks)
+	}
+	for _, note := range notes {
+		warnings = append(warnings, note.Problem(report.Warning))
 	}
 	return warnings
 }
 
-// notes describe the content of a proven promotion, warnings included.
+// notes describe the content of a promotion, warnings included.
 func (t *target) notes() []report.Note {
 	if t.release == nil {
-		return nil
+		return t.risks
 	}
-	return slices.Concat(t.release.Notes, t.release.Warnings)
+	return slices.Concat(t.release.Notes, t.release.Warnings, t.risks)
 }
 
 // reportUntested logs and returns the warnings about files and images that the source has not run.
@@ -74,10 +76,14 @@ func (t *target) review(view *environment.View, c *desired.Candidate) (title str
 	if t.source.Needed != nil {
 		clean = "The promoted Units"
 	}
+	notes := slices.Clone(t.notes())
+	for _, service := range t.leftOut {
+		notes = append(notes, report.Notef("HELD", "%s", service))
+	}
 	return fmt.Sprintf("Promote %s to %s", t.from.Name, t.scope.Environment), report.Proposal{
 		Lead: fmt.Sprintf("This updates the desired state of %s from its documents, with values promoted from %s. %s of %s were reconciled at the source revision below.",
 			t.scope.Environment, t.from.Name, clean, t.from.Name),
-		Notes: t.notes(),
+		Notes: notes,
 		Warning: fmt.Sprintf("%s has not run all of %s that this brings to %s.", t.from.Name, brought,
 			t.scope.Environment), Warned: slices.Concat(t.unproven, t.rebuilt),
 		Facts: []report.Fact{

@@ -73,6 +73,7 @@ func (t *target) reopen(ctx context.Context, r Request, view *environment.View, 
 	if err != nil {
 		return nil, nil
 	}
+	earlier.leftOut = t.leftOut
 	a, err := earlier.applier(ctx, r, view)
 	if err != nil {
 		return nil, nil

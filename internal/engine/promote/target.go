@@ -48,6 +48,10 @@ type target struct {
 	reviewed *changeset.Record
 	// release lists the Units, files and values to promote under the policy `promote: proven`. It is nil otherwise.
 	release *proven.Release
+	// leftOut are the services that the promotion does not release.
+	leftOut []report.LeftOut
+	// risks are the warnings of findRisks.
+	risks []report.Note
 	// unproven describes the candidate's source files that the source environment has not run.
 	unproven []string
 	// rebuilt describes the images that the target builds although the source environment has them.
@@ -131,7 +135,7 @@ func (t *target) applier(ctx context.Context, r Request, view *environment.View)
 		AllowEmpty: r.AllowEmpty, AllowUnpushed: r.AllowUnpushed || r.Plan, ForcedBranch: r.ForcedBranch, LiftHold: r.LiftHold,
 		LiftOnly: r.liftOnly, GateCovers: r.GateCovers, Dry: r.Dry}
 	if t.reviewed != nil {
-		request.LeaveOut = builder.LeavingOut(t.reviewed.Promotion.LeftOut, "the reviewed plan does not include it")
+		t.leftOut = builder.LeavingOut(t.reviewed.Promotion.LeftOut, "the reviewed plan does not include it")
 	}
 	in, err := svc.Apply.ReadDocuments(ctx, t.scope, request)
 	if err != nil {
@@ -162,24 +166,37 @@ func (t *target) applier(ctx context.Context, r Request, view *environment.View)
 	if err := t.pinSource(ctx, r, view); err != nil {
 		return nil, err
 	}
-	if err := t.chooseRelease(ctx, r, request, in, view); err != nil {
+	a, err := t.readyApplier(ctx, r, request, in, view)
+	if err != nil {
 		return nil, err
 	}
-	if err := t.tolerateUnclean(t.checkSourceClean(ctx)); err != nil {
+	pinned := t.source.Observed
+	if err := t.prove(ctx); err != nil {
 		return nil, err
 	}
-	if t.release != nil {
-		if err := t.tolerateUnclean(svc.Sources.ProveValues(ctx, svc.Environments, t.fromScope(), t.source, t.release.Values)); err != nil {
-			return nil, err
-		}
+	if t.source.Observed == pinned {
+		return a, nil
 	}
+	return t.newApplier(r, a.Builder.Request, a.Documents.Copy()) // the proof is in earlier Receipts
+}
+
+// prove returns a *promotion.UncleanError unless the source has deployed the content of the promotion.
+func (t *target) prove(ctx context.Context) error {
+	if err := t.tolerateUnclean(t.checkSourceClean(ctx)); err != nil || t.release == nil {
+		return err
+	}
+	return t.tolerateUnclean(t.svc.Sources.ProveValues(ctx, t.svc.Environments, t.fromScope(), t.source, t.release.Values))
+}
+
+// newApplier returns the Applier for the chosen source and release.
+func (t *target) newApplier(r Request, request apply.Request, in *builder.Documents) (*apply.Applier, error) {
 	purpose, err := t.purpose(r)
 	if err != nil {
 		return nil, err
 	}
-	a := svc.Apply.New(t.scope, request, in, purpose)
+	a := t.svc.Apply.New(t.scope, request, in, purpose)
 	if t.release != nil && !t.release.Complete {
-		a.Builder.Restrict(t.release.Names())
+		a.Builder.Restrict(t.release.Chosen)
 	}
 	return a, nil
 }
@@ -205,7 +222,8 @@ func (t *target) chooseRelease(ctx context.Context, r Request, request apply.Req
 	}
 	reader := t.svc.Apply.Builder
 	t.release, err = proven.Choose(ctx, reader, proven.Request{Selection: t.svc.selection(r), Source: t.source, From: t.fromScope(), Target: view,
-		Trial: reader.New(t.scope, request, in, purpose.Promoting), KeepValues: keepValues, SharedSettings: t.variant.SharedSettings})
+		Trial: reader.New(t.scope, request, in, purpose.Promoting), KeepValues: keepValues,
+		LeaveOut: slices.Concat(report.UnitsLeftOut(t.leftOut), view.ReplayedLeftOut), SharedSettings: t.variant.SharedSettings})
 	if err != nil {
 		return err
 	}

@@ -1,0 +1,114 @@
+package proven
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/expression"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/promoted"
+	"github.com/gitopsctr/gitopsctr/internal/state/selection"
+)
+
+// A Service is one of the independent services in a Release, with the facts that decide whether it can go ahead.
+type Service struct {
+	selection.Service
+	// Counterparts are the Units of the source that supply its content. Needed is its part of Release.Needed.
+	Counterparts, Needed []string
+	// Unmet describes something that it needs from a service which is not released, or is "".
+	Unmet string
+}
+
+// leaveOut removes the services of Request.LeaveOut from the Release, and returns the selected Units that remain.
+func (d *draft) leaveOut(selected []string) []string {
+	d.result.Chosen = d.result.Names()
+	leftOut := desired.LeaveOut(d.LeaveOut)
+	maps.DeleteFunc(d.result.Units, func(name string, _ promoted.Unit) bool { return leftOut.Has(name) })
+	return slices.DeleteFunc(slices.Clone(selected), leftOut.Has)
+}
+
+// services groups the selected Units.
+func (d *draft) services(selected []string) (services []Service) {
+	for _, group := range d.graph.Services(selected) {
+		units := common(group.Units, selected)
+		service := Service{Service: group, Needed: d.needed(units)}
+		units = slices.DeleteFunc(units, func(name string) bool { return !d.result.Has(name) })
+		service.Unmet = d.leftOutCompanion(units)
+		for _, name := range units {
+			u := d.units[name]
+			service.Unmet = cmp.Or(service.Unmet, d.missingOutput(u))
+			service.Counterparts = append(service.Counterparts, desired.PromotedUnits(u.Declaration)...)
+			if u.counterpart != nil {
+				service.Counterparts = append(service.Counterparts, u.counterpart.Name)
+			}
+		}
+		services = append(services, service)
+	}
+	return append(services, d.skippedServices()...)
+}
+
+// skippedServices returns the Stacks that a promotion without a selection has skipped for their template text. That is often the effect
+// of a rollback in the source, for which the caller leaves them out.
+func (d *draft) skippedServices() (services []Service) {
+	if d.Selection.Limited() {
+		return nil
+	}
+	for _, stack := range slices.Sorted(maps.Keys(d.skippedStacks)) {
+		if units := d.Target.State.Members(stack); len(units) > 0 && !d.leavesOut(stack) {
+			services = append(services, Service{Service: selection.Service{Name: stack, Units: units},
+				Counterparts: d.source.Members(stack), Needed: []string{}})
+		}
+	}
+	return services
+}
+
+// leavesOut reports whether a Stack is among the services of Request.LeaveOut.
+func (d *draft) leavesOut(stack string) bool {
+	return slices.ContainsFunc(d.LeaveOut, func(unit string) bool { return resource.StackOf(unit) == stack })
+}
+
+// leftOutCompanion describes a Unit that must be released with some Units but is left out, or returns "".
+func (d *draft) leftOutCompanion(units []string) string {
+	leftOut := desired.LeaveOut(d.LeaveOut)
+	for _, added := range d.withCompanions(units).Added {
+		if leftOut.Has(added.Unit) {
+			return fmt.Sprintf("%s must be promoted with it, because %s", added.Unit, added.Why())
+		}
+	}
+	return ""
+}
+
+// missingOutput describes an output that a Unit reads, and that the target's version of a producer which is not released lacks. It
+// returns "" if there is none.
+func (d *draft) missingOutput(u *unit) string {
+	for _, ref := range u.References() {
+		if ref.Kind != expression.FromReceipt || d.result.Has(ref.Unit) || !d.onlyReads(u, ref.Unit) {
+			continue
+		}
+		receipt, _ := d.Target.State.Receipt(ref.Unit) // the build reports an invalid one
+		if receipt == nil {
+			continue
+		}
+		if _, err := receipt.Result.At(ref.Pointer); err == nil {
+			continue
+		}
+		remedy := "promote " + ref.Unit + " first"
+		if d.Selection.Limited() && !d.isPatch() {
+			remedy = "add --unit " + ref.Unit + " (the input units)"
+		}
+		return fmt.Sprintf("%s reads %s of %s, which the version in %s lacks; %s", u.Name(), ref.Pointer, ref.Unit, d.Target.Environment, remedy)
+	}
+	return ""
+}
+
+// onlyReads reports whether a Unit takes a producer as the target has it. That is so between independent services, unless the Unit reads
+// the producer's Artifacts.
+func (d *draft) onlyReads(u *unit, producer string) bool {
+	if !d.Target.Independent() || d.Target.State.Unit(producer) == nil {
+		return false
+	}
+	return !d.graph.SameService(u.Name(), producer) && !slices.Contains(selection.Authored(u.Unit).Artifacts, producer)
+}

@@ -1,0 +1,64 @@
+package promote
+
+import (
+	"context"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// isIdle reports whether publishing and deploying a candidate would only record newer commits, which no later run needs. after is the
+// target with the candidate.
+func (t *target) isIdle(ctx context.Context, r Request, a *apply.Applier, view, after *environment.View, c *desired.Candidate) (bool, error) {
+	liftsHolds := len(view.Holds.ChangedBy(a.Guards.Lift(view))) > 0
+	if liftsHolds || len(c.ChangedUnits()) > 0 {
+		return false, nil
+	}
+	units := t.affected(r, after, c)
+	if units == nil {
+		units = slices.Concat(after.State.Names(), after.State.Blocks.Units())
+	}
+	units = slices.DeleteFunc(slices.Clone(units), a.Builder.LeavesOut)
+	for _, name := range units {
+		if after.State.Blocks[name] != "" || view.State.Blocks[name] != "" {
+			return false, nil
+		}
+		status, err := after.State.Status(name)
+		if err != nil || (status.Condition != observed.Clean && status.Condition != observed.Materialized) {
+			return false, err
+		}
+	}
+	return t.recordsSuffice(ctx, view, after, units)
+}
+
+// recordsSuffice reports whether the present records of some Units are as good as the new ones. They are not if they name another source,
+// a state that has lapsed, or a hotfix that this promotion replaces.
+func (t *target) recordsSuffice(ctx context.Context, view, after *environment.View, units []string) (bool, error) {
+	if recordedIn(view.Desired) == nil || view.Promotions().Proven() != after.Promotions().Proven() {
+		return false, nil
+	}
+	tracer := t.svc.Sources.NewTracer()
+	for _, name := range units {
+		has, err := view.Origins().Of(name)
+		if err != nil {
+			return false, err
+		}
+		gets, err := after.Origins().Of(name)
+		if err != nil || has.Unproven != gets.Unproven || has.Promotion.Environment != gets.Promotion.Environment {
+			return false, err
+		}
+		if has.Promotion == gets.Promotion {
+			continue
+		}
+		if source, err := tracer.SourceOf(ctx, has.Promotion); source == nil {
+			return false, err
+		}
+		if follows, err := t.svc.Environments.Store.History.IsAncestor(ctx, has.Document, gets.Document); !follows {
+			return false, unlessLost(ctx, err)
+		}
+	}
+	return true, nil
+}

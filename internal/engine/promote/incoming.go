@@ -1,0 +1,196 @@
+package promote
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion"
+	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
+	"github.com/gitopsctr/gitopsctr/internal/git/transport"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+)
+
+// An incoming compares the content that a promotion brings with the source branch and with the content that the target runs. It serves
+// both promotion policies, and changes nothing.
+type incoming struct {
+	*target
+	view *environment.View
+	// trial has the promotion's documents, and logs nothing.
+	trial *apply.Applier
+	// units are the released Units.
+	units  map[string]*desired.Declaration
+	files  *inputs.Comparer
+	tracer *promotion.Tracer
+	// ours and theirs are the target and the source.
+	ours, theirs *promotion.Stage
+	// versions caches the documents of the source, by commit.
+	versions map[string]*builder.Version
+}
+
+func (t *target) newIncoming(ctx context.Context, a *apply.Applier, view *environment.View) (_ *incoming, err error) {
+	in := &incoming{target: t, view: view, tracer: t.svc.Sources.NewTracer(), versions: map[string]*builder.Version{}}
+	in.trial = t.svc.Trials.New(t.scope, a.Builder.Request, a.Documents.Copy(), apply.Purpose{Promoting: a.Builder.Promoting})
+	in.units, _ = in.trial.Builder.Authored(ctx, view) // the build reports invalid documents
+	if t.release != nil {
+		maps.DeleteFunc(in.units, func(name string, _ *desired.Declaration) bool { return !t.release.Has(name) })
+	}
+	if in.files, err = t.svc.Apply.Builder.NewComparer().WithoutDocuments(t.scope.Project, t.tree); err != nil {
+		return nil, err
+	}
+	if in.ours, err = in.tracer.Stage(view.Environment, view.Desired); err != nil {
+		return nil, err
+	}
+	in.theirs, err = in.tracer.Stage(t.from.Name, t.source.Desired)
+	return in, err
+}
+
+// promotedReads returns the values that a Unit takes from the pinned source.
+func (in *incoming) promotedReads(name string) []desired.PromotedRead {
+	if in.release != nil && in.release.Units[name].Promotion.Environment != "" { // it keeps those of an earlier promotion
+		return nil
+	}
+	return in.units[name].PromotedReads(func(name string) bool { return in.units[name] != nil || in.view.State.Unit(name) != nil })
+}
+
+// filesOf returns the files that a Unit runs now and after the promotion, including those of its Artifacts. A commit that the
+// documents name is the author's choice, and is left out of the latter.
+func (in *incoming) filesOf(ctx context.Context, name string) (has, gets []promotion.Files, err error) {
+	if has, err = in.tracer.FilesRunBy(ctx, in.ours, name); err != nil {
+		return nil, nil, err
+	}
+	if gets, err = in.tracer.BuildsOf(ctx, in.theirs, in.promotedReads(name)...); err != nil {
+		return nil, nil, err
+	}
+	d := in.units[name]
+	if d.Unit.Source() == nil || d.FixedSource {
+		return has, gets, nil
+	}
+	revision := cmp.Or(d.SourceRevision(), in.revision)
+	if in.release != nil {
+		revision = in.release.Units[name].Revision
+	}
+	return has, append(gets, promotion.Files{Name: name, Inputs: inputs.OfAuthored(in.view.Environment, d.Unit).At(revision)}), nil
+}
+
+// brought returns the new content of a Unit: its files, its documents, and the source's documents that supply its values and its template.
+func (in *incoming) brought(ctx context.Context, name string) ([]promotion.Content, error) {
+	has, gets, err := in.filesOf(ctx, name)
+	if err != nil {
+		return nil, err
+	}
+	var contents []promotion.Content
+	for _, f := range gets {
+		if current := promotion.VersionOf(f.Inputs, has); current == "" || !in.files.Same(ctx, f.Inputs, current, f.Revision()) {
+			contents = append(contents, f.Content(in.files))
+		}
+	}
+	contents = append(contents, in.svc.Sources.Documents(in.revision, in.documentsOf(in.trial.Documents, name)))
+	if template := in.release.OtherText(name); template != "" {
+		commit, err := in.tracer.AppliedFrom(ctx, in.theirs, name)
+		if err != nil {
+			return nil, err
+		}
+		contents = append(contents, in.svc.Sources.Documents(commit, []string{template}))
+	}
+	values, err := in.broughtValues(ctx, name)
+	return append(contents, values...), err
+}
+
+// broughtValues returns the documents of the source from which a Unit gets new promoted values.
+func (in *incoming) broughtValues(ctx context.Context, name string) (contents []promotion.Content, err error) {
+	current := in.view.State.Unit(name)
+	if current != nil && in.units[name].SamePromoted(current.Unit, in.trial.Builder.Promoting.From) {
+		return nil, nil
+	}
+	for _, read := range in.promotedReads(name) {
+		if read.Artifact != "" {
+			continue
+		}
+		commit, err := in.tracer.AppliedFrom(ctx, in.theirs, read.Unit)
+		if err != nil {
+			return nil, err
+		}
+		if commit == "" || commit == in.policy.BranchHead {
+			continue
+		}
+		if in.versions[commit] == nil {
+			request := builder.Request{Target: in.fromScope().Target, Authored: true, SourceRevision: commit}
+			if in.versions[commit], err = in.svc.Trials.Builder.ReadVersion(ctx, in.fromScope(), request); err != nil {
+				return contents, unlessLost(ctx, err)
+			}
+		}
+		contents = append(contents, in.svc.Sources.Documents(commit, declaringFiles(in.versions[commit].Documents, in.from, read.Unit)))
+	}
+	return contents, nil
+}
+
+// unmerged lists the commits that a Unit gets although the history of head lacks their changes, or returns "".
+func (in *incoming) unmerged(ctx context.Context, name, head string) (string, error) {
+	contents, err := in.brought(ctx, name)
+	if err != nil {
+		return "", err
+	}
+	var found []string
+	for _, content := range contents {
+		commits, err := in.lacking(ctx, content, head)
+		if err != nil {
+			return "", err
+		}
+		if commits != "" && !slices.Contains(found, commits) {
+			found = append(found, commits)
+		}
+	}
+	return strings.Join(found, ", "), nil
+}
+
+// lost lists the commits, such as a hotfix, whose changes a Unit has now and would not have after the promotion, or returns "".
+func (in *incoming) lost(ctx context.Context, name string) (string, error) {
+	has, gets, err := in.filesOf(ctx, name)
+	if err != nil {
+		return "", err
+	}
+	for _, f := range has {
+		next := promotion.VersionOf(f.Inputs, gets)
+		if next == "" && f.Name == name { // its own files have moved
+			next = in.release.Units[name].Revision
+		}
+		if commits, err := in.lacking(ctx, f.Content(in.files), next); commits != "" || err != nil {
+			return commits, err
+		}
+	}
+	from, err := in.view.Origins().Of(name)
+	if err != nil || from.Document == "" {
+		return "", err
+	}
+	documents := in.svc.Sources.Documents(from.Document, in.documentsOf(in.trial.Documents, name))
+	// If the source branch has these documents and the request does not, the job is late, and Guards.NotOlder decides.
+	if commits, err := in.lacking(ctx, documents, in.policy.BranchHead); commits == "" || err != nil {
+		return "", err
+	}
+	return in.lacking(ctx, documents, in.revision)
+}
+
+// lacking is promotion.Reader.Unmerged for commits that may be unknown or lost, which leaves nothing to compare.
+func (in *incoming) lacking(ctx context.Context, content promotion.Content, head string) (string, error) {
+	if content.Commit == "" || head == "" || content.Commit == head {
+		return "", nil
+	}
+	commits, err := in.svc.Sources.Unmerged(ctx, content, head)
+	return commits, unlessLost(ctx, err)
+}
+
+// unlessLost returns an error from reading an earlier commit if it is a failed fetch or a cancellation. Any other error means that the
+// commit is gone or unusable, which must not stop a promotion.
+func unlessLost(ctx context.Context, err error) error {
+	if errors.As(err, new(*transport.FetchError)) {
+		return err
+	}
+	return ctx.Err()
+}

@@ -1,0 +1,166 @@
+package promote
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/proven"
+	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// With independent services, a proven promotion leaves out the services that cannot be released, and releases the others
+// (docs/spec/proven-promotions.md, "Independent services"). Leaving one out may stop those that need it, so the release is chosen again
+// until no further service drops out.
+
+// readyApplier returns the Applier for the services that can be released, and sets t.release and t.leftOut.
+func (t *target) readyApplier(ctx context.Context, r Request, request apply.Request, in *builder.Documents,
+	view *environment.View) (*apply.Applier, error) {
+	// A gate repeats the candidate's own choice, and a preview shows all pending changes.
+	decides := t.policy.Proven() && view.Independent() && view.Replayed == nil && !t.allowsUnclean
+	for {
+		request.LeaveOut = t.leftOut
+		documents := in.Copy()
+		if err := t.chooseRelease(ctx, r, request, documents, view); err != nil {
+			return nil, err
+		}
+		a, err := t.newApplier(r, request, documents)
+		if err != nil || !decides {
+			return a, err
+		}
+		more, err := t.nextLeftOut(ctx, r, a, view)
+		if err != nil || len(more) == 0 {
+			return a, err
+		}
+		t.leftOut = slices.Concat(t.leftOut, more)
+	}
+}
+
+// nextLeftOut returns services of t.release that cannot be released, or none if all can.
+func (t *target) nextLeftOut(ctx context.Context, r Request, a *apply.Applier, view *environment.View) ([]report.LeftOut, error) {
+	var check *readiness
+	if t.takesWhatIsReady(r) {
+		var err error
+		if check, err = t.newReadiness(ctx, a, view); err != nil {
+			return nil, err
+		}
+	}
+	var more []report.LeftOut
+	for _, service := range t.release.Services {
+		reason := service.Unmet
+		if reason == "" && check != nil {
+			var err error
+			if reason, err = check.obstacle(ctx, service); err != nil {
+				return nil, err
+			}
+		}
+		if reason == "" {
+			continue
+		}
+		if t.svc.selection(r).Limited() || t.reviewed != nil {
+			return nil, refusal(service.Name+" cannot be promoted: "+reason, t.leftOut)
+		}
+		more = append(more, report.LeftOut{Service: service.Name, Units: service.Units, Reason: reason})
+	}
+	switch len(more) {
+	case 0:
+		return t.heldServices(ctx, a, view), nil
+	case len(t.release.Services):
+		return nil, refusal("no service is ready to be promoted from "+t.from.Name, slices.Concat(t.leftOut, more))
+	}
+	return more, nil
+}
+
+func refusal(text string, leftOut []report.LeftOut) error {
+	for _, service := range leftOut {
+		text += "; " + service.String()
+	}
+	return errors.New(text)
+}
+
+// takesWhatIsReady reports whether a request names neither services nor a release.
+func (t *target) takesWhatIsReady(r Request) bool {
+	namesRelease := t.pinned || r.Hotfix || r.SourceDesiredRevision != ""
+	return !namesRelease && r.Authored && !t.svc.selection(r).Limited()
+}
+
+// heldServices returns the services of t.release that the build leaves out, because of a hold or of a template that they share with a
+// service which is left out.
+func (t *target) heldServices(ctx context.Context, a *apply.Applier, view *environment.View) []report.LeftOut {
+	if len(view.Holds)+len(t.leftOut) == 0 {
+		return nil
+	}
+	_, _ = a.Candidate(ctx, view) // the promotion builds again, and reports the error then
+	return slices.DeleteFunc(slices.Clone(a.LeftOut()), func(service report.LeftOut) bool {
+		return !slices.ContainsFunc(service.Units, t.release.Has)
+	})
+}
+
+// A readiness has the evidence that decides whether a service is released without being named.
+type readiness struct {
+	*incoming
+	// upstream is the source with its holds, and failing are its needed Units that are not clean.
+	upstream *environment.View
+	failing  []observed.Status
+}
+
+func (t *target) newReadiness(ctx context.Context, a *apply.Applier, view *environment.View) (_ *readiness, err error) {
+	r := &readiness{}
+	if r.incoming, err = t.newIncoming(ctx, a, view); err != nil {
+		return nil, err
+	}
+	if r.upstream, err = t.svc.Environments.ReadAt(t.fromScope(), t.source.Desired, t.source.Observed); err != nil {
+		return nil, err
+	}
+	if err := r.upstream.FetchHolds(ctx); err != nil {
+		return nil, err
+	}
+	err = t.prove(ctx)
+	if unclean, ok := errors.AsType[*promotion.UncleanError](err); ok {
+		r.failing = unclean.Units
+		return r, nil
+	}
+	return r, err
+}
+
+// obstacle returns the reason why a service is not ready, or "".
+func (r *readiness) obstacle(ctx context.Context, service proven.Service) (string, error) {
+	const override = " (name the service to promote it anyway)"
+	for _, name := range service.Counterparts {
+		if h := r.upstream.Origins().Hold(name); h.RolledBack {
+			return fmt.Sprintf("%s has rolled back %s (%s)", r.from.Name, name, h.Rollbacks[len(h.Rollbacks)-1].Reason), nil
+		}
+	}
+	for _, status := range r.failing {
+		if promotion.Concerns(service.Needed, status.Unit) {
+			return fmt.Sprintf("%s is not clean in %s (%s)", status.Unit, r.from.Name, status.Reason), nil
+		}
+	}
+	for _, name := range service.Units {
+		if r.units[name] == nil {
+			continue
+		}
+		if commits, err := r.tried(ctx, name); commits != "" || err != nil {
+			return fmt.Sprintf("%s runs %s, which %s lacks", r.from.Name, commits, r.policy.Branch) + override, err
+		}
+		if commits, err := r.lost(ctx, name); commits != "" || err != nil {
+			return fmt.Sprintf("%s would lose %s, which %s does not run", name, commits, r.from.Name) + override, err
+		}
+	}
+	return "", nil
+}
+
+// tried lists the unmerged commits that a Unit would get only because the source runs them. The user has chosen the specification
+// revision, so its own commits do not count.
+func (r *readiness) tried(ctx context.Context, name string) (string, error) {
+	if commits, err := r.unmerged(ctx, name, r.revision); commits == "" || err != nil {
+		return "", err
+	}
+	return r.unmerged(ctx, name, r.policy.BranchHead)
+}
