@@ -8,17 +8,20 @@ import (
 
 func TestFormPassesTheSelectionOfAHold(t *testing.T) {
 	t.Parallel()
-	for operation, reason := range map[string]string{"hold": "freeze", "lift-hold": ""} {
-		f := form{"operation": operation, "environment": "prod", "unit": "dns", "stack": "orders", "reason": reason}
+	for operation, c := range map[string]struct{ field, input, unused string }{
+		"hold":      {"reason", "reason", "revision"},
+		"lift-hold": {"revision", "hold", "reason"},
+	} {
+		f := form{"operation": operation, "environment": "prod", "unit": "dns", "stack": "orders", c.field: "value"}
 		if err := f.check(); err != nil {
 			t.Errorf("%s: %v", operation, err)
 		}
-		want := []preset{{"operation": operation, "environment": "prod", "units": "dns", "stacks": "orders", "reason": reason, "approve": ""}}
+		want := []preset{{"operation": operation, "environment": "prod", "units": "dns", "stacks": "orders", c.input: "value", "approve": ""}}
 		if diff := cmp.Diff(want, f.deployment("prod")); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", operation, diff)
 		}
-		if f["revision"] = "abc"; f.check() == nil {
-			t.Errorf("%s accepts a revision", operation)
+		if f[c.unused] = "abc"; f.check() == nil {
+			t.Errorf("%s accepts a %s", operation, c.unused)
 		}
 	}
 }
