@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"iter"
 	"math"
 	"regexp"
 	"slices"
@@ -67,35 +68,49 @@ const recentCommits = 500
 // searchHistory returns up to limit events of the desired branch, newest first. It starts at the commit from, and looks at no more than
 // depth commits. If unit is not "", it returns only the events that changed that Unit. truncated reports that the search ended before
 // it reached limit or the first commit.
+func (r *Reader) searchHistory(ctx context.Context, from, unit string, limit, depth int) (events []Event, truncated bool, err error) {
+	for e, err := range r.Events(ctx, from) {
+		if err != nil {
+			return events, false, err
+		}
+		if depth == 0 {
+			return events, true, nil
+		}
+		depth--
+		if unit == "" || slices.Contains(e.Units, unit) {
+			events = append(events, e)
+		}
+		if len(events) >= limit {
+			break
+		}
+	}
+	return events, false, nil
+}
+
+// Events yields the events of a desired branch from a commit backwards, and reads only the commits that the caller consumes.
 //
 // An event is the difference between a commit and its parent. The walk therefore describes each commit one step late, when it arrives
 // at the parent.
-func (r *Reader) searchHistory(ctx context.Context, from, unit string, limit, depth int) (events []Event, truncated bool, err error) {
-	var child *gitstate.Snapshot // the commit that is described next
-	add := func(before *gitstate.Snapshot) {
-		if e := r.event(child, before); unit == "" || slices.Contains(e.Units, unit) {
-			events = append(events, e)
-		}
-	}
-	err = r.Environments.Store.History.Walk(ctx, from, func(at *gitstate.Snapshot) (bool, error) {
-		if child != nil {
-			if !slices.Contains(child.Parents(), at.Revision()) {
-				return true, nil // skip the commits of a merged side branch
+func (r *Reader) Events(ctx context.Context, from string) iter.Seq2[Event, error] {
+	return func(yield func(Event, error) bool) {
+		var child *gitstate.Snapshot // the commit that is described next
+		more := true
+		err := r.Environments.Store.History.Walk(ctx, from, func(at *gitstate.Snapshot) (bool, error) {
+			if child != nil {
+				if !slices.Contains(child.Parents(), at.Revision()) {
+					return true, nil // skip the commits of a merged side branch
+				}
+				more = yield(r.event(child, at), nil)
 			}
-			add(at)
+			child = at
+			return more, nil
+		})
+		if err != nil {
+			yield(Event{}, err)
+		} else if more && len(child.Parents()) == 0 {
+			yield(r.event(child, gitstate.EmptySnapshot()), nil)
 		}
-		child = at
-		depth--
-		return len(events) < limit && depth >= 0, nil
-	})
-	if err != nil || len(events) >= limit {
-		return events, false, err
 	}
-	if len(child.Parents()) > 0 {
-		return events, true, nil
-	}
-	add(gitstate.EmptySnapshot()) // the first commit has no parent
-	return events, false, nil
 }
 
 // lastChanges returns the changes of a Unit within the last recentCommits commits. If there are none, it searches further back for the

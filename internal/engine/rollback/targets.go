@@ -26,7 +26,7 @@ import (
 // shownTargets limits the rollback targets listed in an error.
 const shownTargets = 10
 
-// maxTargets limits how many commits are searched for rollback targets.
+// maxTargets limits how many commits are searched for rollback targets. With a selection, only those that change it count.
 const maxTargets = 200
 
 // RollbackTargets returns up to limit states to which the selection of a request can be rolled back, newest first.
@@ -42,19 +42,28 @@ func (svc *Service) RollbackTargets(ctx context.Context, r Request, limit int) (
 	if _, err := workset.Named(view, r.Units, r.Stacks); err != nil {
 		return nil, err
 	}
-	events, err := svc.Inspect.History(ctx, r.Target, "", maxTargets)
-	if err != nil {
+	if err := view.RequireDesired(); err != nil {
 		return nil, err
 	}
 	var targets []inspect.Event
 	var states []*gitstate.Snapshot
 	newer := view.Desired // the state that was listed last
-	for _, event := range events {
+	searched := 0
+	for event, err := range svc.Inspect.Events(ctx, view.Desired.Revision()) {
+		if err != nil {
+			return nil, fmt.Errorf("read the history of %s: %w", view.Refs.Desired, err)
+		}
+		if searched == maxTargets {
+			break
+		}
 		state, err := svc.Environments.Store.SourceSnapshot(ctx, event.Revision)
 		if err != nil {
 			return nil, err
 		}
 		event.Units = slices.DeleteFunc(event.Units, func(unit string) bool { return !r.covers(unit) })
+		if !r.limited() || len(event.Units) > 0 {
+			searched++
+		}
 		isTarget := false
 		if slices.ContainsFunc(observed.ChangedUnits(state, newer), r.covers) {
 			if isTarget, err = svc.restorable(ctx, view, r.Selection, state); err != nil {
