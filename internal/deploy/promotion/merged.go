@@ -36,15 +36,11 @@ func (r Reader) Documents(commit string, paths []string) Content {
 
 // changedDocuments returns those of the documents that differ between two commits.
 func (r Reader) changedDocuments(ctx context.Context, documents []string, from, to string) ([]string, error) {
-	var commits [2]*gitstate.Snapshot
-	for i, revision := range []string{from, to} {
-		commit, err := r.Store.SourceSnapshot(ctx, revision)
-		if err != nil {
-			return nil, fmt.Errorf("read its documents: %w", err)
-		}
-		commits[i] = commit
+	s, err := r.step(ctx, from, to)
+	if err != nil {
+		return nil, fmt.Errorf("read its documents: %w", err)
 	}
-	return slices.DeleteFunc(slices.Clone(documents), func(file string) bool { return commits[0].BlobID(file) == commits[1].BlobID(file) }), nil
+	return slices.DeleteFunc(slices.Clone(documents), func(file string) bool { return s.from.BlobID(file) == s.to.BlobID(file) }), nil
 }
 
 // Unmerged lists the commits of a Content whose changes the history of head lacks, or returns "". A squash, a rebase and a cherry-pick
@@ -71,48 +67,57 @@ func (r Reader) Unmerged(ctx context.Context, c Content, head string) (string, e
 	return cmp.Or(commits, report.Abbreviate(c.Commit)), err
 }
 
-// unmergedFiles returns the files whose edits from base to branch are in none of the recent first-parent commits of head.
+// unmergedFiles returns the files whose edits from base to branch are in none of the first-parent commits of head since base.
 func (r Reader) unmergedFiles(ctx context.Context, files []string, base, branch, head string) ([]string, error) {
-	var commits [3]*gitstate.Snapshot
-	for i, revision := range []string{base, branch, head} {
-		commit, err := r.Store.SourceSnapshot(ctx, revision)
-		if err != nil {
-			return nil, err
-		}
-		commits[i] = commit
+	original, err := r.step(ctx, base, branch)
+	if err != nil {
+		return nil, err
 	}
-	fork, edited, at := commits[0], commits[1], commits[2]
-	// repeats reports whether the step between two commits edits a file as the branch does.
-	repeats := func(file string, from, to *gitstate.Snapshot) bool {
-		return to.BlobID(file) == edited.BlobID(file) || editOf(file, from, to).includes(editOf(file, fork, edited))
-	}
-	files = slices.DeleteFunc(slices.Clone(files), func(file string) bool { return repeats(file, fork, at) })
-	for range searchedCommits {
-		if len(files) == 0 || len(at.Parents()) == 0 {
-			break
+	files = slices.Clone(files)
+	visited := 0
+	err = r.Store.History.Log(ctx, head, func(c gitstate.LogEntry) (bool, error) {
+		visited++
+		touched := func(file string) bool { return slices.Contains(c.Paths, file) }
+		// base may be off the first-parent line, so the walk also checks from time to time whether it has passed it.
+		if !slices.ContainsFunc(files, touched) && visited%searchedCommits != 0 {
+			return len(files) > 0 && c.Revision != base, nil
 		}
-		parent, err := r.firstParent(ctx, at)
+		if beforeFork, err := r.Store.History.IsAncestor(ctx, c.Revision, base); beforeFork || err != nil {
+			return false, err
+		}
+		own, err := r.step(ctx, c.Parent, c.Revision)
 		if err != nil {
-			return nil, err
+			return false, err
 		}
-		touched := func(file string) bool { return at.BlobID(file) != parent.BlobID(file) }
-		if at.Revision() == base || slices.ContainsFunc(files, touched) {
-			if beforeFork, err := r.Store.History.IsAncestor(ctx, at.Revision(), base); beforeFork || err != nil {
-				return files, err
-			}
-		}
+		sinceFork := step{from: original.from, to: own.to}
 		files = slices.DeleteFunc(files, func(file string) bool {
-			return touched(file) && (repeats(file, parent, at) || repeats(file, fork, at))
+			return touched(file) && (own.repeats(original, file) || sinceFork.repeats(original, file))
 		})
-		at = parent
+		return len(files) > 0, nil
+	})
+	return files, err
+}
+
+// A step is the change between two commits.
+type step struct{ from, to *gitstate.Snapshot }
+
+func (r Reader) step(ctx context.Context, from, to string) (s step, err error) {
+	if s.from, err = r.Store.SourceSnapshot(ctx, from); err != nil {
+		return s, err
 	}
-	return files, nil
+	s.to, err = r.Store.SourceSnapshot(ctx, to)
+	return s, err
+}
+
+// repeats reports whether a step gives a file the content that another one does, or includes its edit.
+func (s step) repeats(other step, file string) bool {
+	return s.to.BlobID(file) == other.to.BlobID(file) || s.editOf(file).includes(other.editOf(file))
 }
 
 // An edit counts how often each line was added to a file. The count of a removed line is negative.
 type edit map[string]int
 
-func editOf(file string, from, to *gitstate.Snapshot) edit {
+func (s step) editOf(file string) edit {
 	e := edit{}
 	count := func(at *gitstate.Snapshot, step int) {
 		data, _ := at.ReadFile(file) // a missing file has no lines
@@ -120,8 +125,8 @@ func editOf(file string, from, to *gitstate.Snapshot) edit {
 			e[line] += step
 		}
 	}
-	count(from, -1)
-	count(to, 1)
+	count(s.from, -1)
+	count(s.to, 1)
 	maps.DeleteFunc(e, func(_ string, n int) bool { return n == 0 })
 	return e
 }
