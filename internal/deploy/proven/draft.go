@@ -24,6 +24,8 @@ type draft struct {
 	members map[string][]string
 	// skippedStacks maps each Stack that cannot be released to the reason.
 	skippedStacks map[string]string
+	// unfit are the Stacks that are not released, and cannot keep their Units with the new text of their template.
+	unfit []string
 	// shared has the source's copies of the templates that both environments take from the same file.
 	shared map[string]*observed.Root
 	// adopted has, for each direct Unit or Stack that keeps its document, the version that the document is taken from.

@@ -54,7 +54,10 @@ func (d *draft) checkUsers(t desired.TemplateInput, current *observed.Root, rele
 		case released[s.Name]:
 			// It may change in any way.
 		case err != nil || !sameStructure(before, after):
-			regrouped = append(regrouped, s.Name)
+			if !d.makesTemplateWait(s.Name) {
+				regrouped = append(regrouped, s.Name)
+			}
+			d.unfit = append(d.unfit, s.Name)
 			continue
 		case !slices.EqualFunc(before, after, stack.Unit.Equal):
 			keeping = append(keeping, s.Name)
@@ -76,6 +79,12 @@ func (d *draft) checkUsers(t desired.TemplateInput, current *observed.Root, rele
 		d.result.Notes = append(d.result.Notes, report.Notef("OMITS", "%s: the text of the template %s stays as it is", wording.Some(keeping, 10), t.Name))
 	}
 	return nil
+}
+
+// makesTemplateWait reports whether a Stack that a new text does not fit is left out, instead of refusing the promotion. The build then
+// leaves out the other Stacks of its template too.
+func (d *draft) makesTemplateWait(stack string) bool {
+	return d.Target.Independent() && !d.Selection.Limited() && d.skippedStacks[stack] != ""
 }
 
 // followsTemplate reports whether a desired Stack that is not among the documents gets the new text of its template. It does in an

@@ -57,10 +57,15 @@ func (d *draft) skippedServices() (services []Service) {
 		return nil
 	}
 	for _, stack := range slices.Sorted(maps.Keys(d.skippedStacks)) {
-		if units := d.Target.State.Members(stack); len(units) > 0 && !d.leavesOut(stack) {
-			services = append(services, Service{Service: selection.Service{Name: stack, Units: units},
-				Counterparts: d.source.Members(stack), Needed: []string{}})
+		units := d.Target.State.Members(stack)
+		if len(units) == 0 || d.leavesOut(stack) {
+			continue
 		}
+		service := Service{Service: selection.Service{Name: stack, Units: units}, Counterparts: d.source.Members(stack), Needed: []string{}}
+		if slices.Contains(d.unfit, stack) {
+			service.Unmet = d.skippedStacks[stack]
+		}
+		services = append(services, service)
 	}
 	return services
 }
