@@ -158,9 +158,11 @@ func encodeValue(v reflect.Value) *Node {
 // eachField visits the tagged fields of a struct and of the structs that it inlines.
 func eachField(v reflect.Value, visit func(name string, tag reflect.StructTag, field reflect.Value)) {
 	for f, field := range v.Fields() {
-		if name, option, _ := strings.Cut(f.Tag.Get("json"), ","); name != "" {
+		switch name, option, _ := strings.Cut(f.Tag.Get("json"), ","); {
+		case name == "-": // omitted, as in encoding/json
+		case name != "":
 			visit(name, f.Tag, field)
-		} else if f.Anonymous || option == "inline" {
+		case f.Anonymous || option == "inline":
 			eachField(field, visit)
 		}
 	}

@@ -102,3 +102,13 @@ func TestRecordRoundTrip(t *testing.T) {
 		t.Errorf("As (-want +got):\n%s", diff)
 	}
 }
+
+func TestFromOmitsFieldsTaggedWithADash(t *testing.T) {
+	type hold struct {
+		ID   string `json:"id"`
+		Lift string `json:"-"`
+	}
+	if want, got := `{"id":"a"}`, string(document.CanonicalJSON(document.From(hold{"a", "b"}))); want != got {
+		t.Errorf("want %s, got %s", want, got)
+	}
+}
