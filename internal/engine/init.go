@@ -44,8 +44,8 @@ type InitResult struct {
 	Warnings []string
 	// Skipped counts the Units that were not written because of an open question.
 	Skipped int
-	// MarkedExisting counts the new Units that are marked as existing.
-	MarkedExisting int
+	// MarkedExisting counts the new Units that are marked as existing, and Unmarked the others.
+	MarkedExisting, Unmarked int
 	// Environments are the names of the adopted environments, in the order of deployment.
 	Environments []string
 	// Suggestions are the commands for the Dockerfiles and charts that have no Unit.
@@ -80,7 +80,8 @@ func (e *Engine) Init(ctx context.Context, r InitRequest) (InitResult, error) {
 		adopt.Options{Project: r.Project, Environment: r.Environment, Answers: r.Answers, Workflow: r.Workflow != "",
 			Existing: existing, Unmanaged: unmanaged, HasEnvironments: len(inventories) > 0,
 			AtAdoption: func() (driver.Tree, error) { return co.treeAtAdoption(ctx, existing) }})
-	result := InitResult{Notes: proposal.Notes, Skipped: proposal.Skipped, MarkedExisting: proposal.MarkedExisting, Environments: slices.Concat(proposal.Stages...)}
+	result := InitResult{Notes: proposal.Notes, Skipped: proposal.Skipped, MarkedExisting: proposal.MarkedExisting, Unmarked: proposal.Unmarked,
+		Environments: slices.Concat(proposal.Stages...)}
 	var answer *adopt.AnswerError
 	switch empty := len(proposal.Units)+proposal.Skipped+len(proposal.ApplicationFiles) == 0; {
 	case errors.As(err, &answer):

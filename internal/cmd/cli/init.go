@@ -113,6 +113,10 @@ const existingNotice = `    MARK     %s as existing, because the repository has 
              a first deployment that changes anything needs a reviewed plan or an approval
 `
 
+const unmarkedNotice = `    NOTE     no Unit is marked as existing, because nothing shows that another job has deployed these roots
+             if they are deployed, set existing: true in each spec, so that a wrong state or variable blocks the first run
+`
+
 // printInit prints the written paths, or their contents in a dry run, followed by the next steps.
 func (o *globalOptions) printInit(result engine.InitResult, dry bool) error {
 	for _, f := range result.Files {
@@ -135,6 +139,8 @@ func (o *globalOptions) printInit(result engine.InitResult, dry bool) error {
 	}
 	if result.MarkedExisting > 0 {
 		_, _ = fmt.Fprintf(o.io.Err, existingNotice, wording.Count(result.MarkedExisting, "Unit"))
+	} else if result.Unmarked > 0 {
+		_, _ = fmt.Fprint(o.io.Err, unmarkedNotice)
 	}
 	o.printSuggestions(result.Suggestions)
 	o.printWarnings(result.Warnings)

@@ -65,7 +65,9 @@ type Proposal struct {
 	Skipped int
 	// MarkedExisting counts the new Units that are marked as existing.
 	MarkedExisting int
-	Notes          []Note
+	// Unmarked counts the other new Units.
+	Unmarked int
+	Notes    []Note
 	// ApplicationFiles are the Dockerfiles and each Chart.yaml, which get no Unit here.
 	ApplicationFiles []string
 }
@@ -91,6 +93,7 @@ func Propose(tree config.Tree, o Options) (Proposal, error) {
 	a.readAtlantis()
 	tools := newToolChooser(a.repository, a.Workflow)
 	a.findEnvironmentDirs()
+	a.findJobWorkspaces()
 	a.targetUnscopedAnswers()
 
 	// Find and name the instances of each root.
@@ -139,6 +142,8 @@ func (a *adoption) proposal() Proposal {
 		}
 		if in.deployed {
 			p.MarkedExisting++
+		} else if in.existing == nil {
+			p.Unmarked++
 		}
 		p.Units = append(p.Units, in.unit())
 		p.Environments = appendNew(p.Environments, in.environment)

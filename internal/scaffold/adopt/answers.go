@@ -189,7 +189,7 @@ func (a *adoption) targetUnscopedAnswers() {
 		}
 		return a.roots
 	}
-	for _, r := range first((*root).mayUseWorkspaces, (*root).hasVariants) {
+	for _, r := range first((*root).mayUseWorkspaces, (*root).hasJobWorkspace, (*root).hasVariants) {
 		r.takesWorkspace = true
 	}
 	for _, r := range first((*root).hasPartialBackend) {

@@ -31,6 +31,8 @@ type root struct {
 	rendered   *renderedUnit
 	// selector is the environment variable that selects the unit's state, if any.
 	selector string
+	// workspaceJob is a script or CI configuration that may select a workspace for the root, or "".
+	workspaceJob string
 	// takesWorkspace and takesBackend report whether --workspace and --backend-config apply to the root if they name no ROOT.
 	takesWorkspace, takesBackend bool
 }

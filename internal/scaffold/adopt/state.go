@@ -123,10 +123,13 @@ func (in *instance) locateState() {
 		return
 	}
 	settings := in.backendSettings()
-	if in.workspace == "" && in.usesWorkspaces() {
-		if len(in.environmentBackendFiles()) == 0 {
-			in.skip(askWorkspace, in.home)
-		}
+	switch {
+	case in.workspace != "":
+	case in.usesWorkspaces() && len(in.environmentBackendFiles()) == 0:
+		in.skip(askWorkspace, in.home)
+	case in.hasJobWorkspace() && in.existing == nil:
+		in.skip(askJobWorkspace, in.place(in.workspaceJob))
+	case in.usesWorkspaces():
 		in.remarks.add(noteDefaultWorkspace, in.home)
 	}
 	missing := filter(backendTypes[backend.Type].required, func(name string) bool { return settings[name] == "" })

@@ -126,6 +126,9 @@ func (in *instance) locateTerragruntState() {
 	if address := backendTypes[b.Type].address; len(address) > 0 && settings[address[0]] != "" && len(in.questions) == 0 {
 		in.state = newStateAddress(b.Type, settings, in.workspace)
 	}
+	if in.workspaceJob != "" && in.workspace == "" {
+		in.skip(askJobWorkspace, in.place(in.workspaceJob))
+	}
 	if in.module.UsesWorkspace && in.workspace == "" {
 		in.remarks.add(noteTerragruntWorkspace, in.home)
 	}

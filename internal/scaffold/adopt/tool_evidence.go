@@ -102,9 +102,20 @@ func (repo *repository) scan(pattern *regexp.Regexp, files ...string) evidence {
 	return found
 }
 
+// These identify Makefiles and scripts. In scriptDirs, so does a name without an extension.
+var (
+	scriptNames      = strings.Fields("makefile gnumakefile justfile taskfile.yml taskfile.yaml deploy apply")
+	scriptExtensions = strings.Fields(".sh .bash .ps1 .mk")
+	scriptDirs       = strings.Fields("bin script scripts ci")
+)
+
 // isAutomation reports whether a file may install or run the tool.
 func isAutomation(file string) bool {
-	return isPipeline(file) || path.Ext(file) == ".sh" || slices.Contains([]string{"Makefile", "justfile", "Taskfile.yml"}, path.Base(file))
+	name := strings.ToLower(path.Base(file))
+	if path.Ext(name) == "" {
+		return isPipeline(file) || slices.Contains(scriptNames, name) || slices.Contains(scriptDirs, path.Base(path.Dir(file)))
+	}
+	return isPipeline(file) || slices.Contains(scriptNames, name) || slices.Contains(scriptExtensions, path.Ext(name))
 }
 
 // jobFiles returns the CI configurations, and the scripts that they may run.
