@@ -35,7 +35,8 @@ func (t *Terminal) isDetail(event report.Event) bool {
 		repeatsPreview := e.Word == "WAIT" && t.listedConsumers
 		return repeatsPreview || e.Word == "OBSERVED" || e.Word == "LINEAGE"
 	case report.RunFinished:
-		return t.ThenConverges && e.Run.Result == report.RunPublished
+		promotedAlready := e.Run.Operation == "promote" && e.Run.Result == report.RunUnchanged
+		return t.ThenConverges && (e.Run.Result == report.RunPublished || promotedAlready)
 	}
 	return false
 }

@@ -32,6 +32,9 @@ func (t *Terminal) writeEvent(event report.Event, lines []Line) {
 		}
 		return
 	case report.RunFinished:
+		if t.ThenConverges && e.Run.Operation == "plan" && e.Run.Result != report.RunFailed {
+			lines = asIntermediate(lines)
+		}
 		lines = slices.DeleteFunc(lines, func(l Line) bool {
 			repeatsHeading := l.Heading && t.section == runSection
 			repeatsResult := l.Word == "DONE" && !t.Verbose
@@ -39,6 +42,16 @@ func (t *Terminal) writeEvent(event report.Event, lines []Line) {
 		})
 	}
 	t.lines(t.to(event), lines)
+}
+
+// asIntermediate relabels the result of a plan that the same command goes on to deploy, so that the log has one RESULT.
+func asIntermediate(lines []Line) []Line {
+	for i := range lines {
+		if lines[i].Word == "RESULT" {
+			lines[i].Word = "PLAN"
+		}
+	}
+	return lines
 }
 
 // leaveSection ends the section of a preview, a Unit or a result, so that the heading of the run is written again before the next line.
