@@ -19,6 +19,8 @@ type Proposal struct {
 	Resources []changeset.Resource
 	// Incomparable says why the apply might do more than Resources lists, or is "".
 	Incomparable string
+	// EmptyState reports that the plan creates resources, and neither finds nor imports any.
+	EmptyState bool
 	// Changes and Text are reported if the plan is blocked.
 	Changes Changes
 	Text    string

@@ -39,8 +39,8 @@ func (e *Engine) Enforce(ctx context.Context, name string, options review.Policy
 	if err != nil {
 		return err
 	}
-	if adopts, err := options.ApprovesAdoption(view.State); adopts || err != nil {
-		return err
+	if options.ApprovesAdoption(view.State) {
+		return nil
 	}
 	return review.ErrNothingBlocked
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -24,17 +25,33 @@ import (
 //
 // Removing a document destroys nothing, so reports must show that the Unit is still deployed. Members of a partition are left out,
 // because the next apply of the partition deletes them.
+// The command keeps the resources if it would delete an existing Unit that gitopsctr has never deployed.
 func MarkUnauthored(results []report.UnitResult, state *observed.State, environment string, isAuthored func(unit string) bool) {
+	keeps := map[Deletable]bool{}
+	for _, name := range state.Names() {
+		if review.Unadopted(state, name) {
+			root, _ := Unauthored(state, name, isAuthored)
+			keeps[root] = true
+		}
+	}
 	for i := range results {
-		if root, removed := Unauthored(state, results[i].Unit, isAuthored); removed {
-			results[i].DeleteWith = fmt.Sprintf("gitopsctr delete %s --environment %s --name %s --uid %s",
-				strings.ToLower(root.Kind), environment, root.Name, root.UID)
+		root, removed := Unauthored(state, results[i].Unit, isAuthored)
+		if !removed {
+			continue
+		}
+		results[i].DeleteWith = root.command(environment)
+		if keeps[root] {
+			results[i].DeleteWith += " --keep-resources"
 		}
 	}
 }
 
 // A Deletable is a Unit or a Stack that a delete command can name.
 type Deletable struct{ Kind, Name, UID string }
+
+func (d Deletable) command(environment string) string {
+	return fmt.Sprintf("gitopsctr delete %s --environment %s --name %s --uid %s", strings.ToLower(d.Kind), environment, d.Name, d.UID)
+}
 
 // Unauthored returns the resource to delete if the document of a desired Unit, or of its Stack, was removed.
 func Unauthored(state *observed.State, unit string, isAuthored func(unit string) bool) (Deletable, bool) {

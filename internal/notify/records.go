@@ -3,6 +3,7 @@ package notify
 import (
 	"context"
 	"errors"
+	"fmt"
 	"sync"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
@@ -32,7 +33,7 @@ func (c *planComments) Merged(ctx context.Context, commit, branch string) (revie
 	defer cancel()
 	repo, err := c.notifier.Open()
 	if err != nil {
-		return review.PullRequest{}, err
+		return review.PullRequest{}, fmt.Errorf("%w: %w", review.ErrNoForge, err)
 	}
 	merge, err := repo.Merges.Find(ctx, commit, branch)
 	if err != nil {

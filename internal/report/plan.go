@@ -1,5 +1,10 @@
 package report
 
+import (
+	"slices"
+	"strings"
+)
+
 // Forecast describes a Unit's plan: its certainty, its unknown values and the change to its desired document.
 type Forecast struct {
 	Certainty Certainty `json:"certainty"`
@@ -16,6 +21,8 @@ type Forecast struct {
 	Held bool `json:"held,omitempty"`
 	// Remade reports that the Unit is created again after its teardown.
 	Remade bool `json:"remade,omitempty"`
+	// Unrelated reports that the work was pending on the base of the planned pull request, which therefore does not review it.
+	Unrelated bool `json:"unrelated,omitempty"`
 }
 
 // Certainty classifies how reliable a plan is.
@@ -63,6 +70,15 @@ func (u UnitResult) Teardown() bool { return u.Forecast != nil && u.Forecast.Tea
 // Held reports whether a hold will stop the planned change.
 func (u UnitResult) Held() bool { return u.Forecast != nil && u.Forecast.Held }
 
+// Unrelated reports whether the planned pull request does not reach the Unit; see Forecast.
+func (u UnitResult) Unrelated() bool { return u.Forecast != nil && u.Forecast.Unrelated }
+
+// OwnChanges returns a plan without the Units that are unrelated to its pull request.
+func OwnChanges(run Run) Run {
+	run.Units = slices.DeleteFunc(slices.Clone(run.Units), UnitResult.Unrelated)
+	return run
+}
+
 // Approximate reports whether the plan was made with last values in place of those that are known only after an apply.
 func (u UnitResult) Approximate() bool {
 	return u.Forecast != nil && u.Forecast.Certainty == Approximate
@@ -96,8 +112,18 @@ func (u UnitResult) Unauthored() string {
 	if u.DeleteWith == "" {
 		return ""
 	}
-	return "not authored any more, stays until it is deleted: " + u.DeleteWith
+	text := "not authored any more, stays until it is deleted: " + u.DeleteWith
+	if u.Withdrawn() {
+		text += "; or " + KeepInForm
+	}
+	return text
 }
+
+// KeepInForm is the equivalent of delete --keep-resources in the generated workflow.
+const KeepInForm = "start a manual run with operation delete and approve: keep-resources"
+
+// Withdrawn reports whether the Unit's document was removed before its resources were adopted, so that DeleteWith keeps them.
+func (u UnitResult) Withdrawn() bool { return strings.HasSuffix(u.DeleteWith, " --keep-resources") }
 
 // unreviewedMessage is the message of Unreviewed. Saved plans contain it, so it must not be reworded; see IsUnreviewed.
 const unreviewedMessage = "the deployment will be blocked after the merge, because this plan ran no driver and does not count as reviewed"

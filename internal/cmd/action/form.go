@@ -115,6 +115,10 @@ func (f form) deployment(environment string) []preset {
 			p["kind"] = "stack"
 			p["name"] = f["stack"]
 		}
+		if f["approve"] == "keep-resources" { // the forms of all releases have this field
+			p["approve"] = ""
+			p["keep-resources"] = "true"
+		}
 	case "delete-removed":
 		p["operation"] = string(params.Delete)
 		p["kind"] = "removed"

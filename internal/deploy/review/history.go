@@ -166,7 +166,7 @@ type offers struct {
 }
 
 // add yields a pull request's plan, and reports whether the search should continue. It skips repeated plans, because a
-// change that is not yet deployed appears in the plan of every later pull request.
+// change that is not yet deployed appears in the plan of every later pull request that reaches its Unit.
 func (o *offers) add(ctx context.Context, p PullRequest) bool {
 	if o.seen[p.Number] {
 		return true

@@ -75,6 +75,9 @@ type PullRequests interface {
 	Merged(ctx context.Context, commit, branch string) (PullRequest, error)
 }
 
+// ErrNoForge marks the error of PullRequests that have no forge to ask.
+var ErrNoForge = errors.New("pull requests cannot be read")
+
 // A PullRequest is a merged pull request with the plan that it showed.
 type PullRequest struct {
 	Number int

@@ -35,6 +35,8 @@ type Reviewer struct {
 	promoted   map[string]*promoted.Record
 	// branchHead caches the head of the source branch.
 	branchHead string
+	// warnOfForge limits the warning about a missing forge to one for the run.
+	warnOfForge sync.Once
 }
 
 // A plannedUnit is a plan that Add has collected. deployed is the blob ID of the Unit's document that was deployed at that time.
@@ -117,6 +119,8 @@ type Verdict struct {
 	Sources []string
 	// Warning describes its unreviewed changes in mode Warn.
 	Warning string
+	// RunWarning replaces Warning if there is no forge to compare with. Only the first such Verdict has it.
+	RunWarning string
 	// Approval is the code that allowed it, if it needed one.
 	Approval string
 }
@@ -127,6 +131,8 @@ type objection struct {
 	lines   []string
 	// changes are the exact changes that an approval would allow.
 	changes []changeset.Change
+	// noForge is the error of a search for reviewed plans that had no forge to ask.
+	noForge error
 }
 
 func (o objection) String() string {
@@ -144,12 +150,18 @@ func (r *Reviewer) Admit(ctx context.Context, s Subject, p driver.Proposal) (Ver
 	if s.FailedCheck != nil {
 		objections = append(objections, objection{summary: "the plan check failed", lines: []string{s.FailedCheck.Error()}, changes: r.changesOf(p)})
 	}
-	if r.needsReview(s, p) {
+	if s.Adopts() && p.EmptyState {
+		objections = append(objections, r.emptyState(p))
+	} else if r.needsReview(s, p) {
 		switch sources, o := r.compare(ctx, r.initial(s), p); {
 		case o == nil:
 			verdict.Sources = sources
 		case s.Adopts():
 			objections = append(objections, o.forAdoption())
+		case r.policy.Mode == Warn && o.noForge != nil:
+			r.warnOfForge.Do(func() {
+				verdict.RunWarning = "changes are applied without a review (reviewedPlan: warn), because " + o.noForge.Error()
+			})
 		case r.policy.Mode == Warn:
 			verdict.Warning = "reviewed-plan: require would block this Unit: " + o.String()
 		default:
@@ -157,10 +169,13 @@ func (r *Reviewer) Admit(ctx context.Context, s Subject, p driver.Proposal) (Ver
 		}
 	}
 	destructive := r.destructive(p)
-	if destructive != nil && s.Preserve {
+	switch {
+	case destructive == nil:
+	case s.Preserve:
 		return verdict, fmt.Errorf("%w: a run that repairs drift never destroys or replaces (converge without repair-drift to allow it): %s", ErrBlocked, destructive)
-	}
-	if destructive != nil && r.policy.ForbidDestroy {
+	case s.Unadopted() && s.tearsDown():
+		objections = append(objections, destructive.forWithdrawal(r.scope.Environment, s.Unit))
+	case r.policy.ForbidDestroy:
 		destructive.summary += " (destroy: approve, or fail-on: destroy)"
 		objections = append(objections, *destructive)
 	}
@@ -199,6 +214,9 @@ func (r *Reviewer) compare(ctx context.Context, s Subject, p driver.Proposal) (s
 	default:
 		var reviewed []changeset.Change
 		for plan, problem := range r.reviewedPlans(ctx, s) {
+			if errors.Is(problem, ErrNoForge) && len(sources) == 0 {
+				o.noForge = errors.Unwrap(problem)
+			}
 			if problem != nil {
 				notes = append(notes, problem.Error())
 				continue

@@ -29,7 +29,7 @@ func (w *Session) Policy() review.Policy { return w.policy }
 //   - Any other Unit is reviewed as a whole before the call; see reviewWhole.
 func (w *Session) reviewed(t Task, call driverCall) driverCall {
 	policy := w.policy
-	needsPlan := policy.Active() || t.Preserve || t.subject().Adopts()
+	needsPlan := policy.Active() || t.Preserve || t.subject().Unadopted()
 	if t.action == report.Verify || !needsPlan {
 		return call
 	}
@@ -119,6 +119,9 @@ func (r *unitReview) Review(ctx context.Context, p driver.Proposal) error {
 	if verdict.Warning != "" {
 		r.warnings = append(r.warnings, verdict.Warning)
 	}
+	if verdict.RunWarning != "" {
+		e.Emit(report.Problem{Severity: report.Warning, Message: verdict.RunWarning})
+	}
 	if len(verdict.Sources) > 0 {
 		r.log("the plan matches " + strings.Join(verdict.Sources, ", "))
 	}
@@ -135,10 +138,15 @@ func (r *unitReview) warnInPreview(subject review.Subject, p driver.Proposal) {
 	if p.Incomparable != "" && policy.Mode != review.Off {
 		r.warnings = append(r.warnings, "This plan will not count as reviewed: "+p.Incomparable)
 	}
-	if policy.ForbidDestroy && slices.ContainsFunc(p.Resources, func(c changeset.Resource) bool { return c.Action.Destructive() }) {
+	protected := policy.ForbidDestroy || (subject.Unadopted() && r.unit.DeletionGeneration != 0)
+	if protected && slices.ContainsFunc(p.Resources, func(c changeset.Resource) bool { return c.Action.Destructive() }) {
 		r.warnings = append(r.warnings, "This plan destroys or replaces resources, so its deployment will need an approval.")
 	}
-	if subject.Adopts() && len(p.Resources) > 0 {
+	switch {
+	case !subject.Adopts():
+	case p.EmptyState:
+		r.warnings = append(r.warnings, review.EmptyStateWarning)
+	case len(p.Resources) > 0:
 		r.warnings = append(r.warnings, review.AdoptionWarning)
 	}
 }

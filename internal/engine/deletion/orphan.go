@@ -66,7 +66,8 @@ func (svc *Service) deleteKeepingResources(ctx context.Context, view *environmen
 // OrphanEdits returns the Units of a request, and the edits that replace them and their Stack, marked or not, with tombstones.
 func OrphanEdits(view *environment.View, r Request) (units []*observed.Unit, edits []gitstate.Edit, err error) {
 	blocked := []string{r.Name}
-	if r.Kind == "Stack" {
+	switch {
+	case r.Kind == "Stack":
 		root, err := requestedRoot(view, r)
 		if err != nil {
 			return nil, nil, err
@@ -76,7 +77,13 @@ func OrphanEdits(view *environment.View, r Request) (units []*observed.Unit, edi
 		}
 		units = teardown.Members(view.State, root)
 		blocked = slices.DeleteFunc(view.State.Blocks.Units(), func(name string) bool { return resource.StackOf(name) != r.Name })
-	} else {
+	case LeavesStack(view.State, r):
+		u := view.State.Unit(r.Name)
+		if edits, err = teardown.Cascade(view.Desired, view.State, u); err != nil {
+			return nil, nil, err
+		}
+		units = []*observed.Unit{u}
+	default:
 		u, err := deletable(view, r)
 		if err != nil {
 			return nil, nil, err
@@ -92,4 +99,14 @@ func OrphanEdits(view *environment.View, r Request) (units []*observed.Unit, edi
 	}
 	blocks, err := teardown.WithoutBlock(view.Desired, blocked...)
 	return units, append(edits, blocks...), err
+}
+
+// LeavesStack reports whether a request names a Unit of a Stack that is marked for deletion already. Only then can its resources be kept
+// apart from the Stack's, because the Stack would declare any other Unit again.
+func LeavesStack(state *observed.State, r Request) bool {
+	u := state.Unit(r.Name)
+	if u == nil || u.Metadata.UID != r.UID {
+		return false
+	}
+	return u.Metadata.Owner != nil && u.Metadata.Deletion != nil
 }

@@ -143,7 +143,8 @@ func (r *replay) markAll(ctx context.Context) (string, error) {
 // orphan replays `delete --keep-resources`.
 func (r *replay) orphan(_ context.Context, c changedResource) (edits []gitstate.Edit, err error) {
 	unitOrStack := c.Kind != "StackTemplate" && c.opaque == nil
-	if c.removed && unitOrStack && resource.StackOf(c.Name) == "" {
+	separable := resource.StackOf(c.Name) == "" || deletion.LeavesStack(r.view.State, c.Request)
+	if c.removed && unitOrStack && separable {
 		_, edits, err = deletion.OrphanEdits(r.view, c.Request)
 	}
 	return edits, err

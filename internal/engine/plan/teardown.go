@@ -7,6 +7,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -56,7 +57,7 @@ func (p *planning) planRemovals(ctx context.Context, results []report.UnitResult
 	for i := range results {
 		r := &results[i]
 		switch plan, planned := plans[r.Unit]; {
-		case r.DeleteWith == "":
+		case r.DeleteWith == "", r.Withdrawn() && !planned:
 		case !planned:
 			r.Warnings = append(r.Warnings, "Its teardown will need approval, because the Unit has a pending deployment.")
 		case plan.Outcome == report.Failed:
@@ -69,11 +70,13 @@ func (p *planning) planRemovals(ctx context.Context, results []report.UnitResult
 }
 
 // dropReviewableCodes removes the approval codes from the results if the review of this plan already approves the changes.
-// The user then has no need to pass them to --approve. They stay if the policy forbids destroys or a check blocked a plan.
-// The codes of teardowns are still logged, in case this plan does not count as reviewed.
+// The user then has no need to pass them to --approve. They stay if the policy forbids destroys, a check blocked a plan or a Unit
+// is unadopted. The codes of teardowns are still logged, in case this plan does not count as reviewed.
 func (p *planning) dropReviewableCodes(results []report.UnitResult) {
-	failedCheck := slices.ContainsFunc(results, func(r report.UnitResult) bool { return r.Blocked && r.NeededApproval != "" })
-	if p.session.Policy().ForbidDestroy || failedCheck {
+	beyondReview := slices.ContainsFunc(results, func(r report.UnitResult) bool {
+		return r.NeededApproval != "" && (r.Blocked || review.Unadopted(p.known.next, r.Unit))
+	})
+	if p.session.Policy().ForbidDestroy || beyondReview {
 		return
 	}
 	if codes := report.TeardownApproval(report.Run{Units: results}); codes != "" {
