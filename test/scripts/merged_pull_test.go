@@ -2,7 +2,11 @@ package scripts
 
 import (
 	"context"
+	"fmt"
 	"net/http/httptest"
+	"os"
+	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -24,19 +28,7 @@ func cmdMergedPull(ts *testscript.TestScript, neg bool, args []string) {
 	}
 	record, err := changeset.Decode(strings.NewReader(ts.ReadFile(args[0])))
 	ts.Check(err)
-	ts.Check(ts.Exec("git", "rev-parse", "HEAD"))
-	merge := strings.TrimSpace(ts.ReadFile("stdout"))
-
-	github, _ := ts.Value(reviewsKey{}).(*forgetest.Server)
-	if github.URL == "" {
-		server := httptest.NewServer(github)
-		ts.Defer(server.Close)
-		github.URL = server.URL
-	}
-	for name, value := range map[string]string{"GITHUB_SERVER_URL": "https://forge.test", "GITHUB_API_URL": github.URL,
-		"GITHUB_REPOSITORY": forgetest.Repository, "GITHUB_SHA": merge, "INPUT_GITHUB-TOKEN": scriptToken} {
-		ts.Setenv(name, value)
-	}
+	github, merge := startReviews(ts)
 	number := len(github.Issues()) + 1
 	github.AddIssue(forgetest.Issue{Number: number, State: "closed", Head: "topic", HeadSHA: "head", Base: "main", Merged: merge})
 	job := notify.Notifier{Environment: record.Environment, Directory: ".", RunID: int64(number),
@@ -50,4 +42,52 @@ func cmdMergedPull(ts *testscript.TestScript, neg bool, args []string) {
 	ts.Check(comment.Attach(record, &run))
 	_, err = comment.Finish(ctx, run)
 	ts.Check(err)
+}
+
+// startReviews starts the forge that keeps plan comments, and makes HEAD the job's commit, which it returns.
+func startReviews(ts *testscript.TestScript) (*forgetest.Server, string) {
+	ts.Check(ts.Exec("git", "rev-parse", "HEAD"))
+	head := strings.TrimSpace(ts.ReadFile("stdout"))
+
+	github, _ := ts.Value(reviewsKey{}).(*forgetest.Server)
+	if github.URL == "" {
+		server := httptest.NewServer(github)
+		ts.Defer(server.Close)
+		github.URL = server.URL
+	}
+	for name, value := range map[string]string{"GITHUB_SERVER_URL": "https://forge.test", "GITHUB_API_URL": github.URL,
+		"GITHUB_REPOSITORY": forgetest.Repository, "GITHUB_SHA": head, "INPUT_GITHUB-TOKEN": scriptToken} {
+		ts.Setenv(name, value)
+	}
+	return github, head
+}
+
+// cmdPullRequest commits the worktree as a pull request into main, or merges the last one. It sets the event of the job that follows.
+func cmdPullRequest(ts *testscript.TestScript, neg bool, args []string) {
+	switch {
+	case !neg && slices.Equal(args, []string{"open"}):
+		openPullRequest(ts)
+	case !neg && slices.Equal(args, []string{"merge"}):
+		git(ts, ts.MkAbs("."), "push", "--quiet", "origin", "HEAD:main")
+		ts.Setenv("GITHUB_EVENT_NAME", "push")
+		ts.Setenv("GITHUB_EVENT_PATH", "")
+	default:
+		ts.Fatalf("usage: pull-request open|merge")
+	}
+}
+
+// openPullRequest registers the pull request with its head as its merge commit, which a deployment finds once main has it.
+func openPullRequest(ts *testscript.TestScript) {
+	git(ts, ts.MkAbs("."), "add", "--all")
+	git(ts, ts.MkAbs("."), "commit", "--quiet", "--allow-empty", "--message=change")
+	git(ts, ts.MkAbs("."), "push", "--quiet", "--force", "origin", "HEAD:refs/heads/topic")
+	github, head := startReviews(ts)
+	number := len(github.Issues()) + 1
+	github.AddIssue(forgetest.Issue{Number: number, State: "closed", Head: "topic", HeadSHA: head, Base: "main", Merged: head})
+	event := filepath.Join(ts.Getenv("WORK"), "pull-request.json")
+	ts.Check(os.WriteFile(event, fmt.Appendf(nil, `{"repository": {"default_branch": "main"}, "pull_request": {"number": %d,
+		"head": {"ref": "topic", "sha": %q, "repo": {"full_name": %[3]q}}, "base": {"ref": "main", "repo": {"full_name": %[3]q}}}}`,
+		number, head, forgetest.Repository), 0o644))
+	ts.Setenv("GITHUB_EVENT_NAME", "pull_request")
+	ts.Setenv("GITHUB_EVENT_PATH", event)
 }

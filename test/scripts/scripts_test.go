@@ -129,6 +129,7 @@ func scriptParams(t *testing.T) testscript.Params {
 			"executed":     cmdExecuted,
 			"registry":     cmdRegistry,
 			"merged-pull":  cmdMergedPull,
+			"pull-request": cmdPullRequest,
 			"forge":        cmdForge,
 			"forge-pull":   cmdForgePull,
 			"forge-answer": cmdForgeAnswer,

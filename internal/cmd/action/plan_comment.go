@@ -5,7 +5,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/notify"
@@ -28,7 +31,7 @@ func (s *step) beginComment(ctx context.Context, req Request) *notify.PlanCommen
 
 // needsRecordInComment reports whether the deployment after the merge will look for this plan's review record in a comment.
 func (s *step) needsRecordInComment(req Request, done Result) bool {
-	hasRecord := done.Record != nil && len(done.Record.Units) > 0
+	hasRecord := done.Record != nil && len(reviewedByMerge(done).Units) > 0
 	if !done.RecordRequired || !hasRecord || req.PlanOut != "" {
 		return false
 	}
@@ -68,5 +71,17 @@ func (s *step) keepRecord(req Request, comment *notify.PlanComment, done *Result
 	if err != nil || comment == nil || done.Record == nil {
 		return err
 	}
-	return comment.Attach(done.Record, &done.Run)
+	return comment.Attach(reviewedByMerge(*done), &done.Run)
+}
+
+// reviewedByMerge returns the part of a plan's record that merging its pull request reviews.
+func reviewedByMerge(done Result) *changeset.Record {
+	record := *done.Record
+	record.Units = maps.Clone(record.Units)
+	for _, u := range slices.Concat(done.Run.Units, done.Run.AfterLift) {
+		if u.Unrelated() {
+			delete(record.Units, u.Unit)
+		}
+	}
+	return &record
 }

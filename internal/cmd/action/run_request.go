@@ -76,7 +76,7 @@ func (s *step) planWarnings(req Request, done Result, bus *report.Bus) []report.
 	plan, isPlan := req.Call.(*planCall)
 	documentsOnly := isPlan && plan.Static
 	needsReview := done.RecordRequired && s.event.PullRequest != 0
-	if documentsOnly && needsReview && report.CountPlan(done.Run).Unplanned > 0 {
+	if documentsOnly && needsReview && report.CountPlan(report.OwnChanges(done.Run)).Unplanned > 0 {
 		warnings = append(warnings, report.Unreviewed())
 	}
 	return warnings

@@ -88,6 +88,9 @@ func (p *planning) planEnvironment(ctx context.Context, env string, read, needed
 		if len(needed) == 0 || nested.planUnits(ctx) == nil { // after a failed plan, all Units keep their last values
 			unplanned = p.adoptAll(nested, unplanned, needed)
 		}
+		if err := p.noteUnreached(ctx, nested, needed); err != nil {
+			return err
+		}
 	}
 	for _, unit := range unplanned {
 		if err := p.known.keepLastValues(ctx, resource.ExternalName(env, unit)); err != nil {
@@ -112,7 +115,8 @@ func (p *planning) adoptAll(nested *planning, units, needed []string) (unplanned
 
 // openNested builds the first candidate of another environment from the planned commit. It returns nil if there is none.
 func (p *planning) openNested(ctx context.Context, env string, units []string, key string) (*planning, error) {
-	r := Request{Units: units, ApplyRequest: apply.Request{Target: environment.Target{Environment: env, Revision: p.request.Revision},
+	r := Request{Units: units, Unmerged: p.request.Unmerged, Base: p.request.Base, ApplyRequest: apply.Request{
+		Target:   environment.Target{Environment: env, Revision: p.request.Revision},
 		Authored: true, Default: true, SourceRevision: p.request.SourceRevision, Dry: true, Untrusted: p.request.Untrusted}}
 	scope, err := p.svc.Environments.Open(ctx, r.Target)
 	if err != nil {

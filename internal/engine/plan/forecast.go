@@ -32,6 +32,8 @@ type forecast struct {
 	states map[string]driver.PlannedState
 	// external has the producers in other environments that the commit changes. They use the same key in plans and predicted.
 	external map[string]externalProducer
+	// unreached lists those of them that the pull request does not reach: their changes were pending on its base.
+	unreached []string
 }
 
 // unitPlan tracks the plan of one Unit.

@@ -33,7 +33,7 @@ func (p *planning) undefinedProducers(ctx context.Context, c *desired.Candidate,
 	if unmerged, err := p.isUnmerged(ctx); err != nil || !unmerged {
 		return nil, err
 	}
-	edited, err := p.editedUnits(ctx)
+	edited, err := p.editedUnits(ctx, p.applier)
 	for name := range undefined {
 		if !edited[name] {
 			delete(undefined, name)
@@ -49,7 +49,7 @@ func (p *planning) isUnmerged(ctx context.Context) (bool, error) {
 	if p.request.Unmerged || revision == "" {
 		return p.request.Unmerged, nil
 	}
-	base, err := p.forkPoint(ctx)
+	base, err := p.forkPoint(ctx, revision)
 	return base != revision, err
 }
 

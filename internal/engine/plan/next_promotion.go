@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"maps"
@@ -8,6 +9,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -49,7 +51,7 @@ func (p *planning) planNextPromotion(ctx context.Context, a *apply.Applier) ([]r
 		Stacks: p.request.Stacks, Static: p.request.Static, Unmerged: p.request.Unmerged}
 	next := p.svc.nested("next-promotion").newPlanning(p.scope, r, a, p.view)
 	next.known.next = p.view.State
-	edited, err := next.editedUnits(ctx)
+	edited, err := next.editedUnits(ctx, a)
 	if err != nil || !next.narrow(edited) {
 		return nil, err
 	}
@@ -82,7 +84,7 @@ func (p *planning) planNextPromotion(ctx context.Context, a *apply.Applier) ([]r
 // readAuthored returns the Applier for the environment's documents at a commit, with their Stacks expanded.
 func (p *planning) readAuthored(ctx context.Context, s *environment.Scope, revision string) (*apply.Applier, error) {
 	r := p.request.ApplyRequest
-	r.Authored = true
+	r.Authored = r.Authored || len(r.Files) == 0
 	r.Default = false
 	r.Deploys = true
 	r.NextPromotion = true
@@ -95,23 +97,37 @@ func (p *planning) readAuthored(ctx context.Context, s *environment.Scope, revis
 	return a, a.Builder.Expand(ctx, p.view)
 }
 
-// editedUnits returns the Units that the planned commit has edited since it left the source branch. For a commit of that branch,
-// or one whose base has no valid documents, these are all Units.
-func (p *planning) editedUnits(ctx context.Context) (map[string]bool, error) {
-	base, err := p.forkPoint(ctx)
+// editedUnits returns the Units that the commit of head has edited since it left its base branch. These are all Units for a commit of that
+// branch, for one whose base has no valid documents, and for one that changes how documents are released.
+func (p *planning) editedUnits(ctx context.Context, head *apply.Applier) (map[string]bool, error) {
+	base, err := p.forkPoint(ctx, head.Documents.Revision)
 	if err != nil {
 		return nil, err
 	}
-	if base != "" && base != p.applier.Documents.Revision {
-		if before := p.authoredAt(ctx, base); before != nil {
-			return p.applier.Builder.Edited(ctx, before.Builder), nil
-		}
+	if base == "" || base == head.Documents.Revision {
+		return p.allUnits(), nil
 	}
+	before := p.authoredAt(ctx, base)
+	if before == nil || endsPromotions(before.Builder.Scope.Configuration, p.scope.Configuration) {
+		return p.allUnits(), ctx.Err()
+	}
+	return head.Builder.Edited(ctx, before.Builder), nil
+}
+
+// endsPromotions reports whether an edit of the Environment may release the documents that were waiting for a promotion.
+func endsPromotions(before, after *resource.Environment) bool {
+	if len(before.AllowedSources) == 0 {
+		return false
+	}
+	return len(after.AllowedSources) == 0 || before.Policy.ChangesBy != after.Policy.ChangesBy || before.Policy.Promote != after.Policy.Promote
+}
+
+func (p *planning) allUnits() map[string]bool {
 	all := map[string]bool{}
 	for _, name := range p.units().Known() {
 		all[name] = true
 	}
-	return all, ctx.Err()
+	return all
 }
 
 // authoredAt returns the Applier for the environment's documents at an earlier commit, or nil if they are invalid or missing there.
@@ -129,16 +145,20 @@ func (p *planning) authoredAt(ctx context.Context, revision string) *apply.Appli
 	return a
 }
 
-// forkPoint returns the newest commit of the source branch that the planned commit contains, or "".
-func (p *planning) forkPoint(ctx context.Context) (base string, err error) {
-	store, revision := p.svc.Environments.Store, p.applier.Documents.Revision
+// forkPoint returns the newest commit of the base branch that a revision contains, or "".
+func (p *planning) forkPoint(ctx context.Context, revision string) (base string, err error) {
+	store := p.svc.Environments.Store
 	policy, err := p.svc.Environments.Policy(ctx, p.scope)
 	if err != nil || policy.Branch == "" || revision == "" {
 		return "", err
 	}
-	head, _, err := store.Remote.Head(ctx, policy.Branch)
-	if err != nil || head == revision {
+	head, _, err := store.Remote.Head(ctx, cmp.Or(p.request.Base, policy.Branch))
+	if err != nil || head == "" || head == revision {
 		return head, err
+	}
+	// GitHub plans a merge with the head of the base, for which a shallow checkout need not fetch any history.
+	if commit, known := store.Known(ctx, revision); known && slices.Contains(commit.Parents(), head) {
+		return head, nil
 	}
 	branch, err := store.History.FirstParents(ctx, head, maxBranchCommits)
 	if err != nil {

@@ -27,6 +27,9 @@ func (p *planning) outcome(ctx context.Context, run report.Run, start time.Time)
 		return operation.Outcome{}, err
 	}
 	mistakes.Fail(run.Units, p.known.candidate)
+	if err := p.judgePullRequest(ctx, run.Units, run.AfterLift); err != nil {
+		return operation.Outcome{}, err
+	}
 	s.reportCarried(run.Units)
 	s.reportApproximate(run.Units)
 	svc.Inspect.ReportUnauthored(run.Units)

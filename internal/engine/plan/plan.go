@@ -62,6 +62,8 @@ type Request struct {
 	RolledBack []string
 	// Unmerged is set if the documents are those of a pull request. A commit that the source branch lacks counts as one too.
 	Unmerged bool
+	// Base is the branch that the pull request goes into, or "" for the source branch.
+	Base string
 }
 
 // Plan previews a converge of the documents. It changes neither branches nor live infrastructure.

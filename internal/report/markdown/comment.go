@@ -38,9 +38,9 @@ func PlanHeadline(run report.Run) string {
 	if run.Result == report.RunFailed && len(run.Units) == 0 {
 		return "❌ **" + codeSpan(shorten(run.Environment, 100)) + ": the plan failed**"
 	}
-	c := report.CountPlan(run)
+	c := report.CountPlan(report.OwnChanges(run))
 	mark := ""
-	if c.Failed > 0 {
+	if c.Failed > 0 || len(report.Named(run, report.Failed)) > 0 {
 		mark = "❌ "
 	}
 	if c.Destructive() || c.Forgets() > 0 {

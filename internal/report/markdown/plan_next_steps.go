@@ -9,7 +9,7 @@ import (
 
 // nextSteps lists the actions that the reader should take.
 func (p planPage) nextSteps() section {
-	run := p.run
+	run := report.OwnChanges(p.run)
 	s := section{name: "next step", open: "\n#### Next steps\n\n"}
 	add := func(text string) { s.parts = append(s.parts, part{"- " + text + "\n", rankAttention}) }
 	count := report.CountPlan(run)
@@ -19,7 +19,8 @@ func (p planPage) nextSteps() section {
 		fix = "Fix the errors and plan again."
 		teardownNote = ""
 	}
-	if count.Failed > 0 || run.Result == report.RunFailed {
+	failed := count.Failed > 0 || run.Result == report.RunFailed
+	if failed {
 		add(fix)
 	}
 	if count.Unplanned > 0 {
@@ -32,7 +33,7 @@ func (p planPage) nextSteps() section {
 		add("The next converge destroys units that are marked for deletion." + teardownNote)
 	}
 	blocked := slices.ContainsFunc(run.Problems, report.Problem.IsUnreviewed)
-	mergeDeploys := count.Failed == 0 && !blocked && !p.withoutMerge && !run.Stopped
+	mergeDeploys := !failed && !blocked && !p.withoutMerge && !run.Stopped
 	free := report.CountPlan(report.Run{Units: slices.DeleteFunc(slices.Clone(run.Units), report.UnitResult.Held)})
 	toDeploy := free.Change - free.Teardown + free.May + free.Run + free.Unplanned
 	if toDeploy > 0 && mergeDeploys {

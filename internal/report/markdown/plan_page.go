@@ -28,7 +28,7 @@ type planPage struct {
 }
 
 func (p planPage) render() string {
-	results, consumers := arrange(p.run.Units)
+	results, consumers := arrange(report.OwnChanges(p.run).Units)
 	head := "### " + wording.Capitalize(p.run.Operation) + " " + codeSpan(shorten(p.run.Environment, 100)) + "\n\n" + PlanHeadline(p.run) + "\n"
 	if p.untrusted {
 		head += "\n_This plan was produced by untrusted code from another repository and may be inaccurate._\n"
@@ -45,7 +45,7 @@ func (p planPage) render() string {
 		p.idle(results),
 		p.unchanged(results),
 	}
-	sections = slices.Concat(sections, p.afterLift(), p.nextPromotion())
+	sections = slices.Concat(sections, p.pending(), p.afterLift(), p.nextPromotion())
 	sections = append(sections, summary{run: p.run, graphSize: p.graphSize}.graph(p.mermaid), p.refs())
 	return page{head: head + p.losses(results), where: p.where(), sections: sections}.render(p.limit)
 }
@@ -73,11 +73,16 @@ func unauthored(results []report.UnitResult) section {
 	for _, u := range results {
 		if u.DeleteWith != "" {
 			text := "- " + codeSpan(shorten(u.Unit, 300)) + ": " + codeSpan(shorten(u.DeleteWith, 1000)) + "\n"
-			if u.Outcome != report.Planned && u.PlanText != "" {
+			if u.Withdrawn() {
+				text += "  Or " + report.KeepInForm + ".\n"
+			}
+			if u.Outcome != report.Planned && u.PlanText != "" && !u.Withdrawn() {
 				plan := fenced(shortenLines(planDiff(u.PlanText), 6000), "diff")
 				title := "Merging approves this teardown, but does not start it"
 				if u.NeededApproval != "" {
 					title = "This teardown will need approval"
+				} else if u.Unrelated() {
+					title = "This pull request does not review this teardown"
 				}
 				text += "\n" + folded(title, plan) + "\n"
 			}

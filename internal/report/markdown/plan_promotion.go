@@ -27,9 +27,10 @@ func (p planPage) later(units []report.UnitResult, name, title, text string) []s
 		p.table(results), p.consumers(consumers), details, p.idle(results)}
 }
 
-// promotionHeadline returns the end of a PlanHeadline, which summarizes the next promotion and the changes on hold, if any.
+// promotionHeadline returns the end of a PlanHeadline, which summarizes the pending work, the next promotion and the changes on hold, if any.
 func promotionHeadline(run report.Run) string {
-	return laterHeadline("next promotion", run.NextPromotion) + laterHeadline("on hold", run.AfterLift)
+	return laterHeadline("already pending", unrelatedWork(run)) +
+		laterHeadline("next promotion", run.NextPromotion) + laterHeadline("on hold", run.AfterLift)
 }
 
 func laterHeadline(label string, units []report.UnitResult) string {

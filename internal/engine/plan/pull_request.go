@@ -1,0 +1,67 @@
+package plan
+
+import (
+	"context"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+)
+
+// judgePullRequest adjusts the results for the check of a pull request. It marks the work that was already pending on the base, and decides
+// which Units fail the check.
+func (p *planning) judgePullRequest(ctx context.Context, results, afterLift []report.UnitResult) error {
+	if !p.request.Unmerged || !slices.ContainsFunc(slices.Concat(results, afterLift), hasWork) {
+		return nil
+	}
+	reached, err := p.reachedUnits(ctx)
+	if err != nil {
+		return err
+	}
+	for _, r := range afterLift {
+		r.Forecast.Unrelated = !reached[r.Unit]
+	}
+	graph := p.units().Graph()
+	isReached := func(name string) bool { return reached[name] }
+	for i := range results {
+		r := &results[i]
+		// Removing a document asks for the Unit's teardown, never for a deployment that it still has pending.
+		abandoned := r.DeleteWith != "" && p.known.plans[r.Unit] != nil && !p.known.rewrites(r.Unit)
+		r.Forecast.Unrelated = hasWork(*r) && (!reached[r.Unit] || abandoned)
+		switch {
+		case !r.Forecast.Unrelated:
+			p.judgeAdoption(r)
+		case r.Outcome == report.Failed && p.view.Independent() && !slices.ContainsFunc(graph.ServiceOf(r.Unit).Units, isReached):
+			p.tolerateFailure(r)
+		}
+	}
+	return nil
+}
+
+// hasWork reports whether a plan shows anything for a Unit.
+func hasWork(r report.UnitResult) bool {
+	return r.Outcome != report.Unchanged || r.Teardown() || r.DeleteWith != ""
+}
+
+// judgeAdoption replaces the warning about an existing Unit by its consequence for the pull request: an empty state fails the check, and
+// the merge applies any other change that this plan reviews.
+func (p *planning) judgeAdoption(r *report.UnitResult) {
+	if i := slices.Index(r.Warnings, review.EmptyStateWarning); i >= 0 && r.Outcome == report.Planned {
+		r.Warnings = slices.Concat(r.Warnings[:i], r.Warnings[i+1:])
+		r.Outcome = report.Failed
+		r.Err = review.EmptyStateWarning
+	}
+	mergeDeploys := !p.view.Gated() || p.proposed != nil
+	if i := slices.Index(r.Warnings, review.AdoptionWarning); i >= 0 && p.known.recorded && mergeDeploys {
+		r.Warnings = slices.Replace(slices.Clone(r.Warnings), i, i+1, review.MergeAdoptsWarning)
+	}
+}
+
+// tolerateFailure turns the failed plan of another service into a warning.
+func (p *planning) tolerateFailure(r *report.UnitResult) {
+	r.Outcome = report.Skipped
+	r.Reason = "its plan fails, but this pull request does not reach its service"
+	r.Warnings = append(slices.Clone(r.Warnings), r.Reason+":\n"+r.Err)
+	r.Err = ""
+	p.svc.Report.Emit(report.Notef("NOTE", "%s: %s", r.Unit, r.Reason))
+}
