@@ -3,14 +3,12 @@ package inspect
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -24,9 +22,10 @@ import (
 //   - its pushed changes, which are on the source branch but have not been applied;
 //   - the changes that the next promotion would make.
 type board struct {
-	reader *Reader
-	view   *environment.View
-	leases map[string]LockedUnit
+	reader  *Reader
+	view    *environment.View
+	leases  map[string]LockedUnit
+	adviser *adviser
 	// undeployed holds the pushed changes, and promoted the changes of the next promotion. Both are keyed by Unit. A new Stack has one
 	// entry under its own name for all its Units.
 	undeployed, promoted map[string][]report.UnitChange
@@ -38,11 +37,13 @@ type board struct {
 	status report.EnvironmentStatus
 }
 
-func (r *Reader) newBoard(ctx context.Context, view *environment.View, o outlook) (*board, error) {
+// newBoard returns an empty board. It lists the changes of the selected Units, or all changes if there is no selection.
+func (r *Reader) newBoard(ctx context.Context, view *environment.View, whole outlook, selected ...string) (*board, error) {
 	leases, err := r.Leases(ctx, view.Scope, view.Desired, view.Observed)
 	if err != nil {
 		return nil, err
 	}
+	o := whole.of(selected)
 	var reasons []string
 	var inForce []report.HoldStatus
 	for _, h := range view.Holds {
@@ -52,6 +53,8 @@ func (r *Reader) newBoard(ctx context.Context, view *environment.View, o outlook
 	}
 	b := &board{reader: r, view: view, leases: leases, shownHolds: map[string]bool{}, status: report.EnvironmentStatus{Name: view.Environment,
 		Hold: strings.Join(reasons, "; "), Holds: inForce, Units: []report.UnitStatus{}, Undeployed: o.undeployed, Promotion: o.promotion}}
+	b.adviser = r.newAdviser(ctx, view, whole, leases)
+	b.status.Advice = b.adviser.forEnvironment(o)
 	if o.undeployed != nil {
 		b.undeployed = byUnit(o.undeployed.Changes)
 	}
@@ -86,7 +89,7 @@ func (b *board) add(ctx context.Context, name string, explanation []report.Note)
 	row, err := b.row(ctx, name, explanation)
 	if err != nil {
 		row = report.UnitStatus{Unit: name, State: report.Invalid, Reason: err.Error(), Flags: []report.Flag{report.FlagFailed},
-			Details: []report.Detail{{Kind: "reason", Text: err.Error()}}}
+			Details: []report.Detail{{Kind: "reason", Text: err.Error()}}, Advice: report.Advice{Step: report.StepRepair}}
 	}
 	row.Reason = b.reader.redact(row.Reason)
 	for i := range row.Details {
@@ -116,11 +119,8 @@ func (b *board) row(ctx context.Context, name string, explanation []report.Note)
 		}
 	}
 	row.LastRun = lastRun(row.Deployed, attempt)
-	switch status.Condition {
-	case observed.Invalid:
+	if status.Condition == observed.Invalid {
 		explain(&row, "reason", invalidEvidence(state, status))
-	case observed.Ready, observed.Wait:
-		explain(&row, "reason", status.Reason)
 	}
 	for _, note := range slices.Concat(explanation, report.FailureOf(attempt).Notes()) {
 		explain(&row, strings.ToLower(note.Word), note.Text)
@@ -129,7 +129,7 @@ func (b *board) row(ctx context.Context, name string, explanation []report.Note)
 	if err := b.addLock(&row); err != nil {
 		return row, err
 	}
-	b.addRetry(&row)
+	b.addAdvice(ctx, &row)
 	b.addHolds(&row)
 	return row, nil
 }
@@ -212,13 +212,17 @@ func (b *board) leaseText(lease LockedUnit) string {
 	return lease.Reason
 }
 
-// addRetry adds the command that retries a Unit whose last run went wrong. It skips locked and invalid Units, whose reasons already
-// name a remedy.
-func (b *board) addRetry(row *report.UnitStatus) {
-	if !row.NeedsOperator() || row.Has(report.FlagLocked) || row.State == report.Invalid {
-		return
+// addAdvice adds the reason and the next step, which both depend on the flags. The row itself names the step only after a run that went
+// wrong, and not for locked and invalid Units, whose other lines have the remedy.
+func (b *board) addAdvice(ctx context.Context, row *report.UnitStatus) {
+	row.Advice = b.adviser.forUnit(ctx, row)
+	row.Tests = b.adviser.testsOf(row)
+	if row.State == report.Ready || row.State == report.Wait {
+		row.Details = slices.Insert(row.Details, 0, report.Detail{Kind: "reason", Text: row.ShownReason()})
 	}
-	explain(row, "next", fmt.Sprintf("gitopsctr converge -e %s --unit %s", b.view.Environment, wording.ShellWord(row.Unit)))
+	if row.NeedsOperator() && !row.Has(report.FlagLocked) && row.State != report.Invalid {
+		explain(row, "next", row.NextStep(b.view.Environment))
+	}
 }
 
 // addHolds explains each hold below the first Unit that it freezes.

@@ -36,6 +36,9 @@ type Description struct {
 	// Desired and Receipt are the persisted documents; nil when there is none.
 	Desired *document.Node `json:"desired"`
 	Receipt *document.Node `json:"receipt"`
+
+	// row is the Unit as status shows it.
+	row report.UnitStatus
 }
 
 // lastEvents is the number of changes in a description.
@@ -65,6 +68,16 @@ func (r *Reader) Describe(ctx context.Context, t environment.Target, name string
 	}
 	d.State = status.Condition
 	d.Reason = status.Reason
+	var o outlook
+	if t.DesiredRef == "" && t.ObservedRef == "" {
+		o = r.readOutlook(ctx, view)
+	}
+	b, err := r.newBoard(ctx, view, o, name)
+	if err != nil {
+		return d, err
+	}
+	b.add(ctx, name, nil)
+	d.row = b.status.Units[0]
 	if u == nil {
 		return d, nil // it waits for its first document
 	}
@@ -88,15 +101,7 @@ func (r *Reader) Describe(ctx context.Context, t environment.Target, name string
 		return d, err
 	}
 	d.LastFailure = report.FailureOf(attempt)
-	if r.Runner != nil && !r.Environments.Offline {
-		held, err := r.leaseLookup(ctx, view.Scope, view.Desired, view.Observed)
-		if err != nil {
-			return d, err
-		}
-		if held != nil {
-			_, d.Lease = held(name)
-		}
-	}
+	d.Lease = b.leases[name].Reason
 	if d.Events, d.EventsTruncated, err = r.lastChanges(ctx, view, u, receipt); err != nil {
 		return d, fmt.Errorf("read the history of %s: %w", view.Refs.Desired, err)
 	}
@@ -117,11 +122,10 @@ func (d Description) Text(now time.Time) string {
 	if d.Template != "" {
 		line("Template", d.Template)
 	}
-	state := string(d.State)
-	if d.Reason != "" {
-		state += ": " + d.Reason
+	line("State", d.row.Headline())
+	if next := d.row.NextStep(d.Environment); next != "" {
+		line("Next", next)
 	}
-	line("State", state)
 	if f := d.LastFailure; f != nil {
 		line("Last attempt", f.Headline())
 		line("Changed", f.Impact())

@@ -56,7 +56,11 @@ func (r *Reader) Status(ctx context.Context, view *environment.View, q StatusQue
 	if err != nil {
 		return Status{}, err
 	}
-	b, err := r.newBoard(ctx, view, r.selectedOutlook(ctx, view, q))
+	var o outlook
+	if !q.Earlier {
+		o = r.readOutlook(ctx, view)
+	}
+	b, err := r.newBoard(ctx, view, o, q.Units...)
 	if err != nil {
 		return Status{}, err
 	}
@@ -75,7 +79,7 @@ func (r *Reader) Status(ctx context.Context, view *environment.View, q StatusQue
 	return Status{Results: results, Table: b.status, Notes: b.remainingNotes()}, ctx.Err()
 }
 
-// explainedResults returns a result for each selected Unit, with the explanation of its state and a remedy. names lists all Units of
+// explainedResults returns a result for each selected Unit, with the explanation of its state. names lists all Units of
 // the environment, and files is the result of UnitFiles.
 func (r *Reader) explainedResults(ctx context.Context, view *environment.View, names []string, files map[string]string,
 	q StatusQuery) (selected []report.UnitResult, err error) {
@@ -102,7 +106,6 @@ func (r *Reader) explainedResults(ctx context.Context, view *environment.View, n
 		if result.Details, err = explainer.explain(ctx, status); err != nil {
 			return nil, err
 		}
-		result.Remedy = r.remedy(view.Scope, view.State, status)
 		selected = append(selected, result)
 	}
 	return selected, nil
@@ -118,11 +121,8 @@ func shownDetails(result report.UnitResult, verbose bool) []report.Note {
 	})
 }
 
-// selectedOutlook returns the outlook of one environment, with the changes of the selected Units.
-func (r *Reader) selectedOutlook(ctx context.Context, view *environment.View, q StatusQuery) outlook {
-	if q.Earlier {
-		return outlook{}
-	}
+// readOutlook returns the outlook of one environment, for which it reads the source of the next promotion.
+func (r *Reader) readOutlook(ctx context.Context, view *environment.View) outlook {
 	var source *environment.View
 	name := promotionSource(view)
 	var unreadable error
@@ -135,16 +135,23 @@ func (r *Reader) selectedOutlook(ctx context.Context, view *environment.View, q 
 	if unreadable != nil {
 		o.promotion = &report.PendingPromotion{Source: name, Unclean: []string{}, Changes: []report.UnitChange{}, Error: r.redact(unreadable.Error())}
 	}
+	return o
+}
+
+// of returns a copy with only the changes of some Units. Without Units it has all changes.
+func (o outlook) of(units []string) outlook {
 	unselected := func(change report.UnitChange) bool {
 		concerns := func(unit string) bool { return unit == change.Unit || resource.StackOf(unit) == change.Unit }
-		selected := len(q.Units) == 0 || slices.ContainsFunc(q.Units, concerns)
+		selected := len(units) == 0 || slices.ContainsFunc(units, concerns)
 		return !selected
 	}
 	if o.undeployed != nil {
-		o.undeployed.Changes = slices.DeleteFunc(o.undeployed.Changes, unselected)
+		o.undeployed = new(*o.undeployed)
+		o.undeployed.Changes = slices.DeleteFunc(slices.Clone(o.undeployed.Changes), unselected)
 	}
 	if o.promotion != nil {
-		o.promotion.Changes = slices.DeleteFunc(o.promotion.Changes, unselected)
+		o.promotion = new(*o.promotion)
+		o.promotion.Changes = slices.DeleteFunc(slices.Clone(o.promotion.Changes), unselected)
 	}
 	return o
 }

@@ -130,6 +130,7 @@ func maskedNote(n Note, hide func(string) string) Note {
 
 func maskedStatus(status EnvironmentStatus, hide func(string) string) EnvironmentStatus {
 	status.Error = hide(status.Error)
+	status.Advice.Object = hide(status.Advice.Object)
 	status.Hold = hide(status.Hold)
 	status.Holds = masked(status.Holds, hide, maskedHold)
 	status.Units = masked(status.Units, hide, maskedUnitStatus)
@@ -152,6 +153,8 @@ func maskedStatus(status EnvironmentStatus, hide func(string) string) Environmen
 func maskedUnitStatus(u UnitStatus, hide func(string) string) UnitStatus {
 	u.Reason = hide(u.Reason)
 	u.Details = masked(u.Details, hide, maskedDetail)
+	u.Advice.Object = hide(u.Advice.Object)
+	u.Tests = masked(u.Tests, hide, maskedText)
 	if u.Deployed != nil {
 		deployed := *u.Deployed
 		deployed.Version = hide(deployed.Version)

@@ -28,6 +28,8 @@ type EnvironmentStatus struct {
 	// or if no source branch contains the environment.
 	Undeployed *Undeployed       `json:"undeployed,omitzero"`
 	Promotion  *PendingPromotion `json:"promotion,omitzero"`
+	// Advice is the step that concerns no single Unit; see NextStep.
+	Advice Advice `json:"-"`
 }
 
 // A StatusTable reports the Units of one environment.
@@ -47,6 +49,9 @@ type UnitStatus struct {
 	LastRun string `json:"lastRun,omitzero"`
 	// Details explain the flags, and name the next command.
 	Details []Detail `json:"details,omitzero"`
+	Advice  Advice   `json:"-"`
+	// Tests are the Units that an advised command selects with this one.
+	Tests []string `json:"-"`
 }
 
 // A Detail is one line below a Unit. Kind is its label, such as "attempt" or "next".

@@ -63,8 +63,6 @@ type UnitResult struct {
 	// Position locates the authored Unit. SourceDir is its source path in the repository, or "".
 	Position  Position
 	SourceDir string
-	// Remedy is set for a waiting Unit in a status.
-	Remedy Remedy
 	// Producers are the qualified names of the Units that it reads from, sorted.
 	Producers []string
 	// Details explain a ready Unit in a status.
@@ -137,17 +135,3 @@ type Run struct {
 	// WouldPublish is set if a dry run found changes to the desired branch.
 	WouldPublish bool
 }
-
-// A Remedy is the step that unblocks a waiting Unit.
-type Remedy string
-
-// The remedies. The zero value means that the Unit waits for its producers.
-const (
-	RemedyApply    Remedy = "apply"    // the desired document is out of date
-	RemedyMerge    Remedy = "merge"    // the same, behind a change gate
-	RemedyPromote  Remedy = "promote"  // its promotion is missing or no longer valid
-	RemedyConverge Remedy = "converge" // its teardown is ready to run
-	RemedyRollback Remedy = "rollback" // it needs the new values of restored producers
-	RemedyConsumer Remedy = "consumer" // its deletion waits for Units that read from it
-	RemedyRecover  Remedy = "recover"  // an operator must recover it
-)

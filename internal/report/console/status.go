@@ -37,18 +37,10 @@ func (s Screen) status(e report.EnvironmentStatus) []Line {
 // replaces the state. Any other Unit that a hold freezes gets HELD in addition, as in "FAILED,HELD".
 func stateOf(u report.UnitStatus) []span {
 	state := span{wordRole(string(u.State), ""), string(u.State)}
-	urgent := []report.Flag{report.FlagRunning, report.FlagLocked, report.FlagFailed, report.FlagBlocked, report.FlagUnfinished}
-	settled := u.State == report.Clean || u.State == report.Materialized
-	switch i := slices.IndexFunc(urgent, func(flag report.Flag) bool { return u.Has(flag) }); {
-	case u.State == report.Invalid: // no flag replaces this state
-	case i >= 0:
-		state = flagLabel(urgent[i])
-	case settled && u.Has(report.FlagHeld):
-		return []span{flagLabel(report.FlagHeld)}
-	case settled && u.Has(report.FlagUndeployed):
-		state = flagLabel(report.FlagUndeployed)
+	if flag := u.Shown(); flag != "" {
+		state = flagLabel(flag)
 	}
-	if u.Has(report.FlagHeld) {
+	if u.Has(report.FlagHeld) && u.Shown() != report.FlagHeld {
 		return []span{state, {text, ","}, flagLabel(report.FlagHeld)}
 	}
 	return []span{state}

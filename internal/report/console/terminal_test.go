@@ -117,6 +117,7 @@ func TestTerminalResults(t *testing.T) {
 func TestTerminalStatus(t *testing.T) {
 	t.Parallel()
 	const head = "\n==> Deployment status for dev\n    DESIRED  d does not exist\n"
+	run, wait := report.Advice{Step: report.StepRun}, report.Advice{Step: report.StepAwaitProducers}
 	open := []report.Event{report.RunStarted{Operation: "status", Environment: "dev"}, report.RefRead{Plane: "desired", Ref: "d"}}
 	tests := []struct {
 		name   string
@@ -125,9 +126,10 @@ func TestTerminalStatus(t *testing.T) {
 	}{
 		{"ready", []report.Event{
 			report.UnitState{Unit: "a", State: report.Ready, Reason: "r"}, report.UnitState{Unit: "b", State: report.Wait, Reason: "w"},
-			report.RunFinished{Run: report.Run{Operation: "status", Environment: "dev", Units: []report.UnitResult{{Unit: "a", State: report.Ready}, {Unit: "b", State: report.Wait}, {Unit: "c", State: report.Ready}}}},
+			report.RunFinished{Run: report.Run{Operation: "status", Environment: "dev", Status: &report.EnvironmentStatus{Name: "dev",
+				Units: []report.UnitStatus{{Unit: "a", Advice: run}, {Unit: "b", Advice: wait}, {Unit: "c", Advice: run}}}}},
 		}, "    READY    a: r\n    WAIT     b: w\n    NEXT     gitopsctr converge -e dev runs a, c\n"},
-		{"waiting", []report.Event{report.RunFinished{Run: report.Run{Operation: "status", Units: []report.UnitResult{{State: report.Materialized}, {State: report.Wait}}}}},
+		{"waiting", []report.Event{report.RunFinished{Run: report.Run{Operation: "status", Status: &report.EnvironmentStatus{Units: []report.UnitStatus{{}, {Advice: wait}}}}}},
 			"    NEXT     none ready; waiting for upstream observations\n"},
 		{"materialized", []report.Event{report.RunFinished{Run: report.Run{Operation: "status", Units: []report.UnitResult{{State: report.Clean}, {State: report.Materialized}}}}},
 			"    NEXT     none; all units are complete\n"},

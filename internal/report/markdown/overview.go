@@ -23,8 +23,24 @@ func Overview(overview report.Overview, now time.Time, o SummaryOptions) string 
 		}
 		remarks.parts = append(remarks.parts, part{text, rankWaiting})
 	}
-	p.sections = append(p.sections, remarks)
+	p.sections = append(p.sections, remarks, advice(overview))
 	return p.render(cmp.Or(o.Limit, SummaryLimit))
+}
+
+// advice lists the next step of each environment, with the reasons of the Units that need an operator.
+func advice(overview report.Overview) section {
+	s := section{name: "next step", open: "\n### Next steps\n\n"}
+	for _, e := range overview {
+		if step := e.NextStep(); step != "" {
+			s.parts = append(s.parts, part{"- " + inline(e.Name) + ": " + codeSpan(shorten(step, 2000)) + "\n", rankAttention})
+		}
+		for _, u := range e.Units {
+			if u.NeedsOperator() {
+				s.parts = append(s.parts, part{"  - " + codeSpan(u.Unit) + " " + inline(shorten(u.Headline(), 500)) + "\n", rankWaiting})
+			}
+		}
+	}
+	return s
 }
 
 func gridSection(grid report.Grid, now time.Time, links site) section {

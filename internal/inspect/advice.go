@@ -1,0 +1,191 @@
+package inspect
+
+import (
+	"context"
+	"maps"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/selection"
+)
+
+// An adviser chooses the next step for the rows of a board. It judges by the state that a row shows, and by what would stop a plain
+// converge: a blocked plan, a lease, a hold, a change gate or a missing promotion.
+type adviser struct {
+	reader  *Reader
+	view    *environment.View
+	outlook outlook
+	graph   *selection.Graph
+	leases  map[string]LockedUnit
+	// proposed has the open candidate branch that changes each Unit.
+	proposed map[string]string
+	// frozen are the Units whose pushed or promotable changes a hold refuses, sorted.
+	frozen []string
+}
+
+// newAdviser needs the outlook of all Units, because a hold on one can stop the others.
+func (r *Reader) newAdviser(ctx context.Context, view *environment.View, o outlook, leases map[string]LockedUnit) *adviser {
+	a := &adviser{reader: r, view: view, outlook: o, graph: selection.OfState(view.State), leases: leases, proposed: map[string]string{}}
+	for _, name := range slices.Sorted(maps.Keys(byUnit(o.changes()))) {
+		if view.Origins().Hold(name).Frozen() {
+			a.frozen = append(a.frozen, name)
+		}
+	}
+	if !view.Gated() || r.Environments.Offline {
+		return a
+	}
+	candidates, _ := publish.Candidates(ctx, r.Environments.Store, view.Scope, view.Desired) // proposing again finds them too
+	for _, c := range candidates {
+		if c.Standing != publish.Open {
+			continue
+		}
+		for _, name := range c.Units {
+			a.proposed[name] = c.Ref
+		}
+	}
+	return a
+}
+
+// forUnit returns the advice for a row whose flags are complete.
+func (a *adviser) forUnit(ctx context.Context, row *report.UnitStatus) report.Advice {
+	if command := a.withdrawal(ctx, row.Unit); command != "" {
+		return report.Advice{Step: report.StepWithdraw, Object: command}
+	}
+	switch {
+	case row.State == report.Invalid:
+		return report.Advice{Step: report.StepRepair}
+	case row.Has(report.FlagLocked, report.FlagRunning):
+		return report.Advice{Step: report.StepUnlock}
+	case row.Has(report.FlagPending) && a.hasLockedProducer(row.Unit):
+		return report.Advice{Step: report.StepAwaitProducers}
+	case row.Has(report.FlagPending):
+		return report.Advice{Step: report.StepRun}
+	case a.proposed[row.Unit] != "":
+		return report.Advice{Step: report.StepMerge, Object: a.proposed[row.Unit]}
+	case row.Has(report.FlagBlocked) && (row.Has(report.FlagHeld) || !row.Has(report.FlagUndeployed)): // a push replaces the blocked plan
+		return report.Advice{Step: report.StepApprove}
+	case row.NeedsOperator():
+		return report.Advice{Step: report.StepRetry}
+	case row.Has(report.FlagUndeployed) && a.view.State.Blocks[row.Unit] == "":
+		return a.apply(row.Unit)
+	case row.State == report.Wait:
+		return a.forWaiting(row)
+	case row.Has(report.FlagBehind):
+		return a.promote(row.Unit)
+	}
+	return report.Advice{}
+}
+
+// forEnvironment returns the advice for the errors and changes of an outlook, which need not belong to a row.
+func (a *adviser) forEnvironment(o outlook) report.Advice {
+	switch {
+	case o.undeployed != nil && o.undeployed.Error != "":
+		return report.Advice{Step: report.StepCorrectDocuments}
+	case len(a.frozen) > 0, len(a.proposed) > 0: // the rows have the selection or the candidate
+		return report.Advice{}
+	case o.promotion != nil && len(o.promotion.Changes) > 0:
+		return a.promote(o.promotion.Changes[0].Unit)
+	}
+	return report.Advice{}
+}
+
+// testsOf returns the Units that rerun after a row's Unit, if its advice is a converge with a selection. It omits those that a hold stops.
+func (a *adviser) testsOf(row *report.UnitStatus) []string {
+	if !slices.Contains([]report.Step{report.StepApprove, report.StepRetry, report.StepApplyFree}, row.Advice.Step) {
+		return nil
+	}
+	return slices.DeleteFunc(a.graph.WithTests([]string{row.Unit}), func(name string) bool {
+		return name == row.Unit || len(a.frozenWith(name)) > 0
+	})
+}
+
+// withdrawal returns the command that stops managing an existing Unit whose document was removed before its first deployment, or "".
+func (a *adviser) withdrawal(ctx context.Context, unit string) string {
+	if !review.Unadopted(a.view.State, unit) {
+		return ""
+	}
+	files, err := a.reader.UnitFiles(a.view.Scope)
+	if err != nil {
+		return "" // never suggest a deletion because a directory is unreadable
+	}
+	root, removed := Unauthored(a.view.State, unit, a.reader.Authored(ctx, a.view, files))
+	if u := a.view.State.Unit(unit); u.Metadata.Deletion != nil {
+		root, removed = Deletable{"Unit", unit, u.Metadata.UID}, true
+	}
+	if !removed {
+		return ""
+	}
+	return root.command(a.view.Environment) + " --keep-resources"
+}
+
+func (a *adviser) hasLockedProducer(unit string) bool {
+	return len(a.leases) > 0 && slices.ContainsFunc(a.graph.WithProducers([]string{unit}), func(name string) bool {
+		lease, leased := a.leases[name]
+		return leased && !lease.Report.Ended
+	})
+}
+
+// apply returns the step that brings a Unit's documents to the desired branch.
+func (a *adviser) apply(unit string) report.Advice {
+	switch stopping := a.frozenWith(unit); {
+	case len(stopping) > 0:
+		return a.lift(stopping)
+	case a.outlook.undeployed != nil && a.outlook.undeployed.Error != "":
+		return report.Advice{Step: report.StepCorrectDocuments}
+	case len(a.frozen) > 0 && !a.view.Independent():
+		return report.Advice{Step: report.StepApplyFree}
+	case a.view.Gated():
+		return report.Advice{Step: report.StepPropose}
+	}
+	return report.Advice{Step: report.StepApply}
+}
+
+// promote returns the step that releases a Unit from the source environment.
+func (a *adviser) promote(unit string) report.Advice {
+	p := a.outlook.promotion
+	switch stopping := a.frozenWith(unit); {
+	case len(stopping) > 0:
+		return a.lift(stopping)
+	case len(p.Unclean) > 0, len(p.Changes) == 0 && p.Error == "":
+		return report.Advice{Step: report.StepDeploySource, Object: p.Source}
+	case p.Error != "":
+		return report.Advice{Step: report.StepCorrectPromotion}
+	case len(a.frozen) == 0 || a.view.Independent():
+		return report.Advice{Step: report.StepPromote, Object: p.Source}
+	case a.view.Configuration.Policy.Promote == resource.PromoteProven: // only a proven promotion can select Units
+		return report.Advice{Step: report.StepPromoteFree, Object: p.Source}
+	}
+	return a.lift(a.frozen)
+}
+
+// frozenWith returns the frozen Units without whose changes a Unit cannot be released: itself, and its producers or its service.
+func (a *adviser) frozenWith(unit string) []string {
+	if len(a.frozen) == 0 {
+		return nil
+	}
+	together := a.graph.WithProducers([]string{unit})
+	if a.view.Independent() {
+		together = a.graph.WholeServices([]string{unit})
+	}
+	together = append(together, unit, resource.StackOf(unit)) // a new Stack has its changes under its own name
+	return slices.DeleteFunc(slices.Clone(a.frozen), func(name string) bool { return !slices.Contains(together, name) })
+}
+
+func (a *adviser) lift(units []string) report.Advice {
+	return report.Advice{Step: report.StepLift, Object: a.view.Origins().Freezing(units).LiftCommand()}
+}
+
+// changes returns the pushed changes and those of the next promotion.
+func (o outlook) changes() (changes []report.UnitChange) {
+	if o.undeployed != nil {
+		changes = append(changes, o.undeployed.Changes...)
+	}
+	if o.promotion != nil {
+		changes = append(changes, o.promotion.Changes...)
+	}
+	return changes
+}

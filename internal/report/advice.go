@@ -1,0 +1,142 @@
+package report
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+)
+
+// Advice is the one step that moves a Unit forward. status, describe and job summaries all print it.
+type Advice struct {
+	Step Step
+	// Object completes the Step: it is a command, a branch or an environment.
+	Object string
+}
+
+// A Step is a kind of Advice. The zero value means that there is nothing to do.
+type Step int
+
+// The steps, most urgent first.
+const (
+	StepWithdraw Step = iota + 1 // Object is the command
+	StepApprove
+	StepRun
+	StepRetry
+	StepRepair
+	StepFinishDeletion
+	StepContinueRollback
+	StepMerge // Object is the candidate branch
+	StepApply
+	StepApplyFree
+	StepPropose
+	StepUnlock
+	StepPromote     // Object is the source environment
+	StepPromoteFree // the same
+	StepLift        // Object is the command
+	StepPush
+	StepFreeConsumers
+	StepRecover
+	StepCorrectDocuments
+	StepCorrectPromotion
+	StepDeploySource // Object is the source environment
+	StepAwaitProducers
+)
+
+// stepTexts has the words for each Step. {units} is an abbreviated list, and {selection} a complete one for a command.
+var stepTexts = map[Step]string{
+	StepWithdraw:         "{object}",
+	StepApprove:          "gitopsctr converge -e {env} --unit {selection} --approve CODE (the blocked run printed the plan and the code)",
+	StepRun:              "gitopsctr converge -e {env} runs {units}",
+	StepRetry:            "gitopsctr converge -e {env} --unit {selection}",
+	StepRepair:           "none ready; evidence was changed: see INVALID",
+	StepFinishDeletion:   "gitopsctr converge -e {env} finishes the deletion of {units}",
+	StepContinueRollback: "gitopsctr converge -e {env} --authored=false continues the rollback of {units}",
+	StepMerge:            "review and merge the pull request of the candidate {object}",
+	StepApply:            "gitopsctr converge -e {env} applies the pushed changes",
+	StepApplyFree:        "gitopsctr converge -e {env} --unit {selection} applies the changes that are not on hold",
+	StepPropose:          "gitopsctr converge -e {env} proposes the pushed changes",
+	StepUnlock:           "none ready; a lease or unsaved state locks {units}",
+	StepPromote:          "gitopsctr promote --from-environment {object} --to-environment {env} --converge",
+	StepPromoteFree:      "gitopsctr promote --from-environment {object} --to-environment {env} --unit {selection} --converge",
+	StepLift:             "{object} (once the changes to {units} may be deployed)",
+	StepPush:             "commit and push the documents of {units}",
+	StepFreeConsumers:    "none ready; delete or change the consumers of {units} first",
+	StepRecover:          "none ready; an operator must recover {units}",
+	StepCorrectDocuments: "none ready; the pushed documents cannot be compared",
+	StepCorrectPromotion: "none ready; the next promotion would be refused",
+	StepDeploySource:     "gitopsctr status -e {object} shows what {object} must deploy before a promotion",
+	StepAwaitProducers:   "none ready; waiting for upstream observations",
+}
+
+// NextStep returns the words of the Unit's advice, or "" if there is nothing to do.
+func (u *UnitStatus) NextStep(environment string) string { return u.Advice.text(environment, *u) }
+
+func (a Advice) text(environment string, rows ...UnitStatus) string {
+	var units, selection []string
+	for _, u := range rows {
+		units = append(units, u.Unit)
+		selection = append(append(selection, u.Unit), u.Tests...)
+	}
+	slices.Sort(selection)
+	return strings.NewReplacer("{env}", environment, "{object}", a.Object, "{units}", wording.Some(units, 3),
+		"{selection}", wording.ShellWord(strings.Join(slices.Compact(selection), ","))).Replace(stepTexts[a.Step])
+}
+
+// NextStep returns the most urgent advice of an environment, for all Units that share it, or "" if there is nothing to do.
+func (e EnvironmentStatus) NextStep() string {
+	all := []Advice{e.Advice}
+	units := map[Advice][]UnitStatus{}
+	for _, u := range e.Units {
+		all = append(all, u.Advice)
+		units[u.Advice] = append(units[u.Advice], u)
+	}
+	all = slices.DeleteFunc(all, func(a Advice) bool { return a.Step == 0 })
+	if len(all) == 0 {
+		return ""
+	}
+	first := slices.MinFunc(all, func(a, b Advice) int { return cmp.Compare(a.Step, b.Step) })
+	return first.text(e.Name, units[first]...)
+}
+
+// Shown returns the flag that reports show in place of the Unit's state, or "". For a clean or materialized Unit, that is
+// FlagHeld or FlagUndeployed.
+func (u *UnitStatus) Shown() Flag {
+	if u.State == Invalid {
+		return ""
+	}
+	flags := []Flag{FlagRunning, FlagLocked, FlagFailed, FlagBlocked, FlagUnfinished}
+	if u.State == Clean || u.State == Materialized {
+		flags = append(flags, FlagHeld, FlagUndeployed)
+	}
+	for _, flag := range flags {
+		if u.Has(flag) {
+			return flag
+		}
+	}
+	return ""
+}
+
+var flagReasons = map[Flag]string{
+	FlagRunning:    "a run is deploying it",
+	FlagLocked:     "a lease or unsaved state keeps it from running",
+	FlagFailed:     "its last run failed",
+	FlagBlocked:    "its plan needs an approval or a correction",
+	FlagUnfinished: "its last run did not finish",
+	FlagHeld:       "a hold freezes it",
+	FlagUndeployed: "its pushed changes are not deployed",
+}
+
+// ShownReason returns the reason for the state that reports show. A waiting Unit keeps its own, because that names what it waits for.
+func (u *UnitStatus) ShownReason() string {
+	if u.State == Wait {
+		return u.Reason
+	}
+	return cmp.Or(flagReasons[u.Shown()], u.Reason)
+}
+
+// Headline returns the shown state with its reason, such as "FAILED: its last run failed".
+func (u *UnitStatus) Headline() string {
+	return cmp.Or(strings.ToUpper(string(u.Shown())), string(u.State)) + ": " + u.ShownReason()
+}
