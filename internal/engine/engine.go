@@ -142,6 +142,7 @@ func Open(ctx context.Context, c Config) (*Engine, error) {
 	options.Workspace = c.Repository
 	options.Dir = filepath.Join(c.Temp, "store.git")
 	options.Now = c.Now
+	options.Offline = c.Offline
 	store, err := gitstate.Open(ctx, options)
 	if err != nil && c.Offline { // the clone may have no remote; an offline command needs none, so try a placeholder
 		options.RemoteURL = filepath.Join(c.Temp, "no-remote")

@@ -237,10 +237,13 @@ func (r *Remote) fetchCommit(ctx context.Context, id plumbing.Hash) error {
 	return nil
 }
 
+// ErrNoCommit is wrapped by the error for a commit that does not exist.
+var ErrNoCommit = errors.New("neither in the clone nor on the remote")
+
 // fetchCommitError explains why a commit could not be fetched.
 func (r *Remote) fetchCommitError(id plumbing.Hash, err error) error {
 	if errors.Is(err, plumbing.ErrObjectNotFound) || isNotFound(err) {
-		return fmt.Errorf("commit %s is neither in the clone nor on the remote %s; push it first", id, r.conn.String())
+		return fmt.Errorf("commit %s is %w %s; push it first", id, ErrNoCommit, r.conn.String())
 	}
 	return fmt.Errorf("fetch commit %s: %w", id, err)
 }

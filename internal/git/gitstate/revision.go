@@ -14,9 +14,22 @@ import (
 	"github.com/go-git/go-git/v5/plumbing/storer"
 )
 
-// Resolve returns the full ID of the commit that "git rev-parse" finds for a revision in the clone. A full ID that the
-// clone lacks is fetched from the remote.
+// Resolve returns the full ID of the commit that "git rev-parse" finds for a revision in the clone. A full ID, a tag or a branch
+// that the clone lacks is fetched from the remote.
 func (s *Store) Resolve(ctx context.Context, revision string) (string, error) {
+	commit, unknown := s.resolveInClone(ctx, revision)
+	if unknown == nil || plumbing.IsHash(revision) {
+		return commit, unknown
+	}
+	commit, err := s.remoteCommit(ctx, revision)
+	if commit == "" {
+		return "", cmp.Or(err, unknown)
+	}
+	return s.resolveInClone(ctx, commit)
+}
+
+// resolveInClone is like Resolve, but knows only the clone's tags and branches.
+func (s *Store) resolveInClone(ctx context.Context, revision string) (string, error) {
 	if plumbing.IsHash(revision) {
 		id := plumbing.NewHash(revision)
 		if commit, err := s.objects.peel(id); err == nil {

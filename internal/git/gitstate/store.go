@@ -13,6 +13,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"sync"
 	"time"
 
 	"github.com/go-git/go-git/v5/plumbing"
@@ -51,6 +52,8 @@ type Options struct {
 	// Timeout is the idle timeout of network operations; default 1 minute.
 	Timeout time.Duration
 	Retry   Retry
+	// Offline keeps [Store.Resolve] from looking for tags and branches on the remote.
+	Offline bool
 }
 
 // A Store is one run's view of a repository. Its own methods look up commits in the clone, the remote and external repositories.
@@ -65,13 +68,18 @@ type Store struct {
 
 	objects *objects
 	tempDir string // removed by Close
+
+	remoteName string
+	offline    bool
+	namesMu    sync.Mutex
+	names      map[string]string // see remoteCommit
 }
 
 // Open reads the clone's configuration and creates the private repository. It does not use the network. The caller must
 // close the Store.
 func Open(ctx context.Context, o Options) (_ *Store, err error) {
-	s := &Store{}
 	o.setDefaults()
+	s := &Store{remoteName: o.RemoteName, offline: o.Offline, names: map[string]string{}}
 	externalOptions := transport.Options{Credentials: o.Credentials, IdleTimeout: o.Timeout, MaxWait: min(maxReadWait, o.Retry.Window)}
 	var settings *config.Config
 	if o.Workspace != "" {
@@ -171,7 +179,7 @@ func (s *Store) Stored(revision string) (*Snapshot, bool) {
 
 // Known reads the commit that a revision names in the clone. It returns false if the commit is missing or incomplete.
 func (s *Store) Known(ctx context.Context, ref string) (*Snapshot, bool) {
-	revision, err := s.Resolve(ctx, ref)
+	revision, err := s.resolveInClone(ctx, ref)
 	if err != nil {
 		return nil, false
 	}
