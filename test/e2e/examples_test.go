@@ -54,7 +54,7 @@ func TestExamplesNameWhatTheActionHas(t *testing.T) {
 				}
 			}
 		}
-		if uses == 0 {
+		if uses == 0 && !strings.Contains(text, "gh workflow run gitopsctr.yml") {
 			t.Errorf("%s: no step uses the Action", filepath.Base(file))
 		}
 		for _, match := range output.FindAllStringSubmatch(text, -1) {
