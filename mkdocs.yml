@@ -145,6 +145,7 @@ nav:
           - spec/policy.md
           - spec/reviewed-plans.md
           - spec/proven-promotions.md
+          - spec/release-names.md
           - spec/holds.md
           - spec/review-rules.md
           - spec/authoring.md

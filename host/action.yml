@@ -53,7 +53,8 @@ inputs:
     default: ""
   rollback-revision:
     description: >-
-      Desired commit to restore. Without it, the step fails and lists the possible revisions.
+      State to restore: previous, a tag or source commit that the environment ran, or a desired commit. Without it, the
+      step fails and lists the possible revisions.
     default: ""
   reason:
     description: >-
@@ -112,13 +113,13 @@ inputs:
     default: ""
   source-desired-revision:
     description: >-
-      Desired commit of the source environment to promote, or last for the one that was promoted last. Defaults to the
-      branch head, and to last in a hotfix.
+      Release to promote: a tag or source commit that the source environment ran, one of its desired commits, or last
+      for the state that was promoted last. Defaults to the branch head, and to last in a hotfix.
     default: ""
   specification-revision:
     description: >-
-      Commit to read the target environment's documents from. Defaults to the workflow's commit. Under promote: proven,
-      setting it makes a hotfix with the files of that commit.
+      Branch, tag or commit to read the target environment's documents from. Defaults to the workflow's commit. Under
+      promote: proven, setting it makes a hotfix with the files of that commit.
     default: ""
   desired-revision:
     description: >-
@@ -434,6 +435,9 @@ outputs:
   source-desired-revision:
     description: >-
       From promote, the commit of the source environment's desired branch.
+  rollback-revision:
+    description: >-
+      From the preview of a rollback, the desired commit that it would restore.
   active:
     description: >-
       From prepare, "true" when the environment has a desired state, else "false".

@@ -53,12 +53,12 @@ on:
         description: "promote, rollback, hold, lift-hold, delete: only this Stack"
         type: string
       from:
-        description: "promote: the source, if there are several; NAME@COMMIT for an earlier state"
+        description: "promote: the source, if there are several; NAME@TAG for a release"
         type: string
       revision:
         description: |-
-          rollback: the desired commit, or empty to list them;
-          lift-hold: the ID of one hold; promote: a hotfix commit
+          rollback: previous, a tag or a commit, or empty to list the states;
+          lift-hold: the ID of one hold; promote: a hotfix branch
         type: string
       reason:
         description: "rollback, hold: the reason"
@@ -135,6 +135,7 @@ jobs:
       deploy-dev: ${{ steps.gitopsctr.outputs.next == '1' && 'start' || '' }}
       deploy-staging: ${{ steps.gitopsctr.outputs.next == '2' && 'start' || '' }}
       deploy-production: ${{ steps.gitopsctr.outputs.next == '3' && 'start' || '' }}
+      rollback-revision: ${{ steps.gitopsctr.outputs.rollback-revision }}
     steps:
       - name: Check out the repository
         uses: actions/checkout@v7
@@ -221,6 +222,7 @@ jobs:
         with:
           operation: deliver
           environment: dev
+          rollback-revision: ${{ needs.route.outputs.rollback-revision }}
       # The state contains secrets, so a public repository does not upload it.
       - name: Save state that Terraform could not store
         if: ${{ !success() && github.event.repository.private }}
@@ -268,6 +270,7 @@ jobs:
         with:
           operation: deliver
           environment: staging
+          rollback-revision: ${{ needs.route.outputs.rollback-revision }}
       # The state contains secrets, so a public repository does not upload it.
       - name: Save state that Terraform could not store
         if: ${{ !success() && github.event.repository.private }}
@@ -318,6 +321,7 @@ jobs:
         with:
           operation: deliver
           environment: production
+          rollback-revision: ${{ needs.route.outputs.rollback-revision }}
       # The state contains secrets, so a public repository does not upload it.
       - name: Save state that Terraform could not store
         if: ${{ !success() && github.event.repository.private }}

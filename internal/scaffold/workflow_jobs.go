@@ -52,6 +52,7 @@ type setupStep struct {
 // Route returns the first job, which selects the stage to start.
 func (w workflowData) Route() job {
 	j := job{W: w, ID: routeJob, Needs: w.tests[routeJob], Outputs: w.outputs(w.stages())}
+	j.Outputs = append(j.Outputs, output{"rollback-revision", expression{"steps.gitopsctr.outputs.rollback-revision"}})
 	j.If = expression{`contains(fromJSON('["push", "schedule", "workflow_dispatch"]'), github.event_name)`}
 	if len(j.Needs) > 0 {
 		j.If = append(j.If, "&& !cancelled()", "&& (success() || "+isUrgent+")")

@@ -30,7 +30,7 @@ type PromotionSelection struct {
 	Stacks []string `json:"stacks,omitzero"`
 	// Hotfix is set if the user named the specification revision.
 	Hotfix bool `json:"hotfix,omitzero"`
-	// Setting is set for a promotion with --source-desired-revision last that is not a hotfix. It changes the target's settings, and
+	// Setting is set for a promotion with --settings that is not a hotfix. It changes the target's settings, and
 	// keeps the state of the source environment that was promoted last (docs/spec/proven-promotions.md).
 	Setting bool `json:"setting,omitzero"`
 }

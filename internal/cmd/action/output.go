@@ -30,6 +30,9 @@ func outputsOf(result Result, t tally) []stepfile.Output {
 	if result.Shards != nil {
 		add("matrix", matrixOf(result.Shards))
 	}
+	if result.Rollback != nil {
+		add("rollback-revision", result.Rollback.Target)
+	}
 	out = append(out, result.Published()...)
 	add("reconciled", fmt.Sprint(t.reconciled))
 	for _, o := range out { // each name with underscores also exists with hyphens

@@ -84,6 +84,9 @@ func (s *step) deliver(ctx context.Context, ops Operations) int {
 	form := s.event.Form
 	all := parseStages(s.gh.Getenv(stagesVariable))
 	environment := s.gh.GetInput("environment")
+	if err := form.pinRollback(s.gh.GetInput("rollback-revision")); err != nil {
+		return s.end(report.RunFailed, err)
+	}
 	if s.gh.GetInput("plan") == "true" {
 		if code := s.runPresets(ctx, ops, form.promotionPlan()); code != exitOK || form["operation"] != "promote" {
 			return code

@@ -7,6 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/release"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -58,10 +59,10 @@ var (
 		"unit":             "units", "producer": "units", "stack": "stacks", "template": "stacktemplates", "candidate": "candidates",
 	}
 	// flagsOfRevisions take commits of the desired branch.
-	flagsOfRevisions = []string{"to-desired-revision", "desired-revision", "source-desired-revision", "from-revision", "to-revision"}
+	flagsOfRevisions = []string{"desired-revision", "from-revision", "to-revision"}
 	flagsOfBranches  = []string{"desired-ref", "observed-ref", "candidate-ref"}
 	// flagsOfSources take commits of the source.
-	flagsOfSources = []string{"source-revision", "specification-revision"}
+	flagsOfSources = []string{"source-revision", "hotfix"}
 	flagsOfChoices = map[string][]string{"change-gate": {"none", "pullRequest"}, "write-format": {"yaml", "json"}}
 )
 
@@ -84,6 +85,12 @@ func (o *globalOptions) completeFlags(command *cobra.Command) {
 	for _, flag := range flagsOfRevisions {
 		complete(flag, o.completeRevisions)
 	}
+	releases := func(c *cobra.Command) []string {
+		_, tags := o.knownNames(c)
+		return append(o.completeRevisions(c), tags...)
+	}
+	complete("release", releases)
+	complete("to", func(c *cobra.Command) []string { return append(releases(c), release.Previous) })
 	for _, flag := range flagsOfBranches {
 		complete(flag, func(c *cobra.Command) []string { branches, _ := o.knownNames(c); return branches })
 	}

@@ -125,13 +125,17 @@ func targetFlags(c *cobra.Command, t *environment.Target) {
 }
 
 // acceptAliases registers alternative flag names. All commands accept --dry for --dry-run. Operations accept the names of their
-// Action inputs, such as --files for --file. In promote, --environment means --to-environment.
+// Action inputs, such as --files for --file. In promote, --environment means --to-environment. In rollback,
+// --to-desired-revision means --to.
 func acceptAliases(root *cobra.Command) {
 	for _, c := range root.Commands() {
 		isOperation := slices.Contains(params.Operations, params.Operation(c.Name()))
 		c.SetGlobalNormalizationFunc(func(_ *pflag.FlagSet, name string) pflag.NormalizedName {
 			if c.Name() == string(params.Promote) && name == "environment" {
 				return "to-environment"
+			}
+			if c.Name() == string(params.Rollback) && name == "to-desired-revision" {
+				return "to"
 			}
 			if isOperation || name == "dry" {
 				name = cmp.Or(params.Named(name).Flag, name)

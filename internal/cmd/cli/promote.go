@@ -17,7 +17,7 @@ import (
 
 func newPromote(o *globalOptions) *cobra.Command {
 	var r promote.Request
-	var yes, converge bool
+	var yes, converge, settings bool
 	c := &cobra.Command{
 		Use:   "promote -e ENVIRONMENT [--unit U...] [--stack S...] [--converge]",
 		Short: "Promote a release from one environment to another",
@@ -31,10 +31,11 @@ it. A Unit that would do more than the plan showed is blocked. Without the flag,
 no driver deploys anything: run converge next.
 
 Under the policy promote: proven, the target gets the files and templates that
-the source runs, and --unit and --stack release single services. With
---specification-revision, the files of that commit are a hotfix, which converge
-blocks until it is approved. Without the policy, the files come from HEAD even
-if the source has not run them.
+the source runs, and --unit and --stack release single services. --release
+takes the state in which the source ran a tag or commit. --hotfix ships the
+changes of a branch, which converge blocks until they are approved. --settings
+ships only the target's own changes. Without the policy, the files come from
+HEAD even if the source has not run them.
 
 --plan publishes nothing and prints the resource changes. With --out, it records
 them and the commits. --reviewed publishes that promotion, with the record as
@@ -52,6 +53,9 @@ The published or proposed commit is printed on standard output.`,
   gitopsctr promote -e prod --stack orders --converge`,
 		RunE: func(c *cobra.Command, _ []string) error {
 			r.Hotfix = r.SpecificationRevision != ""
+			if settings {
+				r.SourceDesiredRevision = promote.LastPromoted
+			}
 			if err := o.checkApprovals(c, converge); err != nil {
 				return err
 			}
@@ -87,7 +91,7 @@ The published or proposed commit is printed on standard output.`,
 			})
 		},
 	}
-	o.bind(c, params.Promote, params.PromoteFields(&r))
+	o.bind(c, params.Promote, params.PromoteFields(&r).With(params.Fields{"settings": &settings}))
 	c.Flag("file").Usage = "document, or directory of documents, of the target (repeatable)"
 	c.Flag("unit").Usage = "Unit or Stack to release, with its producers and tests (repeatable; default: all)"
 	c.Flag("stack").Usage = "Stack to release (repeatable)"

@@ -15,11 +15,12 @@ func newRollback(o *globalOptions) *cobra.Command {
 	var r rollback.Request
 	var yes, converge bool
 	c := &cobra.Command{
-		Use:   "rollback [-e ENVIRONMENT] --to-desired-revision REV --reason TEXT",
+		Use:   "rollback [-e ENVIRONMENT] --to REV --reason TEXT",
 		Short: "Restore an earlier desired state",
 		Long: `Rollback publishes an earlier, fully deployed desired revision as a new commit.
-Without --to-desired-revision, it lists the possible revisions and changes
-nothing.
+--to takes a tag or source commit that the environment ran, a desired commit, or
+previous: the last deployed state that differs and was not rolled back. Without
+--to, it lists the possible revisions and changes nothing.
 
 --unit and --stack restore only the named Units and Stacks and their consumers.
 Under the policy services: independent, consumers in other services keep their
@@ -37,9 +38,9 @@ Behind a change gate, the rollback takes effect when its pull request is merged.
 The published or proposed commit is printed on standard output. --dry-run prints
 the rollback record as JSON instead. --plan publishes nothing either, and prints
 the resource changes.`,
-		Example: `  gitopsctr rollback -e prod --to-desired-revision 4f2a91c --reason "checkout fails since 12:40"
-  gitopsctr rollback -e prod --to-desired-revision 4f2a91c --reason "bad image" --unit web --dry-run
-  gitopsctr rollback -e prod --to-desired-revision 4f2a91c --reason "slow since then" --stack shop`,
+		Example: `  gitopsctr rollback -e prod --to 4f2a91c --reason "checkout fails since 12:40"
+  gitopsctr rollback -e prod --to 4f2a91c --reason "bad image" --unit web --dry-run
+  gitopsctr rollback -e prod --to 4f2a91c --reason "slow since then" --stack shop`,
 		RunE: func(c *cobra.Command, _ []string) error {
 			if err := o.checkApprovals(c, converge); err != nil {
 				return err

@@ -50,6 +50,9 @@ func CheckFlags(op Operation, value Values) *Error {
 		c.exclusive("partition", "unit")
 		c.exclusive("partition", "stacks")
 		c.exclusive("replace", "stacks")
+	case Promote:
+		c.exclusive("settings", "source-desired-revision")
+		c.exclusive("settings", "specification-revision")
 	case Reconcile:
 		c.needs("build-images", "plan")
 		c.needs("refresh", "plan")

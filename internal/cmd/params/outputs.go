@@ -24,6 +24,7 @@ var Outputs = []Output{
 	{"change-url", "URL of the pull request, or empty."},
 	{"candidate-revision", "From promote, the proposed commit; empty when it was published directly."},
 	{"source-desired-revision", "From promote, the commit of the source environment's desired branch."},
+	{"rollback-revision", "From the preview of a rollback, the desired commit that it would restore."},
 	{"active", "From prepare, \"true\" when the environment has a desired state, else \"false\"."},
 	{"matrix", "From prepare with shards, a matrix for jobs that each converge the row's units. From route and deliver, the environments of the next stage."},
 	{"next", "From route and deliver, the number of the stage that may start; not set if there is none."},

@@ -55,9 +55,9 @@ func (e *UncleanError) Error() string {
 	case e.Searched:
 		fix = "no commit of its observed history proves that this state worked; choose a revision that was reconciled as a whole"
 	case e.Proven:
-		fix += "promote other services with --unit or --stack, or promote an earlier state with --source-desired-revision"
+		fix += "promote other services with --unit or --stack, or promote an earlier state with --release"
 	default:
-		fix += "or set policy.promote: proven in the target and promote an earlier state with --source-desired-revision; " +
+		fix += "or set policy.promote: proven in the target and promote an earlier state with --release; " +
 			"without that policy, the flag still ships the files of HEAD"
 	}
 	return fmt.Sprintf("environment %s is not clean at %s: %s; %s", e.Environment, report.Abbreviate(e.Revision),

@@ -12,7 +12,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// A setting is a patch with --source-desired-revision last. It releases the target's own changes, and keeps the content that the target
+// A setting is a patch with --settings. It releases the target's own changes, and keeps the content that the target
 // shares with the source.
 //
 // In this file, has is the commit of the files that a Unit has in the target, and given is the commit from which the request takes them.
@@ -161,7 +161,7 @@ func (s *setting) checkOwnHotfix(ctx context.Context, u *unit, own []string, bas
 
 // noCommitError returns the error for a setting for which takeOwnFiles finds no commit.
 func (s *setting) noCommitError(own, shared []string, base, has string) error {
-	remedy := fmt.Sprintf("make that change on a branch from commit %s, and promote the branch with --specification-revision", report.Abbreviate(has))
+	remedy := fmt.Sprintf("make that change on a branch from commit %s, and promote the branch with --hotfix", report.Abbreviate(has))
 	if base != has {
 		remedy = fmt.Sprintf("merge commit %s into the branch of %s, or %s", report.Abbreviate(has), report.Abbreviate(s.documents.Revision), remedy)
 	}

@@ -16,7 +16,7 @@ func (e *NoTargetError) MessageFor(option string) string {
 }
 
 func (e *NoTargetError) Error() string {
-	return e.MessageFor("--to-desired-revision, the input rollback-revision")
+	return e.MessageFor("--to, the input rollback-revision")
 }
 
 // Unwrap returns the error as a *UsageError.

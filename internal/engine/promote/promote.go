@@ -47,7 +47,7 @@ type Request struct {
 	Partition string
 	// Units and Stacks limit a proven promotion to some services.
 	Units, Stacks []string
-	// SourceDesiredRevision picks an older commit of the source's desired ref, or is LastPromoted; "" is its head.
+	// SourceDesiredRevision is a commit of the source's desired ref, a tag or source commit that it ran, or LastPromoted; "" is its head.
 	SourceDesiredRevision string
 	// SpecificationRevision is the commit that documents and configuration are read from; "" is HEAD.
 	SpecificationRevision string

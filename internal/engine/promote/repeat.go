@@ -6,7 +6,6 @@ import (
 	"path/filepath"
 	"reflect"
 	"slices"
-	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
@@ -35,8 +34,9 @@ func (svc *Service) open(ctx context.Context, r *Request) (*target, error) {
 		return nil, &operation.UsageError{Message: "a promotion takes one reviewed file, written by a successful promote --plan --out (the inputs plan and plan-out)"}
 	}
 	if option := svc.contradiction(ctx, *r, planned); option != "" {
-		return nil, &operation.UsageError{Message: fmt.Sprintf("the reviewed plan was made with %s; leave that out, or plan again", option)}
+		return nil, contradicts(option)
 	}
+	named := r.SourceDesiredRevision
 	r.From = planned.Source
 	r.SpecificationRevision = planned.SpecificationRevision
 	svc.selectAgain(r, planned.Selection)
@@ -49,8 +49,17 @@ func (svc *Service) open(ctx context.Context, r *Request) (*target, error) {
 		return nil, err
 	}
 	t.reviewed = reviewed[0]
-	return t, t.pinRecorded(ctx, &resource.Promotion{Environment: planned.Source, DesiredRef: t.fromRefs.Desired, ObservedRef: t.fromRefs.Observed,
+	err = t.pinRecorded(ctx, &resource.Promotion{Environment: planned.Source, DesiredRef: t.fromRefs.Desired, ObservedRef: t.fromRefs.Observed,
 		DesiredRevision: planned.DesiredRevision, ObservedRevision: planned.ObservedRevision})
+	if err != nil {
+		return nil, err
+	}
+	return t, t.checkPlannedRelease(ctx, *r, named)
+}
+
+// contradicts returns the error for an option that differs from the reviewed plan.
+func contradicts(option string) error {
+	return &operation.UsageError{Message: fmt.Sprintf("the reviewed plan was made with %s; leave that out, or plan again", option)}
 }
 
 // contradiction names an option of a request that differs from a planned promotion, or returns "".
@@ -62,8 +71,6 @@ func (svc *Service) contradiction(ctx context.Context, r Request, planned *chang
 		return "another source environment"
 	case r.Hotfix && hotfix != planned.SpecificationRevision:
 		return "another specification revision"
-	case r.SourceDesiredRevision != LastPromoted && !strings.HasPrefix(planned.DesiredRevision, r.SourceDesiredRevision):
-		return "another source desired revision"
 	case given.Limited() && !reflect.DeepEqual([][]string{given.Units, given.Stacks}, [][]string{was.Units, was.Stacks}):
 		return "other Units or Stacks"
 	case given.Files != nil && !slices.Equal(given.Files, was.Files), given.Partition != "" && given.Partition != was.Partition:

@@ -40,7 +40,11 @@ func (t *target) pinSource(ctx context.Context, r Request, view *environment.Vie
 		}
 		revision = last.DesiredRevision
 		if revision == "" && r.SourceDesiredRevision == LastPromoted {
-			return fmt.Errorf("the selected Units of %s have not been promoted from %s yet; leave out --source-desired-revision", r.To, r.From)
+			return fmt.Errorf("the selected Units of %s have not been promoted from %s yet; leave out --settings", r.To, r.From)
+		}
+	} else if revision != "" {
+		if revision, err = t.resolveRelease(ctx, r, view); err != nil {
+			return err
 		}
 	}
 	if t.source, err = t.svc.Sources.Pin(ctx, t.fromScope(), revision); err != nil {

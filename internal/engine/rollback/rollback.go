@@ -75,6 +75,9 @@ func (svc *Service) Rollback(ctx context.Context, r Request) (operation.Outcome,
 	}
 	svc.Report.Refs(view)
 	run := operation.NewRun("rollback", view)
+	if r.ToDesiredRevision, err = svc.resolveTarget(ctx, view, r.Selection); err != nil {
+		return operation.Outcome{Run: svc.Report.Fail(run, start)}, err
+	}
 	base := view.Desired
 	// build runs again if another run pushes first. These variables hold the results of its last call.
 	var rollback *Candidate

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"math"
+	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -42,4 +43,27 @@ func rollbacksWithin(ctx context.Context, store *gitstate.Store, head *gitstate.
 		at = parent
 	}
 	return found, nil
+}
+
+// RollbackBetween returns the rollback that led from a desired commit to the next, directly or by a merge. It returns nil for any other
+// change.
+func RollbackBetween(ctx context.Context, store *gitstate.Store, before, after *gitstate.Snapshot) (_ *Rollback, err error) {
+	change := after
+	if parents := after.Parents(); len(parents) > 1 {
+		if change, err = commitAt(ctx, store, parents[len(parents)-1]); err != nil {
+			return nil, err
+		}
+	}
+	subject := rollbackSubject.FindStringSubmatch(change.Subject())
+	if subject == nil {
+		return nil, nil
+	}
+	return &Rollback{Commit: change, Target: subject[2], Reason: reasonOf(change), Units: observed.ChangedUnits(before, after)}, nil
+}
+
+// Restores reports whether the rollback's target is a commit, or the candidate that this commit merged.
+func (r Rollback) Restores(commit *gitstate.Snapshot) bool {
+	parents := commit.Parents()
+	mergesTarget := len(parents) > 1 && strings.HasPrefix(parents[len(parents)-1], r.Target)
+	return mergesTarget || strings.HasPrefix(commit.Revision(), r.Target)
 }

@@ -1,0 +1,112 @@
+package release
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
+)
+
+// maxListed limits the Units that a message names.
+const maxListed = 10
+
+// notFound returns the error for a release that the environment has not run.
+func (f *finder) notFound(ctx context.Context) error {
+	now, name := f.present(), f.matcher.name
+	if err := f.matcher.definitionsAt(ctx, now.environment, name.Commit).err; err != nil && !now.promoted {
+		return fmt.Errorf("%s is not in the history of %s, and has no readable documents of %s: %w", name.Text, f.View.Refs.Desired, now.environment, err)
+	}
+	c, err := f.matcher.compareAll(ctx, now, f.history.scope)
+	if err != nil {
+		return err
+	}
+	var problem string
+	switch {
+	case len(f.undeployed) > 0:
+		problem = "not deployed: " + wording.Some(f.undeployed, maxListed)
+	case len(c.differing) > 0:
+		problem = "other files or documents: " + wording.Some(c.differing, maxListed)
+	default:
+		return fmt.Errorf("%s is not in the history of %s, and its documents of %s match none of the selected Units; choose a commit of that branch",
+			name.Text, f.View.Refs.Desired, now.environment)
+	}
+	remedy := "select only the services that ran it, or choose a state that history --complete lists"
+	if f.Target != nil {
+		obstacle, err := f.obstacle(ctx, now, c)
+		if err != nil {
+			return err
+		}
+		remedy = fmt.Sprintf("wait for the job that deploys it to %s, and promote again", now.environment)
+		if obstacle != "" {
+			remedy = "waiting will not help: " + obstacle
+		}
+	}
+	return fmt.Errorf("%s has not run %s (%s); %s", now.environment, name.Text, problem, remedy)
+}
+
+// obstacle returns the reason why the environment's next job will not deploy the release, with the remedy, or "". c is the comparison
+// of the present state.
+func (f *finder) obstacle(ctx context.Context, now *state, c comparison) (string, error) {
+	if c.matches() {
+		if failed := failedUnits(now, now.graph.WithProducers(c.units)); len(failed) > 0 {
+			return wording.Some(failed, maxListed) + " failed there; run the job again, or release a fix", nil
+		}
+		return "", nil
+	}
+	view, err := f.Reader.Environments.Read(ctx, f.View.Scope) // with its holds
+	if err != nil {
+		return "", err
+	}
+	if held := view.Origins().Freezing(c.differing); len(held) > 0 {
+		return held[0].Text(), nil
+	}
+	if now.promoted {
+		return fmt.Sprintf("promote it to %s first", now.environment), nil
+	}
+	passed, err := f.hasLaterCommit(ctx, now, c.differing)
+	if err != nil || passed || len(f.undeployed) > 0 {
+		return now.environment + " has moved on; release a later commit", err
+	}
+	store := f.Reader.Store
+	branch := cmp.Or(f.Reader.Environments.SourceBranch, store.Remote.DefaultBranch())
+	head, exists, err := store.Remote.Head(ctx, branch)
+	if err != nil || !exists {
+		return "", err
+	}
+	merged, err := store.History.IsAncestor(ctx, f.matcher.name.Commit, head)
+	if err != nil || merged {
+		return "", err
+	}
+	return fmt.Sprintf("it is not on %s; merge it and release the merge, or promote it as a hotfix", branch), nil
+}
+
+// failedUnits returns those of some Units whose last run failed with their desired document.
+func failedUnits(at *state, units []string) []string {
+	return slices.DeleteFunc(units, func(name string) bool {
+		attempt, _ := at.Attempt(name) // status reports an unreadable one
+		return attempt == nil || attempt.UnitBlob != at.Unit(name).Blob || attempt.Outcome == resource.AttemptStarted
+	})
+}
+
+// hasLaterCommit reports whether a state, or one of some Units, was built from a descendant of the release.
+func (f *finder) hasLaterCommit(ctx context.Context, at *state, units []string) (bool, error) {
+	commits := []string{publish.Parse(at.commit.Message()).Source}
+	for _, name := range units {
+		if u := at.Unit(name); u != nil && at.Roots.SourceRepository(u) == "." {
+			commits = append(commits, u.SourceRevision())
+		}
+	}
+	for _, commit := range union(commits) {
+		if commit == "" || commit == f.matcher.name.Commit {
+			continue
+		}
+		if later, err := f.Reader.Store.History.IsAncestor(ctx, f.matcher.name.Commit, commit); later || err != nil {
+			return later, err
+		}
+	}
+	return false, nil
+}

@@ -1,0 +1,80 @@
+package release
+
+import (
+	"cmp"
+	"context"
+
+	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+	"github.com/gitopsctr/gitopsctr/internal/state/selection"
+)
+
+// judgePromoted returns the verdict on a promoted Unit, given the one on its own content.
+//
+// That content alone would mislead. The target's documents come from the HEAD of the promotion, which may be newer than the release.
+// And a Unit that copies an image has the same document in every release. So the state that it was promoted from decides.
+func (m *matcher) judgePromoted(ctx context.Context, at *state, u *observed.Unit, content verdict) (verdict, error) {
+	v := versionOf(at, u)
+	if content == exact && (v.hotfix || len(desired.RecordedReads(at.State, u)) == 0) {
+		return exact, nil
+	}
+	source, err := m.sourceOf(ctx, v)
+	if err != nil {
+		return different, unlessLost(err)
+	}
+	supplying := suppliers(at.State, u, source.State)
+	if len(supplying) == 0 {
+		return local, nil
+	}
+	if !v.hotfix { // the source never had a hotfix, so only its files identify it
+		// An image may come from a producer that only the source has.
+		builds := source.graph.Converge(supplying, selection.ConvergeOptions{Independent: true}).Units
+		for _, name := range union(supplying, lackedBy(at.State, builds)) {
+			if theirs, err := m.judge(ctx, source, source.Unit(name)); err != nil || theirs == different || theirs == undefined {
+				return theirs, err
+			}
+		}
+	}
+	if content == exact {
+		return exact, nil
+	}
+	changed, err := m.sharedChanges(ctx, at, u, source)
+	if err != nil || len(changed) > 0 {
+		return different, unlessLost(err)
+	}
+	return inherited, nil
+}
+
+// sourceOf returns the state that a Unit was promoted from.
+func (m *matcher) sourceOf(ctx context.Context, v version) (*state, error) {
+	if known := m.sources[v.sourceRevision]; known != nil {
+		return known, nil
+	}
+	commit, err := m.Reader.Store.SourceSnapshot(ctx, v.sourceRevision)
+	if err != nil {
+		return nil, err
+	}
+	units, err := observed.Load(plane("", commit), plane("", gitstate.EmptySnapshot()), m.View.Cache)
+	if err != nil {
+		return nil, err
+	}
+	units.Environment = v.source
+	m.sources[v.sourceRevision] = newState(v.source, commit, units)
+	return m.sources[v.sourceRevision], nil
+}
+
+// sharedChanges returns the files that a Unit shares with its counterpart, and has in another version than the release.
+func (m *matcher) sharedChanges(ctx context.Context, at *state, u *observed.Unit, source *state) ([]string, error) {
+	theirs := counterpart(u, source.State)
+	if theirs == nil || theirs.Source() == nil || u.Source() == nil {
+		return nil, nil
+	}
+	released := m.name.Commit
+	if d := m.definitionsAt(ctx, source.environment, released).units[theirs.Name]; d != nil {
+		released = cmp.Or(d.SourceRevision(), released)
+	}
+	return m.files.NotRun(ctx, inputs.OfDesired(at.environment, u.Unit), released,
+		inputs.OfDesired(source.environment, theirs.Unit).At(u.SourceRevision()))
+}
