@@ -19,7 +19,7 @@ func TestFlagsThatNameSomethingComplete(t *testing.T) {
 		"artifact", "base", "candidate-ref-template", "deletion-generation", "depth", "desired-ref-template", "driver-env", "head", "limit", "lock-timeout",
 		"max-parallel", "max-steps", "name", "observed-ref-template", "observed-revision", "opentofu-version", "parameters", "partition", "reason", "remote",
 		"selector", "sort-by", "terraform-version", "token", "uid", "units", "watch",
-		"action", "approve", "environments", "plan-check", "replace", "var", "workspace",
+		"action", "approve", "environments", "hold", "image", "plan-check", "replace", "var", "workspace",
 	}
 	walk(rootCommand(), func(c *cobra.Command) {
 		c.Flags().VisitAll(func(f *pflag.Flag) {
