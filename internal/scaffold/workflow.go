@@ -45,6 +45,8 @@ type Workflow struct {
 
 	// host selects the variant of the Action that runs directly on the runner, even if no Unit needs it.
 	host bool
+	// passesKubeconfig reports that the team's steps put the kubeconfig where the container finds it.
+	passesKubeconfig bool
 	// omitted are the environments that the team has left out of the stages. onlyChecked are those of them that the job check still plans.
 	omitted, onlyChecked []string
 	// tests maps the ID of each generated job to the team's own jobs that it waits for.
@@ -101,7 +103,13 @@ func (w Workflow) data() workflowData { return workflowData{w, w.environments(),
 // Host reports whether the jobs use the host variant of the Action instead of the container. All jobs use the same variant, so that
 // plans and deployments run the same tools.
 func (w workflowData) Host() bool {
-	return w.host || w.Action.host || w.needs(w.checked()...).Host
+	return w.host || w.Action.host || w.unitsNeedHost()
+}
+
+// unitsNeedHost reports whether the container lacks something that a Unit needs. It has its own home directory, and so no kubeconfig.
+func (w workflowData) unitsNeedHost() bool {
+	needs := w.needs(w.checked()...)
+	return needs.Host || (needs.Kubeconfig && !w.passesKubeconfig)
 }
 
 // Uses returns the value of "uses" for the Action.

@@ -118,7 +118,7 @@ func (w workflowData) newJob(id, selector string, environments []string) job {
 		trusted = []string{isTrusted}
 		logsIn = []string{isTrusted, runsDrivers}
 	}
-	if w.needs(w.checked()...).Host {
+	if w.unitsNeedHost() {
 		j.Steps = setupSteps(needs.Toolchains)
 	}
 	for _, c := range clouds {

@@ -28,13 +28,15 @@ type Needs struct {
 	Downloads bool
 	// Logins describe the access for which the team must add a step. They may repeat.
 	Logins []string
+	// Kubeconfig reports that a Unit reads the job's kubeconfig.
+	Kubeconfig bool
 }
 
 // with returns the union of two Needs. For Packages, "write" sorts after "read" and so wins.
 func (n Needs) with(other Needs) Needs {
 	return Needs{n.Host || other.Host, slices.Concat(n.Toolchains, other.Toolchains), slices.Concat(n.Secrets, other.Secrets),
 		slices.Concat(n.Clouds, other.Clouds), max(n.Packages, other.Packages), n.Downloads || other.Downloads,
-		slices.Concat(n.Logins, other.Logins)}
+		slices.Concat(n.Logins, other.Logins), n.Kubeconfig || other.Kubeconfig}
 }
 
 // A WorkflowEnvironment is an environment as its documents describe it.
@@ -123,7 +125,7 @@ func needsOf(tree driver.Tree, drivers driver.Registry, u *resource.AuthoredUnit
 	dir := path.Clean(u.Spec.Path("source", "path").Str())
 	n = accessOf(tree, dir, u)
 	if programs.Kubeconfig {
-		n.Host = true // the container has its own home directory
+		n.Kubeconfig = true
 		n.Logins = append(n.Logins, "a kubeconfig with the context "+cmp.Or(programs.KubeContext, "of "+u.Name))
 	}
 	for _, p := range programs.Named {

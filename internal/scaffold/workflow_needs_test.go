@@ -70,6 +70,27 @@ func TestNewWorkflow(t *testing.T) {
 	}
 }
 
+func TestUpdateKeepsAContainerThatHasAKubeconfig(t *testing.T) {
+	t.Parallel()
+	workflowOf := func(units ...string) Workflow {
+		return NewWorkflow(sourceTree{}, driver.NewRegistry(&kubernetes.Driver{}), []WorkflowEnvironment{environmentOf(t, "dev", units...)})
+	}
+	container, _ := updated(t, workflowOf(), "")
+	w := workflowOf("KubernetesManifests source: {path: k}, materialize: {type: plain}, delivery: {mode: direct, kubeContext: dev}")
+	for step, wantHost := range map[string]bool{
+		`run: echo KUBECONFIG=kube.yaml >> $GITHUB_ENV`:          false,
+		`{run: login, env: {KUBECONFIG: kube.yaml}}`:             false,
+		`run: login > $RUNNER_TEMP/_github_home/.kube/config`:    false,
+		`run: echo "${{ secrets.KUBECONFIG }}" > ~/.kube/config`: true,
+		`run: make`: true,
+	} {
+		text, _ := updated(t, w, strings.ReplaceAll(container, "    steps:\n", "    steps:\n      - "+step+"\n"))
+		if got := strings.Contains(text, "/host@"); got != wantHost {
+			t.Errorf("%s: want the host variant: %t, got %t", step, wantHost, got)
+		}
+	}
+}
+
 func TestJobsGetTheirOwnSecrets(t *testing.T) {
 	t.Parallel()
 	const unit = "Command commands: {apply: x}, secretEnv: "

@@ -72,6 +72,7 @@ func newUpdate(w Workflow, existing string) *update {
 	u.existingAction = actionIn(jobs)
 	u.Action = cmp.Or(w.Action, u.existingAction)
 	u.host = u.existingAction.host || strings.Contains(existing, "/host@")
+	u.passesKubeconfig = !u.host && containerKubeconfig.MatchString(existing)
 	u.warnOfStages(textOf(field(old, "env", stagesVariable)), w.Stages)
 	u.classify(jobs)
 	u.tests = map[string][]string{}
@@ -81,6 +82,9 @@ func newUpdate(w Workflow, existing string) *update {
 	u.passesNext = slices.ContainsFunc(u.team, func(id string) bool { return mentions(field(jobs, id), readsNext) })
 	return u
 }
+
+// containerKubeconfig matches the two ways to give the container a kubeconfig: the variable, and its own home directory.
+var containerKubeconfig = regexp.MustCompile(`\bKUBECONFIG[:=]|_github_home/\.kube`)
 
 var readsNext = regexp.MustCompile(`needs\.[\w*-]+\.outputs\.next\b`)
 
