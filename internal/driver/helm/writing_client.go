@@ -24,6 +24,7 @@ type writingClient struct {
 	ctx         context.Context
 	liveRelease *liveRelease
 	writer      *writer
+	out         *transcript
 }
 
 // Build parses manifests as Helm's client does, but skips two kinds of objects. One is a stored object whose type the cluster no

@@ -91,3 +91,8 @@ func (i ID) IsVolume() bool { return i.Is("", "PersistentVolume", "PersistentVol
 
 // Cascades reports whether deleting the object deletes everything in it or of its type.
 func (i ID) Cascades() bool { return i.IsNamespace() || i.IsCRD() }
+
+// IsWorkload reports whether the object is a Pod, or of a built-in type that creates pods as soon as it is applied.
+func (i ID) IsWorkload() bool {
+	return i.Is("apps", "Deployment", "StatefulSet", "DaemonSet", "ReplicaSet") || i.Is("", "ReplicationController", "Pod") || i.IsJob()
+}

@@ -14,6 +14,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/rollout"
 )
 
 var (
@@ -60,8 +61,11 @@ func (g goal) hasFailed(live *unstructured.Unstructured, waited time.Duration) b
 	return runsToCompletion(g.id) || waited > settleTime
 }
 
-// await polls until the goal is reached, and logs the object's state when it changes.
-func (w *waiter) await(ctx context.Context, g goal) error {
+// await waits until the goal is reached.
+func (w *waiter) await(ctx context.Context, g goal) error { return w.awaitAll(ctx, []goal{g}) }
+
+// poll reads the goal's object until the goal is reached, and logs its state when it changes.
+func (w *waiter) poll(ctx context.Context, g goal) error {
 	var state string
 	var logged time.Time
 	start := time.Now()
@@ -99,13 +103,19 @@ func (w *waiter) await(ctx context.Context, g goal) error {
 	return err
 }
 
-// awaitAll waits for goals concurrently and returns the first error.
+// awaitAll waits for goals concurrently and returns the first error, with the causes for all workloads that are not ready.
 func (w *waiter) awaitAll(ctx context.Context, goals []goal) error {
-	group, ctx := errgroup.WithContext(ctx)
+	var ids []manifest.ID
+	group, waiting := errgroup.WithContext(ctx)
 	for _, g := range goals {
-		group.Go(func() error { return w.await(ctx, g) })
+		ids = append(ids, g.id)
+		group.Go(func() error { return w.poll(waiting, g) })
 	}
-	return group.Wait()
+	causes, err := rollout.Observe(ctx, w.cluster, ids, func(line string) { w.out.log("%s", line) }, group.Wait)
+	if failure, ok := errors.AsType[*driver.Error](err); ok && failure.Detail != "" {
+		failure.Detail += causes
+	}
+	return err
 }
 
 // observe reads the goal's object. It retries all errors except a missing permission.
@@ -141,7 +151,7 @@ func (w *waiter) deletedWhileRunning(ctx context.Context, g goal, state *string)
 // awaitGone waits until a deleted object no longer exists.
 func (w *waiter) awaitGone(ctx context.Context, deleted *unstructured.Unstructured, timeout time.Duration) error {
 	id := manifest.IDOf(deleted)
-	return w.await(ctx, goal{id: id, name: "the deletion of " + id.String(), timeout: timeout,
+	return w.poll(ctx, goal{id: id, name: "the deletion of " + id.String(), timeout: timeout,
 		reached: func(live *unstructured.Unstructured) bool { return live == nil || live.GetUID() != deleted.GetUID() },
 		fix:     "check the controllers of its finalizers, and run again once it is gone"})
 }

@@ -5,8 +5,6 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-
-	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
 // awaitWorkloads implements delivery.waitForWorkloads. All workloads share one time limit, and the first failure ends the wait.
@@ -17,7 +15,7 @@ func (d *Delivery) awaitWorkloads(ctx context.Context) error {
 	var goals []goal
 	for _, o := range d.payload.objects {
 		known := d.applier.applied[o.Key()] // nil for a Job that ran in an earlier release and deleted itself
-		if known != nil && isWorkload(o.ID) && !suspended(known) {
+		if known != nil && o.IsWorkload() && !suspended(known) {
 			goals = append(goals, goal{id: o.ID, name: o.String() + " to be ready", known: known, reached: ready, failed: failed,
 				timeout: d.waiter.timeout, pointer: "/delivery/waitForWorkloads",
 				fix: "fix the cause or raise delivery.timeoutSeconds; the manifests are applied"})
@@ -29,10 +27,6 @@ func (d *Delivery) awaitWorkloads(ctx context.Context) error {
 	}
 	d.out.log("all workloads are ready after %s", time.Since(start).Round(time.Second))
 	return nil
-}
-
-func isWorkload(id manifest.ID) bool {
-	return id.Is("apps", "Deployment", "StatefulSet", "DaemonSet", "ReplicaSet") || id.Is("", "ReplicationController") || runsToCompletion(id)
 }
 
 // suspended reports whether a Deployment is paused or a Job is suspended. Neither makes progress.

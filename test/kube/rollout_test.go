@@ -1,0 +1,98 @@
+package kube
+
+import (
+	"strings"
+	"testing"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime/schema"
+	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/apimachinery/pkg/watch"
+)
+
+var coreEvents = schema.GroupVersionResource{Version: "v1", Resource: "events"}
+
+// failPods stands in for a kubelet whose containers run out of memory. It records a warning that names each pod's image.
+func (c *cluster) failPods() {
+	const killed = `{"terminated": {"exitCode": 137, "reason": "OOMKilled", "message": "a line of its log"}}`
+	c.watch(pods, func(event watch.EventType, pod *unstructured.Unstructured) {
+		if event != watch.Added {
+			return
+		}
+		phase, name, state := "Running", "web", `{"waiting": {"reason": "CrashLoopBackOff"}}, "lastState": `+killed
+		if strings.Contains(spec(pod), "restartPolicy:Never") {
+			phase, name, state = "Failed", "job", killed
+		}
+		containers, _, _ := unstructured.NestedSlice(pod.Object, "spec", "containers")
+		warning := object("{apiVersion: v1, kind: Event, type: Warning, reason: Unhealthy, metadata: {generateName: warning}}")
+		warning.Object["message"] = containers[0].(map[string]any)["image"]
+		warning.Object["involvedObject"] = map[string]any{"namespace": c.namespace, "uid": string(pod.GetUID())}
+		_, err := c.resource(coreEvents).Create(c.t.Context(), warning, metav1.CreateOptions{})
+		if err == nil {
+			status := `{"status": {"phase": "` + phase + `", "containerStatuses": [{"name": "` + name + `", "state": ` + state + `}]}}`
+			_, err = c.resource(pods).Patch(c.t.Context(), pod.GetName(), types.MergePatchType, []byte(status), metav1.PatchOptions{}, "status")
+		}
+		if err != nil && c.t.Context().Err() == nil {
+			c.t.Error(err)
+		}
+	})
+}
+
+// awaitCrashes waits until that many pods are in a crash loop.
+func (c *cluster) awaitCrashes(want int) {
+	eventually(c.t, "the crash loops", func() bool {
+		list, err := c.resource(pods).List(c.t.Context(), metav1.ListOptions{FieldSelector: "status.phase=Running"})
+		return err == nil && len(list.Items) == want
+	})
+}
+
+// failureOf returns the part of a log that follows the driver's own output.
+func failureOf(log string) string {
+	_, failure, _ := strings.Cut(log, "FAILED")
+	return failure
+}
+
+func TestFailedRolloutShowsItsCause(t *testing.T) {
+	forEachKind(t, func(_ *testing.T, s *subject) {
+		s.failPods()
+		s.deploy(web("old", "", ""))
+		s.awaitCrashes(1)
+		s.deploy(web("new", "", ""))
+		s.awaitCrashes(2)
+
+		s.set(web("new", "minReadySeconds: 1", ""), shortWait)
+		out := s.converge(1)
+		s.contains(out, "CAUSE   Pod NS/web-")
+		s.contains(failureOf(out), "CrashLoopBackOff", "OOMKilled, exit code 137", "Unhealthy: example.test/web:new",
+			"kubectl logs --namespace NS web-", "--container web --previous")
+		s.lacks(out, "web:old", "a line of its log")
+	})
+}
+
+func TestFailedHookShowsItsCause(t *testing.T) {
+	hook := job("migrate", "one", "helm.sh/hook: pre-install, helm.sh/hook-delete-policy: hook-failed", "") + configMap("app", "")
+	r := newRepository(t)
+	r.failPods()
+	r.shopChart(hook)
+	r.shop("")
+	r.contains(failureOf(r.converge(1)), "Pod NS/migrate-", "OOMKilled, exit code 137")
+
+	r.shopChart(configMap("shop", ""))
+	r.chart("manifests", strings.Replace(hook, "migrate", "seed", 1), "")
+	r.contains(failureOf(r.converge(1)), "Pod NS/seed-", "OOMKilled, exit code 137")
+}
+
+func TestRolloutWithoutPermissionToReadPods(t *testing.T) {
+	r := newRepository(t)
+	r.runNode()
+	limited := r.asReader()
+	r.tool("kubectl", "", "create", "role", "deploy", "--verb=create,patch", "--resource=deployments", "--namespace", r.namespace)
+	r.tool("kubectl", "", "create", "rolebinding", "deploy", "--role=deploy", "--user=reader", "--namespace", r.namespace)
+	r.plain("app", web("broken", "", ""), delivery(shortWait.manifests))
+	out := limited.converge(1)
+	r.contains(out, "not within 1s", "may not list pods")
+	r.lacks(failureOf(out), "forbidden")
+	r.plain("app", web("one", "", ""), delivery("waitForWorkloads: true"))
+	limited.converge(0)
+}
