@@ -17,6 +17,9 @@ type Previous struct {
 	Spec func(ctx context.Context) *document.Node
 	// WithUnit passes the last deployed version of the Unit to call, in a checkout of its own. call must not change anything.
 	WithUnit func(ctx context.Context, call func(Unit) error) error
+	// Payloads returns the Unit's last payloads on the desired branch, newest first and as far as they can be read. It may fetch,
+	// and is nil for a kind that renders none.
+	Payloads func(ctx context.Context) []PublishedPayload
 	// MovedFrom describes the Claim of the last deployed document if it is known to differ from the current one, and otherwise
 	// returns "".
 	MovedFrom func(ctx context.Context) string
@@ -24,4 +27,10 @@ type Previous struct {
 	Recorded map[string]*document.Node
 	// Earlier returns the Artifacts of an older document with the same build inputs, or nil. It may fetch: call it only before a build.
 	Earlier func(ctx context.Context) map[string]*document.Node
+}
+
+// A PublishedPayload is one version of a Unit's rendered files.
+type PublishedPayload struct {
+	Digest string
+	Files  map[string][]byte
 }

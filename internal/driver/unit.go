@@ -99,6 +99,8 @@ type Mode struct {
 	Clean bool
 	// RolledBack is set while the hold of a rollback freezes the Unit.
 	RolledBack bool
+	// Approximate is set in a plan whose spec has substitutes for values that are known only after an apply.
+	Approximate bool
 	// AcceptNewResult allows a result that differs from Previous.Recorded.
 	AcceptNewResult bool
 	// Rebuild forces a build with fresh base images. For a stateful driver it allows an empty state despite a Receipt.

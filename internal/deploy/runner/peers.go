@@ -33,6 +33,7 @@ func (w *Session) Compare(ctx context.Context, t Task) (driver.Plan, error) {
 // kinds.
 func (w *Session) attachPayload(t Task, u *driver.Unit) (err error) {
 	u.Mode.RolledBack = t.preview().RolledBack
+	u.Mode.Approximate = len(t.preview().Unknown) > 0
 	if t.receipt != nil {
 		u.Previous.Spec = func(ctx context.Context) *document.Node {
 			if previous := w.executor.Environments.UnitAt(ctx, t.receipt.DesiredRevision, t.receipt.Subject.QualifiedName); previous != nil {
@@ -45,6 +46,7 @@ func (w *Session) attachPayload(t Task, u *driver.Unit) (err error) {
 	if !t.Unit.HasPayload() {
 		return nil
 	}
+	u.Previous.Payloads = func(ctx context.Context) []driver.PublishedPayload { return w.publishedPayloads(ctx, t) }
 	if u.Payload, err = t.view.State.Payload(t.Unit.Name); err != nil || t.preview().Published == nil {
 		return err
 	}

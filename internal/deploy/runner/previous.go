@@ -1,12 +1,14 @@
 package runner
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
@@ -94,4 +96,32 @@ func (w *Session) movedFrom(ctx context.Context, t Task) string {
 		return ""
 	}
 	return then.Shown
+}
+
+// publishedPayloads implements driver.Previous.Payloads. It goes back as many releases as a Deployment keeps by default.
+func (w *Session) publishedPayloads(ctx context.Context, t Task) (payloads []driver.PublishedPayload) {
+	const maxPayloads, maxCommits = 12, 2000
+	head := cmp.Or(t.preview().Published, t.view.State).Desired.Revision
+	if head == "" {
+		return nil
+	}
+	commits, last := 0, ""
+	// After an error the list is shorter, so the driver reports a conflict that it could have resolved.
+	_ = w.executor.store.History.Walk(ctx, head, func(at *gitstate.Snapshot) (bool, error) {
+		u := observed.UnitIn(at, t.Unit.Name)
+		if u == nil {
+			return false, nil
+		}
+		if digest := u.Spec.Path("materialization", "digest").Str(); digest != last {
+			files, err := observed.Plane{Tree: at}.Payload(&observed.Unit{Unit: u, Name: t.Unit.Name})
+			if err != nil {
+				return false, err
+			}
+			payloads = append(payloads, driver.PublishedPayload{Digest: digest, Files: files})
+			last = digest
+		}
+		commits++
+		return len(payloads) < maxPayloads && commits < maxCommits, nil
+	})
+	return payloads
 }

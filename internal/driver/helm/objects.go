@@ -1,12 +1,14 @@
 package helm
 
 import (
+	"context"
 	"slices"
 	"strings"
 	"sync"
 
 	release "helm.sh/helm/v4/pkg/release/v1"
 
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/managed"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
@@ -125,4 +127,17 @@ func (r *rendering) hooksOf(s step) (hooks []object) {
 		}
 	}
 	return hooks
+}
+
+// versionsOf implements managed.History with the release's stored revisions.
+func (p *parser) versionsOf(_ context.Context, key manifest.Key) (versions []managed.Version) {
+	for _, revision := range p.liveRelease.history {
+		objects, _ := p.objectsOf(revision.Manifest) // a damaged revision has none
+		for _, obj := range objects {
+			if obj.Key() == key {
+				versions = append(versions, managed.Version{Body: obj.Body(), Deployed: revision == p.liveRelease.history.current()})
+			}
+		}
+	}
+	return versions
 }

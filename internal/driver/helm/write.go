@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
+	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/managed"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
@@ -43,14 +44,14 @@ type writer struct {
 	next []object
 }
 
-func newWriter(s *liveRelease, in *intent, rolledBack bool) *writer {
+func newWriter(s *liveRelease, in *intent, mode driver.Mode, history managed.History) *writer {
 	var declared manifest.Objects
 	for _, obj := range in.rendering.objects {
 		declared = append(declared, obj.Object)
 	}
 	prunes := func(_ context.Context, live *unstructured.Unstructured) bool { return s.spec.owns(live) && !kept(live) }
 	revision := cmp.Or(in.target, s.history.last())
-	return &writer{arbiter: managed.NewArbiter(s.cluster, declared, prunes, rolledBack), next: in.rendering.objects,
+	return &writer{arbiter: managed.NewArbiter(s.cluster, declared, prunes, mode, history), next: in.rendering.objects,
 		restores: in.step == restore, left: map[manifest.Key]bool{},
 		serverSide: in.step == install || revision.ApplyMethod == string(release.ApplyMethodServerSideApply),
 		deployed:   map[manifest.Key]object{}, failed: map[manifest.Key][]object{}, dropped: map[schema.GroupVersionKind]bool{}}
@@ -79,7 +80,7 @@ type write struct {
 	original *unstructured.Unstructured
 	// inherits is set if the object may have fields of a failed revision or of an earlier field manager.
 	inherits bool
-	// undone lists the manual edits that a rollback reverts.
+	// undone lists the manual edits that the write reverts.
 	undone []cluster.Conflict
 }
 

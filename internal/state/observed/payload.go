@@ -15,7 +15,7 @@ func (s *State) Payload(name string) (map[string][]byte, error) {
 	if u == nil || !u.HasPayload() {
 		return nil, nil
 	}
-	return s.Desired.payload(u)
+	return s.Desired.Payload(u)
 }
 
 // CheckPayload checks the digest of a Unit's rendered files on a desired branch. u may be nil.
@@ -24,13 +24,13 @@ func (p Plane) CheckPayload(u *Unit) (err error) {
 		return nil
 	}
 	if kind, _ := resource.UnitKindOf(u.Kind); kind.Materializes() {
-		_, err = p.payload(u)
+		_, err = p.Payload(u)
 	}
 	return err
 }
 
-// payload reads a Unit's rendered files, and checks them against the digest in its document.
-func (p Plane) payload(u *Unit) (map[string][]byte, error) {
+// Payload reads a Unit's rendered files, and checks them against the digest in its document.
+func (p Plane) Payload(u *Unit) (map[string][]byte, error) {
 	var hashed []resource.InputFile
 	files := map[string][]byte{}
 	prefix := resource.MaterializedPath + "/" + u.Name + "/"

@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
+	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
@@ -19,13 +20,14 @@ import (
 type Arbiter struct {
 	cluster     *cluster.Cluster
 	autoscalers *autoscalers
-	rolledBack  bool
+	mode        driver.Mode
+	history     History
 }
 
 // NewArbiter returns the Arbiter of one deployment. declared are its objects, and prunes reports whether it deletes a live one.
-// rolledBack is set if it deploys a rollback.
-func NewArbiter(c *cluster.Cluster, declared manifest.Objects, prunes func(context.Context, *unstructured.Unstructured) bool, rolledBack bool) *Arbiter {
-	return &Arbiter{cluster: c, rolledBack: rolledBack,
+func NewArbiter(c *cluster.Cluster, declared manifest.Objects, prunes func(context.Context, *unstructured.Unstructured) bool,
+	mode driver.Mode, history History) *Arbiter {
+	return &Arbiter{cluster: c, mode: mode, history: history,
 		autoscalers: &autoscalers{cluster: c, declared: declared, prunes: prunes, namespaces: map[string]*scaleTargets{}}}
 }
 

@@ -19,7 +19,7 @@ import (
 // For example, an operator raises a memory limit with kubectl edit, and then commits the same value. The manifest has now adopted
 // the edit, but kubectl still owns the field. The server would report a conflict at the next change of the limit, and would never
 // remove it. Reclaiming such a field loses nothing. An edit that the manifest has not adopted remains a conflict, except in a
-// rollback, which reclaims the field and so reverts the edit.
+// rollback and in the release that follows a kubectl rollout undo. These reclaim the field and so revert the edit.
 func (a *Arbiter) ReclaimEdits(ctx context.Context, body, live *unstructured.Unstructured, t *Takeover) (undone []cluster.Conflict) {
 	editors, deployers := t.otherManagers(live)
 	if len(editors) == 0 {
@@ -43,7 +43,7 @@ func (a *Arbiter) ReclaimEdits(ctx context.Context, body, live *unstructured.Uns
 			switch {
 			case adopted:
 				t.Fields = append(t.Fields, path.Copy())
-			case a.rolledBack:
+			case a.mode.RolledBack, isKubectl(entry.Manager) && a.replacesUndo(ctx, body, live, path):
 				t.Fields = append(t.Fields, path.Copy())
 				undone = append(undone, c)
 			}

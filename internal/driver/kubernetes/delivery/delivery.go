@@ -152,7 +152,7 @@ func (d *Delivery) attach(identity cluster.Identity) {
 	manager := d.peers.manager
 	d.history = &history{cluster: c, identity: identity, owned: map[manifest.Key]record{}, markers: map[marker]bool{}}
 	d.waiter = &waiter{cluster: c, timeout: d.spec.Delivery.Timeout(), out: d.out}
-	arbiter := managed.NewArbiter(c, d.payload.objects, d.prunes, d.unit.Mode.RolledBack)
+	arbiter := managed.NewArbiter(c, d.payload.objects, d.prunes, d.unit.Mode, d.versions())
 	d.previewer = &previewer{cluster: c, spec: d.spec, manager: manager, rolledBack: d.unit.Mode.RolledBack, arbiter: arbiter,
 		payload: d.payload, history: d.history, peers: d.peers, out: d.out}
 	d.applier = &applier{cluster: c, spec: d.spec, manager: manager, arbiter: arbiter, waiter: d.waiter, out: d.out,
