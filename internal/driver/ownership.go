@@ -1,6 +1,8 @@
 package driver
 
 import (
+	"context"
+
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 )
 
@@ -52,4 +54,13 @@ type InventoryEntry struct {
 	Deferred bool `json:"deferred,omitempty"`
 	// Heirs are the Units for which the deletion was deferred. Their runs complete it once the object is not needed.
 	Heirs []string `json:"heirs,omitempty"`
+}
+
+// An Adopter is a driver whose Units can take existing objects over, also from Units of other kinds. Drivers that share objects use
+// the same formats in their Inventories.
+type Adopter interface {
+	// MayAdopt reports whether a Unit may take an object over, judging by its spec alone. id is that of an InventoryEntry.
+	MayAdopt(spec *document.Node, id string) bool
+	// Declares lists the objects that Reconcile would apply. It has no side effects.
+	Declares(ctx context.Context, u Unit) (Inventory, error)
 }

@@ -110,3 +110,54 @@ func TestReleaseLeavesObjectsToManifests(t *testing.T) {
 	r.wantSame("data", uid)
 	r.contains(r.value("data", "x"), "two")
 }
+
+// adopter writes the HelmRelease "db", which runs after "app".
+func (r *repository) adopter(manifests, fields string) {
+	r.write("db/Chart.yaml", "apiVersion: v2\nname: db\nversion: 1.0.0\n")
+	r.write("db/templates/all.yaml", manifests)
+	r.helmUnit("db", "source: {path: db}, releaseName: db, namespace: NS, cluster: {kubeContext: admin}, dependsOn: [app], "+fields)
+}
+
+func TestMoveToAReleaseInOneCommit(t *testing.T) {
+	forEachKind(t, func(_ *testing.T, s *subject) {
+		app, data := configMap("app", ""), configMap("data", "x: one")
+		s.deploy(app + data + configMap("obsolete", ""))
+		uid := s.uids(configMaps)["data"]
+		s.set(app, noWait)
+		s.adopter(data, "takeOwnership: true")
+		s.contains(s.reviewed(), "# ConfigMap NS/data: move (it stays, since Unit db is about to adopt it")
+		s.wantOnly(configMaps, "app", "data")
+		s.deploy(configMap("app", "x: two"))
+		s.wantSame("data", uid)
+	})
+}
+
+// The adopter's desired document is still the old one when the object leaves its Unit.
+func TestMoveToAReleaseThatWaitsForAValue(t *testing.T) {
+	forEachKind(t, func(_ *testing.T, s *subject) {
+		app, data := configMap("app", ""), configMap("data", "x: one")
+		s.tagProducer("one")
+		s.adopter(tagged("db"), "values: {"+builtTag+"}")
+		s.deploy(app + data)
+		uid := s.uids(configMaps)["data"]
+		s.tagProducer("two")
+		s.set(app, noWait)
+		s.adopter(tagged("db")+data, "takeOwnership: true, values: {"+builtTag+"}")
+		s.contains(s.reviewed(), "Unit db is about to adopt it")
+		s.wantSame("data", uid)
+	})
+}
+
+func TestMoveFromAReleaseToManifestsInOneCommit(t *testing.T) {
+	r := newRepository(t)
+	app, data := configMap("app", ""), configMap("data", "x: one")
+	r.shopChart(app + data)
+	r.shop("")
+	r.converge(0)
+	uid := r.uids(configMaps)["data"]
+	r.shopChart(app)
+	r.plain("db", data, direct)
+	r.contains(r.preview(0), "Unit db is about to adopt it")
+	r.converge(0, "--max-parallel", "1")
+	r.wantSame("data", uid)
+}

@@ -100,6 +100,9 @@ func (w *Session) callDriver(ctx context.Context, t Task, warn func(string),
 		return err
 	}
 	u.SameAt = func(ctx context.Context, revision string) (bool, error) { return w.sameAt(ctx, t.Unit, revision) }
+	if action != report.Verify {
+		u.Adopters = (&adopters{session: w, task: t}).of
+	}
 	if action != report.Verify && src != nil {
 		u.Claim = func(c driver.Claim) error { return w.checkClaim(ctx, t, c) }
 		if t.receipt != nil && action != report.Destroy {

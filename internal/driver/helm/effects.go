@@ -44,6 +44,8 @@ type comparer struct {
 	parser    *parser
 	out       *transcript
 	neighbors *neighbors
+	// adopterOf returns the Unit that is about to adopt an object, or "".
+	adopterOf func(context.Context, manifest.ID) string
 	// rolledBack is set while the Unit deploys a rollback.
 	rolledBack bool
 	// force is set if the Unit overrides conflicts with other field managers.
@@ -196,7 +198,7 @@ func kept(o *unstructured.Unstructured) bool {
 func (c *comparer) compare(ctx context.Context, e *effect) error {
 	switch {
 	case e.next == nil:
-		return c.compareRemoval(e)
+		return c.compareRemoval(ctx, e)
 	case e.next.hook != "":
 		e.compareManifests()
 		if e.live != nil && e.next.HasPolicy(manifest.BeforeCreation) {

@@ -51,6 +51,7 @@ type Driver struct {
 }
 
 var (
+	_ driver.Adopter        = (*Driver)(nil)
 	_ driver.Verifier       = (*Driver)(nil)
 	_ driver.Destroyer      = (*Driver)(nil)
 	_ driver.DestroyPlanner = (*Driver)(nil)

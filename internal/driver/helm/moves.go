@@ -1,6 +1,9 @@
 package helm
 
 import (
+	"context"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
 )
@@ -50,8 +53,8 @@ func (c *comparer) staysWithNewOwner(e *effect) (bool, error) {
 
 // compareRemoval sets the action for an object that the step's manifests no longer have. As in Helm, an upgrade reads the resource
 // policy from the live object, and an uninstallation reads it from the manifest. Unlike Helm, no step deletes an object that has
-// moved to another release or Unit.
-func (c *comparer) compareRemoval(e *effect) error {
+// moved to another release or Unit, or is about to.
+func (c *comparer) compareRemoval(ctx context.Context, e *effect) error {
 	if e.live == nil {
 		return nil
 	}
@@ -71,10 +74,15 @@ func (c *comparer) compareRemoval(e *effect) error {
 		return nil
 	}
 	heir, err := c.neighbors.heir(e.ID, c.rolledBack && c.intent.step != uninstall)
+	if err != nil {
+		return err
+	}
 	if heir != nil {
 		e.leave("it is also part of " + heir.String())
+	} else if unit := c.adopterOf(ctx, e.ID); unit != "" {
+		e.leave("Unit " + unit + " is about to adopt it")
 	}
-	return err
+	return nil
 }
 
 // leave records that the object stays in the cluster and passes to another owner.
@@ -82,4 +90,31 @@ func (e *effect) leave(reason string) {
 	e.left = true
 	e.Action = diff.Move
 	e.Notes = []string{"it stays, since " + reason}
+}
+
+// MayAdopt implements driver.Adopter.
+func (*Driver) MayAdopt(spec *document.Node, _ string) bool { return decodeSpec(spec).TakeOwnership }
+
+// Declares implements driver.Adopter.
+func (d *Driver) Declares(ctx context.Context, u driver.Unit) (driver.Inventory, error) {
+	return run(ctx, d, u, (*operation).declares)
+}
+
+func (o *operation) declares(ctx context.Context) (driver.Inventory, error) {
+	o.renderer.unattended = true
+	if err := o.connect(ctx, o.driver.clusters, o.unit); err != nil {
+		return driver.Inventory{}, err
+	}
+	in, err := o.decide(ctx)
+	if err != nil {
+		return driver.Inventory{}, err
+	}
+	if err := o.findObjects(ctx, in); err != nil {
+		return driver.Inventory{}, err
+	}
+	inventory := driver.Inventory{Location: string(o.identity)}
+	for _, obj := range in.rendering.objects {
+		inventory.Entries = append(inventory.Entries, driver.InventoryEntry{ID: obj.Encode()})
+	}
+	return inventory, nil
 }

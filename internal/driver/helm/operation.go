@@ -8,7 +8,9 @@ import (
 	release "helm.sh/helm/v4/pkg/release/v1"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
 // An operation is one call of the driver for one Unit. A reconcile has four stages, and a plan or a drift check stops after the
@@ -111,16 +113,21 @@ func (o *operation) loadChart(ctx context.Context, in *intent) (err error) {
 }
 
 // preview finds the objects of an intent and its effects on the cluster.
-func (o *operation) preview(ctx context.Context, in *intent) (err error) {
+func (o *operation) preview(ctx context.Context, in *intent) error {
+	if err := o.findObjects(ctx, in); err != nil {
+		return err
+	}
+	return o.compare(ctx, in)
+}
+
+// findObjects sets the rendering of an intent, from its stored revision or its chart.
+func (o *operation) findObjects(ctx context.Context, in *intent) (err error) {
 	if in.target != nil {
 		in.rendering, err = o.parser.read(in.target)
 	} else {
 		in.rendering, err = o.renderer.render(ctx, in.step, in.chart, in.values)
 	}
-	if err != nil {
-		return err
-	}
-	return o.compare(ctx, in)
+	return err
 }
 
 // compare sets the effects of an intent whose objects are known.
@@ -131,6 +138,9 @@ func (o *operation) compare(ctx context.Context, in *intent) error {
 
 func (o *operation) comparer(in *intent) *comparer {
 	return &comparer{liveRelease: o.liveRelease, intent: in, parser: o.parser, out: o.out, rolledBack: o.unit.Mode.RolledBack, force: o.forces(),
+		adopterOf: func(ctx context.Context, id manifest.ID) string {
+			return cluster.AdopterOf(ctx, o.unit, o.identity, id, o.out.warn)
+		},
 		neighbors: &neighbors{liveRelease: o.liveRelease, parser: o.parser, queries: map[revisionQuery]history{}}}
 }
 

@@ -125,6 +125,14 @@ func (d *Delivery) Verify(ctx context.Context) (driver.Drift, error) {
 	return driver.Drift{Drifted: plan.Changes.Any(), Changes: plan.Changes, Text: plan.Text, Warnings: plan.Warnings}, nil
 }
 
+// Declares lists the objects of the payload, with the namespaces that they have in the cluster.
+func (d *Delivery) Declares(ctx context.Context) (driver.Inventory, error) {
+	if err := d.connect(ctx); err != nil {
+		return driver.Inventory{}, err
+	}
+	return *d.inventory(&changeSet{}), nil
+}
+
 // connect identifies the cluster, assigns namespaces and loads the ownership records.
 func (d *Delivery) connect(ctx context.Context) (err error) {
 	if d.cluster, err = d.open(); err != nil {

@@ -12,6 +12,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/managed"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
@@ -108,6 +109,10 @@ func (pr *pruner) judge(ctx context.Context, r *removal, others []*removal) (ver
 		v = keep("%s applied it too", other)
 		v.shared = true
 		return v, nil
+	}
+	if unit := cluster.AdopterOf(ctx, pr.peers.unit, pr.peers.identity, r.ID, pr.out.warn); unit != "" {
+		// It stays in the inventory, so that it is still pruned if that never happens.
+		return verdict{action: diff.Move, reason: "Unit " + unit + " is about to adopt it"}.deferTo(nil), nil
 	}
 	if r.Cascades() && !terminating(live) {
 		return pr.judgeContents(ctx, live, others)
