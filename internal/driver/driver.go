@@ -72,6 +72,12 @@ type Materializer interface {
 	Compare(ctx context.Context, u Unit) (Plan, error)
 }
 
+// A Rehearser finds out which image or bundle Reconcile would publish. It may build, but publishes nothing.
+type Rehearser interface {
+	// Rehearse returns the digest, or "" if there is nothing to build or copy it from. After an error the answer is unknown.
+	Rehearse(ctx context.Context, u Unit) (digest string, err error)
+}
+
 // A ToolRunner runs the Unit's tool with an operator's arguments.
 type ToolRunner interface {
 	// RunTool returns the tool's exit code. An error means that the tool did not start or did not finish properly.

@@ -9,6 +9,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
@@ -76,4 +77,23 @@ func imageRemedy(environment, unit string, pin observed.ImagePin) string {
 		return fmt.Sprintf("Unit %s has recorded %s since; a converge with the documents gives it to %s", pin.Producer, pin.Now, unit)
 	}
 	return fmt.Sprintf("bring it back with gitopsctr reconcile --environment %s --unit %s --reapply", environment, pin.Producer)
+}
+
+// Rehearse returns the digest that a Unit of a view would publish; see driver.Rehearser.
+func (w *Session) Rehearse(ctx context.Context, view *environment.View, name string) (digest string, err error) {
+	t, err := w.executor.NewTask(ctx, view, rehearse, name)
+	if err != nil {
+		return "", err
+	}
+	d, ok := w.executor.Drivers[t.Unit.Kind].(driver.Rehearser)
+	if !ok {
+		return "", driver.ErrUnsupported
+	}
+	err = w.withLimits(ctx, t, func(ctx context.Context) error {
+		return w.callDriver(ctx, t, nil, func(ctx context.Context, _ driver.Driver, u driver.Unit) (err error) {
+			digest, err = d.Rehearse(ctx, u)
+			return err
+		})
+	})
+	return digest, err
 }

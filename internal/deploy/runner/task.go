@@ -21,6 +21,8 @@ const (
 	Exec report.Action = "EXEC"
 	// Finalize is for Executor.FinalizeByHand.
 	Finalize report.Action = "FINALIZE"
+	// rehearse is for Session.Rehearse.
+	rehearse report.Action = "REHEARSE"
 )
 
 // A Task is one action on one desired Unit. NewTask reads the facts from a view; the caller adds the options of its run.

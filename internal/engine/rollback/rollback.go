@@ -84,6 +84,7 @@ func (svc *Service) Rollback(ctx context.Context, r Request) (operation.Outcome,
 	var change *publish.Change
 	var restored *observed.State
 	var older olderSecrets
+	images := imageCheck{svc: svc, preview: r.Dry || r.Plan, rehearsals: map[string]rehearsal{}}
 	build := func() (_ *publish.Change, err error) {
 		if rollback, err = svc.Rollbacks.Prepare(ctx, view, r.Selection); err != nil {
 			return nil, err
@@ -95,6 +96,9 @@ func (svc *Service) Rollback(ctx context.Context, r Request) (operation.Outcome,
 			return nil, err
 		}
 		change.Actions = restoreActions(change.Units, svc.Inspect.RestoredChanges(ctx, view, restored, change.Units))
+		if err := images.run(ctx, view, restored); err != nil {
+			return nil, err
+		}
 		older = svc.findOlderSecrets(ctx, rollback)
 		change.Review = rollback.review(publish.Units(rollback.Head, change.Edits), restored, older)
 		return change, svc.Apply.Publisher.CheckChange(ctx, view, change)
@@ -113,7 +117,7 @@ func (svc *Service) Rollback(ctx context.Context, r Request) (operation.Outcome,
 	if err != nil {
 		return operation.Outcome{Run: svc.Report.Fail(run, start)}, err
 	}
-	notices := rollback.omissionNotices()
+	notices := append(rollback.omissionNotices(), images.warnings...)
 	for _, notice := range notices {
 		svc.Report.Emit(notice)
 	}
