@@ -88,16 +88,16 @@ func projectionKey(view *environment.View) (string, error) {
 	all.Add(
 		document.NewField("holds", document.NewStrings(view.Holds.IDs())),
 		document.NewField("frozen", document.NewStrings(view.Origins().Frozen())))
-	for name, root := range roots {
-		spec := document.NewMap(document.NewField("identity", root.Spec.Path("structuralProjection", "identity")),
+	for key, root := range roots {
+		spec := document.NewMap(document.NewField("identity", root.ProjectionIdentity()),
 			document.NewField("contentDigest", root.Spec.Get("contentDigest")),
-			document.NewField("sourceContext", root.Spec.Get("sourceContext")), document.NewField("metadata", root.Metadata.Node()))
+			document.NewField("sourceContext", root.SourceContext()), document.NewField("metadata", root.Metadata.Node()))
 		for i, f := range spec.Fields() {
 			if f.Value == nil {
 				spec.Fields()[i].Value = document.NewNull()
 			}
 		}
-		all.Add(document.NewField(name, spec))
+		all.Add(document.NewField(key.String(), spec))
 	}
 	return document.Digest(all), nil
 }
@@ -126,7 +126,7 @@ func (b *Builder) contextRecord(view *environment.View) (*document.Node, error) 
 	inUse := map[string]bool{} // the paths of the records that the request's Stacks have now
 	for _, s := range stacks {
 		if slices.ContainsFunc(b.Documents.Stacks, func(given desired.StackInput) bool { return given.Name == s.Name }) {
-			inUse[stack.ContextPath(s.Spec.Path("structuralProjection", "identity", "projectionContextDigest").Str())] = true
+			inUse[stack.ContextPath(s.ContextDigest())] = true
 		}
 	}
 	for _, file := range slices.Sorted(maps.Keys(inUse)) {

@@ -62,7 +62,7 @@ func (b *Builder) repeatPromotion(view *environment.View, restrict bool) error {
 	b.Restrict(released)
 	roots, err := view.State.Roots.All()
 	for i, t := range b.Documents.Templates {
-		if root := roots["StackTemplate "+t.Name]; root != nil && !t.Spec.Has("source") {
+		if root := roots.Template(t.Name); root != nil && !t.Spec.Has("source") {
 			b.Documents.Templates[i] = t.WithText(root)
 		}
 	}
@@ -73,7 +73,7 @@ func (b *Builder) repeatPromotion(view *environment.View, restrict bool) error {
 // promotion that changed them left the Unit out.
 func keepsEarlierProjection(view *environment.View, name string) bool {
 	roots, _ := view.State.Roots.All() // the projection reports an unreadable root
-	owner := roots["Stack "+resource.StackOf(name)]
+	owner := roots.Stack(resource.StackOf(name))
 	return owner != nil && view.State.Blocks[name] == "" && !stack.IsBound(owner.Spec, path.Base(name))
 }
 

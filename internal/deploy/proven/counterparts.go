@@ -107,7 +107,7 @@ func (c *comparer) currentOf(d *desired.Declaration) *observed.Unit {
 	var stackMovedFrom string
 	for _, s := range c.documents.Stacks {
 		if s.Name == resource.StackOf(d.Name()) {
-			stackMovedFrom = s.Spec.Get("movedFrom").Str()
+			stackMovedFrom = s.MovedFrom()
 		}
 	}
 	for _, name := range append([]string{d.Name()}, d.MovedFrom(stackMovedFrom)...) {

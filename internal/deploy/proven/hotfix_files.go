@@ -92,7 +92,7 @@ func (h *hotfix) requestedInputs(u *unit) (_ inputs.Unit, found bool) {
 	if !r.stack || s == nil {
 		return inputs.Unit{}, false
 	}
-	t := h.requested.Template(s.Spec.Get("template").Str())
+	t := h.requested.Template(s.TemplateName())
 	if t == nil {
 		return inputs.Unit{}, false
 	}

@@ -87,7 +87,7 @@ func (h *hotfix) changesAny(ctx context.Context, names []string, fork string) (b
 			return changed, err
 		}
 		if s := h.requested.Stack(r.name); r.stack && s != nil {
-			if changed, err := h.changesText(ctx, s.Spec.Get("template").Str(), fork); changed || err != nil {
+			if changed, err := h.changesText(ctx, s.TemplateName(), fork); changed || err != nil {
 				return changed, err
 			}
 		}

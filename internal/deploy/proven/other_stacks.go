@@ -44,7 +44,7 @@ func (d *draft) checkUsers(t desired.TemplateInput, current *observed.Root, rele
 	var regrouped, keeping []string
 	stacks, _ := d.Target.State.Roots.Stacks() // storedInTarget has read them
 	for _, s := range stacks {
-		if s.Spec.Path("templateRef", "name").Str() != t.Name || s.Metadata.Deletion != nil || d.followsTemplate(s.Name) {
+		if s.TemplateName() != t.Name || s.Metadata.Deletion != nil || d.followsTemplate(s.Name) {
 			continue
 		}
 		environment := environmentOf(d.Target.State, s, d.Target.Configuration)

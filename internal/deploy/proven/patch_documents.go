@@ -117,7 +117,7 @@ func (p *patch) decideText(ctx context.Context, name string, rules patchRules, d
 	if s == nil {
 		return nil
 	}
-	d.template = s.Spec.Get("template").Str()
+	d.template = s.TemplateName()
 	current, err := p.textOf(ctx, p.Target.State, name)
 	if err != nil || current == nil || current.Name != d.template {
 		d.edited = true
@@ -148,7 +148,7 @@ func (p *patch) stackFor(v *builder.Version, name string) *desired.StackInput {
 		return s
 	}
 	for i, s := range v.Documents.Stacks {
-		if s.Spec.Get("movedFrom").Str() == name {
+		if s.MovedFrom() == name {
 			return &v.Documents.Stacks[i]
 		}
 	}
@@ -158,7 +158,7 @@ func (p *patch) stackFor(v *builder.Version, name string) *desired.StackInput {
 // keepText gives a template the text that the Units of a patch have in the target.
 func (p *patch) keepText(t *desired.TemplateInput, kept *observed.Root) {
 	theirs, _ := p.source.Roots.All() // storedInSource has read them, or the build does
-	samePromoted := t.Spec.Path("source", "fromPromotion") != nil && textDigest(theirs["StackTemplate "+t.Name]) == textDigest(kept)
+	samePromoted := t.Spec.Path("source", "fromPromotion") != nil && textDigest(theirs.Template(t.Name)) == textDigest(kept)
 	if hasText(kept, *t) || samePromoted {
 		return
 	}

@@ -58,7 +58,7 @@ func (d *draft) needed(selected []string) []string {
 	for _, name := range d.source.Names() {
 		u := d.deployed(name)
 		isNeeded := func(producer string) bool { return slices.Contains(needed, producer) }
-		if u != nil && slices.ContainsFunc(u.Spec.Get("rerunAfter").Strs(), isNeeded) {
+		if u != nil && slices.ContainsFunc(u.RerunAfter(), isNeeded) {
 			tests = append(tests, name)
 		}
 	}

@@ -77,7 +77,7 @@ func parametersAt(at *gitstate.Snapshot, name string) map[string]*document.Node 
 	if root == nil {
 		return nil
 	}
-	file := stack.ContextPath(root.Spec.Path("structuralProjection", "identity", "projectionContextDigest").Str())
+	file := stack.ContextPath(root.ContextDigest())
 	data, err := at.ReadFile(file)
 	if err != nil {
 		return nil

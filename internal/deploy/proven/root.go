@@ -72,10 +72,10 @@ func (r root) file(v *builder.Version) string {
 // former returns the root that the movedFrom of a root names in a version. Its name is "" if there is none.
 func (r root) former(v *builder.Version) root {
 	if s := v.Stack(r.name); r.stack && s != nil {
-		return root{name: s.Spec.Get("movedFrom").Str(), stack: true}
+		return root{name: s.MovedFrom(), stack: true}
 	}
 	if d := v.Unit(r.name); !r.stack && d != nil {
-		return rootOf(d.Unit.Spec.Get("movedFrom").Str())
+		return rootOf(d.Unit.MovedFrom())
 	}
 	return root{}
 }

@@ -26,14 +26,14 @@ import (
 // the Stack, or its history does not have the projection.
 func (c *comparer) textOf(ctx context.Context, state *observed.State, unit string) (*observed.Root, error) {
 	roots, err := state.Roots.All()
-	owner := roots["Stack "+resource.StackOf(unit)]
+	owner := roots.Stack(resource.StackOf(unit))
 	if err != nil || owner == nil {
 		return nil, err
 	}
 	if followsStack(state, unit) {
-		return roots["StackTemplate "+owner.Spec.Path("templateRef", "name").Str()], nil
+		return roots.Template(owner.TemplateName()), nil
 	}
-	projection := owner.Spec.Path("activeProjection", "units", path.Base(unit), "sourceProjectionDigest").Str()
+	projection := owner.Binding(path.Base(unit)).Get("sourceProjectionDigest").Str()
 	if text, known := c.texts[projection]; known {
 		return text, nil
 	}
@@ -44,12 +44,12 @@ func (c *comparer) textOf(ctx context.Context, state *observed.State, unit strin
 // followsStack reports whether a Unit has the present projection of its Stack, or gets it once its producers have run.
 func followsStack(state *observed.State, unit string) bool {
 	roots, _ := state.Roots.All() // the build reports an unreadable root
-	owner := roots["Stack "+resource.StackOf(unit)]
+	owner := roots.Stack(resource.StackOf(unit))
 	local := path.Base(unit)
 	if owner == nil || state.Blocks[unit] != "" {
 		return true
 	}
-	return owner.Spec.Path("activeProjection", "units", local) == nil || stack.IsBound(owner.Spec, local)
+	return owner.Binding(local) == nil || stack.IsBound(owner.Spec, local)
 }
 
 // findText searches the history of a desired branch for a projection of a Stack, and returns the template of that commit, or nil.
@@ -62,10 +62,10 @@ func (c *comparer) findText(ctx context.Context, head, name, projection string) 
 		}
 		tried[at.BlobID(file)] = true
 		then := rootIn(at, "Stack", file)
-		if then == nil || then.Spec.Path("structuralProjection", "identity", "projectionDigest").Str() != projection {
+		if then == nil || then.ProjectionIdentity().Get("projectionDigest").Str() != projection {
 			return true, nil
 		}
-		text = rootIn(at, "StackTemplate", fileIn(at, resource.StackTemplatesPath, then.Spec.Path("templateRef", "name").Str()))
+		text = rootIn(at, "StackTemplate", fileIn(at, resource.StackTemplatesPath, then.TemplateName()))
 		return false, nil
 	})
 	return text, err
@@ -82,7 +82,7 @@ func sameWith(state *observed.State, environment *resource.Environment, unit str
 		return true
 	}
 	roots, _ := state.Roots.All() // textOf has read them
-	owner := roots["Stack "+resource.StackOf(unit)]
+	owner := roots.Stack(resource.StackOf(unit))
 	if owner == nil {
 		return false
 	}
@@ -98,7 +98,7 @@ func sameWith(state *observed.State, environment *resource.Environment, unit str
 
 // environmentOf returns the Environment that a desired Stack is projected with, or else the present one.
 func environmentOf(state *observed.State, s *observed.Root, present *resource.Environment) *resource.Environment {
-	file := stack.ContextPath(s.Spec.Path("structuralProjection", "identity", "projectionContextDigest").Str())
+	file := stack.ContextPath(s.ContextDigest())
 	data, _ := state.Desired.Tree.ReadFile(file) // a missing record does not decode, and the build reports it
 	recorded, err := stack.DecodeContext(file, present.Name, data)
 	if err != nil {
@@ -135,7 +135,7 @@ func textDigest(stored *observed.Root) string {
 	if stored == nil {
 		return ""
 	}
-	return stored.Spec.Get("contentDigest").Str()
+	return stored.ContentDigest()
 }
 
 // digestOf returns the content digest that a template document would get in place of stored, which may be nil. It is "" if the
@@ -176,11 +176,11 @@ func (c *comparer) storedInSource(t *desired.TemplateInput) (*observed.Root, err
 		return nil, err
 	}
 	roots, err := c.source.Roots.All()
-	stored := roots["StackTemplate "+t.Name]
+	stored := roots.Template(t.Name)
 	if err != nil || stored == nil {
 		return nil, err
 	}
-	origin := stored.Spec.Path("acquisition", "requestedSource")
+	origin := stored.RequestedSource()
 	usesOtherFile := file != "" && file != t.File && !origin.Has("fromPromotion")
 	if origin.Has("fromGit") || usesOtherFile {
 		return nil, nil
@@ -191,7 +191,7 @@ func (c *comparer) storedInSource(t *desired.TemplateInput) (*observed.Root, err
 // storedInTarget returns a desired template of the target, or nil.
 func (c *comparer) storedInTarget(name string) *observed.Root {
 	roots, _ := c.Target.State.Roots.All() // the build reports an unreadable root
-	return roots["StackTemplate "+name]
+	return roots.Template(name)
 }
 
 // ownsTemplate reports whether a template is in the target's directory.
@@ -203,12 +203,12 @@ func (c *comparer) ownsTemplate(t *desired.TemplateInput) bool {
 func (c *comparer) templateOf(u *unit) *desired.TemplateInput {
 	documents := &builder.Version{Documents: c.documents}
 	if s := documents.Stack(resource.StackOf(u.Name())); s != nil {
-		return documents.Template(s.Spec.Get("template").Str())
+		return documents.Template(s.TemplateName())
 	}
 	return nil
 }
 
 // stacksOf returns the Stacks among the documents that use a template.
 func (c *comparer) stacksOf(template string) []desired.StackInput {
-	return slices.DeleteFunc(slices.Clone(c.documents.Stacks), func(s desired.StackInput) bool { return s.Spec.Get("template").Str() != template })
+	return slices.DeleteFunc(slices.Clone(c.documents.Stacks), func(s desired.StackInput) bool { return s.TemplateName() != template })
 }

@@ -2,7 +2,6 @@ package validation
 
 import (
 	"fmt"
-	"maps"
 	"path"
 	"slices"
 
@@ -92,8 +91,7 @@ func UnauthoredTemplates(tree *authored.Tree, view *environment.View) []report.P
 	}
 	dirs := authored.TemplatesOf(view.Project.EnvironmentsPath, view.Environment, view.Project.StackTemplatesPath)
 	var warnings []report.Problem
-	for _, key := range slices.Sorted(maps.Keys(roots)) {
-		root := roots[key]
+	for _, root := range roots.Sorted() {
 		if root.Kind != "StackTemplate" || used[root.Name] {
 			continue
 		}

@@ -3,8 +3,6 @@ package gate
 import (
 	"context"
 	"errors"
-	"maps"
-	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
@@ -65,8 +63,8 @@ func (r *replay) changedResources() ([]changedResource, error) {
 	if err != nil {
 		return nil, err
 	}
-	for _, key := range slices.Sorted(maps.Keys(roots)) {
-		add(roots[key].Kind, roots[key].Name, roots[key].Metadata.UID, roots[key].Path, nil)
+	for _, root := range roots.Sorted() {
+		add(root.Kind, root.Name, root.Metadata.UID, root.Path, nil)
 	}
 	for _, name := range r.changed {
 		if u := r.view.State.Unit(name); u != nil {

@@ -94,7 +94,7 @@ func declaringFiles(in *builder.Documents, env *resource.Environment, unit strin
 	var files []string
 	if s := documents.Stack(resource.StackOf(unit)); s != nil {
 		files = append(files, s.File)
-		if template := documents.Template(s.Spec.Get("template").Str()); template != nil {
+		if template := documents.Template(s.TemplateName()); template != nil {
 			files = append(files, template.File)
 		}
 	} else if d := documents.Unit(unit); d != nil {

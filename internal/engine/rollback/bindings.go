@@ -21,11 +21,11 @@ import (
 // rebind returns the spec of the present Stack (is), with the bindings that its restored Units had in the earlier Stack (was).
 // It also restores the records of the Artifacts that those Units imported (docs/spec/stacks.md, section 7.7).
 func (b *Candidate) rebind(is, was *observed.Root) *document.Node {
-	bindings := is.Spec.Path("activeProjection", "units")
+	bindings := is.ActiveUnits()
 	imports := is.Spec.Get("resolvedArtifactImports")
 	for _, f := range bindings.Fields() {
 		name := is.Name + "/" + f.Key
-		old := was.Spec.Path("activeProjection", "units", f.Key)
+		old := was.Binding(f.Key)
 		if !b.restores(name) {
 			continue
 		}
@@ -39,10 +39,10 @@ func (b *Candidate) rebind(is, was *observed.Root) *document.Node {
 			continue // the Unit has the earlier document already, and no pending change
 		}
 		if b.onlyFilesDiffer(is, was, f.Key) {
-			old = stack.WithProvenance(old, is.Spec.Get("activeProjection"))
+			old = stack.WithProvenance(old, is.ActiveProjection())
 		}
 		bindings = bindings.With(f.Key, stack.WithProvenance(f.Value, old).With("desiredDigest", old.Get("desiredDigest")))
-		for _, evidence := range b.historic.Unit(name).Spec.Path("resolvedInputs", "importedArtifactEvidence").Fields() {
+		for _, evidence := range b.historic.Unit(name).ImportEvidence() {
 			if imports.Has(evidence.Key) {
 				imports = imports.With(evidence.Key, evidence.Value)
 			}
@@ -68,7 +68,7 @@ func (b *Candidate) replaceRoots(t tree) error {
 		return nil
 	}
 	for _, name := range slices.Concat(b.stacks, b.rebound) {
-		is, was := now["Stack "+name], cmp.Or(then["Stack "+name], now["Stack "+name])
+		is, was := now.Stack(name), cmp.Or(then.Stack(name), now.Stack(name))
 		var spec *document.Node
 		if slices.Contains(b.rebound, name) {
 			spec = b.rebind(is, was)
@@ -80,7 +80,7 @@ func (b *Candidate) replaceRoots(t tree) error {
 		}
 	}
 	for _, name := range b.templates {
-		is, was := now["StackTemplate "+name], then["StackTemplate "+name]
+		is, was := now.Template(name), then.Template(name)
 		if err := put(is, was, was.Spec); err != nil {
 			return err
 		}
@@ -94,7 +94,7 @@ func (b *Candidate) replaceRoots(t tree) error {
 // withPresentUIDs returns the earlier spec of a Stack, with the UIDs in its bindings updated. A Unit that was deleted or
 // recreated since the target is restored with another UID than it had then.
 func (b *Candidate) withPresentUIDs(was *observed.Root) *document.Node {
-	bindings := was.Spec.Path("activeProjection", "units")
+	bindings := was.ActiveUnits()
 	changed := false
 	for _, f := range bindings.Fields() {
 		if uid := b.metadataOf(was.Name + "/" + f.Key).UID; uid != f.Value.Get("uid").Str() {
@@ -113,7 +113,7 @@ func (b *Candidate) withPresentUIDs(was *observed.Root) *document.Node {
 func (b *Candidate) withJoinedUnits(spec *document.Node, is *observed.Root) *document.Node {
 	for _, name := range b.joined(is.Name) {
 		local := b.current.Unit(name).Metadata.Name
-		binding := is.Spec.Path("activeProjection", "units", local)
+		binding := is.Binding(local)
 		spec = stack.WithBindings(spec, spec.Path("activeProjection", "units").With(local, binding))
 	}
 	return spec

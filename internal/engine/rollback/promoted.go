@@ -62,7 +62,7 @@ func (b *Candidate) deriveRecords(ctx context.Context, view *environment.View) (
 // values from its producers.
 func (b *Candidate) onlyFilesDiffer(is, was *observed.Root, unit string) bool {
 	declared := func(root *observed.Root) *document.Node {
-		return root.Spec.Path("structuralProjection", "units", unit)
+		return root.ProjectedUnits().Get(unit)
 	}
 	now, then := declared(is), declared(was)
 	if !origin.RecordsAt(b.Head).Proven() || b.translated[is.Name] {

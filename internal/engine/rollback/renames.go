@@ -128,7 +128,7 @@ func (b *Candidate) translateUnit(t tree, u *observed.Unit) error {
 		return err
 	}
 	t.write(resource.UnitsPath+"/"+name+path.Ext(u.Path), data)
-	if !u.Spec.Get("materialization").IsNull() {
+	if u.HasPayload() {
 		payload := resource.MaterializedPath + "/" + u.Name + "/"
 		for _, f := range b.Target.Files(payload) {
 			t[resource.MaterializedPath+"/"+name+"/"+strings.TrimPrefix(f.Path, payload)] = treeFile{blob: f.Blob}

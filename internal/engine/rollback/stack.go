@@ -19,7 +19,7 @@ import (
 // Stack keeps its document, and only the bindings of the restored Units change; see rebind.
 
 // roots returns the current and the historic Stacks and StackTemplates.
-func (b *Candidate) roots() (now, then map[string]*observed.Root, err error) {
+func (b *Candidate) roots() (now, then observed.RootIndex, err error) {
 	if now, err = b.current.Roots.All(); err != nil {
 		return now, nil, err
 	}
@@ -30,7 +30,7 @@ func (b *Candidate) roots() (now, then map[string]*observed.Root, err error) {
 // liveStack returns a present Stack, or nil if there is none or it is being deleted.
 func (b *Candidate) liveStack(name string) *observed.Root {
 	roots, _ := b.current.Roots.All() // the selection reports an unreadable root
-	if root := roots["Stack "+name]; root != nil && root.Metadata.Deletion == nil {
+	if root := roots.Stack(name); root != nil && root.Metadata.Deletion == nil {
 		return root
 	}
 	return nil
@@ -102,12 +102,12 @@ func sameIncarnation(now, then *observed.Unit) bool {
 // changedTemplate returns the name of the template that a Stack had at the target, if it has changed since.
 func (b *Candidate) changedTemplate(stackName string) string {
 	now, then, err := b.roots()
-	if err != nil || then["Stack "+stackName] == nil {
+	if err != nil || then.Stack(stackName) == nil {
 		return "" // selectRoots reports both
 	}
-	name := then["Stack "+stackName].Spec.Path("templateRef", "name").Str()
-	is, was := now["StackTemplate "+name], then["StackTemplate "+name]
-	if sameText(is, was) && document.Equal(is.Spec.Get("sourceContext"), was.Spec.Get("sourceContext")) {
+	name := then.Stack(stackName).TemplateName()
+	is, was := now.Template(name), then.Template(name)
+	if sameText(is, was) && document.Equal(is.SourceContext(), was.SourceContext()) {
 		return ""
 	}
 	return name
@@ -130,7 +130,7 @@ func (b *Candidate) sharingChangedTemplate(stackName string) (others []string) {
 	}
 	stacks, _ := b.current.Roots.Stacks() // changedTemplate has read them
 	for _, other := range stacks {
-		if other.Name != stackName && other.Spec.Path("templateRef", "name").Str() == template {
+		if other.Name != stackName && other.TemplateName() == template {
 			others = append(others, other.Name)
 		}
 	}
@@ -161,7 +161,7 @@ func (b *Candidate) selectRoots() error {
 
 // selectRoot decides whether one Stack gets its earlier document or only new bindings. It fails if a Unit has to
 // return to the Stack and the earlier document, which declares that Unit, cannot be restored.
-func (b *Candidate) selectRoot(name string, now, then map[string]*observed.Root) error {
+func (b *Candidate) selectRoot(name string, now, then observed.RootIndex) error {
 	returning := b.broughtBack(name)
 	obstacle := b.documentObstacle(name, now, then)
 	var others []string // the Stacks that share the changed template and cannot go back with it
@@ -181,7 +181,7 @@ func (b *Candidate) selectRoot(name string, now, then map[string]*observed.Root)
 		b.rebound = append(b.rebound, name)
 	case obstacle != "":
 		return fmt.Errorf("cannot bring back %s: %s; roll back the other Units with --unit, or revert the source instead", wording.List(returning), obstacle)
-	case sameText(now["StackTemplate "+template], then["StackTemplate "+template]):
+	case sameText(now.Template(template), then.Template(template)):
 		// Only the commit of the template has changed, so the earlier document also fits the present template.
 		b.stacks = append(b.stacks, name)
 	default:
@@ -197,8 +197,8 @@ func sameText(is, was *observed.Root) bool {
 }
 
 // documentObstacle returns the reason why a Stack cannot get the document that it had at the target, or "" if it can.
-func (b *Candidate) documentObstacle(name string, now, then map[string]*observed.Root) string {
-	is, was := now["Stack "+name], then["Stack "+name]
+func (b *Candidate) documentObstacle(name string, now, then observed.RootIndex) string {
+	is, was := now.Stack(name), then.Stack(name)
 	switch {
 	case b.translated[name]:
 		return "Units of the Stack " + name + " or their producers were renamed since"
@@ -206,7 +206,7 @@ func (b *Candidate) documentObstacle(name string, now, then map[string]*observed
 		return "the Stack " + name + " was created since"
 	}
 	ref := was.Spec.Get("templateRef")
-	template := now["StackTemplate "+ref.Get("name").Str()]
+	template := now.Template(ref.Get("name").Str())
 	if template == nil || template.Metadata.UID != ref.Get("uid").Str() || template.Metadata.Deletion != nil {
 		return "the template " + ref.Get("name").Str() + " was deleted since"
 	}

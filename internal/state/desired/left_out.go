@@ -6,6 +6,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/project/stack"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
 // LeftOut holds the services whose documents a request does not apply (docs/spec/holds.md, "Independent services"). They are neither
@@ -48,21 +49,21 @@ func (e *TemplateConflictError) Error() string {
 func (p *projector) dropLeftOut() {
 	theirs := map[string]bool{}
 	for name := range p.LeftOut.stacks {
-		if root := p.roots["Stack "+name]; root != nil {
-			theirs[root.Spec.Path("templateRef", "name").Str()] = true
+		if root := p.roots.Stack(name); root != nil {
+			theirs[root.TemplateName()] = true
 		}
-		p.out.given["Stack "+name] = true
+		p.out.given[observed.StackKey(name)] = true
 	}
 	var stacks []StackInput
 	for _, s := range p.Stacks {
 		if p.LeftOut.stacks[s.Name] {
-			theirs[s.Spec.Get("template").Str()] = true
+			theirs[s.TemplateName()] = true
 		} else {
 			stacks = append(stacks, s)
 		}
 	}
 	for name := range theirs {
-		p.out.given["StackTemplate "+name] = true
+		p.out.given[observed.TemplateKey(name)] = true
 	}
 	p.Stacks = stacks
 	p.Templates = slices.DeleteFunc(slices.Clone(p.Templates), func(t TemplateInput) bool {
@@ -74,12 +75,12 @@ func (p *projector) dropLeftOut() {
 func (p *projector) stacksOf(template string, named bool) []string {
 	var names []string
 	for _, s := range p.Stacks {
-		if s.Spec.Get("template").Str() == template {
+		if s.TemplateName() == template {
 			names = append(names, s.Name)
 		}
 	}
 	for _, root := range p.roots {
-		if named && root.Spec.Path("templateRef", "name").Str() == template && !p.LeftOut.stacks[root.Metadata.Name] {
+		if named && root.TemplateName() == template && !p.LeftOut.stacks[root.Metadata.Name] {
 			names = append(names, root.Metadata.Name)
 		}
 	}
@@ -107,7 +108,7 @@ func (p *projector) checkLeftOut() error {
 // keepsUnits reports whether a desired Stack expands to the Units that it declares now. A Unit that exists can keep its document. One
 // that still waits for its first document will be built from the new template, which therefore must not change it.
 func (p *projector) keepsUnits(e *expansion) (bool, error) {
-	current := p.roots["Stack "+e.metadata.Name].Spec
+	current := p.roots.Stack(e.metadata.Name).Spec
 	declared := stack.Declared(current.Get("structuralProjection"))
 	if expands := e.err == nil; !expands || len(declared) != len(e.units) {
 		return false, nil

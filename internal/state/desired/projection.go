@@ -70,7 +70,7 @@ type Projection struct {
 	stacks       []*projectedStack
 	// files are the StackTemplates and projection contexts to write, by path.
 	files map[string]File
-	given map[string]bool // the roots that the request names, by kind and name
+	given map[observed.RootKey]bool // the roots that the request names, by kind and name
 	// retained holds the Units of the projected Stacks that keep their documents, and so have no declaration.
 	retained map[string]bool
 	// staysBound holds the retained Units that the new projection does not change. They get bound to it, so that they do not count
@@ -114,7 +114,7 @@ type projector struct {
 //
 // The result lacks only the Stacks' bindings, which Build adds once it has resolved the Units. Package stack explains the terms.
 func Project(in ProjectionInput) (*Projection, error) {
-	p := &projector{ProjectionInput: in, out: &Projection{files: map[string]File{}, given: map[string]bool{}, retained: map[string]bool{},
+	p := &projector{ProjectionInput: in, out: &Projection{files: map[string]File{}, given: map[observed.RootKey]bool{}, retained: map[string]bool{},
 		staysBound: map[string]bool{}},
 		templates: map[string]*projectedTemplate{}, contexts: map[string]*decodedContext{}}
 	var err error
@@ -184,7 +184,7 @@ func (p *projector) project(e *expansion) error {
 	if entries := spec.Get("artifactImports"); !entries.IsNull() && len(entries.Items()) > 0 {
 		imports = &Imports{Entries: entries, StackUID: e.metadata.UID}
 	}
-	if current := p.roots["Stack "+name]; current != nil {
+	if current := p.roots.Stack(name); current != nil {
 		e.before = current.Spec
 	}
 	retained, err := p.retained(e)
@@ -234,14 +234,14 @@ func (p *projector) project(e *expansion) error {
 
 // changesTemplate reports whether the request changes the content of an existing template, or moves its Units to another commit.
 func (p *projector) changesTemplate(t *projectedTemplate) bool {
-	old := p.roots["StackTemplate "+t.content.Name]
+	old := p.roots.Template(t.content.Name)
 	if !t.applied || old == nil {
 		return false
 	}
-	if old.Spec.Get("contentDigest").Str() != t.digest {
+	if old.ContentDigest() != t.digest {
 		return true
 	}
-	return t.movesUnits && !document.Equal(orNull(old.Spec.Get("sourceContext")), t.sourceContext)
+	return t.movesUnits && !document.Equal(orNull(old.SourceContext()), t.sourceContext)
 }
 
 // desiredSpec returns the spec to store for an expanded Stack. The binder fills in the active projection and the imports later.

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
@@ -22,12 +21,12 @@ func (p *projector) chooseStacks() {
 			p.addError(fmt.Errorf("%s: the Stack %q is given twice; the other document is %s", s.File, s.Name, other.File))
 		}
 		asked[s.Name] = s
-		p.out.given["Stack "+s.Name] = true
+		p.out.given[observed.StackKey(s.Name)] = true
 	}
 	affected := p.affectedStacks(asked)
 	for _, name := range slices.Sorted(maps.Keys(asked)) {
-		if p.roots["Stack "+name] == nil {
-			delete(affected, asked[name].Spec.Get("movedFrom").Str()) // it is renamed
+		if p.roots.Stack(name) == nil {
+			delete(affected, asked[name].MovedFrom()) // it is renamed
 		}
 		p.expansions = append(p.expansions, p.expansionOfRequested(asked[name]))
 	}
@@ -42,9 +41,9 @@ func (p *projector) chooseStacks() {
 // affectedStacks returns the desired Stacks, by name, that must be expanded again although the request does not name them.
 func (p *projector) affectedStacks(asked map[string]*StackInput) map[string]*observed.Root {
 	affected := map[string]*observed.Root{}
-	for key, root := range p.roots {
-		name, isStack := strings.CutPrefix(key, "Stack ")
-		if !isStack || root.Metadata.Deletion != nil || asked[name] != nil {
+	for _, root := range p.roots {
+		name := root.Name
+		if root.Kind != "Stack" || root.Metadata.Deletion != nil || asked[name] != nil {
 			continue
 		}
 		if p.LeftOut.stacks[name] { // its Units may take new values, which changes their bindings
@@ -57,7 +56,7 @@ func (p *projector) affectedStacks(asked map[string]*StackInput) map[string]*obs
 		if p.StacksOnly && p.OnlyPartition != "" && root.Metadata.Partition() != p.OnlyPartition {
 			continue
 		}
-		template := p.templates[root.Spec.Path("templateRef", "name").Str()]
+		template := p.templates[root.TemplateName()]
 		if p.StacksOnly || (template != nil && template.applied) {
 			affected[name] = root
 		}
@@ -71,7 +70,7 @@ func (p *projector) expansionOfRequested(in *StackInput) *expansion {
 	if err != nil {
 		return &expansion{err: err}
 	}
-	name := in.Spec.Get("template").Str()
+	name := in.TemplateName()
 	template, err := p.templateOf(name)
 	at := in.Spec.Get("template")
 	errorAt := func(message, fix string) *expansion {
@@ -95,13 +94,13 @@ func (p *projector) expansionOfRequested(in *StackInput) *expansion {
 
 // expansionOfDesired returns the expansion of a desired Stack that the request does not name, in its recorded context.
 func (p *projector) expansionOfDesired(root *observed.Root) *expansion {
-	t, err := p.templateOf(root.Spec.Path("templateRef", "name").Str())
+	t, err := p.templateOf(root.TemplateName())
 	if err == nil && t == nil {
 		err = &document.Error{File: root.Path, Pointer: "/spec/templateRef/name",
 			Message: "names a StackTemplate that is not on this ref", Fix: "apply the template again"}
 	}
 	return &expansion{file: root.Path, metadata: root.Metadata, template: t, spec: root.Spec, err: err,
-		contextDigest: root.Spec.Path("structuralProjection", "identity", "projectionContextDigest").Str()}
+		contextDigest: root.ContextDigest()}
 }
 
 // metadata returns the metadata of a Stack or StackTemplate: the current one, or a new one with a new UID (docs/spec/stacks.md,
@@ -110,7 +109,7 @@ func (p *projector) metadata(file, kind, name, partition string) (resource.Metad
 	errorAt := func(message, fix string) error {
 		return &document.Error{File: file, Pointer: "/metadata/name", Message: message, Fix: fix}
 	}
-	if root := p.roots[kind+" "+name]; root != nil {
+	if root := p.roots.Get(kind, name); root != nil {
 		m := root.Metadata
 		switch {
 		case m.Deletion != nil:

@@ -122,7 +122,7 @@ func (p *projector) registerTemplate(in *TemplateInput) error {
 			Fix:     "give --source-revision, for example HEAD"}
 	}
 	p.templates[in.Name] = t
-	p.out.given["StackTemplate "+in.Name] = true
+	p.out.given[observed.TemplateKey(in.Name)] = true
 	return nil
 }
 

@@ -111,7 +111,7 @@ func (p *projector) retained(e *expansion) (map[string]bool, error) {
 // differ because of the template's commit.
 func templateMove(before *document.Node, u stack.Unit) (from, to string, moves bool) {
 	from = before.Path("structuralProjection", "units", u.Name, "spec", "source", "revision").Str()
-	to = u.Spec.Path("source", "revision").Str()
+	to = u.SourceRevision()
 	return from, to, from != to && from != "" && to != "" && !u.OwnRevision
 }
 

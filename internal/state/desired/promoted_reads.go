@@ -52,7 +52,7 @@ func RecordedReads(state *observed.State, u *observed.Unit) (reads []PromotedRea
 		return reads
 	}
 	roots, _ := state.Roots.All() // the build reports an unreadable root
-	owner := roots["Stack "+resource.StackOf(u.Name)]
+	owner := roots.Stack(resource.StackOf(u.Name))
 	if owner == nil {
 		return reads
 	}

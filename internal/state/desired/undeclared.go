@@ -53,7 +53,7 @@ func isPromotion(path string) bool {
 }
 
 // carryUnit keeps or marks one Unit that is not among the documents.
-func carryUnit(in *Input, u *observed.Unit, pruned map[string]bool) (*outcome, error) {
+func carryUnit(in *Input, u *observed.Unit, pruned map[observed.RootKey]bool) (*outcome, error) {
 	o := &outcome{Decision: Decision{Unit: u.Name, Disposition: Untouched, Gone: deletionReason(in, u, pruned)}}
 	o.keepDocument(u)
 	o.keepAttachments(in.State)
@@ -70,7 +70,7 @@ func carryUnit(in *Input, u *observed.Unit, pruned map[string]bool) (*outcome, e
 }
 
 // deletionReason returns why a Unit without a document is marked for deletion, or "" if it stays.
-func deletionReason(in *Input, u *observed.Unit, pruned map[string]bool) string {
+func deletionReason(in *Input, u *observed.Unit, pruned map[observed.RootKey]bool) string {
 	owner := u.Metadata.Owner
 	prunes := in.Partition != "" && !in.Partial
 	switch {
@@ -78,7 +78,7 @@ func deletionReason(in *Input, u *observed.Unit, pruned map[string]bool) string 
 		return ""
 	case owner != nil && in.Projection.projects(owner):
 		return "the Stack " + owner.Name + " no longer has it"
-	case owner != nil && pruned["Stack "+owner.Name]:
+	case owner != nil && pruned[observed.StackKey(owner.Name)]:
 		return "its Stack is no longer among the documents of partition " + in.Partition
 	case owner == nil && prunes && u.Metadata.Partition() == in.Partition:
 		return "no longer among the documents of partition " + in.Partition
@@ -88,23 +88,23 @@ func deletionReason(in *Input, u *observed.Unit, pruned map[string]bool) string 
 
 // pruneRoots marks the partition's Stacks and StackTemplates that have no document, and returns them by kind and name
 // (docs/spec/stacks.md, section 10).
-func pruneRoots(in *Input, c *Candidate) (map[string]bool, error) {
+func pruneRoots(in *Input, c *Candidate) (map[observed.RootKey]bool, error) {
 	roots, err := in.State.Roots.All()
 	if err != nil || in.Partition == "" || in.Partial {
 		return nil, err
 	}
-	pruned := map[string]bool{}
-	for name, root := range roots {
-		inRequest := in.Projection != nil && in.Projection.given[name]
+	pruned := map[observed.RootKey]bool{}
+	for key, root := range roots {
+		inRequest := in.Projection != nil && in.Projection.given[key]
 		if root.Metadata.Partition() != in.Partition || root.Metadata.Deletion != nil || inRequest {
 			continue
 		}
 		data, err := root.Marked().Encode(document.FormatOf(root.Path))
 		if err != nil {
-			return nil, fmt.Errorf("mark %s for deletion: %w", name, err)
+			return nil, fmt.Errorf("mark %s for deletion: %w", key, err)
 		}
 		c.Put(root.Path, newFile(data))
-		pruned[name] = true
+		pruned[key] = true
 	}
 	return pruned, nil
 }

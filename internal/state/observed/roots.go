@@ -55,7 +55,7 @@ func readRoots(desired Plane, known *rootSet) *rootSet {
 	}
 	set := &rootSet{stacks: stacks, byName: RootIndex{}, byFile: map[string]*Root{}}
 	for _, root := range append(slices.Collect(maps.Values(scan.Templates)), stacks...) {
-		set.byName[root.Kind+" "+root.Name] = root
+		set.byName[root.Key()] = root
 		set.byFile[root.Path+" "+root.Blob] = root
 	}
 	return set

@@ -4,7 +4,6 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/project/stack"
 	"github.com/gitopsctr/gitopsctr/internal/state/promoted"
@@ -50,7 +49,7 @@ func (s Set) derivePromotions() (*promoted.Record, error) {
 	for _, name := range slices.Concat(s.state.Names(), s.state.Blocks.Units()) {
 		promotion := last
 		if root := roots.Stack(resource.StackOf(name)); root != nil {
-			promotion = s.promotionOfStack(root.Spec)
+			promotion = s.promotionOfStack(root.Root)
 		}
 		if promotion == nil {
 			continue
@@ -65,8 +64,8 @@ func (s Set) derivePromotions() (*promoted.Record, error) {
 }
 
 // promotionOfStack returns the promotion in a desired Stack's projection context, or nil.
-func (s Set) promotionOfStack(spec *document.Node) *resource.Promotion {
-	file := stack.ContextPath(spec.Path("structuralProjection", "identity", "projectionContextDigest").Str())
+func (s Set) promotionOfStack(root resource.Root) *resource.Promotion {
+	file := stack.ContextPath(root.ContextDigest())
 	data, _ := s.desired.ReadFile(file) // the projection reports a missing or damaged record
 	c, err := stack.DecodeContext(file, s.state.Environment, data)
 	if err != nil || c.Promotion == nil {

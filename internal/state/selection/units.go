@@ -25,7 +25,7 @@ func Desired(state *observed.State, name string) Unit {
 	if u == nil {
 		return Unit{}
 	}
-	node := Unit{Producers: union(u.Producers(), state.Roots.TemplateDependencies(u)), Tested: u.Spec.Get("rerunAfter").Strs()}
+	node := Unit{Producers: union(u.Producers(), state.Roots.TemplateDependencies(u)), Tested: u.RerunAfter()}
 	for _, artifact := range u.ResolvedInputs().Get("artifacts").Fields() {
 		node.Artifacts = append(node.Artifacts, path.Dir(artifact.Key))
 	}
@@ -34,7 +34,7 @@ func Desired(state *observed.State, name string) Unit {
 
 // Authored returns the edges of an authored document.
 func Authored(u *resource.AuthoredUnit) Unit {
-	node := Unit{Producers: desired.Producers(u), Tested: u.Spec.Get("rerunAfter").Strs()}
+	node := Unit{Producers: desired.Producers(u), Tested: u.RerunAfter()}
 	_ = expression.Walk("", u.Spec, func(r *expression.Reference) error { // validation reports parse errors
 		if r.Kind == expression.FromArtifact {
 			node.Artifacts = append(node.Artifacts, r.Unit)

@@ -46,11 +46,10 @@ func FinalizableRoots(state *observed.State, gone string) ([]*observed.Root, err
 	}
 	roots := maps.Clone(all)
 	var out []*observed.Root
-	for _, key := range slices.Sorted(maps.Keys(roots)) { // Stacks come before StackTemplates
-		root := roots[key]
+	for _, root := range all.Sorted() { // Stacks come before StackTemplates
 		if root.Metadata.Deletion != nil && !needed(state, roots, root, gone) {
 			out = append(out, root)
-			delete(roots, key)
+			delete(roots, root.Key())
 		}
 	}
 	return out, nil
