@@ -75,6 +75,10 @@ func (m *matcher) sharedChanges(ctx context.Context, at *state, u *observed.Unit
 	if d := m.definitionsAt(ctx, source.environment, released).units[theirs.Name]; d != nil {
 		released = cmp.Or(d.SourceRevision(), released)
 	}
-	return m.files.NotRun(ctx, inputs.OfDesired(at.environment, u.Unit), released,
-		inputs.OfDesired(source.environment, theirs.Unit).At(u.SourceRevision()))
+	own, other := inputs.OfDesired(at.environment, u.Unit), inputs.OfDesired(source.environment, theirs.Unit)
+	changed, err := m.files.NotRun(ctx, own, released, other.At(u.SourceRevision()))
+	if err != nil {
+		return nil, err
+	}
+	return m.files.WithoutOwnSettings(ctx, changed, own, other, released)
 }
