@@ -12,6 +12,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
+	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
 func TestActionFileDeclaresWhatTheCodeKnows(t *testing.T) {
@@ -84,7 +85,7 @@ func TestWrittenOutputsAreDeclared(t *testing.T) {
 		declared[name] = true
 	}
 	truth := true
-	everything := Result{Outcome: operation.Outcome{Run: everythingRun(), Publication: publish.Publication{Revision: "r"}, Promotion: &operation.Promotion{}, Reconciled: &truth}, Prepared: true, Shards: [][]string{}, JSON: "{}"}
+	everything := Result{Outcome: operation.Outcome{Run: everythingRun(), Publication: publish.Publication{Revision: "r"}, Promotion: &operation.Promotion{}, Rollback: &report.RollbackPreview{}, Reconciled: &truth}, Prepared: true, Shards: [][]string{}, JSON: "{}"}
 	keys := map[string]bool{
 		"desired_revision": true, "change_revision": true, "target_ref": true, "candidate_ref": true, "change_status": true,
 		"change_url": true, "candidate_revision": true, "source_desired_revision": true,
