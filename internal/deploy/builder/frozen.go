@@ -35,7 +35,8 @@ func (b *Builder) buildFrozen(ctx context.Context, view *environment.View, in de
 		if err != nil {
 			return nil, err
 		}
-		more := slices.DeleteFunc(b.frozenChanges(ctx, view, candidate), func(name string) bool { return slices.Contains(in.Frozen, name) })
+		more := slices.Concat(b.frozenChanges(ctx, view, candidate), wouldStall(view, candidate))
+		more = slices.DeleteFunc(more, func(name string) bool { return slices.Contains(in.Frozen, name) })
 		if len(more) == 0 {
 			return candidate, nil
 		}
@@ -65,16 +66,35 @@ func restoresConsumers(view *environment.View) bool {
 // end the wait, so a build without documents ends it, and they keep their current documents. A Unit that may complete its change despite
 // the hold is not stalled (see origin.Set.Unfinished).
 func stalled(view *environment.View) []string {
-	origins := view.Origins()
 	var names []string
 	for _, name := range view.State.Blocks.Units() {
-		u := view.State.Unit(name)
-		direct := u != nil && u.Metadata.Owner == nil && u.Metadata.Deletion == nil
-		if direct && origins.Hold(name).Frozen() && !origins.Unfinished(name) {
+		if cannotWait(view, name) {
 			names = append(names, name)
 		}
 	}
 	return names
+}
+
+// wouldStall returns the Units that a candidate would leave stalled. The next build would end their wait, and the one after it would
+// begin it again, without end. A change gate stops a run at its first proposal, and must replay such candidates of older releases.
+func wouldStall(view *environment.View, c *desired.Candidate) []string {
+	if view.Gated() && !view.Independent() {
+		return nil
+	}
+	var names []string
+	for _, d := range c.Waiting() {
+		if cannotWait(view, d.Unit) {
+			names = append(names, d.Unit)
+		}
+	}
+	return names
+}
+
+// cannotWait reports whether a Unit is direct and frozen, and has no change to complete.
+func cannotWait(view *environment.View, name string) bool {
+	u := view.State.Unit(name)
+	direct := u != nil && u.Metadata.Owner == nil && u.Metadata.Deletion == nil
+	return direct && view.Origins().Hold(name).Frozen() && !view.Origins().Unfinished(name)
 }
 
 // frozenChanges returns the frozen Units that a candidate would change or create, sorted.
