@@ -8,15 +8,17 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/holds"
 )
 
-// checkReviewed refuses a reviewed plan that became outdated while it waited for its approval. That is so if the source has
+// checkReviewed refuses a reviewed plan that became outdated while it waited for its approval. That is so if either environment has
 // since rolled back the planned release, or if the target has since received a commit, such as a hotfix, that the promotion
 // would drop.
 func (t *target) checkReviewed(ctx context.Context, a *apply.Applier, view *environment.View, c *desired.Candidate) error {
@@ -38,6 +40,9 @@ func (t *target) checkReviewed(ctx context.Context, a *apply.Applier, view *envi
 	if planned.Base == view.Desired.Revision() {
 		return nil
 	}
+	if err := t.checkLaterRollbacks(ctx, a, view); err != nil {
+		return err
+	}
 	var drops []string
 	for _, name := range view.State.Names() {
 		lost, err := w.Drops(ctx, name, t.documentsOf(a.Documents, name))
@@ -53,6 +58,38 @@ func (t *target) checkReviewed(ctx context.Context, a *apply.Applier, view *envi
 	}
 	return fmt.Errorf("the reviewed plan is outdated: it would drop commits that %s has got since it was made (%s); "+
 		"merge them into the branch that %s runs, then plan and promote again", t.scope.Environment, strings.Join(drops, "; "), t.from.Name)
+}
+
+// checkLaterRollbacks refuses a reviewed plan that would undo an independent service's rollback, which its reviewer could not know of.
+// While the hold of that rollback lasts, the service is left out instead.
+func (t *target) checkLaterRollbacks(ctx context.Context, a *apply.Applier, view *environment.View) error {
+	if !view.Independent() {
+		return nil
+	}
+	rollbacks, err := holds.RollbacksSince(ctx, t.svc.Environments.Store, view.Desired, t.reviewed.Promotion.Base)
+	if err != nil || len(rollbacks) == 0 {
+		return err
+	}
+	in, err := t.newIncoming(ctx, a, view)
+	if err != nil {
+		return err
+	}
+	candidate, err := in.trial.Again().WithLastValues(ctx, view)
+	if err != nil {
+		return fmt.Errorf("compare the reviewed plan with the later rollbacks: %w; plan and promote again", err)
+	}
+	for _, rollback := range rollbacks {
+		units, err := t.svc.Sources.Returning(ctx, in.files, rollback, view.State, candidate)
+		if err != nil {
+			return err
+		}
+		units = slices.DeleteFunc(units, func(name string) bool { return in.units[name] == nil || view.Origins().Hold(name).RolledBack })
+		if len(units) > 0 {
+			return fmt.Errorf("the reviewed plan is outdated: since it was made, %s has rolled back %s (%s); plan and promote again",
+				view.Environment, wording.Some(units, 5), rollback.Reason)
+		}
+	}
+	return nil
 }
 
 // comparedStates returns the three states of the target that checkReviewed compares: at the time of the plan, now, and after
