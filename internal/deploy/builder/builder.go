@@ -238,6 +238,7 @@ func (b *Builder) buildCandidate(ctx context.Context, view *environment.View, va
 		State:             view.State,
 		Promotion:         from,
 		Followed:          view.Origins().Followed(),
+		KeepsVanished:     view.Independent(),
 		Partition:         b.Request.Partition,
 		Partial:           b.Documents.partial,
 		FinishesDeletions: b.Request.Deploys,

@@ -97,7 +97,7 @@ func (d *draft) missingOutput(u *unit) string {
 		if receipt == nil {
 			continue
 		}
-		if _, err := receipt.Result.At(ref.Pointer); err == nil {
+		if _, err := receipt.Result.At(ref.Pointer); err == nil || d.keepsValue(u, ref) {
 			continue
 		}
 		remedy := "promote " + ref.Unit + " first"
@@ -107,6 +107,13 @@ func (d *draft) missingOutput(u *unit) string {
 		return fmt.Sprintf("%s reads %s of %s, which the version in %s lacks; %s", u.Name(), ref.Pointer, ref.Unit, d.Target.Environment, remedy)
 	}
 	return ""
+}
+
+// keepsValue reports whether a hotfix or a setting leaves a Unit with the value that it took before the producer's rollback.
+func (d *draft) keepsValue(u *unit, ref *expression.Reference) bool {
+	origins := d.Target.Origins()
+	current := d.Target.State.Unit(u.Name())
+	return d.isPatch() && current != nil && origins.Hold(ref.Unit).Restored() && origins.Recorded(current).Has(ref)
 }
 
 // onlyReads reports whether a Unit takes a producer as the target has it. That is so between independent services, unless the Unit reads

@@ -21,7 +21,9 @@ type vanishedLookup struct {
 func (l vanishedLookup) Receipt(producer string) (expression.Evidence, error) {
 	evidence, err := l.Lookup.Receipt(producer)
 	sameService := resource.StackOf(producer) == resource.StackOf(l.consumer.name)
-	if err != nil || sameService || !slices.Contains(l.resolver.Followed, producer) {
+	restored := slices.Contains(l.resolver.Followed, producer)
+	tolerated := restored || (l.resolver.KeepsVanished && !resource.IsExternal(producer))
+	if err != nil || sameService || !tolerated {
 		return evidence, err
 	}
 	evidence.Kept = map[string]*document.Node{}
@@ -30,6 +32,9 @@ func (l vanishedLookup) Receipt(producer string) (expression.Evidence, error) {
 			continue
 		}
 		value, fingerprint := l.lastValue(ref)
+		if value == nil && !restored {
+			continue // resolving the reference reports the error
+		}
 		if value == nil {
 			return evidence, &expression.Unavailable{Cause: expression.OutputRolledBack, Producer: producer, Detail: ref.Pointer}
 		}
