@@ -140,17 +140,13 @@ func (g *Guards) Lift(view *environment.View) holds.Lift {
 	if request.LiftOnly != nil {
 		lift.IDs = request.LiftOnly
 	}
-	if len(request.LeaveOut) > 0 { // a service that is left out keeps its holds
-		if lift.Units == nil {
-			lift.Units = g.builder.knownUnits(view)
-		}
-		lift.Units = slices.DeleteFunc(slices.Clone(lift.Units), desired.LeaveOut(report.UnitsLeftOut(request.LeaveOut)).Has)
-	}
-	if b := g.builder; !b.leftOut.Empty() { // a service that is not released keeps its holds
+	// A service that is left out keeps its holds. The Builder knows the requested ones only after it has built documents.
+	requested := desired.LeaveOut(report.UnitsLeftOut(request.LeaveOut))
+	if b := g.builder; !requested.Empty() || !b.leftOut.Empty() {
 		if lift.Units == nil {
 			lift.Units = b.knownUnits(view)
 		}
-		lift.Units = slices.DeleteFunc(slices.Clone(lift.Units), b.leftOut.Has)
+		lift.Units = slices.DeleteFunc(slices.Clone(lift.Units), func(name string) bool { return requested.Has(name) || b.leftOut.Has(name) })
 	}
 	return lift
 }
