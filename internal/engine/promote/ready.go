@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/proven"
@@ -137,10 +138,8 @@ func (r *readiness) obstacle(ctx context.Context, service proven.Service) (strin
 			return fmt.Sprintf("%s has rolled back %s (%s)", r.from.Name, name, h.Rollbacks[len(h.Rollbacks)-1].Reason), nil
 		}
 	}
-	for _, status := range r.failing {
-		if promotion.Concerns(service.Needed, status.Unit) {
-			return fmt.Sprintf("%s is not clean in %s (%s)", status.Unit, r.from.Name, status.Reason), nil
-		}
+	if reason := r.unclean(service); reason != "" {
+		return reason, nil
 	}
 	for _, name := range service.Units {
 		if r.units[name] == nil {
@@ -154,6 +153,33 @@ func (r *readiness) obstacle(ctx context.Context, service proven.Service) (strin
 		}
 	}
 	return "", nil
+}
+
+// unclean describes a Unit that the service needs and that is not clean in the source, or returns "". It prefers a Unit that failed to
+// those that wait for it.
+func (r *readiness) unclean(service proven.Service) (reason string) {
+	for _, status := range r.failing {
+		if !promotion.Concerns(service.Needed, status.Unit) {
+			continue
+		}
+		if r.failed(status.Unit) {
+			return fmt.Sprintf("%s failed in %s", status.Unit, r.from.Name)
+		}
+		if reason == "" {
+			reason = fmt.Sprintf("%s is not clean in %s (%s)", status.Unit, r.from.Name, status.Reason)
+		}
+	}
+	return reason
+}
+
+// failed reports whether the source's last run of a Unit had its present document, and failed or timed out.
+func (r *readiness) failed(name string) bool {
+	u := r.upstream.State.Unit(name)
+	attempt, _ := r.upstream.State.Attempt(name) // with an invalid record, the status is the reason
+	if u == nil || attempt == nil || attempt.UnitBlob != u.Blob {
+		return false
+	}
+	return attempt.Outcome == resource.AttemptFailed || attempt.Outcome == resource.AttemptTimedOut
 }
 
 // tried lists the unmerged commits that a Unit would get only because the source runs them. The user has chosen the specification
