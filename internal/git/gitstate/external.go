@@ -169,10 +169,13 @@ func (x *External) Commit(ctx context.Context, revision string, known ...string)
 	if err != nil {
 		return nil, err
 	}
-	if x.Identity == "." || x.state.objects.hasSnapshot(id) || x.state.conn.HasTip(id) {
+	if x.Identity == "." || x.state.objects.hasSnapshot(id) || x.state.retained()[id] {
 		return x.state.snapshot(ctx, id)
 	}
 	if _, err := x.refs(ctx); err != nil {
+		if commit, stateErr := x.state.snapshot(ctx, id); stateErr == nil { // a branch that this run has not read retains it
+			return commit, nil
+		}
 		return nil, err
 	}
 	haves := x.onStateRemote(ctx, known)
@@ -195,13 +198,13 @@ func (x *External) Commit(ctx context.Context, revision string, known ...string)
 	return x.state.objects.snapshot(id)
 }
 
-// onStateRemote returns those of the revisions that a ref of the state remote points to, and makes sure that they are stored. It
+// onStateRemote returns those of the revisions that the state remote retains, and makes sure that they are stored. It
 // omits any that cannot be read, which only makes the download larger.
 func (x *External) onStateRemote(ctx context.Context, revisions []string) []plumbing.Hash {
 	var ids []plumbing.Hash
 	for _, revision := range revisions {
 		id, err := parseRevision(revision)
-		if err != nil || !x.state.conn.HasTip(id) {
+		if err != nil || !x.state.retained()[id] {
 			continue
 		}
 		if _, err := x.state.snapshot(ctx, id); err != nil {

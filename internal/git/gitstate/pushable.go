@@ -60,13 +60,10 @@ func (s *Store) fetchForPush(ctx context.Context, revision string) (bool, error)
 // markForPush marks a commit and the ancestors that the remote lacks, so that the next pack includes them. It marks nothing and
 // returns false if one of them is not stored with its trees.
 func (h *History) markForPush(ctx context.Context, id plumbing.Hash) (bool, error) {
-	remoteTips := map[plumbing.Hash]bool{}
-	for _, tip := range h.remote.conn.Refs() {
-		remoteTips[tip] = true
-	}
+	retained := h.remote.retained()
 	var send []plumbing.Hash
 	_, err := h.breadthFirst(ctx, []plumbing.Hash{id}, func(at plumbing.Hash) bool {
-		if remoteTips[at] {
+		if retained[at] {
 			return false
 		}
 		send = append(send, at)

@@ -123,6 +123,27 @@ func branchesIn(refs map[string]plumbing.Hash, prefix string) map[string]string 
 	return heads
 }
 
+// retained returns commits that the remote is known to have with their history: the tips of its refs, and the parents of the branch heads
+// that this run has read. Source commits are kept in either way.
+func (r *Remote) retained() map[plumbing.Hash]bool {
+	commits := map[plumbing.Hash]bool{}
+	for _, tip := range r.conn.Refs() {
+		commits[tip] = true
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, head := range r.heads {
+		c, err := r.objects.commit(head)
+		if err != nil {
+			continue // the branch is missing, or its head is not stored
+		}
+		for _, parent := range c.ParentHashes {
+			commits[parent] = true
+		}
+	}
+	return commits
+}
+
 // lastHead returns the cached head of a branch. seen is false if it was never fetched or pushed.
 func (r *Remote) lastHead(ref string) (id plumbing.Hash, seen bool) {
 	r.mu.Lock()
