@@ -2,6 +2,7 @@ package inspect
 
 import (
 	"context"
+	"maps"
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
@@ -12,7 +13,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// maxCommits bounds how far back an explanation looks for commits.
+// maxCommits bounds the number of commits in an explanation.
 const maxCommits = 200
 
 // A sourceHistory finds the files and commits that changed the inputs of Units. It reads each revision once.
@@ -64,23 +65,28 @@ func compareInputs(old, new map[string]source.File) []string {
 
 // commits lists the commits between two revisions that changed the Unit's inputs, newest first. It skips merge commits.
 func (h *sourceHistory) commits(ctx context.Context, before, now string, u *resource.Unit) []string {
-	var out []string
-	seen := 0
-	_ = h.reader.Environments.Store.History.Walk(ctx, now, func(c *gitstate.Snapshot) (bool, error) { // unreadable commits are omitted
-		seen++
-		if c.Revision() == before || seen > maxCommits {
-			return false, nil
+	files := slices.Collect(maps.Keys(h.inputs(ctx, before, u)))
+	files = slices.AppendSeq(files, maps.Keys(h.inputs(ctx, now, u)))
+	slices.Sort(files)
+	return h.appendCommits(ctx, nil, now, files, []string{before})
+}
+
+// appendCommits appends the commits of head that change the sorted files and that the known commits lack. It replaces a merge with the
+// commits of its branches, and omits unreadable commits.
+func (h *sourceHistory) appendCommits(ctx context.Context, out []string, head string, files, known []string) []string {
+	store := h.reader.Environments.Store
+	_ = store.Changes(ctx, head, files, known, func(c gitstate.LogEntry) (bool, error) {
+		header, err := store.History.Header(ctx, c.Revision)
+		if err != nil {
+			return false, err
 		}
-		parents := c.Parents()
-		if len(parents) != 1 {
-			return true, nil
+		if len(header.Parents) == 1 {
+			out = append(out, report.Abbreviate(c.Revision)+" "+c.Subject)
 		}
-		old := h.inputs(ctx, parents[0], u)
-		new := h.inputs(ctx, c.Revision(), u)
-		if len(compareInputs(old, new)) > 0 {
-			out = append(out, report.Abbreviate(c.Revision())+" "+c.Subject())
+		for _, branch := range header.Parents[1:] {
+			out = h.appendCommits(ctx, out, branch, files, append([]string{c.Parent}, known...))
 		}
-		return true, nil
+		return len(out) < maxCommits, nil
 	})
 	return out
 }

@@ -15,41 +15,55 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/references"
 )
 
-// RecentRollbacks returns the rollbacks among the recent commits of a desired branch, newest first.
+// RecentRollbacks returns the last rollbacks of a desired branch, newest first.
 func (r Reader) RecentRollbacks(ctx context.Context, head *gitstate.Snapshot) ([]holds.Rollback, error) {
 	if head.Revision() == "" {
 		return nil, nil
 	}
-	return holds.RecentRollbacks(ctx, r.Store, head, searchedCommits)
+	rollbacks, err := holds.RecentRollbacks(ctx, r.Store, head)
+	r.Store.Remote.Expect(func() []string { return withdrawnCommits(rollbacks) })
+	return rollbacks, err
+}
+
+// withdrawnCommits returns the source commits that the Units had before their rollbacks.
+func withdrawnCommits(rollbacks []holds.Rollback) (commits []string) {
+	for _, rollback := range rollbacks {
+		for _, name := range rollback.Units {
+			if u := observed.UnitIn(rollback.Before, name); u != nil && u.Source() != nil {
+				commits = append(commits, u.Source().Revision)
+			}
+		}
+	}
+	return commits
 }
 
 // Returning returns the Units to which a candidate gives the release that a rollback took from them. now is the state that the candidate
 // is built on.
-func (r Reader) Returning(ctx context.Context, files *inputs.Comparer, rollback holds.Rollback, now *observed.State,
-	c *desired.Candidate) (units []string, err error) {
-	before, err := r.firstParent(ctx, rollback.Commit)
-	if err != nil {
-		return nil, err
-	}
+func Returning(ctx context.Context, files *inputs.Comparer, rollback holds.Rollback, now *observed.State,
+	c *desired.Candidate) (units []string) {
 	for _, name := range rollback.Units {
-		withdrawn := observed.UnitIn(before, name)
+		withdrawn := observed.UnitIn(rollback.Before, name)
 		next := c.Unit(name)
 		if withdrawn == nil || next == nil || next.Metadata.Deletion != nil {
 			continue
 		}
+		current := observed.UnitIn(now.Desired.Tree, name)
+		if unchanged := current != nil && current.Metadata.Deletion == nil && document.Equal(current.Spec, next.Spec); unchanged {
+			continue // no files need to be fetched
+		}
 		restored := observed.UnitIn(rollback.Commit, name)
-		fields := undoneFields(withdrawn, restored, references.Read(before, name, withdrawn.Spec))
+		fields := undoneFields(withdrawn, restored, references.Read(rollback.Before, name, withdrawn.Spec))
 		hasRelease := func(u *resource.Unit) bool {
 			if u == nil || u.Metadata.Deletion != nil {
 				return false
 			}
 			return sameFields(fields, withdrawn.Spec, u.Spec) && sameFiles(ctx, files, now.Environment, withdrawn, u)
 		}
-		if hasRelease(next) && !hasRelease(restored) && !hasRelease(observed.UnitIn(now.Desired.Tree, name)) {
+		if hasRelease(next) && !hasRelease(restored) && !hasRelease(current) {
 			units = append(units, name)
 		}
 	}
-	return units, nil
+	return units
 }
 
 // undoneFields returns the JSON Pointers of the settings and promoted values that a rollback changed. Values from producers are not part

@@ -3,6 +3,7 @@ package promotion
 import (
 	"cmp"
 	"context"
+	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
@@ -90,16 +91,20 @@ func (t *Tracer) AppliedFrom(ctx context.Context, s *Stage, unit string) (string
 	if u == nil || origin.RecordsAt(s.Desired).Proven() {
 		return s.promotions.Unit(unit).Promotion.SpecificationRevision, nil
 	}
-	at := s.Desired
-	for n := 0; len(at.Parents()) > 0; n++ {
-		parent, err := t.reader.firstParent(ctx, at)
-		if err != nil || n == searchedCommits {
-			return "", err
+	revision := s.Desired.Revision()
+	err := t.reader.Store.History.Log(ctx, revision, func(c gitstate.LogEntry) (bool, error) {
+		if slices.Contains(c.Paths, u.Path) {
+			return false, nil
 		}
-		if parent.BlobID(u.Path) != u.Blob {
-			break
-		}
-		at = parent
+		revision = c.Parent
+		return true, nil
+	})
+	if err != nil {
+		return "", err
+	}
+	at, err := t.reader.Store.SourceSnapshot(ctx, revision)
+	if err != nil {
+		return "", err
 	}
 	return publish.Parse(at.Message()).Source, nil
 }

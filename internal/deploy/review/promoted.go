@@ -14,17 +14,21 @@ import (
 // fromPromotions yields the plans that were published with promotions since the Unit's last deployment. A plan counts only
 // if it was made while one of the given versions of the Unit was deployed. It reports whether the search should continue.
 func (r *Reviewer) fromPromotions(ctx context.Context, s Subject, versions []string, yield func(reviewedPlan, error) bool) (bool, error) {
-	commit, err := r.commit(ctx, s.DesiredRevision)
+	read := r.store.History.Reader(ctx, s.DesiredRevision)
+	commit, err := read(s.DesiredRevision)
 	if err != nil {
 		return true, err
 	}
-	for n := 0; n < maxCommits && origin.RecordsAt(commit).PlanID() != ""; n++ {
+	for n := 0; n < maxCommits && origin.RecordsAt(commit).PlanID() != ""; {
+		if commit.BlobID(s.Unit.Path) != s.Unit.Blob { // later releases of other services do not count
+			n++
+		}
 		if s.Receipt != nil && commit.Revision() == s.Receipt.DesiredRevision {
 			break
 		}
 		parent := gitstate.EmptySnapshot()
 		if len(commit.Parents()) > 0 {
-			if parent, err = r.commit(ctx, commit.Parents()[0]); err != nil {
+			if parent, err = read(commit.Parents()[0]); err != nil {
 				return true, err
 			}
 		}

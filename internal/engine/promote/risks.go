@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -53,10 +54,7 @@ func (in *incoming) warnOfReturning(ctx context.Context) (notes []report.Note, e
 	}
 	var named []string
 	for _, rollback := range rollbacks {
-		units, err := in.svc.Sources.Returning(ctx, in.files, rollback, in.view.State, candidate)
-		if err != nil {
-			return nil, err
-		}
+		units := promotion.Returning(ctx, in.files, rollback, in.view.State, candidate)
 		units = slices.DeleteFunc(units, func(name string) bool { return in.units[name] == nil || slices.Contains(named, name) })
 		if len(units) == 0 {
 			continue

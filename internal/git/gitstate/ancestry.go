@@ -14,7 +14,7 @@ import (
 )
 
 // deepening lists the depths of the successive fetches that answer an ancestry query; 0 is the whole history.
-var deepening = [...]int{64, 1024, 0}
+var deepening = [...]int{256, 4096, 0}
 
 // IsAncestor reports whether ancestor equals descendant or is in its history. Both are full commit IDs. Missing history is
 // fetched in growing steps.
@@ -57,10 +57,11 @@ func (h *History) precedes(ctx context.Context, older, newer plumbing.Hash) bool
 	}
 	for _, depth := range deepening {
 		missing, _ := h.breadthFirst(ctx, []plumbing.Hash{newer}, between) // the caller's own search reports errors
-		if found || len(missing) == 0 || depth == 0 || h.deepen(ctx, missing, depth) != nil {
-			break
+		if found || len(missing) == 0 || h.deepen(ctx, missing, depth) != nil {
+			return found
 		}
 	}
+	_, _ = h.breadthFirst(ctx, []plumbing.Hash{newer}, between)
 	return found
 }
 

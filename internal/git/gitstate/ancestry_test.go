@@ -1,6 +1,8 @@
 package gitstate_test
 
 import (
+	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -104,5 +106,55 @@ func TestIsAncestorWithoutAnswer(t *testing.T) {
 	}
 	if _, err := s.History.IsAncestor(t.Context(), "main", ids[0]); err == nil {
 		t.Error("no full id: want an error")
+	}
+}
+
+func TestIsAncestorDoesNotTrustDates(t *testing.T) {
+	t.Parallel()
+	parents := [][]int{{}, {0}, {1}, {1}, {3}, {2, 4}}
+	histories := []string{"0", "01", "012", "013", "0134", "012345"}
+	for name, dates := range map[string][]int{
+		"equal": {1, 1, 1, 1, 1, 1}, "reversed": {6, 5, 4, 3, 2, 1}, "skewed": {2, 3, 9, 1, 5, 6},
+	} {
+		remote := gittest.Bare(t)
+		tree := gittest.Input(t, remote, "", "mktree")
+		var ids []string
+		for i, date := range dates {
+			lines := []string{"tree " + tree}
+			for _, parent := range parents[i] {
+				lines = append(lines, "parent "+ids[parent])
+			}
+			who := fmt.Sprintf("Ada <ada@example.com> %d +0000", date)
+			lines = append(lines, "author "+who, "committer "+who, "", fmt.Sprintln(i))
+			ids = append(ids, gittest.Input(t, remote, strings.Join(lines, "\n"), "hash-object", "-w", "-t", "commit", "--stdin"))
+		}
+		gittest.Run(t, remote, "update-ref", "refs/heads/main", ids[5])
+		for _, anyCommit := range []bool{true, false} {
+			s, _ := openCounting(t, remote, anyCommit)
+			for d, descendant := range ids {
+				for a, ancestor := range slices.Backward(ids) {
+					want := strings.Contains(histories[d], fmt.Sprint(a))
+					if got, err := s.History.IsAncestor(t.Context(), ancestor, descendant); got != want || err != nil {
+						t.Errorf("%s dates, any commit %t: %d before %d: want %t, got %t, %v", name, anyCommit, a, d, want, got, err)
+					}
+				}
+			}
+		}
+	}
+}
+
+func TestIsAncestorFetchesALongHistoryOnce(t *testing.T) {
+	t.Parallel()
+	remote, ids := sourceRemote(t, 4600)
+	s, downloads := openCounting(t, remote, true)
+	s.Remote.Prefetch(t.Context(), ids[100:101])
+	downloads.Store(0)
+	for _, newer := range slices.Backward(ids[4597:]) {
+		if got, err := s.History.IsAncestor(t.Context(), newer, ids[100]); got || err != nil {
+			t.Fatalf("want false, got %t, %v", got, err)
+		}
+	}
+	if got := downloads.Load(); got > 3 {
+		t.Errorf("want at most 3 downloads, got %d", got)
 	}
 }

@@ -25,6 +25,9 @@ type History struct {
 // firstHistoryStep is the number of commits in the first fetch of a history. Each further fetch is four times as large.
 const firstHistoryStep = 32
 
+// maxResumedStep limits the first fetch of a walk that has passed stored commits.
+const maxResumedStep = 512
+
 // Walk visits a commit and its ancestors, newest first, until visit returns false. Commits are fetched with their
 // files as they are needed.
 func (h *History) Walk(ctx context.Context, revision string, visit func(*Snapshot) (more bool, err error)) error {
@@ -48,6 +51,22 @@ func (h *History) Walk(ctx context.Context, revision string, visit func(*Snapsho
 	})
 }
 
+// Reader returns a function that reads the ancestors of a commit, for a caller that chooses its own path from child to parent. It fetches
+// as Walk does.
+func (h *History) Reader(ctx context.Context, head string) func(revision string) (*Snapshot, error) {
+	fetcher := h.newFetcher(plumbing.NewHash(head))
+	return func(revision string) (*Snapshot, error) {
+		id, err := parseRevision(revision)
+		if err != nil {
+			return nil, err
+		}
+		if err := fetcher.ensure(ctx, id); err != nil {
+			return nil, fmt.Errorf("history of %s: %w", head, err)
+		}
+		return h.objects.snapshot(id)
+	}
+}
+
 // A historyFetcher downloads the commits of one walk from head, with their files.
 type historyFetcher struct {
 	history *History
@@ -63,6 +82,7 @@ func (h *History) newFetcher(head plumbing.Hash) *historyFetcher {
 // ensure fetches the next commit of the walk and some of its ancestors, unless it is stored.
 func (f *historyFetcher) ensure(ctx context.Context, id plumbing.Hash) error {
 	if !f.history.objects.hasSnapshot(id) {
+		f.step = max(f.step, min(4*f.distance, maxResumedStep)) // an earlier walk may have made the small fetches
 		if err := f.history.fetchHistory(ctx, f.head, id, f.distance, f.step); err != nil {
 			return err
 		}
@@ -164,6 +184,29 @@ func (h *History) Messages(ctx context.Context, revision string, limit int, visi
 		limit--
 		return visit(c.Message) && limit > 0, nil
 	})
+}
+
+// A Header is a commit without its files.
+type Header struct {
+	Revision, Message string
+	Parents           []string
+}
+
+// Header reads a commit. If it is missing, it is fetched without files, together with thousands of its ancestors.
+func (h *History) Header(ctx context.Context, revision string) (Header, error) {
+	id, err := parseRevision(revision)
+	if err != nil {
+		return Header{}, err
+	}
+	c, err := h.commitsDeepening(ctx, deepening[1])(id)
+	if err != nil {
+		return Header{}, err
+	}
+	header := Header{Revision: revision, Message: c.Message}
+	for _, parent := range c.ParentHashes {
+		header.Parents = append(header.Parents, parent.String())
+	}
+	return header, nil
 }
 
 // AuthorOf returns the name of a commit's author, or "" if the commit is not stored. It does not fetch.

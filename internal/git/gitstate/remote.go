@@ -232,6 +232,14 @@ func (r *Remote) Prefetch(ctx context.Context, revisions []string) {
 		wants = slices.DeleteFunc(slices.Clone(missing), func(id plumbing.Hash) bool { return !a.Serves(id) })
 		return transport.Request{Wants: wants, Depth: 1}
 	}, r.objects.disk.receive)
+	if isNotFound(err) { // one lost commit fails the whole request, and the server names it
+		named := func(revision string) bool {
+			return plumbing.IsHash(revision) && strings.Contains(err.Error(), revision)
+		}
+		if others := slices.DeleteFunc(slices.Clone(revisions), named); len(others) < len(revisions) {
+			r.Prefetch(ctx, others)
+		}
+	}
 	if err != nil {
 		return
 	}
