@@ -1,6 +1,8 @@
 package origin
 
 import (
+	"slices"
+
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
@@ -14,7 +16,19 @@ func ExpectCommits(remote *gitstate.Remote, desired *gitstate.Snapshot, state *o
 			commits = append(commits, u.SourceRevision())
 		}
 	}
-	remote.Expect(func() []string { return append(commits, RecordsAt(desired).promotionCommits()...) })
+	remote.Expect(func() []string {
+		return slices.Concat(commits, RecordsAt(desired).promotionCommits(), deployedCommits(state))
+	})
+}
+
+// deployedCommits returns the desired commits of the Receipts. A plan compares each Unit with its document there.
+func deployedCommits(state *observed.State) (commits []string) {
+	for _, name := range state.ReceiptNames() {
+		if receipt, _ := state.Receipt(name); receipt != nil { // the Unit's status reports an invalid one
+			commits = append(commits, receipt.DesiredRevision)
+		}
+	}
+	return commits
 }
 
 // promotionCommits returns the commits that the last promotions of the Units have read.
