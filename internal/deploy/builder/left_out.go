@@ -53,6 +53,7 @@ func (g *Guards) BuildAroundHolds(ctx context.Context, view *environment.View, v
 			more = b.waitingForTemplate(view, conflict)
 		} else if err == nil && view.Independent() {
 			more = b.heldServices(ctx, view.WithHolds(view.Holds.After(g.Lift(view))), candidate)
+			more = append(more, b.waitingForOutputs(view, candidate)...)
 		}
 		if !b.leaveOut(more) {
 			b.reportTemplates(candidate)
@@ -146,6 +147,20 @@ func (b *Builder) waitingForTemplate(view *environment.View, conflict *desired.T
 	return withCause(b.servicesOf(view, units), conflict.Error(), "")
 }
 
+// waitingForOutputs returns the services that read a Unit or an output which only the release of a left-out service would bring.
+func (b *Builder) waitingForOutputs(view *environment.View, c *desired.Candidate) (services []report.LeftOut) {
+	for _, d := range c.Decisions {
+		for _, w := range d.Waits {
+			missing := w.Cause == expression.OutputRolledBack || view.State.Unit(w.Producer) == nil
+			if missing && b.leftOut.Has(w.Producer) {
+				reason := fmt.Sprintf("%s needs the new version of %s, which is left out", d.Unit, w.Producer)
+				services = append(services, withCause(b.servicesOf(view, []string{d.Unit}), reason, "")...)
+			}
+		}
+	}
+	return services
+}
+
 // withCause sets the reason and the remedy of each service.
 func withCause(services []report.LeftOut, reason, remedy string) []report.LeftOut {
 	for i := range services {
@@ -158,6 +173,8 @@ func withCause(services []report.LeftOut, reason, remedy string) []report.LeftOu
 // addLeftOut adds the left-out Units to the input of a build. They keep their documents, and take only the values that their holds allow.
 func (b *Builder) addLeftOut(ctx context.Context, view *environment.View, in *desired.Input) {
 	in.LeftOut = b.leftOut
+	// Like a producer that was rolled back, a left-out one may lack outputs that the documents read.
+	in.Followed = slices.Concat(in.Followed, slices.DeleteFunc(b.knownUnits(view), func(name string) bool { return !b.leftOut.Has(name) }))
 	in.Follows = map[string]references.Record{}
 	held := selection.OfState(view.State).WholeServices(view.Origins().Frozen())
 	for _, name := range view.State.Names() {

@@ -7,6 +7,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/holds"
@@ -37,8 +38,10 @@ type Applier struct {
 
 	svc             *Service
 	purpose         Purpose
-	selected        []string   // the Units that a proposal is limited to, sorted; nil for all
-	lifted          holds.List // the holds that the current Apply has lifted, as they were before
+	selected        []string         // the Units that a proposal is limited to, sorted; nil for all
+	byName          bool             // see SelectsByName
+	added           []report.Problem // the producers that the selection adds
+	lifted          holds.List       // the holds that the current Apply has lifted, as they were before
 	loggedLocks     map[string]bool
 	loggedConsumers map[string]bool
 }

@@ -6,8 +6,10 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
+	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
@@ -20,6 +22,8 @@ func (a *Applier) Select(ctx context.Context, view *environment.View, selection 
 	if !selection.ByName() {
 		return nil
 	}
+	selection = selection.In(view)
+	a.byName = true
 	if !lifts && !a.limitsDocuments(view, selection) {
 		return nil
 	}
@@ -35,6 +39,9 @@ func (a *Applier) Select(ctx context.Context, view *environment.View, selection 
 		return nil
 	}
 	a.selected = set.Covered()
+	if view.Independent() {
+		a.reportAdded(set)
+	}
 	allStacks := a.Documents.Stacks
 	a.Builder.Restrict(a.selected)
 	// The expansion fails if a selected template has new parameters, which its unselected Stacks on the desired branch do not
@@ -45,14 +52,28 @@ func (a *Applier) Select(ctx context.Context, view *environment.View, selection 
 	return nil
 }
 
+// SelectsByName reports whether Select was given Units or Stacks.
+func (a *Applier) SelectsByName() bool { return a.byName }
+
+// reportAdded lists the producers of other services that a selection adds.
+func (a *Applier) reportAdded(set workset.Set) {
+	named := set.Graph().WholeServices(set.Targets())
+	for _, added := range set.Selected().Added {
+		if !slices.Contains(named, added.Unit) {
+			note := report.Notef("INCLUDES", "%s is deployed too, because %s", added.Unit, added.Why())
+			a.added = append(a.added, a.svc.Report.Problem(report.Notice, note))
+		}
+	}
+}
+
 // limitsDocuments reports whether only the documents of the selected Units are applied. That is so behind a change gate,
-// while a hold remains after --lift-hold, and if the selection leaves out producers.
+// between independent services, while a hold remains after --lift-hold, and if the selection leaves out producers.
 func (a *Applier) limitsDocuments(view *environment.View, selection workset.Selection) bool {
 	held := len(view.Holds.After(a.Guards.Lift(view))) > 0
 	if a.Documents.FromDesiredState {
 		return false
 	}
-	return view.Gated() || held || selection.WithoutDependencies
+	return view.Gated() || view.Independent() || held || selection.WithoutDependencies
 }
 
 // hasTemplateOf reports whether the documents include the template of a Stack.
@@ -61,28 +82,40 @@ func (a *Applier) hasTemplateOf(s desired.StackInput) bool {
 }
 
 // onlySelected is the guard that refuses a pull request which edits unselected Units. That happens if the change to a
-// selected Stack or its template adds or removes a Unit. Renames and new values of references are allowed.
+// selected Stack or its template adds or removes a Unit. Renames and new values of references are allowed. Without
+// a change gate, it protects only other independent services.
 func (a *Applier) onlySelected(_ context.Context, view *environment.View, c *desired.Candidate) error {
-	if a.selected == nil || c == nil || !view.Gated() {
+	if a.selected == nil || c == nil || (!view.Gated() && !view.Independent()) {
 		return nil
 	}
 	moves := c.Moves()
 	others := slices.DeleteFunc(c.ChangedUnits(), func(name string) bool {
 		_, selected := slices.BinarySearch(a.selected, name)
+		inSelectedStack := slices.ContainsFunc(a.selected, func(unit string) bool { return resource.StackOf(unit) == resource.StackOf(name) })
+		if a.Builder.LeavesOut(name) || (inSelectedStack && !view.Gated()) {
+			return true
+		}
 		return selected || moves[name] != "" || onlyReferencesChange(view, c, name)
 	})
 	if len(others) == 0 {
 		return nil
 	}
-	return &SelectionError{selected: a.selected, others: others}
+	verb := "deploy"
+	if view.Gated() {
+		verb = "propose"
+	}
+	return &SelectionError{verb: verb, selected: a.selected, others: others}
 }
 
-// A SelectionError reports that the selected Units cannot be proposed without others. They can still be planned.
-type SelectionError struct{ selected, others []string }
+// A SelectionError reports that the selected Units cannot be published without others. They can still be planned.
+type SelectionError struct {
+	verb             string
+	selected, others []string
+}
 
 func (e *SelectionError) Error() string {
-	return fmt.Sprintf("cannot propose %s alone: the change to the Stack or its template also changes %s; select those Units too",
-		wording.Some(e.selected, 5), wording.Some(e.others, 10))
+	return fmt.Sprintf("cannot %s %s alone: the change to the Stack or its template also changes %s; select those Units too",
+		e.verb, wording.Some(e.selected, 5), wording.Some(e.others, 10))
 }
 
 // onlyReferencesChange reports whether a candidate changes nothing of a Unit but the values of its references.

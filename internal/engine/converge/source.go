@@ -41,12 +41,13 @@ const (
 // Its mode says where the documents come from, and can change during the run. For example, if a hold refuses the documents
 // of the request, the run continues with the state that is already on the desired branch.
 type source struct {
-	apply   *apply.Service
-	gate    *gate.Service
-	request Request
-	confirm *confirmation
-	view    *environment.View
-	policy  *environment.Policy
+	apply     *apply.Service
+	gate      *gate.Service
+	request   Request
+	confirm   *confirmation
+	view      *environment.View
+	policy    *environment.Policy
+	selection workset.Selection
 
 	mode mode
 	// applier builds the candidates. It is nil in desiredOnly.
@@ -103,6 +104,9 @@ func (s *source) open(ctx context.Context, scope *environment.Scope) (err error)
 		return err
 	}
 	s.use(a)
+	if s.selection = s.request.selection(); s.selection.ByName() {
+		s.selection = s.selection.In(s.view)
+	}
 	options := s.policy.WithOptions(resource.Policy{GateCovers: s.request.GateCovers, EqualInputs: string(s.request.EqualInputs)})
 	s.request.GateCovers = options.GateCovers
 	s.request.EqualInputs = runner.EqualInputs(options.EqualInputs)
@@ -114,7 +118,7 @@ func (s *source) open(ctx context.Context, scope *environment.Scope) (err error)
 // chooseMode sets the documents aside if they would change frozen Units, or defers them until an approved chain is complete.
 func (s *source) chooseMode(ctx context.Context) error {
 	if s.applier != nil {
-		if err := s.applier.Select(ctx, s.view, s.request.selection()); err != nil {
+		if err := s.applier.Select(ctx, s.view, s.selection); err != nil {
 			return err
 		}
 	}
@@ -127,7 +131,7 @@ func (s *source) chooseMode(ctx context.Context) error {
 			return err
 		}
 	}
-	if !s.view.Gated() || s.request.GateCovers != apply.CoversChain || s.request.selection().ByName() {
+	if !s.view.Gated() || s.request.GateCovers != apply.CoversChain || s.selection.ByName() {
 		return nil
 	}
 	err := s.resumeChain(ctx)
@@ -301,7 +305,7 @@ func (s *source) report(run *report.Run) {
 
 // units returns the Units that the run covers in a state.
 func (s *source) units(state *observed.State) workset.Set {
-	set := workset.Set{Selection: s.request.selection(), State: state, Documents: &builder.Documents{}}
+	set := workset.Set{Selection: s.selection, State: state, Documents: &builder.Documents{}}
 	if s.mode != desiredOnly {
 		set.Documents = s.applier.Documents
 	}
@@ -331,7 +335,7 @@ func (s *source) checkNothingDesired() error {
 		return nil // the applier has reported that there are no Units, or that all of them wait
 	case s.candidate != nil && len(s.candidate.Failed()) > 0:
 		return nil // the result has their errors
-	case s.mode == desiredOnly && !s.request.selection().ByName() && workset.Empty(s.view):
+	case s.mode == desiredOnly && !s.selection.ByName() && workset.Empty(s.view):
 		s.apply.Report.NothingToDo(s.view.Scope, "do")
 		return nil
 	}

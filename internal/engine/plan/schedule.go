@@ -185,5 +185,8 @@ func predict(u *resource.Unit, plan driver.Plan, last *observed.Receipt) *docume
 func (p *planning) units() workset.Set {
 	selection := workset.Selection{Units: p.request.Units, Stacks: p.request.Stacks, Partition: p.request.Partition,
 		WithoutDependencies: p.request.WithoutDependencies}
+	if p.applier.SelectsByName() { // a nested plan has no such selection, and needs all producers
+		selection = selection.In(p.view)
+	}
 	return workset.Set{Selection: selection, State: p.known.next, Documents: p.applier.Documents}
 }
