@@ -55,6 +55,9 @@ type job struct {
 	mu     sync.Mutex // held during a step, so that a pause stops all goroutines of the job
 	fault  fault
 	killed bool
+
+	// notes has the texts of the logged notes as its keys.
+	notes sync.Map
 }
 
 var errKilled = errors.New("the job was killed")
@@ -165,6 +168,9 @@ type tracer struct {
 }
 
 func (t tracer) Event(e report.Event) {
+	if note, ok := e.(report.Note); ok {
+		t.job.notes.Store(note.Text, true)
+	}
 	if note, ok := e.(report.Note); ok && *trace {
 		t.world.t.Logf("      job %s: %s %s", t.job.name, note.Word, note.Text)
 	}

@@ -212,7 +212,7 @@ func (c *company) converge(env string, units ...string) report.Run {
 
 func (c *company) deployWith(r converge.Request) report.Run {
 	c.t.Helper()
-	for range 6 {
+	for range 10 {
 		j := c.do(call((*engine.Engine).Converge, r))
 		c.check(j.err)
 		for _, service := range teams {
