@@ -102,9 +102,9 @@ func (r *Repository) viewOf(ctx context.Context, s *Scope, heads map[string]*git
 	if err := r.CheckHeads(s.stateRefs(), heads); err != nil {
 		return nil, s.Placed(err)
 	}
-	if _, err := r.Policy(ctx, s); err != nil { // it decides whether services are independent
-		return nil, err
-	}
+	// The policy decides whether services are independent. If it cannot be read, the scope's own document does, so that status and hold
+	// work during an incident. The operations that enforce the policy report the error.
+	_, _ = r.Policy(ctx, s)
 	v, err := r.ReadAt(s, heads[s.Refs.Desired], heads[s.Refs.Observed])
 	if err != nil {
 		return nil, err
