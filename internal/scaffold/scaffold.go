@@ -121,6 +121,8 @@ func (e Environment) YAML() string {
   policy:` + policy + `
     # carry skips a Unit if its producers ran but its values did not change; run deploys it again.
     equalInputs: carry
+    # independent releases, holds and rolls back each Stack without the others; together takes connected ones along.
+    services: independent
   # Branches of this environment, in place of the Project's.
   # refs:
   #   desired: gitopsctr/desired/` + e.Name + `

@@ -4,3 +4,5 @@ metadata:
   name: dev
 spec:
   changeGate: none
+  policy:
+    services: independent

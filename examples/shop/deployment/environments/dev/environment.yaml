@@ -6,3 +6,4 @@ spec:
   policy:
     reviewedPlan: require # deploy only what the pull request's plan showed
     equalInputs: carry
+    services: independent

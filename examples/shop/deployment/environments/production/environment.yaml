@@ -8,3 +8,4 @@ spec:
     promote: proven # the files and the template that dev runs
     destroy: approve
     equalInputs: carry
+    services: independent

@@ -1,4 +1,6 @@
 apiVersion: gitopsctr.io/v1
 kind: Environment
 metadata: {name: shared}
-spec: {}
+spec:
+  policy:
+    services: independent
