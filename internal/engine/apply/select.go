@@ -89,7 +89,13 @@ func (a *Applier) onlySelected(_ context.Context, view *environment.View, c *des
 		return nil
 	}
 	moves := c.Moves()
-	others := slices.DeleteFunc(c.ChangedUnits(), func(name string) bool {
+	changed := c.ChangedUnits()
+	for _, d := range c.Waiting() {
+		if isNew := d.Disposition == desired.Omitted && view.State.Blocks[d.Unit] == ""; isNew && view.Independent() {
+			changed = append(changed, d.Unit)
+		}
+	}
+	others := slices.DeleteFunc(changed, func(name string) bool {
 		_, selected := slices.BinarySearch(a.selected, name)
 		inSelectedStack := slices.ContainsFunc(a.selected, func(unit string) bool { return resource.StackOf(unit) == resource.StackOf(name) })
 		if a.Builder.LeavesOut(name) || (inSelectedStack && !view.Gated()) {
