@@ -147,6 +147,7 @@ nav:
           - spec/proven-promotions.md
           - spec/release-names.md
           - spec/holds.md
+          - spec/stages.md
           - spec/review-rules.md
           - spec/authoring.md
           - spec/execution.md

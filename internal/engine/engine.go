@@ -25,6 +25,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/plan"
 	"github.com/gitopsctr/gitopsctr/internal/engine/reconcile"
 	"github.com/gitopsctr/gitopsctr/internal/engine/repair"
+	"github.com/gitopsctr/gitopsctr/internal/engine/stage"
 	"github.com/gitopsctr/gitopsctr/internal/forge"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
@@ -101,6 +102,8 @@ type Engine struct {
 	// Checkout and Inspect answer questions about the clone and about the environments.
 	Checkout *Checkout
 	Inspect  *inspect.Reader
+	// Stages checks the jobs of the generated workflow.
+	Stages *stage.Service
 
 	store *gitstate.Store
 	// environments reads the configured environments and their branches.

@@ -17,6 +17,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/recovery"
 	"github.com/gitopsctr/gitopsctr/internal/engine/repair"
 	"github.com/gitopsctr/gitopsctr/internal/engine/rollback"
+	"github.com/gitopsctr/gitopsctr/internal/engine/stage"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
@@ -71,6 +72,7 @@ func (e *Engine) wire(documents *builder.Reader) {
 		Inputs: func(commit *gitstate.Snapshot, s *environment.Scope) (*source.Index, error) {
 			return source.NewIndex(builder.OverlaySource(source.OfCommit(commit), authored.Follow(commit).Of(e.work.Home()), s, nil))
 		}}
+	e.Stages = &stage.Service{Environments: e.environments, Apply: e.newPreviewer().apply}
 	e.report = operation.Reporter{Emit: e.emit, Now: e.Now, Offline: e.Offline}
 	confirm := operation.Confirmer{Prompt: e.Confirm, MayPush: e.store.Publisher.CheckPushURL, Emit: e.emit}
 	drivers := operation.Drivers{Runner: e.runner, Analyzer: e.analyzer}

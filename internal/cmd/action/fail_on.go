@@ -14,6 +14,8 @@ type FailOn struct {
 	Unpublished, Stuck, Stale, Waiting, Drift, Destroy, Unplanned bool
 	// Idle fails a manual run that deployed and proposed nothing because Units are waiting.
 	Idle bool
+	// ExceptLeftOut exempts from Unpublished a run that deployed around held services, and ExceptHeld also one that found only those.
+	ExceptLeftOut, ExceptHeld bool
 }
 
 // failOn parses the fail-on input.
@@ -70,8 +72,10 @@ func forbidden(done Result, failOn FailOn) []report.Problem {
 		add("a newer commit was already applied, which fails this step")
 	}
 	if failOn.Unpublished {
+		deployedOthers := len(run.LeftOut) > 0 && !run.Stopped
+		exempt := failOn.ExceptHeld || (failOn.ExceptLeftOut && deployedOthers)
 		switch p := done.Publication; {
-		case run.Result == report.RunHeld:
+		case run.Result == report.RunHeld && !exempt:
 			add("documents were not applied, which fails this step")
 		case p.CandidateRef != "" && p.Status == "manual":
 			add("no pull request was opened for %s, which fails this step: open it by hand, or grant the permission named in the log", p.CandidateRef)

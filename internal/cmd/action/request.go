@@ -1,6 +1,7 @@
 package action
 
 import (
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
@@ -19,6 +20,8 @@ type Request struct {
 	// Review holds the conditions for applying a plan. PlanAuthor is a further account whose plan comments count as reviewed plans.
 	Review     review.Policy
 	PlanAuthor string
+	// FixedProducers are the Receipts of other environments that the job of a stage reads.
+	FixedProducers resource.ExternalReceipts
 	Reporting
 	Trust
 }

@@ -1,124 +1,155 @@
 package action
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
-	"github.com/gitopsctr/gitopsctr/internal/engine"
+	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
+	"github.com/gitopsctr/gitopsctr/internal/engine/stage"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/markdown"
-	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
 // A stageWork describes the work that a converge of one environment would do.
 type stageWork struct {
 	// pending reports that the converge would publish or run something. A failed plan counts, so that the converge reports the error.
 	pending bool
-	// declined is the reason why the converge would refuse the documents and do nothing else, or nil.
+	// declined is the reason why the converge would apply none of the changed documents and do nothing else, or nil. held reports that a
+	// hold is the cause.
 	declined error
+	held     bool
+	// passable reports that later stages may start despite that hold, because they check each service themselves.
+	passable bool
 	// plan is the documents-only plan that these fields are derived from.
 	plan report.Run
 }
 
-// findWork compares an environment with the documents of a commit. An empty commit means the run's own. No driver runs.
-func (s *step) findWork(ctx context.Context, ops Operations, name, commit string) stageWork {
-	p := preset{"operation": string(params.Plan), "environment": name, "documents-only": "true"}
-	subject := name
-	if commit != "" {
-		p["source-revision"] = commit
-		subject = name + " at " + report.Abbreviate(commit)
-	}
-	plan, err := s.query(ctx, ops, p, func(req *Request) {
-		if call, ok := req.Call.(*planCall); ok && commit != "" {
-			call.Revision = commit // the worktree has the Project and the Environment of another commit
+// stops reports whether the environment keeps later stages from starting, although it has nothing to run.
+func (w stageWork) stops() bool { return w.declined != nil && !w.passable }
+
+// continueAfter starts the next stage, unless an environment of the job's own stage has work left. The job's environment keeps the limits
+// with which it was deployed: a newer build that has arrived since is the work of a newer run.
+func (s *step) continueAfter(ctx context.Context, ops Operations, all stages, own int, environment string, l limits) int {
+	var unfinished []string
+	for _, name := range all[own] {
+		var work stageWork
+		if name == environment {
+			work = s.workWithin(ctx, ops, name, l)
+		} else {
+			work = s.workAfter(ctx, ops, name, all.before(own, name))
 		}
-	})
-	if err != nil {
-		s.note(subject + " cannot be planned: " + err.Error())
-		return stageWork{pending: true, plan: report.Run{Environment: name, Result: report.RunFailed}}
+		if work.pending || work.stops() {
+			unfinished = append(unfinished, name)
+		}
 	}
-	s.note(subject + ": " + report.CountPlan(plan.Run).String())
+	if len(unfinished) == 0 || ctx.Err() != nil {
+		return s.startNextStage(ctx, ops, all, own+1)
+	}
+	s.warn("this job starts no later stage, because work is left in "+strings.Join(unfinished, ", "),
+		"the job that finishes it continues, or else the next push or scheduled run")
+	return exitOK
+}
+
+// startNextStage starts the first stage with work, from the index first on. That is 0 in the job route.
+//
+// If only held work is found, route fails, so that the run does not look like a deployment. A stage's job only warns: it has deployed its
+// own environment, whose tests must run.
+func (s *step) startNextStage(ctx context.Context, ops Operations, all stages, first int) int {
+	var refused stageWork
+	for i := first; i < len(all) && !refused.stops(); i++ {
+		var pending []string
+		var plans []markdown.StagePlan
+		for _, name := range all[i] {
+			work := s.workAfter(ctx, ops, name, all.before(i, name))
+			firstRefusal := work.declined != nil && refused.declined == nil
+			switch {
+			case work.pending:
+				pending = append(pending, name)
+				plans = append(plans, markdown.StagePlan{Run: work.plan})
+			case work.stops(), firstRefusal:
+				refused = work
+			}
+		}
+		if ctx.Err() != nil {
+			return s.end(report.RunFailed, ctx.Err())
+		}
+		if len(pending) > 0 {
+			s.announce(s.event.SHA, plans)
+			return s.start(i, pending)
+		}
+	}
+	if refused.declined != nil {
+		err := fmt.Errorf("%s cannot be deployed, so no later stage starts: %w", refused.plan.Environment, refused.declined)
+		if first == 0 || !refused.held {
+			return s.end(report.RunFailed, err)
+		}
+		s.warn(err.Error(), "")
+	}
+	if first > 0 {
+		return exitOK
+	}
+	const idle = "every environment of the workflow is up to date"
+	s.warnOf(s.files().Summary("There is nothing to do: "+idle+".\n"), "the job has no summary")
+	return s.runJob(ctx, ops, Job{Idle: idle}, nil)
+}
+
+// workAfter returns the work of an environment's job, given the environments of the earlier stages.
+func (s *step) workAfter(ctx context.Context, ops Operations, name string, earlier []string) stageWork {
+	l, err := s.findLimits(ctx, ops, name, earlier)
+	if err != nil {
+		return s.unplanned(name, err)
+	}
+	return s.workWithin(ctx, ops, name, l)
+}
+
+// workWithin returns the work of a converge that keeps to the limits.
+func (s *step) workWithin(ctx context.Context, ops Operations, name string, l limits) stageWork {
+	if len(l.Held) > 0 {
+		return stageWork{declined: errors.New(stage.Describe(l.Held)), held: true, plan: report.Run{Environment: name}}
+	}
+	work := s.findWork(ctx, ops, name, l.restrict)
+	work.passable = work.held && l.Independent
+	return work
+}
+
+// findWork compares an environment with the documents of the run's commit. No driver runs.
+func (s *step) findWork(ctx context.Context, ops Operations, name string, adjust func(*Request)) stageWork {
+	p := preset{"operation": string(params.Plan), "environment": name, "documents-only": "true"}
+	if unit := s.event.Form["unit"]; unit != "" {
+		p["units"] = unit
+	}
+	plan, err := s.query(ctx, ops, p, adjust)
+	if err != nil {
+		return s.unplanned(name, err)
+	}
+	s.note(name + ": " + report.CountPlan(plan.Run).String())
 	work := stageWork{plan: plan.Run}
 	work.pending = plan.Run.WouldPublish || plan.Run.Result == report.RunPlanned || plan.Run.Result == report.RunFailed
+	if !work.pending && len(plan.Run.LeftOut) > 0 {
+		work.declined = cmp.Or(plan.Declined, errors.New(plan.Run.LeftOut[0].String()))
+		work.held = true
+	}
 	if !work.pending || plan.Declined == nil {
 		return work
 	}
 	// The converge would refuse the documents, for example because of a hold. It would still deploy Units that are already published,
 	// such as those of a rollback, so there is work if any Unit is ready.
-	status, err := s.query(ctx, ops, preset{"operation": string(params.Status), "environment": name}, func(*Request) {})
+	status, err := s.query(ctx, ops, preset{"operation": string(params.Status), "environment": name}, adjust)
 	if err != nil || slices.ContainsFunc(status.Run.Units, func(u report.UnitResult) bool { return u.State == report.Ready }) {
 		return work
 	}
-	work.pending = false
-	work.declined = plan.Declined
-	return work
+	return stageWork{plan: plan.Run, declined: plan.Declined, held: apply.Declined(plan.Declined) == report.RunHeld}
 }
 
-// declineReverted fails a job whose changes were reverted while it waited for an approver, a timer or a runner. It returns exitOK if the
-// job may deploy.
-//
-// Suppose that commit A waits for approval in prod, and commit B reverts it. The run of B finds no work in prod, because A was never
-// deployed there, and so starts no job. If A were deployed now, nothing would undo it. If the branch's head does have work in the
-// environment, this job may proceed, because the job of the head's run follows it.
-func (s *step) declineReverted(ctx context.Context, ops Operations, name string) int {
-	branch, onBranch := strings.CutPrefix(s.event.Ref, "refs/heads/")
-	choosesCommit := s.gh.GetInput("source-revision") != "" || s.gh.GetInput("allow-older-source") == "true"
-	if !onBranch || choosesCommit || !s.event.Form.deploysCommit() {
-		return exitOK
-	}
-	head := &branchHeadCall{branch: branch, own: s.event.SHA, environment: name}
-	if _, err := s.query(ctx, ops, preset{"operation": string(params.Status), "environment": name}, func(req *Request) { req.Call = head }); err != nil {
-		return s.end(report.RunFailed, fmt.Errorf("cannot check %s for a revert of this commit: %w", branch, err))
-	}
-	if head.moved == "" {
-		return exitOK
-	}
-	if head.hasEnvironment {
-		if work := s.findWork(ctx, ops, name, head.moved); work.pending || work.declined != nil {
-			return exitOK
-		}
-	}
-	if !s.findWork(ctx, ops, name, "").pending { // this job has nothing to deploy either, so let its converge report that
-		return exitOK
-	}
-	problem := report.Problem{Severity: report.Error,
-		Message: fmt.Sprintf("commit %s was not deployed: %s is now at %s, which has no work for %s, so the changes were reverted or replaced",
-			report.Abbreviate(s.event.SHA), branch, report.Abbreviate(head.moved), name),
-		Fix: "to deploy them after all, commit them again"}
-	s.raise(report.Serial(newSink(s.log)), problem)
-	s.warnOf(s.files().Summary(markdown.Declined(name, problem)), "the job has no summary")
-	return max(exitFailed, s.end(report.RunStale, nil))
-}
-
-// A branchHeadCall finds out whether a branch has moved on from the run's own commit.
-type branchHeadCall struct {
-	branch, own, environment string
-	// moved is set to the branch's head if that is not the run's own commit.
-	moved string
-	// hasEnvironment is set unless that head is known to lack the environment.
-	hasEnvironment bool
-}
-
-func (c *branchHeadCall) run(ctx context.Context, e *engine.Engine, _ report.Sink) (Result, error) {
-	head, exists, err := e.Checkout.RemoteHead(ctx, c.branch)
-	if err != nil || !exists || head == c.own {
-		return Result{}, err
-	}
-	tree, err := e.Inspect.Environments.TreeAt(ctx, head)
-	if err != nil {
-		return Result{}, err
-	}
-	c.moved = head
-	c.hasEnvironment = true
-	// Errors are ignored here, because the plan that follows reports invalid documents.
-	if project, err := environment.LoadProject(tree); err == nil {
-		names, err := environment.Names(tree, project)
-		c.hasEnvironment = err != nil || slices.Contains(names, c.environment)
-	}
-	return Result{}, nil
+// unplanned returns the work of an environment that cannot be compared.
+func (s *step) unplanned(name string, err error) stageWork {
+	s.note(name + " cannot be planned: " + err.Error())
+	return stageWork{pending: true, plan: report.Run{Environment: name, Result: report.RunFailed}}
 }
 
 // query runs a read-only operation without reporting its result. It calls adjust on the request first.
@@ -129,4 +160,9 @@ func (s *step) query(ctx context.Context, ops Operations, p preset, adjust func(
 	}
 	adjust(&job.Requests[0])
 	return ops.Run(ctx, job.Requests[0], report.Serial())
+}
+
+// warn logs a warning and keeps it for the annotations.
+func (s *step) warn(message, fix string) {
+	s.raise(report.Serial(newSink(s.log)), report.Problem{Severity: report.Warning, Message: message, Fix: fix})
 }

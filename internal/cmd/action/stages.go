@@ -11,17 +11,21 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/base/stepfile"
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
+	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/report"
-	"github.com/gitopsctr/gitopsctr/internal/report/markdown"
 )
 
 // The generated workflow deploys environments in stages, such as dev, then staging, then prod. Its first job runs the operation route,
 // and the job of each stage runs deliver. Both end by looking for the next stage that has work, and set their output next to its
 // number, which starts that stage's job. Stages without work are thus skipped, and their approvers are not asked. A job that fails,
 // is replaced in its queue or leaves work undone does not set the output, so no later stage starts.
+// Before it deploys, each job checks that its changes are still wanted; see stage_check.go.
 
 // stagesVariable lists the stages, separated by spaces, and the environments of each, separated by commas.
 const stagesVariable = "GITOPSCTR_STAGES"
+
+// omittedVariable lists the environments that the team has left out of the stages.
+const omittedVariable = "GITOPSCTR_OMITTED"
 
 // stages holds the environments of each stage.
 type stages [][]string
@@ -43,6 +47,16 @@ func (all stages) indexOf(environment, job string) int {
 	return slices.IndexFunc(all, func(stage []string) bool { return slices.Contains(stage, environment) })
 }
 
+// before returns the environments of the stages before an index, apart from one.
+func (all stages) before(index int, except string) (names []string) {
+	for _, name := range slices.Concat(all[:max(index, 0)]...) {
+		if name != except && !slices.Contains(names, name) {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
 // route implements the first job of the generated workflow. It checks a manual run before anyone is asked to approve it, and
 // starts the first stage.
 func (s *step) route(ctx context.Context, ops Operations) int {
@@ -54,7 +68,8 @@ func (s *step) route(ctx context.Context, ops Operations) int {
 		return s.end(report.RunFailed, err)
 	}
 	if form.followsStages() {
-		return s.startNextStage(ctx, ops, all, -1)
+		s.warnOfNewEnvironments(ctx, ops, all)
+		return s.startNextStage(ctx, ops, all, 0)
 	}
 	if startsStage { // report wrong inputs now, before the approval
 		if _, err := s.parsePresets(form.deployment(form["environment"])); err != nil {
@@ -64,7 +79,31 @@ func (s *step) route(ctx context.Context, ops Operations) int {
 	if code := s.runPresets(ctx, ops, form.preview()); code != exitOK || !startsStage {
 		return code
 	}
+	if form.deploysCommit() {
+		if err := s.previewConverge(ctx, ops, all); err != nil {
+			return s.end(report.RunFailed, err)
+		}
+	}
 	return s.startSelected(all)
+}
+
+// warnOfNewEnvironments warns about each environment that the workflow neither deploys nor omits.
+func (s *step) warnOfNewEnvironments(ctx context.Context, ops Operations, all stages) {
+	var names []string
+	_, err := s.query(ctx, ops, preset{"operation": string(params.Status), "environment": all[0][0]}, func(req *Request) {
+		req.Call = readCall(func(_ context.Context, e *engine.Engine) (err error) {
+			names, err = e.Stages.EnvironmentNames()
+			return err
+		})
+	})
+	s.warnOf(err, "cannot look for new environments")
+	known := slices.Concat(all, parseStages(s.gh.Getenv(omittedVariable)))
+	for _, name := range names {
+		if known.indexOf(name, "") < 0 {
+			s.warn("this workflow does not deploy the environment "+name,
+				"run gitopsctr create workflow --force, or list it in the workflow's variable "+omittedVariable)
+		}
+	}
 }
 
 // checkRoute checks the run's branch, the list of stages and the form.
@@ -104,13 +143,18 @@ func (s *step) deliver(ctx context.Context, ops Operations) int {
 	case !form.followsStages() && form["environment"] != environment: // Gitea starts all jobs of a matrix
 		return s.runJob(ctx, ops, Job{Idle: "the run is for " + form["environment"]}, nil)
 	}
-	if code := s.declineReverted(ctx, ops, environment); code != exitOK {
+	var earlier []string
+	if form.followsStages() || form["approve"] != "" { // any other manual converge bypasses the earlier stages on purpose
+		earlier = all.before(own, environment)
+	}
+	l, err := s.findLimits(ctx, ops, environment, earlier)
+	if err != nil {
+		return s.end(report.RunFailed, err)
+	}
+	if code := s.deploy(ctx, ops, environment, l); code != exitOK || !form.followsStages() || own == len(all)-1 {
 		return code
 	}
-	if code := s.runPresets(ctx, ops, form.deployment(environment)); code != exitOK || !form.followsStages() || own == len(all)-1 {
-		return code
-	}
-	return s.startNextStage(ctx, ops, all, own)
+	return s.continueAfter(ctx, ops, all, own, environment, l)
 }
 
 func errNoStage(environment string) error {
@@ -127,6 +171,7 @@ func (s *step) parsePresets(presets []preset) (all Job, err error) {
 		}
 		for _, req := range job.Requests {
 			req.FailOn.Stale = true
+			req.FailOn.ExceptLeftOut = true
 			req.FailOn.Idle = !s.event.Form.followsStages() && req.Operation != params.Status
 			all.Requests = append(all.Requests, req)
 		}
@@ -139,44 +184,6 @@ func (s *step) parsePresets(presets []preset) (all Job, err error) {
 func (s *step) runPresets(ctx context.Context, ops Operations, presets []preset) int {
 	job, err := s.parsePresets(presets)
 	return s.runJob(ctx, ops, job, err)
-}
-
-// startNextStage starts the next stage that has work. own is the index of this job's stage, or -1 in the route job. The search begins
-// with the job's own stage, because no later one may start while any of its environments has work left. If a later stage has no work
-// except documents that it would refuse, for example because of a hold, the step fails instead of skipping that stage.
-func (s *step) startNextStage(ctx context.Context, ops Operations, all stages, own int) int {
-	for i := max(own, 0); i < len(all); i++ {
-		var pending []string
-		var plans []report.Run
-		var refusal error
-		for _, name := range all[i] {
-			switch work := s.findWork(ctx, ops, name, ""); {
-			case work.pending, work.declined != nil && i == own: // in this job's own stage, refused documents count as work left
-				pending = append(pending, name)
-				plans = append(plans, work.plan)
-			case work.declined != nil:
-				refusal = fmt.Errorf("%s cannot be deployed, so no later stage starts: %w", name, work.declined)
-			}
-		}
-		switch {
-		case ctx.Err() != nil, refusal != nil && len(pending) == 0:
-			return s.end(report.RunFailed, cmp.Or(ctx.Err(), refusal))
-		case len(pending) > 0 && i == own:
-			s.raise(report.Serial(newSink(s.log)), report.Problem{Severity: report.Warning,
-				Message: "this job starts no later stage, because work is left in " + strings.Join(pending, ", "),
-				Fix:     "the job that finishes it continues, or else the next push or scheduled run"})
-			return exitOK
-		case len(pending) > 0:
-			s.warnOf(s.files().Summary(markdown.NextStage(s.event.SHA, plans, s.summaryOptions())), "the job's summary lacks the next stage")
-			return s.start(i, pending)
-		}
-	}
-	if own < 0 {
-		const idle = "every environment is up to date"
-		s.warnOf(s.files().Summary("There is nothing to do: "+idle+".\n"), "the job has no summary")
-		return s.runJob(ctx, ops, Job{Idle: idle}, nil)
-	}
-	return exitOK
 }
 
 // startSelected starts the job of the form's environment.

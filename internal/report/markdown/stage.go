@@ -10,22 +10,33 @@ import (
 // nextStageLimit is the size of NextStage in bytes. It fits between SummaryLimit and the runner's limit.
 const nextStageLimit = 40_000
 
+// A StagePlan is the documents-only plan of one environment of a stage.
+type StagePlan struct {
+	report.Run
+	// Warnings mark Units, by name.
+	Warnings map[string]string
+}
+
 // NextStage renders the commit and the Units that the next stage deploys, for its approvers. plans has a documents-only plan
 // for each environment of the stage that has work to do.
-func NextStage(commit string, plans []report.Run, o SummaryOptions) string {
+func NextStage(commit string, plans []StagePlan, o SummaryOptions) string {
 	var names []string
 	var sections []section
 	for _, run := range plans {
 		names = append(names, inline(run.Environment))
-		sections = append(sections, pendingUnits(run), planPage{run: run}.problems())
+		sections = append(sections, pendingUnits(run), planPage{run: run.Run}.problems())
 	}
-	head := fmt.Sprintf("## Next: %s\n\nThe next job deploys commit %s. This list compares documents and source files; no plan has run.\n",
-		strings.Join(names, ", "), link(codeSpan(report.Abbreviate(commit)), newSite(o.ServerURL, o.Repository).commit(commit)))
+	subject := "the desired state as it is"
+	if commit != "" {
+		subject = "commit " + link(codeSpan(report.Abbreviate(commit)), newSite(o.ServerURL, o.Repository).commit(commit))
+	}
+	head := fmt.Sprintf("## Next: %s\n\nThe next job deploys %s. This list compares documents and source files; no plan has run.\n",
+		strings.Join(names, ", "), subject)
 	return page{head: head, sections: sections}.render(nextStageLimit) + "\n"
 }
 
 // pendingUnits lists the Units that a converge would run, wait for or tear down.
-func pendingUnits(run report.Run) section {
+func pendingUnits(run StagePlan) section {
 	heading := "\n### " + inline(run.Environment) + "\n\n"
 	s := section{name: "row", open: heading + "| Unit | Action | Why |\n| --- | --- | --- |\n"}
 	for _, u := range run.Units {
@@ -39,6 +50,9 @@ func pendingUnits(run report.Run) section {
 			action = "deploy when its inputs are ready"
 		case u.Outcome != report.Planned:
 			continue
+		}
+		if warning := run.Warnings[u.Unit]; warning != "" {
+			action += " ⚠️ **" + inline(warning) + "**"
 		}
 		u.Reason, _, _ = strings.Cut(u.Reason, "; documents only") // the head says that once
 		s.parts = append(s.parts, part{"| " + cellCode(shorten(u.Unit, 300)) + " | " + action + " | " + why(u) + " |\n", planRank(u)})

@@ -74,6 +74,9 @@ func (r *Repository) readProducers(ctx context.Context, s *Scope, state *observe
 	byRefs := map[resource.Refs][]string{}
 	var branches []string
 	for _, name := range names {
+		if r.FixedProducers[name] != "" && state.External().Producers[name] != nil {
+			continue
+		}
 		environment, _ := resource.SplitExternal(name)
 		if _, known := refs[environment]; !known {
 			found, err := r.refsOf(s, environment)
@@ -108,6 +111,9 @@ func (r *Repository) readProducers(ctx context.Context, s *Scope, state *observe
 		for _, name := range names {
 			producers[name] = owner
 		}
+	}
+	if err := r.rewind(ctx, producers, r.FixedProducers); err != nil {
+		return err
 	}
 	external.Producers = producers
 	state.SetExternal(external)

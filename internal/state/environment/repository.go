@@ -30,6 +30,8 @@ type Repository struct {
 	Offline bool
 	// LeaseOwner is written into effect leases, see lease.Owner.
 	LeaseOwner string
+	// FixedProducers are Units of other environments that are read as they were with these Receipts, whatever has been deployed since.
+	FixedProducers resource.ExternalReceipts
 
 	// LostPin is called for a pinned source commit that no longer exists; see [pins.Keeper].
 	LostPin func(pins.Pin)

@@ -1,0 +1,139 @@
+package stage
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// An Approval is the converge that continues a blocked run. The head of the source branch may have releases that no stage has passed, so
+// this converge deploys only the approved Units and their consumers, as the blocked run would have.
+type Approval struct {
+	// Commit is the source commit of the blocked run. It is "" if that run applied no documents directly, as behind a change gate or
+	// after a promotion, a rollback or a deletion. The desired branch then has all that is needed.
+	Commit string
+	Units  []string
+	// Skipped are the consumers that are not among the Units, because their own change must not be deployed.
+	Skipped []Finding
+	// Verdict leaves out no service, and is stale only because of an approved Unit.
+	Verdict
+}
+
+// Approve returns the converge that deploys the blocked changes that approval codes name.
+func (svc *Service) Approve(ctx context.Context, job Job, codes []string) (Approval, error) {
+	c, err := svc.open(ctx, job)
+	if err != nil {
+		return Approval{}, err
+	}
+	state := c.own.view.State
+	var approved []string
+	for _, code := range codes {
+		if name, _, _ := strings.Cut(code, ":"); state.Unit(name) != nil {
+			approved = append(approved, name)
+		}
+	}
+	if !slices.ContainsFunc(c.own.history.graph.Deployment(approved), func(name string) bool { return !isClean(state, name) }) {
+		return Approval{}, fmt.Errorf("the approval codes name no Unit that is blocked in %s; use the codes that its last run printed", c.own.name)
+	}
+	commit, err := c.blockedCommit(ctx, approved)
+	if err != nil {
+		return Approval{}, err
+	}
+	if commit == "" {
+		return Approval{Units: sorted(slices.Concat(c.own.history.graph.Deployment(approved), followers(state, approved)))}, nil
+	}
+	graph := c.own.releases[commit].graph
+	if commit != c.commit {
+		c.head = cmp.Or(c.head, c.commit)
+		c.commit = commit
+	}
+	if err := c.run(ctx); err != nil {
+		return Approval{}, err
+	}
+	return c.approvalOf(approved, graph.Deployment(approved)), nil
+}
+
+func isClean(state *observed.State, unit string) bool {
+	status, err := state.Status(unit)
+	return err == nil && status.Condition == observed.Clean
+}
+
+// followers returns the Units that a run without documents finishes after the approved ones, although they are no known consumers: new
+// Units that wait for their first values, and the remaining teardowns of the same Stacks.
+func followers(state *observed.State, approved []string) []string {
+	units := slices.DeleteFunc(state.Blocks.Units(), func(name string) bool { return state.Unit(name) != nil })
+	for _, name := range state.Deleting() {
+		stack := resource.StackOf(name)
+		if stack != "" && slices.ContainsFunc(approved, func(unit string) bool { return resource.StackOf(unit) == stack }) {
+			units = append(units, name)
+		}
+	}
+	return units
+}
+
+// blockedCommit returns the source commit that was last applied, if it gives the approved Units their desired documents, and otherwise "".
+func (c *check) blockedCommit(ctx context.Context, approved []string) (commit string, err error) {
+	view := c.own.view
+	if view.Gated() || len(view.Origins().Freezing(approved)) > 0 {
+		return "", nil
+	}
+	err = c.svc.Environments.Store.History.Messages(ctx, view.Desired.Revision(), maxCommits, func(message string) bool {
+		commit = publish.Parse(message).Source
+		return commit == ""
+	})
+	if err != nil {
+		return "", err
+	}
+	r, err := c.own.releaseAt(ctx, commit)
+	if r == nil {
+		return "", err
+	}
+	needed := false
+	for _, name := range approved {
+		u, declared := r.find(name)
+		current := c.own.history.current(name)
+		replaced := !current.exists() && view.State.Blocks[name] != "" // its new document waits for the teardown
+		if declared && !replaced && !c.comparer(c.own, u).sameContent(ctx, current, u.version) {
+			return "", nil
+		}
+		needed = needed || declared
+	}
+	if !needed {
+		return "", nil
+	}
+	return commit, nil
+}
+
+// approvalOf applies the verdict to the approved Units and their consumers.
+func (c *check) approvalOf(approved, withConsumers []string) Approval {
+	a := Approval{Commit: c.commit, Verdict: Verdict{Producers: c.verdict.Producers, Untested: c.verdict.Untested}}
+	for _, f := range c.verdict.Withdrawn {
+		if slices.Contains(approved, f.Unit) {
+			a.Stale = append(a.Stale, f)
+		}
+	}
+	objections := slices.Concat(c.verdict.Withdrawn, c.verdict.Held)
+	for _, service := range c.verdict.LeaveOut {
+		for _, unit := range service.Units {
+			add(&objections, unit, service.Reason)
+		}
+	}
+	for _, unit := range withConsumers {
+		if c.own.view.Origins().Hold(unit).Frozen() {
+			add(&objections, unit, "it is held in "+c.own.name)
+		}
+		i := slices.IndexFunc(objections, func(f Finding) bool { return f.Unit == unit })
+		if i < 0 || slices.Contains(approved, unit) {
+			a.Units = append(a.Units, unit)
+		} else {
+			a.Skipped = append(a.Skipped, objections[i])
+		}
+	}
+	return a
+}

@@ -1,0 +1,229 @@
+package stage
+
+import (
+	"context"
+	"fmt"
+	"path"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/references"
+)
+
+// A change is the difference between the running version of a Unit and that of a release.
+type change struct {
+	releasedUnit
+	running version
+	// edits are the files and fields that change, and values the producers whose values do.
+	edits, values []string
+}
+
+func (c *check) changesOf(ctx context.Context, r *release) (changes []change) {
+	for _, u := range r.units {
+		if ch := c.changeOf(ctx, u); len(ch.edits)+len(ch.values) > 0 {
+			changes = append(changes, ch)
+		}
+	}
+	return changes
+}
+
+func (c *check) changeOf(ctx context.Context, u releasedUnit) change {
+	compare := c.comparer(c.own, u)
+	running := c.own.running(ctx, u.current)
+	ch := change{releasedUnit: u, running: running, edits: compare.edits(ctx, running, u.version), values: compare.newValues(running, u.version)}
+	if u.name != u.current {
+		ch.edits = append(ch.edits, "/movedFrom")
+	}
+	return ch
+}
+
+func (c *check) comparer(t *target, u releasedUnit) comparer {
+	return comparer{files: c.files, environment: t.name, references: u.references}
+}
+
+// includesAny reports whether the change makes one of the edits. A new Unit brings all of them.
+func (ch change) includesAny(edits []string) bool {
+	return !ch.running.exists() || slices.ContainsFunc(edits, func(edit string) bool { return slices.Contains(ch.edits, edit) })
+}
+
+// checkHead objects to a change if the head of the source branch gives the Unit what it already runs. The run of that head has no work
+// for the Unit, so nothing would undo the change.
+func (c *check) checkHead(ctx context.Context, ch change) error {
+	head, err := c.own.releaseAt(ctx, c.head)
+	if head == nil {
+		return err
+	}
+	if u, declared := head.find(ch.current); declared {
+		later := c.changeOf(ctx, u)
+		unknown := u.waits() && u.source == nil
+		takesValuesToo := len(ch.edits) == 0 && (len(later.values) > 0 || u.waits())
+		if len(later.edits) > 0 || takesValuesToo || unknown {
+			return nil
+		}
+	}
+	add(&c.verdict.Withdrawn, ch.name, fmt.Sprintf("%s is now at %s, which does not make this change in %s", c.branch, report.Abbreviate(c.head), c.own.name))
+	return nil
+}
+
+// checkEarlier compares a change with one environment of an earlier stage. own is the job's release.
+func (c *check) checkEarlier(ctx context.Context, own *release, ch change, t *target) error {
+	if err := c.checkProducers(ctx, ch, t); err != nil {
+		return err
+	}
+	theirs, err := t.releaseAt(ctx, c.commit)
+	if theirs == nil {
+		return err
+	}
+	for _, u := range counterparts(ch, own, theirs) {
+		c.followHolds(own, ch, t, theirs.graph.ServiceOf(u.name).Units)
+		if u.waits() {
+			continue // it may wait for this very stage
+		}
+		for _, a := range c.aspectsOf(ctx, ch, t, u) {
+			if err := c.checkWithdrawn(ctx, ch, t, u, a); err != nil {
+				return err
+			}
+			if err := c.checkPassed(ctx, own, ch, t, u, a); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// counterparts returns the Unit of an earlier stage with the same name. If there is none, it returns those that the job's environment
+// lacks and that have the same kind and the same source directory or, without one, the same producers in other environments.
+func counterparts(ch change, own, theirs *release) []releasedUnit {
+	if i := slices.IndexFunc(theirs.units, func(u releasedUnit) bool { return u.name == ch.name }); i >= 0 {
+		return theirs.units[i : i+1]
+	}
+	return slices.DeleteFunc(slices.Clone(theirs.units), func(u releasedUnit) bool {
+		if !ch.resembles(u) {
+			return true
+		}
+		_, taken := own.find(u.current)
+		return taken
+	})
+}
+
+func (u releasedUnit) resembles(other releasedUnit) bool {
+	switch {
+	case u.kind != other.kind, (u.source == nil) != (other.source == nil):
+		return false
+	case u.source != nil:
+		return path.Clean(u.source.Path) == path.Clean(other.source.Path)
+	}
+	return len(u.externalProducers()) > 0 && slices.Equal(u.externalProducers(), other.externalProducers())
+}
+
+// An aspect is a part of a Unit with a history of its own: its content, or its values from one producer. A job may bring the content of
+// its commit together with the value of a newer one, a combination that no earlier stage had.
+type aspect struct {
+	same func(a, b version) bool
+	// undoes reports whether the step from one version to another takes back a part of the job's change.
+	undoes func(from, to version) bool
+}
+
+// aspectsOf returns the aspects of a counterpart that a change concerns.
+func (c *check) aspectsOf(ctx context.Context, ch change, t *target, u releasedUnit) (aspects []aspect) {
+	compare := c.comparer(t, u)
+	if len(ch.edits) > 0 {
+		aspects = append(aspects, aspect{
+			same:   func(a, b version) bool { return compare.sameContent(ctx, a, b) },
+			undoes: func(from, to version) bool { return ch.includesAny(compare.edits(ctx, from, to)) },
+		})
+	}
+	for _, producer := range u.externalProducers() {
+		if slices.Contains(ch.values, producer) {
+			aspects = append(aspects, aspect{
+				same:   func(a, b version) bool { return !slices.Contains(compare.newValues(a, b), producer) },
+				undoes: func(_, to version) bool { return to.exists() },
+			})
+		}
+	}
+	return aspects
+}
+
+// checkProducers objects to the new values of a change if their producer in t has withdrawn the version that made them.
+func (c *check) checkProducers(ctx context.Context, ch change, t *target) error {
+	for _, name := range ch.values {
+		state, unit := c.own.view.State.Locate(name)
+		if name != resource.ExternalName(t.name, unit) || c.verdict.Producers[name] == "" {
+			continue
+		}
+		producer := state.Unit(unit)
+		u := releasedUnit{version: versionOf(producer.Unit), name: unit, current: unit, references: references.Read(state.Desired.Tree, unit, producer.Spec)}
+		compare := c.comparer(t, u)
+		err := c.checkWithdrawn(ctx, ch, t, u, aspect{
+			same:   func(a, b version) bool { return compare.sameContent(ctx, a, b) },
+			undoes: func(_, to version) bool { return to.exists() },
+		})
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// checkWithdrawn objects to a change if the Unit u of an earlier stage has returned from its version to an earlier one, or if the head of
+// the source branch is about to return it.
+func (c *check) checkWithdrawn(ctx context.Context, ch change, t *target, u releasedUnit, a aspect) error {
+	release, err := t.releaseAt(ctx, c.head)
+	if err != nil {
+		return err
+	}
+	next := u.version
+	if head, declared := release.find(u.current); declared && !head.waits() {
+		next = head.version
+	}
+	if a.same(u.version, next) && a.same(u.version, t.history.current(u.current)) {
+		return nil
+	}
+	versions, err := t.history.versions(ctx, u.current)
+	if err != nil {
+		return err
+	}
+	switch line := newTimeline(versions, u.version, a); {
+	case line.returned():
+		add(&c.verdict.Withdrawn, ch.name, fmt.Sprintf("%s has since returned %s to an earlier version", t.name, u.current))
+	case line.returnsWith(next):
+		add(&c.verdict.Withdrawn, ch.name, fmt.Sprintf("%s is now at %s, which returns %s in %s to an earlier version",
+			c.branch, report.Abbreviate(c.head), u.current, t.name))
+	}
+	return nil
+}
+
+// checkPassed objects to a change whose counterpart has not passed. Only an environment with independent services lets later stages
+// start without it, so for any other this is just a remark.
+func (c *check) checkPassed(ctx context.Context, own *release, ch change, t *target, u releasedUnit, a aspect) error {
+	passed, err := t.history.passed(ctx, u.current, func(v version) bool { return a.same(u.version, v) })
+	if passed || err != nil {
+		return err
+	}
+	reason := t.name + " has not deployed this version of " + u.name
+	add(&c.verdict.Untested, ch.name, reason)
+	switch {
+	case !t.policy.Independent():
+	case c.own.policy.Independent():
+		c.leaveOut(own, ch.name, reason, "")
+	default:
+		add(&c.verdict.Held, ch.name, reason+", and the services of "+c.own.name+" are not independent")
+	}
+	return nil
+}
+
+// followHolds leaves out the service of a change if a hold freezes one of its Units in an earlier stage.
+func (c *check) followHolds(own *release, ch change, t *target, units []string) {
+	freezing := t.view.Origins().Freezing(units)
+	if len(freezing) > 0 && t.policy.Independent() && c.own.policy.Independent() {
+		c.leaveOut(own, ch.name, fmt.Sprintf("it is held in %s (%s)", t.name, freezing[len(freezing)-1].Reason), freezing.LiftCommand())
+	}
+}
+
+func (c *check) leaveOut(own *release, unit, reason, remedy string) {
+	service := own.graph.ServiceOf(unit)
+	if !slices.ContainsFunc(c.verdict.LeaveOut, func(l report.LeftOut) bool { return slices.Contains(l.Units, unit) }) {
+		c.verdict.LeaveOut = append(c.verdict.LeaveOut, report.LeftOut{Service: service.Name, Units: service.Units, Reason: reason, Remedy: remedy})
+	}
+}

@@ -1,0 +1,141 @@
+package stage
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"path"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/git/transport"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// A shared build runs ahead of the stages that deploy it. If a job refused to run whenever the latest build is untested, frequent pushes
+// would starve production. So the job reads the newest Receipt that is acceptable, and keeps to it until it ends.
+
+// chooseProducers chooses a Receipt for each producer in another environment that an earlier stage deploys or reads. All releases are
+// then built with those.
+func (c *check) chooseProducers(ctx context.Context) error {
+	if _, err := c.own.releaseAt(ctx, c.commit); err != nil { // the build adds the producers of the documents to the view
+		return err
+	}
+	c.verdict.Producers = resource.ExternalReceipts{}
+	for _, name := range slices.Sorted(maps.Keys(c.own.view.State.External().Producers)) {
+		home, _ := resource.SplitExternal(name)
+		if !slices.ContainsFunc(c.earlier, func(t *target) bool { return t.name == home || len(t.readersOf(name)) > 0 }) {
+			continue
+		}
+		if err := c.chooseReceipt(ctx, name); err != nil {
+			return err
+		}
+	}
+	if c.head == "" || len(c.verdict.Producers) == 0 {
+		return nil // the views have these Receipts already
+	}
+	clear(c.own.releases)
+	for _, t := range append([]*target{c.own}, c.earlier...) {
+		if err := t.view.UseReceipts(ctx, c.verdict.Producers); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// chooseReceipt records the newest acceptable Receipt of a producer. Without a choice, the converge reads the producer as usual.
+func (c *check) chooseReceipt(ctx context.Context, producer string) error {
+	state, unit := c.own.view.State.Locate(producer)
+	deployed, _ := state.DeployedReceipt(unit) // the converge reports an invalid one
+	if deployed != nil {
+		if accepted, err := c.try(ctx, producer, deployed); accepted || err != nil {
+			return err
+		}
+	}
+	past := newHistory(c.svc.Environments.Store, state)
+	if c.head == "" || !past.current(unit).exists() {
+		return nil
+	}
+	commits, err := past.changing(ctx, state.Observed, unit)
+	if err != nil {
+		return err
+	}
+	for _, at := range commits {
+		receipt, _ := environment.ReceiptIn(at, unit)
+		if receipt == nil {
+			break
+		}
+		if accepted, err := c.try(ctx, producer, &observed.Receipt{Receipt: receipt, Blob: blobOf(at, unit)}); accepted || err != nil {
+			return err
+		}
+	}
+	if deployed != nil {
+		add(&c.verdict.Stale, producer, "its values come from a newer commit, and the earlier stages have not deployed them")
+	}
+	return nil
+}
+
+// try records a Receipt if it is acceptable.
+func (c *check) try(ctx context.Context, producer string, r *observed.Receipt) (bool, error) {
+	accepted, err := c.acceptable(ctx, producer, r)
+	if accepted {
+		c.verdict.Producers[producer] = r.Blob
+	}
+	return accepted, err
+}
+
+// acceptable reports whether the environment reads a Receipt already, no newer commit wrote it, or all its readers in the earlier stages
+// have passed with it.
+func (c *check) acceptable(ctx context.Context, producer string, r *observed.Receipt) (bool, error) {
+	reads := func(v version) bool { return v.reads(producer, r) }
+	if slices.ContainsFunc(c.own.readersOf(producer), func(unit string) bool { return reads(c.own.history.current(unit)) }) {
+		return true, nil
+	}
+	if newer, err := c.isNewer(ctx, r.Controller.Get("revision").Str()); !newer {
+		return err == nil, err
+	}
+	for _, t := range c.earlier {
+		for _, unit := range t.readersOf(producer) {
+			if passed, err := t.history.passed(ctx, unit, reads); !passed {
+				return false, err
+			}
+		}
+	}
+	return true, nil
+}
+
+// isNewer reports whether a commit descends from the job's. A commit that no longer exists does not.
+func (c *check) isNewer(ctx context.Context, commit string) (bool, error) {
+	if c.head == "" || commit == "" || commit == c.commit {
+		return false, nil
+	}
+	commits := c.svc.Environments.Store.History
+	// Asking this first is cheaper: for an old commit, the second question reads all of its history.
+	if older, err := commits.IsAncestor(ctx, commit, c.commit); older && err == nil {
+		return false, nil
+	}
+	newer, err := commits.IsAncestor(ctx, c.commit, commit)
+	if errors.As(err, new(*transport.FetchError)) {
+		return false, err
+	}
+	return newer && err == nil, nil
+}
+
+// readersOf returns the desired Units that have values from the Receipt or the Artifacts of a producer in another environment.
+func (t *target) readersOf(producer string) []string {
+	return slices.DeleteFunc(t.view.State.Names(), func(name string) bool {
+		inputs := t.history.current(name).spec.Get("resolvedInputs")
+		isOwn := func(artifact document.Field) bool { return path.Dir(artifact.Key) == producer }
+		return !inputs.Get("receipts").Has(producer) && !slices.ContainsFunc(inputs.Get("artifacts").Fields(), isOwn)
+	})
+}
+
+// reads reports whether the version has its values from this Receipt of a producer, or from its Artifacts.
+func (v version) reads(producer string, r *observed.Receipt) bool {
+	inputs := v.spec.Get("resolvedInputs")
+	return inputs.Path("receipts", producer).Str() == r.Blob || slices.ContainsFunc(r.Artifacts, func(a resource.ArtifactDescriptor) bool {
+		return inputs.Path("artifacts", producer+"/"+a.Name).Str() == a.Digest
+	})
+}

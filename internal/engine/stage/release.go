@@ -1,0 +1,176 @@
+package stage
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
+	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
+	"github.com/gitopsctr/gitopsctr/internal/git/transport"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/references"
+	"github.com/gitopsctr/gitopsctr/internal/state/selection"
+)
+
+// A target is the job's environment, or one of an earlier stage.
+type target struct {
+	svc       *Service
+	name      string
+	view      *environment.View
+	policy    *environment.Policy
+	documents apply.Request
+	history   *history
+	releases  map[string]*release // by commit
+}
+
+func (svc *Service) newTarget(ctx context.Context, view *environment.View, documents apply.Request) (*target, error) {
+	policy, err := svc.Environments.Policy(ctx, view.Scope)
+	if err != nil {
+		return nil, err
+	}
+	return &target{svc: svc, name: view.Environment, view: view, policy: policy, documents: documents,
+		history: newHistory(svc.Environments.Store, view.State), releases: map[string]*release{}}, nil
+}
+
+// A release holds the versions that the documents of one commit give the Units of an environment, regardless of holds.
+type release struct {
+	// units are sorted by name. They include the Units that the documents delete.
+	units []releasedUnit
+	graph *selection.Graph
+}
+
+// A releasedUnit is one Unit of a release.
+type releasedUnit struct {
+	version
+	// name is its name in the documents, and current that on the desired branch. They differ for a rename.
+	name, current string
+	// references are the fields that it reads from other Units.
+	references references.Record
+}
+
+// find returns the Unit with a name on the desired branch. A nil release has none.
+func (r *release) find(current string) (releasedUnit, bool) {
+	if r == nil {
+		return releasedUnit{}, false
+	}
+	i := slices.IndexFunc(r.units, func(u releasedUnit) bool { return u.current == current })
+	if i < 0 {
+		return releasedUnit{}, false
+	}
+	return r.units[i], true
+}
+
+// releaseAt returns the release of a commit. It is nil for "", for invalid documents, and if a converge would read no documents.
+func (t *target) releaseAt(ctx context.Context, commit string) (*release, error) {
+	selectsDocuments := t.documents.Authored || len(t.documents.Files) > 0
+	promoted := t.documents.Default && t.policy.ByPromotion()
+	if commit == "" || !selectsDocuments || promoted {
+		return nil, nil
+	}
+	if known, built := t.releases[commit]; built {
+		return known, nil
+	}
+	r, err := t.build(ctx, commit)
+	if errors.As(err, new(*transport.FetchError)) {
+		return nil, err
+	}
+	t.releases[commit] = r
+	return r, ctx.Err()
+}
+
+func (t *target) build(ctx context.Context, commit string) (*release, error) {
+	if exists, err := t.existsAt(ctx, commit); err != nil {
+		return nil, err
+	} else if !exists {
+		return &release{graph: selection.OfState(t.view.State)}, nil
+	}
+	request := t.documents
+	request.Revision = commit
+	request.SourceRevision = commit
+	request.Deploys = true
+	scope, err := t.svc.Environments.Open(ctx, request.Target)
+	if err != nil {
+		return nil, err
+	}
+	documents, err := t.svc.Apply.ReadDocuments(ctx, scope, request)
+	if err != nil {
+		return nil, err
+	}
+	candidate, err := t.svc.Apply.New(scope, request, documents, apply.Purpose{}).WithLastValues(ctx, t.view.WithHolds(nil))
+	if err != nil {
+		return nil, err
+	}
+	r := &release{graph: workset.Set{State: t.view.State, Documents: documents}.Graph()}
+	for _, d := range candidate.Decisions {
+		deletes := d.Disposition == desired.Marked && d.Changed
+		if d.Declaration != nil || deletes {
+			r.units = append(r.units, releasedUnitOf(candidate, d))
+		}
+	}
+	return r, nil
+}
+
+func (t *target) existsAt(ctx context.Context, commit string) (bool, error) {
+	tree, err := t.svc.Environments.TreeAt(ctx, commit)
+	if err != nil {
+		return false, err
+	}
+	project, err := environment.LoadProject(tree)
+	if err != nil {
+		return false, err
+	}
+	names, err := environment.Names(tree, project)
+	return slices.Contains(names, t.name), err
+}
+
+func releasedUnitOf(c *desired.Candidate, d desired.Decision) releasedUnit {
+	u := releasedUnit{name: d.Unit, current: cmp.Or(d.MovedFrom, d.Unit)}
+	if d.Declaration == nil {
+		return u
+	}
+	u.version = version{kind: d.Declaration.Kind(), source: d.Source}
+	if d.Disposition == desired.Resolved {
+		u.version = versionOf(c.Unit(d.Unit))
+	}
+	for _, ref := range d.Declaration.References() {
+		if ref.ReadsProducer() {
+			u.references = append(u.references, ref)
+		}
+	}
+	return u
+}
+
+// externalProducers returns the Units of other environments whose values the Unit reads, sorted.
+func (u releasedUnit) externalProducers() (names []string) {
+	for _, ref := range u.references {
+		if resource.IsExternal(ref.Unit) {
+			names = append(names, ref.Unit)
+		}
+	}
+	return sorted(names)
+}
+
+// running returns the version of a Unit that was last deployed. That is not the desired one after a failed or blocked run.
+func (t *target) running(ctx context.Context, name string) version {
+	u := t.view.State.Unit(name)
+	if u == nil {
+		return version{}
+	}
+	receipt, _ := t.view.State.Receipt(name) // the converge reports an invalid one
+	switch {
+	case !reconciles(u.Kind, u.Spec), receipt != nil && receipt.UnitBlob == u.Blob:
+		return versionOf(u.Unit)
+	case receipt == nil:
+		return version{}
+	}
+	return versionOf(cmp.Or(t.svc.Environments.UnitAt(ctx, receipt.DesiredRevision, name), u.Unit))
+}
+
+func sorted(names []string) []string {
+	slices.Sort(names)
+	return slices.Compact(names)
+}

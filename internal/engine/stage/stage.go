@@ -1,0 +1,210 @@
+// Package stage decides what the job of one stage of the generated workflow may deploy (docs/spec/stages.md). It publishes nothing and
+// starts no tool.
+//
+// The success of an earlier job says what was true when it ended. A job may start hours later, after an approval, a timer or a re-run.
+// Meanwhile its release may have been reverted or rolled back, and a newer commit may have replaced a shared build. So the job compares
+// each Unit that it would change with the head of the source branch, and with the branches of the earlier stages.
+//
+// A Unit's counterpart is the Unit that deploys the same thing in an earlier stage. A version has passed there if it was deployed while
+// its consumers, such as smoke tests, were clean. It is withdrawn if the Unit has since returned to an earlier version.
+package stage
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
+	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+)
+
+// A Service checks the jobs of stages.
+type Service struct {
+	Environments *environment.Repository
+	// Apply builds candidates that are only inspected.
+	Apply *apply.Service
+}
+
+// A Job is a converge that is about to start.
+type Job struct {
+	// Documents is the request of the converge. Its SourceRevision is the job's commit.
+	Documents apply.Request
+	// Branch is the source branch.
+	Branch string
+	// Earlier are the other environments that the earlier stages deploy.
+	Earlier []string
+}
+
+// A Verdict holds the limits within which a Job may deploy.
+type Verdict struct {
+	// Independent reports that the environment can leave out single services.
+	Independent bool
+	// Producers are the Receipts of other environments that the converge must read; see environment.Repository.FixedProducers.
+	Producers resource.ExternalReceipts
+	// LeaveOut are the independent services that must stay as they are.
+	LeaveOut []report.LeftOut
+	// Withdrawn are the changes that were reverted or rolled back, and Untested those that an earlier stage has not passed.
+	Withdrawn, Untested []Finding
+	// Held are the changes that an earlier stage has left out, although this environment cannot leave them out.
+	Held []Finding
+	// Stale are the findings that forbid the whole job, because leaving out services does not settle them.
+	Stale []Finding
+}
+
+// A Finding is an objection to the change of one Unit.
+type Finding struct{ Unit, Reason string }
+
+// Describe returns the first findings as part of a message.
+func Describe(findings []Finding) string {
+	const shown = 3
+	var texts []string
+	for _, f := range findings[:min(len(findings), shown)] {
+		texts = append(texts, f.Unit+": "+f.Reason)
+	}
+	if len(findings) > shown {
+		texts = append(texts, fmt.Sprintf("and %d more", len(findings)-shown))
+	}
+	return strings.Join(texts, "; ")
+}
+
+// Check returns the verdict on a job. Invalid documents give no finding, because the converge reports them.
+func (svc *Service) Check(ctx context.Context, job Job) (Verdict, error) {
+	c, err := svc.open(ctx, job)
+	if err != nil {
+		return Verdict{}, err
+	}
+	err = c.run(ctx)
+	return c.verdict, err
+}
+
+// A check is one Check in progress.
+type check struct {
+	svc    *Service
+	branch string
+	// commit is the job's commit. head is the head of the source branch if that is another commit, and otherwise "".
+	commit, head string
+	own          *target
+	earlier      []*target
+	files        *inputs.Comparer
+	verdict      Verdict
+}
+
+func (svc *Service) open(ctx context.Context, job Job) (_ *check, err error) {
+	c := &check{svc: svc, branch: job.Branch, files: svc.Apply.Builder.NewComparer()}
+	view, err := svc.Environments.View(ctx, job.Documents.Target)
+	if err != nil {
+		return nil, err
+	}
+	if c.own, err = svc.newTarget(ctx, view, job.Documents); err != nil {
+		return nil, err
+	}
+	c.verdict.Independent = c.own.policy.Independent()
+	store := svc.Environments.Store
+	if c.commit, err = store.Resolve(ctx, cmp.Or(job.Documents.SourceRevision, "HEAD")); err != nil {
+		return nil, err
+	}
+	head, _, err := store.Remote.Head(ctx, job.Branch)
+	if err != nil {
+		return nil, err
+	}
+	if head != c.commit {
+		c.head = head
+	}
+	c.earlier, err = svc.openEarlier(ctx, job.Earlier)
+	return c, err
+}
+
+// openEarlier reads those of the named environments that the checkout has.
+func (svc *Service) openEarlier(ctx context.Context, names []string) (targets []*target, err error) {
+	if len(names) == 0 {
+		return nil, nil
+	}
+	existing, err := svc.EnvironmentNames()
+	if err != nil {
+		return nil, err
+	}
+	names = slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !slices.Contains(existing, name) })
+	views, failures := svc.Environments.ReadAll(ctx, names)
+	for _, name := range names {
+		if err := failures[name]; err != nil {
+			return nil, fmt.Errorf("read the earlier stage %s: %w", name, err)
+		}
+		t, err := svc.newTarget(ctx, views[name], apply.Request{Target: views[name].Target, Authored: true, Default: true})
+		if err != nil {
+			return nil, err
+		}
+		targets = append(targets, t)
+	}
+	return targets, nil
+}
+
+// EnvironmentNames returns the environments of the checkout.
+func (svc *Service) EnvironmentNames() ([]string, error) {
+	project, err := environment.LoadProject(svc.Environments.Work)
+	if err != nil {
+		return nil, err
+	}
+	return environment.Names(svc.Environments.Work, project)
+}
+
+func (c *check) run(ctx context.Context) error {
+	if c.head == "" && len(c.earlier) == 0 {
+		return nil
+	}
+	if err := c.chooseProducers(ctx); err != nil {
+		return err
+	}
+	release, err := c.own.releaseAt(ctx, c.commit)
+	if release == nil {
+		return err
+	}
+	for _, change := range c.changesOf(ctx, release) {
+		if err := c.checkHead(ctx, change); err != nil {
+			return err
+		}
+		for _, earlier := range c.earlier {
+			if err := c.checkEarlier(ctx, release, change, earlier); err != nil {
+				return err
+			}
+		}
+	}
+	c.conclude(ctx, release)
+	return ctx.Err()
+}
+
+// conclude finds the objections that forbid the whole job.
+func (c *check) conclude(ctx context.Context, r *release) {
+	leftOut := report.UnitsLeftOut(c.verdict.LeaveOut)
+	if c.own.policy.Independent() { // the converge leaves out the services that are held here
+		leftOut = append(leftOut, r.graph.WholeServices(c.own.view.Holds.Units())...)
+	}
+	for _, f := range slices.Concat(c.verdict.Withdrawn, c.verdict.Held) {
+		if !slices.Contains(leftOut, f.Unit) || c.isPublished(ctx, r, f.Unit) {
+			add(&c.verdict.Stale, f.Unit, f.Reason)
+		}
+	}
+}
+
+// isPublished reports whether the desired branch has a Unit's change already. A converge would run it, even if it leaves out its documents.
+func (c *check) isPublished(ctx context.Context, r *release, unit string) bool {
+	u, declared := r.find(unit)
+	compare := c.comparer(c.own, u)
+	current := c.own.history.current(unit)
+	return declared && compare.sameContent(ctx, current, u.version) && len(compare.newValues(current, u.version)) == 0
+}
+
+// add appends a finding, unless the Unit has one.
+func add(findings *[]Finding, unit, reason string) {
+	if !concerns(*findings, unit) {
+		*findings = append(*findings, Finding{unit, reason})
+	}
+}
+
+func concerns(findings []Finding, unit string) bool {
+	return slices.ContainsFunc(findings, func(f Finding) bool { return f.Unit == unit })
+}

@@ -1,0 +1,117 @@
+package stages
+
+import (
+	"errors"
+	"io/fs"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/rogpeppe/go-internal/testscript"
+	"github.com/rogpeppe/go-internal/txtar"
+
+	"github.com/gitopsctr/gitopsctr/internal/cmd/app"
+	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
+)
+
+func TestMain(m *testing.M) {
+	testscript.Main(m, map[string]func(){"gitopsctr": func() { os.Exit(app.Run()) }})
+}
+
+var (
+	// jobs are indexed by the output next.
+	jobs     = []string{"route", "shared", "dev", "staging", "prod"}
+	services = []string{"orders", "billing"}
+)
+
+// A world is the project pipeline of the script tests, with its remote and the files that its Units write.
+type world struct {
+	t                  *testing.T
+	dir, clone, remote string
+	// log is the output of the last job.
+	log string
+}
+
+func newWorld(t *testing.T, independent bool) *world {
+	t.Helper()
+	w := &world{t: t, dir: t.TempDir(), clone: t.TempDir(), remote: gittest.Bare(t)}
+	project, err := txtar.ParseFile("../scripts/projects/pipeline.txtar")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, f := range project.Files {
+		text := strings.ReplaceAll(string(f.Data), "$STATE", w.dir)
+		if independent {
+			text = strings.ReplaceAll(text, "spec: {}", "spec: {policy: {services: independent}}")
+		}
+		gittest.Write(t, filepath.Join(w.clone, f.Name), text)
+	}
+	gittest.Clone(t, w.clone, w.remote)
+	return w
+}
+
+// commit pushes a version of a service, and returns the commit.
+func (w *world) commit(service, version string) string {
+	gittest.Write(w.t, filepath.Join(w.clone, service, "version"), version+"\n")
+	gittest.Commit(w.t, w.clone, service+" "+version)
+	gittest.Run(w.t, w.clone, "push", "--quiet", "origin", "main")
+	commit := gittest.Run(w.t, w.clone, "rev-parse", "HEAD")
+	w.t.Logf("push %.7s: %s %s", commit, service, version)
+	return commit
+}
+
+var (
+	nextOutput = regexp.MustCompile(`(?m)^next=(\d)$`)
+	annotation = regexp.MustCompile(`(?m)^::(error|warning).*`)
+)
+
+// job runs one job, and returns the index of the job that it starts, or 0.
+func (w *world) job(commit, name string, form ...string) (next int, succeeded bool) {
+	c := exec.CommandContext(w.t.Context(), "sh", append([]string{"job", commit, name}, form...)...)
+	c.Dir = w.clone
+	c.Env = []string{"PATH=" + os.Getenv("PATH"), "HOME=" + w.dir, "TMPDIR=" + w.dir, "WORK=" + w.dir, "REMOTE=" + w.remote,
+		"GOCOVERDIR=" + os.Getenv("GOCOVERDIR")}
+	out, err := c.CombinedOutput()
+	w.log = string(out)
+	if code := c.ProcessState.ExitCode(); code != 0 && code != 1 {
+		w.t.Fatalf("%s: %v\n%s", name, err, out)
+	}
+	if match := nextOutput.FindStringSubmatch(w.read("output")); match != nil && err == nil {
+		next, _ = strconv.Atoi(match[1]) // the pattern admits only a digit
+	}
+	w.t.Logf("  %.7s %s %v: exit %d, next %d %.200s", commit, name, form, c.ProcessState.ExitCode(), next, annotation.Find(out))
+	return next, err == nil
+}
+
+func (w *world) read(file string) string {
+	data, err := os.ReadFile(filepath.Join(w.dir, file))
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		w.t.Fatal(err)
+	}
+	return string(data)
+}
+
+// deployed returns the versions that a service has had in an environment, oldest first.
+func (w *world) deployed(environment, service string) []string {
+	return strings.Fields(w.read(environment + "." + service))
+}
+
+// passed returns the versions whose smoke test has succeeded.
+func (w *world) passed(environment, service string) []string {
+	return strings.Fields(w.read(environment + "." + service + ".passed"))
+}
+
+func (w *world) live(environment, service string) string {
+	return last(w.deployed(environment, service))
+}
+
+func last(versions []string) string {
+	if len(versions) == 0 {
+		return ""
+	}
+	return versions[len(versions)-1]
+}
