@@ -88,7 +88,10 @@ nav:
       - reference/unit-settings.md
       - reference/source-revisions.md
       - reference/promote-head.md
+      - reference/promotion.md
       - reference/rollback.md
+      - reference/review.md
+      - reference/workflow.md
       - Drivers:
           - reference/drivers/terraform.md
           - reference/drivers/terragrunt.md
