@@ -79,10 +79,7 @@ func (t *target) checkLaterRollbacks(ctx context.Context, a *apply.Applier, view
 		return fmt.Errorf("compare the reviewed plan with the later rollbacks: %w; plan and promote again", err)
 	}
 	for _, rollback := range rollbacks {
-		units, err := t.svc.Sources.Returning(ctx, in.files, rollback, view.State, candidate)
-		if err != nil {
-			return err
-		}
+		units := promotion.Returning(ctx, in.files, rollback, view.State, candidate)
 		units = slices.DeleteFunc(units, func(name string) bool { return in.units[name] == nil || view.Origins().Hold(name).RolledBack })
 		if len(units) > 0 {
 			return fmt.Errorf("the reviewed plan is outdated: since it was made, %s has rolled back %s (%s); plan and promote again",
