@@ -13,7 +13,7 @@ import (
 )
 
 const (
-	// service copies its version to the directory of the live state.
+	// service copies its version to the directory of the live state, unless the version is "broken".
 	service = `apiVersion: gitopsctr.io/v1
 kind: StackTemplate
 metadata: {name: service}
@@ -29,7 +29,7 @@ spec:
         inputs: {LIVE: "%s/${{ environment }}-${{ stack }}"}
         commands:
           plan: echo "deploy $(cat version)"; exit 2
-          apply: cp version "$LIVE"
+          apply: grep -qv broken version && cp version "$LIVE"
 `
 	planned = routed + " plan-promotion=success"
 )
@@ -39,13 +39,14 @@ func TestWorkflowReleases(t *testing.T) {
 	t.Run("generated now", func(t *testing.T) {
 		a := newServices(t, s, p, "current", map[string]string{
 			"dev":        "{policy: {reviewedPlan: warn}}",
-			"production": "{promotion: {allowedSources: [dev]}, policy: {promote: proven, reviewedPlan: require}}",
+			"production": "{promotion: {allowedSources: [dev]}, policy: {promote: proven, reviewedPlan: require, services: independent}}",
 		})
 		a.gitopsctr(t, "create", "workflow")
 		// Each scenario starts where the previous one ended.
 		_ = t.Run("the first release", a.firstRelease) &&
 			t.Run("a pull request and its merge", a.mergeBoth) &&
-			t.Run("a promotion of one service", a.promoteOne) &&
+			t.Run("a tag of one service, after dev has moved on", a.promoteTag) &&
+			t.Run("a promotion while another service fails in dev", a.promoteReady) &&
 			t.Run("a hotfix", a.hotfix) &&
 			t.Run("a rollback", a.rollBackHotfix)
 	})
@@ -185,28 +186,40 @@ func (a adopter) mergeBoth(t *testing.T) {
 	a.wantVersions(t, "2 2", "1 1")
 }
 
-func (a adopter) promoteOne(t *testing.T) {
-	wants(t, "the plan", a.dispatch(t, planned, "plan-promotion", "production", "stack=orders"), "deploy 2")
-	a.wantVersions(t, "2 2", "1 1")
-	a.dispatch(t, planned+inProduction, "promote", "production", "stack=orders")
-	a.wantVersions(t, "2 2", "1 2")
+func (a adopter) promoteTag(t *testing.T) {
+	a.latest(t, "main")
+	a.git(t, "tag", "--annotate", "--message", "Release 2", "v2")
+	a.git(t, "push", "--quiet", a.withToken(a.name), "v2")
+	a.write(t, "services/billing/version", "broken")
+	a.write(t, "services/orders/version", "3")
+	a.push(t, "main", "Release 3")
+	a.wantJobs(t, routed+" deploy-dev=failure")
+
+	wants(t, "the plan", a.dispatch(t, planned, "plan-promotion", "production", "stack=orders", "from=dev@v2"), "deploy 2")
+	a.wantVersions(t, "2 3", "1 1")
+	a.dispatch(t, planned+inProduction, "promote", "production", "stack=orders", "from=dev@v2")
+	a.wantVersions(t, "2 3", "1 2")
+}
+
+func (a adopter) promoteReady(t *testing.T) {
+	wants(t, "the log", a.dispatch(t, planned+inProduction, "promote", "production"), "billing/app is not clean in dev")
+	a.wantVersions(t, "2 3", "1 3")
 }
 
 // hotfix releases a branch of billing that dev has never run.
 func (a adopter) hotfix(t *testing.T) {
 	a.latest(t, "hotfix")
 	a.write(t, "services/billing/version", "1.1")
-	commit := a.push(t, "hotfix", "Fix billing")
-	log := a.dispatch(t, planned+" deploy-production=failure", "promote", "production", "stack=billing", "revision="+commit)
-	a.wantVersions(t, "2 2", "1 2")
+	a.push(t, "hotfix", "Fix billing")
+	log := a.dispatch(t, planned+" deploy-production=failure", "promote", "production", "stack=billing", "revision=hotfix")
+	a.wantVersions(t, "2 3", "1 3")
 	a.dispatch(t, routed+inProduction, "converge", "production", "approve="+regexp.MustCompile(`billing/app:[0-9a-f]{16}`).FindString(log))
-	a.wantVersions(t, "2 2", "1.1 2")
+	a.wantVersions(t, "2 3", "1.1 3")
 }
 
 func (a adopter) rollBackHotfix(t *testing.T) {
-	a.git(t, "fetch", "--quiet", a.withToken(a.name), "gitopsctr/desired/production")
-	a.dispatch(t, routed+inProduction, "rollback", "production", "stack=billing", "reason=incident", "revision="+a.git(t, "rev-parse", "FETCH_HEAD^"))
-	a.wantVersions(t, "2 2", "1 2")
+	a.dispatch(t, routed+inProduction, "rollback", "production", "stack=billing", "reason=incident", "revision=previous")
+	a.wantVersions(t, "2 3", "1 3")
 }
 
 // wantVersions checks the live versions of billing and orders.
