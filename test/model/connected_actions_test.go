@@ -66,7 +66,9 @@ func (p *platform) publish(env string, units []string, lift bool) (report.Run, b
 		return j.outcome.Run, true
 	}
 	j := p.do(call((*engine.Engine).Promote, promote.Request{To: env, Units: units, LiftHold: lift, AllowOlderSource: true}))
-	if errors.As(j.err, new(*promotion.UncleanError)) {
+	// A consumer that is held in dev has not run with the new values of its producer, which leaves both unproven.
+	noneReady := j.err != nil && strings.HasPrefix(j.err.Error(), "no service is ready") && len(p.holds("dev")) > 0
+	if noneReady || errors.As(j.err, new(*promotion.UncleanError)) {
 		return j.outcome.Run, false
 	}
 	p.check(j.err)
