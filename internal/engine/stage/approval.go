@@ -39,6 +39,9 @@ func (svc *Service) Approve(ctx context.Context, job Job, codes []string) (Appro
 		}
 	}
 	if !slices.ContainsFunc(c.own.history.graph.Deployment(approved), func(name string) bool { return !isClean(state, name) }) {
+		if slices.ContainsFunc(codes, func(code string) bool { return wasApplied(state, code) }) {
+			return Approval{Units: approved}, nil // the job runs again after its success, and has nothing to do
+		}
 		return Approval{}, fmt.Errorf("the approval codes name no Unit that is blocked in %s; use the codes that its last run printed", c.own.name)
 	}
 	commit, err := c.blockedCommit(ctx, approved)
@@ -57,6 +60,13 @@ func (svc *Service) Approve(ctx context.Context, job Job, codes []string) (Appro
 		return Approval{}, err
 	}
 	return c.approvalOf(approved, graph.Deployment(approved)), nil
+}
+
+// wasApplied reports whether an approval code allowed the last deployment of its Unit.
+func wasApplied(state *observed.State, code string) bool {
+	name, _, _ := strings.Cut(code, ":")
+	receipt, _ := state.Receipt(name) // an invalid one proves nothing
+	return state.Unit(name) != nil && receipt != nil && receipt.Controller.Path("approval", "code").Str() == code
 }
 
 func isClean(state *observed.State, unit string) bool {
