@@ -202,7 +202,7 @@ func (a adopter) promoteTag(t *testing.T) {
 }
 
 func (a adopter) promoteReady(t *testing.T) {
-	wants(t, "the log", a.dispatch(t, planned+inProduction, "promote", "production"), "billing/app is not clean in dev")
+	wants(t, "the log", a.dispatch(t, planned+inProduction, "promote", "production"), "billing/app failed in dev")
 	a.wantVersions(t, "2 3", "1 3")
 }
 

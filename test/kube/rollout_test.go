@@ -26,7 +26,8 @@ func (c *cluster) failPods() {
 		}
 		containers, _, _ := unstructured.NestedSlice(pod.Object, "spec", "containers")
 		warning := object("{apiVersion: v1, kind: Event, type: Warning, reason: Unhealthy, metadata: {generateName: warning}}")
-		warning.Object["message"] = containers[0].(map[string]any)["image"]
+		container, _ := containers[0].(map[string]any)
+		warning.Object["message"] = container["image"]
 		warning.Object["involvedObject"] = map[string]any{"namespace": c.namespace, "uid": string(pod.GetUID())}
 		_, err := c.resource(coreEvents).Create(c.t.Context(), warning, metav1.CreateOptions{})
 		if err == nil {
