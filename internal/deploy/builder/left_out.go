@@ -148,7 +148,11 @@ func (b *Builder) waitingForTemplate(view *environment.View, conflict *desired.T
 }
 
 // waitingForOutputs returns the services that read a Unit or an output which only the release of a left-out service would bring.
+// A proven promotion finds those itself, because it must refuse a named service instead of leaving it out.
 func (b *Builder) waitingForOutputs(view *environment.View, c *desired.Candidate) (services []report.LeftOut) {
+	if b.Promoting != nil && b.Promoting.Proven != nil {
+		return nil
+	}
 	for _, d := range c.Decisions {
 		for _, w := range d.Waits {
 			missing := w.Cause == expression.OutputRolledBack || view.State.Unit(w.Producer) == nil
