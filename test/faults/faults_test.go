@@ -13,7 +13,8 @@ import (
 var faultShop = map[string]string{"alone": "one", "net": "one", "app": "@net"}
 
 // requests are the requests at which something goes wrong, each at its first and at a later time. They are those of a
-// first run, or of a second one after a change. Leases have pushes of their own only on a server without atomic pushes.
+// first run, or of a second one after a change. Leases have pushes of their own only on a server without atomic pushes. So has the
+// question, which an attempt record that is pushed with a lease makes unnecessary.
 var requests = []struct {
 	name   string
 	second bool
@@ -84,7 +85,7 @@ func TestFaults(t *testing.T) {
 				t.Run(fmt.Sprintf("%s/%s/%d", q.name, trouble.name, nth), func(t *testing.T) {
 					t.Parallel()
 					s := newShop(t, true, faultShop)
-					if q.ref == leaseRef {
+					if q.ref == leaseRef || q.on == question {
 						s.withoutAtomicPushes(t)
 					}
 					effects := len(faultShop)
@@ -186,7 +187,7 @@ func TestOutage(t *testing.T) {
 			t.Run(q.name+"/"+trouble.name, func(t *testing.T) {
 				t.Parallel()
 				s := newShop(t, true, faultShop)
-				if q.ref == leaseRef {
+				if q.ref == leaseRef || q.on == question {
 					s.withoutAtomicPushes(t)
 				}
 				s.remote.disturb(fault{on: q.on, ref: q.ref, do: trouble.do})
