@@ -142,7 +142,8 @@ func (s *shop) promote() {
 	s.passwords = append(s.passwords, s.live.password("production"))
 }
 
-// shipHotfix follows the recipe of the promotion guide for the code of a copied image. The fix is not merged, so the next release drops it.
+// shipHotfix follows the recipe of the promotion guide for the code of a copied image. The fix is not merged, so only a release that
+// names the service drops it.
 func (s *shop) shipHotfix() {
 	const hotfix = "promote --to-environment production --stack shop --specification-revision origin/hotfix --converge --yes"
 	push := func(message string) {
@@ -168,7 +169,9 @@ func (s *shop) shipHotfix() {
 
 	s.write("NOTES", "The fix is not merged.\n")
 	s.push("Go on without the fix")
-	s.job(0, "promote --to-environment production --converge --yes", "DROPS +shop/image: .*Fix the API", "CLEAN: 7/7")
+	s.job(1, "promote --to-environment production --converge --yes", "shop is left out: .* would lose")
+	s.shows("production", "New shop Cocoa Coffee Tea API 2.1")
+	s.job(0, "promote --to-environment production --stack shop --converge --yes", "DROPS +shop/image: .*Fix the API", "CLEAN: 7/7")
 	s.shows("production", "New shop Cocoa Coffee Tea API 2.0")
 }
 
@@ -190,7 +193,7 @@ func (s *shop) failMigration() {
 	s.push("Sell more")
 	s.job(1, s.review("003-more.sql"), "duplicate key value", "FAILED: shop/migrate")
 	s.shows("dev", "New shop Cocoa Coffee Tea API 2.0")
-	s.job(1, "promote --to-environment production", "FAILED.*(migrate|api)")
+	s.job(1, "promote --to-environment production", "shop is left out: shop/migrate failed in dev")
 }
 
 func (s *shop) rollBack() {
