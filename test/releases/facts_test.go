@@ -98,11 +98,6 @@ func (l *lab) stepFacts(program, event string, inputs []string) []string {
 	return facts
 }
 
-// aliases has the earlier names of flags.
-var aliases = map[string]string{
-	"--dry-run": "--dry", "--to": "--to-desired-revision", "--release": "--source-desired-revision", "--hotfix": "--specification-revision",
-}
-
 // flags returns the flags, shorthands, types and defaults in the help of a command and of its subcommands.
 func (l *lab) flags(program string, command ...string) []string {
 	help, _, _ := l.run(nil, program, slices.Concat(command, []string{"--help"})...)
@@ -110,9 +105,9 @@ func (l *lab) flags(program string, command ...string) []string {
 	name := strings.Join(slices.Concat([]string{current}, command), " ")
 	var facts []string
 	for _, m := range flagLine.FindAllStringSubmatch(regexp.MustCompile(`\n {8,}`).ReplaceAllString(help, " "), -1) {
-		if alias := aliases[m[2]]; alias != "" { // the help does not list it as a flag, so ask the parser
-			if _, _, code := l.run(nil, program, slices.Concat(command, []string{alias + "=true", "--help"})...); code == 0 {
-				facts = append(facts, name+" "+alias, strings.TrimSpace(name+" "+alias+" "+m[3]))
+		if m[2] == "--dry-run" { // the help does not list its alias, so ask the parser
+			if _, _, code := l.run(nil, program, slices.Concat(command, []string{"--dry", "--help"})...); code == 0 {
+				facts = append(facts, name+" --dry")
 			}
 		}
 		for _, detail := range []string{"", m[3], m[1], m[4]} {

@@ -125,8 +125,7 @@ func targetFlags(c *cobra.Command, t *environment.Target) {
 }
 
 // acceptAliases registers alternative flag names. All commands accept --dry for --dry-run. Operations accept the names of their
-// Action inputs, such as --files for --file. In promote, --environment means --to-environment. In rollback,
-// --to-desired-revision means --to.
+// Action inputs, such as --files for --file. In promote, --environment means --to-environment.
 func acceptAliases(root *cobra.Command) {
 	for _, c := range root.Commands() {
 		isOperation := slices.Contains(params.Operations, params.Operation(c.Name()))
@@ -134,8 +133,8 @@ func acceptAliases(root *cobra.Command) {
 			if c.Name() == string(params.Promote) && name == "environment" {
 				return "to-environment"
 			}
-			if c.Name() == string(params.Rollback) && name == "to-desired-revision" {
-				return "to"
+			if i := slices.IndexFunc(params.Options, func(o params.Option) bool { return o.LongFlag == name }); i >= 0 {
+				name = params.Options[i].Name
 			}
 			if isOperation || name == "dry" {
 				name = cmp.Or(params.Named(name).Flag, name)

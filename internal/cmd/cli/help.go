@@ -63,8 +63,13 @@ func groupedFlags(flags *pflag.FlagSet) string {
 		}
 	}
 	for _, o := range params.Options {
-		if f := flags.Lookup(o.FlagName()); f != nil {
-			add(f)
+		f := flags.Lookup(o.FlagName())
+		if f == nil {
+			continue
+		}
+		add(f)
+		if o.LongFlag != "" {
+			add(&pflag.Flag{Name: o.LongFlag, Usage: "same as --" + f.Name, Value: f.Value, Annotations: f.Annotations})
 		}
 	}
 	flags.VisitAll(add)

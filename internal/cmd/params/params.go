@@ -73,6 +73,8 @@ var (
 type Option struct {
 	// Name is the input's name. Flag is the flag's name if it differs, and Short its one-letter form.
 	Name, Flag, Short string
+	// LongFlag is a second name of the flag, which the help lists too.
+	LongFlag string
 	// Group is its section in the help and the manual.
 	Group   string
 	Default string
