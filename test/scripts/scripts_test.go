@@ -178,6 +178,7 @@ func cmdRepository(ts *testscript.TestScript, neg bool, args []string) {
 		return os.WriteFile(path, []byte(strings.ReplaceAll(string(data), "$STATE", ts.Getenv("STATE"))), 0o644)
 	}))
 	git(ts, "", "init", "--quiet", "--bare", "--initial-branch=main", ts.Getenv("REMOTE"))
+	git(ts, ts.Getenv("REMOTE"), "config", "receive.autogc", "false") // saves a process after each push
 	git(ts, dir, "init", "--quiet", "--initial-branch=main")
 	git(ts, dir, "remote", "add", "origin", ts.Getenv("REMOTE"))
 	git(ts, dir, "add", "--all")
