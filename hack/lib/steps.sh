@@ -43,7 +43,7 @@ step_race() {
         ./internal/project/{authored,source} ./internal/report ./internal/state/observed
     bash hack/test.sh --race ./internal/driver/terraform -run 'SchemaCache|ProviderCache|CachedProvider'
     # The converge loop, with concurrent Units and jobs. The skipped tests take it through more sequences.
-    bash hack/test.sh --race ./test/model -sequences 2 -skip '^(TestProvenPromotions|TestRegressionSeeds|TestServicesAreIndependent)$'
+    bash hack/test.sh --race ./test/model -sequences 2 -skip '^(TestConnectedServices|TestProvenPromotions|TestRegressionSeeds|TestServicesAreIndependent)$'
 }
 
 step_frontend() { bash hack/suites/frontend.sh -v; }
