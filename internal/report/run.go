@@ -124,6 +124,8 @@ type Run struct {
 	AfterLift []UnitResult
 	// Stopped is set if a hold refuses all documents of the run.
 	Stopped bool
+	// Proposed is set if a run with documents has pushed a candidate for a change gate. The result RunHeld does not show that.
+	Proposed bool
 	// Status is set by status.
 	Status *EnvironmentStatus
 	// Leases are sorted by Unit, and read only for machine-readable reports.

@@ -34,6 +34,7 @@ func (a *Applier) Conclude(ctx context.Context, run *report.Run, view *environme
 	a.svc.Tidy(ctx, view)
 	if p.Revision != "" {
 		run.Result = p.Result()
+		run.Proposed = run.Result == report.RunProposed
 	}
 	run.MarkHeld()
 	run.Units, err = a.Results(view, c)

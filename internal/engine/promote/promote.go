@@ -64,6 +64,8 @@ type Request struct {
 	// shown.
 	LiftHold bool
 	liftOnly []string
+	// LeftOut are the services that the reviewed plan left out, if the same command has made it. Its record lacks their reasons.
+	LeftOut []report.LeftOut
 	// RequireProvenSource refuses source files that the source environment has not run.
 	RequireProvenSource bool
 	// GateCovers has the same meaning as in apply.Request.

@@ -134,7 +134,9 @@ func (t *target) applier(ctx context.Context, r Request, view *environment.View)
 		Partition: r.Partition, AllowOlderSource: r.AllowOlderSource,
 		AllowEmpty: r.AllowEmpty, AllowUnpushed: r.AllowUnpushed || r.Plan, ForcedBranch: r.ForcedBranch, LiftHold: r.LiftHold,
 		LiftOnly: r.liftOnly, GateCovers: r.GateCovers, Dry: r.Dry}
-	if t.reviewed != nil {
+	if len(r.LeftOut) > 0 {
+		t.leftOut = r.LeftOut
+	} else if t.reviewed != nil {
 		t.leftOut = builder.LeavingOut(t.reviewed.Promotion.LeftOut, "the reviewed plan does not include it")
 	}
 	in, err := svc.Apply.ReadDocuments(ctx, t.scope, request)

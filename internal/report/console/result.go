@@ -91,6 +91,9 @@ func verdict(run report.Run) string {
 	case report.RunStale:
 		return "STALE: " + run.DesiredRef + " stays as it is; " + drivers
 	case report.RunHeld:
+		if run.Proposed {
+			return "HELD: " + run.HeldText() + "; the other services are proposed"
+		}
 		if n.All() == 0 {
 			return "HELD: " + run.HeldText()
 		}

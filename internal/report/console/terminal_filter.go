@@ -35,10 +35,19 @@ func (t *Terminal) isDetail(event report.Event) bool {
 		repeatsPreview := e.Word == "WAIT" && t.listedConsumers
 		return repeatsPreview || e.Word == "OBSERVED" || e.Word == "LINEAGE"
 	case report.RunFinished:
-		promotedAlready := e.Run.Operation == "promote" && e.Run.Result == report.RunUnchanged
-		return t.ThenConverges && (e.Run.Result == report.RunPublished || promotedAlready)
+		return t.ThenConverges && isDeployable(e.Run)
 	}
 	return false
+}
+
+// isDeployable reports whether a run is a promotion or rollback that has left its changes on the desired branch, so that --converge
+// goes on to deploy them.
+func isDeployable(run report.Run) bool {
+	if run.Operation != "promote" && run.Operation != "rollback" {
+		return false
+	}
+	publishedOthers := run.Result == report.RunHeld && !run.Stopped && !run.Proposed
+	return run.Result == report.RunPublished || run.Result == report.RunUnchanged || publishedOthers
 }
 
 // isEssential reports whether an event is written despite Quiet.

@@ -2,6 +2,7 @@ package console
 
 import (
 	"bytes"
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -10,6 +11,34 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/reporttest"
 )
+
+func TestTerminalLeavesTheResultToTheConverge(t *testing.T) {
+	t.Parallel()
+	for _, tt := range []struct {
+		name       string
+		run        report.Run
+		wantResult bool
+	}{
+		{"a published promotion", report.Run{Operation: "promote", Result: report.RunPublished}, false},
+		{"a promotion that leaves a service out", report.Run{Operation: "promote", Result: report.RunHeld}, false},
+		{"a rollback that changes nothing", report.Run{Operation: "rollback", Result: report.RunUnchanged}, false},
+		{"a promotion that a hold stops", report.Run{Operation: "promote", Result: report.RunHeld, Stopped: true}, true},
+		{"a proposal that leaves a service out", report.Run{Operation: "promote", Result: report.RunHeld, Proposed: true}, true},
+		{"the converge", report.Run{Operation: "converge", Result: report.RunHeld}, true},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			t.Parallel()
+			var out bytes.Buffer
+			terminal := NewTerminal(&out, false)
+			terminal.ThenConverges = true
+			terminal.Event(report.RunStarted{Operation: tt.run.Operation, Environment: "prod"})
+			terminal.Event(report.RunFinished{Run: tt.run})
+			if got := strings.Contains(out.String(), "RESULT"); got != tt.wantResult {
+				t.Errorf("want a result: %t, got %q", tt.wantResult, out.String())
+			}
+		})
+	}
+}
 
 func TestTerminalKeepsAHealthyRunShort(t *testing.T) {
 	t.Parallel()
