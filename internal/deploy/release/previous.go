@@ -29,6 +29,7 @@ func (s Search) Previous(ctx context.Context) (revision string, err error) {
 	var pending []string // the Units that are not deployed in the present version
 	var oldest *state    // the state since which the selection has had that version
 	var left bool        // the walk has passed that state
+	var undo *rollback   // the rollback that produced that state, if any
 	err = h.walk(ctx, func(at *state) (more bool, err error) {
 		named := h.scope.named(at.State)
 		if len(named) == 0 && len(selected) > 0 { // the service did not exist yet
@@ -39,13 +40,18 @@ func (s Search) Previous(ctx context.Context) (revision string, err error) {
 				return false, err
 			}
 		}
+		if undo != nil && undo.Restores(at.commit) { // it has kept the newer Units, and so would a second rollback
+			selected = slices.DeleteFunc(selected, func(name string) bool { return h.unitIn(at, name) == nil })
+		}
 		if len(h.changed(ctx, at, now, union(named, selected))) == 0 {
 			oldest = at
 			return true, nil
 		}
 		if !left {
 			left = true
-			if revision = h.unfinishedRollback(oldest, pending); revision != "" {
+			undo = h.rollbackThatProduced(oldest)
+			if undo != nil && slices.ContainsFunc(undo.Units, func(name string) bool { return slices.Contains(pending, name) }) {
+				revision = undo.Target
 				return false, nil
 			}
 		}
@@ -70,14 +76,14 @@ func (s Search) Previous(ctx context.Context) (revision string, err error) {
 	return revision, nil
 }
 
-// unfinishedRollback returns the target of the rollback that produced a state, if it changed one of the pending Units, or else "".
-func (h *history) unfinishedRollback(result *state, pending []string) string {
+// rollbackThatProduced returns the visited rollback whose result is the given state, or nil.
+func (h *history) rollbackThatProduced(result *state) *rollback {
 	for _, r := range h.rollbacks {
-		if r.result == result && slices.ContainsFunc(r.Units, func(name string) bool { return slices.Contains(pending, name) }) {
-			return r.Target
+		if r.result == result {
+			return &r
 		}
 	}
-	return ""
+	return nil
 }
 
 // changed returns the present names of those of some Units that have different versions in two states. A new output is no new version

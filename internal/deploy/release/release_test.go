@@ -34,6 +34,7 @@ func TestSearch(t *testing.T) {
 		{"previous ignores a rename", "app2 rename", "web", "previous", "app1"},
 		{"previous after a rollback and a fix", "app2 undo app3", "", "previous", "undo"},
 		{"previous after a rollback", "app2 app3 undo", "", "previous", "app1"},
+		{"previous after a rollback that kept a new Unit", "app2 db1+app3 undo", "", "previous", "app1"},
 		{"previous behind many commits", "app2 busy", "", "previous", "app1"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
@@ -75,7 +76,7 @@ func newRepository(t *testing.T) *repository {
 	return r
 }
 
-// play runs one step. A step such as "app2" commits, tags and deploys that version of a Unit.
+// play runs one step. A step such as "app2" commits, tags and deploys that version of a Unit. "+" joins several versions.
 func (r *repository) play(step string) {
 	switch step {
 	case "busy":
@@ -91,10 +92,12 @@ func (r *repository) play(step string) {
 		gittest.Run(r.t, r.clone, "rm", units+"app.yaml")
 		r.writeUnit("web", "movedFrom: app, source: {path: app}")
 	default:
-		name := step[:len(step)-1]
-		r.write(name+"/main.tf", "# "+step)
-		if step == name+"1" {
-			r.writeUnit(name, "source: {path: "+name+"}")
+		for version := range strings.SplitSeq(step, "+") {
+			name := version[:len(version)-1]
+			r.write(name+"/main.tf", "# "+version)
+			if version == name+"1" {
+				r.writeUnit(name, "source: {path: "+name+"}")
+			}
 		}
 	}
 	gittest.Commit(r.t, r.clone, step)
