@@ -25,8 +25,8 @@ const (
 
 // A comparison is the result of comparing a state with a release.
 type comparison struct {
-	// units are the compared Units.
-	units, differing, undefined []string
+	// units are the compared Units. The waiting ones among them have no verdict.
+	units, waiting, differing, undefined []string
 	// confirmed is set if at least one Unit has the release.
 	confirmed bool
 	// distance counts the differences that do not rule the state out.
@@ -92,6 +92,7 @@ func (m *matcher) compareAll(ctx context.Context, at *state, s scope) (compariso
 	c := comparison{units: s.compared(at), distance: defined.editedTemplates(at)}
 	for _, name := range c.units {
 		if at.Blocks[name] != "" {
+			c.waiting = append(c.waiting, name)
 			continue
 		}
 		v, err := m.judge(ctx, at, at.Unit(name))

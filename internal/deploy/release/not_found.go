@@ -26,6 +26,8 @@ func (f *finder) notFound(ctx context.Context) error {
 	}
 	var problem string
 	switch {
+	case len(c.differing) == 0 && len(c.waiting) > 0:
+		problem = "not deployed: " + wording.Some(c.waiting, maxListed)
 	case len(f.undeployed) > 0:
 		problem = "not deployed: " + wording.Some(f.undeployed, maxListed)
 	case len(c.differing) > 0:
@@ -51,7 +53,7 @@ func (f *finder) notFound(ctx context.Context) error {
 // obstacle returns the reason why the environment's next job will not deploy the release, with the remedy, or "". c is the comparison
 // of the present state.
 func (f *finder) obstacle(ctx context.Context, now *state, c comparison) (string, error) {
-	if c.matches() {
+	if len(c.differing) == 0 {
 		if failed := failedUnits(now, now.graph.WithProducers(c.units)); len(failed) > 0 {
 			return wording.Some(failed, maxListed) + " failed there; run the job again, or release a fix", nil
 		}
@@ -88,7 +90,8 @@ func (f *finder) obstacle(ctx context.Context, now *state, c comparison) (string
 func failedUnits(at *state, units []string) []string {
 	return slices.DeleteFunc(units, func(name string) bool {
 		attempt, _ := at.Attempt(name) // status reports an unreadable one
-		return attempt == nil || attempt.UnitBlob != at.Unit(name).Blob || attempt.Outcome == resource.AttemptStarted
+		u := at.Unit(name)
+		return attempt == nil || u == nil || attempt.UnitBlob != u.Blob || attempt.Outcome == resource.AttemptStarted
 	})
 }
 

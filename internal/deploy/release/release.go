@@ -116,6 +116,9 @@ func (f *finder) visit(ctx context.Context, at *state) (more bool, err error) {
 	if err != nil || !c.matches() {
 		return f.best == nil, err
 	}
+	if len(c.waiting) > 0 { // they may be about to get any release
+		return true, nil
+	}
 	if f.best != nil && c.distance >= f.closest.distance {
 		return true, nil
 	}
