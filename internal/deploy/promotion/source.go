@@ -83,7 +83,8 @@ func (r Reader) Pin(ctx context.Context, from *environment.Scope, revision strin
 	if revision != "" {
 		full, err := r.Store.ResolveIn(ctx, s.Head, revision)
 		if err != nil {
-			return nil, fmt.Errorf("source desired revision: %w; choose a commit of %s", err, refs.Desired)
+			return nil, fmt.Errorf("source desired revision: %w; choose a pushed tag or commit that %s ran, or a commit of %s",
+				err, from.Environment, refs.Desired)
 		}
 		if full != s.Head {
 			if s.Desired, err = r.Store.SourceSnapshot(ctx, full); err != nil {

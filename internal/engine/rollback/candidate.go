@@ -138,7 +138,8 @@ func (b *Candidate) openTarget(ctx context.Context, view *environment.View) erro
 	s := b.scope
 	full, err := b.Store.ResolveIn(ctx, b.Head.Revision(), b.request.ToDesiredRevision)
 	if err != nil {
-		return fmt.Errorf("the revision to roll back to: %w; choose a commit of %s", err, s.Refs.Desired)
+		return fmt.Errorf("the revision to roll back to: %w; choose previous, a pushed tag or commit that %s ran, or a commit of %s",
+			err, s.Environment, s.Refs.Desired)
 	}
 	if full == b.Head.Revision() {
 		return fmt.Errorf("%s is the present head of %s: there is nothing to roll back; choose an earlier commit",
