@@ -46,7 +46,7 @@ func (r *release) finish(ctx context.Context) error {
 // omitted lists the commits that the release holds back from a Unit, and names the files among their changes that only the target uses.
 func (r *release) omitted(ctx context.Context, u *unit) (string, error) {
 	commits, files, err := r.heldBack(ctx, u)
-	if err != nil || len(files) == 0 {
+	if err != nil || commits == "" {
 		return "", err
 	}
 	shared, err := r.unprovenFiles(ctx, u, r.requestedRevision(u))
