@@ -1,5 +1,6 @@
 # Promotes each published release to production, except pre-releases. It starts the operation "promote" of gitopsctr.yml on the
 # default branch, so the plan, the approvers and the credentials are those of a manual promotion.
+# Replace "production" and "staging" with your target and its source. A tag releases all services, unless you add "-f stack=NAME".
 name: Promote a release
 
 on:
@@ -15,8 +16,9 @@ jobs:
     timeout-minutes: 5
     steps:
       - name: Start the promotion
-        run: gh workflow run gitopsctr.yml -f operation=promote -f environment=production -f "from=staging@$TAG"
+        run: gh workflow run gitopsctr.yml --ref "$BRANCH" -f operation=promote -f environment=production -f "from=staging@$TAG"
         env:
           GH_TOKEN: ${{ github.token }}
           GH_REPO: ${{ github.repository }}
+          BRANCH: ${{ github.event.repository.default_branch }}
           TAG: ${{ github.event.release.tag_name }}
