@@ -57,7 +57,7 @@ func TemplateOf(state *observed.State, u *observed.Unit) string {
 	if owner == nil || err != nil || roots.Get(owner.Kind, owner.Name) == nil {
 		return ""
 	}
-	ref := roots.Get(owner.Kind, owner.Name).Spec.Get("templateRef")
-	digest := strings.TrimPrefix(ref.Get("contentDigest").Str(), "sha256:")
-	return ref.Get("name").Str() + "@" + digest[:min(12, len(digest))]
+	stack := roots.Get(owner.Kind, owner.Name)
+	digest := strings.TrimPrefix(stack.TemplateDigest(), "sha256:")
+	return stack.TemplateName() + "@" + digest[:min(12, len(digest))]
 }

@@ -25,9 +25,8 @@ func (c *collector) stack(s *observed.Root) {
 			c.addErrors(err)
 			observation = invalid
 		}
-		ref := s.Spec.Get("templateRef")
-		template := orDash(ref.Get("name").Str())
-		digest := ref.Get("contentDigest").Str()
+		template := orDash(s.TemplateName())
+		digest := s.TemplateDigest()
 		declared := sortedFields(s.ProjectedUnits())
 		active := sortedFields(s.ActiveUnits())
 		partition := c.partition(s.Metadata)
@@ -37,7 +36,7 @@ func (c *collector) stack(s *observed.Root) {
 				fmt.Sprintf("%d/%d", len(active), len(declared)), observation, state}
 		}
 		return []string{
-			s.Name, s.Metadata.UID, template, orDash(ref.Get("uid").Str()), orDash(digest), partition,
+			s.Name, s.Metadata.UID, template, orDash(s.TemplateUID()), orDash(digest), partition,
 			structuralCell(s.StructuralProjection(), declared), activeCell(s.ActiveProjection(), active),
 			topologyCell(declared), observation, state,
 		}

@@ -11,6 +11,9 @@ func (r Root) TemplateName() string { return r.Spec.Path("templateRef", "name").
 // TemplateUID returns the UID of a Stack's template.
 func (r Root) TemplateUID() string { return r.Spec.Path("templateRef", "uid").Str() }
 
+// TemplateDigest returns the content digest of a Stack's template.
+func (r Root) TemplateDigest() string { return r.Spec.Path("templateRef", "contentDigest").Str() }
+
 // StructuralProjection returns the expansion of a Stack's template, in which references are not resolved.
 func (r Root) StructuralProjection() *document.Node { return r.Spec.Get("structuralProjection") }
 

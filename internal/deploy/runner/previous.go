@@ -112,7 +112,7 @@ func (w *Session) publishedPayloads(ctx context.Context, t Task) (payloads []dri
 		if u == nil {
 			return false, nil
 		}
-		if digest := u.Spec.Path("materialization", "digest").Str(); digest != last {
+		if digest := u.PayloadDigest(); digest != last {
 			files, err := observed.Plane{Tree: at}.Payload(&observed.Unit{Unit: u, Name: t.Unit.Name})
 			if err != nil {
 				return false, err

@@ -205,10 +205,9 @@ func (b *Candidate) documentObstacle(name string, now, then observed.RootIndex) 
 	case was == nil, was.Metadata.UID != is.Metadata.UID, was.Metadata.Deletion != nil:
 		return "the Stack " + name + " was created since"
 	}
-	ref := was.Spec.Get("templateRef")
-	template := now.Template(ref.Get("name").Str())
-	if template == nil || template.Metadata.UID != ref.Get("uid").Str() || template.Metadata.Deletion != nil {
-		return "the template " + ref.Get("name").Str() + " was deleted since"
+	template := now.Template(was.TemplateName())
+	if template == nil || template.Metadata.UID != was.TemplateUID() || template.Metadata.Deletion != nil {
+		return "the template " + was.TemplateName() + " was deleted since"
 	}
 	for _, unit := range b.historic.Members(name) {
 		if !b.restores(unit) {

@@ -47,14 +47,13 @@ func (p *Promotion) Template(stackName, name string) (*TemplateInput, error) {
 	if err != nil {
 		return nil, err
 	}
-	ref := root.Spec.Get("templateRef")
-	template := roots.Template(ref.Get("name").Str())
+	template := roots.Template(root.TemplateName())
 	switch {
-	case ref.Get("name").Str() != name:
+	case root.TemplateName() != name:
 		return nil, fmt.Errorf("the Stack %q of environment %s is made from the template %q, not %q", stackName,
-			p.Environment, ref.Get("name").Str(), name)
-	case template == nil || template.Metadata.UID != ref.Get("uid").Str() ||
-		template.ContentDigest() != ref.Get("contentDigest").Str():
+			p.Environment, root.TemplateName(), name)
+	case template == nil || template.Metadata.UID != root.TemplateUID() ||
+		template.ContentDigest() != root.TemplateDigest():
 		return nil, fmt.Errorf("the template %q of environment %s is not the one that its Stack %q was made from",
 			name, p.Environment, stackName)
 	case template.Metadata.Deletion != nil:

@@ -83,19 +83,18 @@ func (v *Scan) CheckAddress(u *Unit) error {
 
 // TemplateOf returns the StackTemplate of a Stack, and checks their UIDs and digests (docs/spec/inspection.md, section 4.5).
 func (v *Scan) TemplateOf(stack *Root) (*Root, error) {
-	ref := stack.Spec.Get("templateRef")
 	identity := stack.ProjectionIdentity()
-	template := v.Templates[ref.Get("name").Str()]
+	template := v.Templates[stack.TemplateName()]
 	errorAt := func(pointer, message string) (*Root, error) {
 		return nil, fmt.Errorf("read %s: %w", v.Desired.Ref, &document.Error{File: stack.Path, Pointer: pointer, Message: message})
 	}
-	if template == nil || template.Metadata.UID != ref.Get("uid").Str() {
+	if template == nil || template.Metadata.UID != stack.TemplateUID() {
 		return errorAt("/spec/templateRef", fmt.Sprintf("the StackTemplate %s with UID %s is not on this ref",
-			ref.Get("name").Str(), ref.Get("uid").Str()))
+			stack.TemplateName(), stack.TemplateUID()))
 	}
 	digest := template.ContentDigest()
 	switch {
-	case ref.Get("contentDigest").Str() != digest:
+	case stack.TemplateDigest() != digest:
 		return errorAt("/spec/templateRef/contentDigest", "is not that of the StackTemplate "+template.Name)
 	case identity.Get("stackUid").Str() != stack.Metadata.UID,
 		identity.Get("templateUid").Str() != template.Metadata.UID,
