@@ -40,8 +40,7 @@ type environment struct{ dir, remote, clone string }
 // newEnvironment makes an environment dev of n Terraform Units without leases; nothing is applied yet.
 func newEnvironment(tb testing.TB, n int, s shape) environment {
 	tb.Helper()
-	e := environment{dir: tb.TempDir()}
-	e.remote, e.clone = filepath.Join(e.dir, "remote.git"), filepath.Join(e.dir, "clone")
+	e := emptyEnvironment(tb)
 	e.write(tb, "gitopsctr.yaml", "apiVersion: gitopsctr.io/v1\nkind: Project\nmetadata: {name: bench}\nspec: {effectLease: null}\n")
 	e.write(tb, "deployment/environments/dev/environment.yaml", "apiVersion: gitopsctr.io/v1\nkind: Environment\nmetadata: {name: dev}\nspec: {}\n")
 	if s == stacks {
@@ -65,14 +64,26 @@ spec:
     observeOutputs: [url]
 `, i, i, i, i, value))
 	}
-	gittest.Run(tb, "", "init", "--quiet", "--bare", e.remote)
+	e.publish(tb)
+	return e
+}
+
+func emptyEnvironment(tb testing.TB) environment {
+	tb.Helper()
+	dir := tb.TempDir()
+	return environment{dir: dir, remote: filepath.Join(dir, "remote.git"), clone: filepath.Join(dir, "clone")}
+}
+
+// publish creates both repositories, with the files of the clone as their first commit.
+func (e environment) publish(tb testing.TB) {
+	tb.Helper()
+	gittest.Run(tb, "", "init", "--quiet", "--bare", "--initial-branch=main", e.remote)
 	gittest.Run(tb, e.remote, "config", "receive.autogc", "false") // a forge collects garbage on its own machines
 	gittest.Clone(tb, e.clone, e.remote)
 	gittest.Run(tb, e.clone, "config", "gc.auto", "0")
 	gittest.Commit(tb, e.clone, "first")
 	gittest.Run(tb, e.clone, "push", "--quiet", "origin", "main")
 	gittest.Run(tb, e.clone, "gc", "--quiet") // a job's clone is one pack
-	return e
 }
 
 const unitsOfStack = 5

@@ -24,6 +24,9 @@ import (
 // itself that does nothing costs less than any tool, so that the engine's own cost shows.
 const childCommand = "GITOPSCTR_BENCH_COMMAND"
 
+// wholeProgram is the command that runs the command line with the real drivers.
+const wholeProgram = "gitopsctr"
+
 func TestMain(m *testing.M) {
 	if command := os.Getenv(childCommand); command != "" {
 		os.Exit(child(command))
@@ -44,6 +47,9 @@ func child(command string) int {
 			return fail(err)
 		}
 		defer pprof.StopCPUProfile()
+	}
+	if command == wholeProgram {
+		return app.Run()
 	}
 	err := idle(command)
 	if file := os.Getenv("GITOPSCTR_BENCH_HEAPPROFILE"); file != "" {

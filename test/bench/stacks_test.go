@@ -80,8 +80,13 @@ func medianByWall(costs []cost) cost {
 // serve makes the clone reach its remote through git http-backend on loopback.
 func (e environment) serve(b *testing.B) {
 	b.Helper()
-	server := httptest.NewServer(&cgi.Handler{Path: hosttest.Tool(b, "git"), Args: []string{"http-backend"},
-		Env: []string{"GIT_PROJECT_ROOT=" + e.dir, "GIT_HTTP_EXPORT_ALL=1", "REMOTE_USER=bench"}})
+	server := httptest.NewServer(e.backend(b))
 	b.Cleanup(server.Close)
 	gittest.Run(b, e.clone, "remote", "set-url", "origin", server.URL+"/remote.git")
+}
+
+func (e environment) backend(b *testing.B) *cgi.Handler {
+	b.Helper()
+	return &cgi.Handler{Path: hosttest.Tool(b, "git"), Args: []string{"http-backend"},
+		Env: []string{"GIT_PROJECT_ROOT=" + e.dir, "GIT_HTTP_EXPORT_ALL=1", "REMOTE_USER=bench"}}
 }
