@@ -9,6 +9,9 @@ cd "$(dirname "$0")/.."
 
 tools_for_lint
 
+# Cached findings have absolute paths. If another clone wrote them and is gone, their nolint comments cannot be read.
+export GOLANGCI_LINT_CACHE=${GOLANGCI_LINT_CACHE:-${XDG_CACHE_HOME:-$HOME/.cache}/golangci-lint$PWD}
+
 unformatted=$(gofmt -l .)
 if [ -n "$unformatted" ]; then
     printf 'not formatted, run gofmt -w on:\n%s\n' "$unformatted" >&2
