@@ -91,7 +91,10 @@ func failedUnits(at *state, units []string) []string {
 	return slices.DeleteFunc(units, func(name string) bool {
 		attempt, _ := at.Attempt(name) // status reports an unreadable one
 		u := at.Unit(name)
-		return attempt == nil || u == nil || attempt.UnitBlob != u.Blob || attempt.Outcome == resource.AttemptStarted
+		if attempt == nil || u == nil {
+			return true
+		}
+		return attempt.UnitBlob != u.Blob || attempt.Outcome == resource.AttemptStarted
 	})
 }
 
