@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"iter"
 	"math"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -17,6 +16,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+	"github.com/gitopsctr/gitopsctr/internal/state/trailers"
 )
 
 // An Event is one commit of a desired branch.
@@ -32,8 +32,6 @@ type Event struct {
 	// Units are those whose desired document changed, sorted.
 	Units []string `json:"units"`
 }
-
-var sourceRevision = regexp.MustCompile(`(?m)^Source-Revision: ([0-9a-f]{40})$`)
 
 // History lists up to limit commits of the desired branch, newest first. With a Unit, it lists those that changed its document.
 func (r *Reader) History(ctx context.Context, t environment.Target, unit string, limit int) ([]Event, error) {
@@ -156,10 +154,9 @@ func (r *Reader) neverResolved(s *environment.Scope, head *gitstate.Snapshot, un
 // event describes the desired commit at by comparing it with its parent, before.
 func (r *Reader) event(at, before *gitstate.Snapshot) Event {
 	e := Event{Revision: at.Revision(), Time: at.Time(), By: cmp.Or(publish.Requester(at.Message()), at.Author()),
-		What: at.Subject(), Units: []string{}}
-	if m := sourceRevision.FindStringSubmatch(at.Message()); m != nil {
-		e.Source = m[1]
-		if author := r.Environments.Store.History.AuthorOf(m[1]); author != "" {
+		Source: trailers.Source(at.Message()), What: at.Subject(), Units: []string{}}
+	if e.Source != "" {
+		if author := r.Environments.Store.History.AuthorOf(e.Source); author != "" {
 			e.By = author
 		}
 	}

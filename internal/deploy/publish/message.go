@@ -4,14 +4,13 @@ import (
 	"fmt"
 	"regexp"
 	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/state/trailers"
 )
 
-// The trailers of commits on a desired branch. Candidates omit Source-Revision and Newest-Source-Revision, because the Python
-// implementation recognizes a candidate by its message.
+// The trailers of commits on a desired branch, apart from those of package trailers.
 const (
-	sourceTrailer = "Source-Revision"
-	newestTrailer = "Newest-Source-Revision"
-	olderTrailer  = "Older-Source-Than"
+	olderTrailer = "Older-Source-Than"
 	// approvedTrailer names the merge that approved the commit's chain. A chain is the series of commits in which the same documents are
 	// published, each after the producers in the one before have been deployed.
 	approvedTrailer = "Approved-Change"
@@ -57,15 +56,14 @@ func (m Message) String() string {
 	if older != "" {
 		lines = append(lines, older)
 	}
-	lines = append(lines, sourceTrailer+": "+m.Source)
+	lines = append(lines, trailers.SourceKey+": "+m.Source)
 	if older == "" && m.Newest != "" {
-		lines = append(lines, newestTrailer+": "+m.Newest)
+		lines = append(lines, trailers.NewestKey+": "+m.Newest)
 	}
 	return strings.Join(lines, "\n")
 }
 
 var (
-	trailerLine  = regexp.MustCompile(`(?m)^(` + sourceTrailer + `|` + newestTrailer + `): ([0-9a-f]{40})$`)
 	approvedLine = regexp.MustCompile(`(?m)^` + approvedTrailer + `: ([0-9a-f]{40}) \((.*)\)$`)
 	olderLine    = regexp.MustCompile(`(?m)^` + olderTrailer + `: ([0-9a-f]{40}) \((.*)\)$`)
 )
@@ -73,15 +71,7 @@ var (
 // Parse reads the subject and trailers of any commit message. The first of repeated trailers counts.
 func Parse(text string) Message {
 	subject, body, _ := strings.Cut(text, "\n")
-	m := Message{Subject: subject}
-	for _, line := range trailerLine.FindAllStringSubmatch(body, -1) {
-		switch {
-		case line[1] == sourceTrailer && m.Source == "":
-			m.Source = line[2]
-		case line[1] == newestTrailer && m.Newest == "":
-			m.Newest = line[2]
-		}
-	}
+	m := Message{Subject: subject, Source: trailers.Source(text), Newest: trailers.Newest(text)}
 	if line := olderLine.FindStringSubmatch(body); line != nil {
 		m.OlderThan = line[1]
 		m.OlderWhy = line[2]

@@ -5,7 +5,6 @@ import (
 	"context"
 	"iter"
 	"path"
-	"regexp"
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
@@ -17,6 +16,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 	"github.com/gitopsctr/gitopsctr/internal/state/origin"
 	"github.com/gitopsctr/gitopsctr/internal/state/references"
+	"github.com/gitopsctr/gitopsctr/internal/state/trailers"
 )
 
 // A Unit that a rollback restored must take the new values of its restored producers. Its reference record says which fields those are
@@ -126,8 +126,6 @@ func readUnit(tree *authored.Tree, file string) *resource.AuthoredUnit {
 	return u
 }
 
-var sourceTrailer = regexp.MustCompile(`(?m)^Source-Revision: ([0-9a-f]{40})$`)
-
 // maxTrailerSearch limits the desired commits that are searched for applied source commits.
 const maxTrailerSearch = 20
 
@@ -146,9 +144,7 @@ func (r *Repository) authoringCommits(ctx context.Context, state *observed.State
 	}
 	visited := 0
 	_ = r.Store.History.Walk(ctx, state.Desired.Revision, func(at *gitstate.Snapshot) (bool, error) { // without history, use the sources below
-		if trailer := sourceTrailer.FindStringSubmatch(at.Message()); trailer != nil {
-			add(trailer[1])
-		}
+		add(trailers.Source(at.Message()))
 		visited++
 		return visited < maxTrailerSearch, nil
 	})

@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
-	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+	"github.com/gitopsctr/gitopsctr/internal/state/trailers"
 )
 
 var (
@@ -31,7 +31,7 @@ func Implied(ctx context.Context, store *gitstate.Store, ref string, head *gitst
 	for at, depth := head, 0; at != nil && depth < maxImpliedDepth; depth++ {
 		parents := at.Parents()
 		rollback := rollbackSubject.FindStringSubmatch(at.Subject())
-		if rollback == nil && strings.Contains(at.Message(), "\nSource-Revision: ") {
+		if rollback == nil && trailers.Source(at.Message()) != "" {
 			// A release that writes this trailer also places holds, so there is no hold branch because all holds were lifted.
 			return nil, nil
 		}
