@@ -101,8 +101,8 @@ func (d *differ) fields(decision desired.Decision, current *observed.Unit) (chan
 	if next == nil || decision.Disposition != desired.Resolved {
 		return nil
 	}
-	before := specification(current.Unit).Without("materialization")
-	after := specification(next).Without("materialization")
+	before := resource.SpecSettings(current.Spec)
+	after := resource.SpecSettings(next.Spec)
 	// Give each existing reference its old value, so that only edits remain as differences.
 	for _, ref := range decision.Declaration.References() {
 		value, missing := before.At(ref.At)

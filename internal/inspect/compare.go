@@ -10,6 +10,7 @@ import (
 	"github.com/rogpeppe/go-internal/diff"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
@@ -137,7 +138,7 @@ func portable(n *document.Node) *document.Node {
 		n = n.With("metadata", m.Without("uid").Without("ownerReferences"))
 	}
 	if spec != nil {
-		n = n.With("spec", spec.Without("resolvedInputs"))
+		n = n.With("spec", resource.SpecEffect(spec))
 	}
 	return n
 }

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/ownership"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -81,7 +80,7 @@ func (x *explainer) explainReady(ctx context.Context, status observed.Status) ([
 		notes = append(notes, x.lines("COMMIT", x.sources.commits(ctx, before, now, current.Unit))...)
 	}
 	notes = append(notes, x.lines("FILE", files)...)
-	return append(notes, x.lines("FIELD", changedFields("", specification(prior), specification(current.Unit)))...), nil
+	return append(notes, x.lines("FIELD", changedFields("", resource.SpecValues(prior.Spec), resource.SpecValues(current.Spec)))...), nil
 }
 
 func (x *explainer) lines(word string, texts []string) []report.Note {
@@ -121,9 +120,4 @@ func pinnedRevision(u *resource.Unit) string {
 		return s.Revision
 	}
 	return ""
-}
-
-// specification returns a Unit's spec without its source and its resolved inputs.
-func specification(u *resource.Unit) *document.Node {
-	return u.Spec.Without("source").Without("resolvedInputs")
 }

@@ -40,7 +40,7 @@ func causes(prior, current *resource.Unit, filesChanged bool, external []string)
 	if keys := resolved("promotions"); len(keys) > 0 {
 		out.Add("reviewed promotion inputs changed: " + strings.Join(keys, ", "))
 	}
-	if !document.Equal(specification(prior), specification(current)) {
+	if !document.Equal(resource.SpecValues(prior.Spec), resource.SpecValues(current.Spec)) {
 		out = append(out, desired.SpecChanged())
 	}
 	switch {

@@ -3,6 +3,7 @@ package inspect
 import (
 	"context"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -21,8 +22,8 @@ func (r *Reader) RestoredChanges(ctx context.Context, view *environment.View, re
 			changes[name] = []report.UnitChange{{Unit: name, Subject: "returns after its deletion"}}
 		default:
 			decision := desired.Decision{Unit: name, Source: next.Source()}
-			before := specification(current.Unit).Without("materialization")
-			after := specification(next.Unit).Without("materialization")
+			before := resource.SpecSettings(current.Spec)
+			after := resource.SpecSettings(next.Spec)
 			changes[name] = append(d.source(ctx, decision, current), d.between(decision, before, after)...)
 		}
 	}

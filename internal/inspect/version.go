@@ -43,7 +43,7 @@ func (r *Reader) deployment(ctx context.Context, state *observed.State, u *obser
 		d.Images = append(d.Images, r.imagesIn(artifacts[name])...)
 	}
 	if d.Images == nil {
-		d.Images = r.imagesIn(resource.WithWholeImages(deployed.Spec).Without("source").Without("resolvedInputs"))
+		d.Images = r.imagesIn(resource.SpecValues(resource.WithWholeImages(deployed.Spec)))
 	}
 	d.SourceRevision = pinnedRevision(deployed)
 	label := imagesLabel(d.Images)

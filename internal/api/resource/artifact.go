@@ -41,7 +41,7 @@ func ProducerOf(u *Unit, qualified string) (Producer, error) {
 			return Producer{}, fmt.Errorf("the Unit %s has no source and so cannot publish artifacts", qualified)
 		}
 		source = &Source{DriverVersion: int64(kind.DriverVersion), Revision: noRevision,
-			InputHash: InputHash(kind, u.Spec.Without("resolvedInputs"), nil)}
+			InputHash: InputHash(kind, SpecEffect(u.Spec), nil)}
 	}
 	return Producer{u.Kind, u.Metadata.Name, qualified, source.DriverVersion, source.Revision, source.InputHash}, nil
 }

@@ -74,7 +74,7 @@ func undoneFields(withdrawn, restored *resource.Unit, read references.Record) []
 	}
 	var fields []string
 	for _, u := range []*resource.Unit{withdrawn, restored} {
-		fields = append(fields, leaves("", u.Spec.Without("source").Without("resolvedInputs").Without("materialization"))...)
+		fields = append(fields, leaves("", resource.SpecSettings(u.Spec))...)
 	}
 	return slices.DeleteFunc(fields, func(field string) bool {
 		fromProducer := slices.ContainsFunc(read, func(ref *expression.Reference) bool { return ref.ReadsProducer() && overlap(ref.At, field) })

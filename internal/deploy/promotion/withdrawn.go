@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/state/holds"
 )
@@ -103,7 +104,7 @@ func (w PlannedPromotion) sameVersion(ctx context.Context, unit string, a, b *St
 	if ours == nil || theirs == nil {
 		return ours == theirs
 	}
-	settings := func(spec *document.Node) *document.Node { return spec.Without("source").Without("resolvedInputs") }
+	settings := func(spec *document.Node) *document.Node { return resource.SpecValues(spec) }
 	if !document.Equal(settings(ours.Spec), settings(theirs.Spec)) {
 		return false
 	}

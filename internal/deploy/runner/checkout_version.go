@@ -42,5 +42,5 @@ func (e *Executor) deploysChange(ctx context.Context, t Task) bool {
 		return false
 	}
 	deployed := e.Environments.UnitAt(ctx, t.receipt.DesiredRevision, t.receipt.Subject.QualifiedName)
-	return deployed == nil || !document.Equal(settingsOf(deployed.Spec), settingsOf(t.Unit.Spec))
+	return deployed == nil || !document.Equal(resource.SpecDefinition(deployed.Spec), resource.SpecDefinition(t.Unit.Spec))
 }

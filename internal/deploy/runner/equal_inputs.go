@@ -33,7 +33,7 @@ func (w *Session) EqualInputs(ctx context.Context, policy EqualInputs, t Task) E
 	if before == nil || before.Kind != u.Kind || before.Metadata.UID != u.Metadata.UID {
 		return RunEqual
 	}
-	if !document.Equal(before.Spec.Without("resolvedInputs"), u.Spec.Without("resolvedInputs")) {
+	if !document.Equal(resource.SpecEffect(before.Spec), resource.SpecEffect(u.Spec)) {
 		return RunEqual
 	}
 	return policy

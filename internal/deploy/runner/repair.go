@@ -5,6 +5,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/references"
 )
@@ -57,11 +58,6 @@ func (t Task) compareWithDeployed(ctx context.Context, store *gitstate.Store) (u
 		}
 	}
 	repaired, others = state.ChangedInputs(deployed, deployedGenerations, t.inputs.generations)
-	follows := repaired > 0 && others == 0 && document.Equal(settingsOf(expected), settingsOf(t.Unit.Spec))
+	follows := repaired > 0 && others == 0 && document.Equal(resource.SpecDefinition(expected), resource.SpecDefinition(t.Unit.Spec))
 	return follows, follows
-}
-
-// settingsOf returns a desired spec without the fields that only describe how it was built.
-func settingsOf(spec *document.Node) *document.Node {
-	return spec.Without("resolvedInputs").Without("materialization")
 }

@@ -53,7 +53,7 @@ func (r *unitReview) reviewWhole(ctx context.Context, withFiles bool, losses []s
 	}
 	proposal := driver.Proposal{Resources: []changeset.Resource{change}, Changes: plan.Changes, Text: plan.Text}
 	isRerun := !r.preview && deployed != nil && r.task.view.State.RerunDue(u.QualifiedName) != ""
-	if isRerun && document.Equal(deployed.Without("resolvedInputs"), u.Spec.Without("resolvedInputs")) {
+	if isRerun && document.Equal(resource.SpecEffect(deployed), resource.SpecEffect(u.Spec)) {
 		// The Unit runs only because a Unit in its rerunAfter has changed. That setting was reviewed with the document, which is
 		// unchanged, so there is nothing new to review.
 		proposal.Resources = nil
@@ -69,7 +69,7 @@ func (r *unitReview) reviewWhole(ctx context.Context, withFiles bool, losses []s
 
 // reviewedFields returns a spec without the fields that hold commits and fingerprints, which a merge changes.
 func reviewedFields(spec *document.Node) *document.Node {
-	return spec.Without("source").Without("resolvedInputs")
+	return resource.SpecValues(spec)
 }
 
 // changedFiles returns the input files that differ between two specs, with their new versions. It returns nil if there are none.

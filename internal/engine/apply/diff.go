@@ -77,7 +77,7 @@ func (a *Applier) DraftDiff(view *environment.View, d *desired.Decision) (text s
 
 // strippedSpec returns a spec without the fields that gitopsctr adds.
 func strippedSpec(spec *document.Node) *document.Node {
-	spec = spec.Without("resolvedInputs").Without("materialization")
+	spec = resource.SpecDefinition(spec)
 	if source := spec.Get("source"); !source.IsNull() {
 		spec = spec.With("source", source.Without("revision").Without("inputHash").Without("driverVersion"))
 	}

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 )
@@ -20,7 +21,7 @@ func (s *summary) setPosition(ctx context.Context, r *report.UnitResult, d *desi
 	if u := s.known.current(r.Unit); u != nil {
 		old = u.Spec
 	}
-	pointer := firstDifference("", old.Without("source").Without("resolvedInputs"), spec.Without("source").Without("resolvedInputs"))
+	pointer := firstDifference("", resource.SpecValues(old), resource.SpecValues(spec))
 	filesChanged := d.Causes.Has(desired.InputChange) || d.Causes.Has(desired.ExternalInputChange)
 	if pointer == "" && filesChanged {
 		pointer = "/source"

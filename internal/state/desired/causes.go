@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
@@ -76,7 +77,7 @@ func (c *Causes) addSpecChanges(current *observed.Unit, spec *document.Node) {
 	if changed := document.ChangedKeys(oldInputs.Get("artifacts"), newInputs.Get("artifacts")); len(changed) > 0 {
 		c.Add("upstream artifacts changed: " + strings.Join(changed, ", "))
 	}
-	if !document.Equal(withoutInputs(current.Spec), withoutInputs(spec)) {
+	if !document.Equal(resource.SpecValues(current.Spec), resource.SpecValues(spec)) {
 		if document.Equal(oldInputs, newInputs) {
 			// No reference brought a new value, so the author edited the spec. The input hash covers the spec, so a new hash no
 			// longer shows that a file changed.
@@ -87,9 +88,4 @@ func (c *Causes) addSpecChanges(current *observed.Unit, spec *document.Node) {
 	if len(*c) == 0 {
 		c.Add("desired unit content changed")
 	}
-}
-
-// withoutInputs returns a spec without its source and input fingerprints.
-func withoutInputs(spec *document.Node) *document.Node {
-	return spec.Without("source").Without("resolvedInputs")
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
 // EqualExcept reports whether two desired specs are equal apart from their input fingerprints and rendered payload. It also
@@ -20,12 +21,7 @@ func (r Record) EqualExcept(a, b *document.Node, mayDiffer func(*expression.Refe
 			a = a.WithAt(ref.At, value)
 		}
 	}
-	return document.Equal(definition(a), definition(b))
-}
-
-// definition returns a spec without its input fingerprints and rendered payload.
-func definition(spec *document.Node) *document.Node {
-	return spec.Without("resolvedInputs").Without("materialization")
+	return document.Equal(resource.SpecDefinition(a), resource.SpecDefinition(b))
 }
 
 // SameValues reports whether every field that the record lists exists in both specs and has the same value.

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/project/source"
 )
@@ -125,5 +126,5 @@ func (c *Checkout) named(texts []string) (names []string) {
 
 // namedBySpec guesses the paths that the strings in the Unit's spec refer to.
 func (c *Checkout) namedBySpec() []string {
-	return c.named(c.call.Spec.Without("source").Without("resolvedInputs").Texts())
+	return c.named(resource.SpecValues(c.call.Spec).Texts())
 }
