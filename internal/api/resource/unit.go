@@ -77,6 +77,12 @@ func (u *Unit) Encode(f document.Format) ([]byte, error) { return document.Encod
 // HasReferences reports whether the spec still holds a reference expression.
 func (u *Unit) HasReferences() bool { return shape.HasReferences(u.Spec) }
 
+// Reconciles reports whether a driver deploys the Unit, so that it has Receipts.
+func (u *Unit) Reconciles() bool {
+	kind, _ := UnitKindOf(u.Kind)
+	return kind.Reconciles(u.Spec)
+}
+
 // Source returns the source of the Unit, nil for one without.
 func (u *Unit) Source() *Source { return document.As[*Source](u.Spec.Get("source")) }
 

@@ -38,7 +38,7 @@ func (svc *Service) Approve(ctx context.Context, job Job, codes []string) (Appro
 			approved = append(approved, name)
 		}
 	}
-	if !slices.ContainsFunc(c.own.history.graph.Deployment(approved), func(name string) bool { return !isClean(state, name) }) {
+	if !slices.ContainsFunc(c.own.history.Graph().Deployment(approved), func(name string) bool { return !isClean(state, name) }) {
 		if slices.ContainsFunc(codes, func(code string) bool { return wasApplied(state, code) }) {
 			return Approval{Units: approved}, nil // the job runs again after its success, and has nothing to do
 		}
@@ -49,7 +49,7 @@ func (svc *Service) Approve(ctx context.Context, job Job, codes []string) (Appro
 		return Approval{}, err
 	}
 	if commit == "" {
-		return Approval{Units: sorted(slices.Concat(c.own.history.graph.Deployment(approved), followers(state, approved)))}, nil
+		return Approval{Units: sorted(slices.Concat(c.own.history.Graph().Deployment(approved), followers(state, approved)))}, nil
 	}
 	graph := c.own.releases[commit].graph
 	if commit != c.commit {
@@ -87,6 +87,9 @@ func followers(state *observed.State, approved []string) []string {
 	return units
 }
 
+// maxCommits limits the desired commits that blockedCommit searches.
+const maxCommits = 1000
+
 // blockedCommit returns the source commit that was last applied, if it gives the approved Units their desired documents, and otherwise "".
 func (c *check) blockedCommit(ctx context.Context, approved []string) (commit string, err error) {
 	view := c.own.view
@@ -107,9 +110,9 @@ func (c *check) blockedCommit(ctx context.Context, approved []string) (commit st
 	needed := false
 	for _, name := range approved {
 		u, declared := r.find(name)
-		current := c.own.history.current(name)
-		replaced := !current.exists() && view.State.Blocks[name] != "" // its new document waits for the teardown
-		if declared && !replaced && !c.comparer(c.own, u).sameContent(ctx, current, u.version) {
+		current := c.own.history.Current(name)
+		replaced := !current.Exists() && view.State.Blocks[name] != "" // its new document waits for the teardown
+		if declared && !replaced && !c.comparer(c.own, u).Same(ctx, current, u.Version) {
 			return "", nil
 		}
 		needed = needed || declared

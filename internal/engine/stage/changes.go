@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/references"
 )
@@ -14,7 +15,7 @@ import (
 // A change is the difference between the running version of a Unit and that of a release.
 type change struct {
 	releasedUnit
-	running version
+	running history.Version
 	// edits are the files and fields that change, and values the producers whose values do.
 	edits, values []string
 }
@@ -31,20 +32,20 @@ func (c *check) changesOf(ctx context.Context, r *release) (changes []change) {
 func (c *check) changeOf(ctx context.Context, u releasedUnit) change {
 	compare := c.comparer(c.own, u)
 	running := c.own.running(ctx, u.current)
-	ch := change{releasedUnit: u, running: running, edits: compare.edits(ctx, running, u.version), values: compare.newValues(running, u.version)}
+	ch := change{releasedUnit: u, running: running, edits: compare.Edits(ctx, running, u.Version), values: compare.NewValues(running, u.Version)}
 	if u.name != u.current {
 		ch.edits = append(ch.edits, "/movedFrom")
 	}
 	return ch
 }
 
-func (c *check) comparer(t *target, u releasedUnit) comparer {
-	return comparer{files: c.files, environment: t.name, references: u.references}
+func (c *check) comparer(t *target, u releasedUnit) history.Comparer {
+	return history.Comparer{Files: c.files, Environment: t.name, References: u.references}
 }
 
 // includesAny reports whether the change makes one of the edits. A new Unit brings all of them.
 func (ch change) includesAny(edits []string) bool {
-	return !ch.running.exists() || slices.ContainsFunc(edits, func(edit string) bool { return slices.Contains(ch.edits, edit) })
+	return !ch.running.Exists() || slices.ContainsFunc(edits, func(edit string) bool { return slices.Contains(ch.edits, edit) })
 }
 
 // checkHead objects to a change if the head of the source branch gives the Unit what it already runs. The run of that head has no work
@@ -56,8 +57,8 @@ func (c *check) checkHead(ctx context.Context, ch change) error {
 	}
 	if u, declared := head.find(ch.current); declared {
 		later := c.changeOf(ctx, u)
-		unknown := u.waits() && u.source == nil
-		takesValuesToo := len(ch.edits) == 0 && (len(later.values) > 0 || u.waits())
+		unknown := u.Waits() && u.Source == nil
+		takesValuesToo := len(ch.edits) == 0 && (len(later.values) > 0 || u.Waits())
 		if len(later.edits) > 0 || takesValuesToo || unknown {
 			return nil
 		}
@@ -77,7 +78,7 @@ func (c *check) checkEarlier(ctx context.Context, own *release, ch change, t *ta
 	}
 	for _, u := range counterparts(ch, own, theirs) {
 		c.followHolds(own, ch, t, theirs.graph.ServiceOf(u.name).Units)
-		if u.waits() {
+		if u.Waits() {
 			continue // it may wait for this very stage
 		}
 		for _, a := range c.aspectsOf(ctx, ch, t, u) {
@@ -109,36 +110,28 @@ func counterparts(ch change, own, theirs *release) []releasedUnit {
 
 func (u releasedUnit) resembles(other releasedUnit) bool {
 	switch {
-	case u.kind != other.kind, (u.source == nil) != (other.source == nil):
+	case u.Kind != other.Kind, (u.Source == nil) != (other.Source == nil):
 		return false
-	case u.source != nil:
-		return path.Clean(u.source.Path) == path.Clean(other.source.Path)
+	case u.Source != nil:
+		return path.Clean(u.Source.Path) == path.Clean(other.Source.Path)
 	}
 	return len(u.externalProducers()) > 0 && slices.Equal(u.externalProducers(), other.externalProducers())
 }
 
-// An aspect is a part of a Unit with a history of its own: its content, or its values from one producer. A job may bring the content of
-// its commit together with the value of a newer one, a combination that no earlier stage had.
-type aspect struct {
-	same func(a, b version) bool
-	// undoes reports whether the step from one version to another takes back a part of the job's change.
-	undoes func(from, to version) bool
-}
-
 // aspectsOf returns the aspects of a counterpart that a change concerns.
-func (c *check) aspectsOf(ctx context.Context, ch change, t *target, u releasedUnit) (aspects []aspect) {
+func (c *check) aspectsOf(ctx context.Context, ch change, t *target, u releasedUnit) (aspects []history.Aspect) {
 	compare := c.comparer(t, u)
 	if len(ch.edits) > 0 {
-		aspects = append(aspects, aspect{
-			same:   func(a, b version) bool { return compare.sameContent(ctx, a, b) },
-			undoes: func(from, to version) bool { return ch.includesAny(compare.edits(ctx, from, to)) },
+		aspects = append(aspects, history.Aspect{
+			Same:   func(a, b history.Version) bool { return compare.Same(ctx, a, b) },
+			Undoes: func(from, to history.Version) bool { return ch.includesAny(compare.Edits(ctx, from, to)) },
 		})
 	}
 	for _, producer := range u.externalProducers() {
 		if slices.Contains(ch.values, producer) {
-			aspects = append(aspects, aspect{
-				same:   func(a, b version) bool { return !slices.Contains(compare.newValues(a, b), producer) },
-				undoes: func(_, to version) bool { return to.exists() },
+			aspects = append(aspects, history.Aspect{
+				Same:   func(a, b history.Version) bool { return !slices.Contains(compare.NewValues(a, b), producer) },
+				Undoes: func(_, to history.Version) bool { return to.Exists() },
 			})
 		}
 	}
@@ -153,11 +146,11 @@ func (c *check) checkProducers(ctx context.Context, ch change, t *target) error 
 			continue
 		}
 		producer := state.Unit(unit)
-		u := releasedUnit{version: versionOf(producer.Unit), name: unit, current: unit, references: references.Read(state.Desired.Tree, unit, producer.Spec)}
+		u := releasedUnit{Version: history.VersionOf(producer.Unit), name: unit, current: unit, references: references.Read(state.Desired.Tree, unit, producer.Spec)}
 		compare := c.comparer(t, u)
-		err := c.checkWithdrawn(ctx, ch, t, u, aspect{
-			same:   func(a, b version) bool { return compare.sameContent(ctx, a, b) },
-			undoes: func(_, to version) bool { return to.exists() },
+		err := c.checkWithdrawn(ctx, ch, t, u, history.Aspect{
+			Same:   func(a, b history.Version) bool { return compare.Same(ctx, a, b) },
+			Undoes: func(_, to history.Version) bool { return to.Exists() },
 		})
 		if err != nil {
 			return err
@@ -168,26 +161,23 @@ func (c *check) checkProducers(ctx context.Context, ch change, t *target) error 
 
 // checkWithdrawn objects to a change if the Unit u of an earlier stage has returned from its version to an earlier one, or if the head of
 // the source branch is about to return it.
-func (c *check) checkWithdrawn(ctx context.Context, ch change, t *target, u releasedUnit, a aspect) error {
+func (c *check) checkWithdrawn(ctx context.Context, ch change, t *target, u releasedUnit, a history.Aspect) error {
 	release, err := t.releaseAt(ctx, c.head)
 	if err != nil {
 		return err
 	}
-	next := u.version
-	if head, declared := release.find(u.current); declared && !head.waits() {
-		next = head.version
+	next := u.Version
+	if head, declared := release.find(u.current); declared && !head.Waits() {
+		next = head.Version
 	}
-	if a.same(u.version, next) && a.same(u.version, t.history.current(u.current)) {
-		return nil
-	}
-	versions, err := t.history.versions(ctx, u.current)
+	standing, err := t.history.Standing(ctx, u.current, u.Version, next, a)
 	if err != nil {
 		return err
 	}
-	switch line := newTimeline(versions, u.version, a); {
-	case line.returned():
+	switch standing {
+	case history.Withdrawn:
 		add(&c.verdict.Withdrawn, ch.name, fmt.Sprintf("%s has since returned %s to an earlier version", t.name, u.current))
-	case line.returnsWith(next):
+	case history.WithdrawnNext:
 		add(&c.verdict.Withdrawn, ch.name, fmt.Sprintf("%s is now at %s, which returns %s in %s to an earlier version",
 			c.branch, report.Abbreviate(c.head), u.current, t.name))
 	}
@@ -196,8 +186,8 @@ func (c *check) checkWithdrawn(ctx context.Context, ch change, t *target, u rele
 
 // checkPassed objects to a change whose counterpart has not passed. Only an environment with independent services lets later stages
 // start without it, so for any other this is just a remark.
-func (c *check) checkPassed(ctx context.Context, own *release, ch change, t *target, u releasedUnit, a aspect) error {
-	passed, err := t.history.passed(ctx, u.current, func(v version) bool { return a.same(u.version, v) })
+func (c *check) checkPassed(ctx context.Context, own *release, ch change, t *target, u releasedUnit, a history.Aspect) error {
+	passed, err := t.history.Passed(ctx, u.current, func(v history.Version) bool { return a.Same(u.Version, v) })
 	if passed || err != nil {
 		return err
 	}

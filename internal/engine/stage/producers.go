@@ -9,8 +9,8 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
 	"github.com/gitopsctr/gitopsctr/internal/git/transport"
-	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
@@ -54,20 +54,15 @@ func (c *check) chooseReceipt(ctx context.Context, producer string) error {
 			return err
 		}
 	}
-	past := newHistory(c.svc.Environments.Store, state)
-	if c.head == "" || !past.current(unit).exists() {
+	past := history.New(c.svc.Environments.Store, state, observed.NewCache())
+	if c.head == "" || !past.Current(unit).Exists() {
 		return nil
 	}
-	commits, err := past.changing(ctx, state.Observed, unit)
-	if err != nil {
-		return err
-	}
-	for _, at := range commits {
-		receipt, _ := environment.ReceiptIn(at, unit)
-		if receipt == nil {
-			break
+	for receipt, err := range past.Receipts(ctx, unit) {
+		if err != nil {
+			return err
 		}
-		if accepted, err := c.try(ctx, producer, &observed.Receipt{Receipt: receipt, Blob: blobOf(at, unit)}); accepted || err != nil {
+		if accepted, err := c.try(ctx, producer, receipt); accepted || err != nil {
 			return err
 		}
 	}
@@ -89,8 +84,8 @@ func (c *check) try(ctx context.Context, producer string, r *observed.Receipt) (
 // acceptable reports whether the environment reads a Receipt already, no newer commit wrote it, or all its readers in the earlier stages
 // have passed with it.
 func (c *check) acceptable(ctx context.Context, producer string, r *observed.Receipt) (bool, error) {
-	reads := func(v version) bool { return v.reads(producer, r) }
-	if slices.ContainsFunc(c.own.readersOf(producer), func(unit string) bool { return reads(c.own.history.current(unit)) }) {
+	reads := func(v history.Version) bool { return readsReceipt(v, producer, r) }
+	if slices.ContainsFunc(c.own.readersOf(producer), func(unit string) bool { return reads(c.own.history.Current(unit)) }) {
 		return true, nil
 	}
 	if newer, err := c.isNewer(ctx, r.Controller.Get("revision").Str()); !newer {
@@ -98,7 +93,7 @@ func (c *check) acceptable(ctx context.Context, producer string, r *observed.Rec
 	}
 	for _, t := range c.earlier {
 		for _, unit := range t.readersOf(producer) {
-			if passed, err := t.history.passed(ctx, unit, reads); !passed {
+			if passed, err := t.history.Passed(ctx, unit, reads); !passed {
 				return false, err
 			}
 		}
@@ -126,15 +121,15 @@ func (c *check) isNewer(ctx context.Context, commit string) (bool, error) {
 // readersOf returns the desired Units that have values from the Receipt or the Artifacts of a producer in another environment.
 func (t *target) readersOf(producer string) []string {
 	return slices.DeleteFunc(t.view.State.Names(), func(name string) bool {
-		inputs := t.history.current(name).spec.Get("resolvedInputs")
+		inputs := t.history.Current(name).Spec.Get("resolvedInputs")
 		isOwn := func(artifact document.Field) bool { return path.Dir(artifact.Key) == producer }
 		return !inputs.Get("receipts").Has(producer) && !slices.ContainsFunc(inputs.Get("artifacts").Fields(), isOwn)
 	})
 }
 
-// reads reports whether the version has its values from this Receipt of a producer, or from its Artifacts.
-func (v version) reads(producer string, r *observed.Receipt) bool {
-	inputs := v.spec.Get("resolvedInputs")
+// readsReceipt reports whether a version has its values from this Receipt of a producer, or from its Artifacts.
+func readsReceipt(v history.Version, producer string, r *observed.Receipt) bool {
+	inputs := v.Spec.Get("resolvedInputs")
 	return inputs.Path("receipts", producer).Str() == r.Blob || slices.ContainsFunc(r.Artifacts, func(a resource.ArtifactDescriptor) bool {
 		return inputs.Path("artifacts", producer+"/"+a.Name).Str() == a.Digest
 	})

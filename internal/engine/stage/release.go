@@ -7,11 +7,13 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 	"github.com/gitopsctr/gitopsctr/internal/state/references"
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
@@ -23,7 +25,7 @@ type target struct {
 	view      *environment.View
 	policy    *environment.Policy
 	documents apply.Request
-	history   *history
+	history   *history.History
 	releases  map[string]*release // by commit
 }
 
@@ -33,7 +35,7 @@ func (svc *Service) newTarget(ctx context.Context, view *environment.View, docum
 		return nil, err
 	}
 	return &target{svc: svc, name: view.Environment, view: view, policy: policy, documents: documents,
-		history: newHistory(svc.Environments.Store, view.State), releases: map[string]*release{}}, nil
+		history: history.New(svc.Environments.Store, view.State, observed.NewCache()), releases: map[string]*release{}}, nil
 }
 
 // A release holds the versions that the documents of one commit give the Units of an environment, regardless of holds.
@@ -45,7 +47,7 @@ type release struct {
 
 // A releasedUnit is one Unit of a release.
 type releasedUnit struct {
-	version
+	history.Version
 	// name is its name in the documents, and current that on the desired branch. They differ for a rename.
 	name, current string
 	// references are the fields that it reads from other Units.
@@ -132,9 +134,9 @@ func releasedUnitOf(c *desired.Candidate, d desired.Decision) releasedUnit {
 	if d.Declaration == nil {
 		return u
 	}
-	u.version = version{kind: d.Declaration.Kind(), source: d.Source}
+	u.Version = history.Version{Kind: d.Declaration.Kind(), Source: d.Source}
 	if d.Disposition == desired.Resolved {
-		u.version = versionOf(c.Unit(d.Unit))
+		u.Version = history.VersionOf(c.Unit(d.Unit))
 	}
 	for _, ref := range d.Declaration.References() {
 		if ref.ReadsProducer() {
@@ -155,19 +157,19 @@ func (u releasedUnit) externalProducers() (names []string) {
 }
 
 // running returns the version of a Unit that was last deployed. That is not the desired one after a failed or blocked run.
-func (t *target) running(ctx context.Context, name string) version {
+func (t *target) running(ctx context.Context, name string) history.Version {
 	u := t.view.State.Unit(name)
 	if u == nil {
-		return version{}
+		return history.Version{}
 	}
 	receipt, _ := t.view.State.Receipt(name) // the converge reports an invalid one
 	switch {
-	case !reconciles(u.Kind, u.Spec), receipt != nil && receipt.UnitBlob == u.Blob:
-		return versionOf(u.Unit)
+	case !u.Reconciles(), receipt != nil && receipt.UnitBlob == u.Blob:
+		return history.VersionOf(u.Unit)
 	case receipt == nil:
-		return version{}
+		return history.Version{}
 	}
-	return versionOf(cmp.Or(t.svc.Environments.UnitAt(ctx, receipt.DesiredRevision, name), u.Unit))
+	return history.VersionOf(cmp.Or(t.svc.Environments.UnitAt(ctx, receipt.DesiredRevision, name), u.Unit))
 }
 
 func sorted(names []string) []string {

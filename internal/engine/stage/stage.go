@@ -194,8 +194,8 @@ func (c *check) conclude(ctx context.Context, r *release) {
 func (c *check) isPublished(ctx context.Context, r *release, unit string) bool {
 	u, declared := r.find(unit)
 	compare := c.comparer(c.own, u)
-	current := c.own.history.current(unit)
-	return declared && compare.sameContent(ctx, current, u.version) && len(compare.newValues(current, u.version)) == 0
+	current := c.own.history.Current(unit)
+	return declared && compare.Same(ctx, current, u.Version) && len(compare.NewValues(current, u.Version)) == 0
 }
 
 // add appends a finding, unless the Unit has one.

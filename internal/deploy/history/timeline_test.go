@@ -1,4 +1,4 @@
-package stage
+package history
 
 import (
 	"slices"
@@ -12,7 +12,7 @@ import (
 
 func TestTimelineFindsWithdrawals(t *testing.T) {
 	t.Parallel()
-	byKind := aspect{same: func(a, b version) bool { return a.kind == b.kind }, undoes: func(_, _ version) bool { return true }}
+	byKind := Aspect{Same: func(a, b Version) bool { return a.Kind == b.Kind }, Undoes: func(_, _ Version) bool { return true }}
 	for _, c := range []struct {
 		name string
 		// history is sorted from old to new. The job brings the version B.
@@ -32,12 +32,12 @@ func TestTimelineFindsWithdrawals(t *testing.T) {
 		{"many documents with its content", "A" + strings.Repeat(" B", 2*maxEarlierVersions) + " A", "B", true},
 		{"it was never published", "A C A", "A", false},
 	} {
-		var versions []version
+		var versions []Version
 		for _, name := range slices.Backward(strings.Fields(c.history)) {
-			versions = append(versions, version{kind: name})
+			versions = append(versions, Version{Kind: name})
 		}
-		line := newTimeline(versions, version{kind: "B"}, byKind)
-		if got := line.returned() || line.returnsWith(version{kind: c.head}); got != c.withdrawn {
+		line := newTimeline(versions, Version{Kind: "B"}, byKind)
+		if got := line.returned() || line.returnsWith(Version{Kind: c.head}); got != c.withdrawn {
 			t.Errorf("%s: want withdrawn %t, got %t", c.name, c.withdrawn, got)
 		}
 	}

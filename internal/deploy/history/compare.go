@@ -1,0 +1,100 @@
+package history
+
+import (
+	"context"
+	"slices"
+	"strconv"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
+	"github.com/gitopsctr/gitopsctr/internal/state/references"
+)
+
+// A Comparer compares the versions of one Unit.
+type Comparer struct {
+	Files       Files
+	Environment string
+	// References are the fields that the Unit reads from other Units. Only NewValues compares them.
+	References references.Record
+}
+
+// Files lists the input files of a Unit that differ between two source commits. *inputs.Comparer implements it.
+type Files interface {
+	Changed(ctx context.Context, u inputs.Unit, from, to string) ([]string, error)
+}
+
+// Same reports whether there are no edits. It reads source commits only if nothing else differs.
+func (c Comparer) Same(ctx context.Context, a, b Version) bool {
+	sameDocument := a.Kind == b.Kind && a.inputHash() == b.inputHash() && len(c.editedFields(a, b)) == 0
+	return sameDocument && len(c.editedFiles(ctx, a, b)) == 0
+}
+
+// wholeUnit is the edit that adds, deletes or replaces a Unit.
+const wholeUnit = "/"
+
+// Edits returns the differences in content, as paths of files and JSON Pointers into the spec. Both are comparable between environments.
+func (c Comparer) Edits(ctx context.Context, a, b Version) []string {
+	if a.Kind != b.Kind {
+		return []string{wholeUnit}
+	}
+	edits := append(c.editedFields(a, b), c.editedFiles(ctx, a, b)...)
+	if len(edits) == 0 && a.inputHash() != b.inputHash() {
+		return []string{"/source"}
+	}
+	return edits
+}
+
+func (c Comparer) editedFiles(ctx context.Context, a, b Version) []string {
+	if a.Spec == nil {
+		a, b = b, a
+	}
+	if a.Spec == nil || a.Source == nil || b.Source == nil {
+		return nil
+	}
+	// The commits may be lost, or belong to another repository. The input hash then decides.
+	files, _ := c.Files.Changed(ctx, inputs.OfSpec(c.Environment, a.Kind, a.Spec), a.Source.Revision, b.Source.Revision)
+	return files
+}
+
+func (c Comparer) editedFields(a, b Version) []string {
+	if a.Spec == nil || b.Spec == nil {
+		return nil
+	}
+	var ignored []string
+	for _, ref := range c.References {
+		ignored = append(ignored, ref.At)
+	}
+	return differences("", resource.SpecSettings(a.Spec), resource.SpecSettings(b.Spec), ignored)
+}
+
+// differences returns the JSON Pointers at which two values differ. at is the pointer of the values themselves.
+func differences(at string, a, b *document.Node, ignored []string) (pointers []string) {
+	switch {
+	case slices.Contains(ignored, at), document.Equal(a, b):
+	case len(a.Fields())+len(b.Fields()) > 0:
+		for _, key := range document.ChangedKeys(a, b) {
+			pointers = append(pointers, differences(at+"/"+document.PointerToken(key), a.Get(key), b.Get(key), ignored)...)
+		}
+	case len(a.Items()) > 0 && len(a.Items()) == len(b.Items()):
+		for i, item := range a.Items() {
+			pointers = append(pointers, differences(at+"/"+strconv.Itoa(i), item, b.Items()[i], ignored)...)
+		}
+	default:
+		return []string{at}
+	}
+	return pointers
+}
+
+// NewValues returns the producers from which two versions have different values, sorted.
+func (c Comparer) NewValues(a, b Version) (producers []string) {
+	if a.Waits() || b.Waits() {
+		return nil
+	}
+	for _, ref := range c.References {
+		if !document.Equal(a.valueOf(ref), b.valueOf(ref)) {
+			producers = append(producers, ref.Unit)
+		}
+	}
+	return union(producers)
+}

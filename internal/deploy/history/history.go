@@ -1,0 +1,50 @@
+// Package history answers what an environment has run, and how it went (docs/spec/release-names.md). It only reads the desired and
+// the observed branch, and knows neither authored documents nor the operation that asks.
+//
+// Two separate facts describe a [Version] of a Unit. It has passed if an observed commit has the [Evidence] for it. It is withdrawn if
+// a rollback or a revert has since returned the Unit to an earlier version. A [Comparer] decides whether two versions are the same.
+package history
+
+import (
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+	"github.com/gitopsctr/gitopsctr/internal/state/selection"
+)
+
+// A History reads the past of an environment. It fetches earlier commits only if the present state does not answer a question, and is
+// not safe for concurrent use.
+type History struct {
+	store   *gitstate.Store
+	state   *observed.State
+	cache   *observed.Cache
+	graph   *selection.Graph                // see Graph
+	commits map[string][]*gitstate.Snapshot // by the head of their branch
+}
+
+// New returns the history that ends in a state. The documents of earlier states are decoded through cache.
+func New(store *gitstate.Store, state *observed.State, cache *observed.Cache) *History {
+	return &History{store: store, state: state, cache: cache, commits: map[string][]*gitstate.Snapshot{}}
+}
+
+// Graph returns the dependencies of the present state.
+func (h *History) Graph() *selection.Graph {
+	if h.graph == nil {
+		h.graph = selection.OfState(h.state)
+	}
+	return h.graph
+}
+
+// load returns the state of a desired commit with the Receipts of an observed commit.
+func (h *History) load(documents observed.Plane, receipts *gitstate.Snapshot) (*observed.State, error) {
+	return observed.Load(documents, plane(h.state.Observed.Ref, receipts), h.cache)
+}
+
+func plane(ref string, commit *gitstate.Snapshot) observed.Plane {
+	return observed.Plane{Ref: ref, Revision: commit.Revision(), Tree: commit}
+}
+
+func union(lists ...[]string) []string {
+	return slices.Compact(slices.Sorted(slices.Values(slices.Concat(lists...))))
+}

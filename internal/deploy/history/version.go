@@ -1,0 +1,54 @@
+package history
+
+import (
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/expression"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+)
+
+// A Version is one desired document of a Unit. It has content, which is the files and fields that a commit gives it, and the values that
+// it reads from other Units. The zero value stands for a Unit that does not exist or is being deleted.
+type Version struct {
+	Kind   string
+	Source *resource.Source
+	// Spec is nil while the Unit waits for a value.
+	Spec *document.Node
+	// blob identifies the document. Only History.Versions sets it.
+	blob string
+}
+
+// VersionOf returns the version of a desired Unit, which may be nil.
+func VersionOf(u *resource.Unit) Version {
+	if u == nil || u.Metadata.Deletion != nil {
+		return Version{}
+	}
+	return Version{Kind: u.Kind, Source: u.Source(), Spec: u.Spec}
+}
+
+// Exists reports whether the Unit is desired.
+func (v Version) Exists() bool { return v.Kind != "" }
+
+// Waits reports whether the Unit has no spec yet, because it waits for a value.
+func (v Version) Waits() bool { return v.Exists() && v.Spec == nil }
+
+func (v Version) inputHash() string {
+	if v.Source == nil {
+		return ""
+	}
+	return v.Source.InputHash
+}
+
+// valueOf returns the field that a reference fills, or nil.
+func (v Version) valueOf(ref *expression.Reference) *document.Node {
+	if v.Spec == nil {
+		return nil
+	}
+	value, _ := v.Spec.At(ref.At) // another version may lack the field
+	return value
+}
+
+// onlyPublished reports whether the version is delivered by another system, and so gets no Receipt.
+func (v Version) onlyPublished() bool {
+	kind, _ := resource.UnitKindOf(v.Kind)
+	return v.Exists() && !kind.Reconciles(v.Spec)
+}
