@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
 	"github.com/gitopsctr/gitopsctr/internal/state/references"
@@ -17,17 +18,65 @@ type Comparer struct {
 	Environment string
 	// References are the fields that the Unit reads from other Units. Only NewValues compares them.
 	References references.Record
+	Identity   Identity
+	// Renames gives the producers in both specs their present names. It applies only to ByDefinition.
+	Renames references.Renames
 }
+
+// An Identity selects the parts of a version that Comparer.Same compares, besides its settings and input files.
+type Identity int
+
+const (
+	// ByInputHash adds the input hash, which also decides if a source commit cannot be read. It can compare a version that waits for
+	// a value, and tells most versions apart without fetching their commits.
+	ByInputHash Identity = iota
+	// ByDefinition adds the path and the patterns of the source, but not the input hash, which a rename changes.
+	ByDefinition
+	// ByPayload adds the rendered payload and all values from other Units, which a promotion may copy.
+	ByPayload
+)
 
 // Files lists the input files of a Unit that differ between two source commits. *inputs.Comparer implements it.
 type Files interface {
 	Changed(ctx context.Context, u inputs.Unit, from, to string) ([]string, error)
 }
 
-// Same reports whether there are no edits. It reads source commits only if nothing else differs.
+// Same reports whether two versions are the same. It reads source commits only if nothing else differs.
 func (c Comparer) Same(ctx context.Context, a, b Version) bool {
-	sameDocument := a.Kind == b.Kind && a.inputHash() == b.inputHash() && len(c.editedFields(a, b)) == 0
-	return sameDocument && len(c.editedFiles(ctx, a, b)) == 0
+	if a.Kind != b.Kind || !a.Exists() {
+		return a.Kind == b.Kind
+	}
+	switch c.Identity {
+	case ByDefinition:
+		all := func(*expression.Reference) bool { return true }
+		return c.References.EqualExcept(c.definition(a), c.definition(b), all) && c.sameFiles(ctx, a, b)
+	case ByPayload:
+		return document.Equal(resource.SpecValues(a.Spec), resource.SpecValues(b.Spec)) && c.sameFiles(ctx, a, b)
+	default:
+		return a.inputHash() == b.inputHash() && len(c.editedFields(a, b)) == 0 && len(c.editedFiles(ctx, a, b)) == 0
+	}
+}
+
+// definition returns a spec with the present names of its producers, and without the commit and hash of its files.
+func (c Comparer) definition(v Version) *document.Node {
+	spec := c.Renames.Spec(v.Kind, v.Spec)
+	if v.Source == nil {
+		return spec
+	}
+	return spec.With("source", spec.Get("source").Without("revision").Without("inputHash"))
+}
+
+// sameFiles reports whether two versions are known to have the same input files.
+func (c Comparer) sameFiles(ctx context.Context, a, b Version) bool {
+	if a.Source == nil || b.Source == nil {
+		return a.Source == b.Source
+	}
+	files, err := c.changedFiles(ctx, a, b)
+	return err == nil && len(files) == 0
+}
+
+func (c Comparer) changedFiles(ctx context.Context, a, b Version) ([]string, error) {
+	return c.Files.Changed(ctx, inputs.OfSpec(c.Environment, a.Kind, a.Spec), a.Source.Revision, b.Source.Revision)
 }
 
 // wholeUnit is the edit that adds, deletes or replaces a Unit.
@@ -53,7 +102,7 @@ func (c Comparer) editedFiles(ctx context.Context, a, b Version) []string {
 		return nil
 	}
 	// The commits may be lost, or belong to another repository. The input hash then decides.
-	files, _ := c.Files.Changed(ctx, inputs.OfSpec(c.Environment, a.Kind, a.Spec), a.Source.Revision, b.Source.Revision)
+	files, _ := c.changedFiles(ctx, a, b)
 	return files
 }
 

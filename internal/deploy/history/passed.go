@@ -73,8 +73,7 @@ func allClean(state *observed.State, units []string) bool {
 		if u == nil || u.Metadata.Deletion != nil {
 			return state.Blocks[name] != ""
 		}
-		status, err := state.Status(name)
-		deployed := status.Condition == observed.Clean || status.Condition == observed.Materialized
-		return err != nil || !deployed || state.RerunDue(name) != ""
+		cause, err := CleanOrPublished.lacking(state, name)
+		return err != nil || cause != ""
 	})
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -119,23 +120,21 @@ func (r Reader) Prove(ctx context.Context, repository *environment.Repository, f
 	if s.Desired.Revision() == s.Head || s.Observed.Revision() == "" {
 		return unclean
 	}
-	proof, err := observed.ProvenAt(ctx, r.Store, s.Observed, func(at *gitstate.Snapshot) (observed.Status, error) {
-		units, err := s.Unclean(at, cache)
-		if err != nil || len(units) == 0 {
-			return observed.Status{}, err
-		}
-		return units[0], nil
-	})
+	var obstacles []string // they may include Units that are being deleted
+	for _, status := range units {
+		obstacles = append(obstacles, status.Unit)
+	}
+	proof, err := history.New(r.Store, state, cache).Prove(ctx, state.Desired, append(obstacles, s.needed(state)...), s.evidence())
 	if err != nil {
 		return err
 	}
-	if proof == nil {
+	if proof.Commit == nil {
 		unclean.Searched = true
 		return unclean
 	}
-	s.Observed = proof
+	s.Observed = proof.Commit
 	r.Emit(report.Notef("OBSERVED", "%s was clean at %s of %s",
-		report.Abbreviate(s.Desired.Revision()), report.Abbreviate(proof.Revision()), s.Refs.Observed))
+		report.Abbreviate(s.Desired.Revision()), report.Abbreviate(s.Observed.Revision()), s.Refs.Observed))
 	return nil
 }
 
@@ -185,7 +184,7 @@ func (s *Source) unclean(state *observed.State) ([]observed.Status, error) {
 	if err != nil {
 		return nil, err
 	}
-	return slices.DeleteFunc(statuses, func(u observed.Status) bool { return Promotable(s.Environment, u) || !Concerns(s.Needed, u.Unit) }), nil
+	return slices.DeleteFunc(statuses, func(u observed.Status) bool { return s.evidence().Accepts(u) || !Concerns(s.Needed, u.Unit) }), nil
 }
 
 // Concerns reports whether a Unit's status matters to a promotion: the Unit is needed, or belongs to the same Stack as a needed one. A
@@ -197,12 +196,12 @@ func Concerns(needed []string, unit string) bool {
 	})
 }
 
-// Promotable reports whether a Unit's status meets the minimum evidence of its environment.
-func Promotable(source *resource.Environment, u observed.Status) bool {
-	if u.Condition == observed.Materialized {
-		return source.MinimumEvidence == resource.MaterializedEvidence
+// evidence returns the minimum evidence of the source's Environment.
+func (s *Source) evidence() history.Evidence {
+	if s.Environment.MinimumEvidence == resource.MaterializedEvidence {
+		return history.CleanOrPublished
 	}
-	return u.Condition == observed.Clean
+	return history.Clean
 }
 
 var immutableImage = regexp.MustCompile(`@sha256:[0-9a-f]{64}$`)

@@ -8,6 +8,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/references"
@@ -91,7 +92,7 @@ func builtFrom(u *resource.Unit, recorded references.Record, authored *resource.
 }
 
 // editedTemplates counts the templates that a state stores with another text.
-func (d definitions) editedTemplates(at *state) (count int) {
+func (d definitions) editedTemplates(at *history.State) (count int) {
 	roots, _ := at.Roots.All() // the operation reports an unreadable root
 	for _, t := range d.documents.Templates {
 		if stored := roots.Template(t.Name); stored != nil && stored.Acquisition().Get("documentDigest").Str() != t.DocumentDigest {

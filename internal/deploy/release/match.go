@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -44,7 +45,7 @@ type matcher struct {
 	files    *inputs.Comparer
 
 	definitions map[[2]string]definitions // by environment and commit
-	sources     map[string]*state         // the states that were promoted from, by desired commit
+	sources     map[string]*history.State // the states that were promoted from, by desired commit
 	verdicts    map[version]verdict
 }
 
@@ -57,7 +58,7 @@ type version struct {
 }
 
 func (s Search) newMatcher(ctx context.Context, name Name) (m *matcher, err error) {
-	m = &matcher{Search: s, name: name, definitions: map[[2]string]definitions{}, sources: map[string]*state{}, verdicts: map[version]verdict{}}
+	m = &matcher{Search: s, name: name, definitions: map[[2]string]definitions{}, sources: map[string]*history.State{}, verdicts: map[version]verdict{}}
 	if m.checkout, err = s.Reader.Store.Resolve(ctx, "HEAD"); err != nil {
 		return nil, err
 	}
@@ -65,10 +66,10 @@ func (s Search) newMatcher(ctx context.Context, name Name) (m *matcher, err erro
 	return m, err
 }
 
-func versionOf(at *state, u *observed.Unit) version {
-	v := version{environment: at.environment, unit: u.Name, blob: u.Blob}
-	if at.promoted {
-		o, _ := at.origins.Of(u.Name) // with an invalid record, only the Unit's own content can match
+func versionOf(at *history.State, u *observed.Unit) version {
+	v := version{environment: at.Environment, unit: u.Name, blob: u.Blob}
+	if at.Promoted {
+		o, _ := at.Origins.Of(u.Name) // with an invalid record, only the Unit's own content can match
 		v.source = o.Promotion.Environment
 		v.sourceRevision = o.Promotion.DesiredRevision
 		v.hotfix = o.Unproven != ""
@@ -77,8 +78,8 @@ func versionOf(at *state, u *observed.Unit) version {
 }
 
 // compare is compareAll, but returns at once if a Unit is already known to differ. Most states thus cost no comparison of files.
-func (m *matcher) compare(ctx context.Context, at *state, s scope) (comparison, error) {
-	for _, name := range s.named(at.State) {
+func (m *matcher) compare(ctx context.Context, at *history.State, s scope) (comparison, error) {
+	for _, name := range s.Named(at.State) {
 		if u := at.Unit(name); u != nil && at.Blocks[name] == "" && m.verdicts[versionOf(at, u)] == different {
 			return comparison{differing: []string{name}}, nil
 		}
@@ -87,8 +88,8 @@ func (m *matcher) compare(ctx context.Context, at *state, s scope) (comparison, 
 }
 
 // compareAll compares the Units of a state with the release. A waiting Unit does not have its new document yet, and is not judged.
-func (m *matcher) compareAll(ctx context.Context, at *state, s scope) (comparison, error) {
-	defined := m.definitionsAt(ctx, at.environment, m.name.Commit)
+func (m *matcher) compareAll(ctx context.Context, at *history.State, s scope) (comparison, error) {
+	defined := m.definitionsAt(ctx, at.Environment, m.name.Commit)
 	c := comparison{units: s.compared(at), distance: defined.editedTemplates(at)}
 	for _, name := range c.units {
 		if at.Blocks[name] != "" {
@@ -112,11 +113,11 @@ func (m *matcher) compareAll(ctx context.Context, at *state, s scope) (compariso
 		}
 	}
 	for name := range defined.units {
-		if _, has := slices.BinarySearch(c.units, name); has || !s.covers(name) {
+		if _, has := slices.BinarySearch(c.units, name); has || !s.Covers(name) {
 			continue
 		}
 		c.distance++
-		if !at.promoted { // a promoted environment may not have been given every service
+		if !at.Promoted { // a promoted environment may not have been given every service
 			c.differing = append(c.differing, name)
 		}
 	}
@@ -125,7 +126,7 @@ func (m *matcher) compareAll(ctx context.Context, at *state, s scope) (compariso
 }
 
 // judge returns the verdict on one Unit.
-func (m *matcher) judge(ctx context.Context, at *state, u *observed.Unit) (result verdict, err error) {
+func (m *matcher) judge(ctx context.Context, at *history.State, u *observed.Unit) (result verdict, err error) {
 	v := versionOf(at, u)
 	if known, ok := m.verdicts[v]; ok {
 		return known, nil
@@ -143,23 +144,23 @@ func (m *matcher) judge(ctx context.Context, at *state, u *observed.Unit) (resul
 }
 
 // judgeContent compares a Unit's own document and files.
-func (m *matcher) judgeContent(ctx context.Context, at *state, u *observed.Unit) (verdict, error) {
-	defined := m.definitionsAt(ctx, at.environment, m.name.Commit)
+func (m *matcher) judgeContent(ctx context.Context, at *history.State, u *observed.Unit) (verdict, error) {
+	defined := m.definitionsAt(ctx, at.Environment, m.name.Commit)
 	d := defined.units[u.Name]
 	if d == nil {
-		addedLater := defined.documents.Defines(u.Name) || m.definitionsAt(ctx, at.environment, m.checkout).documents.Defines(u.Name)
+		addedLater := defined.documents.Defines(u.Name) || m.definitionsAt(ctx, at.Environment, m.checkout).documents.Defines(u.Name)
 		if addedLater {
 			return different, nil
 		}
 		return undefined, nil
 	}
-	if !builtFrom(u.Unit, at.origins.Recorded(u), d.Unit, defined.environment.ReferenceValue()) {
+	if !builtFrom(u.Unit, at.Origins.Recorded(u), d.Unit, defined.environment.ReferenceValue()) {
 		return different, nil
 	}
 	if u.Source() == nil {
 		return exact, nil
 	}
-	changed, err := m.files.Changed(ctx, inputs.OfDesired(at.environment, u.Unit), u.SourceRevision(), cmp.Or(d.SourceRevision(), m.name.Commit))
+	changed, err := m.files.Changed(ctx, inputs.OfDesired(at.Environment, u.Unit), u.SourceRevision(), cmp.Or(d.SourceRevision(), m.name.Commit))
 	if err != nil || len(changed) > 0 {
 		return different, unlessLost(err)
 	}

@@ -8,7 +8,8 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
+	"github.com/gitopsctr/gitopsctr/internal/state/trailers"
 )
 
 // maxListed limits the Units that a message names.
@@ -17,10 +18,10 @@ const maxListed = 10
 // notFound returns the error for a release that the environment has not run.
 func (f *finder) notFound(ctx context.Context) error {
 	now, name := f.present(), f.matcher.name
-	if err := f.matcher.definitionsAt(ctx, now.environment, name.Commit).err; err != nil && !now.promoted {
-		return fmt.Errorf("%s is not in the history of %s, and has no readable documents of %s: %w", name.Text, f.View.Refs.Desired, now.environment, err)
+	if err := f.matcher.definitionsAt(ctx, now.Environment, name.Commit).err; err != nil && !now.Promoted {
+		return fmt.Errorf("%s is not in the history of %s, and has no readable documents of %s: %w", name.Text, f.View.Refs.Desired, now.Environment, err)
 	}
-	c, err := f.matcher.compareAll(ctx, now, f.history.scope)
+	c, err := f.matcher.compareAll(ctx, now, f.scope)
 	if err != nil {
 		return err
 	}
@@ -34,7 +35,7 @@ func (f *finder) notFound(ctx context.Context) error {
 		problem = "other files or documents: " + wording.Some(c.differing, maxListed)
 	default:
 		return fmt.Errorf("%s is not in the history of %s, and its documents of %s match none of the selected Units; choose a commit of that branch",
-			name.Text, f.View.Refs.Desired, now.environment)
+			name.Text, f.View.Refs.Desired, now.Environment)
 	}
 	remedy := "select only the services that ran it, or choose a state that history --complete lists"
 	if f.Target != nil {
@@ -42,19 +43,19 @@ func (f *finder) notFound(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		remedy = fmt.Sprintf("wait for the job that deploys it to %s, and promote again", now.environment)
+		remedy = fmt.Sprintf("wait for the job that deploys it to %s, and promote again", now.Environment)
 		if obstacle != "" {
 			remedy = "waiting will not help: " + obstacle
 		}
 	}
-	return fmt.Errorf("%s has not run %s (%s); %s", now.environment, name.Text, problem, remedy)
+	return fmt.Errorf("%s has not run %s (%s); %s", now.Environment, name.Text, problem, remedy)
 }
 
 // obstacle returns the reason why the environment's next job will not deploy the release, with the remedy, or "". c is the comparison
 // of the present state.
-func (f *finder) obstacle(ctx context.Context, now *state, c comparison) (string, error) {
+func (f *finder) obstacle(ctx context.Context, now *history.State, c comparison) (string, error) {
 	if len(c.differing) == 0 {
-		if failed := failedUnits(now, now.graph.WithProducers(c.units)); len(failed) > 0 {
+		if failed := failedUnits(now, now.Graph.WithProducers(c.units)); len(failed) > 0 {
 			return wording.Some(failed, maxListed) + " failed there; run the job again, or release a fix", nil
 		}
 		return "", nil
@@ -66,12 +67,12 @@ func (f *finder) obstacle(ctx context.Context, now *state, c comparison) (string
 	if held := view.Origins().Freezing(c.differing); len(held) > 0 {
 		return held[0].Text(), nil
 	}
-	if now.promoted {
-		return fmt.Sprintf("promote it to %s first", now.environment), nil
+	if now.Promoted {
+		return fmt.Sprintf("promote it to %s first", now.Environment), nil
 	}
 	passed, err := f.hasLaterCommit(ctx, now, c.differing)
 	if err != nil || passed || len(f.undeployed) > 0 {
-		return now.environment + " has moved on; release a later commit", err
+		return now.Environment + " has moved on; release a later commit", err
 	}
 	store := f.Reader.Store
 	branch := cmp.Or(f.Reader.Environments.SourceBranch, store.Remote.DefaultBranch())
@@ -87,7 +88,7 @@ func (f *finder) obstacle(ctx context.Context, now *state, c comparison) (string
 }
 
 // failedUnits returns those of some Units whose last run failed with their desired document.
-func failedUnits(at *state, units []string) []string {
+func failedUnits(at *history.State, units []string) []string {
 	return slices.DeleteFunc(units, func(name string) bool {
 		attempt, _ := at.Attempt(name) // status reports an unreadable one
 		u := at.Unit(name)
@@ -99,8 +100,8 @@ func failedUnits(at *state, units []string) []string {
 }
 
 // hasLaterCommit reports whether a state, or one of some Units, was built from a descendant of the release.
-func (f *finder) hasLaterCommit(ctx context.Context, at *state, units []string) (bool, error) {
-	commits := []string{publish.Parse(at.commit.Message()).Source}
+func (f *finder) hasLaterCommit(ctx context.Context, at *history.State, units []string) (bool, error) {
+	commits := []string{trailers.Source(at.Commit.Message())}
 	for _, name := range units {
 		if u := at.Unit(name); u != nil && at.Roots.SourceRepository(u) == "." {
 			commits = append(commits, u.SourceRevision())

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 
+	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
@@ -15,7 +16,7 @@ import (
 //
 // That content alone would mislead. The target's documents come from the HEAD of the promotion, which may be newer than the release.
 // And a Unit that copies an image has the same document in every release. So the state that it was promoted from decides.
-func (m *matcher) judgePromoted(ctx context.Context, at *state, u *observed.Unit, content verdict) (verdict, error) {
+func (m *matcher) judgePromoted(ctx context.Context, at *history.State, u *observed.Unit, content verdict) (verdict, error) {
 	v := versionOf(at, u)
 	if content == exact && (v.hotfix || len(desired.RecordedReads(at.State, u)) == 0) {
 		return exact, nil
@@ -30,7 +31,7 @@ func (m *matcher) judgePromoted(ctx context.Context, at *state, u *observed.Unit
 	}
 	if !v.hotfix { // the source never had a hotfix, so only its files identify it
 		// An image may come from a producer that only the source has.
-		builds := source.graph.Converge(supplying, selection.ConvergeOptions{Independent: true}).Units
+		builds := source.Graph.Converge(supplying, selection.ConvergeOptions{Independent: true}).Units
 		for _, name := range union(supplying, lackedBy(at.State, builds)) {
 			if theirs, err := m.judge(ctx, source, source.Unit(name)); err != nil || theirs == different || theirs == undefined {
 				return theirs, err
@@ -48,7 +49,7 @@ func (m *matcher) judgePromoted(ctx context.Context, at *state, u *observed.Unit
 }
 
 // sourceOf returns the state that a Unit was promoted from.
-func (m *matcher) sourceOf(ctx context.Context, v version) (*state, error) {
+func (m *matcher) sourceOf(ctx context.Context, v version) (*history.State, error) {
 	if known := m.sources[v.sourceRevision]; known != nil {
 		return known, nil
 	}
@@ -56,26 +57,26 @@ func (m *matcher) sourceOf(ctx context.Context, v version) (*state, error) {
 	if err != nil {
 		return nil, err
 	}
-	units, err := observed.Load(plane("", commit), plane("", gitstate.EmptySnapshot()), m.View.Cache)
+	units, err := observed.Load(observed.Plane{Revision: commit.Revision(), Tree: commit}, observed.Plane{Tree: gitstate.EmptySnapshot()}, m.View.Cache)
 	if err != nil {
 		return nil, err
 	}
 	units.Environment = v.source
-	m.sources[v.sourceRevision] = newState(v.source, commit, units)
+	m.sources[v.sourceRevision] = history.NewState(commit, units)
 	return m.sources[v.sourceRevision], nil
 }
 
 // sharedChanges returns the files that a Unit shares with its counterpart, and has in another version than the release.
-func (m *matcher) sharedChanges(ctx context.Context, at *state, u *observed.Unit, source *state) ([]string, error) {
+func (m *matcher) sharedChanges(ctx context.Context, at *history.State, u *observed.Unit, source *history.State) ([]string, error) {
 	theirs := counterpart(u, source.State)
 	if theirs == nil || theirs.Source() == nil || u.Source() == nil {
 		return nil, nil
 	}
 	released := m.name.Commit
-	if d := m.definitionsAt(ctx, source.environment, released).units[theirs.Name]; d != nil {
+	if d := m.definitionsAt(ctx, source.Environment, released).units[theirs.Name]; d != nil {
 		released = cmp.Or(d.SourceRevision(), released)
 	}
-	own, other := inputs.OfDesired(at.environment, u.Unit), inputs.OfDesired(source.environment, theirs.Unit)
+	own, other := inputs.OfDesired(at.Environment, u.Unit), inputs.OfDesired(source.Environment, theirs.Unit)
 	changed, err := m.files.NotRun(ctx, own, released, other.At(u.SourceRevision()))
 	if err != nil {
 		return nil, err

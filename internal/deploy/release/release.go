@@ -12,6 +12,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -66,11 +67,12 @@ func (s Search) Find(ctx context.Context, name Name) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	f := &finder{Search: s, matcher: m, history: s.newHistory()}
-	err = f.history.walk(ctx, func(at *state) (bool, error) {
+	compared := s.newScope()
+	f := &finder{Search: s, matcher: m, scope: compared, past: s.walk(compared)}
+	err = f.past.Each(ctx, func(at *history.State) (bool, error) {
 		more, err := f.visit(ctx, at)
 		// Earlier states were replaced before the commit existed, so they cannot have run it.
-		predates := at.commit.Time().Add(clockSkew).Before(commit.Time())
+		predates := at.Commit.Time().Add(clockSkew).Before(commit.Time())
 		return more && !predates, err
 	})
 	if err != nil {
@@ -80,12 +82,12 @@ func (s Search) Find(ctx context.Context, name Name) (string, error) {
 		return "", f.notFound(ctx)
 	}
 	s.Reader.Emit(report.Notef("RELEASE", "%s ran %s at its desired commit %s",
-		s.View.Environment, name.Text, report.Abbreviate(f.best.commit.Revision())))
+		s.View.Environment, name.Text, report.Abbreviate(f.best.Commit.Revision())))
 	if len(f.closest.undefined) > 0 {
 		s.Reader.Emit(report.Notef("WARN", "not compared, because %s has no document for them in the directory of %s: %s",
 			name.Text, s.View.Environment, wording.Some(f.closest.undefined, maxListed)))
 	}
-	return f.best.commit.Revision(), nil
+	return f.best.Commit.Revision(), nil
 }
 
 // Has reports whether the selection has a release in the state of s.View, deployed or not.
@@ -98,21 +100,28 @@ func (s Search) Has(ctx context.Context, name Name) (bool, error) {
 	return c.matches(), err
 }
 
+func (s Search) present() *history.State { return history.NewState(s.View.Desired, s.View.State) }
+
+func (s Search) walk(compared scope) *history.Walk {
+	return history.New(s.Reader.Store, s.View.State, s.View.Cache).Walk(s.View.Desired, compared.Scope, s.Reader.NewComparer())
+}
+
 // A finder holds the progress of Find.
 type finder struct {
 	Search
 	matcher *matcher
-	history *history
+	scope   scope
+	past    *history.Walk
 	// best is the closest deployed state so far, and closest its comparison.
-	best    *state
+	best    *history.State
 	closest comparison
 	// undeployed are the Units that were not deployed in the newest state that has the release.
 	undeployed []string
 }
 
 // visit considers one state, and reports whether an earlier one may be better.
-func (f *finder) visit(ctx context.Context, at *state) (more bool, err error) {
-	c, err := f.matcher.compare(ctx, at, f.history.scope)
+func (f *finder) visit(ctx context.Context, at *history.State) (more bool, err error) {
+	c, err := f.matcher.compare(ctx, at, f.scope)
 	if err != nil || !c.matches() {
 		return f.best == nil, err
 	}
@@ -123,12 +132,12 @@ func (f *finder) visit(ctx context.Context, at *state) (more bool, err error) {
 		return true, nil
 	}
 	if f.Target != nil && f.best == nil {
-		if rollback, units := f.history.withdrawal(ctx, at, c.units); rollback != nil {
+		if rollback, units := f.past.RolledBack(ctx, at, c.units); rollback != nil {
 			return false, fmt.Errorf("%s cannot be promoted: %s has rolled back %s (%s); release a later commit with the fix",
 				f.matcher.name.Text, f.View.Environment, wording.Some(units, maxListed), rollback.Reason)
 		}
 	}
-	undeployed, err := f.history.undeployed(ctx, at, c.units)
+	undeployed, err := f.past.Undeployed(ctx, at, c.units)
 	if err != nil {
 		return false, err
 	}
@@ -139,7 +148,7 @@ func (f *finder) visit(ctx context.Context, at *state) (more bool, err error) {
 		return true, nil
 	}
 	if f.Target != nil { // a promotion may also need proof that the consumers work with the release
-		consumers, err := f.history.undeployed(ctx, at, at.graph.Deployment(at.graph.WithProducers(c.units)))
+		consumers, err := f.past.Undeployed(ctx, at, at.Graph.Deployment(at.Graph.WithProducers(c.units)))
 		if err != nil {
 			return false, err
 		}

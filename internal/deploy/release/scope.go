@@ -4,7 +4,7 @@ import (
 	"path"
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -13,56 +13,41 @@ import (
 
 // A scope selects the Units that a search compares in each state.
 type scope struct {
-	// names are Units and Stacks of the searched environment, including former names. Empty selects all.
-	names []string
+	// Scope has Units and Stacks of the searched environment, including former names. Empty selects all.
+	history.Scope
 	// target is the environment that is promoted to, or nil.
 	target *environment.View
 }
 
 func (s Search) newScope() scope {
-	given := scope{names: s.Names}
+	given := scope{Scope: s.Names}
 	if len(s.Names) == 0 {
 		return given
 	}
-	own := scope{names: slices.Clone(s.Names), target: s.Target}
+	own := scope{Scope: slices.Clone(s.Names), target: s.Target}
 	if s.Target != nil {
-		for _, name := range given.named(s.Target.State) {
+		for _, name := range given.Named(s.Target.State) {
 			if u := s.Target.State.Unit(name); u != nil {
-				own.names = append(own.names, suppliers(s.Target.State, u, s.View.State)...)
+				own.Scope = append(own.Scope, suppliers(s.Target.State, u, s.View.State)...)
 			}
 		}
-		if len(own.named(s.View.State)) == 0 { // a new service, whose counterparts have other names
+		if len(own.Named(s.View.State)) == 0 { // a new service, whose counterparts have other names
 			return scope{}
 		}
 	}
-	for _, name := range own.named(s.View.State) {
-		own.names = append(own.names, s.View.State.FormerNames(name)...)
-	}
+	own.Scope = own.WithFormerNames(s.View.State)
 	return own
-}
-
-// covers reports whether the scope names a Unit or its Stack.
-func (s scope) covers(unit string) bool {
-	return len(s.names) == 0 || slices.Contains(s.names, unit) || slices.Contains(s.names, resource.StackOf(unit))
-}
-
-// named returns the desired and the waiting Units that the scope covers, apart from those that are being deleted.
-func (s scope) named(at *observed.State) []string {
-	return slices.DeleteFunc(union(at.Names(), at.Blocks.Units()), func(name string) bool {
-		deleting := at.Unit(name) != nil && at.Unit(name).Metadata.Deletion != nil
-		return deleting || !s.covers(name)
-	})
 }
 
 // compared returns the named Units and those that belong to their release: the producers in their service and those of their
 // Artifacts. For a promotion it adds the other Units that would be released with them.
-func (s scope) compared(at *state) []string {
-	named := s.named(at.State)
+func (s scope) compared(at *history.State) []string {
+	named := s.Named(at.State)
 	if s.target == nil {
-		return union(named, at.graph.Converge(named, selection.ConvergeOptions{Independent: true}).Units)
+		return union(named, at.Graph.Converge(named, selection.ConvergeOptions{Independent: true}).Units)
 	}
-	released := at.graph.Promotion(named, selection.PromotionOptions{Independent: s.target.Independent()}).Units
-	return union(named, released, lackedBy(s.target.State, at.graph.WithProducers(named)))
+	released := at.Graph.Promotion(named, selection.PromotionOptions{Independent: s.target.Independent()}).Units
+	return union(named, released, lackedBy(s.target.State, at.Graph.WithProducers(named)))
 }
 
 // suppliers returns the Units of a promotion's source that give a Unit of the target its content: its counterpart, and the Units whose

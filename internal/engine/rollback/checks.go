@@ -101,9 +101,3 @@ func (b *Candidate) checkReturns(view *environment.View, name string) error {
 	}
 	return fmt.Errorf("the Unit %s is already torn down; finish its deletion with converge, and then roll back", name)
 }
-
-// reconciles reports whether a driver deploys the Unit.
-func reconciles(u *observed.Unit) bool {
-	kind, _ := resource.UnitKindOf(u.Kind)
-	return kind.Reconciles(u.Spec)
-}

@@ -7,10 +7,9 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
-	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
@@ -71,45 +70,16 @@ func (b *Candidate) prove(ctx context.Context, view *environment.View, units []s
 	if err := checkInventory(b.atTarget, units); err != nil {
 		return "", err
 	}
-	reconciled := slices.DeleteFunc(slices.Clone(units), func(name string) bool { return !reconciles(b.atTarget.Unit(name)) })
+	reconciled := slices.DeleteFunc(slices.Clone(units), func(name string) bool { return !b.atTarget.Unit(name).Reconciles() })
 	if len(reconciled) == 0 {
 		return "", nil
 	}
-	missing := "" // for the error: a Unit that the newest observed commit does not prove
-	if view.Observed.Revision() != "" {
-		proof, err := observed.ProvenAt(ctx, b.Store, view.Observed, func(at *gitstate.Snapshot) (observed.Status, error) {
-			unit, err := b.unprovenAt(at, reconciled, view.Cache)
-			missing = cmp.Or(missing, unit)
-			return observed.Status{Unit: unit}, err
-		})
-		if err != nil {
-			return "", err
-		}
-		if proof != nil {
-			return proof.Revision(), nil
-		}
-	}
-	return "", &undeployedError{target: b.Target.Revision(), observedRef: b.scope.Refs.Observed, unit: cmp.Or(missing, reconciled[0])}
-}
-
-// unprovenAt returns one of the Units that an observed commit does not prove, or "" if it proves all.
-func (b *Candidate) unprovenAt(at *gitstate.Snapshot, units []string, cache *observed.Cache) (string, error) {
-	state, err := observed.Load(b.atTarget.Desired, observed.Plane{Ref: b.scope.Refs.Observed, Revision: at.Revision(), Tree: at}, cache)
+	proof, err := history.New(b.Store, view.State, view.Cache).Prove(ctx, b.atTarget.Desired, reconciled, history.Artifacts)
 	if err != nil {
 		return "", err
 	}
-	for _, name := range units {
-		u := state.Unit(name)
-		receipt, _ := state.Receipt(name) // Deployed returns the same error
-		if deployed, err := state.Deployed(name, u.Blob); err != nil || !deployed {
-			return name, nil //nolint:nilerr // an unreadable Receipt proves nothing
-		}
-		if observed.ArtifactsOf(state).Check(u, receipt) != nil {
-			return name, nil //nolint:nilerr // neither does an invalid Artifact
-		}
-		if untested := state.RerunDue(name); untested != "" {
-			return untested, nil
-		}
+	if proof.Commit != nil {
+		return proof.Commit.Revision(), nil
 	}
-	return "", nil
+	return "", &undeployedError{target: b.Target.Revision(), observedRef: b.scope.Refs.Observed, unit: cmp.Or(proof.Missing, reconciled[0])}
 }

@@ -15,7 +15,7 @@ func (b *Candidate) checkSources(ctx context.Context) error {
 	for _, name := range b.materialized {
 		u := b.historic.Unit(name)
 		source := u.Source()
-		if source == nil || checked[source.Revision] || !reconciles(u) {
+		if source == nil || checked[source.Revision] || !u.Reconciles() {
 			continue
 		}
 		deployed, err := b.current.Deployed(name, u.Blob)

@@ -1,0 +1,65 @@
+package history
+
+import (
+	"context"
+	"slices"
+)
+
+// Previous returns the newest desired commit at which the selection was deployed in another version than the present one, and that was
+// not rolled back. It returns "" if there is none.
+//
+// While a rollback of the selection is not deployed, it returns that rollback's target. Repeating the command, for example with an
+// approval code, then finishes the rollback instead of going back further.
+func (w *Walk) Previous(ctx context.Context) (revision string, err error) {
+	now := w.present
+	selected := w.scope.Named(now.State)
+	var pending []string // the Units that are not deployed in the present version
+	var oldest *State    // the state since which the selection has had that version
+	var left bool        // the walk has passed that state
+	var undo *rollback   // the rollback that produced that state, if any
+	err = w.Each(ctx, func(at *State) (more bool, err error) {
+		named := w.scope.Named(at.State)
+		if len(named) == 0 && len(selected) > 0 { // the service did not exist yet
+			return false, nil
+		}
+		if oldest == nil {
+			if pending, err = w.Undeployed(ctx, at, selected); err != nil {
+				return false, err
+			}
+		}
+		if undo != nil && undo.Restores(at.Commit) { // it has kept the newer Units, and so would a second rollback
+			selected = slices.DeleteFunc(selected, func(name string) bool { return w.unitIn(at, name) == nil })
+		}
+		if len(w.changed(ctx, at, now, union(named, selected))) == 0 {
+			oldest = at
+			return true, nil
+		}
+		if !left {
+			left = true
+			undo = w.rollbackThatProduced(oldest)
+			if undo != nil && slices.ContainsFunc(undo.Units, func(name string) bool { return slices.Contains(pending, name) }) {
+				revision = undo.Target
+				return false, nil
+			}
+		}
+		if rollback, _ := w.RolledBack(ctx, at, named); rollback != nil {
+			return true, nil
+		}
+		undeployed, err := w.Undeployed(ctx, at, named)
+		if len(undeployed) == 0 {
+			revision = at.Commit.Revision()
+		}
+		return revision == "", err
+	})
+	return revision, err
+}
+
+// rollbackThatProduced returns the visited rollback whose result is the given state, or nil.
+func (w *Walk) rollbackThatProduced(result *State) *rollback {
+	for _, r := range w.rollbacks {
+		if r.result == result {
+			return &r
+		}
+	}
+	return nil
+}
