@@ -65,6 +65,11 @@ type Reference struct {
 	Node *document.Node
 }
 
+// Overlaps reports whether the field that the reference fills is the one at a JSON Pointer, or lies above or below it.
+func (r *Reference) Overlaps(pointer string) bool {
+	return strings.HasPrefix(r.At+"/", pointer+"/") || strings.HasPrefix(pointer+"/", r.At+"/")
+}
+
 // ReadsProducer reports whether the reference reads a Unit's Receipt or artifact.
 func (r *Reference) ReadsProducer() bool { return r.Kind == FromReceipt || r.Kind == FromArtifact }
 

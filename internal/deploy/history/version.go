@@ -19,7 +19,15 @@ type Version struct {
 
 // VersionOf returns the version of a desired Unit, which may be nil.
 func VersionOf(u *resource.Unit) Version {
-	if u == nil || u.Metadata.Deletion != nil {
+	if u != nil && u.Metadata.Deletion != nil {
+		return Version{}
+	}
+	return documentOf(u)
+}
+
+// documentOf is VersionOf, but ignores a deletion mark.
+func documentOf(u *resource.Unit) Version {
+	if u == nil {
 		return Version{}
 	}
 	return Version{Kind: u.Kind, Source: u.Source(), Spec: u.Spec}

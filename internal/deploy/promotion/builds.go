@@ -5,7 +5,6 @@ import (
 	"context"
 	"path"
 	"slices"
-	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
@@ -97,7 +96,7 @@ func (w *walk) value(ctx context.Context, s *Stage, read desired.PromotedRead) e
 	}
 	for _, ref := range record {
 		producer := s.State.Unit(ref.Unit)
-		if ref.Kind != expression.FromArtifact || producer == nil || !overlap(ref.At, read.Pointer) {
+		if ref.Kind != expression.FromArtifact || producer == nil || !ref.Overlaps(read.Pointer) {
 			continue
 		}
 		if err := w.producer(ctx, s, producer); err != nil {
@@ -105,11 +104,6 @@ func (w *walk) value(ctx context.Context, s *Stage, read desired.PromotedRead) e
 		}
 	}
 	return w.promoted(ctx, s, u, desired.RecordedReads(s.State, u))
-}
-
-// overlap reports whether two JSON Pointers are equal, or one is below the other.
-func overlap(a, b string) bool {
-	return strings.HasPrefix(a+"/", b+"/") || strings.HasPrefix(b+"/", a+"/")
 }
 
 // imported follows an Artifact whose producer is not in the Stage. A Stack of the Stage has then imported it from its own promotion.

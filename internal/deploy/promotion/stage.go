@@ -6,11 +6,11 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 	"github.com/gitopsctr/gitopsctr/internal/state/origin"
 	"github.com/gitopsctr/gitopsctr/internal/state/promoted"
+	"github.com/gitopsctr/gitopsctr/internal/state/trailers"
 )
 
 // A Stage is an environment at one desired commit, without its Receipts. The promotions of its Units lead to earlier Stages.
@@ -29,7 +29,7 @@ func (s *Stage) documentsOf(unit string) string {
 	if origin.RecordsAt(s.Desired).Proven() {
 		return last
 	}
-	return cmp.Or(publish.Parse(s.Desired.Message()).Source, last)
+	return cmp.Or(trailers.Source(s.Desired.Message()), last)
 }
 
 // A Tracer follows promotions back to their sources, and reads each desired commit once. It is not safe for concurrent use.
@@ -106,5 +106,5 @@ func (t *Tracer) AppliedFrom(ctx context.Context, s *Stage, unit string) (string
 	if err != nil {
 		return "", err
 	}
-	return publish.Parse(at.Message()).Source, nil
+	return trailers.Source(at.Message()), nil
 }

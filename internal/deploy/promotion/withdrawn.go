@@ -6,10 +6,8 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/document"
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
-	"github.com/gitopsctr/gitopsctr/internal/state/holds"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
 )
 
 // A promotion may wait for its approval while the source environment rolls the same release back. It must not be published then. The
@@ -23,65 +21,40 @@ func (w PlannedPromotion) Withdrawn(ctx context.Context, source *Source, since s
 	if err != nil || heads[source.Refs.Desired] == nil {
 		return "", err
 	}
-	rollbacks, err := holds.RollbacksSince(ctx, store, heads[source.Refs.Desired], since)
-	if err != nil || len(rollbacks) == 0 {
-		return "", err
-	}
-	pinned, err := w.Tracer.Stage(source.Environment.Name, source.Desired)
+	pinned := history.Pinned{Store: store, Files: w.Files, Environment: source.Environment.Name, Commit: source.Desired}
+	withdrawals, err := pinned.WithdrawnSince(ctx, since, heads[source.Refs.Desired], source.needs)
 	if err != nil {
 		return "", err
 	}
-	head, err := w.Tracer.Stage(source.Environment.Name, heads[source.Refs.Desired])
-	if err != nil {
-		return "", err
-	}
-	for _, rollback := range rollbacks {
-		units, err := w.withdrawnBy(ctx, rollback, source.needed(pinned.State), pinned, head)
+	for _, withdrawal := range withdrawals {
+		units, err := w.unreleased(ctx, withdrawal.Units, pinned)
 		if err != nil {
 			return "", err
 		}
 		if len(units) > 0 {
-			return fmt.Sprintf("%s has rolled back %s (%s)", pinned.Environment, wording.Some(units, 5), rollback.Reason), nil
+			return fmt.Sprintf("%s has rolled back %s (%s)", pinned.Environment, wording.Some(units, 5), withdrawal.Rollback.Reason), nil
 		}
 	}
 	return "", nil
 }
 
-// withdrawnBy returns the needed Units that a rollback returned to a version older than the pinned one. It leaves out Units that have
-// the pinned version again at the source's head, and those whose pinned version the target already has.
-func (w PlannedPromotion) withdrawnBy(ctx context.Context, rollback holds.Rollback, needed []string, pinned, head *Stage) ([]string, error) {
-	store := w.Tracer.reader.Store
-	target, err := store.ResolveIn(ctx, rollback.Commit.Revision(), rollback.Target)
-	if err != nil {
-		return nil, err
-	}
-	// A rollback to the pinned state, or to a later one, does not withdraw it.
-	if later, err := store.History.IsAncestor(ctx, pinned.Desired.Revision(), target); later || err != nil {
-		return nil, err
-	}
-	restored, err := w.Tracer.Stage(pinned.Environment, rollback.Commit)
-	if err != nil {
-		return nil, err
-	}
-	var units []string
-	for _, name := range rollback.Units {
-		if !slices.Contains(needed, name) || w.sameVersion(ctx, name, pinned, restored) || w.sameVersion(ctx, name, pinned, head) {
-			continue
-		}
+// unreleased returns those of some source Units whose pinned version the target does not have yet.
+func (w PlannedPromotion) unreleased(ctx context.Context, units []string, pinned history.Pinned) (names []string, err error) {
+	for _, name := range units {
 		released, err := w.released(ctx, name, pinned)
 		if err != nil {
 			return nil, err
 		}
 		if !released {
-			units = append(units, name)
+			names = append(names, name)
 		}
 	}
-	return units, nil
+	return names, nil
 }
 
 // released reports whether an earlier promotion already brought the pinned version of a source Unit to the target. It checks the
 // promotion of the target's Unit with the same name, or those of all Units if the target has no such Unit.
-func (w PlannedPromotion) released(ctx context.Context, unit string, pinned *Stage) (bool, error) {
+func (w PlannedPromotion) released(ctx context.Context, unit string, pinned history.Pinned) (bool, error) {
 	names := []string{unit}
 	if w.After.State.Unit(unit) == nil && w.After.State.Blocks[unit] == "" {
 		names = slices.Sorted(maps.Keys(w.Now.promotions.Units))
@@ -91,22 +64,9 @@ func (w PlannedPromotion) released(ctx context.Context, unit string, pinned *Sta
 		if err != nil {
 			return false, err
 		}
-		if earlier != nil && w.sameVersion(ctx, unit, pinned, earlier) {
+		if earlier != nil && pinned.SameAt(ctx, unit, earlier.Desired) {
 			return true, nil
 		}
 	}
 	return false, nil
-}
-
-// sameVersion reports whether a Unit has the same settings, values and files in two Stages.
-func (w PlannedPromotion) sameVersion(ctx context.Context, unit string, a, b *Stage) bool {
-	ours, theirs := a.State.Unit(unit), b.State.Unit(unit)
-	if ours == nil || theirs == nil {
-		return ours == theirs
-	}
-	settings := func(spec *document.Node) *document.Node { return resource.SpecValues(spec) }
-	if !document.Equal(settings(ours.Spec), settings(theirs.Spec)) {
-		return false
-	}
-	return sameFiles(ctx, w.Files, a.Environment, ours.Unit, theirs.Unit)
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
@@ -79,7 +80,7 @@ func (t *target) checkLaterRollbacks(ctx context.Context, a *apply.Applier, view
 		return fmt.Errorf("compare the reviewed plan with the later rollbacks: %w; plan and promote again", err)
 	}
 	for _, rollback := range rollbacks {
-		units := promotion.Returning(ctx, in.files, rollback, view.State, candidate)
+		units := history.Returning(ctx, in.files, rollback, view.State, candidate)
 		units = slices.DeleteFunc(units, func(name string) bool { return in.units[name] == nil || view.Origins().Hold(name).RolledBack })
 		if len(units) > 0 {
 			return fmt.Errorf("the reviewed plan is outdated: since it was made, %s has rolled back %s (%s); plan and promote again",

@@ -6,7 +6,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -44,7 +44,7 @@ func (in *incoming) warnOfUnmerged(ctx context.Context) (notes []report.Note, er
 }
 
 func (in *incoming) warnOfReturning(ctx context.Context) (notes []report.Note, err error) {
-	rollbacks, err := in.svc.Sources.RecentRollbacks(ctx, in.view.Desired)
+	rollbacks, err := history.RecentRollbacks(ctx, in.svc.Environments.Store, in.view.Desired)
 	if err != nil || len(rollbacks) == 0 {
 		return nil, err
 	}
@@ -54,7 +54,7 @@ func (in *incoming) warnOfReturning(ctx context.Context) (notes []report.Note, e
 	}
 	var named []string
 	for _, rollback := range rollbacks {
-		units := promotion.Returning(ctx, in.files, rollback, in.view.State, candidate)
+		units := history.Returning(ctx, in.files, rollback, in.view.State, candidate)
 		units = slices.DeleteFunc(units, func(name string) bool { return in.units[name] == nil || slices.Contains(named, name) })
 		if len(units) == 0 {
 			continue

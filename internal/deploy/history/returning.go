@@ -1,4 +1,4 @@
-package promotion
+package history
 
 import (
 	"context"
@@ -7,21 +7,19 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
-	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/holds"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 	"github.com/gitopsctr/gitopsctr/internal/state/references"
 )
 
 // RecentRollbacks returns the last rollbacks of a desired branch, newest first.
-func (r Reader) RecentRollbacks(ctx context.Context, head *gitstate.Snapshot) ([]holds.Rollback, error) {
+func RecentRollbacks(ctx context.Context, store *gitstate.Store, head *gitstate.Snapshot) ([]holds.Rollback, error) {
 	if head.Revision() == "" {
 		return nil, nil
 	}
-	rollbacks, err := holds.RecentRollbacks(ctx, r.Store, head)
-	r.Store.Remote.Expect(func() []string { return withdrawnCommits(rollbacks) })
+	rollbacks, err := holds.RecentRollbacks(ctx, store, head)
+	store.Remote.Expect(func() []string { return withdrawnCommits(rollbacks) })
 	return rollbacks, err
 }
 
@@ -37,10 +35,17 @@ func withdrawnCommits(rollbacks []holds.Rollback) (commits []string) {
 	return commits
 }
 
+// A Candidate is a desired state that is not published yet. *desired.Candidate implements it.
+type Candidate interface {
+	// Unit returns the document of a Unit, or nil.
+	Unit(name string) *resource.Unit
+}
+
 // Returning returns the Units to which a candidate gives the release that a rollback took from them. now is the state that the candidate
 // is built on.
-func Returning(ctx context.Context, files *inputs.Comparer, rollback holds.Rollback, now *observed.State,
-	c *desired.Candidate) (units []string) {
+func Returning(ctx context.Context, files Files, rollback holds.Rollback, now *observed.State,
+	c Candidate) (units []string) {
+	compare := Comparer{Files: files, Environment: now.Environment}
 	for _, name := range rollback.Units {
 		withdrawn := observed.UnitIn(rollback.Before, name)
 		next := c.Unit(name)
@@ -57,7 +62,7 @@ func Returning(ctx context.Context, files *inputs.Comparer, rollback holds.Rollb
 			if u == nil || u.Metadata.Deletion != nil {
 				return false
 			}
-			return sameFields(fields, withdrawn.Spec, u.Spec) && sameFiles(ctx, files, now.Environment, withdrawn, u)
+			return sameFields(fields, withdrawn.Spec, u.Spec) && compare.sameFiles(ctx, documentOf(withdrawn), VersionOf(u))
 		}
 		if hasRelease(next) && !hasRelease(restored) && !hasRelease(current) {
 			units = append(units, name)
@@ -77,7 +82,7 @@ func undoneFields(withdrawn, restored *resource.Unit, read references.Record) []
 		fields = append(fields, leaves("", resource.SpecSettings(u.Spec))...)
 	}
 	return slices.DeleteFunc(fields, func(field string) bool {
-		fromProducer := slices.ContainsFunc(read, func(ref *expression.Reference) bool { return ref.ReadsProducer() && overlap(ref.At, field) })
+		fromProducer := slices.ContainsFunc(read, func(ref *expression.Reference) bool { return ref.ReadsProducer() && ref.Overlaps(field) })
 		return fromProducer || sameFields([]string{field}, withdrawn.Spec, restored.Spec)
 	})
 }
@@ -103,12 +108,4 @@ func sameFields(fields []string, a, b *document.Node) bool {
 		}
 		return !document.Equal(ours, theirs)
 	})
-}
-
-// sameFiles reports whether two versions of a Unit have the same input files.
-func sameFiles(ctx context.Context, files *inputs.Comparer, environment string, a, b *resource.Unit) bool {
-	if a.Source() == nil || b.Source() == nil {
-		return a.Source() == nil && b.Source() == nil
-	}
-	return files.Same(ctx, inputs.OfDesired(environment, a), a.Source().Revision, b.Source().Revision)
 }
