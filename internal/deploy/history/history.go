@@ -3,6 +3,8 @@
 //
 // Two separate facts describe a [Version] of a Unit. It has passed if an observed commit has the [Evidence] for it. It is withdrawn if
 // a rollback or a revert has since returned the Unit to an earlier version. A [Comparer] decides whether two versions are the same.
+//
+// A [History] answers for single Units and commits. A [Walk] goes back through whole states, and groups them into [Release] values.
 package history
 
 import (
@@ -16,16 +18,17 @@ import (
 // A History reads the past of an environment. It fetches earlier commits only if the present state does not answer a question, and is
 // not safe for concurrent use.
 type History struct {
-	store   *gitstate.Store
-	state   *observed.State
-	cache   *observed.Cache
-	graph   *selection.Graph                // see Graph
-	commits map[string][]*gitstate.Snapshot // by the head of their branch
+	store    *gitstate.Store
+	state    *observed.State
+	cache    *observed.Cache
+	graph    *selection.Graph                // see Graph
+	commits  map[string][]*gitstate.Snapshot // by the head of their branch
+	versions map[string][]Version            // by Unit
 }
 
 // New returns the history that ends in a state. The documents of earlier states are decoded through cache.
 func New(store *gitstate.Store, state *observed.State, cache *observed.Cache) *History {
-	return &History{store: store, state: state, cache: cache, commits: map[string][]*gitstate.Snapshot{}}
+	return &History{store: store, state: state, cache: cache, commits: map[string][]*gitstate.Snapshot{}, versions: map[string][]Version{}}
 }
 
 // Graph returns the dependencies of the present state.

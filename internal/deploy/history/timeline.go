@@ -3,6 +3,9 @@ package history
 import (
 	"context"
 	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
 // An Aspect is a part of a Unit with a history of its own: its content, or its values from one producer. A job may bring the content of
@@ -11,6 +14,20 @@ type Aspect struct {
 	Same func(a, b Version) bool
 	// Undoes reports whether the step from one version to another takes back a part of the change in question.
 	Undoes func(from, to Version) bool
+}
+
+// releasedAspects returns the aspects that a release gives a Unit of a state: its content, and its values from each producer outside
+// that state, such as a shared build. The producers within it have versions of their own. A removal undoes none of the aspects.
+func (c Comparer) releasedAspects(ctx context.Context, at *observed.State) []Aspect {
+	remains := func(_, to Version) bool { return to.Exists() }
+	aspects := []Aspect{{Same: func(a, b Version) bool { return c.Same(ctx, a, b) }, Undoes: remains}}
+	for _, ref := range c.References {
+		if at.Unit(ref.Unit) == nil {
+			sameValue := func(a, b Version) bool { return document.Equal(a.valueOf(ref), b.valueOf(ref)) }
+			aspects = append(aspects, Aspect{Same: sameValue, Undoes: remains})
+		}
+	}
+	return aspects
 }
 
 // A Standing says whether a version is withdrawn.

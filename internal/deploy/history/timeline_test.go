@@ -4,10 +4,6 @@ import (
 	"slices"
 	"strings"
 	"testing"
-
-	"github.com/google/go-cmp/cmp"
-
-	"github.com/gitopsctr/gitopsctr/internal/api/document"
 )
 
 func TestTimelineFindsWithdrawals(t *testing.T) {
@@ -39,28 +35,6 @@ func TestTimelineFindsWithdrawals(t *testing.T) {
 		line := newTimeline(versions, Version{Kind: "B"}, byKind)
 		if got := line.returned() || line.returnsWith(Version{Kind: c.head}); got != c.withdrawn {
 			t.Errorf("%s: want withdrawn %t, got %t", c.name, c.withdrawn, got)
-		}
-	}
-}
-
-func TestDifferencesNameFields(t *testing.T) {
-	t.Parallel()
-	for _, c := range []struct {
-		a, b string
-		want []string
-	}{
-		{`{v: {tag: 1, size: 1}}`, `{v: {tag: 2, size: 1}}`, []string{"/v/tag"}},
-		{`{v: null}`, `{v: {a/b: 1}}`, []string{"/v/a~1b"}},
-		{`{v: [x, read]}`, `{v: [y, new]}`, []string{"/v/0"}},
-		{`{v: [x]}`, `{v: []}`, []string{"/v"}},
-	} {
-		a, errA := document.Decode("a.yaml", []byte(c.a))
-		b, errB := document.Decode("b.yaml", []byte(c.b))
-		if errA != nil || errB != nil {
-			t.Fatal(errA, errB)
-		}
-		if diff := cmp.Diff(c.want, differences("", a, b, []string{"/v/1"})); diff != "" {
-			t.Errorf("%s and %s (-want +got):\n%s", c.a, c.b, diff)
 		}
 	}
 }

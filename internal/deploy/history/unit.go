@@ -25,13 +25,20 @@ func (h *History) Current(unit string) Version {
 
 // Versions returns the desired versions of a Unit, newest first.
 func (h *History) Versions(ctx context.Context, unit string) (versions []Version, err error) {
+	if known, ok := h.versions[unit]; ok {
+		return known, nil
+	}
 	commits, err := h.changing(ctx, h.state.Desired, unit)
+	if err != nil {
+		return nil, err
+	}
 	for _, at := range commits {
 		v := VersionOf(observed.UnitIn(at, unit))
 		v.blob = blobOf(at, unit)
 		versions = append(versions, v)
 	}
-	return versions, err
+	h.versions[unit] = versions
+	return versions, nil
 }
 
 // Receipts yields the Receipts of a Unit, newest first, and ends at a commit without a valid one.

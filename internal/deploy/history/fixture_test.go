@@ -1,0 +1,144 @@
+package history
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// A fixture builds the two branches of an environment as commits in memory.
+type fixture struct {
+	t                 *testing.T
+	store             *gitstate.Store
+	desired, observed *gitstate.Snapshot
+	// steps has the desired commit after each step.
+	steps []*gitstate.Snapshot
+}
+
+// play returns the fixture after some steps, each of which makes one desired commit.
+//
+//	a2      publishes and deploys version 2 of the Unit a
+//	a2!     publishes it without a deployment
+//	a?      lets the Unit wait
+//	a-      removes it
+//	a2+b?   does several things at once
+//	a1@0    is a rollback to step 0
+//
+// The Unit t is a test, which depends on a.
+func play(t *testing.T, steps string) *fixture {
+	t.Helper()
+	store, err := gitstate.Open(t.Context(), gitstate.Options{Dir: t.TempDir(), RemoteURL: t.TempDir()})
+	f := &fixture{t: t, store: store}
+	f.check(err)
+	t.Cleanup(func() { f.check(store.Close()) })
+	f.observed, err = store.Committer.EmptyCommit(t.Context(), "Start")
+	f.check(err)
+	for step := range strings.FieldsSeq(steps) {
+		f.step(step)
+	}
+	return f
+}
+
+func (f *fixture) step(step string) {
+	message := "Apply"
+	step, target, isRollback := strings.Cut(step, "@")
+	if isRollback {
+		message = "Rollback dev to " + f.steps[target[0]-'0'].Revision() + "\n\nReason: bad"
+	}
+	edits := []gitstate.Edit{{Path: resource.BlocksPath, Delete: true}}
+	var deployed []string
+	for change := range strings.SplitSeq(step, "+") {
+		name, version := change[:1], change[1:]
+		switch version {
+		case "?":
+			blocks, err := resource.TransitionBlocks{name: "waits"}.Encode()
+			f.check(err)
+			edits[0] = gitstate.Edit{Path: resource.BlocksPath, Content: blocks}
+		case "-":
+			edits = append(edits, gitstate.Edit{Path: fileOf(name), Delete: true})
+		default:
+			version, fails := strings.CutSuffix(version, "!")
+			edits = append(edits, gitstate.Edit{Path: fileOf(name), Content: unitText(name, version)})
+			if !fails {
+				deployed = append(deployed, name)
+			}
+		}
+	}
+	f.desired = f.commit(f.desired, message, edits...)
+	f.steps = append(f.steps, f.desired)
+	for _, name := range deployed {
+		f.deploy(name)
+	}
+}
+
+func fileOf(unit string) string { return resource.UnitsPath + "/" + unit + ".yaml" }
+
+func unitText(name, version string) []byte {
+	dependencies := ""
+	if name == "t" {
+		dependencies = ", dependsOn: [a]"
+	}
+	return fmt.Appendf(nil, "apiVersion: unit.gitopsctr.io/v1\nkind: Command\nmetadata: {name: %s, uid: d1-%[1]s}\n"+
+		"spec: {commands: {apply: run}, inputs: {RELEASE: v%s}%s}\n", name, version, dependencies)
+}
+
+func (f *fixture) deploy(name string) {
+	receipt := resource.Receipt{
+		Subject:  resource.Subject{APIVersion: resource.UnitAPI, Kind: "Command", Name: name, QualifiedName: name},
+		UnitBlob: f.desired.BlobID(fileOf(name)), DesiredRevision: f.desired.Revision(),
+		Controller: document.NewMap(), Result: decode(f.t, `{applied: {sourceRevision: ""}, outputs: {}}`),
+	}
+	data, err := receipt.Encode(document.YAML)
+	f.check(err)
+	f.observed = f.commit(f.observed, "Observe", gitstate.Edit{Path: fileOf(name), Content: data})
+}
+
+func (f *fixture) commit(parent *gitstate.Snapshot, message string, edits ...gitstate.Edit) *gitstate.Snapshot {
+	tree, err := f.store.Committer.BuildTree(parent, edits)
+	f.check(err)
+	var parents []string
+	if parent != nil {
+		parents = []string{parent.Revision()}
+	}
+	commit, err := f.store.Committer.Commit(f.t.Context(), tree, parents, message)
+	f.check(err)
+	return commit
+}
+
+// historyAt returns the history up to a desired commit, with all Receipts.
+func (f *fixture) historyAt(desired *gitstate.Snapshot) *History {
+	state, err := observed.Load(plane("desired", desired), plane("observed", f.observed), nil)
+	f.check(err)
+	return New(f.store, state, observed.NewCache())
+}
+
+func (f *fixture) walk(scope string) *Walk {
+	return f.historyAt(f.desired).Walk(f.desired, strings.Fields(scope), nil)
+}
+
+// stepOf returns the number of the step that made a desired commit, or -1.
+func (f *fixture) stepOf(revision string) int {
+	return slices.IndexFunc(f.steps, func(commit *gitstate.Snapshot) bool { return commit.Revision() == revision })
+}
+
+func (f *fixture) check(err error) {
+	f.t.Helper()
+	if err != nil {
+		f.t.Fatal(err)
+	}
+}
+
+func decode(t *testing.T, text string) *document.Node {
+	t.Helper()
+	n, err := document.Decode("test.yaml", []byte(text))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return n
+}
