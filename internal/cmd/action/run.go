@@ -202,6 +202,11 @@ func (s errorlessWriter) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
+// warn logs a warning and keeps it for the annotations.
+func (s *step) warn(message, fix string) {
+	s.raise(report.Serial(newSink(s.log)), report.Problem{Severity: report.Warning, Message: message, Fix: fix})
+}
+
 // warnOf adds a warning annotation if err is not nil.
 func (s *step) warnOf(err error, consequence string) {
 	if err != nil {

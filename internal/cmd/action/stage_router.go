@@ -1,0 +1,134 @@
+package action
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/stepfile"
+	"github.com/gitopsctr/gitopsctr/internal/engine"
+	"github.com/gitopsctr/gitopsctr/internal/engine/converge"
+	"github.com/gitopsctr/gitopsctr/internal/engine/stage"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/markdown"
+)
+
+// newRouter returns the router of the step's run. Operations other than converge, and a step that chooses its commit, have no limits.
+func (s *step) newRouter(ops Operations) stage.Router {
+	router := stage.Router{Stages: stage.ParseSequence(s.gh.Getenv(stagesVariable)), Commit: s.event.SHA, Log: s.note,
+		Open: func(ctx context.Context, environment string, use func(stage.Session) error) error {
+			return s.openSession(ctx, ops, environment, use)
+		}}
+	branch, onBranch := strings.CutPrefix(s.event.Ref, "refs/heads/")
+	choosesCommit := s.gh.GetInput("source-revision") != "" || s.gh.GetInput("allow-older-source") == "true"
+	if onBranch && !choosesCommit && s.event.Form.deploysCommit() {
+		router.Branch = branch
+	}
+	return router
+}
+
+// openSession opens the engine for the run's converge of an environment, and calls use in place of that converge. It reports nothing.
+func (s *step) openSession(ctx context.Context, ops Operations, environment string, use func(stage.Session) error) error {
+	job, err := s.parsePresets(s.event.Form.deployment(environment))
+	if err != nil {
+		return err
+	}
+	for _, req := range job.Requests {
+		call, converges := req.Call.(*engineCall[converge.Request])
+		if !converges {
+			continue
+		}
+		req.Queued = QueuedRun{}
+		req.Call = readCall(func(e *engine.Engine) error {
+			return use(e.StageSession(*call.Request, req.Review.Approvals))
+		})
+		_, err = ops.Run(ctx, req, report.Serial())
+		return err
+	}
+	return nil
+}
+
+// A readCall asks the engine a question, and has no Result.
+type readCall func(*engine.Engine) error
+
+func (c readCall) run(_ context.Context, e *engine.Engine, _ report.Sink) (Result, error) {
+	return Result{}, c(e)
+}
+
+// startNextStage starts the first stage with work, from the index first on. That is 0 in the job route.
+//
+// If only held work is found, route fails, so that the run does not look like a deployment. A stage's job only warns: it has deployed its
+// own environment, whose tests must run.
+func (s *step) startNextStage(ctx context.Context, ops Operations, router stage.Router, first int) int {
+	next, err := router.Next(ctx, first)
+	switch {
+	case err != nil:
+		return s.end(report.RunFailed, err)
+	case len(next.Pending) > 0:
+		var names []string
+		var plans []markdown.StagePlan
+		for _, work := range next.Pending {
+			names = append(names, work.Environment)
+			plans = append(plans, markdown.StagePlan{Run: work.Plan})
+		}
+		s.announce(router.Commit, plans)
+		return s.start(next.Index, names)
+	case next.Declined != nil:
+		err := fmt.Errorf("%s cannot be deployed, so no later stage starts: %w", next.Declined.Environment, next.Declined.Reason)
+		if first == 0 || next.Declined.State == stage.Refused {
+			return s.end(report.RunFailed, err)
+		}
+		s.warn(err.Error(), "")
+	case first == 0:
+		const idle = "every environment of the workflow is up to date"
+		s.warnOf(s.files().Summary("There is nothing to do: "+idle+".\n"), "the job has no summary")
+		return s.runJob(ctx, ops, Job{Idle: idle}, nil)
+	}
+	return exitOK
+}
+
+// previewConverge shows the approvers of a manual converge its Units, and marks those that bypass an earlier stage.
+func (s *step) previewConverge(ctx context.Context, router stage.Router) error {
+	name := s.event.Form["environment"]
+	limits, err := router.Limits(ctx, name, router.Stages.Before(router.Stages.Index(name), name))
+	if err != nil && s.event.Form["approve"] != "" {
+		return err
+	}
+	s.warnOf(err, "the summary does not compare "+name+" with the earlier stages")
+	warnings := map[string]string{}
+	for _, f := range slices.Concat(limits.Untested, limits.Withdrawn, limits.Stale) {
+		warnings[f.Unit] = f.Reason
+	}
+	commit, run := router.Preview(ctx, name, limits)
+	s.announce(commit, []markdown.StagePlan{{Run: run, Warnings: warnings}})
+	return nil
+}
+
+// announce writes the work of the next job to the summary.
+func (s *step) announce(commit string, plans []markdown.StagePlan) {
+	s.warnOf(s.files().Summary(markdown.NextStage(commit, plans, s.summaryOptions())), "the job's summary lacks the next stage")
+}
+
+// startSelected starts the job of the form's environment.
+func (s *step) startSelected(stages stage.Sequence) int {
+	environment := s.event.Form["environment"]
+	if index := stages.Index(environment); index >= 0 {
+		return s.start(index, []string{environment})
+	}
+	return s.end(report.RunFailed, errNoStage(environment))
+}
+
+// start sets the outputs that start a stage. The runner drops a job output that contains any line of a secret, and a JSON secret
+// may have lines that are a single bracket. So next is a number, and next-environments is a list without brackets.
+func (s *step) start(index int, environments []string) int {
+	s.note("next: " + strings.Join(environments, ", "))
+	err := s.files().Outputs([]stepfile.Output{{Name: "next", Value: strconv.Itoa(index + 1)},
+		{Name: "next-environments", Value: strings.Trim(jsonList(environments), "[]")},
+		{Name: "matrix", Value: `{"environment":` + jsonList(environments) + `}`}})
+	if err != nil {
+		return s.end(report.RunFailed, err)
+	}
+	return exitOK
+}

@@ -1,0 +1,39 @@
+package stage
+
+import "github.com/gitopsctr/gitopsctr/internal/engine/converge"
+
+// Limits restrict the converge of one environment. The zero value limits nothing.
+type Limits struct {
+	Verdict
+	// Approval is set for a converge with approval codes.
+	Approval *Approval
+}
+
+// Restrict applies the limits to a converge. Its engine must also read the Receipts of Producers.
+func (l Limits) Restrict(r *converge.Request) {
+	r.LeaveOut = l.LeaveOut
+	if l.Approval == nil {
+		return
+	}
+	r.SourceRevision = l.Approval.Commit
+	r.Revision = l.Approval.Commit
+	if l.Approval.Commit == "" {
+		r.Authored = false
+		r.Files = nil
+	}
+	if len(r.Units) == 0 { // the operator's selection takes precedence
+		r.Units = l.Approval.Units
+	}
+	r.WithoutDependencies = true
+}
+
+// Warnings describes the consumers that an approval does not deploy.
+func (l Limits) Warnings() (warnings []string) {
+	if l.Approval == nil {
+		return nil
+	}
+	for _, f := range l.Approval.Skipped {
+		warnings = append(warnings, f.Unit+" keeps its document and its old values: "+f.Reason)
+	}
+	return warnings
+}

@@ -1,0 +1,75 @@
+package stage
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// A Sequence holds the environments of each stage, in the order of deployment.
+type Sequence [][]string
+
+// ParseSequence parses stages that are separated by spaces, with their environments separated by commas.
+func ParseSequence(text string) (s Sequence) {
+	for stage := range strings.FieldsSeq(text) {
+		s = append(s, strings.Split(stage, ","))
+	}
+	return s
+}
+
+// Index returns the first stage of an environment, or -1.
+func (s Sequence) Index(environment string) int {
+	return slices.IndexFunc(s, func(stage []string) bool { return slices.Contains(stage, environment) })
+}
+
+// IndexOfJob returns the stage of a job, or -1. An environment may be in several stages, whose jobs are then named stage-N.
+func (s Sequence) IndexOfJob(environment, job string) int {
+	for i, stage := range s {
+		if job == fmt.Sprintf("stage-%d", i+1) && slices.Contains(stage, environment) {
+			return i
+		}
+	}
+	return s.Index(environment)
+}
+
+// Before returns the environments of the stages before an index, apart from one.
+func (s Sequence) Before(index int, except string) (names []string) {
+	for _, name := range slices.Concat(s[:max(index, 0)]...) {
+		if name != except && !slices.Contains(names, name) {
+			names = append(names, name)
+		}
+	}
+	return names
+}
+
+// Next is the result of the search for a stage to start. The zero value means that all of them are up to date.
+type Next struct {
+	// Index is the stage to start, and Pending the work of those of its environments that have any. Without work, no stage starts.
+	Index   int
+	Pending []Work
+	// Declined is set if no stage starts although an environment is not up to date. It is the work of that environment.
+	Declined *Work
+}
+
+// next returns the first stage with pending work, from the index first on. It asks for the work of no stage after the one that decides.
+func (s Sequence) next(first int, workOf func(index int, environment string) Work) Next {
+	var declined *Work
+	for i := first; i < len(s); i++ {
+		var pending []Work
+		for _, name := range s[i] {
+			switch work := workOf(i, name); {
+			case work.State == Pending:
+				pending = append(pending, work)
+			case work.State.stops(), work.State == ServicesHeld && declined == nil:
+				declined = &work
+			}
+		}
+		if len(pending) > 0 {
+			return Next{Index: i, Pending: pending}
+		}
+		if declined != nil && declined.State.stops() {
+			break
+		}
+	}
+	return Next{Declined: declined}
+}
