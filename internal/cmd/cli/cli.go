@@ -79,6 +79,9 @@ func Run(ctx context.Context, s *IO, args []string, open Open, action Action) in
 	}
 	options := &globalOptions{io: s, open: open}
 	root := newRoot(options, action)
+	if slices.ContainsFunc(args, isCompletionRequest) {
+		options.completeFlags(root)
+	}
 	if slices.Equal(args, []string{"-v"}) { // with a command, -v is --verbose
 		args = []string{"--version"}
 	}
@@ -184,7 +187,6 @@ for each successful deployment.`,
 	}
 	acceptAliases(root)
 	formatHelp(root)
-	options.completeFlags(root)
 	root.PersistentPreRunE = func(c *cobra.Command, args []string) error {
 		if err := refuseEmptyFlags(c, args); err != nil {
 			return err

@@ -13,6 +13,11 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
+// isCompletionRequest reports whether an argument names the hidden command that a shell's completion script calls.
+func isCompletionRequest(arg string) bool {
+	return arg == cobra.ShellCompRequestCmd || arg == cobra.ShellCompNoDescRequestCmd
+}
+
 // completeGet completes the selector, then resource names. Like all completion, it works offline.
 func (o *globalOptions) completeGet(c *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
 	if len(args) == 0 {

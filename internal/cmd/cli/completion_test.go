@@ -21,7 +21,9 @@ func TestFlagsThatNameSomethingComplete(t *testing.T) {
 		"selector", "sort-by", "terraform-version", "token", "uid", "units", "watch",
 		"action", "approve", "environments", "hold", "image", "plan-check", "replace", "var", "workspace",
 	}
-	walk(rootCommand(), func(c *cobra.Command) {
+	root := rootCommand()
+	new(globalOptions).completeFlags(root)
+	walk(root, func(c *cobra.Command) {
 		c.Flags().VisitAll(func(f *pflag.Flag) {
 			_, completes := c.GetFlagCompletionFunc(f.Name)
 			if !completes && !f.Hidden && f.Value.Type() != "bool" && !slices.Contains(files, f.Name) && !slices.Contains(own, f.Name) {
