@@ -41,7 +41,7 @@ func (f *gateFixture) Event(e report.Event) { f.events = append(f.events, e) }
 func newGateFixture(t testing.TB, files map[string]string, openForge func(string, string) (publish.Forge, error)) *gateFixture {
 	t.Helper()
 	dir := t.TempDir()
-	f := &gateFixture{remote: filepath.Join(dir, "remote.git"), now: time.Unix(1796009304, 0).UTC()}
+	f := &gateFixture{remote: gittest.Bare(t), now: time.Unix(1796009304, 0).UTC()}
 	clone := filepath.Join(dir, "clone")
 	for name, text := range files {
 		path := filepath.Join(clone, filepath.FromSlash(name))
@@ -52,7 +52,6 @@ func newGateFixture(t testing.TB, files map[string]string, openForge func(string
 			t.Fatal(err)
 		}
 	}
-	f.git(t, "init", "--quiet", "--bare", "--initial-branch=main", f.remote)
 	f.git(t, "init", "--quiet", "--initial-branch=main", clone)
 	f.git(t, "-C", clone, "remote", "add", "origin", f.remote)
 	temp := filepath.Join(dir, "temp")

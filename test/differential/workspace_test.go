@@ -11,6 +11,8 @@ import (
 	"testing"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
+	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 )
 
 // A workspace is the directory of one seed: a clone, its remote, the Units' states and the single root module.
@@ -25,7 +27,8 @@ type instance struct{ unit, address string }
 func newWorkspace(t *testing.T, tool string) workspace {
 	w := workspace{t, t.TempDir(), tool}
 	w.write(".gitconfig", "[user]\nname = test\nemail = test@example.test\n[init]\ndefaultBranch = main\n")
-	w.must(w.run(".", "sh", "-ec", "mkdir states; git init --bare --template= remote; git clone --template= remote units"))
+	w.check(gittest.InitBare(filepath.Join(w.dir, "remote")))
+	w.must(w.run(".", "sh", "-ec", "mkdir states; git clone --template= remote units"))
 	return w
 }
 
@@ -47,7 +50,7 @@ func (w workspace) run(dir, name string, args ...string) (string, error) {
 	cmd.Dir = filepath.Join(w.dir, dir)
 	cmd.Env = []string{"PATH=" + os.Getenv("PATH"), "HOME=" + w.dir, "TMPDIR=" + os.TempDir(), "GITOPSCTR_TERRAFORM=" + w.tool, asProgram + "=1",
 		"GIT_CONFIG_NOSYSTEM=1", "NO_COLOR=1", "CHECKPOINT_DISABLE=1",
-		"GOGC=800", "GOMAXPROCS=1", "GORACE=atexit_sleep_ms=0"} // a seed consists of short processes
+		hosttest.LazyGC, "GOMAXPROCS=1", "GORACE=atexit_sleep_ms=0"} // a seed consists of short processes
 	output, err := cmd.CombinedOutput()
 	return string(output), err
 }

@@ -53,7 +53,9 @@ func newRemote(t *testing.T) *remote {
 	root := t.TempDir()
 	dir := filepath.Join(root, "acme", "shop.git")
 	r := &remote{gitDir: &gitDir{path: dir}, forge: newForge(apiPath, jobToken), states: &stateStore{}, unauthed: &requestLog{}}
-	gittest.Run(t, "", "init", "--quiet", "--bare", "--initial-branch=main", dir)
+	if err := gittest.InitBare(dir); err != nil {
+		t.Fatal(err)
+	}
 
 	backend := &cgi.Handler{
 		Path: git,

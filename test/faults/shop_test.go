@@ -14,6 +14,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 )
 
@@ -47,7 +48,9 @@ func newShop(t *testing.T, leases bool, units map[string]string) *shop {
 	if err := os.Mkdir(s.home, 0o755); err != nil {
 		t.Fatal(err)
 	}
-	gittest.Run(t, root, "init", "--quiet", "--bare", "--initial-branch=main", s.bare)
+	if err := gittest.InitBare(s.bare); err != nil {
+		t.Fatal(err)
+	}
 	s.remote = newRemote(t, s.bare)
 	gittest.Clone(t, s.clone, s.remote.url)
 	lease := "null"
@@ -154,7 +157,7 @@ func (s *shop) launch(t *testing.T, started func(*os.Process), args ...string) r
 	c.Env = []string{
 		"PATH=" + s.path + os.Getenv("PATH"), "HOME=" + s.home, "TMPDIR=" + s.home, "GIT_CONFIG_NOSYSTEM=1", "NO_COLOR=1",
 		"GITOPSCTR_TERRAFORM=" + s.tool.path, "GITOPSCTR_TOKEN=" + canary, "GITOPSCTR_TOKEN_URL=" + s.remote.url,
-		"DOCKER_BUILDKIT=0", "GOGC=400",
+		"DOCKER_BUILDKIT=0", hosttest.LazyGC,
 	}
 	var stdout, stderr bytes.Buffer
 	c.Stdout, c.Stderr = &stdout, &stderr

@@ -14,6 +14,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/testscript"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/cmd/app"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt/relay"
 	"github.com/gitopsctr/gitopsctr/internal/forge/forgetest"
@@ -105,7 +106,7 @@ func scriptParams(t *testing.T) testscript.Params {
 				"GIT_CONFIG_NOSYSTEM=1", "NO_COLOR=1", "CHECKPOINT_DISABLE=1", "GITOPSCTR_TERRAFORM="+tool, "TF_CLI_CONFIG_FILE=",
 				"GIT_AUTHOR_NAME=author", "GIT_AUTHOR_EMAIL=author@example.test", "GIT_COMMITTER_NAME=author", "GIT_COMMITTER_EMAIL=author@example.test",
 				"SOURCE_DATE=2024-01-02T03:04:05Z", "EXAMPLES="+examples, "PROJECT="+filepath.Dir(examples),
-				"GOGC=400",                 // scripts consist of short processes
+				hosttest.LazyGC,
 				"GORACE=atexit_sleep_ms=0") // a program with the race detector sleeps for a second at its end otherwise
 			env.Setenv("PATH", tools+string(filepath.ListSeparator)+env.Getenv("PATH"))
 			env.Values[registryKey{}] = newScriptRegistry()
@@ -177,8 +178,7 @@ func cmdRepository(ts *testscript.TestScript, neg bool, args []string) {
 		}
 		return os.WriteFile(path, []byte(strings.ReplaceAll(string(data), "$STATE", ts.Getenv("STATE"))), 0o644)
 	}))
-	git(ts, "", "init", "--quiet", "--bare", "--initial-branch=main", ts.Getenv("REMOTE"))
-	git(ts, ts.Getenv("REMOTE"), "config", "receive.autogc", "false") // saves a process after each push
+	ts.Check(gittest.InitBare(ts.Getenv("REMOTE")))
 	git(ts, dir, "init", "--quiet", "--initial-branch=main")
 	git(ts, dir, "remote", "add", "origin", ts.Getenv("REMOTE"))
 	git(ts, dir, "add", "--all")

@@ -14,6 +14,7 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 	"github.com/rogpeppe/go-internal/txtar"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/cmd/app"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 )
@@ -74,7 +75,7 @@ func (w *world) job(commit, name string, form ...string) (next int, succeeded bo
 	c := exec.CommandContext(w.t.Context(), "sh", append([]string{"job", commit, name}, form...)...)
 	c.Dir = w.clone
 	c.Env = []string{"PATH=" + os.Getenv("PATH"), "HOME=" + w.dir, "TMPDIR=" + w.dir, "WORK=" + w.dir, "REMOTE=" + w.remote,
-		"GOCOVERDIR=" + os.Getenv("GOCOVERDIR")}
+		"GOCOVERDIR=" + os.Getenv("GOCOVERDIR"), hosttest.LazyGC}
 	out, err := c.CombinedOutput()
 	w.log = string(out)
 	if code := c.ProcessState.ExitCode(); code != 0 && code != 1 {

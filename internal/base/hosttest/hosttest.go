@@ -12,6 +12,10 @@ import (
 	"time"
 )
 
+// LazyGC is an environment entry for short Go processes, such as gitopsctr and terraform. With it, most of them exit before their
+// first garbage collection.
+const LazyGC = "GOGC=1600"
+
 // InCI reports whether the tests run in CI, where every prerequisite must be installed.
 func InCI() bool { return os.Getenv("CI") == "true" }
 

@@ -15,7 +15,7 @@ import (
 // bigRemote is a bare repository whose branch state has n Receipts of about 3 kB that resemble each other, and packed.
 func bigRemote(b *testing.B, n int) string {
 	b.Helper()
-	remote := gittest.Bare(b)
+	remote := gittest.CompressingBare(b)
 	var stream strings.Builder
 	stream.WriteString("commit refs/heads/state\ncommitter Ada <ada@example.com> 0 +0000\ndata 1\nm\n")
 	for i := range n {

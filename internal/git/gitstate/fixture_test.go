@@ -28,7 +28,7 @@ func TestMain(m *testing.M) {
 // sourceRemote makes a bare repository with a branch main of some commits, each changing the file n.
 func sourceRemote(t testing.TB, commits int) (remote string, ids []string) {
 	t.Helper()
-	remote = gittest.Bare(t)
+	remote = gittest.CompressingBare(t)
 	var stream strings.Builder
 	for i := range commits {
 		message, content := fmt.Sprintf("commit %d", i), fmt.Sprintln(i)

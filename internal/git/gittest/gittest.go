@@ -78,15 +78,6 @@ func output(t testing.TB, c *exec.Cmd) []byte {
 	return out
 }
 
-// Bare creates an empty, temporary bare repository with the default branch main.
-func Bare(t testing.TB) string {
-	t.Helper()
-	dir := filepath.Join(t.TempDir(), "remote.git")
-	Run(t, "", "init", "--quiet", "--bare", "--initial-branch=main", dir)
-	Run(t, dir, "config", "receive.autogc", "false") // saves a process after each push
-	return dir
-}
-
 // Clone initializes dir as a repository on branch main, with remote as its origin.
 func Clone(t testing.TB, dir, remote string) {
 	t.Helper()
