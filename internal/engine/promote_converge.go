@@ -25,7 +25,7 @@ func (e *Engine) PromoteAndConverge(ctx context.Context, r promote.Request, conf
 			return planned, err
 		}
 		e.runner.Review.Files = []*changeset.Record{planned.Record}
-		r.LeftOut = planned.Run.LeftOut
+		r.LeftOut = planned.LeftOut
 	}
 	if err := confirm(ctx); err != nil {
 		return operation.Outcome{}, &operation.RefusedError{Cause: err}

@@ -25,16 +25,6 @@ func (l LeftOut) String() string {
 	return text
 }
 
-// UnitsLeftOut returns the Units of all the services, sorted.
-func UnitsLeftOut(services []LeftOut) []string {
-	var units []string
-	for _, service := range services {
-		units = append(units, service.Units...)
-	}
-	slices.Sort(units)
-	return slices.Compact(units)
-}
-
 // MarkHeld sets the result of a run that left services out, unless it failed, is stale or has Units that still wait.
 func (r *Run) MarkHeld() {
 	if len(r.LeftOut) > 0 && !slices.Contains([]Result{RunFailed, RunStale, RunWaiting}, r.Result) {

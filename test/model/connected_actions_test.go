@@ -100,7 +100,8 @@ func (p *platform) releaseEverything(env string) {
 		return
 	}
 	for _, service := range connected {
-		if env == "dev" || !slices.Contains(report.UnitsLeftOut(run.LeftOut), membersOf(service)[0]) {
+		isService := func(l report.LeftOut) bool { return slices.Contains(l.Units, membersOf(service)[0]) }
+		if env == "dev" || !slices.ContainsFunc(run.LeftOut, isService) {
 			p.checkReleased(env, service)
 		}
 	}

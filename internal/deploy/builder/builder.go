@@ -36,6 +36,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/promoted"
+	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
 // A Request selects the documents to apply and the guards to override.
@@ -65,7 +66,7 @@ type Request struct {
 	LiftHold bool
 	LiftOnly []string
 	// LeaveOut are services whose documents are not applied, in addition to the held ones. It needs policy.services: independent.
-	LeaveOut []report.LeftOut
+	LeaveOut selection.Exclusions
 	// GateCovers is the extent of an approval: "step" or "" for one candidate, "chain" for all that follow from the same documents. It
 	// needs a change gate.
 	GateCovers string
@@ -153,9 +154,6 @@ type Builder struct {
 	cache     cache
 	ownership ownershipCheck
 
-	leftOutServices []report.LeftOut
-	leftOut         desired.LeftOut // their Units
-
 	reviewed        bool             // the documents have passed the checks of Builder.review
 	templateNotices []report.Problem // nil until they are emitted
 }
@@ -171,15 +169,24 @@ type cache struct {
 	analysisErr error
 
 	projection   *desired.Projection
-	projectedFor string // see projectionKey
+	projectedFor cacheKey // see projectionKey
 
 	readsPromotion bool                          // a direct Unit uses fromPromotion
 	promotions     map[string]*desired.Promotion // by the digest of their document
 
 	promotedUnits *promoted.Record         // see readPromotedUnits
-	promotedRead  bool                     // readPromotedUnits has run
-	promotedBlob  string                   // the blob ID of the desired branch's record at that time
+	promotedFor   *cacheKey                // has the blob ID of the desired branch's record; nil until readPromotedUnits has run
 	overlays      map[string]*source.Index // by revision, see treeToHash
+}
+
+// A cacheKey identifies the inputs of a cached result: a digest of the state that it read, and the services that were left out.
+type cacheKey struct {
+	state   string
+	leftOut desired.LeftOut
+}
+
+func (k cacheKey) equal(other cacheKey) bool {
+	return k.state == other.state && k.leftOut.Equal(other.leftOut)
 }
 
 // New returns a Builder for documents. promoting is nil except in a promotion.
@@ -193,17 +200,17 @@ func (r *Reader) New(s *environment.Scope, request Request, documents *Documents
 	return b
 }
 
-// Build returns the candidate for a view.
-func (b *Builder) Build(ctx context.Context, view *environment.View, values Predictions) (*desired.Candidate, error) {
-	candidate, err := b.build(ctx, view, values)
+// Build returns the candidate for a view, without the documents of the excluded services.
+func (b *Builder) Build(ctx context.Context, view *environment.View, values Predictions, excluded selection.Exclusions) (*desired.Candidate, error) {
+	candidate, err := b.build(ctx, view, values, excluded.Set())
 	b.reportTemplates(candidate)
 	return candidate, err
 }
 
 // build is Build without the report of changed templates, for a candidate that may be discarded.
-func (b *Builder) build(ctx context.Context, view *environment.View, values Predictions) (*desired.Candidate, error) {
+func (b *Builder) build(ctx context.Context, view *environment.View, values Predictions, leftOut desired.LeftOut) (*desired.Candidate, error) {
 	b.Documents.keepSpelling(view.State)
-	candidate, err := b.buildCandidate(ctx, view, values)
+	candidate, err := b.buildCandidate(ctx, view, values, leftOut)
 	if b.reader.Inspecting {
 		return candidate, err
 	}
@@ -214,12 +221,12 @@ func (b *Builder) build(ctx context.Context, view *environment.View, values Pred
 }
 
 // buildCandidate is build without the review of the documents.
-func (b *Builder) buildCandidate(ctx context.Context, view *environment.View, values Predictions) (*desired.Candidate, error) {
+func (b *Builder) buildCandidate(ctx context.Context, view *environment.View, values Predictions, leftOut desired.LeftOut) (*desired.Candidate, error) {
 	from, err := b.promoted(ctx, view)
 	if err != nil {
 		return nil, err
 	}
-	projection, err := b.declare(ctx, view)
+	projection, err := b.declare(ctx, view, leftOut)
 	if err != nil {
 		return nil, err
 	}
@@ -250,8 +257,8 @@ func (b *Builder) buildCandidate(ctx context.Context, view *environment.View, va
 	if b.Documents.byPromotion || (b.Documents.FromDesiredState && followsHolds(view)) {
 		b.addFollowers(ctx, view, &input)
 	}
-	if !b.leftOut.Empty() {
-		b.addLeftOut(ctx, view, &input)
+	if !leftOut.Empty() {
+		b.addLeftOut(ctx, view, leftOut, &input)
 	}
 	var candidate *desired.Candidate
 	if b.Documents.FromDesiredState && len(view.Holds) > 0 {
@@ -288,11 +295,11 @@ func (b *Builder) checkCandidate(ctx context.Context, view *environment.View, ca
 }
 
 // declare completes the declarations for a view: it adds the Units of Stacks, and the commits that promotions chose.
-func (b *Builder) declare(ctx context.Context, view *environment.View) (*desired.Projection, error) {
-	if err := b.readPromotedUnits(view); err != nil {
+func (b *Builder) declare(ctx context.Context, view *environment.View, leftOut desired.LeftOut) (*desired.Projection, error) {
+	if err := b.readPromotedUnits(view, leftOut); err != nil {
 		return nil, err
 	}
-	projection, err := b.project(ctx, view)
+	projection, err := b.project(ctx, view, leftOut)
 	if err != nil {
 		return nil, err
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 	"github.com/gitopsctr/gitopsctr/internal/state/origin"
+	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
 // buildFrozen builds a candidate without documents while a hold is in force. A frozen Unit keeps its desired document even if its Stack
@@ -35,7 +36,7 @@ func (b *Builder) buildFrozen(ctx context.Context, view *environment.View, in de
 		if err != nil {
 			return nil, err
 		}
-		more := slices.Concat(b.frozenChanges(ctx, view, candidate), wouldStall(view, candidate))
+		more := slices.Concat(b.frozenChanges(ctx, view, candidate, nil), wouldStall(view, candidate))
 		more = slices.DeleteFunc(more, func(name string) bool { return slices.Contains(in.Frozen, name) })
 		if len(more) == 0 {
 			return candidate, nil
@@ -98,7 +99,7 @@ func cannotWait(view *environment.View, name string) bool {
 }
 
 // frozenChanges returns the frozen Units that a candidate would change or create, sorted.
-func (b *Builder) frozenChanges(ctx context.Context, view *environment.View, c *desired.Candidate) []string {
+func (b *Builder) frozenChanges(ctx context.Context, view *environment.View, c *desired.Candidate, excluded selection.Exclusions) []string {
 	if len(view.Holds) == 0 {
 		return nil
 	}
@@ -113,7 +114,7 @@ func (b *Builder) frozenChanges(ctx context.Context, view *environment.View, c *
 		}
 	}
 	slices.Sort(changed)
-	return slices.DeleteFunc(changed, b.leftOut.Has) // no document applies to those
+	return slices.DeleteFunc(changed, excluded.Has) // no document applies to those
 }
 
 // keepsFrozen reports whether a candidate leaves a frozen Unit with its definition, its files and its pinned values.

@@ -10,7 +10,6 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
-	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/holds"
@@ -33,7 +32,7 @@ type HeldError struct {
 	// Lifting is set if the run has --lift-hold, but that did not cover the Holds.
 	Lifting bool
 	// Services are the services of the Units under policy.services: independent, and nil otherwise.
-	Services []report.LeftOut
+	Services selection.Exclusions
 }
 
 func (e *HeldError) Error() string {
@@ -63,14 +62,20 @@ func reasonOf(list holds.List) string {
 	return strings.Join(reasons, ", and ")
 }
 
+// heldBy returns the obstacle of a service that some holds freeze.
+func heldBy(freezing holds.List) selection.Obstacle {
+	return selection.Obstacle{Cause: selection.Held, Reason: reasonOf(freezing), Remedy: freezing.LiftCommand()}
+}
+
 // NotHeld returns a *HeldError if the documents would change frozen Units, unless the run lifts their holds. It accepts every build
 // without documents, because buildFrozen has already left such changes out.
-func (g *Guards) NotHeld(ctx context.Context, view *environment.View, c *desired.Candidate) error {
+func (g *Guards) NotHeld(ctx context.Context, view *environment.View, built Result) error {
+	c := built.Candidate
 	if c == nil || g.documents.FromDesiredState {
 		return nil
 	}
-	view = view.WithHolds(view.Holds.After(g.Lift(view)))
-	units := g.builder.frozenChanges(ctx, view, c)
+	view = view.WithHolds(view.Holds.After(g.Lift(view, built.Excluded)))
+	units := g.builder.frozenChanges(ctx, view, c, built.Excluded)
 	if len(units) == 0 {
 		return nil
 	}
@@ -78,7 +83,7 @@ func (g *Guards) NotHeld(ctx context.Context, view *environment.View, c *desired
 	refusal := &HeldError{Ref: view.Refs.Desired, Units: units, Holds: freezing, Remedy: freezing.LiftCommand(),
 		Lifting: g.builder.Request.LiftHold}
 	if view.Independent() {
-		refusal.Services = withCause(g.builder.servicesOf(view, units), reasonOf(freezing), refusal.Remedy)
+		refusal.Services = heldBy(freezing).Exclude(g.builder.servicesOf(view, units)...)
 		return refusal
 	}
 	switch promoting := g.builder.Promoting; {
@@ -128,7 +133,7 @@ func (g *Guards) independentChanges(view *environment.View, c *desired.Candidate
 func (g *Guards) Select(units []string) { g.selected = units }
 
 // Lift returns the effect of --lift-hold. It ends the holds that were in force when the run started, for the Units that the run selects.
-func (g *Guards) Lift(view *environment.View) holds.Lift {
+func (g *Guards) Lift(view *environment.View, excluded selection.Exclusions) holds.Lift {
 	if g.seen == nil {
 		g.Observe(view)
 	}
@@ -140,13 +145,12 @@ func (g *Guards) Lift(view *environment.View) holds.Lift {
 	if request.LiftOnly != nil {
 		lift.IDs = request.LiftOnly
 	}
-	// A service that is left out keeps its holds. The Builder knows the requested ones only after it has built documents.
-	requested := desired.LeaveOut(report.UnitsLeftOut(request.LeaveOut))
-	if b := g.builder; !requested.Empty() || !b.leftOut.Empty() {
+	// A service that is left out keeps its holds. The requested ones are among the excluded only after documents were built.
+	if kept := slices.Concat(request.LeaveOut, excluded).Set(); !kept.Empty() {
 		if lift.Units == nil {
-			lift.Units = b.knownUnits(view)
+			lift.Units = g.builder.knownUnits(view)
 		}
-		lift.Units = slices.DeleteFunc(slices.Clone(lift.Units), func(name string) bool { return requested.Has(name) || b.leftOut.Has(name) })
+		lift.Units = slices.DeleteFunc(slices.Clone(lift.Units), kept.Has)
 	}
 	return lift
 }

@@ -21,17 +21,18 @@ import (
 // again without reading any documents (docs/spec/stacks.md, section 7).
 
 // project expands the Stacks and adds their Units to the declarations of b.Documents. A build without documents expands the Stacks on the
-// desired branch; any other returns nil if it has no Stacks or templates. The result is cached while projectionKey stays the same.
-func (b *Builder) project(ctx context.Context, view *environment.View) (*desired.Projection, error) {
+// desired branch; any other returns nil if it has no Stacks or templates. The result is cached while its cacheKey stays the same.
+func (b *Builder) project(ctx context.Context, view *environment.View, leftOut desired.LeftOut) (*desired.Projection, error) {
 	docs := b.Documents
-	if !b.Documents.FromDesiredState && len(docs.Templates)+len(docs.Stacks) == 0 && b.leftOut.Empty() {
+	if !b.Documents.FromDesiredState && len(docs.Templates)+len(docs.Stacks) == 0 && leftOut.Empty() {
 		return nil, nil
 	}
-	key, err := projectionKey(view)
+	state, err := projectionKey(view)
 	if err != nil {
 		return b.cache.projection, err
 	}
-	if b.cache.projection != nil && b.cache.projectedFor == key {
+	key := cacheKey{state: state, leftOut: leftOut}
+	if b.cache.projection != nil && b.cache.projectedFor.equal(key) {
 		return b.cache.projection, nil
 	}
 	if err := b.acquire(ctx, view); err != nil {
@@ -53,9 +54,9 @@ func (b *Builder) project(ctx context.Context, view *environment.View) (*desired
 	// A build without documents projects the frozen Units too. buildFrozen then keeps them from changing.
 	if !docs.FromDesiredState {
 		input.Selected = b.Documents.selected
-		input.LeftOut = b.leftOut
+		input.LeftOut = leftOut
 		input.Frozen = slices.DeleteFunc(view.Origins().Frozen(), func(name string) bool {
-			return b.leftOut.Has(name) && view.Origins().Unfinished(name)
+			return leftOut.Has(name) && view.Origins().Unfinished(name)
 		})
 	}
 	projection, err := desired.Project(input)
@@ -64,7 +65,7 @@ func (b *Builder) project(ctx context.Context, view *environment.View) (*desired
 	}
 	b.cache.projection = projection
 	b.cache.projectedFor = key
-	direct := slices.DeleteFunc(slices.Clone(docs.Units), func(d desired.Declaration) bool { return b.leftOut.Has(d.Name()) })
+	direct := slices.DeleteFunc(slices.Clone(docs.Units), func(d desired.Declaration) bool { return leftOut.Has(d.Name()) })
 	docs.Set(append(direct, projection.Declarations...))
 	b.cache.analyses = nil // the new declarations have to be analyzed
 	b.cache.analysisErr = nil

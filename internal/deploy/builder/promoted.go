@@ -125,7 +125,7 @@ func (r *Reader) readPromoted(ctx context.Context, s environment.Scope, view *en
 	documents.followed = view.Promotions().PromotedID()
 	trial := r.New(&s, q, documents, nil)
 	trial.Restrict(names)
-	candidate, err := trial.buildCandidate(ctx, view, Predictions{})
+	candidate, err := trial.buildCandidate(ctx, view, Predictions{}, desired.LeftOut{})
 	if err != nil {
 		return nil, err
 	}

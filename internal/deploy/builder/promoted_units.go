@@ -20,19 +20,19 @@ import (
 
 // readPromotedUnits loads the record of promoted Units into the cache, unless it is unchanged. The cached record is nil for documents
 // that no proven promotion has released.
-func (b *Builder) readPromotedUnits(view *environment.View) (err error) {
+func (b *Builder) readPromotedUnits(view *environment.View, leftOut desired.LeftOut) (err error) {
 	blob := view.Promotions().PromotedID()
-	if b.cache.promotedRead && b.cache.promotedBlob == blob {
+	key := cacheKey{state: blob, leftOut: leftOut}
+	first := b.cache.promotedFor == nil
+	if !first && b.cache.promotedFor.equal(key) {
 		return nil
 	}
-	first := !b.cache.promotedRead
-	b.cache.promotedRead = true
-	b.cache.promotedBlob = blob
+	b.cache.promotedFor = &key
 	b.cache.promotedUnits = nil
 	b.cache.projection = nil
 	switch {
 	case b.Promoting != nil && b.Promoting.Proven != nil:
-		b.cache.promotedUnits, err = b.withReleased(view)
+		b.cache.promotedUnits, err = b.withReleased(view, leftOut)
 	case b.Promoting != nil || b.Request.NextPromotion || blob == "":
 		// No record applies.
 	case b.Documents.FromDesiredState || b.Documents.followed != "":
@@ -78,14 +78,14 @@ func keepsEarlierProjection(view *environment.View, name string) bool {
 }
 
 // withReleased returns the view's record of promoted Units, updated with the Units that the promotion in progress releases.
-func (b *Builder) withReleased(view *environment.View) (*promoted.Record, error) {
+func (b *Builder) withReleased(view *environment.View, leftOut desired.LeftOut) (*promoted.Record, error) {
 	record, err := view.Origins().Promotions()
 	if err != nil {
 		return nil, err
 	}
 	record.Selection = b.Promoting.Proven.Selection
 	for name, u := range b.Promoting.Proven.Units {
-		if !b.leftOut.Has(name) {
+		if !leftOut.Has(name) {
 			record.Units[name] = u
 		}
 	}

@@ -7,17 +7,18 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
 // Expand adds the Units of the Stacks to the documents, without building a candidate.
-func (b *Builder) Expand(ctx context.Context, view *environment.View) error {
-	_, err := b.declare(ctx, view)
+func (b *Builder) Expand(ctx context.Context, view *environment.View, excluded selection.Exclusions) error {
+	_, err := b.declare(ctx, view, excluded.Set())
 	return err
 }
 
 // Authored returns the Units that the documents define, by name and regardless of any promotion.
 func (b *Builder) Authored(ctx context.Context, view *environment.View) (map[string]*desired.Declaration, error) {
-	if _, err := b.project(ctx, view); err != nil {
+	if _, err := b.project(ctx, view, desired.LeftOut{}); err != nil {
 		return nil, err
 	}
 	units := map[string]*desired.Declaration{}

@@ -4,7 +4,6 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
@@ -16,15 +15,12 @@ func (b *Builder) knownUnits(view *environment.View) []string {
 	return slices.Compact(names)
 }
 
-// servicesOf returns the services of some Units, each once and without a cause.
-func (b *Builder) servicesOf(view *environment.View, units []string) (services []report.LeftOut) {
+// servicesOf returns the services of some Units, each once.
+func (b *Builder) servicesOf(view *environment.View, units []string) []selection.Service {
 	if len(units) == 0 {
 		return nil
 	}
-	for _, service := range b.graph(view).Services(units) {
-		services = append(services, report.LeftOut{Service: service.Name, Units: slices.Clone(service.Units)})
-	}
-	return services
+	return b.graph(view).Services(units)
 }
 
 // graph returns the known Units with the edges of both their desired and their authored documents.

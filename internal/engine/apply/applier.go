@@ -11,6 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/holds"
+	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
 // An Applier builds and publishes the desired state for one request. A converge calls it repeatedly, because new
@@ -38,10 +39,11 @@ type Applier struct {
 
 	svc             *Service
 	purpose         Purpose
-	selected        []string         // the Units that a proposal is limited to, sorted; nil for all
-	byName          bool             // see SelectsByName
-	added           []report.Problem // the producers that the selection adds
-	lifted          holds.List       // the holds that the current Apply has lifted, as they were before
+	selected        []string             // the Units that a proposal is limited to, sorted; nil for all
+	excluded        selection.Exclusions // the services that the last build left out
+	byName          bool                 // see SelectsByName
+	added           []report.Problem     // the producers that the selection adds
+	lifted          holds.List           // the holds that the current Apply has lifted, as they were before
 	loggedLocks     map[string]bool
 	loggedConsumers map[string]bool
 }
@@ -134,12 +136,17 @@ func (a *Applier) Check(ctx context.Context, view, base *environment.View) (*des
 // nil if it could not be built.
 func (a *Applier) Admit(ctx context.Context, view *environment.View, c *desired.Candidate) error {
 	g := a.Guards
-	for _, guard := range []Guard{g.Promoted, g.NotEmpty, g.NotHeld, g.NotSuperseded, g.NotOlder, g.Pushed, a.CheckCovered, a.onlySelected} {
+	for _, guard := range []Guard{g.Promoted, g.NotEmpty, a.NotHeld, g.NotSuperseded, g.NotOlder, g.Pushed, a.CheckCovered, a.onlySelected} {
 		if err := guard(ctx, view, c); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// NotHeld is the guard that refuses a candidate of this Applier which changes frozen Units.
+func (a *Applier) NotHeld(ctx context.Context, view *environment.View, c *desired.Candidate) error {
+	return a.Guards.NotHeld(ctx, view, builder.Result{Candidate: c, Excluded: a.excluded})
 }
 
 // CheckHold returns a *builder.HeldError if the documents would change frozen Units.
@@ -148,7 +155,20 @@ func (a *Applier) CheckHold(ctx context.Context, view *environment.View) error {
 		return nil
 	}
 	candidate, err := a.Candidate(ctx, view)
-	return cmp.Or(err, a.Guards.NotHeld(ctx, view, candidate))
+	return cmp.Or(err, a.NotHeld(ctx, view, candidate))
+}
+
+// Expand adds the Units of the Stacks to the documents, without building a candidate.
+func (a *Applier) Expand(ctx context.Context, view *environment.View) error {
+	return a.Builder.Expand(ctx, view, a.excluded)
+}
+
+// Build returns the builder's result for a view: the candidate, still without the records of the operation, and its exclusions.
+func (a *Applier) Build(ctx context.Context, view *environment.View, values builder.Predictions) (builder.Result, error) {
+	values.Payloads = a.proposedPayloads(view)
+	built, err := a.Guards.BuildAroundHolds(ctx, view, values, a.excluded)
+	a.excluded = built.Excluded
+	return built, err
 }
 
 // Candidate builds the candidate for a view, without running the guards.
@@ -159,8 +179,7 @@ func (a *Applier) Candidate(ctx context.Context, view *environment.View) (*desir
 // Predict builds a candidate in which planned or assumed values stand in for Receipts that do not exist yet. A candidate
 // with such values must not be published.
 func (a *Applier) Predict(ctx context.Context, view *environment.View, values builder.Predictions) (*desired.Candidate, error) {
-	values.Payloads = a.proposedPayloads(view)
-	candidate, err := a.Guards.BuildAroundHolds(ctx, view, values)
+	built, err := a.Build(ctx, view, values)
 	if a.ReportsClone { // also if the build failed, because an uncommitted file may be the cause
 		a.ReportsClone = false
 		a.Guards.ReportClone(ctx)
@@ -168,6 +187,7 @@ func (a *Applier) Predict(ctx context.Context, view *environment.View, values bu
 	if err != nil {
 		return nil, err
 	}
+	candidate := built.Candidate
 	a.purpose.record(candidate, view.Desired.Revision())
 	if err := a.recordApproval(view, candidate); err != nil {
 		return nil, err

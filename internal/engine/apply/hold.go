@@ -101,7 +101,7 @@ func (a *Applier) ReportReverted(view *environment.View) []report.Problem {
 // declaresAll reports whether the documents of the run declare each of the Units.
 func (a *Applier) declaresAll(units []string) bool {
 	for _, name := range units {
-		if !a.Documents.Given[name] || a.Builder.LeavesOut(name) {
+		if !a.Documents.Given[name] || a.LeavesOut(name) {
 			return false
 		}
 	}

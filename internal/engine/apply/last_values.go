@@ -15,7 +15,7 @@ import (
 // WithLastValues builds a candidate in which consumers do not wait for their changed producers, but take their last values. It shows
 // the edits of all levels at once, and must not be published.
 func (a *Applier) WithLastValues(ctx context.Context, view *environment.View) (*desired.Candidate, error) {
-	return a.Builder.Build(ctx, view, builder.Predictions{Assumed: lastValues{view.State}})
+	return a.Builder.Build(ctx, view, builder.Predictions{Assumed: lastValues{view.State}}, a.excluded)
 }
 
 // lastValues assumes the values in the last Receipts and Artifacts.

@@ -6,14 +6,24 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
-// LeftOut returns the services that the Applier's candidates leave out.
-func (a *Applier) LeftOut() []report.LeftOut { return a.Builder.LeftOut() }
+// LeftOut returns the services that the Applier's candidates have left out so far, sorted. A build without documents releases no
+// service, and passes on those that the promotion before it left out.
+func (a *Applier) LeftOut() selection.Exclusions {
+	if a.Documents.FromDesiredState {
+		return a.Builder.Request.LeaveOut
+	}
+	return a.excluded
+}
+
+// LeavesOut reports whether the Applier's candidates omit the document of a Unit.
+func (a *Applier) LeavesOut(unit string) bool { return a.excluded.Has(unit) }
 
 // ReportLeftOut logs the services that were left out, and adds them to the report of a run.
 func (a *Applier) ReportLeftOut(run *report.Run) {
-	for _, service := range a.LeftOut() {
+	for _, service := range a.LeftOut().Report() {
 		if slices.ContainsFunc(run.LeftOut, func(known report.LeftOut) bool { return known.Service == service.Service }) {
 			continue
 		}
@@ -26,7 +36,7 @@ func (a *Applier) ReportLeftOut(run *report.Run) {
 func ReportStopped(run *report.Run, cause error) {
 	if held, ok := errors.AsType[*builder.HeldError](cause); ok {
 		run.Stopped = true
-		run.LeftOut = held.Services
+		run.LeftOut = held.Services.Report()
 	}
 }
 

@@ -34,9 +34,12 @@ func plannedHolds(plans []*changeset.Record) []string {
 	return ids
 }
 
+// HoldLift returns the effect that --lift-hold has on the holds of a view.
+func (a *Applier) HoldLift(view *environment.View) holds.Lift { return a.Guards.Lift(view, a.excluded) }
+
 // lift ends the holds that the request lifts, and keeps them for reinstateHolds.
 func (a *Applier) lift(ctx context.Context, view *environment.View) error {
-	lift := a.Guards.Lift(view)
+	lift := a.HoldLift(view)
 	affected := view.Holds.ChangedBy(lift)
 	if _, err := a.svc.LiftHolds(ctx, view, lift); err != nil {
 		return err

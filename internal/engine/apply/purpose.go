@@ -101,7 +101,7 @@ func (a *Applier) change(ctx context.Context, view *environment.View, c *desired
 		return out, nil
 	}
 	var err error
-	if out.Edits, err = view.RecordServices(out.Edits, report.UnitsLeftOut(a.LeftOut())); err != nil {
+	if out.Edits, err = view.RecordServices(out.Edits, a.LeftOut().Units()); err != nil {
 		return nil, err
 	}
 	out.Message = a.candidateMessage(out.Units).String()

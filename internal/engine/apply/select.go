@@ -27,7 +27,7 @@ func (a *Applier) Select(ctx context.Context, view *environment.View, selection 
 	if !lifts && !a.limitsDocuments(view, selection) {
 		return nil
 	}
-	if err := a.Builder.Expand(ctx, view); err != nil {
+	if err := a.Expand(ctx, view); err != nil {
 		return err
 	}
 	set := workset.Set{Selection: selection, State: view.State, Documents: a.Documents}
@@ -46,7 +46,7 @@ func (a *Applier) Select(ctx context.Context, view *environment.View, selection 
 	a.Builder.Restrict(a.selected)
 	// The expansion fails if a selected template has new parameters, which its unselected Stacks on the desired branch do not
 	// fit. Those Stacks have to change with the template, so their documents are put back.
-	if a.Builder.Expand(ctx, view) != nil {
+	if a.Expand(ctx, view) != nil {
 		a.Documents.Stacks = slices.DeleteFunc(allStacks, func(s desired.StackInput) bool { return !a.hasTemplateOf(s) })
 	}
 	return nil
@@ -69,7 +69,7 @@ func (a *Applier) reportAdded(set workset.Set) {
 // limitsDocuments reports whether only the documents of the selected Units are applied. That is so behind a change gate,
 // between independent services, while a hold remains after --lift-hold, and if the selection leaves out producers.
 func (a *Applier) limitsDocuments(view *environment.View, selection workset.Selection) bool {
-	held := len(view.Holds.After(a.Guards.Lift(view))) > 0
+	held := len(view.Holds.After(a.HoldLift(view))) > 0
 	if a.Documents.FromDesiredState {
 		return false
 	}
@@ -98,7 +98,7 @@ func (a *Applier) onlySelected(_ context.Context, view *environment.View, c *des
 	others := slices.DeleteFunc(changed, func(name string) bool {
 		_, selected := slices.BinarySearch(a.selected, name)
 		inSelectedStack := slices.ContainsFunc(a.selected, func(unit string) bool { return resource.StackOf(unit) == resource.StackOf(name) })
-		if a.Builder.LeavesOut(name) || (inSelectedStack && !view.Gated()) {
+		if a.LeavesOut(name) || (inSelectedStack && !view.Gated()) {
 			return true
 		}
 		return selected || moves[name] != "" || onlyReferencesChange(view, c, name)

@@ -38,7 +38,7 @@ func (s *source) preview(ctx context.Context) (p preview, err error) {
 	}
 	if len(s.view.State.Deleting()) > 0 {
 		// A Stack may declare a marked Unit again, which blockingDeletions sees only after the expansion.
-		_ = s.applier.Builder.Expand(ctx, s.view) // Check reports the errors
+		_ = s.applier.Expand(ctx, s.view) // Check reports the errors
 	}
 	base := *s.view
 	if p.blocking = blockingDeletions(p.next); len(p.blocking) > 0 {

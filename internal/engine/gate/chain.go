@@ -6,13 +6,13 @@ import (
 	"path/filepath"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
 // OpenChain returns the chain that is in progress on the desired branch, or nil. A chain is a change of several dependency
@@ -168,7 +168,7 @@ func (svc *Service) ChainApplier(ctx context.Context, s *environment.Scope, c *a
 	if err != nil {
 		return nil, err
 	}
-	request.LeaveOut = builder.LeavingOut(leftOut, "the approved change does not include it")
+	request.LeaveOut = selection.Unreviewed(leftOut, "the approved change does not include it")
 	a, err := svc.Apply.Open(ctx, &scope, request)
 	if err != nil {
 		return nil, err

@@ -15,6 +15,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
 // Drivers gives an operation the means to run drivers.
@@ -42,6 +43,8 @@ type Outcome struct {
 	Promotion *Promotion
 	// Idle is set by the plan of a promotion that has nothing to deploy, and nothing to record that a later run needs.
 	Idle bool
+	// LeftOut are the services that the plan of a promotion leaves out.
+	LeftOut selection.Exclusions
 	// Deployment is set by a promotion or rollback that was neither declined nor a preview.
 	Deployment *Deployment
 	// Revision is the resolved desired revision of prepare.

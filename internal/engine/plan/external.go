@@ -34,7 +34,7 @@ type externalProducer struct {
 // planExternal predicts the outputs of producers in other environments. It precedes the first candidate, whose documents may read
 // outputs that do not exist yet.
 func (p *planning) planExternal(ctx context.Context) error {
-	if err := p.applier.Builder.Expand(ctx, p.view); err != nil {
+	if err := p.applier.Expand(ctx, p.view); err != nil {
 		return err
 	}
 	set := p.units()

@@ -40,8 +40,8 @@ func (p *planning) planAfterLift(ctx context.Context) ([]report.UnitResult, erro
 		return nil, err
 	}
 	held := map[string]bool{}
-	for _, name := range report.UnitsLeftOut(p.applier.LeftOut()) {
-		held[name] = !a.Builder.LeavesOut(name)
+	for _, name := range p.applier.LeftOut().Units() {
+		held[name] = !a.LeavesOut(name)
 	}
 	if !next.narrow(held) {
 		return nil, nil
@@ -77,7 +77,7 @@ func (p *planning) reportHolds(ctx context.Context, run *report.Run) {
 		return
 	}
 	// The guards have accepted the first candidate, but the planned outputs of a producer may change a frozen consumer.
-	held, ok := errors.AsType[*builder.HeldError](p.applier.Guards.NotHeld(ctx, p.view, p.known.candidate))
+	held, ok := errors.AsType[*builder.HeldError](p.applier.NotHeld(ctx, p.view, p.known.candidate))
 	if !ok {
 		return
 	}

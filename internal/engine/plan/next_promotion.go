@@ -94,7 +94,7 @@ func (p *planning) readAuthored(ctx context.Context, s *environment.Scope, revis
 		return nil, err
 	}
 	a := p.svc.Apply.New(s, r, documents, apply.DocumentsPurpose(s.Environment, documents, r.Partition))
-	return a, a.Builder.Expand(ctx, p.view)
+	return a, a.Expand(ctx, p.view)
 }
 
 // editedUnits returns the Units that the commit of head has edited since it left its base branch. These are all Units for a commit of that

@@ -28,7 +28,7 @@ func (svc *Service) Shards(ctx context.Context, r apply.Request, n int) ([][]str
 		return nil, err
 	}
 	// A failure is only a warning: this job may lack access to a template that the jobs which converge can read.
-	if err := a.Builder.Expand(ctx, view); err != nil {
+	if err := a.Expand(ctx, view); err != nil {
 		svc.Report.Emit(report.Problem{Severity: report.Warning, Message: "new Units of Stacks are in no shard: " + err.Error(),
 			Fix: "correct the Stack, or set template-token for prepare too"})
 	}

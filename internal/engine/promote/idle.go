@@ -13,7 +13,7 @@ import (
 // isIdle reports whether publishing and deploying a candidate would only record newer commits, which no later run needs. after is the
 // target with the candidate.
 func (t *target) isIdle(ctx context.Context, r Request, a *apply.Applier, view, after *environment.View, c *desired.Candidate) (bool, error) {
-	liftsHolds := len(view.Holds.ChangedBy(a.Guards.Lift(view))) > 0
+	liftsHolds := len(view.Holds.ChangedBy(a.HoldLift(view))) > 0
 	if liftsHolds || len(c.ChangedUnits()) > 0 {
 		return false, nil
 	}
@@ -21,7 +21,7 @@ func (t *target) isIdle(ctx context.Context, r Request, a *apply.Applier, view, 
 	if units == nil {
 		units = slices.Concat(after.State.Names(), after.State.Blocks.Units())
 	}
-	units = slices.DeleteFunc(slices.Clone(units), a.Builder.LeavesOut)
+	units = slices.DeleteFunc(slices.Clone(units), a.LeavesOut)
 	for _, name := range units {
 		if after.State.Blocks[name] != "" || view.State.Blocks[name] != "" {
 			return false, nil

@@ -43,14 +43,15 @@ func (t *target) plan(ctx context.Context, r Request, run report.Run, a *apply.A
 	if err != nil {
 		return operation.Outcome{}, err
 	}
-	lifted := view.Holds.ChangedBy(a.Guards.Lift(view))
+	leftOut := a.LeftOut()
+	lifted := view.Holds.ChangedBy(a.HoldLift(view))
 	request := apply.Request{Target: t.scope.Target, Dry: true, Deploys: true}
 	// Switch to the Applier that the converge after the promotion will use.
 	if t.policy.ByPromotion() {
 		a, err = svc.Apply.WithoutDocuments(ctx, t.scope, after, request)
 	} else { // the converge applies the same documents
 		request.SourceRevision = t.revision
-		request.LeaveOut = a.LeftOut()
+		request.LeaveOut = leftOut
 		a = svc.Apply.New(t.scope, request, a.Documents, apply.Purpose{})
 	}
 	if err != nil {
@@ -64,7 +65,8 @@ func (t *target) plan(ctx context.Context, r Request, run report.Run, a *apply.A
 	}
 	outcome.Record.Holds = view.Holds.IDs() // the planned view lacks the lifted ones
 	outcome.Record.Promotion = t.planned(r, view, lifted.IDs())
-	outcome.Record.Promotion.LeftOut = report.UnitsLeftOut(run.LeftOut)
+	outcome.Record.Promotion.LeftOut = leftOut.Units()
+	outcome.LeftOut = leftOut.With(a.LeftOut()) // planned values may have reached further held services
 	return outcome, nil
 }
 
@@ -108,7 +110,7 @@ func (t *target) after(ctx context.Context, a *apply.Applier, view *environment.
 	if err != nil {
 		return nil, err
 	}
-	after := view.WithHolds(view.Holds.After(a.Guards.Lift(view)))
+	after := view.WithHolds(view.Holds.After(a.HoldLift(view)))
 	if err := after.SetDesired(commit); err != nil {
 		return nil, err
 	}

@@ -20,6 +20,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
 // A Service promotes between environments.
@@ -65,7 +66,7 @@ type Request struct {
 	LiftHold bool
 	liftOnly []string
 	// LeftOut are the services that the reviewed plan left out, if the same command has made it. Its record lacks their reasons.
-	LeftOut []report.LeftOut
+	LeftOut selection.Exclusions
 	// RequireProvenSource refuses source files that the source environment has not run.
 	RequireProvenSource bool
 	// GateCovers has the same meaning as in apply.Request.

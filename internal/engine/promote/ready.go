@@ -11,9 +11,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/proven"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
-	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
 // With independent services, a proven promotion leaves out the services that cannot be released, and releases the others
@@ -44,7 +44,7 @@ func (t *target) readyApplier(ctx context.Context, r Request, request apply.Requ
 }
 
 // nextLeftOut returns services of t.release that cannot be released, or none if all can.
-func (t *target) nextLeftOut(ctx context.Context, r Request, a *apply.Applier, view *environment.View) ([]report.LeftOut, error) {
+func (t *target) nextLeftOut(ctx context.Context, r Request, a *apply.Applier, view *environment.View) (selection.Exclusions, error) {
 	var check *readiness
 	if t.takesWhatIsReady(r) {
 		var err error
@@ -52,22 +52,24 @@ func (t *target) nextLeftOut(ctx context.Context, r Request, a *apply.Applier, v
 			return nil, err
 		}
 	}
-	var more []report.LeftOut
+	var more selection.Exclusions
 	for _, service := range t.release.Services {
-		reason := service.Unmet
-		if reason == "" && check != nil {
+		var obstacle selection.Obstacle
+		if service.Unmet != "" {
+			obstacle = selection.Obstacle{Cause: selection.NeedsOther, Reason: service.Unmet}
+		} else if check != nil {
 			var err error
-			if reason, err = check.obstacle(ctx, service); err != nil {
+			if obstacle, err = check.obstacle(ctx, service); err != nil {
 				return nil, err
 			}
 		}
-		if reason == "" {
+		if obstacle.Cause == selection.NoCause {
 			continue
 		}
 		if t.svc.selection(r).Limited() || t.reviewed != nil {
-			return nil, refusal(service.Name+" cannot be promoted: "+reason, t.leftOut)
+			return nil, refusal(service.Name+" cannot be promoted: "+obstacle.Reason, t.leftOut)
 		}
-		more = append(more, report.LeftOut{Service: service.Name, Units: service.Units, Reason: reason})
+		more = append(more, selection.Exclusion{Service: service.Service, Obstacle: obstacle})
 	}
 	switch len(more) {
 	case 0:
@@ -78,8 +80,8 @@ func (t *target) nextLeftOut(ctx context.Context, r Request, a *apply.Applier, v
 	return more, nil
 }
 
-func refusal(text string, leftOut []report.LeftOut) error {
-	for _, service := range leftOut {
+func refusal(text string, leftOut selection.Exclusions) error {
+	for _, service := range leftOut.Report() {
 		text += "; " + service.String()
 	}
 	return errors.New(text)
@@ -93,12 +95,12 @@ func (t *target) takesWhatIsReady(r Request) bool {
 
 // heldServices returns the services of t.release that the build leaves out, because of a hold or of a template that they share with a
 // service which is left out.
-func (t *target) heldServices(ctx context.Context, a *apply.Applier, view *environment.View) []report.LeftOut {
+func (t *target) heldServices(ctx context.Context, a *apply.Applier, view *environment.View) selection.Exclusions {
 	if len(view.Holds)+len(t.leftOut) == 0 {
 		return nil
 	}
-	_, _ = a.Candidate(ctx, view) // the promotion builds again, and reports the error then
-	return slices.DeleteFunc(slices.Clone(a.LeftOut()), func(service report.LeftOut) bool {
+	built, _ := a.Build(ctx, view, builder.Predictions{}) // the promotion builds again, and reports the error then
+	return slices.DeleteFunc(slices.Clone(built.Excluded), func(service selection.Exclusion) bool {
 		return !slices.ContainsFunc(service.Units, t.release.Has)
 	})
 }
@@ -130,29 +132,32 @@ func (t *target) newReadiness(ctx context.Context, a *apply.Applier, view *envir
 	return r, err
 }
 
-// obstacle returns the reason why a service is not ready, or "".
-func (r *readiness) obstacle(ctx context.Context, service proven.Service) (string, error) {
+// obstacle returns the reason why a service is not ready, if there is one.
+func (r *readiness) obstacle(ctx context.Context, service proven.Service) (selection.Obstacle, error) {
 	const override = " (name the service to promote it anyway)"
 	for _, name := range service.Counterparts {
 		if h := r.upstream.Origins().Hold(name); h.RolledBack {
-			return fmt.Sprintf("%s has rolled back %s (%s)", r.from.Name, name, h.Rollbacks[len(h.Rollbacks)-1].Reason), nil
+			reason := fmt.Sprintf("%s has rolled back %s (%s)", r.from.Name, name, h.Rollbacks[len(h.Rollbacks)-1].Reason)
+			return selection.Obstacle{Cause: selection.HeldUpstream, Reason: reason}, nil
 		}
 	}
 	if reason := r.unclean(service); reason != "" {
-		return reason, nil
+		return selection.Obstacle{Cause: selection.NotPassed, Reason: reason}, nil
 	}
 	for _, name := range service.Units {
 		if r.units[name] == nil {
 			continue
 		}
 		if commits, err := r.tried(ctx, name); commits != "" || err != nil {
-			return fmt.Sprintf("%s runs %s, which %s lacks", r.from.Name, commits, r.policy.Branch) + override, err
+			reason := fmt.Sprintf("%s runs %s, which %s lacks", r.from.Name, commits, r.policy.Branch)
+			return selection.Obstacle{Cause: selection.Unmerged, Reason: reason + override}, err
 		}
 		if commits, err := r.lost(ctx, name); commits != "" || err != nil {
-			return fmt.Sprintf("%s would lose %s, which %s does not run", name, commits, r.from.Name) + override, err
+			reason := fmt.Sprintf("%s would lose %s, which %s does not run", name, commits, r.from.Name)
+			return selection.Obstacle{Cause: selection.LosesCommits, Reason: reason + override}, err
 		}
 	}
-	return "", nil
+	return selection.Obstacle{}, nil
 }
 
 // unclean describes a Unit that the service needs and that is not clean in the source, or returns "". It prefers a Unit that failed to

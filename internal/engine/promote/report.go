@@ -77,7 +77,7 @@ func (t *target) review(view *environment.View, c *desired.Candidate) (title str
 		clean = "The promoted Units"
 	}
 	notes := slices.Clone(t.notes())
-	for _, service := range t.leftOut {
+	for _, service := range t.leftOut.Report() {
 		notes = append(notes, report.Notef("HELD", "%s", service))
 	}
 	return fmt.Sprintf("Promote %s to %s", t.from.Name, t.scope.Environment), report.Proposal{

@@ -22,6 +22,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 	"github.com/gitopsctr/gitopsctr/internal/state/promoted"
+	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
 // A target is the state of one promotion in progress. It has the target environment (scope) and the source
@@ -49,7 +50,7 @@ type target struct {
 	// release lists the Units, files and values to promote under the policy `promote: proven`. It is nil otherwise.
 	release *proven.Release
 	// leftOut are the services that the promotion does not release.
-	leftOut []report.LeftOut
+	leftOut selection.Exclusions
 	// risks are the warnings of findRisks.
 	risks []report.Note
 	// unproven describes the candidate's source files that the source environment has not run.
@@ -137,7 +138,7 @@ func (t *target) applier(ctx context.Context, r Request, view *environment.View)
 	if len(r.LeftOut) > 0 {
 		t.leftOut = r.LeftOut
 	} else if t.reviewed != nil {
-		t.leftOut = builder.LeavingOut(t.reviewed.Promotion.LeftOut, "the reviewed plan does not include it")
+		t.leftOut = selection.Unreviewed(t.reviewed.Promotion.LeftOut, "the reviewed plan does not include it")
 	}
 	in, err := svc.Apply.ReadDocuments(ctx, t.scope, request)
 	if err != nil {
@@ -225,7 +226,7 @@ func (t *target) chooseRelease(ctx context.Context, r Request, request apply.Req
 	reader := t.svc.Apply.Builder
 	t.release, err = proven.Choose(ctx, reader, proven.Request{Selection: t.svc.selection(r), Source: t.source, From: t.fromScope(), Target: view,
 		Trial: reader.New(t.scope, request, in, purpose.Promoting), KeepValues: keepValues,
-		LeaveOut: slices.Concat(report.UnitsLeftOut(t.leftOut), view.ReplayedLeftOut), SharedSettings: t.variant.SharedSettings})
+		LeaveOut: slices.Concat(t.leftOut.Units(), view.ReplayedLeftOut), SharedSettings: t.variant.SharedSettings})
 	if err != nil {
 		return err
 	}

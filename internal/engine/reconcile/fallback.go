@@ -39,7 +39,7 @@ func (svc *Service) dryCandidate(ctx context.Context, view *environment.View, un
 		if a == nil || err != nil {
 			return nil, err
 		}
-		return a.Builder.Build(ctx, view, builder.Predictions{})
+		return a.Builder.Build(ctx, view, builder.Predictions{}, nil)
 	}
 	r.Authored = true
 	r.SourceRevision = "HEAD"
@@ -49,5 +49,5 @@ func (svc *Service) dryCandidate(ctx context.Context, view *environment.View, un
 	}
 	b := svc.Apply.Builder.New(view.Scope, r, documents, nil)
 	b.Restrict([]string{unit})
-	return b.Build(ctx, view, builder.Predictions{})
+	return b.Build(ctx, view, builder.Predictions{}, nil)
 }

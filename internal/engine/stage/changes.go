@@ -10,6 +10,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/references"
+	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
 // A change is the difference between the running version of a Unit and that of a release.
@@ -196,7 +197,7 @@ func (c *check) checkPassed(ctx context.Context, own *release, ch change, t *tar
 	switch {
 	case !t.policy.Independent():
 	case c.own.policy.Independent():
-		c.leaveOut(own, ch.name, reason, "")
+		c.leaveOut(own, ch.name, selection.Obstacle{Cause: selection.NotPassed, Reason: reason})
 	default:
 		add(&c.verdict.Held, ch.name, reason+", and the services of "+c.own.name+" are not independent")
 	}
@@ -207,13 +208,14 @@ func (c *check) checkPassed(ctx context.Context, own *release, ch change, t *tar
 func (c *check) followHolds(own *release, ch change, t *target, units []string) {
 	freezing := t.view.Origins().Freezing(units)
 	if len(freezing) > 0 && t.policy.Independent() && c.own.policy.Independent() {
-		c.leaveOut(own, ch.name, fmt.Sprintf("it is held in %s (%s)", t.name, freezing[len(freezing)-1].Reason), freezing.LiftCommand())
+		reason := fmt.Sprintf("it is held in %s (%s)", t.name, freezing[len(freezing)-1].Reason)
+		c.leaveOut(own, ch.name, selection.Obstacle{Cause: selection.HeldUpstream, Reason: reason, Remedy: freezing.LiftCommand()})
 	}
 }
 
-func (c *check) leaveOut(own *release, unit, reason, remedy string) {
+func (c *check) leaveOut(own *release, unit string, obstacle selection.Obstacle) {
 	service := own.graph.ServiceOf(unit)
-	if !slices.ContainsFunc(c.verdict.LeaveOut, func(l report.LeftOut) bool { return slices.Contains(l.Units, unit) }) {
-		c.verdict.LeaveOut = append(c.verdict.LeaveOut, report.LeftOut{Service: service.Name, Units: service.Units, Reason: reason, Remedy: remedy})
+	if !slices.ContainsFunc(c.verdict.LeaveOut, func(l selection.Exclusion) bool { return slices.Contains(l.Units, unit) }) {
+		c.verdict.LeaveOut = append(c.verdict.LeaveOut, selection.Exclusion{Service: service, Obstacle: obstacle})
 	}
 }

@@ -19,8 +19,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
-	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
 // A Service checks the jobs of stages.
@@ -47,7 +47,7 @@ type Verdict struct {
 	// Producers are the Receipts of other environments that the converge must read; see environment.Repository.FixedProducers.
 	Producers resource.ExternalReceipts
 	// LeaveOut are the independent services that must stay as they are.
-	LeaveOut []report.LeftOut
+	LeaveOut selection.Exclusions
 	// Withdrawn are the changes that were reverted or rolled back, and Untested those that an earlier stage has not passed.
 	Withdrawn, Untested []Finding
 	// Held are the changes that an earlier stage has left out, although this environment cannot leave them out.
@@ -179,7 +179,7 @@ func (c *check) run(ctx context.Context) error {
 
 // conclude finds the objections that forbid the whole job.
 func (c *check) conclude(ctx context.Context, r *release) {
-	leftOut := report.UnitsLeftOut(c.verdict.LeaveOut)
+	leftOut := c.verdict.LeaveOut.Units()
 	if c.own.policy.Independent() { // the converge leaves out the services that are held here
 		leftOut = append(leftOut, r.graph.WholeServices(c.own.view.Holds.Units())...)
 	}

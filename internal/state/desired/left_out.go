@@ -2,6 +2,7 @@ package desired
 
 import (
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
@@ -28,6 +29,11 @@ func LeaveOut(units []string) LeftOut {
 
 // Empty reports whether nothing is left out.
 func (l LeftOut) Empty() bool { return len(l.stacks)+len(l.direct) == 0 }
+
+// Equal reports whether two sets leave out the same Units.
+func (l LeftOut) Equal(other LeftOut) bool {
+	return maps.Equal(l.stacks, other.stacks) && maps.Equal(l.direct, other.direct)
+}
 
 // Has reports whether a Unit is left out.
 func (l LeftOut) Has(unit string) bool { return l.direct[unit] || l.stacks[resource.StackOf(unit)] }

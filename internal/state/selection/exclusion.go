@@ -1,0 +1,99 @@
+package selection
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+)
+
+// An Exclusion is a service whose documents a request does not apply, under policy.services: independent. The service keeps its release
+// and its settings.
+type Exclusion struct {
+	Service
+	Obstacle
+}
+
+// An Obstacle is the reason why a service cannot be released. The zero value means that it can.
+type Obstacle struct {
+	Cause Cause
+	// Reason completes the sentence "SERVICE is left out: ". Remedy is the command that removes the cause, or "".
+	Reason, Remedy string
+}
+
+// A Cause is a kind of Obstacle. Upstream is the source of a promotion, or an earlier stage.
+type Cause int
+
+// The causes.
+const (
+	NoCause        Cause = iota
+	Held                 // a hold freezes one of its Units
+	HeldUpstream         // a hold freezes its counterpart upstream
+	NotPassed            // its version has not passed upstream
+	Unmerged             // it would get commits that the source branch lacks
+	LosesCommits         // it would lose commits, such as a hotfix
+	NeedsOther           // it needs a version of another service that is not released
+	SharesTemplate       // the new version of its template does not fit an excluded Stack
+	NotReviewed          // the plan or candidate that the run repeats left it out
+)
+
+// Exclude returns the exclusion of some services for this obstacle.
+func (o Obstacle) Exclude(services ...Service) (excluded Exclusions) {
+	for _, service := range services {
+		excluded = append(excluded, Exclusion{Service: service, Obstacle: o})
+	}
+	return excluded
+}
+
+// Exclusions are the services that a request leaves out. No method modifies its receiver.
+type Exclusions []Exclusion
+
+// Unreviewed returns the exclusion of the Units that a plan or a candidate records as left out. Such a record does not name services,
+// so one entry stands for all of them.
+func Unreviewed(units []string, reason string) Exclusions {
+	if len(units) == 0 {
+		return nil
+	}
+	return Obstacle{Cause: NotReviewed, Reason: reason}.Exclude(Service{Name: units[0], Units: units})
+}
+
+// With returns the exclusions together with more, sorted by service. A service keeps its first obstacle, and one without Units is ignored.
+func (e Exclusions) With(more Exclusions) Exclusions {
+	all := slices.Clone(e)
+	for _, service := range more {
+		if len(service.Units) > 0 && !all.Has(service.Units[0]) {
+			all = append(all, service)
+		}
+	}
+	slices.SortStableFunc(all, func(a, b Exclusion) int { return strings.Compare(a.Name, b.Name) })
+	return all
+}
+
+// Units returns the Units of all the services, sorted, or nil if there are none.
+func (e Exclusions) Units() (units []string) {
+	for _, service := range e {
+		units = append(units, service.Units...)
+	}
+	slices.Sort(units)
+	return slices.Compact(units)
+}
+
+// Has reports whether a Unit is left out. That includes a Unit which an excluded Stack has yet to gain.
+func (e Exclusions) Has(unit string) bool {
+	stack := resource.StackOf(unit)
+	covers := func(member string) bool { return member == unit || (stack != "" && stack == resource.StackOf(member)) }
+	return slices.ContainsFunc(e, func(service Exclusion) bool { return slices.ContainsFunc(service.Units, covers) })
+}
+
+// Set returns the excluded Units as the input of a build.
+func (e Exclusions) Set() desired.LeftOut { return desired.LeaveOut(e.Units()) }
+
+// Report returns the exclusions as a run reports them.
+func (e Exclusions) Report() (services []report.LeftOut) {
+	for _, service := range e {
+		services = append(services, report.LeftOut{Service: service.Name, Units: service.Units, Reason: service.Reason, Remedy: service.Remedy})
+	}
+	return services
+}
