@@ -12,7 +12,7 @@ import (
 )
 
 // projects lists the variants of testdata/project.sh, each with the first release that is recorded in it.
-var projects = map[string]string{"head": "a7ca6196", "proven": "2b050b37"}
+var projects = map[string]string{"head": "a7ca6196", "proven": "2b050b37", "independent": "d40b0358"}
 
 // A scenario is a file in testdata/scenarios. It has a section for each field, and the scripts use the functions of
 // testdata/steps.sh.

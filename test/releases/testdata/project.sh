@@ -3,8 +3,9 @@
 # The Stacks orders and billing have one template, whose app reads the server of its db. Both apps and the direct Unit worker read
 # the zone of net. The worker of prod takes its image from the promotion. $PROJECT selects how prod changes:
 #
-#   head     changesBy: promotion, and a template with fromParameter
-#   proven   promote: proven with reviewedPlan: require, and a template with interpolation
+#   head          changesBy: promotion, and a template with fromParameter
+#   proven        promote: proven with reviewedPlan: require, and a template with interpolation
+#   independent   as proven, with services: independent in both environments; net and worker are one service
 #
 # The first version has the mark "one" and the second "two". At the end both environments run:
 #
@@ -22,7 +23,9 @@ spec() { # PATH ARGUMENTS FIELDS
 }
 zone='ZONE: {fromReceipt: {unit: net, pointer: /outputs/version}}'
 
-if [ "$PROJECT" = proven ]; then
+services=
+[ "$PROJECT" != independent ] || services='services: independent'
+if [ "$PROJECT" != head ]; then
 	policy='promote: proven, reviewedPlan: require'
 	parameters='interpolate: true, parameters: [{name: name, type: string, default: "${{ stack }}"}, {name: size, type: integer, default: 1}]'
 	db='"services/${{ parameters.name }}-db"' app='"services/${{ parameters.name }}-app"' size='"${{ parameters.size }}"'
@@ -35,9 +38,9 @@ else
 fi
 
 document gitopsctr.yaml gitopsctr.io/v1 Project lab '{effectLease: null}'
-document $environments/dev/environment.yaml gitopsctr.io/v1 Environment dev '{changeGate: none, policy: {}}'
+document $environments/dev/environment.yaml gitopsctr.io/v1 Environment dev "{changeGate: none, policy: {$services}}"
 document $environments/prod/environment.yaml gitopsctr.io/v1 Environment prod \
-	"{changeGate: none, promotion: {allowedSources: [dev]}, policy: {$policy}}"
+	"{changeGate: none, promotion: {allowedSources: [dev]}, policy: {$policy${services:+, $services}}}"
 kind='apiVersion: unit.gitopsctr.io/v1, kind: Command'
 document $template gitopsctr.io/v1 StackTemplate service "{$parameters, unitTemplates: {
   db: {$kind, spec: $(spec "$db" '' 'observeOutputs: [server]')},

@@ -61,7 +61,7 @@ promote() { # FLAG...
 	gitopsctr promote --from-environment dev --to-environment prod --authored "$@"
 }
 publish_release() { # FLAG...: promotes, with a reviewed plan if the project requires one
-	if [ "$PROJECT" = proven ]; then
+	if [ "$PROJECT" != head ]; then
 		promote --plan --out "$LAB/release.json" "$@"
 		promote --reviewed "$LAB/release.json" "$@"
 	else
