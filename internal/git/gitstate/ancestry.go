@@ -90,7 +90,7 @@ func (h *History) node(id plumbing.Hash) (node, error) {
 func (h *History) reaches(ctx context.Context, from, target, stop plumbing.Hash) (bool, error) {
 	found, missing, err := h.searchRemote(ctx, target, stop, from)
 	if len(missing) > 0 {
-		err = fmt.Errorf("the remote does not have the whole history; commit %s is missing", missing[0])
+		err = h.remote.noCommit(missing[0])
 	}
 	return found, err
 }
@@ -150,11 +150,11 @@ func (h *History) breadthFirst(ctx context.Context, from []plumbing.Hash, visit 
 	return missing, nil
 }
 
-// deepen fetches the history of the missing commits, without files if the server supports filters.
+// deepen fetches the history of the missing commits, without files if the server supports filters. Lost commits stay missing.
 func (h *History) deepen(ctx context.Context, missing []plumbing.Hash, depth int) error {
-	return h.remote.conn.Fetch(ctx, func(a transport.Advertisement) transport.Request {
-		return transport.Request{Wants: a.WantsFor(missing), Depth: depth, CommitsOnly: true}
-	}, h.objects.disk.receive)
+	return h.remote.fetchAvailable(ctx, missing, func(a transport.Advertisement, ids []plumbing.Hash) transport.Request {
+		return transport.Request{Wants: a.WantsFor(ids), Depth: depth, CommitsOnly: true}
+	})
 }
 
 // Ancestors visits a commit and its ancestors, newest first, until visit returns false. Missing commits are fetched
@@ -182,6 +182,9 @@ func (h *History) commitsDeepening(ctx context.Context, depth int) func(plumbing
 				return nil, fmt.Errorf("history of %s: %w", id, err)
 			}
 			c, err = h.objects.commit(id)
+		}
+		if errors.Is(err, plumbing.ErrObjectNotFound) {
+			return nil, h.remote.noCommit(id)
 		}
 		return c, err
 	}

@@ -184,8 +184,8 @@ func (x *External) Commit(ctx context.Context, revision string, known ...string)
 	}, x.state.objects.receive)
 	missing := &MissingRevisionError{Repository: x.remote.String(), Revision: revision}
 	switch {
-	case isNotFound(err) && len(x.remote.Refs()) > 0:
-		return nil, missing // the repository exists, so the commit does not
+	case isUnknownCommit(err):
+		return nil, missing
 	case err != nil:
 		return nil, err
 	}

@@ -129,20 +129,20 @@ func newestFirst(
 // fetchHistory downloads depth commits with their files, starting at id. If the server only serves the tips of refs, the
 // download starts at head instead, which is at most distance commits above id.
 func (h *History) fetchHistory(ctx context.Context, head, id plumbing.Hash, distance, depth int) error {
-	err := h.remote.conn.Fetch(ctx, func(a transport.Advertisement) transport.Request {
+	err := h.remote.fetchAvailable(ctx, []plumbing.Hash{id}, func(a transport.Advertisement, wants []plumbing.Hash) transport.Request {
 		switch {
 		case a.Serves(id):
-			return transport.Request{Wants: []plumbing.Hash{id}, Depth: depth}
+			return transport.Request{Wants: wants, Depth: depth}
 		case a.Serves(head):
 			return transport.Request{Wants: []plumbing.Hash{head}, Depth: distance + depth}
 		}
 		return transport.Request{Wants: a.Tips()}
-	}, h.objects.disk.receive)
+	})
 	if err != nil {
 		return err
 	}
-	if !h.objects.hasTree(id) {
-		return fmt.Errorf("the remote does not have commit %s", id)
+	if h.remote.refused(id) || !h.objects.hasTree(id) {
+		return h.remote.noCommit(id)
 	}
 	h.markComplete(id, depth)
 	return nil

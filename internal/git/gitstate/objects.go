@@ -26,6 +26,8 @@ type objects struct {
 	imported map[plumbing.Hash]bool
 	// complete are the commits for which the store is known to have all trees and files.
 	complete map[plumbing.Hash]bool
+	// refused are the commits that the remote did not serve when it was asked for them.
+	refused map[plumbing.Hash]bool
 	// partial reports that the clone may lack blobs of commits that it has.
 	partial bool
 
@@ -46,6 +48,7 @@ func openObjects(dir string, c *Clone) (*objects, error) {
 		created:  map[plumbing.Hash]bool{},
 		imported: map[plumbing.Hash]bool{},
 		complete: map[plumbing.Hash]bool{},
+		refused:  map[plumbing.Hash]bool{},
 		disk:     disk,
 		partial:  c != nil && c.partial,
 	}, nil

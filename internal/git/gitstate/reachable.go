@@ -69,7 +69,7 @@ func (h *History) Serves(ctx context.Context, revision string) (bool, error) {
 		}
 		return transport.Request{Wants: []plumbing.Hash{id}, Depth: 1}
 	}, h.objects.disk.receive)
-	if isNotFound(err) {
+	if isUnknownCommit(err) {
 		return false, nil
 	}
 	if err != nil {

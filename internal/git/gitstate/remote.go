@@ -221,7 +221,7 @@ func (r *Remote) snapshot(ctx context.Context, id plumbing.Hash) (*Snapshot, err
 func (r *Remote) Prefetch(ctx context.Context, revisions []string) {
 	var missing, wants []plumbing.Hash
 	for _, revision := range slices.Compact(slices.Sorted(slices.Values(revisions))) {
-		if id, err := parseRevision(revision); err == nil && !r.objects.hasSnapshot(id) {
+		if id, err := parseRevision(revision); err == nil && !r.objects.hasSnapshot(id) && !r.refused(id) {
 			missing = append(missing, id)
 		}
 	}
@@ -232,7 +232,7 @@ func (r *Remote) Prefetch(ctx context.Context, revisions []string) {
 		wants = slices.DeleteFunc(slices.Clone(missing), func(id plumbing.Hash) bool { return !a.Serves(id) })
 		return transport.Request{Wants: wants, Depth: 1}
 	}, r.objects.disk.receive)
-	if isNotFound(err) { // one lost commit fails the whole request, and the server names it
+	if isUnknownCommit(err) { // one lost commit fails the whole request, and the server names it
 		named := func(revision string) bool {
 			return plumbing.IsHash(revision) && strings.Contains(err.Error(), revision)
 		}
@@ -250,37 +250,23 @@ func (r *Remote) Prefetch(ctx context.Context, revisions []string) {
 
 // fetchCommit downloads one commit with its tree, or all refs if the server serves only their tips.
 func (r *Remote) fetchCommit(ctx context.Context, id plumbing.Hash) error {
-	err := r.conn.Fetch(ctx, func(a transport.Advertisement) transport.Request {
+	err := r.fetchAvailable(ctx, []plumbing.Hash{id}, func(a transport.Advertisement, wants []plumbing.Hash) transport.Request {
 		if a.Serves(id) {
-			return transport.Request{Wants: []plumbing.Hash{id}, Depth: 1}
+			return transport.Request{Wants: wants, Depth: 1}
 		}
 		return transport.Request{Wants: a.Tips()}
-	}, r.objects.disk.receive)
+	})
 	if err != nil {
-		return r.fetchCommitError(id, err)
+		return fmt.Errorf("fetch commit %s: %w", id, err)
 	}
-	if _, err := r.objects.commit(id); err != nil {
-		return r.fetchCommitError(id, err)
+	switch _, err := r.objects.commit(id); {
+	case r.refused(id), errors.Is(err, plumbing.ErrObjectNotFound):
+		return r.noCommit(id)
+	case err != nil:
+		return fmt.Errorf("fetch commit %s: %w", id, err)
 	}
 	r.objects.mark(r.objects.complete, id, true)
 	return nil
-}
-
-// ErrNoCommit is wrapped by the error for a commit that does not exist.
-var ErrNoCommit = errors.New("neither in the clone nor on the remote")
-
-// fetchCommitError explains why a commit could not be fetched.
-func (r *Remote) fetchCommitError(id plumbing.Hash, err error) error {
-	if errors.Is(err, plumbing.ErrObjectNotFound) || isNotFound(err) {
-		return fmt.Errorf("commit %s is %w %s; push it first", id, ErrNoCommit, r.conn.String())
-	}
-	return fmt.Errorf("fetch commit %s: %w", id, err)
-}
-
-// isNotFound reports whether a fetch failed because the server does not have the repository or the object.
-func isNotFound(err error) bool {
-	failure, ok := errors.AsType[*transport.FetchError](err)
-	return ok && failure.Kind == transport.NotFound
 }
 
 // completeCommits returns up to MaxHaves commits that are stored with their files and that the remote should have too. A fetch

@@ -103,8 +103,9 @@ var phrases = [...]struct {
 		"archived", "deletion of the current branch", "deletion prohibited", "forbidden", "resource not accessible",
 		"deny updating a hidden ref", "denying", "insufficient permission",
 	}},
+	{UnknownCommit, []string{"not our ref"}},
 	{NotFound, []string{
-		"repository not found", "does not appear to be a git repository", "not our ref", "no such repository",
+		"repository not found", "does not appear to be a git repository", "no such repository",
 		"does not exist or you do not have access", "could not be found",
 	}},
 	{NotGit, []string{"invalid pkt-len found"}},

@@ -10,20 +10,21 @@ type Kind string
 
 // The kinds of failure. NotGit is transient because gateways serve error pages during outages.
 const (
-	Moved        Kind = "moved"         // the ref is not where we expected it
-	Locked       Kind = "locked"        // a stale lock file on the server
-	Protected    Kind = "protected"     // a branch protection or ruleset refuses the push
-	Denied       Kind = "denied"        // the credentials are known but not allowed to do this
-	HookDeclined Kind = "hook-declined" // a hook of the server refuses the push
-	Auth         Kind = "auth"          // credentials are missing or wrong
-	NotFound     Kind = "not-found"     // no such repository, or it is hidden from these credentials
-	Quota        Kind = "quota"         // a size or storage limit is exceeded
-	Timeout      Kind = "timeout"       // no answer within the time limit
-	Unavailable  Kind = "unavailable"   // a server or network failure
-	Limited      Kind = "limited"       // a rate limit is exceeded
-	Certificate  Kind = "certificate"   // the server's certificate is not trusted
-	NotGit       Kind = "not-git"       // a web page came instead of Git's protocol
-	Other        Kind = "other"
+	Moved         Kind = "moved"          // the ref is not where we expected it
+	Locked        Kind = "locked"         // a stale lock file on the server
+	Protected     Kind = "protected"      // a branch protection or ruleset refuses the push
+	Denied        Kind = "denied"         // the credentials are known but not allowed to do this
+	HookDeclined  Kind = "hook-declined"  // a hook of the server refuses the push
+	Auth          Kind = "auth"           // credentials are missing or wrong
+	NotFound      Kind = "not-found"      // no such repository, or it is hidden from these credentials
+	UnknownCommit Kind = "unknown-commit" // the repository does not have a requested commit, or does not serve it
+	Quota         Kind = "quota"          // a size or storage limit is exceeded
+	Timeout       Kind = "timeout"        // no answer within the time limit
+	Unavailable   Kind = "unavailable"    // a server or network failure
+	Limited       Kind = "limited"        // a rate limit is exceeded
+	Certificate   Kind = "certificate"    // the server's certificate is not trusted
+	NotGit        Kind = "not-git"        // a web page came instead of Git's protocol
+	Other         Kind = "other"
 )
 
 // Transient reports whether a retry can succeed without the user's intervention.

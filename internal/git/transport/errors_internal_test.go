@@ -44,7 +44,7 @@ func TestClassify(t *testing.T) {
 		{"GitHub: archived", fmt.Errorf("%w: This repository was archived so it is read-only.", transport.ErrAuthorizationFailed), "", Denied},
 		{"GitHub: bad token", fmt.Errorf("%w: Invalid username or token.", transport.ErrAuthenticationRequired), "", Auth},
 		{"GitHub: hidden", fmt.Errorf("%w: Repository not found.", transport.ErrRepositoryNotFound), "", NotFound},
-		{"GitHub: unknown commit", errors.New("remote error: upload-pack: not our ref 1f2e"), "", NotFound},
+		{"GitHub: unknown commit", errors.New("remote error: upload-pack: not our ref 1f2e"), "", UnknownCommit},
 		{"GitLab: protected", status("pre-receive hook declined"), "GitLab: You are not allowed to push code to protected branches on this project.", Protected},
 		{"GitLab: force push", status("pre-receive hook declined"), "GitLab: You are not allowed to force push code to a protected branch on this project.", Protected},
 		{"GitLab: no permission", errors.New("unknown error: remote: You are not allowed to push code to this project."), "", Denied},

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"slices"
 
 	"github.com/go-git/go-git/v5/plumbing"
 	"github.com/go-git/go-git/v5/plumbing/protocol/packp"
@@ -23,9 +24,11 @@ type Advertisement struct {
 
 // Serves reports whether the server accepts a request for the commit by its ID.
 func (a Advertisement) Serves(id plumbing.Hash) bool {
-	if a.capabilities.Supports(capability.AllowReachableSHA1InWant) {
-		return true
-	}
+	return a.capabilities.Supports(capability.AllowReachableSHA1InWant) || a.lists(id)
+}
+
+// lists reports whether a ref points to the object.
+func (a Advertisement) lists(id plumbing.Hash) bool {
 	for _, tip := range a.Refs {
 		if tip == id {
 			return true
@@ -76,6 +79,8 @@ func (r *Remote) Fetch(ctx context.Context, plan func(Advertisement) Request, re
 }
 
 func (r *Remote) fetchOnce(ctx context.Context, plan func(Advertisement) Request, receive func(io.Reader) error) error {
+	var advertised Advertisement
+	var req Request
 	err := r.session(ctx, func(
 		ctx context.Context, t transport.Transport, ep *transport.Endpoint, auth transport.AuthMethod,
 	) error {
@@ -93,13 +98,25 @@ func (r *Remote) fetchOnce(ctx context.Context, plan func(Advertisement) Request
 		}
 		r.recordDefaultBranch(refs.Capabilities)
 		r.recordRefs(refs)
-		req := plan(Advertisement{Refs: refs.References, capabilities: refs.Capabilities})
+		advertised = Advertisement{Refs: refs.References, capabilities: refs.Capabilities}
+		req = plan(advertised)
 		if len(req.Wants) == 0 {
 			return nil
 		}
 		return download(ctx, session, refs.Capabilities, req, receive)
 	})
-	return r.fetchError(ctx, err)
+	err = r.fetchError(ctx, err)
+	failure, failed := errors.AsType[*FetchError](err)
+	if !failed || failure.Kind != UnknownCommit {
+		return err
+	}
+	// Over HTTP, the download is a second request. If it refuses a commit that the first one listed, that ref was replaced in between.
+	unlisted := func(id plumbing.Hash) bool { return !advertised.lists(id) }
+	if !slices.ContainsFunc(req.Wants, unlisted) {
+		failure.Kind = Moved
+		failure.Fix = readRemedies[Moved]
+	}
+	return failure
 }
 
 // closeLate closes a session that opened after its context ended.

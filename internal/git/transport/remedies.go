@@ -2,26 +2,29 @@ package transport
 
 // pushRemedies are the default remedies for failed pushes.
 var pushRemedies = map[Kind]string{
-	Moved:        "another run published at the same time; run again",
-	Protected:    "allow this identity to bypass the ruleset or branch protection of the ref, or configure a ref outside it; a GitHub App token can be given a bypass, the workflow's own token cannot",
-	Denied:       "give the token the permission to write: in a workflow, permissions: contents: write; check also that the repository is not archived",
-	HookDeclined: "a server hook rejected the push with this message",
-	Auth:         "pass a token (github-token input, or a Git credential helper) or an SSH key that the server knows, and its host key in known_hosts",
-	NotFound:     "check the remote's URL and that the token may see the repository",
-	Quota:        "remove large files from the commit, or raise the limit on the server",
-	Timeout:      "the outcome was checked on the remote; run again when the server answers",
-	Unavailable:  "check the network and the server's status, then run again",
-	Limited:      "the server's rate limit is exceeded; run again later, or with a token that has a higher limit",
-	NotGit:       "check the remote's URL, the token, and whether a proxy or a login page is in front of the server",
+	Moved:         "another run published at the same time; run again",
+	Protected:     "allow this identity to bypass the ruleset or branch protection of the ref, or configure a ref outside it; a GitHub App token can be given a bypass, the workflow's own token cannot",
+	Denied:        "give the token the permission to write: in a workflow, permissions: contents: write; check also that the repository is not archived",
+	HookDeclined:  "a server hook rejected the push with this message",
+	Auth:          "pass a token (github-token input, or a Git credential helper) or an SSH key that the server knows, and its host key in known_hosts",
+	NotFound:      "check the remote's URL and that the token may see the repository",
+	UnknownCommit: "push the commit from a clone that has it",
+	Quota:         "remove large files from the commit, or raise the limit on the server",
+	Timeout:       "the outcome was checked on the remote; run again when the server answers",
+	Unavailable:   "check the network and the server's status, then run again",
+	Limited:       "the server's rate limit is exceeded; run again later, or with a token that has a higher limit",
+	NotGit:        "check the remote's URL, the token, and whether a proxy or a login page is in front of the server",
 }
 
 // readRemedies are the default remedies for failed reads.
 var readRemedies = map[Kind]string{
-	Denied:      "give the token the permission to read: in a workflow, permissions: contents: read",
-	Auth:        pushRemedies[Auth],
-	NotFound:    pushRemedies[NotFound],
-	Timeout:     "run again when the server answers",
-	Unavailable: pushRemedies[Unavailable],
-	Limited:     pushRemedies[Limited],
-	NotGit:      pushRemedies[NotGit],
+	Denied:        "give the token the permission to read: in a workflow, permissions: contents: read",
+	Moved:         pushRemedies[Moved],
+	Auth:          pushRemedies[Auth],
+	NotFound:      pushRemedies[NotFound],
+	UnknownCommit: pushRemedies[UnknownCommit],
+	Timeout:       "run again when the server answers",
+	Unavailable:   pushRemedies[Unavailable],
+	Limited:       pushRemedies[Limited],
+	NotGit:        pushRemedies[NotGit],
 }

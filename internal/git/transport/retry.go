@@ -11,7 +11,8 @@ import (
 // minReadWindow is the least time for which a read is retried while the server responds with errors.
 const minReadWindow = 30 * time.Second
 
-// retryRead repeats a read while the remote is unavailable. A read that hit the idle timeout is repeated only once.
+// retryRead repeats a read while the remote is unavailable, or a requested ref has just been replaced. A read that hit the idle timeout
+// is repeated only once.
 func (r *Remote) retryRead(ctx context.Context, read func() error) error {
 	start := time.Now()
 	policy := retry.Policy{Attempts: 5, Delay: 600 * time.Millisecond, MaxDelay: 6 * time.Second, Jitter: 0.5}
@@ -21,7 +22,7 @@ func (r *Remote) retryRead(ctx context.Context, read func() error) error {
 		switch KindOf(err) {
 		case Timeout:
 			window = r.IdleTimeout * 3 / 2 // it is still open after one timeout, and closed after two
-		case Unavailable, Limited:
+		case Unavailable, Limited, Moved:
 			window = max(r.IdleTimeout*3/2, minReadWindow)
 		}
 		if ctx.Err() != nil || time.Since(start) >= window || RetryAfter(err) > r.maxWait {
