@@ -13,7 +13,7 @@ import (
 // is pushed with the pins that keep its source commits reachable. Unlike an Extra, they are required: if they fail, the publication fails.
 type AdditionalRefs struct {
 	Updates []RefUpdate
-	// Fallback, if set, replaces Updates when the repository's rules reject the push.
+	// Fallback, unless it is nil, replaces Updates when the repository's rules reject the push. An empty one makes them optional.
 	Fallback []RefUpdate
 }
 

@@ -37,6 +37,16 @@ func (s *Store) EnsurePushable(ctx context.Context, revision string) (bool, erro
 	return s.History.markForPush(ctx, id)
 }
 
+// EnsurePushableWithoutClone is like EnsurePushable, but reports false for a commit that only the clone has.
+func (s *Store) EnsurePushableWithoutClone(ctx context.Context, revision string) (bool, error) {
+	id := plumbing.NewHash(revision)
+	if _, err := s.objects.commit(id); err != nil || s.objects.marked(s.objects.imported, id) {
+		return s.EnsurePushable(ctx, revision)
+	}
+	served, err := s.History.Served(ctx, []string{revision})
+	return served[revision], err
+}
+
 // fetchForPush is EnsurePushable for a commit that the store lacks. It looks for it on the remote and in external repositories.
 func (s *Store) fetchForPush(ctx context.Context, revision string) (bool, error) {
 	id := plumbing.NewHash(revision)

@@ -60,20 +60,41 @@ func (h *History) Serves(ctx context.Context, revision string) (bool, error) {
 	if reachable, err := h.IsOnRemote(ctx, revision, func(string) bool { return false }); err != nil || reachable {
 		return reachable, err
 	}
-	id := plumbing.NewHash(revision)
-	byID := false
-	err := h.remote.conn.Fetch(ctx, func(a transport.Advertisement) transport.Request {
-		byID = a.Serves(id)
-		if !byID {
-			return transport.Request{}
+	served, err := h.Served(ctx, []string{revision})
+	return served[revision], err
+}
+
+// Served is like Serves for several commits. It asks the server for them in one request, and searches history only if the server does not
+// serve commits by ID.
+func (h *History) Served(ctx context.Context, revisions []string) (map[string]bool, error) {
+	var ids []plumbing.Hash
+	for _, revision := range revisions {
+		if id, err := parseRevision(revision); err == nil {
+			ids = append(ids, id)
 		}
-		return transport.Request{Wants: []plumbing.Hash{id}, Depth: 1}
-	}, h.objects.disk.receive)
-	if isUnknownCommit(err) {
-		return false, nil
 	}
+	requested := map[plumbing.Hash]bool{}
+	err := h.remote.fetchAvailable(ctx, ids, func(a transport.Advertisement, ids []plumbing.Hash) transport.Request {
+		request := transport.Request{Depth: 1, CommitsOnly: true}
+		for _, id := range ids {
+			if requested[id] = a.Serves(id); requested[id] {
+				request.Wants = append(request.Wants, id)
+			}
+		}
+		return request
+	})
 	if err != nil {
-		return false, err
+		return nil, err
 	}
-	return byID, nil
+	served := map[string]bool{}
+	for id, byID := range requested {
+		if byID {
+			served[id.String()] = !h.remote.refused(id)
+			continue
+		}
+		if served[id.String()], err = h.IsOnRemote(ctx, id.String(), func(string) bool { return false }); err != nil {
+			return nil, err
+		}
+	}
+	return served, nil
 }
