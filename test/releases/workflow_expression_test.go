@@ -10,7 +10,7 @@ import (
 var (
 	embeddedExpression = regexp.MustCompile(`(?s)\$\{\{.*?\}\}`)
 	stringLiteral      = regexp.MustCompile(`^'[^']*'$`)
-	propertyName       = regexp.MustCompile(`^(github|inputs|matrix|steps)\.[\w.-]+$`)
+	propertyName       = regexp.MustCompile(`^(env|github|inputs|matrix|needs|steps)\.[\w.-]+$`)
 )
 
 // properties holds the values that a workflow's expressions read, by names such as inputs.operation. Missing ones are empty.

@@ -37,6 +37,7 @@ type workflowJob struct {
 	Strategy struct {
 		Matrix struct{ Environment yaml.Node } // a list or an expression
 	}
+	Env     map[string]string
 	Outputs map[string]string
 	Steps   []workflowStep
 }

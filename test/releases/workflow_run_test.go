@@ -142,10 +142,24 @@ func (r *workflowRun) matrix(id string) (environments []string) {
 	return environments
 }
 
-// runSteps runs the checkout, the Action and the transfer of a promotion's plan in a new workspace, and reports whether they passed.
-func (r *workflowRun) runSteps(id, environment string) bool {
+// jobProperties returns the values that the steps of a job can read when it starts.
+func (r *workflowRun) jobProperties(id, environment string) properties {
 	values := maps.Clone(r.properties)
 	values["matrix.environment"] = environment
+	for _, need := range r.file.Jobs[id].Needs {
+		for name, value := range r.outputs[need] {
+			values["needs."+need+".outputs."+name] = value
+		}
+	}
+	for name, expression := range r.file.Jobs[id].Env {
+		values["env."+name] = values.expand(r.t, expression)
+	}
+	return values
+}
+
+// runSteps runs the checkout, the Action and the transfer of a promotion's plan in a new workspace, and reports whether they passed.
+func (r *workflowRun) runSteps(id, environment string) bool {
+	values := r.jobProperties(id, environment)
 	for _, step := range r.file.Jobs[id].Steps {
 		uses, _, _ := strings.Cut(step.Uses, "@")
 		switch {
