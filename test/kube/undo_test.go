@@ -1,6 +1,9 @@
 package kube
 
-import "testing"
+import (
+	"strings"
+	"testing"
+)
 
 const imageConflict = `.spec.template.spec.containers[name="web"].image belongs to "kubectl`
 
@@ -39,6 +42,34 @@ func TestFixTakesBackARolloutUndo(t *testing.T) {
 			s.contains(s.converge(1), imageConflict)
 			s.wantWeb("by-hand", 1)
 		}
+	})
+}
+
+func TestFixOfOneFieldTakesBackTheWholeUndo(t *testing.T) {
+	const settings = "env: [{name: QUEUE, value: new}]"
+	release := func(chart, tag, container string) string {
+		return strings.Replace(web(tag, "", container), "{labels: {", "{labels: {chart: "+chart+", ", 1)
+	}
+	forEachKind(t, func(_ *testing.T, s *subject) {
+		s.deploy(release("a", "one", "env: [{name: QUEUE, value: old}, {name: LEGACY, value: old}], livenessProbe: {httpGet: {port: 80}}"))
+		s.awaitRevision("1")
+		s.deploy(release("b", "bad", settings))
+		s.awaitRevision("2")
+		s.undo()
+		s.tool("kubectl", "", "set", "env", "deployment/web", "DEBUG=by-hand", "--namespace", s.namespace)
+		if s.kind != helm3Kind { // a new label is no fix
+			s.set(release("c", "bad", settings), noWait)
+			s.contains(s.converge(1), imageConflict)
+			s.wantWeb("one", 1)
+		}
+
+		s.set(release("b", "fix", settings), noWait)
+		_, taken, _ := strings.Cut(s.reviewed(), "takes back: ")
+		taken, _, _ = strings.Cut(taken, "\n")
+		s.contains(taken, imageConflict, `"QUEUE"].value`, `"LEGACY"]`, ".livenessProbe", ".labels.chart")
+		live := spec(s.get(deployments, "web"))
+		s.contains(live, "web:fix", "value:new", "chart:b", "by-hand")
+		s.lacks(live, "LEGACY", "livenessProbe")
 	})
 }
 

@@ -84,6 +84,15 @@ type write struct {
 	undone []cluster.Conflict
 }
 
+// revived returns the fields that kubectl rollout undo brought back, and that the write removes again.
+func (w write) revived(live *unstructured.Unstructured) *fieldpath.Set {
+	fields := fieldpath.NewSet()
+	for _, edit := range w.undone {
+		fields.Insert(managed.OwnedPath(live, edit.Field))
+	}
+	return fields.Difference(managed.Declared(w.body, fields))
+}
+
 // prepare returns the write of one of the release's own objects. It modifies body.
 func (wr *writer) prepare(ctx context.Context, body, live *unstructured.Unstructured) write {
 	earlierManagers := wr.earlierManagers(live)
@@ -125,7 +134,8 @@ func (wr *writer) prepareShared(ctx context.Context, body, live *unstructured.Un
 // not in w.body.
 //
 // Helm would use the manifest of the deployed revision as it is. original takes out the fields that are left to controllers, so
-// that they stay. It adds the fields that only a failed revision or an earlier field manager has set, so that they are removed.
+// that they stay. It adds the fields that only a failed revision, an earlier field manager or a reverted edit has set, so that
+// they are removed.
 func (wr *writer) original(ctx context.Context, w write, live *unstructured.Unstructured) *unstructured.Unstructured {
 	key := manifest.IDOf(live).Key()
 	original := w.body.DeepCopy()
@@ -137,7 +147,8 @@ func (wr *writer) original(ctx context.Context, w write, live *unstructured.Unst
 		managed.RemoveField(original, managed.OwnedPath(live, ceded.Field))
 	}
 	managed.CopyAtomicFields(original, live, managed.FieldsOfOthers(live, []string{fieldManager}))
-	if !w.inherits {
+	revived := w.revived(live)
+	if !w.inherits && revived.Empty() {
 		return original
 	}
 	inherited := managed.Fields(live, w.takeover.From...)
@@ -149,7 +160,7 @@ func (wr *writer) original(ctx context.Context, w write, live *unstructured.Unst
 	all := managed.FieldsOfOthers(live, nil).Leaves()
 	others := managed.FieldsOfOthers(live, append([]string{fieldManager}, w.takeover.From...))
 	fields := managed.Declared(original, all).Union(inherited.Intersection(all).Difference(others))
-	original.Object, _ = managed.Extract(live.DeepCopy().Object, fields.Union(identityFields)).(tree)
+	original.Object, _ = managed.Extract(live.DeepCopy().Object, fields.Union(revived).Union(identityFields)).(tree)
 	return original
 }
 

@@ -11,6 +11,7 @@ import (
 	"sigs.k8s.io/structured-merge-diff/v6/value"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
 // ReclaimEdits adds manually edited fields to a takeover, so that they do not block the apply. It returns the edits that the apply
@@ -30,6 +31,7 @@ func (a *Arbiter) ReclaimEdits(ctx context.Context, body, live *unstructured.Uns
 	predicted := sync.OnceValue(func() *unstructured.Unstructured { return Predict(body, live, fieldpath.NewSet()) })
 	for _, entry := range editors {
 		edited := FieldsOf(entry)
+		var conflicts []fieldpath.Path
 		Declared(body, edited.Intersection(reclaimable)).Iterate(func(path fieldpath.Path) {
 			c := cluster.Conflict{Field: path.String(), Manager: entry.Manager}
 			if sameAt(body, live, path) || a.rule(ctx, body, live, c, path) != disputed {
@@ -40,14 +42,18 @@ func (a *Arbiter) ReclaimEdits(ctx context.Context, body, live *unstructured.Uns
 			equivalent := FieldAt(body.Object, path) != nil && sameAt(predicted(), live, path)
 			// An edit makes the editor the only owner. If we own the field too, we have applied the edited value since.
 			adopted := own.Has(path) || equivalent
-			switch {
-			case adopted:
+			if adopted {
 				t.Fields = append(t.Fields, path.Copy())
-			case a.mode.RolledBack, isKubectl(entry.Manager) && a.replacesUndo(ctx, body, live, path):
-				t.Fields = append(t.Fields, path.Copy())
-				undone = append(undone, c)
+			} else {
+				conflicts = append(conflicts, path.Copy())
 			}
 		})
+		exclusive := edited.Difference(own).Difference(deployers)
+		for _, path := range a.reverted(ctx, entry.Manager, undo{body: body, live: live, edited: exclusive, conflicts: conflicts}) {
+			t.Fields = append(t.Fields, path)
+			t.Fields = append(t.Fields, pathsBelow(exclusive, path)...)
+			undone = append(undone, cluster.Conflict{Field: path.String(), Manager: entry.Manager})
+		}
 		// Also reclaim the edits that have left the manifest, so that the apply removes them. That is safe only for kubectl: any
 		// other editor may really be a controller that depends on the field.
 		if isKubectl(entry.Manager) {
@@ -55,6 +61,19 @@ func (a *Arbiter) ReclaimEdits(ctx context.Context, body, live *unstructured.Uns
 		}
 	}
 	return undone
+}
+
+// reverted returns the fields of one editor that the apply reverts. It adds the Unit's history to u only if that is needed.
+func (a *Arbiter) reverted(ctx context.Context, editor string, u undo) []fieldpath.Path {
+	switch {
+	case a.mode.RolledBack:
+		return u.conflicts
+	case len(u.conflicts) == 0, !isKubectl(editor):
+		return nil
+	}
+	u.versions = a.history(ctx, manifest.IDOf(u.live).Key())
+	u.approximate = a.mode.Approximate
+	return u.takenBack()
 }
 
 // otherManagers sorts the field managers that are not part of the takeover into editors and deployers. It returns the entries of

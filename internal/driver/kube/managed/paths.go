@@ -65,6 +65,44 @@ func FieldAt(node any, path fieldpath.Path) any {
 	return node
 }
 
+// isBelow reports whether a path leads to a field inside parent.
+func isBelow(path, parent fieldpath.Path) bool {
+	return len(path) > len(parent) && path[:len(parent)].Equals(parent)
+}
+
+// pathsBelow returns those of the fields that are inside parent.
+func pathsBelow(fields *fieldpath.Set, parent fieldpath.Path) (paths []fieldpath.Path) {
+	fields.Iterate(func(path fieldpath.Path) {
+		if isBelow(path, parent) {
+			paths = append(paths, path.Copy())
+		}
+	})
+	return paths
+}
+
+// leafPaths returns the paths of the values in node, which is the part of a manifest at the path at. It selects list items by
+// their name. A list whose items have none counts as one value.
+func leafPaths(node any, at fieldpath.Path) (paths []fieldpath.Path) {
+	switch node := node.(type) {
+	case map[string]any:
+		for name, child := range node {
+			paths = append(paths, leafPaths(child, append(at.Copy(), fieldpath.PathElement{FieldName: &name}))...)
+		}
+	case []any:
+		for _, item := range node {
+			fields, _ := item.(map[string]any)
+			name, named := fields["name"].(string)
+			if !named {
+				return []fieldpath.Path{at}
+			}
+			paths = append(paths, leafPaths(item, append(at.Copy(), fieldpath.PathElement{Key: fieldpath.KeyByFields("name", name)}))...)
+		}
+	default:
+		return []fieldpath.Path{at}
+	}
+	return paths
+}
+
 // Declared returns those of the fields that a manifest sets, even if only to null.
 func Declared(body *unstructured.Unstructured, fields *fieldpath.Set) *fieldpath.Set {
 	declared := fieldpath.NewSet()
