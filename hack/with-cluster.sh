@@ -54,7 +54,8 @@ context reader "$token-reader"
 await "$work/server.log" curl --silent --insecure --fail --header "Authorization: Bearer $token" "https://127.0.0.1:$port/readyz"
 
 kube-controller-manager --kubeconfig "$work/kubeconfig" --secure-port 0 --leader-elect=false --kube-api-qps 200 --kube-api-burst 200 \
-    --controllers deployment,replicaset,job,ttl-after-finished,namespace,garbagecollector,clusterrole-aggregation >"$work/controllers.log" 2>&1 &
+    --controllers deployment,replicaset,statefulset,job,ttl-after-finished,namespace,garbagecollector,clusterrole-aggregation \
+    >"$work/controllers.log" 2>&1 &
 
 export GITOPSCTR_TEST_KUBECONFIG=$work/kubeconfig GITOPSCTR_TEST_KUBE_CA=$work/certificates/apiserver.crt
 "$@"

@@ -84,6 +84,47 @@ func TestFailedHookShowsItsCause(t *testing.T) {
 	r.contains(failureOf(r.converge(1)), "Pod NS/seed-", "OOMKilled, exit code 137")
 }
 
+func TestUnfinishedHookIsNamed(t *testing.T) {
+	t.Parallel()
+	for _, kind := range []string{manifestsKind, releaseKind} {
+		t.Run(kind, func(t *testing.T) {
+			r := newRepository(t)
+			// The hook's Job adopts a pod that is running already, so the test does not depend on the length of the wait.
+			r.kubectlApply(bare("Pod", "name: migration, namespace: NS, labels: {job: migrate}") +
+				"spec: {restartPolicy: Never, containers: [{name: job, image: example.test/job}]}")
+			r.tool("kubectl", "", "patch", "pod/migration", "--namespace", r.namespace, "--subresource=status", "--patch",
+				"status: {phase: Running, conditions: [{type: Ready, status: 'True'}], containerStatuses: [{name: job, ready: true, state: {running: {}}}]}")
+			hook := job("migrate", "one", "helm.sh/hook: pre-install", "manualSelector: true, selector: {matchLabels: {job: migrate}}")
+			r.shopChart(strings.Replace(hook, "template: {", "template: {metadata: {labels: {job: migrate}}, ", 1) + configMap("app", ""))
+			if kind == manifestsKind {
+				r.declare("chart", "{type: helm, releaseName: shop, namespace: NS, values: {}}", delivery(shortWait.manifests))
+			} else {
+				r.shop(shortWait.release)
+			}
+			r.contains(failureOf(r.converge(1)), "Pod NS/migration, container job: still running", "kubectl logs --namespace NS migration")
+		})
+	}
+}
+
+func TestOldPodThatBlocksAStatefulSetIsNamed(t *testing.T) {
+	statefulSet := func(tag string) string { return strings.Replace(web(tag, "", ""), "Deployment", "StatefulSet", 1) }
+	forEachKind(t, func(t *testing.T, s *subject) {
+		const remedy = "kubectl delete pod --namespace NS web-0"
+		s.runNode()
+		s.deploy(statefulSet("broken"))
+		eventually(t, "the pod", func() bool { return len(s.uids(pods)) == 1 })
+		s.deploy(statefulSet("fix"))
+		s.tool("kubectl", "", "wait", "statefulset/web", "--for=jsonpath={.status.observedGeneration}=2", "--timeout=5m", "--namespace", s.namespace)
+		s.set(statefulSet("fix")+configMap("more", ""), shortWait)
+		s.contains(failureOf(s.converge(1)), remedy)
+
+		s.tool("kubectl", "", strings.Fields(s.fill(remedy))[1:]...)
+		s.set(statefulSet("fix"), setting{manifests: "waitForWorkloads: true"})
+		s.converge(0)
+		s.contains(spec(s.get(pods, "web-0")), "web:fix")
+	})
+}
+
 func TestRolloutWithoutPermissionToReadPods(t *testing.T) {
 	r := newRepository(t)
 	r.runNode()

@@ -14,7 +14,11 @@ type cause struct {
 	subject, reason, detail string
 	// logs is the command that prints the container's log, or "" if it has not run.
 	logs string
+	// provisional marks a state that a successful rollout may pass through. It is reported only once the wait has failed.
+	provisional bool
 }
+
+func isProvisional(c cause) bool { return c.provisional }
 
 func (c cause) String() string {
 	text := c.subject + ": " + c.reason
@@ -37,14 +41,22 @@ func reasonsOf(causes []cause) string {
 
 func podName(pod *corev1.Pod) string { return "Pod " + pod.Namespace + "/" + pod.Name }
 
-// isHealthy reports whether a pod is ready or has succeeded.
+// runsToCompletion reports whether a pod is meant to end, as those of Jobs and hooks are.
+func runsToCompletion(pod *corev1.Pod) bool {
+	return pod.Spec.RestartPolicy == corev1.RestartPolicyNever || pod.Spec.RestartPolicy == corev1.RestartPolicyOnFailure
+}
+
+// isHealthy reports whether a pod has succeeded or, unless it runs to completion, is ready.
 func isHealthy(pod *corev1.Pod) bool {
-	return pod.Status.Phase == corev1.PodSucceeded || slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
+	if pod.Status.Phase == corev1.PodSucceeded {
+		return true
+	}
+	return !runsToCompletion(pod) && slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool {
 		return c.Type == corev1.PodReady && c.Status == corev1.ConditionTrue
 	})
 }
 
-// podCauses returns the problems that a pod's status shows. A pod that is merely starting has none.
+// podCauses returns the problems that a pod's status shows. A pod that is merely starting has only provisional ones.
 func podCauses(pod *corev1.Pod) (causes []cause) {
 	if pod.Status.Reason != "" {
 		causes = append(causes, cause{subject: podName(pod), reason: pod.Status.Reason, detail: pod.Status.Message})
@@ -67,8 +79,9 @@ func containerCause(pod *corev1.Pod, container corev1.ContainerStatus) cause {
 	subject := podName(pod) + ", container " + container.Name
 	logs := fmt.Sprintf("kubectl logs --namespace %s %s --container %s", pod.Namespace, pod.Name, container.Name)
 	waiting, ended, last := container.State.Waiting, container.State.Terminated, container.LastTerminationState.Terminated
+	shouldExit := runsToCompletion(pod) || pod.Status.Phase == corev1.PodPending // a pending pod runs its init containers
 	switch {
-	case container.Ready, ended != nil && ended.ExitCode == 0:
+	case container.Ready && !runsToCompletion(pod), ended != nil && ended.ExitCode == 0:
 		return cause{}
 	case ended != nil:
 		return cause{subject: subject, reason: exitOf(ended), logs: logs}
@@ -78,6 +91,10 @@ func containerCause(pod *corev1.Pod, container corev1.ContainerStatus) cause {
 		return cause{subject: subject, reason: "restarted after " + exitOf(last), logs: logs + " --previous"}
 	case waiting != nil && waiting.Reason != "ContainerCreating" && waiting.Reason != "PodInitializing":
 		return cause{subject: subject, reason: waiting.Reason, detail: waiting.Message}
+	case container.State.Running != nil && shouldExit:
+		return cause{subject: subject, reason: "still running", logs: logs, provisional: true}
+	case container.State.Running != nil:
+		return cause{subject: subject, reason: "running, but not ready", logs: logs, provisional: true}
 	}
 	return cause{}
 }

@@ -46,11 +46,12 @@ func (r reader) causesOf(ctx context.Context, workload *unstructured.Unstructure
 	}
 	owner := r.podOwner(ctx, workload)
 	pods, err := r.selectedBy(ctx, owner, podType)
-	if causes := r.causesOfPods(ctx, pods); len(causes) > 0 {
+	causes := append(r.causesOfPods(ctx, pods), blockingPods(workload, pods)...)
+	if slices.ContainsFunc(causes, func(c cause) bool { return !c.provisional }) {
 		return causes, nil
 	}
 	refusals := slices.DeleteFunc(r.warnings(ctx, owner), func(e corev1.Event) bool { return e.Reason != "FailedCreate" })
-	return eventCauses(manifest.IDOf(owner).String(), refusals), err
+	return append(causes, eventCauses(manifest.IDOf(owner).String(), refusals)...), err
 }
 
 // causesOfPods describes the pods that are not healthy. Of those with the same reasons, it describes only the first.

@@ -38,6 +38,7 @@ func Observe(ctx context.Context, c *cluster.Cluster, objects []manifest.ID, log
 	}
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
+	o.failed = true
 	o.inspect(ctx)
 	return o.summary(), err
 }
@@ -50,6 +51,8 @@ type observer struct {
 	logged    map[string]bool
 	// causes has the latest findings for each workload that is not ready. They outlast its pods, which a failed Job may delete.
 	causes map[manifest.ID][]cause
+	// failed is set once the wait has failed.
+	failed bool
 }
 
 func (o *observer) poll(ctx context.Context) {
@@ -77,6 +80,9 @@ func (o *observer) inspect(ctx context.Context) {
 		causes, err := o.reader.causesOf(ctx, live)
 		if cluster.IsDenied(err) {
 			o.logOnce("NOTE    these credentials may not list pods in " + id.Namespace + ", so the causes of a failed rollout are not shown")
+		}
+		if !o.failed {
+			causes = slices.DeleteFunc(causes, isProvisional)
 		}
 		if len(causes) > 0 {
 			o.causes[id] = causes

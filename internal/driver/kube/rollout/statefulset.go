@@ -1,0 +1,47 @@
+package rollout
+
+import (
+	"fmt"
+	"strconv"
+	"strings"
+
+	appsv1 "k8s.io/api/apps/v1"
+	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+)
+
+// blockingPods returns a cause for each pod that must be deleted before a StatefulSet can be updated. Other workloads have none.
+func blockingPods(workload *unstructured.Unstructured, pods []unstructured.Unstructured) (causes []cause) {
+	if workload.GetKind() != "StatefulSet" {
+		return nil
+	}
+	const remedy = "a StatefulSet does not replace an old pod that is not ready, so delete it with kubectl delete pod --namespace %s %s"
+	set := as[appsv1.StatefulSet](workload.Object)
+	for _, live := range pods {
+		if pod := as[corev1.Pod](live.Object); blocksUpdate(set, pod) {
+			causes = append(causes, cause{subject: podName(pod), reason: "blocks the update",
+				detail: fmt.Sprintf(remedy, pod.Namespace, pod.Name), provisional: true})
+		}
+	}
+	return causes[:min(len(causes), maxPods)]
+}
+
+// blocksUpdate reports whether a StatefulSet waits for a broken pod of an earlier revision. With ordered pod management, its
+// controller replaces no pod until all are ready, so it never deploys the fix for that pod.
+func blocksUpdate(set *appsv1.StatefulSet, pod *corev1.Pod) bool {
+	ordered := set.Spec.PodManagementPolicy != appsv1.ParallelPodManagement
+	observed := set.Status.ObservedGeneration == set.Generation
+	outdated := observed && pod.Labels[appsv1.StatefulSetRevisionLabel] != set.Status.UpdateRevision
+	stuck := !isHealthy(pod) && pod.DeletionTimestamp == nil
+	return ordered && outdated && stuck && isUpdated(set, pod)
+}
+
+// isUpdated reports whether a pod belongs to the StatefulSet, and its partition lets the pod get the new revision.
+func isUpdated(set *appsv1.StatefulSet, pod *corev1.Pod) bool {
+	ordinal, err := strconv.Atoi(strings.TrimPrefix(pod.Name, set.Name+"-"))
+	if err != nil {
+		return false
+	}
+	rolling := set.Spec.UpdateStrategy.RollingUpdate
+	return rolling == nil || rolling.Partition == nil || ordinal >= int(*rolling.Partition)
+}
