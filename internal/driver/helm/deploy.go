@@ -45,7 +45,7 @@ func (d *deployer) explain(ctx context.Context, err error) error {
 	case cluster.Conflicts(err) != nil: // a hook or an operator has changed an object since the preview
 		return &driver.Error{Op: d.intent.step.command(), Detail: err.Error(), Fix: conflictRemedy, Err: err}
 	default:
-		return &driver.Error{Op: d.intent.step.command(), Detail: err.Error(), Err: err}
+		return &driver.Error{Op: d.intent.step.command(), Detail: err.Error(), Fix: cluster.LabelRemedy(err), Err: err}
 	}
 }
 

@@ -1,6 +1,7 @@
 package helm
 
 import (
+	"cmp"
 	"context"
 	"reflect"
 	"slices"
@@ -183,7 +184,8 @@ func (c *comparer) validate(ctx context.Context) error {
 		case cluster.IsDenied(err):
 			c.out.warn("the objects were not validated, because these credentials cannot send dry runs")
 		case cluster.IsInvalid(err) && !mayBecomeValid:
-			return &driver.Error{Op: "apply " + e.String(), Detail: err.Error(), Fix: "correct the values or the chart", Err: err}
+			fix := cmp.Or(cluster.LabelRemedy(err), "correct the values or the chart")
+			return &driver.Error{Op: "apply " + e.String(), Detail: err.Error(), Fix: fix, Err: err}
 		default:
 			c.out.warn("the dry run of %s failed: %v", e, err)
 		}
