@@ -71,7 +71,7 @@ func (p *publisher) findOriginal(ctx context.Context) (*imageRef, error) {
 			return nil, l.err // this target may have the image
 		}
 		// An error here is ignored, because the error about the original's own registry is more useful.
-		if untagged, _ := p.access.HeadDigest(ctx, l.target.Repository, original.digest); untagged {
+		if untagged, _ := p.access.HasImage(ctx, l.target.Repository, original.digest); untagged {
 			return &imageRef{l.target.Repository, original.digest}, nil
 		}
 	}
@@ -88,7 +88,7 @@ func (p *publisher) originalExists(ctx context.Context) (bool, error) {
 	if err := p.access.LogInTo(ctx, original.repository, p.logLine); err != nil {
 		return false, err
 	}
-	return p.access.HeadDigest(ctx, original.repository, original.digest)
+	return p.access.HasImage(ctx, original.repository, original.digest)
 }
 
 // copyOriginal returns the image of spec.copy, after checking that it has the required signature.

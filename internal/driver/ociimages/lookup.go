@@ -17,7 +17,7 @@ import (
 // A lookup is the state of the Unit's tag in one target registry.
 type lookup struct {
 	target registryTarget
-	// digest is the image that the tag names, or "" while the registry lacks the tag.
+	// digest is the image that the tag names, or "" while the registry lacks the tag or a manifest of its index.
 	digest string
 	// recorded is the digest that the last Receipt of the same document has for the target, "" for none.
 	recorded string
@@ -60,7 +60,7 @@ func (s *session) newPublisher(ctx context.Context) *publisher {
 // The Unit's tag is "input-HASH", which may have suffixes for external inputs and build arguments. If it is absent but plain
 // "input-HASH" names the image that the Receipt recorded, lookUpTag returns that image.
 func (s *session) lookUpTag(ctx context.Context, r registry.Repository, recorded string) (string, error) {
-	digest, err := s.access.Head(ctx, r, s.spec.Tag)
+	digest, err := s.access.TaggedImage(ctx, r, s.spec.Tag)
 	if original := s.spec.original; original != nil && digest != original.digest {
 		return "", err
 	}
@@ -71,7 +71,7 @@ func (s *session) lookUpTag(ctx context.Context, r registry.Repository, recorded
 	if recorded == "" || hashTag == s.spec.Tag {
 		return "", nil
 	}
-	digest, err = s.access.Head(ctx, r, hashTag)
+	digest, err = s.access.TaggedImage(ctx, r, hashTag)
 	if err != nil || digest != recorded {
 		return "", nil // this lookup is only a fallback, so the answer of the first one stands
 	}
@@ -84,7 +84,7 @@ func (p *publisher) lookAgain(ctx context.Context) error {
 	for i := range p.lookups {
 		if l := &p.lookups[i]; l.digest == "" {
 			group.Go(func() (err error) {
-				l.digest, err = p.access.Head(ctx, l.target.Repository, p.spec.Tag)
+				l.digest, err = p.access.TaggedImage(ctx, l.target.Repository, p.spec.Tag)
 				return err
 			})
 		}

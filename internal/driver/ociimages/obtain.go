@@ -63,7 +63,7 @@ func (p *publisher) findRecorded(ctx context.Context) (*imageRef, error) {
 		if l.recorded == "" {
 			continue
 		}
-		exists, err := p.access.HeadDigest(ctx, l.target.Repository, l.recorded)
+		exists, err := p.access.HasImage(ctx, l.target.Repository, l.recorded)
 		if err != nil {
 			return nil, err
 		}
@@ -90,7 +90,7 @@ func (p *publisher) findEarlier(ctx context.Context) *imageRef {
 		if err := p.access.LogInTo(ctx, r, p.logLine); err != nil {
 			continue
 		}
-		exists, err := p.access.HeadDigest(ctx, r, digest)
+		exists, err := p.access.HasImage(ctx, r, digest)
 		if err != nil || !exists {
 			continue
 		}

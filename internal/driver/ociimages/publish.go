@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/google/go-containerregistry/pkg/v1/remote"
-
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/oci/registry"
 )
@@ -63,10 +61,10 @@ func (p *publisher) publish(ctx context.Context) error {
 // push writes an image under the Unit's tag, and then checks that the tag names that image.
 func (p *publisher) push(ctx context.Context, img *image, r registry.Repository, digest string) error {
 	name := r.Tagged(p.spec.Tag)
-	if err := remote.Push(r.Tag(p.spec.Tag), img.content, p.access.Remote(ctx, r)...); err != nil {
+	if err := pushWithManifests(r.Tag(p.spec.Tag), img.content, p.access.Remote(ctx, r)); err != nil {
 		return p.access.Error("push "+name, r, err)
 	}
-	got, err := p.access.Head(ctx, r, p.spec.Tag)
+	got, err := p.access.TaggedImage(ctx, r, p.spec.Tag)
 	switch {
 	case err != nil:
 		return err

@@ -10,6 +10,7 @@ import (
 
 	"github.com/google/go-containerregistry/pkg/authn"
 	"github.com/google/go-containerregistry/pkg/name"
+	v1 "github.com/google/go-containerregistry/pkg/v1"
 	"github.com/google/go-containerregistry/pkg/v1/remote"
 	"github.com/google/go-containerregistry/pkg/v1/remote/transport"
 
@@ -53,34 +54,43 @@ func (s *Session) Access(r Repository) (authn.Authenticator, http.RoundTripper) 
 
 // Head returns the digest that a tag has in a repository, or "" if the registry has no such tag or repository.
 func (s *Session) Head(ctx context.Context, r Repository, tag string) (string, error) {
+	found, err := s.describeTag(ctx, r, tag)
+	if found == nil {
+		return "", err
+	}
+	return found.Digest.String(), nil
+}
+
+// describeTag returns the manifest that a tag names, or nil.
+func (s *Session) describeTag(ctx context.Context, r Repository, tag string) (*v1.Descriptor, error) {
 	ctx, cancel := context.WithTimeoutCause(ctx, s.client.options.LookupTime,
 		fmt.Errorf("no answer within %s", s.client.options.LookupTime))
 	defer cancel()
-	digest, err := resolveTag(ctx, r.Tag(tag), s.Remote(ctx, r))
+	found, err := resolveTag(ctx, r.Tag(tag), s.Remote(ctx, r))
 	if isNotFound(err) {
-		return "", nil
+		return nil, nil
 	}
 	if err != nil {
-		return "", s.lookupError(ctx, r, tag, err)
+		return nil, s.lookupError(ctx, r, tag, err)
 	}
-	return digest, nil
+	return found, nil
 }
 
-// resolveTag returns the digest of a tag. If a HEAD request fails, it tries GET, because a HEAD response has no error body and some
+// resolveTag returns the manifest of a tag. If a HEAD request fails, it tries GET, because a HEAD response has no error body and some
 // registries omit the digest from it.
-func resolveTag(ctx context.Context, tag name.Tag, options []remote.Option) (string, error) {
+func resolveTag(ctx context.Context, tag name.Tag, options []remote.Option) (*v1.Descriptor, error) {
 	head, err := remote.Head(tag, options...)
 	switch {
 	case err == nil:
-		return head.Digest.String(), nil
+		return head, nil
 	case isNotFound(err) || ctx.Err() != nil:
-		return "", err
+		return nil, err
 	}
 	got, err := remote.Get(tag, options...)
 	if err != nil {
-		return "", err
+		return nil, err
 	}
-	return got.Digest.String(), nil
+	return &got.Descriptor, nil
 }
 
 // lookupError returns the error for a failed lookup of a tag, with its own remedy for a timeout.
@@ -94,18 +104,24 @@ func (s *Session) lookupError(ctx context.Context, r Repository, tag string, err
 	return s.Error("look up "+r.Tagged(tag), r, err)
 }
 
-// HeadDigest reports whether a repository has an image, with one request.
+// HeadDigest reports whether a repository has a manifest, with one request.
 func (s *Session) HeadDigest(ctx context.Context, r Repository, digest string) (exists bool, err error) {
+	found, err := s.describeDigest(ctx, r, digest)
+	return found != nil, err
+}
+
+// describeDigest returns the manifest with a digest, or nil.
+func (s *Session) describeDigest(ctx context.Context, r Repository, digest string) (*v1.Descriptor, error) {
 	ctx, cancel := context.WithTimeout(ctx, s.client.options.LookupTime)
 	defer cancel()
-	_, err = remote.Head(r.Digest(digest), s.Remote(ctx, r)...)
+	found, err := remote.Head(r.Digest(digest), s.Remote(ctx, r)...)
 	if isNotFound(err) {
-		return false, nil
+		return nil, nil
 	}
 	if err != nil {
-		return false, s.Error("look up "+r.At(digest), r, err)
+		return nil, s.Error("look up "+r.At(digest), r, err)
 	}
-	return true, nil
+	return found, nil
 }
 
 func isNotFound(err error) bool {
