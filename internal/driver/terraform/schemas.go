@@ -10,23 +10,33 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/schemacache"
 )
 
-// openSchemaCache lets the reading steps of an initialized module use the schema cache. Remote runs start no providers here.
-// Terragrunt's hooks and arguments can change providers and their environment after init.
+// openSchemaCache lets the reading steps use the schema cache in the present directory and environment. With Terragrunt, these
+// belong to one relayed call, and hooks may have run since init.
 func (s *session) openSchemaCache(ctx context.Context) {
 	c := s.cli
-	switch {
-	case backend.IsHCP(s.state.Type):
+	c.schemas = nil
+	if backend.IsHCP(s.state.Type) {
 		c.noteCacheOff("the plan may run remotely")
 		return
-	case s.spec.Terraform.Terragrunt != nil:
-		c.noteCacheOff("the Unit runs through Terragrunt")
+	}
+	module := s.cacheModule()
+	schemas := c.options.Schemas.Open(ctx, module)
+	followsHooks := schemas != nil && s.spec.Terraform.Terragrunt != nil
+	if followsHooks && !s.initialized.Matches(module) {
+		c.noteCacheOff("the module or its providers changed after init")
 		return
 	}
-	c.schemas = c.options.Schemas.Open(ctx, schemacache.Module{
+	c.schemas = schemas
+}
+
+// cacheModule describes the root module to the schema cache.
+func (s *session) cacheModule() schemacache.Module {
+	c := s.cli
+	return schemacache.Module{
 		Tool: c.tool, Dir: c.dir, DataDir: c.dataDir(), Env: c.env, InitOutput: s.initOutput, Encrypted: c.module.Encryption,
 		Off:     c.noteCacheOff,
 		Version: func(ctx context.Context) (string, error) { return s.driver.tools.Version(ctx, c.tool, c.dir, "") },
-	})
+	}
 }
 
 func (c *cli) noteCacheOff(reason string) {

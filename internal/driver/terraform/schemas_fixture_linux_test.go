@@ -22,6 +22,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/schemacache"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 )
@@ -33,13 +34,8 @@ const repeated = "Running again"
 func withCacheTools(t *testing.T, test func(t *testing.T, tool string)) {
 	t.Helper()
 	withEachTool(t, func(t *testing.T, tool string) {
-		program := tools.At(nil, tool)
-		version, err := tools.NewFinder(tools.Options{Env: baseEnv()}).Version(t.Context(), program, "", "")
-		if err != nil {
-			t.Fatal(err)
-		}
-		if !schemacache.Supports(program.Product, version) {
-			t.Skipf("the schema cache is off for %s %s", program.Name, version)
+		if name := unsupportedTool(t, tool); name != "" && !triesNewTools() {
+			t.Skipf("the schema cache is off for %s", name)
 		}
 		test(t, tool)
 	})
@@ -47,6 +43,23 @@ func withCacheTools(t *testing.T, test func(t *testing.T, tool string)) {
 		t.Parallel()
 		test(t, newTerraform(t))
 	})
+}
+
+// triesNewTools reports whether the tests use the cache with versions that are not in knownVersions.
+func triesNewTools() bool { return os.Getenv("GITOPSCTR_TEST_NEWEST_TOOLS") == "true" }
+
+// unsupportedTool returns the name and version of a tool for which the cache is off, or "".
+func unsupportedTool(t *testing.T, tool string) string {
+	t.Helper()
+	program := tools.At(nil, tool)
+	version, err := tools.NewFinder(tools.Options{Env: baseEnv()}).Version(t.Context(), program, "", "")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if schemacache.Supports(program.Product, version) {
+		return ""
+	}
+	return program.Name + " " + version
 }
 
 func newTerraform(t *testing.T) string {
@@ -83,7 +96,7 @@ func newCacheFixture(t *testing.T, tool string, minSize int, files map[string]st
 		})
 	}
 	f.native = with(nil)
-	f.cached = with(&schemacache.Cache{Dir: sockets, MinSize: minSize})
+	f.cached = with(&schemacache.Cache{Dir: sockets, MinSize: minSize, AnyVersion: triesNewTools()})
 	return f
 }
 
@@ -146,8 +159,8 @@ func (f *cacheFixture) expectStarts(want ...string) {
 // fresh returns the Unit as in a new checkout, and resets the logs.
 func (f *cacheFixture) fresh() driver.Unit {
 	f.t.Helper()
-	for _, path := range []string{f.starts, filepath.Join(f.Module, ".terraform"), filepath.Join(f.Module, tools.LockFile)} {
-		if err := os.RemoveAll(path); err != nil {
+	for _, path := range []string{f.starts, ".terraform", tools.LockFile, terragrunt.CacheDir} {
+		if err := os.RemoveAll(platform.Absolute(f.Module, path)); err != nil {
 			f.t.Fatal(err)
 		}
 	}

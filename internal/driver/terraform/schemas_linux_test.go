@@ -292,3 +292,16 @@ func TestSchemaCacheLeavesRemoteRunsAlone(t *testing.T) {
 	}
 	f.expectStarts()
 }
+
+// Users of a new release get no cache until it is added, and nothing else would fail.
+func TestSchemaCacheKnowsTheNewestTools(t *testing.T) {
+	t.Parallel()
+	if !triesNewTools() {
+		t.Skip("run .ci/run newest-schema-cache")
+	}
+	withEachTool(t, func(t *testing.T, tool string) {
+		if name := unsupportedTool(t, tool); name != "" {
+			t.Errorf("the schema cache is off for %s; if all other tests passed, add it to knownVersions, README.md and performance.md", name)
+		}
+	})
+}

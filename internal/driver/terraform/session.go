@@ -10,6 +10,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/backend"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/plans"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/schemacache"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/terragrunt"
 )
 
@@ -32,6 +33,8 @@ type session struct {
 
 	// initOutput is the text that init printed.
 	initOutput string
+	// initialized identifies the module of a Terragrunt unit as init left it, before any hook could change it.
+	initialized schemacache.Fingerprint
 	// toolChosen reports that the Unit, the run or a version file selects the tool.
 	toolChosen bool
 	// resolution describes the substitutes, such as mock outputs, for the outputs of Terragrunt dependencies.

@@ -91,7 +91,11 @@ func (s *session) workAt(ctx context.Context, call relay.Call, command string, u
 // initAt initializes the session where Terragrunt would run init.
 func (s *session) initAt(ctx context.Context, call relay.Call) error {
 	s.cli.enter(call)
-	return s.init(ctx, call.Args...)
+	if err := s.init(ctx, call.Args...); err != nil {
+		return err
+	}
+	s.initialized = s.cacheModule().Fingerprint()
+	return nil
 }
 
 // planThroughTerragrunt creates the plan of a deployment for a unit that has hooks or extra_arguments for plan but not for apply.
@@ -108,6 +112,7 @@ func (s *session) planThroughTerragrunt(ctx context.Context, unit *terragrunt.Un
 			c.enter(call)
 			arguments := terragrunt.ParseArguments(call.Args).Including(terragrunt.ParseArguments(apply.Args))
 			c.useExtraArguments("plan", arguments)
+			s.openSchemaCache(ctx)
 			if p, err = s.planner.plan(ctx, planMode{}); err != nil {
 				return err
 			}

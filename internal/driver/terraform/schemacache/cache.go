@@ -27,6 +27,8 @@ type Cache struct {
 	Dir string
 	// MinSize is the size of the smallest schema to cache, in bytes.
 	MinSize int
+	// AnyVersion also serves the versions of a tool that are not known to work, so that tests can try them.
+	AnyVersion bool
 
 	mu      sync.Mutex
 	entries map[key]*entry
@@ -79,11 +81,14 @@ func (c *Cache) entry(k key) *entry {
 	return c.entries[k]
 }
 
+// unitVariables differ between Units and do not configure providers. The last two name a Terragrunt unit's relay.
+var unitVariables = []string{"TF_WORKSPACE", "PWD", "TG_TF_PATH", "TERRAGRUNT_TFPATH"}
+
 // environmentDigest identifies an environment without the tool's own variables that differ between Units.
 func environmentDigest(env []string) [sha256.Size]byte {
 	values := variables(env)
 	maps.DeleteFunc(values, func(name, _ string) bool {
-		return name == "TF_WORKSPACE" || strings.HasPrefix(name, "TF_VAR_") || strings.HasPrefix(name, "TF_CLI_ARGS")
+		return slices.Contains(unitVariables, name) || strings.HasPrefix(name, "TF_VAR_") || strings.HasPrefix(name, "TF_CLI_ARGS")
 	})
 	var text []byte
 	for _, name := range slices.Sorted(maps.Keys(values)) {

@@ -10,13 +10,15 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/platform"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
 )
 
-// A Module is a root module that init has just initialized, and that runs on this machine.
+// A Module is a root module that init has initialized, and that runs on this machine.
 type Module struct {
 	Tool tools.Program
 	// Version returns the tool's version. It is called only if the module has providers.
@@ -33,8 +35,8 @@ type Module struct {
 	Off func(reason string)
 }
 
-// knownVersions are the releases for which plans with and without the cache were compared, and those between them. Before adding
-// one, run hack/suites/schema-cache.sh with it.
+// knownVersions are the releases for which plans with and without the cache were compared, and those between them. The nightly
+// step newest-schema-cache compares them for the newest releases, and reports one that can be added.
 var knownVersions = map[tools.Product]*regexp.Regexp{
 	tools.Terraform: regexp.MustCompile(`^1\.1[1-5]\.\d+$`),
 	tools.OpenTofu:  regexp.MustCompile(`^1\.1[12]\.\d+$`),
@@ -46,6 +48,9 @@ func Supports(product tools.Product, version string) bool {
 	return known != nil && known.MatchString(version)
 }
 
+// overridesWarning is printed by init and plan if the CLI configuration has dev_overrides.
+const overridesWarning = "Provider development overrides are in effect"
+
 // customization describes how the user debugs or replaces providers, or runs the tool through a wrapper, and is "" if they do not. A
 // wrapper may give providers other credentials than the cache would.
 func (m Module) customization() string {
@@ -56,7 +61,7 @@ func (m Module) customization() string {
 		}
 	}
 	switch {
-	case strings.Contains(m.InitOutput, "Provider development overrides are in effect"):
+	case strings.Contains(m.InitOutput, overridesWarning):
 		return "the CLI configuration has dev_overrides"
 	case !isBinary(m.Tool.Path):
 		return m.Tool.Path + " is a wrapper script"
@@ -85,6 +90,32 @@ func isBinary(path string) bool {
 		return false
 	}
 	return bytes.Equal(magic, []byte("\x7fELF"))
+}
+
+// eachSource calls read with each configuration file of all installed modules, for both tools and in both syntaxes.
+func (m Module) eachSource(read func(source []byte)) error {
+	dirs, err := m.directories()
+	if err != nil {
+		return err
+	}
+	slices.Sort(dirs)
+	for _, dir := range slices.Compact(dirs) {
+		entries, err := os.ReadDir(dir)
+		if err != nil {
+			return err
+		}
+		for _, e := range entries {
+			if e.IsDir() || !config.IsModuleFile(e.Name()) {
+				continue
+			}
+			source, err := os.ReadFile(filepath.Join(dir, e.Name()))
+			if err != nil {
+				return err
+			}
+			read(source)
+		}
+	}
+	return nil
 }
 
 // directories returns the directories of the root module and of all installed modules.

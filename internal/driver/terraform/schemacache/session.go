@@ -29,7 +29,8 @@ type Session struct {
 	omitted typeSet
 }
 
-// Open returns the Session of a module, or nil if the cache must leave it alone. Call it directly after init.
+// Open returns the Session of a module, or nil if the cache must leave it alone. Call it directly after init, or check
+// the module's Fingerprint afterwards.
 func (c *Cache) Open(ctx context.Context, m Module) *Session {
 	installed := installedProviders(m)
 	if len(installed) == 0 {
@@ -59,7 +60,7 @@ func (c *Cache) obstacle(ctx context.Context, m Module) string {
 	switch {
 	case err != nil:
 		return "the version of " + m.Tool.Name + " is unknown"
-	case !Supports(m.Tool.Product, version):
+	case !c.AnyVersion && !Supports(m.Tool.Product, version):
 		return "it is not tested with " + m.Tool.Name + " " + version
 	}
 	return ""
@@ -84,6 +85,8 @@ func (s *Session) Plan(ctx context.Context, plan, pullState driver.Command, file
 		return err
 	case failure != nil:
 		return s.turnOff(failure)
+	case diagnosis.hasOverrides: // init had another CLI configuration
+		return s.turnOff(errors.New("the CLI configuration has dev_overrides"))
 	case !failed:
 		if failure := s.checkPlan(file); failure != nil {
 			return s.turnOff(failure)
@@ -145,7 +148,7 @@ func (s *Session) prepare(ctx context.Context, pullState driver.Command) {
 		return
 	}
 	used := newTypeFinder(types)
-	if used.scanModules(s.module) != nil {
+	if s.module.eachSource(used.scanSource) != nil {
 		return
 	}
 	pullState.Stdout = used
@@ -175,15 +178,17 @@ func (s *Session) checkPlan(file string) error {
 // schemaError matches the errors about providers and their schemas. Those about an unknown type suggest a name from the schema.
 var schemaError = regexp.MustCompile(`(?i)^Error: (invalid (resource type|data source)|.*(plugin|schema|instantiate))`)
 
-// A diagnosis reads the output of a plan, in whole lines, to find out whether its errors may depend on the cache.
+// A diagnosis reads the output of a plan, in whole lines, to find out whether its result may depend on the cache.
 type diagnosis struct {
 	// types finds omitted types in the errors. Warnings come before them, and often recommend other types.
 	types          *typeFinder
 	hasErrors      bool
 	hasSchemaError bool
+	hasOverrides   bool
 }
 
 func (d *diagnosis) Write(line []byte) (int, error) {
+	d.hasOverrides = d.hasOverrides || bytes.Contains(line, []byte(overridesWarning))
 	d.hasErrors = d.hasErrors || bytes.HasPrefix(line, []byte("Error: "))
 	if !d.hasErrors {
 		return len(line), nil

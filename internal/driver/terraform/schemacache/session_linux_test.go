@@ -126,6 +126,16 @@ func TestLeftAlone(t *testing.T) {
 	}
 }
 
+func TestAnyVersionServesANewerTool(t *testing.T) {
+	t.Parallel()
+	m, cache := newModule(t, ""), newCache(t)
+	m.Version = func(context.Context) (string, error) { return "1.99.0", nil }
+	cache.AnyVersion = true
+	if lines, err := plan(t, cache.Open(t.Context(), m), toolCommand(m, "a:Describe")); err != nil || !strings.HasPrefix(lines[0], "OK") {
+		t.Errorf("want a cached run, got %q and %v", lines, err)
+	}
+}
+
 // In all these cases the tool itself exits with 0.
 func TestFailureRepeatsTheStepNatively(t *testing.T) {
 	t.Parallel()
@@ -234,7 +244,7 @@ func TestTypesAreFoundInEveryFile(t *testing.T) {
 	for _, name := range used {
 		finder.wanted[name] = true
 	}
-	if err := finder.scanModules(m); err != nil || finder.found["unused"] || len(finder.found) != len(used) {
+	if err := m.eachSource(finder.scanSource); err != nil || finder.found["unused"] || len(finder.found) != len(used) {
 		t.Errorf("want %v, got %v and %v", used, finder.found, err)
 	}
 }

@@ -6,13 +6,9 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
-	"os"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
-
-	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 )
 
 // A typeSet holds names of resource types and data sources.
@@ -76,32 +72,6 @@ func (f *typeFinder) scanSource(source []byte) {
 		return character
 	}))
 	f.endWord()
-}
-
-// scanModules reads the configuration files of all installed modules, for both tools and in both syntaxes.
-func (f *typeFinder) scanModules(m Module) error {
-	dirs, err := m.directories()
-	if err != nil {
-		return err
-	}
-	slices.Sort(dirs)
-	for _, dir := range slices.Compact(dirs) {
-		entries, err := os.ReadDir(dir)
-		if err != nil {
-			return err
-		}
-		for _, e := range entries {
-			if e.IsDir() || !config.IsModuleFile(e.Name()) {
-				continue
-			}
-			source, err := os.ReadFile(filepath.Join(dir, e.Name()))
-			if err != nil {
-				return err
-			}
-			f.scanSource(source)
-		}
-	}
-	return nil
 }
 
 // scanPlan reads the configuration and the state from which a saved plan was made.
