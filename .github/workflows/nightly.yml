@@ -26,6 +26,7 @@ jobs:
           - coverage
           - estate
           - schema-cache
+          - newest-schema-cache
           - fuzz
           - images
           - helm-charts

@@ -82,3 +82,12 @@ step_helm-charts() {
 # .ci/run --full leaves these out. The first downloads public charts, and the second compiles every dependency again.
 step_helm-releases() { bash hack/suites/helm-releases.sh; }
 step_race-all() { with_engine bash hack/test.sh --race; }
+
+# Fails for a release that the schema cache does not know, after comparing its plans. .ci/run --full therefore leaves it out too.
+step_newest-schema-cache() {
+    need_providers
+    need_newest terraform
+    need_newest opentofu
+    need_newest terragrunt
+    GITOPSCTR_TEST_NEWEST_TOOLS=true bash hack/suites/schema-cache.sh -run TestSchemaCache
+}
