@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Compares gitopsctr with Terragrunt, using the AWS provider against moto on loopback. Needs terraform and micromamba.
-# It runs four independent modules, then a graph of seven. Arguments go to go test: -bench 'Terragrunt$' or -bench Graph selects one.
+# It runs four independent modules as Terraform Units and as Terragrunt Units, and a graph of seven.
+# Arguments go to go test: -bench 'Terragrunt$', -bench TerragruntUnits or -bench Graph selects one.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 # shellcheck source=hack/lib/tools.sh

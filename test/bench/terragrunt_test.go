@@ -123,15 +123,20 @@ func newEstate(b *testing.B, modules int, producers map[int]int) *estate {
 		if producer, ok := producers[i]; ok {
 			variables = fmt.Sprintf("{upstream: {fromReceipt: {unit: m%d, pointer: /outputs/id}}}", producer)
 		}
-		e.write(b, fmt.Sprintf("deployment/environments/dev/units/m%d.yaml", i), fmt.Sprintf(`apiVersion: unit.gitopsctr.io/v1
+		e.declare(i, "variables: "+variables)
+	}
+	return e
+}
+
+// declare writes the Unit of a module, with more fields of spec.terraform.
+func (e *estate) declare(i int, fields string) {
+	e.write(e.b, fmt.Sprintf("deployment/environments/dev/units/m%d.yaml", i), fmt.Sprintf(`apiVersion: unit.gitopsctr.io/v1
 kind: Terraform
 metadata: {name: m%[1]d}
 spec:
   source: {path: ours/m%[1]d}
-  terraform: {backend: {}, variables: %[2]s, observeOutputs: [id]}
-`, i, variables))
-	}
-	return e
+  terraform: {backend: {}, %[2]s, observeOutputs: [id]}
+`, i, fields))
 }
 
 // useAWS starts moto and locks the provider, which also loads it into the page cache for both contenders.
