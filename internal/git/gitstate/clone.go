@@ -12,6 +12,7 @@ import (
 	"sync"
 
 	"github.com/go-git/go-git/v5/config"
+	"github.com/go-git/go-git/v5/plumbing"
 )
 
 // A Clone is the user's clone, which is only ever read. The exported methods treat a nil Clone as empty.
@@ -27,6 +28,9 @@ type Clone struct {
 
 	symbolicMu   sync.Mutex
 	symbolicRefs map[string]string // targets of the symbolic refs that were read
+
+	headMu sync.Mutex
+	head   plumbing.Hash // zero until HEAD is resolved
 }
 
 // Root returns the top level of the clone's worktree, or "" if the Store was opened without a clone.

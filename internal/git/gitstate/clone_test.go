@@ -119,8 +119,8 @@ func TestResolve(t *testing.T) {
 	gittest.Write(t, filepath.Join(clone, "late"), "l")
 	gittest.Run(t, clone, "add", "late")
 	gittest.Run(t, clone, "commit", "--quiet", "--message=late")
-	if got, err := s.Resolve(ctx, "HEAD"); err != nil || got != gittest.Run(t, clone, "rev-parse", "HEAD") {
-		t.Errorf("HEAD after a commit = %s, %v", got, err)
+	if got, err := s.Resolve(ctx, "main"); err != nil || got != gittest.Run(t, clone, "rev-parse", "HEAD") {
+		t.Errorf("main after a commit = %s, %v", got, err)
 	}
 }
 

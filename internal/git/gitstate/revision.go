@@ -101,8 +101,26 @@ var (
 	parentStep     = regexp.MustCompile(`[~^][0-9]*`)
 )
 
-// resolve returns the commit that a revision names for "git rev-parse", peeling tags.
+// resolve returns the commit that a revision names. It reads HEAD only once, which saves processes and keeps a run on one commit
+// while the user makes another.
 func (c *Clone) resolve(ctx context.Context, o *objects, revision string) (plumbing.Hash, error) {
+	if revision != "HEAD" {
+		return c.revParse(ctx, o, revision)
+	}
+	c.headMu.Lock()
+	defer c.headMu.Unlock()
+	if c.head.IsZero() {
+		id, err := c.revParse(ctx, o, revision)
+		if err != nil {
+			return plumbing.ZeroHash, err
+		}
+		c.head = id
+	}
+	return c.head, nil
+}
+
+// revParse returns the commit that a revision names for "git rev-parse", peeling tags.
+func (c *Clone) revParse(ctx context.Context, o *objects, revision string) (plumbing.Hash, error) {
 	if strings.HasPrefix(revision, "-") {
 		return plumbing.ZeroHash, plumbing.ErrReferenceNotFound
 	}
