@@ -9,5 +9,10 @@ import "embed"
 //go:embed all:quickstart
 var Quickstart embed.FS
 
-// StatePlaceholder stands for an absolute directory in the Quickstart's Units.
+// Commands is like [Quickstart], but its Units are shell commands that write files.
+//
+//go:embed all:commands
+var Commands embed.FS
+
+// StatePlaceholder stands for an absolute directory in the Units of both examples.
 const StatePlaceholder = "/STATE"

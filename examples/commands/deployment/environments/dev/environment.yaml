@@ -1,0 +1,8 @@
+apiVersion: gitopsctr.io/v1
+kind: Environment
+metadata:
+  name: dev
+spec:
+  changeGate: none
+  policy:
+    services: independent
