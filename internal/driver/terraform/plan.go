@@ -52,7 +52,7 @@ func (pl *planner) preview(ctx context.Context, mode planMode) (*plans.Plan, err
 	mode.unlocked = true
 	mode.skipRefresh = pl.cli.options.SkipRefresh
 	output, err := pl.runPlan(ctx, mode)
-	failedWithRefresh := err != nil && output.Refreshed && !mode.skipRefresh
+	failedWithRefresh := err != nil && output.Refreshed > 0 && !mode.skipRefresh
 	if failedWithRefresh && ctx.Err() == nil {
 		pl.held.release()
 		pl.cli.note("The plan failed. Trying again without refresh.")

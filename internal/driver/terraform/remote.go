@@ -20,7 +20,7 @@ func (pl *planner) readRemotePlan(ctx context.Context, output *plans.Output) (*p
 	}
 	p := output.Parsed
 	p.Origin = plans.FromText
-	p.Found = p.Found || output.Refreshed || p.Changes.Update+p.Changes.Replace+p.Changes.Destroy > 0
+	p.Found = output.FoundResources()
 	for _, name := range pl.settings.Observe {
 		if o, declared := pl.cli.module.Output(name); declared || !pl.cli.module.Complete {
 			p.Declared[name] = o.Secret

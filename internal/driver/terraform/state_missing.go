@@ -21,12 +21,17 @@ const (
 // stateAfter describes the state once the plan is applied, or returns "" if that is unknown.
 func stateAfter(p *plans.Plan, previous string) string {
 	switch {
-	case p.LeavesResources, p.Origin == plans.FromText && (p.Found || p.Changes.Create > 0):
+	case p.LeavesResources, p.Origin == plans.FromText && showsResources(p):
 		return stateHasResources
 	case p.Partial != "", p.Origin == plans.FromText: // the plan does not list every resource
 		return previous
 	}
 	return stateEmpty
+}
+
+// showsResources reports whether a plan finds, creates or imports a resource.
+func showsResources(p *plans.Plan) bool {
+	return p.Found || p.Changes.Create > 0 || p.Changes.Import > 0
 }
 
 // checkStateExists refuses a plan that starts from a new state although the last deployment left resources. An apply would
@@ -38,6 +43,9 @@ func (s *session) checkStateExists(ctx context.Context, p *plans.Plan) error {
 		return nil
 	}
 	createsNothing := !p.Destroy && p.Changes.Create == 0
+	if createsNothing && p.Changes.Import > 0 {
+		return nil // the imports rebuild the state
+	}
 	fullPlanWithoutRecord := u.Previous.State == "" && p.Partial == ""
 	if createsNothing && (fullPlanWithoutRecord || p.Origin == plans.FromText) {
 		return nil // nothing suggests that resources should exist
@@ -83,7 +91,7 @@ func (d *Driver) deployedNothing(ctx context.Context, u driver.Unit) bool {
 		if err != nil {
 			return err
 		}
-		empty = !p.Found && p.Changes.Create == 0 && p.Partial == ""
+		empty = !showsResources(p) && p.Partial == ""
 		return nil
 	})
 	if err != nil {

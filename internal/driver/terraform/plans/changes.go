@@ -17,8 +17,8 @@ func (p *Plan) add(r *tfjson.ResourceChange) {
 	p.Secrets.addSensitive(r.Change.Before, r.Change.BeforeSensitive)
 	p.Secrets.addSensitive(r.Change.After, r.Change.AfterSensitive)
 	if r.Mode != tfjson.DataResourceMode {
-		exists := r.Change.Before != nil || r.Change.Importing != nil
-		p.Found = p.Found || exists
+		inState := r.Change.Before != nil && r.Change.Importing == nil
+		p.Found = p.Found || inState
 		p.LeavesResources = p.LeavesResources || r.Change.After != nil
 	}
 	action := actionOf(r.Change)

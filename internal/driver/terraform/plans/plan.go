@@ -36,7 +36,7 @@ type Plan struct {
 	Partial string
 	// Settled reports that an apply would change neither the infrastructure nor the state.
 	Settled bool
-	// Found reports that resources exist already, in the state or as imports. LeavesResources reports that some exist after the apply.
+	// Found reports that the state has resources before the apply, so imports do not count. LeavesResources reports that it has some afterwards.
 	Found, LeavesResources bool
 
 	// If the caller sets Detailed before Read, Resources and outputChanges hold every change with its values, for the plan's review.

@@ -18,6 +18,7 @@ var (
 	resourceLine   = regexp.MustCompile(`^ {1,2}# ((?:[^\s"(]|"(?:[^"\\]|\\.)*")+)(?: \(deposed object (\w+)\))? (.*)`)
 	outputLine     = regexp.MustCompile(`^  [-+~] (\S+) += `)
 	totalsLine     = regexp.MustCompile(`^Plan: .*?(\d+) to add, (\d+) to change, (\d+) to destroy`)
+	importsTotal   = regexp.MustCompile(`^Plan: (\d+) to import`)
 	colorCode      = regexp.MustCompile(`\x1b\[[0-9;]*m`)
 )
 
@@ -57,10 +58,11 @@ func (p *Plan) Actions() string {
 type Output struct {
 	warnings warningReader
 	ExitCode int
+	// Refreshed counts the resources that the tool began to refresh.
+	Refreshed int
 
 	Remote      bool // the plan ran on HCP Terraform
 	CannotSave  bool // the backend rejected -out
-	Refreshed   bool // the tool began to refresh a resource
 	Targeted    bool // the plan covers only some resources
 	noChanges   bool // the tool printed "No changes."
 	HasChanges  bool // the tool printed changes
@@ -73,6 +75,13 @@ type Output struct {
 
 // Empty reports whether the plan has no changes. The exit code and the text must agree, because wrappers turn exit code 2 into 0.
 func (o *Output) Empty() bool { return o.ExitCode == 0 && o.noChanges && !o.HasChanges }
+
+// FoundResources reports whether a remote run shows resources in the state. An imported resource is refreshed too, and may be updated or
+// replaced, so only the resources beyond the number of imports count.
+func (o *Output) FoundResources() bool {
+	c := o.Parsed.Changes
+	return max(o.Refreshed, c.Update+c.Replace+c.Destroy) > c.Import
+}
 
 func (o *Output) Write(p []byte) (int, error) {
 	line := strings.TrimRight(colorCode.ReplaceAllString(string(p), ""), "\r\n")
@@ -92,7 +101,7 @@ func (o *Output) Write(p []byte) (int, error) {
 		o.HasChanges = true
 		o.inOutputs = line == "Changes to Outputs:"
 	case strings.Contains(line, ": Refreshing state..."):
-		o.Refreshed = true
+		o.Refreshed++
 	}
 	if o.Remote {
 		o.parse(line)
@@ -115,6 +124,9 @@ func (o *Output) parse(line string) {
 		changes.Create = max(changes.Create, add-changes.Replace)
 		changes.Update = max(changes.Update, update)
 		changes.Destroy = max(changes.Destroy, destroy-changes.Replace)
+	}
+	if m := importsTotal.FindStringSubmatch(line); m != nil {
+		changes.Import, _ = strconv.Atoi(m[1])
 	}
 }
 
