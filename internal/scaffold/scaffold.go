@@ -113,6 +113,11 @@ func (e Environment) YAML() string {
     promote: proven
     # approve blocks a plan that destroys or replaces resources until an operator approves it.
     destroy: approve`
+	} else {
+		policy += `
+    # approve blocks a plan that destroys or replaces resources until an operator approves it.
+    # It is recommended wherever data matters, because Dependabot's upgrades are merged without a plan.
+    # destroy: approve`
 	}
 	return head(resource.GVK{APIVersion: resource.CoreAPI, Kind: "Environment"}, resource.NoProfile, e.Name) + `spec:
   # none: changes of the desired state are published at once.
