@@ -98,6 +98,7 @@ func (svc *Service) Delete(ctx context.Context, r Request) (operation.Outcome, e
 	case r.KeepResources:
 		publication, err = svc.deleteKeepingResources(ctx, view, r)
 	default:
+		run.Problems = append(run.Problems, svc.warnOfDocument(ctx, view, r)...)
 		publication, err = svc.checkAndMark(ctx, view, r)
 	}
 	if err != nil {

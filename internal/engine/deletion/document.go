@@ -1,0 +1,46 @@
+package deletion
+
+import (
+	"cmp"
+	"context"
+
+	"github.com/gitopsctr/gitopsctr/internal/project/authored"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+)
+
+// warnOfDocument logs and returns a warning if a Unit or Stack that is about to be marked still has its document. It is no refusal,
+// because deleting a Unit is also a way to recreate it.
+func (svc *Service) warnOfDocument(ctx context.Context, view *environment.View, r Request) []report.Problem {
+	if r.UID == "" || r.Kind == "StackTemplate" { // other environments may need the document of a template
+		return nil
+	}
+	dir := authored.UnitsOf(view.Project.EnvironmentsPath, view.Environment)
+	consequence := "once it is destroyed, a converge or promotion creates it again"
+	if r.Kind == "Stack" {
+		consequence = "that document is refused until the Stack is destroyed, and then creates it again"
+		dir = authored.StacksOf(view.Project.EnvironmentsPath, view.Environment)
+	}
+	file := svc.findDocument(ctx, dir, r.Name)
+	if file == "" {
+		return nil
+	}
+	note := report.Notef("WARN", "%s still defines %s %s: %s; to delete it permanently, remove that file and push before the next converge",
+		file, cmp.Or(r.Kind, "Unit"), r.Name, consequence)
+	return []report.Problem{svc.Report.Problem(report.Warning, note)}
+}
+
+// findDocument returns the file of a named document below dir in the worktree or at HEAD, or "".
+func (svc *Service) findDocument(ctx context.Context, dir, name string) string {
+	trees := []*authored.Tree{svc.Environments.Work}
+	if head, known := svc.Environments.Store.Known(ctx, "HEAD"); known {
+		trees = append(trees, authored.Follow(head))
+	}
+	for _, tree := range trees {
+		files, _ := authored.ByName(tree, dir) // an unreadable directory must not stop a deletion
+		if file := files[name]; file != "" {
+			return file
+		}
+	}
+	return ""
+}
