@@ -100,7 +100,7 @@ func requireExpanded(all *graph.Graph, r DependenciesRequest, unexpanded map[str
 // addStack expands a Stack and adds its Units and their dependencies to the graph.
 func addStack(all *graph.Graph, tree *authored.Tree, p environment.Project, env *resource.Environment, s *resource.AuthoredRoot) error {
 	name := s.TemplateName()
-	template, err := authoredTemplate(tree, p, env.Name, name)
+	template, err := environment.LoadTemplate(tree, p, env.Name, name)
 	if err != nil {
 		return err
 	}
@@ -129,17 +129,4 @@ func addStack(all *graph.Graph, tree *authored.Tree, p environment.Project, env 
 		addUnit(all, env.Name, s.Name+"/"+u.Name, producers)
 	}
 	return nil
-}
-
-// authoredTemplate returns the document of a StackTemplate that an environment uses, or nil if the tree has none.
-func authoredTemplate(tree *authored.Tree, p environment.Project, env, name string) (*resource.AuthoredRoot, error) {
-	file, err := authored.FindTemplate(tree, authored.TemplatesOf(p.EnvironmentsPath, env, p.StackTemplatesPath), name)
-	if file == "" || err != nil {
-		return nil, err
-	}
-	data, err := tree.ReadFile(file)
-	if err != nil {
-		return nil, err
-	}
-	return resource.DecodeAuthoredRoot("StackTemplate", file, data)
 }

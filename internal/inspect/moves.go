@@ -135,7 +135,7 @@ func (f *moveFinder) template(name string) *stack.Template {
 			specs = append(specs, t.Spec)
 		}
 	}
-	if t, err := authoredTemplate(f.tree, f.scope.Project, f.scope.Environment, name); err == nil && t != nil {
+	if t, err := environment.LoadTemplate(f.tree, f.scope.Project, f.scope.Environment, name); err == nil && t != nil {
 		specs = append(specs, t.Spec)
 	}
 	if roots, err := f.state.Roots.All(); err == nil && roots.Template(name) != nil {

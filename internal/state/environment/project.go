@@ -148,3 +148,16 @@ func hasFile(tree *gitstate.Snapshot, path string) bool {
 	_, ok := tree.Blob(path)
 	return ok
 }
+
+// LoadTemplate returns the document of a StackTemplate that an environment uses, or nil if the tree has none.
+func LoadTemplate(tree *authored.Tree, p Project, env, name string) (*resource.AuthoredRoot, error) {
+	file, err := authored.FindTemplate(tree, authored.TemplatesOf(p.EnvironmentsPath, env, p.StackTemplatesPath), name)
+	if file == "" || err != nil {
+		return nil, err
+	}
+	data, err := tree.ReadFile(file)
+	if err != nil {
+		return nil, err
+	}
+	return resource.DecodeAuthoredRoot("StackTemplate", file, data)
+}
