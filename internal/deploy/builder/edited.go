@@ -7,29 +7,35 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 )
 
-// Edited reports for each Unit whether its document, its files or its values from the Environment differ between b and base, the
+// Edited reports for each Unit how its document, its files or its values from the Environment differ between b and base, the
 // Builder of another commit. Call Expand on both first. Files that cannot be compared count as different.
-func (b *Builder) Edited(ctx context.Context, base *Builder) map[string]bool {
-	edited := map[string]bool{}
+func (b *Builder) Edited(ctx context.Context, base *Builder) map[string]inputs.Edit {
+	files := b.files.WithoutForeignSettings(b.Documents.Source, base.Documents.Source)
+	edited := map[string]inputs.Edit{}
 	before := map[string]*desired.Declaration{}
 	for i := range base.Documents.Declarations {
 		d := &base.Documents.Declarations[i]
 		before[d.Name()] = d
-		edited[d.Name()] = true // stays true for a removed Unit
+		edited[d.Name()] = inputs.OwnEdit // stays for a removed Unit
 	}
 	for i := range b.Documents.Declarations {
 		d := &b.Documents.Declarations[i]
 		old := before[d.Name()]
 		bothValid := old != nil && old.Unit != nil && d.Unit != nil
 		differs := !bothValid || old.Kind() != d.Kind() || !document.Equal(settings(base.Scope.Configuration, old), settings(b.Scope.Configuration, d))
-		if !differs && d.Unit.Source() != nil {
+		switch {
+		case differs:
+			edited[d.Name()] = inputs.OwnEdit
+		case d.Unit.Source() == nil:
+			edited[d.Name()] = inputs.Unedited
+		default:
 			from := cmp.Or(old.SourceRevision(), base.Documents.Revision)
-			differs = !b.files.Same(ctx, b.inputsOf(d), from, cmp.Or(d.SourceRevision(), b.Documents.Revision))
+			edited[d.Name()] = files.Edit(ctx, b.inputsOf(d), from, cmp.Or(d.SourceRevision(), b.Documents.Revision))
 		}
-		edited[d.Name()] = differs
 	}
 	return edited
 }

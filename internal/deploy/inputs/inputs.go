@@ -54,7 +54,9 @@ type Comparer struct {
 	analyzer *ownership.Analyzer
 	drivers  driver.Registry
 	// documents are the files and directories of the documents that are ignored.
-	documents   []string
+	documents []string
+	// named returns the setting files that the Units of all environments name. It is nil unless foreign settings are ignored.
+	named       func() namedSettings
 	differences map[[2]string][]string // by the two commits
 }
 
@@ -71,6 +73,7 @@ func (c *Comparer) WithoutDocuments(p environment.Project, tree *authored.Tree) 
 		return nil, err
 	}
 	without := NewComparer(c.store, c.analyzer, c.drivers)
+	without.named = c.named
 	without.documents = []string{p.File}
 	for _, name := range names {
 		without.documents = slices.Concat(without.documents, authored.Collections(p.EnvironmentsPath, name),
@@ -103,7 +106,8 @@ func (c *Comparer) Changed(ctx context.Context, u Unit, from, to string) ([]stri
 			}
 		}
 	}
-	return slices.DeleteFunc(slices.Clone(different), func(file string) bool { return !selected.covers(file) }), nil
+	changed := slices.DeleteFunc(slices.Clone(different), func(file string) bool { return !selected.covers(file) })
+	return c.withoutForeign(changed, u, before, after), nil
 }
 
 // Same reports whether the inputs of a Unit are known to be equal at two commits. It returns false if a commit cannot be read.

@@ -23,13 +23,20 @@ import (
 const unitDocument = "deployment/environments/dev/units/app.yaml"
 
 // edits are the files that the commits of the fixture change. Each of those commits is a child of the first one.
-var edits = []string{"app/main.tf", "app/README", "app/new.tf", "modules/net/main.tf", "shared/linked", "limits/prod", "other/main.tf", unitDocument}
+var edits = []string{"app/main.tf", "app/README", "app/new.tf", "modules/net/main.tf", "shared/linked", "limits/prod", "other/main.tf", unitDocument,
+	"app/dev.tfvars", "app/stack.tfvars", "app/linked.tfvars"}
 
-// modules is a driver whose Units use the directory modules/net.
+// modules is a driver whose Units use the directory modules/net, and the files that their specs have in varFiles and reads.
 type modules struct{ drivertest.Stub }
 
-func (modules) Analyze(driver.Subject) driver.Analysis {
-	return driver.Analysis{ExternalInputs: func() []driver.Part { return []driver.Part{{Path: "modules/net"}} }}
+func (modules) Analyze(s driver.Subject) driver.Analysis {
+	return driver.Analysis{
+		ExternalInputs: func() []driver.Part { return []driver.Part{{Path: "modules/net"}} },
+		SettingFiles:   s.Spec.Path("terraform", "varFiles").Texts(),
+		Files: func() driver.FileUsage {
+			return driver.FileUsage{Reads: []driver.FileRead{{Pattern: s.Spec.Get("reads").Str()}}}
+		},
+	}
 }
 
 type fixture struct {
@@ -51,8 +58,13 @@ func newFixture(t *testing.T) fixture {
 	}
 	gittest.Write(t, filepath.Join(dir, "deployment/environments/dev/environment.yaml"), "{}")
 	gittest.Write(t, filepath.Join(dir, "gitopsctr.yaml"), "apiVersion: gitopsctr.io/v1\nkind: Project\nmetadata: {name: p}\nspec: {effectLease: null}\n")
-	if err := os.Symlink("../shared/linked", filepath.Join(dir, "app/link")); err != nil {
-		t.Fatal(err)
+	for file, text := range otherEnvironment {
+		gittest.Write(t, filepath.Join(dir, "deployment/environments/sandbox", file), text)
+	}
+	for link, target := range map[string]string{"app/link": "../shared/linked", "app/terraform.tfvars": "linked.tfvars"} {
+		if err := os.Symlink(target, filepath.Join(dir, link)); err != nil {
+			t.Fatal(err)
+		}
 	}
 	commit := func() string {
 		gittest.Run(t, dir, "add", "--all")

@@ -26,13 +26,20 @@ func (c *Comparer) WithoutOwnSettings(ctx context.Context, files []string, a, b 
 // settingFiles returns the paths of a Unit's setting files and of their link targets.
 func (c *Comparer) settingFiles(u Unit, tree *source.Index) map[string]bool {
 	files := map[string]bool{}
-	subject := driver.Subject{Environment: u.Environment, Run: u.Environment, Spec: u.Spec}
-	for _, name := range c.drivers.Analyze(u.Kind, subject).SettingFiles {
-		file := path.Join(u.Source.Path, name)
+	for _, file := range c.namedBy(u) {
 		files[file] = true
 		if target, found := tree.Real(file); found {
 			files[target] = true
 		}
+	}
+	return files
+}
+
+// namedBy returns the paths of the setting files in a Unit's spec.
+func (c *Comparer) namedBy(u Unit) (files []string) {
+	subject := driver.Subject{Environment: u.Environment, Run: u.Environment, Spec: u.Spec}
+	for _, name := range c.drivers.Analyze(u.Kind, subject).SettingFiles {
+		files = append(files, path.Join(u.Source.Path, name))
 	}
 	return files
 }

@@ -88,7 +88,7 @@ func (p *planning) planEnvironment(ctx context.Context, env string, read, needed
 		if len(needed) == 0 || nested.planUnits(ctx) == nil { // after a failed plan, all Units keep their last values
 			unplanned = p.adoptAll(nested, unplanned, needed)
 		}
-		if err := p.noteUnreached(ctx, nested, needed); err != nil {
+		if err := p.noteImpacts(ctx, nested, needed); err != nil {
 			return err
 		}
 	}

@@ -32,8 +32,8 @@ type forecast struct {
 	states map[string]driver.PlannedState
 	// external has the producers in other environments that the commit changes. They use the same key in plans and predicted.
 	external map[string]externalProducer
-	// unreached lists those of them that the pull request does not reach: their changes were pending on its base.
-	unreached []string
+	// externalImpacts has the impact of the pull request on the producers that were planned in other environments.
+	externalImpacts map[string]impact
 }
 
 // unitPlan tracks the plan of one Unit.

@@ -52,6 +52,7 @@ func (p *planning) planAfterLift(ctx context.Context) ([]report.UnitResult, erro
 	}
 	next.planTeardowns(ctx)
 	results, err := next.results(ctx, next.newSummary())
+	p.lifted = next.known
 	p.afterLift = next.session.Record()
 	listed := next.withConsumers(held, next.known.passesOn)
 	return slices.DeleteFunc(results, func(u report.UnitResult) bool {

@@ -97,37 +97,12 @@ func (p *planning) readAuthored(ctx context.Context, s *environment.Scope, revis
 	return a, a.Expand(ctx, p.view)
 }
 
-// editedUnits returns the Units that the commit of head has edited since it left its base branch. These are all Units for a commit of that
-// branch, for one whose base has no valid documents, and for one that changes how documents are released.
-func (p *planning) editedUnits(ctx context.Context, head *apply.Applier) (map[string]bool, error) {
-	base, err := p.forkPoint(ctx, head.Documents.Revision)
-	if err != nil {
-		return nil, err
-	}
-	if base == "" || base == head.Documents.Revision {
-		return p.allUnits(), nil
-	}
-	before := p.authoredAt(ctx, base)
-	if before == nil || endsPromotions(before.Builder.Scope.Configuration, p.scope.Configuration) {
-		return p.allUnits(), ctx.Err()
-	}
-	return head.Builder.Edited(ctx, before.Builder), nil
-}
-
 // endsPromotions reports whether an edit of the Environment may release the documents that were waiting for a promotion.
 func endsPromotions(before, after *resource.Environment) bool {
 	if len(before.AllowedSources) == 0 {
 		return false
 	}
 	return len(after.AllowedSources) == 0 || before.Policy.ChangesBy != after.Policy.ChangesBy || before.Policy.Promote != after.Policy.Promote
-}
-
-func (p *planning) allUnits() map[string]bool {
-	all := map[string]bool{}
-	for _, name := range p.units().Known() {
-		all[name] = true
-	}
-	return all
 }
 
 // authoredAt returns the Applier for the environment's documents at an earlier commit, or nil if they are invalid or missing there.

@@ -154,7 +154,8 @@ type planning struct {
 	ran []string
 	// declined is the refusal with which a converge would stop, or nil.
 	declined error
-	// afterLift is the record of the plan of the left-out services, or nil.
+	// lifted and afterLift are the forecast and the record of the plan of the left-out services, or nil.
+	lifted    *forecast
 	afterLift *changeset.Record
 	// teardowns are the destroy plans of marked Units.
 	teardowns map[string]report.UnitResult
@@ -168,7 +169,8 @@ func (svc *Service) newPlanning(s *environment.Scope, r Request, a *apply.Applie
 	return &planning{
 		svc: svc, scope: s, request: r, applier: a, view: view,
 		known: &forecast{view: view, drivers: svc.Drivers.Runner.Drivers, static: r.Static, plans: map[string]*unitPlan{},
-			predicted: map[string]*document.Node{}, states: map[string]driver.PlannedState{}, external: map[string]externalProducer{}},
+			predicted: map[string]*document.Node{}, states: map[string]driver.PlannedState{}, external: map[string]externalProducer{},
+			externalImpacts: map[string]impact{}},
 	}
 }
 

@@ -24,6 +24,8 @@ import (
 // change gate, or the unpublished commit of a promotion or rollback.
 type proposal struct {
 	candidate *desired.Candidate
+	// state is the state of that commit.
+	state *observed.State
 	// chainView is the environment after the merge, if the merge also approves later levels. They are built on it.
 	chainView *environment.View
 	// unverified is set if the candidate claims to approve later levels, but they cannot be planned.
@@ -79,7 +81,7 @@ func (p *planning) startFrom(ctx context.Context, commit *gitstate.Snapshot) err
 	p.view.State.SetExternal(next.External()) // redaction looks up the producers' secrets in the view
 	p.known.next = next
 	p.known.candidate = desired.Proposed(p.view.State, next, inspect.Causes)
-	p.proposed = &proposal{candidate: p.known.candidate}
+	p.proposed = &proposal{candidate: p.known.candidate, state: next}
 	if rollback, ok := publish.ParseRollback(commit.Message()); ok {
 		p.proposed.restored = rollback.Materialized
 	}

@@ -14,24 +14,23 @@ func (p *planning) judgePullRequest(ctx context.Context, results, afterLift []re
 	if !p.request.Unmerged || !slices.ContainsFunc(slices.Concat(results, afterLift), hasWork) {
 		return nil
 	}
-	reached, err := p.reachedUnits(ctx)
+	reached, err := p.newReach(ctx)
 	if err != nil {
 		return err
 	}
 	for _, r := range afterLift {
-		r.Forecast.Unrelated = !reached[r.Unit]
+		r.Forecast.Unrelated = !reached.includes(r.Unit)
 	}
 	graph := p.units().Graph()
-	isReached := func(name string) bool { return reached[name] }
 	for i := range results {
 		r := &results[i]
 		// Removing a document asks for the Unit's teardown, never for a deployment that it still has pending.
 		abandoned := r.DeleteWith != "" && p.known.plans[r.Unit] != nil && !p.known.rewrites(r.Unit)
-		r.Forecast.Unrelated = hasWork(*r) && (!reached[r.Unit] || abandoned)
+		r.Forecast.Unrelated = hasWork(*r) && (!reached.includes(r.Unit) || abandoned)
 		switch {
 		case !r.Forecast.Unrelated:
 			p.judgeAdoption(r)
-		case r.Outcome == report.Failed && p.view.Independent() && !slices.ContainsFunc(graph.ServiceOf(r.Unit).Units, isReached):
+		case r.Outcome == report.Failed && p.view.Independent() && !slices.ContainsFunc(graph.ServiceOf(r.Unit).Units, reached.includes):
 			p.tolerateFailure(r)
 		}
 	}

@@ -1,89 +1,65 @@
 package plan
 
-import (
-	"context"
-	"maps"
-	"slices"
+import "github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-)
-
+// A reach decides which Units a pull request reviews (docs/spec/review-rules.md).
+//
 // A plan compares a commit with the deployed state, so that of a pull request also shows the work that is pending on its base. The pull
-// request answers only for the Units that it reaches (docs/spec/review-rules.md).
-
-// reachedUnits returns the Units whose documents, files or producers the planned pull request changes. Call it after the plans have run.
-func (p *planning) reachedUnits(ctx context.Context) (map[string]bool, error) {
-	edited, err := p.ownChanges(ctx)
-	if err != nil {
-		return nil, err
-	}
-	set := p.units()
-	var changed []string
-	for _, name := range slices.AppendSeq(set.Known(), maps.Keys(edited)) { // a held service may have new Units that the plan lacks
-		if edited[name] || slices.ContainsFunc(p.known.externalProducers(name), p.reachesExternal) {
-			changed = append(changed, name)
-		}
-	}
-	reached := map[string]bool{}
-	for _, name := range set.Graph().Deployment(changed) {
-		reached[name] = true
-	}
-	return reached, nil
+// request reaches the Units that it edits and their consumers. But it reaches a Unit with pending work only through that Unit's own edits,
+// or through a producer that changes something.
+type reach struct {
+	unit func(name string) plannedUnit
+	// pending reports whether a Unit has work without the pull request. It is costly, and called only if the answer matters.
+	pending func(name string) bool
+	// impacts caches the results. It starts with the producers in other environments.
+	impacts map[string]impact
 }
 
-// reachesExternal reports whether the pull request changes a producer of another environment.
-func (p *planning) reachesExternal(producer string) bool {
-	_, changes := p.known.external[producer]
-	return changes && !slices.Contains(p.known.unreached, producer)
+// A plannedUnit holds the facts about one Unit that a reach needs.
+type plannedUnit struct {
+	edit      inputs.Edit
+	producers []string
+	// changes is set if its deployment may change something, and changesState if that includes the outputs in its Terraform state.
+	changes, changesState bool
 }
 
-// noteUnreached records which producers of a nested plan the pull request does not reach.
-func (p *planning) noteUnreached(ctx context.Context, nested *planning, producers []string) error {
-	if !p.request.Unmerged || len(nested.known.plans) == 0 {
-		return nil
-	}
-	reached, err := nested.reachedUnits(ctx)
-	if err != nil {
-		return err
-	}
-	for _, name := range producers {
-		if !reached[name] {
-			p.known.unreached = append(p.known.unreached, resource.ExternalName(nested.scope.Environment, name))
-		}
-	}
-	return nil
+// An impact is the relation of a pull request to one Unit.
+type impact struct {
+	// downstream is set if the pull request edits the Unit or one of its transitive producers.
+	downstream bool
+	// reached is set if the pull request reviews the Unit's plan.
+	reached bool
+	// changes is set if the Unit's deployment may change something, whether or not it is reached.
+	changes bool
+	// changesState is set if the pull request changes the outputs in the state of the Unit or of a transitive producer. Any consumer may
+	// read those with terraform_remote_state.
+	changesState bool
 }
 
-// ownChanges returns the Units that the pull request changes directly.
-func (p *planning) ownChanges(ctx context.Context) (map[string]bool, error) {
-	if p.proposed != nil {
-		changed := map[string]bool{}
-		for _, name := range p.units().Known() {
-			changed[name] = p.known.rewrites(name)
-		}
-		return changed, nil
-	}
-	// The plan's own documents may be restricted to a selection, or be those of the last promotion.
-	head, err := p.readAuthored(ctx, p.scope, p.request.SourceRevision)
-	if err != nil {
-		return p.allUnits(), ctx.Err() // the plan of the next promotion reports these documents
-	}
-	edited, err := p.editedUnits(ctx, head)
-	if err != nil || !p.applier.Documents.FromDesiredState {
-		return edited, err
-	}
-	for name := range head.Documents.Given { // an edit that waits for a promotion changes nothing yet
-		edited[name] = edited[name] && p.known.rewrites(name)
-	}
-	return edited, nil
-}
+func (r reach) includes(name string) bool { return r.impactOn(name).reached }
 
-// rewrites reports whether a Unit gets another desired document, now or once the values that it waits for exist.
-func (k *forecast) rewrites(name string) bool {
-	before, after := k.view.State.Unit(name), k.next.Unit(name)
-	if before == nil || after == nil || before.Blob != after.Blob {
-		return true
+func (r reach) impactOn(name string) impact {
+	if known, ok := r.impacts[name]; ok {
+		return known
 	}
-	d := k.decision(name)
-	return d != nil && (len(d.Waits) > 0 || d.Err != nil)
+	r.impacts[name] = impact{} // ends a cycle of references
+	u := r.unit(name)
+	result := impact{downstream: u.edit != inputs.Unedited, reached: u.edit == inputs.OwnEdit, changes: u.changes}
+	followsPending := false
+	for _, producer := range u.producers {
+		from := r.impactOn(producer)
+		passesChange := from.changesState || (from.reached && from.changes)
+		result.reached = result.reached || passesChange
+		result.downstream = result.downstream || from.downstream
+		result.changesState = result.changesState || from.changesState
+		followsPending = followsPending || (from.changes && !from.reached)
+	}
+	if result.downstream && !result.reached {
+		result.reached = !followsPending && !r.pending(name)
+	}
+	if result.reached && u.changesState {
+		result.changesState = true
+	}
+	r.impacts[name] = result
+	return result
 }

@@ -1,0 +1,133 @@
+package plan
+
+import (
+	"context"
+	"reflect"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
+	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// edits are the direct changes that a commit makes to the Units of an environment.
+type edits struct {
+	units map[string]inputs.Edit
+	// base has the documents that the commit started from. It is nil if they are unknown, or if no converge would deploy them.
+	base *apply.Applier
+}
+
+// pullRequestEdits returns the edits that merging the planned pull request deploys.
+func (p *planning) pullRequestEdits(ctx context.Context) (edits, error) {
+	if p.proposed != nil {
+		return p.candidateEdits(ctx), nil
+	}
+	// The plan's own documents may be restricted to a selection, or be those of the last promotion.
+	head, err := p.readAuthored(ctx, p.scope, p.request.SourceRevision)
+	if err != nil {
+		return p.allEdited(), ctx.Err() // the plan of the next promotion reports these documents
+	}
+	edited, err := p.commitEdits(ctx, head)
+	if err != nil || !p.applier.Documents.FromDesiredState {
+		return edited, err
+	}
+	for name := range head.Documents.Given { // an edit that waits for a promotion changes nothing yet
+		if edited.units[name] != inputs.OwnEdit || !p.known.rewrites(name) {
+			edited.units[name] = inputs.Unedited
+		}
+	}
+	return edits{units: edited.units}, nil
+}
+
+// commitEdits returns the edits in the commit of head since it left its base branch. All Units count as edited for a commit of that
+// branch, for one whose base has no valid documents, and for one that changes how documents are released.
+func (p *planning) commitEdits(ctx context.Context, head *apply.Applier) (edits, error) {
+	base, err := p.forkPoint(ctx, head.Documents.Revision)
+	if err != nil {
+		return edits{}, err
+	}
+	if base == "" || base == head.Documents.Revision {
+		return p.allEdited(), nil
+	}
+	before := p.authoredAt(ctx, base)
+	if before == nil || endsPromotions(before.Builder.Scope.Configuration, p.scope.Configuration) {
+		return p.allEdited(), ctx.Err()
+	}
+	return edits{units: head.Builder.Edited(ctx, before.Builder), base: before}, nil
+}
+
+// editedUnits returns the Units that have edits of their own in the commit of head.
+func (p *planning) editedUnits(ctx context.Context, head *apply.Applier) (map[string]bool, error) {
+	edited, err := p.commitEdits(ctx, head)
+	own := map[string]bool{}
+	for name, edit := range edited.units {
+		own[name] = edit == inputs.OwnEdit
+	}
+	return own, err
+}
+
+func (p *planning) allEdited() edits {
+	all := map[string]inputs.Edit{}
+	for _, name := range p.units().Known() {
+		all[name] = inputs.OwnEdit
+	}
+	return edits{units: all}
+}
+
+// candidateEdits returns the edits of a proposed candidate and its chain.
+func (p *planning) candidateEdits(ctx context.Context) edits {
+	files := p.svc.Apply.Builder.NewComparer().WithoutForeignSettings(p.scope.Tree, p.svc.Environments.Work)
+	units := map[string]inputs.Edit{}
+	for _, name := range p.units().Known() {
+		switch {
+		case !p.known.rewrites(name):
+		case p.onlyRepins(ctx, files, name):
+			units[name] = inputs.IncidentalEdit
+		default:
+			units[name] = inputs.OwnEdit
+		}
+	}
+	return edits{units: units}
+}
+
+// onlyRepins reports whether a proposal leaves a Unit's settings, values and files as they are, and changes only its source commit or,
+// in a later level of the chain, the fingerprints of its producers.
+func (p *planning) onlyRepins(ctx context.Context, files *inputs.Comparer, name string) bool {
+	before, proposed, after := p.view.State.Unit(name), p.proposed.state.Unit(name), p.known.next.Unit(name)
+	inAll := before != nil && proposed != nil && after != nil
+	if !inAll || p.known.unresolved(name) {
+		return false
+	}
+	// A producer that has run already has no plan here, so its new fingerprint may stand for any change.
+	if !document.Equal(before.ResolvedInputs(), proposed.ResolvedInputs()) {
+		return false
+	}
+	if !reflect.DeepEqual(before.Metadata, after.Metadata) || !document.Equal(unpinnedSpec(before), unpinnedSpec(after)) {
+		return false
+	}
+	return after.Source() == nil || files.Same(ctx, inputs.OfDesired(p.scope.Environment, after.Unit), before.SourceRevision(), after.SourceRevision())
+}
+
+// unpinnedSpec returns a Unit's spec without its source commit, its input hash and the fingerprints of its producers.
+func unpinnedSpec(u *observed.Unit) *document.Node {
+	spec := u.Spec.Without("resolvedInputs")
+	if u.Source() == nil {
+		return spec
+	}
+	return spec.With("source", spec.Get("source").Without("revision").Without("inputHash"))
+}
+
+// rewrites reports whether a Unit gets another desired document, now or once the values that it waits for exist.
+func (k *forecast) rewrites(name string) bool {
+	before, after := k.view.State.Unit(name), k.next.Unit(name)
+	if before == nil || after == nil || before.Blob != after.Blob {
+		return true
+	}
+	return k.unresolved(name)
+}
+
+// unresolved reports whether a Unit's next document waits for a value or cannot be built.
+func (k *forecast) unresolved(name string) bool {
+	d := k.decision(name)
+	return d != nil && (len(d.Waits) > 0 || d.Err != nil)
+}

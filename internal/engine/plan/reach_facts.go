@@ -1,0 +1,94 @@
+package plan
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"sync"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// newReach returns the reach of the planned pull request. Call it after the plans have run.
+func (p *planning) newReach(ctx context.Context) (reach, error) {
+	edited, err := p.pullRequestEdits(ctx)
+	if err != nil {
+		return reach{}, err
+	}
+	impacts := map[string]impact{}
+	for name := range p.known.external { // without a plan of its own, it may change anything
+		impacts[name] = impact{downstream: true, reached: true, changes: true}
+	}
+	maps.Copy(impacts, p.known.externalImpacts)
+	set := p.units()
+	unit := func(name string) plannedUnit {
+		if resource.IsExternal(name) {
+			return plannedUnit{}
+		}
+		known := p.known
+		if p.lifted != nil && p.lifted.plans[name] != nil { // the pull request also reviews the changes on hold
+			known = p.lifted
+		}
+		return plannedUnit{
+			edit:         edited.units[name],
+			producers:    slices.Concat(set.Producers(name), known.externalProducers(name)),
+			changes:      known.mayChange(name),
+			changesState: known.states[name] != nil && known.plans[name].result.Changes.Outputs > 0,
+		}
+	}
+	return reach{unit: unit, pending: p.pendingOn(ctx, edited.base), impacts: impacts}, nil
+}
+
+// noteImpacts records the impact of the pull request on the producers of a nested plan.
+func (p *planning) noteImpacts(ctx context.Context, nested *planning, producers []string) error {
+	if !p.request.Unmerged || len(nested.known.plans) == 0 {
+		return nil
+	}
+	reached, err := nested.newReach(ctx)
+	if err != nil {
+		return err
+	}
+	for _, name := range producers {
+		p.known.externalImpacts[resource.ExternalName(nested.scope.Environment, name)] = reached.impactOn(name)
+	}
+	return nil
+}
+
+// pendingOn returns a function that reports whether a Unit has work without the pull request. It has if it is not deployed as published, or
+// if the documents of base, which may be nil, would publish it anew or cannot be built.
+func (p *planning) pendingOn(ctx context.Context, base *apply.Applier) func(name string) bool {
+	build := sync.OnceValues(func() (*forecast, error) {
+		without := p.svc.newPlanning(p.scope, p.request, base.Again(), p.view.WithHolds(nil))
+		return without.known, without.rebuild(ctx)
+	})
+	return func(name string) bool {
+		status, err := p.view.State.Status(name)
+		deployed := err == nil && (status.Condition == observed.Clean || status.Condition == observed.Materialized)
+		if !deployed || base == nil {
+			return !deployed
+		}
+		known, err := build()
+		return err != nil || known.rewrites(name)
+	}
+}
+
+// mayChange reports whether the deployment of a Unit may change its resources or the values that it supplies.
+func (k *forecast) mayChange(name string) bool {
+	plan := k.plans[name]
+	switch {
+	case plan == nil:
+		return k.rewrites(name)
+	case plan.result.Restamped:
+		return false
+	case plan.result.Outcome != report.Planned, k.willChange(name), k.unresolved(name):
+		return true
+	}
+	// An empty plan still supplies a new value if the Unit starts to observe an output.
+	return slices.ContainsFunc(assumption{k}.result(name).Get("outputs").Fields(), func(output document.Field) bool {
+		return !document.Equal(output.Value, plan.receipt.Result.Path("outputs", output.Key))
+	})
+}
