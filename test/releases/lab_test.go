@@ -10,6 +10,9 @@ import (
 	"testing"
 
 	"github.com/rogpeppe/go-internal/txtar"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
+	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 )
 
 // A lab is a bare remote, a clone of it and the infrastructure that testdata/terraform.sh and testdata/deploy.sh simulate.
@@ -19,7 +22,7 @@ type lab struct {
 	env []string
 }
 
-// gitConfig turns off automatic maintenance, which starts a process after each commit, fetch and push.
+// gitConfig turns off automatic maintenance, which starts a process after each commit and fetch.
 const gitConfig = `[user]
 name = test
 email = test@example.test
@@ -27,8 +30,6 @@ email = test@example.test
 defaultBranch = main
 [maintenance]
 auto = false
-[receive]
-autogc = false
 `
 
 // newLab returns a lab whose repositories are empty.
@@ -44,7 +45,8 @@ func newLab(t *testing.T) *lab {
 		check(t, err)
 		check(t, os.Symlink(script, l.path("bin/"+tool)))
 	}
-	l.shell("cd .. && git init --quiet --template= --bare remote && git clone --quiet --template= remote clone")
+	check(t, gittest.InitBare(l.path("remote")))
+	l.shell("cd .. && git clone --quiet --template= remote clone")
 	return l
 }
 
@@ -56,7 +58,7 @@ func labWithoutFiles(t *testing.T) *lab {
 	return &lab{t: t, dir: dir, env: []string{
 		"PATH=" + filepath.Join(dir, "bin") + string(os.PathListSeparator) + os.Getenv("PATH"),
 		"LAB=" + dir, "HOME=" + dir, "TMPDIR=" + filepath.Join(dir, "tmp"), "TESTDATA=" + testdata,
-		"GIT_CONFIG_NOSYSTEM=1", "NO_COLOR=1", "GORACE=atexit_sleep_ms=0", "GOGC=400",
+		"GIT_CONFIG_NOSYSTEM=1", "NO_COLOR=1", "GORACE=atexit_sleep_ms=0", hosttest.LazyGC,
 	}}
 }
 
