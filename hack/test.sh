@@ -13,6 +13,9 @@ cd "$(dirname "$0")/.."
 # shellcheck source=hack/lib/suites.sh
 . hack/lib/suites.sh
 
+# The default on macOS is behind a symbolic link, and too long for the paths of sockets.
+[ "$(uname)" != Darwin ] || export TMPDIR=/private/tmp
+
 short=(-short -skip '^(TestDriverContract|TestSites)$' ./internal/... ./schemas ./test/model ./test/scripts)
 
 # The race detector needs cgo. With cgo, Kustomize's support for Go plugins, which is never enabled, makes every link slow.

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"testing"
 	"time"
@@ -26,13 +27,15 @@ func deadRun(t *testing.T, parent, scope string) string {
 func TestSweepRemovesOnlyWhatIsSurelyDead(t *testing.T) {
 	t.Parallel()
 	boot, namespace, _ := strings.Cut(processScope(), " ")
+	// Without /proc, as on macOS, the tools of a dead run cannot be seen, and only age makes its directory removable.
+	hasProc := runtime.GOOS == "linux"
 	for name, test := range map[string]struct {
 		scope  string
 		change func(t *testing.T, dir string)
 		want   bool // removed
 	}{
-		"of this machine":                   {scope: processScope(), want: true},
-		"of another start of the machine":   {scope: "00000000-0000-0000-0000-000000000000 " + namespace, want: true},
+		"of this machine":                   {scope: processScope(), want: hasProc},
+		"of another start of the machine":   {scope: "00000000-0000-0000-0000-000000000000 " + namespace, want: hasProc},
 		"of a container, new":               {scope: boot + " pid:[1]"},
 		"of a container, of the day before": {scope: boot + " pid:[1]", want: true, change: age},
 		"of an unknown world":               {scope: " "},
@@ -71,6 +74,7 @@ func TestSweepKeepsUnsavedStates(t *testing.T) {
 	write(filepath.Join(source, "app", "errored.tfstate"), "all that is known")
 	write(filepath.Join(dir, "unit-1", "effect.json"), fmt.Sprintf(`{"Unit":"app","Environment":"dev","UID":"d1-1","Source":%q,"Keep":%q,"Hold":%q,"Commit":"c0ffee","Path":"app"}`, source, keep, hold))
 	write(filepath.Join(dir, "unit-2", "effect.json"), fmt.Sprintf(`{"Unit":"other","Source":%q,"Path":"other"}`, source))
+	age(t, dir) // for systems without /proc
 
 	warnings := sweepTemp(parent)
 	kept, err := filepath.Glob(filepath.Join(keep, "killed-*.errored.tfstate"))

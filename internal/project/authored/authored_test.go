@@ -5,8 +5,10 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"testing"
+	"unicode/utf8"
 
 	"github.com/google/go-cmp/cmp"
 
@@ -20,6 +22,9 @@ func tree(t *testing.T, files map[string]string) *authored.Tree {
 	dir := t.TempDir()
 	for name, text := range files {
 		file := filepath.Join(dir, name)
+		if runtime.GOOS == "darwin" && !utf8.ValidString(name) {
+			t.Skip("macOS refuses file names that are not UTF-8")
+		}
 		if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
 			t.Fatal(err)
 		}
