@@ -73,8 +73,11 @@ var coreScripts = []string{
 	// Deployments.
 	"converge_cascade", "delete_removed", "drift_repair", "gate_chain", "lease_killed_run", "promote_environments", "reconcile",
 	"release_action", "reviewed_file", "rollback_units", "secret_output_scopes", "stack_chain", "stack_from_git", "state_moved",
+	// Stages and independent services.
+	"around_hold_gate", "hold_services", "plan_next_promotion_stacks", "plan_shards", "promote_independent", "promote_ready",
+	"rollback_producer_gate", "workflow_approve", "workflow_freeze", "workflow_services", "workflow_withdrawn",
 	// Sources and validation.
-	"checkout_git", "init_flat", "inputs_observed", "kubernetes_inputs", "unit_prepare", "validate_stacks",
+	"checkout_git", "demo_commands", "init_flat", "inputs_observed", "kubernetes_inputs", "unit_prepare", "validate_stacks",
 	// Inspection.
 	"candidates_reviews", "describe", "examples_look", "status_explains", "status_overview",
 }
