@@ -283,7 +283,7 @@ func TestPagesAreRun(t *testing.T) {
 	for _, b := range blocks {
 		used := slices.ContainsFunc(uses, func(u use) bool { return b.covers(u.page, u.start) })
 		switch {
-		case b.language == "yaml": // internal/cmd/cli checks it against the schemas
+		case b.language == "yaml": // TestPagesShowValidDocuments and internal/cmd/cli check it
 		case b.skipped != "" && used:
 			t.Errorf("%s: a script runs this, so it needs no reason why not:\n%s", b.page, b.text)
 		case b.skipped != "":
