@@ -32,6 +32,7 @@ jobs:
           - helm-charts
           - helm-releases
           - race-all
+          - archive
     runs-on: ubuntu-latest
     timeout-minutes: 90
     steps:
@@ -55,3 +56,29 @@ jobs:
         with:
           name: fuzz-inputs
           path: "**/testdata/fuzz"
+
+  # README's first command, first with only Go and Git, and then with a download of OpenTofu.
+  demo:
+    name: demo on ${{ matrix.os }}
+    strategy:
+      fail-fast: false
+      matrix:
+        os: [macos-latest, windows-latest]
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 45
+    defaults:
+      run:
+        shell: bash
+    env:
+      CGO_ENABLED: "0"
+    steps:
+      # Some paths of the test data are too long for Git's default on Windows.
+      - run: git config --global core.longpaths true
+      - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - uses: actions/setup-go@v6
+        with:
+          go-version-file: go.mod
+      - run: go run . demo
+      - run: go run . demo --install-tofu

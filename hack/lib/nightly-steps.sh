@@ -79,9 +79,10 @@ step_helm-charts() {
     git diff --exit-code -- internal/driver/kube/chart/testdata
 }
 
-# .ci/run --full leaves these out. The first downloads public charts, and the second compiles every dependency again.
+# .ci/run --full leaves these out. The first downloads public charts, and the others compile every dependency again.
 step_helm-releases() { bash hack/suites/helm-releases.sh; }
 step_race-all() { with_engine bash hack/test.sh --race; }
+step_archive() { bash hack/release/check.sh linux/amd64; }
 
 # Fails for a release that the schema cache does not know, after comparing its plans. .ci/run --full therefore leaves it out too.
 step_newest-schema-cache() {
