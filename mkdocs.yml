@@ -148,6 +148,7 @@ nav:
           - spec/policy.md
           - spec/reviewed-plans.md
           - spec/proven-promotions.md
+          - spec/releases.md
           - spec/release-names.md
           - spec/holds.md
           - spec/stages.md

@@ -32,8 +32,6 @@ const (
 	ByInputHash Identity = iota
 	// ByDefinition adds the path and the patterns of the source, but not the input hash, which a rename changes.
 	ByDefinition
-	// ByPayload adds the rendered payload and all values from other Units, which a promotion may copy.
-	ByPayload
 )
 
 // Files lists the input files of a Unit that differ between two source commits. *inputs.Comparer implements it.
@@ -46,15 +44,11 @@ func (c Comparer) Same(ctx context.Context, a, b Version) bool {
 	if a.Kind != b.Kind || !a.Exists() {
 		return a.Kind == b.Kind
 	}
-	switch c.Identity {
-	case ByDefinition:
+	if c.Identity == ByDefinition {
 		all := func(*expression.Reference) bool { return true }
 		return c.References.EqualExcept(c.definition(a), c.definition(b), all) && c.sameFiles(ctx, a, b)
-	case ByPayload:
-		return document.Equal(resource.SpecValues(a.Spec), resource.SpecValues(b.Spec)) && c.sameFiles(ctx, a, b)
-	default:
-		return a.inputHash() == b.inputHash() && len(c.editedFields(a, b)) == 0 && len(c.editedFiles(ctx, a, b)) == 0
 	}
+	return a.inputHash() == b.inputHash() && len(c.editedFields(a, b)) == 0 && len(c.editedFiles(ctx, a, b)) == 0
 }
 
 // definition returns a spec with the present names of its producers, and without the commit and hash of its files.

@@ -34,11 +34,11 @@ func TestSame(t *testing.T) {
 		// want are the identities under which the edited version is still the same.
 		want []Identity
 	}{
-		{"/resolvedInputs", "other", []Identity{ByInputHash, ByDefinition, ByPayload}},
-		{"/source/revision", "two", []Identity{ByInputHash, ByDefinition, ByPayload}},
+		{"/resolvedInputs", "other", []Identity{ByInputHash, ByDefinition}},
+		{"/source/revision", "two", []Identity{ByInputHash, ByDefinition}},
 		{"/source/revision", "edited", nil},
 		{"/source/revision", "lost", []Identity{ByInputHash}},
-		{"/source/inputHash", "other", []Identity{ByDefinition, ByPayload}},
+		{"/source/inputHash", "other", []Identity{ByDefinition}},
 		{"/materialization", "other", []Identity{ByInputHash, ByDefinition}},
 		{"/zone", "other", []Identity{ByInputHash, ByDefinition}},
 		{"/size", "other", nil},
@@ -46,7 +46,7 @@ func TestSame(t *testing.T) {
 		a := VersionOf(&resource.Unit{Kind: "Command", Spec: spec})
 		b := VersionOf(&resource.Unit{Kind: "Command", Spec: spec.WithAt(tt.field, document.NewString(tt.value))})
 		var got []Identity
-		for _, identity := range []Identity{ByInputHash, ByDefinition, ByPayload} {
+		for _, identity := range []Identity{ByInputHash, ByDefinition} {
 			c := Comparer{Files: namedCommits{}, References: references.Record{{At: "/zone"}}, Identity: identity}
 			if c.Same(t.Context(), a, b) {
 				got = append(got, identity)

@@ -7,9 +7,11 @@ import (
 	"testing"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+	"github.com/gitopsctr/gitopsctr/internal/state/references"
 )
 
 // A fixture builds the two branches of an environment as commits in memory.
@@ -27,6 +29,7 @@ type fixture struct {
 //	a2!     publishes it without a deployment
 //	a?      lets the Unit wait
 //	a-      removes it
+//	a2=x    also gives it the value x from a build in another environment
 //	a2+b?   does several things at once
 //	a1@0    is a rollback to step 0
 //
@@ -64,7 +67,7 @@ func (f *fixture) step(step string) {
 			edits = append(edits, gitstate.Edit{Path: fileOf(name), Delete: true})
 		default:
 			version, fails := strings.CutSuffix(version, "!")
-			edits = append(edits, gitstate.Edit{Path: fileOf(name), Content: unitText(name, version)})
+			edits = append(edits, f.publish(name, version)...)
 			if !fails {
 				deployed = append(deployed, name)
 			}
@@ -79,13 +82,22 @@ func (f *fixture) step(step string) {
 
 func fileOf(unit string) string { return resource.UnitsPath + "/" + unit + ".yaml" }
 
-func unitText(name, version string) []byte {
+// publish returns the document of a Unit and its reference record.
+func (f *fixture) publish(name, version string) []gitstate.Edit {
 	dependencies := ""
 	if name == "t" {
 		dependencies = ", dependsOn: [a]"
 	}
-	return fmt.Appendf(nil, "apiVersion: unit.gitopsctr.io/v1\nkind: Command\nmetadata: {name: %s, uid: d1-%[1]s}\n"+
-		"spec: {commands: {apply: run}, inputs: {RELEASE: v%s}%s}\n", name, version, dependencies)
+	version, image, _ := strings.Cut(version, "=")
+	text := fmt.Appendf(nil, "apiVersion: unit.gitopsctr.io/v1\nkind: Command\nmetadata: {name: %s, uid: d1-%[1]s}\n"+
+		"spec: {commands: {apply: run}, inputs: {RELEASE: v%s, IMAGE: i%s}%s}\n", name, version, image, dependencies)
+	u, err := resource.DecodeUnit(fileOf(name), text)
+	f.check(err)
+	ref, err := expression.Parse("/inputs/IMAGE", decode(f.t, "{fromReceipt: {environment: build, unit: image, pointer: /outputs/tag}}"))
+	f.check(err)
+	record, err := references.Record{ref}.Encode(u.Spec)
+	f.check(err)
+	return []gitstate.Edit{{Path: fileOf(name), Content: text}, {Path: references.Path(name), Content: record}}
 }
 
 func (f *fixture) deploy(name string) {

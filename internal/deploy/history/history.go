@@ -1,4 +1,4 @@
-// Package history answers what an environment has run, and how it went (docs/spec/release-names.md). It only reads the desired and
+// Package history answers what an environment has run, and how it went (docs/spec/releases.md). It only reads the desired and
 // the observed branch, and knows neither authored documents nor the operation that asks.
 //
 // Two separate facts describe a [Version] of a Unit. It has passed if an observed commit has the [Evidence] for it. It is withdrawn if

@@ -7,41 +7,75 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/holds"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+	"github.com/gitopsctr/gitopsctr/internal/state/references"
 )
 
-// A Pinned is the desired commit of an environment that a promotion was planned with. The environment may withdraw its versions while
-// the promotion waits for its approval.
+// A Pinned is the state of an environment that a promotion was planned with. The environment may withdraw its versions while the
+// promotion waits for its approval.
 type Pinned struct {
-	Store       *gitstate.Store
-	Files       Files
-	Environment string
-	Commit      *gitstate.Snapshot
+	// past ends in the pinned state.
+	past  *History
+	files Files
 }
 
-// A Withdrawal names the Units that have gone back to a version older than the pinned one.
+// Pin returns the present state of the history as a Pinned.
+func (h *History) Pin(files Files) Pinned { return Pinned{past: h, files: files} }
+
+// A Withdrawal says that a Unit has gone back to a version older than the pinned one.
 type Withdrawal struct {
-	Units    []string
+	Unit string
+	// Rollback is nil for a revert.
 	Rollback *holds.Rollback
+
+	pinned Version
+	// same compares the part of the version that was withdrawn.
+	same func(a, b Version) bool
 }
 
-// WithdrawnSince returns the withdrawals of some Units between the desired commits since and head, newest first. It leaves out the
-// Units that have the pinned version again at head.
-func (p Pinned) WithdrawnSince(ctx context.Context, since string, head *gitstate.Snapshot, covers func(unit string) bool) ([]Withdrawal, error) {
-	rollbacks, err := holds.RollbacksSince(ctx, p.Store, head, since)
+// In reports whether a desired commit has the version that was withdrawn.
+func (w Withdrawal) In(commit *gitstate.Snapshot) bool {
+	return w.same(w.pinned, versionIn(commit, w.Unit))
+}
+
+// WithdrawnSince returns the withdrawals of some Units between the desired commits since and head: first the rollbacks, newest first,
+// and then the reverts. It leaves out the Units that have the pinned version again.
+func (p Pinned) WithdrawnSince(ctx context.Context, since string, head *gitstate.Snapshot, units []string) ([]Withdrawal, error) {
+	found, err := p.rolledBack(ctx, since, head, units)
 	if err != nil {
 		return nil, err
 	}
-	var found []Withdrawal
+	others := slices.DeleteFunc(slices.Clone(units), func(name string) bool {
+		u := p.past.state.Unit(name)
+		unchanged := u == nil || u.Blob == blobOf(head, name)
+		return unchanged || slices.ContainsFunc(found, func(w Withdrawal) bool { return w.Unit == name })
+	})
+	if len(others) == 0 || since == head.Revision() {
+		return found, nil
+	}
+	reverted, err := p.reverted(ctx, since, head, others)
+	return append(found, reverted...), err
+}
+
+func (p Pinned) rolledBack(ctx context.Context, since string, head *gitstate.Snapshot, units []string) (found []Withdrawal, err error) {
+	rollbacks, err := holds.RollbacksSince(ctx, p.past.store, head, since)
+	if err != nil {
+		return nil, err
+	}
+	c := Comparer{Files: p.files, Environment: p.past.state.Environment, Identity: ByDefinition}
+	same := func(a, b Version) bool { return c.Same(ctx, a, b) }
 	for _, rollback := range rollbacks {
 		kept, err := p.precedesTarget(ctx, rollback)
 		if err != nil {
 			return nil, err
 		}
-		units := slices.DeleteFunc(slices.Clone(rollback.Units), func(name string) bool {
-			return kept || !covers(name) || p.SameAt(ctx, name, rollback.Commit) || p.SameAt(ctx, name, head)
-		})
-		if len(units) > 0 {
-			found = append(found, Withdrawal{Units: units, Rollback: &rollback})
+		if kept {
+			continue
+		}
+		for _, name := range rollback.Units {
+			w := Withdrawal{Unit: name, Rollback: &rollback, pinned: p.past.Current(name), same: same}
+			if slices.Contains(units, name) && !w.In(rollback.Commit) && !w.In(head) {
+				found = append(found, w)
+			}
 		}
 	}
 	return found, nil
@@ -49,15 +83,80 @@ func (p Pinned) WithdrawnSince(ctx context.Context, since string, head *gitstate
 
 // precedesTarget reports whether a rollback restored the pinned state or a later one, and so does not withdraw it.
 func (p Pinned) precedesTarget(ctx context.Context, rollback holds.Rollback) (bool, error) {
-	target, err := p.Store.ResolveIn(ctx, rollback.Commit.Revision(), rollback.Target)
+	target, err := p.past.store.ResolveIn(ctx, rollback.Commit.Revision(), rollback.Target)
 	if err != nil {
 		return false, err
 	}
-	return p.Store.History.IsAncestor(ctx, p.Commit.Revision(), target)
+	return p.past.store.History.IsAncestor(ctx, p.past.state.Desired.Revision, target)
 }
 
-// SameAt reports whether a Unit has the pinned version at another desired commit.
-func (p Pinned) SameAt(ctx context.Context, unit string, commit *gitstate.Snapshot) bool {
-	c := Comparer{Files: p.Files, Environment: p.Environment, Identity: ByPayload}
-	return c.Same(ctx, documentOf(observed.UnitIn(p.Commit, unit)), documentOf(observed.UnitIn(commit, unit)))
+func (p Pinned) reverted(ctx context.Context, since string, head *gitstate.Snapshot, units []string) (found []Withdrawal, err error) {
+	state := p.past.state
+	now, err := observed.Next(state, plane(state.Desired.Ref, head), state.Observed)
+	if err != nil {
+		return nil, err
+	}
+	renames := references.RenamesIn(now)
+	commits, err := p.commitsSince(ctx, since, head)
+	if err != nil {
+		return nil, err
+	}
+	for _, name := range units {
+		pinned := p.past.Current(name)
+		c := Comparer{Files: p.files, Environment: state.Environment, References: references.Read(state.Desired.Tree, name, state.Unit(name).Spec)}
+		for _, a := range c.releasedAspects(ctx, state) {
+			if renames.Of(name) == name { // reverting a new Unit removes it
+				a.Undoes = func(_, _ Version) bool { return true }
+			}
+			returned, err := p.returnedIn(ctx, commits, name, a)
+			if err != nil {
+				return nil, err
+			}
+			if returned {
+				found = append(found, Withdrawal{Unit: name, pinned: pinned, same: a.Same})
+			}
+		}
+	}
+	return found, nil
+}
+
+// commitsSince returns the desired commits from head back to since, including both. It leaves out the candidates of merges.
+func (p Pinned) commitsSince(ctx context.Context, since string, head *gitstate.Snapshot) (commits []*gitstate.Snapshot, err error) {
+	read := p.past.store.History.Reader(ctx, head.Revision())
+	at := head
+	for at.Revision() != since && len(at.Parents()) > 0 {
+		commits = append(commits, at)
+		if at, err = read(at.Parents()[0]); err != nil {
+			return nil, err
+		}
+	}
+	return append(commits, at), nil
+}
+
+// returnedIn reports whether one of some commits, which are sorted from new to old, gave a Unit a version from before the pinned one.
+// Only those count that follow the last commit with the pinned version.
+func (p Pinned) returnedIn(ctx context.Context, commits []*gitstate.Snapshot, unit string, a Aspect) (bool, error) {
+	pinned := p.past.Current(unit)
+	var later []Version
+	for i, at := range commits[:len(commits)-1] {
+		before := commits[i+1]
+		if !differs(at, before, unit) {
+			continue
+		}
+		v := versionIn(at, unit)
+		if a.Same(pinned, v) {
+			break
+		}
+		if !a.Same(v, versionIn(before, unit)) {
+			later = append(later, v)
+		}
+	}
+	if len(later) == 0 {
+		return false, nil
+	}
+	earlier, err := p.past.Versions(ctx, unit)
+	if err != nil {
+		return false, err
+	}
+	return newTimeline(slices.Concat(later, earlier), pinned, a).returned(), nil
 }

@@ -49,7 +49,7 @@ func Returning(ctx context.Context, files Files, rollback holds.Rollback, now *o
 	for _, name := range rollback.Units {
 		withdrawn := observed.UnitIn(rollback.Before, name)
 		next := c.Unit(name)
-		if withdrawn == nil || next == nil || next.Metadata.Deletion != nil {
+		if !VersionOf(withdrawn).Exists() || !VersionOf(next).Exists() {
 			continue
 		}
 		current := observed.UnitIn(now.Desired.Tree, name)
@@ -62,7 +62,7 @@ func Returning(ctx context.Context, files Files, rollback holds.Rollback, now *o
 			if u == nil || u.Metadata.Deletion != nil {
 				return false
 			}
-			return sameFields(fields, withdrawn.Spec, u.Spec) && compare.sameFiles(ctx, documentOf(withdrawn), VersionOf(u))
+			return sameFields(fields, withdrawn.Spec, u.Spec) && compare.sameFiles(ctx, VersionOf(withdrawn), VersionOf(u))
 		}
 		if hasRelease(next) && !hasRelease(restored) && !hasRelease(current) {
 			units = append(units, name)

@@ -33,7 +33,7 @@ func (h *History) Versions(ctx context.Context, unit string) (versions []Version
 		return nil, err
 	}
 	for _, at := range commits {
-		v := VersionOf(observed.UnitIn(at, unit))
+		v := versionIn(at, unit)
 		v.blob = blobOf(at, unit)
 		versions = append(versions, v)
 	}

@@ -4,6 +4,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
 // A Version is one desired document of a Unit. It has content, which is the files and fields that a commit gives it, and the values that
@@ -19,18 +21,15 @@ type Version struct {
 
 // VersionOf returns the version of a desired Unit, which may be nil.
 func VersionOf(u *resource.Unit) Version {
-	if u != nil && u.Metadata.Deletion != nil {
-		return Version{}
-	}
-	return documentOf(u)
-}
-
-// documentOf is VersionOf, but ignores a deletion mark.
-func documentOf(u *resource.Unit) Version {
-	if u == nil {
+	if u == nil || u.Metadata.Deletion != nil {
 		return Version{}
 	}
 	return Version{Kind: u.Kind, Source: u.Source(), Spec: u.Spec}
+}
+
+// versionIn returns the version of a Unit at a desired commit.
+func versionIn(commit *gitstate.Snapshot, unit string) Version {
+	return VersionOf(observed.UnitIn(commit, unit))
 }
 
 // Exists reports whether the Unit is desired.

@@ -164,14 +164,6 @@ func (s *Source) needed(state *observed.State) []string {
 	return s.Needed
 }
 
-// needs reports whether a Unit must be clean.
-func (s *Source) needs(unit string) bool {
-	if s.Needed == nil {
-		return observed.UnitIn(s.Desired, unit) != nil
-	}
-	return slices.Contains(s.Needed, unit)
-}
-
 // load returns the state of the pinned desired commit with the Receipts of the observed commit at.
 func (s *Source) load(at *gitstate.Snapshot, cache *observed.Cache) (*observed.State, error) {
 	return observed.Load(
