@@ -45,8 +45,9 @@ func (svc *Service) RollbackTargets(ctx context.Context, r Request, limit int) (
 	if err := view.RequireDesired(); err != nil {
 		return nil, err
 	}
-	var targets []inspect.Event
-	var states []*gitstate.Snapshot
+	var rows []*row
+	releases := svc.newReleaseCursor(ctx, view, r.Selection)
+	defer releases.stop()
 	newer := view.Desired // the state that was listed last
 	searched := 0
 	for event, err := range svc.Inspect.Events(ctx, view.Desired.Revision()) {
@@ -70,19 +71,28 @@ func (svc *Service) RollbackTargets(ctx context.Context, r Request, limit int) (
 				return nil, err
 			}
 		}
-		if isTarget && len(targets) == limit {
+		if isTarget && len(rows) == limit {
 			break
 		}
 		if isTarget {
-			targets = append(targets, event)
-			states = append(states, state)
+			release, err := releases.seek(event.Revision)
+			if err != nil {
+				return nil, err
+			}
+			rows = append(rows, &row{Event: event, state: state, release: release})
 			newer = state
-		} else if len(targets) > 0 {
-			mergeEarlier(&targets[len(targets)-1], event, r.limited())
+		} else if len(rows) > 0 {
+			rows[len(rows)-1].fold(event, r.limited())
 		}
 	}
-	for i := range targets {
-		targets[i].What = svc.describeChange(ctx, view.Scope, states[i], targets[i])
+	var targets []inspect.Event
+	for _, row := range rows {
+		remark, err := releases.remarkOn(ctx, row.release)
+		if err != nil {
+			return nil, err
+		}
+		row.What = svc.describeChange(ctx, view.Scope, row.state, row.Event) + remark
+		targets = append(targets, row.Event)
 	}
 	return targets, nil
 }
@@ -91,22 +101,6 @@ func (svc *Service) RollbackTargets(ctx context.Context, r Request, limit int) (
 func (s Selection) covers(unit string) bool {
 	named := slices.Concat(s.Units, s.Stacks)
 	return !s.limited() || slices.Contains(named, unit) || slices.Contains(named, resource.StackOf(unit))
-}
-
-// mergeEarlier folds an earlier commit into the entry of a target. The entry takes its description from the earliest commit,
-// which started the deployment. selective is set if the user selected Units. Commits that touch none of them are then
-// ignored, and if the target itself touches none, it takes its time and author from the newest commit that does.
-func mergeEarlier(change *inspect.Event, earlier inspect.Event, selective bool) {
-	if selective && len(earlier.Units) == 0 {
-		return
-	}
-	if len(change.Units) == 0 && selective {
-		change.Time = earlier.Time
-		change.By = earlier.By
-	}
-	change.What = earlier.What
-	change.Source = earlier.Source
-	change.Units = slices.Compact(slices.Sorted(slices.Values(slices.Concat(change.Units, earlier.Units))))
 }
 
 // restorable reports whether a state is a valid rollback target: none of the selected Units was waiting in it, and a
