@@ -80,6 +80,8 @@ type Request struct {
 	NextPromotion bool
 	// Dry is set for a dry run, which publishes nothing. A reference whose value is not available then takes its dryFallback.
 	Dry bool
+	// SkipInvalid makes Read leave out invalid documents. The result is only for comparisons: a build would take them as deleted.
+	SkipInvalid bool
 	// Untrusted is nil for trusted code.
 	Untrusted *driver.Distrust
 }

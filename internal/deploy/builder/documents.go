@@ -99,7 +99,7 @@ func (r *Reader) Read(ctx context.Context, s *environment.Scope, request Request
 	docs := &Documents{treeOnce: new(sync.Once)}
 	var tree source.Tree
 	selection := authored.Selection{Root: r.Root, Directory: r.Directory, Files: request.Files, Own: request.Authored,
-		Collections: authored.Collections(s.Project.EnvironmentsPath, s.Environment), Skipped: r.reportSkipped}
+		Collections: authored.Collections(s.Project.EnvironmentsPath, s.Environment), Skipped: r.reportSkipped, SkipInvalid: request.SkipInvalid}
 	if request.SourceRevision == "" {
 		live, err := r.Worktree(ctx)
 		if err != nil {
@@ -134,7 +134,7 @@ func (r *Reader) Read(ctx context.Context, s *environment.Scope, request Request
 		docs.add(d, s.Environment)
 	}
 	if request.Authored {
-		if err := docs.addImpliedTemplates(selection.Tree, s); err != nil {
+		if err := docs.addImpliedTemplates(selection.Tree, s); err != nil && !request.SkipInvalid {
 			return nil, err
 		}
 	}

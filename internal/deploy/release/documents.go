@@ -2,6 +2,7 @@ package release
 
 import (
 	"context"
+	"maps"
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
@@ -19,8 +20,9 @@ type definitions struct {
 	units       map[string]*desired.Declaration
 	documents   *builder.Documents
 	environment *resource.Environment
-	// err says why they could not be read. They are empty then.
-	err error
+	// err says why they could not all be read. If incomplete is set they have the valid ones, and otherwise none.
+	err        error
+	incomplete bool
 }
 
 // definitionsAt returns the documents of an environment at a commit, and reads them only once.
@@ -29,17 +31,30 @@ func (m *matcher) definitionsAt(ctx context.Context, name, commit string) defini
 	if known, ok := m.definitions[key]; ok {
 		return known
 	}
-	d, err := m.readDefinitions(ctx, name, commit)
+	request := builder.Request{Target: environment.Target{Environment: name}, Authored: true, SourceRevision: commit}
+	d, err := m.readDefinitions(ctx, request)
 	if err != nil {
-		d = definitions{documents: builder.NoDocuments(), err: err}
+		d = m.validDefinitions(ctx, request)
+		d.err = err
 	}
 	m.definitions[key] = d
 	return d
 }
 
-func (m *matcher) readDefinitions(ctx context.Context, name, commit string) (definitions, error) {
-	s := &environment.Scope{Target: environment.Target{Environment: name}, Project: m.View.Project}
-	request := builder.Request{Target: s.Target, Authored: true, SourceRevision: commit}
+// validDefinitions returns the documents that can be read although others cannot, so that one service's error does not hide the release
+// of another. A search without a selection concerns all services, and gets none.
+func (m *matcher) validDefinitions(ctx context.Context, request builder.Request) definitions {
+	if len(m.Names) > 0 {
+		request.SkipInvalid = true
+		if d, err := m.readDefinitions(ctx, request); err == nil {
+			return d
+		}
+	}
+	return definitions{documents: builder.NoDocuments()}
+}
+
+func (m *matcher) readDefinitions(ctx context.Context, request builder.Request) (definitions, error) {
+	s := &environment.Scope{Target: request.Target, Project: m.View.Project}
 	version, err := m.Reader.ReadVersion(ctx, s, request)
 	if err != nil {
 		return definitions{}, err
@@ -49,8 +64,37 @@ func (m *matcher) readDefinitions(ctx context.Context, name, commit string) (def
 	if err != nil {
 		return definitions{}, err
 	}
-	units, err := m.Reader.New(s, request, version.Documents, nil).Authored(ctx, empty)
-	return definitions{units: units, documents: version.Documents, environment: version.Environment}, err
+	d := definitions{documents: version.Documents, environment: version.Environment, incomplete: request.SkipInvalid}
+	if !d.incomplete {
+		d.units, err = m.Reader.New(s, request, d.documents, nil).Authored(ctx, empty)
+		return d, err
+	}
+	d.units = map[string]*desired.Declaration{}
+	for _, part := range byStack(d.documents) {
+		units, _ := m.Reader.New(s, request, part, nil).Authored(ctx, empty) // a Stack that cannot be expanded defines no Units
+		maps.Copy(d.units, units)
+	}
+	return d, ctx.Err()
+}
+
+// byStack divides documents into the direct Units, and each Stack with its template.
+func byStack(documents *builder.Documents) []*builder.Documents {
+	direct := documents.Copy()
+	direct.Stacks, direct.Templates = nil, nil
+	parts := []*builder.Documents{direct}
+	for _, stack := range documents.Stacks {
+		part := documents.Copy()
+		part.Stacks = []desired.StackInput{stack}
+		part.Templates = slices.DeleteFunc(part.Templates, func(t desired.TemplateInput) bool { return t.Name != stack.TemplateName() })
+		parts = append(parts, part)
+	}
+	return parts
+}
+
+// explains reports whether an unreadable document may be the reason why a state does not match.
+func (d definitions) explains(c comparison) bool {
+	lacks := func(unit string) bool { return d.units[unit] == nil }
+	return d.err != nil && (!d.incomplete || slices.ContainsFunc(c.units, lacks))
 }
 
 // builtFrom reports whether a desired Unit has the settings of an authored document. Values from other Units and from promotions may be

@@ -149,7 +149,7 @@ func (m *matcher) judgeContent(ctx context.Context, at *history.State, u *observ
 	d := defined.units[u.Name]
 	if d == nil {
 		addedLater := defined.documents.Defines(u.Name) || m.definitionsAt(ctx, at.Environment, m.checkout).documents.Defines(u.Name)
-		if addedLater {
+		if addedLater || defined.incomplete {
 			return different, nil
 		}
 		return undefined, nil

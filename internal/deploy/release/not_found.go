@@ -18,12 +18,12 @@ const maxListed = 10
 // notFound returns the error for a release that the environment has not run.
 func (f *finder) notFound(ctx context.Context) error {
 	now, name := f.present(), f.matcher.name
-	if err := f.matcher.definitionsAt(ctx, now.Environment, name.Commit).err; err != nil && !now.Promoted {
-		return fmt.Errorf("%s is not in the history of %s, and has no readable documents of %s: %w", name.Text, f.View.Refs.Desired, now.Environment, err)
-	}
 	c, err := f.matcher.compareAll(ctx, now, f.scope)
 	if err != nil {
 		return err
+	}
+	if d := f.matcher.definitionsAt(ctx, now.Environment, name.Commit); d.explains(c) && !now.Promoted {
+		return fmt.Errorf("%s is not in the history of %s, and has no readable documents of %s: %w", name.Text, f.View.Refs.Desired, now.Environment, d.err)
 	}
 	var problem string
 	switch {

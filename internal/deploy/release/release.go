@@ -148,7 +148,7 @@ func (f *finder) visit(ctx context.Context, at *history.State) (more bool, err e
 		return true, nil
 	}
 	if f.Target != nil { // a promotion may also need proof that the consumers work with the release
-		consumers, err := f.past.Undeployed(ctx, at, at.Graph.Deployment(at.Graph.WithProducers(c.units)))
+		consumers, err := f.past.Undeployed(ctx, at, at.Graph.Deployment(c.units))
 		if err != nil {
 			return false, err
 		}

@@ -29,6 +29,7 @@ func TestSearch(t *testing.T) {
 		{"a later Unit is no part of a tag", "db1 app2", "", "app1", "app1"},
 		{"a tag that was reverted", "app2 app1 app3", "", "app2", "app2"},
 		{"a tag from before a rename", "rename app2", "web", "app1", "app1"},
+		{"a tag with an invalid document of another Unit", "invalid app2 app3", "app", "invalid", "app2"},
 		{"a tag behind many commits", "app2 busy", "", "app1", "app1"},
 		{"previous ignores other services", "app2 db1 db2", "app", "previous", "app1"},
 		{"previous ignores a rename", "app2 rename", "web", "previous", "app1"},
@@ -87,6 +88,13 @@ func (r *repository) play(step string) {
 		_, err := r.open().RollbackAndConverge(r.t.Context(), rollback.Request{Target: dev,
 			Selection: rollback.Selection{ToDesiredRevision: "previous", Reason: "bad"}})
 		r.check(err)
+		return
+	case "invalid": // a tag of app2 that is not deployed until the next step removes the other document
+		r.write("app/main.tf", "# app2")
+		r.write(units+"db.yaml", "{")
+		gittest.Commit(r.t, r.clone, step)
+		gittest.Run(r.t, r.clone, "tag", step)
+		gittest.Run(r.t, r.clone, "rm", units+"db.yaml")
 		return
 	case "rename":
 		gittest.Run(r.t, r.clone, "rm", units+"app.yaml")

@@ -26,7 +26,7 @@ func Read[T any](s Selection, in io.Reader, admit func(file string, n *document.
 	documents := make([][]T, len(files))
 	errs := make([]error, len(files))
 	parallel.Each(len(files), func(i int) { documents[i], errs[i] = read(files[i], in, admit) })
-	if err := errors.Join(errs...); err != nil {
+	if err := errors.Join(errs...); err != nil && !s.SkipInvalid {
 		return nil, false, err
 	}
 	return slices.Concat(documents...), ownOnly, nil

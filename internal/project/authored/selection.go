@@ -25,6 +25,8 @@ type Selection struct {
 	Own bool
 	// Collections are the directories of the environment's own documents in the Tree.
 	Collections []string
+	// SkipInvalid leaves out the files that cannot be read or admitted, instead of failing.
+	SkipInvalid bool
 	// Skipped is called for each directory with the files that are not documents, even if there are none.
 	Skipped func(dir string, skipped []string)
 }
