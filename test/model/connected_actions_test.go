@@ -67,7 +67,8 @@ func (p *platform) publish(env string, units []string, lift bool) (report.Run, b
 	}
 	j := p.do(call((*engine.Engine).Promote, promote.Request{To: env, Units: units, LiftHold: lift, AllowOlderSource: true}))
 	// A consumer that is held in dev has not run with the new values of its producer, which leaves both unproven.
-	noneReady := j.err != nil && strings.HasPrefix(j.err.Error(), "no service is ready") && len(p.holds("dev")) > 0
+	noneReady := j.err != nil && strings.HasPrefix(j.err.Error(), "no service is ready") &&
+		(len(p.holds("dev")) > 0 || strings.Contains(j.err.Error(), "the release that prod rolled back"))
 	if noneReady || errors.As(j.err, new(*promotion.UncleanError)) {
 		return j.outcome.Run, false
 	}

@@ -111,6 +111,8 @@ type readiness struct {
 	// upstream is the source with its holds, and failing are its needed Units that are not clean.
 	upstream *environment.View
 	failing  []observed.Status
+	// comebacks is empty if the request lifts holds, because it then means to undo rollbacks.
+	comebacks []comeback
 }
 
 func (t *target) newReadiness(ctx context.Context, a *apply.Applier, view *environment.View) (_ *readiness, err error) {
@@ -124,6 +126,11 @@ func (t *target) newReadiness(ctx context.Context, a *apply.Applier, view *envir
 	if err := r.upstream.FetchHolds(ctx); err != nil {
 		return nil, err
 	}
+	if !a.Builder.Request.LiftHold {
+		if r.comebacks, err = r.findComebacks(ctx); err != nil {
+			return nil, err
+		}
+	}
 	err = t.prove(ctx)
 	if unclean, ok := errors.AsType[*promotion.UncleanError](err); ok {
 		r.failing = unclean.Units
@@ -132,9 +139,11 @@ func (t *target) newReadiness(ctx context.Context, a *apply.Applier, view *envir
 	return r, err
 }
 
+// override ends the reasons that apply only to a service which is not named.
+const override = " (name the service to promote it anyway)"
+
 // obstacle returns the reason why a service is not ready, if there is one.
 func (r *readiness) obstacle(ctx context.Context, service proven.Service) (selection.Obstacle, error) {
-	const override = " (name the service to promote it anyway)"
 	for _, name := range service.Counterparts {
 		if h := r.upstream.Origins().Hold(name); h.RolledBack {
 			reason := fmt.Sprintf("%s has rolled back %s (%s)", r.from.Name, name, h.Rollbacks[len(h.Rollbacks)-1].Reason)
@@ -157,7 +166,7 @@ func (r *readiness) obstacle(ctx context.Context, service proven.Service) (selec
 			return selection.Obstacle{Cause: selection.LosesCommits, Reason: reason + override}, err
 		}
 	}
-	return selection.Obstacle{}, nil
+	return r.returning(ctx, service.Service)
 }
 
 // unclean describes a Unit that the service needs and that is not clean in the source, or returns "". It prefers a Unit that failed to

@@ -34,6 +34,7 @@ const (
 	NotPassed            // its version has not passed upstream
 	Unmerged             // it would get commits that the source branch lacks
 	LosesCommits         // it would lose commits, such as a hotfix
+	Returns              // it would get a release that was rolled back, without a fix
 	NeedsOther           // it needs a version of another service that is not released
 	SharesTemplate       // the new version of its template does not fit an excluded Stack
 	NotReviewed          // the plan or candidate that the run repeats left it out
