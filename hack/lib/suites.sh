@@ -21,6 +21,7 @@ tools_for_test() {
     optional need_sops
     optional need curl curl
     optional need openssl openssl
+    optional need ssh openssh-client
     optional need ssh-keygen openssh-client
     optional need zsh zsh
     optional need fish fish

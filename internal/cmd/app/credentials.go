@@ -36,10 +36,11 @@ func registryLogins(s *cli.IO, token string) []registry.Login {
 
 // credentials returns the credentials for the Git remote. The token is sent only to the job's server, or to the one that
 // GITOPSCTR_TOKEN_URL names.
-func credentials(s *cli.IO, token string) transport.Credentials {
+func credentials(s *cli.IO, settings cli.Settings, token string) transport.Credentials {
 	c := transport.Credentials{
 		SSHKeyFile:       s.Getenv("GITOPSCTR_SSH_KEY"),
 		SSHKeyPassphrase: s.Getenv("GITOPSCTR_SSH_KEY_PASSPHRASE"),
+		UserSSH:          userSSH(s, settings),
 		GitFallback:      true,
 		Web: transport.HTTPSettings{
 			CAFile: s.Getenv("GIT_SSL_CAINFO"), CADir: s.Getenv("GIT_SSL_CAPATH"), CertificateFile: s.Getenv("GIT_SSL_CERT"),
@@ -60,4 +61,18 @@ func credentials(s *cli.IO, token string) transport.Credentials {
 		c.TokenURLs = []string{tokenScopeOf(s).Below}
 	}
 	return c
+}
+
+// userSSH returns the variables that select the user's ssh, or nil if it must not run. In the Action, earlier steps control its
+// configuration. A user who names a key or known hosts expects no others to be used.
+func userSSH(s *cli.IO, settings cli.Settings) *transport.UserSSH {
+	if settings.Action {
+		return nil
+	}
+	for _, name := range []string{"GITOPSCTR_SSH_KEY", "GITOPSCTR_TEMPLATE_SSH_KEY", "GITOPSCTR_SSH_KNOWN_HOSTS", "SSH_KNOWN_HOSTS"} {
+		if s.Getenv(name) != "" {
+			return nil
+		}
+	}
+	return &transport.UserSSH{Command: s.Getenv("GIT_SSH_COMMAND"), Program: s.Getenv("GIT_SSH")}
 }

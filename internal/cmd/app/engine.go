@@ -61,7 +61,7 @@ func OpenEngine(ctx context.Context, s *cli.IO, settings cli.Settings) (_ *engin
 		Temp:       temp,
 		Git: gitstate.Options{
 			RemoteName:  settings.Remote,
-			Credentials: credentials(s, token),
+			Credentials: credentials(s, settings, token),
 			ExternalCredentials: transport.Credentials{
 				Token: templateToken, TokenURLs: []string{cmp.Or(s.Getenv("GITOPSCTR_TEMPLATE_TOKEN_URL"), tokenScopeOf(s).Below)},
 				SSHKeyFile: s.Getenv("GITOPSCTR_TEMPLATE_SSH_KEY"), SSHKeyPassphrase: s.Getenv("GITOPSCTR_TEMPLATE_SSH_KEY_PASSPHRASE"),

@@ -38,6 +38,6 @@ func openFor(s *cli.IO) func(context.Context, action.Request, report.Sink) (*eng
 		if req.TerraformVersion == "" && req.OpenTofuVersion == "" { // inputs take precedence over the variable
 			req.Terraform = cmp.Or(req.Terraform, s.Getenv("GITOPSCTR_TERRAFORM"))
 		}
-		return OpenEngine(ctx, &inProject, cli.Settings{Settings: req.Settings, Remote: "origin", Sink: sink})
+		return OpenEngine(ctx, &inProject, cli.Settings{Settings: req.Settings, Remote: "origin", Sink: sink, Action: true})
 	}
 }

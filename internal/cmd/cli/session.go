@@ -31,6 +31,8 @@ type Settings struct {
 	Confirm func(ctx context.Context, preview report.Preview) error
 	// Offline reads the branches as the clone last fetched them.
 	Offline bool
+	// Action reports that the engine serves the GitHub Action.
+	Action bool
 }
 
 // Open builds an engine from settings. done closes the engine and removes its temporary files.

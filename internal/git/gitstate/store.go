@@ -35,7 +35,7 @@ type Options struct {
 	// Dir is the private directory for the store's bare repository; it is created. "" means a temporary directory that
 	// Close removes.
 	Dir string
-	// Environ is the environment of Git commands that are run in the clone; nil means the process's own.
+	// Environ is the environment of Git commands in the clone, and of the user's ssh; nil means the process's own.
 	Environ []string
 	// RemoteName is the remote of the clone that holds the state; default "origin".
 	RemoteName string
@@ -80,7 +80,9 @@ type Store struct {
 func Open(ctx context.Context, o Options) (_ *Store, err error) {
 	o.setDefaults()
 	s := &Store{remoteName: o.RemoteName, offline: o.Offline, names: map[string]string{}}
-	externalOptions := transport.Options{Credentials: o.Credentials, IdleTimeout: o.Timeout, MaxWait: min(maxReadWait, o.Retry.Window)}
+	externalOptions := transport.Options{
+		Credentials: o.Credentials, Environ: o.Environ, IdleTimeout: o.Timeout, MaxWait: min(maxReadWait, o.Retry.Window),
+	}
 	var settings *config.Config
 	if o.Workspace != "" {
 		if s.Clone, err = openClone(o.Workspace); err != nil {
@@ -93,6 +95,7 @@ func Open(ctx context.Context, o Options) (_ *Store, err error) {
 		}
 		externalOptions.Dir = s.Clone.root
 		externalOptions.Git = s.Clone.git
+		externalOptions.Untrusted = s.Clone.untrusted
 		o.Credentials.Web.Proxy = settings.Section("remote").Subsection(o.RemoteName).Option("proxy")
 	}
 	url := o.RemoteURL

@@ -115,5 +115,6 @@ var phrases = [...]struct {
 		"no route to host", "temporarily unavailable", "internal server error", "bad gateway", "try again", "early eof",
 		"hung up unexpectedly", "server misbehaving", "tls handshake", "file already closed",
 		"connection ended before", "empty git-upload-pack given",
+		"could not resolve hostname", "connection closed by", "closed by remote host",
 	}},
 }

@@ -28,7 +28,9 @@ type Credentials struct {
 	// KnownHostsFiles hold the host keys that are accepted; empty means $SSH_KNOWN_HOSTS, or the user's and the system's
 	// files. A host that is in none of them is refused.
 	KnownHostsFiles []string
-	// SSHVariables names the SSH variables that are set but ignored, such as GIT_SSH_COMMAND. Errors mention them.
+	// UserSSH, if set, allows the user's ssh to run where the built-in client does not reach the remote.
+	UserSSH *UserSSH
+	// SSHVariables names Git's SSH variables that are set, such as GIT_SSH_COMMAND. Errors mention them if they are ignored.
 	SSHVariables []string
 	// GitFallback allows credentials from Git's configuration: http.extraHeader and credential helpers. Token takes precedence over
 	// both. Helpers are only asked for credentials, and never to store or erase them.

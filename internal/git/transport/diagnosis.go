@@ -30,6 +30,7 @@ func (r *Remote) diagnose(err error, detail string) (c diagnosis, known bool) {
 	var wrongHost x509.HostnameError
 	var refused *responseError
 	var setting *settingError
+	var program *openSSHError
 	status := 0
 	if errors.As(err, &refused) {
 		status = refused.response.status
@@ -48,6 +49,9 @@ func (r *Remote) diagnose(err error, detail string) (c diagnosis, known bool) {
 	case errors.As(err, &key):
 		return diagnosis{Auth, "the server's host key is not in any known_hosts file",
 			"add the key that its operator publishes to ~/.ssh/known_hosts or to the file that GITOPSCTR_SSH_KNOWN_HOSTS names; ssh-keyscan shows the one that it has now"}, true
+	case errors.As(err, &program) && classify(err, detail) == Auth:
+		return diagnosis{Auth, "", "ssh runs without prompts, so it needs a verified host key in known_hosts, and a key that the server " +
+			"accepts. If that key has a passphrase, load it into an SSH agent"}, true
 	case errors.As(err, &wrongHost):
 		return diagnosis{Certificate, "", "use the host name in the server's certificate"}, true
 	case errors.As(err, &certificate):
@@ -81,7 +85,7 @@ func (r *Remote) proxy() string {
 
 // unusedSettings returns the remedy fix, followed by the ignored Git settings that may explain a failure of this kind.
 func (r *Remote) unusedSettings(ctx context.Context, fix string, kind Kind) string {
-	if r.protocol == "ssh" && kind == Auth {
+	if r.protocol == "ssh" && kind == Auth && r.fallback.program(ctx) == nil {
 		if names := r.auth.sshCommands(ctx); len(names) > 0 {
 			fix += "; ignored Git settings: " + strings.Join(names, ", ") +
 				" (name the key that it uses in GITOPSCTR_SSH_KEY, and its known_hosts file in GITOPSCTR_SSH_KNOWN_HOSTS)"

@@ -86,7 +86,7 @@ func (r *Remote) fetchOnce(ctx context.Context, plan func(Advertisement) Request
 	) error {
 		session, err := within(ctx, func() (transport.UploadPackSession, error) { return t.NewUploadPackSession(ep, auth) }, closeLate)
 		if err != nil {
-			return err
+			return connectError{err}
 		}
 		defer func() { _ = session.Close() }()
 		refs, err := session.AdvertisedReferencesContext(ctx)
@@ -94,7 +94,7 @@ func (r *Remote) fetchOnce(ctx context.Context, plan func(Advertisement) Request
 			plan(Advertisement{capabilities: capability.NewList()})
 			return nil
 		} else if err != nil {
-			return err
+			return connectError{err}
 		}
 		r.recordDefaultBranch(refs.Capabilities)
 		r.recordRefs(refs)

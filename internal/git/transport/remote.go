@@ -34,6 +34,7 @@ type Remote struct {
 	auth     *authenticator
 	redactor *redactor
 	web      *httpTransport // nil for remotes that are not http URLs
+	fallback *sshFallback   // nil unless the user's ssh may run
 	maxWait  time.Duration  // the longest Retry-After that a read honours
 
 	mu            sync.Mutex
@@ -49,6 +50,10 @@ type Options struct {
 	// configuration. Both are unset without a clone.
 	Dir string
 	Git GitCommand
+	// Untrusted reports that another user owns the clone, so that the commands in its configuration must not run.
+	Untrusted bool
+	// Environ is the environment of the user's ssh; nil means the process's own.
+	Environ []string
 	// IdleTimeout ends a session that transfers nothing for this long. The default is one minute.
 	IdleTimeout time.Duration
 	// MaxWait is the longest Retry-After that a read honours.
@@ -61,12 +66,12 @@ func New(rawURL string, o Options) (*Remote, error) {
 	if err != nil {
 		return nil, err
 	}
+	if o.IdleTimeout <= 0 {
+		o.IdleTimeout = defaultTimeout
+	}
 	r := &Remote{url: rawURL, shown: a.shown, redactor: &redactor{}, IdleTimeout: o.IdleTimeout, maxWait: o.MaxWait}
 	for _, s := range a.secrets {
 		r.redactor.add(s.user, s.text)
-	}
-	if r.IdleTimeout <= 0 {
-		r.IdleTimeout = defaultTimeout
 	}
 	if o.Dir != "" && isRelativePath(rawURL) {
 		r.url = filepath.Join(o.Dir, rawURL)
@@ -84,6 +89,7 @@ func New(rawURL string, o Options) (*Remote, error) {
 		return nil, fmt.Errorf("remote URL %s: the protocol %q is not supported; use https, ssh or a path", r.shown, r.protocol)
 	}
 	r.auth = newAuthenticator(r.url, endpoint, o.Credentials, o.Git, r.redactor, r.IdleTimeout)
+	r.fallback = newSSHFallback(r.url, endpoint, o)
 	return r, nil
 }
 
@@ -104,12 +110,13 @@ func (r *Remote) Close() {
 	}
 }
 
-// session runs use with credentials and an idle timeout. If the server demands authentication, it runs use once more with
-// credentials from Git's helpers.
-func (r *Remote) session(
-	ctx context.Context, use func(context.Context, transport.Transport, *transport.Endpoint, transport.AuthMethod) error,
-) error {
-	ctx, monitor, cancel := watch(ctx, r.IdleTimeout)
+// A sessionFunc opens a session and uses it. It wraps a failure to read the advertisement in a connectError.
+type sessionFunc func(context.Context, transport.Transport, *transport.Endpoint, transport.AuthMethod) error
+
+// builtInSession runs use with go-git's client, credentials and an idle timeout. If the server demands authentication, it runs use once
+// more with credentials from Git's helpers.
+func (r *Remote) builtInSession(ctx context.Context, use sessionFunc) error {
+	ctx, _, cancel := watch(ctx, r.IdleTimeout)
 	defer cancel()
 	attempt := func(auth transport.AuthMethod) error {
 		endpoint, err := transport.NewEndpoint(r.url) // a session changes its endpoint when it is redirected
@@ -122,17 +129,7 @@ func (r *Remote) session(
 		if r.protocol == "ssh" {
 			defer dialWithin(ctx, endpoint)()
 		}
-		err = use(ctx, r.client(), endpoint, auth)
-		var silent *idleTimeoutError
-		switch {
-		case err == nil:
-			return nil
-		case errors.As(context.Cause(ctx), &silent):
-			return silent // go-git would report a cancellation
-		case ctx.Err() != nil:
-			return fmt.Errorf("%w: %w", ctx.Err(), err)
-		}
-		return withResponse(err, monitor.lastResponse())
+		return sessionError(ctx, use(ctx, r.client(), endpoint, auth))
 	}
 	if r.web != nil {
 		if err := r.web.configure(ctx, r.auth.git, r.url); err != nil {
@@ -141,7 +138,7 @@ func (r *Remote) session(
 	}
 	auth, err := within(ctx, func() (transport.AuthMethod, error) { return r.auth.method(ctx) }, func(transport.AuthMethod) {})
 	if err != nil {
-		return err
+		return connectError{err}
 	}
 	err = attempt(auth)
 	if errors.Is(err, transport.ErrAuthenticationRequired) {
@@ -150,6 +147,20 @@ func (r *Remote) session(
 		}
 	}
 	return err
+}
+
+// sessionError adds the cause that a session's context and monitor have recorded to its error, which may be nil.
+func sessionError(ctx context.Context, err error) error {
+	var silent *idleTimeoutError
+	switch {
+	case err == nil:
+		return nil
+	case errors.As(context.Cause(ctx), &silent):
+		return silent // go-git would report a cancellation
+	case ctx.Err() != nil:
+		return fmt.Errorf("%w: %w", ctx.Err(), err)
+	}
+	return withResponse(err, monitorOf(ctx).lastResponse())
 }
 
 // client returns go-git's transport for the remote's protocol.

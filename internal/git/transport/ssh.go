@@ -27,15 +27,11 @@ var _ transport.AuthMethod = (*sshAuth)(nil)
 
 func newSSHAuth(ep *transport.Endpoint, c Credentials, timeout time.Duration) (*sshAuth, error) {
 	user := cmp.Or(ep.User, gitssh.DefaultUsername)
-	port := ep.Port
-	if port <= 0 {
-		port = gitssh.DefaultPort
-	}
 	hosts, err := gitssh.NewKnownHostsDb(c.KnownHostsFiles...)
 	if err != nil {
 		return nil, fmt.Errorf("known_hosts: %w", err)
 	}
-	a := &sshAuth{hosts: hosts, address: net.JoinHostPort(ep.Host, strconv.Itoa(port)), timeout: timeout}
+	a := &sshAuth{hosts: hosts, address: dialedAddress(ep), timeout: timeout}
 	if c.SSHKeyFile == "" {
 		agent, err := gitssh.NewSSHAgentAuth(user)
 		if err != nil {
@@ -55,6 +51,16 @@ func newSSHAuth(ep *transport.Endpoint, c Credentials, timeout time.Duration) (*
 	key.HostKeyCallback = hosts.HostKeyCallback()
 	a.AuthMethod = key
 	return a, nil
+}
+
+// dialedAddress returns the host and port to which go-git connects, and under which it looks up the host key. It follows an alias in
+// ~/.ssh/config.
+func dialedAddress(ep *transport.Endpoint) string {
+	port := strconv.Itoa(cmp.Or(ep.Port, gitssh.DefaultPort))
+	if host := gitssh.DefaultSSHConfig.Get(ep.Host, "Hostname"); host != "" {
+		return net.JoinHostPort(host, cmp.Or(gitssh.DefaultSSHConfig.Get(ep.Host, "Port"), port))
+	}
+	return net.JoinHostPort(ep.Host, port)
 }
 
 // encrypted reports whether a private key needs a passphrase.
