@@ -62,6 +62,7 @@ var variableName = regexp.MustCompile(`^[A-Za-z_][A-Za-z0-9_]*$`)
 
 // matches reports whether a name equals a pattern, or starts with one that ends in "*".
 func matches(patterns []string, name string) bool {
+	name = platform.VariableKey(name)
 	return slices.ContainsFunc(patterns, func(p string) bool {
 		prefix, isPrefix := strings.CutSuffix(p, "*")
 		return name == p || (isPrefix && strings.HasPrefix(name, prefix))
@@ -71,7 +72,7 @@ func matches(patterns []string, name string) bool {
 // Lookup returns the value of a variable in env. If the variable occurs several times, the last entry wins.
 func Lookup(env []string, name string) (string, bool) {
 	for _, entry := range slices.Backward(env) {
-		if n, value, ok := strings.Cut(entry, "="); ok && n == name {
+		if n, value, ok := strings.Cut(entry, "="); ok && platform.VariableKey(n) == platform.VariableKey(name) {
 			return value, true
 		}
 	}
@@ -83,12 +84,13 @@ func LookPath(env []string, name string) (string, error) {
 	if filepath.Base(name) != name {
 		return name, nil
 	}
+	file := strings.TrimSuffix(name, platform.ProgramSuffix) + platform.ProgramSuffix
 	list, _ := Lookup(env, "PATH")
 	for _, dir := range filepath.SplitList(list) {
 		if !filepath.IsAbs(dir) {
 			continue
 		}
-		if path := filepath.Join(dir, name) + platform.ProgramSuffix; platform.IsProgram(path) {
+		if path := filepath.Join(dir, file); platform.IsProgram(path) {
 			return path, nil
 		}
 	}

@@ -3,6 +3,7 @@ package driver_test
 import (
 	"os"
 	"regexp"
+	"runtime"
 	"strings"
 	"testing"
 
@@ -108,5 +109,16 @@ func TestMasker(t *testing.T) {
 	}
 	if diff := cmp.Diff([]string{"a ***\n"}, log.got); diff != "" {
 		t.Errorf("writer (-want +got):\n%s", diff)
+	}
+}
+
+func TestOnlyWindowsIgnoresTheCaseOfNames(t *testing.T) {
+	t.Parallel()
+	want := runtime.GOOS == "windows"
+	if _, got := driver.Lookup([]string{"Path=bin"}, "PATH"); got != want {
+		t.Errorf("Path is PATH: want %t, got %t", want, got)
+	}
+	if got := len(driver.Environment([]string{"GitHub_Token=x"})) == 0; got != want {
+		t.Errorf("GitHub_Token is withheld: want %t, got %t", want, got)
 	}
 }

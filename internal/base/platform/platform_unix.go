@@ -26,6 +26,9 @@ const Inherits = true
 // ProgramSuffix is the file extension of executables.
 const ProgramSuffix = ""
 
+// VariableKey returns the form in which names of environment variables are compared.
+func VariableKey(name string) string { return name }
+
 // IsProgram reports whether path is an executable file.
 func IsProgram(path string) bool {
 	info, err := os.Stat(path)

@@ -7,6 +7,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strconv"
+	"strings"
 	"syscall"
 	"time"
 
@@ -22,6 +23,9 @@ const Inherits = false
 
 // ProgramSuffix is the file extension of executables.
 const ProgramSuffix = ".exe"
+
+// VariableKey returns the form in which names of environment variables are compared. Windows ignores case, and spells PATH as Path.
+func VariableKey(name string) string { return strings.ToUpper(name) }
 
 // IsProgram reports whether path is a regular file.
 func IsProgram(path string) bool {

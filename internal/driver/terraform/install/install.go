@@ -20,6 +20,7 @@ import (
 	"github.com/opentofu/tofudl"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/cache"
+	"github.com/gitopsctr/gitopsctr/internal/base/platform"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
 )
 
@@ -132,7 +133,7 @@ func (r Releases) openTofu(ctx context.Context, exact, dir string) (string, erro
 	if err != nil {
 		return "", err
 	}
-	path := filepath.Join(dir, string(tools.OpenTofu))
+	path := filepath.Join(dir, string(tools.OpenTofu)+platform.ProgramSuffix)
 	if err := os.WriteFile(path, binary, 0o700); err != nil {
 		return "", err
 	}
