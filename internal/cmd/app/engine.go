@@ -8,6 +8,7 @@ import (
 	"path/filepath"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/cache"
+	"github.com/gitopsctr/gitopsctr/internal/base/platform"
 	"github.com/gitopsctr/gitopsctr/internal/base/release"
 	"github.com/gitopsctr/gitopsctr/internal/cmd/cli"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
@@ -41,6 +42,7 @@ func OpenEngine(ctx context.Context, s *cli.IO, settings cli.Settings) (_ *engin
 	if !filepath.IsAbs(repository) {
 		repository = filepath.Join(directory, repository)
 	}
+	settings.Terraform = toolPath(directory, settings.Terraform)
 	token := cmp.Or(settings.Token.Reveal(), s.Getenv("GITOPSCTR_TOKEN"), s.Getenv("GH_TOKEN"), s.Getenv("GITHUB_TOKEN"))
 	policy, err := attestations(s, directory)
 	if err != nil {
@@ -104,6 +106,18 @@ func OpenEngine(ctx context.Context, s *cli.IO, settings cli.Settings) (_ *engin
 		}
 		return err
 	}, nil
+}
+
+// toolPath resolves the relative path of a tool against dir, if the program is there. A bare name is left to be searched in PATH, and
+// any other path to be found in each Unit's directory.
+func toolPath(dir, tool string) string {
+	if filepath.Base(tool) == tool {
+		return tool
+	}
+	if path := platform.Absolute(dir, tool); platform.IsProgram(path) {
+		return path
+	}
+	return tool
 }
 
 // identity returns the author of commits (docs/spec/promotion-git-action.md, section 6.1).

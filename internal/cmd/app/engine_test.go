@@ -7,6 +7,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/gitopsctr/gitopsctr/internal/cmd/cli"
+	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 )
 
 // TestRegistryLogins: the token goes to the registry of the forge that it is from, and to no other.
@@ -61,6 +62,18 @@ func TestSchemaCacheCanBeTurnedOff(t *testing.T) {
 		s := &cli.IO{Environ: []string{"GITOPSCTR_SCHEMA_CACHE=" + value}}
 		if got := schemaCache(s, t.TempDir()) != nil; got != want {
 			t.Errorf("with %q: want the cache to be %t, got %t", value, want, got)
+		}
+	}
+}
+
+func TestToolPath(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	tofu := filepath.Join(dir, "tofu")
+	gittest.Program(t, tofu, "#!/bin/sh\n")
+	for tool, want := range map[string]string{"./tofu": tofu, tofu: tofu, "tofu": "tofu", "./in-the-module": "./in-the-module", "": ""} {
+		if got := toolPath(dir, tool); got != want {
+			t.Errorf("%q: want %q, got %q", tool, want, got)
 		}
 	}
 }
