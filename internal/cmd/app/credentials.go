@@ -58,6 +58,7 @@ func credentials(s *cli.IO, settings cli.Settings, token string) transport.Crede
 	}
 	if token != "" {
 		c.Token = token
+		c.WarnUnusedToken = token == s.Getenv("GITOPSCTR_TOKEN")
 		c.TokenURLs = []string{tokenScopeOf(s).Below}
 	}
 	return c

@@ -83,6 +83,7 @@ func Open(ctx context.Context, o Options) (_ *Store, err error) {
 	externalOptions := transport.Options{
 		Credentials: o.Credentials, Environ: o.Environ, IdleTimeout: o.Timeout, MaxWait: min(maxReadWait, o.Retry.Window),
 	}
+	externalOptions.Credentials.WarnUnusedToken = false // the token is meant for the state remote
 	var settings *config.Config
 	if o.Workspace != "" {
 		if s.Clone, err = openClone(o.Workspace); err != nil {

@@ -16,6 +16,8 @@ import (
 type Credentials struct {
 	// Token is sent as the password of HTTP basic authentication, to remotes below one of TokenURLs only.
 	Token string
+	// WarnUnusedToken makes a refusal say that Token was not sent. It is for GITOPSCTR_TOKEN; other variables may be meant for other tools.
+	WarnUnusedToken bool
 	// TokenUser is the user name that goes with Token; default "x-access-token".
 	TokenUser string
 	// TokenURLs are URL prefixes such as "https://github.com/" or "https://git.example.com/team/". Scheme, host and port
@@ -141,13 +143,29 @@ func (a *authenticator) method(ctx context.Context) (transport.AuthMethod, error
 		}
 		a.chosen = auth
 	case a.url == nil: // a local path needs no credentials
-	case a.credentials.Token != "" && covers(a.credentials.TokenURLs, a.url):
+	case a.sendsToken():
 		a.chosen = &githttp.BasicAuth{Username: a.credentials.TokenUser, Password: a.credentials.Token}
 	case a.endpoint.Password == "" && authorization != nil:
 		a.chosen = authorization
 	}
 	a.decided = true
 	return a.chosen, nil
+}
+
+// sendsToken reports whether there is a token for this remote.
+func (a *authenticator) sendsToken() bool {
+	return a.credentials.Token != "" && a.url != nil && covers(a.credentials.TokenURLs, a.url)
+}
+
+// tokenWarning explains why the remote does not get the user's token. It returns "" if there is nothing to explain.
+func (a *authenticator) tokenWarning() string {
+	switch {
+	case !a.credentials.WarnUnusedToken, a.sendsToken(), a.endpoint.Protocol == "file":
+		return ""
+	case a.url == nil:
+		return "GITOPSCTR_TOKEN was not sent, because this remote uses SSH"
+	}
+	return "GITOPSCTR_TOKEN was not sent: if it is for this server, set GITOPSCTR_TOKEN_URL=" + a.url.Scheme + "://" + a.url.Host + "/"
 }
 
 // ask queries Git's credential helpers after the server demanded authentication. It returns false if other credentials were

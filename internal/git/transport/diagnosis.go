@@ -83,8 +83,12 @@ func (r *Remote) proxy() string {
 	return r.web.proxyFor(r.url)
 }
 
-// unusedSettings returns the remedy fix, followed by the ignored Git settings that may explain a failure of this kind.
+// unusedSettings returns the remedy fix, followed by the unused token and Git settings that may explain a failure of this kind.
 func (r *Remote) unusedSettings(ctx context.Context, fix string, kind Kind) string {
+	refused := kind == Auth || kind == Denied || kind == NotFound
+	if refused && r.tokenWarning != "" {
+		fix += "; " + r.tokenWarning
+	}
 	if r.protocol == "ssh" && kind == Auth && r.fallback.program(ctx) == nil {
 		if names := r.auth.sshCommands(ctx); len(names) > 0 {
 			fix += "; ignored Git settings: " + strings.Join(names, ", ") +

@@ -37,6 +37,8 @@ type Remote struct {
 	fallback *sshFallback   // nil unless the user's ssh may run
 	maxWait  time.Duration  // the longest Retry-After that a read honours
 
+	tokenWarning string // added to refusals
+
 	mu            sync.Mutex
 	defaultBranch string                   // see DefaultBranch
 	refs          map[string]plumbing.Hash // see Refs
@@ -89,6 +91,7 @@ func New(rawURL string, o Options) (*Remote, error) {
 		return nil, fmt.Errorf("remote URL %s: the protocol %q is not supported; use https, ssh or a path", r.shown, r.protocol)
 	}
 	r.auth = newAuthenticator(r.url, endpoint, o.Credentials, o.Git, r.redactor, r.IdleTimeout)
+	r.tokenWarning = r.auth.tokenWarning()
 	r.fallback = newSSHFallback(r.url, endpoint, o)
 	return r, nil
 }
