@@ -77,7 +77,7 @@ func Run(ctx context.Context, s *IO, args []string, open Open, action Action) in
 	if s.Getenv("GITHUB_ACTIONS") != "" { // the runner executes workflow commands in our output
 		s = s.escaped()
 	}
-	options := &globalOptions{io: s, open: open}
+	options := &globalOptions{io: s, open: open, args: args}
 	root := newRoot(options, action)
 	if slices.ContainsFunc(args, isCompletionRequest) {
 		options.completeFlags(root)
@@ -191,6 +191,7 @@ for each successful deployment.`,
 		if err := refuseEmptyFlags(c, args); err != nil {
 			return err
 		}
+		options.warnAboutRepeatedFlags(c)
 		return options.defaultEnvironment(c)
 	}
 	for _, c := range root.Commands() {

@@ -42,6 +42,7 @@ type Open func(ctx context.Context, s *IO, settings Settings) (e *engine.Engine,
 type globalOptions struct {
 	io   *IO
 	open Open
+	args []string // the whole command line
 	// started is set once cobra has accepted the command line. Until then, Run treats an error from cobra as a usage error.
 	started  bool
 	remote   string
