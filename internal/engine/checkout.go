@@ -56,9 +56,16 @@ func (co *Checkout) DefaultRevision(ctx context.Context, r apply.Request) string
 	if r.SourceRevision != "" {
 		return r.SourceRevision
 	}
-	head, known := co.store.Known(ctx, "HEAD")
-	if !known {
-		return ""
+	revision, err := co.store.Resolve(ctx, "HEAD")
+	if err != nil {
+		return "" // nothing is committed yet
+	}
+	head, err := co.store.SourceSnapshot(ctx, revision) // a partial clone may lack some of its files
+	if err != nil {
+		if len(r.Files) > 0 {
+			return "" // they cannot be compared
+		}
+		return "HEAD" // the operation reports why it cannot be read
 	}
 	committed := authored.Follow(head)
 	for _, arg := range r.Files {

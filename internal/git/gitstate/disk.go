@@ -77,6 +77,13 @@ func (d *diskObjects) lookup(id plumbing.Hash) (plumbing.EncodedObject, error) {
 	return d.readWithGit(id, plumbing.ErrObjectNotFound)
 }
 
+// lists reports whether go-git finds an object, without reading it. If not, lookup may still get it from Git.
+func (d *diskObjects) lists(id plumbing.Hash) bool {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	return slices.ContainsFunc(d.layers, func(layer *filesystem.ObjectStorage) bool { return layer.HasEncodedObject(id) == nil })
+}
+
 // readWithGit asks Git for an object that go-git could not read. If Git fails too, it returns goGitErr.
 func (d *diskObjects) readWithGit(id plumbing.Hash, goGitErr error) (plumbing.EncodedObject, error) {
 	if d.git != nil {

@@ -30,6 +30,8 @@ type objects struct {
 	refused map[plumbing.Hash]bool
 	// partial reports that the clone may lack blobs of commits that it has.
 	partial bool
+	// completeTrees are the trees of a partial clone whose blobs were all found.
+	completeTrees map[plumbing.Hash]bool
 
 	disk *diskObjects
 }
@@ -51,6 +53,8 @@ func openObjects(dir string, c *Clone) (*objects, error) {
 		refused:  map[plumbing.Hash]bool{},
 		disk:     disk,
 		partial:  c != nil && c.partial,
+
+		completeTrees: map[plumbing.Hash]bool{},
 	}, nil
 }
 
@@ -126,7 +130,7 @@ func (o *objects) cacheTree(t *tree) {
 	}
 }
 
-// mark adds a commit to one of the sets created, imported and complete, or removes it if value is false.
+// mark adds an ID to one of the sets of o, such as created, or removes it if value is false.
 func (o *objects) mark(set map[plumbing.Hash]bool, id plumbing.Hash, value bool) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
@@ -137,7 +141,7 @@ func (o *objects) mark(set map[plumbing.Hash]bool, id plumbing.Hash, value bool)
 	}
 }
 
-// marked reports whether a commit is in one of the sets created, imported and complete.
+// marked reports whether an ID is in one of the sets of o.
 func (o *objects) marked(set map[plumbing.Hash]bool, id plumbing.Hash) bool {
 	o.mu.RLock()
 	defer o.mu.RUnlock()
@@ -183,6 +187,9 @@ func (o *objects) NewEncodedObject() plumbing.EncodedObject { return &plumbing.M
 
 // HasEncodedObject returns plumbing.ErrObjectNotFound for an object that no layer has.
 func (o *objects) HasEncodedObject(id plumbing.Hash) error {
+	if o.disk.lists(id) {
+		return nil
+	}
 	_, err := o.EncodedObject(plumbing.AnyObject, id)
 	return err
 }

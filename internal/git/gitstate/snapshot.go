@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/go-git/go-git/v5/plumbing"
+	"github.com/go-git/go-git/v5/plumbing/filemode"
 	"github.com/go-git/go-git/v5/plumbing/object"
 )
 
@@ -71,7 +72,7 @@ func (s *Snapshot) ReadBlob(id string) ([]byte, error) {
 
 // hasSnapshot reports whether a commit and its whole tree can be read without the remote.
 func (o *objects) hasSnapshot(id plumbing.Hash) bool {
-	if !o.partial && !o.marked(o.complete, id) && o.hasTree(id) {
+	if !o.marked(o.complete, id) && o.hasFiles(id) {
 		o.mark(o.complete, id, true)
 	}
 	return o.marked(o.complete, id)
@@ -121,10 +122,41 @@ func parseRevision(revision string) (plumbing.Hash, error) {
 
 // hasTree reports whether a commit and its trees are stored. In a partial clone its blobs may still be missing.
 func (o *objects) hasTree(id plumbing.Hash) bool {
+	_, err := o.rootTree(id)
+	return err == nil
+}
+
+// hasFiles reports whether a commit is stored with its trees and blobs. Only a partial clone has trees without their blobs.
+func (o *objects) hasFiles(id plumbing.Hash) bool {
+	root, err := o.rootTree(id)
+	return err == nil && (!o.partial || o.hasBlobs(root))
+}
+
+// rootTree reads the trees of a stored commit.
+func (o *objects) rootTree(id plumbing.Hash) (*tree, error) {
 	c, err := o.commit(id)
 	if err != nil {
-		return false
+		return nil, err
 	}
-	_, err = o.tree(c.TreeHash)
-	return err == nil
+	return o.tree(c.TreeHash)
+}
+
+// hasBlobs reports whether all files below a tree are stored. It remembers complete trees, because commits share most of them.
+func (o *objects) hasBlobs(t *tree) bool {
+	if o.marked(o.completeTrees, t.id) {
+		return true
+	}
+	for e := range t.all() {
+		switch {
+		case e.mode == filemode.Submodule: // its commit belongs to another repository
+		case e.dir != nil:
+			if !o.hasBlobs(e.dir) {
+				return false
+			}
+		case o.HasEncodedObject(e.id) != nil:
+			return false
+		}
+	}
+	o.mark(o.completeTrees, t.id, true)
+	return true
 }
