@@ -31,7 +31,7 @@ func (r *Remote) fetchAvailable(ctx context.Context, ids []plumbing.Hash, plan f
 	if len(ids) == 0 {
 		return nil
 	}
-	err := r.conn.Fetch(ctx, func(a transport.Advertisement) transport.Request { return plan(a, ids) }, r.objects.disk.receive)
+	err := r.download(ctx, func(a transport.Advertisement) transport.Request { return plan(a, ids) }, r.objects.disk.receive)
 	if !isUnknownCommit(err) {
 		return err
 	}

@@ -16,6 +16,7 @@ import (
 // A Remote reads the branches of the state repository and remembers their heads.
 type Remote struct {
 	conn     *transport.Remote
+	clone    *Clone // nil without a clone
 	objects  *objects
 	expected expectedCommits
 
@@ -37,7 +38,7 @@ func (r *Remote) DefaultBranch() string {
 // result. Only new objects are downloaded, without history.
 func (r *Remote) Fetch(ctx context.Context, refs ...string) (map[string]*Snapshot, error) {
 	heads := map[string]plumbing.Hash{}
-	err := r.conn.Fetch(ctx, func(a transport.Advertisement) transport.Request {
+	err := r.download(ctx, func(a transport.Advertisement) transport.Request {
 		request := transport.Request{Depth: 1}
 		clear(heads)
 		for _, ref := range refs {
@@ -49,9 +50,6 @@ func (r *Remote) Fetch(ctx context.Context, refs ...string) (map[string]*Snapsho
 			if !r.objects.hasSnapshot(id) {
 				request.Wants = append(request.Wants, id)
 			}
-		}
-		if len(request.Wants) > 0 {
-			request.Haves = r.completeCommits()
 		}
 		return request
 	}, r.objects.receive)
@@ -228,7 +226,7 @@ func (r *Remote) Prefetch(ctx context.Context, revisions []string) {
 	if len(missing) == 0 {
 		return
 	}
-	err := r.conn.Fetch(ctx, func(a transport.Advertisement) transport.Request {
+	err := r.download(ctx, func(a transport.Advertisement) transport.Request {
 		wants = slices.DeleteFunc(slices.Clone(missing), func(id plumbing.Hash) bool { return !a.Serves(id) })
 		return transport.Request{Wants: wants, Depth: 1}
 	}, r.objects.disk.receive)
@@ -267,18 +265,4 @@ func (r *Remote) fetchCommit(ctx context.Context, id plumbing.Hash) error {
 	}
 	r.objects.mark(r.objects.complete, id, true)
 	return nil
-}
-
-// completeCommits returns up to MaxHaves commits that are stored with their files and that the remote should have too. A fetch
-// names them, so that their objects are not downloaded again.
-func (r *Remote) completeCommits() []plumbing.Hash {
-	r.objects.mu.RLock()
-	defer r.objects.mu.RUnlock()
-	var out []plumbing.Hash
-	for id := range r.objects.complete {
-		if len(out) < transport.MaxHaves && !r.objects.created[id] && !r.objects.imported[id] {
-			out = append(out, id)
-		}
-	}
-	return out
 }

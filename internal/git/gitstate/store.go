@@ -123,7 +123,7 @@ func Open(ctx context.Context, o Options) (_ *Store, err error) {
 		return nil, errors.Join(err, os.RemoveAll(s.tempDir))
 	}
 
-	s.Remote = &Remote{conn: conn, objects: s.objects, heads: map[string]plumbing.Hash{}, contended: map[string]bool{}}
+	s.Remote = &Remote{conn: conn, clone: s.Clone, objects: s.objects, heads: map[string]plumbing.Hash{}, contended: map[string]bool{}}
 	s.History = &History{objects: s.objects, remote: s.Remote, log: map[plumbing.Hash]LogEntry{}, nodes: map[plumbing.Hash]node{}}
 	s.Committer = &Committer{objects: s.objects, identity: o.Identity, signingKey: o.SigningKey, now: o.Now}
 	s.Publisher = &Publisher{

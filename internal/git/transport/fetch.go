@@ -13,7 +13,7 @@ import (
 	"github.com/go-git/go-git/v5/plumbing/transport"
 )
 
-// MaxHaves limits the number of known commits in a [Request].
+// MaxHaves limits the number of known objects in a [Request].
 const MaxHaves = 32
 
 // An Advertisement lists the refs and capabilities that a server announces at the start of a session.
@@ -68,6 +68,9 @@ type Request struct {
 	Depth int
 	// Haves are commits whose trees are stored, possibly without their history.
 	Haves []plumbing.Hash
+	// Trees are stored with all their files, which the server then omits. Haves would not achieve that: unless the pack is thin, Git
+	// omits a known commit's files only if it sends a child of that commit with its history.
+	Trees []plumbing.Hash
 	// CommitsOnly omits trees and files if the server can.
 	CommitsOnly bool
 }
@@ -141,6 +144,7 @@ func download(
 		req.Haves = r.Haves
 		req.Shallows = r.Haves
 	}
+	req.Haves = slices.Concat(req.Haves, r.Trees)
 	if r.CommitsOnly && enable(capability.Filter) {
 		req.Filter = packp.FilterTreeDepth(0)
 	}

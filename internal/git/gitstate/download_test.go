@@ -1,0 +1,85 @@
+package gitstate_test
+
+import (
+	"crypto/rand"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"path/filepath"
+	"sync/atomic"
+	"testing"
+
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
+)
+
+// No kind of fetch downloads a file again that the checkout has.
+func TestDownloadsOmitTheCheckout(t *testing.T) {
+	t.Parallel()
+	video := make([]byte, 64<<10)
+	_, _ = rand.Read(video) // never fails
+	for _, byID := range []string{"true", "false"} {
+		remote, work := gittest.Bare(t), t.TempDir()
+		gittest.Run(t, remote, "config", "uploadpack.allowReachableSHA1InWant", byID)
+		gittest.Clone(t, work, remote)
+		gittest.Write(t, filepath.Join(work, "video"), string(video))
+		var ids []string
+		for i := range 4 {
+			gittest.Write(t, filepath.Join(work, "n"), fmt.Sprint(i))
+			gittest.Commit(t, work, "Change n")
+			ids = append(ids, gittest.Run(t, work, "rev-parse", "HEAD"))
+		}
+		gittest.Run(t, work, "push", "--quiet", "origin", ids[2]+":refs/heads/main", "HEAD:refs/heads/next")
+		clone := shallowClone(t, remote)
+
+		for name, first := range map[string]func(*gitstate.Store) error{
+			"commits":  func(*gitstate.Store) error { return nil },
+			"prefetch": func(s *gitstate.Store) error { s.Remote.Prefetch(t.Context(), ids); return nil },
+			"branch": func(s *gitstate.Store) error {
+				_, err := s.Remote.Fetch(t.Context(), "next")
+				return err
+			},
+			"walk through the checkout": func(s *gitstate.Store) error {
+				return s.History.Walk(t.Context(), ids[3], func(*gitstate.Snapshot) (bool, error) { return true, nil })
+			},
+			"ancestry without filters": func(s *gitstate.Store) error {
+				_, err := s.History.IsAncestor(t.Context(), ids[0], ids[3])
+				return err
+			},
+		} {
+			t.Run(name+"/byID="+byID, func(t *testing.T) {
+				url, sent := serveCounting(t, remote)
+				s := open(t, gitstate.Options{Workspace: clone, RemoteURL: url, Credentials: tokenFor(url)})
+				if err := first(s); err != nil {
+					t.Fatal(err)
+				}
+				for i, id := range ids {
+					commit, err := s.SourceSnapshot(t.Context(), id)
+					if err != nil {
+						t.Fatal(err)
+					}
+					if files := contents(t, commit); files["n"] != fmt.Sprint(i) || files["video"] != string(video) {
+						t.Errorf("commit %d has the wrong files", i)
+					}
+				}
+				if got := sent.Load(); got >= int64(len(video)) {
+					t.Errorf("want less than the %d bytes of the unchanged file, got %d", len(video), got)
+				}
+			})
+		}
+	}
+}
+
+// serveCounting serves a repository, and counts the bytes of the responses.
+func serveCounting(t *testing.T, remote string) (url string, sent *atomic.Int64) {
+	t.Helper()
+	sent = &atomic.Int64{}
+	return serve(t, remote, func(w http.ResponseWriter, r *http.Request, next http.Handler) {
+		response := httptest.NewRecorder()
+		next.ServeHTTP(response, r)
+		sent.Add(int64(response.Body.Len()))
+		w.Header().Set("Content-Type", response.Header().Get("Content-Type"))
+		w.WriteHeader(response.Code)
+		_, _ = response.Body.WriteTo(w)
+	}), sent
+}
