@@ -1,6 +1,7 @@
 package bench
 
 import (
+	"crypto/rand"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -21,7 +22,7 @@ const (
 	maxAgeRatio          = 2
 )
 
-// BenchmarkTraffic counts branches and requests for 100 Stacks that were last changed in different commits. With -short it uses 20.
+// BenchmarkTraffic counts branches, requests and bytes for 100 Stacks that were last changed in different commits. With -short it uses 20.
 //
 //	go test -v -run - -bench Traffic -benchtime 1x -timeout 60m ./test/bench
 func BenchmarkTraffic(b *testing.B) {
@@ -30,6 +31,11 @@ func BenchmarkTraffic(b *testing.B) {
 		services = 20
 	}
 	c := newCompany(b, services)
+	video := make([]byte, 20<<20) // no Unit reads it
+	_, _ = rand.Read(video)       // never fails
+	c.write(b, "video", string(video))
+	gittest.Commit(b, c.clone, "Add a video")
+	gittest.Run(b, c.clone, "push", "--quiet", c.remote, "main") // Git would send it in chunks, which net/http/cgi refuses
 	for i := range services {
 		c.change(i, 1)
 		c.deploy("dev")
@@ -54,6 +60,18 @@ func BenchmarkTraffic(b *testing.B) {
 	atMost(b, "status-requests", int(c.traffic.requests.Load()), 15)
 	c.shallowClone().run("promote", "-e", "staging", "--dry-run")
 	atMost(b, "preview-requests", int(c.traffic.requests.Load()), 20)
+
+	// The bytes are those of a forge, which serves single commits and history without files.
+	gittest.Run(b, c.remote, "config", "uploadpack.allowAnySHA1InWant", "true")
+	gittest.Run(b, c.remote, "config", "uploadpack.allowFilter", "true")
+	c.change(2, 1)
+	job = c.shallowClone()
+	for _, line := range []string{"plan -e dev", "converge -e dev --yes", "status -e staging", "promote -e staging --yes"} {
+		args := strings.Fields(line)
+		job.run(args...)
+		atMost(b, args[0]+"-KiB", int(c.traffic.sent.Load()>>10), 1023)
+		b.Logf("%s: %d requests, %d pushes", args[0], c.traffic.requests.Load(), c.traffic.pushes.Load())
+	}
 }
 
 func atMost(b *testing.B, name string, got, limit int) {
@@ -110,7 +128,18 @@ type company struct {
 	traffic *traffic
 }
 
-type traffic struct{ requests, pushes atomic.Int64 }
+type traffic struct{ requests, pushes, sent atomic.Int64 }
+
+// A countedResponse adds the size of its body to sent.
+type countedResponse struct {
+	http.ResponseWriter
+	sent *atomic.Int64
+}
+
+func (r countedResponse) Write(p []byte) (int, error) {
+	r.sent.Add(int64(len(p)))
+	return r.ResponseWriter.Write(p)
+}
 
 func newCompany(b *testing.B, services int) company {
 	b.Helper()
@@ -140,7 +169,7 @@ func newCompany(b *testing.B, services int) company {
 		if strings.HasSuffix(r.URL.Path, "/git-receive-pack") {
 			c.traffic.pushes.Add(1)
 		}
-		backend.ServeHTTP(w, r)
+		backend.ServeHTTP(countedResponse{w, &c.traffic.sent}, r)
 	}))
 	b.Cleanup(server.Close)
 	c.url = server.URL + "/remote.git"
@@ -176,6 +205,7 @@ func (c company) promote() {
 func (c company) run(args ...string) cost {
 	c.traffic.requests.Store(0)
 	c.traffic.pushes.Store(0)
+	c.traffic.sent.Store(0)
 	command := engineCommand(c.b, c.environment, wholeProgram)
 	command.Args = append(command.Args, args...)
 	return measure(c.b, command)
