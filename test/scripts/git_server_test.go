@@ -19,7 +19,6 @@ func cmdGitServer(ts *testscript.TestScript, neg bool, args []string) {
 	}
 	remote, log := ts.Getenv("REMOTE"), filepath.Join(ts.Getenv("STATE"), "requests")
 	git(ts, remote, "config", "uploadpack.allowFilter", "true")
-	git(ts, remote, "config", "uploadpack.allowAnySHA1InWant", "true")
 	program, err := exec.LookPath("git")
 	ts.Check(err)
 	backend := &cgi.Handler{Path: program, Args: []string{"http-backend"},

@@ -38,7 +38,13 @@ const fastSettings = `[core]
 	autogc = false
 `
 
-// InitBare creates an empty bare repository with the default branch main. It uses no compression, deltas or fsync.
+// forgeSettings make the repository serve any commit by its ID, and answer "not our ref" for one that it lacks.
+const forgeSettings = `[uploadpack]
+	allowAnySHA1InWant = true
+`
+
+// InitBare creates an empty bare repository with the default branch main. It serves commits by ID, as forges do, and uses no
+// compression, deltas or fsync.
 func InitBare(dir string) error {
 	out, err := Anybody.Command("", "init", "--quiet", "--bare", "--template=", "--initial-branch=main", dir).CombinedOutput()
 	if err != nil {
@@ -51,6 +57,6 @@ func InitBare(dir string) error {
 	if err != nil {
 		return err
 	}
-	_, err = config.WriteString(fastSettings)
+	_, err = config.WriteString(fastSettings + forgeSettings)
 	return errors.Join(err, config.Close())
 }
