@@ -168,7 +168,7 @@ func Open(ctx context.Context, c Config) (*Engine, error) {
 		Offline: c.Offline, LeaseOwner: c.LeaseOwner}
 	e.environments.LostPin = func(pin pins.Pin) {
 		e.emit(report.Problem{Severity: report.Warning,
-			Message: fmt.Sprintf("the source commit %s that %s names is neither on the remote nor in this clone, so it cannot be kept", pin.Revision, pin.Name),
+			Message: fmt.Sprintf("the source commit %s that %s names is not on the remote, so it cannot be kept", pin.Revision, pin.Name),
 			Fix:     "push it to a branch again, or apply the template at a commit that is there"})
 	}
 	e.analyzer = ownership.NewAnalyzer(e.environments, c.Drivers)

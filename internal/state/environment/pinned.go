@@ -10,10 +10,11 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+	"github.com/gitopsctr/gitopsctr/internal/state/origin"
 	"github.com/gitopsctr/gitopsctr/internal/state/pins"
 )
 
-// KeepPins makes every later push to a desired or candidate branch also push pins: refs that keep the source commits of its Stacks
+// KeepPins makes every later push to a desired or candidate branch also push pins: refs that keep its source commits
 // reachable. See package pins, and docs/spec/stacks.md, section 9.
 func (r *Repository) KeepPins(s *Scope, branch string) {
 	r.Store.Publisher.SetAdditionalRefs(branch, func(ctx context.Context, head *gitstate.Snapshot) (gitstate.AdditionalRefs, error) {
@@ -36,30 +37,40 @@ func (r *Repository) pinsOf(ctx context.Context, s *Scope, branch string, head *
 
 // keeperAt returns the Keeper for a commit of a desired or candidate branch, and the pins that the commit needs.
 func (r *Repository) keeperAt(s *Scope, head *gitstate.Snapshot) (*pins.Keeper, []pins.Pin, error) {
-	if len(head.Files(resource.StackTemplatesPath+"/"))+len(head.Files(resource.StacksPath+"/")) == 0 {
-		return r.keeper(s), nil, nil // only Stacks need pins
-	}
 	state, err := r.LoadDesired(s, head)
 	if err != nil {
 		return nil, nil, err
 	}
-	return r.keeperOf(s, state)
+	return r.keeperOf(s, head, state)
 }
 
 // keeperOf is keeperAt for a loaded state.
-func (r *Repository) keeperOf(s *Scope, state *observed.State) (*pins.Keeper, []pins.Pin, error) {
-	keeper := r.keeper(s)
+func (r *Repository) keeperOf(s *Scope, head *gitstate.Snapshot, state *observed.State) (*pins.Keeper, []pins.Pin, error) {
 	required, err := pins.Required(s.Environment, state)
-	if len(required) > 0 && !keeper.LockOnly {
-		keeper.LockOnly = !portable(state)
+	if err != nil {
+		return nil, nil, err
 	}
-	return keeper, required, err
+	keeper := &pins.Keeper{Store: r.Store, Environment: s.Environment, Desired: s.Refs.Desired, Gated: s.Gated(), Now: time.Now, Lost: r.LostPin}
+	unportable := cmp.Or(resource.CheckPortable("", s.Project.Document), resource.CheckPortable("", s.Configuration.Document))
+	if unportable != nil || !portable(state) {
+		keeper.LockOnly = true
+		keeper.Sources = pins.SourcesOf(state, origin.RecordsAt(head))
+		keeper.SourcesAt = func(ctx context.Context, revision string) (pins.Sources, error) { return r.sourcesAt(ctx, s, revision) }
+	}
+	return keeper, required, nil
 }
 
-func (r *Repository) keeper(s *Scope) *pins.Keeper {
-	unportable := cmp.Or(resource.CheckPortable("", s.Project.Document), resource.CheckPortable("", s.Configuration.Document))
-	return &pins.Keeper{Store: r.Store, Environment: s.Environment, Desired: s.Refs.Desired, Gated: s.Gated(), LockOnly: unportable != nil,
-		Now: time.Now, Lost: r.LostPin}
+// sourcesAt returns the sources of a desired commit.
+func (r *Repository) sourcesAt(ctx context.Context, s *Scope, revision string) (pins.Sources, error) {
+	commit, err := r.Store.SourceSnapshot(ctx, revision)
+	if err != nil {
+		return nil, err
+	}
+	state, err := r.LoadDesired(s, commit)
+	if err != nil {
+		return nil, err
+	}
+	return pins.SourcesOf(state, origin.RecordsAt(commit)), nil
 }
 
 // portable reports whether the Python implementation can read the documents of a desired state.
@@ -77,7 +88,7 @@ func portable(state *observed.State) bool {
 func (r *Repository) TidyPins(ctx context.Context, v *View) error {
 	desired := v.Refs.Desired
 	if _, published := r.publishedWithPins.Load(desired); !published {
-		keeper, required, err := r.keeperOf(v.Scope, v.State)
+		keeper, required, err := r.keeperOf(v.Scope, v.Desired, v.State)
 		if err != nil {
 			return err
 		}

@@ -19,6 +19,10 @@ type Keeper struct {
 	Gated   bool
 	// LockOnly selects a retaining lock in place of pins and owner refs.
 	LockOnly bool
+	// Sources are those of the commit that is published or tidied, and SourcesAt returns those of another desired commit. They are used
+	// only with LockOnly.
+	Sources   Sources
+	SourcesAt func(ctx context.Context, revision string) (Sources, error)
 	// Now returns the current time, to decide which claims have expired.
 	Now func() time.Time
 	// Lost is called for each required commit that exists nowhere and cannot be pinned.
@@ -46,15 +50,18 @@ func (k *Keeper) ForPublication(ctx context.Context, branch, revision string, re
 	if err != nil {
 		return none, err
 	}
+	if k.LockOnly {
+		return k.lockForPublication(ctx, refs, branch, revision, required)
+	}
 	if len(required) == 0 && refs[LockRef(branch)] == "" {
 		return none, nil
 	}
-	if required, err = k.pushable(ctx, refs, required); err != nil {
+	if required, err = k.pushable(ctx, refs, required, nil); err != nil {
 		return none, err
 	}
-	retaining, err := k.newLock(ctx, refs, branch, revision, required)
-	if err != nil || k.LockOnly {
-		return gitstate.AdditionalRefs{Updates: []gitstate.RefUpdate{retaining}}, err
+	fallback, err := k.newLock(ctx, refs, branch, revision, retaining(required))
+	if err != nil {
+		return none, err
 	}
 	var updates []gitstate.RefUpdate
 	for _, pin := range required {
@@ -76,13 +83,15 @@ func (k *Keeper) ForPublication(ctx context.Context, branch, revision string, re
 			updates = append(updates, gitstate.RefUpdate{Ref: ref, Expected: refs[ref]})
 		}
 	}
-	plain, err := k.newLock(ctx, refs, branch, revision, nil)
-	return gitstate.AdditionalRefs{Updates: append(updates, plain), Fallback: []gitstate.RefUpdate{retaining}}, err
+	plain, err := k.newLock(ctx, refs, branch, revision, retention{})
+	return gitstate.AdditionalRefs{Updates: append(updates, plain), Fallback: []gitstate.RefUpdate{fallback}}, err
 }
 
 // pushable returns the pins whose commits the remote already has or can be sent. It calls Lost for the other commits.
-func (k *Keeper) pushable(ctx context.Context, refs map[string]string, required []Pin) ([]Pin, error) {
-	available, err := k.reachable(ctx, refs, required)
+//
+// With LockOnly, the clone supplies only the commits in fresh. The remote has had the others, and may have been purged of them on purpose.
+func (k *Keeper) pushable(ctx context.Context, refs map[string]string, required []Pin, fresh []string) ([]Pin, error) {
+	available, err := k.reachable(ctx, refs, retaining(required).commits)
 	if err != nil {
 		return nil, err
 	}
@@ -90,7 +99,11 @@ func (k *Keeper) pushable(ctx context.Context, refs map[string]string, required 
 	for _, pin := range required {
 		exists, checked := available[pin.Revision]
 		if !checked {
-			if exists, err = k.Store.EnsurePushable(ctx, pin.Revision); err != nil {
+			ensure := k.Store.EnsurePushable
+			if k.LockOnly && !slices.Contains(fresh, pin.Revision) {
+				ensure = k.Store.EnsurePushableWithoutClone
+			}
+			if exists, err = ensure(ctx, pin.Revision); err != nil {
 				return nil, fmt.Errorf("pin the source commit %s: %w", pin.Revision, err)
 			}
 			available[pin.Revision] = exists
@@ -106,13 +119,13 @@ func (k *Keeper) pushable(ctx context.Context, refs map[string]string, required 
 }
 
 // reachable returns commits that the remote is known to keep without asking for them: the heads of its branches and, if these do not
-// cover the pins, the parents of the environment's locks.
-func (k *Keeper) reachable(ctx context.Context, refs map[string]string, pins []Pin) (map[string]bool, error) {
+// cover the wanted commits, the parents of the environment's locks.
+func (k *Keeper) reachable(ctx context.Context, refs map[string]string, wanted []string) (map[string]bool, error) {
 	commits := map[string]bool{}
 	for _, head := range refs {
 		commits[head] = true
 	}
-	if !slices.ContainsFunc(pins, func(p Pin) bool { return !commits[p.Revision] }) {
+	if !slices.ContainsFunc(wanted, func(commit string) bool { return !commits[commit] }) {
 		return commits, nil
 	}
 	locks, err := k.readLocks(ctx, refs)

@@ -24,17 +24,22 @@ import (
 // LockRef returns the name of the lock of a desired or candidate branch.
 func LockRef(branch string) string { return Locks + escape(branch) }
 
-// newLock returns the ref update that moves a branch's lock for the publication of revision. The new lock retains the commits of
-// the given pins, if any. refs holds the heads of the remote's branches.
-func (k *Keeper) newLock(ctx context.Context, refs map[string]string, branch, revision string, retain []Pin) (gitstate.RefUpdate, error) {
+// newLock returns the ref update that moves a branch's lock for the publication of revision.
+// refs holds the heads of the remote's branches.
+func (k *Keeper) newLock(ctx context.Context, refs map[string]string, branch, revision string, retain retention) (gitstate.RefUpdate, error) {
 	sum := sha256.Sum256([]byte(branch + "\x00" + revision))
 	message := "publication fence " + hex.EncodeToString(sum[:16])
 	lock, err := k.Store.Committer.EmptyCommit(ctx, message)
 	if err != nil {
 		return gitstate.RefUpdate{}, err
 	}
-	if len(retain) > 0 {
-		lock, err = k.Store.Committer.EmptyCommit(ctx, message+k.trailer(), retainingParents(lock.Revision(), retain)...)
+	if len(retain.ledger) > 0 {
+		message += "\n\n" + retain.ledger.String()
+	}
+	if len(retain.commits)+len(retain.ledger) > 0 {
+		// The empty commit is the first parent, so that the lock does not appear to delete files.
+		parents := append([]string{lock.Revision()}, retain.commits...)
+		lock, err = k.Store.Committer.EmptyCommit(ctx, message+k.trailer(), parents...)
 		if err != nil {
 			return gitstate.RefUpdate{}, err
 		}
@@ -45,6 +50,11 @@ func (k *Keeper) newLock(ctx context.Context, refs map[string]string, branch, re
 
 // trailer returns the end of a retaining lock's message. It names the environment of a candidate whose branch is gone.
 func (k *Keeper) trailer() string { return "\n\nDesired-Ref: " + k.Desired + "\n" }
+
+// owns reports whether a lock is a retaining lock of the environment.
+func (k *Keeper) owns(lock *gitstate.Snapshot) bool {
+	return strings.HasSuffix(lock.Message(), k.trailer())
+}
 
 // readLocks returns the locks that may be the environment's, by the branch that each belongs to.
 func (k *Keeper) readLocks(ctx context.Context, refs map[string]string) (map[string]*gitstate.Snapshot, error) {
@@ -78,18 +88,6 @@ func (k *Keeper) readLock(ctx context.Context, branch, head string) (*gitstate.S
 	return cmp.Or(heads[LockRef(branch)], gitstate.EmptySnapshot()), err
 }
 
-// retainingParents returns the parents of a retaining lock: an empty commit, followed by each pinned commit once. The empty
-// commit is first so that the lock does not appear to delete files.
-func retainingParents(emptyCommit string, pins []Pin) []string {
-	parents := []string{emptyCommit}
-	for _, pin := range pins {
-		if !slices.Contains(parents, pin.Revision) {
-			parents = append(parents, pin.Revision)
-		}
-	}
-	return parents
-}
-
 // unretained returns the pins whose commits are not parents of the branch's lock.
 func (k *Keeper) unretained(ctx context.Context, refs map[string]string, branch string, pins []Pin) ([]Pin, error) {
 	ref := LockRef(branch)
@@ -104,17 +102,21 @@ func (k *Keeper) unretained(ctx context.Context, refs map[string]string, branch 
 	return slices.DeleteFunc(slices.Clone(pins), func(p Pin) bool { return slices.Contains(retained, p.Revision) }), nil
 }
 
-// pushRetainingLock pushes a retaining lock for a branch that is already published, and records the new lock in refs. The push
+// pushRetainingLock pushes a retaining lock for the desired head, and records the new lock in refs. The push
 // fails if the branch has moved.
-func (k *Keeper) pushRetainingLock(ctx context.Context, refs map[string]string, branch string, required []Pin) error {
-	required, err := k.pushable(ctx, refs, required)
+func (k *Keeper) pushRetainingLock(ctx context.Context, refs map[string]string, required []Pin, l ledger) error {
+	required, err := k.pushable(ctx, refs, required, nil)
 	if err != nil {
 		return err
 	}
-	lock, err := k.newLock(ctx, refs, branch, refs[branch], required)
+	retain, err := k.retainReleases(ctx, refs, required, l)
+	if err != nil {
+		return err
+	}
+	lock, err := k.newLock(ctx, refs, k.Desired, refs[k.Desired], retain)
 	if err != nil {
 		return err
 	}
 	refs[lock.Ref] = lock.New
-	return k.Store.Publisher.Push(ctx, []gitstate.RefUpdate{lock, assertHead(branch, refs[branch])})
+	return k.Store.Publisher.Push(ctx, []gitstate.RefUpdate{lock, assertHead(k.Desired, refs[k.Desired])})
 }

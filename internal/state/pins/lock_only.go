@@ -4,15 +4,54 @@ import (
 	"context"
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 )
 
-// completeLock implements Complete with LockOnly. Pins of an earlier release count, so a run that publishes nothing does not migrate them.
+// lockForPublication implements ForPublication with LockOnly. Besides the required commits, the lock retains those of the ledger.
+func (k *Keeper) lockForPublication(ctx context.Context, refs map[string]string, branch, revision string,
+	required []Pin) (gitstate.AdditionalRefs, error) {
+	var additional gitstate.AdditionalRefs
+	before, err := k.publishedLedger(ctx, refs)
+	if err != nil {
+		return additional, err
+	}
+	if len(required) == 0 {
+		addsNothing := before.isAt(k.Sources) && (branch != k.Desired || len(before) == 0)
+		if addsNothing && refs[LockRef(branch)] == "" {
+			return additional, nil
+		}
+		// Without Stacks the lock is optional, so that a repository whose rules reject it can still publish.
+		additional.Fallback = []gitstate.RefUpdate{}
+	}
+	published := before.commits()
+	fresh := slices.DeleteFunc(retaining(required).commits, func(commit string) bool { return slices.Contains(published, commit) })
+	if required, err = k.pushable(ctx, refs, required, fresh); err != nil {
+		return additional, err
+	}
+	retain, err := k.retainReleases(ctx, refs, required, before.after(k.Sources))
+	if err != nil {
+		return additional, err
+	}
+	lock, err := k.newLock(ctx, refs, branch, revision, retain)
+	additional.Updates = []gitstate.RefUpdate{lock}
+	return additional, err
+}
+
+// completeLock implements Complete with LockOnly. It pushes only if nothing keeps a required commit, or to take over from the lock of a
+// merged candidate. So a run that publishes nothing neither migrates the pins of an earlier release nor starts a ledger.
 func (k *Keeper) completeLock(ctx context.Context, refs map[string]string, required []Pin) error {
 	missing, err := k.missing(ctx, refs, required)
-	if err != nil || len(missing) == 0 {
+	if err != nil {
+		return err
+	}
+	if len(missing) > 0 {
+		return k.tidyLock(ctx, refs, required)
+	}
+	if stored, err := k.storedLedger(ctx, refs); err != nil || stored.isAt(k.Sources) {
+		return err
+	}
+	if merged, err := k.mergedLedger(ctx, refs); err != nil || len(merged) == 0 {
 		return err
 	}
 	return k.tidyLock(ctx, refs, required)
@@ -21,17 +60,8 @@ func (k *Keeper) completeLock(ctx context.Context, refs map[string]string, requi
 // tidyLock implements Tidy with LockOnly. It first makes the lock retain the sources of the desired head, as is necessary after a merge.
 // Only then does it delete the refs that kept them: pins, owner refs and the locks of finished candidates.
 func (k *Keeper) tidyLock(ctx context.Context, refs map[string]string, required []Pin) error {
-	unretained, err := k.unretained(ctx, refs, k.Desired, required)
-	if err != nil {
-		return err
-	}
-	if unretained, err = k.pushable(ctx, refs, unretained); err != nil {
-		return err
-	}
-	if len(unretained) > 0 {
-		if err := k.pushRetainingLock(ctx, refs, k.Desired, required); err != nil {
-			return ignoreRace(err)
-		}
+	if err := k.updateLock(ctx, refs, required); err != nil {
+		return ignoreRace(err)
 	}
 	unneeded, err := superfluous(k.Environment, k.Desired, refs, nil, k.Now(),
 		func(o owner) (bool, error) { return k.alive(ctx, refs, refs[k.Desired], o) })
@@ -47,6 +77,30 @@ func (k *Keeper) tidyLock(ctx context.Context, refs map[string]string, required 
 		deletions = append(deletions, gitstate.RefUpdate{Ref: ref, Expected: refs[ref]})
 	}
 	return ignoreRace(k.update(ctx, refs, required, nil, deletions))
+}
+
+// updateLock replaces the lock of the desired branch, unless it already records and retains the sources of the desired head.
+func (k *Keeper) updateLock(ctx context.Context, refs map[string]string, required []Pin) error {
+	unretained, err := k.unretained(ctx, refs, k.Desired, required)
+	if err != nil {
+		return err
+	}
+	if unretained, err = k.pushable(ctx, refs, unretained, nil); err != nil {
+		return err
+	}
+	before, err := k.storedLedger(ctx, refs)
+	if err != nil {
+		return err
+	}
+	if len(unretained) == 0 && before.isAt(k.Sources) {
+		return nil
+	}
+	if len(before) == 0 {
+		if before, err = k.mergedLedger(ctx, refs); err != nil {
+			return err
+		}
+	}
+	return k.pushRetainingLock(ctx, refs, required, before.after(k.Sources))
 }
 
 // finishedLocks returns the locks of the environment's candidates that can no longer be merged, and those that have neither a branch nor
@@ -72,7 +126,7 @@ func (k *Keeper) finishedLocks(ctx context.Context, refs map[string]string) ([]s
 
 func (k *Keeper) lockNeeded(ctx context.Context, refs map[string]string, branch string, lock *gitstate.Snapshot) (bool, error) {
 	exists := refs[branch] != ""
-	if ours := strings.HasSuffix(lock.Message(), k.trailer()); !ours {
+	if !k.owns(lock) {
 		return exists || len(lock.Parents()) > 0, nil
 	}
 	if !exists {

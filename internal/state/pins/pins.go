@@ -5,7 +5,7 @@
 //   - A lock moves with every publication, and can retain the commits by itself; see lock.go.
 //
 // Pins and owner refs are the Python implementation's format, and every request to the server lists them all. So an environment that
-// only gitopsctr can read has just the lock.
+// only gitopsctr can read has just the lock. That lock also retains the sources of direct Units and of recent releases; see ledger.go.
 //
 // The required pins follow from a desired tree alone, and are created in the atomic push that publishes the tree. Unneeded refs are
 // removed afterwards by comparing all refs with the desired head, so the next run finishes the cleanup of a killed one.

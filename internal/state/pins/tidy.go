@@ -85,7 +85,7 @@ func (k *Keeper) update(
 		return err
 	}
 	if len(creations) > 0 {
-		if err := k.pushRetainingLock(ctx, refs, k.Desired, required); err != nil {
+		if err := k.pushRetainingLock(ctx, refs, required, nil); err != nil {
 			return err
 		}
 	}
@@ -181,7 +181,7 @@ func (k *Keeper) missing(ctx context.Context, refs map[string]string, required [
 	if err != nil {
 		return nil, err
 	}
-	if absent, err = k.pushable(ctx, refs, absent); err != nil {
+	if absent, err = k.pushable(ctx, refs, absent, nil); err != nil {
 		return nil, err
 	}
 	var updates []gitstate.RefUpdate

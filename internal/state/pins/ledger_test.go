@@ -1,0 +1,37 @@
+package pins
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestLedger(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct{ name, publications, want string }{
+		{"three releases stay", "a=1; a=2; a=3; a=4", "2 3 4"},
+		{"new values are no release", "a=1; a=2; a=2; a=2", "1 2"},
+		{"the releases of others do not count", "a=1 b=1; a=2 b=3; a=2 b=4; a=2 b=5; a=2 b=6", "1 2 4 5 6"},
+		{"a rollback renews its commit", "a=1; a=2; a=3; a=1; a=4", "1 3 4"},
+		{"a renamed Unit stays for two releases", "s/a=1; s/b=2; s/b=3", "1 2 3"},
+		{"and expires with the third", "s/a=1; s/b=2; s/b=3; s/b=4", "2 3 4"},
+		{"but not with those of another Stack", "s/a=1; s/b=2; s/b=2 t/a=3; s/b=2 t/a=4", "1 2 3 4"},
+		{"nor with the steps of one release", "s/a=1; s/b=2; s/b=2 s/c=2; s/b=2 s/c=2 s/d=2", "1 2"},
+		{"nor with new documents", "s/a=1; s/b=2; s/b=2 s/b:documents=3; s/b=2 s/b:documents=4", "1 2 3 4"},
+		{"a removed Stack expires with any releases", "s/a=1 b=2; b=2; b=3; b=4", "2 3 4"},
+	} {
+		var l ledger
+		for publication := range strings.SplitSeq(c.publications, ";") {
+			sources := Sources{}
+			for field := range strings.FieldsSeq(publication) {
+				subject, commit, _ := strings.Cut(field, "=")
+				sources[subject] = commit
+			}
+			if l = parseLedger(l.after(sources).String()); !l.isAt(sources) {
+				t.Errorf("%s: repeating %q changes the ledger", c.name, publication)
+			}
+		}
+		if got := strings.Join(l.commits(), " "); got != c.want {
+			t.Errorf("%s: want %s, got %s", c.name, c.want, got)
+		}
+	}
+}
