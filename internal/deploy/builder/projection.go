@@ -48,6 +48,7 @@ func (b *Builder) project(ctx context.Context, view *environment.View, leftOut d
 		StacksOnly: docs.FromDesiredState, OnlyPartition: docs.stacksOf,
 		Promotion:     func(document *document.Node) (*desired.Promotion, error) { return b.openRecorded(ctx, document) },
 		SourceChanged: func(d *desired.Declaration, from, to string) (bool, error) { return b.sourceMoved(ctx, d, from, to) },
+		SourceLost:    func(unit, declared string) (bool, error) { return b.sourceLost(ctx, unit, declared) },
 		Within:        func(revision, of string) (bool, error) { return b.reader.Store.History.IsAncestor(ctx, revision, of) },
 		MoveUnits:     b.Request.MoveUnits, PromotedSources: b.cache.promotedUnits != nil,
 	}

@@ -27,7 +27,13 @@ func (r *Reader) forPromotion(ctx context.Context, s *environment.Scope, view *e
 	if err != nil {
 		return nil, err
 	}
-	if names := directConsumers(view, q.Partition); recorded != nil && len(names) > 0 {
+	var names []string
+	if recorded != nil {
+		if names, err = r.withoutLost(ctx, view, recorded.SpecificationRevision, directConsumers(view, q.Partition)); err != nil {
+			return nil, err
+		}
+	}
+	if len(names) > 0 {
 		if b, err = r.readConsumers(ctx, s, view, request, recorded.SpecificationRevision, names); err != nil {
 			return nil, err
 		}

@@ -2,9 +2,11 @@ package proven
 
 import (
 	"context"
+	"errors"
 	"fmt"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
@@ -31,7 +33,12 @@ func (d *draft) chooseProvenFiles(ctx context.Context, u *unit, pending string) 
 // documents, then the Unit's current commit, and then the counterpart's.
 func (d *draft) takeProvenFiles(ctx context.Context, u *unit) error {
 	u.choice.Revision = d.requestedRevision(u)
-	if unproven, err := d.unprovenFiles(ctx, u, u.choice.Revision); err != nil || len(unproven) == 0 {
+	unproven, err := d.unprovenFiles(ctx, u, u.choice.Revision)
+	if lost := d.lostCounterpart(ctx, u, err); lost != "" {
+		u.skipped = fmt.Sprintf("%s; deploy %s again", lost, d.From.Environment)
+		return nil
+	}
+	if err != nil || len(unproven) == 0 {
 		return err
 	}
 	// Only a Unit whose counterpart has files can have unproven ones, so the counterpart is not nil here.
@@ -44,6 +51,19 @@ func (d *draft) takeProvenFiles(ctx context.Context, u *unit) error {
 		u.skipped = fmt.Sprintf("%s runs commit %s, which does not have all of its inputs", d.From.Environment, report.Abbreviate(u.choice.Revision))
 	}
 	return nil
+}
+
+// lostCounterpart explains an error of unprovenFiles if the commit of the Unit's counterpart no longer exists, and so proves nothing.
+// Otherwise it returns "".
+func (d *draft) lostCounterpart(ctx context.Context, u *unit, err error) string {
+	if !errors.Is(err, gitstate.ErrNoCommit) {
+		return ""
+	}
+	revision := u.counterpart.Source().Revision
+	if _, err := d.reader.Store.SourceSnapshot(ctx, revision); !errors.Is(err, gitstate.ErrNoCommit) {
+		return ""
+	}
+	return fmt.Sprintf("%s runs commit %s, which no longer exists", d.From.Environment, report.Abbreviate(revision))
 }
 
 // canStayAt reports whether a Unit would gain nothing by moving from its current commit, which may be "", to its counterpart's.
@@ -70,6 +90,10 @@ func (d *draft) takeGivenFiles(ctx context.Context, u *unit, revision string) er
 	u.choice.Revision = revision
 	u.newFiles = true
 	unproven, err := d.unprovenFiles(ctx, u, revision)
+	if lost := d.lostCounterpart(ctx, u, err); lost != "" {
+		u.choice.Unproven = fmt.Sprintf("commit %s cannot be compared: %s", report.Abbreviate(revision), lost)
+		return nil
+	}
 	if err != nil {
 		return err
 	}

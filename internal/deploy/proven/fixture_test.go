@@ -22,6 +22,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/pins"
 )
 
 // parts has the file of each part of the Unit shop/app in prod. The file contains the part's name and version, such as "shared1".
@@ -134,6 +135,8 @@ func (r *repository) play(history string) {
 			r.git("checkout", "--quiet", "-b", "fix", "first")
 		case "back":
 			r.git("checkout", "--quiet", "-")
+		case "lose":
+			r.loseHead()
 		case "add-blog":
 			r.addStack("blog")
 		default:
@@ -141,6 +144,17 @@ func (r *repository) play(history string) {
 		}
 		r.check(err)
 	}
+}
+
+// loseHead amends the last commit, and removes the original from the clone and the remote.
+func (r *repository) loseHead() {
+	r.git("commit", "--quiet", "--amend", "--message=Amended")
+	r.git("push", "--quiet", "--force", "origin", "main")
+	r.git("reflog", "expire", "--expire=now", "--all")
+	r.git("prune")
+	remote := r.git("remote", "get-url", "origin")
+	gittest.Run(r.t, remote, "branch", "-D", pins.LockRef("gitopsctr/desired/dev"))
+	gittest.Run(r.t, remote, "prune")
 }
 
 func (r *repository) commitPart(version string) {
@@ -189,6 +203,9 @@ func (r *repository) choose(selection resource.PromotionSelection) (string, erro
 	}
 	units, err := trial.Authored(ctx, prod)
 	r.check(err)
+	if !release.Has("shop/app") {
+		return release.Warnings[0].Word + " shop/app", nil
+	}
 	return r.describe(release, units["shop/app"].Unit.Spec.Path("terraform", "variables")), nil
 }
 

@@ -15,6 +15,7 @@ func TestHotfix(t *testing.T) {
 		{name: "brings a text", history: "branch text2", want: "text2 unproven"},
 		{name: "needs no approval for files of the target alone", history: "branch own2", want: "own2"},
 		{name: "needs no approval for files that the source runs", history: "shared2 deploy branch shared2", want: "shared2"},
+		{name: "is not proven by a collected commit", history: "shared2 deploy lose branch shared2", want: "shared2 unproven"},
 		{name: "refuses files from another version", history: "shared2 deploy release branch shared3", wantError: "changes its files"},
 		{name: "refuses a document from another version", history: "document2 release branch document3", wantError: "changes its documents"},
 		{name: "refuses a text from another version", history: "text2 deploy release branch text3", wantError: "changes its template"},

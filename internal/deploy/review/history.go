@@ -113,12 +113,15 @@ func (r *Reviewer) fromPullRequests(ctx context.Context, s Subject, yield func(r
 // search offers the pull requests of a branch from revision back to the deployed commit, which is "" for a new Unit. It follows
 // first parents, which covers merge commits, squashes, rebases and merge queues alike.
 func (r *Reviewer) search(ctx context.Context, offers *offers, branch, revision, deployed string) error {
-	for range maxCommits {
+	for i := range maxCommits {
 		commit, err := r.commit(ctx, revision)
 		if err != nil {
 			return err
 		}
-		if used, err := r.delivered(ctx, offers.subject, revision, deployed); used || err != nil {
+		used, err := r.delivered(ctx, offers.subject, revision, deployed)
+		// If the deployed commit is lost, any earlier plan may have been used already. Only that of the newest commit counts then.
+		newestAfterLoss := i == 0 && errors.Is(err, gitstate.ErrNoCommit)
+		if used || (err != nil && !newestAfterLoss) {
 			return err
 		}
 		pull, cached := r.merges[revision]

@@ -65,6 +65,7 @@ func (p *projector) pinning(e *expansion, u stack.Unit) Pinning {
 //   - Its Stack is left out; see retainsLeftOut.
 //   - The Unit is frozen, or was left at an older projection before.
 //   - The new projection changes the Unit, and the request has a selection or changes the files of such a Unit in this Stack.
+//   - Its source commit is lost; see retainLost.
 //
 // So if an edit of the template changes only specs, a request without a selection applies it to all Stacks.
 func (p *projector) retained(e *expansion) (map[string]bool, error) {
@@ -73,7 +74,7 @@ func (p *projector) retained(e *expansion) (map[string]bool, error) {
 	anyFilesChanged := false
 	for i, u := range e.units {
 		name := e.metadata.Name + "/" + u.Name
-		if p.State.Unit(name) == nil || e.authored[i].err != nil || p.requests(e, name) {
+		if !p.mayRetain(e, i) {
 			continue
 		}
 		outdated := !stack.IsBound(e.before, u.Name)
@@ -104,7 +105,36 @@ func (p *projector) retained(e *expansion) (map[string]bool, error) {
 			retained[name] = true
 		}
 	}
-	return retained, nil
+	return retained, p.retainLost(e, retained, changed)
+}
+
+// retainLost adds to retained the existing Units outside the request whose source commit is lost. They cannot be built again, which must
+// not stop the request. changed are the Units that the new projection changes.
+func (p *projector) retainLost(e *expansion, retained map[string]bool, changed []string) error {
+	if p.SourceLost == nil {
+		return nil
+	}
+	for i, u := range e.units {
+		name := e.metadata.Name + "/" + u.Name
+		if retained[u.Name] || !p.mayRetain(e, i) {
+			continue
+		}
+		lost, err := p.SourceLost(name, u.SourceRevision())
+		if err != nil {
+			return err
+		}
+		if lost {
+			retained[u.Name] = true
+			p.out.staysBound[name] = stack.IsBound(e.before, u.Name) && !slices.Contains(changed, u.Name)
+		}
+	}
+	return nil
+}
+
+// mayRetain reports whether the expansion's Unit i exists, is valid, and is outside the request.
+func (p *projector) mayRetain(e *expansion, i int) bool {
+	name := e.metadata.Name + "/" + e.units[i].Name
+	return p.State.Unit(name) != nil && e.authored[i].err == nil && !p.requests(e, name)
 }
 
 // templateMove returns the commits of a Unit's files in the desired Stack before and in its new expansion. moves reports whether they
