@@ -333,8 +333,9 @@ func (b *Builder) revisionUsable(ctx context.Context, revision, other string) (b
 	var usable bool
 	var err error
 	if b.Scope.Project.SourceRevisionPolicy.UnavailableWhen == resource.Missing {
-		_, resolveErr := b.reader.Store.SourceSnapshot(ctx, revision)
-		usable = resolveErr == nil
+		var lost bool
+		lost, err = b.reader.isLost(ctx, revision)
+		usable = !lost
 	} else {
 		usable, err = b.reader.Store.History.IsAncestor(ctx, revision, other)
 	}
