@@ -46,8 +46,8 @@ func (w *Session) onlyRenamed(ctx context.Context, t Task) bool {
 	if before == nil || w.executor.Drivers.Capabilities(t.Unit.Kind).ProposesChanges {
 		return false
 	}
-	then := reviewedFields(before.Spec)
-	now := reviewedFields(t.Unit.Spec)
+	then := resource.SpecValues(before.Spec)
+	now := resource.SpecValues(t.Unit.Spec)
 	for _, field := range resource.DependencyFields { // they may name other renamed Units
 		then = then.Without(field)
 		now = now.Without(field)

@@ -38,11 +38,11 @@ func (r *unitReview) reviewWhole(ctx context.Context, withFiles bool, losses []s
 		deployed = u.Previous.Spec(ctx)
 	}
 	shown.Action = changeset.Update
-	shown.After = reviewedFields(u.Spec)
+	shown.After = resource.SpecValues(u.Spec)
 	change.Action = changeset.Update
 	change.After = changeset.ValueOf(shown.After, u.Unknown...)
 	if deployed != nil {
-		change.Before = changeset.ValueOf(reviewedFields(deployed))
+		change.Before = changeset.ValueOf(resource.SpecValues(deployed))
 	}
 	if withFiles {
 		files, err := r.session.changedFiles(ctx, deployed, u.Spec)
@@ -65,11 +65,6 @@ func (r *unitReview) reviewWhole(ctx context.Context, withFiles bool, losses []s
 	}
 	proposal.JSON = driver.PlanJSON(listed...)
 	return r.Review(ctx, proposal)
-}
-
-// reviewedFields returns a spec without the fields that hold commits and fingerprints, which a merge changes.
-func reviewedFields(spec *document.Node) *document.Node {
-	return resource.SpecValues(spec)
 }
 
 // changedFiles returns the input files that differ between two specs, with their new versions. It returns nil if there are none.
