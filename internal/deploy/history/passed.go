@@ -18,7 +18,7 @@ func (h *History) Passed(ctx context.Context, unit string, matches func(Version)
 	if matches(h.Current(unit)) && allClean(h.state, group) {
 		return true, nil
 	}
-	versions, err := h.Versions(ctx, unit)
+	versions, err := h.versionsOf(ctx, unit)
 	if err != nil {
 		return false, err
 	}

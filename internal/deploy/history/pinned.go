@@ -154,7 +154,7 @@ func (p Pinned) returnedIn(ctx context.Context, commits []*gitstate.Snapshot, un
 	if len(later) == 0 {
 		return false, nil
 	}
-	earlier, err := p.past.Versions(ctx, unit)
+	earlier, err := p.past.versionsOf(ctx, unit)
 	if err != nil {
 		return false, err
 	}

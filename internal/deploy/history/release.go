@@ -107,7 +107,7 @@ func (w *Walk) Reverted(ctx context.Context, r *Release) (bool, error) {
 			if a.Same(r.Versions[name], w.history.Current(name)) {
 				continue
 			}
-			versions, err := w.history.Versions(ctx, name)
+			versions, err := w.history.versionsOf(ctx, name)
 			if err != nil {
 				return false, err
 			}

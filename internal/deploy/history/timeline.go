@@ -45,7 +45,7 @@ func (h *History) Standing(ctx context.Context, unit string, v, next Version, a 
 	if a.Same(v, next) && a.Same(v, h.Current(unit)) {
 		return Stands, nil
 	}
-	versions, err := h.Versions(ctx, unit)
+	versions, err := h.versionsOf(ctx, unit)
 	if err != nil {
 		return Stands, err
 	}

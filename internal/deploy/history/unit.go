@@ -23,8 +23,8 @@ func (h *History) Current(unit string) Version {
 	return Version{}
 }
 
-// Versions returns the desired versions of a Unit, newest first.
-func (h *History) Versions(ctx context.Context, unit string) (versions []Version, err error) {
+// versionsOf returns the desired versions of a Unit, newest first.
+func (h *History) versionsOf(ctx context.Context, unit string) (versions []Version, err error) {
 	if known, ok := h.versions[unit]; ok {
 		return known, nil
 	}

@@ -15,7 +15,7 @@ type Version struct {
 	Source *resource.Source
 	// Spec is nil while the Unit waits for a value.
 	Spec *document.Node
-	// blob identifies the document. Only History.Versions sets it.
+	// blob identifies the document. Only History.versionsOf sets it.
 	blob string
 }
 
