@@ -108,7 +108,11 @@ func (d *describer) describeMove(ctx context.Context, u *unit, has inputs.Unit, 
 	if err != nil || len(files) == 0 {
 		return nil, err
 	}
-	gained, err := d.promotions.Commits(ctx, chosen, files, current)
+	list := d.promotions.Commits
+	if d.Selection.Hotfix { // a merge into its branch may bring any number of releases
+		list = d.promotions.CommitsWithMerged
+	}
+	gained, err := list(ctx, chosen, files, current)
 	if err != nil {
 		return nil, err
 	}

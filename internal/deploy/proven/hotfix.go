@@ -46,7 +46,7 @@ func (h *hotfix) chooseDocuments(ctx context.Context) error {
 func (h *hotfix) decide(ctx context.Context, name string) (*decision, error) {
 	d, err := h.decideParts(ctx, name, h)
 	if err != nil {
-		return nil, err
+		return nil, h.adviseBranches(ctx, name, err)
 	}
 	d.fixed, err = h.changesFiles(ctx, name, h.fork)
 	return d, err
@@ -171,5 +171,36 @@ func (h *hotfix) finish(ctx context.Context) error {
 		}
 	}
 	omitsNothing := func(context.Context, *unit) (string, error) { return "", nil }
-	return describe(ctx, h.draft, omitsNothing)
+	if err := describe(ctx, h.draft, omitsNothing); err != nil {
+		return err
+	}
+	return h.describeEdits(ctx)
+}
+
+// describeEdits lists the commits that the released Units gain with the documents and templates of the hotfix.
+func (h *hotfix) describeEdits(ctx context.Context) error {
+	var notes findings
+	for _, name := range h.result.Names() {
+		d, r, has := h.decisions[name], rootOf(name), h.origin(name).Document
+		if d == nil || !d.edited || has == "" {
+			continue
+		}
+		var files []string
+		if d.kept == nil && r.spec(h.requested) != nil {
+			files = append(files, r.file(h.requested), h.requested.Environment.File)
+		}
+		if t := h.requested.Template(d.template); t != nil && d.text == nil {
+			files = append(files, t.File)
+		}
+		slices.Sort(files)
+		commits, err := h.promotions.CommitsWithMerged(ctx, h.documents.Revision, files, has)
+		if unreachable(ctx, err) {
+			return err
+		}
+		if commits != "" {
+			notes.add("BRINGS", name, "the documents of "+commits)
+		}
+	}
+	h.result.Notes = append(h.result.Notes, notes.notes()...)
+	return nil
 }

@@ -14,7 +14,7 @@ import (
 func (h *hotfix) chooseFiles(ctx context.Context, u *unit, pending string) error {
 	if u.Unit.Source() != nil {
 		if err := h.takeFixedFiles(ctx, u); err != nil {
-			return err
+			return h.adviseBranches(ctx, u.Name(), err)
 		}
 	}
 	if d := h.decisions[u.Name()]; d == nil || d.edited || u.newFiles {

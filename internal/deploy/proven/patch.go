@@ -248,11 +248,21 @@ type MergeError struct {
 	Part string
 	// Ours is the commit of the patch. Theirs is the commit that the Unit's current part comes from.
 	Ours, Theirs string
+	// Branches has the commit to branch from for each changed Stack or direct Unit. It is nil if merging Theirs is enough.
+	Branches map[string]string
 }
 
 func (e *MergeError) Error() string {
-	return fmt.Sprintf("commit %.12s changes its %s, but did not start from the version that %s runs; "+
-		"merge commit %.12s into its branch, and promote again", e.Ours, e.Part, e.Environment, e.Theirs)
+	problem := fmt.Sprintf("commit %.12s changes its %s, but did not start from the version that %s runs", e.Ours, e.Part, e.Environment)
+	if e.Branches == nil {
+		return fmt.Sprintf("%s; merge commit %.12s into its branch, and promote again", problem, e.Theirs)
+	}
+	var starts []string
+	for _, name := range slices.Sorted(maps.Keys(e.Branches)) {
+		starts = append(starts, fmt.Sprintf("%s from commit %.12s", name, e.Branches[name]))
+	}
+	return fmt.Sprintf("%s; the services run different commits, so cherry-pick the fix to one branch for each (%s), "+
+		"and promote each branch with --unit and that name (the input units)", problem, strings.Join(starts, ", "))
 }
 
 func (p *patch) mergeError(part, theirs string) error {
