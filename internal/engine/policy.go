@@ -16,7 +16,7 @@ import (
 // environment's policy, which always applies.
 //
 // It returns review.ErrNothingBlocked if the user passes approval codes that nothing would check. Codes are checked if the
-// options or the policy ask for approvals, or if a code names a Unit that adopts existing resources.
+// options or the policy ask for approvals, or if a code names a Unit that adopts existing resources or whose promotion was blocked.
 func (e *Engine) Enforce(ctx context.Context, name string, options review.Policy) error {
 	if options.PullRequests == nil {
 		options.PullRequests = notify.Notifier{Open: e.remoteForge, Environment: name, Directory: e.work.Home(), Pause: pause.For,
@@ -39,7 +39,7 @@ func (e *Engine) Enforce(ctx context.Context, name string, options review.Policy
 	if err != nil {
 		return err
 	}
-	if options.ApprovesAdoption(view.State) {
+	if options.ApprovesAdoption(view.State) || options.ApprovesPromotion(view) {
 		return nil
 	}
 	return review.ErrNothingBlocked

@@ -37,6 +37,8 @@ type Attempt struct {
 	ChangedOmitted int64    `json:"changedOmitted"`
 	// Inventory identifies the objects that may have been created, sorted. The driver defines the format.
 	Inventory []string `json:"inventory"`
+	// BlockedPromotion is the digest of the promotion whose deployment was blocked, or "". It stays until a run may make changes.
+	BlockedPromotion string `json:"blockedPromotion,omitzero"`
 }
 
 // An AttemptOperation is the driver call of an Attempt.
@@ -97,6 +99,7 @@ var attemptShape = shape.Open(shape.Object("", needSchemaOne,
 	shape.Required("planned", shape.AnyText, ""),
 	shape.Required("dirty", shape.AnyFlag, ""),
 	shape.Default("unrecordedOutputs", shape.AnyFlag, document.NewBool(false), ""),
+	shape.Optional("blockedPromotion", shape.AnyText, ""),
 	shape.Required("changed", shape.AnyTexts, ""),
 	shape.Required("changedOmitted", shape.AnyInteger, ""),
 	shape.Required("inventory", shape.AnyTexts, "")))

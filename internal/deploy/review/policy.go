@@ -1,7 +1,7 @@
 // Package review decides whether a plan may be applied: it must stay within the reviewed plans, destroy nothing if that is
 // forbidden, and pass the user's plan check.
 //
-// No verdict is stored. Every run compares a Unit's current plan with the plans reviewed since its last complete deployment,
+// Every run compares a Unit's current plan with the plans reviewed since its last complete deployment,
 // so a blocked change stays blocked and a deployed plan allows nothing a second time.
 // Anything that cannot be compared is not reviewed.
 package review

@@ -67,6 +67,8 @@ type Subject struct {
 	Preserve bool
 	// Rollback marks the deployment of a rollback, which needs no review.
 	Rollback bool
+	// AwaitsReview marks a promotion that its job has blocked. It is compared as in mode Require.
+	AwaitsReview bool
 	// FailedCheck is the error of the plan checks, nil if they passed.
 	FailedCheck error
 }
@@ -158,11 +160,11 @@ func (r *Reviewer) Admit(ctx context.Context, s Subject, p driver.Proposal) (Ver
 			verdict.Sources = sources
 		case s.Adopts():
 			objections = append(objections, o.forAdoption())
-		case r.policy.Mode == Warn && o.noForge != nil:
+		case r.modeOf(s) == Warn && o.noForge != nil:
 			r.warnOfForge.Do(func() {
 				verdict.RunWarning = "changes are applied without a review (reviewedPlan: warn), because " + o.noForge.Error()
 			})
-		case r.policy.Mode == Warn:
+		case r.modeOf(s) == Warn:
 			verdict.Warning = "reviewed-plan: require would block this Unit: " + o.String()
 		default:
 			objections = append(objections, *o)
@@ -190,12 +192,20 @@ func (r *Reviewer) Admit(ctx context.Context, s Subject, p driver.Proposal) (Ver
 	return verdict, err
 }
 
+// modeOf returns the mode that applies to a subject.
+func (r *Reviewer) modeOf(s Subject) Mode {
+	if s.AwaitsReview {
+		return Require
+	}
+	return r.policy.Mode
+}
+
 // needsReview reports whether a plan must be compared with the reviewed ones.
 func (r *Reviewer) needsReview(s Subject, p driver.Proposal) bool {
 	switch {
 	case s.Adopts():
 		return true
-	case r.policy.Mode == Off, s.Rollback:
+	case r.modeOf(s) == Off, s.Rollback:
 		return false
 	}
 	return !s.Repair || r.destructive(p) != nil

@@ -29,7 +29,7 @@ func (w *Session) Policy() review.Policy { return w.policy }
 //   - Any other Unit is reviewed as a whole before the call; see reviewWhole.
 func (w *Session) reviewed(t Task, call driverCall) driverCall {
 	policy := w.policy
-	needsPlan := policy.Active() || t.Preserve || t.subject().Unadopted()
+	needsPlan := policy.Active() || t.Preserve || t.awaitsReview || t.subject().Unadopted()
 	if t.action == report.Verify || !needsPlan {
 		return call
 	}
@@ -71,7 +71,7 @@ func (w *Session) reviewed(t Task, call driverCall) driverCall {
 
 func (t Task) subject() review.Subject {
 	return review.Subject{Unit: t.Unit, Receipt: t.receipt, DesiredRevision: t.revision(), SourceRevision: t.SourceRevision,
-		Repair: t.repairs(), Preserve: t.Preserve, FormerNames: t.view.State.FormerNames(t.Unit.Name)}
+		Repair: t.repairs(), Preserve: t.Preserve, AwaitsReview: t.awaitsReview, FormerNames: t.view.State.FormerNames(t.Unit.Name)}
 }
 
 // A unitReview is the driver.Reviewer of one call. It keeps the plan and the results of its review for the Unit's report.

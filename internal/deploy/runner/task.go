@@ -6,6 +6,7 @@ import (
 	"maps"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/journal"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -56,6 +57,10 @@ type Task struct {
 	inputs  inputs
 	// checkout is the version of the checkout that the driver gets.
 	checkout resource.CheckoutVersion
+	// promotion is the Unit's last promotion if the run's options require reviewed plans, and "" otherwise.
+	promotion string
+	// awaitsReview is set if such a run has blocked the Unit's pending work.
+	awaitsReview bool
 	// evidence is set if the teardown has already finished.
 	evidence *resource.TeardownEvidence
 	// journal is set while the task may change the Unit.
@@ -114,6 +119,12 @@ func (e *Executor) NewTask(ctx context.Context, view *environment.View, action r
 		t.inputs, err = readInputs(ctx, view, action, t.Unit)
 		if err == nil && action == report.Apply {
 			t.inputs.unedited, t.inputs.followsRepair = t.compareWithDeployed(ctx, e.store)
+		}
+	}
+	if action == report.Apply || action == report.Destroy {
+		t.awaitsReview = review.AwaitsReview(view, name)
+		if e.Review.Mode == review.Require {
+			t.promotion = review.PromotionOf(view, name)
 		}
 	}
 	t.checkout = e.checkoutVersion(ctx, t)

@@ -49,6 +49,9 @@ func (j *Journal) Fail(ctx context.Context, cause error, result *report.UnitResu
 				return nil, err
 			}
 			record = j.record(previous, outcome)
+			if result.Blocked && j.Promotion != "" {
+				record.BlockedPromotion = j.Promotion
+			}
 			return j.writeAttempt(current, record, "Record unsuccessful")
 		})
 	result.LastFailure = report.FailureOf(record)

@@ -50,6 +50,8 @@ type Journal struct {
 	ObservedAtStart *gitstate.Snapshot
 	// Operation is the operation to record. It is "" if the driver must not change anything.
 	Operation resource.AttemptOperation
+	// Promotion is the digest to record if the plan is blocked, or ""; see resource.Attempt.BlockedPromotion.
+	Promotion string
 
 	mu sync.Mutex
 	// early is the record that StartEarly prepared, if any. It is reset to nil when the task's outcome is recorded.

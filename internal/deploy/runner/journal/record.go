@@ -30,6 +30,9 @@ func (j *Journal) record(previous *resource.Attempt, outcome resource.AttemptOut
 		Dirty: previous.Dirty || j.begun, Inventory: sortedUnion(previous.Inventory, j.inventory),
 		Changed: slices.Clone(previous.Changed), UnrecordedOutputs: previous.UnrecordedOutputs || j.unrecordedOutputs,
 	}
+	if !j.begun && previous.Operation == j.Operation {
+		a.BlockedPromotion = previous.BlockedPromotion
+	}
 	for _, change := range j.changed {
 		switch change = j.recordable(change); {
 		case slices.Contains(a.Changed, change):
