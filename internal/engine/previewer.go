@@ -25,7 +25,7 @@ func (e *Engine) newPreviewer() previewer {
 	documents.Inspecting = true
 	silent := operation.Reporter{Emit: discard, Now: e.Now, Offline: e.Offline}
 	applier := &apply.Service{Environments: e.environments, Builder: documents, Runner: e.runner, Report: silent}
-	return previewer{apply: applier, promote: &promote.Service{Environments: e.environments, Apply: applier, Report: silent,
+	return previewer{apply: applier, promote: &promote.Service{Environments: e.environments, Apply: applier, Trials: applier, Report: silent,
 		Sources: promotion.Reader{Store: e.store, Emit: discard}}}
 }
 

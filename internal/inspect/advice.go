@@ -150,7 +150,7 @@ func (a *adviser) promote(unit string) report.Advice {
 	switch stopping := a.frozenWith(unit); {
 	case len(stopping) > 0:
 		return a.lift(stopping)
-	case len(p.Unclean) > 0, len(p.Changes) == 0 && p.Error == "":
+	case len(p.Unclean) > 0, a.outlook.leftOut.Has(unit), len(p.Changes) == 0 && p.Error == "":
 		return report.Advice{Step: report.StepDeploySource, Object: p.Source}
 	case p.Error != "":
 		return report.Advice{Step: report.StepCorrectPromotion}

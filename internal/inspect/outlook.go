@@ -10,6 +10,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
 // A Previewer computes the desired state, called the candidate, that an apply or a promotion would publish. It uses the code of those
@@ -19,12 +20,14 @@ type Previewer interface {
 	PreviewPromotion(ctx context.Context, view, source *environment.View, revision string) (PromotionPreview, error)
 }
 
-// A PromotionPreview is the result that a promotion of all Units would have.
+// A PromotionPreview is the result that a promotion without a selection would have.
 type PromotionPreview struct {
 	// Candidate is nil if it cannot be built. It may be set although a guard refuses it.
 	Candidate *desired.Candidate
 	// Unclean are the Units that the source must deploy first.
 	Unclean []string
+	// LeftOut are the independent services that are not ready.
+	LeftOut selection.Exclusions
 	// Warnings describe the risks, such as commits that the target would lose.
 	Warnings []report.Note
 }
@@ -35,6 +38,8 @@ type PromotionPreview struct {
 type outlook struct {
 	undeployed *report.Undeployed
 	promotion  *report.PendingPromotion
+	// leftOut are the services that this promotion would not release.
+	leftOut selection.Exclusions
 }
 
 // promotionSource returns the environment from which the next promotion is expected: the source of the last promotion, or else the
@@ -54,7 +59,7 @@ func (r *Reader) outlookOf(ctx context.Context, view, source *environment.View) 
 	branch, revision := r.pushedCommit(ctx, view)
 	view = view.WithHolds(nil) // the changes are still due after a hold is lifted
 	if source != nil && source.Environment != view.Environment {
-		o.promotion = r.nextPromotion(ctx, view, source, cmp.Or(revision, "HEAD"))
+		o.promotion, o.leftOut = r.nextPromotion(ctx, view, source, cmp.Or(revision, "HEAD"))
 	}
 	if revision == "" || r.isPromoted(ctx, view) {
 		return o
@@ -69,10 +74,10 @@ func (r *Reader) outlookOf(ctx context.Context, view, source *environment.View) 
 	return o
 }
 
-func (r *Reader) nextPromotion(ctx context.Context, view, source *environment.View, revision string) *report.PendingPromotion {
+func (r *Reader) nextPromotion(ctx context.Context, view, source *environment.View, revision string) (*report.PendingPromotion, selection.Exclusions) {
 	p := &report.PendingPromotion{Source: source.Environment, Unclean: []string{}, Changes: []report.UnitChange{}}
 	if len(source.State.Names()) == 0 {
-		return p // the source has nothing to promote yet
+		return p, nil // the source has nothing to promote yet
 	}
 	preview, err := r.Previewer.PreviewPromotion(ctx, view, source, revision)
 	p.Unclean = append(p.Unclean, preview.Unclean...)
@@ -85,7 +90,10 @@ func (r *Reader) nextPromotion(ctx context.Context, view, source *environment.Vi
 	for _, note := range preview.Warnings {
 		p.Warnings = append(p.Warnings, r.redact(note.Word+" "+note.Text))
 	}
-	return p
+	for _, service := range preview.LeftOut.Report() {
+		p.Warnings = append(p.Warnings, r.redact("HELD "+service.String()))
+	}
+	return p, preview.LeftOut
 }
 
 // isPromoted reports whether an environment receives pushed edits through promotions rather than through apply.

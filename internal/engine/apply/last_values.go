@@ -18,6 +18,12 @@ func (a *Applier) WithLastValues(ctx context.Context, view *environment.View) (*
 	return a.Builder.Build(ctx, view, builder.Predictions{Assumed: lastValues{view.State}}, a.excluded)
 }
 
+// ReleasedWithLastValues is WithLastValues without the services that the request or a hold leaves out.
+func (a *Applier) ReleasedWithLastValues(ctx context.Context, view *environment.View) (*desired.Candidate, error) {
+	built, err := a.Build(ctx, view, builder.Predictions{Assumed: lastValues{view.State}})
+	return built.Candidate, err
+}
+
 // lastValues assumes the values in the last Receipts and Artifacts.
 type lastValues struct{ state *observed.State }
 

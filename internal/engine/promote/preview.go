@@ -15,16 +15,33 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// Preview builds the promotion of all Units from the current state of the source environment, with the documents at
-// revision. Unlike Promote, it accepts a source that is not clean yet. If a guard refuses the candidate, Preview
-// returns both the candidate and the error.
+// Preview builds the promotion without a selection from the current state of the source environment, with the documents at revision.
+// Like Promote, it takes the independent services that are ready. If that fails, or the services are not independent, it shows all
+// pending changes, even if the source is not clean yet. If the promotion would be refused, Preview returns both the candidate and the error.
 func (svc *Service) Preview(ctx context.Context, view, source *environment.View, revision string) (inspect.PromotionPreview, error) {
 	r := Request{From: source.Environment, To: view.Environment, Authored: true, SpecificationRevision: revision, AllowUnpushed: true}
 	t, err := svc.openPromotionTarget(ctx, r)
 	if err != nil {
 		return inspect.PromotionPreview{}, err
 	}
+	var refused error
+	if view.Independent() {
+		strict := *t
+		var ready inspect.PromotionPreview
+		if ready, refused = strict.previewFrom(ctx, r, view, source); ready.Candidate != nil {
+			return ready, refused
+		}
+	}
 	t.allowsUnclean = true
+	pending, err := t.previewFrom(ctx, r, view, source)
+	if err == nil && len(pending.Unclean) == 0 { // waiting for the source would not help
+		return pending, refused
+	}
+	return pending, err
+}
+
+// previewFrom builds the preview of a request from the heads of the source's branches.
+func (t *target) previewFrom(ctx context.Context, r Request, view, source *environment.View) (inspect.PromotionPreview, error) {
 	t.source = &promotion.Source{Environment: t.from, Refs: t.fromRefs, Desired: source.Desired, Observed: source.Observed,
 		Head: source.Desired.Revision()}
 	a, err := t.applier(ctx, r, view)
@@ -32,8 +49,8 @@ func (svc *Service) Preview(ctx context.Context, view, source *environment.View,
 		return inspect.PromotionPreview{}, err
 	}
 	slices.Sort(t.unclean)
-	preview := inspect.PromotionPreview{Unclean: slices.Compact(t.unclean)}
-	if preview.Candidate, err = a.WithLastValues(ctx, view); err != nil {
+	preview := inspect.PromotionPreview{Unclean: slices.Compact(t.unclean), LeftOut: t.leftOut}
+	if preview.Candidate, err = a.ReleasedWithLastValues(ctx, view); err != nil {
 		return preview, err
 	}
 	if t.release != nil {

@@ -23,7 +23,7 @@ import (
 // readyApplier returns the Applier for the services that can be released, and sets t.release and t.leftOut.
 func (t *target) readyApplier(ctx context.Context, r Request, request apply.Request, in *builder.Documents,
 	view *environment.View) (*apply.Applier, error) {
-	// A gate repeats the candidate's own choice, and a preview shows all pending changes.
+	// A gate repeats the candidate's own choice, and the preview of an unclean source shows all pending changes.
 	decides := t.policy.Proven() && view.Independent() && view.Replayed == nil && !t.allowsUnclean
 	for {
 		request.LeaveOut = t.leftOut
