@@ -54,6 +54,17 @@ type Promotion struct {
 	// Fork is the commit at which a hotfix branched off. It is "" in plans of earlier releases, whose Units took all their content from
 	// the hotfix.
 	Fork string `json:"fork,omitempty"`
+	// Proven is set under promote: proven. Content then has the released Units. It is nil in the plans of releases up to d40b0358, which
+	// recorded neither.
+	Proven  bool               `json:"proven,omitempty"`
+	Content map[string]Content `json:"content,omitzero"`
+}
+
+// Content names the commits from which a promotion takes the files and the documents of a Unit.
+type Content struct {
+	// Files is "" if the promotion chooses no files for the Unit.
+	Files     string `json:"files,omitempty"`
+	Documents string `json:"documents"`
 }
 
 // A Unit is the stored plan of one Unit.

@@ -188,7 +188,9 @@ func (a *Applier) Predict(ctx context.Context, view *environment.View, values bu
 		return nil, err
 	}
 	candidate := built.Candidate
-	a.purpose.record(candidate, view.Desired.Revision())
+	if err := a.purpose.record(view, candidate); err != nil {
+		return nil, err
+	}
 	if err := a.recordApproval(view, candidate); err != nil {
 		return nil, err
 	}

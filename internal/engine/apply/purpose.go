@@ -33,28 +33,34 @@ type Purpose struct {
 	Promotion *desired.File
 	// PromotionPath is the path of that document.
 	PromotionPath string
-	// Plan is the plan record that reviews the promotion, or nil.
-	Plan []byte
+	// Plan returns the plan record that reviews a candidate of the promotion. It is nil if there is none.
+	Plan func(view *environment.View, c *desired.Candidate) ([]byte, error)
 }
 
-// record writes the Promotion document and the reviewed plan, if there are any, into a candidate. base is the current
-// desired commit. If there is none and the candidate has no resources, the candidate is emptied, so that no branch is
+// record writes the Promotion document and the reviewed plan, if there are any, into a candidate. If there is no
+// desired commit yet and the candidate has no resources, the candidate is emptied, so that no branch is
 // created for the record alone.
-func (u Purpose) record(c *desired.Candidate, base string) {
+func (u Purpose) record(view *environment.View, c *desired.Candidate) error {
 	if u.Promotion == nil {
-		return
+		return nil
 	}
-	if base == "" && !hasResources(c) {
+	if view.Desired.Revision() == "" && !hasResources(c) {
 		c.Clear()
-		return
+		return nil
 	}
 	for _, path := range resource.Representations(resource.PromotionStem) {
 		c.Remove(path)
 	}
 	c.Put(u.PromotionPath, *u.Promotion)
-	if u.Plan != nil {
-		c.Put(promoted.PlanPath, desired.File{Blob: document.BlobID(u.Plan), Content: u.Plan})
+	if u.Plan == nil {
+		return nil
 	}
+	plan, err := u.Plan(view, c)
+	if err != nil {
+		return err
+	}
+	c.Put(promoted.PlanPath, desired.File{Blob: document.BlobID(plan), Content: plan})
+	return nil
 }
 
 // hasResources reports whether a candidate contains a Unit, Stack or StackTemplate.

@@ -80,6 +80,8 @@ func (t *target) planned(r Request, view *environment.View, liftsHolds []string)
 		Base:                  view.Desired.Revision(),
 		Selection:             t.svc.selection(r),
 		LiftsHolds:            liftsHolds,
+		Proven:                t.policy.Proven(),
+		Content:               t.content(),
 	}
 	if t.source.Head != t.source.Desired.Revision() {
 		planned.SourceHead = t.source.Head

@@ -122,6 +122,9 @@ func (svc *Service) Promote(ctx context.Context, r Request) (operation.Outcome, 
 		if err := t.checkReviewed(ctx, a, view, c); err != nil {
 			return err
 		}
+		if err := t.checkShown(ctx, a, view); err != nil {
+			return err
+		}
 		return t.checkProven(ctx, r, c)
 	}
 	confirm := func(ctx context.Context, view *environment.View, c *desired.Candidate) error {

@@ -49,6 +49,7 @@ func (svc *Service) open(ctx context.Context, r *Request) (*target, error) {
 		return nil, err
 	}
 	t.reviewed = reviewed[0]
+	t.variant = plannedVariant(t.reviewed)
 	err = t.pinRecorded(ctx, &resource.Promotion{Environment: planned.Source, DesiredRef: t.fromRefs.Desired, ObservedRef: t.fromRefs.Observed,
 		DesiredRevision: planned.DesiredRevision, ObservedRevision: planned.ObservedRevision})
 	if err != nil {

@@ -43,7 +43,7 @@ type target struct {
 	// allowsUnclean is set if the source need not be clean yet. unclean then collects the Units that are not.
 	allowsUnclean bool
 	unclean       []string
-	// variant is set when a change gate replays the promotion.
+	// variant is set when a change gate or a reviewed plan repeats the promotion.
 	variant Variant
 	// reviewed is the plan record that is published with the promotion, or nil.
 	reviewed *changeset.Record
@@ -306,9 +306,9 @@ func (t *target) purpose(r Request) (apply.Purpose, error) {
 		purpose.Promoting.Proven = &promoted.Record{Selection: t.svc.selection(r), Units: t.release.Promoted(*promotion)}
 	}
 	if t.reviewed != nil && !t.scope.Gated() { // behind a gate, the plan of the pull request is the review
-		purpose.Plan, err = t.reviewed.Encode()
+		purpose.Plan = t.publishedPlan
 	}
-	return purpose, err
+	return purpose, nil
 }
 
 // subject describes the promoted content for the commit message, so that the history distinguishes full releases,

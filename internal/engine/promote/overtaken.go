@@ -1,0 +1,138 @@
+package promote
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/expression"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
+	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+	"github.com/gitopsctr/gitopsctr/internal/state/selection"
+)
+
+// A plan shows each Unit's changes relative to the version that it ran then. If another deployment overtakes the plan, it no longer
+// reviews that Unit (docs/spec/proven-promotions.md, "Planned promotions").
+
+// checkShown refuses a reviewed plan whose publication would deploy anything that the plan did not show.
+func (t *target) checkShown(ctx context.Context, a *apply.Applier, view *environment.View) error {
+	if t.reviewed == nil {
+		return nil
+	}
+	in, err := t.newIncoming(ctx, a, view)
+	if err != nil {
+		return err
+	}
+	maps.DeleteFunc(in.units, func(name string, _ *desired.Declaration) bool { return a.LeavesOut(name) })
+	if err := in.checkPlannedContent(ctx); err != nil {
+		return err
+	}
+	if view.Gated() { // the plan of the pull request is the review
+		return nil
+	}
+	return in.checkOvertaken(ctx)
+}
+
+// checkOvertaken refuses a reviewed plan that would edit a Unit which has got another version since.
+func (in *incoming) checkOvertaken(ctx context.Context) error {
+	units, err := in.overtaken(ctx)
+	if err != nil || len(units) == 0 {
+		return err
+	}
+	candidate, err := in.trial.Again().WithLastValues(ctx, in.view)
+	if err != nil {
+		return fmt.Errorf("compare the reviewed plan with the later deployments: %w; plan and promote again", err)
+	}
+	units = slices.DeleteFunc(units, func(name string) bool {
+		next := candidate.Unit(name)
+		return next == nil || in.needsCode(name) || in.isDesired(ctx, name, next.Spec)
+	})
+	if len(units) == 0 {
+		return nil
+	}
+	return fmt.Errorf("the reviewed plan is outdated: since it was made, %s has got another version of %s; plan and promote again",
+		in.view.Environment, wording.Some(units, 5))
+}
+
+// overtaken returns the released Units that no longer have the version which the reviewed plan started from, sorted. The plan names that
+// version for the Units with changes. The others had that of its base.
+func (in *incoming) overtaken(ctx context.Context) (units []string, err error) {
+	base := gitstate.EmptySnapshot()
+	if revision := in.reviewed.Promotion.Base; revision != "" {
+		if base, err = in.svc.Environments.Store.SourceSnapshot(ctx, revision); err != nil {
+			return nil, err
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(in.units)) {
+		exists := in.view.State.Unit(name) != nil
+		moved := exists
+		if plan, planned := in.reviewed.Units[name]; planned && exists {
+			moved = plan.Deployed != deployedBlob(in.view, name)
+		} else if then := observed.UnitIn(base, name); then != nil {
+			moved = !in.isDesired(ctx, name, then.Spec)
+		}
+		if moved {
+			units = append(units, name)
+		}
+	}
+	return units, nil
+}
+
+// isDesired reports whether a released Unit has the settings and files of a spec now. Values from producers do not count.
+func (in *incoming) isDesired(ctx context.Context, name string, spec *document.Node) bool {
+	current := in.view.State.Unit(name)
+	if current == nil {
+		return false
+	}
+	references := in.units[name].References()
+	if !references.EqualExcept(resource.SpecValues(current.Spec), resource.SpecValues(spec), (*expression.Reference).ReadsProducer) {
+		return false
+	}
+	has, other := current.Source(), inputs.OfSpec(in.view.Environment, current.Kind, spec)
+	if has == nil || other.Source == nil {
+		return has == other.Source
+	}
+	return has.Path == other.Source.Path && in.files.Same(ctx, other, has.Revision, other.Source.Revision)
+}
+
+// needsCode reports whether a Unit gets new unproven content. It then waits for the approval code of its actual changes in any case.
+func (in *incoming) needsCode(name string) bool {
+	if in.release == nil {
+		return false
+	}
+	has, err := in.view.Origins().Of(name)
+	unproven := in.release.Units[name].Unproven
+	return err == nil && unproven != "" && unproven != has.Unproven
+}
+
+// publishedPlan returns the reviewed plan as it is stored with a candidate. The consumers of the changed Units may have run since it was
+// made, for the release of another producer. They have yet to take the values of this one, so their planned changes stay valid.
+func (t *target) publishedPlan(view *environment.View, c *desired.Candidate) ([]byte, error) {
+	record := *t.reviewed
+	record.Units = maps.Clone(record.Units)
+	changed := c.ChangedUnits()
+	for _, name := range selection.OfState(view.State).Deployment(changed) {
+		if plan, planned := record.Units[name]; planned && !slices.Contains(changed, name) {
+			plan.Deployed = deployedBlob(view, name)
+			record.Units[name] = plan
+		}
+	}
+	return record.Encode()
+}
+
+// deployedBlob returns the blob ID of the document that a Unit last deployed, or "".
+func deployedBlob(view *environment.View, name string) string {
+	receipt, err := view.State.LastReceipt(name)
+	if receipt == nil || err != nil { // the deployment reports an invalid Receipt
+		return ""
+	}
+	return receipt.UnitBlob
+}

@@ -1,0 +1,83 @@
+package promote
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion"
+)
+
+// A plan pins the commits of the source and of the specification. The content that a promotion chooses from them also depends on the
+// target's state, its policy and the release of gitopsctr. So the plan records that choice, and its publication compares it.
+
+// plannedVariant returns the rules by which the release that wrote a plan chose its content.
+func plannedVariant(plan *changeset.Record) Variant {
+	return Variant{SharedSettings: plan.Holds == nil}
+}
+
+// content returns the commits that a proven promotion has chosen for each released Unit. It is empty under another policy.
+func (t *target) content() map[string]changeset.Content {
+	content := map[string]changeset.Content{}
+	if t.release == nil {
+		return content
+	}
+	for name, u := range t.release.Promoted(*t.promotion()) {
+		content[name] = changeset.Content{Files: u.Revision, Documents: u.Promotion.SpecificationRevision}
+	}
+	return content
+}
+
+// checkPlannedContent refuses a reviewed plan if a Unit would get files or documents that it neither has nor got in that plan.
+func (in *incoming) checkPlannedContent(ctx context.Context) error {
+	planned := in.reviewed.Promotion
+	if planned.Content == nil {
+		return nil
+	}
+	if planned.Proven != in.policy.Proven() {
+		return fmt.Errorf("the reviewed plan is outdated: since it was made, spec.policy.promote of %s has changed; plan and promote again",
+			in.view.Environment)
+	}
+	content := in.content()
+	var differing []string
+	for _, name := range slices.Sorted(maps.Keys(in.units)) {
+		gets, shown := content[name], planned.Content[name]
+		if gets == shown {
+			continue
+		}
+		has, err := in.view.Origins().Of(name)
+		if err != nil {
+			return err
+		}
+		files := promotion.Content{Commit: gets.Files, Changed: func(ctx context.Context, from, to string) ([]string, error) {
+			return in.files.Changed(ctx, inputs.OfAuthored(in.view.Environment, in.units[name].Unit), from, to)
+		}}
+		documents := in.svc.Sources.Documents(gets.Documents, in.documentsOf(in.trial.Documents, name))
+		if !sameAtAny(ctx, files, shown.Files, has.Files) || !sameAtAny(ctx, documents, shown.Documents, has.Document) {
+			differing = append(differing, name)
+		}
+	}
+	if len(differing) == 0 {
+		return nil
+	}
+	return fmt.Errorf("the reviewed plan is outdated: %s would get other files or documents than it showed; plan and promote again",
+		wording.Some(differing, 5))
+}
+
+// sameAtAny reports whether one of the commits has a Content. A commit that is "" or cannot be read does not.
+func sameAtAny(ctx context.Context, c promotion.Content, commits ...string) bool {
+	if c.Commit == "" || slices.Contains(commits, c.Commit) {
+		return true
+	}
+	return slices.ContainsFunc(commits, func(commit string) bool {
+		if commit == "" {
+			return false
+		}
+		changed, err := c.Changed(ctx, commit, c.Commit)
+		return err == nil && len(changed) == 0
+	})
+}
