@@ -87,8 +87,17 @@ func followers(state *observed.State, approved []string) []string {
 	return units
 }
 
-// maxCommits limits the desired commits that blockedCommit searches.
+// maxCommits limits the desired commits that appliedCommit searches.
 const maxCommits = 1000
+
+// appliedCommit returns the source commit that was last applied as of a desired commit, or "".
+func (c *check) appliedCommit(ctx context.Context, desired string) (commit string, err error) {
+	err = c.svc.Environments.Store.History.Messages(ctx, desired, maxCommits, func(message string) bool {
+		commit = publish.Parse(message).Source
+		return commit == ""
+	})
+	return commit, err
+}
 
 // blockedCommit returns the source commit that was last applied, if it gives the approved Units their desired documents, and otherwise "".
 func (c *check) blockedCommit(ctx context.Context, approved []string) (commit string, err error) {
@@ -96,10 +105,7 @@ func (c *check) blockedCommit(ctx context.Context, approved []string) (commit st
 	if view.Gated() || len(view.Origins().Freezing(approved)) > 0 {
 		return "", nil
 	}
-	err = c.svc.Environments.Store.History.Messages(ctx, view.Desired.Revision(), maxCommits, func(message string) bool {
-		commit = publish.Parse(message).Source
-		return commit == ""
-	})
+	commit, err = c.appliedCommit(ctx, view.Desired.Revision())
 	if err != nil {
 		return "", err
 	}

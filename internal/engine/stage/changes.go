@@ -78,17 +78,34 @@ func (c *check) checkEarlier(ctx context.Context, own *release, ch change, t *ta
 		return err
 	}
 	for _, u := range counterparts(ch, own, theirs) {
-		c.followHolds(own, ch, t, theirs.graph.ServiceOf(u.name).Units)
-		if u.Waits() {
-			continue // it may wait for this very stage
+		freezing := t.view.Origins().Freezing(theirs.graph.ServiceOf(u.name).Units)
+		if len(freezing) > 0 && t.policy.Independent() {
+			unrelated, err := c.followHolds(ctx, own, ch, heldUnit{releasedUnit: u, in: t, holds: freezing})
+			if err != nil {
+				return err
+			}
+			if unrelated {
+				continue
+			}
 		}
-		for _, a := range c.aspectsOf(ctx, ch, t, u) {
-			if err := c.checkWithdrawn(ctx, ch, t, u, a); err != nil {
-				return err
-			}
-			if err := c.checkPassed(ctx, own, ch, t, u, a); err != nil {
-				return err
-			}
+		if err := c.checkCounterpart(ctx, own, ch, t, u); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// checkCounterpart objects to a change if its counterpart u in t is withdrawn or has not passed.
+func (c *check) checkCounterpart(ctx context.Context, own *release, ch change, t *target, u releasedUnit) error {
+	if u.Waits() {
+		return nil // it may wait for this very stage
+	}
+	for _, a := range c.aspectsOf(ctx, ch, t, u) {
+		if err := c.checkWithdrawn(ctx, ch, t, u, a); err != nil {
+			return err
+		}
+		if err := c.checkPassed(ctx, own, ch, t, u, a); err != nil {
+			return err
 		}
 	}
 	return nil
@@ -185,8 +202,8 @@ func (c *check) checkWithdrawn(ctx context.Context, ch change, t *target, u rele
 	return nil
 }
 
-// checkPassed objects to a change whose counterpart has not passed. Only an environment with independent services lets later stages
-// start without it, so for any other this is just a remark.
+// checkPassed objects to a change whose counterpart has not passed. Later stages can start without it only if t has independent services,
+// or has skipped the job's shared build for a later one. Otherwise this is just a remark.
 func (c *check) checkPassed(ctx context.Context, own *release, ch change, t *target, u releasedUnit, a history.Aspect) error {
 	passed, err := t.history.Passed(ctx, u.current, func(v history.Version) bool { return a.Same(u.Version, v) })
 	if passed || err != nil {
@@ -195,7 +212,7 @@ func (c *check) checkPassed(ctx context.Context, own *release, ch change, t *tar
 	reason := t.name + " has not deployed this version of " + u.name
 	add(&c.verdict.Untested, ch.name, reason)
 	switch {
-	case !t.policy.Independent():
+	case !t.policy.Independent() && !c.hasOtherBuild(ch, t, u):
 	case c.own.policy.Independent():
 		c.leaveOut(own, ch.name, selection.Obstacle{Cause: selection.NotPassed, Reason: reason})
 	default:
@@ -204,13 +221,13 @@ func (c *check) checkPassed(ctx context.Context, own *release, ch change, t *tar
 	return nil
 }
 
-// followHolds leaves out the service of a change if a hold freezes one of its Units in an earlier stage.
-func (c *check) followHolds(own *release, ch change, t *target, units []string) {
-	freezing := t.view.Origins().Freezing(units)
-	if len(freezing) > 0 && t.policy.Independent() && c.own.policy.Independent() {
-		reason := fmt.Sprintf("it is held in %s (%s)", t.name, freezing[len(freezing)-1].Reason)
-		c.leaveOut(own, ch.name, selection.Obstacle{Cause: selection.HeldUpstream, Reason: reason, Remedy: freezing.LiftCommand()})
-	}
+// hasOtherBuild reports whether a late job would take a value from another environment that differs from the present one of the
+// counterpart u.
+func (c *check) hasOtherBuild(ch change, t *target, u releasedUnit) bool {
+	differing := c.comparer(t, u).NewValues(t.history.Current(u.current), u.Version)
+	return c.head != "" && slices.ContainsFunc(differing, func(producer string) bool {
+		return resource.IsExternal(producer) && slices.Contains(ch.values, producer)
+	})
 }
 
 func (c *check) leaveOut(own *release, unit string, obstacle selection.Obstacle) {

@@ -14,8 +14,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// A shared build runs ahead of the stages that deploy it. If a job refused to run whenever the latest build is untested, frequent pushes
-// would starve production. So the job reads the newest Receipt that is acceptable, and keeps to it until it ends.
+// A shared build runs ahead of the stages that deploy it. The build of a later commit has not passed this run's tests and approvals, but
+// if a job refused to run whenever there is one, frequent pushes would starve production. So the job reads the Receipt as of its own
+// commit, and keeps to it until it ends.
 
 // chooseProducers chooses a Receipt for each producer in another environment that an earlier stage deploys or reads. All releases are
 // then built with those.
@@ -67,7 +68,7 @@ func (c *check) chooseReceipt(ctx context.Context, producer string) error {
 		}
 	}
 	if deployed != nil {
-		add(&c.verdict.Stale, producer, "its values come from a newer commit, and the earlier stages have not deployed them")
+		add(&c.verdict.Stale, producer, "it has values only from newer commits")
 	}
 	return nil
 }
@@ -81,29 +82,31 @@ func (c *check) try(ctx context.Context, producer string, r *observed.Receipt) (
 	return accepted, err
 }
 
-// acceptable reports whether the environment reads a Receipt already, no newer commit wrote it, or all its readers in the earlier stages
-// have passed with it.
+// acceptable reports whether the environment reads a Receipt already, or it does not come from a newer commit.
 func (c *check) acceptable(ctx context.Context, producer string, r *observed.Receipt) (bool, error) {
 	reads := func(v history.Version) bool { return readsReceipt(v, producer, r) }
 	if slices.ContainsFunc(c.own.readersOf(producer), func(unit string) bool { return reads(c.own.history.Current(unit)) }) {
 		return true, nil
 	}
-	if newer, err := c.isNewer(ctx, r.Controller.Get("revision").Str()); !newer {
-		return err == nil, err
+	if c.head == "" {
+		return true, nil
 	}
-	for _, t := range c.earlier {
-		for _, unit := range t.readersOf(producer) {
-			if passed, err := t.history.Passed(ctx, unit, reads); !passed {
-				return false, err
-			}
-		}
+	if newer, err := c.isNewer(ctx, r.Controller.Get("revision").Str()); newer || err != nil {
+		return false, err
 	}
-	return true, nil
+	// A late job or an operator may have built the files of a newer commit.
+	_, unit := resource.SplitExternal(producer)
+	built := history.VersionOf(c.svc.Environments.UnitAt(ctx, r.DesiredRevision, unit))
+	if built.Source == nil {
+		return true, nil
+	}
+	newer, err := c.isNewer(ctx, built.Source.Revision)
+	return !newer && err == nil, err
 }
 
 // isNewer reports whether a commit descends from the job's. A commit that no longer exists does not.
 func (c *check) isNewer(ctx context.Context, commit string) (bool, error) {
-	if c.head == "" || commit == "" || commit == c.commit {
+	if commit == "" || commit == c.commit {
 		return false, nil
 	}
 	commits := c.svc.Environments.Store.History
