@@ -58,6 +58,9 @@ func (o Engine) Run(ctx context.Context, req Request, sink report.Sink) (result 
 	if result.Rollback != nil {
 		*result.Rollback = result.Rollback.Masked(e.Masker.String)
 	}
+	if result.Effects != nil {
+		*result.Effects = result.Effects.Masked(e.Masker.String)
+	}
 	result.Run, err = e.Redact(result.Run, err)
 	if req.Operation == params.Status && err == nil {
 		text := &strings.Builder{}

@@ -179,7 +179,7 @@ func (in inputs) followUp(first Call) Call {
 			return nil
 		}
 		next.WithoutDependencies = true
-		if d.Kind == "" && !d.Removed {
+		if d.OfUnit() {
 			next.Units = []string{d.Name}
 		}
 	}

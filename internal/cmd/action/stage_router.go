@@ -106,6 +106,18 @@ func (s *step) previewConverge(ctx context.Context, router stage.Router) error {
 	return nil
 }
 
+// offerRollbacks adds to the summary of a failed job the rollbacks that let the other services reach the later stages.
+func (s *step) offerRollbacks(ctx context.Context, router stage.Router, index int, environment string) {
+	if ctx.Err() != nil {
+		return
+	}
+	rollbacks, err := router.Rollbacks(ctx, index, environment, report.Named(s.all, report.Failed))
+	if len(rollbacks) > 0 {
+		err = s.files().Summary(markdown.ServiceRollbacks(rollbacks))
+	}
+	s.warnOf(err, "the summary offers no rollback")
+}
+
 // announce writes the work of the next job to the summary.
 func (s *step) announce(commit string, plans []markdown.StagePlan) {
 	s.warnOf(s.files().Summary(markdown.NextStage(commit, plans, s.summaryOptions())), "the job's summary lacks the next stage")

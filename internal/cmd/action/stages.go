@@ -41,8 +41,12 @@ func (s *step) route(ctx context.Context, ops Operations) int {
 		return s.startNextStage(ctx, ops, router, 0)
 	}
 	if startsStage { // report wrong inputs now, before the approval
-		if _, err := s.parsePresets(form.deployment(form["environment"])); err != nil {
+		job, err := s.parsePresets(form.deployment(form["environment"]))
+		if err != nil {
 			return s.end(report.RunFailed, err)
+		}
+		for _, req := range job.Requests {
+			s.previewEffects(ctx, ops, req)
 		}
 	}
 	if code := s.runPresets(ctx, ops, form.preview()); code != exitOK || !startsStage {
@@ -120,8 +124,12 @@ func (s *step) deliverStage(ctx context.Context, ops Operations, router stage.Ro
 	if objections := router.Objections(ctx, environment, limits); len(objections) > 0 {
 		return s.decline(environment, objections)
 	}
-	continues := form.followsStages() && own < len(router.Stages)-1
-	if code := s.deploy(ctx, ops, environment, limits); code != exitOK || !continues {
+	code := s.deploy(ctx, ops, environment, limits)
+	if !form.followsStages() || own == len(router.Stages)-1 {
+		return code
+	}
+	if code != exitOK {
+		s.offerRollbacks(ctx, router, own, environment)
 		return code
 	}
 	unfinished, err := router.Unfinished(ctx, own, environment, limits)

@@ -30,6 +30,9 @@ func (s *step) summaryOf(req Request, done Result, limit int) (text string) {
 		}
 		return markdown.RollbackTargets(req.Environment, s.revisionInput(), targets, options)
 	}
+	if done.Effects != nil {
+		return markdown.Effects(string(req.Operation), req.Environment, *done.Effects, report.AllProblems(done.Run))
+	}
 	if done.Promotion != nil {
 		text = done.Promotion.Summary
 	}

@@ -86,9 +86,10 @@ func (svc *Service) Delete(ctx context.Context, r Request) (operation.Outcome, e
 	}
 	run := operation.NewRun("delete", view)
 	var publication publish.Publication
+	var removed []string
 	switch {
 	case r.Removed:
-		publication, err = svc.deleteRemoved(ctx, view, r.Dry)
+		publication, removed, err = svc.deleteRemoved(ctx, view, r.Dry)
 	case retainedAlready(view, r):
 		svc.Report.Emit(report.Notef("SKIP", "%s is deleted already, and its artifacts stay in their registries", r.Name))
 	case r.Cancel:
@@ -104,7 +105,10 @@ func (svc *Service) Delete(ctx context.Context, r Request) (operation.Outcome, e
 	if err != nil {
 		return operation.Outcome{Run: svc.Report.Fail(run, start)}, err
 	}
-	if !r.Dry {
+	var effects *report.Effects
+	if r.Dry {
+		effects = effectsOf(view, r, removed)
+	} else {
 		svc.Apply.Tidy(ctx, view)
 	}
 	run.Result = report.RunUnchanged
@@ -118,7 +122,7 @@ func (svc *Service) Delete(ctx context.Context, r Request) (operation.Outcome, e
 		}
 	}
 	svc.Report.Finish(&run, start)
-	return operation.Outcome{Run: run, Publication: publication}, nil
+	return operation.Outcome{Run: run, Publication: publication, Effects: effects}, nil
 }
 
 // checkAndMark marks a resource for deletion. For a Unit it first checks that its teardown would be allowed.

@@ -19,32 +19,33 @@ import (
 
 // deleteRemoved implements `delete removed`. In one commit, it marks every desired Unit and Stack that has no document at
 // HEAD. The plan of the pull request that removed a document lists the same resources, so their teardown has been reviewed
-// there.
-func (svc *Service) deleteRemoved(ctx context.Context, view *environment.View, dry bool) (publish.Publication, error) {
+// there. A dry run returns the Units that it would mark.
+func (svc *Service) deleteRemoved(ctx context.Context, view *environment.View, dry bool) (publish.Publication, []string, error) {
 	documents, err := svc.readHead(ctx, view)
 	if err != nil {
-		return publish.Publication{}, err
+		return publish.Publication{}, nil, err
 	}
 	build := func() (*publish.Change, error) { return svc.removalChange(ctx, view, documents) }
 	c, err := build()
 	switch {
 	case err != nil:
-		return publish.Publication{}, err
+		return publish.Publication{}, nil, err
 	case len(c.Edits) == 0:
 		svc.Report.Emit(report.Notef("SKIP", "every Unit of %s has a document at HEAD, is being renamed, belongs to a partition or is marked already",
 			view.Environment))
-		return publish.Publication{}, nil
+		return publish.Publication{}, nil, nil
 	case !dry:
-		return svc.Apply.PublishChange(ctx, view, build)
+		publication, err := svc.Apply.PublishChange(ctx, view, build)
+		return publication, nil, err
 	}
 	if err := view.ReadConsumers(ctx); err != nil {
-		return publish.Publication{}, err
+		return publish.Publication{}, nil, err
 	}
 	for _, name := range c.Units {
 		staying := slices.DeleteFunc(teardown.Blockers(view.State, name), func(consumer string) bool { return slices.Contains(c.Units, consumer) })
 		svc.Report.Emit(wouldMark(name, view.Refs.Desired, staying))
 	}
-	return publish.Publication{}, nil
+	return publish.Publication{}, c.Units, nil
 }
 
 // readHead returns the environment's documents at HEAD. It fetches the templates of other repositories, which may rename Units too.

@@ -36,6 +36,8 @@ type Request struct {
 	Reason string
 	// IDs limit a lift to these holds. Empty selects all that are in force.
 	IDs []string
+	// Dry only returns the Effects.
+	Dry bool
 }
 
 // Hold freezes Units as they are desired now. Without a selection it also keeps new Units out.
@@ -55,6 +57,9 @@ func (svc *Service) Hold(ctx context.Context, r Request) (operation.Outcome, err
 	}
 	h := newHold(view, units)
 	h.Reason = reason
+	if r.Dry {
+		return operation.Outcome{Effects: holdEffects(h)}, nil
+	}
 	h.At = start
 	h.By = svc.Runner.Controller.By
 	h.Nonce = rand.Text()
@@ -98,8 +103,12 @@ func (svc *Service) LiftHold(ctx context.Context, r Request) (operation.Outcome,
 	if err != nil {
 		return operation.Outcome{}, err
 	}
+	lift := holds.Lift{IDs: svc.selectHolds(view, r.IDs), Units: units}
+	if r.Dry {
+		return operation.Outcome{Effects: liftEffects(view, lift, len(r.IDs) > 0)}, nil
+	}
 	run := operation.NewRun("lift-hold", view)
-	lifted, err := svc.Apply.LiftHolds(ctx, view, holds.Lift{IDs: svc.selectHolds(view, r.IDs), Units: units})
+	lifted, err := svc.Apply.LiftHolds(ctx, view, lift)
 	if err != nil {
 		return operation.Outcome{Run: svc.Report.Fail(run, start)}, err
 	}

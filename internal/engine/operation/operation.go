@@ -39,6 +39,8 @@ type Outcome struct {
 	Provenance []byte
 	// Rollback is set by the dry run and the plan of a rollback.
 	Rollback *report.RollbackPreview
+	// Effects is set by the dry run of a deletion, a hold, a lift, a reconcile or a recovery.
+	Effects *report.Effects
 	// Promotion holds the outputs of promote. After a dry run or plan it has at most a summary.
 	Promotion *Promotion
 	// Idle is set by the plan of a promotion that has nothing to deploy, and nothing to record that a later run needs.

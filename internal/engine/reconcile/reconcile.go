@@ -42,6 +42,8 @@ type Request struct {
 	ReportDir string
 	// Replace lists the addresses of resources to replace. It implies Reapply.
 	Replace []string
+	// Dry only returns the Effects.
+	Dry bool
 }
 
 // Reconcile runs one Unit's driver unless its Receipt is current (docs/spec/reconcile.md, section 3).
@@ -61,6 +63,10 @@ func (svc *Service) Reconcile(ctx context.Context, r Request) (operation.Outcome
 	}
 	if err := svc.Apply.Publisher.CheckMerged(ctx, view); err != nil {
 		return operation.Outcome{}, err
+	}
+	if r.Dry {
+		effects, err := effectsOf(view, r)
+		return operation.Outcome{Effects: effects}, err
 	}
 	svc.Report.Refs(view)
 	run := operation.NewRun("reconcile", view)

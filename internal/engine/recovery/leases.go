@@ -24,14 +24,22 @@ type RecoverLeasesRequest struct {
 	Stopped bool
 	// StateRecovered confirms that the unsaved state of the named Units was stored or is not needed.
 	StateRecovered bool
+	// Dry only returns the Effects.
+	Dry bool
+}
+
+func (r RecoverLeasesRequest) limited() bool { return len(r.Units)+len(r.Stacks) > 0 }
+
+// selects reports whether the request covers a Unit. members are the Units of its Stacks.
+func (r RecoverLeasesRequest) selects(unit string, members []string) bool {
+	return !r.limited() || slices.Contains(r.Units, unit) || slices.Contains(members, unit)
 }
 
 // RecoverLeases releases the leases of runs that have finished, according to the forge or the caller. A run that the forge reports
 // as active always keeps its leases.
 func (svc *Service) RecoverLeases(ctx context.Context, r RecoverLeasesRequest) (operation.Outcome, error) {
 	start := svc.Report.Now()
-	limited := len(r.Units)+len(r.Stacks) > 0
-	if (r.Stopped || r.StateRecovered) && !limited {
+	if (r.Stopped || r.StateRecovered) && !r.limited() {
 		return operation.Outcome{}, &operation.UsageError{Message: "confirm-stopped and confirm-dealt-with apply to specific Units: name them with unit"}
 	}
 	view, err := svc.Report.Start(ctx, svc.Environments, r.Target, "recover", "")
@@ -41,6 +49,10 @@ func (svc *Service) RecoverLeases(ctx context.Context, r RecoverLeasesRequest) (
 	members, err := environment.UnitsOfStacks(view.Environment, r.Stacks, view.State.Names())
 	if err != nil {
 		return operation.Outcome{}, err
+	}
+	if r.Dry {
+		effects, err := svc.effectsOf(ctx, view, r, members)
+		return operation.Outcome{Effects: effects}, err
 	}
 	s := view.Scope
 	run := operation.NewRun("recover", view)
@@ -74,8 +86,7 @@ func (svc *Service) RecoverLeases(ctx context.Context, r RecoverLeasesRequest) (
 		}
 	}
 	for _, l := range all {
-		selected := slices.Contains(r.Units, l.QualifiedName) || slices.Contains(members, l.QualifiedName)
-		if limited && !selected {
+		if !r.selects(l.QualifiedName, members) {
 			continue
 		}
 		result, err := svc.recoverLease(ctx, view, r, l.EffectLease, l.Ended)
@@ -109,24 +120,10 @@ func (svc *Service) recoverLease(ctx context.Context, view *environment.View, r 
 	if u := view.State.Unit(l.QualifiedName); u != nil {
 		result.Kind = u.Kind
 	}
-	held, _ := svc.Runner.Leases.HolderOf(ctx, l)
-	// A run keeps its lease on purpose if its tool could not save its state. Only the user's confirmation releases such a lease.
-	_, _, kept := lease.Kept(l)
-	why := "" // the reason to release the lease, if there is one
-	switch {
-	case kept && r.StateRecovered:
-		why = "its state was recovered"
-	case kept, held == leases.HolderRunning: // the lease stays
-	case ended:
-		why = "its effect had ended"
-	case held == leases.HolderEnded:
-		why = "its run is over"
-	case r.Stopped:
-		why = "its run has stopped, as " + strings.TrimSpace("confirmed "+by(svc.Runner.Controller.By))
-	}
+	why, stuck := svc.reasonToRelease(ctx, r, l, ended)
 	if why == "" {
 		result.Reason = svc.Runner.Leases.Reason(ctx, view.Scope, l, "")
-		result.Stuck = kept || held != leases.HolderRunning
+		result.Stuck = stuck
 		svc.Report.Emit(report.UnitState{Unit: l.QualifiedName, State: report.Wait, Reason: result.Reason})
 		return result, nil
 	}
@@ -145,6 +142,48 @@ func (svc *Service) recoverLease(ctx context.Context, view *environment.View, r 
 	result.State = report.Ready
 	result.Reason = "released: " + why
 	return result, nil
+}
+
+// reasonToRelease returns why a lease can be released, or "". In that case stuck reports that waiting will not end it.
+func (svc *Service) reasonToRelease(ctx context.Context, r RecoverLeasesRequest, l *resource.EffectLease, ended bool) (why string, stuck bool) {
+	held, _ := svc.Runner.Leases.HolderOf(ctx, l)
+	// A run keeps its lease on purpose if its tool could not save its state. Only the user's confirmation releases such a lease.
+	_, _, kept := lease.Kept(l)
+	switch {
+	case kept && r.StateRecovered:
+		why = "its state was recovered"
+	case kept, held == leases.HolderRunning: // the lease stays
+	case ended:
+		why = "its effect had ended"
+	case held == leases.HolderEnded:
+		why = "its run is over"
+	case r.Stopped:
+		why = "its run has stopped, as " + strings.TrimSpace("confirmed "+by(svc.Runner.Controller.By))
+	}
+	return why, kept || held != leases.HolderRunning
+}
+
+// effectsOf describes a recovery without releasing a lease. members are the Units of the request's Stacks.
+func (svc *Service) effectsOf(ctx context.Context, view *environment.View, r RecoverLeasesRequest, members []string) (*report.Effects, error) {
+	if view.Leases == nil {
+		return &report.Effects{Notes: []string{"The Project has no lease branch, so there is no lease to release."}}, nil
+	}
+	all, err := svc.Runner.Leases.Own(ctx, view.Scope, view.Desired, view.Observed)
+	if err != nil {
+		return nil, err
+	}
+	e := &report.Effects{}
+	for _, l := range all {
+		if !r.selects(l.QualifiedName, members) {
+			continue
+		}
+		if why, _ := svc.reasonToRelease(ctx, r, l.EffectLease, l.Ended); why != "" {
+			e.Add(report.EffectReleaseLease, why, l.QualifiedName)
+		} else {
+			e.Add(report.EffectNone, svc.Runner.Leases.Reason(ctx, view.Scope, l.EffectLease, ""), l.QualifiedName)
+		}
+	}
+	return e, nil
 }
 
 func by(who string) string {

@@ -16,6 +16,8 @@ func RollbackPreview(environment string, p report.RollbackPreview, o SummaryOpti
 	head := fmt.Sprintf("## Preview: roll back %s to %s\n\nReason: %s\n", inline(environment), target, inline(p.Reason))
 	if len(p.Units) == 0 {
 		head += "\nNo Unit changes.\n"
+	} else {
+		head += "\nThe rollback restores these Units and holds them until the hold is lifted. Their consumers may run again.\n"
 	}
 	rows, diffs := proposedChanges(p.Units)
 	return page{head: head, sections: []section{rows, diffs}}.render(cmp.Or(o.Limit, SummaryLimit))

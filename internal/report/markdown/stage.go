@@ -10,6 +10,8 @@ import (
 // nextStageLimit is the size of NextStage in bytes. It fits between SummaryLimit and the runner's limit.
 const nextStageLimit = 40_000
 
+const actionsHead = "| Unit | Action | Why |\n| --- | --- | --- |\n"
+
 // A StagePlan is the documents-only plan of one environment of a stage.
 type StagePlan struct {
 	report.Run
@@ -38,7 +40,7 @@ func NextStage(commit string, plans []StagePlan, o SummaryOptions) string {
 // pendingUnits lists the Units that a converge would run, wait for or tear down.
 func pendingUnits(run StagePlan) section {
 	heading := "\n### " + inline(run.Environment) + "\n\n"
-	s := section{name: "row", open: heading + "| Unit | Action | Why |\n| --- | --- | --- |\n"}
+	s := section{name: "row", open: heading + actionsHead}
 	for _, u := range run.Units {
 		action := "deploy"
 		switch {

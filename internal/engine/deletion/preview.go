@@ -1,0 +1,77 @@
+package deletion
+
+import (
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+	"github.com/gitopsctr/gitopsctr/internal/state/selection"
+	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
+)
+
+// OfUnit reports whether the request deletes a single Unit. The converge that follows it then runs no other.
+func (r Request) OfUnit() bool { return !r.Removed && (r.Kind == "" || r.Kind == "Unit") }
+
+// effectsOf describes a deletion that has passed its dry run, together with the converge that follows it. removed are the Units that a
+// request with Removed would mark. It returns nil for a request that only cancels or finishes a deletion.
+func effectsOf(view *environment.View, r Request, removed []string) *report.Effects {
+	if r.Cancel || r.TornDownByHand || retainedAlready(view, r) {
+		return nil
+	}
+	e := &report.Effects{}
+	if view.Gated() {
+		e.Notes = append(e.Notes, "The job proposes the deletion in a pull request. It takes effect after the merge.")
+	}
+	units, reason := removed, "its document was removed"
+	switch {
+	case r.OfUnit():
+		units, reason = []string{r.Name}, "it is deleted"
+	case r.Kind == "Stack":
+		units, reason = selection.Named(view.State.Names(), nil, []string{r.Name}), "its Stack is deleted"
+	case r.Kind == "StackTemplate":
+		e.Notes = append(e.Notes, "The StackTemplate "+r.Name+" is deleted once no Stack uses it.")
+	}
+	if r.KeepResources {
+		e.Add(report.EffectStopManaging, "its resources are kept", units...)
+		return e
+	}
+	if r.OfUnit() {
+		e.Add(report.EffectTearDown, reason+waitText(view.State, r.Name, units), r.Name)
+		return e
+	}
+	addConverge(e, view.State, units, reason)
+	return e
+}
+
+// addConverge adds the effects of converging a whole environment after some Units were marked. It also finishes other published work.
+func addConverge(e *report.Effects, state *observed.State, marked []string, reason string) {
+	leaving := slices.Concat(marked, state.Deleting())
+	ready := slices.DeleteFunc(slices.Clone(state.Names()), func(name string) bool {
+		status, err := state.Status(name)
+		return err != nil || status.Condition != observed.Ready || slices.Contains(leaving, name)
+	})
+	following := selection.OfState(state).Deployment(ready)
+	for _, name := range state.Names() {
+		switch {
+		case slices.Contains(marked, name):
+			e.Add(report.EffectTearDown, reason+waitText(state, name, leaving), name)
+		case slices.Contains(leaving, name):
+			e.Add(report.EffectTearDown, "it is marked for deletion already"+waitText(state, name, leaving), name)
+		case slices.Contains(ready, name):
+			e.Add(report.EffectDeploy, "its published document is not deployed yet", name)
+		case slices.Contains(following, name):
+			e.Add(report.EffectDeploy, "it may have to follow a Unit that is deployed", name)
+		}
+	}
+}
+
+// waitText names the dependents that delay a Unit's teardown because they are not leaving themselves, or returns "".
+func waitText(state *observed.State, unit string, leaving []string) string {
+	staying := slices.DeleteFunc(teardown.Blockers(state, unit), func(name string) bool { return slices.Contains(leaving, name) })
+	if len(staying) == 0 {
+		return ""
+	}
+	return "; its teardown waits for " + wording.List(staying)
+}

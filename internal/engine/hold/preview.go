@@ -1,0 +1,48 @@
+package hold
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/holds"
+)
+
+// holdEffects describes a hold that is not placed yet.
+func holdEffects(h holds.Hold) *report.Effects {
+	e := &report.Effects{Notes: []string{"Until the hold is lifted, no run applies documents that change " + h.Scope() + "."}}
+	e.Add(report.EffectHold, h.Reason, h.Units...)
+	return e
+}
+
+// liftEffects describes a lift that has not happened yet. named reports that the operator chose its holds.
+func liftEffects(view *environment.View, lift holds.Lift, named bool) *report.Effects {
+	e := &report.Effects{}
+	after := view.WithHolds(view.Holds.After(lift)).Origins()
+	lifted := view.Holds.ChangedBy(lift)
+	known := slices.Compact(slices.Sorted(slices.Values(slices.Concat(view.State.Names(), lifted.Units()))))
+	for _, h := range lifted {
+		for _, unit := range known {
+			if selected := lift.Units == nil || slices.Contains(lift.Units, unit); !selected || !h.Freezes(unit) {
+				continue
+			}
+			reason := fmt.Sprintf("held by %s (%s)", cmp.Or(h.By, "an unknown user"), h.Reason)
+			switch {
+			case after.Hold(unit).Frozen():
+				reason += "; another hold remains"
+			case h.IsRollback():
+				reason += "; the next deployment can undo this rollback"
+			}
+			e.Add(report.EffectLiftHold, reason, unit)
+		}
+	}
+	if len(lifted) == 0 {
+		e.Notes = append(e.Notes, "No such hold is in force.")
+	}
+	if !named {
+		e.Notes = append(e.Notes, "The run names no hold, so it also lifts those that are placed on its selection before its job starts.")
+	}
+	return e
+}

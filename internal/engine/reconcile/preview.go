@@ -1,0 +1,37 @@
+package reconcile
+
+import (
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// effectsOf describes a reconcile without running its driver.
+func effectsOf(view *environment.View, r Request) (*report.Effects, error) {
+	e := &report.Effects{}
+	u := view.State.Unit(r.Unit)
+	switch {
+	case u == nil && view.State.Blocks[r.Unit] == "":
+		return nil, view.UnknownUnit(r.Unit, view.State.Names())
+	case u == nil:
+		e.Add(report.EffectNone, view.State.Blocks[r.Unit], r.Unit)
+		return e, nil
+	case u.Metadata.Deletion != nil:
+		e.Add(report.EffectTearDown, "it is marked for deletion", r.Unit)
+		return e, nil
+	}
+	status, err := view.State.Status(r.Unit)
+	if err != nil {
+		return nil, err
+	}
+	switch kind, _ := resource.UnitKindOf(u.Kind); {
+	case skipsDriver(r, u, kind, status):
+		e.Add(report.EffectNone, status.Reason, r.Unit)
+	case status.Condition == observed.Clean:
+		e.Add(report.EffectDeploy, "its deployed document is applied again, which undoes changes that were made outside Git", r.Unit)
+	default:
+		e.Add(report.EffectDeploy, "its published document is applied: "+status.Reason, r.Unit)
+	}
+	return e, nil
+}
