@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -31,6 +32,9 @@ func TestProductionGetsOnlyWhatPassed(t *testing.T) {
 				s.round()
 			}
 			s.wantHeadAfterRepair()
+			if s.independent {
+				s.wantRevertDespiteRollback(pick(s, services...), pick(s, "dev", "staging"))
+			}
 			s.wantProgressDuringPushes()
 		})
 	}
@@ -56,13 +60,15 @@ type sequence struct {
 type run struct {
 	commit string
 	job    int
+	// versions is the number of releases up to the commit.
+	versions int
 }
 
 func newSequence(t *testing.T, seed uint64) *sequence {
 	t.Helper()
-	s := &sequence{world: newWorld(t, seed%2 == 0), random: rand.New(rand.NewPCG(seed, 0)), first: map[string]string{},
+	s := &sequence{world: newWorld(t, seed%2 == 0, "promoted.txtar"), random: rand.New(rand.NewPCG(seed, 0)), first: map[string]string{},
 		onMain: map[string][]string{"orders": {"v0"}, "billing": {"v0"}}, reverted: map[string]bool{}, rolledBack: map[string]bool{}}
-	s.advance(run{commit: s.commit("orders", "v0")}, "")
+	s.advance(s.push("orders"), "")
 	for _, environment := range jobs[1:] {
 		s.first[environment] = gittest.Run(t, s.remote, "rev-parse", "gitopsctr/desired/"+environment)
 	}
@@ -75,8 +81,9 @@ func pick[T any](s *sequence, choices ...T) T { return choices[s.random.IntN(len
 func (s *sequence) round() {
 	service := pick(s, services...)
 	s.advance(s.release(service, ""), pick(s, "dev", "staging", "prod", "prod", "prod"))
+	planned := s.planPromotion(service)
 	for range pick(s, 1, 2) {
-		pick(s, s.fail, s.fail, s.revert, s.rollBack, s.hold, s.pushOther)(service)
+		pick(s, s.fail, s.fail, s.revert, s.revert, s.rollBack, s.rollBackAndRevert, s.hold, s.pushOther, s.overtake)(service)
 	}
 	if pick(s, true, false, false) {
 		s.liftHolds()
@@ -86,6 +93,9 @@ func (s *sequence) round() {
 	s.random.Shuffle(len(late), func(i, j int) { late[i], late[j] = late[j], late[i] })
 	for _, r := range late {
 		s.advance(r, pick(s, "", "", "", "prod"))
+	}
+	if planned != nil {
+		s.promote(*planned)
 	}
 	if pick(s, true, true, false) {
 		s.repair()
@@ -103,7 +113,19 @@ func (s *sequence) release(service, suffix string) run {
 	s.versions++
 	version := fmt.Sprint("v", s.versions, suffix)
 	s.onMain[service] = append(s.onMain[service], version)
-	return run{commit: s.commit(service, version)}
+	return s.push(service)
+}
+
+// push commits the version that main has for a service, and returns its run.
+func (s *sequence) push(service string) run {
+	return run{commit: s.commit(service, last(s.onMain[service])), versions: s.versions}
+}
+
+// overtake lets a further release pass the earlier stages. Its run then ends, as after a failed test job or a rejected approval.
+func (s *sequence) overtake(service string) {
+	waiting := s.waiting
+	s.advance(s.release(service, ""), pick(s, "dev", "prod", "prod"))
+	s.waiting = waiting
 }
 
 func (s *sequence) fail(service string) {
@@ -115,13 +137,22 @@ func (s *sequence) pushOther(service string) {
 }
 
 func (s *sequence) revert(service string) {
-	versions := s.onMain[service]
-	if len(versions) == 1 {
-		return
+	if len(s.onMain[service]) > 1 {
+		s.advance(s.pushRevert(service), pick(s, "route", "staging", "prod"))
 	}
+}
+
+// pushRevert takes back the last release of a service.
+func (s *sequence) pushRevert(service string) run {
+	versions := s.onMain[service]
 	s.reverted[last(versions)] = true
 	s.onMain[service] = versions[:len(versions)-1]
-	s.advance(run{commit: s.commit(service, last(s.onMain[service]))}, pick(s, "route", "staging", "prod"))
+	return s.push(service)
+}
+
+func (s *sequence) rollBackAndRevert(service string) {
+	s.rollBack(service)
+	s.revert(service)
 }
 
 func (s *sequence) rollBack(service string) {
@@ -180,12 +211,25 @@ func (s *sequence) runChecked(r run) int {
 		for _, version := range s.deployed(environment, service)[len(before[service]):] {
 			s.t.Logf("    deployed %s %s", service, version)
 			delete(s.rolledBack, environment+" "+version)
-			if environment == "prod" && version != last(before[service]) {
+			if version == last(before[service]) {
+				continue
+			}
+			if number(version) > r.versions {
+				s.t.Fatalf("%s got %s %s, which is later than the job's commit:\n%s", environment, service, version, s.log)
+			}
+			if environment == "prod" {
 				s.wantFit(service, version)
 			}
 		}
 	}
 	return next
+}
+
+// number returns the position of a version among the releases.
+func number(version string) int {
+	digits, _, _ := strings.Cut(version[1:], "-")
+	n, _ := strconv.Atoi(digits) // release writes only digits there
+	return n
 }
 
 func (s *sequence) wantFit(service, version string) {
@@ -214,7 +258,7 @@ func (s *sequence) repair() {
 // wantHeadAfterRepair checks that one run then deploys the head, and that the remaining late jobs do not undo it.
 func (s *sequence) wantHeadAfterRepair() {
 	s.repair()
-	for _, r := range append([]run{{commit: "main"}}, s.waiting...) {
+	for _, r := range append([]run{{commit: "main", versions: s.versions}}, s.waiting...) {
 		s.advance(r, "")
 		for _, service := range services {
 			if want, got := last(s.onMain[service]), s.live("prod", service); got != want {
@@ -223,6 +267,22 @@ func (s *sequence) wantHeadAfterRepair() {
 		}
 	}
 	s.waiting = nil
+}
+
+// wantRevertDespiteRollback checks that the revert of a release reaches prod while an earlier stage holds its rollback.
+func (s *sequence) wantRevertDespiteRollback(service, environment string) {
+	good := s.live("prod", service)
+	revision := gittest.Run(s.t, s.remote, "rev-parse", "gitopsctr/desired/"+environment)
+	s.advance(s.release(service, ""), "")
+	if s.live("prod", service) == good {
+		s.t.Fatalf("prod still runs %s %s:\n%s", service, good, s.log)
+	}
+	s.operate("rollback", environment, "stack="+service, "reason=errors", "revision="+revision)
+	s.advance(s.pushRevert(service), "")
+	if got := s.live("prod", service); got != good {
+		s.t.Fatalf("want %s reverted to %s in prod, got %s:\n%s", service, good, got, s.log)
+	}
+	s.liftHolds()
 }
 
 // wantProgressDuringPushes checks that a release reaches prod although newer ones are pushed and built before each of its jobs.

@@ -33,23 +33,29 @@ var (
 type world struct {
 	t                  *testing.T
 	dir, clone, remote string
+	independent        bool
+	// env has further variables for the jobs.
+	env []string
 	// log is the output of the last job.
 	log string
 }
 
-func newWorld(t *testing.T, independent bool) *world {
+// newWorld returns the project with the further files of an archive in testdata.
+func newWorld(t *testing.T, independent bool, additions string) *world {
 	t.Helper()
-	w := &world{t: t, dir: t.TempDir(), clone: t.TempDir(), remote: gittest.Bare(t)}
-	project, err := txtar.ParseFile("../scripts/projects/pipeline.txtar")
-	if err != nil {
-		t.Fatal(err)
-	}
-	for _, f := range project.Files {
-		text := strings.ReplaceAll(string(f.Data), "$STATE", w.dir)
-		if independent {
-			text = strings.ReplaceAll(text, "spec: {}", "spec: {policy: {services: independent}}")
+	w := &world{t: t, dir: t.TempDir(), clone: t.TempDir(), remote: gittest.Bare(t), independent: independent}
+	for _, archive := range []string{"../scripts/projects/pipeline.txtar", filepath.Join("testdata", additions)} {
+		project, err := txtar.ParseFile(archive)
+		if err != nil {
+			t.Fatal(err)
 		}
-		gittest.Write(t, filepath.Join(w.clone, f.Name), text)
+		for _, f := range project.Files {
+			text := strings.NewReplacer("$STATE", w.dir, "$REMOTE_DIR", w.remote).Replace(string(f.Data))
+			if independent {
+				text = strings.ReplaceAll(text, "spec: {}", "spec: {policy: {services: independent}}")
+			}
+			gittest.Write(t, filepath.Join(w.clone, f.Name), text)
+		}
 	}
 	gittest.Clone(t, w.clone, w.remote)
 	return w
@@ -76,6 +82,7 @@ func (w *world) job(commit, name string, form ...string) (next int, succeeded bo
 	c.Dir = w.clone
 	c.Env = []string{"PATH=" + os.Getenv("PATH"), "HOME=" + w.dir, "TMPDIR=" + w.dir, "WORK=" + w.dir, "REMOTE=" + w.remote,
 		"GOCOVERDIR=" + os.Getenv("GOCOVERDIR"), hosttest.LazyGC}
+	c.Env = append(c.Env, w.env...)
 	out, err := c.CombinedOutput()
 	w.log = string(out)
 	if code := c.ProcessState.ExitCode(); code != 0 && code != 1 {
