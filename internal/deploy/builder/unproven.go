@@ -21,6 +21,7 @@ func (b *Builder) unprovenSources(ctx context.Context, view *environment.View) [
 	if policy, err := b.reader.Environments.Policy(ctx, view.Scope); err != nil || policy.Proven() {
 		return nil // Guards.Promoted reports the error, and under promote: proven it refuses unpromoted documents
 	}
+	files := b.files.WithoutForeignSettings(b.Documents.Source)
 	var upstream *promotion.Upstream // fetched only if a source changes
 	var warnings []report.Problem
 	for i := range b.Documents.Declarations {
@@ -33,7 +34,7 @@ func (b *Builder) unprovenSources(ctx context.Context, view *environment.View) [
 			continue
 		}
 		dir := d.Unit.Source().Path
-		if current.Source().Path == dir && b.files.Same(ctx, b.inputsOf(d), current.Source().Revision, revision) {
+		if current.Source().Path == dir && files.Same(ctx, b.inputsOf(d), current.Source().Revision, revision) {
 			continue
 		}
 		if upstream == nil {
@@ -43,7 +44,7 @@ func (b *Builder) unprovenSources(ctx context.Context, view *environment.View) [
 			}
 		}
 		promoted := upstream.Deploys(current.Kind, current.Source().Path) || desired.ReadsPromotion(*d)
-		if !promoted || upstream.Ran(ctx, b.files, b.inputsOf(d), revision) {
+		if !promoted || upstream.Ran(ctx, files, b.inputsOf(d), revision) {
 			continue
 		}
 		line, column := d.Unit.Spec.Locate("/source")

@@ -47,7 +47,11 @@ func newComparer(reader *builder.Reader, r Request) (_ *comparer, err error) {
 	if c.previous, err = r.Target.Origins().Promotions(); err != nil {
 		return nil, err
 	}
-	c.files, err = reader.NewComparer().WithoutDocuments(r.Target.Project, c.documents.Source)
+	files := reader.NewComparer()
+	if r.Settings == OwnSettings {
+		files = files.WithoutForeignSettings(c.documents.Source)
+	}
+	c.files, err = files.WithoutDocuments(r.Target.Project, c.documents.Source)
 	return c, err
 }
 
@@ -119,7 +123,7 @@ func (c *comparer) sharedChanges(ctx context.Context, u *unit, from, to string) 
 	}
 	theirs := inputs.OfDesired(c.From.Environment, u.counterpart.Unit)
 	changed, err := c.files.NotRun(ctx, c.inputsOf(u), to, theirs.At(from))
-	if err != nil || c.SharedSettings {
+	if err != nil || c.Settings == SharedSettings {
 		return changed, err
 	}
 	return c.files.WithoutOwnSettings(ctx, changed, c.inputsOf(u), theirs, to)
@@ -129,7 +133,7 @@ func (c *comparer) sharedChanges(ctx context.Context, u *unit, from, to string) 
 // input. That includes a setting file of the target in their common directory.
 func (c *comparer) behindCounterpart(ctx context.Context, u *unit, revision string) (bool, error) {
 	theirs := inputs.OfDesired(c.From.Environment, u.counterpart.Unit)
-	changed, err := c.files.NotRun(ctx, c.inputsOf(u), revision, theirs)
+	changed, err := c.files.WithForeignSettings().NotRun(ctx, c.inputsOf(u), revision, theirs)
 	if err != nil || len(changed) == 0 {
 		return false, err
 	}

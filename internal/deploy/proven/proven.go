@@ -48,10 +48,22 @@ type Request struct {
 	// LeaveOut are the Units of the services that the build leaves out. They need no proof and are not described. The content of the
 	// other Units does not depend on them.
 	LeaveOut []string
-	// SharedSettings counts a var, backend or values file in a common directory as shared, although only one environment names it.
-	// Releases up to be5e45c7 did so, and a change gate must reproduce their candidates.
-	SharedSettings bool
+	// Settings is the zero value, unless the promotion repeats a candidate or plan of an earlier release.
+	Settings SettingsRule
 }
+
+// A SettingsRule says how a promotion treats the var, backend and values files in a directory that several environments use.
+type SettingsRule int
+
+// The values of SettingsRule, newest first.
+const (
+	// OwnSettings ignores the files that only other Units use, in any environment.
+	OwnSettings SettingsRule = iota
+	// PairedSettings counts a file as shared unless exactly one of the Unit and its counterpart names it, as release d40b0358 did.
+	PairedSettings
+	// SharedSettings counts all of them as shared, as releases up to be5e45c7 did.
+	SharedSettings
+)
 
 // A Release is the content of a promotion.
 type Release struct {

@@ -41,7 +41,7 @@ func (t *target) newIncoming(ctx context.Context, a *apply.Applier, view *enviro
 	if t.release != nil {
 		maps.DeleteFunc(in.units, func(name string, _ *desired.Declaration) bool { return !t.release.Has(name) })
 	}
-	if in.files, err = t.svc.Apply.Builder.NewComparer().WithoutDocuments(t.scope.Project, t.tree); err != nil {
+	if in.files, err = t.newComparer().WithoutDocuments(t.scope.Project, t.tree); err != nil {
 		return nil, err
 	}
 	if in.ours, err = in.tracer.Stage(view.Environment, view.Desired); err != nil {

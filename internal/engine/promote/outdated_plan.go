@@ -105,7 +105,7 @@ func (t *target) comparedStates(ctx context.Context, a *apply.Applier, view *env
 		return w, err
 	}
 	w.Tracer = t.svc.Sources.NewTracer()
-	if w.Files, err = t.svc.Apply.Builder.NewComparer().WithoutDocuments(t.scope.Project, a.Documents.Source); err != nil {
+	if w.Files, err = t.newComparer().WithoutDocuments(t.scope.Project, a.Documents.Source); err != nil {
 		return w, err
 	}
 	if w.Planned, err = w.Tracer.Stage(view.Environment, base); err != nil {

@@ -10,6 +10,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/proven"
 )
 
 // A plan pins the commits of the source and of the specification. The content that a promotion chooses from them also depends on the
@@ -17,7 +18,13 @@ import (
 
 // plannedVariant returns the rules by which the release that wrote a plan chose its content.
 func plannedVariant(plan *changeset.Record) Variant {
-	return Variant{SharedSettings: plan.Holds == nil}
+	switch {
+	case plan.Holds == nil:
+		return Variant{Settings: proven.SharedSettings}
+	case plan.Promotion.Content == nil:
+		return Variant{Settings: proven.PairedSettings}
+	}
+	return Variant{}
 }
 
 // content returns the commits that a proven promotion has chosen for each released Unit. It is empty under another policy.

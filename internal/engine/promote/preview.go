@@ -81,7 +81,7 @@ func (t *target) tolerateUnclean(err error) error {
 // dropped returns a warning for each Unit that would lose commits, such as a hotfix, if the candidate were published.
 // For a proven promotion it checks only the documents, because the release already warns about source files.
 func (t *target) dropped(ctx context.Context, view *environment.View, documents *builder.Documents, c *desired.Candidate) (notes []report.Note, err error) {
-	files := t.svc.Apply.Builder.NewComparer()
+	files := t.newComparer()
 	for _, name := range c.ChangedUnits() {
 		current := view.State.Unit(name)
 		decision, _ := c.Decision(name)

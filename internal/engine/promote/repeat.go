@@ -9,6 +9,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/proven"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -133,16 +134,20 @@ func (svc *Service) Recorded(ctx context.Context, to string, recorded *resource.
 type Variant struct {
 	// LateHotfix is set for a hotfix whose Units were promoted again between its plan and its publication.
 	LateHotfix bool
-	// SharedSettings is set for the candidate of an earlier release; see proven.Request.
-	SharedSettings bool
+	// Settings is the rule of the release that made the promotion.
+	Settings proven.SettingsRule
 }
 
 // VariantsOf returns the variants that a promotion may have been made in, the usual one first.
 func VariantsOf(selection resource.PromotionSelection) []Variant {
-	if selection.Hotfix {
-		return []Variant{{}, {LateHotfix: true}, {SharedSettings: true}, {LateHotfix: true, SharedSettings: true}}
+	var variants []Variant
+	for _, rule := range []proven.SettingsRule{proven.OwnSettings, proven.PairedSettings, proven.SharedSettings} {
+		variants = append(variants, Variant{Settings: rule})
+		if selection.Hotfix {
+			variants = append(variants, Variant{Settings: rule, LateHotfix: true})
+		}
 	}
-	return []Variant{{}, {SharedSettings: true}}
+	return variants
 }
 
 // RecordedProven returns the Applier that replays a recorded proven promotion on a view. gateCovers is the value for

@@ -11,6 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/proven"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
@@ -226,7 +227,7 @@ func (t *target) chooseRelease(ctx context.Context, r Request, request apply.Req
 	reader := t.svc.Apply.Builder
 	t.release, err = proven.Choose(ctx, reader, proven.Request{Selection: t.svc.selection(r), Source: t.source, From: t.fromScope(), Target: view,
 		Trial: reader.New(t.scope, request, in, purpose.Promoting), KeepValues: keepValues,
-		LeaveOut: slices.Concat(t.leftOut.Units(), view.ReplayedLeftOut), SharedSettings: t.variant.SharedSettings})
+		LeaveOut: slices.Concat(t.leftOut.Units(), view.ReplayedLeftOut), Settings: t.variant.Settings})
 	if err != nil {
 		return err
 	}
@@ -267,11 +268,16 @@ func (t *target) checkProven(ctx context.Context, r Request, c *desired.Candidat
 // unprovenAtHead describes the files of a candidate that the source environment has not run. It is used when the
 // policy is not `promote: proven`.
 func (t *target) unprovenAtHead(ctx context.Context, c *desired.Candidate) ([]string, error) {
-	files, err := t.svc.Apply.Builder.NewComparer().WithoutDocuments(t.scope.Project, t.tree)
+	files, err := t.newComparer().WithoutDocuments(t.scope.Project, t.tree)
 	if err != nil {
 		return nil, err
 	}
 	return t.source.Unproven(ctx, files, t.scope.Environment, c, t.revision)
+}
+
+// newComparer returns a Comparer for the promotion's checks and warnings, which ignore the setting files of other environments.
+func (t *target) newComparer() *inputs.Comparer {
+	return t.svc.Apply.Builder.NewComparer().WithoutForeignSettings(t.tree)
 }
 
 // promotion returns the document that records the promotion.
