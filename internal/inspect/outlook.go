@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
@@ -145,13 +146,22 @@ func (r *Reader) headWith(ctx context.Context, view *environment.View, branch st
 	if branch == "" {
 		return ""
 	}
-	heads, err := r.Environments.Heads(ctx, branch)
-	if err != nil || heads[branch] == nil {
+	head, err := r.headOf(ctx, view, branch)
+	if err != nil || head == nil {
 		return ""
 	}
-	names, err := environment.Names(authored.Follow(heads[branch]).Of(r.Environments.Work.Home()), view.Project)
+	names, err := environment.Names(authored.Follow(head).Of(r.Environments.Work.Home()), view.Project)
 	if err != nil || !slices.Contains(names, view.Environment) {
 		return ""
 	}
-	return heads[branch].Revision()
+	return head.Revision()
+}
+
+// headOf returns the pushed head of a branch, or nil. The branch that the view's policy was read from needs no further request.
+func (r *Reader) headOf(ctx context.Context, view *environment.View, branch string) (*gitstate.Snapshot, error) {
+	if policy, err := r.Environments.Policy(ctx, view.Scope); err == nil && policy.Branch == branch && policy.BranchHead != "" {
+		return r.Environments.Store.SourceSnapshot(ctx, policy.BranchHead)
+	}
+	heads, err := r.Environments.Heads(ctx, branch)
+	return heads[branch], err
 }

@@ -120,10 +120,7 @@ func (t *target) newReadiness(ctx context.Context, a *apply.Applier, view *envir
 	if r.incoming, err = t.newIncoming(ctx, a, view); err != nil {
 		return nil, err
 	}
-	if r.upstream, err = t.svc.Environments.ReadAt(t.fromScope(), t.source.Desired, t.source.Observed); err != nil {
-		return nil, err
-	}
-	if err := r.upstream.FetchHolds(ctx); err != nil {
+	if r.upstream, err = t.readUpstream(ctx); err != nil {
 		return nil, err
 	}
 	if !a.Builder.Request.LiftHold {
@@ -137,6 +134,18 @@ func (t *target) newReadiness(ctx context.Context, a *apply.Applier, view *envir
 		return r, nil
 	}
 	return r, err
+}
+
+// readUpstream returns the pinned source with its present holds.
+func (t *target) readUpstream(ctx context.Context) (*environment.View, error) {
+	if t.previewed != nil {
+		return t.previewed, nil
+	}
+	upstream, err := t.svc.Environments.ReadAt(t.fromScope(), t.source.Desired, t.source.Observed)
+	if err != nil {
+		return nil, err
+	}
+	return upstream, upstream.FetchHolds(ctx)
 }
 
 // override ends the reasons that apply only to a service which is not named.

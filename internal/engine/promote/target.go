@@ -41,6 +41,8 @@ type target struct {
 	source   *promotion.Source
 	// pinned is set if a record or a plan has chosen both commits of the source.
 	pinned bool
+	// previewed is the view of the source that Preview was given, or nil.
+	previewed *environment.View
 	// allowsUnclean is set if the source need not be clean yet. unclean then collects the Units that are not.
 	allowsUnclean bool
 	unclean       []string
