@@ -4,7 +4,6 @@ import (
 	"context"
 	"net/http/httptest"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -24,10 +23,7 @@ import (
 
 // It is not parallel: a fork while the download is open for writing would make its start fail with "text file busy".
 func TestDemoDownloadsTofu(t *testing.T) {
-	tool, err := exec.LookPath("terraform")
-	if err != nil {
-		tool = hosttest.Tool(t, "tofu")
-	}
+	tool := hosttest.Tool(t, "tofu")
 	mirror := serveTofu(t, "#!/bin/sh\nexec "+wording.ShellWord(tool)+" \"$@\"\n")
 	bin := t.TempDir()
 	mustSucceed(t, os.Symlink(hosttest.Tool(t, "git"), filepath.Join(bin, "git")))
