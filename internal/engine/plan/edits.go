@@ -5,6 +5,7 @@ import (
 	"reflect"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -110,7 +111,7 @@ func (p *planning) onlyRepins(ctx context.Context, files *inputs.Comparer, name 
 
 // unpinnedSpec returns a Unit's spec without its source commit, its input hash and the fingerprints of its producers.
 func unpinnedSpec(u *observed.Unit) *document.Node {
-	spec := u.Spec.Without("resolvedInputs")
+	spec := resource.SpecEffect(u.Spec)
 	if u.Source() == nil {
 		return spec
 	}
