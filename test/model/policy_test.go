@@ -93,6 +93,10 @@ func operations(w *world, old apply.Request, good string) map[string][]command {
 			decline := func(context.Context) error { return errors.New("declined") }
 			return e.PromoteAndConverge(ctx, promote.Request{From: "dev", To: "prod", Authored: true, SourceDesiredRevision: good}, decline)
 		}},
+		"StageSession": {func(ctx context.Context, e *engine.Engine) (operation.Outcome, error) {
+			session := e.StageSession(converge.Request{ApplyRequest: w.documents()}, nil)
+			return session.Plan(ctx, plan.Request{ApplyRequest: w.documents()})
+		}},
 		"RollbackAndConverge": {call((*E).RollbackAndConverge, rollback.Request{Target: dev,
 			Selection: rollback.Selection{ToDesiredRevision: good, Reason: "broken", Units: []string{"cron"}}})},
 		"Delete": {remove(deletion.Request{Name: "cron"}), convergeIn("dev"),
