@@ -89,13 +89,14 @@ func (w *Walk) before(ctx context.Context, at *State, limit int) (states []*Stat
 	return states, err
 }
 
-// sourceCommits returns the commits of this repository from which the named Units of some states take their files.
+// sourceCommits returns the commits of this repository from which the named Units of some states take their files. They are only
+// prefetched, so the present Stacks decide which repository a Unit uses. Decoding those of every state would cost more than the walk.
 func (w *Walk) sourceCommits(states []*State) (commits []string) {
 	seen := map[string]bool{}
 	for _, at := range states {
 		for _, name := range at.Names() {
 			u := at.Unit(name)
-			if !seen[u.Blob] && w.scope.Covers(name) && at.Roots.SourceRepository(u) == "." {
+			if !seen[u.Blob] && w.scope.Covers(name) && w.present.Roots.SourceRepository(u) == "." {
 				commits = append(commits, u.SourceRevision())
 			}
 			seen[u.Blob] = true
