@@ -70,6 +70,33 @@ func TestDownloadsOmitTheCheckout(t *testing.T) {
 	}
 }
 
+// A server that serves only the heads of its branches sends no other branch for the history of one.
+func TestHeaderInFetchesOneBranch(t *testing.T) {
+	t.Parallel()
+	remote, work := gittest.Bare(t), t.TempDir()
+	gittest.Run(t, remote, "config", "uploadpack.allowAnySHA1InWant", "false")
+	gittest.Clone(t, work, remote)
+	video := make([]byte, 64<<10)
+	_, _ = rand.Read(video) // never fails
+	var ids []string
+	for i, content := range []string{"first", "second", string(video)} {
+		gittest.Write(t, filepath.Join(work, "file"), content)
+		gittest.Commit(t, work, fmt.Sprint("Change ", i))
+		ids = append(ids, gittest.Run(t, work, "rev-parse", "HEAD"))
+	}
+	gittest.Run(t, work, "push", "--quiet", "origin", ids[1]+":refs/heads/main", "HEAD:refs/heads/other")
+	url, sent := serveCounting(t, remote)
+	s := open(t, gitstate.Options{Workspace: shallowClone(t, remote), RemoteURL: url, Credentials: tokenFor(url)})
+
+	header, err := s.History.HeaderIn(t.Context(), ids[1], ids[0])
+	if err != nil || header.Message != "Change 0\n" {
+		t.Fatalf("want the first commit, got %+v, %v", header, err)
+	}
+	if got := sent.Load(); got >= int64(len(video)) {
+		t.Errorf("want less than the %d bytes of the other branch, got %d", len(video), got)
+	}
+}
+
 // serveCounting serves a repository, and counts the bytes of the responses.
 func serveCounting(t *testing.T, remote string) (url string, sent *atomic.Int64) {
 	t.Helper()

@@ -209,6 +209,17 @@ func (h *History) Header(ctx context.Context, revision string) (Header, error) {
 	return header, nil
 }
 
+// HeaderIn is like Header for an ancestor of a branch's head. It fetches from that head, because a server that does not serve commits by
+// ID would otherwise send the history of all its branches.
+func (h *History) HeaderIn(ctx context.Context, head, revision string) (Header, error) {
+	if _, err := h.objects.commit(plumbing.NewHash(revision)); err != nil {
+		if err := h.deepen(ctx, []plumbing.Hash{plumbing.NewHash(head)}, deepening[1]); err != nil {
+			return Header{}, fmt.Errorf("history of %s: %w", head, err)
+		}
+	}
+	return h.Header(ctx, revision)
+}
+
 // AuthorOf returns the name of a commit's author, or "" if the commit is not stored. It does not fetch.
 func (h *History) AuthorOf(revision string) string {
 	if !plumbing.IsHash(revision) {

@@ -47,7 +47,7 @@ func RecentRollbacks(ctx context.Context, store *gitstate.Store, head *gitstate.
 // findRollbacks returns the rollbacks among the last commits of head that follow since. It reads only their messages.
 func findRollbacks(ctx context.Context, history *gitstate.History, head, since string, commits int) (found []gitstate.Header, err error) {
 	for at := head; commits > 0 && at != since; commits-- {
-		c, err := history.Header(ctx, at)
+		c, err := history.HeaderIn(ctx, head, at)
 		if err != nil {
 			return nil, fmt.Errorf("look for rollbacks at %.12s: %w", at, err)
 		}
