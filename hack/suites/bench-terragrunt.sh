@@ -11,8 +11,9 @@ for tool in terraform micromamba; do
     command -v "$tool" >/dev/null || { echo "$tool is not on PATH" >&2 && exit 1; }
 done
 original_path=$PATH
-need_conda terragrunt 1.0.6 terragrunt=1.0.6 terraform-provider-aws=6.46.0
+need_terragrunt
+need_conda providers aws-6.46.0 terraform-provider-aws=6.46.0
 need_conda moto 5.1.22 moto=5.1.22 flask flask-cors
 
-PATH=$original_path:$PATH GITOPSCTR_BENCH_PROVIDERS=$tools_dir/terragrunt-1.0.6/plugins \
+PATH=$original_path:$PATH GITOPSCTR_BENCH_PROVIDERS=$tools_dir/providers-aws-6.46.0/plugins \
     go test -v -run - -bench Terragrunt -benchtime 1x -timeout 60m "$@" ./test/bench
