@@ -112,11 +112,31 @@ type Problem struct {
 }
 
 // Note is one status line of the log.
-type Note struct{ Word, Text string }
+type Note struct {
+	Word, Text string
+	// Brief replaces Text in the brief output of a terminal, unless it is "".
+	Brief string
+	// Routine marks a line that brief output omits, such as an expected wait. Logs always have it.
+	Routine bool
+	// Warning marks a risk. Brief output puts WARN before the Word.
+	Warning bool
+}
 
 // Notef returns a Note with a formatted text.
 func Notef(word, format string, arguments ...any) Note {
 	return Note{Word: word, Text: fmt.Sprintf(format, arguments...)}
+}
+
+// AsRoutine returns the note marked as routine.
+func (n Note) AsRoutine() Note {
+	n.Routine = true
+	return n
+}
+
+// AsWarning returns the note marked as a warning.
+func (n Note) AsWarning() Note {
+	n.Warning = true
+	return n
 }
 
 // Problem returns the note as a finding for a run's report.

@@ -125,6 +125,7 @@ func maskedProblem(p Problem, hide func(string) string) Problem {
 
 func maskedNote(n Note, hide func(string) string) Note {
 	n.Text = hide(n.Text)
+	n.Brief = hide(n.Brief)
 	return n
 }
 

@@ -13,6 +13,8 @@ type Preview struct {
 	Actions []PlannedAction
 	// Further marks an addition to an earlier preview.
 	Further bool
+	// Unasked is set if no question follows, as with --yes.
+	Unasked bool
 }
 
 // A PlannedAction is one action that a run is about to take.
