@@ -74,6 +74,7 @@ nav:
       - guides/cloud-login.md
       - guides/runners.md
       - guides/pull-requests.md
+      - guides/previews.md
       - guides/review.md
       - guides/promotion.md
       - guides/rollback.md
