@@ -51,6 +51,8 @@ type Promotion struct {
 	LiftsHolds []string `json:"liftsHolds,omitempty"`
 	// LeftOut lists the Units of the services that the plan left out.
 	LeftOut []string `json:"leftOut,omitempty"`
+	// ServiceUnits are the declared services that the plan used.
+	ServiceUnits resource.ServiceUnits `json:"serviceUnits,omitempty"`
 	// Fork is the commit at which a hotfix branched off. It is "" in plans of earlier releases, whose Units took all their content from
 	// the hotfix.
 	Fork string `json:"fork,omitempty"`

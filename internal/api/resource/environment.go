@@ -67,6 +67,9 @@ func DecodeEnvironment(file string, data []byte, dirName string) (*Environment, 
 		return nil, errorAt(file, n, "must be "+shape.Quote(dirName)+", the name of the directory, not "+shape.Quote(name.Str()),
 			"correct or remove it", "spec", "name")
 	}
+	if err := checkServiceUnits(file, n, "spec", "policy", "serviceUnits"); err != nil {
+		return nil, err
+	}
 	refs := spec.Get("refs")
 	e := &Environment{
 		File:              file,

@@ -38,8 +38,8 @@ func (e *Environment) CheckPlacement() error {
 		if err != nil {
 			return err
 		}
-		setsPolicy := path.Base(field.Pointer) == "policy" && policyOf(value) != (Policy{})
-		if setsPolicy && e.Policy == (Policy{}) {
+		setsPolicy := path.Base(field.Pointer) == "policy" && !policyOf(value).IsZero()
+		if setsPolicy && e.Policy.IsZero() {
 			field.Message = "policy is outside spec, so it would not be enforced"
 			field.Fix = "indent it under spec"
 			return field

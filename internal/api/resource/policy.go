@@ -3,6 +3,7 @@ package resource
 import (
 	"cmp"
 	"fmt"
+	"reflect"
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
@@ -12,7 +13,12 @@ import (
 // A Policy holds the deployment rules of an Environment (docs/spec/policy.md). An empty field is not set.
 type Policy struct {
 	ReviewedPlan, PlanCheck, Destroy, ChangesBy, Promote, GateCovers, EqualInputs, Services string
+	// ServiceUnits applies only if the services are Independent.
+	ServiceUnits ServiceUnits
 }
+
+// IsZero reports whether no field is set.
+func (p Policy) IsZero() bool { return reflect.ValueOf(p).IsZero() }
 
 // Independent reports whether references between services carry only values, and neither versions nor holds.
 func (p Policy) Independent() bool { return p.Services == ServicesIndependent }
@@ -27,7 +33,7 @@ const (
 	ServicesIndependent = "independent"
 )
 
-// A policyRule describes a field of the Policy whose values can be ordered by strictness. All fields but PlanCheck and Services have one.
+// A policyRule describes a field of the Policy whose values can be ordered by strictness.
 type policyRule struct {
 	name string
 	// of returns the rule's field in a Policy.
@@ -57,8 +63,8 @@ var policyRules = []policyRule{
 func (r policyRule) value(p Policy) string   { return cmp.Or(*r.of(&p), r.fallback) }
 func (r policyRule) strictness(p Policy) int { return slices.Index(r.values, r.value(p)) }
 
-// Tighten returns p with each value that other sets and that is at least as strict. PlanCheck and Services have no order, so p keeps
-// its own.
+// Tighten returns p with each value that other sets and that is at least as strict. PlanCheck, Services and ServiceUnits have no
+// order, so p keeps its own.
 func (p Policy) Tighten(other Policy) Policy {
 	for _, r := range policyRules {
 		if *r.of(&other) != "" && r.strictness(other) >= r.strictness(p) {
@@ -94,7 +100,7 @@ func (p Policy) LoosenedBy(next Policy) (changes []string) {
 }
 
 func policyOf(n *document.Node) Policy {
-	p := Policy{PlanCheck: n.Get("planCheck").Str(), Services: n.Get("services").Str()}
+	p := Policy{PlanCheck: n.Get("planCheck").Str(), Services: n.Get("services").Str(), ServiceUnits: serviceUnitsOf(n.Get("serviceUnits"))}
 	for _, r := range policyRules {
 		*r.of(&p) = n.Get(r.name).Str()
 	}
@@ -124,6 +130,8 @@ func policyField() shape.Field {
 	fields = append(fields,
 		shape.Omitted("services", shape.OneOf("together", ServicesIndependent),
 			"independent: a release, rollback or hold of one service changes only the values that other services read from it. Default: together."),
+		shape.Added("serviceUnits", serviceUnitsShape,
+			"Under services: independent, the direct Units of each named service. Other direct Units are one service if dependencies connect them."),
 		shape.Omitted("planCheck", shape.Text(nonEmpty), "Shell command that must accept each Unit's plan JSON."))
 	return shape.Added("policy", shape.Object(doc, fields...), doc)
 }

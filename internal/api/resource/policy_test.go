@@ -1,6 +1,7 @@
 package resource
 
 import (
+	"reflect"
 	"strings"
 	"testing"
 )
@@ -30,6 +31,11 @@ func TestInvalidPolicy(t *testing.T) {
 		"{promote: proven}":                    "/spec/policy/promote",
 		"{promote: proven, changesBy: commit}": "promote: proven deploys only promotions",
 		"{services: apart}":                    "/spec/policy/services",
+		"{serviceUnits: {a: [db], b: [db]}}":   "environment.yaml:1:117: /spec/policy/serviceUnits/b/0: db is already in the service a; list it once",
+		"{serviceUnits: {a: [shop/db]}}":       "belongs to the Stack shop",
+		"{serviceUnits: {a: []}}":              "/spec/policy/serviceUnits/a",
+		"{serviceUnits: {a/b: [db]}}":          "/spec/policy/serviceUnits",
+		"{serviceUnits: [db]}":                 "/spec/policy/serviceUnits",
 		"strict":                               "/spec/policy",
 	} {
 		_, err := DecodeEnvironment("environment.yaml",
@@ -48,7 +54,7 @@ func TestProvenPromotionsImplyChangesByPromotion(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if want := (Policy{Promote: PromoteProven, ChangesBy: ChangesByPromotion}); want != env.Policy {
+		if want := (Policy{Promote: PromoteProven, ChangesBy: ChangesByPromotion}); !reflect.DeepEqual(want, env.Policy) {
 			t.Errorf("%s: want %+v, got %+v", policy, want, env.Policy)
 		}
 	}

@@ -7,6 +7,8 @@ import "github.com/gitopsctr/gitopsctr/internal/api/shape"
 type ServicesRecord struct {
 	// LeftOut are the Units of the services whose documents the run did not apply, sorted.
 	LeftOut []string `json:"leftOut"`
+	// ServiceUnits are the declared services that the run used.
+	ServiceUnits ServiceUnits `json:"serviceUnits,omitzero"`
 }
 
 // DecodeServicesRecord reads the file at ServicesPath.
@@ -22,4 +24,5 @@ func (r ServicesRecord) Encode() ([]byte, error) {
 
 var servicesRecordShape = shape.Object("", needSchemaOne,
 	shape.Required("kind", shape.OneOf("IndependentServices"), ""),
-	shape.Required("leftOut", shape.List(shape.Text(qualifiedName)), ""))
+	shape.Required("leftOut", shape.List(shape.Text(qualifiedName)), ""),
+	shape.Omitted("serviceUnits", serviceUnitsShape, ""))

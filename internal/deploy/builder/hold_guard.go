@@ -163,7 +163,7 @@ func (g *Guards) selection(view *environment.View) []string {
 	if p := g.builder.Promoting; p != nil && p.Proven != nil && p.Proven.Selection.Limited() {
 		released := slices.Sorted(maps.Keys(p.Proven.Units))
 		named := selection.Named(released, p.Proven.Selection.Units, p.Proven.Selection.Stacks)
-		return selection.New(g.documents.Edges).Lift(named, released, view.Independent())
+		return selection.New(g.documents.Edges).WithServices(view.State.ServiceUnits).Lift(named, released, view.Independent())
 	}
 	partition := cmp.Or(g.builder.Request.Partition, g.documents.stacksOf)
 	if partition == "" && (g.builder.Request.Authored || g.documents.FromDesiredState) {

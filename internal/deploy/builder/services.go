@@ -29,5 +29,5 @@ func (b *Builder) graph(view *environment.View) *selection.Graph {
 	for _, name := range b.knownUnits(view) {
 		units[name] = selection.Desired(view.State, name).Merge(b.Documents.Edges[name])
 	}
-	return selection.New(units)
+	return selection.New(units).WithServices(view.State.ServiceUnits)
 }

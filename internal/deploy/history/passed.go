@@ -4,16 +4,16 @@ import (
 	"context"
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// Passed reports whether a matching version of a Unit was ever clean together with its consumers, apart from those in other Stacks.
+// Passed reports whether a matching version of a Unit was ever clean together with its consumers, apart from those in other Stacks
+// and other declared services.
 func (h *History) Passed(ctx context.Context, unit string, matches func(Version) bool) (bool, error) {
 	group := slices.DeleteFunc(h.Graph().Deployment([]string{unit}), func(name string) bool {
-		return resource.StackOf(name) != "" && resource.StackOf(name) != resource.StackOf(unit)
+		return h.state.ServiceUnits.Assigned(name) && h.state.ServiceUnits.Separates(name, unit)
 	})
 	if matches(h.Current(unit)) && allClean(h.state, group) {
 		return true, nil

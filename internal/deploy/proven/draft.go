@@ -92,7 +92,7 @@ func (d *draft) readUnits(ctx context.Context) error {
 			d.members[stack] = append(d.members[stack], name)
 		}
 	}
-	d.graph = selection.New(nodes)
+	d.graph = selection.New(nodes).WithServices(d.Target.State.ServiceUnits)
 	return nil
 }
 

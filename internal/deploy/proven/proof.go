@@ -71,7 +71,7 @@ func (d *draft) needed(selected []string) []string {
 // these are not the other services that they only read. A service that is released without being named must be clean as a whole.
 func (d *draft) provingProducers(units []string) []string {
 	if d.Target.Independent() {
-		graph := selection.OfState(d.source)
+		graph := d.sourceGraph()
 		if !d.Selection.Limited() && !d.KeepValues {
 			units = graph.WholeServices(units)
 		}

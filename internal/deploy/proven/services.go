@@ -50,6 +50,18 @@ func (d *draft) services(selected []string) (services []Service) {
 	return append(services, d.skippedServices()...)
 }
 
+// sourceGraph returns the Units of the source, grouped by the services that the target declares: the target decides what it releases
+// together, and its candidates and plans record only its own declarations.
+func (d *draft) sourceGraph() *selection.Graph {
+	ours := map[string]string{} // by the name in the source
+	for name, u := range d.units {
+		if theirs := u.counterpart; theirs != nil && d.units[theirs.Name] == nil {
+			ours[theirs.Name] = max(ours[theirs.Name], name) // a replay must choose the same one
+		}
+	}
+	return selection.OfState(d.source).WithServices(d.Target.State.ServiceUnits.Following(ours))
+}
+
 // skippedServices returns the Stacks that a promotion without a selection has skipped for their template text. That is often the effect
 // of a rollback in the source, for which the caller leaves them out.
 func (d *draft) skippedServices() (services []Service) {
@@ -61,7 +73,7 @@ func (d *draft) skippedServices() (services []Service) {
 		if len(units) == 0 || d.leavesOut(stack) {
 			continue
 		}
-		service := Service{Service: selection.Service{Name: stack, Units: units}, Counterparts: d.source.Members(stack), Needed: []string{}}
+		service := Service{Service: selection.Service{Name: stack, Units: units, Stack: true}, Counterparts: d.source.Members(stack), Needed: []string{}}
 		if slices.Contains(d.unfit, stack) {
 			service.Unmet = d.skippedStacks[stack]
 		}

@@ -62,6 +62,7 @@ func (m *matcher) sourceOf(ctx context.Context, v version) (*history.State, erro
 		return nil, err
 	}
 	units.Environment = v.source
+	units.ServiceUnits = m.View.State.ServiceUnits
 	m.sources[v.sourceRevision] = history.NewState(commit, units)
 	return m.sources[v.sourceRevision], nil
 }

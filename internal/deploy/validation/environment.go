@@ -21,6 +21,7 @@ func (v *validation) checkEnvironment(env *resource.Environment) {
 	v.graphs[env.Name] = own
 	v.checkReferences(env, own.units)
 	v.checkParameters(env, own)
+	v.checkServices(env, own)
 	v.numbers.addReferences(env, own)
 	v.checkPromotions(env, v.units[env.Name])
 	v.checkCycles(own)

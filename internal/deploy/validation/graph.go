@@ -25,9 +25,14 @@ type unitGraph struct {
 	unexpanded map[string]bool
 	// imported has the key STACK/UNIT for each Unit from which a Stack imports an Artifact.
 	imported map[string]bool
+	// stacks are the names of the Stacks.
+	stacks []string
 	// templates has the template of each Stack, or nil if its content is unknown.
 	templates []*stack.Template
 }
+
+// hasStack reports whether the environment has a Stack of this name.
+func (g *unitGraph) hasStack(name string) bool { return slices.Contains(g.stacks, name) }
 
 // mayDefine reports whether the environment has a Unit, or a document for it whose content is unknown.
 func (g *unitGraph) mayDefine(unit string) bool {

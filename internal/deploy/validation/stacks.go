@@ -21,6 +21,7 @@ func (v *validation) checkStacks(environment string, g *unitGraph) {
 			return err
 		}
 		template := v.templates.templateOf(environment, s)
+		g.stacks = append(g.stacks, s.Name)
 		g.templates = append(g.templates, template)
 		units, err := v.expand(env, template, s)
 		v.problems.failOnce(s.Name, err)

@@ -80,6 +80,7 @@ func (t *target) planned(r Request, view *environment.View, liftsHolds []string)
 		Base:                  view.Desired.Revision(),
 		Selection:             t.svc.selection(r),
 		LiftsHolds:            liftsHolds,
+		ServiceUnits:          view.ServiceUnits(),
 		Proven:                t.policy.Proven(),
 		Content:               t.content(),
 	}

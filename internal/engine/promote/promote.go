@@ -88,7 +88,7 @@ func (svc *Service) Promote(ctx context.Context, r Request) (operation.Outcome, 
 		return operation.Outcome{}, err
 	}
 	svc.Report.Emit(report.RunStarted{Operation: "promote", Environment: r.To})
-	view, err := svc.Environments.Read(ctx, t.scope)
+	view, err := t.read(ctx)
 	if err != nil {
 		return operation.Outcome{}, err
 	}

@@ -51,7 +51,7 @@ func (t *target) checkPlannedRelease(ctx context.Context, r Request, given strin
 	if !isRelease {
 		return refusal
 	}
-	view, err := t.svc.Environments.Read(ctx, t.scope)
+	view, err := t.read(ctx)
 	if err != nil {
 		return err
 	}
@@ -68,5 +68,9 @@ func (t *target) checkPlannedRelease(ctx context.Context, r Request, given strin
 // search returns a search of the source environment that starts at two of its commits.
 func (t *target) search(r Request, view *environment.View, desired, observed *gitstate.Snapshot) (release.Search, error) {
 	source, err := t.svc.Environments.ReadAt(t.fromScope(), desired, observed)
-	return release.Search{Reader: t.svc.Apply.Builder, View: source, Names: slices.Concat(r.Stacks, r.Units), Target: view}, err
+	if err != nil {
+		return release.Search{}, err
+	}
+	source.SetServiceUnits(view.State.ServiceUnits) // the target decides what is released together
+	return release.Search{Reader: t.svc.Apply.Builder, View: source, Names: slices.Concat(r.Stacks, r.Units), Target: view}, nil
 }

@@ -59,6 +59,19 @@ func (svc *Service) open(ctx context.Context, r *Request) (*target, error) {
 	return t, t.checkPlannedRelease(ctx, *r, named)
 }
 
+// read returns the view of the target environment. With a reviewed plan it has the services that were declared then, so that the same
+// Units are released.
+func (t *target) read(ctx context.Context) (*environment.View, error) {
+	view, err := t.svc.Environments.Read(ctx, t.scope)
+	if err != nil {
+		return nil, err
+	}
+	if t.reviewed != nil && view.Independent() {
+		view.SetServiceUnits(t.reviewed.Promotion.ServiceUnits)
+	}
+	return view, nil
+}
+
 // contradicts returns the error for an option that differs from the reviewed plan.
 func contradicts(option string) error {
 	return &operation.UsageError{Message: fmt.Sprintf("the reviewed plan was made with %s; leave that out, or plan again", option)}

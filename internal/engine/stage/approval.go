@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
@@ -75,12 +74,11 @@ func isClean(state *observed.State, unit string) bool {
 }
 
 // followers returns the Units that a run without documents finishes after the approved ones, although they are no known consumers: new
-// Units that wait for their first values, and the remaining teardowns of the same Stacks.
+// Units that wait for their first values, and the remaining teardowns of the same Stacks and declared services.
 func followers(state *observed.State, approved []string) []string {
 	units := slices.DeleteFunc(state.Blocks.Units(), func(name string) bool { return state.Unit(name) != nil })
 	for _, name := range state.Deleting() {
-		stack := resource.StackOf(name)
-		if stack != "" && slices.ContainsFunc(approved, func(unit string) bool { return resource.StackOf(unit) == stack }) {
+		if slices.ContainsFunc(approved, func(unit string) bool { return state.ServiceUnits.Joins(unit, name) }) {
 			units = append(units, name)
 		}
 	}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	releases "github.com/gitopsctr/gitopsctr/internal/deploy/release"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -63,7 +62,7 @@ func (svc *Service) rollbacksOf(ctx context.Context, view *environment.View, fai
 		}
 		restored = append(restored, units...)
 		rollback := report.ServiceRollback{Environment: view.Environment, Service: service.Name, Revision: revision}
-		if resource.StackOf(unit) == "" {
+		if !service.Stack {
 			rollback.Units = units
 		}
 		rollbacks = append(rollbacks, rollback)

@@ -112,7 +112,9 @@ func (s Set) Selected() selection.Result {
 }
 
 // Graph returns the graph of all known Units, with the edges of both their desired and their authored documents.
-func (s Set) Graph() *selection.Graph { return selection.New(knownUnits{s}) }
+func (s Set) Graph() *selection.Graph {
+	return selection.New(knownUnits{s}).WithServices(s.State.ServiceUnits)
+}
 
 type knownUnits struct{ Set }
 

@@ -20,7 +20,7 @@ type vanishedLookup struct {
 // Receipt implements expression.Lookup.
 func (l vanishedLookup) Receipt(producer string) (expression.Evidence, error) {
 	evidence, err := l.Lookup.Receipt(producer)
-	sameService := resource.StackOf(producer) == resource.StackOf(l.consumer.name)
+	sameService := !l.resolver.State.ServiceUnits.Separates(l.consumer.name, producer)
 	restored := slices.Contains(l.resolver.Followed, producer)
 	tolerated := restored || (l.resolver.KeepsVanished && !resource.IsExternal(producer))
 	if err != nil || sameService || !tolerated {

@@ -18,7 +18,7 @@ func (v *View) Promotions() origin.Records { return origin.RecordsAt(v.Desired) 
 // newOrigins returns a reader of origins for an environment.
 func (r *Repository) newOrigins(s *Scope) *origin.Reader {
 	byPromotion := s.Configuration != nil && s.Configuration.Policy.ChangesBy == resource.ChangesByPromotion
-	return &origin.Reader{History: history{r}, ByPromotion: byPromotion, Independent: s.independent()}
+	return &origin.Reader{History: history{r}, ByPromotion: byPromotion, Independent: s.policyInForce().Independent()}
 }
 
 // history implements origin.History.

@@ -13,8 +13,8 @@ import (
 )
 
 // A Policy is the strictest combination of a run's own Environment document and those at the heads of the default branch and the
-// source branch. An uncommitted edit, an old commit or an unmerged pull request therefore cannot loosen it. Services has no stricter
-// value, so the document on Branch decides it.
+// source branch. An uncommitted edit, an old commit or an unmerged pull request therefore cannot loosen it. Services and ServiceUnits
+// have no stricter value, so the document on Branch decides them.
 type Policy struct {
 	resource.Policy
 	// Checks are the plan checks of all these documents.
@@ -25,6 +25,11 @@ type Policy struct {
 	BranchHead string
 	// Loosened lists the fields in which the run's own document allows more than the one on Branch.
 	Loosened []string
+
+	// tree has the files of BranchHead, or is nil.
+	tree *authored.Tree
+	// renames has the new names of direct Units that have movedFrom, by former name. It is read only if services are declared.
+	renames map[string]string
 }
 
 // A PlanCheck is a shell command that must accept each plan.
@@ -35,7 +40,7 @@ type PlanCheck struct {
 }
 
 // Declared reports whether any of the documents sets a rule.
-func (p *Policy) Declared() bool { return p.Policy != resource.Policy{} || len(p.Checks) > 0 }
+func (p *Policy) Declared() bool { return !p.IsZero() || len(p.Checks) > 0 }
 
 // ByPromotion reports whether only promotions may release new documents.
 func (p *Policy) ByPromotion() bool { return p.ChangesBy == resource.ChangesByPromotion }
@@ -66,6 +71,7 @@ func (r *Repository) Policy(ctx context.Context, s *Scope) (_ *Policy, err error
 		if s.policy, err = r.readPolicy(ctx, s); err != nil {
 			return nil, fmt.Errorf("read the policy of %s: %w", s.Environment, err)
 		}
+		s.policy.renames = r.authoredRenames(s)
 	}
 	return s.policy, nil
 }
@@ -101,7 +107,9 @@ func (r *Repository) readPolicy(ctx context.Context, s *Scope) (_ *Policy, err e
 			policy.add(env.Policy, head.Revision())
 			policy.Branch = branch
 			policy.BranchHead = head.Revision()
+			policy.tree = authored.Follow(head).Of(r.Work.Home())
 			policy.Services = env.Policy.Services
+			policy.ServiceUnits = env.Policy.ServiceUnits
 			policy.Loosened = env.Policy.LoosenedBy(own)
 		}
 	}

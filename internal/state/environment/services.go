@@ -1,46 +1,101 @@
 package environment
 
 import (
+	"cmp"
+	"maps"
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/project/authored"
+	"github.com/gitopsctr/gitopsctr/internal/state/references"
 )
 
 // Independent reports whether the rules of policy.services: independent apply to operations on the view.
 func (v *View) Independent() bool { return v.origins.Independent }
 
-// independent reports whether the policy in force makes services independent. Until that policy is read, the scope's own document decides.
-func (s *Scope) independent() bool {
-	if s.policy != nil {
-		return s.policy.Independent()
+// policyInForce returns the policy that Repository.Policy has read. Until then, it returns that of the scope's own document.
+func (s *Scope) policyInForce() *Policy {
+	switch {
+	case s.policy != nil:
+		return s.policy
+	case s.Configuration != nil:
+		return &Policy{Policy: s.Configuration.Policy}
 	}
-	return s.Configuration != nil && s.Configuration.Policy.Independent()
+	return &Policy{}
+}
+
+// declaredServices returns the ServiceUnits with both names of each Unit that has movedFrom, or nil unless services are independent.
+func (p *Policy) declaredServices() resource.ServiceUnits {
+	if !p.Independent() {
+		return nil
+	}
+	return p.ServiceUnits.Following(p.renames)
+}
+
+// authoredRenames returns Policy.renames, from the run's own documents and those beside the policy. The policy may use a new name long
+// before the environment gets it, and a rollback reads no other documents.
+func (r *Repository) authoredRenames(s *Scope) map[string]string {
+	if len(s.policy.declaredServices()) == 0 {
+		return nil
+	}
+	trees := []*authored.Tree{cmp.Or(s.Tree, r.Work)}
+	if s.policy.tree != nil {
+		trees = append(trees, s.policy.tree)
+	}
+	renames := map[string]string{}
+	for _, tree := range trees {
+		maps.Copy(renames, authored.Renames(tree, authored.UnitsOf(s.Project.EnvironmentsPath, s.Environment)))
+	}
+	return renames
+}
+
+// ServiceUnits returns the declared services that apply to the view, as a candidate or a plan records them. State.ServiceUnits also has
+// the names that the desired Units had earlier.
+func (v *View) ServiceUnits() resource.ServiceUnits { return v.services }
+
+// SetServiceUnits replaces the declared services of the policy, such as by those of a record.
+func (v *View) SetServiceUnits(services resource.ServiceUnits) {
+	v.services = services
+	v.State.ServiceUnits = nil
+	if len(services) > 0 {
+		v.State.ServiceUnits = services.Following(references.RenamesIn(v.State))
+	}
 }
 
 // Replay prepares a view that ReadAt returned for building a candidate again, with the rules that the candidate records.
-func (v *View) Replay(candidate *gitstate.Snapshot) (err error) {
+func (v *View) Replay(candidate *gitstate.Snapshot) error {
+	record, err := servicesRecordOf(candidate)
+	if err != nil {
+		return err
+	}
 	v.Replayed = candidate
+	v.ReplayedLeftOut = record.LeftOut
 	v.origins.Independent = candidate.BlobID(resource.ServicesPath) != ""
-	v.ReplayedLeftOut, err = LeftOutOf(candidate)
-	return err
+	v.SetServiceUnits(record.ServiceUnits)
+	return nil
 }
 
 // LeftOutOf returns the Units of the services that a candidate left out.
 func LeftOutOf(candidate *gitstate.Snapshot) ([]string, error) {
+	record, err := servicesRecordOf(candidate)
+	if err != nil {
+		return nil, err
+	}
+	return record.LeftOut, nil
+}
+
+// servicesRecordOf returns the record of a candidate, or an empty one if it has none.
+func servicesRecordOf(candidate *gitstate.Snapshot) (*resource.ServicesRecord, error) {
 	if candidate.BlobID(resource.ServicesPath) == "" {
-		return nil, nil
+		return &resource.ServicesRecord{}, nil
 	}
 	data, err := candidate.ReadFile(resource.ServicesPath)
 	if err != nil {
 		return nil, err
 	}
-	record, err := resource.DecodeServicesRecord(data)
-	if err != nil {
-		return nil, err
-	}
-	return record.LeftOut, nil
+	return resource.DecodeServicesRecord(data)
 }
 
 // RecordServices returns the edits of a candidate together with the record that Replay reads. The record alone is never a change.
@@ -56,7 +111,7 @@ func (v *View) RecordServices(edits []gitstate.Edit, leftOut []string) ([]gitsta
 		}
 		return edits, nil
 	}
-	data, err := resource.ServicesRecord{LeftOut: leftOut}.Encode()
+	data, err := resource.ServicesRecord{LeftOut: leftOut, ServiceUnits: v.services}.Encode()
 	if err != nil || document.BlobID(data) == current {
 		return edits, err
 	}

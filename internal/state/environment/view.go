@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/freshness"
 	"github.com/gitopsctr/gitopsctr/internal/state/holds"
@@ -31,6 +32,8 @@ type View struct {
 	repository      *Repository
 	origins         *origin.Reader
 	freshness       *freshness.Checker
+	// services are the declared services; see ServiceUnits.
+	services resource.ServiceUnits
 	// noImpliedHold is set once the history is known to imply no hold, so that a refresh need not search it again.
 	noImpliedHold bool
 	// producersPinned is set once PinProducers has fixed the producers in other environments.
@@ -138,7 +141,7 @@ func (v *View) At(desired, hold *gitstate.Snapshot) bool {
 // ReadAt returns the view at two commits. A missing branch is nil.
 func (r *Repository) ReadAt(s *Scope, desired, observedHead *gitstate.Snapshot) (*View, error) {
 	v := &View{Scope: s, Desired: orEmpty(desired), Observed: orEmpty(observedHead), Cache: observed.NewCache(), repository: r,
-		origins: r.newOrigins(s), freshness: r.newChecker()}
+		origins: r.newOrigins(s), freshness: r.newChecker(), services: s.policyInForce().declaredServices()}
 	return v, v.load()
 }
 
@@ -201,6 +204,7 @@ func (v *View) load() error {
 	}
 	state.Environment = v.Environment
 	v.State = state
+	v.SetServiceUnits(v.services)
 	v.repository.lastState.Store(state)
 	return nil
 }

@@ -24,6 +24,7 @@ func Next(before *State, desired, observed Plane) (*State, error) {
 	if err != nil {
 		return nil, err
 	}
+	s.ServiceUnits = before.ServiceUnits
 	s.external.Store(before.external.Load())
 	return s, nil
 }

@@ -54,6 +54,9 @@ type State struct {
 	Desired, Observed Plane
 	// Environment is the name for messages, if known.
 	Environment string
+	// ServiceUnits are the declared services by which the Units are grouped. They come from the policy, so Load leaves them unset.
+	// Next keeps them.
+	ServiceUnits resource.ServiceUnits
 	// Blocks are the "transition blocks": the reasons of the waiting Units, by qualified name, as the desired branch stores them.
 	Blocks resource.TransitionBlocks
 	Roots  *Roots

@@ -17,10 +17,9 @@ import (
 // Under policy.services: independent, a rollback restores one service. The consumers in other services follow it: they keep their
 // releases, and take the outputs that the service has afterwards (docs/spec/holds.md, "Values").
 
-// crossesServices reports whether a consumer and its producer are in different independent services of the environment. Two direct Units
-// never are, because the reference connects them.
+// crossesServices reports whether a consumer and its producer are in different independent services of the environment.
 func (s Set) crossesServices(consumer, producer string) bool {
-	return s.reader.Independent && !resource.IsExternal(producer) && resource.StackOf(consumer) != resource.StackOf(producer)
+	return s.reader.Independent && !resource.IsExternal(producer) && s.state.ServiceUnits.Separates(consumer, producer)
 }
 
 // Followed returns the restored Units that other services follow, sorted.

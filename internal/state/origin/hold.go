@@ -40,17 +40,16 @@ func (s Set) Hold(unit string) Hold {
 	return h
 }
 
-// manuallyFreezes reports whether a manual hold covers a Unit. A new Unit of an existing Stack is covered if the hold freezes
-// all current Units of that Stack.
+// manuallyFreezes reports whether a manual hold covers a Unit. A new Unit of an existing Stack or declared service is covered if
+// the hold freezes all current Units of that service.
 func (s Set) manuallyFreezes(h holds.Hold, unit string) bool {
 	if resource.IsExternal(unit) {
 		return false
 	}
-	stack := resource.StackOf(unit)
-	if stack == "" || s.state.Unit(unit) != nil {
+	if s.state.Unit(unit) != nil || !s.state.ServiceUnits.Assigned(unit) {
 		return h.Freezes(unit)
 	}
-	members := s.state.Members(stack)
+	members := s.membersBeside(unit)
 	if len(members) == 0 || h.Waits(unit) {
 		return h.Freezes(unit)
 	}
@@ -60,6 +59,15 @@ func (s Set) manuallyFreezes(h holds.Hold, unit string) bool {
 		}
 	}
 	return true
+}
+
+// membersBeside returns the desired Units in the Stack or the declared service of a Unit.
+func (s Set) membersBeside(unit string) []string {
+	if stack := resource.StackOf(unit); stack != "" {
+		return s.state.Members(stack)
+	}
+	listed := s.state.ServiceUnits[s.state.ServiceUnits.ServiceOf(unit)]
+	return slices.DeleteFunc(slices.Clone(listed), func(name string) bool { return s.state.Unit(name) == nil })
 }
 
 // Freezing returns the holds that freeze any of the Units.

@@ -16,6 +16,7 @@ import (
 // than the Units that are reached. It is not safe for concurrent use.
 type Graph struct {
 	units     Units
+	declared  resource.ServiceUnits
 	consumers map[string][]string // nil until first used
 	members   map[string][]string // by Stack; nil until first used
 	services  map[string]*Service // by Unit; filled on demand
@@ -52,6 +53,13 @@ func (m Map) Lookup(name string) (Unit, bool) {
 
 // New returns the Graph of some Units.
 func New(units Units) *Graph { return &Graph{units: units, services: map[string]*Service{}} }
+
+// WithServices returns a Graph of the same Units in which exactly these services are declared.
+func (g *Graph) WithServices(declared resource.ServiceUnits) *Graph {
+	other := New(g.units)
+	other.declared = declared
+	return other
+}
 
 func (g *Graph) has(name string) bool {
 	_, ok := g.units.Lookup(name)

@@ -6,24 +6,29 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
-// A Service is a Stack, or a group of direct Units that references and dependencies connect. Under policy.services: independent, it is
-// released, held and rolled back without the others.
+// A Service is a Stack, an entry of policy.serviceUnits, or a group of other direct Units that references and dependencies connect.
+// Under policy.services: independent, it is released, held and rolled back without the others.
 type Service struct {
-	// Name is the name of the Stack, or of the group's first Unit.
+	// Name is the name of the Stack or the entry, or of the group's first Unit.
 	Name string
 	// Units are sorted. The caller must not modify them.
 	Units []string
+	// Stack is set for a Stack, and Declared for an entry of policy.serviceUnits.
+	Stack, Declared bool
 }
 
-// ServiceOf returns the service of a Unit. A direct Unit that the Graph does not have is a service of its own.
+// ServiceOf returns the service of a Unit. An undeclared direct Unit that the Graph does not have is a service of its own.
 func (g *Graph) ServiceOf(unit string) Service {
 	if stack := resource.StackOf(unit); stack != "" {
-		return Service{Name: stack, Units: g.membersOf(stack)}
+		return Service{Name: stack, Units: g.membersOf(stack), Stack: true}
+	}
+	if name := g.declared.ServiceOf(unit); name != "" {
+		return Service{Name: name, Units: union(where(g.declared[name], g.has), []string{unit}), Declared: true}
 	}
 	if known := g.services[unit]; known != nil {
 		return *known
 	}
-	units := union(g.grow(where([]string{unit}, g.has), g.directNeighbours).Units, []string{unit})
+	units := union(g.grow(where([]string{unit}, g.has), g.groupNeighbours).Units, []string{unit})
 	service := &Service{Name: units[0], Units: units}
 	for _, member := range service.Units {
 		g.services[member] = service
@@ -31,16 +36,33 @@ func (g *Graph) ServiceOf(unit string) Service {
 	return *service
 }
 
-// directNeighbours is the step to the producers and consumers that are in no Stack.
-func (g *Graph) directNeighbours(unit string) []Addition {
+// Service returns the service that a user means by a name: a Stack, or else a declared service, or else the service of the direct Unit
+// of that name. It returns false if the Graph has no Unit of such a service.
+func (g *Graph) Service(name string) (Service, bool) {
+	if name == "" || resource.StackOf(name) != "" {
+		return Service{}, false
+	}
+	for _, unit := range slices.Concat(g.membersOf(name), g.declared[name], []string{name}) {
+		if g.has(unit) {
+			return g.ServiceOf(unit), true
+		}
+	}
+	return Service{}, false
+}
+
+// AllServices returns the Services of all Units.
+func (g *Graph) AllServices() []Service { return g.Services(g.units.Names()) }
+
+// groupNeighbours is the step to the producers and consumers that are neither in a Stack nor declared.
+func (g *Graph) groupNeighbours(unit string) []Addition {
 	neighbours := slices.Concat(g.toProducers(unit), g.toConsumers(unit))
-	return slices.DeleteFunc(neighbours, func(a Addition) bool { return resource.StackOf(a.Unit) != "" })
+	return slices.DeleteFunc(neighbours, func(a Addition) bool { return g.declared.Assigned(a.Unit) })
 }
 
 // SameService reports whether two Units belong to one service.
 func (g *Graph) SameService(a, b string) bool {
-	if resource.StackOf(a) != "" || resource.StackOf(b) != "" {
-		return resource.StackOf(a) == resource.StackOf(b)
+	if g.declared.Assigned(a) || g.declared.Assigned(b) {
+		return g.declared.Joins(a, b)
 	}
 	return g.ServiceOf(a).Name == g.ServiceOf(b).Name
 }
@@ -67,12 +89,13 @@ func (g *Graph) WholeServices(units []string) []string {
 	return union(all)
 }
 
-// A serviceID identifies a service. A name does not, because a Stack and a direct Unit can share it.
+// A serviceID identifies a service. A name does not, because a direct Unit can share it with a Stack or a declared service.
 type serviceID struct {
-	name    string
-	isStack bool
+	name            string
+	stack, declared bool
 }
 
 func (g *Graph) idOf(unit string) serviceID {
-	return serviceID{name: g.ServiceOf(unit).Name, isStack: resource.StackOf(unit) != ""}
+	service := g.ServiceOf(unit)
+	return serviceID{name: service.Name, stack: service.Stack, declared: service.Declared}
 }

@@ -9,8 +9,10 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// OfState returns the Graph of the desired Units.
-func OfState(state *observed.State) *Graph { return New(desiredUnits{state}) }
+// OfState returns the Graph of the desired Units, with the declared services of the state.
+func OfState(state *observed.State) *Graph {
+	return New(desiredUnits{state}).WithServices(state.ServiceUnits)
+}
 
 type desiredUnits struct{ *observed.State }
 
