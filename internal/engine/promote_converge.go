@@ -55,6 +55,7 @@ func (e *Engine) deploy(ctx context.Context, published operation.Outcome, r conv
 		e.emit(report.Notef("NOTE", "nothing is deployed before the merge; then run gitopsctr converge -e %s --authored=false", r.Environment))
 		return published, nil
 	}
+	r.FollowsPublication = true
 	outcome, err := e.Converge(ctx, r)
 	outcome.Publication = published.Publication
 	outcome.Promotion = published.Promotion

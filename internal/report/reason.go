@@ -17,6 +17,8 @@ var stoppedProducer = regexp.MustCompile(`^(?:the plan of )?its producer (\S+) (
 var plainCauses = strings.NewReplacer(
 	"no observation receipt", "never deployed",
 	"desired inputs changed since its last receipt", "changed since its last deployment",
+	"wait: receipt is stale: ", "waits for ",
+	"wait: receipt does not exist: ", "waits for ",
 	"upstream observations changed: ", "new results from ",
 	"upstream artifacts changed: ", "new artifacts from ",
 	"unit specification changed", "its settings changed",
@@ -29,7 +31,8 @@ var plainCauses = strings.NewReplacer(
 func PlainReason(reason string, stopped map[string]string) string {
 	var parts []string
 	for part := range strings.SplitSeq(reason, "; ") {
-		if part = plainClause(part, stopped); !slices.Contains(parts, part) {
+		part = plainClause(part, stopped)
+		if sameProducer := strings.HasPrefix(part, "waits for ") && slices.Contains(parts, part); !sameProducer {
 			parts = append(parts, part)
 		}
 	}

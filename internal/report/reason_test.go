@@ -14,6 +14,8 @@ func TestPlainReason(t *testing.T) {
 			"waits for typo (/spec/a, fromReceipt typo) at a.yaml:12: unknown; correct it"},
 		{"a blocked producer", "the plan of its producer net is blocked", "waits for net, which is blocked"},
 		{"causes of a run", "upstream observations changed: net, unit specification changed", "new results from net, its settings changed"},
+		{"states in an error", "not clean: db (ready: no observation receipt), app (wait: receipt is stale: db)",
+			"not clean: db (ready: never deployed), app (waits for db)"},
 		{"any other reason", "marked for deletion; after app", "marked for deletion; after app"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {

@@ -103,7 +103,11 @@ func allBlocks() ([]block, error) {
 // cmdPage runs a block as a reader does who pastes it into a shell, but for what is replaced: names that stand for the reader's own.
 func cmdPage(ts *testscript.TestScript, neg bool, args []string) {
 	text := theBlock(ts, args, 2)
-	err := ts.Exec("bash", "-e", "-o", "pipefail", "-c", text)
+	command := []string{"bash", "-e", "-o", "pipefail", "-c", text}
+	if ts.Getenv("PAGES_IN_TERMINAL") != "" {
+		command = slices.Insert(command, 0, "in-terminal")
+	}
+	err := ts.Exec(command[0], command[1:]...)
 	if (err != nil) != neg {
 		ts.Fatalf("%s: %s: ended with %v", args[0], text, err)
 	}

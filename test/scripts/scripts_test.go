@@ -25,7 +25,8 @@ func TestMain(m *testing.M) {
 	if code, ok := relay.Forward(os.Args, os.Environ(), os.Stdout, os.Stderr); ok { // testscript would shorten os.Args[0]
 		os.Exit(code)
 	}
-	testscript.Main(m, map[string]func(){"gitopsctr": func() { os.Exit(app.Run()) }, "fake-docker": fakeDocker, "sed-in-place": sedInPlace})
+	testscript.Main(m, map[string]func(){"gitopsctr": func() { os.Exit(app.Run()) }, "fake-docker": fakeDocker, "sed-in-place": sedInPlace,
+		"in-terminal": inTerminal})
 }
 
 // defaultSignals lets the programs of the scripts start with the usual signals, also below nohup or in the background of a shell:

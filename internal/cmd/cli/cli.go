@@ -108,14 +108,18 @@ func Run(ctx context.Context, s *IO, args []string, open Open, action Action) in
 		printInterruption(s, err)
 		return ExitInterrupted
 	}
-	printFailure(s, err)
+	options.printFailure(err)
 	return ExitFailure
 }
 
-// printFailure prints one FAILED entry per cause.
-func printFailure(s *IO, err error) {
-	for _, line := range console.FailureLines(err) {
-		_, _ = fmt.Fprintln(s.Err, line)
+// printFailure prints one FAILED entry per cause, unless the error only repeats the result on the screen.
+func (o *globalOptions) printFailure(err error) {
+	log := o.log
+	if log == nil {
+		log = console.NewTerminal(o.io.Err, false)
+	}
+	if repeatsResult := log.ShowedFailure() && onlyListsUnits(err); !repeatsResult {
+		log.Fail(err)
 	}
 }
 

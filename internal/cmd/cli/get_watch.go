@@ -33,7 +33,7 @@ func (o *globalOptions) watch(c *cobra.Command, q inspect.Query, interval time.D
 		if err != nil {
 			errorText = err.Error()
 			if errorText != lastError {
-				printFailure(o.io, err)
+				o.printFailure(err)
 			}
 		}
 		lastError = errorText

@@ -16,6 +16,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/console"
 	"github.com/gitopsctr/gitopsctr/internal/report/export"
 	"github.com/gitopsctr/gitopsctr/internal/report/sanitize"
 )
@@ -50,9 +51,11 @@ type globalOptions struct {
 	quiet    bool
 	output   string
 	offline  bool
-	brief    bool // print one line for each Unit, also without a terminal
+	brief    bool // print brief output, also without a terminal
 	settings params.Settings
 	review   params.Review
+	// log receives the events of the command. It is nil until run has been called.
+	log *console.Terminal
 }
 
 func (o *globalOptions) checkOutput() error {
@@ -76,7 +79,8 @@ func (o *globalOptions) run(c *cobra.Command, prompt *prompt,
 	if o.quiet && o.verbose {
 		return usageError(c, "--quiet and --verbose exclude each other")
 	}
-	bus := report.Serial(o.terminal(c))
+	o.log = o.terminal(c)
+	bus := report.Serial(o.log)
 	beat := heartbeat
 	if o.live() {
 		beat = refresh

@@ -22,14 +22,18 @@ func (o *globalOptions) terminal(c *cobra.Command) *console.Terminal {
 	t := console.NewTerminal(o.io.Err, colour(o.io.Err))
 	t.Quiet = o.quiet
 	t.Verbose = o.verbose
-	t.Brief = o.brief
 	t.Confirmed = flagIsSet(c, "yes")
 	t.ThenConverges = flagIsSet(c, "converge")
-	if printsReport(c) && !o.structured() {
+	reports := printsReport(c) && !o.structured()
+	if reports {
 		t.ReportTo(o.io.Out, colour(o.io.Out))
 		t.WrapAt(o.statusScreen().Width)
 	}
-	if o.live() {
+	isBrief := o.isBrief(c, reports)
+	if isBrief {
+		t.BeBrief(o.describeCommand(c))
+	}
+	if o.live() && (isBrief || reports) {
 		t.Watch(console.NewLive(o.io.Err, colour(o.io.Err), o.screen, time.Now))
 	}
 	return t

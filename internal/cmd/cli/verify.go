@@ -31,7 +31,7 @@ The exit code is 1 if a Unit has drifted or cannot be verified. With
 			err := o.run(c, nil, func(ctx context.Context, e *engine.Engine) (operation.Outcome, error) { return e.Verify(ctx, r) })
 			var drift *reconcile.DriftError
 			if exitCode && errors.As(err, &drift) {
-				printFailure(o.io, err)
+				o.printFailure(err)
 				return &exitError{ExitDifferent}
 			}
 			return err

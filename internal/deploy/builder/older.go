@@ -105,7 +105,7 @@ func (g *Guards) Warnings() []report.Problem {
 
 func (g *Guards) olderNote() report.Note {
 	return report.Notef("OLDER", "commit %s is applied on purpose (%s) although the newer commit %s was applied before",
-		report.Abbreviate(g.documents.Revision), g.Older.Why, report.Abbreviate(g.Older.Than))
+		report.Abbreviate(g.documents.Revision), g.Older.Why, report.Abbreviate(g.Older.Than)).AsWarning()
 }
 
 // forcedBack reports whether a force push reset the branch to the source commit, and the branch is still there.

@@ -33,10 +33,10 @@ func (g *Guards) ReportClone(ctx context.Context) {
 	if leftOut := g.changedFiles(ctx, committed, g.reader.Store.Clone.Uncommitted); len(leftOut) > 0 {
 		g.reader.Emit(report.Notef("LOCAL", "%s changed in the worktree; commit %s is used instead\n"+
 			"commit and push the changes, or preview them with gitopsctr plan --worktree",
-			wording.Some(leftOut, maxUncommitted), report.Abbreviate(head.Revision())))
+			wording.Some(leftOut, maxUncommitted), report.Abbreviate(head.Revision())).AsWarning())
 	}
 	if g.unpulled = g.unpulledBranch(ctx); g.unpulled != "" {
-		g.reader.Emit(report.Notef("LOCAL", "%s has commits on %s that this clone lacks; run git pull", g.reader.Environments.Remote, g.unpulled))
+		g.reader.Emit(report.Notef("LOCAL", "%s has commits on %s that this clone lacks; run git pull", g.reader.Environments.Remote, g.unpulled).AsWarning())
 	}
 }
 

@@ -134,7 +134,7 @@ func (r Reader) Prove(ctx context.Context, repository *environment.Repository, f
 	}
 	s.Observed = proof.Commit
 	r.Emit(report.Notef("OBSERVED", "%s was clean at %s of %s",
-		report.Abbreviate(s.Desired.Revision()), report.Abbreviate(s.Observed.Revision()), s.Refs.Observed))
+		report.Abbreviate(s.Desired.Revision()), report.Abbreviate(s.Observed.Revision()), s.Refs.Observed).AsRoutine())
 	return nil
 }
 

@@ -74,7 +74,7 @@ func (p *Publisher) initialize(ctx context.Context, view *environment.View) erro
 	}
 	if len(result.Commits) > 0 {
 		p.Emit(report.Notef("INIT", "%s now exists, empty, at %s: the base of pull requests",
-			view.Refs.Desired, report.Abbreviate(result.After.Revision())))
+			view.Refs.Desired, report.Abbreviate(result.After.Revision())).AsRoutine())
 	}
 	return view.Refresh(ctx, result.After)
 }

@@ -23,6 +23,6 @@ func (s Search) Previous(ctx context.Context) (revision string, err error) {
 		return "", fmt.Errorf("%s has no previous state of %s that was deployed and not rolled back; history --complete lists all deployed states",
 			s.View.Environment, subject)
 	}
-	s.Reader.Emit(report.Notef("RELEASE", "the previous state is the desired commit %s", report.Abbreviate(revision)))
+	s.Reader.Emit(report.Notef("RELEASE", "the previous state is the desired commit %s", report.Abbreviate(revision)).AsRoutine())
 	return revision, nil
 }

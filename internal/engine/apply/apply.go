@@ -201,6 +201,6 @@ func (svc *Service) Tidy(ctx context.Context, view *environment.View) {
 func (svc *Service) ReportLineage(ctx context.Context, run *report.Run, head *gitstate.Snapshot) {
 	promotions := promotion.Reader{Store: svc.Environments.Store, Emit: svc.Report.Emit}
 	if run.Lineage = promotions.Lineage(ctx, run.Environment, head); run.Lineage != nil {
-		svc.Report.Emit(report.Notef("LINEAGE", "%v", run.Lineage))
+		svc.Report.Emit(report.Notef("LINEAGE", "%v", run.Lineage).AsRoutine())
 	}
 }

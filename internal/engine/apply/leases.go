@@ -85,9 +85,9 @@ func (a *Applier) reportLocked() {
 		switch lock := a.Locked[name]; {
 		case a.loggedLocks[name]:
 		case lock.Dependency != "":
-			a.svc.Report.Emit(report.Notef("LOCKED", "%s: the next run publishes its change, because it depends on %s", name, lock.Dependency))
+			a.svc.Report.Emit(report.Notef("LOCKED", "%s: the next run publishes its change, because it depends on %s", name, lock.Dependency).AsWarning())
 		default:
-			a.svc.Report.Emit(report.Notef("LOCKED", "%s: it is locked by a lease, so the next run publishes its change: %s", name, lock.Reason))
+			a.svc.Report.Emit(report.Notef("LOCKED", "%s: it is locked by a lease, so the next run publishes its change: %s", name, lock.Reason).AsWarning())
 		}
 		a.loggedLocks[name] = true
 	}

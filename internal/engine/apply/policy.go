@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
@@ -36,7 +37,7 @@ func (svc *Service) Read(ctx context.Context, s *environment.Scope, r Request) (
 // ReportPolicy logs and returns two effects of the policy that a user may not expect: that a looser policy in the
 // run's own Environment document is not in force yet, and that edited documents wait for a promotion. The Applier may
 // be nil.
-func (svc *Service) ReportPolicy(ctx context.Context, s *environment.Scope, a *Applier) (problems []report.Problem, err error) {
+func (svc *Service) ReportPolicy(ctx context.Context, rep operation.Reporter, s *environment.Scope, a *Applier) (problems []report.Problem, err error) {
 	policy, err := svc.Environments.Policy(ctx, s)
 	if err != nil {
 		return nil, err
@@ -47,13 +48,13 @@ func (svc *Service) ReportPolicy(ctx context.Context, s *environment.Scope, a *A
 			Position: report.Position{File: s.Configuration.File, Line: int(line), Column: int(column)},
 			Message: "this version loosens the policy of " + s.Environment + ": " + strings.Join(policy.Loosened, ", ") +
 				"; that takes effect only once it is on " + policy.Branch}
-		svc.Report.Emit(problem)
+		rep.Emit(problem)
 		problems = append(problems, problem)
 	}
 	if policy.ByPromotion() && a != nil && a.Documents.FromDesiredState {
 		note := report.Notef("NOTE", "%s changes by promotion: edits to its documents and source files take effect with the next promote",
 			s.Environment)
-		problems = append(problems, svc.Report.Problem(report.Notice, note))
+		problems = append(problems, rep.Problem(report.Notice, note))
 	}
 	return problems, nil
 }

@@ -140,7 +140,7 @@ func (a *Applier) ReportWaits(c *desired.Candidate) {
 		a.svc.Report.Emit(report.UnitState{Unit: d.Unit, State: report.Wait, Reason: waitReason(d)})
 	}
 	if len(consumers) > 0 {
-		a.svc.Report.Emit(report.Notef("WAIT", "until their producers have run: %s", wording.Some(consumers, 10)))
+		a.svc.Report.Emit(report.Notef("WAIT", "until their producers have run: %s", wording.Some(consumers, 10)).AsRoutine())
 	}
 	for _, d := range c.Decisions {
 		a.svc.Report.Fallbacks(d)

@@ -50,6 +50,17 @@ type Request struct {
 	RepairDrift bool
 	// Drifted are the Units to reapply although their Receipts are current. Package repair finds them.
 	Drifted []string
+	// FollowsPublication marks the converge that deploys the promotion or rollback of the same command.
+	FollowsPublication bool
+}
+
+// background returns the Reporter for notes on the environment's holds and on the origin of its documents. They are routine after a
+// promotion or rollback, which has reported both.
+func (r Request) background(rep operation.Reporter) operation.Reporter {
+	if r.FollowsPublication {
+		return rep.Routine()
+	}
+	return rep
 }
 
 func (r Request) hasDocuments() bool { return len(r.Files) > 0 || r.Authored }
@@ -87,7 +98,7 @@ func (svc *Service) Converge(ctx context.Context, r Request) (operation.Outcome,
 		return operation.Outcome{}, err
 	}
 	view := src.view
-	svc.Report.Refs(view)
+	r.background(svc.Report).Refs(view)
 	run := operation.NewRun("converge", view)
 
 	l := &loop{svc: svc, request: src.request, view: view, source: src, confirm: confirm, ledger: newLedger(view)}

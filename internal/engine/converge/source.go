@@ -111,7 +111,7 @@ func (s *source) open(ctx context.Context, scope *environment.Scope) (err error)
 	s.request.GateCovers = options.GateCovers
 	s.request.EqualInputs = runner.EqualInputs(options.EqualInputs)
 	s.request.Authored = s.request.Authored && s.mode == documents
-	s.problems, err = s.apply.ReportPolicy(ctx, scope, a)
+	s.problems, err = s.apply.ReportPolicy(ctx, s.request.background(s.apply.Report), scope, a)
 	return err
 }
 
@@ -289,7 +289,7 @@ func (s *source) report(run *report.Run) {
 	case s.request.Partition != "": // users easily miss that --partition turns off the default documents, so the report says it too
 		s.note(report.Notice, unread)
 	default:
-		s.apply.Report.Emit(unread)
+		s.request.background(s.apply.Report).Emit(unread)
 	}
 	run.Problems = append(run.Problems, s.problems...)
 	if s.mode == documents && run.Result == report.RunClean {

@@ -67,8 +67,7 @@ func (svc *Service) Hold(ctx context.Context, r Request) (operation.Outcome, err
 	if err := view.HoldBranch().Place(ctx, h); err != nil {
 		return operation.Outcome{Run: svc.Report.Fail(run, start)}, err
 	}
-	svc.Report.Emit(report.Notef("HOLD", "no run applies documents that change %s until it is lifted (%s)",
-		h.Scope(), h.LiftCommand()))
+	svc.Report.HoldPlaced(h, "")
 	run.Result = report.RunPublished
 	run.Problems = append(operation.HoldNotices(view.Holds.With(h)), svc.reportPublishedWork(ctx, view, h)...)
 	svc.Report.Finish(&run, start)

@@ -48,10 +48,11 @@ func (c *Confirmation) Ask(ctx context.Context, acts ...report.PlannedAction) er
 	if err := c.confirmer.MayPush(); err != nil {
 		return err
 	}
-	preview := report.Preview{Operation: c.operation, Environment: c.environment, Actions: acts, Further: c.begun}
-	c.confirmer.Emit(preview)
 	needed := slices.ContainsFunc(acts, func(a report.PlannedAction) bool { return a.Verb != report.WillTakeOver })
-	if c.Interactive() && needed {
+	asks := c.Interactive() && needed
+	preview := report.Preview{Operation: c.operation, Environment: c.environment, Actions: acts, Further: c.begun, Unasked: !asks}
+	c.confirmer.Emit(preview)
+	if asks {
 		if err := c.confirmer.Prompt(ctx, preview); err != nil {
 			return &RefusedError{Begun: c.begun, Cause: err}
 		}

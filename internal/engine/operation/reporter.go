@@ -46,6 +46,25 @@ func (rep Reporter) Refs(view *environment.View) {
 	}
 }
 
+// Routine returns a Reporter that marks its notes as routine, except for warnings.
+func (rep Reporter) Routine() Reporter {
+	emit := rep.Emit
+	rep.Emit = func(event report.Event) {
+		if note, ok := event.(report.Note); ok && !note.Warning {
+			event = note.AsRoutine()
+		}
+		emit(event)
+	}
+	return rep
+}
+
+// HoldPlaced logs a new hold and the command that lifts it. when is "", or the clause that says when the hold takes effect.
+func (rep Reporter) HoldPlaced(h holds.Hold, when string) {
+	note := report.Notef("HOLD", "%sno run applies documents that change %s until it is lifted (%s)", when, h.Scope(), h.LiftCommand())
+	note.Brief = when + "no release changes " + h.Scope() + " until you run " + h.LiftCommand()
+	rep.Emit(note)
+}
+
 // NothingToDo logs that an environment has no Units.
 func (rep Reporter) NothingToDo(s *environment.Scope, toDo string) {
 	rep.Emit(report.Notef("NONE", "nothing to %s: environment %s has no Units", toDo, s.Environment))
@@ -107,6 +126,7 @@ func (rep Reporter) Fail(run report.Run, start time.Time) report.Run {
 
 // Problem logs a note and returns it as a finding for the run's report.
 func (rep Reporter) Problem(severity report.Severity, note report.Note) report.Problem {
+	note.Warning = severity != report.Notice
 	rep.Emit(note)
 	return note.Problem(severity)
 }

@@ -45,7 +45,7 @@ func (p *planning) outcome(ctx context.Context, run report.Run, start time.Time)
 		run.Problems = append(run.Problems, p.proposed.problems...)
 	}
 	run.WouldPublish = len(published.Edits()) > 0
-	svc.Report.Emit(apply.DryRunEvent(published, p.scope))
+	svc.Report.Routine().Emit(apply.DryRunEvent(published, p.scope)) // the plans name the changed Units
 	run.Problems = append(run.Problems, s.blockedTeardowns(run.Units)...)
 	// Behind a gate, later levels have their own pull requests unless the merge approves the chain.
 	reviewedLater := p.view.Gated() && (p.proposed == nil || p.proposed.chainView == nil)

@@ -93,7 +93,7 @@ func (svc *Service) Plan(ctx context.Context, r Request) (operation.Outcome, err
 	p := svc.newPlanning(s, r, a, view)
 	run := operation.NewRun("plan", view)
 	run.SourceRevision = a.Documents.Revision
-	notices, err := svc.Apply.ReportPolicy(ctx, s, a)
+	notices, err := svc.Apply.ReportPolicy(ctx, svc.Report, s, a)
 	if err != nil {
 		return operation.Outcome{}, err
 	}

@@ -16,15 +16,15 @@ import (
 
 // reportRelease logs the content of a promotion, and returns its warnings.
 func (t *target) reportRelease() (warnings []report.Problem) {
-	for _, note := range t.notes() {
-		t.svc.Report.Emit(note)
-	}
 	notes := t.risks
 	if t.release != nil {
+		for _, note := range t.release.Notes {
+			t.svc.Report.Emit(note)
+		}
 		notes = slices.Concat(t.release.Warnings, t.risks)
 	}
 	for _, note := range notes {
-		warnings = append(warnings, note.Problem(report.Warning))
+		warnings = append(warnings, t.svc.Report.Problem(report.Warning, note))
 	}
 	return warnings
 }

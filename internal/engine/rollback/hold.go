@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
-	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/holds"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -49,8 +48,7 @@ func (h *holdPlacer) place(ctx context.Context, b *Candidate, c *publish.Change)
 		return err
 	}
 	h.placed = hold.ID()
-	h.svc.Report.Emit(report.Notef("HOLD", "%sno run applies documents that change %s until it is lifted (%s)",
-		when, hold.Scope(), hold.LiftCommand()))
+	h.svc.Report.HoldPlaced(hold, when)
 	return nil
 }
 

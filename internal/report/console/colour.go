@@ -90,7 +90,7 @@ func wordRole(word, message string) role {
 		return success
 	case "WAIT", "REFRESH", "SKIP", "RETRY", "DRY", "MANUAL", "DRIFT", "UNSCOPED", "APPROVE", "WARN", "LOCKED", "UNSAVED":
 		return warning
-	case "FAILED", "ERROR", "INVALID":
+	case "FAILED", "BLOCKED", "ERROR", "INVALID":
 		return failure
 	case "READY", "CHANGED", "RUN", "NEXT", "PROMOTE", "PIN", "VERIFY", "PLAN", "REVIEW":
 		return focus

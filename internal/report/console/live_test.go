@@ -37,6 +37,7 @@ func TestLiveView(t *testing.T) {
 	var out bytes.Buffer
 	now := time.Date(2026, time.January, 1, 0, 0, 0, 0, time.UTC)
 	terminal := NewTerminal(&out, false)
+	terminal.BeBrief(Brief{Title: "Converge"})
 	terminal.Watch(NewLive(&out, false, func() (int, int) { return 50, 24 }, func() time.Time { return now }))
 	for _, e := range []report.Event{
 		report.RunStarted{Operation: "converge", Environment: "dev"},
@@ -49,8 +50,7 @@ func TestLiveView(t *testing.T) {
 	}
 	now = now.Add(75 * time.Second)
 	terminal.Event(report.UnitRunning{Unit: "net"})
-	const head = `
-==> What this converge will do in dev
+	const head = `==> Converge dev
     APPLY    net
     APPLY    database
     THEN     apply if their inputs change: app
@@ -65,15 +65,10 @@ func TestLiveView(t *testing.T) {
 	}
 	terminal.Event(report.UnitFinished{Result: report.UnitResult{Unit: "net", Action: report.Apply, Outcome: report.Failed, Err: "terraform apply: exit status 1:\nError: no such zone"}})
 	terminal.Event(report.UnitFinished{Result: report.UnitResult{Unit: "database", Action: report.Apply, Outcome: report.Applied, Changes: driver.Changes{Create: 1}}})
-	want = head + `
-==> net · dev
-    CHANGED  new Unit
-    ACTION   APPLY 
-    | terraform_data.a: Still creating... [10s elapsed]
-    APPLY    FAILED: net: terraform apply: exit status 1: no such zone
-
-==> Converge dev
-    APPLY    SUCCEEDED: database (1 to create, 0s)
+	want = head + `    | terraform_data.a: Still creating... [10s elapsed]
+    FAILED   net: terraform apply: exit status 1:
+             Error: no such zone
+    DONE     database: 1 created, 0s
 `
 	if diff := cmp.Diff(want, screen(out.String())); diff != "" {
 		t.Errorf("ended (-want +got):\n%s", diff)

@@ -29,13 +29,16 @@ func TestPictureIsCurrent(t *testing.T) {
 	now := time.Date(2026, time.January, 1, 0, 0, 0, 0, time.UTC)
 	terminal := NewTerminal(&out, true)
 	live := NewLive(&out, true, func() (int, int) { return 84, 40 }, func() time.Time { return now })
+	terminal.BeBrief(Brief{Title: "Converge", Width: 84})
 	terminal.Watch(live)
 	acts := []report.PlannedAction{
 		{Verb: report.WillPublish, On: "gitopsctr/desired/dev", Reason: "4 Unit documents change"}, {Verb: report.WillApply, On: "network", Kind: "Terraform", Reason: "source inputs changed"},
 		{Verb: report.WillApply, On: "images", Kind: "OciImages", Reason: "new Unit"}, {Verb: report.MayApply, On: "database"}, {Verb: report.MayApply, On: "web"},
 	}
 	terminal.Event(report.RunStarted{Operation: "converge", Environment: "dev"})
-	terminal.Event(report.Preview{Operation: "converge", Environment: "dev", Actions: acts})
+	preview := report.Preview{Operation: "converge", Environment: "dev", Actions: acts}
+	terminal.Event(preview)
+	out.WriteString("    APPROVE  " + preview.Question() + " [y/N] y\n")
 	terminal.Event(report.UnitStarted{Unit: "network", Kind: "Terraform", Action: report.Apply, Reason: "source inputs changed"})
 	now = now.Add(9 * time.Second)
 	terminal.Event(report.UnitFinished{Result: report.UnitResult{Unit: "network", Action: report.Apply, Outcome: report.Applied, Changes: driver.Changes{Update: 1}, Duration: 9 * time.Second}})

@@ -22,20 +22,27 @@ func (t *Transcript) preview(i report.Preview) []Line {
 			follow = append(follow, a.On)
 			continue
 		}
-		on := []span{{entity, a.On}}
-		if a.Kind != "" {
-			on = append(on, span{muted, " (" + a.Kind + ")"})
-		}
-		if a.Reason != "" {
-			on = append(on, span{text, ": " + a.Reason})
-		}
-		lines = append(lines, Line{Word: string(a.Verb), spans: on})
+		lines = append(lines, plannedAction(a))
 	}
 	if len(follow) > 0 {
 		lines = append(lines, Line{Word: string(report.MayApply),
-			spans: []span{{text, wrapList("apply if their inputs change: ", follow)}}})
+			spans: []span{{text, wrapList(followersLead, follow)}}})
 	}
 	return lines
+}
+
+// followersLead introduces the Units that may run after their producers.
+const followersLead = "apply if their inputs change: "
+
+func plannedAction(a report.PlannedAction) Line {
+	on := []span{{entity, a.On}}
+	if a.Kind != "" {
+		on = append(on, span{muted, " (" + a.Kind + ")"})
+	}
+	if a.Reason != "" {
+		on = append(on, span{text, ": " + a.Reason})
+	}
+	return Line{Word: string(a.Verb), spans: on}
 }
 
 // listWidth keeps a wrapped list and its status word within 80 columns.

@@ -45,7 +45,17 @@ func (t *Transcript) runFinished(run report.Run) []Line {
 }
 
 // verdict is the text of the RESULT line.
-func verdict(run report.Run) string {
+func verdict(run report.Run) string { return verdictWith(run, "; "+driversRan(run)) }
+
+func driversRan(run report.Run) string {
+	if len(run.DriversRan) == 0 {
+		return "no drivers ran"
+	}
+	return "drivers ran for " + many(run.DriversRan)
+}
+
+// verdictWith describes the result of a run. suffix follows the results that a deployment can have.
+func verdictWith(run report.Run, suffix string) string {
 	n := report.Standing(run.Units)
 	settled := n.Settled
 	if run.Operation == "verify" { // it checks live infrastructure, not Receipts
@@ -56,23 +66,19 @@ func verdict(run report.Run) string {
 	if n := len(report.Named(run, report.Destroyed)); n > 0 {
 		gone = fmt.Sprintf(", %d deleted", n)
 	}
-	drivers := "no drivers ran"
-	if len(run.DriversRan) > 0 {
-		drivers = "drivers ran for " + many(run.DriversRan)
-	}
 	if text := holdResult(run); text != "" {
 		return text
 	}
 	switch run.Result {
 	case report.RunClean:
-		return "CLEAN: " + tally + gone + "; " + drivers
+		return "CLEAN: " + tally + gone + suffix
 	case report.RunWaiting:
-		return "WAIT: " + tally + " clean" + gone + "; waiting: " + many(n.Waits) + "; " + drivers
+		return "WAIT: " + tally + " clean" + gone + "; waiting: " + many(n.Waits) + suffix
 	case report.RunFailed:
 		if failed := report.Named(run, report.Failed); len(failed) > 0 {
-			return "FAILED: " + many(failed) + "; " + tally + " clean" + gone + "; " + drivers
+			return "FAILED: " + many(failed) + "; " + tally + " clean" + gone + suffix
 		}
-		return "FAILED: " + drivers
+		return "FAILED: " + driversRan(run)
 	case report.RunDrifted:
 		return "DRIFT: " + many(report.Named(run, report.Drifted))
 	case report.RunPlanned:
@@ -89,7 +95,7 @@ func verdict(run report.Run) string {
 	case report.RunProposed:
 		return "PROPOSED: " + run.DesiredRef + " stays as it is until the candidate is merged"
 	case report.RunStale:
-		return "STALE: " + run.DesiredRef + " stays as it is; " + drivers
+		return "STALE: " + run.DesiredRef + " stays as it is" + suffix
 	case report.RunHeld:
 		if run.Proposed {
 			return "HELD: " + run.HeldText() + "; the other services are proposed"
@@ -97,12 +103,12 @@ func verdict(run report.Run) string {
 		if n.All() == 0 {
 			return "HELD: " + run.HeldText()
 		}
-		return "HELD: " + run.HeldText() + "; " + tally + gone + " clean; " + drivers
+		return "HELD: " + run.HeldText() + "; " + tally + gone + " clean" + suffix
 	case report.RunUnchanged:
 		if left := n.Left(); left != "" && run.Operation != "reconcile" {
-			return "UNCHANGED: " + drivers + "; " + left
+			return "UNCHANGED: " + driversRan(run) + "; " + left
 		}
-		return "UNCHANGED: " + drivers
+		return "UNCHANGED: " + driversRan(run)
 	}
 	return strings.ToUpper(string(run.Result))
 }

@@ -14,7 +14,7 @@ import (
 // to which stream they are written (docs/spec/inspection.md, section 8).
 //
 // A Unit's tool output is handled in one of two ways. By default it is written as it arrives, prefixed with "|", and with the Unit's name
-// where that is ambiguous. With Brief, Watch or ReportTo it is buffered until the Unit ends, and written only if the Unit failed or
+// where that is ambiguous. After BeBrief or ReportTo it is buffered until the Unit ends, and written only if the Unit failed or
 // Verbose is set.
 type Terminal struct {
 	// Quiet omits everything but results, warnings and errors.
@@ -26,11 +26,10 @@ type Terminal struct {
 	// ThenConverges is set if the command converges after it has published. The result of the publication is then omitted, because the
 	// result of the converge follows.
 	ThenConverges bool
-	// Brief writes one line for each successful Unit and tool output only for a failed one, as with a live view.
-	Brief bool
 
 	progress, report stream
-	reports          bool // ReportTo was called
+	reports          bool        // ReportTo was called
+	brief            *briefState // nil unless BeBrief was called
 	live             *Live
 	transcript       Transcript
 	running          map[string]*activity
@@ -61,6 +60,7 @@ type activity struct {
 	opening       []Line   // heading lines that are not yet written
 	buffered      []string // tool output that is not yet written
 	last          []string // the last lines of the tool output, trimmed, which an error need not repeat
+	warnings      []string // the warnings that the driver has logged
 }
 
 // maxBuffered limits the lines of tool output that are kept for a failure.
@@ -78,7 +78,7 @@ func (t *Terminal) ReportTo(w io.Writer, colour bool) {
 	t.reports = true
 }
 
-// Watch shows running Units in a live view below the lines. It implies Brief.
+// Watch shows running Units in a live view below the lines. It is for use with BeBrief or ReportTo, which buffer their output.
 func (t *Terminal) Watch(l *Live) { t.live = l }
 
 // Event writes the event. Errors of the writer are ignored: a lost terminal must not end a deployment.
@@ -87,6 +87,10 @@ func (t *Terminal) Event(event report.Event) {
 		t.live.clear()
 		defer t.live.draw()
 		t.live.event(event)
+	}
+	if t.brief != nil {
+		t.briefEvent(event)
+		return
 	}
 	switch e := event.(type) {
 	case report.UnitStarted:
@@ -125,7 +129,7 @@ func (t *Terminal) Event(event report.Event) {
 }
 
 // buffers reports whether a Unit's output is buffered until it ends.
-func (t *Terminal) buffers() bool { return t.live != nil || t.Brief || t.reports }
+func (t *Terminal) buffers() bool { return t.brief != nil || t.reports }
 
 // to returns the stream for an event: progress for problems and running Units, and report for results.
 // The heading and the refs of a run count as results only for status.
@@ -157,12 +161,8 @@ func (t *Terminal) finished(e report.UnitFinished) {
 		return
 	}
 	to := t.to(e)
-	isPlan := t.reports || (t.buffers() && e.Result.Outcome == report.Planned)
 	showsOutput := failed || t.Verbose
-	onlyResult := t.buffers() && !isPlan && !showsOutput
-	if onlyResult {
-		t.leaveSection() // the Unit gets no heading, so its result belongs below the heading of the run
-	} else if a != nil {
+	if a != nil {
 		t.lines(to, a.opening)
 		if showsOutput {
 			t.writeBuffered(to, e.Result.Unit, a)
@@ -171,7 +171,7 @@ func (t *Terminal) finished(e report.UnitFinished) {
 			e.Result.Err = withoutOutput(e.Result.Err, a.last)
 		}
 	}
-	if isPlan && !showsOutput && e.Result.Changes.Any() {
+	if t.reports && !showsOutput && e.Result.Changes.Any() {
 		t.plan(to, e.Result.PlanText)
 	}
 	t.lines(to, t.transcript.Lines(e))
@@ -223,6 +223,9 @@ func (t *Terminal) output(e report.UnitOutput) {
 	}
 	for _, line := range sanitize.Lines(e.Line) {
 		a.last = append(a.last, strings.TrimSpace(line))
+		if message, isWarning := strings.CutPrefix(line, "WARN    "); isWarning {
+			a.warnings = append(a.warnings, message)
+		}
 	}
 	a.last = a.last[max(0, len(a.last)-maxBuffered):]
 	if t.buffers() {

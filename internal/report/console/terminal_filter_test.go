@@ -7,7 +7,6 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/reporttest"
 )
@@ -56,13 +55,6 @@ func TestTerminalKeepsAHealthyRunShort(t *testing.T) {
 		report.RefKept{Ref: "desired/dev"},
 		report.RunFinished{Run: reporttest.CleanRun(2)},
 	}
-	promotion := []report.Event{
-		report.RunStarted{Operation: "promote", Environment: "prod"},
-		report.UnitStarted{Unit: "net", Kind: "Terraform", Action: report.Plan},
-		report.UnitFinished{Result: report.UnitResult{Unit: "net", Action: report.Plan, Outcome: report.Planned,
-			Changes: driver.Changes{Create: 1}, PlanText: "+ subnet"}},
-		report.RunFinished{Run: report.Run{Operation: "promote", Environment: "prod", Result: report.RunPublished}},
-	}
 	const (
 		preview = "\n==> What this converge will do in dev\n    APPLY    net\n    THEN     apply if their inputs change: app\n"
 		block   = "\n==> net · dev\n    CHANGED  new Unit\n    ACTION   APPLY Terraform\n    | Creating...\n"
@@ -77,11 +69,8 @@ func TestTerminalKeepsAHealthyRunShort(t *testing.T) {
 		want      string
 	}{
 		{"a log has no branches and commits", func(*Terminal) {}, converge, preview + block + applied + heading + result},
-		{"brief has one line for each Unit", func(t *Terminal) { t.Brief = true }, converge, preview + "\n==> Converge dev\n" + applied + result},
 		{"quiet lists the actions for a prompt", func(t *Terminal) { t.Quiet = true }, converge, preview + heading + result},
 		{"quiet lists no confirmed actions", func(t *Terminal) { t.Quiet, t.Confirmed = true, true }, converge, heading + result},
-		{"brief shows the plan of a promotion, and leaves the result to its converge", func(t *Terminal) { t.Brief, t.ThenConverges = true, true },
-			promotion, "\n==> net · prod\n    ACTION   PLAN Terraform\n    | + subnet\n    PLAN     SUCCEEDED: net (1 to create, 0s)\n"},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {

@@ -54,13 +54,6 @@ func asIntermediate(lines []Line) []Line {
 	return lines
 }
 
-// leaveSection ends the section of a preview, a Unit or a result, so that the heading of the run is written again before the next line.
-func (t *Terminal) leaveSection() {
-	if t.section == otherSection {
-		t.section = noSection
-	}
-}
-
 // lines writes lines, after the run's heading if they need one.
 func (t *Terminal) lines(to stream, lines []Line) {
 	for _, line := range lines {

@@ -29,7 +29,11 @@ func (p printed) toolLine(unit, line string) {
 func (t *Terminal) warn(problems []report.Problem, units ...report.UnitResult) {
 	write := func(p report.Problem) {
 		summary, _, _ := strings.Cut(p.String(), ":\n")
-		if p.Severity == report.Warning && !t.printed[p.String()] && !t.printed[summary] {
+		switch {
+		case p.Severity != report.Warning || t.printed[p.String()] || t.printed[summary]:
+		case t.brief != nil:
+			t.briefEvent(p)
+		default:
 			t.printed.event(p)
 			t.lines(t.progress, t.transcript.Lines(p))
 		}

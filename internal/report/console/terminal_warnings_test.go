@@ -22,10 +22,13 @@ func TestTerminalPrintsEveryWarningOnce(t *testing.T) {
 		report.RunFinished{Run: report.Run{Operation: "converge", Result: report.RunHeld, Units: []report.UnitResult{final},
 			Problems: []report.Problem{held.Problem(report.Warning), logged, {Severity: report.Warning, Message: "only in the result"}}}},
 	}
-	for _, mode := range []string{"log", "quiet", "report", "verbose report"} {
+	for _, mode := range []string{"log", "brief", "quiet", "report", "verbose report"} {
 		var out strings.Builder
 		terminal := NewTerminal(&out, false)
 		terminal.Quiet, terminal.Verbose = mode == "quiet", mode == "verbose report"
+		if mode == "brief" {
+			terminal.BeBrief(Brief{})
+		}
 		if strings.HasSuffix(mode, "report") {
 			terminal.ReportTo(&out, false)
 		}

@@ -187,10 +187,7 @@ func unitFinished(r report.UnitResult) Line {
 		if r.Approximate() {
 			done += " with last values"
 		}
-		done += r.RefreshNote()
-		if n := len(r.Changes.External); n > 0 && r.Outcome == report.Planned {
-			done += fmt.Sprintf(", %d changed outside Git", n)
-		}
+		done += planRemarks(r)
 		spans := []span{{text, "SUCCEEDED: "}, {entity, r.Unit}, {text, " (" + done + ", " + report.Duration(r.Duration) + ")"}}
 		return Line{Word: cmp.Or(word, strings.ToUpper(string(r.Outcome))), spans: spans}
 	case report.Verified:
@@ -213,6 +210,14 @@ func unitFinished(r report.UnitResult) Line {
 		return Line{Word: word, spans: append([]span{{text, "FAILED: "}}, spans...)}
 	}
 	return Line{Word: "UP TO DATE", spans: unitAnd(r.Unit, r.Reason)}
+}
+
+// planRemarks returns the remarks that follow the counts of a Unit's changes, or "".
+func planRemarks(r report.UnitResult) string {
+	if n := len(r.Changes.External); n > 0 && r.Outcome == report.Planned {
+		return fmt.Sprintf("%s, %d changed outside Git", r.RefreshNote(), n)
+	}
+	return r.RefreshNote()
 }
 
 // unitAnd renders "unit: reason", or only the Unit if there is no reason.

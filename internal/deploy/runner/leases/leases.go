@@ -222,7 +222,7 @@ func (in *Inspector) Report(ctx context.Context, view *environment.View, wanted 
 		if _, _, kept := lease.Kept(l); kept {
 			word = "UNSAVED"
 		}
-		in.Emit(report.Notef(word, "%s: %s", l.QualifiedName, text))
+		in.Emit(report.Notef(word, "%s: %s", l.QualifiedName, text).AsWarning())
 	}
 	return nil
 }

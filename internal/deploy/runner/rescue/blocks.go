@@ -197,7 +197,7 @@ func (b *Blocks) Report(view *environment.View) error {
 			return err
 		}
 		if reason != "" {
-			b.Emit(report.Notef("UNSAVED", "%s: %s", name, reason))
+			b.Emit(report.Notef("UNSAVED", "%s: %s", name, reason).AsWarning())
 		}
 	}
 	return nil

@@ -1,0 +1,188 @@
+package console
+
+import (
+	"cmp"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/report"
+)
+
+// Brief describes a command to a Terminal in brief mode (docs/spec/inspection.md, section 8.1).
+//
+// A command may consist of several runs: promote --converge plans, publishes and converges. A log reports each run separately. Brief
+// output reports the command, with one heading, each fact once and one result.
+type Brief struct {
+	// Title is the heading up to the name of the environment, such as "Promote orders to".
+	Title string
+	// Width is the number of columns at which prose wraps, or 0 for none.
+	Width int
+	// Repairs is set for a drift repair, whose drift checks have no result of their own.
+	Repairs bool
+	// PlainConverge is set for a converge whose options only select Units, so that a converge of the failed Units retries them.
+	PlainConverge bool
+}
+
+// briefState is the part of the screen that later lines refer to or must not repeat.
+type briefState struct {
+	Brief
+	headed      bool
+	afterQuote  bool                      // the last line is a tool's output or plan
+	said        map[string]bool           // the notes and problems
+	warnings    []string                  // the texts of the warning notes
+	hold        string                    // the description of the last hold, which a refusal quotes
+	plans       map[string]string         // the last plan of each Unit
+	outcomes    map[string]report.Outcome // the last outcome of each Unit in the current run
+	stopped     map[string]string         // "failed" or "is blocked", by Unit
+	approvals   []string                  // the codes that blocked Units need
+	publication string                    // "promotion" or "rollback", once that is published
+	failure     bool                      // the result names the failed or drifted Units
+}
+
+// BeBrief switches to brief mode, in which Quiet and Verbose do not apply.
+func (t *Terminal) BeBrief(b Brief) {
+	t.brief = &briefState{Brief: b, said: map[string]bool{}, plans: map[string]string{}, outcomes: map[string]report.Outcome{},
+		stopped: map[string]string{}}
+}
+
+// ShowedFailure reports whether a brief result has named the failed or drifted Units, so that an error need not list them again.
+func (t *Terminal) ShowedFailure() bool { return t.brief != nil && t.brief.failure }
+
+// Fail writes the error that ends the command. Brief mode wraps it, unless it has several lines, which may be a tool's output.
+func (t *Terminal) Fail(err error) {
+	if t.brief != nil && !strings.Contains(err.Error(), "\n") {
+		t.say(t.progress, "FAILED", report.PlainReason(err.Error(), nil))
+		return
+	}
+	for _, line := range FailureLines(err) {
+		t.write(t.progress, line.String()+"\n")
+	}
+}
+
+// briefEvent writes an event in brief mode.
+func (t *Terminal) briefEvent(event report.Event) {
+	to := t.to(event)
+	switch e := event.(type) {
+	case report.RunStarted:
+		t.briefHeading(to, e)
+	case report.RefUpdated, report.RefKept: // always routine
+	case report.RefRead:
+		if e.NotFetched {
+			t.sayOnce(to, "NOTE", refRead(e).Text())
+		}
+	case report.Preview:
+		t.briefPreview(e)
+	case report.Note:
+		t.briefNote(to, e)
+	case report.Problem:
+		if e.Severity == report.Error {
+			t.brief.outcomes[e.Unit] = report.Failed
+		}
+		t.briefNote(to, report.Note{Word: e.Severity.Word(), Text: e.String()})
+	case report.UnitState:
+		t.briefUnitState(e)
+	case report.UnitStarted:
+		t.running[e.Unit] = &activity{}
+	case report.UnitOutput:
+		t.output(e)
+	case report.UnitRunning:
+		if t.live == nil {
+			t.sayOf(e.Unit, "NOTE", "still running after "+report.Duration(e.Elapsed))
+		}
+	case report.UnitFinished:
+		t.briefUnit(e.Result)
+	case report.RunFinished:
+		t.briefResult(e.Run)
+	default:
+		t.lines(to, t.transcript.Lines(e))
+	}
+}
+
+// briefHeading starts a run, and writes the command's heading if it is the first.
+func (t *Terminal) briefHeading(to stream, e report.RunStarted) {
+	t.transcript.runStarted(e)
+	clear(t.brief.outcomes)
+	clear(t.brief.stopped)
+	if t.brief.headed {
+		return
+	}
+	t.brief.headed = true
+	t.write(to, strings.TrimPrefix(headline(t.brief.Title+" ", e.Environment).layout(to.paint), "\n")+"\n")
+}
+
+// routineVerbs are the actions that later lines report anyway.
+var routineVerbs = []report.Verb{report.WillPublish, report.WillApply, report.MayApply}
+
+// briefPreview writes the actions of a preview: all of them before a question, and otherwise those that are not routine.
+func (t *Terminal) briefPreview(p report.Preview) {
+	var followers []string
+	for _, a := range p.Actions {
+		switch {
+		case p.Unasked && slices.Contains(routineVerbs, a.Verb):
+		case a.Verb == report.MayApply:
+			followers = append(followers, a.On)
+		default:
+			a.Reason = report.PlainReason(a.Reason, nil)
+			t.say(t.report, string(a.Verb), plannedAction(a).Text())
+		}
+	}
+	if len(followers) > 0 {
+		t.say(t.report, string(report.MayApply), followersLead+strings.Join(followers, ", "))
+	}
+}
+
+// briefNote writes a note, unless it is routine or was written before.
+func (t *Terminal) briefNote(to stream, n report.Note) {
+	if n.Routine {
+		return
+	}
+	t.printed.event(n)
+	n.Text = cmp.Or(n.Brief, n.Text)
+	if n.Warning {
+		if t.brief.hold != "" {
+			n.Text = strings.Replace(n.Text, ", and "+t.brief.hold, ", despite the hold above", 1)
+		}
+		t.brief.warnings = append(t.brief.warnings, n.Text)
+	} else if n.Word == "HELD" {
+		t.brief.hold = n.Text
+	}
+	remark, followsItsUnit := strings.CutPrefix(n.Text, t.lastUnit+": ")
+	switch {
+	case n.Word == "|":
+		t.quote(n.Text)
+	case n.Word == "APPROX" && followsItsUnit:
+		t.say(to, continuation, remark)
+	default:
+		word, message := briefLabel(n)
+		t.sayOnce(to, word, message)
+	}
+}
+
+// leadingUnits matches the Units at the start of a message, as in "db, app: ".
+var leadingUnits = regexp.MustCompile(`^\S+(, \S+)*( and \d+ more)?: `)
+
+// briefLabel returns the label and the text of a note. Brief output has few labels, so most words follow WARN or NOTE in lower case.
+func briefLabel(n report.Note) (word, message string) {
+	switch n.Word {
+	case "FAILED", "ERROR":
+		return "FAILED", n.Text
+	case "HELD", "HOLD":
+		return "HELD", n.Text
+	case "WARN", "WAIT", "BRINGS":
+		return n.Word, n.Text
+	case "NOTE", "NEXT":
+		if n.Warning {
+			return "WARN", n.Text
+		}
+		return n.Word, n.Text
+	}
+	topic := strings.ToLower(n.Word)
+	if !leadingUnits.MatchString(n.Text) {
+		topic += ":"
+	}
+	if n.Warning || isProblem(n) {
+		return "WARN", topic + " " + n.Text
+	}
+	return "NOTE", topic + " " + n.Text
+}

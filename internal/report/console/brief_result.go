@@ -1,0 +1,180 @@
+package console
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+)
+
+// briefResult ends a run. It writes the findings that no event has reported, and the result if that is the command's.
+func (t *Terminal) briefResult(run report.Run) {
+	t.briefRemainder(run)
+	t.warn(run.Problems, run.Units...)
+	b := t.brief
+	failed := run.Result == report.RunFailed
+	switch {
+	case t.ThenConverges && isDeployable(run):
+		b.publication = map[string]string{"promote": "promotion", "rollback": "rollback"}[run.Operation]
+		return
+	case t.ThenConverges && run.Operation == "plan" && !failed:
+		if count := report.CountPlan(run); !t.Confirmed || count.Destructive() || count.Forgets() > 0 {
+			t.say(t.report, "PLAN", "in total "+count.String())
+		}
+		return
+	case b.Repairs && run.Operation == "verify":
+		return
+	case run.Operation == "status":
+	case failed && len(run.Units) == 0 && b.publication == "": // the command's error is the result
+	default:
+		t.say(t.report, "RESULT", countedUnits.ReplaceAllString(b.verdict(run), "$1 Unit$2"))
+		b.failure = len(report.Named(run, report.Failed, report.Drifted)) > 0
+	}
+	for _, step := range t.nextSteps(run) {
+		t.say(t.report, "NEXT", step)
+	}
+}
+
+// countedUnits matches a number of Units as logs spell it. Scripts read the logs, so only brief output has the capital letter.
+var countedUnits = regexp.MustCompile(`(\d) unit(s?)\b`)
+
+// briefRemainder writes the Units that fail, change or wait although no line has said so, mostly because their driver did not run. Units
+// that wait for the same reason share a line.
+func (t *Terminal) briefRemainder(run report.Run) {
+	if run.Operation == "status" {
+		return
+	}
+	runsDrivers := run.Operation == "converge" || run.Operation == "plan" // after a mere publication, waits are expected
+	var reasons []string
+	waiting := map[string][]string{}
+	for _, u := range run.Units {
+		shown := t.brief.outcomes[u.Unit]
+		changes := u.Forecast != nil && (u.Outcome == report.Planned || u.Forecast.Changed) && !u.Restamped
+		reason := report.PlainReason(u.Reason, t.brief.stopped)
+		switch {
+		case shown == u.Outcome:
+		case u.Outcome == report.Failed:
+			t.briefUnit(u)
+		case u.Teardown():
+			if shown == "" || u.Forecast.Remade {
+				t.sayOf(u.Unit, "PLAN", reason)
+			}
+		case u.Outcome == report.Waiting || u.Outcome == report.Skipped:
+			if !runsDrivers || shown == report.Waiting {
+				continue
+			}
+			if waiting[reason] == nil {
+				reasons = append(reasons, reason)
+			}
+			waiting[reason] = append(waiting[reason], u.Unit)
+		case changes && shown == "":
+			u.Reason = reason
+			t.briefPlanned(u)
+		}
+	}
+	for _, reason := range reasons {
+		t.sayOf(many(waiting[reason]), "WAIT", reason)
+	}
+}
+
+// verdict returns the text of the RESULT line. Unlike that of a log it lists no drivers, because each has a line above.
+func (b *briefState) verdict(run report.Run) string {
+	result := verdictWith(run, "")
+	_, idle := report.NoOp(run)
+	switch {
+	case run.Result == report.RunFailed:
+		return b.failedVerdict(run)
+	case idle && run.WouldPublish:
+		return result + "; " + run.DesiredRef + " would change"
+	case idle && run.Result == report.RunClean && run.Operation != "verify":
+		return result + "; nothing to deploy"
+	}
+	return result
+}
+
+// failedVerdict tells blocked Units from failed ones, and says so if the command has published a change before it failed.
+func (b *briefState) failedVerdict(run report.Run) string {
+	var failed, blocked, causes []string
+	for _, u := range run.Units {
+		if u.Blocked {
+			blocked = append(blocked, u.Unit)
+		} else if u.Outcome == report.Failed {
+			failed = append(failed, u.Unit)
+		}
+	}
+	if len(failed) > 0 {
+		if len(blocked) == 0 && b.publication == "" {
+			return verdictWith(run, "")
+		}
+		causes = append(causes, many(failed)+" failed")
+	}
+	switch {
+	case len(blocked) == 1:
+		causes = append(causes, blocked[0]+" is blocked")
+	case len(blocked) > 1:
+		causes = append(causes, many(blocked)+" are blocked")
+	case len(failed) == 0:
+		causes = append(causes, "the run ended early")
+	}
+	cause := strings.Join(causes, " and ")
+	if b.publication != "" {
+		cause = "the " + b.publication + " is published, but " + cause
+	}
+	n := report.Standing(run.Units)
+	return fmt.Sprintf("FAILED: %s; %d/%d units clean", cause, n.Settled, n.All())
+}
+
+// nextSteps returns the texts of the NEXT lines.
+func (t *Terminal) nextSteps(run report.Run) (steps []string) {
+	if codes := t.brief.approvalCodes(run); len(codes) > 0 {
+		plans := "this plan"
+		if len(codes) > 1 {
+			plans = "these plans"
+		}
+		steps = append(steps, "to apply "+plans+", repeat the command with --approve "+strings.Join(codes, ","))
+	} else {
+		for _, line := range t.transcript.runFinished(run) {
+			if line.Word == "NEXT" {
+				steps = append(steps, line.Text())
+			}
+		}
+	}
+	if step := t.brief.afterFailure(run); step != "" {
+		steps = append(steps, step)
+	}
+	return steps
+}
+
+// approvalCodes returns the codes of the blocked Units, and of the teardowns that wait behind them.
+func (b *briefState) approvalCodes(run report.Run) []string {
+	if len(b.approvals) == 0 {
+		return nil
+	}
+	codes := slices.Clone(b.approvals)
+	for _, u := range run.Units {
+		if u.NeededApproval != "" {
+			codes = append(codes, u.NeededApproval)
+		}
+	}
+	slices.Sort(codes)
+	return slices.Compact(codes)
+}
+
+// afterFailure returns the command to run after a failed apply, or "" if none failed. A converge reads the documents at HEAD, so it is
+// suggested only if this command did too.
+func (b *briefState) afterFailure(run report.Run) string {
+	failedApply := func(u report.UnitResult) bool {
+		return u.Outcome == report.Failed && u.Action == report.Apply && !u.Blocked
+	}
+	if !slices.ContainsFunc(run.Units, failedApply) {
+		return ""
+	}
+	if !b.PlainConverge {
+		return "gitopsctr status -e " + run.Environment
+	}
+	unfinished := report.Named(run, report.Failed, report.Skipped, report.Waiting)
+	return "gitopsctr converge -e " + run.Environment + " --unit " + wording.ShellWord(strings.Join(unfinished, ","))
+}

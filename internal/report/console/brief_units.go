@@ -1,0 +1,171 @@
+package console
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/sanitize"
+)
+
+// briefUnit writes the result of a Unit and its warnings.
+func (t *Terminal) briefUnit(r report.UnitResult) {
+	a := cmp.Or(t.running[r.Unit], &activity{})
+	delete(t.running, r.Unit)
+	t.brief.outcomes[r.Unit] = r.Outcome
+	r.Reason = report.PlainReason(r.Reason, t.brief.stopped)
+	switch r.Outcome {
+	case report.Planned:
+		t.briefPlanned(r)
+	case report.Applied, report.Destroyed:
+		t.sayOf(r.Unit, "DONE", accomplished(r))
+	case report.Verified:
+		t.sayOf(r.Unit, "DONE", cmp.Or(r.Reason, "no drift"))
+	case report.Drifted:
+		t.say(t.report, "WARN", "drift "+unitFinished(r).Text())
+		t.quotePlan(r)
+	case report.Waiting:
+		t.sayOf(r.Unit, "WAIT", r.Reason)
+	case report.Failed:
+		if r.Blocked {
+			t.briefBlocked(r)
+		} else {
+			t.briefFailed(r, a.buffered)
+		}
+	default:
+		line := unitFinished(r)
+		t.briefNote(t.report, report.Note{Word: line.Word, Text: line.Text()})
+	}
+	for _, logged := range a.warnings {
+		if !slices.ContainsFunc(r.Warnings, func(w string) bool { return strings.HasPrefix(w, logged) }) {
+			r.Warnings = append(slices.Clip(r.Warnings), logged)
+		}
+	}
+	t.warn(nil, r)
+}
+
+// briefUnitState writes why a Unit does not run.
+func (t *Terminal) briefUnitState(e report.UnitState) {
+	switch e.State {
+	case report.Wait:
+		t.brief.outcomes[e.Unit] = report.Waiting
+	case report.Invalid:
+		t.brief.outcomes[e.Unit] = report.Failed
+	}
+	e.Reason = report.PlainReason(e.Reason, t.brief.stopped)
+	for _, line := range unitState(e) {
+		t.briefNote(t.report, report.Note{Word: line.Word, Text: line.Text()})
+	}
+}
+
+// runsCommand reports whether a Unit's only change is that its apply command runs. The Command driver counts that as a resource.
+func runsCommand(r report.UnitResult) bool {
+	return len(r.Changes.Resources) == 1 && r.Changes.Resources[0].Address == "commands.apply"
+}
+
+// briefPlanned writes the summary of a Unit's plan, and the plan below it.
+func (t *Terminal) briefPlanned(r report.UnitResult) {
+	summary := r.Predicted() + planRemarks(r)
+	if runsCommand(r) {
+		summary = "will run"
+	}
+	whyNoPlan, hasNoPlan := strings.CutPrefix(r.PlanText, "The apply command will run. The ")
+	onlyFollows := hasNoPlan && strings.HasPrefix(r.Reason, "new results from ") // as a smoke test does
+	if r.Reason != "" && !onlyFollows {
+		summary += " (" + r.Reason + ")"
+	}
+	if hasNoPlan {
+		t.sayOf(r.Unit, "PLAN", summary+"; the "+strings.TrimRight(whyNoPlan, ".\n"))
+		return
+	}
+	t.sayOf(r.Unit, "PLAN", summary)
+	if r.Changes.Any() {
+		t.quotePlan(r)
+	}
+}
+
+// quotePlan writes a Unit's plan, if it has one.
+func (t *Terminal) quotePlan(r report.UnitResult) {
+	plan := briefPlan(r.PlanText)
+	t.brief.plans[r.Unit] = plan
+	t.plan(t.report, plan)
+	t.brief.afterQuote = plan != ""
+}
+
+var pastTense = strings.NewReplacer("to create", "created", "to update", "updated", "to replace", "replaced", "to destroy", "destroyed",
+	"to forget", "forgotten", "to move", "moved", "to import", "imported", "to change", "changed")
+
+// accomplished describes a successful apply or teardown, as in "1 updated, 3s".
+func accomplished(r report.UnitResult) string {
+	done := pastTense.Replace(r.Changes.String())
+	switch {
+	case runsCommand(r):
+		done = "ran"
+	case r.Outcome == report.Destroyed && !r.Changes.Any():
+		done = "deleted"
+	}
+	if r.Approver != "" {
+		done += ", approved by " + r.Approver
+	}
+	return done + r.RefreshNote() + ", " + report.Duration(r.Duration)
+}
+
+// briefFailed writes the tool output of a failed Unit, and then its error without that output.
+func (t *Terminal) briefFailed(r report.UnitResult, output []string) {
+	t.brief.stopped[r.Unit] = "failed"
+	failure := sanitize.Lines(strings.TrimSpace(cmp.Or(r.Err, r.Reason)))
+	step, _, _ := strings.Cut(failure[0], ":")
+	if len(output) > 0 && output[0] == "RUN     "+step { // the error names the step
+		output = output[1:]
+	}
+	if len(output) > 0 && t.brief.afterQuote {
+		t.write(t.report, "\n") // the output must not look like part of the plan above
+	}
+	for _, line := range output {
+		t.printed.toolLine(r.Unit, line)
+		t.quote(line)
+	}
+	details := linesBesides(failure[1:], output)
+	if len(details) < len(failure[1:]) {
+		failure[0] = strings.TrimSuffix(failure[0], ":")
+	}
+	t.sayOf(r.Unit, "FAILED", strings.Join(append(failure[:1], details...), "\n"))
+}
+
+// linesBesides returns the lines that are neither blank nor among the shown ones. It ignores indentation.
+func linesBesides(lines, shown []string) []string {
+	known := map[string]bool{"": true}
+	for _, line := range shown {
+		known[strings.TrimSpace(line)] = true
+	}
+	return slices.DeleteFunc(slices.Clone(lines), func(line string) bool { return known[strings.TrimSpace(line)] })
+}
+
+// briefBlocked writes the objections to a Unit's plan, the output of the plan check, and the plan unless it is on the screen. The
+// approval code follows the result.
+func (t *Terminal) briefBlocked(r report.UnitResult) {
+	b := t.brief
+	b.stopped[r.Unit] = "is blocked"
+	approvable := r.NeededApproval != "" && r.Action != report.Plan
+	if approvable {
+		b.approvals = append(b.approvals, r.NeededApproval)
+	}
+	objections := sanitize.Lines(strings.TrimPrefix(r.Err, "blocked: "))
+	t.sayOf(r.Unit, "BLOCKED", objections[0])
+	for _, line := range linesBesides(objections[1:], sanitize.Lines(r.CheckOutput)) {
+		line = strings.TrimSpace(line)
+		asksForApproval := approvable && strings.HasSuffix(line, r.NeededApproval)
+		warnedOf := slices.ContainsFunc(b.warnings, func(w string) bool { return strings.HasPrefix(w, r.Unit+": "+line) })
+		if !asksForApproval && !warnedOf {
+			t.say(t.report, continuation, line)
+		}
+	}
+	if r.CheckOutput != "" {
+		t.quote(strings.TrimRight(r.CheckOutput, "\n"))
+	}
+	if plan := briefPlan(r.PlanText); plan != "" && plan != b.plans[r.Unit] {
+		t.sayOf(r.Unit, "PLAN", r.Changes.String())
+		t.quotePlan(r)
+	}
+}
