@@ -139,6 +139,9 @@ func (s simulator) Reconcile(ctx context.Context, u driver.Unit) (driver.Result,
 		value = strings.Replace(value, "(", "+"+string(file)+"(", 1)
 	}
 	id, changes, err := s.change(ctx, u, "update", value)
+	if image := u.Spec.Path("terraform", "variables", "image").Str(); image != "" && err == nil {
+		s.cloud.set(imageKey(u.Environment, u.QualifiedName), 0, image)
+	}
 	if err == nil && u.QualifiedName == "smoke" {
 		err = s.job.step("test", s.cloud.test)
 	}

@@ -32,7 +32,7 @@ func (p *platform) act() {
 	case 7, 8:
 		p.restore(env, service)
 	case 9, 10:
-		units := membersOf(service, p.oneOf(connected))
+		units := p.membersOf(service, p.oneOf(connected))
 		p.t.Log("hold", units, "in", env)
 		p.changesOnly(env, units, func() { p.must(holdUnits(env, units...)) })
 	default:
@@ -79,11 +79,11 @@ func (p *platform) publish(env string, units []string, lift bool) (report.Run, b
 func (p *platform) releaseService(env, service string, lift bool) {
 	named := p.free(env, service)
 	if lift {
-		named = membersOf(service)
+		named = p.membersOf(service)
 	}
 	published := false
 	p.changesOnly(env, named, func() {
-		_, published = p.publish(env, membersOf(service), lift)
+		_, published = p.publish(env, p.membersOf(service), lift)
 	})
 	if published {
 		p.checkReleased(env, service)
@@ -101,7 +101,7 @@ func (p *platform) releaseEverything(env string) {
 		return
 	}
 	for _, service := range connected {
-		isService := func(l report.LeftOut) bool { return slices.Contains(l.Units, membersOf(service)[0]) }
+		isService := func(l report.LeftOut) bool { return slices.Contains(l.Units, p.membersOf(service)[0]) }
 		if env == "dev" || !slices.ContainsFunc(run.LeftOut, isService) {
 			p.checkReleased(env, service)
 		}
@@ -111,7 +111,7 @@ func (p *platform) releaseEverything(env string) {
 
 // restore rolls one service back. Its consumers must take its live values.
 func (p *platform) restore(env, service string) {
-	p.changesOnly(env, membersOf(service), func() {
+	p.changesOnly(env, p.membersOf(service), func() {
 		if p.rollBack(env, p.selection(env, service)) {
 			p.checkValues(env)
 		}

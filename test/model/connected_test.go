@@ -19,50 +19,78 @@ func TestConnectedServices(t *testing.T) {
 	for seed := *firstSeed; seed < *firstSeed+(*sequences+4)/5; seed++ {
 		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
 			t.Parallel()
-			p := newPlatform(t, seed)
-			for _, env := range environments {
-				p.releaseService(env, "orders", false) // it adds net
-				p.releaseEverything(env)
-			}
-			for _, service := range connected {
-				p.change(service)
-			}
-			for _, env := range environments {
-				p.releaseEverything(env)
-			}
-			for range *actions + *actions/2 {
-				p.act()
-			}
-			p.finish()
+			newPlatform(t, seed, ofStacks).run()
+		})
+	}
+	for seed := *firstSeed; seed < *firstSeed+(*sequences+9)/10; seed++ {
+		t.Run(fmt.Sprint("direct,seed=", seed), func(t *testing.T) {
+			t.Parallel()
+			newPlatform(t, seed, ofDirectUnits).run()
 		})
 	}
 }
 
-// connected are the services of a platform: the direct Unit net, two Stacks of one template, and a pair of direct Units.
+func (p *platform) run() {
+	for _, env := range environments {
+		p.releaseService(env, "orders", false) // it adds net
+		p.releaseEverything(env)
+	}
+	for _, service := range connected {
+		p.change(service)
+	}
+	for _, env := range environments {
+		p.releaseEverything(env)
+	}
+	for range *actions + *actions/2 {
+		p.act()
+	}
+	p.finish()
+}
+
+// connected are the services of a platform.
 var connected = []string{"net", "orders", "shop", "pair"}
 
-// readsFrom maps each Unit of a platform to its producer.
-var readsFrom = map[string]string{
+// A layout describes the documents of the connected services.
+type layout struct {
+	// readsFrom maps each Unit to the producer of its input, and images to the producer of its image.
+	readsFrom, images map[string]string
+	policy            string
+}
+
+// ofStacks has the direct Unit net, two Stacks of one template, and a pair of direct Units.
+var ofStacks = layout{policy: "services: independent", readsFrom: map[string]string{
 	"net": "", "orders/db": "net", "orders/web": "orders/db", "shop/db": "net", "shop/web": "shop/db",
 	"pair-db": "orders/web", "pair-web": "pair-db",
+}}
+
+// ofDirectUnits has no Stacks. It declares only the two services that others read.
+var ofDirectUnits = layout{
+	policy: "services: independent, serviceUnits: {net: [net], orders: [orders-db, orders-web]}",
+	readsFrom: map[string]string{
+		"net": "", "orders-db": "net", "orders-web": "orders-db", "shop-image": "", "shop-web": "net",
+		"pair-db": "orders-web", "pair-web": "pair-db",
+	},
+	images: map[string]string{"shop-web": "shop-image"},
 }
 
 // A platform is a company whose services are connected, under policy.services: independent. Pushes deploy dev, and prod is promoted.
 type platform struct {
 	*company
+	layout
 	// setting is the authored setting of each service.
 	setting map[string]string
 }
 
-func newPlatform(t *testing.T, seed uint64) *platform {
+func newPlatform(t *testing.T, seed uint64, l layout) *platform {
 	t.Helper()
 	p := &platform{company: &company{random: rand.New(rand.NewPCG(seed, 3)), ran: map[[2]string][]string{}}, setting: map[string]string{}}
+	p.layout = l
 	p.world = newWorld(t, settings{}, versions{})
 	p.cloud.readsFiles = true
 	gate := map[bool]string{false: "none", true: "pullRequest"}
 	for env, spec := range map[string]string{
-		"dev":  "{changeGate: " + gate[seed%4 == 0] + ", policy: {services: independent}}",
-		"prod": "{changeGate: " + gate[seed%4 == 2] + ", promotion: {allowedSources: [dev]}, policy: {promote: proven, services: independent}}",
+		"dev":  "{changeGate: " + gate[seed%4 == 0] + ", policy: {" + l.policy + "}}",
+		"prod": "{changeGate: " + gate[seed%4 == 2] + ", promotion: {allowedSources: [dev]}, policy: {promote: proven, " + l.policy + "}}",
 	} {
 		dir := "deployment/environments/" + env + "/"
 		p.extra[dir+"environment.yaml"] = core("Environment", env, spec)
@@ -85,18 +113,29 @@ func (p *platform) configure(service, setting string) {
 	p.setting[service] = setting
 	for _, env := range environments {
 		dir := "deployment/environments/" + env + "/"
-		for _, name := range membersOf(service) {
+		for _, name := range p.membersOf(service) {
 			if strings.Contains(name, "/") {
 				p.extra[dir+"stacks/"+service+".yaml"] = core("Stack", service, "{template: shop, parameters: {dir: "+service+", version: "+setting+"}}")
 			} else {
-				p.extra[dir+"units/"+name+".yaml"] = strings.Replace(unit(name, setting, readsFrom[name]), "module", service, 1)
+				p.extra[dir+"units/"+name+".yaml"] = strings.Replace(p.directUnit(env, name, setting), "module", service, 1)
 			}
 		}
 	}
 }
 
-func membersOf(services ...string) []string {
-	return slices.DeleteFunc(slices.Sorted(maps.Keys(readsFrom)), func(name string) bool { return !slices.Contains(services, serviceNameOf(name)) })
+func (l layout) directUnit(env, name, setting string) string {
+	if strings.HasSuffix(name, "-image") {
+		return imageUnit(env, name, setting)
+	}
+	text := unit(name, setting, l.readsFrom[name])
+	if image := l.images[name]; image != "" {
+		return strings.Replace(text, "variables: {", "variables: {image: "+imageOf(image)+", ", 1)
+	}
+	return text
+}
+
+func (p *platform) membersOf(services ...string) []string {
+	return slices.DeleteFunc(slices.Sorted(maps.Keys(p.readsFrom)), func(name string) bool { return !slices.Contains(services, serviceNameOf(name)) })
 }
 
 // A liveUnit has the facts that belong to a Unit's own team. The values that it reads are not among them.
@@ -114,7 +153,7 @@ func (p *platform) holds(env string) holds.List {
 
 func (p *platform) live(env string) map[string]liveUnit {
 	units, inForce := map[string]liveUnit{}, p.holds(env)
-	for name := range readsFrom {
+	for name := range p.readsFrom {
 		own, _, _ := strings.Cut(p.cloud.values()[env+"/"+name][0], "(")
 		setting, files, _ := strings.Cut(own, "+")
 		ids := inForce.Where(func(h holds.Hold) bool { return h.Freezes(name) }).IDs()
@@ -131,6 +170,7 @@ func (p *platform) changesOnly(env string, named []string, operation func()) {
 	first := len(p.jobs)
 	operation()
 	p.deployDesired(env)
+	p.checkImages(env)
 	for name, after := range p.live(env) {
 		added := before[name].files == "" && listsAsAdded(p.jobs[first], name)
 		if after != before[name] && !slices.Contains(named, name) && !added {
@@ -151,16 +191,16 @@ func listsAsAdded(j *job, unit string) bool {
 // free returns the Units of the given services that no hold freezes.
 func (p *platform) free(env string, services ...string) []string {
 	live := p.live(env)
-	return slices.DeleteFunc(membersOf(services...), func(name string) bool { return live[name].holds != "" })
+	return slices.DeleteFunc(p.membersOf(services...), func(name string) bool { return live[name].holds != "" })
 }
 
 // checkReleased fails unless a service without holds has the authored setting, and the files of main in dev or those of dev in prod.
 func (p *platform) checkReleased(env, service string) {
 	p.t.Helper()
-	if len(p.free(env, service)) < len(membersOf(service)) {
+	if len(p.free(env, service)) < len(p.membersOf(service)) {
 		return
 	}
-	for _, name := range membersOf(service) {
+	for _, name := range p.membersOf(service) {
 		want := liveUnit{setting: p.setting[service], files: p.extra[service+"/version"]}
 		if env == "prod" {
 			want.files = p.live("dev")[name].files
@@ -177,8 +217,20 @@ func (p *platform) checkValues(env string) {
 	values := p.cloud.values()
 	for _, name := range p.free(env, connected...) {
 		_, got, _ := strings.Cut(values[env+"/"+name][0], "(")
-		if want := values[env+"/"+readsFrom[name]][0] + ")"; got != want {
+		if want := values[env+"/"+p.readsFrom[name]][0] + ")"; got != want {
 			p.t.Fatalf("%s in %s reads (%s, but its producer has (%s", name, env, got, want)
+		}
+	}
+}
+
+// checkImages fails unless each consumer runs the last image of its producer, even during a hold or after a rollback.
+func (p *platform) checkImages(env string) {
+	p.t.Helper()
+	values := p.cloud.values()
+	for name, image := range p.images {
+		built := values[env+"/"+image][0]
+		if got := values[imageKey(env, name)][0]; built != "" && got != imageURI(built) {
+			p.t.Fatalf("%s in %s runs %q, which is not the build of %s", name, env, got, built)
 		}
 	}
 }

@@ -150,7 +150,7 @@ func (w *world) execute(ctx context.Context, j *job, address string, c command) 
 	e, err := engine.Open(ctx, engine.Config{
 		Repository: w.clone, Directory: w.clone, Temp: temp, MaxParallel: 1, LeaseOwner: j.name, Now: w.now,
 		Git:        gitstate.Options{RemoteURL: address, Retry: gitstate.Retry{Delay: time.Microsecond, Gather: time.Microsecond}},
-		Drivers:    driver.NewRegistry(simulator{cloud: w.cloud, job: j, deferred: w.deferred}),
+		Drivers:    driver.NewRegistry(simulator{cloud: w.cloud, job: j, deferred: w.deferred}, imageBuilder{cloud: w.cloud}),
 		Controller: runner.Controller{Version: "model", By: "operator", WorkflowURL: "https://forge.test/o/r/actions/runs/" + j.name},
 		Sink:       tracer{w, j},
 	})
