@@ -43,6 +43,11 @@ func (e *HeldError) Error() string {
 	} else {
 		text += ", or pass --lift-hold to apply in the same run"
 	}
+	for _, service := range e.Services {
+		if service.Separation != "" {
+			text += "; " + service.Separation
+		}
+	}
 	if len(e.Others) == 0 {
 		return text
 	}
@@ -83,22 +88,37 @@ func (g *Guards) NotHeld(ctx context.Context, view *environment.View, built Resu
 	refusal := &HeldError{Ref: view.Refs.Desired, Units: units, Holds: freezing, Remedy: freezing.LiftCommand(),
 		Lifting: g.builder.Request.LiftHold}
 	if view.Independent() {
-		refusal.Services = heldBy(freezing).Exclude(g.builder.servicesOf(view, units)...)
+		held := heldBy(freezing).Exclude(g.builder.servicesOf(view, units)...)
+		refusal.Services = g.builder.withSeparations(view, c, held, units)
 		return refusal
 	}
-	switch promoting := g.builder.Promoting; {
-	case promoting == nil:
-		refusal.Command = "gitopsctr converge --environment " + view.Environment
-	case promoting.Proven != nil:
-		refusal.Command = "gitopsctr promote --environment " + view.Environment
-	default:
-		return refusal // only a proven promotion can select Units
+	command := g.builder.selectingCommand()
+	if command == "" {
+		return refusal
 	}
+	refusal.Command = "gitopsctr " + command + " --environment " + view.Environment
 	refusal.Others = g.independentChanges(view, c, units)
 	if g.builder.Promoting == nil { // a promotion runs the tests of its Units anyway
 		refusal.addTests(selection.New(g.documents.Edges))
 	}
 	return refusal
+}
+
+// selectingCommand returns the command that applies a selection of the request's documents, or "" if there is none.
+func (b *Builder) selectingCommand() string {
+	switch {
+	case b.Promoting == nil:
+		return "converge"
+	case b.Promoting.Proven != nil:
+		return "promote"
+	}
+	return "" // only a proven promotion can select Units
+}
+
+// changesFreely reports whether a Unit that no hold freezes gets a new document, or waits for one.
+func changesFreely(view *environment.View, d desired.Decision) bool {
+	changes := d.Declaration != nil && (d.Changed || d.Reason != "")
+	return changes && !view.Origins().Hold(d.Unit).Frozen()
 }
 
 // addTests adds the tests of the Others, unless they are refused themselves.
@@ -121,8 +141,7 @@ func (g *Guards) independentChanges(view *environment.View, c *desired.Candidate
 		if shrinking[resource.StackOf(d.Unit)] {
 			refused = append(slices.Clip(refused), d.Unit)
 		}
-		changes := d.Declaration != nil && (d.Changed || d.Reason != "")
-		if changes && !view.Origins().Hold(d.Unit).Frozen() {
+		if changesFreely(view, d) {
 			names = append(names, d.Unit)
 		}
 	}

@@ -102,7 +102,8 @@ func (b *Builder) requestedExclusions(ctx context.Context, view *environment.Vie
 // heldServices returns the services in which a candidate would change frozen Units, or nil if the request has no other service.
 func (b *Builder) heldServices(ctx context.Context, view *environment.View, built Result) (held selection.Exclusions) {
 	c := built.Candidate
-	for _, service := range b.servicesOf(view, b.frozenChanges(ctx, view, c, built.Excluded)) {
+	frozen := b.frozenChanges(ctx, view, c, built.Excluded)
+	for _, service := range b.servicesOf(view, frozen) {
 		freezing := view.Origins().Freezing(service.Units)
 		names := slices.Clone(service.Units)
 		for from, to := range c.Moves() {
@@ -124,7 +125,7 @@ func (b *Builder) heldServices(ctx context.Context, view *environment.View, buil
 	if !slices.ContainsFunc(c.Decisions, remains) {
 		return nil
 	}
-	return held
+	return b.withSeparations(view, c, held, frozen)
 }
 
 // waitingForTemplate returns the Stacks that share a template with a left-out Stack which its edit does not fit.

@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
@@ -30,4 +31,19 @@ func (b *Builder) graph(view *environment.View) *selection.Graph {
 		units[name] = selection.Desired(view.State, name).Merge(b.Documents.Edges[name])
 	}
 	return selection.New(units).WithServices(view.State.ServiceUnits)
+}
+
+// withSeparations returns held services with the advice for their changes that no hold freezes. refused are the frozen Units that the
+// candidate would change.
+func (b *Builder) withSeparations(view *environment.View, c *desired.Candidate, held selection.Exclusions, refused []string) selection.Exclusions {
+	graph := b.graph(view)
+	held = slices.Clone(held)
+	for i, service := range held {
+		affected := slices.DeleteFunc(slices.Clone(service.Units), func(name string) bool {
+			d, _ := c.Decision(name)
+			return !changesFreely(view, d)
+		})
+		held[i].Separation = view.Separation(graph, environment.Spread{Causes: refused, Affected: affected, Command: b.selectingCommand()})
+	}
+	return held
 }

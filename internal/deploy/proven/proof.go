@@ -24,7 +24,10 @@ func (d *draft) requireProof(selected []string) {
 // needed returns the Units of the source that must be clean for the selected Units to be released, sorted. These are the counterparts,
 // the Units whose values are promoted, the producers of both, the consumers of new values, and the Units that test any of them through
 // rerunAfter. Content that a Unit keeps needs no proof.
-func (d *draft) needed(selected []string) []string {
+func (d *draft) needed(selected []string) []string { return d.neededWith(selected, d.provingProducers) }
+
+// neededWith is needed with a function that chooses the producers.
+func (d *draft) neededWith(selected []string, producers func(units []string) []string) []string {
 	needed := []string{} // not nil, which would mean all Units
 	// tests must be clean, but their producers need not be.
 	var tests []string
@@ -53,7 +56,7 @@ func (d *draft) needed(selected []string) []string {
 			}
 		}
 	}
-	add(d.provingProducers(needed)...)
+	add(producers(needed)...)
 	add(slices.Collect(maps.Keys(d.followValues(selected)))...) // after the producers, because the promotion brings nothing from their other producers
 	for _, name := range d.source.Names() {
 		u := d.deployed(name)

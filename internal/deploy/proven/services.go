@@ -20,6 +20,18 @@ type Service struct {
 	Counterparts, Needed []string
 	// Unmet describes something that it needs from a service which is not released, or is "".
 	Unmet string
+
+	draft *draft // nil for a Stack that is skipped
+}
+
+// Graph returns the Units of the target's documents. It is only for a service of direct Units.
+func (s Service) Graph() *selection.Graph { return s.draft.graph }
+
+// Alone returns the facts about one Unit of a service of direct Units, regardless of its producers and the rest of the service.
+func (s Service) Alone(unit string) Service {
+	units := []string{unit}
+	needed := s.draft.neededWith(units, func([]string) []string { return nil })
+	return s.draft.service(selection.Service{Name: unit, Units: units}, units, needed)
 }
 
 // leaveOut removes the services of Request.LeaveOut from the Release, and returns the selected Units that remain.
@@ -34,20 +46,25 @@ func (d *draft) leaveOut(selected []string) []string {
 func (d *draft) services(selected []string) (services []Service) {
 	for _, group := range d.graph.Services(selected) {
 		units := common(group.Units, selected)
-		service := Service{Service: group, Needed: d.needed(units)}
-		units = slices.DeleteFunc(units, func(name string) bool { return !d.result.Has(name) })
-		service.Unmet = d.leftOutCompanion(units)
-		for _, name := range units {
-			u := d.units[name]
-			service.Unmet = cmp.Or(service.Unmet, d.missingOutput(u))
-			service.Counterparts = append(service.Counterparts, desired.PromotedUnits(u.Declaration)...)
-			if u.counterpart != nil {
-				service.Counterparts = append(service.Counterparts, u.counterpart.Name)
-			}
-		}
-		services = append(services, service)
+		services = append(services, d.service(group, units, d.needed(units)))
 	}
 	return append(services, d.skippedServices()...)
+}
+
+// service returns the facts about the selected Units of one group.
+func (d *draft) service(group selection.Service, units, needed []string) Service {
+	service := Service{Service: group, Needed: needed, draft: d}
+	units = slices.DeleteFunc(slices.Clone(units), func(name string) bool { return !d.result.Has(name) })
+	service.Unmet = d.leftOutCompanion(units)
+	for _, name := range units {
+		u := d.units[name]
+		service.Unmet = cmp.Or(service.Unmet, d.missingOutput(u))
+		service.Counterparts = append(service.Counterparts, desired.PromotedUnits(u.Declaration)...)
+		if u.counterpart != nil {
+			service.Counterparts = append(service.Counterparts, u.counterpart.Name)
+		}
+	}
+	return service
 }
 
 // sourceGraph returns the Units of the source, grouped by the services that the target declares: the target decides what it releases

@@ -44,6 +44,7 @@ type Applier struct {
 	byName          bool                 // see SelectsByName
 	added           []report.Problem     // the producers that the selection adds
 	lifted          holds.List           // the holds that the current Apply has lifted, as they were before
+	announced       []string             // the left-out services that AnnounceSeparations has logged
 	loggedLocks     map[string]bool
 	loggedConsumers map[string]bool
 }

@@ -94,6 +94,7 @@ func markedAtPath(commit *gitstate.Snapshot, path string) bool {
 func (a *Applier) ConfirmAll(operation string) Guard {
 	asked := a.svc.Confirm.Begin(operation, a.Scope.Environment)
 	return func(ctx context.Context, view *environment.View, c *desired.Candidate) error {
+		a.AnnounceSeparations()
 		acts := append(a.PublicationActs(c), MarkActs(report.WillMark, view, c)...)
 		return asked.Ask(ctx, acts...)
 	}

@@ -28,7 +28,22 @@ func (a *Applier) ReportLeftOut(run *report.Run) {
 			continue
 		}
 		run.LeftOut = append(run.LeftOut, service)
-		run.Problems = append(run.Problems, a.svc.Report.Problem(report.Warning, report.Notef("HELD", "%s", service)))
+		note := report.Notef("HELD", "%s", service)
+		run.Problems = append(run.Problems, note.Problem(report.Warning))
+		if !slices.Contains(a.announced, service.Service) {
+			a.svc.Report.Emit(note)
+		}
+	}
+}
+
+// AnnounceSeparations logs the left-out services that a declaration would split, once. Call it before a confirmation, because the user
+// may prefer to declare them first.
+func (a *Applier) AnnounceSeparations() {
+	for _, service := range a.excluded.Report() {
+		if service.Separation != "" && !slices.Contains(a.announced, service.Service) {
+			a.announced = append(a.announced, service.Service)
+			a.svc.Report.Emit(report.Notef("HELD", "%s", service))
+		}
 	}
 }
 

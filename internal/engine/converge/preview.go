@@ -55,6 +55,7 @@ func (s *source) preview(ctx context.Context) (p preview, err error) {
 	if err != nil {
 		return p, err
 	}
+	s.applier.AnnounceSeparations()
 	p.publishLater = s.applier.PublicationActs(nil)
 	if len(candidate.Edits()) > 0 {
 		p.publishNow = s.applier.PublicationActs(candidate)

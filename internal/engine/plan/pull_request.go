@@ -6,6 +6,8 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
 // judgePullRequest adjusts the results for the check of a pull request. It marks the work that was already pending on the base, and decides
@@ -30,8 +32,9 @@ func (p *planning) judgePullRequest(ctx context.Context, results, afterLift []re
 		switch {
 		case !r.Forecast.Unrelated:
 			p.judgeAdoption(r)
-		case r.Outcome == report.Failed && p.view.Independent() && !slices.ContainsFunc(graph.ServiceOf(r.Unit).Units, reached.includes):
-			p.tolerateFailure(r)
+		case r.Outcome == report.Failed && p.view.Independent():
+			affected := slices.DeleteFunc(slices.Clone(graph.ServiceOf(r.Unit).Units), func(name string) bool { return !reached.includes(name) })
+			p.judgeFailure(r, graph, affected)
 		}
 	}
 	return nil
@@ -53,6 +56,19 @@ func (p *planning) judgeAdoption(r *report.UnitResult) {
 	mergeDeploys := !p.view.Gated() || p.proposed != nil
 	if i := slices.Index(r.Warnings, review.AdoptionWarning); i >= 0 && p.known.recorded && mergeDeploys {
 		r.Warnings = slices.Replace(slices.Clone(r.Warnings), i, i+1, review.MergeAdoptsWarning)
+	}
+}
+
+// judgeFailure decides about the failed plan of a Unit that the pull request does not reach. affected are the Units of its service that
+// the pull request does reach.
+func (p *planning) judgeFailure(r *report.UnitResult, graph *selection.Graph, affected []string) {
+	if len(affected) == 0 {
+		p.tolerateFailure(r)
+		return
+	}
+	if advice := p.view.Separation(graph, environment.Spread{Causes: []string{r.Unit}, Affected: affected}); advice != "" {
+		r.Warnings = append(slices.Clone(r.Warnings), advice)
+		p.svc.Report.Emit(report.Notef("NOTE", "%s fails; %s", r.Unit, advice))
 	}
 }
 

@@ -69,6 +69,9 @@ func (t *target) nextLeftOut(ctx context.Context, r Request, a *apply.Applier, v
 		if t.svc.selection(r).Limited() || t.reviewed != nil {
 			return nil, refusal(service.Name+" cannot be promoted: "+obstacle.Reason, t.leftOut)
 		}
+		if check != nil {
+			obstacle.Separation = check.separation(ctx, service)
+		}
 		more = append(more, selection.Exclusion{Service: service.Service, Obstacle: obstacle})
 	}
 	switch len(more) {

@@ -99,6 +99,9 @@ func (svc *Service) Rollback(ctx context.Context, r Request) (operation.Outcome,
 		if err := images.run(ctx, view, restored); err != nil {
 			return nil, err
 		}
+		for _, warning := range rollback.separationWarnings(view) {
+			svc.Report.Emit(warning)
+		}
 		older = svc.findOlderSecrets(ctx, rollback)
 		change.Review = rollback.review(publish.Units(rollback.Head, change.Edits), restored, older)
 		return change, svc.Apply.Publisher.CheckChange(ctx, view, change)

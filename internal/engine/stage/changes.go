@@ -80,7 +80,7 @@ func (c *check) checkEarlier(ctx context.Context, own *release, ch change, t *ta
 	for _, u := range counterparts(ch, own, theirs) {
 		freezing := t.view.Origins().Freezing(theirs.graph.ServiceOf(u.name).Units)
 		if len(freezing) > 0 && t.policy.Independent() {
-			unrelated, err := c.followHolds(ctx, own, ch, heldUnit{releasedUnit: u, in: t, holds: freezing})
+			unrelated, err := c.followHolds(ctx, own, ch, heldUnit{releasedUnit: u, in: t, graph: theirs.graph, holds: freezing})
 			if err != nil {
 				return err
 			}
@@ -231,6 +231,7 @@ func (c *check) hasOtherBuild(ch change, t *target, u releasedUnit) bool {
 }
 
 func (c *check) leaveOut(own *release, unit string, obstacle selection.Obstacle) {
+	c.stopped = append(c.stopped, unit)
 	service := own.graph.ServiceOf(unit)
 	if !slices.ContainsFunc(c.verdict.LeaveOut, func(l selection.Exclusion) bool { return slices.Contains(l.Units, unit) }) {
 		c.verdict.LeaveOut = append(c.verdict.LeaveOut, selection.Exclusion{Service: service, Obstacle: obstacle})

@@ -64,6 +64,7 @@ func (svc *Service) rollbacksOf(ctx context.Context, view *environment.View, fai
 		rollback := report.ServiceRollback{Environment: view.Environment, Service: service.Name, Revision: revision}
 		if !service.Stack {
 			rollback.Units = units
+			rollback.Separation = view.Separation(graph, environment.Spread{Causes: failed, Affected: units})
 		}
 		rollbacks = append(rollbacks, rollback)
 	}

@@ -18,6 +18,8 @@ import (
 type heldUnit struct {
 	releasedUnit
 	in *target
+	// graph has the Units of that stage.
+	graph *selection.Graph
 	// holds are oldest first, and not empty.
 	holds holds.List
 }
@@ -41,6 +43,7 @@ func (c *check) followHolds(ctx context.Context, own *release, ch change, u held
 	if c.own.policy.Independent() {
 		reason := fmt.Sprintf("it is held in %s (%s)", u.in.name, u.lastHold().Reason)
 		c.leaveOut(own, ch.name, selection.Obstacle{Cause: selection.HeldUpstream, Reason: reason, Remedy: u.holds.LiftCommand()})
+		c.adviseOfHold(ch, u)
 	}
 	return false, nil
 }

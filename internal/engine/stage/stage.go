@@ -92,6 +92,8 @@ type check struct {
 	earlier      []*target
 	files        *inputs.Comparer
 	verdict      Verdict
+	// stopped are the Units because of whose changes the verdict leaves services out.
+	stopped []string
 }
 
 func (svc *Service) open(ctx context.Context, job Job) (_ *check, err error) {
@@ -163,7 +165,8 @@ func (c *check) run(ctx context.Context) error {
 	if release == nil {
 		return err
 	}
-	for _, change := range c.changesOf(ctx, release) {
+	changes := c.changesOf(ctx, release)
+	for _, change := range changes {
 		if err := c.checkHead(ctx, change); err != nil {
 			return err
 		}
@@ -173,6 +176,7 @@ func (c *check) run(ctx context.Context) error {
 			}
 		}
 	}
+	c.adviseOfStopped(release, changes)
 	c.conclude(ctx, release)
 	return ctx.Err()
 }

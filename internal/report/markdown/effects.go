@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
@@ -42,6 +43,9 @@ func ServiceRollbacks(rollbacks []report.ServiceRollback) string {
 			codeSpan(r.Environment), field, codeSpan(value), codeSpan(r.Revision))
 		command := fmt.Sprintf("gitopsctr rollback -e %s --%s %s --to %s --reason 'failed deployment' --converge", r.Environment, field, value, r.Revision)
 		s.parts = append(s.parts, part{"\n### " + inline(r.Service) + "\n\n" + form + "\n\n" + CodeBlock(command), rankFailed})
+		if r.Separation != "" {
+			s.parts = append(s.parts, part{"\n" + inline(wording.Capitalize(r.Separation)) + "\n", rankFailed})
+		}
 	}
 	return page{head: head, sections: []section{s}}.render(nextStageLimit)
 }

@@ -21,6 +21,8 @@ type Obstacle struct {
 	Cause Cause
 	// Reason completes the sentence "SERVICE is left out: ". Remedy is the command that removes the cause, or "".
 	Reason, Remedy string
+	// Separation says how to release the Units that only share a producer with the cause, or is "".
+	Separation string
 }
 
 // A Cause is a kind of Obstacle. Upstream is the source of a promotion, or an earlier stage.
@@ -94,7 +96,8 @@ func (e Exclusions) Set() desired.LeftOut { return desired.LeaveOut(e.Units()) }
 // Report returns the exclusions as a run reports them.
 func (e Exclusions) Report() (services []report.LeftOut) {
 	for _, service := range e {
-		services = append(services, report.LeftOut{Service: service.Name, Units: service.Units, Reason: service.Reason, Remedy: service.Remedy})
+		services = append(services, report.LeftOut{Service: service.Name, Units: service.Units, Reason: service.Reason, Remedy: service.Remedy,
+			Separation: service.Separation})
 	}
 	return services
 }

@@ -92,7 +92,8 @@ func TestAdditionsHaveReasons(t *testing.T) {
 }
 
 func TestServicesAreStacksOrConnectedDirectUnits(t *testing.T) {
-	want := []Service{{"api", names("api/app api/check api/image")}, {"gone", names("gone")}, {"smoke", names("smoke")}, {"net", names("net vpc")}}
+	want := []Service{{Name: "api", Units: names("api/app api/check api/image"), Stack: true}, {Name: "gone", Units: names("gone")},
+		{Name: "smoke", Units: names("smoke")}, {Name: "net", Units: names("net vpc")}}
 	if diff := cmp.Diff(want, shop().Services(names("vpc smoke api/app api/new gone"))); diff != "" {
 		t.Error(diff)
 	}
