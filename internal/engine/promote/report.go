@@ -29,12 +29,17 @@ func (t *target) reportRelease() (warnings []report.Problem) {
 	return warnings
 }
 
-// notes describe the content of a promotion, warnings included.
+// notes describe the content of a promotion, warnings included. They quote commit subjects and are published as Markdown, so they are
+// redacted here, before that is escaped.
 func (t *target) notes() []report.Note {
-	if t.release == nil {
-		return t.risks
+	notes := slices.Clone(t.risks)
+	if t.release != nil {
+		notes = slices.Concat(t.release.Notes, t.release.Warnings, t.risks)
 	}
-	return slices.Concat(t.release.Notes, t.release.Warnings, t.risks)
+	for i, note := range notes {
+		notes[i].Text = t.svc.Apply.Runner.Masker.String(note.Text)
+	}
+	return notes
 }
 
 // reportUntested logs and returns the warnings about files and images that the source has not run.
@@ -76,7 +81,7 @@ func (t *target) review(view *environment.View, c *desired.Candidate) (title str
 	if t.source.Needed != nil {
 		clean = "The promoted Units"
 	}
-	notes := slices.Clone(t.notes())
+	notes := t.notes()
 	for _, service := range t.leftOut.Report() {
 		notes = append(notes, report.Notef("HELD", "%s", service))
 	}
