@@ -58,11 +58,12 @@ type Comparer struct {
 	// named returns the setting files that the Units of all environments name. It is nil unless foreign settings are ignored.
 	named       func() namedSettings
 	differences map[[2]string][]string // by the two commits
+	searched    map[string]bool        // the commits that LastChange has passed
 }
 
 // NewComparer returns a Comparer that counts every file.
 func NewComparer(store *gitstate.Store, analyzer *ownership.Analyzer, drivers driver.Registry) *Comparer {
-	return &Comparer{store: store, analyzer: analyzer, drivers: drivers, differences: map[[2]string][]string{}}
+	return &Comparer{store: store, analyzer: analyzer, drivers: drivers, differences: map[[2]string][]string{}, searched: map[string]bool{}}
 }
 
 // WithoutDocuments returns a Comparer that ignores the documents of a Project, which a Unit at the root of the repository would

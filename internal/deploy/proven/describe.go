@@ -65,7 +65,7 @@ func (d *describer) describeBuilds(ctx context.Context, u *unit) error {
 			return err
 		}
 		if current == "" || !d.files.Exist(ctx, build.Inputs.Source, build.Revision()) {
-			d.notes.add("BRINGS", u.Name(), "the files of commit "+report.Abbreviate(build.Revision()))
+			d.describeFirst(ctx, u, build.Inputs)
 			continue
 		}
 		if _, err := d.describeMove(ctx, u, build.Inputs.At(current), build.Revision()); err != nil {
@@ -85,7 +85,7 @@ func (d *describer) describeBrought(ctx context.Context, u *unit) (err error) {
 		}
 	}
 	if current == "" {
-		d.notes.add("BRINGS", u.Name(), "the files of commit "+report.Abbreviate(u.choice.Revision))
+		d.describeFirst(ctx, u, d.inputsOf(u).At(u.choice.Revision))
 		return nil
 	}
 	brought, err := d.describeMove(ctx, u, d.inputsOf(u).At(current), u.choice.Revision)
@@ -98,6 +98,11 @@ func (d *describer) describeBrought(ctx context.Context, u *unit) (err error) {
 			report.Abbreviate(d.requestedRevision(u))))
 	}
 	return err
+}
+
+// describeFirst names the release of files that cannot be compared with earlier ones.
+func (d *describer) describeFirst(ctx context.Context, u *unit, files inputs.Unit) {
+	d.notes.add("BRINGS", u.Name(), "the files of commit "+d.files.LastChange(ctx, files).String())
 }
 
 // describeMove lists the commits that a Unit gains and loses when the input files has move from their present commit to the commit

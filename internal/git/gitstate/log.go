@@ -3,6 +3,7 @@ package gitstate
 import (
 	"context"
 	"fmt"
+	"iter"
 
 	"github.com/go-git/go-git/v5/plumbing"
 )
@@ -39,9 +40,25 @@ func (h *History) Log(ctx context.Context, revision string, visit func(LogEntry)
 	return ctx.Err()
 }
 
+// StoredLog is like Log, but fetches nothing: it ends before a commit that is not stored together with its parent. It includes the root
+// commit, which has neither Parent nor Paths.
+func (h *History) StoredLog(ctx context.Context, revision string) iter.Seq[LogEntry] {
+	return func(yield func(LogEntry) bool) {
+		reader := &logReader{history: h}
+		for at := revision; plumbing.IsHash(at) && ctx.Err() == nil; {
+			entry, err := reader.entry(ctx, plumbing.NewHash(at))
+			if err != nil || !yield(entry) {
+				return
+			}
+			at = entry.Parent
+		}
+	}
+}
+
 // A logReader reads the entries of one call of Log.
 type logReader struct {
 	history *History
+	// fetcher is nil if only stored commits are read.
 	fetcher *historyFetcher
 	// parent is the commit that was read last. It keeps the trees in memory that the next entry shares with it.
 	parent *Snapshot
@@ -52,12 +69,17 @@ func (r *logReader) entry(ctx context.Context, id plumbing.Hash) (LogEntry, erro
 	entry, cached := r.history.log[id]
 	r.history.mu.Unlock()
 	if cached {
-		r.fetcher.distance++
+		if r.fetcher != nil {
+			r.fetcher.distance++
+		}
 		return entry, nil
 	}
 	commit, err := r.read(ctx, id)
-	if err != nil || len(commit.parents) == 0 {
+	if err != nil {
 		return LogEntry{}, err
+	}
+	if len(commit.parents) == 0 {
+		return LogEntry{Revision: commit.Revision(), Subject: commit.Subject()}, nil
 	}
 	if r.parent, err = r.read(ctx, plumbing.NewHash(commit.parents[0])); err != nil {
 		return LogEntry{}, err
@@ -76,8 +98,12 @@ func (r *logReader) read(ctx context.Context, id plumbing.Hash) (*Snapshot, erro
 	if r.parent.revisionOrNone() == id.String() {
 		return r.parent, nil
 	}
-	if err := r.fetcher.ensure(ctx, id); err != nil {
-		return nil, err
+	if r.fetcher != nil {
+		if err := r.fetcher.ensure(ctx, id); err != nil {
+			return nil, err
+		}
+	} else if !r.history.objects.hasSnapshot(id) {
+		return nil, plumbing.ErrObjectNotFound
 	}
 	return r.history.objects.snapshot(id)
 }
