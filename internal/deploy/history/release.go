@@ -24,7 +24,10 @@ type Release struct {
 	// Commits are its desired commits, newest first. The last one started its deployment.
 	Commits []*gitstate.Snapshot
 
-	newest *State
+	// newest is its last state, and before that of the previous release, or nil.
+	newest, before *State
+	// laterRollbacks are the rollbacks that followed it and restored an earlier state.
+	laterRollbacks []rollback
 }
 
 // Has reports whether a desired commit belongs to the release, or is the candidate that one of its commits merged.
@@ -45,6 +48,7 @@ func (w *Walk) Releases(ctx context.Context) iter.Seq2[*Release, error] {
 				if extended, err := w.extend(ctx, r, at); extended || err != nil {
 					return true, err
 				}
+				r.before = at
 				if more = yield(r, nil); !more {
 					return false, nil
 				}
@@ -62,7 +66,7 @@ func (w *Walk) Releases(ctx context.Context) iter.Seq2[*Release, error] {
 
 // newRelease starts a release at its newest state, which is the visited one.
 func (w *Walk) newRelease(ctx context.Context, at *State) *Release {
-	r := &Release{Commit: at.Commit, Versions: map[string]Version{}, newest: at}
+	r := &Release{Commit: at.Commit, Versions: map[string]Version{}, newest: at, laterRollbacks: slices.Clone(w.rollbacks)}
 	named := w.scope.Named(at.State)
 	for _, name := range named {
 		if u := at.Unit(name); u != nil {
@@ -101,7 +105,15 @@ func (w *Walk) extend(ctx context.Context, r *Release, at *State) (bool, error) 
 // Reverted reports whether a Unit of a release has since returned to an older version, by whatever means. It is no field of Release,
 // because it reads the history before the release.
 func (w *Walk) Reverted(ctx context.Context, r *Release) (bool, error) {
-	for _, name := range slices.Sorted(maps.Keys(r.Versions)) {
+	return w.reverted(ctx, r, slices.Sorted(maps.Keys(r.Versions)))
+}
+
+// reverted is Reverted for some Units. It skips those that the release lacks.
+func (w *Walk) reverted(ctx context.Context, r *Release, units []string) (bool, error) {
+	for _, name := range units {
+		if !r.Versions[name].Exists() {
+			continue
+		}
 		c := Comparer{Files: w.files, Environment: w.present.Environment, References: r.newest.Origins.Recorded(r.newest.Unit(name))}
 		for _, a := range c.releasedAspects(ctx, r.newest.State) {
 			if a.Same(r.Versions[name], w.history.Current(name)) {

@@ -132,14 +132,18 @@ func (w *Walk) advance(ctx context.Context, at *State) error {
 // RolledBack returns a later rollback that took some Units of the visited state back to an earlier version, and those Units.
 func (w *Walk) RolledBack(ctx context.Context, at *State, units []string) (*holds.Rollback, []string) {
 	for _, r := range w.rollbacks {
-		withdrawn := slices.DeleteFunc(w.changed(ctx, at, r.result, units), func(name string) bool {
-			return !slices.ContainsFunc(r.Units, func(restored string) bool { return w.renames.Of(restored) == name })
-		})
-		if len(withdrawn) > 0 {
+		if withdrawn := w.withdrawnBy(ctx, r, at, units); len(withdrawn) > 0 {
 			return &r.Rollback, withdrawn
 		}
 	}
 	return nil, nil
+}
+
+// withdrawnBy returns those of some Units of a state to which a later rollback gave another version.
+func (w *Walk) withdrawnBy(ctx context.Context, r rollback, at *State, units []string) []string {
+	return slices.DeleteFunc(w.changed(ctx, at, r.result, units), func(name string) bool {
+		return !slices.ContainsFunc(r.Units, func(restored string) bool { return w.renames.Of(restored) == name })
+	})
 }
 
 // changed returns the present names of those of some Units that have different versions in two states. A new output is no new version

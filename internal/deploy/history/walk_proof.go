@@ -17,16 +17,13 @@ var errTooOld = errors.New("the Receipts are older than the desired state")
 // Undeployed returns nil if some Units of the visited state and their producers were once deployed together. Otherwise it returns
 // those that waited, or that were missing when the deployment came closest.
 func (w *Walk) Undeployed(ctx context.Context, at *State, units []string) ([]string, error) {
-	if waiting := slices.DeleteFunc(slices.Clone(units), func(name string) bool { return at.Blocks[name] == "" }); len(waiting) > 0 {
+	if waiting := at.waiting(units); len(waiting) > 0 {
 		return waiting, nil
 	}
 	var key strings.Builder
-	var needed []string
-	for _, name := range at.Graph.WithProducers(units) {
-		if at.Unit(name).Reconciles() {
-			needed = append(needed, name)
-			fmt.Fprintln(&key, name, w.changes[name])
-		}
+	needed := at.needingReceipts(units)
+	for _, name := range needed {
+		fmt.Fprintln(&key, name, w.changes[name])
 	}
 	if missing, known := w.proofs[key.String()]; known {
 		return missing, nil
@@ -34,6 +31,16 @@ func (w *Walk) Undeployed(ctx context.Context, at *State, units []string) ([]str
 	missing, err := w.searchProof(ctx, at, needed)
 	w.proofs[key.String()] = missing
 	return missing, err
+}
+
+// waiting returns those of some Units that wait for a value.
+func (s *State) waiting(units []string) []string {
+	return slices.DeleteFunc(slices.Clone(units), func(name string) bool { return s.Blocks[name] == "" })
+}
+
+// needingReceipts returns those of some Units and their producers that a driver deploys.
+func (s *State) needingReceipts(units []string) []string {
+	return slices.DeleteFunc(s.Graph.WithProducers(units), func(name string) bool { return !s.Unit(name).Reconciles() })
 }
 
 // searchProof implements Undeployed for Units that drivers deploy.
