@@ -47,6 +47,7 @@ type (
 	}
 	rollbacks interface {
 		Rollback(context.Context, rollback.Request) (operation.Outcome, error)
+		Releases(ctx context.Context, r rollback.Request, limit int) ([]inspect.Event, error)
 		RollbackTargets(ctx context.Context, r rollback.Request, limit int) ([]inspect.Event, error)
 	}
 	holding interface {
@@ -68,7 +69,8 @@ type (
 // wire gives each operation its dependencies.
 func (e *Engine) wire(documents *builder.Reader) {
 	e.Checkout = &Checkout{store: e.store, environments: e.environments, work: e.work, root: e.root, directory: e.Directory, emit: e.emit}
-	e.Inspect = &inspect.Reader{Environments: e.environments, Runner: e.runner, Reviews: e.changes.Reviews, Emit: e.emit, Previewer: e.newPreviewer(),
+	e.Inspect = &inspect.Reader{Environments: e.environments, Runner: e.runner, Analyzer: e.analyzer, Reviews: e.changes.Reviews, Emit: e.emit,
+		Previewer: e.newPreviewer(),
 		Inputs: func(commit *gitstate.Snapshot, s *environment.Scope) (*source.Index, error) {
 			return source.NewIndex(builder.OverlaySource(source.OfCommit(commit), authored.Follow(commit).Of(e.work.Home()), s, nil))
 		}}

@@ -21,6 +21,7 @@ func (e *Engine) StageSession(r converge.Request, codes []string) stage.Session 
 
 // planStage implements stage.Session.Plan.
 func (e *Engine) planStage(ctx context.Context, r plan.Request) (operation.Outcome, error) {
+	r.NameReleases = true
 	outcome, err := e.Plan(ctx, r)
 	outcome.Run, err = e.Redact(outcome.Run, err)
 	if errors.As(err, new(*operation.DriverError)) {

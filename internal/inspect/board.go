@@ -3,6 +3,7 @@ package inspect
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -11,6 +12,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/holds"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
@@ -26,6 +28,7 @@ type board struct {
 	view    *environment.View
 	leases  map[string]LockedUnit
 	adviser *adviser
+	namer   *Namer
 	// undeployed holds the pushed changes, and promoted the changes of the next promotion. Both are keyed by Unit. A new Stack has one
 	// entry under its own name for all its Units.
 	undeployed, promoted map[string][]report.UnitChange
@@ -53,6 +56,7 @@ func (r *Reader) newBoard(ctx context.Context, view *environment.View, whole out
 	}
 	b := &board{reader: r, view: view, leases: leases, shownHolds: map[string]bool{}, status: report.EnvironmentStatus{Name: view.Environment,
 		Hold: strings.Join(reasons, "; "), Holds: inForce, Units: []report.UnitStatus{}, Undeployed: o.undeployed, Promotion: o.promotion}}
+	b.namer = r.NewNamer(view.Scope)
 	b.adviser = r.newAdviser(ctx, view, whole, leases)
 	b.status.Advice = b.adviser.forEnvironment(o)
 	if o.undeployed != nil {
@@ -94,7 +98,9 @@ func (b *board) add(ctx context.Context, name string, explanation []report.Note)
 	row.Reason = b.reader.redact(row.Reason)
 	for i := range row.Details {
 		row.Details[i].Text = b.reader.redact(row.Details[i].Text)
+		row.Details[i].Brief = b.reader.redact(row.Details[i].Brief)
 	}
+	row.Failure = row.Failure.Masked(b.reader.redact)
 	b.status.Units = append(b.status.Units, row)
 }
 
@@ -114,15 +120,16 @@ func (b *board) row(ctx context.Context, name string, explanation []report.Note)
 		row.Flags = append(row.Flags, flag)
 	}
 	if u != nil {
-		if row.Deployed, err = b.reader.deployment(ctx, state, u, status.Condition); err != nil {
+		if row.Deployed, err = b.deployment(ctx, u, status.Condition); err != nil {
 			return row, err
 		}
 	}
+	row.Failure = report.FailureOf(attempt)
 	row.LastRun = lastRun(row.Deployed, attempt)
 	if status.Condition == observed.Invalid {
 		explain(&row, "reason", invalidEvidence(state, status))
 	}
-	for _, note := range slices.Concat(explanation, report.FailureOf(attempt).Notes()) {
+	for _, note := range slices.Concat(explanation, row.Failure.Notes()) {
 		explain(&row, strings.ToLower(note.Word), note.Text)
 	}
 	b.addChanges(&row)
@@ -161,17 +168,20 @@ func (b *board) addChanges(row *report.UnitStatus) {
 	if len(changesTo(b.promoted, row.Unit)) > 0 {
 		row.Flags = append(row.Flags, report.FlagBehind)
 	}
+	row.LeftOut = b.adviser.outlook.leftOut.Has(row.Unit)
 	changes := changesTo(b.undeployed, row.Unit)
 	if len(changes) == 0 {
 		return
 	}
 	row.Flags = append(row.Flags, report.FlagUndeployed)
-	var texts []string
+	var texts, named []string
 	for _, change := range changes {
 		texts = append(texts, change.Description())
+		named = append(named, change.Named().Description())
 	}
-	for _, note := range limited("pushed", texts, b.verbose) {
-		explain(row, note.Word, note.Text)
+	brief := limited("pushed", named, b.verbose)
+	for i, note := range limited("pushed", texts, b.verbose) {
+		row.Details = append(row.Details, report.Detail{Kind: note.Word, Text: note.Text, Brief: brief[i].Text})
 	}
 }
 
@@ -232,11 +242,23 @@ func (b *board) addHolds(row *report.UnitStatus) {
 	}
 	for _, h := range b.view.Origins().Freezing([]string{row.Unit}) {
 		if !b.shownHolds[h.ID()] {
-			explain(row, "hold", h.Text())
+			row.Details = append(row.Details, report.Detail{Kind: "hold", Text: h.Text(), Brief: briefHold(h)})
 			explain(row, "lift", h.LiftCommand())
 		}
 		b.shownHolds[h.ID()] = true
 	}
+}
+
+// briefHold describes a hold without its Units and their releases, which the table shows.
+func briefHold(h holds.Hold) string {
+	event := "put on hold"
+	if h.IsRollback() {
+		event = "rolled back"
+	}
+	if h.By != "" {
+		event += " by " + h.By
+	}
+	return fmt.Sprintf("%s on %s: %s", event, h.At.UTC().Format("2006-01-02 15:04 UTC"), cmp.Or(h.Reason, "no reason given"))
 }
 
 // remainingNotes explains the leases and holds that no row has shown.

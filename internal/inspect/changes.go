@@ -4,10 +4,12 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
@@ -22,7 +24,7 @@ import (
 // new values from the Units that a Unit reads, which result from the changes of those Units. A new Stack is one change, not one per
 // Unit.
 func (r *Reader) changesOf(ctx context.Context, view *environment.View, c *desired.Candidate) []report.UnitChange {
-	d := &differ{reader: r, view: view, candidate: c, files: r.comparer(view)}
+	d := &differ{reader: r, view: view, candidate: c, files: r.comparer(view.Scope), namer: r.NewNamer(view.Scope)}
 	roots, _ := view.State.Roots.All() // the build has read them
 	changes := []report.UnitChange{}
 	for _, decision := range c.Decisions {
@@ -45,6 +47,7 @@ type differ struct {
 	view      *environment.View
 	candidate *desired.Candidate
 	files     *inputs.Comparer
+	namer     *Namer
 }
 
 // unit returns the changes of one Unit.
@@ -66,6 +69,9 @@ func (d *differ) unit(ctx context.Context, decision desired.Decision) []report.U
 		return nil
 	}
 	changes := slices.Concat(d.fields(decision, current), d.source(ctx, decision, current))
+	if decision.Disposition == desired.Resolved {
+		d.nameVersions(ctx, changes, current.Unit, d.candidate.Unit(decision.Unit))
+	}
 	if decision.MovedFrom != "" {
 		return append(changes, d.edit(decision, "moved from "+decision.MovedFrom))
 	}
@@ -160,5 +166,32 @@ func (d *differ) source(ctx context.Context, decision desired.Decision, current 
 		return nil
 	}
 	change.Files = files
+	if err == nil {
+		from := d.namer.Name(ctx, history.VersionOf(current.Unit))
+		to := d.namer.Name(ctx, history.Version{Kind: current.Kind, Source: next, Spec: current.Spec})
+		change.Releases = move(from.Commit(), to.Commit())
+	}
 	return []report.UnitChange{change}
+}
+
+// nameVersions gives one of a Unit's changes the names of its two versions, if they differ. That is the field with a part of the version,
+// or else the files. Without either, as for a digest in a field of its own, the names precede the first change.
+func (d *differ) nameVersions(ctx context.Context, changes []report.UnitChange, current, next *resource.Unit) {
+	if len(changes) == 0 {
+		return
+	}
+	from, to := d.namer.Name(ctx, history.VersionOf(current)), d.namer.Name(ctx, history.VersionOf(next))
+	names := move(from, to)
+	if from.Version == to.Version || names == "" {
+		return
+	}
+	at := slices.IndexFunc(changes, func(c report.UnitChange) bool { return c.To != "" && strings.Contains(to.Version, c.To) })
+	if at < 0 {
+		at = slices.IndexFunc(changes, func(c report.UnitChange) bool { return c.Subject == report.SourceSubject })
+	}
+	if at < 0 {
+		changes[0].Releases = names + ", " + changes[0].Description()
+		return
+	}
+	changes[at].Releases = names
 }

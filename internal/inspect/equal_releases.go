@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/ownership"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
@@ -39,13 +38,13 @@ func differingCommits(views map[string]*environment.View) (commits []string) {
 // B, and that the Unit's files are equal in both. Two labels would suggest that prod is out of date, so the Unit gets the label of the
 // earlier environment, A, in both.
 func (r *Reader) alignVersions(ctx context.Context, overview report.Overview, views map[string]*environment.View) {
-	earlier := map[string][]string{} // the commits that label each Unit
+	earlier := map[string][]*report.Deployment{} // the deployments that label each Unit
 	for _, e := range overview {
 		view := views[e.Name]
 		if view == nil {
 			continue
 		}
-		files := r.comparer(view)
+		files := r.comparer(view.Scope)
 		for _, status := range e.Units {
 			d := status.Deployed
 			u := view.State.Unit(status.Unit)
@@ -55,26 +54,31 @@ func (r *Reader) alignVersions(ctx context.Context, overview report.Overview, vi
 			if labelledByCommit := strings.HasPrefix(d.SourceRevision, d.Version); !labelledByCommit {
 				continue
 			}
-			same := slices.IndexFunc(earlier[u.Name], func(other string) bool {
+			same := slices.IndexFunc(earlier[u.Name], func(labelled *report.Deployment) bool {
+				other := labelled.SourceRevision
 				if other == d.SourceRevision {
 					return true
 				}
 				available := r.commit(ctx, other) != nil && r.commit(ctx, d.SourceRevision) != nil
 				return available && files.Same(ctx, inputs.OfDesired(e.Name, u.Unit), other, d.SourceRevision)
 			})
-			if same >= 0 {
-				d.Version = report.Abbreviate(earlier[u.Name][same])
-			} else {
-				earlier[u.Name] = append(earlier[u.Name], d.SourceRevision)
+			if same < 0 {
+				earlier[u.Name] = append(earlier[u.Name], d)
+				continue
+			}
+			first := earlier[u.Name][same]
+			d.Version = first.Version
+			if d.Release.Subject == "" { // the commit that changed the files is not known
+				d.Release.Revision, d.Release.Subject = first.Release.Revision, first.Release.Subject
 			}
 		}
 	}
 }
 
 // comparer returns a Comparer for the input files of Units. It ignores the Project's documents, unless listing them fails.
-func (r *Reader) comparer(view *environment.View) *inputs.Comparer {
-	all := inputs.NewComparer(r.Environments.Store, ownership.NewAnalyzer(r.Environments, r.Runner.Drivers), r.Runner.Drivers)
-	without, err := all.WithoutDocuments(view.Project, r.Environments.Work)
+func (r *Reader) comparer(s *environment.Scope) *inputs.Comparer {
+	all := inputs.NewComparer(r.Environments.Store, r.Analyzer, r.Runner.Drivers)
+	without, err := all.WithoutDocuments(s.Project, r.Environments.Work)
 	if err != nil {
 		return all
 	}

@@ -19,7 +19,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/trailers"
 )
 
-// An Event is one commit of a desired branch.
+// An Event is one commit of a desired branch, or a release that consists of several.
 type Event struct {
 	Revision string    `json:"revision"`
 	Time     time.Time `json:"time"`
@@ -31,6 +31,8 @@ type Event struct {
 	What   string `json:"what"`
 	// Units are those whose desired document changed, sorted.
 	Units []string `json:"units"`
+	// Release is set only for a release or a rollback target.
+	Release report.ReleaseRow `json:"-"`
 }
 
 // History lists up to limit commits of the desired branch, newest first. With a Unit, it lists those that changed its document.
@@ -151,8 +153,8 @@ func (r *Reader) neverResolved(s *environment.Scope, head *gitstate.Snapshot, un
 	return s.UnknownUnit(unit, view.State.Names())
 }
 
-// event describes the desired commit at by comparing it with its parent, before.
-func (r *Reader) event(at, before *gitstate.Snapshot) Event {
+// eventOf describes a desired commit without its Units.
+func (r *Reader) eventOf(at *gitstate.Snapshot) Event {
 	e := Event{Revision: at.Revision(), Time: at.Time(), By: cmp.Or(publish.Requester(at.Message()), at.Author()),
 		Source: trailers.Source(at.Message()), What: at.Subject(), Units: []string{}}
 	if e.Source != "" {
@@ -160,6 +162,12 @@ func (r *Reader) event(at, before *gitstate.Snapshot) Event {
 			e.By = author
 		}
 	}
+	return e
+}
+
+// event describes the desired commit at by comparing it with its parent, before.
+func (r *Reader) event(at, before *gitstate.Snapshot) Event {
+	e := r.eventOf(at)
 	for _, d := range at.Since(before) {
 		if name, ok := resource.QualifiedNameOf(d.Path, resource.UnitsPath); ok {
 			e.Units = append(e.Units, name)

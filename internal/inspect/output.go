@@ -20,7 +20,10 @@ func (q *Query) Write(w io.Writer, list List) error {
 	case q.rows():
 		screen := q.Screen
 		screen.Now = time.Now()
-		out = append([]byte(screen.Overview(list.Overview)), q.tables(list)...)
+		out = []byte(screen.Overview(list.Overview))
+		if !screen.Brief || len(out) == 0 {
+			out = append(out, q.tables(list)...)
+		}
 	case q.Output == CustomColumns:
 		if out, err = q.customTable(list); err != nil {
 			return err

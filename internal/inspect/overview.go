@@ -47,7 +47,7 @@ func (r *Reader) overview(ctx context.Context, names []string) report.Overview {
 	return overview
 }
 
-// deployedCommits lists the commits that Reader.deployment will read, so that they can be fetched together.
+// deployedCommits lists the commits that board.deployment will read, so that they can be fetched together.
 func (r *Reader) deployedCommits(state *observed.State) (commits []string) {
 	for _, name := range state.Names() {
 		u := state.Unit(name)

@@ -3,6 +3,7 @@ package inspect
 import (
 	"context"
 
+	"github.com/gitopsctr/gitopsctr/internal/deploy/ownership"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/forge"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
@@ -16,6 +17,8 @@ type Reader struct {
 	Environments *environment.Repository
 	// Runner provides lease holders and drivers. It may be nil.
 	Runner *runner.Executor
+	// Analyzer indexes source commits, and shares them with the rest of the run.
+	Analyzer *ownership.Analyzer
 	// Reviews returns the open pull requests into a desired branch, by candidate branch.
 	Reviews func(ctx context.Context, desired string, candidates []string) (map[string]forge.Review, error)
 	// Emit receives the events.

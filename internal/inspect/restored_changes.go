@@ -12,7 +12,7 @@ import (
 
 // RestoredChanges returns the source files and the fields in which Units of a restored state differ from those of a view, by Unit.
 func (r *Reader) RestoredChanges(ctx context.Context, view *environment.View, restored *observed.State, units []string) map[string][]report.UnitChange {
-	d := &differ{reader: r, view: view, files: r.comparer(view)}
+	d := &differ{reader: r, view: view, files: r.comparer(view.Scope), namer: r.NewNamer(view.Scope)}
 	changes := map[string][]report.UnitChange{}
 	for _, name := range units {
 		current, next := view.State.Unit(name), restored.Unit(name)
@@ -25,6 +25,7 @@ func (r *Reader) RestoredChanges(ctx context.Context, view *environment.View, re
 			before := resource.SpecSettings(current.Spec)
 			after := resource.SpecSettings(next.Spec)
 			changes[name] = append(d.source(ctx, decision, current), d.between(decision, before, after)...)
+			d.nameVersions(ctx, changes[name], current.Unit, next.Unit)
 		}
 	}
 	return changes

@@ -13,6 +13,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -20,8 +21,9 @@ import (
 
 // deployment describes the last successful deployment of a Unit for status, or returns nil if there was none. Its Version combines the
 // version that the driver reads from the source, such as a chart's, with the Unit's images. Without either, it is the source commit.
-func (r *Reader) deployment(ctx context.Context, state *observed.State, u *observed.Unit, condition observed.Condition) (*report.Deployment, error) {
-	d := &report.Deployment{Version: "unknown"}
+func (b *board) deployment(ctx context.Context, u *observed.Unit, condition observed.Condition) (*report.Deployment, error) {
+	r, state := b.reader, b.view.State
+	d := &report.Deployment{Version: "unknown", Release: report.ReleaseName{Version: "unknown"}}
 	deployed := u.Unit
 	if condition != observed.Materialized {
 		receipt, err := state.Receipt(u.Name)
@@ -43,7 +45,7 @@ func (r *Reader) deployment(ctx context.Context, state *observed.State, u *obser
 		d.Images = append(d.Images, r.imagesIn(artifacts[name])...)
 	}
 	if d.Images == nil {
-		d.Images = r.imagesIn(resource.SpecValues(resource.WithWholeImages(deployed.Spec)))
+		d.Images = r.imagesOfSpec(deployed.Spec)
 	}
 	d.SourceRevision = pinnedRevision(deployed)
 	label := imagesLabel(d.Images)
@@ -53,6 +55,7 @@ func (r *Reader) deployment(ctx context.Context, state *observed.State, u *obser
 		}
 	}
 	d.Version = cmp.Or(label, report.Abbreviate(d.SourceRevision), "deployed")
+	d.Release = b.namer.Name(ctx, history.Version{Kind: deployed.Kind, Source: deployed.Source(), Spec: deployed.Spec})
 	return d, nil
 }
 
@@ -67,6 +70,11 @@ var (
 	// versionNumber matches v2, r17, 1.4 and 1.4.0-rc.1.
 	versionNumber = regexp.MustCompile(`^([vr]\d{1,6}|v?\d+(\.\d+){1,2}(-[a-z]+\.?\d*)?)$`)
 )
+
+// imagesOfSpec returns the images that a desired spec names, redacted.
+func (r *Reader) imagesOfSpec(spec *document.Node) []string {
+	return r.imagesIn(resource.SpecValues(resource.WithWholeImages(spec)))
+}
 
 // imagesIn returns the distinct image references in a value, redacted.
 func (r *Reader) imagesIn(value *document.Node) (images []string) {

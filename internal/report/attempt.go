@@ -93,8 +93,8 @@ func (f *Failure) Notes() []Note {
 	return notes
 }
 
-// masked returns a copy without the secrets that became known after the record was written.
-func (f *Failure) masked(hide func(string) string) *Failure {
+// Masked returns a copy without the secrets that became known after the record was written.
+func (f *Failure) Masked(hide func(string) string) *Failure {
 	if f == nil {
 		return nil
 	}

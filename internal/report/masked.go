@@ -16,6 +16,7 @@ func Masked(e Event, hide func(string) string) Event {
 		e.Actions = slices.Clone(e.Actions)
 		for i := range e.Actions {
 			e.Actions[i].Reason = hide(e.Actions[i].Reason)
+			e.Actions[i].Brief = hide(e.Actions[i].Brief)
 		}
 		return e
 	case UnitState:
@@ -91,8 +92,9 @@ func MaskedResult(u UnitResult, hide func(string) string) UnitResult {
 	u.Err = hide(u.Err)
 	u.Details = masked(u.Details, hide, maskedNote)
 	u.CheckOutput = hide(u.CheckOutput)
+	u.Release = u.Release.Masked(hide)
 	u.Tool = hide(u.Tool)
-	u.LastFailure = u.LastFailure.masked(hide)
+	u.LastFailure = u.LastFailure.Masked(hide)
 	u.Approval = hide(u.Approval)
 	u.Approver = hide(u.Approver)
 	u.NeededApproval = hide(u.NeededApproval)
@@ -155,10 +157,12 @@ func maskedUnitStatus(u UnitStatus, hide func(string) string) UnitStatus {
 	u.Reason = hide(u.Reason)
 	u.Details = masked(u.Details, hide, maskedDetail)
 	u.Advice.Object = hide(u.Advice.Object)
+	u.Failure = u.Failure.Masked(hide)
 	u.Tests = masked(u.Tests, hide, maskedText)
 	if u.Deployed != nil {
 		deployed := *u.Deployed
 		deployed.Version = hide(deployed.Version)
+		deployed.Release = deployed.Release.Masked(hide)
 		deployed.Images = masked(deployed.Images, hide, maskedText)
 		u.Deployed = &deployed
 	}
@@ -167,6 +171,7 @@ func maskedUnitStatus(u UnitStatus, hide func(string) string) UnitStatus {
 
 func maskedDetail(d Detail, hide func(string) string) Detail {
 	d.Text = hide(d.Text)
+	d.Brief = hide(d.Brief)
 	return d
 }
 
@@ -174,6 +179,7 @@ func maskedUnitChange(c UnitChange, hide func(string) string) UnitChange {
 	c.Subject = hide(c.Subject)
 	c.From = hide(c.From)
 	c.To = hide(c.To)
+	c.Releases = hide(c.Releases)
 	return c
 }
 

@@ -52,12 +52,18 @@ type UnitStatus struct {
 	Advice  Advice   `json:"-"`
 	// Tests are the Units that an advised command selects with this one.
 	Tests []string `json:"-"`
+	// LeftOut is set if the next promotion would leave out the Unit's service.
+	LeftOut bool `json:"-"`
+	// Failure is the last driver run if it did not succeed.
+	Failure *Failure `json:"-"`
 }
 
 // A Detail is one line below a Unit. Kind is its label, such as "attempt" or "next".
 type Detail struct {
 	Kind string `json:"kind"`
 	Text string `json:"text"`
+	// Brief, if set, replaces Text in a brief report.
+	Brief string `json:"-"`
 }
 
 // Has reports whether the Unit has any of the flags.
@@ -78,6 +84,8 @@ type Deployment struct {
 	Images         []string `json:"images,omitzero"`
 	// Time is the time of the Receipt, in RFC 3339 format.
 	Time string `json:"time,omitzero"`
+	// Release replaces Version in a brief report and in a summary.
+	Release ReleaseName `json:"-"`
 }
 
 // A Flag marks a Unit that is not simply deployed and up to date.
@@ -137,6 +145,16 @@ type UnitChange struct {
 	To   string `json:"to,omitzero"`
 	// Files are the edited source files, or the document of a direct Unit.
 	Files []string `json:"files,omitzero"`
+	// Releases is "OLD -> NEW" with the names of two releases, if the change gives the Unit another one.
+	Releases string `json:"-"`
+}
+
+// Named returns the change as brief reports and summaries describe it: by the names of its releases, if it has them.
+func (c UnitChange) Named() UnitChange {
+	if c.Releases == "" {
+		return c
+	}
+	return UnitChange{Unit: c.Unit, Subject: c.Releases}
 }
 
 func (c UnitChange) String() string {
@@ -156,6 +174,31 @@ func (c UnitChange) Description() string {
 		text += " (" + wording.Some(c.Files, 3) + ")"
 	}
 	return text
+}
+
+// WithLeftOutBehind returns a copy in which a Unit is also behind if the next promotion leaves it out, and the source has another
+// release of it. Only tables with release names use it; in JSON the flag promises that the promotion changes the Unit.
+func (o Overview) WithLeftOutBehind() Overview {
+	type place struct{ environment, unit string }
+	releases := map[place]string{}
+	o = slices.Clone(o)
+	for i, e := range o {
+		o[i].Units = slices.Clone(e.Units)
+		for j, u := range e.Units {
+			if u.Deployed == nil {
+				continue
+			}
+			name := u.Deployed.Release.String()
+			releases[place{e.Name, u.Unit}] = name
+			if !u.LeftOut || u.Has(FlagHeld, FlagBehind) {
+				continue
+			}
+			if source, known := releases[place{e.Promotion.Source, u.Unit}]; known && source != name {
+				o[i].Units[j].Flags = append(slices.Clone(u.Flags), FlagBehind)
+			}
+		}
+	}
+	return o
 }
 
 // A Grid is a table of Units by environment.
@@ -221,6 +264,17 @@ func (u *UnitStatus) Cell(now time.Time) (version, age, flags string) {
 	return version, age, strings.TrimPrefix(flags, ",")
 }
 
+// Release returns the name of the deployed release. A Unit without one is said to have run, unless a later run went wrong. u may be nil.
+func (u *UnitStatus) Release() ReleaseName {
+	switch {
+	case u == nil || u.Deployed == nil:
+		return ReleaseName{}
+	case u.Deployed.Release == ReleaseName{} && u.Failure == nil:
+		return ReleaseName{Version: "ran"}
+	}
+	return u.Deployed.Release
+}
+
 // A HoldStatus describes one hold of an environment.
 type HoldStatus struct {
 	ID     string `json:"id"`
@@ -230,10 +284,13 @@ type HoldStatus struct {
 	Lift  string `json:"-"`
 }
 
-// A Remark is a sentence below the tables, with an optional list and the warnings about it.
+// A Remark is a sentence below the tables, with an optional list of changes and the warnings about it.
 type Remark struct {
-	Text            string
-	Items, Warnings []string
+	Text     string
+	Changes  []UnitChange
+	Warnings []string
+	// empty is set if the sentence introduces a list, and there are no changes.
+	empty bool
 }
 
 // Remarks describes the unreadable environments, the holds, the undeployed changes and the pending promotions.
@@ -260,7 +317,7 @@ func (u *Undeployed) Remarks(environment string) []Remark {
 	case u.Error != "":
 		return []Remark{{Text: fmt.Sprintf("Cannot compare %s with %s:", environment, pushed), Warnings: []string{u.Error}}}
 	case len(u.Changes) > 0:
-		return []Remark{{Text: fmt.Sprintf("Pushed to %s and not deployed to %s:", pushed, environment), Items: changeLines(u.Changes)}}
+		return []Remark{{Text: fmt.Sprintf("Pushed to %s and not deployed to %s:", pushed, environment), Changes: u.Changes}}
 	}
 	return nil
 }
@@ -278,9 +335,9 @@ func (p *PendingPromotion) Remarks(environment string) []Remark {
 		condition = fmt.Sprintf(", once %s has deployed %s,", p.Source, wording.Some(p.Unclean, 3))
 	}
 	remark := Remark{Text: fmt.Sprintf("Promoting %s to %s%s would bring:", p.Source, environment, condition),
-		Items: changeLines(p.Changes), Warnings: slices.Clone(p.Warnings)}
+		Changes: p.Changes, Warnings: slices.Clone(p.Warnings)}
 	if len(p.Changes) == 0 {
-		remark.Items = []string{"no changes"}
+		remark.empty = true
 	}
 	if p.Error != "" {
 		remark.Warnings = append(remark.Warnings, "REFUSED "+p.Error)
@@ -288,8 +345,15 @@ func (p *PendingPromotion) Remarks(environment string) []Remark {
 	return []Remark{remark}
 }
 
-func changeLines(changes []UnitChange) (lines []string) {
-	for _, change := range changes {
+// Items returns the lines of the list. named selects the form of UnitChange.Named.
+func (r Remark) Items(named bool) (lines []string) {
+	if r.empty {
+		return []string{"no changes"}
+	}
+	for _, change := range r.Changes {
+		if named {
+			change = change.Named()
+		}
 		lines = append(lines, change.String())
 	}
 	return lines

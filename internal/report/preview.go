@@ -26,6 +26,8 @@ type PlannedAction struct {
 	Kind string
 	// Reason is a single line.
 	Reason string
+	// Brief, if set, replaces Reason in a brief report and in a summary.
+	Brief string
 }
 
 // A Verb is the type of an action.

@@ -71,6 +71,8 @@ type UnitResult struct {
 	DeleteWith string
 	// Template names the StackTemplate and its abbreviated digest, such as "service@1f7829d19124", for a Unit of a Stack.
 	Template string
+	// Release names the release that the Unit deploys. It is set only for job summaries.
+	Release ReleaseName
 	// Forecast is set only in plans.
 	Forecast *Forecast
 }

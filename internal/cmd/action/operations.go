@@ -52,6 +52,7 @@ func (o Engine) Run(ctx context.Context, req Request, sink report.Sink) (result 
 		result.listCommits(ctx, e)
 	}
 	result.listEndpoints(ctx, e, req)
+	e.Inspect.NameDeployed(ctx, &result.Run)
 	if result.Drift != nil {
 		*result.Drift = report.MaskedRun(*result.Drift, e.Masker.String)
 	}

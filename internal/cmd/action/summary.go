@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
+	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/markdown"
 )
@@ -24,11 +25,7 @@ func (s *step) summarize(req Request, done Result, requestCount int) {
 func (s *step) summaryOf(req Request, done Result, limit int) (text string) {
 	options := s.summaryOptions()
 	if done.NoTarget != nil && len(done.NoTarget.Targets) > 0 {
-		var targets []markdown.RollbackTarget
-		for _, t := range done.NoTarget.Targets {
-			targets = append(targets, markdown.RollbackTarget{Revision: t.Revision, Time: t.Time, By: t.By, Units: t.Units, What: t.What})
-		}
-		return markdown.RollbackTargets(req.Environment, s.revisionInput(), targets, options)
+		return markdown.RollbackTargets(req.Environment, s.revisionInput(), inspect.ReleaseRows(done.NoTarget.Targets), options)
 	}
 	if done.Effects != nil {
 		return markdown.Effects(string(req.Operation), req.Environment, *done.Effects, report.AllProblems(done.Run))

@@ -1,10 +1,10 @@
 package cli
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -12,25 +12,24 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/engine/rollback"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
-	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
 func newHistory(o *globalOptions) *cobra.Command {
-	var t environment.Target
-	var limit int
-	var complete bool
-	var selection rollback.Selection
+	var h historyOptions
 	c := &cobra.Command{
 		Use:   "history [UNIT] [-e ENVIRONMENT]",
-		Short: "List the changes to an environment's desired state",
-		Long: `History lists the commits of the desired branch, newest first. Name a Unit to
-list only the commits that changed it. BY is the author of the source commit, if
-the clone has that commit.
+		Short: "List the releases of an environment or a service",
+		Long: `History lists the releases of an environment, newest first, and says whether each
+is live, deployed, incomplete, rolled back or reverted. --stack, or a Unit as the
+argument, selects one service or Unit. --complete lists only the revisions that
+you can roll back to.
 
 Inspect a revision with "get --desired-revision" or compare it with "diff
---from-revision". --complete lists the revisions that you can roll back to; with
---unit or --stack, those of one service.`,
-		Example: `  gitopsctr history
+--from-revision".
+
+In a pipe, in CI and with --verbose or --output, it lists commits of the desired
+branch instead. Only --stack without --complete lists releases there too.`,
+		Example: `  gitopsctr history -e prod
   gitopsctr history app -e prod
   gitopsctr history --complete -e prod
   gitopsctr history --complete -e prod --unit app
@@ -41,39 +40,58 @@ Inspect a revision with "get --desired-revision" or compare it with "diff
 			if err := require(c, "environment"); err != nil {
 				return err
 			}
-			if limit < 1 {
-				return usageError(c, fmt.Sprintf("--limit must be 1 or more, not %d", limit))
+			if h.limit < 1 {
+				return usageError(c, fmt.Sprintf("--limit must be 1 or more, not %d", h.limit))
 			}
-			unit := strings.Join(args, "")
-			if !complete && len(selection.Units)+len(selection.Stacks) > 0 {
-				return usageError(c, "--unit and --stack select rollback targets; add --complete, or name one Unit as the argument")
+			if !h.complete && len(h.Units) > 0 {
+				return usageError(c, "--unit selects rollback targets; add --complete, or name one Unit as the argument")
 			}
-			selection.Units = append(selection.Units, args...)
-			return o.withEngine(c, func(ctx context.Context, e *engine.Engine) error {
-				list := func() ([]inspect.Event, error) { return e.Inspect.History(ctx, t, unit, limit) }
-				if complete {
-					list = func() ([]inspect.Event, error) {
-						return e.RollbackTargets(ctx, rollback.Request{Target: t, Selection: selection}, limit)
-					}
-				}
-				events, err := list()
-				if err != nil {
-					return err
-				}
-				if o.structured() {
-					return o.printValue(append([]inspect.Event{}, events...), e.Masker.String)
-				}
-				_, err = io.WriteString(o.io.Out, e.Masker.String(inspect.HistoryTable(events, time.Now())))
-				return err
-			})
+			h.Units = append(h.Units, args...)
+			return o.withEngine(c, func(ctx context.Context, e *engine.Engine) error { return o.printHistory(ctx, e, h) })
 		},
 	}
-	targetFlags(c, &t)
-	c.Flags().IntVar(&limit, "limit", 20, "maximum number of changes to list")
-	c.Flags().BoolVar(&complete, "complete", false,
+	targetFlags(c, &h.Target)
+	c.Flags().IntVar(&h.limit, "limit", 20, "maximum number of rows")
+	c.Flags().BoolVar(&h.complete, "complete", false,
 		"list only rollback targets: earlier, fully deployed revisions")
-	c.Flags().StringSliceVar(&selection.Units, "unit", nil, "with --complete, Unit or Stack to list the targets of (repeatable)")
-	c.Flags().StringSliceVar(&selection.Stacks, "stack", nil, "with --complete, Stack to list the targets of (repeatable)")
+	c.Flags().StringSliceVar(&h.Units, "unit", nil, "with --complete, Unit or Stack to list the targets of (repeatable)")
+	c.Flags().StringSliceVar(&h.Stacks, "stack", nil, "only this Stack (repeatable)")
 	o.offlineFlag(c)
 	return c
+}
+
+// historyOptions are the flags and the argument of history.
+type historyOptions struct {
+	rollback.Request
+	limit    int
+	complete bool
+}
+
+// printHistory prints releases for people, and commits for the scripts that read its columns.
+func (o *globalOptions) printHistory(ctx context.Context, e *engine.Engine, h historyOptions) (err error) {
+	screen := o.statusScreen()
+	forPeople := screen.Brief && !o.structured()
+	ofServices := len(h.Stacks) > 0 && !h.complete
+	var events []inspect.Event
+	switch {
+	case h.complete:
+		events, err = e.RollbackTargets(ctx, h.Request, h.limit)
+	case forPeople, ofServices:
+		events, err = e.Releases(ctx, h.Request, h.limit)
+	default:
+		events, err = e.Inspect.History(ctx, h.Target, cmp.Or(h.Units...), h.limit)
+	}
+	if err != nil {
+		return err
+	}
+	if o.structured() {
+		return o.printValue(append([]inspect.Event{}, events...), e.Masker.String)
+	}
+	screen.Now = time.Now()
+	table := inspect.HistoryTable(events, screen.Now)
+	if forPeople || ofServices {
+		table = screen.Releases(inspect.ReleaseRows(events), len(h.Units)+len(h.Stacks) != 1)
+	}
+	_, err = io.WriteString(o.io.Out, e.Masker.String(table))
+	return err
 }

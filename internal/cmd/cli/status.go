@@ -104,12 +104,13 @@ func (o *globalOptions) statusOfAll(c *cobra.Command) error {
 	return o.get(c, q)
 }
 
-// statusScreen describes standard output. Only a terminal has a width.
+// statusScreen describes standard output. Only a terminal has a width, and gets the brief form.
 func (o *globalOptions) statusScreen() console.Screen {
 	isTerminal, isRegular := streamKind(o.io.Out)
 	screen := console.Screen{Colour: console.Colour(o.io.Getenv, isTerminal, isRegular)}
 	if isTerminal {
 		screen.Width, _ = o.screen()
+		screen.Brief = o.live()
 	}
 	return screen
 }

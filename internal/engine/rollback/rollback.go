@@ -103,7 +103,7 @@ func (svc *Service) Rollback(ctx context.Context, r Request) (operation.Outcome,
 			svc.Report.Emit(warning)
 		}
 		older = svc.findOlderSecrets(ctx, rollback)
-		change.Review = rollback.review(publish.Units(rollback.Head, change.Edits), restored, older)
+		change.Review = rollback.review(restoredUnits(rollback.Head, change), restored, older)
 		return change, svc.Apply.Publisher.CheckChange(ctx, view, change)
 	}
 	outcome := operation.Outcome{}
@@ -125,7 +125,7 @@ func (svc *Service) Rollback(ctx context.Context, r Request) (operation.Outcome,
 		svc.Report.Emit(notice)
 	}
 	run.Problems = append(run.Problems, notices...)
-	preview := &report.RollbackPreview{Target: rollback.Target.Revision(), Reason: r.Reason, Units: publish.Units(base, change.Edits)}
+	preview := &report.RollbackPreview{Target: rollback.Target.Revision(), Reason: r.Reason, Units: restoredUnits(base, change)}
 	if r.Plan {
 		outcome, err = svc.Plan(ctx, r.Target, restored.Desired.Revision, change.Units)
 		outcome.Run.Problems = append(outcome.Run.Problems, notices...)
@@ -145,7 +145,7 @@ func (svc *Service) Rollback(ctx context.Context, r Request) (operation.Outcome,
 	switch {
 	case r.Dry:
 		state = restored
-		units = preview.Units
+		units = publish.Units(base, change.Edits)
 		outcome.Rollback = preview
 		svc.Report.Diffs(units)
 		svc.Report.Emit(report.Notef("DRY", "%s would go back to %s: %s",

@@ -8,6 +8,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
+	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
@@ -51,9 +52,7 @@ type releaseCursor struct {
 }
 
 func (svc *Service) newReleaseCursor(ctx context.Context, view *environment.View, s Selection) *releaseCursor {
-	scope := history.Scope(slices.Concat(s.Units, s.Stacks)).WithFormerNames(view.State)
-	past := history.New(svc.Environments.Store, view.State, view.Cache)
-	c := &releaseCursor{walk: past.Walk(view.Desired, scope, svc.Apply.Builder.NewComparer()), current: &history.Release{}}
+	c := &releaseCursor{walk: svc.newWalk(view, s), current: &history.Release{}}
 	c.next, c.stop = iter.Pull2(c.walk.Releases(ctx))
 	return c
 }
@@ -70,13 +69,30 @@ func (c *releaseCursor) seek(revision string) (*history.Release, error) {
 	return c.current, nil
 }
 
-// remarkOn returns the suffix of a row's description that says how its release was withdrawn, or "".
-func (c *releaseCursor) remarkOn(ctx context.Context, release *history.Release) (string, error) {
+// outcomeOf describes the release of a target. A rollback restores the whole selection, so the target counts as withdrawn if any of its
+// Units is.
+func (c *releaseCursor) outcomeOf(ctx context.Context, release *history.Release) (history.Outcome, error) {
+	change, err := c.walk.ChangeOf(ctx, release)
+	if err != nil {
+		return history.Outcome{}, err
+	}
 	if release.Rollback != nil {
-		return " [rolled back: " + release.Rollback.Reason + "]", nil
+		return history.Outcome{Change: change, State: report.ReleaseRolledBack}, nil
 	}
-	if reverted, err := c.walk.Reverted(ctx, release); !reverted {
-		return "", err
+	reverted, err := c.walk.Reverted(ctx, release)
+	if reverted {
+		return history.Outcome{Change: change, State: report.ReleaseReverted}, nil
 	}
-	return " [reverted]", nil
+	return history.Outcome{Change: change, State: report.ReleaseDeployed}, err
+}
+
+// remarkOn returns the suffix of a row's description that says how its release was withdrawn, or "".
+func remarkOn(o history.Outcome) string {
+	switch o.State {
+	case report.ReleaseRolledBack:
+		return " [rolled back: " + o.Release.Rollback.Reason + "]"
+	case report.ReleaseReverted:
+		return " [reverted]"
+	}
+	return ""
 }

@@ -86,12 +86,14 @@ func (svc *Service) RollbackTargets(ctx context.Context, r Request, limit int) (
 		}
 	}
 	var targets []inspect.Event
+	namer := svc.Inspect.NewNamer(view.Scope)
 	for _, row := range rows {
-		remark, err := releases.remarkOn(ctx, row.release)
+		outcome, err := releases.outcomeOf(ctx, row.release)
 		if err != nil {
 			return nil, err
 		}
-		row.What = svc.describeChange(ctx, view.Scope, row.state, row.Event) + remark
+		row.What = svc.describeChange(ctx, view.Scope, row.state, row.Event) + remarkOn(outcome)
+		row.Release = namer.Row(ctx, row.Event, outcome)
 		targets = append(targets, row.Event)
 	}
 	return targets, nil

@@ -11,6 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/forge"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/markdown"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -85,14 +86,30 @@ func (b *Candidate) review(units []report.ProposedUnit, restored *observed.State
 func restoreActions(units []string, changes map[string][]report.UnitChange) (actions []report.PlannedAction) {
 	const maxChanges = 8
 	for _, name := range units {
-		var parts []string
+		var parts, named []string
 		for _, change := range changes[name] {
 			parts = append(parts, change.Description())
+			named = append(named, change.Named().Description())
 		}
 		reason := cmp.Or(wording.Some(parts, maxChanges), "same files and settings")
-		actions = append(actions, report.PlannedAction{Verb: report.WillRestore, On: name, Reason: reason})
+		actions = append(actions, report.PlannedAction{Verb: report.WillRestore, On: name, Reason: reason, Brief: wording.Some(named, maxChanges)})
 	}
 	return actions
+}
+
+// restoredUnits lists the Units that a rollback changes for its reviewers, each with the reason of its action.
+func restoredUnits(base *gitstate.Snapshot, c *publish.Change) []report.ProposedUnit {
+	reasons := map[string]string{}
+	for _, a := range c.Actions {
+		if a.Verb == report.WillRestore {
+			reasons[a.On] = cmp.Or(a.Brief, a.Reason)
+		}
+	}
+	units := publish.Units(base, c.Edits)
+	for i, u := range units {
+		units[i].Reason = reasons[u.Unit]
+	}
+	return units
 }
 
 // describeUnits lists the changes of Units in one line.

@@ -42,6 +42,7 @@ type briefState struct {
 
 // BeBrief switches to brief mode, in which Quiet and Verbose do not apply.
 func (t *Terminal) BeBrief(b Brief) {
+	t.transcript.brief = true
 	t.brief = &briefState{Brief: b, said: map[string]bool{}, plans: map[string]string{}, outcomes: map[string]report.Outcome{},
 		stopped: map[string]string{}}
 }
@@ -123,7 +124,7 @@ func (t *Terminal) briefPreview(p report.Preview) {
 		case a.Verb == report.MayApply:
 			followers = append(followers, a.On)
 		default:
-			a.Reason = report.PlainReason(a.Reason, nil)
+			a.Reason = cmp.Or(a.Brief, report.PlainReason(a.Reason, nil))
 			t.say(t.report, string(a.Verb), plannedAction(a).Text())
 		}
 	}

@@ -9,11 +9,13 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report/sanitize"
 )
 
-// A Screen lays out the reports of status (docs/spec/inspection.md, section 6).
+// A Screen lays out the reports of status and history (docs/spec/inspection.md, section 6).
 type Screen struct {
 	// Width is the number of columns at which prose wraps. 0 keeps each text on one line, for files and pipes.
 	Width  int
 	Colour bool
+	// Brief selects the form for people, which names releases and gives each fact once. Scripts read the other.
+	Brief bool
 	// Now is the time from which ages are counted.
 	Now time.Time
 }
@@ -32,6 +34,8 @@ type row struct {
 type table struct {
 	head []string
 	rows []row
+	// dense omits the empty lines between Stacks.
+	dense bool
 }
 
 // columnGap separates two columns.
@@ -72,13 +76,22 @@ func (t table) lines() []Line {
 	for i, r := range t.rows {
 		stack := resource.StackOf(r.unit)
 		previous := resource.StackOf(t.rows[max(i-1, 0)].unit)
-		if stack != previous && max(members[stack], members[previous]) > 1 {
+		if !t.dense && stack != previous && max(members[stack], members[previous]) > 1 {
 			lines = append(lines, Line{})
 		}
 		lines = append(lines, aligned(r.cells, widths))
 		lines = append(lines, r.below...)
 	}
 	return lines
+}
+
+// render returns the text of some lines.
+func (s Screen) render(lines []Line) string {
+	var b strings.Builder
+	for _, line := range lines {
+		b.WriteString(line.layout(stream{colour: s.Colour}.paint) + "\n")
+	}
+	return b.String()
 }
 
 // aligned joins cells into a line, and pads each cell but the last to the width of its column.

@@ -11,18 +11,9 @@ import (
 
 // status returns the report of one environment: its Units with their details, and then the next promotion.
 func (s Screen) status(e report.EnvironmentStatus) []Line {
-	t := table{head: []string{"STATE", "UNIT", "VERSION", "LAST RUN"}}
-	units := slices.SortedFunc(slices.Values(e.Units), func(a, b report.UnitStatus) int { return report.ByStack(a.Unit, b.Unit) })
-	for _, u := range units {
-		version, age, _ := u.Cell(s.Now)
-		if age != "" {
-			age += " ago"
-		}
-		t.rows = append(t.rows, row{unit: u.Unit, below: s.details(u), cells: [][]span{
-			stateOf(u), {{text, oneLine(u.Unit)}}, {{text, cmp.Or(oneLine(version), "-")}}, {{text, cmp.Or(age, "-")}}}})
-	}
-	lines := t.lines()
-	if len(units) == 0 {
+	limit, _ := s.fitSubjects(func(limit int) int { return s.units(e, limit).width() })
+	lines := s.units(e, limit).lines()
+	if len(e.Units) == 0 {
 		lines = []Line{{spans: []span{{text, e.Name + " has no Units."}}}}
 	}
 	remarks := e.Promotion.Remarks(e.Name)
@@ -30,7 +21,31 @@ func (s Screen) status(e report.EnvironmentStatus) []Line {
 		// Only the error needs a remark. Undeployed changes are listed in the details of their Units.
 		remarks = append(e.Undeployed.Remarks(e.Name), remarks...)
 	}
+	if s.Brief {
+		return slices.Concat(lines, s.remarks(remarks), []Line{{}})
+	}
 	return slices.Concat([]Line{{}}, lines, s.remarks(remarks), []Line{{}})
+}
+
+// units returns the table of one environment.
+func (s Screen) units(e report.EnvironmentStatus, subjectLimit int) table {
+	t := table{head: []string{"STATE", "UNIT", "VERSION", "LAST RUN"}, dense: s.Brief}
+	if s.Brief {
+		t.head[2] = "RELEASE"
+	}
+	stopped := stoppedUnits(e)
+	for _, u := range slices.SortedFunc(slices.Values(e.Units), func(a, b report.UnitStatus) int { return report.ByStack(a.Unit, b.Unit) }) {
+		version, age, _ := u.Cell(s.Now)
+		if s.Brief && u.Deployed != nil {
+			version = u.Deployed.Release.Shortened(subjectLimit).String()
+		}
+		if age != "" {
+			age += " ago"
+		}
+		t.rows = append(t.rows, row{unit: u.Unit, below: s.details(u, stopped), cells: [][]span{
+			stateOf(u), {{text, oneLine(u.Unit)}}, {{text, cmp.Or(oneLine(version), "-")}}, {{text, cmp.Or(age, "-")}}}})
+	}
+	return t
 }
 
 // stateOf returns the STATE cell of a Unit: its most urgent flag, or else its state. For a clean or materialized Unit, HELD or UNDEPLOYED
@@ -59,10 +74,29 @@ func flagLabel(flag report.Flag) span {
 	return span{r, strings.ToUpper(string(flag))}
 }
 
-// details returns the lines below a Unit.
-func (s Screen) details(u report.UnitStatus) (lines []Line) {
+// stoppedUnits returns the Units that need an operator before their consumers can run, in the form that report.PlainReason takes.
+func stoppedUnits(e report.EnvironmentStatus) map[string]string {
+	causes := map[report.Flag]string{report.FlagFailed: "failed", report.FlagBlocked: "is blocked", report.FlagLocked: "is locked",
+		report.FlagUnfinished: "did not finish"}
+	stopped := map[string]string{}
+	for _, u := range e.Units {
+		if u.NeedsOperator() {
+			stopped[u.Unit] = causes[u.Shown()]
+		}
+	}
+	return stopped
+}
+
+// details returns the lines below a Unit. stopped is the result of stoppedUnits.
+func (s Screen) details(u report.UnitStatus, stopped map[string]string) (lines []Line) {
 	for _, d := range u.Details {
 		body := span{text, d.Text}
+		if s.Brief {
+			body.text = cmp.Or(d.Brief, d.Text)
+		}
+		if s.Brief && (d.Kind == "reason" || d.Kind == "cause") {
+			body.text = report.PlainReason(d.Text, stopped)
+		}
 		if d.Kind == "next" {
 			body.role = label
 		}
@@ -80,10 +114,11 @@ func (s Screen) remarks(remarks []report.Remark) (lines []Line) {
 	for _, remark := range remarks {
 		lines = append(lines, Line{})
 		lines = append(lines, s.paragraph(span{}, span{text, remark.Text})...)
-		for _, item := range remark.Items[:min(len(remark.Items), mostItems)] {
+		items := remark.Items(s.Brief)
+		for _, item := range items[:min(len(items), mostItems)] {
 			lines = append(lines, s.paragraph(indent, span{text, item})...)
 		}
-		if more := len(remark.Items) - mostItems; more > 0 {
+		if more := len(items) - mostItems; more > 0 {
 			lines = append(lines, s.paragraph(indent, span{muted, fmt.Sprintf("... and %d more; --output json lists all", more)})...)
 		}
 		for _, item := range remark.Warnings {

@@ -15,7 +15,8 @@ import (
 // The zero value is ready to use.
 type Transcript struct {
 	operation, environment string
-	width                  int // of the terminal that shows a status table; 0 for none
+	width                  int  // of the terminal that shows a status table; 0 for none
+	brief                  bool // see Screen.Brief
 }
 
 // A Line is one heading or one status line of a log.
@@ -81,7 +82,7 @@ func (t *Transcript) Lines(e report.Event) []Line {
 	case report.UnitState:
 		return unitState(e)
 	case report.StatusTable:
-		return Screen{Width: t.width, Now: time.Now()}.status(e.EnvironmentStatus)
+		return Screen{Width: t.width, Brief: t.brief, Now: time.Now()}.status(e.EnvironmentStatus)
 	case report.RefUpdated:
 		return []Line{refUpdated(e)}
 	case report.RefKept:

@@ -17,7 +17,7 @@ func Effects(operation, environment string, e report.Effects, problems []report.
 	if len(e.Units)+len(e.Notes) == 0 {
 		head += "\nNo Unit changes.\n"
 	}
-	rows := section{name: "row", open: "\n" + actionsHead}
+	rows := section{name: "row", open: "\n| Unit | Action | Why |\n| --- | --- | --- |\n"}
 	for _, u := range e.Units {
 		action, rank := string(u.Action), rankAttention
 		if u.Action == report.EffectTearDown {

@@ -12,13 +12,13 @@ import (
 // Overview renders the table of Units by environment for a job summary. Rows with flags are omitted last.
 func Overview(overview report.Overview, now time.Time, o SummaryOptions) string {
 	p := page{head: "## Status\n"}
-	for _, grid := range overview.Grids(report.GridColumns) {
+	for _, grid := range overview.WithLeftOutBehind().Grids(report.GridColumns) {
 		p.sections = append(p.sections, gridSection(grid, now, newSite(o.ServerURL, o.Repository)))
 	}
 	remarks := section{name: "remark"}
 	for _, remark := range overview.Remarks() {
 		text := "\n" + inline(shorten(remark.Text, 2000)) + "\n"
-		for _, item := range slices.Concat(remark.Warnings, remark.Items) {
+		for _, item := range slices.Concat(remark.Warnings, remark.Items(true)) {
 			text += "- " + codeSpan(shorten(item, 1000)) + "\n"
 		}
 		remarks.parts = append(remarks.parts, part{text, rankWaiting})
@@ -53,10 +53,8 @@ func gridSection(grid report.Grid, now time.Time, links site) section {
 		text := "| " + cellCode(row.Unit) + " |"
 		rank := rankUnchanged
 		for _, u := range row.Cells {
-			version, age, flags := u.Cell(now)
-			if version != "" {
-				version = link(cellCode(shorten(version, 300)), links.commit(u.Deployed.SourceRevision))
-			}
+			_, age, flags := u.Cell(now)
+			version := links.release(u.Release())
 			if flags != "" {
 				flags = "**" + flags + "**"
 				rank = rankAttention

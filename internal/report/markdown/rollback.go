@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"strings"
-	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -23,26 +22,17 @@ func RollbackPreview(environment string, p report.RollbackPreview, o SummaryOpti
 	return page{head: head, sections: []section{rows, diffs}}.render(cmp.Or(o.Limit, SummaryLimit))
 }
 
-// A RollbackTarget is an earlier desired state that a rollback can restore.
-type RollbackTarget struct {
-	Revision string
-	Time     time.Time
-	// By, Units and What describe the change that led to the state.
-	By    string
-	Units []string
-	What  string
-}
-
 // RollbackTargets renders the choices of a rollback without a revision. input is the input that takes one of them.
-func RollbackTargets(environment, input string, targets []RollbackTarget, o SummaryOptions) string {
+func RollbackTargets(environment, input string, targets []report.ReleaseRow, o SummaryOptions) string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "## Roll back %s\n\nNothing was changed. Run the rollback again with one of these revisions in the input %s.\n\n",
 		inline(environment), codeSpan(input))
-	b.WriteString("| Revision | Time (UTC) | By | Units | Change |\n| --- | --- | --- | --- | --- |\n")
+	b.WriteString("| Revision | Time (UTC) | By | State | Services | Release |\n| --- | --- | --- | --- | --- | --- |\n")
 	site := newSite(o.ServerURL, o.Repository)
 	for _, t := range targets {
-		fmt.Fprintf(&b, "| %s | %s | %s | %s | %s |\n", link(cellCode(report.Abbreviate(t.Revision)), site.commit(t.Revision)),
-			t.Time.UTC().Format("2006-01-02 15:04"), inline(shorten(t.By, 100)), inline(wording.Some(t.Units, 5)), inline(shorten(t.What, 300)))
+		fmt.Fprintf(&b, "| %s | %s | %s | %s | %s | %s |\n", link(cellCode(report.Abbreviate(t.Revision)), site.commit(t.Revision)),
+			t.Time.UTC().Format("2006-01-02 15:04"), inline(shorten(t.By, 100)), t.State, inline(wording.Some(t.Services, 5)),
+			cellCode(shorten(t.Description(report.LongestSubject), 1000)))
 	}
 	return b.String()
 }

@@ -4,6 +4,8 @@ import (
 	"net/url"
 	"regexp"
 	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
 // A site builds the URLs of a repository's pages. The zero site returns "".
@@ -56,4 +58,9 @@ func (s site) workflowRun(address string) string {
 		return address
 	}
 	return ""
+}
+
+// release renders the name of a release for a table cell, as a link to its commit.
+func (s site) release(name report.ReleaseName) string {
+	return link(cellCode(shorten(name.Shortened(report.LongestSubject).String(), 1000)), s.commit(name.Revision))
 }

@@ -1,6 +1,7 @@
 package markdown
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -9,8 +10,6 @@ import (
 
 // nextStageLimit is the size of NextStage in bytes. It fits between SummaryLimit and the runner's limit.
 const nextStageLimit = 40_000
-
-const actionsHead = "| Unit | Action | Why |\n| --- | --- | --- |\n"
 
 // A StagePlan is the documents-only plan of one environment of a stage.
 type StagePlan struct {
@@ -26,7 +25,7 @@ func NextStage(commit string, plans []StagePlan, o SummaryOptions) string {
 	var sections []section
 	for _, run := range plans {
 		names = append(names, inline(run.Environment))
-		sections = append(sections, pendingUnits(run), planPage{run: run.Run}.problems())
+		sections = append(sections, pendingUnits(run, newSite(o.ServerURL, o.Repository)), planPage{run: run.Run}.problems())
 	}
 	subject := "the desired state as it is"
 	if commit != "" {
@@ -38,9 +37,9 @@ func NextStage(commit string, plans []StagePlan, o SummaryOptions) string {
 }
 
 // pendingUnits lists the Units that a converge would run, wait for or tear down.
-func pendingUnits(run StagePlan) section {
+func pendingUnits(run StagePlan, links site) section {
 	heading := "\n### " + inline(run.Environment) + "\n\n"
-	s := section{name: "row", open: heading + actionsHead}
+	s := section{name: "row", open: heading + "| Unit | Action | Why | Release |\n| --- | --- | --- | --- |\n"}
 	for _, u := range run.Units {
 		action := "deploy"
 		switch {
@@ -57,7 +56,8 @@ func pendingUnits(run StagePlan) section {
 			action += " ⚠️ **" + inline(warning) + "**"
 		}
 		u.Reason, _, _ = strings.Cut(u.Reason, "; documents only") // the head says that once
-		s.parts = append(s.parts, part{"| " + cellCode(shorten(u.Unit, 300)) + " | " + action + " | " + why(u) + " |\n", planRank(u)})
+		cells := []string{cellCode(shorten(u.Unit, 300)), action, why(u), cmp.Or(links.release(u.Release), "–")}
+		s.parts = append(s.parts, part{"| " + strings.Join(cells, " | ") + " |\n", planRank(u)})
 	}
 	if len(s.parts) > 0 {
 		return s

@@ -43,8 +43,8 @@ func Summary(run report.Run, o SummaryOptions) string {
 	}
 	s := summary{run: run, site: newSite(o.ServerURL, o.Repository), limit: limit, graphSize: o.GraphSize}
 	p := page{head: s.headline(), sections: []section{
-		s.table(), s.problems(), s.failures(), s.lastFailures(), s.waiting(), s.plans(), teardownApproval(run), unauthored(s.run.Units), s.unchanged(),
-		s.graph(o.Graph), s.refs(), s.lineage(),
+		s.table(), s.releases(), s.problems(), s.failures(), s.lastFailures(), s.waiting(), s.plans(), teardownApproval(run),
+		unauthored(s.run.Units), s.unchanged(), s.graph(o.Graph), s.refs(), s.lineage(),
 	}}
 	if s.failedRowsSize() > limit/2 {
 		p.head += s.failedNames(limit / 2)

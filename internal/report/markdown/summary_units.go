@@ -5,9 +5,27 @@ import (
 	"html"
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/sanitize"
 )
+
+// releases lists the releases that the run has deployed or tried to deploy, each with its Units.
+func (s summary) releases() section {
+	var names []report.ReleaseName
+	units := map[report.ReleaseName][]string{}
+	for _, u := range s.run.Units {
+		if u.Release.String() != "" && units[u.Release] == nil {
+			names = append(names, u.Release)
+		}
+		units[u.Release] = append(units[u.Release], u.Unit)
+	}
+	out := section{name: "release", open: "\n| Release | Units |\n| --- | --- |\n"}
+	for _, name := range names {
+		out.parts = append(out.parts, part{"| " + s.site.release(name) + " | " + inline(wording.Some(units[name], 10)) + " |\n", rankRefs})
+	}
+	return out
+}
 
 // lastFailures lists the Units whose last driver run did not succeed, whether in this run or an earlier one.
 func (s summary) lastFailures() section {

@@ -1,0 +1,77 @@
+package inspect
+
+import (
+	"context"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// A Namer names the releases of one environment's Units (docs/spec/releases.md, "Names in reports"). It fetches nothing, redacts its
+// results, and is not safe for concurrent use.
+type Namer struct {
+	reader      *Reader
+	environment string
+	files       *inputs.Comparer
+}
+
+// NewNamer returns the Namer of an environment. Like a promotion, it ignores documents and the setting files of other environments.
+func (r *Reader) NewNamer(s *environment.Scope) *Namer {
+	return &Namer{reader: r, environment: s.Environment, files: r.comparer(s).WithoutForeignSettings(r.Environments.Work)}
+}
+
+// Name returns the name of a version of a Unit. It depends only on the desired document, so a release has the same name before and after
+// its deployment. A Unit that builds an Artifact is therefore named by its commit.
+func (n *Namer) Name(ctx context.Context, v history.Version) (name report.ReleaseName) {
+	if v.Spec == nil {
+		return name
+	}
+	files := gitstate.EmptySnapshot()
+	if v.Source != nil {
+		name = n.files.LastChange(ctx, inputs.Unit{Environment: n.environment, Kind: v.Kind, Spec: v.Spec, Source: v.Source})
+		if commit, stored := n.reader.Environments.Store.Stored(v.Source.Revision); stored {
+			files = commit
+		}
+	}
+	kind, _ := resource.UnitKindOf(v.Kind)
+	if builds := len(kind.Artifacts) > 0 && v.Source != nil; !builds {
+		name.Version = imagesLabel(n.reader.imagesOfSpec(v.Spec))
+	}
+	if chart := n.reader.Runner.Drivers.Analyze(v.Kind, driver.Subject{Spec: v.Spec}).Version; chart != nil {
+		name.Version = strings.TrimSpace(chart(files) + " " + name.Version)
+	}
+	return name.Masked(n.reader.redact)
+}
+
+// NameDeployed sets the release of each Unit that a run has applied or tried to apply.
+func (r *Reader) NameDeployed(ctx context.Context, run *report.Run) {
+	commit, stored := r.Environments.Store.Stored(run.DesiredRevision)
+	if !stored || len(run.DriversRan) == 0 {
+		return
+	}
+	project, err := environment.LoadProject(r.Environments.Work)
+	if err != nil {
+		return // the report is valid without names
+	}
+	namer := r.NewNamer(&environment.Scope{Target: environment.Target{Environment: run.Environment}, Project: project})
+	for i, u := range run.Units {
+		if u.Action == report.Apply {
+			run.Units[i].Release = namer.Name(ctx, history.VersionOf(observed.UnitIn(commit, u.Unit)))
+		}
+	}
+}
+
+// move describes the step from one release to another, or returns "" if their names do not show one.
+func move(from, to report.ReleaseName) string {
+	if from == to || from.String() == "" || to.String() == "" {
+		return ""
+	}
+	return from.Shortened(report.LongestSubject).String() + " -> " + to.Shortened(report.LongestSubject).String()
+}
