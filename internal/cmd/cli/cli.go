@@ -211,7 +211,7 @@ func noArgs(c *cobra.Command, args []string) error {
 		if c.HasAvailableSubCommands() {
 			return unknownCommand(c, args[0])
 		}
-		return usageError(c, fmt.Sprintf("%s takes no argument, got %q", c.CommandPath(), args[0]))
+		return usageError(c, fmt.Sprintf("%s takes no argument, got %q%s", c.CommandPath(), args[0], suggestFlagForArgument(c, args)))
 	}
 	return nil
 }

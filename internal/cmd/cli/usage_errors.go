@@ -10,7 +10,6 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 )
@@ -35,7 +34,7 @@ func flagError(c *cobra.Command, err error) error {
 			return usageError(c, fmt.Sprintf("unknown flag: -%s", unknown.GetSpecifiedName()))
 		}
 		name := unknown.GetSpecifiedName()
-		return usageError(c, fmt.Sprintf("unknown flag: --%s%s", name, suggestion(name, flagNames(c), "--")))
+		return usageError(c, fmt.Sprintf("unknown flag: --%s%s", name, suggestFlag(c, name)))
 	case errors.As(err, &missing):
 		return usageError(c, fmt.Sprintf("--%s needs a value", missing.GetFlag().Name))
 	case errors.As(err, &invalid):
@@ -67,50 +66,12 @@ func invalidValue(e *pflag.InvalidValueError) string {
 
 var digits = regexp.MustCompile(`^[0-9]+$`)
 
-func flagNames(c *cobra.Command) []string {
-	var names []string
-	c.Flags().VisitAll(func(f *pflag.Flag) {
-		if !f.Hidden {
-			names = append(names, f.Name)
-		}
-	})
-	return names
-}
-
-// synonyms maps the commands of other tools to ours, with a line on the difference.
-var synonyms = map[string]struct{ command, explanation string }{
-	"deploy":  {"converge", "converge deploys all changed Units, and promote releases them to another environment"},
-	"destroy": {"delete", "delete marks a Unit or Stack, and the next converge destroys its resources"},
-	"logs":    {"status", "status shows each Unit's last failure and its job, whose log has the tool output"},
-}
-
 func unknownCommand(c *cobra.Command, name string) error {
-	var known []string
-	for _, sub := range c.Commands() {
-		if sub.IsAvailableCommand() {
-			known = append(known, sub.Name())
-		}
-	}
 	what := fmt.Sprintf("unknown command %q", name)
 	if c.HasParent() {
 		what = fmt.Sprintf("%s has no subcommand %q", c.CommandPath(), name)
 	}
-	hint := suggestion(name, known, "")
-	if synonym, ok := synonyms[name]; ok && !c.HasParent() {
-		hint = fmt.Sprintf("; did you mean %q?\n%s", synonym.command, synonym.explanation)
-	}
-	if hint == "" && c.HasParent() {
-		hint = "; it has " + strings.Join(known, ", ")
-	}
-	return usageError(c, what+hint)
-}
-
-// suggestion returns `; did you mean "x"?` if a known name is similar.
-func suggestion(name string, known []string, prefix string) string {
-	if near := wording.Nearest(name, known); near != "" {
-		return fmt.Sprintf("; did you mean %q?", prefix+near)
-	}
-	return ""
+	return usageError(c, what+suggestCommand(c, name))
 }
 
 // parseError turns an error of cobra's command parser into a usage error. It matches messages, because cobra has no error types

@@ -1,0 +1,43 @@
+package cli
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestUsageErrorsSuggest(t *testing.T) {
+	t.Parallel()
+	for args, want := range map[string]string{
+		"unhold -e prod":          `did you mean "lift-hold"?`,
+		"drift":                   `did you mean "verify"?`,
+		"help drift":              `did you mean "verify"?`,
+		"hol":                     `did you mean "hold"?`,
+		"create deploy":           "; it has environment, ",
+		"converge --env dev":      `did you mean "--environment"?`,
+		"promote --env prod":      `did you mean "--to-environment"?`,
+		"promote --from dev":      `did you mean "--from-environment"?`,
+		"init --env dev":          `did you mean "--environments"?`,
+		"converge --auto-approve": `did you mean "--yes"?`,
+		"converge --allow":        "unknown flag: --allow\n",
+		"converge dev":            "use --environment dev\n",
+		"converge -e dev app":     "use --unit app\n",
+		"promote dev prod":        "use --to-environment NAME\n",
+		"version dev":             "takes no argument, got \"dev\"\n",
+	} {
+		var out strings.Builder
+		code := Run(t.Context(), &IO{Out: &out, Err: &out}, strings.Fields(args), nil, nil)
+		if code != ExitUsage || !strings.Contains(out.String(), want) {
+			t.Errorf("%s: want a usage error with %q, got exit code %d and:\n%s", args, want, code, &out)
+		}
+	}
+}
+
+func TestSynonymsLeadToCommands(t *testing.T) {
+	t.Parallel()
+	root := rootCommand()
+	for _, synonym := range commandSynonyms {
+		if _, _, err := root.Find([]string{synonym.command}); err != nil {
+			t.Error(err)
+		}
+	}
+}
