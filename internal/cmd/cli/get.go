@@ -35,8 +35,8 @@ pull requests if a forge token (GH_TOKEN) is set.
 
 If a document cannot be read, get prints the others, reports the error on
 standard error and exits with 1.`,
-		Example: `  gitopsctr get environments
-  gitopsctr get units -e dev
+		Example: `  gitopsctr get units -e dev
+  gitopsctr get environments
   gitopsctr get unit app -e dev -o yaml
   gitopsctr get units app network --no-headers
   gitopsctr get unit/app receipt/app -e dev

@@ -22,9 +22,13 @@ func newPromote(o *globalOptions) *cobra.Command {
 		Use:   "promote -e ENVIRONMENT [--unit U...] [--stack S...] [--converge]",
 		Short: "Promote a release from one environment to another",
 		Long: `Promote builds the target environment's desired state from its committed
-documents. Their fromPromotion references read the source environment's Units,
-which must be clean. -e names the target and has no default, not even
-$GITOPSCTR_ENVIRONMENT.
+documents. Their fromPromotion references read the source environment's Units.
+-e names the target and has no default, not even $GITOPSCTR_ENVIRONMENT.
+
+The source must have deployed the release successfully. Under the policies
+promote: proven and services: independent, this applies to each service: a
+promotion of all services leaves out those that are not ready, and releases the
+others.
 
 --converge plans the promotion, asks for confirmation, publishes it and deploys
 it. A Unit that would do more than the plan showed is blocked. Without the flag,
@@ -47,10 +51,10 @@ and, given a forge token, opens a pull request. Nothing is deployed before the
 merge.
 
 The published or proposed commit is printed on standard output.`,
-		Example: `  gitopsctr promote -e staging
+		Example: `  gitopsctr promote -e prod --converge
+  gitopsctr promote -e prod --stack orders --converge
   gitopsctr promote -e prod --stack orders --plan --out plan.json
-  gitopsctr promote -e prod --reviewed plan.json
-  gitopsctr promote -e prod --stack orders --converge`,
+  gitopsctr promote -e prod --reviewed plan.json`,
 		RunE: func(c *cobra.Command, _ []string) error {
 			r.Hotfix = r.SpecificationRevision != ""
 			if settings {

@@ -38,7 +38,7 @@ Behind a change gate, the rollback takes effect when its pull request is merged.
 The published or proposed commit is printed on standard output. --dry-run prints
 the rollback record as JSON instead. --plan publishes nothing either, and prints
 the resource changes.`,
-		Example: `  gitopsctr rollback -e prod --to 4f2a91c --reason "checkout fails since 12:40"
+		Example: `  gitopsctr rollback -e prod --to previous --reason "checkout fails" --converge
   gitopsctr rollback -e prod --to 4f2a91c --reason "bad image" --unit web --dry-run
   gitopsctr rollback -e prod --to 4f2a91c --reason "slow since then" --stack shop`,
 		RunE: func(c *cobra.Command, _ []string) error {
