@@ -35,7 +35,8 @@ inputs:
     default: ""
   stacks:
     description: >-
-      Comma-separated Stacks to promote, roll back, hold or free, in addition to unit and units.
+      Comma-separated services to promote, roll back, hold or free, in addition to unit and units. Like --service, it
+      takes Stacks and services of direct Units.
     default: ""
   kind:
     description: >-

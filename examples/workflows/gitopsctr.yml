@@ -50,7 +50,7 @@ on:
         description: Only this Unit
         type: string
       stack:
-        description: "promote, rollback, hold, lift-hold, delete: only this Stack"
+        description: "promote, rollback, hold, lift-hold: only this service; delete: the Stack"
         type: string
       from:
         description: "promote: the source, if there are several; NAME@TAG for a release"

@@ -104,6 +104,8 @@ type Engine struct {
 	Inspect  *inspect.Reader
 	// Stages checks the jobs of the generated workflow.
 	Stages *stage.Service
+	// Services turns the names of services into the selection of a request.
+	Services *ServiceSelector
 
 	store *gitstate.Store
 	// environments reads the configured environments and their branches.

@@ -102,6 +102,7 @@ func (e *Engine) wire(documents *builder.Reader) {
 		}}
 	e.holding = &hold.Service{Environments: e.environments, Apply: applier, Runner: e.runner, Report: e.report}
 	e.recoveries = &recovery.Service{Environments: e.environments, Runner: e.runner, Report: e.report}
+	e.Services = &ServiceSelector{environments: e.environments, apply: e.newPreviewer().apply, promote: promoter, plan: e.plan, emit: e.emit}
 	e.applies = applier
 	e.promotions = promoter
 	e.shards = e.plan

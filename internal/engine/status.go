@@ -25,17 +25,21 @@ type StatusRequest struct {
 	Strict bool
 }
 
+// view reads the environment at the requested desired commit.
+func (r StatusRequest) view(ctx context.Context, environments *environment.Repository) (*environment.View, error) {
+	view, err := environments.View(ctx, r.Target)
+	if err != nil || r.DesiredRevision == "" {
+		return view, err
+	}
+	return view, view.SelectDesired(ctx, r.DesiredRevision)
+}
+
 // Status reports the state of every Unit. It writes nothing.
 func (e *Engine) Status(ctx context.Context, r StatusRequest) (operation.Outcome, error) {
 	start := e.Now()
-	view, err := e.environments.View(ctx, r.Target)
+	view, err := r.view(ctx, e.environments)
 	if err != nil {
 		return operation.Outcome{}, err
-	}
-	if r.DesiredRevision != "" {
-		if err := view.SelectDesired(ctx, r.DesiredRevision); err != nil {
-			return operation.Outcome{}, err
-		}
 	}
 	e.emit(report.RunStarted{Operation: "status", Environment: r.Environment, Unit: strings.Join(slices.Concat(r.Units, r.Stacks), ", ")})
 	if r.Strict {

@@ -46,6 +46,9 @@ func (o Engine) Run(ctx context.Context, req Request, sink report.Sink) (result 
 	} else if err != nil {
 		return Result{}, err
 	}
+	if err := expandServices(ctx, e, req.Call); err != nil {
+		return Result{}, err
+	}
 	result, err = req.Call.run(ctx, e, sink)
 	result.Run.Problems = append(result.Run.Problems, req.Queued.warnings(ctx, e, result.Run)...)
 	if req.ListCommits {

@@ -87,6 +87,7 @@ func (o *globalOptions) completeFlags(command *cobra.Command) {
 	for flag, selector := range flagsOfFamilies {
 		complete(flag, func(c *cobra.Command) []string { return o.completeNames(c, selector) })
 	}
+	complete("service", o.completeServices)
 	for _, flag := range flagsOfRevisions {
 		complete(flag, o.completeRevisions)
 	}
@@ -128,6 +129,25 @@ func (o *globalOptions) completeFlags(command *cobra.Command) {
 	if command.Name() == "delete" || (command.HasParent() && command.Parent().Name() == "delete") {
 		complete("name", func(c *cobra.Command) []string { return o.completeNames(c, c.Name()+"s") })
 	}
+}
+
+// completeServices returns the services of the selected environment, or of all.
+func (o *globalOptions) completeServices(c *cobra.Command) (services []string) {
+	o.offline = true
+	selected := flagValue(c, "environment")
+	_ = o.withEngine(c, func(ctx context.Context, e *engine.Engine) error { // completion prints no errors
+		environments, err := e.Checkout.EnvironmentNames()
+		if selected != "" {
+			environments = []string{selected}
+		}
+		for _, name := range environments {
+			names, _ := e.Services.Names(ctx, name)
+			services = append(services, names...)
+		}
+		return err
+	})
+	slices.Sort(services)
+	return slices.Compact(services)
 }
 
 // completeRevisions returns recent desired commits with their descriptions.

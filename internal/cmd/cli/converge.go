@@ -16,7 +16,7 @@ func newConverge(o *globalOptions) *cobra.Command {
 	var r converge.Request
 	var yes, dryRun bool
 	c := &cobra.Command{
-		Use:   "converge [-e ENVIRONMENT] [-f PATH... | --authored=false] [--unit U...] [--stack S...]",
+		Use:   "converge [-e ENVIRONMENT] [-f PATH... | --authored=false] [--service S...] [--unit U...]",
 		Short: "Deploy all changed Units in dependency order",
 		Long: `Converge publishes the desired state from the environment's documents at HEAD,
 then deploys every Unit that is not clean. Producers run before their consumers,
@@ -33,7 +33,7 @@ confirmation. It asks again if unexpected work appears, for example from another
 run. Without a terminal, --yes is required.`,
 		Example: `  gitopsctr converge
   gitopsctr converge -e dev --unit app --yes
-  gitopsctr converge -e dev --stack shop --yes
+  gitopsctr converge -e dev --service shop --yes
   gitopsctr converge -e prod --authored=false --yes`,
 		RunE: func(c *cobra.Command, _ []string) error {
 			r.Default = r.SelectsNothing()
@@ -45,6 +45,9 @@ run. Without a terminal, --yes is required.`,
 				if r.Authored || len(r.Files) > 0 {
 					r.SourceRevision = e.Checkout.DefaultRevision(ctx, r.ApplyRequest)
 				}
+				if err := e.Services.ForConverge(ctx, &r, o.services); err != nil {
+					return operation.Outcome{}, err
+				}
 				if dryRun {
 					return planConverge(ctx, c, e, r)
 				}
@@ -53,6 +56,7 @@ run. Without a terminal, --yes is required.`,
 		},
 	}
 	o.bind(c, params.Converge, params.ConvergeFields(&r))
+	c.Flag("service").Usage = "only the Units of this service and their producers (repeatable)"
 	c.Flag("stack").Usage = "only the Units of this Stack and their producers (repeatable)"
 	yesFlag(c, &yes)
 	c.Flags().BoolVar(&dryRun, "dry-run", false, "plan the documents instead of deploying them")

@@ -60,6 +60,9 @@ the working tree or the desired branch.`,
 				return fmt.Errorf("--depth must be 0 or more, not %d", r.Depth)
 			}
 			return o.withEngine(c, func(ctx context.Context, e *engine.Engine) error {
+				if err := e.Services.ForDependencies(ctx, &r, o.services); err != nil {
+					return err
+				}
 				d, err := e.Inspect.Dependencies(ctx, r)
 				if err != nil {
 					return err
@@ -71,6 +74,7 @@ the working tree or the desired branch.`,
 	f := c.Flags()
 	addFlags(c, params.Fields{"environment": &r.Environment})
 	f.StringArrayVar(&r.Units, "unit", nil, "Unit to start from, as NAME or STACK/NAME (repeatable; default: all)")
+	f.StringSliceVar(&o.services, "service", nil, "service whose Units to start from (repeatable)")
 	f.StringSliceVar(&r.Stacks, "stack", nil, "Stack whose Units to start from, in place of --unit (repeatable)")
 	f.StringVar(&from, "from", string(inspect.FromSource), "where to read Units from: "+strings.Join(inspect.DependencySources(), ", "))
 	f.StringVar(&r.SourceRevision, "source-revision", "HEAD", "commit to read with --from source")

@@ -23,6 +23,9 @@ import (
 // the request's fields. The shared settings and review options are added, and options that the operation lacks are dropped.
 func (o *globalOptions) bind(c *cobra.Command, op params.Operation, fields params.Fields) {
 	fields = fields.With(o.settings.Fields()).With(o.review.Fields())
+	if fields["stacks"] != nil {
+		fields["service"] = &o.services
+	}
 	maps.DeleteFunc(fields, func(name string, _ any) bool { return !params.Named(name).FlagOf(op) })
 	addFlags(c, fields)
 	if runsDrivers := fields["terraform"] != nil; runsDrivers {

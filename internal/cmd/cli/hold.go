@@ -14,10 +14,10 @@ import (
 func newHold(o *globalOptions) *cobra.Command {
 	var r hold.Request
 	c := &cobra.Command{
-		Use:   "hold [-e ENVIRONMENT] --reason TEXT [--unit U...] [--stack S...]",
+		Use:   "hold [-e ENVIRONMENT] --reason TEXT [--service S...] [--unit U...]",
 		Short: "Stop changes to Units during an incident or a freeze",
 		Long: `Hold stops pushes, promotions and scheduled runs from changing the selected
-Units until you run lift-hold. Without --unit and --stack it covers the whole
+Units until you run lift-hold. Without a selection it covers the whole
 environment, and also keeps new Units out.
 
 It takes effect at once, also behind a change gate, and restores nothing.
@@ -26,11 +26,17 @@ changes.`,
 		Example: `  gitopsctr hold -e prod --reason "release freeze until Monday"
   gitopsctr hold -e prod --unit web --reason "investigating slow pages"`,
 		RunE: func(c *cobra.Command, _ []string) error {
-			return o.run(c, nil, func(ctx context.Context, e *engine.Engine) (operation.Outcome, error) { return e.Hold(ctx, r) })
+			return o.run(c, nil, func(ctx context.Context, e *engine.Engine) (operation.Outcome, error) {
+				if err := e.Services.ForHold(ctx, &r, o.services); err != nil {
+					return operation.Outcome{}, err
+				}
+				return e.Hold(ctx, r)
+			})
 		},
 	}
 	o.bind(c, params.Hold, params.HoldFields(&r))
 	c.Flag("unit").Usage = "Unit or Stack to hold (repeatable; default: all)"
+	c.Flag("service").Usage = "service to hold (repeatable)"
 	c.Flag("stack").Usage = "Stack to hold (repeatable)"
 	return c
 }
@@ -38,7 +44,7 @@ changes.`,
 func newLiftHold(o *globalOptions) *cobra.Command {
 	var r hold.Request
 	c := &cobra.Command{
-		Use:   "lift-hold [-e ENVIRONMENT] [--hold ID...] [--unit U...] [--stack S...]",
+		Use:   "lift-hold [-e ENVIRONMENT] [--hold ID...] [--service S...] [--unit U...]",
 		Short: "Resume deployments after a rollback or a hold",
 		Long: `A rollback and the hold command keep later runs from changing some Units.
 Lift-hold frees the selected Units, or all of them, and changes nothing else.
@@ -52,11 +58,17 @@ promote. It frees the Units that the run selects.`,
 		Example: `  gitopsctr lift-hold -e prod --unit web
   gitopsctr lift-hold -e prod`,
 		RunE: func(c *cobra.Command, _ []string) error {
-			return o.run(c, nil, func(ctx context.Context, e *engine.Engine) (operation.Outcome, error) { return e.LiftHold(ctx, r) })
+			return o.run(c, nil, func(ctx context.Context, e *engine.Engine) (operation.Outcome, error) {
+				if err := e.Services.ForHold(ctx, &r, o.services); err != nil {
+					return operation.Outcome{}, err
+				}
+				return e.LiftHold(ctx, r)
+			})
 		},
 	}
 	o.bind(c, params.LiftHold, params.HoldFields(&r))
 	c.Flag("unit").Usage = "Unit or Stack to free (repeatable; default: all)"
+	c.Flag("service").Usage = "service to free (repeatable)"
 	c.Flag("stack").Usage = "Stack to free (repeatable)"
 	return c
 }

@@ -22,7 +22,7 @@ func newPlan(o *globalOptions) *cobra.Command {
 	var markdown string
 	var exitCode, worktree bool
 	c := &cobra.Command{
-		Use:   "plan [-e ENVIRONMENT] [-f PATH...] [--source-revision REV] [--unit U...] [--stack S...]",
+		Use:   "plan [-e ENVIRONMENT] [-f PATH...] [--source-revision REV] [--service S...] [--unit U...]",
 		Short: "Preview the changes that converge would make",
 		Long: `Plan builds the desired state in memory and plans every changed Unit, producers
 first. It writes no branch, takes no state lock and changes no infrastructure.
@@ -51,8 +51,11 @@ The plan goes to standard output, and progress to standard error.`,
 			r.Authored = r.Candidate == "" && (r.Authored || len(r.Files) == 0)
 			different := false
 			err := o.run(c, nil, func(ctx context.Context, e *engine.Engine) (operation.Outcome, error) {
-				if r.Candidate == "" {
+				if r.Candidate == "" && !worktree {
 					r.SourceRevision = e.Checkout.DefaultRevision(ctx, r.ApplyRequest)
+				}
+				if err := e.Services.ForPlan(ctx, &r, o.services); err != nil {
+					return operation.Outcome{}, err
 				}
 				start := e.Plan
 				if worktree {
@@ -79,6 +82,7 @@ The plan goes to standard output, and progress to standard error.`,
 		},
 	}
 	o.bind(c, params.Plan, params.PlanFields(&r))
+	c.Flag("service").Usage = "only the Units of this service and their producers (repeatable)"
 	c.Flag("stack").Usage = "only the Units of this Stack and their producers (repeatable)"
 	f := c.Flags()
 	f.StringVar(&markdown, "markdown", "", "write the plan to this file as Markdown")

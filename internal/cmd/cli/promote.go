@@ -19,7 +19,7 @@ func newPromote(o *globalOptions) *cobra.Command {
 	var r promote.Request
 	var yes, converge, settings bool
 	c := &cobra.Command{
-		Use:   "promote -e ENVIRONMENT [--unit U...] [--stack S...] [--converge]",
+		Use:   "promote -e ENVIRONMENT [--service S...] [--unit U...] [--converge]",
 		Short: "Promote a release from one environment to another",
 		Long: `Promote builds the target environment's desired state from its committed
 documents. Their fromPromotion references read the source environment's Units.
@@ -35,7 +35,7 @@ it. A Unit that would do more than the plan showed is blocked. Without the flag,
 no driver deploys anything: run converge next.
 
 Under the policy promote: proven, the target gets the files and templates that
-the source runs, and --unit and --stack release single services. --release
+the source runs, and --service releases a single service. --release
 takes the state in which the source ran a tag or commit. --hotfix ships the
 changes of a branch, which converge blocks until they are approved. --settings
 ships only the target's own changes. Without the policy, the files come from
@@ -52,8 +52,8 @@ merge.
 
 The published or proposed commit is printed on standard output.`,
 		Example: `  gitopsctr promote -e prod --converge
-  gitopsctr promote -e prod --stack orders --converge
-  gitopsctr promote -e prod --stack orders --plan --out plan.json
+  gitopsctr promote -e prod --service orders --converge
+  gitopsctr promote -e prod --service orders --plan --out plan.json
   gitopsctr promote -e prod --reviewed plan.json`,
 		RunE: func(c *cobra.Command, _ []string) error {
 			r.Hotfix = r.SpecificationRevision != ""
@@ -70,6 +70,9 @@ The published or proposed commit is printed on standard output.`,
 				o.review.Mode = resource.ReviewRequire
 			}
 			start := func(ctx context.Context, e *engine.Engine) (operation.Outcome, error) {
+				if err := e.Services.ForPromotion(ctx, &r, o.services); err != nil {
+					return operation.Outcome{}, err
+				}
 				if !converge {
 					return e.Promote(ctx, r)
 				}
@@ -98,6 +101,7 @@ The published or proposed commit is printed on standard output.`,
 	o.bind(c, params.Promote, params.PromoteFields(&r).With(params.Fields{"settings": &settings}))
 	c.Flag("file").Usage = "document, or directory of documents, of the target (repeatable)"
 	c.Flag("unit").Usage = "Unit or Stack to release, with its producers and tests (repeatable; default: all)"
+	c.Flag("service").Usage = "service to release (repeatable)"
 	c.Flag("stack").Usage = "Stack to release (repeatable)"
 	c.Flag("reviewed").Usage = "publish the promotion that this file from --plan --out shows"
 	convergeFlag(c, &converge, "plan, ask for confirmation, publish and deploy")

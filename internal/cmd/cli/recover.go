@@ -47,7 +47,7 @@ func addRecovery(root *cobra.Command, o *globalOptions) {
 func newRecoverEnded(o *globalOptions) *cobra.Command {
 	var r recovery.RecoverLeasesRequest
 	c := &cobra.Command{
-		Use:   "ended-runs [-e ENVIRONMENT] [--unit U...] [--stack S...]",
+		Use:   "ended-runs [-e ENVIRONMENT] [--service S...] [--unit U...]",
 		Short: "Release Units locked by runs that have ended",
 		Long: `A killed run leaves its Units locked by effect leases. Recover releases a lease
 if the forge reports that its workflow run has ended, or if its process on this
@@ -56,14 +56,19 @@ only after a grace period.
 
 Leases of runs that may be active are kept, and the exit code is 0. If a run's
 status is unknown, release its Units with --confirm-stopped and --unit or
---stack. A run that the forge reports as active always keeps its leases.
+--service. A run that the forge reports as active always keeps its leases.
 
 For a Unit that needs state recovery, push the state and pass
 --confirm-dealt-with.`,
 		Example: `  gitopsctr recover ended-runs -e dev
   gitopsctr recover ended-runs -e dev --unit net --confirm-stopped`,
 		RunE: func(c *cobra.Command, _ []string) error {
-			return o.run(c, nil, func(ctx context.Context, e *engine.Engine) (operation.Outcome, error) { return e.RecoverLeases(ctx, r) })
+			return o.run(c, nil, func(ctx context.Context, e *engine.Engine) (operation.Outcome, error) {
+				if err := e.Services.ForRecovery(ctx, &r, o.services); err != nil {
+					return operation.Outcome{}, err
+				}
+				return e.RecoverLeases(ctx, r)
+			})
 		},
 	}
 	c.Flags().StringSliceVar(&r.Units, "unit", nil, "only this Unit (repeatable)") // for compatibility, an empty value selects all

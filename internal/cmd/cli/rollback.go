@@ -22,7 +22,7 @@ func newRollback(o *globalOptions) *cobra.Command {
 previous: the last deployed state that differs and was not rolled back. Without
 --to, it lists the possible revisions and changes nothing.
 
---unit and --stack restore only the named Units and Stacks and their consumers.
+--service and --unit restore only the selected Units and their consumers.
 Under the policy services: independent, consumers in other services keep their
 releases. Only the named Units and their producers must have been deployed at
 that revision. Units that have left a Stack since then return.
@@ -40,17 +40,23 @@ the rollback record as JSON instead. --plan publishes nothing either, and prints
 the resource changes.`,
 		Example: `  gitopsctr rollback -e prod --to previous --reason "checkout fails" --converge
   gitopsctr rollback -e prod --to 4f2a91c --reason "bad image" --unit web --dry-run
-  gitopsctr rollback -e prod --to 4f2a91c --reason "slow since then" --stack shop`,
+  gitopsctr rollback -e prod --to 4f2a91c --reason "slow since then" --service shop`,
 		RunE: func(c *cobra.Command, _ []string) error {
 			if err := o.checkApprovals(c, converge); err != nil {
 				return err
 			}
 			if converge {
 				return o.publish(c, o.prompt(yes, errNoTerminal), func(ctx context.Context, e *engine.Engine) (operation.Outcome, error) {
+					if err := e.Services.ForRollback(ctx, &r, o.services); err != nil {
+						return operation.Outcome{}, err
+					}
 					return e.RollbackAndConverge(ctx, r)
 				})
 			}
 			return o.publish(c, o.prompt(yes, nil), func(ctx context.Context, e *engine.Engine) (operation.Outcome, error) {
+				if err := e.Services.ForRollback(ctx, &r, o.services); err != nil {
+					return operation.Outcome{}, err
+				}
 				outcome, err := e.Rollback(ctx, r)
 				if err != nil {
 					return outcome, err
@@ -64,6 +70,7 @@ the resource changes.`,
 	}
 	o.bind(c, params.Rollback, params.RollbackFields(&r))
 	c.Flag("unit").Usage = "Unit or Stack to roll back with its consumers (repeatable; default: all)"
+	c.Flag("service").Usage = "service to roll back as a whole (repeatable)"
 	c.Flag("stack").Usage = "Stack to roll back as a whole (repeatable)"
 	convergeFlag(c, &converge, "deploy the rollback too")
 	yesFlag(c, &yes)

@@ -54,6 +54,8 @@ type globalOptions struct {
 	brief    bool // print brief output, also without a terminal
 	settings params.Settings
 	review   params.Review
+	// services are the values of --service. The command expands them into its request with Engine.Services.
+	services []string
 	// log receives the events of the command. It is nil until run has been called.
 	log *console.Terminal
 }

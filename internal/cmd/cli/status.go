@@ -48,6 +48,9 @@ Unit states affect the exit code only with --exit-code.`,
 			}
 			settled := true
 			err := o.run(c, nil, func(ctx context.Context, e *engine.Engine) (operation.Outcome, error) {
+				if err := e.Services.ForStatus(ctx, &r, o.services); err != nil {
+					return operation.Outcome{}, err
+				}
 				outcome, err := e.Status(ctx, r)
 				settled = !slices.ContainsFunc(outcome.Run.Units,
 					func(u report.UnitResult) bool { return u.State == report.Ready || u.State == report.Wait })
@@ -73,7 +76,7 @@ Unit states affect the exit code only with --exit-code.`,
 }
 
 // singleEnvironmentFlags are the flags of status that do not apply to the table of all environments.
-var singleEnvironmentFlags = []string{"unit", "stack", "desired-ref", "desired-revision", "observed-ref", "exit-code", "strict"}
+var singleEnvironmentFlags = []string{"service", "unit", "stack", "desired-ref", "desired-revision", "observed-ref", "exit-code", "strict"}
 
 // soleEnvironment returns the project's only environment. If there are none or several, the error says that flag needs --environment.
 // It is not a usage error, which would exit with 2, because scripts expect exit code 1 here.

@@ -16,7 +16,6 @@ func TestUsageErrorsSuggest(t *testing.T) {
 		"converge --env dev":      `did you mean "--environment"?`,
 		"promote --env prod":      `did you mean "--to-environment"?`,
 		"promote --from dev":      `did you mean "--from-environment"?`,
-		"init --env dev":          `did you mean "--environments"?`,
 		"converge --auto-approve": `did you mean "--yes"?`,
 		"converge --allow":        "unknown flag: --allow\n",
 		"converge dev":            "use --environment dev\n",

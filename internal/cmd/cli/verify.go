@@ -17,7 +17,7 @@ func newVerify(o *globalOptions) *cobra.Command {
 	var r reconcile.VerifyRequest
 	var exitCode bool
 	c := &cobra.Command{
-		Use:   "verify [-e ENVIRONMENT] [--unit U...] [--stack S...]",
+		Use:   "verify [-e ENVIRONMENT] [--service S...] [--unit U...]",
 		Short: "Detect drift in the live infrastructure",
 		Long: `Verify compares each desired Unit with the live infrastructure. It changes and
 records nothing. The report goes to standard output, and progress to standard
@@ -28,7 +28,12 @@ The exit code is 1 if a Unit has drifted or cannot be verified. With
 		Example: `  gitopsctr verify -e dev
   gitopsctr verify -e dev --unit network --unit app`,
 		RunE: func(c *cobra.Command, _ []string) error {
-			err := o.run(c, nil, func(ctx context.Context, e *engine.Engine) (operation.Outcome, error) { return e.Verify(ctx, r) })
+			err := o.run(c, nil, func(ctx context.Context, e *engine.Engine) (operation.Outcome, error) {
+				if err := e.Services.ForVerify(ctx, &r, o.services); err != nil {
+					return operation.Outcome{}, err
+				}
+				return e.Verify(ctx, r)
+			})
 			var drift *reconcile.DriftError
 			if exitCode && errors.As(err, &drift) {
 				o.printFailure(err)

@@ -47,9 +47,8 @@ func CheckFlags(op Operation, value Values) *Error {
 	}
 	switch op {
 	case Plan:
-		c.exclusive("partition", "unit")
-		c.exclusive("partition", "stacks")
-		c.exclusive("replace", "stacks")
+		c.excludes("partition", "unit", "stacks", "service")
+		c.excludes("replace", "stacks", "service")
 	case Promote:
 		c.exclusive("settings", "source-desired-revision")
 		c.exclusive("settings", "specification-revision")
@@ -110,8 +109,7 @@ type checker struct {
 func (c *checker) common(op Operation) {
 	switch op {
 	case Converge:
-		c.exclusive("partition", "unit")
-		c.exclusive("partition", "stacks")
+		c.excludes("partition", "unit", "stacks", "service")
 		if c.value("authored") == "false" || c.has("partition") {
 			c.needs("source-revision", "authored", "files")
 		}
@@ -119,8 +117,7 @@ func (c *checker) common(op Operation) {
 		c.require("unit")
 	case Promote:
 		c.require("to-environment")
-		c.exclusive("partition", "unit")
-		c.exclusive("partition", "stacks")
+		c.excludes("partition", "unit", "stacks", "service")
 		c.exclusive("plan", "reviewed")
 		c.needs("plan-out", "plan")
 		if c.has("partition") || c.value("authored") == "false" { // no default here: a partition deletes the Units that its documents lack
@@ -135,8 +132,8 @@ func (c *checker) common(op Operation) {
 	case Delete:
 		c.exclusive("cancel", "keep-resources", "torn-down-by-hand")
 	case Recover:
-		c.exclusive("confirm-dealt-with", "stacks") // each Unit has its own state to recover
-		selects := c.has("unit") || c.has("stacks")
+		c.excludes("confirm-dealt-with", "stacks", "service") // each Unit has its own state to recover
+		selects := c.has("unit") || c.has("stacks") || c.has("service")
 		if !selects && (c.has("confirm-stopped") || c.has("confirm-dealt-with")) {
 			c.fail(Invalid, "unit", "must name the Units that the confirmation applies to")
 		}
@@ -186,6 +183,13 @@ func (c *checker) needs(name string, others ...string) {
 func (c *checker) exclusive(names ...string) {
 	if set := slices.DeleteFunc(names, func(name string) bool { return !c.has(name) }); len(set) > 1 {
 		c.fail(Conflict, set[0], "cannot be used together with "+c.spell(set[1])+"; remove one of them")
+	}
+}
+
+// excludes refuses an option together with any of the others, which may be combined among themselves.
+func (c *checker) excludes(name string, others ...string) {
+	for _, other := range others {
+		c.exclusive(name, other)
 	}
 }
 

@@ -35,25 +35,30 @@ type proposal struct {
 	restored []string
 }
 
-// propose selects an existing candidate to plan. It must be based on the desired head.
-func (p *planning) propose(ctx context.Context, revision string) error {
-	id, err := p.svc.Environments.Store.Resolve(ctx, revision)
+// Candidate returns the commit that a value of Request.Candidate names.
+func (svc *Service) Candidate(ctx context.Context, revision string) (*gitstate.Snapshot, error) {
+	id, err := svc.Environments.Store.Resolve(ctx, revision)
 	if err != nil {
 		// The revision may name a candidate branch, which the clone has usually not fetched.
-		branch, on, remoteErr := p.svc.Environments.Store.Remote.Head(ctx, revision)
+		branch, on, remoteErr := svc.Environments.Store.Remote.Head(ctx, revision)
 		if remoteErr != nil || !on {
-			return fmt.Errorf("the candidate: %w", err)
+			return nil, fmt.Errorf("the candidate: %w", err)
 		}
 		id = branch
 	}
-	commit, err := p.svc.Environments.Store.SourceSnapshot(ctx, id)
+	return svc.Environments.Store.SourceSnapshot(ctx, id)
+}
+
+// propose selects an existing candidate to plan. It must be based on the desired head.
+func (p *planning) propose(ctx context.Context, revision string) error {
+	commit, err := p.svc.Candidate(ctx, revision)
 	if err != nil {
 		return err
 	}
 	if err := gate.CheckParent(ctx, p.svc.Environments.Store, commit, p.view.Desired.Revision()); err != nil {
 		return err
 	}
-	p.svc.Report.Emit(report.Notef("PROPOSED", "%s: %s", report.Abbreviate(id), commit.Subject()))
+	p.svc.Report.Emit(report.Notef("PROPOSED", "%s: %s", report.Abbreviate(commit.Revision()), commit.Subject()))
 	if err := p.startFrom(ctx, commit); err != nil || commit.BlobID(resource.ApprovalPath) == "" {
 		return err
 	}

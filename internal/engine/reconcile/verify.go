@@ -14,6 +14,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
 // A VerifyRequest asks to compare the live infrastructure with the desired Units (docs/spec/reconcile.md, section 9.1).
@@ -22,9 +23,13 @@ type VerifyRequest struct {
 	Units []string
 	// Stacks selects the Units of these Stacks, except those that a run without a selection would skip.
 	Stacks []string
+	// Members are the Units of services without a Stack. They are selected like the Units of Stacks.
+	Members []string
 	// SkipUnverifiable skips Units whose kind cannot be verified, instead of failing.
 	SkipUnverifiable bool
 }
+
+func (r VerifyRequest) limited() bool { return len(r.Units)+len(r.Stacks)+len(r.Members) > 0 }
 
 // A DriftError reports that Units differ from the live infrastructure.
 type DriftError struct{ Units []string }
@@ -39,7 +44,7 @@ func (svc *Service) Verify(ctx context.Context, r VerifyRequest) (operation.Outc
 	if err != nil {
 		return operation.Outcome{}, err
 	}
-	if len(r.Units)+len(r.Stacks) == 0 && workset.Empty(view) {
+	if !r.limited() && workset.Empty(view) {
 		svc.Report.NothingToDo(view.Scope, "verify")
 		run := operation.NewRun("verify", view)
 		run.Result = report.RunClean
@@ -209,7 +214,8 @@ func (svc *Service) verifiable(view *environment.View, r VerifyRequest) ([]strin
 	if err != nil {
 		return nil, err
 	}
-	if len(r.Units)+len(r.Stacks) == 0 {
+	names = append(names, selection.Named(view.State.Names(), r.Members, nil)...)
+	if !r.limited() {
 		names = slices.Clone(view.State.Names())
 	}
 	// Unless they are named, skip Units without a drift check, and those that another controller delivers and no driver observes.

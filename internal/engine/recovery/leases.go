@@ -20,6 +20,8 @@ type RecoverLeasesRequest struct {
 	environment.Target
 	// Units and Stacks limit the request; both nil is all.
 	Units, Stacks []string
+	// Members are the Units of services without a Stack. Like the Units of Stacks, they are not expected to have a lease.
+	Members []string
 	// Stopped confirms that the runs holding the named Units have stopped.
 	Stopped bool
 	// StateRecovered confirms that the unsaved state of the named Units was stored or is not needed.
@@ -28,7 +30,7 @@ type RecoverLeasesRequest struct {
 	Dry bool
 }
 
-func (r RecoverLeasesRequest) limited() bool { return len(r.Units)+len(r.Stacks) > 0 }
+func (r RecoverLeasesRequest) limited() bool { return len(r.Units)+len(r.Stacks)+len(r.Members) > 0 }
 
 // selects reports whether the request covers a Unit. members are the Units of its Stacks.
 func (r RecoverLeasesRequest) selects(unit string, members []string) bool {
@@ -50,6 +52,7 @@ func (svc *Service) RecoverLeases(ctx context.Context, r RecoverLeasesRequest) (
 	if err != nil {
 		return operation.Outcome{}, err
 	}
+	members = append(members, r.Members...)
 	if r.Dry {
 		effects, err := svc.effectsOf(ctx, view, r, members)
 		return operation.Outcome{Effects: effects}, err

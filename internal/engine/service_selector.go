@@ -1,0 +1,201 @@
+package engine
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
+	"github.com/gitopsctr/gitopsctr/internal/engine/converge"
+	"github.com/gitopsctr/gitopsctr/internal/engine/hold"
+	"github.com/gitopsctr/gitopsctr/internal/engine/plan"
+	"github.com/gitopsctr/gitopsctr/internal/engine/promote"
+	"github.com/gitopsctr/gitopsctr/internal/engine/reconcile"
+	"github.com/gitopsctr/gitopsctr/internal/engine/recovery"
+	"github.com/gitopsctr/gitopsctr/internal/engine/rollback"
+	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
+	"github.com/gitopsctr/gitopsctr/internal/inspect"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+)
+
+// A ServiceSelector adds the services that --service names to a request, as Units and Stacks. The entry points call it before the
+// operation, so no operation or record knows these names (docs/spec/holds.md, "Selecting a service").
+//
+// Each method looks for the services among the Units that its operation accepts. Without names, it reads nothing.
+type ServiceSelector struct {
+	environments *environment.Repository
+	apply        *apply.Service // logs nothing, because the operation reads the documents again
+	promote      *promote.Service
+	plan         *plan.Service
+	emit         func(report.Event)
+}
+
+// ForConverge selects among the published Units and those of the request's documents.
+func (s *ServiceSelector) ForConverge(ctx context.Context, r *converge.Request, names []string) error {
+	return s.expand(names, &r.Units, &r.Stacks, func() (*workset.Catalog, error) { return s.applied(ctx, r.ApplyRequest) })
+}
+
+// ForPlan selects as ForConverge does, or among the Units of the request's candidate.
+func (s *ServiceSelector) ForPlan(ctx context.Context, r *plan.Request, names []string) error {
+	return s.expand(names, &r.Units, &r.Stacks, func() (*workset.Catalog, error) {
+		if r.Candidate == "" {
+			return s.applied(ctx, r.ApplyRequest)
+		}
+		view, err := s.environments.View(ctx, r.Target)
+		if err != nil {
+			return nil, err
+		}
+		commit, err := s.plan.Candidate(ctx, r.Candidate)
+		if err != nil {
+			return nil, err
+		}
+		if err := view.SetDesired(commit); err != nil {
+			return nil, err
+		}
+		return workset.PublishedCatalog(view), nil
+	})
+}
+
+// ForPromotion selects among the target's documents, because the target may have no Units yet.
+func (s *ServiceSelector) ForPromotion(ctx context.Context, r *promote.Request, names []string) error {
+	return s.expand(names, &r.Units, &r.Stacks, func() (*workset.Catalog, error) {
+		view, request, err := s.promote.Specification(ctx, *r)
+		if err != nil {
+			return nil, err
+		}
+		return s.withDocuments(ctx, workset.NewCatalog(view), request)
+	})
+}
+
+// ForRollback selects among the desired Units that are not being deleted.
+func (s *ServiceSelector) ForRollback(ctx context.Context, r *rollback.Request, names []string) error {
+	return s.expand(names, &r.Units, &r.Stacks, s.current(ctx, r.Target, workset.LiveCatalog))
+}
+
+// ForHold selects among the published Units, for a hold or a lift.
+func (s *ServiceSelector) ForHold(ctx context.Context, r *hold.Request, names []string) error {
+	return s.expand(names, &r.Units, &r.Stacks, s.current(ctx, r.Target, workset.PublishedCatalog))
+}
+
+// ForVerify selects among the desired Units.
+func (s *ServiceSelector) ForVerify(ctx context.Context, r *reconcile.VerifyRequest, names []string) error {
+	return s.expand(names, &r.Members, &r.Stacks, s.current(ctx, r.Target, workset.DesiredCatalog))
+}
+
+// ForRecovery selects among the desired Units.
+func (s *ServiceSelector) ForRecovery(ctx context.Context, r *recovery.RecoverLeasesRequest, names []string) error {
+	return s.expand(names, &r.Members, &r.Stacks, s.current(ctx, r.Target, workset.DesiredCatalog))
+}
+
+// ForStatus selects among the desired Units and the new ones of the checkout.
+func (s *ServiceSelector) ForStatus(ctx context.Context, r *StatusRequest, names []string) error {
+	return s.expand(names, &r.Units, &r.Stacks, func() (*workset.Catalog, error) {
+		view, err := r.view(ctx, s.environments)
+		if err != nil {
+			return nil, err
+		}
+		return workset.CheckoutCatalog(view), nil
+	})
+}
+
+// ForDependencies selects among the Units of the request's source. It reads the branches only if they are that source.
+func (s *ServiceSelector) ForDependencies(ctx context.Context, r *inspect.DependenciesRequest, names []string) error {
+	if r.From == inspect.FromDesired {
+		return s.expand(names, &r.Units, &r.Stacks, s.current(ctx, r.Target, workset.DesiredCatalog))
+	}
+	target := r.Target
+	if r.From == inspect.FromSource {
+		target.Revision = r.SourceRevision
+	}
+	return s.expand(names, &r.Units, &r.Stacks, func() (*workset.Catalog, error) { return s.authored(ctx, target) })
+}
+
+// Names returns the services that the worktree's documents give an environment, sorted.
+func (s *ServiceSelector) Names(ctx context.Context, name string) ([]string, error) {
+	catalog, err := s.authored(ctx, environment.Target{Environment: name})
+	if err != nil {
+		return nil, err
+	}
+	return catalog.Names(), nil
+}
+
+// A catalogReader reads a Catalog once it is needed.
+type catalogReader func() (*workset.Catalog, error)
+
+// expand appends the named services to the Units and Stacks of a request.
+func (s *ServiceSelector) expand(names []string, units, stacks *[]string, read catalogReader) error {
+	if len(names) == 0 {
+		return nil
+	}
+	catalog, err := read()
+	if err != nil {
+		return err
+	}
+	selected, notes, err := catalog.Select(names)
+	if err != nil {
+		return err
+	}
+	for _, note := range notes {
+		s.emit(note)
+	}
+	*units = slices.Compact(slices.Sorted(slices.Values(slices.Concat(*units, selected.Units))))
+	*stacks = slices.Concat(*stacks, selected.Stacks)
+	return nil
+}
+
+// current returns a reader of a Catalog at the heads of an environment's branches.
+func (s *ServiceSelector) current(ctx context.Context, t environment.Target, of func(*environment.View) *workset.Catalog) catalogReader {
+	return func() (*workset.Catalog, error) {
+		view, err := s.environments.View(ctx, t)
+		if err != nil {
+			return nil, err
+		}
+		return of(view), nil
+	}
+}
+
+// authored returns the Catalog of an environment's own documents. It reads no branch.
+func (s *ServiceSelector) authored(ctx context.Context, t environment.Target) (*workset.Catalog, error) {
+	scope, err := s.environments.Open(ctx, t)
+	if err != nil {
+		return nil, err
+	}
+	empty, err := s.environments.ReadAt(scope, nil, nil)
+	if err != nil {
+		return nil, err
+	}
+	return workset.CheckoutCatalog(empty), nil
+}
+
+// applied returns the Catalog of a converge or plan.
+func (s *ServiceSelector) applied(ctx context.Context, r apply.Request) (*workset.Catalog, error) {
+	view, err := s.environments.View(ctx, r.Target)
+	if err != nil {
+		return nil, err
+	}
+	policy, err := s.environments.Policy(ctx, view.Scope)
+	if err != nil {
+		return nil, err
+	}
+	catalog := workset.PublishedCatalog(view)
+	hasDocuments := r.Authored || len(r.Files) > 0
+	continuesPromotion := r.Default && policy.ByPromotion()
+	if !hasDocuments || continuesPromotion {
+		return catalog, nil
+	}
+	return s.withDocuments(ctx, catalog, r)
+}
+
+// withDocuments adds the documents of a request to a Catalog, and returns it.
+func (s *ServiceSelector) withDocuments(ctx context.Context, catalog *workset.Catalog, r apply.Request) (*workset.Catalog, error) {
+	if slices.Contains(r.Files, "-") { // the operation could not read it again
+		return nil, errors.New("a service cannot be selected from standard input; put the documents in a file, or use --unit")
+	}
+	documents, err := s.apply.ReadDocuments(ctx, catalog.Scope(), r)
+	if err != nil {
+		return nil, err
+	}
+	catalog.AddDocuments(documents)
+	return catalog, nil
+}

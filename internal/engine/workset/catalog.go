@@ -1,0 +1,163 @@
+package workset
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/expression"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
+	"github.com/gitopsctr/gitopsctr/internal/project/authored"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/selection"
+)
+
+// A Catalog has the services that an operation can select by name. It needs only the names of Stacks, so it expands no template.
+type Catalog struct {
+	view   *environment.View
+	direct selection.Map
+	stacks map[string]bool
+}
+
+// NewCatalog returns an empty Catalog under the policy of a view.
+func NewCatalog(view *environment.View) *Catalog {
+	return &Catalog{view: view, direct: selection.Map{}, stacks: map[string]bool{}}
+}
+
+// DesiredCatalog returns the Catalog of the desired Units.
+func DesiredCatalog(view *environment.View) *Catalog {
+	c := NewCatalog(view)
+	for _, name := range view.State.Names() {
+		c.add(name, selection.Desired(view.State, name))
+	}
+	return c
+}
+
+// LiveCatalog is DesiredCatalog without the direct Units that are being deleted.
+func LiveCatalog(view *environment.View) *Catalog {
+	c := DesiredCatalog(view)
+	maps.DeleteFunc(c.direct, func(name string, _ selection.Unit) bool { return view.State.Unit(name).Metadata.Deletion != nil })
+	return c
+}
+
+// PublishedCatalog is DesiredCatalog with the Units that wait for their first desired document. Only the checkout says what those read.
+func PublishedCatalog(view *environment.View) *Catalog {
+	c := DesiredCatalog(view)
+	edges := newUnits(view)
+	for _, name := range view.State.Blocks.Units() {
+		c.add(name, edges[name])
+	}
+	return c
+}
+
+// CheckoutCatalog is DesiredCatalog with the Units and Stacks that only the checkout has.
+func CheckoutCatalog(view *environment.View) *Catalog {
+	c := DesiredCatalog(view)
+	maps.Copy(c.direct, newUnits(view))
+	for _, s := range authored.Stacks(view.Tree, authored.StacksOf(view.Project.EnvironmentsPath, view.Environment)) {
+		c.stacks[s.Name] = true
+	}
+	return c
+}
+
+// newUnits returns the direct Units of the checkout that are not desired. It skips invalid documents, which must not prevent a hold.
+func newUnits(view *environment.View) selection.Map {
+	units := selection.Map{}
+	for name, u := range authored.Units(view.Tree, authored.UnitsOf(view.Project.EnvironmentsPath, view.Environment)) {
+		if view.State.Unit(name) == nil {
+			u.Spec = expression.Localize(u.Spec, view.Environment)
+			units[name] = selection.Authored(u)
+		}
+	}
+	return units
+}
+
+// Scope returns the environment of the Catalog.
+func (c *Catalog) Scope() *environment.Scope { return c.view.Scope }
+
+// AddDocuments adds the Units and Stacks of a request. A renamed Unit keeps only its new name.
+func (c *Catalog) AddDocuments(documents *builder.Documents) {
+	for name := range documents.Given {
+		c.add(name, documents.Edges[name])
+	}
+	for _, d := range documents.Units {
+		if d.Unit != nil && !documents.Given[d.Unit.MovedFrom()] {
+			delete(c.direct, d.Unit.MovedFrom())
+		}
+	}
+	for _, s := range documents.Stacks {
+		c.stacks[s.Name] = true
+	}
+}
+
+func (c *Catalog) add(unit string, edges selection.Unit) {
+	if stack := resource.StackOf(unit); stack != "" {
+		c.stacks[stack] = true
+		return
+	}
+	c.direct[unit] = c.direct[unit].Merge(edges)
+}
+
+func (c *Catalog) graph() *selection.Graph {
+	return selection.New(c.direct).WithServices(c.view.State.ServiceUnits)
+}
+
+// Names returns the names of the services, sorted.
+func (c *Catalog) Names() []string {
+	names := slices.Collect(maps.Keys(c.stacks))
+	for _, service := range c.graph().AllServices() {
+		names = append(names, service.Name)
+	}
+	return sorted(names)
+}
+
+// Select returns the Stacks and the direct Units of the named services. A name without Units is an error, because an empty selection
+// would mean the whole environment. The notes are about undeclared services that reach further than their names suggest.
+func (c *Catalog) Select(names []string) (selected Selection, notes []report.Note, _ error) {
+	graph := c.graph()
+	for _, name := range names {
+		service, _ := graph.Service(name)
+		switch {
+		case c.stacks[name]:
+			selected.Stacks = append(selected.Stacks, name)
+		case len(service.Units) > 0:
+			selected.Units = append(selected.Units, service.Units...)
+			notes = append(notes, c.explain(graph, name, service)...)
+		case c.branchesHaveStack(name): // the operation decides whether it can use this Stack
+			selected.Stacks = append(selected.Stacks, name)
+		default:
+			return Selection{}, nil, c.unknown(name)
+		}
+	}
+	return selected, notes, nil
+}
+
+// explain returns a warning if a service has Units that only share an undeclared producer with the named one.
+func (c *Catalog) explain(graph *selection.Graph, name string, service selection.Service) []report.Note {
+	spread := environment.Spread{Causes: []string{name}, Affected: service.Units}
+	if _, shared := graph.Separation(spread.Causes, spread.Affected); !shared {
+		return nil
+	}
+	advice := "to separate them, set services: independent and serviceUnits in the environment's policy"
+	if c.view.Independent() {
+		advice = c.view.Separation(graph, spread)
+	}
+	return []report.Note{report.Notef("SHARED", "the service of %s consists of %s; %s", name, wording.Some(service.Units, 10), advice).AsWarning()}
+}
+
+func (c *Catalog) branchesHaveStack(name string) bool {
+	_, err := Named(c.view, nil, []string{name})
+	return err == nil
+}
+
+func (c *Catalog) unknown(name string) error {
+	known := c.Names()
+	if len(known) == 0 {
+		return fmt.Errorf("environment %s has no service %q; add Units to it and deploy them first", c.view.Environment, name)
+	}
+	return fmt.Errorf("environment %s has no service %q; %sit has %s", c.view.Environment, name,
+		environment.DidYouMean(name, known), wording.Some(known, 20))
+}
