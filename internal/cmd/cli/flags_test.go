@@ -54,6 +54,9 @@ func TestCommandsShareTheirSelectingFlags(t *testing.T) {
 		if f := flags.Lookup("unit"); f != nil && isRepeatable(f) && !isRepeatable(flags.Lookup("stack")) {
 			t.Errorf("%s: want a repeatable --stack beside --unit", c.CommandPath())
 		}
+		if isRepeatable(flags.Lookup("stack")) != isRepeatable(flags.Lookup("service")) {
+			t.Errorf("%s: want both --service and --stack, or neither", c.CommandPath())
+		}
 		if c.HasParent() && c.Parent().Name() == "create" && flags.Lookup("name") != nil {
 			if err := c.ValidateArgs([]string{"shop"}); err != nil {
 				t.Errorf("%s: want the name as an argument: %v", c.CommandPath(), err)

@@ -19,17 +19,19 @@ func newHistory(o *globalOptions) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "history [UNIT] [-e ENVIRONMENT]",
 		Short: "List the releases of an environment or a service",
-		Long: `History lists the releases of an environment, newest first, and says whether each
-is live, deployed, incomplete, rolled back or reverted. --stack, or a Unit as the
-argument, selects one service or Unit. --complete lists only the revisions that
-you can roll back to.
+		Long: `History lists the releases of an environment, newest first, and says whether
+each is live, deployed, incomplete, rolled back or reverted. --service, or a
+Unit as the argument, selects one service or Unit. --complete lists only the
+revisions that you can roll back to.
 
 Inspect a revision with "get --desired-revision" or compare it with "diff
 --from-revision".
 
 In a pipe, in CI and with --verbose or --output, it lists commits of the desired
-branch instead. Only --stack without --complete lists releases there too.`,
+branch instead. Only --service and --stack without --complete list releases
+there too.`,
 		Example: `  gitopsctr history -e prod
+  gitopsctr history -e prod --service shop
   gitopsctr history app -e prod
   gitopsctr history --complete -e prod
   gitopsctr history --complete -e prod --unit app
@@ -55,6 +57,7 @@ branch instead. Only --stack without --complete lists releases there too.`,
 	c.Flags().BoolVar(&h.complete, "complete", false,
 		"list only rollback targets: earlier, fully deployed revisions")
 	c.Flags().StringSliceVar(&h.Units, "unit", nil, "with --complete, Unit or Stack to list the targets of (repeatable)")
+	c.Flags().StringSliceVar(&o.services, "service", nil, "only this service (repeatable)")
 	c.Flags().StringSliceVar(&h.Stacks, "stack", nil, "only this Stack (repeatable)")
 	o.offlineFlag(c)
 	return c
@@ -71,7 +74,11 @@ type historyOptions struct {
 func (o *globalOptions) printHistory(ctx context.Context, e *engine.Engine, h historyOptions) (err error) {
 	screen := o.statusScreen()
 	forPeople := screen.Brief && !o.structured()
-	ofServices := len(h.Stacks) > 0 && !h.complete
+	ofServices := len(h.Stacks)+len(o.services) > 0 && !h.complete
+	ofOne := len(h.Units)+len(h.Stacks)+len(o.services) == 1
+	if err := e.Services.ForRollback(ctx, &h.Request, o.services); err != nil {
+		return err
+	}
 	var events []inspect.Event
 	switch {
 	case h.complete:
@@ -90,7 +97,7 @@ func (o *globalOptions) printHistory(ctx context.Context, e *engine.Engine, h hi
 	screen.Now = time.Now()
 	table := inspect.HistoryTable(events, screen.Now)
 	if forPeople || ofServices {
-		table = screen.Releases(inspect.ReleaseRows(events), len(h.Units)+len(h.Stacks) != 1)
+		table = screen.Releases(inspect.ReleaseRows(events), !ofOne)
 	}
 	_, err = io.WriteString(o.io.Out, e.Masker.String(table))
 	return err
