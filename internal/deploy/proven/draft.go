@@ -32,6 +32,8 @@ type draft struct {
 	adopted map[root]*builder.Version
 	// dropped are the documents that a hotfix has removed from the request.
 	dropped []root
+	// ownArtifacts are the producers that a hotfix adds to the named Units.
+	ownArtifacts []selection.Addition
 
 	// changing are the released Units of the target that get new content and have consumers.
 	changing []string

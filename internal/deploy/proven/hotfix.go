@@ -9,6 +9,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
 // A hotfix is a patch for which the user names the specification revision. It brings the changes of that commit since one fork point,
@@ -21,6 +22,9 @@ type hotfix struct {
 
 func (h *hotfix) chooseDocuments(ctx context.Context) error {
 	if err := h.readRequest(ctx); err != nil {
+		return err
+	}
+	if err := h.addOwnArtifacts(ctx); err != nil {
 		return err
 	}
 	names := h.patchedUnits()
@@ -40,6 +44,22 @@ func (h *hotfix) chooseDocuments(ctx context.Context) error {
 		return err
 	}
 	return h.chooseTemplates(ctx, h.chooseText)
+}
+
+// addOwnArtifacts adds the producers of Artifacts that only the named Units read, so that a fix of an application's code reaches its
+// image. It asks the target's state, because the selection decides which documents are used.
+func (h *hotfix) addOwnArtifacts(ctx context.Context) error {
+	if !h.Selection.Limited() || !h.Target.Independent() || h.WithoutOwnArtifacts {
+		return nil
+	}
+	state := h.Target.State
+	accept := func(producer string) (bool, error) {
+		shared, err := h.Target.HasExternalConsumers(ctx, producer)
+		return !shared && state.Unit(producer).Metadata.Deletion == nil, err
+	}
+	selected, err := selection.OfState(state).WithOwnArtifacts(selection.Result{Units: h.patchedUnits()}, accept)
+	h.ownArtifacts = selected.Added
+	return err
 }
 
 // decide decides which documents and which template text a Unit of the target gets.
@@ -154,6 +174,8 @@ func (h *hotfix) checkFormerNames(ctx context.Context) error {
 func (h *hotfix) selects(r root) bool {
 	switch {
 	case !h.Selection.Limited():
+		return true
+	case slices.ContainsFunc(h.ownArtifacts, func(a selection.Addition) bool { return rootOf(a.Unit) == r }):
 		return true
 	case r.stack:
 		return h.selectsIn(r.name)

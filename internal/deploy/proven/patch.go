@@ -94,7 +94,7 @@ func (p *patch) patchedUnits() []string {
 		if u := state.Unit(name); u != nil && u.Metadata.Deletion != nil {
 			return true
 		}
-		selected := !p.Selection.Limited() || p.isNamed(name)
+		selected := !p.Selection.Limited() || p.isRequested(name)
 		return !selected || (onlyGivenFiles && rootOf(name).settings(p.requested) == nil)
 	})
 }

@@ -50,6 +50,8 @@ type Request struct {
 	LeaveOut []string
 	// Settings is the zero value, unless the promotion repeats a candidate or plan of an earlier release.
 	Settings SettingsRule
+	// WithoutOwnArtifacts keeps a hotfix from adding producers, to repeat a candidate or plan of a release up to d40b0358.
+	WithoutOwnArtifacts bool
 }
 
 // A SettingsRule says how a promotion treats the var, backend and values files in a directory that several environments use.

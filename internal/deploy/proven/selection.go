@@ -21,9 +21,11 @@ func (d *draft) selectUnits() ([]string, error) {
 	if err := d.checkNames(all); err != nil {
 		return nil, err
 	}
-	selected := d.withCompanions(slices.DeleteFunc(all, func(name string) bool { return !d.isNamed(name) }))
-	for _, added := range selected.Added {
-		d.result.Notes = append(d.result.Notes, report.Notef("INCLUDES", "%s is promoted too, because %s", added.Unit, added.Why()))
+	selected := d.withCompanions(slices.DeleteFunc(all, func(name string) bool { return !d.isRequested(name) }))
+	for _, added := range slices.Concat(d.ownArtifacts, selected.Added) {
+		if d.units[added.Unit] != nil { // a hotfix may have removed the producer's document
+			d.result.Notes = append(d.result.Notes, report.Notef("INCLUDES", "%s is promoted too, because %s", added.Unit, added.Why()))
+		}
 	}
 	return selected.Units, nil
 }
@@ -59,6 +61,11 @@ func (d *draft) changesMembers(stack string) bool {
 // isNamed reports whether the user selected a Unit or its Stack.
 func (d *draft) isNamed(unit string) bool {
 	return slices.Contains(d.Selection.Units, unit) || d.namedStack(resource.StackOf(unit))
+}
+
+// isRequested reports whether a Unit is named, or is a producer that a hotfix has added.
+func (d *draft) isRequested(unit string) bool {
+	return d.isNamed(unit) || slices.ContainsFunc(d.ownArtifacts, func(a selection.Addition) bool { return a.Unit == unit })
 }
 
 // namedStack reports whether the user selected a Stack. The Stack's name may also be given in the list of Units, so that one input can

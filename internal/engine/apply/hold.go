@@ -33,23 +33,13 @@ func (svc *Service) LiftHolds(ctx context.Context, view *environment.View, lift 
 // liftedNote describes the effect of a lift on one hold. The view has the holds that remain.
 func liftedNote(h holds.Hold, lift holds.Lift, view *environment.View) report.Note {
 	if remainsForOtherUnits := slices.Contains(view.Holds.IDs(), h.ID()); remainsForOtherUnits {
-		return report.Notef("LIFTED", "the hold on %s in %s (%s)", wording.Some(frozenBy(h, lift.Units), 5), view.Environment, h.Reason)
+		return report.Notef("LIFTED", "the hold on %s in %s (%s)", wording.Some(h.FreedBy(lift.Units), 5), view.Environment, h.Reason)
 	}
 	effect := "stopped changes to"
 	if h.IsRollback() {
 		effect = "kept the rollback of"
 	}
 	return report.Notef("LIFTED", "the hold on %s (%s), which %s %s", view.Environment, h.Reason, effect, h.Scope())
-}
-
-// frozenBy returns those of the Units that a hold freezes.
-func frozenBy(h holds.Hold, units []string) (frozen []string) {
-	for _, name := range units {
-		if h.Freezes(name) {
-			frozen = append(frozen, name)
-		}
-	}
-	return frozen
 }
 
 // liftDeleted removes deleted Units from their holds. A hold lists Units by name, so it would otherwise also freeze a

@@ -139,10 +139,11 @@ func (r *replay) matchesID() func(revision string) bool {
 
 // rollback replays the rollback recorded in a commit message or, without one, rollbacks to matching earlier states.
 func (r *replay) rollback(ctx context.Context) (string, error) {
-	var requests []rollback.Selection
+	var requests []rollback.Recorded
 	for _, message := range r.messages {
 		if m, ok := publish.ParseRollback(message); ok {
-			requests = append(requests, rollback.Selection{ToDesiredRevision: m.Target, Units: m.Requested})
+			selection := rollback.Selection{ToDesiredRevision: m.Target, Units: m.Requested}
+			requests = append(requests, rollback.Recorded{Selection: selection, Restored: m.Materialized})
 		}
 	}
 	if len(requests) == 0 {
@@ -150,7 +151,9 @@ func (r *replay) rollback(ctx context.Context) (string, error) {
 		if err != nil {
 			return "", err
 		}
-		requests = earlier
+		for _, selection := range earlier {
+			requests = append(requests, rollback.Recorded{Selection: selection})
+		}
 	}
 	for _, request := range requests {
 		variants, err := r.svc.Rollbacks.Replay(ctx, r.view, request)

@@ -22,12 +22,12 @@ func liftEffects(view *environment.View, lift holds.Lift, named bool) *report.Ef
 	e := &report.Effects{}
 	after := view.WithHolds(view.Holds.After(lift)).Origins()
 	lifted := view.Holds.ChangedBy(lift)
-	known := slices.Compact(slices.Sorted(slices.Values(slices.Concat(view.State.Names(), lifted.Units()))))
+	selected := lift.Units
+	if selected == nil {
+		selected = slices.Concat(view.State.Names(), lifted.Units())
+	}
 	for _, h := range lifted {
-		for _, unit := range known {
-			if selected := lift.Units == nil || slices.Contains(lift.Units, unit); !selected || !h.Freezes(unit) {
-				continue
-			}
+		for _, unit := range h.FreedBy(selected) {
 			reason := fmt.Sprintf("held by %s (%s)", cmp.Or(h.By, "an unknown user"), h.Reason)
 			switch {
 			case after.Hold(unit).Frozen():

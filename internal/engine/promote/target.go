@@ -229,7 +229,7 @@ func (t *target) chooseRelease(ctx context.Context, r Request, request apply.Req
 	reader := t.svc.Apply.Builder
 	t.release, err = proven.Choose(ctx, reader, proven.Request{Selection: t.svc.selection(r), Source: t.source, From: t.fromScope(), Target: view,
 		Trial: reader.New(t.scope, request, in, purpose.Promoting), KeepValues: keepValues,
-		LeaveOut: slices.Concat(t.leftOut.Units(), view.ReplayedLeftOut), Settings: t.variant.Settings})
+		LeaveOut: slices.Concat(t.leftOut.Units(), view.ReplayedLeftOut), Settings: t.variant.Settings, WithoutOwnArtifacts: t.variant.isLegacy()})
 	if err != nil {
 		return err
 	}

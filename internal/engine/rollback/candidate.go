@@ -5,12 +5,14 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 	"github.com/gitopsctr/gitopsctr/internal/state/references"
+	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
 // A Selection names the revision and the Units to roll back.
@@ -61,6 +63,14 @@ type Candidate struct {
 	derived map[string][]byte
 	// leftOut are the Units that the rollback cannot cover, each with the reason. They keep their documents, or stay deleted.
 	leftOut map[string]omission
+	// producers are the producers of Artifacts that the rollback adds to the request, and skippedProducers the warnings about those that it
+	// cannot restore.
+	producers        []selection.Addition
+	skippedProducers []report.Problem
+	// leases are those of the environment. Only Prepare reads them.
+	leases []*resource.EffectLease
+	// replayed is the rollback that Replay builds again, and otherwise nil.
+	replayed *Recorded
 	// regrouped is set in a full rollback if Stacks, templates or Units of Stacks were added or removed since the
 	// target, or Units were renamed. The Stacks are then restored one by one.
 	regrouped bool
@@ -80,8 +90,11 @@ func (m Builder) begin(view *environment.View, r Selection) *Candidate {
 }
 
 // Prepare chooses the Units to restore, and runs the checks of docs/spec/promotion-git-action.md, section 4.1.
-func (m Builder) Prepare(ctx context.Context, view *environment.View, r Selection) (*Candidate, error) {
+func (m Builder) Prepare(ctx context.Context, view *environment.View, r Selection) (_ *Candidate, err error) {
 	b := m.begin(view, r)
+	if b.leases, err = b.Runner.Leases.List(ctx, b.scope); err != nil {
+		return nil, err
+	}
 	if err := b.choose(ctx, view); err != nil {
 		return nil, err
 	}
@@ -106,20 +119,29 @@ func (b *Candidate) choose(ctx context.Context, view *environment.View) error {
 	return b.deriveRecords(ctx, view)
 }
 
+// A Recorded rollback is one that the message of a candidate describes.
+type Recorded struct {
+	Selection
+	// Restored are all Units that it took from the target. A replay adds no other producers, so its result depends neither on the present
+	// leases and other environments, nor on the release that proposed the rollback.
+	Restored []string
+}
+
 // Replay returns the edits of a rollback in each variant that this release or an earlier one would propose. Package
 // gate compares them with a candidate. Leases are not checked, because they do not affect the edits.
-func (m Builder) Replay(ctx context.Context, view *environment.View, r Selection) ([][]gitstate.Edit, error) {
-	variants, err := m.begin(view, r).replay(ctx, view)
+func (m Builder) Replay(ctx context.Context, view *environment.View, r Recorded) ([][]gitstate.Edit, error) {
+	variants, err := m.begin(view, r.Selection).replay(ctx, view, r)
 	if err != nil || len(r.Units) == 0 {
 		return variants, err
 	}
-	earlier := m.begin(view, r)
+	earlier := m.begin(view, r.Selection)
 	earlier.wholeStacks = true
-	more, _ := earlier.replay(ctx, view) // on an error, an older release would have proposed nothing
+	more, _ := earlier.replay(ctx, view, r) // on an error, an older release would have proposed nothing
 	return append(variants, more...), ctx.Err()
 }
 
-func (b *Candidate) replay(ctx context.Context, view *environment.View) (variants [][]gitstate.Edit, err error) {
+func (b *Candidate) replay(ctx context.Context, view *environment.View, r Recorded) (variants [][]gitstate.Edit, err error) {
+	b.replayed = &r
 	if err := b.choose(ctx, view); err != nil {
 		return nil, err
 	}

@@ -3,7 +3,6 @@ package rollback
 import (
 	"context"
 	"fmt"
-	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/leases"
@@ -15,32 +14,33 @@ import (
 
 // checkLeases refuses a rollback while the driver of a Unit that it covers may be running. A full rollback covers all.
 func (b *Candidate) checkLeases(ctx context.Context, view *environment.View) error {
-	s := b.scope
-	all, err := b.Runner.Leases.List(ctx, s)
-	if err != nil {
+	reasons, err := b.locks(ctx, view, func(unit string) bool { return !b.request.limited() || b.restores(unit) })
+	if err != nil || len(reasons) == 0 {
 		return err
 	}
+	return &leases.LeasedError{Ref: b.scope.Refs.Desired, Reasons: reasons}
+}
+
+// locks describes the leases that lock some Units, by Unit.
+func (b *Candidate) locks(ctx context.Context, view *environment.View, covers func(unit string) bool) (map[string]string, error) {
 	reasons := map[string]string{}
-	for _, l := range all {
-		if b.request.limited() && !slices.Contains(b.materialized, l.QualifiedName) {
+	for _, l := range b.leases {
+		if !covers(l.QualifiedName) {
 			continue
 		}
 		ours, err := b.Runner.Leases.IsOurs(ctx, view.Desired, l)
 		if err != nil {
-			return err
+			return nil, err
 		}
 		ended, err := b.Runner.Leases.EndedByReceipt(ctx, view.Desired, view.Observed, l)
 		if err != nil {
-			return err
+			return nil, err
 		}
 		if ours && !ended && !b.Runner.Leases.Replaceable(ctx, l) {
-			reasons[l.QualifiedName] = b.Runner.Leases.Reason(ctx, s, l, "")
+			reasons[l.QualifiedName] = b.Runner.Leases.Reason(ctx, b.scope, l, "")
 		}
 	}
-	if len(reasons) > 0 {
-		return &leases.LeasedError{Ref: s.Refs.Desired, Reasons: reasons}
-	}
-	return nil
+	return reasons, nil
 }
 
 // checkInventory checks that Units of the target can be deployed again. It refuses one that was being deleted, has an

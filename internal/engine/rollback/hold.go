@@ -70,7 +70,7 @@ func (h *holdPlacer) withdraw(ctx context.Context) error {
 func (b *Candidate) hold(c *publish.Change) holds.Hold {
 	unchanged := slices.DeleteFunc(slices.Clone(b.materialized), func(name string) bool { return slices.Contains(c.Units, name) })
 	return holds.Hold{Environment: b.scope.Environment, From: b.Head.Revision(), Target: b.Target.Revision(), Reason: b.request.Reason,
-		Units: c.Units, Unchanged: unchanged}
+		Units: c.Units, Unchanged: unchanged, AddedProducers: b.producersByReader()}
 }
 
 // preview returns the state that the rollback and its hold would give. It is used to compare the restored values with

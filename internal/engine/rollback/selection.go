@@ -23,7 +23,7 @@ const (
 	needsDeleted                 // it depended on a Unit of such a Stack
 )
 
-// selectRequested chooses the requested Units and their transitive consumers.
+// selectRequested chooses the requested Units, their transitive consumers and the producers of their own Artifacts.
 func (b *Candidate) selectRequested(ctx context.Context, view *environment.View) error {
 	if err := b.expandRequest(view); err != nil {
 		return err
@@ -45,6 +45,9 @@ func (b *Candidate) selectRequested(ctx context.Context, view *environment.View)
 		return err
 	}
 	if err := b.accept(view, selected); err != nil {
+		return err
+	}
+	if err := b.addProducers(ctx, view); err != nil {
 		return err
 	}
 	return b.selectRoots()

@@ -132,7 +132,7 @@ func (b *Candidate) omissions() (texts []string) {
 	return texts
 }
 
-// omissionNotices returns a notice for each Unit that the rollback leaves out, sorted.
+// omissionNotices returns a notice for each Unit that the rollback leaves out.
 func (b *Candidate) omissionNotices() (notices []report.Problem) {
 	target := report.Abbreviate(b.Target.Revision())
 	for _, name := range slices.Sorted(maps.Keys(b.leftOut)) {
@@ -153,5 +153,5 @@ func (b *Candidate) omissionNotices() (notices []report.Problem) {
 		}
 		notices = append(notices, notice)
 	}
-	return notices
+	return append(notices, b.skippedProducers...)
 }

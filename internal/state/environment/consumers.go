@@ -21,6 +21,14 @@ func (v *View) ReadConsumers(ctx context.Context) error {
 	return v.repository.readConsumers(ctx, v.Scope, v.State)
 }
 
+// HasExternalConsumers reports whether a Unit of another environment reads one of the view's Units.
+func (v *View) HasExternalConsumers(ctx context.Context, unit string) (bool, error) {
+	if err := v.ReadConsumers(ctx); err != nil {
+		return false, err
+	}
+	return len(v.State.External().Consumers[unit]) > 0, nil
+}
+
 func (r *Repository) readConsumers(ctx context.Context, s *Scope, state *observed.State) (err error) {
 	external := state.External()
 	if external.Consumers == nil {

@@ -29,6 +29,8 @@ type Hold struct {
 	Units []string `json:"units"`
 	// Unchanged are the other Units that a rollback covered. They already had the earlier documents, and are not frozen.
 	Unchanged []string `json:"unchangedUnits"`
+	// AddedProducers has, for each restored Unit, the producers of its Artifacts that the rollback added. They are lifted with that Unit.
+	AddedProducers map[string][]string `json:"addedProducers,omitzero"`
 	// Waiting are the Units of a manual hold whose published change still waited for values.
 	Waiting []string `json:"waitingUnits,omitzero"`
 	// All extends a manual hold to Units that do not exist yet, apart from those in Except.
@@ -98,8 +100,27 @@ func (h Hold) Scope() string {
 	return "any Unit"
 }
 
+// FreedBy returns the frozen Units that a lift of some Units frees from the hold, sorted.
+func (h Hold) FreedBy(units []string) []string {
+	return slices.DeleteFunc(h.withAddedProducers(units), func(unit string) bool { return !h.Freezes(unit) })
+}
+
+// withAddedProducers returns some Units and, transitively, the producers that the rollback added for them, sorted.
+func (h Hold) withAddedProducers(units []string) []string {
+	units = slices.Clone(units)
+	for i := 0; i < len(units); i++ {
+		for _, producer := range h.AddedProducers[units[i]] {
+			if !slices.Contains(units, producer) {
+				units = append(units, producer)
+			}
+		}
+	}
+	return union(units, nil)
+}
+
 // without returns the hold after some of its Units were lifted.
 func (h Hold) without(units []string) Hold {
+	units = h.withAddedProducers(units)
 	lifted := func(unit string) bool { return slices.Contains(units, unit) }
 	h.Units = slices.DeleteFunc(slices.Clone(h.Units), lifted)
 	h.Unchanged = slices.DeleteFunc(slices.Clone(h.Unchanged), lifted)

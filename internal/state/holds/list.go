@@ -69,7 +69,7 @@ func (l List) After(lift Lift) List {
 // ChangedBy returns the holds in which the lift would unfreeze at least one Unit.
 func (l List) ChangedBy(lift Lift) List {
 	return l.Where(func(h Hold) bool {
-		selected := lift.Units == nil || slices.ContainsFunc(lift.Units, h.Freezes)
+		selected := lift.Units == nil || len(h.FreedBy(lift.Units)) > 0
 		return selected && slices.Contains(lift.IDs, h.ID())
 	})
 }

@@ -40,6 +40,23 @@ func TestLift(t *testing.T) {
 	}
 }
 
+func TestLiftFreesAddedProducers(t *testing.T) {
+	t.Parallel()
+	list := List{
+		{Target: "1", Units: []string{"api", "base", "image", "test"}, AddedProducers: map[string][]string{"api": {"image"}, "image": {"base"}}},
+		{Reason: "freeze", Units: []string{"image"}},
+	}
+	for unit, want := range map[string][]string{"api": {"test"}, "base": {"api", "image", "test"}, "test": {"api", "base", "image"}} {
+		got := list.After(Lift{IDs: list.IDs(), Units: []string{unit}})
+		if diff := cmp.Diff(want, got[0].Units); diff != "" {
+			t.Errorf("lift of %s (-want +got):\n%s", unit, diff)
+		}
+		if diff := cmp.Diff(list[1:], got[1:]); diff != "" {
+			t.Errorf("the lift of %s changed another hold (-want +got):\n%s", unit, diff)
+		}
+	}
+}
+
 // Earlier releases read one hold, which must keep all frozen Units and the commits of a rollback.
 func TestSummary(t *testing.T) {
 	t.Parallel()

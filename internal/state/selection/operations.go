@@ -1,6 +1,8 @@
 package selection
 
 import (
+	"slices"
+
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
@@ -26,7 +28,7 @@ type PromotionKind int
 const (
 	Release PromotionKind = iota // adds producers and tests
 	Setting                      // adds only the producers that the environment lacks
-	Hotfix                       // adds neither
+	Hotfix                       // adds neither; see WithOwnArtifacts
 )
 
 // PromotionOptions are the options of Graph.Promotion.
@@ -95,6 +97,34 @@ func (g *Graph) Rollback(named []string, o RollbackOptions) (Result, error) {
 	}
 	r := g.grow(named, steps...)
 	return r, err
+}
+
+// WithOwnArtifacts adds to a selection the producers of its Artifacts that have no consumer outside it, such as the image of a chart. A
+// rollback or hotfix of an independent service includes them. accept is called once for each, and can leave it out.
+func (g *Graph) WithOwnArtifacts(r Result, accept func(producer string) (bool, error)) (Result, error) {
+	r = Result{Units: union(r.Units), Added: slices.Clone(r.Added)}
+	selected := setOf(r.Units)
+	decided := setOf(r.Units)
+	unselected := func(unit string) bool { return !selected[unit] }
+	for i := 0; i < len(r.Units); i++ { // r.Units grows, so this also finds the base image of an image
+		reader := r.Units[i]
+		for _, producer := range g.unit(reader).Artifacts {
+			if decided[producer] || !g.has(producer) || slices.ContainsFunc(g.consumersOf(producer), unselected) {
+				continue
+			}
+			decided[producer] = true
+			accepted, err := accept(producer)
+			if err != nil {
+				return Result{}, err
+			}
+			if accepted {
+				selected[producer] = true
+				r.add(Addition{Unit: producer, Reason: OwnArtifact, Because: reader})
+			}
+		}
+	}
+	slices.Sort(r.Units)
+	return r, nil
 }
 
 // Deployment selects the Units that --converge runs after a promotion or a rollback: the given ones and their consumers in any service.

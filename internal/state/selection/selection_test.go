@@ -81,6 +81,26 @@ func TestOperations(t *testing.T) {
 	}
 }
 
+func TestWithOwnArtifacts(t *testing.T) {
+	reads := func(producers string) Unit {
+		return Unit{Producers: names(producers + " net"), Artifacts: names(producers)}
+	}
+	g := New(Map{"net": {}, "base": {}, "image": reads("base"), "app": reads("base image shared:logo"),
+		"tools": {}, "cron": reads("tools"), "worker": reads("tools")})
+	for _, c := range []struct{ name, named, refused, want string }{
+		{"adds producers transitively", "app", "", "app base image"},
+		{"stops at a refused producer", "app", "image", "app"},
+		{"leaves a producer with another reader", "cron", "", "cron"},
+		{"adds it once all readers are selected", "cron worker", "", "cron tools worker"},
+		{"never adds a producer of outputs", "app cron worker", "", "app base cron image tools worker"},
+	} {
+		got, err := g.WithOwnArtifacts(Result{Units: names(c.named)}, func(unit string) (bool, error) { return unit != c.refused, nil })
+		if diff := cmp.Diff(names(c.want), got.Units); diff != "" || err != nil {
+			t.Errorf("%s: %v (-want +got):\n%s", c.name, err, diff)
+		}
+	}
+}
+
 func TestAdditionsHaveReasons(t *testing.T) {
 	var got []string
 	for _, a := range shop().Promotion(names("api/app"), PromotionOptions{Independent: true}).Added {

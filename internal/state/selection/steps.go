@@ -28,6 +28,7 @@ const (
 	ReadsRenamed                  // it reads the other Unit, which is renamed
 	StackRegrouped                // the Stack of both gains or loses Units
 	SharesDocuments               // restoring the other Unit's Stack or template changes it
+	OwnArtifact                   // the other Unit reads its Artifacts, and no unselected Unit reads it
 )
 
 // Why returns the reason as a clause that can follow "because".
@@ -39,6 +40,7 @@ func (a Addition) Why() string {
 		ReadsRenamed:    "it reads " + a.Because + ", which is renamed",
 		StackRegrouped:  "its Stack gains or loses Units",
 		SharesDocuments: "it shares a Stack or template with " + a.Because,
+		OwnArtifact:     a.Because + " reads its Artifacts",
 	}[a.Reason]
 }
 
