@@ -43,6 +43,7 @@ type Applier struct {
 	excluded        selection.Exclusions // the services that the last build left out
 	byName          bool                 // see SelectsByName
 	added           []report.Problem     // the producers that the selection adds
+	returning       []report.Problem     // the warnings about rolled-back Artifacts
 	lifted          holds.List           // the holds that the current Apply has lifted, as they were before
 	announced       []string             // the left-out services that AnnounceSeparations has logged
 	loggedLocks     map[string]bool
@@ -142,6 +143,7 @@ func (a *Applier) Admit(ctx context.Context, view *environment.View, c *desired.
 			return err
 		}
 	}
+	a.warnOfReturningArtifacts(ctx, view, c)
 	return nil
 }
 

@@ -191,7 +191,7 @@ func (a *Applier) reportUnpublished(view *environment.View, c *desired.Candidate
 
 // Findings returns the notices and warnings about the documents, for the run's report.
 func (a *Applier) Findings() []report.Problem {
-	return slices.Concat(a.added, a.Builder.TemplateNotices(), a.Guards.Warnings())
+	return slices.Concat(a.added, a.returning, a.Builder.TemplateNotices(), a.Guards.Warnings())
 }
 
 // DryRunEvent describes what publishing a candidate would change.

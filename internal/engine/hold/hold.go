@@ -103,8 +103,9 @@ func (svc *Service) LiftHold(ctx context.Context, r Request) (operation.Outcome,
 		return operation.Outcome{}, err
 	}
 	lift := holds.Lift{IDs: svc.selectHolds(view, r.IDs), Units: units}
+	warnings := liftWarnings(ctx, view, lift)
 	if r.Dry {
-		return operation.Outcome{Effects: liftEffects(view, lift, len(r.IDs) > 0)}, nil
+		return operation.Outcome{Effects: liftEffects(view, lift, len(r.IDs) > 0, warnings)}, nil
 	}
 	run := operation.NewRun("lift-hold", view)
 	lifted, err := svc.Apply.LiftHolds(ctx, view, lift)
@@ -121,9 +122,22 @@ func (svc *Service) LiftHold(ctx context.Context, r Request) (operation.Outcome,
 	for _, h := range view.Holds {
 		svc.Report.Emit(report.Notef("HELD", "%s; to lift it: %s", h.Text(), h.LiftCommand()))
 	}
-	run.Problems = operation.HoldNotices(view.Holds)
+	for _, warning := range warnings {
+		svc.Report.Emit(warning)
+	}
+	run.Problems = append(operation.HoldNotices(view.Holds), warnings...)
 	svc.Report.Finish(&run, start)
 	return operation.Outcome{Run: run, Reconciled: &lifted}, nil
+}
+
+// liftWarnings returns a warning for each rolled-back Artifact that a lift lets return.
+func liftWarnings(ctx context.Context, view *environment.View, lift holds.Lift) (warnings []report.Problem) {
+	for _, r := range apply.ReturningArtifacts(ctx, view, lift) {
+		remedy := fmt.Sprintf("release a fix of %s next, or keep the restored one with gitopsctr hold -e %s --unit %s --reason unfixed",
+			r.Producer, view.Environment, r.Unit)
+		warnings = append(warnings, r.Warning(remedy))
+	}
+	return warnings
 }
 
 // checkIDs refuses a value that cannot be an ID, which would otherwise look like a hold that has ended.
