@@ -45,7 +45,8 @@ func (e *Engine) RollbackAndConverge(ctx context.Context, r rollback.Request) (o
 		return published, err
 	}
 	d := published.Deployment
-	return e.deploy(ctx, published, converge.Request{ApplyRequest: d.Request, Units: d.Units, WithoutDependencies: true})
+	return e.deploy(ctx, published, converge.Request{ApplyRequest: d.Request, Units: d.Units, WithoutDependencies: true,
+		Restored: d.Restored})
 }
 
 // deploy runs the converge that follows a promotion or rollback, and adds the publication and its problems to the outcome.

@@ -39,10 +39,44 @@ func (b *Builder) buildFrozen(ctx context.Context, view *environment.View, in de
 		more := slices.Concat(b.frozenChanges(ctx, view, candidate, nil), wouldStall(view, candidate))
 		more = slices.DeleteFunc(more, func(name string) bool { return slices.Contains(in.Frozen, name) })
 		if len(more) == 0 {
+			if more, err = b.delayedRollbacks(view, candidate, in.Frozen); err != nil {
+				return nil, err
+			}
+			for _, name := range more {
+				in.Follows[name] = b.liveReferences(ctx, view, view.State.Unit(name))
+			}
+		}
+		if len(more) == 0 {
 			return candidate, nil
 		}
 		in.Frozen = append(in.Frozen, more...)
 	}
+}
+
+// delayedRollbacks returns the restored Units, apart from the frozen ones, that a candidate lets wait for a producer which their rollback
+// bypasses. They must keep their documents instead, or the failure of another service would stop the rollback.
+func (b *Builder) delayedRollbacks(view *environment.View, c *desired.Candidate, frozen []string) ([]string, error) {
+	origins := view.Origins()
+	var names []string
+	for _, d := range c.Waiting() {
+		// A Unit that the rollback did not change is not held, so it may wait for the values of a later release.
+		laterRelease := view.State.Blocks[d.Unit] != "" && !origins.Hold(d.Unit).RolledBack
+		if laterRelease || view.State.Unit(d.Unit) == nil || slices.Contains(frozen, d.Unit) {
+			continue
+		}
+		if slices.ContainsFunc(d.Waits, func(w *expression.Unavailable) bool { return origins.Bypasses(d.Unit, w.Producer) }) {
+			names = append(names, d.Unit)
+		}
+	}
+	if len(names) == 0 || view.Replayed == nil {
+		return names, nil
+	}
+	// Releases up to d40b0358 proposed such waits, so the candidate decides.
+	proposed, err := b.reader.Environments.LoadDesired(view.Scope, view.Replayed)
+	if err != nil {
+		return nil, err
+	}
+	return slices.DeleteFunc(names, func(name string) bool { return proposed.Blocks[name] != "" }), nil
 }
 
 // leftInPlace reports whether u is a Unit of a Stack, does not wait, and was left as it was by the rollback of one of its producers. The

@@ -41,6 +41,8 @@ type Request struct {
 	// Units and Stacks are the targets, both nil for all. Their producers run too, unless WithoutDependencies is set.
 	Units, Stacks       []string
 	WithoutDependencies bool
+	// Restored are the Units of the rollback that the run deploys. It fails if one of them is left waiting for a failed producer.
+	Restored []string
 	// MaxSteps limits the number of driver runs; 0 is unlimited.
 	MaxSteps     int
 	FailOnRepeat bool

@@ -16,8 +16,9 @@ import (
 // A ledger records what this run did with each Unit, and derives from that which Units may start. The branches alone cannot
 // decide that: a Unit that is running, or has just failed, still looks ready there.
 type ledger struct {
-	view    *environment.View
-	tracker workset.Tracker
+	view      *environment.View
+	tracker   workset.Tracker
+	rollbacks pendingRollbacks
 	// drifted are the Units to reapply although they are clean.
 	drifted []string
 
@@ -55,7 +56,7 @@ type record struct {
 }
 
 func newLedger(view *environment.View) *ledger {
-	return &ledger{view: view, records: map[string]*record{}, destroyed: map[string]report.UnitResult{}}
+	return &ledger{view: view, rollbacks: findPendingRollbacks(view), records: map[string]*record{}, destroyed: map[string]report.UnitResult{}}
 }
 
 // begin records the start of a task. A task that resumes deferred work continues the previous one, so it counts neither
@@ -124,6 +125,7 @@ func (l *ledger) noDriverRan(name string) {
 
 // schedule returns the up-to-date schedule of a set.
 func (l *ledger) schedule(set workset.Set) (*schedule.Schedule, error) {
+	set.Unordered = l.rollbacks.bypass
 	err := l.tracker.Update(set, l.stateOf)
 	return l.tracker.Schedule, err
 }
@@ -187,7 +189,9 @@ func (l *ledger) waitingDependency(name string, status observed.Status) string {
 	}
 	state := l.view.State
 	for _, dependency := range state.Roots.TemplateDependencies(state.Unit(name)) {
-		if state.Blocks[dependency] != "" {
+		origins := l.view.Origins()
+		bypassed := origins.Hold(name).RolledBack && origins.Bypasses(name, dependency)
+		if state.Blocks[dependency] != "" && !bypassed {
 			return dependency
 		}
 	}

@@ -45,6 +45,7 @@ func (res result) fill(ctx context.Context, run *report.Run, failed bool) error 
 		res.explain(r, failedProducer[r.Unit], lockedProducer[r.Unit], waitingProducer[r.Unit])
 	}
 	res.cycles(units).Fail(units, res.source.candidate)
+	res.failStuckRollbacks(units)
 	for _, r := range units {
 		delete(gone, r.Unit)
 		resumesLater := r.Deferred && r.State == report.Ready

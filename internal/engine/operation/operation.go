@@ -70,6 +70,8 @@ type Deployment struct {
 	Request builder.Request
 	// Units are those that it affects, or nil for all.
 	Units []string
+	// Restored are the Units that a rollback covers.
+	Restored []string
 }
 
 // Published returns the step outputs that describe the publication.

@@ -54,7 +54,7 @@ func (t *Tracker) needsNewSchedule(set Set, changed []string) bool {
 		if member != t.Schedule.Has(name) {
 			return true
 		}
-		return member && !t.Schedule.SameProducers(name, set.Producers(name))
+		return member && !t.Schedule.SameProducers(name, set.predecessors(name))
 	})
 }
 

@@ -48,6 +48,8 @@ type Set struct {
 	Selection
 	State     *observed.State
 	Documents *builder.Documents
+	// Unordered reports whether a Unit may start before one of its producers has run. It may be nil.
+	Unordered func(consumer, producer string) bool
 }
 
 // Known returns all Units that are desired, blocked or authored, sorted.
@@ -141,9 +143,14 @@ func neverDeployed(state *observed.State, name string) bool {
 func (s Set) Schedule() *schedule.Schedule {
 	producers := map[string][]string{}
 	for _, name := range s.Covered() {
-		producers[name] = s.Producers(name)
+		producers[name] = s.predecessors(name)
 	}
 	return schedule.New(producers)
+}
+
+// predecessors returns the producers that must run before a Unit, sorted.
+func (s Set) predecessors(name string) []string {
+	return slices.DeleteFunc(s.Producers(name), func(producer string) bool { return s.Unordered != nil && s.Unordered(name, producer) })
 }
 
 // Names returns the desired and the declared Units, sorted.

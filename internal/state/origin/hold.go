@@ -25,6 +25,13 @@ func (h Hold) Restored() bool { return len(h.Rollbacks) > 0 }
 // lastRollback returns the newest rollback of a restored Unit.
 func (h Hold) lastRollback() holds.Hold { return h.Rollbacks[len(h.Rollbacks)-1] }
 
+// Bypasses reports whether a restored Unit deploys without waiting for a producer. Between independent services, a rollback waits only
+// for the Units that it restored itself. Its documents already have the values of the others.
+func (s Set) Bypasses(consumer, producer string) bool {
+	h := s.Hold(consumer)
+	return s.reader.Independent && h.Restored() && !h.lastRollback().Restores(producer)
+}
+
 // Hold returns the effect of the holds on a Unit, which need not exist yet.
 func (s Set) Hold(unit string) Hold {
 	var h Hold
