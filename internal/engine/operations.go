@@ -97,7 +97,8 @@ func (e *Engine) wire(documents *builder.Reader) {
 	e.deletions = &deletion.Service{Environments: e.environments, Apply: applier, Runner: e.runner, Analyzer: e.analyzer,
 		Confirm: confirm, Report: e.report}
 	e.rollbacks = &rollback.Service{Environments: e.environments, Apply: applier, Rollbacks: restorer, Runner: e.runner, Analyzer: e.analyzer,
-		Inspect: e.Inspect, Report: e.report, Plan: func(ctx context.Context, t environment.Target, candidate string, restored []string) (operation.Outcome, error) {
+		Inspect: e.Inspect, Report: e.report, DeploymentActions: e.converge.PossibleActions,
+		Plan: func(ctx context.Context, t environment.Target, candidate string, restored []string) (operation.Outcome, error) {
 			return e.Plan(ctx, plan.Request{ApplyRequest: apply.Request{Target: t}, Candidate: candidate, RolledBack: restored})
 		}}
 	e.holding = &hold.Service{Environments: e.environments, Apply: applier, Runner: e.runner, Report: e.report}

@@ -38,15 +38,16 @@ func (e *Engine) PromoteAndConverge(ctx context.Context, r promote.Request, conf
 	return e.deploy(ctx, published, converge.Request{ApplyRequest: d.Request, Units: d.Units, WithoutDependencies: true})
 }
 
-// RollbackAndConverge publishes a rollback and deploys it. It applies no documents, which would undo it.
+// RollbackAndConverge publishes a rollback and deploys it, after one question. It applies no documents, which would undo it.
 func (e *Engine) RollbackAndConverge(ctx context.Context, r rollback.Request) (operation.Outcome, error) {
+	r.ConfirmsDeployment = e.Confirm != nil
 	published, err := e.Rollback(ctx, r)
 	if err != nil || published.Deployment == nil {
 		return published, err
 	}
 	d := published.Deployment
 	return e.deploy(ctx, published, converge.Request{ApplyRequest: d.Request, Units: d.Units, WithoutDependencies: true,
-		Restored: d.Restored})
+		Restored: d.Restored, Confirmed: d.Confirmed})
 }
 
 // deploy runs the converge that follows a promotion or rollback, and adds the publication and its problems to the outcome.

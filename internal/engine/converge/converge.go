@@ -43,6 +43,8 @@ type Request struct {
 	WithoutDependencies bool
 	// Restored are the Units of the rollback that the run deploys. It fails if one of them is left waiting for a failed producer.
 	Restored []string
+	// Confirmed are the actions that the user has confirmed already.
+	Confirmed []report.PlannedAction
 	// MaxSteps limits the number of driver runs; 0 is unlimited.
 	MaxSteps     int
 	FailOnRepeat bool
@@ -94,7 +96,7 @@ func (svc *Service) Converge(ctx context.Context, r Request) (operation.Outcome,
 		return operation.Outcome{}, err
 	}
 	svc.Report.Emit(report.RunStarted{Operation: "converge", Environment: r.Environment})
-	confirm := &confirmation{Confirmation: svc.Confirm.Begin("converge", scope.Environment)}
+	confirm := &confirmation{Confirmation: svc.Confirm.Begin("converge", scope.Environment, r.Confirmed...)}
 	src := &source{apply: svc.Apply, gate: svc.Gate, request: r, confirm: confirm}
 	if err := src.open(ctx, scope); err != nil {
 		return operation.Outcome{}, err

@@ -7,6 +7,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -65,6 +66,24 @@ func (s *source) preview(ctx context.Context) (p preview, err error) {
 		p.next.State, err = apply.StateAfter(s.view.State, s.view, candidate)
 	}
 	return p, err
+}
+
+// PossibleActions returns everything that a converge without documents may do once next, a successor of the view's state, is published.
+// units are the Units that it covers, or nil for all. No candidate is built, so every consumer counts as one that may get new values.
+func (svc *Service) PossibleActions(view *environment.View, next *observed.State, units []string) ([]report.PlannedAction, error) {
+	set := workset.Set{Selection: workset.Selection{Units: units, WithoutDependencies: true}, State: next, Documents: &builder.Documents{}}
+	acts, err := preview{view: view, next: set}.actions(nil, svc.Inspect.TearsDown)
+	if err != nil {
+		return nil, err
+	}
+	for _, name := range set.Covered() {
+		listed := slices.ContainsFunc(acts, func(a report.PlannedAction) bool { return a.On == name })
+		isConsumer := len(producersOf(next, name)) > 0 || next.Blocks[name] != ""
+		if isConsumer && !listed && !marked(next.Unit(name)) {
+			acts = append(acts, report.PlannedAction{Verb: report.MayApply, On: name})
+		}
+	}
+	return acts, nil
 }
 
 // actions returns everything that the run may do, in order. abandoned are the leases to release, and tearsDown reports

@@ -18,9 +18,13 @@ type Confirmer struct {
 	Emit    func(report.Event)
 }
 
-// Begin starts the confirmation of one run.
-func (c Confirmer) Begin(operation, environment string) *Confirmation {
-	return &Confirmation{confirmer: c, operation: operation, environment: environment, confirmed: map[string]bool{}}
+// Begin starts the confirmation of one run. earlier are the actions that the user has confirmed for a preceding part of the command.
+func (c Confirmer) Begin(operation, environment string, earlier ...report.PlannedAction) *Confirmation {
+	confirmed := map[string]bool{}
+	for _, a := range earlier {
+		confirmed[a.Key()] = true
+	}
+	return &Confirmation{confirmer: c, operation: operation, environment: environment, confirmed: confirmed, begun: len(earlier) > 0}
 }
 
 // A Confirmation remembers the actions that were confirmed in one run, so that the user is asked about each only once.

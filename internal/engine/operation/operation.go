@@ -72,6 +72,8 @@ type Deployment struct {
 	Units []string
 	// Restored are the Units that a rollback covers.
 	Restored []string
+	// Confirmed are the actions that the user has confirmed together with the publication.
+	Confirmed []report.PlannedAction
 }
 
 // Published returns the step outputs that describe the publication.

@@ -10,6 +10,7 @@ import (
 	"context"
 	"crypto/rand"
 	"errors"
+	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/ownership"
@@ -33,6 +34,8 @@ type Service struct {
 	Analyzer     *ownership.Analyzer
 	Inspect      *inspect.Reader
 	Report       operation.Reporter
+	// DeploymentActions lists the possible actions of the converge that deploys some Units of an unpublished state.
+	DeploymentActions func(view *environment.View, next *observed.State, units []string) ([]report.PlannedAction, error)
 	// Plan plans the unpublished commit of a rollback.
 	Plan func(ctx context.Context, t environment.Target, candidate string, restored []string) (operation.Outcome, error)
 }
@@ -45,6 +48,8 @@ type Request struct {
 	Dry bool
 	// Plan asks the drivers for the resource changes. Like Dry, it publishes nothing.
 	Plan bool
+	// ConfirmsDeployment adds the actions of the following converge to the question, so that the user accepts or declines both.
+	ConfirmsDeployment bool
 }
 
 // Rollback publishes a proven historic state as a new commit on top of the present one. No ref moves backwards.
@@ -84,6 +89,8 @@ func (svc *Service) Rollback(ctx context.Context, r Request) (operation.Outcome,
 	var change *publish.Change
 	var restored *observed.State
 	var older olderSecrets
+	var notices []report.Problem
+	warn := warner{report: svc.Report, logged: map[string]bool{}}
 	images := imageCheck{svc: svc, preview: r.Dry || r.Plan, rehearsals: map[string]rehearsal{}}
 	build := func() (_ *publish.Change, err error) {
 		if rollback, err = svc.Rollbacks.Prepare(ctx, view, r.Selection); err != nil {
@@ -99,12 +106,21 @@ func (svc *Service) Rollback(ctx context.Context, r Request) (operation.Outcome,
 		if err := images.run(ctx, view, restored); err != nil {
 			return nil, err
 		}
-		for _, warning := range rollback.separationWarnings(view) {
-			svc.Report.Emit(warning)
-		}
+		warn.problems(rollback.separationWarnings(view))
 		older = svc.findOlderSecrets(ctx, rollback)
 		change.Review = rollback.review(restoredUnits(rollback.Head, change), restored, older)
-		return change, svc.Apply.Publisher.CheckChange(ctx, view, change)
+		if err := svc.Apply.Publisher.CheckChange(ctx, view, change); err != nil {
+			return nil, err
+		}
+		notices = slices.Concat(rollback.omissionNotices(), images.warnings, rollback.bypassWarnings(view, restored))
+		warn.announce(rollback, restored, change.Units)
+		warn.problems(notices)
+		if !r.ConfirmsDeployment || view.Gated() {
+			return change, nil
+		}
+		actions, err := svc.DeploymentActions(view, restored, rollback.deployment(r.Target, restored).Units)
+		change.Actions = append(change.Actions, actions...)
+		return change, err
 	}
 	outcome := operation.Outcome{}
 	if r.Dry || r.Plan {
@@ -120,22 +136,21 @@ func (svc *Service) Rollback(ctx context.Context, r Request) (operation.Outcome,
 	if err != nil {
 		return operation.Outcome{Run: svc.Report.Fail(run, start)}, err
 	}
-	notices := append(rollback.omissionNotices(), images.warnings...)
-	for _, notice := range notices {
-		svc.Report.Emit(notice)
-	}
 	run.Problems = append(run.Problems, notices...)
 	preview := &report.RollbackPreview{Target: rollback.Target.Revision(), Reason: r.Reason, Units: restoredUnits(base, change)}
 	if r.Plan {
 		outcome, err = svc.Plan(ctx, r.Target, restored.Desired.Revision, change.Units)
 		outcome.Run.Problems = append(outcome.Run.Problems, notices...)
-		svc.Report.PinnedInputs(restored, outcome.Run.Units)
+		warn.pinnedInputs(restored, outcome.Run.Units)
 		svc.warnAboutSecrets(older, outcome.Run.Units)
 		return operation.Outcome{Run: outcome.Run, Rollback: preview}, err
 	}
 	if !r.Dry {
 		svc.Apply.Tidy(ctx, view)
 		outcome.Deployment = rollback.deployment(r.Target, restored)
+	}
+	if asked := outcome.Publication.Revision != ""; asked && r.ConfirmsDeployment {
+		outcome.Deployment.Confirmed = append(slices.Clip(change.Actions), report.PlannedAction{Verb: report.WillPublish, On: s.Refs.Desired})
 	}
 	outcome.Provenance = document.EncodeJSON(rollback.Provenance())
 	run.DesiredRevision = view.Desired.Revision()
@@ -160,7 +175,7 @@ func (svc *Service) Rollback(ctx context.Context, r Request) (operation.Outcome,
 		return operation.Outcome{}, err
 	}
 	apply.MarkPlanned(run.Units, state, units)
-	svc.Report.PinnedInputs(restored, run.Units)
+	warn.pinnedInputs(restored, run.Units)
 	svc.warnAboutSecrets(older, run.Units)
 	svc.Report.Finish(&run, start)
 	outcome.Run = run

@@ -1,0 +1,79 @@
+package rollback
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+	"github.com/gitopsctr/gitopsctr/internal/state/selection"
+)
+
+// A warner logs the risks of a rollback before the user is asked. A rollback is built again if another run pushes first, so the warner
+// remembers its lines and logs each once.
+type warner struct {
+	report operation.Reporter
+	logged map[string]bool
+}
+
+// problems logs findings.
+func (w warner) problems(problems []report.Problem) {
+	for _, p := range problems {
+		w.emit(p)
+	}
+}
+
+// pinnedInputs logs the restored values that their producers no longer have, and adds them to the results.
+func (w warner) pinnedInputs(restored *observed.State, results []report.UnitResult) {
+	once := w.report
+	once.Emit = w.emit
+	once.PinnedInputs(restored, results)
+}
+
+func (w warner) emit(event report.Event) {
+	if key := fmt.Sprint(event); !w.logged[key] {
+		w.logged[key] = true
+		w.report.Emit(event)
+	}
+}
+
+// announce logs the producers that a rollback adds to the changed Units, and the outdated values of all Units that it restores.
+func (w warner) announce(b *Candidate, restored *observed.State, changed []string) {
+	for _, added := range b.producers {
+		if slices.Contains(changed, added.Unit) {
+			w.emit(report.Notef("INCLUDES", "%s is rolled back too, because %s", added.Unit, added.Why()))
+		}
+	}
+	for _, name := range b.materialized {
+		w.pinnedInputs(restored, []report.UnitResult{{Unit: name}})
+	}
+}
+
+// bypassWarnings returns a warning for each restored Unit of an independent service that does not wait for an unfinished producer.
+func (b *Candidate) bypassWarnings(view *environment.View, restored *observed.State) (warnings []report.Problem) {
+	if !view.Independent() {
+		return nil
+	}
+	for _, name := range b.materialized {
+		producers := slices.Concat(selection.Desired(restored, name).Producers, restored.Unit(name).ExternalProducers())
+		producers = slices.DeleteFunc(producers, func(producer string) bool { return b.restores(producer) || !isUnfinished(restored, producer) })
+		if len(producers) > 0 {
+			warnings = append(warnings, report.Problem{Severity: report.Warning, Unit: name,
+				Message: fmt.Sprintf("%s does not wait for %s, whose last change is not deployed", name, wording.All(producers)),
+				Fix:     "check that the restored values still work"})
+		}
+	}
+	return warnings
+}
+
+// isUnfinished reports whether a Unit of any environment has a change that failed, is blocked or has yet to run.
+func isUnfinished(state *observed.State, name string) bool {
+	owner, unit := state.Locate(name)
+	if owner == nil || owner.Unit(unit) == nil {
+		return false
+	}
+	return owner.Blocks[unit] != "" || (owner.Unit(unit).Reconciles() && willRun(owner, unit))
+}
