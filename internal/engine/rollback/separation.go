@@ -1,6 +1,8 @@
 package rollback
 
 import (
+	"slices"
+
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
@@ -11,7 +13,11 @@ func (b *Candidate) separationWarnings(view *environment.View) []report.Problem 
 	if !b.request.limited() {
 		return nil
 	}
-	advice := view.Separation(selection.OfState(view.State), environment.Spread{Causes: b.requested(), Affected: b.materialized})
+	// The added producers would be restored under any declaration.
+	affected := slices.DeleteFunc(slices.Clone(b.materialized), func(name string) bool {
+		return slices.ContainsFunc(b.producers, func(a selection.Addition) bool { return a.Unit == name })
+	})
+	advice := view.Separation(selection.OfState(view.State), environment.Spread{Causes: b.requested(), Affected: affected})
 	if advice == "" {
 		return nil
 	}
