@@ -37,6 +37,10 @@ func (h *hotfix) chooseDocuments(ctx context.Context) error {
 	if h.fork == "" {
 		return h.chooseTemplates(ctx, h.chooseText)
 	}
+	names, err := h.dropUnfitProducers(ctx, names)
+	if err != nil {
+		return err
+	}
 	if err := h.dropUnaffected(ctx); err != nil {
 		return err
 	}
@@ -44,22 +48,6 @@ func (h *hotfix) chooseDocuments(ctx context.Context) error {
 		return err
 	}
 	return h.chooseTemplates(ctx, h.chooseText)
-}
-
-// addOwnArtifacts adds the producers of Artifacts that only the named Units read, so that a fix of an application's code reaches its
-// image. It asks the target's state, because the selection decides which documents are used.
-func (h *hotfix) addOwnArtifacts(ctx context.Context) error {
-	if !h.Selection.Limited() || !h.Target.Independent() || h.WithoutOwnArtifacts {
-		return nil
-	}
-	state := h.Target.State
-	accept := func(producer string) (bool, error) {
-		shared, err := h.Target.HasExternalConsumers(ctx, producer)
-		return !shared && state.Unit(producer).Metadata.Deletion == nil, err
-	}
-	selected, err := selection.OfState(state).WithOwnArtifacts(selection.Result{Units: h.patchedUnits()}, accept)
-	h.ownArtifacts = selected.Added
-	return err
 }
 
 // decide decides which documents and which template text a Unit of the target gets.
@@ -184,6 +172,7 @@ func (h *hotfix) selects(r root) bool {
 }
 
 func (h *hotfix) finish(ctx context.Context) error {
+	h.describeProducers()
 	for _, name := range h.result.Names() {
 		if err := h.proveOwnBuild(ctx, h.units[name]); err != nil {
 			return err

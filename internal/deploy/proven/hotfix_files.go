@@ -10,8 +10,17 @@ import (
 
 // In this file, has is the commit of the files that a Unit has in the target, and given is the commit from which the request takes them.
 
-// chooseFiles chooses the files of a Unit in a hotfix. It skips nothing, and marks the Unit as unproven instead.
+// chooseFiles chooses the files of a Unit in a hotfix. It skips no named Unit, and marks it as unproven instead.
 func (h *hotfix) chooseFiles(ctx context.Context, u *unit, pending string) error {
+	err := h.patchFiles(ctx, u, pending)
+	if h.skipProducer(u.Name(), err) {
+		u.omitted = true
+		return nil
+	}
+	return err
+}
+
+func (h *hotfix) patchFiles(ctx context.Context, u *unit, pending string) error {
 	if u.Unit.Source() != nil {
 		if err := h.takeFixedFiles(ctx, u); err != nil {
 			return h.adviseBranches(ctx, u.Name(), err)

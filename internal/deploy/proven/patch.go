@@ -3,6 +3,7 @@ package proven
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -179,6 +180,8 @@ func (p *patch) leaderOf(names []string) string {
 	return names[max(0, slices.IndexFunc(names, func(name string) bool { return followsStack(p.Target.State, name) }))]
 }
 
+var errOtherVersion = errors.New("it runs another version of its Stack or template")
+
 // complete records the commits that a Unit keeps, once its files are chosen. A Unit with a conflict is left out if the patch does
 // not change it, and is an error otherwise.
 func (p *patch) complete(ctx context.Context, u *unit) error {
@@ -189,8 +192,8 @@ func (p *patch) complete(ctx context.Context, u *unit) error {
 	d := p.decisions[u.Name()]
 	if d != nil && d.conflict != "" {
 		if d.edited || u.newFiles {
-			return fmt.Errorf("it runs another version of its Stack or template than %s, and one promotion brings one version; "+
-				"promote them one after the other, with --stack or --unit", d.conflict)
+			return fmt.Errorf("%w than %s, and one promotion brings one version; "+
+				"promote them one after the other, with --stack or --unit", errOtherVersion, d.conflict)
 		}
 		u.omitted = true
 		p.result.Keeps = true

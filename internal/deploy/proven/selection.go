@@ -22,12 +22,14 @@ func (d *draft) selectUnits() ([]string, error) {
 		return nil, err
 	}
 	selected := d.withCompanions(slices.DeleteFunc(all, func(name string) bool { return !d.isRequested(name) }))
-	for _, added := range slices.Concat(d.ownArtifacts, selected.Added) {
-		if d.units[added.Unit] != nil { // a hotfix may have removed the producer's document
-			d.result.Notes = append(d.result.Notes, report.Notef("INCLUDES", "%s is promoted too, because %s", added.Unit, added.Why()))
-		}
+	for _, added := range selected.Added {
+		d.result.Notes = append(d.result.Notes, includesNote(added))
 	}
 	return selected.Units, nil
+}
+
+func includesNote(added selection.Addition) report.Note {
+	return report.Notef("INCLUDES", "%s is promoted too, because %s", added.Unit, added.Why())
 }
 
 // withCompanions returns some Units and those that must be released with them.
@@ -64,8 +66,10 @@ func (d *draft) isNamed(unit string) bool {
 }
 
 // isRequested reports whether a Unit is named, or is a producer that a hotfix has added.
-func (d *draft) isRequested(unit string) bool {
-	return d.isNamed(unit) || slices.ContainsFunc(d.ownArtifacts, func(a selection.Addition) bool { return a.Unit == unit })
+func (d *draft) isRequested(unit string) bool { return d.isNamed(unit) || d.isOwnArtifact(unit) }
+
+func (d *draft) isOwnArtifact(unit string) bool {
+	return slices.ContainsFunc(d.ownArtifacts, func(a selection.Addition) bool { return a.Unit == unit })
 }
 
 // namedStack reports whether the user selected a Stack. The Stack's name may also be given in the list of Units, so that one input can
