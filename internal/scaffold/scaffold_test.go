@@ -58,6 +58,16 @@ func TestEveryDocumentIsValid(t *testing.T) {
 	}
 }
 
+func TestNewUnitsDeleteTheirResources(t *testing.T) {
+	t.Parallel()
+	for _, kind := range []string{"HelmRelease", "FrontendS3Cloudfront"} {
+		u := decode(t, "a.yaml", []byte(Unit{Name: "a", Kind: kind, SourcePath: "."}.YAML()))
+		if got := u.Path("spec", "deletionPolicy").Str(); got != "delete" {
+			t.Errorf("%s: want the deletionPolicy delete, got %q", kind, got)
+		}
+	}
+}
+
 func decode(t *testing.T, file string, data []byte) *document.Node {
 	t.Helper()
 	n, err := document.Decode(file, data)

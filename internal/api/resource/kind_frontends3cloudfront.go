@@ -48,6 +48,7 @@ var frontendS3Cloudfront = UnitKind{
     # Content of runtime-config.json: any mapping.
     runtimeConfig:
       apiBase: https://api.example.com
+  deletionPolicy: delete  # remove the published files when the Unit is deleted; orphan keeps them
 `},
 }
 

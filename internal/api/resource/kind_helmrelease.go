@@ -44,7 +44,7 @@ VALUES
   #   /auth/password: {fromOutput: {unit: database, name: password}}
   cluster:
     kubeContext: my-cluster  # a context of the job's kubeconfig; or server and certificateAuthority, with token or exec
-  # deletionPolicy: delete  # uninstall the release when the Unit is deleted
+  deletionPolicy: delete  # uninstall the release when the Unit is deleted; orphan keeps it running
 `},
 }
 
