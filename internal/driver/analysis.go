@@ -24,6 +24,9 @@ type Analysis struct {
 	ManualTeardown bool
 	// HarmlessTeardown reports that Destroy removes nothing, for a driver that does not propose its changes. It depends only on the spec.
 	HarmlessTeardown bool
+	// Retention is a clause for reports that says why deleting the Unit leaves its resources in place. It is "" if they are destroyed,
+	// and depends only on the spec.
+	Retention string
 	// Unverifiable reports that this Unit has no drift check, although its driver is a Verifier. It depends only on the spec.
 	Unverifiable bool
 	// FreshFiles asks for a checkout that is dated now, for tools that detect changes by the time, such as rsync.

@@ -118,6 +118,11 @@ func (r Registry) Destroys(kind string, spec *document.Node) bool {
 	return ok && !r[kind].Analyze(Subject{Spec: spec}).ManualTeardown
 }
 
+// Retention returns the Analysis.Retention of a Unit.
+func (r Registry) Retention(kind string, spec *document.Node) string {
+	return r.Analyze(kind, Subject{Spec: spec}).Retention
+}
+
 // Verifies reports whether a driver can check a Unit for drift.
 func (r Registry) Verifies(kind string, spec *document.Node) bool {
 	_, ok := r[kind].(Verifier)

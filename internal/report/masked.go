@@ -105,6 +105,7 @@ func MaskedResult(u UnitResult, hide func(string) string) UnitResult {
 	if u.Forecast != nil {
 		f := *u.Forecast
 		f.Diff = hide(f.Diff)
+		f.Retention = hide(f.Retention)
 		f.Awaited = slices.Clone(f.Awaited)
 		for i := range f.Awaited {
 			f.Awaited[i].Value = hide(f.Awaited[i].Value)

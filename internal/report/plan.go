@@ -15,14 +15,24 @@ type Forecast struct {
 	// Changed reports that the desired document would change. Diff may be empty even then.
 	Changed bool   `json:"changed"`
 	Diff    string `json:"diff"`
-	// Teardown reports that the Unit is marked for deletion: everything that it manages will be destroyed.
+	// Teardown reports that the Unit is marked for deletion.
 	Teardown bool `json:"teardown"`
+	// Retention says why the teardown leaves the Unit's resources in place. If it is empty, they will all be destroyed.
+	Retention string `json:"retention,omitempty"`
 	// Held reports that the change comes from a new value that the Unit's hold refuses.
 	Held bool `json:"held,omitempty"`
 	// Remade reports that the Unit is created again after its teardown.
 	Remade bool `json:"remade,omitempty"`
 	// Unrelated reports that the work was pending on the base of the planned pull request, which therefore does not review it.
 	Unrelated bool `json:"unrelated,omitempty"`
+}
+
+// WithRetention appends to the reason for a deletion the clause that says why the resources stay, if there is one.
+func WithRetention(reason, retention string) string {
+	if retention == "" {
+		return reason
+	}
+	return reason + "; " + retention
 }
 
 // Certainty classifies how reliable a plan is.

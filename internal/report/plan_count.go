@@ -21,6 +21,7 @@ type PlanCount struct {
 	// Approximate counts the destructive changes of approximate plans, and Certain those of all other plans. Both exclude teardowns.
 	Certain, Approximate Losses
 	Teardown             int // Units that are marked for deletion
+	Retaining            int // those of them whose resources stay
 	Unrefreshed          int // Units whose plan did not read the live infrastructure
 }
 
@@ -51,6 +52,9 @@ func CountPlan(run Run) PlanCount {
 		case u.Teardown():
 			c.Teardown++
 			c.Change++
+			if u.Forecast.Retention != "" {
+				c.Retaining++
+			}
 		case u.Unplanned():
 			c.Unplanned++
 		case u.Outcome == Waiting:
@@ -136,7 +140,8 @@ func (c PlanCount) loss() string {
 		add(l.Destroy, "resource", l.verb+" be destroyed")
 		add(l.Replace, "resource", l.verb+" be replaced")
 		if l.verb == "will" {
-			add(c.Teardown, "unit", "will be deleted with all that it manages")
+			add(c.Teardown-c.Retaining, "unit", "will be deleted with all that it manages")
+			add(c.Retaining, "unit", "will be deleted")
 		}
 		add(l.Forget, "resource", l.verb+" no longer be managed")
 	}

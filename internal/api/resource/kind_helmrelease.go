@@ -72,7 +72,7 @@ func helmFields(str, values, cluster *shape.Shape) []shape.Field {
 		shape.Omitted("forceConflicts", shape.AnyFlag, "Take back fields that another field manager has changed, in every run."),
 		shape.Omitted("takeOwnership", shape.AnyFlag,
 			"Adopt objects that exist outside the release, and the release of another environment's Unit."),
-		deletionPolicyField("GITOPSCTR_DELETE_OBJECTS"),
+		deletionPolicyField(DeleteObjectsVariable),
 	}
 }
 

@@ -139,7 +139,7 @@ func kubernetesDelivery(cluster *shape.Shape) *shape.Shape {
 			shape.Added("createNamespace", shape.AnyFlag, "Create the Unit's namespace if it is missing. It is never deleted."),
 			shape.Added("waitForWorkloads", shape.AnyFlag,
 				"Wait until all Deployments, StatefulSets, DaemonSets and Pods are ready and all Jobs are complete."),
-			deletionPolicyField("GITOPSCTR_DELETE_OBJECTS"))
+			deletionPolicyField(DeleteObjectsVariable))
 	}
 	return shape.Union("How the manifests reach the cluster.", "mode",
 		shape.Case("direct", shape.Union("Applied by gitopsctr.", "",

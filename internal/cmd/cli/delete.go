@@ -126,6 +126,9 @@ Converge or reconcile destroys its resources once no other Unit depends on it,
 and leaves a tombstone. Remove the Unit's file too: applying it is refused until
 the deletion finishes.
 
+Helm releases, manifests and sites follow their deletionPolicy, and stay by
+default. The command says so if the resources will stay.
+
 The command asks for confirmation. In a script, pass --yes, or --uid to protect
 a newer Unit of the same name. "gitopsctr get unit NAME -o yaml" shows the UID.
 

@@ -1,6 +1,7 @@
 package runner
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -32,7 +33,7 @@ func (w *Session) tearDown(ctx context.Context, t Task) report.UnitResult {
 		return result
 	}
 	if !e.Drivers.Destroys(t.Unit.Kind, t.Unit.Spec) && t.evidence == nil {
-		result.Reason = e.noTeardown(t)
+		result.Reason = e.noTeardown(t, s.Environment)
 		return result
 	}
 	held, refused, ok := e.lock(ctx, t)
@@ -76,7 +77,7 @@ func (w *Session) recordFailedTeardown(ctx context.Context, t Task, driverErr er
 	switch {
 	case errors.Is(driverErr, driver.ErrUnsupported):
 		result.Outcome = report.Waiting
-		result.Reason = w.executor.noTeardown(t)
+		result.Reason = w.executor.noTeardown(t, w.scope.Environment)
 		result.Err = ""
 	case errors.Is(driverErr, driver.ErrPostponed):
 		result.Outcome = report.Waiting
@@ -216,11 +217,8 @@ func (e *Executor) emitCommit(plane, ref string, result gitstate.UpdateResult, m
 }
 
 // noTeardown returns the remedy for a Unit that no driver can tear down.
-func (e *Executor) noTeardown(t Task) string {
-	why := "drivers of kind " + t.Unit.Kind + " do not tear down"
-	if _, destroys := e.Drivers[t.Unit.Kind].(driver.Destroyer); destroys {
-		why = "its deletion policy is manual"
-	}
-	return fmt.Sprintf("%s: remove by hand what Unit %s made, then record that with gitopsctr delete unit --environment ENVIRONMENT --name %s --uid %s --torn-down-by-hand",
-		why, t.Unit.Name, t.Unit.Name, t.Unit.Metadata.UID)
+func (e *Executor) noTeardown(t Task, environment string) string {
+	why := cmp.Or(e.Drivers.Retention(t.Unit.Kind, t.Unit.Spec), "drivers of kind "+t.Unit.Kind+" do not tear down")
+	return fmt.Sprintf("%s: remove by hand what Unit %s made, then record that with gitopsctr delete unit --environment %s --name %s --uid %s --torn-down-by-hand",
+		why, t.Unit.Name, environment, t.Unit.Name, t.Unit.Metadata.UID)
 }

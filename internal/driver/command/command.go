@@ -48,6 +48,9 @@ func (*Driver) Analyze(subject driver.Subject) driver.Analysis {
 	s := document.As[spec](subject.Spec)
 	analysis := driver.Analysis{Errors: s.validate(), Warnings: s.Commands.shellWarnings(), Unverifiable: s.Commands.Verify == "", FreshFiles: true,
 		HarmlessTeardown: s.Commands.Destroy == ""}
+	if analysis.HarmlessTeardown {
+		analysis.Retention = "nothing is removed, because it has no destroy command"
+	}
 	if len(analysis.Errors) > 0 {
 		return analysis
 	}

@@ -103,6 +103,7 @@ func (d *Driver) Analyze(subject driver.Subject) driver.Analysis {
 	return driver.Analysis{
 		Invalid:        s.check(subject.Spec),
 		ManualTeardown: s.DeletionPolicy.Or(d.options.DeleteObjects) == resource.DeleteManually,
+		Retention:      s.DeletionPolicy.Retention(d.options.DeleteObjects, resource.DeleteObjectsVariable),
 		SettingFiles:   chart.SettingFiles(s.ValuesFiles),
 		ExternalInputs: func() []driver.Part {
 			if s.Source == nil {

@@ -17,7 +17,7 @@ import (
 // Analyze implements driver.Driver.
 func (d *Driver) Analyze(s driver.Subject) driver.Analysis {
 	spec := config.Decode(s.Spec)
-	a := driver.Analysis{Invalid: checkSpec(s.Spec, spec), ManualTeardown: !d.destroys(spec),
+	a := driver.Analysis{Invalid: checkSpec(s.Spec, spec), ManualTeardown: !d.destroys(spec), Retention: d.retention(spec),
 		ExternalInputs: func() []driver.Part { return externalInputs(s.Tree, spec) }}
 	if spec.Helm() {
 		a.SettingFiles = chart.SettingFiles(spec.Materialize.ValuesFiles)

@@ -60,6 +60,14 @@ func (d *Driver) destroys(spec config.Spec) bool {
 	return spec.Delivery.DeletionPolicy.Or(d.options.DeleteObjects) != resource.DeleteManually
 }
 
+// retention returns the Analysis.Retention of a Unit.
+func (d *Driver) retention(spec config.Spec) string {
+	if spec.External() {
+		return "the deletion waits until its resources are removed elsewhere, because its delivery is external"
+	}
+	return spec.Delivery.DeletionPolicy.Retention(d.options.DeleteObjects, resource.DeleteObjectsVariable)
+}
+
 // Destroy follows the Unit's deletion policy. A Unit that Argo CD delivers is torn down when its Application is gone.
 func (d *Driver) Destroy(ctx context.Context, u driver.Unit) (*document.Node, error) {
 	switch {

@@ -15,7 +15,7 @@ import (
 // source.path, and warns about inputs that the input hash misses.
 func (*Driver) Analyze(s driver.Subject) driver.Analysis {
 	spec := decodeSpec(s.Spec)
-	analysis := driver.Analysis{Invalid: spec.check(), HarmlessTeardown: true}
+	analysis := driver.Analysis{Invalid: spec.check(), HarmlessTeardown: true, Retention: "its published images stay"}
 	if missing := spec.missingPlatform(); missing != nil {
 		analysis.Errors = append(analysis.Errors, missing)
 		analysis.Invalid = nil

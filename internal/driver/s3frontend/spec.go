@@ -156,7 +156,8 @@ func (d *Driver) Analyze(s driver.Subject) driver.Analysis {
 		err = checkRequiredInputs(s.Spec.Get("inputs"))
 	}
 	analysis := driver.Analysis{Invalid: err, ManualTeardown: spec.DeletionPolicy.Or(d.options.EmptyBucket) == resource.DeleteManually,
-		HarmlessTeardown: spec.DeletionPolicy == resource.OrphanResources}
+		HarmlessTeardown: spec.DeletionPolicy == resource.OrphanResources,
+		Retention:        spec.DeletionPolicy.Retention(d.options.EmptyBucket, resource.EmptyBucketsVariable)}
 	if spec.Inputs.Bucket != "" { // two Units with one bucket would remove each other's files
 		analysis.Claim = new(spec.claim())
 	}

@@ -12,7 +12,7 @@ import (
 // Analyze checks the spec, and finds the files of the Unit's workspace.
 func (*Driver) Analyze(s driver.Subject) driver.Analysis {
 	spec := document.As[spec](s.Spec)
-	analysis := driver.Analysis{Invalid: spec.check(), HarmlessTeardown: true,
+	analysis := driver.Analysis{Invalid: spec.check(), HarmlessTeardown: true, Retention: "its published bundles stay",
 		Files: func() driver.FileUsage { return driver.FileUsage{Needs: fileNeed} }}
 	dir := path.Clean(spec.Source.Path)
 	if s.Tree == nil || !fs.ValidPath(dir) {

@@ -62,7 +62,7 @@ func (svc *Service) Apply(ctx context.Context, r Request) (operation.Outcome, er
 	}
 	ask := a.ConfirmAll("apply")
 	confirm := func(ctx context.Context, view *environment.View, c *desired.Candidate) error {
-		if len(MarkActs(report.WillMark, view, c)) == 0 {
+		if len(a.MarkActs(report.WillMark, view, c)) == 0 {
 			return nil // ask only about deletions, because the user can see all other changes in the documents
 		}
 		return ask(ctx, view, c)

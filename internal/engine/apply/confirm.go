@@ -1,6 +1,7 @@
 package apply
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -41,7 +42,7 @@ func (svc *Service) PublishChange(ctx context.Context, view *environment.View, b
 			if view.Gated() {
 				act.Verb = report.WillPropose
 			}
-			if refused = confirmation.Ask(ctx, slices.Concat([]report.PlannedAction{act}, c.Actions, editedActs(view.Desired, c))...); refused != nil {
+			if refused = confirmation.Ask(ctx, slices.Concat([]report.PlannedAction{act}, c.Actions, svc.editedActs(view.Desired, c))...); refused != nil {
 				return nil, refused
 			}
 			for _, step := range steps {
@@ -58,7 +59,7 @@ func (svc *Service) PublishChange(ctx context.Context, view *environment.View, b
 }
 
 // editedActs returns an action for each Unit that a change marks for deletion.
-func editedActs(base *gitstate.Snapshot, c *publish.Change) []report.PlannedAction {
+func (svc *Service) editedActs(base *gitstate.Snapshot, c *publish.Change) []report.PlannedAction {
 	var acts []report.PlannedAction
 	for _, edit := range c.Edits {
 		name, ok := resource.QualifiedNameOf(edit.Path, resource.UnitsPath)
@@ -72,7 +73,8 @@ func editedActs(base *gitstate.Snapshot, c *publish.Change) []report.PlannedActi
 		if markedAtPath(base, edit.Path) {
 			continue
 		}
-		acts = append(acts, report.PlannedAction{Verb: report.WillMark, On: name, Kind: u.Kind, Reason: "the next converge destroys its resources"})
+		reason := cmp.Or(svc.Runner.Drivers.Retention(u.Kind, u.Spec), "the next converge destroys its resources")
+		acts = append(acts, report.PlannedAction{Verb: report.WillMark, On: name, Kind: u.Kind, Reason: reason})
 	}
 	return acts
 }
@@ -95,7 +97,7 @@ func (a *Applier) ConfirmAll(operation string) Guard {
 	asked := a.svc.Confirm.Begin(operation, a.Scope.Environment)
 	return func(ctx context.Context, view *environment.View, c *desired.Candidate) error {
 		a.AnnounceSeparations()
-		acts := append(a.PublicationActs(c), MarkActs(report.WillMark, view, c)...)
+		acts := append(a.PublicationActs(c), a.MarkActs(report.WillMark, view, c)...)
 		return asked.Ask(ctx, acts...)
 	}
 }
@@ -135,21 +137,30 @@ func summarize(c *desired.Candidate) string {
 	return text
 }
 
-// MarkActs returns an action with the given verb for each Unit that a candidate marks for deletion.
-func MarkActs(verb report.Verb, view *environment.View, c *desired.Candidate) []report.PlannedAction {
+// MarkActs returns an action with the given verb for each Unit that a candidate marks for deletion. A Unit whose deletion waits for
+// an operator is only marked, whatever the verb.
+func (a *Applier) MarkActs(verb report.Verb, view *environment.View, c *desired.Candidate) []report.PlannedAction {
 	var acts []report.PlannedAction
 	for _, d := range c.Decisions {
 		if d.Disposition != desired.Marked {
 			continue
 		}
-		a := report.PlannedAction{Verb: verb, On: d.Unit, Reason: d.Gone}
+		act := report.PlannedAction{Verb: verb, On: d.Unit, Reason: d.Gone}
 		if u := view.State.Unit(d.Unit); u != nil {
-			a.Kind = u.Kind
-			a.Reason = MarkReason(u, d)
+			act.Kind = u.Kind
+			act.Reason = report.WithRetention(MarkReason(u, d), a.Retention(u))
+			if !a.svc.Runner.Drivers.Destroys(u.Kind, u.Spec) {
+				act.Verb = report.WillMark
+			}
 		}
-		acts = append(acts, a)
+		acts = append(acts, act)
 	}
 	return acts
+}
+
+// Retention says why deleting a Unit leaves its resources in place, or returns "" if it destroys them.
+func (a *Applier) Retention(u *observed.Unit) string {
+	return a.svc.Runner.Drivers.Retention(u.Kind, u.Spec)
 }
 
 // MarkReason says why a candidate marks a Unit for deletion.

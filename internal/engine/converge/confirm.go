@@ -43,7 +43,7 @@ func (c *confirmation) guard(a *apply.Applier) apply.Guard {
 	return func(ctx context.Context, view *environment.View, candidate *desired.Candidate) error {
 		acts := a.PublicationActs(candidate)
 		if !a.Proposes() {
-			acts = append(acts, apply.MarkActs(report.WillDestroy, view, candidate)...)
+			acts = append(acts, a.MarkActs(report.WillDestroy, view, candidate)...)
 		}
 		if confirmed, err := c.try(ctx, acts...); confirmed || err != nil {
 			return err

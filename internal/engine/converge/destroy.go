@@ -33,9 +33,13 @@ func (l *loop) startDeletions(ctx context.Context, due []string) (deleting bool,
 }
 
 func (l *loop) startDestroy(ctx context.Context, u *observed.Unit) error {
-	act := report.PlannedAction{Verb: report.WillDestroy, On: u.Name, Kind: u.Kind, Reason: "marked for deletion"}
-	if confirmed, err := l.confirm.try(ctx, act); !confirmed {
-		return err
+	drivers := l.svc.Drivers.Runner.Drivers
+	act := report.PlannedAction{Verb: report.WillDestroy, On: u.Name, Kind: u.Kind,
+		Reason: report.WithRetention("marked for deletion", drivers.Retention(u.Kind, u.Spec))}
+	if drivers.Destroys(u.Kind, u.Spec) { // otherwise the task runs no driver
+		if confirmed, err := l.confirm.try(ctx, act); !confirmed {
+			return err
+		}
 	}
 	t, err := l.newTask(ctx, report.Destroy, u.Name, act.Reason)
 	if err != nil {

@@ -111,7 +111,7 @@ func (l *loop) confirmRun(ctx context.Context) (abandoned []*resource.EffectLeas
 	if abandoned, l.ledger.foreignLeases, err = l.svc.Drivers.Runner.Leases.Ended(ctx, l.view); err != nil {
 		return nil, err
 	}
-	acts, err := p.actions(abandoned, l.svc.Inspect.TearsDown)
+	acts, err := p.actions(abandoned, l.svc.Drivers.Runner.Drivers)
 	if err != nil {
 		return nil, err
 	}

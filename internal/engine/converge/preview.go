@@ -8,6 +8,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -72,7 +73,7 @@ func (s *source) preview(ctx context.Context) (p preview, err error) {
 // units are the Units that it covers, or nil for all. No candidate is built, so every consumer counts as one that may get new values.
 func (svc *Service) PossibleActions(view *environment.View, next *observed.State, units []string) ([]report.PlannedAction, error) {
 	set := workset.Set{Selection: workset.Selection{Units: units, WithoutDependencies: true}, State: next, Documents: &builder.Documents{}}
-	acts, err := preview{view: view, next: set}.actions(nil, svc.Inspect.TearsDown)
+	acts, err := preview{view: view, next: set}.actions(nil, svc.Drivers.Runner.Drivers)
 	if err != nil {
 		return nil, err
 	}
@@ -86,10 +87,9 @@ func (svc *Service) PossibleActions(view *environment.View, next *observed.State
 	return acts, nil
 }
 
-// actions returns everything that the run may do, in order. abandoned are the leases to release, and tearsDown reports
-// whether a Unit's driver can destroy it.
-func (p preview) actions(abandoned []*resource.EffectLease, tearsDown func(*observed.Unit) bool) ([]report.PlannedAction, error) {
-	destroys, err := p.destroys(tearsDown)
+// actions returns everything that the run may do, in order. abandoned are the leases to release.
+func (p preview) actions(abandoned []*resource.EffectLease, drivers driver.Registry) ([]report.PlannedAction, error) {
+	destroys, err := p.destroys(drivers)
 	if err != nil {
 		return nil, err
 	}
@@ -106,7 +106,7 @@ func (p preview) actions(abandoned []*resource.EffectLease, tearsDown func(*obse
 }
 
 // destroys returns the Units to tear down and the roots to finalize, whether they are marked already or by the candidate.
-func (p preview) destroys(tearsDown func(*observed.Unit) bool) ([]report.PlannedAction, error) {
+func (p preview) destroys(drivers driver.Registry) ([]report.PlannedAction, error) {
 	names := completable(p.next.State, pendingDeletions(p.next))
 	for _, name := range completable(p.view.State, p.blocking) {
 		if !slices.Contains(names, name) {
@@ -131,10 +131,11 @@ func (p preview) destroys(tearsDown func(*observed.Unit) bool) ([]report.Planned
 		case d.Disposition == desired.Marked:
 			reason = apply.MarkReason(u, d)
 		}
+		reason = report.WithRetention(reason, drivers.Retention(u.Kind, u.Spec))
 		switch blockers := teardown.Blockers(state, name); {
 		case evidence != nil:
 			reason = "torn down already; its deletion is finalized"
-		case !tearsDown(u):
+		case !drivers.Destroys(u.Kind, u.Spec):
 			continue // its driver has no teardown, so an operator has to remove its resources
 		case len(blockers) > 0:
 			reason += "; after " + wording.List(blockers)

@@ -107,7 +107,7 @@ func (svc *Service) Delete(ctx context.Context, r Request) (operation.Outcome, e
 	}
 	var effects *report.Effects
 	if r.Dry {
-		effects = effectsOf(view, r, removed)
+		effects = svc.effectsOf(view, r, removed)
 	} else {
 		svc.Apply.Tidy(ctx, view)
 	}
@@ -198,6 +198,7 @@ func (svc *Service) markForDeletion(ctx context.Context, view *environment.View,
 		svc.Report.Emit(report.Notef("DRY", "%s is marked for deletion already", r.Name))
 	} else {
 		svc.Report.Emit(wouldMark(r.Name, view.Refs.Desired, teardown.Blockers(view.State, r.Name)))
+		svc.noteRetentions(view.State, c.Units)
 	}
 	return publish.Publication{}, nil
 }

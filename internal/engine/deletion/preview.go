@@ -16,7 +16,7 @@ func (r Request) OfUnit() bool { return !r.Removed && (r.Kind == "" || r.Kind ==
 
 // effectsOf describes a deletion that has passed its dry run, together with the converge that follows it. removed are the Units that a
 // request with Removed would mark. It returns nil for a request that only cancels or finishes a deletion.
-func effectsOf(view *environment.View, r Request, removed []string) *report.Effects {
+func (svc *Service) effectsOf(view *environment.View, r Request, removed []string) *report.Effects {
 	if r.Cancel || r.TornDownByHand || retainedAlready(view, r) {
 		return nil
 	}
@@ -38,15 +38,15 @@ func effectsOf(view *environment.View, r Request, removed []string) *report.Effe
 		return e
 	}
 	if r.OfUnit() {
-		e.Add(report.EffectTearDown, reason+waitText(view.State, r.Name, units), r.Name)
+		e.Add(report.EffectTearDown, svc.teardownText(view.State, r.Name, reason, units), r.Name)
 		return e
 	}
-	addConverge(e, view.State, units, reason)
+	svc.addConverge(e, view.State, units, reason)
 	return e
 }
 
 // addConverge adds the effects of converging a whole environment after some Units were marked. It also finishes other published work.
-func addConverge(e *report.Effects, state *observed.State, marked []string, reason string) {
+func (svc *Service) addConverge(e *report.Effects, state *observed.State, marked []string, reason string) {
 	leaving := slices.Concat(marked, state.Deleting())
 	ready := slices.DeleteFunc(slices.Clone(state.Names()), func(name string) bool {
 		status, err := state.Status(name)
@@ -56,15 +56,38 @@ func addConverge(e *report.Effects, state *observed.State, marked []string, reas
 	for _, name := range state.Names() {
 		switch {
 		case slices.Contains(marked, name):
-			e.Add(report.EffectTearDown, reason+waitText(state, name, leaving), name)
+			e.Add(report.EffectTearDown, svc.teardownText(state, name, reason, leaving), name)
 		case slices.Contains(leaving, name):
-			e.Add(report.EffectTearDown, "it is marked for deletion already"+waitText(state, name, leaving), name)
+			e.Add(report.EffectTearDown, svc.teardownText(state, name, "it is marked for deletion already", leaving), name)
 		case slices.Contains(ready, name):
 			e.Add(report.EffectDeploy, "its published document is not deployed yet", name)
 		case slices.Contains(following, name):
 			e.Add(report.EffectDeploy, "it may have to follow a Unit that is deployed", name)
 		}
 	}
+}
+
+// teardownText extends the reason for a Unit's teardown by the resources that stay and the dependents that delay it.
+func (svc *Service) teardownText(state *observed.State, unit, reason string, leaving []string) string {
+	return report.WithRetention(reason, svc.retention(state, unit)) + waitText(state, unit, leaving)
+}
+
+// noteRetentions logs which of the Units would keep their resources if they were deleted.
+func (svc *Service) noteRetentions(state *observed.State, units []string) {
+	for _, name := range units {
+		if retention := svc.retention(state, name); retention != "" {
+			svc.Report.Emit(report.Notef("DRY", "%s: %s", name, retention))
+		}
+	}
+}
+
+// retention says why deleting a Unit leaves its resources in place. It returns "" if they are destroyed, or if the Unit is unreadable.
+func (svc *Service) retention(state *observed.State, unit string) string {
+	u := state.Unit(unit)
+	if u == nil {
+		return ""
+	}
+	return svc.Runner.Drivers.Retention(u.Kind, u.Spec)
 }
 
 // waitText names the dependents that delay a Unit's teardown because they are not leaving themselves, or returns "".

@@ -45,6 +45,7 @@ func (svc *Service) deleteRemoved(ctx context.Context, view *environment.View, d
 		staying := slices.DeleteFunc(teardown.Blockers(view.State, name), func(consumer string) bool { return slices.Contains(c.Units, consumer) })
 		svc.Report.Emit(wouldMark(name, view.Refs.Desired, staying))
 	}
+	svc.noteRetentions(view.State, c.Units)
 	return publish.Publication{}, c.Units, nil
 }
 

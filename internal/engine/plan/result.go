@@ -72,7 +72,8 @@ func (s *summary) complete(ctx context.Context, r *report.UnitResult, certainty 
 	}
 	if f.Teardown {
 		f.Remade = d != nil && d.Declaration != nil
-		r.Reason = s.teardownReason(r.Unit, d)
+		f.Retention = s.applier.Retention(s.known.next.Unit(r.Unit))
+		r.Reason = report.WithRetention(s.teardownReason(r.Unit, d), f.Retention)
 		s.addDestroyPlan(r)
 	}
 	if s.unverified && r.Outcome == report.Waiting {
@@ -166,7 +167,10 @@ func assumedValues(unknown bool) string {
 // teardownReason describes the pending deletion of a Unit.
 func (s *summary) teardownReason(name string, d *desired.Decision) string {
 	u := s.known.next.Unit(name)
-	reason := "marked for deletion: it is torn down"
+	reason := "marked for deletion"
+	if s.applier.Retention(u) == "" {
+		reason += ": it is torn down"
+	}
 	if d != nil && d.Declaration != nil {
 		reason += ", then recreated from " + d.Declaration.File
 		if kind := d.Declaration.Kind(); kind != u.Kind {

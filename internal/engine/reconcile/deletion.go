@@ -1,6 +1,7 @@
 package reconcile
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
@@ -20,8 +21,9 @@ func (svc *Service) reconcileDeletion(ctx context.Context, view *environment.Vie
 		Unit: u.Name, Kind: u.Kind, State: report.Wait, Outcome: report.Waiting, Producers: u.Producers(),
 		Reason: teardown.Pending(u.Metadata, blockers),
 	}
+	retention := svc.Drivers.Runner.Drivers.Retention(u.Kind, u.Spec)
 	if r.Plan && len(blockers) == 0 {
-		waiting.Reason += "; reconcile without --plan tears it down"
+		waiting.Reason += "; " + cmp.Or(retention, "reconcile without --plan tears it down")
 	}
 	if r.Plan || len(blockers) > 0 {
 		svc.Report.Emit(report.UnitState{Unit: r.Unit, State: report.Wait, Reason: waiting.Reason})
@@ -34,7 +36,7 @@ func (svc *Service) reconcileDeletion(ctx context.Context, view *environment.Vie
 	if err != nil {
 		return report.UnitResult{}, false, err
 	}
-	t.Reason = "marked for deletion"
+	t.Reason = report.WithRetention("marked for deletion", retention)
 	session, err := svc.Drivers.OpenSession(ctx, view.Scope)
 	if err != nil {
 		return report.UnitResult{}, false, err

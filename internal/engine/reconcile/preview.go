@@ -8,7 +8,7 @@ import (
 )
 
 // effectsOf describes a reconcile without running its driver.
-func effectsOf(view *environment.View, r Request) (*report.Effects, error) {
+func (svc *Service) effectsOf(view *environment.View, r Request) (*report.Effects, error) {
 	e := &report.Effects{}
 	u := view.State.Unit(r.Unit)
 	switch {
@@ -18,7 +18,8 @@ func effectsOf(view *environment.View, r Request) (*report.Effects, error) {
 		e.Add(report.EffectNone, view.State.Blocks[r.Unit], r.Unit)
 		return e, nil
 	case u.Metadata.Deletion != nil:
-		e.Add(report.EffectTearDown, "it is marked for deletion", r.Unit)
+		retention := svc.Drivers.Runner.Drivers.Retention(u.Kind, u.Spec)
+		e.Add(report.EffectTearDown, report.WithRetention("it is marked for deletion", retention), r.Unit)
 		return e, nil
 	}
 	status, err := view.State.Status(r.Unit)

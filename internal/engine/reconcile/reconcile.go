@@ -65,7 +65,7 @@ func (svc *Service) Reconcile(ctx context.Context, r Request) (operation.Outcome
 		return operation.Outcome{}, err
 	}
 	if r.Dry {
-		effects, err := effectsOf(view, r)
+		effects, err := svc.effectsOf(view, r)
 		return operation.Outcome{Effects: effects}, err
 	}
 	svc.Report.Refs(view)

@@ -109,9 +109,10 @@ func unitRemark(run report.Run, u report.UnitResult) (remark, bool) {
 	switch { // only plans have a Forecast
 	case u.Teardown() && u.Forecast.Remade:
 		return remark{annotation(report.Warning, in+" will be deleted and recreated",
-			"everything that it manages will be destroyed first", u.Position), u.Unit}, true
+			cmp.Or(u.Forecast.Retention, "everything that it manages will be destroyed first"), u.Position), u.Unit}, true
 	case u.Teardown():
-		return remark{annotation(report.Warning, in+" will be deleted", "everything that it manages will be destroyed", u.Position), u.Unit}, true
+		return remark{annotation(report.Warning, in+" will be deleted",
+			cmp.Or(u.Forecast.Retention, "everything that it manages will be destroyed"), u.Position), u.Unit}, true
 	case u.Losses()+u.Changes.Forget > 0:
 		return remark{annotation(report.Warning, in+" loses resources", u.Changes.String()+": "+u.Reason, u.Position), u.Unit}, true
 	case u.Outcome == report.Planned:

@@ -72,14 +72,18 @@ func lostResources(u report.UnitResult, limit int) string {
 // lossesOf describes the destructive changes of one Unit, such as "2 to destroy, 1 to replace".
 func lossesOf(u report.UnitResult) string {
 	if u.Teardown() {
+		fate := "the unit is deleted"
+		if u.Forecast.Remade {
+			fate += " and recreated"
+		}
+		if u.Forecast.Retention != "" {
+			return fate + "; " + inline(shorten(u.Forecast.Retention, 200))
+		}
 		what := "everything"
 		if n := u.Changes.Destroy; n > 0 {
 			what = wording.Plural(n, "resource", "resources")
 		}
-		if u.Forecast.Remade {
-			return what + ", the unit is deleted and recreated"
-		}
-		return what + ", the unit is deleted"
+		return what + ", " + fate
 	}
 	var parts []string
 	if n := u.Changes.Destroy; n > 0 {

@@ -29,7 +29,7 @@ func (p planPage) nextSteps() section {
 	if slices.ContainsFunc(run.Units, usesLastValues) {
 		add("Approximate plans use the last known values. The new values may change or replace more resources.")
 	}
-	if count.Teardown > 0 {
+	if count.Teardown > count.Retaining {
 		add("The next converge destroys units that are marked for deletion." + teardownNote)
 	}
 	blocked := slices.ContainsFunc(run.Problems, report.Problem.IsUnreviewed)
