@@ -48,7 +48,7 @@ type InitResult struct {
 	MarkedExisting, Unmarked int
 	// Environments are the names of the adopted environments, in the order of deployment.
 	Environments []string
-	// Suggestions are the commands for the Dockerfiles and charts that have no Unit.
+	// Suggestions are the commands for the Dockerfiles, charts and overlays that have no Unit.
 	Suggestions []application.Suggestion
 }
 
@@ -64,6 +64,10 @@ type WrittenFile struct {
 // The result holds notes even if there is an error.
 func (e *Engine) Init(ctx context.Context, r InitRequest) (InitResult, error) {
 	co := e.Checkout
+	var err error
+	if r.Answers.Promoting, err = promotingEnvironments(r.Promotions); err != nil {
+		return InitResult{}, err
+	}
 	layout := defaultLayout
 	var unmanaged []string
 	if p, err := environment.LoadProject(co.work); err == nil {
@@ -71,14 +75,16 @@ func (e *Engine) Init(ctx context.Context, r InitRequest) (InitResult, error) {
 		layout = scaffold.Layout{EnvironmentsPath: p.EnvironmentsPath, StackTemplatesPath: p.StackTemplatesPath}
 	}
 	existing := adopt.ExistingUnits(co.work, layout)
-	inventories := e.validator().Inventories(ctx)
-	for _, in := range inventories { // add the Units that Stacks declare, which have no file of their own
+	var environments []string
+	for _, in := range e.validator().Inventories(ctx) {
+		environments = append(environments, in.Environment.Name)
+		// Add the Units that Stacks declare, which have no file of their own.
 		maps.DeleteFunc(in.Units, func(name string, _ *resource.AuthoredUnit) bool { return resource.StackOf(name) == "" })
 		existing = append(existing, adopt.Existing(in.Environment.Name, in.Units)...)
 	}
 	proposal, err := adopt.Propose(ownership.Worktree{FS: co.work, Dir: co.root},
 		adopt.Options{Project: r.Project, Environment: r.Environment, Answers: r.Answers, Workflow: r.Workflow != "",
-			Existing: existing, Unmanaged: unmanaged, HasEnvironments: len(inventories) > 0,
+			Existing: existing, Unmanaged: unmanaged, Environments: environments,
 			AtAdoption: func() (driver.Tree, error) { return co.treeAtAdoption(ctx, existing) }})
 	result := InitResult{Notes: proposal.Notes, Skipped: proposal.Skipped, MarkedExisting: proposal.MarkedExisting, Unmarked: proposal.Unmarked,
 		Environments: slices.Concat(proposal.Stages...)}
@@ -92,7 +98,7 @@ func (e *Engine) Init(ctx context.Context, r InitRequest) (InitResult, error) {
 		return result, &operation.UsageError{Message: "no root module can be adopted yet; see the LOOK AT lines"}
 	case empty:
 		return result, &operation.UsageError{Message: "no Terraform root module found: no directory has a backend or a terragrunt.hcl, or configures a provider; " +
-			"there is no Dockerfile or chart either; use gitopsctr create for single documents and the workflow, or gitopsctr demo for an example"}
+			"there is no Dockerfile, chart or kustomization either; use gitopsctr create for single documents and the workflow, or gitopsctr demo for an example"}
 	}
 	sources, notes, err := co.promotionSources(r.Promotions, proposal.Environments)
 	result.Notes = append(result.Notes, notes...)
@@ -118,6 +124,19 @@ func (e *Engine) Init(ctx context.Context, r InitRequest) (InitResult, error) {
 	return result, nil
 }
 
+// promotingEnvironments returns the sorted names in the values of --promote-from.
+func promotingEnvironments(promotions []string) (names []string, err error) {
+	for _, promotion := range promotions {
+		target, source, _ := strings.Cut(promotion, "=")
+		if resource.CheckUID(target) != nil || resource.CheckUID(source) != nil {
+			return nil, &operation.UsageError{Message: fmt.Sprintf(
+				"--promote-from %q must have the form TARGET=SOURCE with two environment names, such as prod=dev", promotion)}
+		}
+		names = append(names, target, source)
+	}
+	return slices.Compact(slices.Sorted(slices.Values(names))), nil
+}
+
 // promotionSources returns the sources of each promotion target, and a note for each target that exists already.
 func (co *Checkout) promotionSources(promotions, adopted []string) (sources map[string][]string, notes []adopt.Note, err error) {
 	existing, _ := co.EnvironmentNames() // there are none without a Project
@@ -127,7 +146,8 @@ func (co *Checkout) promotionSources(promotions, adopted []string) (sources map[
 		target, source, _ := strings.Cut(promotion, "=")
 		if !slices.Contains(known, target) || !slices.Contains(known, source) {
 			return nil, nil, &operation.UsageError{Message: fmt.Sprintf(
-				"--promote-from %q must have the form TARGET=SOURCE, with two of the environments %s", promotion, wording.List(known))}
+				"--promote-from %q must have the form TARGET=SOURCE, with two of the environments %s; to create missing ones, add --environments %s,%s",
+				promotion, wording.List(known), source, target)}
 		}
 		sources[target] = append(sources[target], source)
 		if slices.Contains(existing, target) {

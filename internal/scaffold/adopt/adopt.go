@@ -37,8 +37,8 @@ type Options struct {
 	AtAdoption func() (driver.Tree, error)
 	// Unmanaged holds the Project's patterns of directories that get no Unit.
 	Unmanaged []string
-	// HasEnvironments reports that the Project already has an Environment.
-	HasEnvironments bool
+	// Environments are the Environments that the Project already has.
+	Environments []string
 }
 
 // An ExistingUnit is a Unit that already has a document. Propose matches it to an instance, and never changes the document.
@@ -68,7 +68,7 @@ type Proposal struct {
 	// Unmarked counts the other new Units.
 	Unmarked int
 	Notes    []Note
-	// ApplicationFiles are the Dockerfiles and each Chart.yaml, which get no Unit here.
+	// ApplicationFiles are the Dockerfiles, each Chart.yaml and the kustomizations, which get no Unit here.
 	ApplicationFiles []string
 }
 
@@ -84,21 +84,17 @@ type adoption struct {
 // Propose finds the root modules of a tree and returns their Units. An unusable answer is an *AnswerError. A problem with a single
 // root is a note, never an error.
 func Propose(tree config.Tree, o Options) (Proposal, error) {
-	a := &adoption{Options: o, rootFinder: newRootFinder(tree, o.Answers.Exclude, o.Unmanaged)}
-	a.environmentNames = environmentNames{declared: o.Answers.declaredEnvironments(), fallback: o.Environment}
-	if err := a.findRoots(); err != nil {
+	a, err := discover(tree, o)
+	if err != nil {
 		return Proposal{}, err
 	}
-	fileAssigner{a.rootFinder, a.environmentNames}.assignFiles()
-	a.readAtlantis()
+	if implied, ok := a.impliedOptions(); ok { // the names of environments affect which files and directories belong to one
+		o = implied
+		if a, err = discover(tree, o); err != nil {
+			return Proposal{}, err
+		}
+	}
 	tools := newToolChooser(a.repository, a.Workflow)
-	a.findEnvironmentDirs()
-	a.findJobWorkspaces()
-	a.targetUnscopedAnswers()
-
-	// Find and name the instances of each root.
-	finder := instanceFinder{environmentNames: a.environmentNames, answers: o.Answers, existing: o.Existing}
-	a.instanceSet = finder.instancesOfAll(a.roots)
 	checker := answerChecker{instanceSet: a.instanceSet, answers: o.Answers, environment: o.Environment}
 	if err := checker.checkAnswers(); err != nil {
 		return Proposal{}, err
@@ -122,6 +118,23 @@ func Propose(tree config.Tree, o Options) (Proposal, error) {
 	a.reportIgnoredAnswers()
 	a.reportJobVariables()
 	return a.proposal(), nil
+}
+
+// discover finds the roots of a tree, and the instances of each root.
+func discover(tree config.Tree, o Options) (*adoption, error) {
+	a := &adoption{Options: o, rootFinder: newRootFinder(tree, o.Answers.Exclude, o.Unmanaged)}
+	a.environmentNames = environmentNames{declared: o.Answers.declaredEnvironments(), fallback: o.Environment}
+	if err := a.findRoots(); err != nil {
+		return nil, err
+	}
+	fileAssigner{a.rootFinder, a.environmentNames}.assignFiles()
+	a.readAtlantis()
+	a.findEnvironmentDirs()
+	a.findJobWorkspaces()
+	a.targetUnscopedAnswers()
+	finder := instanceFinder{environmentNames: a.environmentNames, answers: o.Answers, existing: o.Existing}
+	a.instanceSet = finder.instancesOfAll(a.roots)
+	return a, nil
 }
 
 // proposal collects the Units and the notes. It first skips the instances whose document would be invalid, and all instances that
@@ -153,17 +166,17 @@ func (a *adoption) proposal() Proposal {
 			a.notes.merge(in.remarks)
 		}
 	}
-	slices.Sort(p.Environments)
 	slices.SortFunc(p.Units, func(a, b scaffold.TerraformUnit) int {
 		return cmp.Or(strings.Compare(a.Environment, b.Environment), strings.Compare(a.Name, b.Name))
 	})
 	p.Notes = a.notes.distinct()
-	p.Stages = stages(filter(a.instances, func(in *instance) bool { return !in.skipped() }))
 	p.ApplicationFiles = filter(a.applicationFiles, func(file string) bool { return a.included(path.Dir(file)) })
+	empty := filter(a.promotionEnvironments(), func(name string) bool { return !slices.Contains(p.Environments, name) })
 	if len(a.instances) == 0 && len(p.ApplicationFiles) > 0 {
-		p.Environments = a.environmentsWithoutRoots()
-		p.Stages = emptyStages(p.Environments)
+		empty = a.environmentsWithoutRoots()
 	}
+	p.Environments = slices.Sorted(slices.Values(append(p.Environments, empty...)))
+	p.Stages = stages(filter(a.instances, func(in *instance) bool { return !in.skipped() }), empty)
 	return p
 }
 
@@ -172,7 +185,7 @@ func (a *adoption) environmentsWithoutRoots() []string {
 	if len(a.declared) > 0 {
 		return slices.Sorted(slices.Values(a.declared))
 	}
-	if a.HasEnvironments && a.Answers.Environment == "" {
+	if len(a.Environments) > 0 && a.Answers.Environment == "" {
 		return nil
 	}
 	return []string{a.fallback}

@@ -19,6 +19,8 @@ type Answers struct {
 	Exclude                                                                    []string
 	// Environment equals Options.Environment if the user passed it, and is empty if that is a default.
 	Environment string
+	// Promoting holds the targets and sources that --promote-from names.
+	Promoting []string
 }
 
 // An AnswerError reports an answer that cannot be used.

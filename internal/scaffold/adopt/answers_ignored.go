@@ -39,7 +39,8 @@ func (a *adoption) reportIgnoredAnswers() {
 		}
 	}
 	for _, name := range append(a.Answers.declaredEnvironments(), a.Answers.Environment) {
-		if name != "" && !slices.ContainsFunc(a.instances, func(in *instance) bool { return in.environment == name }) {
+		isForApplications := len(a.applicationFiles) > 0 && slices.Contains(a.Answers.Promoting, name)
+		if name != "" && !isForApplications && !a.hasInstanceIn(name) {
 			a.notes.add(noteNoSuchEnvironment, name)
 		}
 	}

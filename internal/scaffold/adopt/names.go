@@ -34,6 +34,10 @@ func (a *adoption) nameInstances() {
 		}
 		taken[in.environment+"/"+in.name] = true
 	}
+	if a.Environment == sharedEnvironment && a.Answers.Environment == "" {
+		a.reportSingleStates()
+		return
+	}
 	a.reportFallbackEnvironment()
 }
 

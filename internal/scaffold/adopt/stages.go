@@ -2,8 +2,8 @@ package adopt
 
 import "github.com/gitopsctr/gitopsctr/internal/scaffold"
 
-// stages groups the environments of the instances in the order of deployment.
-func stages(instances []*instance) [][]string {
+// stages groups the environments of the instances, and the empty ones, in the order of deployment.
+func stages(instances []*instance, empty []string) [][]string {
 	nodes := map[*instance]*scaffold.UnitNode{}
 	var all []*scaffold.UnitNode
 	for _, in := range instances {
@@ -17,14 +17,8 @@ func stages(instances []*instance) [][]string {
 			}
 		}
 	}
-	return scaffold.Stages(all)
-}
-
-// emptyStages orders environments that have no Units.
-func emptyStages(environments []string) [][]string {
-	var nodes []*scaffold.UnitNode
-	for _, name := range environments {
-		nodes = append(nodes, &scaffold.UnitNode{Environment: name})
+	for _, name := range empty {
+		all = append(all, &scaffold.UnitNode{Environment: name})
 	}
-	return scaffold.Stages(nodes)
+	return scaffold.Stages(all)
 }
