@@ -13,7 +13,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// suggestUnits returns the commands for the Dockerfiles and charts that have no Unit in the first environment of a release.
+// suggestUnits returns the commands for the Dockerfiles, charts and overlays that have no Unit.
 func (e *Engine) suggestUnits(ctx context.Context, project string, proposal adopt.Proposal, files []WrittenFile,
 	promoted []string) []application.Suggestion {
 	if len(proposal.ApplicationFiles) == 0 {
@@ -28,16 +28,19 @@ func (e *Engine) suggestUnits(ctx context.Context, project string, proposal adop
 			promoted = append(promoted, env.Name)
 		}
 	}
+	survey := application.Survey{Tree: e.work, Project: project, Files: proposal.ApplicationFiles, IsEnvironment: adopt.IsCommonEnvironment}
 	names = slices.DeleteFunc(names, func(name string) bool { return slices.Contains(promoted, name) })
-	survey := application.Survey{Tree: e.work, Project: project, Environment: adopt.EarliestEnvironment(names),
-		Files: proposal.ApplicationFiles, Units: map[string]*resource.AuthoredUnit{}}
-	for name, u := range units[survey.Environment] {
-		survey.Units[name] = u.AuthoredUnit
+	for _, name := range slices.Concat(adopt.InReleaseOrder(names), adopt.InReleaseOrder(promoted)) {
+		env := application.Environment{Name: name, Units: map[string]*resource.AuthoredUnit{}}
+		for unit, u := range units[name] {
+			env.Units[unit] = u.AuthoredUnit
+		}
+		survey.Environments = append(survey.Environments, env)
 	}
 	return survey.Suggestions()
 }
 
-// fitApplication completes a new Unit from its Dockerfile or chart.
+// fitApplication completes a new Unit from its Dockerfile, chart or overlay.
 func (co *Checkout) fitApplication(u scaffold.Unit, images []string) (scaffold.Unit, error) {
 	p, err := environment.LoadProject(co.work)
 	if err != nil {

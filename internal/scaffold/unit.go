@@ -25,6 +25,8 @@ type Unit struct {
 	// ValuesFiles and ImageValues configure a chart.
 	ValuesFiles []string
 	ImageValues []ImageValue
+	// Overlay is set if SourcePath is a kustomization.
+	Overlay *Overlay
 }
 
 // KindOf returns the Unit kind with the given name or driver name.
@@ -67,6 +69,9 @@ func (u Unit) YAML() string {
 		"VALUES", u.chartValues(),
 		"BUNDLE", cmp.Or(u.Bundle, "frontend"),
 	).Replace(kind.Scaffold.Spec)
+	if u.Overlay != nil {
+		spec = u.Overlay.spec(u.Name)
+	}
 	return head(gvk, resource.Authored, u.Name) + "spec:\n" + u.source(kind.Scaffold.Inputs) + spec + optionalSettings
 }
 

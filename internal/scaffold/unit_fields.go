@@ -22,6 +22,12 @@ func imagePointer(target, field string) string {
 	return "/images/" + document.PointerToken(target) + "/" + field
 }
 
+// imageReference renders the reference to a field of the image that a Unit publishes as target.
+func imageReference(unit, target, field string) string {
+	const reference = "fromArtifact: {unit: %s, name: containers, apiVersion: artifact.gitopsctr.io/v1, kind: ContainerImages, pointer: %s}"
+	return fmt.Sprintf(reference, scalar(unit), imagePointer(target, field))
+}
+
 // imageOrigin renders the field that builds or copies an image.
 func (u Unit) imageOrigin() string {
 	if u.CopiedTarget != "" {
@@ -50,7 +56,6 @@ func (u Unit) chartValues() string {
 
 // nestedValues renders values as the nested mappings below spec.values. Each line starts with a line break.
 func nestedValues(values []ImageValue) string {
-	const reference = "fromArtifact: {unit: %s, name: containers, apiVersion: artifact.gitopsctr.io/v1, kind: ContainerImages, pointer: %s}"
 	var text strings.Builder
 	writeLine := func(depth int, line string) { text.WriteString("\n    " + strings.Repeat("  ", depth) + line) }
 	var previous []string
@@ -61,7 +66,7 @@ func nestedValues(values []ImageValue) string {
 				writeLine(depth, scalar(key)+":")
 			}
 		}
-		writeLine(len(v.Keys), fmt.Sprintf(reference, scalar(v.Unit), imagePointer(v.Target, v.Field)))
+		writeLine(len(v.Keys), imageReference(v.Unit, v.Target, v.Field))
 		previous = v.Keys
 	}
 	return text.String()

@@ -30,9 +30,12 @@ new Unit copies that image instead.
 
 A chart gets the environment's values file, such as values-prod.yaml. --image
 sets its value "image", or another one such as worker.image, to the image of a
-Unit, in the form that values.yaml has.
+Unit, in the form that the values files have.
 
-Then fill in the image's repository, or the chart's cluster and namespace.`,
+A kustomization, with --kind KubernetesManifests, is applied directly. --image
+replaces the image that its manifests call VALUE.
+
+Then fill in the image's repository, or the cluster and namespace.`,
 		Example: `  gitopsctr create unit network -e dev --kind Terraform --source-path infrastructure/network`,
 		RunE: func(c *cobra.Command, _ []string) error {
 			if err := require(c, "environment", "kind"); err != nil {
@@ -55,7 +58,7 @@ Then fill in the image's repository, or the chart's cluster and namespace.`,
 	f.StringVar(&kindName, "driver", "", "same as --kind")
 	c.MarkFlagsMutuallyExclusive("kind", "driver")
 	f.StringVar(&d.SourcePath, "source-path", ".", "directory of the Unit's files, or a Dockerfile")
-	f.StringArrayVar(&r.Images, "image", nil, "`[VALUE=]UNIT` whose image the chart runs (repeatable)")
+	f.StringArrayVar(&r.Images, "image", nil, "`[VALUE=]UNIT` whose image the chart or overlay runs (repeatable)")
 	createFlags(c, &r, "force")
 	for _, flag := range []string{"kind", "driver"} {
 		_ = c.RegisterFlagCompletionFunc(flag, cobra.FixedCompletions(resource.UnitKinds(), cobra.ShellCompDirectiveNoFileComp)) // it exists

@@ -26,12 +26,13 @@ func newInit(o *globalOptions) *cobra.Command {
 		Long: `Init finds the Terraform and OpenTofu root modules and the Terragrunt units in
 the repository. It writes gitopsctr.yaml, the Environments, one Unit per state,
 and a workflow if the forge is known. It overwrites nothing, runs nothing and
-commits nothing. For each Dockerfile and Helm chart without a Unit, it prints
-the command that creates one.
+commits nothing. For each Dockerfile, Helm chart and Kustomize overlay without a
+Unit, it prints the command that creates one.
 
 Environments come from directories, var files, backend files, workspaces,
 atlantis.yaml and the variable with which Terragrunt selects a state. A root
 that reads another root's state with terraform_remote_state depends on it.
+If nothing names other environments, those of --promote-from are created.
 
 A Terragrunt unit keeps running through Terragrunt. If it has a
 terragrunt.rendered.json, it is converted to plain Terraform instead.
@@ -161,15 +162,16 @@ func (o *globalOptions) printInit(result engine.InitResult, dry bool) error {
 	return err
 }
 
-const suggestionAdvice = `    NOTE     to deploy these, run their commands for each environment, and fill in the registry and cluster
+const suggestionAdvice = `    NOTE     to deploy these, run their commands, and fill in the registry and cluster
+             repeat them with -e for each environment that has no commands above
              then update the workflow, if you have one: gitopsctr create workflow --force
 `
 
 func (o *globalOptions) printSuggestions(suggestions []application.Suggestion) {
 	for _, s := range suggestions {
 		text := singleLine(s.File)
-		if s.Unconnected {
-			text += ", which matches no image: it runs its default images, unless you add --image or set its values"
+		if len(s.Remarks) > 0 {
+			text += ", which " + strings.Join(s.Remarks, "\n             and ")
 		}
 		if s.Command != "" {
 			text += "\n             " + singleLine(s.Command)

@@ -23,15 +23,21 @@ var (
 		infrastructure iac live stacks roots deployments deployment deploy accounts projects components`))
 )
 
-// EarliestEnvironment returns the environment that is likely to get a release first, judging by the names. It returns "" for none.
-func EarliestEnvironment(names []string) string {
-	for _, common := range commonEnvironments {
-		if i := slices.IndexFunc(names, func(name string) bool { return slices.Contains(words(name), common) }); i >= 0 {
-			return names[i]
+// InReleaseOrder returns the distinct environments in the order in which they are likely to get a release, judging by their names.
+func InReleaseOrder(names []string) []string {
+	rank := func(name string) int {
+		if i := slices.IndexFunc(commonEnvironments, func(common string) bool { return slices.Contains(words(name), common) }); i >= 0 {
+			return i
 		}
+		return len(commonEnvironments)
 	}
-	return cmp.Or(names...)
+	return slices.Compact(slices.SortedFunc(slices.Values(names), func(a, b string) int {
+		return cmp.Or(cmp.Compare(rank(a), rank(b)), strings.Compare(a, b))
+	}))
 }
+
+// IsCommonEnvironment reports whether a word is a usual name for an environment.
+func IsCommonEnvironment(word string) bool { return oneOf(commonEnvironments, word) }
 
 // oneOf reports whether a list of lower-case words contains word, in any case.
 func oneOf(list []string, word string) bool { return slices.Contains(list, strings.ToLower(word)) }

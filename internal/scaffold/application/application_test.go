@@ -42,24 +42,42 @@ func builtImage(t *testing.T) map[string]*resource.AuthoredUnit {
 
 const standardValues = `image: {repository: nginx, tag: ""}`
 
+// pod returns the manifest of a Pod that runs the images.
+func pod(images ...string) string {
+	return "---\nkind: Pod\nspec: {containers: [{image: '" + strings.Join(images, "'}, {image: '") + "'}]}\n"
+}
+
 func TestSuggestions(t *testing.T) {
 	t.Parallel()
 	for name, test := range map[string]struct {
 		files files
-		// want has each command's name, source and images.
+		// want has each command's name, source, images and remarks.
 		want []string
 	}{
 		"the only image and chart": {files{"Dockerfile": "", "c/Chart.yaml": "name: app", "c/values.yaml": standardValues},
 			[]string{"shop-image .", "app c shop-image"}},
 		"a chart of other software": {files{"api/Dockerfile": "", "c/Chart.yaml": "name: db", "c/values.yaml": "image: {repository: redis}"},
-			[]string{"api-image api", "db c"}},
+			[]string{"api-image api UNUSED", "db c NO-IMAGE"}},
 		"a chart beside its code": {files{"a/Dockerfile": "", "b/Dockerfile": "", "b/c/Chart.yaml": "name: x", "b/c/values.yaml": standardValues},
-			[]string{"a-image a", "b-image b", "x b/c b-image"}},
+			[]string{"a-image a UNUSED", "b-image b", "x b/c b-image"}},
 		"one chart for several images": {files{"order-api/src/Dockerfile": "", "Dockerfile.jobs": "", "c/Chart.yaml": "name: all",
 			"c/values.yaml": "orderApi: {image: x, proxy: {image: envoy}}\nworker: {image: {repository: acme/jobs}}"},
 			[]string{"jobs-image Dockerfile.jobs", "order-api-image order-api/src", "all c orderApi.image=order-api-image worker.image=jobs-image"}},
 		"an image that has a Unit": {files{"old/Dockerfile": "", "c/Chart.yaml": "name: built", "c/values.yaml": standardValues},
 			[]string{"built-2 c built"}},
+		"an image in the environment's values": {files{"Dockerfile": "", "c/Chart.yaml": "name: app", "c/values.yaml": "image: {tag: a}",
+			"c/values-dev.yaml": "image: {repository: acme/x}"}, []string{"shop-image .", "app c shop-image"}},
+		"an overlay for each environment": {files{"api/Dockerfile": "", "jobs/Dockerfile": "",
+			"k8s/base/kustomization.yaml": "resources: [a.yaml]", "k8s/base/a.yaml": pod("redis:7") + pod("acme/shop-api:1"),
+			"k8s/dev/kustomization.yml": "bases: [../base]", "k8s/production/kustomization.yaml": "resources: [../dev]",
+			"k8s/local/kustomization.yaml": "resources: [../base]", "qa/x/kustomization.yaml": "resources: [../../k8s/base]"},
+			[]string{"api-image api", "jobs-image jobs UNUSED", "shop k8s/dev acme/shop-api=api-image",
+				"api-image -e prod api", "shop -e prod k8s/production acme/shop-api=api-image", "OTHER", "OTHER"}},
+		"the only image and overlay": {files{"Dockerfile": "", "web/a.yaml": pod("postgres", "app"),
+			"web/kustomization.yaml": "{resources: [a.yaml, .], secretGenerator: [{name: a}]}", "part/kustomization.yaml": "kind: Component"},
+			[]string{"shop-image .", "web web app=shop-image SECRETS"}},
+		"a promotion copies an image under its name": {files{"old/Dockerfile": "", "prod/kustomization.yaml": "resources: [a.yaml]",
+			"prod/a.yaml": pod("old")}, []string{"built -e prod old", "shop -e prod prod old=built"}},
 		"a path with shell syntax": {files{"a $b/Dockerfile": ""}, []string{"a-b-image 'a $b'"}},
 		"nothing to install": {files{"Dockerfile.dockerignore": "", "Dockerfile.build.yaml": "", "dockerfile.go": "",
 			"l/Chart.yaml": "{name: l, type: library}", "l/charts/sub/Chart.yaml": "name: sub", "bad/Chart.yaml": "["}, nil},
@@ -67,12 +85,15 @@ func TestSuggestions(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			found := slices.DeleteFunc(slices.Sorted(maps.Keys(test.files)), func(file string) bool { return !IsDefinition(path.Base(file)) })
-			survey := Survey{Tree: test.files.tree(), Project: "shop", Environment: "dev", Files: found, Units: builtImage(t)}
-			shorten := strings.NewReplacer("gitopsctr create unit ", "", " -e dev --kind ", "", imageKind, "", releaseKind, "",
-				" --source-path", "", " --image", "")
+			survey := Survey{Tree: test.files.tree(), Project: "shop", Files: found,
+				Environments:  []Environment{{Name: "dev", Units: builtImage(t)}, {Name: "prod"}},
+				IsEnvironment: func(word string) bool { return word == "qa" }}
+			shorten := strings.NewReplacer("gitopsctr create unit ", "", " -e dev", "", " --kind ", "", overlayKind, "", imageKind, "", releaseKind, "",
+				" --source-path", "", " --image", "",
+				remarkNoImage, "NO-IMAGE", remarkUnusedImage, "UNUSED", remarkOtherPlace, "OTHER", remarkSecrets, "SECRETS")
 			var got []string
 			for _, s := range survey.Suggestions() {
-				got = append(got, shorten.Replace(s.Command))
+				got = append(got, strings.TrimSpace(shorten.Replace(s.Command+" "+strings.Join(s.Remarks, " "))))
 			}
 			if diff := cmp.Diff(test.want, got); diff != "" {
 				t.Errorf("(-want +got):\n%s", diff)
@@ -103,10 +124,12 @@ func TestBuildContext(t *testing.T) {
 
 func TestChartTakesTheImageInItsOwnForm(t *testing.T) {
 	t.Parallel()
-	for _, test := range []struct{ values, images, want, wantError string }{
+	for _, test := range []struct{ values, devValues, images, want, wantError string }{
 		{values: standardValues, images: "built", want: "image.repository=repository image.tag=tag"},
 		{values: "image: {registry: r, repository: a, tag: b, digest: null}", images: "built",
 			want: "image.digest=digest image.registry=registry image.repository=path"},
+		{devValues: standardValues, images: "built", want: "image.repository=repository image.tag=tag"},
+		{values: standardValues, devValues: "image: {registry: r}", images: "built", want: "image.registry=registry image.repository=path image.tag=tag"},
 		{values: "{image: a, imageTag: b}", images: "built", want: "image=repository imageTag=tag"},
 		{values: "a: {image: x, initImage: x}\nb: {image: x}", images: "a.image=built b.image=built a.initImage=built",
 			want: "a.image=uri a.initImage=uri b.image=uri"},
@@ -115,7 +138,7 @@ func TestChartTakesTheImageInItsOwnForm(t *testing.T) {
 		{values: standardValues, images: "built built", wantError: "already has an image"},
 		{values: standardValues, images: "other", wantError: `no Unit "other"`},
 	} {
-		f := Fitter{Tree: files{"c/Chart.yaml": "name: c", "c/values.yaml": test.values}.tree(), Units: builtImage(t)}
+		f := Fitter{Tree: files{"c/Chart.yaml": "name: c", "c/values.yaml": test.values, "c/values-dev.yaml": test.devValues}.tree(), Units: builtImage(t)}
 		u, err := f.Fit(scaffold.Unit{Environment: "dev", Name: "app", Kind: releaseKind, SourcePath: "c"}, strings.Fields(test.images))
 		if err != nil {
 			if test.wantError == "" || !strings.Contains(err.Error(), test.wantError) {
@@ -125,6 +148,37 @@ func TestChartTakesTheImageInItsOwnForm(t *testing.T) {
 		}
 		if got := strings.Join(references("", written(t, u).Spec.Get("values")), " "); got != test.want {
 			t.Errorf("%s: want %q, got %q", test.values, test.want, got)
+		}
+	}
+}
+
+func TestOverlayTakesTheImageByItsName(t *testing.T) {
+	t.Parallel()
+	f := Fitter{Units: builtImage(t), Tree: files{"base/a.yaml": pod("app:1", "redis"),
+		"base/kustomization.yaml": "{resources: [a.yaml], images: [{name: app, newName: 'host:5000/app'}]}",
+		"dev/kustomization.yaml":  "resources: [../base]", "empty/kustomization.yaml": "resources: []"}.tree()}
+	for _, test := range []struct{ dir, images, want, wantError string }{
+		{dir: "base", images: "built", want: "app"},
+		{dir: "dev", images: "built", want: "host:5000/app"},
+		{dir: "dev", images: "redis=built", want: "redis"},
+		{dir: "empty"},
+		{dir: "plain"},
+		{dir: "dev", images: "app=built", wantError: "NAME=UNIT with host:5000/app or redis"},
+		{dir: "dev", images: "built built", wantError: "already replaced"},
+		{dir: "dev", images: "other", wantError: `no Unit "other"`},
+		{dir: "empty", images: "built", wantError: "leave out --image"},
+		{dir: "plain", images: "built", wantError: "needs a kustomization"},
+	} {
+		u, err := f.Fit(scaffold.Unit{Environment: "dev", Name: "app", Kind: overlayKind, SourcePath: test.dir}, strings.Fields(test.images))
+		if err != nil {
+			if test.wantError == "" || !strings.Contains(err.Error(), test.wantError) {
+				t.Errorf("%+v: got %v", test, err)
+			}
+			continue
+		}
+		name, _ := written(t, u).Spec.At("/materialize/images/0/name") // nil if absent
+		if name.Str() != test.want || test.wantError != "" {
+			t.Errorf("%+v: got %q", test, name.Str())
 		}
 	}
 }

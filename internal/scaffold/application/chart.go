@@ -23,12 +23,29 @@ type chart struct {
 	images    []imageValue
 }
 
-// readChart reads the chart in dir. It returns false if there is no readable one.
-func readChart(tree fs.FS, dir string) (chart, bool) {
+// readChart reads the chart in dir with the values files of an environment. It returns false if there is no readable one.
+func readChart(tree fs.FS, dir, environment string) (chart, bool) {
 	metadata := readMapping(tree, path.Join(dir, chartFile))
 	name, _ := metadata["name"].(string)
 	values := readMapping(tree, path.Join(dir, "values.yaml"))
+	for _, file := range valuesFiles(tree, dir, environment) {
+		values = mergeValues(values, readMapping(tree, path.Join(dir, file)))
+	}
 	return chart{dir: dir, name: name, library: metadata["type"] == "library", images: imageValues(nil, values)}, slug(name) != ""
+}
+
+// mergeValues returns the values with the overrides applied. Mappings are merged, as in Helm.
+func mergeValues(values, overrides map[string]any) map[string]any {
+	merged := map[string]any{}
+	maps.Copy(merged, values)
+	for key, value := range overrides {
+		if nested, ok := value.(map[string]any); ok {
+			defaults, _ := merged[key].(map[string]any)
+			value = mergeValues(defaults, nested)
+		}
+		merged[key] = value
+	}
+	return merged
 }
 
 // readMapping returns nil for a missing or invalid file, which Helm reports when it needs it.
@@ -41,14 +58,14 @@ func readMapping(tree fs.FS, file string) (mapping map[string]any) {
 }
 
 // installableCharts returns the charts among the files, except libraries and the subcharts in another chart's charts directory.
-func installableCharts(tree fs.FS, files []string) (charts []chart) {
+func installableCharts(tree fs.FS, files []string, environment string) (charts []chart) {
 	for _, file := range files {
 		parent := path.Dir(path.Dir(file))
 		isSubchart := path.Base(parent) == "charts" && slices.Contains(files, path.Join(path.Dir(parent), chartFile))
 		if path.Base(file) != chartFile || isSubchart {
 			continue
 		}
-		if c, ok := readChart(tree, path.Dir(file)); ok && !c.library {
+		if c, ok := readChart(tree, path.Dir(file), environment); ok && !c.library {
 			charts = append(charts, c)
 		}
 	}

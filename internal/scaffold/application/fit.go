@@ -22,13 +22,15 @@ type Fitter struct {
 	Units, Promoted map[string]*resource.AuthoredUnit
 }
 
-// Fit completes the Unit of an image or a chart, and returns others unchanged. images are the values of --image: [VALUE=]UNIT.
+// Fit completes the Unit of an image, a chart or an overlay, and returns others unchanged. images are the values of --image: [VALUE=]UNIT.
 func (f Fitter) Fit(u scaffold.Unit, images []string) (scaffold.Unit, error) {
 	switch {
 	case u.Kind == releaseKind:
 		return f.fitRelease(u, images)
+	case u.Kind == overlayKind:
+		return f.fitOverlay(u, images)
 	case len(images) > 0:
-		return u, fmt.Errorf("--image sets the values of a chart, so it needs --kind %s", releaseKind)
+		return u, fmt.Errorf("--image sets the image of a chart or a kustomization, so it needs --kind %s or %s", releaseKind, overlayKind)
 	case u.Kind == imageKind:
 		return f.fitImage(u), nil
 	}
@@ -68,11 +70,11 @@ func (f Fitter) connect(u scaffold.Unit, argument string) (values []scaffold.Ima
 	if !named {
 		at, producer = mainImage, argument
 	}
-	target := firstTarget(f.Units[producer])
-	if target == "" {
-		return nil, fmt.Errorf("%s has no Unit %q that publishes an image; create it first, with --kind %s", u.Environment, producer, imageKind)
+	target, err := f.publishedTarget(u.Environment, producer)
+	if err != nil {
+		return nil, err
 	}
-	value, err := f.imageValue(u.SourcePath, at)
+	value, err := f.imageValue(u, at)
 	if err != nil {
 		return nil, err
 	}
@@ -86,11 +88,11 @@ func (f Fitter) connect(u scaffold.Unit, argument string) (values []scaffold.Ima
 	return values, nil
 }
 
-// imageValue returns the image at a path in the values of the chart in dir.
-func (f Fitter) imageValue(dir, at string) (imageValue, error) {
-	c, ok := readChart(f.Tree, dir)
+// imageValue returns the image at a path in the values that a Unit's chart has in its environment.
+func (f Fitter) imageValue(u scaffold.Unit, at string) (imageValue, error) {
+	c, ok := readChart(f.Tree, u.SourcePath, u.Environment)
 	if !ok {
-		return imageValue{}, fmt.Errorf("%s is missing or invalid; name the chart's directory with --source-path", path.Join(dir, chartFile))
+		return imageValue{}, fmt.Errorf("%s is missing or invalid; name the chart's directory with --source-path", path.Join(u.SourcePath, chartFile))
 	}
 	var paths []string
 	for _, value := range c.images {
@@ -103,7 +105,8 @@ func (f Fitter) imageValue(dir, at string) (imageValue, error) {
 	if len(paths) > 0 {
 		remedy = "use --image VALUE=UNIT with " + wording.Either(paths)
 	}
-	return imageValue{}, fmt.Errorf("%s has no image name or repository at %q; %s", path.Join(dir, "values.yaml"), at, remedy)
+	files := wording.Either(append([]string{"values.yaml"}, u.ValuesFiles...))
+	return imageValue{}, fmt.Errorf("%s has no image name or repository at %q in %s; %s", u.SourcePath, at, files, remedy)
 }
 
 // locate returns the first of the files that exists, or "". It looks in the repository root, and then in the user's directory.
@@ -116,6 +119,15 @@ func (f Fitter) locate(files ...string) string {
 		}
 	}
 	return ""
+}
+
+// publishedTarget returns the name of the first image that a Unit of the environment publishes.
+func (f Fitter) publishedTarget(environment, producer string) (string, error) {
+	target := firstTarget(f.Units[producer])
+	if target == "" {
+		return "", fmt.Errorf("%s has no Unit %q that publishes an image; create it first, with --kind %s", environment, producer, imageKind)
+	}
+	return target, nil
 }
 
 // firstTarget returns the name of the first image that a Unit publishes, or "". The Unit may be nil.

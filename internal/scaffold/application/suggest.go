@@ -1,7 +1,8 @@
-// Package application fits new Units to the Dockerfiles and Helm charts of a repository, as they are (docs/spec/adoption.md).
+// Package application fits new Units to the Dockerfiles, Helm charts and Kustomize overlays of a repository, as they are
+// (docs/spec/adoption.md).
 //
-// A repository does not say to which registry and cluster it deploys, so init only suggests a create unit command for each Dockerfile
-// and chart. That command then reads the build context from the Dockerfile, and the form of the image from the chart's values.
+// A repository does not say to which registry and cluster it deploys, so init only suggests a create unit command for each of
+// them. That command then reads the build context from the Dockerfile, and the form of the image from the chart's values.
 package application
 
 import (
@@ -14,118 +15,148 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 )
 
 const (
 	imageKind   = "OciImages"
+	overlayKind = "KubernetesManifests"
 	releaseKind = "HelmRelease"
 	// imageSuffix keeps the name of an image's Unit apart from that of its chart.
 	imageSuffix = "-image"
 )
 
-// A Suggestion is the command that writes the Unit for a Dockerfile or a Chart.yaml.
+// Remarks on suggestions.
+const (
+	remarkNoImage     = "matches no image: it runs its default images, unless you add --image or edit its Unit"
+	remarkUnusedImage = "is connected to no chart or overlay: to run its image, add --image to their command"
+	remarkOtherPlace  = "is named after none of the environments: to deploy it, use create unit with --kind " + overlayKind
+	remarkSecrets     = "has Secrets with values: move them out, or set allowSecrets in its Unit"
+)
+
+// A Suggestion is the command that writes the Unit for a Dockerfile, a Chart.yaml or a kustomization.
 type Suggestion struct {
 	File string
-	// Command is "" while no environment is known.
+	// Command is "" if no environment is known for the file.
 	Command string
-	// Unconnected reports that a chart gets none of the repository's images, although there are some.
-	Unconnected bool
+	// Remarks say what the command leaves to the user. Each continues a sentence whose subject is the file.
+	Remarks []string
 }
 
-// A Survey describes a repository, for the suggestions of one environment.
+// A Survey describes a repository.
 type Survey struct {
 	Tree fs.FS
-	// Project names an image whose path provides no name.
+	// Project names an image or an overlay whose path provides no name.
 	Project string
-	// Environment is "" if all roots were skipped, so that none is known yet.
-	Environment string
+	// Environments are in the order of a release. There are none yet if all roots were skipped.
+	Environments []Environment
+	// IsEnvironment reports whether a word is a usual name for an environment.
+	IsEnvironment func(word string) bool
 	// Files are the files that IsDefinition accepts.
 	Files []string
-	// Units are the Units of the environment, by qualified name.
+}
+
+// An Environment is an environment of the Project.
+type Environment struct {
+	Name string
+	// Units are keyed by qualified name.
 	Units map[string]*resource.AuthoredUnit
 }
 
-// IsDefinition reports whether a file of this name defines an image or a chart.
-func IsDefinition(name string) bool { return name == chartFile || isDockerfile(name) }
+// IsDefinition reports whether a file of this name defines an image, a chart or a kustomization.
+func IsDefinition(name string) bool {
+	return name == chartFile || isDockerfile(name) || isKustomization(name)
+}
 
 // An image is a Dockerfile with its existing or suggested Unit.
-type image struct{ dockerfile, name, unit string }
+type image struct {
+	dockerfile, name, unit string
+	exists                 bool
+}
 
-// Suggestions returns a command for each Dockerfile and chart that has no Unit. Images come first, because charts refer to them.
-func (s Survey) Suggestions() (suggestions []Suggestion) {
-	taken := unitNames(slices.Collect(maps.Keys(s.Units)))
-	var images []image
-	for _, file := range s.Files {
-		if !isDockerfile(path.Base(file)) {
-			continue
-		}
-		found := image{dockerfile: file, name: imageName(file, s.Project), unit: s.unitWith(file, "build", "dockerfile")}
-		if found.unit == "" {
-			found.unit = taken.add(found.name + imageSuffix)
-			source := file
-			if path.Base(file) == defaultDockerfile {
-				source = path.Dir(file)
-			}
-			suggestions = append(suggestions, Suggestion{File: file, Command: s.command(found.unit, imageKind, source)})
-		}
-		if resource.StackOf(found.unit) == "" { // --image takes only direct Units
-			images = append(images, found)
-		}
+// A connection passes an image to a chart or an overlay.
+type connection struct {
+	// at is the chart's value, or the name of the image in the overlay.
+	at    string
+	image image
+}
+
+// Suggestions returns a command for each Dockerfile, chart and overlay that has no Unit in the first environment. The user can repeat
+// those for the later environments, except where they have overlays of their own, so these get commands too.
+func (s Survey) Suggestions() []Suggestion {
+	environments := s.Environments
+	if len(environments) == 0 {
+		environments = []Environment{{}}
 	}
-	charts := installableCharts(s.Tree, s.Files)
-	for _, c := range charts {
-		if s.unitWith(c.dir, "source", "path") != "" {
-			continue
+	overlays := s.overlays()
+	first := s.newCommands(environments[0])
+	first.addOverlays(overlays, "", first.Name) // before the charts, so that an overlay's Unit has one name in all environments
+	first.addCharts(installableCharts(s.Tree, s.Files, first.Name))
+	suggestions := first.withAllImages()
+	for _, environment := range environments[1:] {
+		later := s.newCommands(environment)
+		later.addOverlays(overlays, later.Name)
+		suggestions = append(suggestions, later.withConnectedImages()...)
+	}
+	for _, o := range overlays {
+		hasUnit := slices.ContainsFunc(environments, func(e Environment) bool { return e.deploys(o.dir) })
+		if o.environment != "" && s.environmentNamed(o.environment) == "" && !hasUnit {
+			suggestions = append(suggestions, Suggestion{File: o.file, Remarks: []string{remarkOtherPlace}})
 		}
-		arguments := c.imageArguments(images, len(charts) == 1)
-		suggestions = append(suggestions, Suggestion{File: path.Join(c.dir, chartFile), Unconnected: len(images) > 0 && len(arguments) == 0,
-			Command: s.command(taken.add(slug(c.name)), releaseKind, c.dir, arguments...)})
 	}
 	return suggestions
 }
 
-func (s Survey) command(unit, kind, source string, images ...string) string {
-	if s.Environment == "" {
-		return ""
+// deploys reports whether a directory is the source of a Unit other than an image's.
+func (e Environment) deploys(dir string) bool {
+	for _, u := range e.Units {
+		if source := u.Spec.Path("source", "path").Str(); u.Kind != imageKind && source != "" && path.Clean(source) == dir {
+			return true
+		}
 	}
-	command := "gitopsctr create unit " + unit + " -e " + s.Environment + " --kind " + kind + " --source-path " + wording.ShellWord(source)
-	for _, argument := range images {
-		command += " --image " + wording.ShellWord(argument)
-	}
-	return command
+	return false
 }
 
-// unitWith returns the first Unit whose spec has a path in a field, or "".
-func (s Survey) unitWith(file string, field ...string) string {
-	for _, name := range slices.Sorted(maps.Keys(s.Units)) {
-		if value := s.Units[name].Spec.Path(field...).Str(); value != "" && path.Clean(value) == file {
+// builderOf returns the first Unit that builds a Dockerfile, or "".
+func (e Environment) builderOf(dockerfile string) string {
+	for _, name := range slices.Sorted(maps.Keys(e.Units)) {
+		if path.Clean(e.Units[name].Spec.Path("build", "dockerfile").Str()) == dockerfile {
 			return name
 		}
 	}
 	return ""
 }
 
-// imageArguments returns the values of --image that connect the chart to the images. alone reports that there is no other chart.
-func (c chart) imageArguments(images []image, alone bool) (arguments []string) {
-	for _, value := range c.images {
-		at := slices.IndexFunc(images, func(i image) bool { return slices.Contains(value.names(), i.name) })
-		if value.path() != mainImage {
-			if at >= 0 {
-				arguments = append(arguments, value.path()+"="+images[at].unit)
-			}
-			continue
+// imageNamed returns the index of the image that has one of the names, or else of the longest name that ends one of them, as api
+// ends shop-api. It returns -1 if there is none.
+func imageNamed(images []image, names ...string) int {
+	found := -1
+	for at, i := range images {
+		if slices.Contains(names, i.name) {
+			return at
 		}
-		if own := slices.IndexFunc(images, c.belongsTo); own >= 0 {
+		endsName := slices.ContainsFunc(names, func(name string) bool { return strings.HasSuffix(name, "-"+i.name) })
+		if endsName && (found < 0 || len(i.name) > len(images[found].name)) {
+			found = at
+		}
+	}
+	return found
+}
+
+// connections matches the image values of the chart with the images. alone reports that there is no other chart.
+func (c chart) connections(images []image, alone bool) (connections []connection) {
+	for _, value := range c.images {
+		at := imageNamed(images, value.names()...)
+		isMain := value.path() == mainImage
+		if own := slices.IndexFunc(images, c.belongsTo); isMain && own >= 0 {
 			at = own
-		} else if alone && len(images) == 1 && value.mayBeOwn() {
+		} else if isMain && alone && len(images) == 1 && value.mayBeOwn() {
 			at = 0
 		}
 		if at >= 0 {
-			arguments = append(arguments, images[at].unit)
+			connections = append(connections, connection{value.path(), images[at]})
 		}
 	}
-	return arguments
+	return connections
 }
 
 // belongsTo reports whether the chart has the name of an image, or lies in its service's directory.
