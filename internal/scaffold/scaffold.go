@@ -126,8 +126,11 @@ func (e Environment) YAML() string {
   policy:` + policy + `
     # carry skips a Unit if its producers ran but its values did not change; run deploys it again.
     equalInputs: carry
-    # independent releases, holds and rolls back each Stack without the others; together takes connected ones along.
+    # independent releases, holds and rolls back each service without the others; together takes connected ones along.
     services: independent
+    # A service is a Stack, or a group of connected Units. Declare a shared producer to separate the Units that read from it.
+    # Leave out a root that others read through remote state, because it cannot keep an output for them.
+    # serviceUnits: {database: [database]}
   # Branches of this environment, in place of the Project's.
   # refs:
   #   desired: gitopsctr/desired/` + e.Name + `

@@ -68,6 +68,22 @@ func TestNewUnitsDeleteTheirResources(t *testing.T) {
 	}
 }
 
+func TestNewEnvironmentShowsServiceUnitsInAComment(t *testing.T) {
+	t.Parallel()
+	e := Environment{Name: "dev", ChangeGate: "none"}
+	for text, want := range map[string]bool{e.YAML(): false, strings.Replace(e.YAML(), "# serviceUnits:", "serviceUnits:", 1): true} {
+		if err := e.Check("dev/environment.yaml", []byte(text)); err != nil {
+			t.Error(err)
+		}
+		if got := decode(t, "a.yaml", []byte(text)).Path("spec", "policy").Has("serviceUnits"); got != want {
+			t.Errorf("want declared services %t in:\n%s", want, text)
+		}
+	}
+	if !strings.Contains(e.YAML(), "# serviceUnits:") {
+		t.Errorf("want the field in a comment of:\n%s", e.YAML())
+	}
+}
+
 func decode(t *testing.T, file string, data []byte) *document.Node {
 	t.Helper()
 	n, err := document.Decode(file, data)
