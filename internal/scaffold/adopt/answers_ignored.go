@@ -23,8 +23,8 @@ func noteKept(flag string) string {
 
 // reportIgnoredAnswers notes the Units that an answer covers but does not change, and the environments that got no Unit.
 func (a *adoption) reportIgnoredAnswers() {
-	if len(a.instances) == 0 && len(a.applicationFiles) > 0 {
-		return // the environments are for the images and charts
+	if len(a.instances) == 0 {
+		return // there is no root to assign to an environment
 	}
 	for _, in := range a.instances {
 		namesWorkspace := slices.ContainsFunc(in.answers(a.Answers.Workspaces), func(name string) bool { return name != defaultWorkspace })

@@ -77,7 +77,13 @@ func TestSuggestions(t *testing.T) {
 			"web/kustomization.yaml": "{resources: [a.yaml, .], secretGenerator: [{name: a}]}", "part/kustomization.yaml": "kind: Component"},
 			[]string{"shop-image .", "web web app=shop-image SECRETS"}},
 		"a promotion copies an image under its name": {files{"old/Dockerfile": "", "prod/kustomization.yaml": "resources: [a.yaml]",
-			"prod/a.yaml": pod("old")}, []string{"built -e prod old", "shop -e prod prod old=built"}},
+			"prod/a.yaml": pod("old")}, []string{"built -e prod old", "shop -e prod prod old=built UNTESTED"}},
+		"a list of bases, and tags that name images": {files{"Dockerfile": "", "a/Dockerfile": "", "b/Dockerfile": "",
+			"base/kustomization.yaml": "resources: [x]", "base/x/kustomization.yaml": "resources: [a.yaml]", "base/x/a.yaml": pod("shop:a", "shop:b"),
+			"dev/kustomization.yaml": "resources: [../base/x]"},
+			[]string{"shop-image . UNUSED", "a-image a UNUSED", "b-image b UNUSED", "shop dev NO-IMAGE"}},
+		"a variant names the image": {files{"app/Dockerfile.jobs": "", "c/Chart.yaml": "name: all", "c/values.yaml": "jobs: {image: x}"},
+			[]string{"app-jobs-image app/Dockerfile.jobs", "all c jobs.image=app-jobs-image"}},
 		"a path with shell syntax": {files{"a $b/Dockerfile": ""}, []string{"a-b-image 'a $b'"}},
 		"nothing to install": {files{"Dockerfile.dockerignore": "", "Dockerfile.build.yaml": "", "dockerfile.go": "",
 			"l/Chart.yaml": "{name: l, type: library}", "l/charts/sub/Chart.yaml": "name: sub", "bad/Chart.yaml": "["}, nil},
@@ -90,7 +96,7 @@ func TestSuggestions(t *testing.T) {
 				IsEnvironment: func(word string) bool { return word == "qa" }}
 			shorten := strings.NewReplacer("gitopsctr create unit ", "", " -e dev", "", " --kind ", "", overlayKind, "", imageKind, "", releaseKind, "",
 				" --source-path", "", " --image", "",
-				remarkNoImage, "NO-IMAGE", remarkUnusedImage, "UNUSED", remarkOtherPlace, "OTHER", remarkSecrets, "SECRETS")
+				remarkNoImage, "NO-IMAGE", remarkUnusedImage, "UNUSED", remarkOtherPlace, "OTHER", remarkSecrets, "SECRETS", remarkUntested, "UNTESTED")
 			var got []string
 			for _, s := range survey.Suggestions() {
 				got = append(got, strings.TrimSpace(shorten.Replace(s.Command+" "+strings.Join(s.Remarks, " "))))
@@ -128,6 +134,8 @@ func TestChartTakesTheImageInItsOwnForm(t *testing.T) {
 		{values: standardValues, images: "built", want: "image.repository=repository image.tag=tag"},
 		{values: "image: {registry: r, repository: a, tag: b, digest: null}", images: "built",
 			want: "image.digest=digest image.registry=registry image.repository=path"},
+		{values: "image: {repository: 'a:1', tag: b}", images: "built", want: "image.repository=uri"},
+		{values: "image: {repository: 'host:5000/a'}", images: "built", want: "image.repository=repository image.tag=tag"},
 		{devValues: standardValues, images: "built", want: "image.repository=repository image.tag=tag"},
 		{values: standardValues, devValues: "image: {registry: r}", images: "built", want: "image.registry=registry image.repository=path image.tag=tag"},
 		{values: "{image: a, imageTag: b}", images: "built", want: "image=repository imageTag=tag"},

@@ -160,6 +160,10 @@ func textImage(keys []string, value string, siblings map[string]any) imageValue 
 // mappingImage describes an image in parts. It prefers a digest to a tag, because charts that have both often put the tag in a label.
 func mappingImage(keys []string, value map[string]any) imageValue {
 	key := keys[len(keys)-1]
+	repository, _ := value["repository"].(string)
+	if hasTag := repositoryOf(repository) != repository; hasTag && !has(value, "registry") { // so the chart cannot append another
+		return imageValue{keys, repository, map[string]string{key + ".repository": "uri"}}
+	}
 	parts := map[string]string{key + ".repository": "repository"}
 	if has(value, "registry") {
 		parts = map[string]string{key + ".registry": "registry", key + ".repository": "path"}
@@ -169,7 +173,6 @@ func mappingImage(keys []string, value map[string]any) imageValue {
 	} else {
 		parts[key+".tag"] = "tag"
 	}
-	repository, _ := value["repository"].(string)
 	return imageValue{keys, repository, parts}
 }
 

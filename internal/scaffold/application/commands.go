@@ -20,11 +20,16 @@ type commands struct {
 	connected []image
 	// hasConsumers reports that there are charts or overlays, with or without a Unit.
 	hasConsumers bool
+	// first is the name of the first environment of a release.
+	first string
 }
 
 // newCommands finds or names the Unit of each Dockerfile in an environment.
 func (s Survey) newCommands(e Environment) *commands {
 	c := &commands{Environment: e, taken: slices.Collect(maps.Keys(e.Units))}
+	if len(s.Environments) > 0 {
+		c.first = s.Environments[0].Name
+	}
 	for _, file := range s.Files {
 		if !isDockerfile(path.Base(file)) {
 			continue
@@ -58,14 +63,18 @@ func (c *commands) addCharts(charts []chart) {
 }
 
 // addOverlays adds those of the overlays that belong to one of the environments.
-func (c *commands) addOverlays(overlays []overlay, environments ...string) {
-	c.hasConsumers = c.hasConsumers || len(overlays) > 0
-	overlays = slices.DeleteFunc(slices.Clone(overlays), func(o overlay) bool { return !slices.Contains(environments, o.environment) })
+func (c *commands) addOverlays(all []overlay, environments ...string) {
+	c.hasConsumers = c.hasConsumers || len(all) > 0
+	overlays := slices.DeleteFunc(slices.Clone(all), func(o overlay) bool { return !slices.Contains(environments, o.environment) })
 	for _, o := range overlays {
 		if c.deploys(o.dir) {
 			continue
 		}
 		s := Suggestion{File: o.file, Command: c.command(c.taken.add(o.name), overlayKind, o.dir)}
+		isCounterpart := func(other overlay) bool { return other.name == o.name && cmp.Or(other.environment, c.first) == c.first }
+		if !slices.ContainsFunc(all, isCounterpart) {
+			s.Remarks = append(s.Remarks, remarkUntested)
+		}
 		if o.hasSecrets {
 			s.Remarks = append(s.Remarks, remarkSecrets)
 		}

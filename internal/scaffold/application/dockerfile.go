@@ -31,11 +31,15 @@ func imageName(dockerfile, project string) string {
 	if path.Base(dir) == "src" {
 		dir = path.Dir(dir)
 	}
-	variant := dockerfileName.ReplaceAllString(path.Base(dockerfile), "$1$2")
-	if name := slug(path.Base(dir) + "-" + variant); name != "" {
+	if name := slug(path.Base(dir) + "-" + variantOf(dockerfile)); name != "" {
 		return name
 	}
 	return slug(project)
+}
+
+// variantOf returns worker for Dockerfile.worker, and "" for a plain Dockerfile.
+func variantOf(dockerfile string) string {
+	return slug(dockerfileName.ReplaceAllString(path.Base(dockerfile), "$1$2"))
 }
 
 // codeDir returns the nearest directory, from dir upwards, that is not one of packagingDirs.

@@ -23,7 +23,9 @@ type kustomization struct {
 	bases     []string
 	namespace string
 	// images maps the name of each container image to the name that the kustomization's own images field gives it.
-	images     map[string]string
+	images map[string]string
+	// references are the images as the manifests have them, with their tags.
+	references []string
 	hasSecrets bool
 }
 
@@ -91,6 +93,7 @@ func patchFiles(fields *types.Kustomization) (files []string) {
 
 func (k *kustomization) addBase(base kustomization) {
 	k.bases = append(k.bases, base.dir)
+	k.references = append(k.references, base.references...)
 	k.namespace = cmp.Or(k.namespace, base.namespace)
 	k.hasSecrets = k.hasSecrets || base.hasSecrets
 	for _, name := range base.images {
@@ -130,6 +133,7 @@ func (k *kustomization) addImages(object map[string]any) {
 			container, _ := item.(map[string]any)
 			if reference, _ := container["image"].(string); reference != "" {
 				k.images[repositoryOf(reference)] = repositoryOf(reference)
+				k.references = append(k.references, reference)
 			}
 		}
 	}

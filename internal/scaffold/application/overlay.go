@@ -36,10 +36,7 @@ func (s Survey) overlays() (overlays []overlay) {
 		}
 	}
 	for _, o := range all {
-		isBase := slices.ContainsFunc(all, func(other overlay) bool {
-			return slices.Contains(other.bases, o.dir) && (o.environment == "" || o.environment == other.environment)
-		})
-		if isBase || o.component {
+		if o.component || slices.ContainsFunc(all, o.isBaseOf) {
 			continue
 		}
 		besideEnvironment := slices.ContainsFunc(all, func(other overlay) bool {
@@ -51,6 +48,16 @@ func (s Survey) overlays() (overlays []overlay) {
 		overlays = append(overlays, o)
 	}
 	return overlays
+}
+
+// isBaseOf reports whether the kustomization is deployed only as a part of another one. That also holds for one that merely lists
+// the bases which an environment's overlay includes one by one.
+func (o overlay) isBaseOf(other overlay) bool {
+	if slices.Contains(other.bases, o.dir) {
+		return o.environment == "" || o.environment == other.environment
+	}
+	sharesPart := slices.ContainsFunc(o.bases, func(base string) bool { return path.Dir(base) == o.dir && slices.Contains(other.bases, base) })
+	return sharesPart && o.environment == "" && other.environment != ""
 }
 
 // overlayOf splits the path of a kustomization into an environment and a name.
@@ -83,6 +90,9 @@ func (s Survey) environmentNamed(name string) string {
 // connections matches the images of the overlay with those of the repository. alone reports that its environment has no other overlay.
 func (o overlay) connections(images []image, alone bool) (connections []connection) {
 	for _, name := range o.imageNames() {
+		if o.holdsSeveral(name, images) {
+			continue
+		}
 		if at := imageNamed(images, slug(path.Base(name)), slug(path.Base(o.images[name]))); at >= 0 {
 			connections = append(connections, connection{name, images[at]})
 		}
@@ -91,6 +101,15 @@ func (o overlay) connections(images []image, alone bool) (connections []connecti
 		return []connection{{own[0], images[0]}}
 	}
 	return connections
+}
+
+// holdsSeveral reports whether the tags of an image name stand for several of the images, as in shop:api and shop:web. Kustomize
+// replaces by name, so it would give them all the same image.
+func (o overlay) holdsSeveral(name string, images []image) bool {
+	tagged := slices.DeleteFunc(slices.Clone(images), func(i image) bool {
+		return !slices.ContainsFunc(o.references, func(reference string) bool { return strings.HasPrefix(reference, name+":"+i.name) })
+	})
+	return len(tagged) > 1
 }
 
 // ownImages returns the names of the images that may be built in the repository.

@@ -30,6 +30,7 @@ const (
 	remarkNoImage     = "matches no image: it runs its default images, unless you add --image or edit its Unit"
 	remarkUnusedImage = "is connected to no chart or overlay: to run its image, add --image to their command"
 	remarkOtherPlace  = "is named after none of the environments: to deploy it, use create unit with --kind " + overlayKind
+	remarkUntested    = "has no counterpart in the first environment: add an overlay there to test releases before this one"
 	remarkSecrets     = "has Secrets with values: move them out, or set allowSecrets in its Unit"
 )
 
@@ -127,7 +128,7 @@ func (e Environment) builderOf(dockerfile string) string {
 }
 
 // imageNamed returns the index of the image that has one of the names, or else of the longest name that ends one of them, as api
-// ends shop-api. It returns -1 if there is none.
+// ends shop-api, or else of the Dockerfile with such a variant. It returns -1 if there is none.
 func imageNamed(images []image, names ...string) int {
 	found := -1
 	for at, i := range images {
@@ -139,7 +140,13 @@ func imageNamed(images []image, names ...string) int {
 			found = at
 		}
 	}
-	return found
+	if found >= 0 {
+		return found
+	}
+	return slices.IndexFunc(images, func(i image) bool {
+		variant := variantOf(i.dockerfile)
+		return variant != "" && slices.Contains(names, variant)
+	})
 }
 
 // connections matches the image values of the chart with the images. alone reports that there is no other chart.
