@@ -2,6 +2,8 @@ package cli
 
 import (
 	"context"
+	"errors"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -9,6 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/engine/rollback"
+	"github.com/gitopsctr/gitopsctr/internal/inspect"
 )
 
 func newRollback(o *globalOptions) *cobra.Command {
@@ -50,7 +53,8 @@ the resource changes.`,
 					if err := e.Services.ForRollback(ctx, &r, o.services); err != nil {
 						return operation.Outcome{}, err
 					}
-					return e.RollbackAndConverge(ctx, r)
+					outcome, err := e.RollbackAndConverge(ctx, r)
+					return outcome, o.withNamedTargets(err)
 				})
 			}
 			return o.publish(c, o.prompt(yes, nil), func(ctx context.Context, e *engine.Engine) (operation.Outcome, error) {
@@ -59,7 +63,7 @@ the resource changes.`,
 				}
 				outcome, err := e.Rollback(ctx, r)
 				if err != nil {
-					return outcome, err
+					return outcome, o.withNamedTargets(err)
 				}
 				if r.Dry && !r.Plan && !o.structured() {
 					_, err = o.io.Out.Write(outcome.Provenance)
@@ -75,4 +79,17 @@ the resource changes.`,
 	convergeFlag(c, &converge, "deploy the rollback too")
 	yesFlag(c, &yes)
 	return c
+}
+
+// withNamedTargets gives the error of a rollback without a revision the table that history prints in a terminal.
+func (o *globalOptions) withNamedTargets(err error) error {
+	screen := o.statusScreen()
+	missing, ok := errors.AsType[*operation.NoTargetError](err)
+	if !ok || len(missing.Targets) == 0 || !screen.Brief || o.structured() {
+		return err
+	}
+	screen.Now = time.Now()
+	named := *missing
+	named.Table = screen.Releases(inspect.ReleaseRows(missing.Targets), true)
+	return &named
 }

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
-	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
@@ -164,17 +163,14 @@ func (svc *Service) describeChange(ctx context.Context, s *environment.Scope, at
 
 // noTarget returns the usage error for a missing target revision, with the possible targets.
 func (svc *Service) noTarget(ctx context.Context, r Request) error {
-	text := ""
 	targets, err := svc.RollbackTargets(ctx, r, shownTargets)
-	units := cmp.Or(wording.All(slices.Concat(r.Stacks, r.Units)), "all Units")
-	switch {
-	case err != nil:
+	if err != nil {
 		return err
-	case len(targets) == 0:
-		text += fmt.Sprintf("; %s has no earlier state in which %s worked", r.Environment, units)
-	default:
-		text += fmt.Sprintf("; the states of %s in which %s worked:\n%s", r.Environment, units,
-			strings.TrimRight(inspect.HistoryTable(targets, svc.Report.Now()), "\n"))
 	}
-	return &operation.NoTargetError{Targets: targets, Listing: text}
+	units := cmp.Or(wording.All(slices.Concat(r.Stacks, r.Units)), "all Units")
+	if len(targets) == 0 {
+		return &operation.NoTargetError{Listing: fmt.Sprintf("; %s has no earlier state in which %s worked", r.Environment, units)}
+	}
+	return &operation.NoTargetError{Targets: targets, Listing: fmt.Sprintf("; the states of %s in which %s worked:\n", r.Environment, units),
+		Table: svc.Runner.Masker.String(inspect.HistoryTable(targets, svc.Report.Now()))}
 }
