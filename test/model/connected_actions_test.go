@@ -113,6 +113,7 @@ func (p *platform) releaseEverything(env string) {
 func (p *platform) restore(env, service string) {
 	p.changesOnly(env, p.membersOf(service), func() {
 		if p.rollBack(env, p.selection(env, service)) {
+			p.rolledBack = append(p.rolledBack, env+"/"+service)
 			p.checkValues(env)
 		}
 	})
@@ -141,6 +142,9 @@ func (p *platform) finish() {
 		}
 		p.releaseEverything(env)
 		for _, service := range connected {
+			if env == "prod" && slices.Contains(p.rolledBack, env+"/"+service) {
+				p.releaseService(env, service, false) // a promotion brings a withdrawn release back only if it is named
+			}
 			p.checkReleased(env, service)
 		}
 		if run := p.converge(env); run.Result != report.RunClean || len(run.DriversRan) > 0 {

@@ -79,6 +79,8 @@ type platform struct {
 	layout
 	// setting is the authored setting of each service.
 	setting map[string]string
+	// rolledBack lists each rollback as ENVIRONMENT/SERVICE.
+	rolledBack []string
 }
 
 func newPlatform(t *testing.T, seed uint64, l layout) *platform {
