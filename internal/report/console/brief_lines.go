@@ -58,12 +58,16 @@ func (t *Terminal) quote(output string) {
 	t.brief.afterQuote = true
 }
 
+// policyLine matches a field that the user is asked to paste into an Environment.
+const policyLine = `serviceUnits: \{[^}]*\}\S*`
+
 // unbreakable matches the pieces of prose that stay on one line, so that they can be copied or read at a glance.
 var unbreakable = regexp.MustCompile(strings.Join([]string{
 	// A shell loop.
 	`for \w+ in .*; done\S*`,
 	// A command, up to a remark in parentheses or the end of its clause.
 	`\(?(?:gitopsctr|git|terraform|tofu|terragrunt|helm|kubectl|docker)(?: (?:'[^']*'|"[^"]*"|\$\(|,\S|[^ ,;(])+)+\S*`,
+	policyLine,
 	// A flag with its value, a short remark, or a word.
 	`--\S+ \S+`, `\([^()]{1,45}\)\S*`, `\S+`,
 }, "|"))

@@ -1,6 +1,7 @@
 package console
 
 import (
+	"regexp"
 	"strings"
 	"time"
 	"unicode/utf8"
@@ -122,6 +123,8 @@ func (s Screen) paragraph(lead span, body span) (lines []Line) {
 	return lines
 }
 
+var wordOrPolicyLine = regexp.MustCompile(policyLine + `|\S+`)
+
 // wrap breaks a text between words. A command that follows a colon is never broken, so that it can be copied.
 func (s Screen) wrap(prose string, indent int) (lines []string) {
 	room := s.Width - indent
@@ -136,7 +139,7 @@ func (s Screen) wrap(prose string, indent int) (lines []string) {
 		}
 		return lines
 	}
-	for _, word := range strings.Fields(prose) {
+	for _, word := range wordOrPolicyLine.FindAllString(prose, -1) {
 		if last := len(lines) - 1; last >= 0 && utf8.RuneCountInString(lines[last]+" "+word) <= room {
 			lines[last] += " " + word
 		} else {

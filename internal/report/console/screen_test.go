@@ -14,3 +14,14 @@ func TestWrapKeepsCommandsWhole(t *testing.T) {
 		t.Errorf("lines (-want +got):\n%s", diff)
 	}
 }
+
+func TestWrapKeepsAPolicyLineWhole(t *testing.T) {
+	t.Parallel()
+	want := []string{"push:", "serviceUnits: {auth: [auth, image], db: [db]}"}
+	prose := want[0] + " " + want[1]
+	for _, got := range [][]string{Screen{Width: 24}.wrap(prose, 4), wrapProse(prose, 20)} {
+		if diff := cmp.Diff(want, got); diff != "" {
+			t.Errorf("lines (-want +got):\n%s", diff)
+		}
+	}
+}
