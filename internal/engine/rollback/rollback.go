@@ -106,13 +106,13 @@ func (svc *Service) Rollback(ctx context.Context, r Request) (operation.Outcome,
 		if err := images.run(ctx, view, restored); err != nil {
 			return nil, err
 		}
-		warn.problems(rollback.separationWarnings(view))
 		older = svc.findOlderSecrets(ctx, rollback)
 		change.Review = rollback.review(restoredUnits(rollback.Head, change), restored, older)
 		if err := svc.Apply.Publisher.CheckChange(ctx, view, change); err != nil {
 			return nil, err
 		}
-		notices = slices.Concat(rollback.omissionNotices(), images.warnings, rollback.bypassWarnings(view, restored))
+		notices = slices.Concat(rollback.omissionNotices(), images.warnings, rollback.bypassWarnings(view, restored),
+			rollback.separationWarnings(view))
 		warn.announce(rollback, restored, change.Units)
 		warn.problems(notices)
 		if !r.ConfirmsDeployment || view.Gated() {
