@@ -130,6 +130,7 @@ func scriptParams(t *testing.T) testscript.Params {
 			"push":         cmdPush,
 			"refs":         cmdRefs,
 			"same-refs":    cmdSameRefs,
+			"screen":       cmdScreen,
 			"replace":      cmdReplace,
 			"executed":     cmdExecuted,
 			"registry":     cmdRegistry,

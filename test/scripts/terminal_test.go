@@ -10,16 +10,21 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/creack/pty"
+	"github.com/rogpeppe/go-internal/testscript"
 )
 
-// inTerminal is the program "in-terminal COMMAND...". It runs the command on a pseudo-terminal of 100 columns, prints the text that
+// columns is the width of the pseudo-terminal.
+const columns = 100
+
+// inTerminal is the program "in-terminal COMMAND...". It runs the command on a pseudo-terminal, prints the text that
 // remains on the screen, and exits as the command did. Each question gets the next line of standard input as its answer.
 func inTerminal() {
 	command := exec.Command(os.Args[1], os.Args[2:]...)
 	command.Env = append(os.Environ(), "TERM=xterm", "GIT_PAGER=cat")
-	terminal, err := pty.StartWithSize(command, &pty.Winsize{Rows: 50, Cols: 100})
+	terminal, err := pty.StartWithSize(command, &pty.Winsize{Rows: 50, Cols: columns})
 	if err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(125)
@@ -60,4 +65,20 @@ func finalScreen(output string) string {
 		lines = append(lines, line)
 	}
 	return strings.Join(lines, "")
+}
+
+// cmdScreen fails unless standard output has exactly the lines of a file, and fits the terminal. Lines are compared as by cmdShown.
+func cmdScreen(ts *testscript.TestScript, neg bool, args []string) {
+	if neg || len(args) != 1 {
+		ts.Fatalf("usage: screen FILE")
+	}
+	want, got := strings.Split(ts.ReadFile(args[0]), "\n"), strings.Split(ts.ReadFile("stdout"), "\n")
+	if len(want) != len(got) {
+		ts.Fatalf("want %d lines, got %d", len(want)-1, len(got)-1)
+	}
+	for i, line := range got {
+		if !lineLike(want[i]).MatchString(line) || utf8.RuneCountInString(line) > columns {
+			ts.Fatalf("line %d: want %q within %d columns, got %q", i+1, want[i], columns, line)
+		}
+	}
 }
