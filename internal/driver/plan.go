@@ -104,6 +104,14 @@ type ResourceChange struct {
 	ForcedBy string `json:"forcedBy,omitempty"`
 }
 
+// A Unit that runs a script has no resources. Reports recognize its plan by these constants.
+const (
+	// ScriptAddress is the address of the one ResourceChange that stands for the run of the script.
+	ScriptAddress = "commands.apply"
+	// UnplannedScript begins the text of a plan that cannot show the script's effects. A sentence with the reason follows.
+	UnplannedScript = "The apply command will run. "
+)
+
 // Actions lists the actions on a resource, the most destructive first.
 func Actions() []string {
 	return []string{"destroy", "replace", "forget", "update", "move", "import", "create"}

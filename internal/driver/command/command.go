@@ -82,11 +82,11 @@ func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
 	}
 	plan := driver.Plan{Changes: applyChange(u), Outputs: s.plannedOutputs(nil)}
 	if s.Commands.Plan == "" {
-		plan.Text = note(u, "The apply command will run. The Unit has no plan command, so its effects are not shown.")
+		plan.Text = note(u, driver.UnplannedScript+"The Unit has no plan command, so its effects are not shown.")
 		return plan, nil
 	}
 	if unknown := s.unknownVariables(u); len(unknown) > 0 {
-		plan.Text = note(u, fmt.Sprintf("The apply command will run. The plan command was skipped, because it needs %s (known after apply).",
+		plan.Text = note(u, fmt.Sprintf(driver.UnplannedScript+"The plan command was skipped, because it needs %s (known after apply).",
 			wording.List(unknown)))
 		return plan, nil
 	}
@@ -198,9 +198,9 @@ func (d *Driver) Destroy(ctx context.Context, u driver.Unit) (*document.Node, er
 // applyChange describes a run of the apply command as the change of one resource, because the driver cannot know its effects.
 func applyChange(u driver.Unit) driver.Changes {
 	if u.Previous.Result == nil {
-		return driver.Changes{Create: 1, Resources: []driver.ResourceChange{{Address: "commands.apply", Action: "create"}}}
+		return driver.Changes{Create: 1, Resources: []driver.ResourceChange{{Address: driver.ScriptAddress, Action: "create"}}}
 	}
-	return driver.Changes{Update: 1, Resources: []driver.ResourceChange{{Address: "commands.apply", Action: "update"}}}
+	return driver.Changes{Update: 1, Resources: []driver.ResourceChange{{Address: driver.ScriptAddress, Action: "update"}}}
 }
 
 func destroyChange() driver.Changes {

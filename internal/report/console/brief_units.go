@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/sanitize"
 )
@@ -61,7 +62,7 @@ func (t *Terminal) briefUnitState(e report.UnitState) {
 
 // runsCommand reports whether a Unit's only change is that its apply command runs. The Command driver counts that as a resource.
 func runsCommand(r report.UnitResult) bool {
-	return len(r.Changes.Resources) == 1 && r.Changes.Resources[0].Address == "commands.apply"
+	return len(r.Changes.Resources) == 1 && r.Changes.Resources[0].Address == driver.ScriptAddress
 }
 
 // briefPlanned writes the summary of a Unit's plan, and the plan below it.
@@ -70,19 +71,25 @@ func (t *Terminal) briefPlanned(r report.UnitResult) {
 	if runsCommand(r) {
 		summary = "will run"
 	}
-	whyNoPlan, hasNoPlan := strings.CutPrefix(r.PlanText, "The apply command will run. The ")
+	whyNoPlan, hasNoPlan := strings.CutPrefix(r.PlanText, driver.UnplannedScript)
 	onlyFollows := hasNoPlan && strings.HasPrefix(r.Reason, "new results from ") // as a smoke test does
 	if r.Reason != "" && !onlyFollows {
 		summary += " (" + r.Reason + ")"
 	}
 	if hasNoPlan {
-		t.sayOf(r.Unit, "PLAN", summary+"; the "+strings.TrimRight(whyNoPlan, ".\n"))
+		t.sayOf(r.Unit, "PLAN", summary+"; "+asClause(whyNoPlan))
 		return
 	}
 	t.sayOf(r.Unit, "PLAN", summary)
 	if r.Changes.Any() {
 		t.quotePlan(r)
 	}
+}
+
+// asClause returns a sentence without its capital letter and full stop.
+func asClause(sentence string) string {
+	first, rest, _ := strings.Cut(strings.TrimRight(sentence, ".\n"), " ")
+	return strings.ToLower(first) + " " + rest
 }
 
 // quotePlan writes a Unit's plan, if it has one.
