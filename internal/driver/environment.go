@@ -79,6 +79,14 @@ func Lookup(env []string, name string) (string, bool) {
 	return "", false
 }
 
+// HomeVariable returns the variable of env that names the user's home directory. Windows sets only USERPROFILE.
+func HomeVariable(env []string) string {
+	if home, _ := Lookup(env, "HOME"); home != "" {
+		return "HOME"
+	}
+	return "USERPROFILE"
+}
+
 // LookPath is like exec.LookPath, but searches the PATH of env and skips its relative directories.
 func LookPath(env []string, name string) (string, error) {
 	if filepath.Base(name) != name {

@@ -154,7 +154,7 @@ func userDir(s *cli.IO, variable, fallback string) string {
 	if dir := s.Getenv(variable); filepath.IsAbs(dir) {
 		return filepath.Join(dir, "gitopsctr")
 	}
-	if home := s.Getenv("HOME"); filepath.IsAbs(home) {
+	if home := s.Getenv(driver.HomeVariable(s.Environ)); filepath.IsAbs(home) {
 		return filepath.Join(home, fallback, "gitopsctr")
 	}
 	return ""

@@ -44,7 +44,9 @@ func TestCacheDirectory(t *testing.T) {
 	t.Parallel()
 	root := t.TempDir()
 	env := map[string]string{}
-	for _, c := range []struct{ variable, want string }{{"HOME", ".cache/gitopsctr"}, {"XDG_CACHE_HOME", "gitopsctr"}, {"GITOPSCTR_CACHE_DIR", ""}} {
+	for _, c := range []struct{ variable, want string }{
+		{"USERPROFILE", ".cache/gitopsctr"}, {"HOME", ".cache/gitopsctr"}, {"XDG_CACHE_HOME", "gitopsctr"}, {"GITOPSCTR_CACHE_DIR", ""},
+	} {
 		env[c.variable] = filepath.Join(root, c.variable)
 		s := &cli.IO{Environ: []string{}}
 		for name, value := range env {

@@ -157,14 +157,15 @@ func (d *Driver) argocdFile() string {
 	if dir := look("ARGOCD_CONFIG_DIR"); dir != "" {
 		return filepath.Join(dir, "config")
 	}
-	old := filepath.Join(look("HOME"), ".argocd")
+	home := look(driver.HomeVariable(d.options.Env))
+	old := filepath.Join(home, ".argocd")
 	if _, err := os.Stat(old); err == nil { // older versions of the command used this directory
 		return filepath.Join(old, "config")
 	}
 	if dir := look("XDG_CONFIG_HOME"); dir != "" {
 		return filepath.Join(dir, "argocd", "config")
 	}
-	return filepath.Join(look("HOME"), ".config", "argocd", "config")
+	return filepath.Join(home, ".config", "argocd", "config")
 }
 
 // connect returns the server's address and a client with the TLS settings of the login.

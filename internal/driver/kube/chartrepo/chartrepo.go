@@ -55,6 +55,8 @@ func configFile(env []string, variable, name string) string {
 		return filepath.Join(look("HELM_CONFIG_HOME"), name)
 	case look("XDG_CONFIG_HOME") != "":
 		return filepath.Join(look("XDG_CONFIG_HOME"), "helm", name)
+	case runtime.GOOS == "windows":
+		return filepath.Join(look("APPDATA"), "helm", name)
 	case runtime.GOOS == "darwin":
 		return filepath.Join(look("HOME"), "Library", "Preferences", "helm", name)
 	}

@@ -133,6 +133,6 @@ func (c *Connector) kubeconfigs() []string {
 	if list, _ := driver.Lookup(c.Env, "KUBECONFIG"); list != "" {
 		return slices.DeleteFunc(filepath.SplitList(list), func(file string) bool { return file == "" })
 	}
-	home, _ := driver.Lookup(c.Env, "HOME")
+	home, _ := driver.Lookup(c.Env, driver.HomeVariable(c.Env))
 	return []string{filepath.Join(home, ".kube", "config")}
 }

@@ -69,11 +69,11 @@ func configPaths(env []string) []string {
 	if dir, _ := driver.Lookup(env, "DOCKER_CONFIG"); dir != "" {
 		add("DOCKER_CONFIG", "config.json")
 	} else {
-		add("HOME", ".docker", "config.json")
+		add(driver.HomeVariable(env), ".docker", "config.json")
 	}
 	add("REGISTRY_AUTH_FILE")
 	add("XDG_RUNTIME_DIR", "containers", "auth.json")
-	add("HOME", ".config", "containers", "auth.json")
+	add(driver.HomeVariable(env), ".config", "containers", "auth.json")
 	return paths
 }
 
