@@ -177,7 +177,7 @@ func (svc *Service) RecordedProven(ctx context.Context, view *environment.View, 
 		return nil, err
 	}
 	t.variant = variant
-	t.policy = &environment.Policy{Policy: resource.Policy{Promote: resource.PromoteProven}}
+	t.policy = &environment.Policy{Policy: resource.Policy{Promote: resource.PromoteProven}, Gated: view.Gated()}
 	return t.applier(ctx, r, view)
 }
 

@@ -161,13 +161,16 @@ func (t *target) applier(ctx context.Context, r Request, view *environment.View)
 				wording.OrNone(t.scope.Configuration.AllowedSources)),
 			Fix: "add it there in a commit of its own, and promote with that specification revision"}
 	}
-	if err := t.scope.CheckGate("promotion"); err != nil {
-		return nil, err
-	}
 	if t.policy == nil {
 		if t.policy, err = svc.Environments.Policy(ctx, t.scope); err != nil {
 			return nil, err
 		}
+	}
+	if t.policy.Proven() && t.policy.Gated { // a hotfix or a waiting plan may be older than the gate
+		t.scope.Configuration.ChangeGate = resource.PullRequestGate
+	}
+	if err := t.scope.CheckGate("promotion"); err != nil {
+		return nil, err
 	}
 	if err := t.pinSource(ctx, r, view); err != nil {
 		return nil, err

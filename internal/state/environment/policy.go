@@ -23,6 +23,8 @@ type Policy struct {
 	Branch string
 	// BranchHead is the present commit of Branch, or "".
 	BranchHead string
+	// Gated reports that the default branch or the source branch gives the environment a change gate.
+	Gated bool
 	// Loosened lists the fields in which the run's own document allows more than the one on Branch.
 	Loosened []string
 
@@ -110,6 +112,7 @@ func (r *Repository) readPolicy(ctx context.Context, s *Scope) (_ *Policy, err e
 			policy.tree = authored.Follow(head).Of(r.Work.Home())
 			policy.Services = env.Policy.Services
 			policy.ServiceUnits = env.Policy.ServiceUnits
+			policy.Gated = policy.Gated || env.ChangeGate == resource.PullRequestGate
 			policy.Loosened = env.Policy.LoosenedBy(own)
 		}
 	}
