@@ -11,6 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/proven"
+	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
 // A plan pins the commits of the source and of the specification. The content that a promotion chooses from them also depends on the
@@ -50,6 +51,9 @@ func (in *incoming) checkPlannedContent(ctx context.Context) error {
 			in.view.Environment)
 	}
 	content := in.content()
+	if err := in.checkPlannedProducers(content); err != nil {
+		return err
+	}
 	var differing []string
 	for _, name := range slices.Sorted(maps.Keys(in.units)) {
 		gets, shown := content[name], planned.Content[name]
@@ -73,6 +77,30 @@ func (in *incoming) checkPlannedContent(ctx context.Context) error {
 	}
 	return fmt.Errorf("the reviewed plan is outdated: %s would get other files or documents than it showed; plan and promote again",
 		wording.Some(differing, 5))
+}
+
+// checkPlannedProducers refuses the reviewed plan of a hotfix that no longer adds a producer which still lacks the fix. That happens if
+// an image has gained another reader.
+func (in *incoming) checkPlannedProducers(content map[string]changeset.Content) error {
+	planned := in.reviewed.Promotion
+	if !planned.Selection.Hotfix || !planned.Selection.Limited() {
+		return nil
+	}
+	units := slices.Sorted(maps.Keys(planned.Content))
+	named := selection.Named(units, planned.Selection.Units, planned.Selection.Stacks)
+	for _, name := range units {
+		if _, released := content[name]; released || slices.Contains(named, name) {
+			continue
+		}
+		has, err := in.view.Origins().Of(name)
+		if err != nil {
+			return err
+		}
+		if planned.Content[name] != (changeset.Content{Files: has.Files, Documents: has.Document}) {
+			return fmt.Errorf("the reviewed plan is outdated: the hotfix no longer includes %s; select that Unit too, and plan and promote again", name)
+		}
+	}
+	return nil
 }
 
 // sameAtAny reports whether one of the commits has a Content. A commit that is "" or cannot be read does not.
