@@ -103,6 +103,7 @@ jobs:
         uses: actions/checkout@v7
         with:
           persist-credentials: false
+          fetch-depth: 50 # summaries name a release after the commit that changed it
       - name: Cache tools and providers
         uses: actions/cache@v6
         with:
@@ -141,6 +142,7 @@ jobs:
         uses: actions/checkout@v7
         with:
           persist-credentials: false
+          fetch-depth: 50 # summaries name a release after the commit that changed it
       - name: Choose the first stage, or check the manual run
         id: gitopsctr
         uses: gitopsctr/gitopsctr@v1
@@ -166,6 +168,7 @@ jobs:
         uses: actions/checkout@v7
         with:
           persist-credentials: false
+          fetch-depth: 50 # summaries name a release after the commit that changed it
       - name: Cache tools and providers
         uses: actions/cache@v6
         with:
@@ -207,6 +210,7 @@ jobs:
         uses: actions/checkout@v7
         with:
           persist-credentials: false
+          fetch-depth: 50 # summaries name a release after the commit that changed it
       - name: Cache tools and providers
         uses: actions/cache@v6
         with:
@@ -255,6 +259,7 @@ jobs:
         uses: actions/checkout@v7
         with:
           persist-credentials: false
+          fetch-depth: 50 # summaries name a release after the commit that changed it
       - name: Cache tools and providers
         uses: actions/cache@v6
         with:
@@ -301,6 +306,7 @@ jobs:
         uses: actions/checkout@v7
         with:
           persist-credentials: false
+          fetch-depth: 50 # summaries name a release after the commit that changed it
       - name: Cache tools and providers
         uses: actions/cache@v6
         with:

@@ -104,6 +104,7 @@ jobs:
         uses: actions/checkout@v7
         with:
           persist-credentials: false
+          fetch-depth: 50 # summaries name a release after the commit that changed it
       - name: Cache tools and providers
         uses: actions/cache@v6
         with:
@@ -167,6 +168,7 @@ jobs:
         uses: actions/checkout@v7
         with:
           persist-credentials: false
+          fetch-depth: 50 # summaries name a release after the commit that changed it
       - name: Choose the first stage, or check the manual run
         id: gitopsctr
         uses: gitopsctr/gitopsctr/host@v1
@@ -195,6 +197,7 @@ jobs:
         uses: actions/checkout@v7
         with:
           persist-credentials: false
+          fetch-depth: 50 # summaries name a release after the commit that changed it
       - name: Cache tools and providers
         uses: actions/cache@v6
         with:
@@ -247,6 +250,7 @@ jobs:
         uses: actions/checkout@v7
         with:
           persist-credentials: false
+          fetch-depth: 50 # summaries name a release after the commit that changed it
       - name: Cache tools and providers
         uses: actions/cache@v6
         with:
@@ -308,6 +312,7 @@ jobs:
         uses: actions/checkout@v7
         with:
           persist-credentials: false
+          fetch-depth: 50 # summaries name a release after the commit that changed it
       - name: Cache tools and providers
         uses: actions/cache@v6
         with:
@@ -377,6 +382,7 @@ jobs:
         uses: actions/checkout@v7
         with:
           persist-credentials: false
+          fetch-depth: 50 # summaries name a release after the commit that changed it
       - name: Cache tools and providers
         uses: actions/cache@v6
         with:
