@@ -90,7 +90,7 @@ func (n *Namer) describe(ctx context.Context, row *report.ReleaseRow, c history.
 	row.Prefix = "changes up to "
 	row.Names = []report.ReleaseName{{Revision: deployed}}
 	if commit, stored := n.reader.Environments.Store.Stored(deployed); stored {
-		row.Names[0].Subject = n.reader.redact(commit.Subject())
+		row.Names[0].Subject = n.reader.redact(commit.Title())
 	}
 }
 

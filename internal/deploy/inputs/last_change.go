@@ -22,7 +22,7 @@ const (
 // the stored commits do not show the change within the limits, the name has only the source revision. The subject is not redacted.
 func (c *Comparer) LastChange(ctx context.Context, u Unit) report.ReleaseName {
 	if commit, found := c.findLastChange(ctx, u); found {
-		return report.ReleaseName{Revision: commit.Revision, Subject: commit.Subject}
+		return report.ReleaseName{Revision: commit.Revision, Subject: commit.Title}
 	}
 	return report.ReleaseName{Revision: u.Source.Revision}
 }

@@ -55,7 +55,7 @@ func (r Reader) addWithMerged(ctx context.Context, found *commitList, head strin
 type commitList struct{ names []string }
 
 func (l *commitList) add(c gitstate.LogEntry) {
-	l.names = append(l.names, report.ReleaseName{Revision: c.Revision, Subject: c.Subject}.String())
+	l.names = append(l.names, report.ReleaseName{Revision: c.Revision, Subject: c.Title}.String())
 }
 
 func (l *commitList) full() bool { return len(l.names) > searchedCommits }

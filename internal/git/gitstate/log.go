@@ -11,6 +11,8 @@ import (
 // A LogEntry is a commit with the paths in which it differs from its first parent.
 type LogEntry struct {
 	Revision, Subject string
+	// Title is the result of Snapshot.Title.
+	Title string
 	// Parent is the first parent.
 	Parent string
 	Paths  []string
@@ -79,12 +81,12 @@ func (r *logReader) entry(ctx context.Context, id plumbing.Hash) (LogEntry, erro
 		return LogEntry{}, err
 	}
 	if len(commit.parents) == 0 {
-		return LogEntry{Revision: commit.Revision(), Subject: commit.Subject()}, nil
+		return LogEntry{Revision: commit.Revision(), Subject: commit.Subject(), Title: commit.Title()}, nil
 	}
 	if r.parent, err = r.read(ctx, plumbing.NewHash(commit.parents[0])); err != nil {
 		return LogEntry{}, err
 	}
-	entry = LogEntry{Revision: commit.Revision(), Subject: commit.Subject(), Parent: r.parent.Revision()}
+	entry = LogEntry{Revision: commit.Revision(), Subject: commit.Subject(), Title: commit.Title(), Parent: r.parent.Revision()}
 	for _, d := range commit.Since(r.parent) {
 		entry.Paths = append(entry.Paths, d.Path)
 	}

@@ -35,9 +35,10 @@ func TestLogFollowsFirstParentsAndFetchesOnce(t *testing.T) {
 	side := gittest.Run(t, remote, "commit-tree", "-m", "side", "-p", ids[90], ids[3]+"^{tree}")
 	merge := gittest.Run(t, remote, "commit-tree", "-m", "merge", "-p", ids[99], "-p", side, ids[99]+"^{tree}")
 	gittest.Run(t, remote, "update-ref", "refs/heads/main", merge)
-	want := []gitstate.LogEntry{{Revision: merge, Subject: "merge", Parent: ids[99]}}
+	want := []gitstate.LogEntry{{Revision: merge, Subject: "merge", Title: "merge", Parent: ids[99]}}
 	for i := 99; i > 0; i-- {
-		want = append(want, gitstate.LogEntry{Revision: ids[i], Subject: fmt.Sprint("commit ", i), Parent: ids[i-1], Paths: []string{"n"}})
+		subject := fmt.Sprint("commit ", i)
+		want = append(want, gitstate.LogEntry{Revision: ids[i], Subject: subject, Title: subject, Parent: ids[i-1], Paths: []string{"n"}})
 	}
 	for _, anyCommit := range []bool{true, false} {
 		s, downloads := openCounting(t, remote, anyCommit)
