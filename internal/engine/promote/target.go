@@ -27,7 +27,7 @@ import (
 )
 
 // A target is the state of one promotion in progress. It has the target environment (scope) and the source
-// environment (from), both as configured at the specification revision.
+// environment (from), both as configured at the specification revision. Only a change gate may be newer; see applier.
 type target struct {
 	svc   *Service
 	scope *environment.Scope
