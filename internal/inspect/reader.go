@@ -27,4 +27,6 @@ type Reader struct {
 	Inputs func(commit *gitstate.Snapshot, s *environment.Scope) (*source.Index, error)
 	// Previewer builds the candidates that status compares with the desired state.
 	Previewer Previewer
+	// OmitNames leaves the names of releases empty. Set it for a report that shows none, because a name may cost a fetch.
+	OmitNames bool
 }

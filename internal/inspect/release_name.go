@@ -14,8 +14,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// A Namer names the releases of one environment's Units (docs/spec/releases.md, "Names in reports"). It fetches nothing, redacts its
-// results, and is not safe for concurrent use.
+// A Namer names the releases of one environment's Units (docs/spec/releases.md, "Names in reports"). It redacts its results, and is
+// not safe for concurrent use.
 type Namer struct {
 	reader      *Reader
 	environment string
@@ -30,7 +30,7 @@ func (r *Reader) NewNamer(s *environment.Scope) *Namer {
 // Name returns the name of a version of a Unit. It depends only on the desired document, so a release has the same name before and after
 // its deployment. A Unit that builds an Artifact is therefore named by its commit.
 func (n *Namer) Name(ctx context.Context, v history.Version) (name report.ReleaseName) {
-	if v.Spec == nil {
+	if v.Spec == nil || n.reader.OmitNames {
 		return name
 	}
 	files := gitstate.EmptySnapshot()

@@ -15,19 +15,24 @@ import (
 
 // Releases returns an event for each release of a walk, newest first and at most limit.
 func (r *Reader) Releases(ctx context.Context, view *environment.View, walk *history.Walk, limit int) (events []Event, err error) {
-	namer := r.NewNamer(view.Scope)
+	var outcomes []history.Outcome
 	for outcome, err := range walk.Outcomes(ctx) {
 		if err != nil {
 			return nil, fmt.Errorf("read the history of %s: %w", view.Refs.Desired, err)
 		}
+		if outcomes = append(outcomes, outcome); len(outcomes) == limit {
+			break
+		}
+	}
+	// The walk has now announced the source commits of all rows, so a shallow clone fetches them together.
+	namer := r.NewNamer(view.Scope)
+	for _, outcome := range outcomes {
 		e := r.eventOf(outcome.Start)
 		e.Revision = outcome.Release.Commit.Revision()
 		e.Units = outcome.UnitNames()
 		e.Release = namer.Row(ctx, e, outcome)
 		e.What = fmt.Sprintf("%s [%s]", e.Release.Description(report.LongestSubject), outcome.State)
-		if events = append(events, e); len(events) == limit {
-			break
-		}
+		events = append(events, e)
 	}
 	return events, nil
 }
@@ -80,7 +85,7 @@ func (n *Namer) describe(ctx context.Context, row *report.ReleaseRow, c history.
 	if slices.ContainsFunc(row.Names, func(name report.ReleaseName) bool { return name.Version != "" || name.Subject != "" }) {
 		return
 	}
-	// Only documents have changed, or the clone lacks the history of the files. The deployed commit need not be the one with the edit.
+	// Only documents have changed, or the last change of the files was not found. The deployed commit need not be the one with the edit.
 	promoted, _ := c.After.Origins.Of(c.Units[kept].Name) // empty if the record is invalid
 	deployed := cmp.Or(cmp.Or(row.Names...).Revision, start.Source, promoted.Document)
 	if deployed == "" {

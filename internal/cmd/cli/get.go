@@ -163,6 +163,7 @@ func getArgs(c *cobra.Command, args []string) error {
 
 func (o *globalOptions) get(c *cobra.Command, q inspect.Query) error {
 	return o.withEngine(c, func(ctx context.Context, e *engine.Engine) error {
+		e.Inspect.OmitNames = !q.Screen.Brief
 		q.Environment = chosenEnvironment(c, q)
 		list, err := e.Inspect.Get(ctx, q)
 		if err != nil {

@@ -51,6 +51,7 @@ Unit states affect the exit code only with --exit-code.`,
 				if err := e.Services.ForStatus(ctx, &r, o.services); err != nil {
 					return operation.Outcome{}, err
 				}
+				e.Inspect.OmitNames = !o.isBrief(c, true)
 				outcome, err := e.Status(ctx, r)
 				settled = !slices.ContainsFunc(outcome.Run.Units,
 					func(u report.UnitResult) bool { return u.State == report.Ready || u.State == report.Wait })

@@ -49,8 +49,7 @@ const maxBatch = 256
 func (w *Walk) Each(ctx context.Context, visit func(*State) (more bool, err error)) error {
 	batch := []*State{w.present}
 	for len(batch) > 0 {
-		commits := w.sourceCommits(batch)
-		w.history.store.Remote.Expect(func() []string { return commits })
+		w.history.store.Remote.ExpectSources(w.sourceCommits(batch))
 		for _, at := range batch {
 			if err := w.advance(ctx, at); err != nil {
 				return err

@@ -18,8 +18,8 @@ const (
 	comparisonsPerSearch = 8 // each may index two trees
 )
 
-// LastChange names the last first-parent commit that changed the inputs of a Unit, as of its source revision. It fetches nothing. If
-// the stored commits do not show the change within the limits, the name has only the source revision. The subject is not redacted.
+// LastChange names the last first-parent commit that changed the inputs of a Unit, as of its source revision. If it does not find
+// that commit within the limits, the name has only the source revision. The subject is not redacted.
 func (c *Comparer) LastChange(ctx context.Context, u Unit) report.ReleaseName {
 	if commit, found := c.findLastChange(ctx, u); found {
 		return report.ReleaseName{Revision: commit.Revision, Subject: commit.Title}
@@ -35,7 +35,7 @@ func (c *Comparer) findLastChange(ctx context.Context, u Unit) (_ gitstate.LogEn
 	isInput := func(file string) bool { return c.isPlainInput(u, file) }
 	mayBeInput := func(file string) bool { return !c.ignores(file) && filter().matches(file) }
 	visited, compared := 0, 0
-	for commit := range c.store.History.StoredLog(ctx, revision) {
+	for commit := range c.store.History.BestEffortLog(ctx, revision) {
 		changes := commit.Parent == "" || slices.ContainsFunc(commit.Paths, isInput)
 		if !changes && slices.ContainsFunc(commit.Paths, mayBeInput) {
 			files, err := c.Changed(ctx, u, commit.Parent, commit.Revision)

@@ -32,8 +32,8 @@ func TestLastChange(t *testing.T) {
 		{"files that are no inputs", onlyCode, "app/a.tf app/b.tf app/README -app/README", whole, "app/b.tf"},
 		{"a deleted input", onlyCode, "app/a.tf app/b.tf -app/b.tf other", whole, "-app/b.tf"},
 		{"a missed deletion names no older commit", resource.Source{Path: "app", ExtraInputs: []string{"x/*"}}, "x/a x/b app/a.tf -x/b", whole, ""},
-		{"a clone of one commit", app, "app/a.tf other", 1, ""},
-		{"the oldest commit of a shallow clone is no root", app, "app/a.tf other more", 2, ""},
+		{"a clone of one commit", app, "app/a.tf other", 1, "app/a.tf"},
+		{"the oldest commit of a shallow clone is no root", app, "app/a.tf other more", 2, "app/a.tf"},
 		{"a shallow clone that has the change", app, "other app/a.tf app/b.tf more", 3, "app/b.tf"},
 		{"an old change", app, "app/a.tf" + strings.Repeat(" other", 500), whole, ""},
 	} {
@@ -50,6 +50,7 @@ func TestLastChange(t *testing.T) {
 
 			got := files.LastChange(t.Context(), unit(c.source).At(gittest.Run(t, dir, "rev-parse", "HEAD")))
 
+			gittest.Run(t, dir, "fetch", fmt.Sprint("--depth=", whole))
 			revision := gittest.Run(t, dir, "log", "-1", "--format=%H", "--grep=^"+c.want)
 			if got.Subject != c.want || got.Revision != revision {
 				t.Errorf("want %.12s %q, got %s", revision, c.want, got)

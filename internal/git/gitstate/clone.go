@@ -33,6 +33,15 @@ type Clone struct {
 	head   plumbing.Hash // zero until HEAD is resolved
 }
 
+// isShallow reports whether there is a clone whose history is cut off.
+func (c *Clone) isShallow() bool {
+	if c == nil {
+		return false
+	}
+	_, err := os.Stat(filepath.Join(c.commonDir, "shallow"))
+	return err == nil
+}
+
 // Root returns the top level of the clone's worktree, or "" if the Store was opened without a clone.
 func (c *Clone) Root() string {
 	if c == nil {

@@ -14,6 +14,8 @@ type expectedCommits struct {
 	commits []string
 	// together is set once a missing commit is no longer fetched alone.
 	together bool
+	// sources are the commits whose recent history may be read too.
+	sources []string
 }
 
 // Expect announces commits that may be read later. The first of them that is missing is fetched alone, because many runs need only one.
@@ -22,6 +24,23 @@ func (r *Remote) Expect(list func() []string) {
 	r.expected.mu.Lock()
 	defer r.expected.mu.Unlock()
 	r.expected.lists = append(r.expected.lists, list)
+}
+
+// ExpectSources is like Expect for the source commits of Units, which may also be passed to [History.BestEffortLog].
+func (r *Remote) ExpectSources(commits []string) {
+	r.expected.mu.Lock()
+	defer r.expected.mu.Unlock()
+	r.expected.commits = append(r.expected.commits, commits...)
+	r.expected.sources = append(r.expected.sources, commits...)
+}
+
+// takeSources returns the source commits that were announced since its last call.
+func (e *expectedCommits) takeSources() []string {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	sources := e.sources
+	e.sources = nil
+	return sources
 }
 
 // ExpectAll announces that most of the expected commits will be read, so that even the first is fetched with the others.

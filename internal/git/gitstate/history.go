@@ -16,6 +16,7 @@ import (
 type History struct {
 	objects *objects
 	remote  *Remote
+	budget  fetchBudget // see BestEffortLog
 
 	mu    sync.Mutex
 	log   map[plumbing.Hash]LogEntry // see Log

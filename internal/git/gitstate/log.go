@@ -3,7 +3,6 @@ package gitstate
 import (
 	"context"
 	"fmt"
-	"iter"
 
 	"github.com/go-git/go-git/v5/plumbing"
 )
@@ -42,26 +41,12 @@ func (h *History) Log(ctx context.Context, revision string, visit func(LogEntry)
 	return ctx.Err()
 }
 
-// StoredLog is like Log, but fetches nothing: it ends before a commit that is not stored together with its parent. It includes the root
-// commit, which has neither Parent nor Paths.
-func (h *History) StoredLog(ctx context.Context, revision string) iter.Seq[LogEntry] {
-	return func(yield func(LogEntry) bool) {
-		reader := &logReader{history: h}
-		for at := revision; plumbing.IsHash(at) && ctx.Err() == nil; {
-			entry, err := reader.entry(ctx, plumbing.NewHash(at))
-			if err != nil || !yield(entry) {
-				return
-			}
-			at = entry.Parent
-		}
-	}
-}
-
-// A logReader reads the entries of one call of Log.
+// A logReader reads the entries of one call of Log or BestEffortLog.
 type logReader struct {
 	history *History
-	// fetcher is nil if only stored commits are read.
 	fetcher *historyFetcher
+	// budget is nil if the fetches are not limited.
+	budget *fetchBudget
 	// parent is the commit that was read last. It keeps the trees in memory that the next entry shares with it.
 	parent *Snapshot
 }
@@ -71,9 +56,7 @@ func (r *logReader) entry(ctx context.Context, id plumbing.Hash) (LogEntry, erro
 	entry, cached := r.history.log[id]
 	r.history.mu.Unlock()
 	if cached {
-		if r.fetcher != nil {
-			r.fetcher.distance++
-		}
+		r.fetcher.distance++
 		return entry, nil
 	}
 	commit, err := r.read(ctx, id)
@@ -100,12 +83,15 @@ func (r *logReader) read(ctx context.Context, id plumbing.Hash) (*Snapshot, erro
 	if r.parent.revisionOrNone() == id.String() {
 		return r.parent, nil
 	}
-	if r.fetcher != nil {
-		if err := r.fetcher.ensure(ctx, id); err != nil {
-			return nil, err
-		}
-	} else if !r.history.objects.hasSnapshot(id) {
-		return nil, plumbing.ErrObjectNotFound
+	if err := r.ensure(ctx, id); err != nil {
+		return nil, err
 	}
 	return r.history.objects.snapshot(id)
+}
+
+func (r *logReader) ensure(ctx context.Context, id plumbing.Hash) error {
+	if r.budget == nil || r.history.objects.hasSnapshot(id) {
+		return r.fetcher.ensure(ctx, id)
+	}
+	return r.budget.fetch(ctx, r.fetcher, id)
 }

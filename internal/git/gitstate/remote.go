@@ -216,10 +216,13 @@ func (r *Remote) snapshot(ctx context.Context, id plumbing.Hash) (*Snapshot, err
 
 // Prefetch downloads the missing commits with their trees in one request. It is only an optimization: after a failure, each
 // commit is fetched when it is read.
-func (r *Remote) Prefetch(ctx context.Context, revisions []string) {
+func (r *Remote) Prefetch(ctx context.Context, revisions []string) { r.prefetch(ctx, revisions, 1) }
+
+// prefetch is like Prefetch, but includes ancestors up to a depth.
+func (r *Remote) prefetch(ctx context.Context, revisions []string, depth int) {
 	var missing, wants []plumbing.Hash
 	for _, revision := range slices.Compact(slices.Sorted(slices.Values(revisions))) {
-		if id, err := parseRevision(revision); err == nil && !r.objects.hasSnapshot(id) && !r.refused(id) {
+		if id, err := parseRevision(revision); err == nil && !r.objects.hasSnapshots(id, depth) && !r.refused(id) {
 			missing = append(missing, id)
 		}
 	}
@@ -228,14 +231,14 @@ func (r *Remote) Prefetch(ctx context.Context, revisions []string) {
 	}
 	err := r.download(ctx, func(a transport.Advertisement) transport.Request {
 		wants = slices.DeleteFunc(slices.Clone(missing), func(id plumbing.Hash) bool { return !a.Serves(id) })
-		return transport.Request{Wants: wants, Depth: 1}
+		return transport.Request{Wants: wants, Depth: depth}
 	}, r.objects.disk.receive)
 	if isUnknownCommit(err) { // one lost commit fails the whole request, and the server names it
 		named := func(revision string) bool {
 			return plumbing.IsHash(revision) && strings.Contains(err.Error(), revision)
 		}
 		if others := slices.DeleteFunc(slices.Clone(revisions), named); len(others) < len(revisions) {
-			r.Prefetch(ctx, others)
+			r.prefetch(ctx, others, depth)
 		}
 	}
 	if err != nil {

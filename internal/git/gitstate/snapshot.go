@@ -78,6 +78,18 @@ func (o *objects) hasSnapshot(id plumbing.Hash) bool {
 	return o.marked(o.complete, id)
 }
 
+// hasSnapshots is like hasSnapshot for a commit and its first-parent ancestors, depth commits in all.
+func (o *objects) hasSnapshots(id plumbing.Hash, depth int) bool {
+	if stored := o.hasSnapshot(id); !stored || depth == 1 {
+		return stored
+	}
+	c, err := o.commit(id)
+	if err != nil {
+		return false
+	}
+	return len(c.ParentHashes) == 0 || o.hasSnapshots(c.ParentHashes[0], depth-1)
+}
+
 // snapshot reads a stored commit with its trees, and marks it as complete. It does not fetch.
 func (o *objects) snapshot(id plumbing.Hash) (*Snapshot, error) {
 	c, err := o.commit(id)

@@ -52,7 +52,7 @@ type Options struct {
 	// Timeout is the idle timeout of network operations; default 1 minute.
 	Timeout time.Duration
 	Retry   Retry
-	// Offline keeps [Store.Resolve] from looking for tags and branches on the remote.
+	// Offline keeps [Store.Resolve] from looking for tags and branches on the remote, and [History.BestEffortLog] from fetching.
 	Offline bool
 }
 
@@ -125,6 +125,9 @@ func Open(ctx context.Context, o Options) (_ *Store, err error) {
 
 	s.Remote = &Remote{conn: conn, clone: s.Clone, objects: s.objects, heads: map[string]plumbing.Hash{}, contended: map[string]bool{}}
 	s.History = &History{objects: s.objects, remote: s.Remote, log: map[plumbing.Hash]LogEntry{}, nodes: map[plumbing.Hash]node{}}
+	if s.Clone.isShallow() && !s.offline {
+		s.History.budget.left = bestEffortFetches
+	}
 	s.Committer = &Committer{objects: s.objects, identity: o.Identity, signingKey: o.SigningKey, now: o.Now}
 	s.Publisher = &Publisher{
 		objects: s.objects, remote: s.Remote, history: s.History, committer: s.Committer, retry: o.Retry,

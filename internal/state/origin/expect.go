@@ -16,8 +16,9 @@ func ExpectCommits(remote *gitstate.Remote, desired *gitstate.Snapshot, state *o
 			commits = append(commits, u.SourceRevision())
 		}
 	}
+	remote.ExpectSources(commits)
 	remote.Expect(func() []string {
-		return slices.Concat(commits, RecordsAt(desired).promotionCommits(), deployedCommits(state))
+		return slices.Concat(RecordsAt(desired).promotionCommits(), deployedCommits(state))
 	})
 }
 

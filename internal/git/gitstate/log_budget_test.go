@@ -1,0 +1,86 @@
+package gitstate_test
+
+import (
+	"net/http"
+	"strings"
+	"sync/atomic"
+	"testing"
+
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
+)
+
+// countLogs returns the number of revisions for which BestEffortLog has an entry.
+func countLogs(t *testing.T, s *gitstate.Store, revisions []string) (found int) {
+	t.Helper()
+	for _, revision := range revisions {
+		for entry := range s.History.BestEffortLog(t.Context(), revision) {
+			if entry.Revision != revision || len(entry.Paths) != 1 {
+				t.Errorf("want commit %s with one path, got %+v", revision, entry)
+			}
+			found++
+			break
+		}
+	}
+	return found
+}
+
+func TestBestEffortLogLimitsItsFetches(t *testing.T) {
+	t.Parallel()
+	remote, ids := sourceRemote(t, 65)
+	var sources []string // oldest first, so that no fetch includes the next one
+	for i := 5; i < len(ids); i += 5 {
+		sources = append(sources, ids[i])
+	}
+	lost := strings.Repeat("ab", 20)
+	for name, c := range map[string]struct {
+		anyCommit        bool
+		expected, read   []string
+		found, downloads int
+	}{
+		"one commit":         {true, sources, sources[:1], 1, 1},
+		"expected commits":   {true, sources, sources, 12, 2},
+		"unexpected commits": {true, nil, sources, 8, 8},
+		"a lost commit":      {true, sources, append([]string{lost, lost}, sources...), 12, 2},
+		"only tips":          {false, sources, append([]string{lost, lost}, sources...), 12, 1},
+	} {
+		s, downloads := openCounting(t, remote, c.anyCommit)
+		s.Remote.ExpectSources(c.expected)
+
+		found := countLogs(t, s, c.read)
+
+		if found != c.found || int(downloads.Load()) != c.downloads {
+			t.Errorf("%s: want %d logs from %d downloads, got %d from %d", name, c.found, c.downloads, found, downloads.Load())
+		}
+	}
+}
+
+func TestBestEffortLogWithoutARemote(t *testing.T) {
+	t.Parallel()
+	remote, ids := sourceRemote(t, 4)
+	var requests atomic.Int32
+	url := serve(t, remote, func(w http.ResponseWriter, r *http.Request, _ http.Handler) {
+		requests.Add(1)
+		http.NotFound(w, r)
+	})
+	full := t.TempDir()
+	gittest.Run(t, full, "clone", remote, ".")
+	for name, c := range map[string]struct {
+		clone           string
+		offline         bool
+		found, requests int
+	}{
+		"a failure ends the fetches": {clone: shallowClone(t, remote), requests: 1},
+		"offline":                    {clone: shallowClone(t, remote), offline: true},
+		"a full clone":               {clone: full, found: 2},
+	} {
+		s := open(t, gitstate.Options{Workspace: c.clone, RemoteURL: url, Credentials: tokenFor(url), Offline: c.offline})
+		requests.Store(0)
+
+		found := countLogs(t, s, []string{ids[1], ids[3], strings.Repeat("ab", 20)})
+
+		if found != c.found || int(requests.Load()) != c.requests {
+			t.Errorf("%s: want %d logs from %d requests, got %d from %d", name, c.found, c.requests, found, requests.Load())
+		}
+	}
+}
