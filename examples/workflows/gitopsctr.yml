@@ -103,7 +103,6 @@ jobs:
         uses: actions/checkout@v7
         with:
           persist-credentials: false
-          fetch-depth: 50 # summaries name a release after the commit that changed it
       - name: Cache tools and providers
         uses: actions/cache@v6
         with:
@@ -142,7 +141,6 @@ jobs:
         uses: actions/checkout@v7
         with:
           persist-credentials: false
-          fetch-depth: 50 # summaries name a release after the commit that changed it
       - name: Choose the first stage, or check the manual run
         id: gitopsctr
         uses: gitopsctr/gitopsctr@v1
@@ -168,7 +166,6 @@ jobs:
         uses: actions/checkout@v7
         with:
           persist-credentials: false
-          fetch-depth: 50 # summaries name a release after the commit that changed it
       - name: Cache tools and providers
         uses: actions/cache@v6
         with:
@@ -210,7 +207,6 @@ jobs:
         uses: actions/checkout@v7
         with:
           persist-credentials: false
-          fetch-depth: 50 # summaries name a release after the commit that changed it
       - name: Cache tools and providers
         uses: actions/cache@v6
         with:
@@ -259,7 +255,6 @@ jobs:
         uses: actions/checkout@v7
         with:
           persist-credentials: false
-          fetch-depth: 50 # summaries name a release after the commit that changed it
       - name: Cache tools and providers
         uses: actions/cache@v6
         with:
@@ -306,7 +301,6 @@ jobs:
         uses: actions/checkout@v7
         with:
           persist-credentials: false
-          fetch-depth: 50 # summaries name a release after the commit that changed it
       - name: Cache tools and providers
         uses: actions/cache@v6
         with:

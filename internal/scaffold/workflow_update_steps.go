@@ -71,9 +71,6 @@ func mergeSetup(step, old *yaml.Node) *yaml.Node {
 	if field(old, "name") == nil {
 		old.Content = slices.Concat(step.Content[:2], old.Content) // the name is the first entry of a generated step
 	}
-	if field(old, "with", "fetch-depth") == nil { // earlier releases wrote none, and their files are still up to date
-		remove(field(step, "with"), "fetch-depth")
-	}
 	if sameValue(step, old) {
 		return withEdits(step, old)
 	}

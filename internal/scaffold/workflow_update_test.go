@@ -113,7 +113,7 @@ func TestUpdateOfAnUneditedFileEqualsANewOne(t *testing.T) {
 	t.Parallel()
 	want, _ := updated(t, exampleWorkflow(), "")
 	got, _ := updated(t, exampleWorkflow(), releasedWorkflow(t, "2b050b37"))
-	if diff := cmp.Diff(withoutDepth(want), got); diff != "" {
+	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("(-new +updated):\n%s", diff)
 	}
 }
@@ -132,24 +132,6 @@ func TestUpdateKeepsStepsAndOutputsThatTheTeamUses(t *testing.T) {
 	wantInJob(t, text, "check", "# Our plan.", "id: plan")
 	wantInJob(t, text, "route", "next: ${{ steps.gitopsctr.outputs.next }}")
 	wantInJob(t, text, "deploy-staging", "needs.*.result", "vars.FREEZE", "operation: validate", "operation: deliver")
-}
-
-func withoutDepth(workflow string) string {
-	return regexp.MustCompile(` +fetch-depth: .*\n`).ReplaceAllString(workflow, "")
-}
-
-// Without --force, create workflow fails for a file that differs. So a file of an earlier release must not need the depth.
-func TestUpdateKeepsTheDepthOfTheCheckout(t *testing.T) {
-	t.Parallel()
-	fresh, _ := updated(t, exampleWorkflow(), "")
-	wantInJob(t, fresh, "route", "fetch-depth: 50")
-	existing := withoutDepth(fresh)
-
-	got, _ := updated(t, exampleWorkflow(), existing)
-
-	if diff := cmp.Diff(existing, got); diff != "" {
-		t.Errorf("workflow (-want +got):\n%s", diff)
-	}
 }
 
 func TestUpdateFollowsTheDocuments(t *testing.T) {

@@ -104,7 +104,6 @@ jobs:
         uses: actions/checkout@v7
         with:
           persist-credentials: false
-          fetch-depth: 50 # summaries name a release after the commit that changed it
       - name: Cache tools and providers
         uses: actions/cache@v6
         with:
@@ -168,7 +167,6 @@ jobs:
         uses: actions/checkout@v7
         with:
           persist-credentials: false
-          fetch-depth: 50 # summaries name a release after the commit that changed it
       - name: Choose the first stage, or check the manual run
         id: gitopsctr
         uses: gitopsctr/gitopsctr/host@v1
@@ -197,7 +195,6 @@ jobs:
         uses: actions/checkout@v7
         with:
           persist-credentials: false
-          fetch-depth: 50 # summaries name a release after the commit that changed it
       - name: Cache tools and providers
         uses: actions/cache@v6
         with:
@@ -250,7 +247,6 @@ jobs:
         uses: actions/checkout@v7
         with:
           persist-credentials: false
-          fetch-depth: 50 # summaries name a release after the commit that changed it
       - name: Cache tools and providers
         uses: actions/cache@v6
         with:
@@ -312,7 +308,6 @@ jobs:
         uses: actions/checkout@v7
         with:
           persist-credentials: false
-          fetch-depth: 50 # summaries name a release after the commit that changed it
       - name: Cache tools and providers
         uses: actions/cache@v6
         with:
@@ -382,7 +377,6 @@ jobs:
         uses: actions/checkout@v7
         with:
           persist-credentials: false
-          fetch-depth: 50 # summaries name a release after the commit that changed it
       - name: Cache tools and providers
         uses: actions/cache@v6
         with:
