@@ -34,6 +34,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/ociimages"
+	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 )
 
 const (
@@ -79,10 +80,7 @@ func (f *fixture) tool(name, script string) {
 	f.t.Helper()
 	text := fmt.Sprintf("#!/bin/sh\necho \"%s $*\" >> \"$SCRIPT/calls\"\nenv >> \"$SCRIPT/env\"\n"+
 		"if [ -f \"$SCRIPT/fail-%[1]s-$1\" ]; then cat \"$SCRIPT/fail-%[1]s-$1\" >&2; exit 1; fi\n%s\n", name, script)
-	f.write(filepath.Join(f.bin, name), text)
-	if err := os.Chmod(filepath.Join(f.bin, name), 0o700); err != nil {
-		f.t.Fatal(err)
-	}
+	gittest.Program(f.t, filepath.Join(f.bin, name), text)
 }
 
 // answer makes a command of the docker script say something, or fail when its name begins with fail-.
