@@ -33,13 +33,13 @@ type Clone struct {
 	head   plumbing.Hash // zero until HEAD is resolved
 }
 
-// isShallow reports whether there is a clone whose history is cut off.
-func (c *Clone) isShallow() bool {
+// lacksHistory reports whether there is a clone that is shallow or partial.
+func (c *Clone) lacksHistory() bool {
 	if c == nil {
 		return false
 	}
 	_, err := os.Stat(filepath.Join(c.commonDir, "shallow"))
-	return err == nil
+	return err == nil || c.partial
 }
 
 // Root returns the top level of the clone's worktree, or "" if the Store was opened without a clone.

@@ -16,7 +16,7 @@ const (
 	sourceDepth = 4
 )
 
-// BestEffortLog is like Log, for callers that can do without the result. It ends early at a missing commit if the clone is not shallow,
+// BestEffortLog is like Log, for callers that can do without the result. It ends early at a missing commit if the clone is a full one,
 // the Store is offline, a fetch has failed or the budget is spent. It includes the root commit, which has neither Parent nor Paths.
 func (h *History) BestEffortLog(ctx context.Context, revision string) iter.Seq[LogEntry] {
 	return func(yield func(LogEntry) bool) {

@@ -125,7 +125,7 @@ func Open(ctx context.Context, o Options) (_ *Store, err error) {
 
 	s.Remote = &Remote{conn: conn, clone: s.Clone, objects: s.objects, heads: map[string]plumbing.Hash{}, contended: map[string]bool{}}
 	s.History = &History{objects: s.objects, remote: s.Remote, log: map[plumbing.Hash]LogEntry{}, nodes: map[plumbing.Hash]node{}}
-	if s.Clone.isShallow() && !s.offline {
+	if s.Clone.lacksHistory() && !s.offline {
 		s.History.budget.left = bestEffortFetches
 	}
 	s.Committer = &Committer{objects: s.objects, identity: o.Identity, signingKey: o.SigningKey, now: o.Now}
