@@ -43,6 +43,7 @@ func newDescribeUnit(o *globalOptions) *cobra.Command {
 				return err
 			}
 			return o.withEngine(c, func(ctx context.Context, e *engine.Engine) error {
+				e.Inspect.OmitNames = true
 				d, err := e.Inspect.Describe(ctx, t, args[0])
 				if err != nil {
 					return err

@@ -79,11 +79,13 @@ func (o *globalOptions) printHistory(ctx context.Context, e *engine.Engine, h hi
 	if err := e.Services.ForRollback(ctx, &h.Request, o.services); err != nil {
 		return err
 	}
+	listsReleases := forPeople || ofServices
+	e.Inspect.OmitNames = !listsReleases
 	var events []inspect.Event
 	switch {
 	case h.complete:
 		events, err = e.RollbackTargets(ctx, h.Request, h.limit)
-	case forPeople, ofServices:
+	case listsReleases:
 		events, err = e.Releases(ctx, h.Request, h.limit)
 	default:
 		events, err = e.Inspect.History(ctx, h.Target, cmp.Or(h.Units...), h.limit)
@@ -96,7 +98,7 @@ func (o *globalOptions) printHistory(ctx context.Context, e *engine.Engine, h hi
 	}
 	screen.Now = time.Now()
 	table := inspect.HistoryTable(events, screen.Now)
-	if forPeople || ofServices {
+	if listsReleases {
 		table = screen.Releases(inspect.ReleaseRows(events), !ofOne)
 	}
 	_, err = io.WriteString(o.io.Out, e.Masker.String(table))
