@@ -23,7 +23,7 @@ func (b *Builder) acquire(ctx context.Context, view *environment.View) error {
 	}
 	var errs []error
 	var kept []desired.TemplateInput
-	for _, t := range b.Documents.Templates {
+	for _, t := range b.documents.Templates {
 		from := t.Spec.Get("source")
 		current := roots.Template(t.Name)
 		var err error
@@ -49,7 +49,7 @@ func (b *Builder) acquire(ctx context.Context, view *environment.View) error {
 	if err := errors.Join(errs...); err != nil {
 		return err
 	}
-	b.Documents.Templates = kept
+	b.documents = b.documents.WithTemplates(kept)
 	return nil
 }
 

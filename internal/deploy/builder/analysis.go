@@ -20,7 +20,7 @@ func (b *Builder) declareSecrets() {
 	if b.cache.analyses != nil || b.Request.Untrusted != nil {
 		return
 	}
-	for _, d := range b.Documents.Declarations {
+	for _, d := range b.documents.Declarations {
 		if d.Unit != nil {
 			b.reader.Runner.Secrets.Declare(d.Unit.Kind, d.Unit.Spec)
 		}
@@ -30,23 +30,23 @@ func (b *Builder) declareSecrets() {
 // analyze runs the drivers' static analysis on the documents, once, and joins their errors.
 func (b *Builder) analyze(ctx context.Context) error {
 	b.declareSecrets()
-	if b.cache.analyses != nil || b.Documents.Snapshot == nil {
+	if b.cache.analyses != nil || b.documents.Snapshot == nil {
 		return b.cache.analysisErr
 	}
-	b.cache.analyses = make(map[string]driver.Analysis, len(b.Documents.Declarations))
+	b.cache.analyses = make(map[string]driver.Analysis, len(b.documents.Declarations))
 	// There may be thousands, so use all CPUs. Errors keep the order of the documents.
-	analyses := make([]*driver.Analysis, len(b.Documents.Declarations))
-	errs := make([]error, len(b.Documents.Declarations))
-	trees := make([]*source.Index, len(b.Documents.Declarations))
-	for i := range b.Documents.Declarations {
-		d := &b.Documents.Declarations[i]
+	analyses := make([]*driver.Analysis, len(b.documents.Declarations))
+	errs := make([]error, len(b.documents.Declarations))
+	trees := make([]*source.Index, len(b.documents.Declarations))
+	for i := range b.documents.Declarations {
+		d := &b.documents.Declarations[i]
 		if d.Unit == nil || d.Unit.Source() == nil {
 			continue
 		}
 		if d.Owner == nil && d.Unit.Source().Revision != "" {
 			continue // desired.Build refuses a direct Unit with a pinned revision
 		}
-		if err := b.Documents.openTree(); err != nil {
+		if err := b.documents.openTree(); err != nil {
 			return err
 		}
 		var err error
@@ -58,14 +58,14 @@ func (b *Builder) analyze(ctx context.Context) error {
 		if trees[i] == nil {
 			return
 		}
-		d := &b.Documents.Declarations[i]
+		d := &b.documents.Declarations[i]
 		analysis := b.reader.Drivers.Analyze(d.Kind(), b.subject(d, trees[i]))
 		analyses[i] = &analysis
 		errs[i] = ownership.ErrorsAt(d.Unit, analysis)
 	})
 	for i, analysis := range analyses {
 		if analysis != nil {
-			b.cache.analyses[b.Documents.Declarations[i].Name()] = *analysis
+			b.cache.analyses[b.documents.Declarations[i].Name()] = *analysis
 		}
 	}
 	b.cache.analysisErr = errors.Join(errs...)
@@ -81,8 +81,7 @@ func (b *Builder) sourceOf(ctx context.Context, d *desired.Declaration) (*source
 		}
 		return tree, nil
 	}
-	err := b.Documents.openTree()
-	return b.Documents.tree, err
+	return b.documents.unmodified()
 }
 
 func (b *Builder) renderer() *runner.Renderer {

@@ -143,15 +143,15 @@ type Promoting struct {
 // Predictions are the results that a plan expects from Units that have not run yet. A build uses them in place of Receipts.
 type Predictions = desired.Predictions
 
-// A Builder builds the candidates of one request. Its exported fields must not be changed after the first Build.
+// A Builder builds the candidates of one request. Its fields are set once, by Reader.New.
 type Builder struct {
-	Scope     *environment.Scope
-	Request   Request
-	Documents *Documents
+	Scope   *environment.Scope
+	Request Request
 	// Promoting is nil except in a promotion.
 	Promoting *Promoting
 
 	reader    *Reader
+	documents *Documents // replaced by each expansion
 	files     *inputs.Comparer
 	cache     cache
 	ownership ownershipCheck
@@ -191,16 +191,29 @@ func (k cacheKey) equal(other cacheKey) bool {
 	return k.state == other.state && k.leftOut.Equal(other.leftOut)
 }
 
-// New returns a Builder for documents. promoting is nil except in a promotion.
+// New returns a Builder for documents, which it expands anew. promoting is nil except in a promotion.
 func (r *Reader) New(s *environment.Scope, request Request, documents *Documents, promoting *Promoting) *Builder {
-	b := &Builder{Scope: s, Request: request, Documents: documents, Promoting: promoting, reader: r, files: r.NewComparer(),
-		ownership: ownershipCheck{reader: r, scope: s, documents: documents}}
+	if documents.expanded {
+		documents = documents.withUnits(documents.Units)
+	}
+	b := &Builder{Scope: s, Request: request, Promoting: promoting, reader: r, documents: documents, files: r.NewComparer()}
+	b.ownership = ownershipCheck{reader: r, scope: s, documents: b.Documents}
 	b.cache = cache{
 		readsPromotion: slices.ContainsFunc(documents.Declarations, desired.ReadsPromotion), promotions: map[string]*desired.Promotion{},
 		hasher: &source.Hasher{}, usable: map[[2]string]bool{}, overlays: map[string]*source.Index{},
 	}
 	return b
 }
+
+// With returns a Builder of the same request for other documents of the same source. It keeps the hashes of the files.
+func (b *Builder) With(documents *Documents) *Builder {
+	next := b.reader.New(b.Scope, b.Request, documents, b.Promoting)
+	next.cache.hasher = b.cache.hasher
+	return next
+}
+
+// Documents returns the Builder's documents, as its last build or Expand has expanded them.
+func (b *Builder) Documents() *Documents { return b.documents }
 
 // Build returns the candidate for a view, without the documents of the excluded services.
 func (b *Builder) Build(ctx context.Context, view *environment.View, values Predictions, excluded selection.Exclusions) (*desired.Candidate, error) {
@@ -211,7 +224,7 @@ func (b *Builder) Build(ctx context.Context, view *environment.View, values Pred
 
 // build is Build without the report of changed templates, for a candidate that may be discarded.
 func (b *Builder) build(ctx context.Context, view *environment.View, values Predictions, leftOut desired.LeftOut) (*desired.Candidate, error) {
-	b.Documents.keepSpelling(view.State)
+	b.documents = b.documents.withSpelling(view.State)
 	candidate, err := b.buildCandidate(ctx, view, values, leftOut)
 	if b.reader.Inspecting {
 		return candidate, err
@@ -232,16 +245,16 @@ func (b *Builder) buildCandidate(ctx context.Context, view *environment.View, va
 	if err != nil {
 		return nil, err
 	}
-	if err := view.ReadProducers(ctx, b.Documents.external); err != nil {
+	if err := view.ReadProducers(ctx, b.documents.external); err != nil {
 		return nil, err
 	}
 	analysisErr := b.analyze(ctx)
 	input := desired.Input{
 		Project:      b.Scope.Project.Project,
 		Environment:  b.Scope.Configuration,
-		Declarations: b.Documents.Declarations,
+		Declarations: b.documents.Declarations,
 		Projection:   projection,
-		Source: desired.Source{Tree: b.Documents.Index, Revision: b.Documents.Revision, At: b.reader.Analyzer.Index, Hasher: b.cache.hasher,
+		Source: desired.Source{Tree: b.documents.Index, Revision: b.documents.Revision, At: b.reader.Analyzer.Index, Hasher: b.cache.hasher,
 			Usable: b.revisionUsable, ExternalInputs: b.changedExternalInputs},
 		Materializer:      b.materializer(),
 		State:             view.State,
@@ -249,21 +262,21 @@ func (b *Builder) buildCandidate(ctx context.Context, view *environment.View, va
 		Followed:          view.Origins().Followed(),
 		KeepsVanished:     view.Independent(),
 		Partition:         b.Request.Partition,
-		Partial:           b.Documents.partial,
+		Partial:           b.documents.partial,
 		FinishesDeletions: b.Request.Deploys,
 		Runnable:          b.runnable,
 		Dry:               b.Request.Dry,
 		Previous:          b.cache.last,
 		Predictions:       values,
 	}
-	if b.Documents.byPromotion || (b.Documents.FromDesiredState && followsHolds(view)) {
+	if b.documents.byPromotion || (b.documents.FromDesiredState && followsHolds(view)) {
 		b.addFollowers(ctx, view, &input)
 	}
 	if !leftOut.Empty() {
 		b.addLeftOut(ctx, view, leftOut, &input)
 	}
 	var candidate *desired.Candidate
-	if b.Documents.FromDesiredState && len(view.Holds) > 0 {
+	if b.documents.FromDesiredState && len(view.Holds) > 0 {
 		candidate, err = b.buildFrozen(ctx, view, input)
 	} else {
 		candidate, err = desired.Build(ctx, input)
@@ -305,7 +318,7 @@ func (b *Builder) declare(ctx context.Context, view *environment.View, leftOut d
 	if err != nil {
 		return nil, err
 	}
-	if err := b.reader.checkBuiltIn(b.Documents.Declarations); err != nil {
+	if err := b.reader.checkBuiltIn(b.documents.Declarations); err != nil {
 		return nil, err
 	}
 	return projection, b.pinPromoted(ctx, view)

@@ -19,7 +19,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
-// Documents are the documents of one request and the tree in which their sources are hashed. They are read once per run.
+// Documents are the documents of one request and the tree in which their sources are hashed. They are read once per run, and
+// never modified: a change returns new Documents.
 type Documents struct {
 	// Declarations are all Units to apply, including those of expanded Stacks.
 	Declarations []desired.Declaration
@@ -39,11 +40,10 @@ type Documents struct {
 	Index *source.Index
 	// overlay returns the equivalent of Index for another commit: that commit's files with the documents of this request.
 	overlay func(source.Tree) (*source.Index, error)
-	// Snapshot is the unmodified source commit, nil without a revision. tree indexes it; see openTree.
-	Snapshot source.Tree
-	tree     *source.Index
-	treeOnce *sync.Once
-	treeErr  error
+	// Snapshot is the unmodified source commit, nil without a revision. unmodified indexes it on first use, or returns Index for the
+	// worktree.
+	Snapshot   source.Tree
+	unmodified func() (*source.Index, error)
 	// Source is Snapshot with symbolic links followed.
 	Source *authored.Tree
 	// FromDesiredState is set for a build without documents, which continues the work on the desired branch (see Reader.ForStacks).
@@ -56,7 +56,7 @@ type Documents struct {
 	followed string
 	// partial is set if the documents are only a selection. The build then prunes nothing, and other Units that wait keep waiting.
 	partial bool
-	// selected is the set of Units that Builder.Restrict kept, or nil.
+	// selected is the set of Units that Restrict kept, or nil.
 	selected map[string]bool
 	// external are the Units of other environments that the declarations read.
 	external []string
@@ -65,26 +65,13 @@ type Documents struct {
 	decoded []validation.Document
 	// context has the Project and Environment files with which Stacks are expanded. It is nil without Stacks and templates.
 	context *stack.Context
-	// spelled reports that keepSpelling has run.
-	spelled bool
+	// spelled is set in the result of withSpelling. expanded is set if a Builder has made the Declarations from the documents.
+	spelled, expanded bool
 }
 
 // NoDocuments returns an empty set of documents.
 func NoDocuments() *Documents {
-	docs := &Documents{treeOnce: new(sync.Once)}
-	docs.Set(nil)
-	return docs
-}
-
-// Copy returns the documents for another Builder, with their Stacks not expanded.
-func (docs *Documents) Copy() *Documents {
-	other := *docs
-	other.treeOnce = new(sync.Once)
-	other.Units = slices.Clone(docs.Units)
-	other.Templates = slices.Clone(docs.Templates)
-	other.Stacks = slices.Clone(docs.Stacks)
-	other.Set(other.Units)
-	return &other
+	return &Documents{unmodified: func() (*source.Index, error) { return nil, nil }}
 }
 
 // Empty reports whether there are no documents.
@@ -96,7 +83,7 @@ var ErrNoDocuments = errors.New("no documents: the given paths hold none; an emp
 // Read selects and reads the documents of a request (docs/spec/apply-references.md, section 2). It returns ErrNoDocuments, or an
 // *authored.SelectionError, for paths that select nothing.
 func (r *Reader) Read(ctx context.Context, s *environment.Scope, request Request) (*Documents, error) {
-	docs := &Documents{treeOnce: new(sync.Once)}
+	docs := &Documents{}
 	var tree source.Tree
 	selection := authored.Selection{Root: r.Root, Directory: r.Directory, Files: request.Files, Own: request.Authored,
 		Collections: authored.Collections(s.Project.EnvironmentsPath, s.Environment), Skipped: r.reportSkipped, SkipInvalid: request.SkipInvalid}
@@ -153,13 +140,18 @@ func (r *Reader) Read(ctx context.Context, s *environment.Scope, request Request
 			return nil, err
 		}
 	}
-	docs.Set(docs.Units)
 	units := docs.Units // Restrict does not change input hashes
 	docs.overlay = func(t source.Tree) (*source.Index, error) {
 		return source.NewIndex(OverlaySource(t, selection.Tree, s, units))
 	}
 	docs.Index, err = docs.overlay(tree)
-	return docs, err
+	docs.unmodified = sync.OnceValues(func() (*source.Index, error) {
+		if docs.Snapshot == nil {
+			return docs.Index, nil
+		}
+		return source.NewIndex(docs.Snapshot)
+	})
+	return docs.withUnits(units), err
 }
 
 // add appends a decoded document to the list for its kind.
@@ -229,34 +221,64 @@ func (docs *Documents) FirstDesired() string {
 	return ""
 }
 
-// Set replaces the declarations and indexes them.
-func (docs *Documents) Set(documents []desired.Declaration) {
-	docs.Declarations = documents
-	docs.external = nil
-	docs.Producers = make(map[string][]string, len(documents))
-	docs.Edges = make(selection.Map, len(documents))
-	docs.Given = make(map[string]bool, len(documents))
-	for i := range documents {
-		name := documents[i].Name()
-		docs.Given[name] = true
-		if documents[i].Unit != nil {
-			docs.Edges[name] = selection.Authored(documents[i].Unit)
-			docs.Producers[name] = docs.Edges[name].Producers
-			docs.external = append(docs.external, desired.ExternalProducers(documents[i].Unit)...)
-		}
-	}
+// withUnits returns the documents with other direct Units, and with their Stacks not expanded.
+func (docs *Documents) withUnits(units []desired.Declaration) *Documents {
+	next := docs.withDeclarations(units)
+	next.Units = units
+	next.expanded = false
+	return next
 }
 
-// openTree indexes the source on first use.
-func (docs *Documents) openTree() error {
-	docs.treeOnce.Do(func() {
-		if docs.Snapshot == nil { // the worktree
-			docs.tree = docs.Index
-			return
+// withDeclarations returns the documents with the declarations of an expansion, and indexes those.
+func (docs *Documents) withDeclarations(declarations []desired.Declaration) *Documents {
+	next := *docs
+	next.Declarations = declarations
+	next.expanded = true
+	next.external = nil
+	next.Producers = make(map[string][]string, len(declarations))
+	next.Edges = make(selection.Map, len(declarations))
+	next.Given = make(map[string]bool, len(declarations))
+	for i := range declarations {
+		name := declarations[i].Name()
+		next.Given[name] = true
+		if declarations[i].Unit != nil {
+			next.Edges[name] = selection.Authored(declarations[i].Unit)
+			next.Producers[name] = next.Edges[name].Producers
+			next.external = append(next.external, desired.ExternalProducers(declarations[i].Unit)...)
 		}
-		docs.tree, docs.treeErr = source.NewIndex(docs.Snapshot)
-	})
-	return docs.treeErr
+	}
+	return &next
+}
+
+// WithStacks returns the documents with other Stacks.
+func (docs *Documents) WithStacks(stacks []desired.StackInput) *Documents {
+	next := *docs
+	next.Stacks = stacks
+	return &next
+}
+
+// WithTemplates returns the documents with other StackTemplates.
+func (docs *Documents) WithTemplates(templates []desired.TemplateInput) *Documents {
+	next := *docs
+	next.Templates = templates
+	return &next
+}
+
+// without returns a copy of a list without the elements that match.
+func without[T any](list []T, matches func(T) bool) []T {
+	return slices.DeleteFunc(slices.Clone(list), matches)
+}
+
+// openTree indexes the unmodified source on first use.
+func (docs *Documents) openTree() error {
+	_, err := docs.unmodified()
+	return err
+}
+
+// tree returns the index of the unmodified source. Call openTree first, which reports the error.
+func (docs *Documents) tree() *source.Index {
+	index, _ := docs.unmodified()
+	return index
 }
 
 // reportSkipped logs the files of a directory that are not documents.

@@ -16,10 +16,10 @@ import (
 // review checks the documents after their first build and reports the findings as warnings. It returns buildErr if the build failed,
 // and otherwise any error that refuses the documents. Builds without documents and replays of a candidate are not reviewed.
 func (b *Builder) review(ctx context.Context, view *environment.View, c *desired.Candidate, buildErr error) error {
-	if b.reviewed || b.Documents.origin == nil || view.Replayed != nil {
+	if b.reviewed || b.documents.origin == nil || view.Replayed != nil {
 		return buildErr
 	}
-	if err := b.Documents.openTree(); err != nil {
+	if err := b.documents.openTree(); err != nil {
 		return errors.Join(buildErr, err)
 	}
 	if buildErr == nil {
@@ -32,10 +32,10 @@ func (b *Builder) review(ctx context.Context, view *environment.View, c *desired
 	}
 	b.reviewed = true
 	b.reader.warn(findings)
-	b.reader.warn(report.Problems(b.Documents.unexpandedInExternal()))
+	b.reader.warn(report.Problems(b.documents.unexpandedInExternal()))
 	b.reader.warn(b.unprovenSources(ctx, view))
 	if b.Request.Authored {
-		b.reader.warn(validation.UnauthoredTemplates(b.Documents.origin, view))
+		b.reader.warn(validation.UnauthoredTemplates(b.documents.origin, view))
 		b.reader.warn(report.Problems(errors.Join(b.reader.Environments.Abandoned(ctx)...)))
 	}
 	return nil
@@ -43,8 +43,8 @@ func (b *Builder) review(ctx context.Context, view *environment.View, c *desired
 
 // deployment returns the input for the checks of package validation. Call Documents.openTree first.
 func (b *Builder) deployment() validation.Deployment {
-	return validation.Deployment{Scope: b.Scope, Drivers: b.reader.Drivers, Tree: b.Documents.origin, Sources: b.Documents.tree,
-		Documents: b.Documents.decoded, Specs: b.Documents.specs(), Preview: b.Request.Dry}
+	return validation.Deployment{Scope: b.Scope, Drivers: b.reader.Drivers, Tree: b.documents.origin, Sources: b.documents.tree(),
+		Documents: b.documents.decoded, Specs: b.documents.specs(), Preview: b.Request.Dry}
 }
 
 // unexpandedInExternal returns the expressions that external templates leave as text. Validation does not fetch these templates.

@@ -29,7 +29,7 @@ func (b *Builder) addFollowers(ctx context.Context, view *environment.View, in *
 	for _, name := range view.State.Names() {
 		u := view.State.Unit(name)
 		inPartition := func() bool {
-			return b.Documents.stacksOf == "" || view.State.Roots.PartitionOf(u) == b.Documents.stacksOf
+			return b.documents.stacksOf == "" || view.State.Roots.PartitionOf(u) == b.documents.stacksOf
 		}
 		settled := (view.State.Blocks[name] == "" || abandoned[name]) && u.Metadata.Deletion == nil
 		undeclared := b.undeclared(in, u) && settled && inPartition()
@@ -50,7 +50,7 @@ func (b *Builder) addFollowers(ctx context.Context, view *environment.View, in *
 // abandonedWaits returns the direct Units that wait behind a restored Unit, typically for the release that failed. Without promotion, only
 // the next push has their documents. Until then they stop waiting, and follow the rollback with the documents that they have.
 func (b *Builder) abandonedWaits(view *environment.View) map[string]bool {
-	if b.Documents.byPromotion {
+	if b.documents.byPromotion {
 		return nil
 	}
 	abandoned := map[string]bool{}
@@ -86,7 +86,7 @@ func (b *Builder) liveReferences(ctx context.Context, view *environment.View, u 
 // undeclared reports whether a build without documents lacks a declaration for a Unit. That is so for a direct Unit whose document was
 // not read, and for a Stack's Unit that the projection leaves as it is, for example because it was rolled back.
 func (b *Builder) undeclared(in *desired.Input, u *observed.Unit) bool {
-	directWithoutDocument := u.Metadata.Owner == nil && !b.Documents.Given[u.Name]
+	directWithoutDocument := u.Metadata.Owner == nil && !b.documents.Given[u.Name]
 	return directWithoutDocument || in.Projection.Retains(u.Name)
 }
 

@@ -139,7 +139,7 @@ func (b *Builder) frozenChanges(ctx context.Context, view *environment.View, c *
 	}
 	origins := view.Origins()
 	changed := slices.DeleteFunc(origins.Frozen(), func(name string) bool { return b.keepsFrozen(ctx, view, c, name) })
-	if b.Documents.FromDesiredState { // it creates only Units whose declarations an earlier run has published
+	if b.documents.FromDesiredState { // it creates only Units whose declarations an earlier run has published
 		return changed
 	}
 	for _, d := range c.Decisions {
@@ -158,11 +158,11 @@ func (b *Builder) keepsFrozen(ctx context.Context, view *environment.View, c *de
 	switch {
 	case current.Metadata.Deletion != nil, d.Disposition == desired.Untouched, c.Keeps(current):
 		return true
-	case b.Documents.FromDesiredState && origins.Unfinished(name):
+	case b.documents.FromDesiredState && origins.Unfinished(name):
 		return true
 	case d.Disposition == desired.Marked:
 		// Closing a preview is allowed after a rollback, unless that deletion is the change that was rolled back.
-		return b.Documents.Empty() && len(origins.Hold(name).Manual) == 0 && origins.Predates(ctx, name)
+		return b.documents.Empty() && len(origins.Hold(name).Manual) == 0 && origins.Predates(ctx, name)
 	case d.Declaration == nil, !b.sameSource(ctx, d, current.Source()):
 		return false
 	}
@@ -173,7 +173,7 @@ func (b *Builder) keepsFrozen(ctx context.Context, view *environment.View, c *de
 	// The specs may differ only in fields that the Unit already reads from a producer, and whose values the hold does not pin.
 	// The declaration has the same references as the current document if their input hashes are equal, as checked above for a Unit
 	// with a source, or if it comes from a stored Stack. Otherwise the Unit's reference record must list the reference.
-	sameReferences := current.Source() != nil || b.Documents.FromDesiredState
+	sameReferences := current.Source() != nil || b.documents.FromDesiredState
 	mayChange := func(r *expression.Reference) bool {
 		known := sameReferences || origins.Recorded(current).Has(r)
 		return known && reads(current, r.Unit) && origins.LinkOf(ctx, current, r) != origin.Pinned

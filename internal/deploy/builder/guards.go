@@ -14,7 +14,6 @@ type Guards struct {
 
 	reader    *Reader
 	builder   *Builder
-	documents *Documents
 	ancestors map[string]bool // caches inHistory
 	pushed    bool            // the remote is known to have the documents
 	unpulled  string          // the checked-out branch, if ReportClone found it behind the remote
@@ -26,8 +25,17 @@ type Guards struct {
 
 // NewGuards returns the guards for the candidates of a builder.
 func NewGuards(b *Builder) *Guards {
-	return &Guards{reader: b.reader, builder: b, documents: b.Documents, ancestors: map[string]bool{}}
+	return &Guards{reader: b.reader, builder: b, ancestors: map[string]bool{}}
 }
+
+// For returns the guards for another Builder of the same request. They know what these have seen.
+func (g *Guards) For(b *Builder) *Guards {
+	next := *g
+	next.builder = b
+	return &next
+}
+
+func (g *Guards) documents() *Documents { return g.builder.documents }
 
 // Observe records a view as known to this run. Later differences are the work of other runs.
 func (g *Guards) Observe(view *environment.View) {

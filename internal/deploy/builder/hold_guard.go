@@ -86,7 +86,7 @@ func heldBy(freezing holds.List) selection.Obstacle {
 // without documents, because buildFrozen has already left such changes out.
 func (g *Guards) NotHeld(ctx context.Context, view *environment.View, built Result) error {
 	c := built.Candidate
-	if c == nil || g.documents.FromDesiredState {
+	if c == nil || g.documents().FromDesiredState {
 		return nil
 	}
 	view = view.WithHolds(view.Holds.After(g.Lift(view, built.Excluded)))
@@ -110,7 +110,7 @@ func (g *Guards) NotHeld(ctx context.Context, view *environment.View, built Resu
 	refusal.named = selection.NamedServices(view.State, g.builder.knownUnits(view)...)
 	refusal.Others = g.independentChanges(view, c, units)
 	if g.builder.Promoting == nil { // a promotion runs the tests of its Units anyway
-		refusal.addTests(selection.New(g.documents.Edges))
+		refusal.addTests(selection.New(g.documents().Edges))
 	}
 	return refusal
 }
@@ -156,7 +156,7 @@ func (g *Guards) independentChanges(view *environment.View, c *desired.Candidate
 			names = append(names, d.Unit)
 		}
 	}
-	return selection.New(g.documents.Edges).Unblocked(names, refused)
+	return selection.New(g.documents().Edges).Unblocked(names, refused)
 }
 
 // Select sets the Units that the run selects. --lift-hold then lifts the holds of only these Units.
@@ -193,20 +193,20 @@ func (g *Guards) selection(view *environment.View) []string {
 	if p := g.builder.Promoting; p != nil && p.Proven != nil && p.Proven.Selection.Limited() {
 		released := slices.Sorted(maps.Keys(p.Proven.Units))
 		named := selection.Named(released, p.Proven.Selection.Units, p.Proven.Selection.Stacks)
-		return selection.New(g.documents.Edges).WithServices(view.State.ServiceUnits).Lift(named, released, view.Independent())
+		return selection.New(g.documents().Edges).WithServices(view.State.ServiceUnits).Lift(named, released, view.Independent())
 	}
-	partition := cmp.Or(g.builder.Request.Partition, g.documents.stacksOf)
-	if partition == "" && (g.builder.Request.Authored || g.documents.FromDesiredState) {
+	partition := cmp.Or(g.builder.Request.Partition, g.documents().stacksOf)
+	if partition == "" && (g.builder.Request.Authored || g.documents().FromDesiredState) {
 		return nil
 	}
 	units := []string{}
 	for _, name := range view.State.Names() {
 		member := partition != "" && view.State.Roots.PartitionOf(view.State.Unit(name)) == partition
-		if member || (!g.documents.FromDesiredState && g.documents.Defines(name)) {
+		if member || (!g.documents().FromDesiredState && g.documents().Defines(name)) {
 			units = append(units, name)
 		}
 	}
-	for name := range g.documents.Given {
+	for name := range g.documents().Given {
 		if view.State.Unit(name) == nil {
 			units = append(units, name)
 		}

@@ -33,7 +33,7 @@ func (g *Guards) BuildAroundHolds(ctx context.Context, view *environment.View, v
 	b := g.builder
 	built := Result{Excluded: earlier}
 	var err error
-	if b.Documents.FromDesiredState || b.Request.NextPromotion {
+	if b.documents.FromDesiredState || b.Request.NextPromotion {
 		built.Candidate, err = b.Build(ctx, view, values, built.Excluded)
 		return built, err
 	}
@@ -79,8 +79,8 @@ func (b *Builder) requestedExclusions(ctx context.Context, view *environment.Vie
 	if !view.Independent() {
 		return nil, fmt.Errorf("%s cannot be left out of %s without spec.policy.services: independent", b.Request.LeaveOut[0].Name, view.Environment)
 	}
-	b.Documents.keepSpelling(view.State)
-	if err := b.Expand(ctx, view, nil); err != nil {
+	b.documents = b.documents.withSpelling(view.State)
+	if _, err := b.Expand(ctx, view, nil); err != nil {
 		return nil, err
 	}
 	var excluded selection.Exclusions
@@ -118,8 +118,8 @@ func (b *Builder) heldServices(ctx context.Context, view *environment.View, buil
 	}
 	refused := held.Set()
 	remains := func(d desired.Decision) bool {
-		selected := b.Documents.selected == nil || b.Documents.selected[d.Unit]
-		requested := selected && (d.Changed || b.Documents.Defines(d.Unit))
+		selected := b.documents.selected == nil || b.documents.selected[d.Unit]
+		requested := selected && (d.Changed || b.documents.Defines(d.Unit))
 		return requested && !refused.Has(d.Unit) && !view.Origins().Hold(d.Unit).Frozen()
 	}
 	if !slices.ContainsFunc(c.Decisions, remains) {

@@ -27,7 +27,7 @@ func (e *MisplacedError) Unwrap() error { return e.Field }
 //
 // If the environment may already be deployed with such a field, it remains a warning, so that the environment keeps converging.
 func (b *Builder) checkPlacement(ctx context.Context, view *environment.View, c *desired.Candidate) error {
-	if b.Documents.FromDesiredState { // its documents were published before
+	if b.documents.FromDesiredState { // its documents were published before
 		return nil
 	}
 	var errs []error
@@ -61,12 +61,12 @@ type openDocument struct {
 func (b *Builder) openDocuments(view *environment.View, c *desired.Candidate) []openDocument {
 	var docs []openDocument
 	// An Environment that only the worktree has is not among the documents of a commit.
-	if env, file, _ := environment.Load(b.Documents.origin, b.Scope.Project, b.Scope.Environment); env != nil {
+	if env, file, _ := environment.Load(b.documents.origin, b.Scope.Project, b.Scope.Environment); env != nil {
 		stacks, _ := view.State.Roots.Stacks() // an error would have failed the build
 		docs = append(docs, openDocument{file: file, node: env.Document, published: view.Desired.Revision() != "",
 			changes: len(c.Edits()) > 0, traced: len(stacks) > 0})
 	}
-	for _, d := range b.Documents.Units {
+	for _, d := range b.documents.Units {
 		if d.Unit == nil {
 			continue
 		}

@@ -39,13 +39,13 @@ func (m UnitErrors) Fail(results []report.UnitResult, c *desired.Candidate) {
 // Cycles returns the dependency cycles among the selected Units. Call it after Build. It looks only at the documents: if they reverse
 // a dependency, the desired state still has the old direction. It skips frozen Units, which do not follow their documents.
 func (b *Builder) Cycles(view *environment.View, selected []string) UnitErrors {
-	declared := b.Documents.byName()
+	declared := b.documents.byName()
 	frozen := view.Origins().Frozen()
 	templateOrder := b.cache.projection.TemplateDependencies()
 	g := &graph.Graph{}
 	for _, name := range selected {
 		if declared[name] != nil && !slices.Contains(frozen, name) {
-			g.Add(name, slices.Concat(b.Documents.Producers[name], templateOrder[name])...)
+			g.Add(name, slices.Concat(b.documents.Producers[name], templateOrder[name])...)
 		}
 	}
 	mistakes := UnitErrors{}
@@ -60,7 +60,7 @@ func (b *Builder) Cycles(view *environment.View, selected []string) UnitErrors {
 // UndefinedProducers returns the selected Units that wait for a producer which neither the desired state nor any document has. The
 // candidate must be that of a dry run, in which references with a dryFallback or an import wait for no producer.
 func (b *Builder) UndefinedProducers(view *environment.View, c *desired.Candidate, selected []string) UnitErrors {
-	if b.Documents.origin == nil || b.Documents.openTree() != nil {
+	if b.documents.origin == nil || b.documents.openTree() != nil {
 		return nil
 	}
 	definitions := validation.NewDefinitions(b.deployment())
@@ -68,7 +68,7 @@ func (b *Builder) UndefinedProducers(view *environment.View, c *desired.Candidat
 		if w.Producer == "" || w.Reference.Fallback != nil {
 			return false
 		}
-		return !b.Documents.Given[w.Producer] && !isDesired(view.State, w.Producer) && !definitions.MayDefine(w.Producer)
+		return !b.documents.Given[w.Producer] && !isDesired(view.State, w.Producer) && !definitions.MayDefine(w.Producer)
 	}
 	mistakes := UnitErrors{}
 	for _, name := range selected {

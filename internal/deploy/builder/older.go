@@ -63,10 +63,10 @@ type Older struct {
 // NotOlder refuses a candidate that returns Units to an older commit, unless the request allows that. It judges the state at the
 // start of the run; NotSuperseded covers later changes.
 func (g *Guards) NotOlder(ctx context.Context, view *environment.View, c *desired.Candidate) error {
-	if g.Older.checked || g.documents.Revision == "" || view.Desired.Revision() == "" {
+	if g.Older.checked || g.documents().Revision == "" || view.Desired.Revision() == "" {
 		return nil
 	}
-	if g.documents.FromDesiredState {
+	if g.documents().FromDesiredState {
 		// The run took its commit from the desired state. That commit may be old on purpose, as after a rollback.
 		return nil
 	}
@@ -105,7 +105,7 @@ func (g *Guards) Warnings() []report.Problem {
 
 func (g *Guards) olderNote() report.Note {
 	return report.Notef("OLDER", "commit %s is applied on purpose (%s) although the newer commit %s was applied before",
-		report.Abbreviate(g.documents.Revision), g.Older.Why, report.Abbreviate(g.Older.Than)).AsWarning()
+		report.Abbreviate(g.documents().Revision), g.Older.Why, report.Abbreviate(g.Older.Than)).AsWarning()
 }
 
 // forcedBack reports whether a force push reset the branch to the source commit, and the branch is still there.
@@ -114,13 +114,13 @@ func (g *Guards) forcedBack(ctx context.Context) (bool, error) {
 		return false, nil
 	}
 	head, _, err := g.reader.Store.Remote.Head(ctx, g.builder.Request.ForcedBranch)
-	return head == g.documents.Revision, err
+	return head == g.documents().Revision, err
 }
 
 // findNewer returns an OlderError if the candidate would change a Unit that comes from a newer commit, and otherwise nil. It looks for a
 // newer commit in the last promotion, in the source revisions of the changed Units, and in the trailers of the desired branch.
 func (g *Guards) findNewer(ctx context.Context, view *environment.View, c *desired.Candidate) (*OlderError, error) {
-	stale := &OlderError{Ref: g.builder.Scope.Refs.Desired, Ours: g.documents.Revision, Unpulled: g.unpulled != "",
+	stale := &OlderError{Ref: g.builder.Scope.Refs.Desired, Ours: g.documents().Revision, Unpulled: g.unpulled != "",
 		Flag: "--allow-older-source (the input allow-older-source)"}
 	if p := g.builder.Promoting; p != nil && p.Proven != nil {
 		return g.findNewerRelease(ctx, view, stale)
@@ -210,8 +210,8 @@ func (g *Guards) findNewerRelease(ctx context.Context, view *environment.View, s
 func (g *Guards) affectedUnits(view *environment.View, c *desired.Candidate) map[string][]string {
 	out := map[string][]string{}
 	if c == nil {
-		for i := range g.documents.Declarations {
-			out[g.documents.Declarations[i].Name()] = nil
+		for i := range g.documents().Declarations {
+			out[g.documents().Declarations[i].Name()] = nil
 		}
 		return out
 	}
@@ -225,7 +225,7 @@ func (g *Guards) affectedUnits(view *environment.View, c *desired.Candidate) map
 
 // isOlderThan reports whether this run's source is a proper ancestor of another commit. A lost commit is not newer.
 func (g *Guards) isOlderThan(ctx context.Context, other string) (bool, error) {
-	ours := g.documents.Revision
+	ours := g.documents().Revision
 	if other == "" || other == ours {
 		return false, nil
 	}
@@ -252,7 +252,7 @@ func (g *Guards) precedes(ctx context.Context, ours, other string) (bool, error)
 // inHistory reports whether a commit is an ancestor of this run's source. It reports false if the commit no longer exists.
 func (g *Guards) inHistory(ctx context.Context, revision string) (bool, error) {
 	if _, known := g.ancestors[revision]; !known {
-		within, err := g.reader.Store.History.IsAncestor(ctx, revision, g.documents.Revision)
+		within, err := g.reader.Store.History.IsAncestor(ctx, revision, g.documents().Revision)
 		if err != nil && (errors.As(err, new(*transport.FetchError)) || ctx.Err() != nil) {
 			return false, err
 		}

@@ -26,7 +26,7 @@ import (
 type ownershipCheck struct {
 	reader    *Reader
 	scope     *environment.Scope
-	documents *Documents
+	documents func() *Documents
 
 	lastState  *observed.State       // the state of the last check that passed
 	others     []*ownership.Claimant // the claims of other environments, once othersRead is set
@@ -105,14 +105,14 @@ func (o *ownershipCheck) check(ctx context.Context, view *environment.View, cand
 // declaredClaimants returns the claims that the analyses found in the documents.
 func (o *ownershipCheck) declaredClaimants(view *environment.View, analyses map[string]driver.Analysis) []*ownership.Claimant {
 	claimants := make([]*ownership.Claimant, 0, len(analyses))
-	for i := range o.documents.Declarations {
-		d := &o.documents.Declarations[i]
+	for i := range o.documents().Declarations {
+		d := &o.documents().Declarations[i]
 		claim := analyses[d.Name()].Claim
 		if claim == nil {
 			continue
 		}
 		c := &ownership.Claimant{Environment: o.scope.Environment, Unit: d.Name(), Kind: d.Kind(), Where: d.File, Claim: *claim, Authored: d.Unit}
-		if u := view.State.Unit(c.Unit); u != nil && !o.documents.Defines(c.Unit) {
+		if u := view.State.Unit(c.Unit); u != nil && !o.documents().Defines(c.Unit) {
 			// The Unit is declared only because its Stack's template is among the documents.
 			c.Desired = true
 			c.UID = u.Metadata.UID
@@ -147,7 +147,7 @@ func (o *ownershipCheck) noNewClaims(view *environment.View) bool {
 	touched, known := view.State.Touched(o.lastState)
 	mayHaveNewClaim := func(name string) bool {
 		before, now := o.lastState.Unit(name), view.State.Unit(name)
-		if o.documents.Given[name] || now == nil {
+		if o.documents().Given[name] || now == nil {
 			return false
 		}
 		return before == nil || before.Blob != now.Blob
@@ -159,7 +159,7 @@ func (o *ownershipCheck) noNewClaims(view *environment.View) bool {
 // with the files of this run's commit. A Unit's own revision is read only to confirm a conflict.
 func (o *ownershipCheck) desiredClaimants(ctx context.Context, view *environment.View, known map[string]bool) ([]*ownership.Claimant, error) {
 	from := ownership.Origin{Environment: o.scope.Environment, Run: o.scope.Environment, Ref: o.scope.Refs.Desired,
-		Present: o.documents.tree.FileSystem(), Known: func(name string) bool { return known[name] }}
+		Present: o.documents().tree().FileSystem(), Known: func(name string) bool { return known[name] }}
 	return o.reader.Analyzer.Desired(ctx, from, view.State.Desired.Tree, func(name string) *resource.Unit {
 		if u := view.State.Unit(name); u != nil {
 			return u.Unit
@@ -171,7 +171,7 @@ func (o *ownershipCheck) desiredClaimants(ctx context.Context, view *environment
 // otherClaimants returns the claims of the authored and desired Units of other environments.
 func (o *ownershipCheck) otherClaimants(ctx context.Context) ([]*ownership.Claimant, error) {
 	if !o.othersRead {
-		desiredThere, err := o.reader.Analyzer.InOtherEnvironments(ctx, o.scope, o.scope.Environment, o.documents.tree.FileSystem(), "")
+		desiredThere, err := o.reader.Analyzer.InOtherEnvironments(ctx, o.scope, o.scope.Environment, o.documents().tree().FileSystem(), "")
 		if err != nil {
 			return nil, err
 		}
@@ -186,12 +186,12 @@ func (o *ownershipCheck) otherClaimants(ctx context.Context) ([]*ownership.Claim
 // environments report.
 func (o *ownershipCheck) authoredClaimants() []*ownership.Claimant {
 	p := o.scope.Project
-	tree := o.documents.tree.FileSystem()
+	tree := o.documents().tree().FileSystem()
 	var out []*ownership.Claimant
 	var mu sync.Mutex
 	var group errgroup.Group
 	group.SetLimit(runtime.GOMAXPROCS(0))
-	files := o.documents.Source
+	files := o.documents().Source
 	names, err := environment.Names(files, p)
 	if err != nil {
 		return nil // reported when those environments are applied

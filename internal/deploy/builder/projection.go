@@ -20,11 +20,10 @@ import (
 // branch stores a record of each context, and each desired Stack names its record by digest. A later run can therefore project the Stack
 // again without reading any documents (docs/spec/stacks.md, section 7).
 
-// project expands the Stacks and adds their Units to the declarations of b.Documents. A build without documents expands the Stacks on the
+// project expands the Stacks and adds their Units to the declarations of the documents. A build without documents expands the Stacks on the
 // desired branch; any other returns nil if it has no Stacks or templates. The result is cached while its cacheKey stays the same.
 func (b *Builder) project(ctx context.Context, view *environment.View, leftOut desired.LeftOut) (*desired.Projection, error) {
-	docs := b.Documents
-	if !b.Documents.FromDesiredState && len(docs.Templates)+len(docs.Stacks) == 0 && leftOut.Empty() {
+	if !b.documents.FromDesiredState && len(b.documents.Templates)+len(b.documents.Stacks) == 0 && leftOut.Empty() {
 		return nil, nil
 	}
 	state, err := projectionKey(view)
@@ -42,6 +41,7 @@ func (b *Builder) project(ctx context.Context, view *environment.View, leftOut d
 	if err != nil {
 		return nil, err
 	}
+	docs := b.documents
 	input := desired.ProjectionInput{
 		Project: b.Scope.Project.Project, Environment: b.Scope.Environment, State: view.State, Templates: docs.Templates, Stacks: docs.Stacks,
 		SourceRevision: docs.Revision, Partition: b.Request.Partition, Context: record,
@@ -54,7 +54,7 @@ func (b *Builder) project(ctx context.Context, view *environment.View, leftOut d
 	}
 	// A build without documents projects the frozen Units too. buildFrozen then keeps them from changing.
 	if !docs.FromDesiredState {
-		input.Selected = b.Documents.selected
+		input.Selected = b.documents.selected
 		input.LeftOut = leftOut
 		input.Frozen = slices.DeleteFunc(view.Origins().Frozen(), func(name string) bool {
 			return leftOut.Has(name) && view.Origins().Unfinished(name)
@@ -66,8 +66,8 @@ func (b *Builder) project(ctx context.Context, view *environment.View, leftOut d
 	}
 	b.cache.projection = projection
 	b.cache.projectedFor = key
-	direct := slices.DeleteFunc(slices.Clone(docs.Units), func(d desired.Declaration) bool { return leftOut.Has(d.Name()) })
-	docs.Set(append(direct, projection.Declarations...))
+	direct := without(docs.Units, func(d desired.Declaration) bool { return leftOut.Has(d.Name()) })
+	b.documents = docs.withDeclarations(append(direct, projection.Declarations...))
 	b.cache.analyses = nil // the new declarations have to be analyzed
 	b.cache.analysisErr = nil
 	return projection, nil
@@ -108,10 +108,10 @@ func projectionKey(view *environment.View) (string, error) {
 // templates. The context includes the promotion in progress, or else the environment's last one (docs/spec/promotion-git-action.md,
 // section 3.4 and 3.6).
 func (b *Builder) contextRecord(view *environment.View) (*document.Node, error) {
-	if b.Documents.context == nil {
+	if b.documents.context == nil {
 		return nil, nil
 	}
-	c := *b.Documents.context
+	c := *b.documents.context
 	if b.Promoting != nil {
 		c.Promotion = b.Promoting.Document
 	} else if recorded, err := view.Promotions().Last(); err != nil {
@@ -127,7 +127,7 @@ func (b *Builder) contextRecord(view *environment.View) (*document.Node, error) 
 	// every Stack. Behind a change gate, that would need a pull request.
 	inUse := map[string]bool{} // the paths of the records that the request's Stacks have now
 	for _, s := range stacks {
-		if slices.ContainsFunc(b.Documents.Stacks, func(given desired.StackInput) bool { return given.Name == s.Name }) {
+		if slices.ContainsFunc(b.documents.Stacks, func(given desired.StackInput) bool { return given.Name == s.Name }) {
 			inUse[stack.ContextPath(s.ContextDigest())] = true
 		}
 	}

@@ -38,11 +38,12 @@ func (r *Reader) forPromotion(ctx context.Context, s *environment.Scope, view *e
 			return nil, err
 		}
 	}
-	b.Documents.FromDesiredState = true
-	b.Documents.byPromotion = true
-	b.Documents.stacksOf = q.Partition
-	b.Documents.partial = len(stalled(view)) == 0
-	return b, nil
+	documents := *b.documents
+	documents.FromDesiredState = true
+	documents.byPromotion = true
+	documents.stacksOf = q.Partition
+	documents.partial = len(stalled(view)) == 0
+	return b.With(&documents), nil
 }
 
 // readConsumers returns a Builder for the named Units. It reads each Unit's document from the commit that last promoted that Unit.
@@ -67,7 +68,7 @@ func (r *Reader) readConsumers(ctx context.Context, s *environment.Scope, view *
 		if err != nil {
 			return nil, fmt.Errorf("read the promoted documents at commit %.12s: %w", commit, err)
 		}
-		for _, d := range b.Documents.Units {
+		for _, d := range b.documents.Units {
 			d.Environment = b.Scope.Configuration.ReferenceValue()
 			units = append(units, d)
 		}
@@ -75,9 +76,7 @@ func (r *Reader) readConsumers(ctx context.Context, s *environment.Scope, view *
 			newest = b
 		}
 	}
-	newest.Documents.Units = units
-	newest.Documents.Set(units)
-	return newest, nil
+	return newest.With(newest.documents.withUnits(units)), nil
 }
 
 // directConsumers returns the Units outside Stacks that wait for values or may need new ones. It leaves out those that are being deleted,
@@ -129,8 +128,7 @@ func (r *Reader) readPromoted(ctx context.Context, s environment.Scope, view *en
 	q.Authored = false
 	documents.context = nil
 	documents.followed = view.Promotions().PromotedID()
-	trial := r.New(&s, q, documents, nil)
-	trial.Restrict(names)
+	trial := r.New(&s, q, documents.Restrict(names), nil)
 	candidate, err := trial.buildCandidate(ctx, view, Predictions{}, desired.LeftOut{})
 	if err != nil {
 		return nil, err
@@ -139,10 +137,9 @@ func (r *Reader) readPromoted(ctx context.Context, s environment.Scope, view *en
 	if err != nil {
 		return nil, err
 	}
-	b := r.New(&s, q, documents, nil)
-	b.cache.hasher = trial.cache.hasher
-	b.Restrict(slices.DeleteFunc(names, func(name string) bool { return !released(view, candidate, source, name) }))
-	return b, nil
+	// The trial has pinned each Unit to its promoted files. Only this commit's documents can hash those, so the pins are kept.
+	pinned := trial.documents.withUnits(trial.documents.Declarations)
+	return trial.With(pinned.Restrict(without(names, func(name string) bool { return !released(view, candidate, source, name) }))), nil
 }
 
 // released reports whether the document that a candidate declares for a Unit was promoted. That is so if the Unit is waiting, or if

@@ -22,7 +22,7 @@ func (g *Guards) Promoted(ctx context.Context, view *environment.View, _ *desire
 	if err != nil {
 		return err
 	}
-	withoutDocuments := g.documents.FromDesiredState && g.documents.Empty()
+	withoutDocuments := g.documents().FromDesiredState && g.documents().Empty()
 	if !policy.ByPromotion() || g.builder.Promoting != nil || withoutDocuments {
 		return nil
 	}
@@ -33,15 +33,15 @@ func (g *Guards) Promoted(ctx context.Context, view *environment.View, _ *desire
 	if recorded == nil {
 		return &UnpromotedError{view.Environment}
 	}
-	sameCommit := recorded.SpecificationRevision == g.documents.Revision
-	sameRecord := !g.documents.FromDesiredState || g.documents.followed == view.Promotions().PromotedID()
+	sameCommit := recorded.SpecificationRevision == g.documents().Revision
+	sameRecord := !g.documents().FromDesiredState || g.documents().followed == view.Promotions().PromotedID()
 	if sameCommit && sameRecord {
 		return nil
 	}
-	if !g.documents.FromDesiredState {
+	if !g.documents().FromDesiredState {
 		return &UnpromotedError{view.Environment}
 	}
 	// The run read its documents from a promotion, and another promotion has been published since.
-	return &SupersededError{Ref: view.Refs.Desired, Unit: g.documents.Units[0].Name(), Ours: g.documents.Revision,
+	return &SupersededError{Ref: view.Refs.Desired, Unit: g.documents().Units[0].Name(), Ours: g.documents().Revision,
 		Theirs: recorded.SpecificationRevision}
 }

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"path"
+	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
@@ -35,7 +36,7 @@ func (b *Builder) readPromotedUnits(view *environment.View, leftOut desired.Left
 		b.cache.promotedUnits, err = b.withReleased(view, leftOut)
 	case b.Promoting != nil || b.Request.NextPromotion || blob == "":
 		// No record applies.
-	case b.Documents.FromDesiredState || b.Documents.followed != "":
+	case b.documents.FromDesiredState || b.documents.followed != "":
 		b.cache.promotedUnits, err = view.Promotions().Promoted()
 	default:
 		err = b.repeatPromotion(view, first)
@@ -47,7 +48,7 @@ func (b *Builder) readPromotedUnits(view *environment.View, leftOut desired.Left
 // promoted Units. If restrict is set, it also limits the documents to the Units and template texts that the promotion released.
 func (b *Builder) repeatPromotion(view *environment.View, restrict bool) error {
 	last, err := view.Promotions().Last()
-	if err != nil || last == nil || last.SpecificationRevision != b.Documents.Revision {
+	if err != nil || last == nil || last.SpecificationRevision != b.documents.Revision {
 		return err
 	}
 	if b.cache.promotedUnits, err = view.Promotions().Promoted(); err != nil || !restrict {
@@ -59,13 +60,14 @@ func (b *Builder) repeatPromotion(view *environment.View, restrict bool) error {
 			released = append(released, name)
 		}
 	}
-	b.Restrict(released)
+	documents := b.documents.Restrict(released)
 	roots, err := view.State.Roots.All()
-	for i, t := range b.Documents.Templates {
+	for i, t := range documents.Templates {
 		if root := roots.Template(t.Name); root != nil && !t.Spec.Has("source") {
-			b.Documents.Templates[i] = t.WithText(root)
+			documents.Templates[i] = t.WithText(root)
 		}
 	}
+	b.documents = documents
 	return err
 }
 
@@ -95,12 +97,17 @@ func (b *Builder) withReleased(view *environment.View, leftOut desired.LeftOut) 
 // pinPromoted pins each declaration to the commits in the record of promoted Units. A Unit without a recorded commit keeps its current
 // files.
 func (b *Builder) pinPromoted(ctx context.Context, view *environment.View) (err error) {
-	if b.cache.promotedUnits == nil {
+	// An incremental build needs the same list of declarations, so it is copied only if one of them changes.
+	unpinned := func(d desired.Declaration) bool { return d.Unit != nil && d.Promoted == nil }
+	if b.cache.promotedUnits == nil || !slices.ContainsFunc(b.documents.Declarations, unpinned) {
 		return nil
 	}
-	for i := range b.Documents.Declarations {
-		d := &b.Documents.Declarations[i]
-		if d.Unit == nil || d.Promoted != nil {
+	pinned := *b.documents
+	pinned.Declarations = slices.Clone(pinned.Declarations)
+	pinned.expanded = true
+	for i := range pinned.Declarations {
+		d := &pinned.Declarations[i]
+		if !unpinned(*d) {
 			continue
 		}
 		u := b.cache.promotedUnits.Unit(d.Name())
@@ -122,6 +129,7 @@ func (b *Builder) pinPromoted(ctx context.Context, view *environment.View) (err 
 		}
 		d.Promoted = files
 	}
+	b.documents = &pinned
 	return nil
 }
 
@@ -131,8 +139,8 @@ func (b *Builder) treeToHash(ctx context.Context, d *desired.Declaration, revisi
 	if d.Owner != nil {
 		return b.reader.Analyzer.Index(ctx, revision)
 	}
-	if revision == b.Documents.Revision {
-		return b.Documents.Index, nil
+	if revision == b.documents.Revision {
+		return b.documents.Index, nil
 	}
 	if known := b.cache.overlays[revision]; known != nil {
 		return known, nil
@@ -141,14 +149,14 @@ func (b *Builder) treeToHash(ctx context.Context, d *desired.Declaration, revisi
 	if err != nil {
 		return nil, err
 	}
-	b.cache.overlays[revision], err = b.Documents.overlay(source.OfCommit(commit))
+	b.cache.overlays[revision], err = b.documents.overlay(source.OfCommit(commit))
 	return b.cache.overlays[revision], err
 }
 
 // recordPromoted writes the record of promoted Units into the candidate of a proven promotion. If the candidate is built from documents
 // to which no record applies, it removes the record, which would no longer describe the Units.
 func (b *Builder) recordPromoted(c *desired.Candidate) error {
-	if b.cache.promotedUnits == nil && !b.Documents.Empty() {
+	if b.cache.promotedUnits == nil && !b.documents.Empty() {
 		c.Remove(promoted.Path)
 	}
 	if b.Promoting == nil || b.Promoting.Proven == nil {

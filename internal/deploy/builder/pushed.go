@@ -17,7 +17,7 @@ import (
 
 // NotEmpty refuses an empty set of documents that would delete the Units of a partition, unless the request has AllowEmpty.
 func (g *Guards) NotEmpty(_ context.Context, view *environment.View, _ *desired.Candidate) error {
-	if !g.documents.Empty() || g.builder.Request.Partition == "" || g.builder.Request.AllowEmpty {
+	if !g.documents().Empty() || g.builder.Request.Partition == "" || g.builder.Request.AllowEmpty {
 		return nil
 	}
 	var members []string
@@ -47,7 +47,7 @@ func (g *Guards) Pushed(ctx context.Context, _ *environment.View, c *desired.Can
 		return nil
 	}
 	const problem = "other runs could not read the source"
-	revision := g.documents.Revision
+	revision := g.documents().Revision
 	if revision == "" {
 		files, head, err := g.uncommitted(ctx)
 		if err != nil || len(files) > 0 {
@@ -73,7 +73,7 @@ func (g *Guards) Pushed(ctx context.Context, _ *environment.View, c *desired.Can
 // any document matches it.
 func (g *Guards) uncommitted(ctx context.Context) (files []string, revision string, err error) {
 	head, known := g.reader.Store.Known(ctx, "HEAD")
-	for _, file := range g.documents.Files() {
+	for _, file := range g.documents().Files() {
 		if file == "-" || filepath.IsAbs(file) || !fs.ValidPath(file) {
 			continue
 		}

@@ -14,8 +14,8 @@ import (
 // A value that is already desired remains a warning, so that environments which depend on it keep converging.
 func (b *Builder) checkQuoting(ctx context.Context, state *observed.State) error {
 	var errs []error
-	for i := range b.Documents.Declarations {
-		d := &b.Documents.Declarations[i]
+	for i := range b.documents.Declarations {
+		d := &b.documents.Declarations[i]
 		if d.Unit == nil || d.Unit.Source() == nil {
 			continue
 		}

@@ -3,26 +3,25 @@ package builder
 import (
 	"context"
 	"fmt"
-	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// FetchTemplates fetches the content of the documents' StackTemplates from Git, without expanding any Stack. It drops the templates
-// that only a promotion can supply.
-func (b *Builder) FetchTemplates(ctx context.Context, view *environment.View) error {
-	b.Documents.Templates = slices.DeleteFunc(b.Documents.Templates, func(t desired.TemplateInput) bool {
-		return t.Spec.Get("source").Has("fromPromotion")
-	})
-	return b.acquire(ctx, view)
+// FetchTemplates returns the documents with the content of their StackTemplates from Git, without expanding any Stack. It drops the
+// templates that only a promotion can supply.
+func (b *Builder) FetchTemplates(ctx context.Context, view *environment.View) (*Documents, error) {
+	promoted := func(t desired.TemplateInput) bool { return t.Spec.Get("source").Has("fromPromotion") }
+	b.documents = b.documents.WithTemplates(without(b.documents.Templates, promoted))
+	err := b.acquire(ctx, view)
+	return b.documents, err
 }
 
 // CheckRemovedAt returns an error unless revision descends from the deployed commits. Only then does a missing document mean that its
 // Unit was removed: an old checkout, or another branch, also lacks the documents that were added since.
 func (r *Reader) CheckRemovedAt(ctx context.Context, view *environment.View, revision string, units []string) error {
-	g := &Guards{reader: r, documents: &Documents{Revision: revision}, ancestors: map[string]bool{}}
+	g := NewGuards(&Builder{reader: r, documents: &Documents{Revision: revision}})
 	newest, err := g.reader.newestApplied(ctx, view)
 	if err != nil {
 		return err

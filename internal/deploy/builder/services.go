@@ -11,7 +11,7 @@ import (
 
 // knownUnits returns the Units that are desired, waiting or declared, sorted.
 func (b *Builder) knownUnits(view *environment.View) []string {
-	names := slices.AppendSeq(slices.Concat(view.State.Names(), view.State.Blocks.Units()), maps.Keys(b.Documents.Given))
+	names := slices.AppendSeq(slices.Concat(view.State.Names(), view.State.Blocks.Units()), maps.Keys(b.documents.Given))
 	slices.Sort(names)
 	return slices.Compact(names)
 }
@@ -28,7 +28,7 @@ func (b *Builder) servicesOf(view *environment.View, units []string) []selection
 func (b *Builder) graph(view *environment.View) *selection.Graph {
 	units := selection.Map{}
 	for _, name := range b.knownUnits(view) {
-		units[name] = selection.Desired(view.State, name).Merge(b.Documents.Edges[name])
+		units[name] = selection.Desired(view.State, name).Merge(b.documents.Edges[name])
 	}
 	return selection.New(units).WithServices(view.State.ServiceUnits)
 }

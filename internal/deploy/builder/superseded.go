@@ -29,7 +29,7 @@ func (e *SupersededError) Error() string {
 
 // NotSuperseded refuses to overwrite newer commits and deletions that other runs published since the last Observe.
 func (g *Guards) NotSuperseded(ctx context.Context, view *environment.View, _ *desired.Candidate) error {
-	if g.seen == nil || g.documents.Revision == "" {
+	if g.seen == nil || g.documents().Revision == "" {
 		g.Observe(view)
 		return nil
 	}
@@ -39,9 +39,9 @@ func (g *Guards) NotSuperseded(ctx context.Context, view *environment.View, _ *d
 		slices.Sort(changed)
 		changed = slices.Compact(changed)
 	}
-	refusal := &SupersededError{Ref: g.builder.Scope.Refs.Desired, Ours: g.documents.Revision}
+	refusal := &SupersededError{Ref: g.builder.Scope.Refs.Desired, Ours: g.documents().Revision}
 	for _, name := range changed {
-		if !g.documents.Given[name] {
+		if !g.documents().Given[name] {
 			continue
 		}
 		before, now := g.seen.Unit(name), view.State.Unit(name)

@@ -21,13 +21,13 @@ func (b *Builder) unprovenSources(ctx context.Context, view *environment.View) [
 	if policy, err := b.reader.Environments.Policy(ctx, view.Scope); err != nil || policy.Proven() {
 		return nil // Guards.Promoted reports the error, and under promote: proven it refuses unpromoted documents
 	}
-	files := b.files.WithoutForeignSettings(b.Documents.Source)
+	files := b.files.WithoutForeignSettings(b.documents.Source)
 	var upstream *promotion.Upstream // fetched only if a source changes
 	var warnings []report.Problem
-	for i := range b.Documents.Declarations {
-		d := &b.Documents.Declarations[i]
+	for i := range b.documents.Declarations {
+		d := &b.documents.Declarations[i]
 		current := view.State.Unit(d.Name())
-		revision := cmp.Or(d.SourceRevision(), b.Documents.Revision)
+		revision := cmp.Or(d.SourceRevision(), b.documents.Revision)
 		hadSource := current != nil && current.Source() != nil
 		hasSource := d.Unit != nil && d.Unit.Source() != nil
 		if !hadSource || !hasSource || revision == "" {

@@ -1,6 +1,7 @@
 package builder
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -90,46 +91,40 @@ func (v *Version) StackSettings(name string) *document.Node {
 	return document.NewList(s.Spec, v.Environment.ReferenceValue())
 }
 
-// AdoptUnit replaces or adds the document of a direct Unit with that of another version, which must have it.
-func (docs *Documents) AdoptUnit(from *Version, name string) {
+// WithUnitOf returns the documents with a direct Unit as another version has it, which it must.
+func (docs *Documents) WithUnitOf(from *Version, name string) *Documents {
 	d := *from.Unit(name)
 	d.Environment = from.Environment.ReferenceValue()
-	docs.DropUnit(name)
-	docs.Units = append(docs.Units, d)
-	docs.Set(docs.Units)
+	return docs.withUnits(append(docs.WithoutUnit(name).Units, d))
 }
 
-// AdoptStack replaces or adds the document of a Stack with that of another version, which must have it. The Stack will be expanded with
-// the Project and Environment of that version, and with the promotion p. AdoptStack also adds the Stack's template, unless the documents
-// have one of that name.
-func (docs *Documents) AdoptStack(from *Version, name string, p resource.Promotion) (err error) {
+// WithStackOf returns the documents with a Stack as another version has it, which it must. The Stack will be expanded with the Project
+// and Environment of that version, and with the promotion p. The Stack's template is added, unless the documents have one of that name.
+func (docs *Documents) WithStackOf(from *Version, name string, p resource.Promotion) (_ *Documents, err error) {
 	s := *from.Stack(name)
 	projection := *from.Documents.context
 	projection.Promotion = p.Node()
 	if s.Context, err = projection.Record(); err != nil {
-		return err
+		return nil, err
 	}
-	docs.DropStack(name)
-	docs.Stacks = append(docs.Stacks, s)
-	if docs.context == nil {
-		docs.context = from.Documents.context
-	}
+	next := docs.WithoutStack(name)
+	next.Stacks = append(next.Stacks, s)
+	next.context = cmp.Or(docs.context, from.Documents.context)
 	template := from.Template(s.TemplateName())
 	if template != nil && !slices.ContainsFunc(docs.Templates, func(t desired.TemplateInput) bool { return t.Name == template.Name }) {
-		docs.Templates = append(docs.Templates, *template)
+		next.Templates = append(slices.Clip(docs.Templates), *template)
 	}
-	return nil
+	return next, nil
 }
 
-// DropUnit removes the document of a direct Unit. Input hashes stay those of the full set.
-func (docs *Documents) DropUnit(name string) {
-	docs.Units = slices.DeleteFunc(slices.Clone(docs.Units), func(d desired.Declaration) bool { return d.Name() == name })
-	docs.Set(docs.Units)
+// WithoutUnit returns the documents without that of a direct Unit. Input hashes stay those of the full set.
+func (docs *Documents) WithoutUnit(name string) *Documents {
+	return docs.withUnits(without(docs.Units, func(d desired.Declaration) bool { return d.Name() == name }))
 }
 
-// DropStack removes the document of a Stack.
-func (docs *Documents) DropStack(name string) {
-	docs.Stacks = slices.DeleteFunc(slices.Clone(docs.Stacks), func(s desired.StackInput) bool { return s.Name == name })
+// WithoutStack returns the documents without that of a Stack.
+func (docs *Documents) WithoutStack(name string) *Documents {
+	return docs.WithStacks(without(docs.Stacks, func(s desired.StackInput) bool { return s.Name == name }))
 }
 
 // KeepTemplate replaces the text of t with that of the stored template. If the stored template came from Git or a promotion, t also

@@ -37,9 +37,9 @@ func (r *Reader) ForStacks(ctx context.Context, s *environment.Scope, view *envi
 	// The partition only limits which Stacks are projected. In the Request it would mean that the documents are all of its members.
 	partition := request.Partition
 	request.Partition = ""
-	b := r.New(s, request, NoDocuments(), nil)
-	b.Documents.FromDesiredState = true
-	b.Documents.stacksOf = partition
-	b.Documents.partial = !hasWork
-	return b, nil
+	documents := NoDocuments()
+	documents.FromDesiredState = true
+	documents.stacksOf = partition
+	documents.partial = !hasWork
+	return r.New(s, request, documents, nil), nil
 }

@@ -22,11 +22,11 @@ const maxUncommitted = 20
 // branch that needs a pull. It logs nothing unless the run applies the checked-out commit. Call it after the Stacks are expanded.
 func (g *Guards) ReportClone(ctx context.Context) {
 	head, known := g.reader.Store.Known(ctx, "HEAD")
-	if !known || head.Revision() != g.documents.Revision {
+	if !known || head.Revision() != g.documents().Revision {
 		return
 	}
 	committed := authored.Follow(head)
-	if g.documents.Revision == g.reader.Commit {
+	if g.documents().Revision == g.reader.Commit {
 		g.warnAboutJobEdits(ctx, committed)
 		return
 	}
@@ -56,7 +56,7 @@ func (g *Guards) warnAboutJobEdits(ctx context.Context, committed *authored.Tree
 	}
 	g.reader.warn([]report.Problem{{
 		Message: fmt.Sprintf("%s changed in the job; commit %s is used instead",
-			wording.Some(edited, maxUncommitted), report.Abbreviate(g.documents.Revision)),
+			wording.Some(edited, maxUncommitted), report.Abbreviate(g.documents().Revision)),
 		Fix: "commit and push the changes; for an image tag, see \"Deploy an image that another job built\" in docs/guides/recipes.md",
 	}})
 }
@@ -81,11 +81,11 @@ func (g *Guards) unpulledBranch(ctx context.Context) string {
 	}
 	branch := g.reader.Store.Clone.CurrentBranch()
 	heads, err := g.reader.Store.Remote.Branches(ctx, "")
-	if err != nil || heads[branch] == "" || heads[branch] == g.documents.Revision {
+	if err != nil || heads[branch] == "" || heads[branch] == g.documents().Revision {
 		return ""
 	}
 	// A branch that was amended or rebased lacks the remote's commit too, but needs a push.
-	if behind, err := g.precedes(ctx, g.documents.Revision, heads[branch]); err != nil || !behind {
+	if behind, err := g.precedes(ctx, g.documents().Revision, heads[branch]); err != nil || !behind {
 		return ""
 	}
 	return branch
@@ -95,10 +95,10 @@ func (g *Guards) unpulledBranch(ctx context.Context) string {
 func (g *Guards) changedDocuments(committed *authored.Tree) []string {
 	scope := g.builder.Scope
 	work := g.reader.Work
-	files := g.documents.Files()
+	files := g.documents().Files()
 	// Runs with Stacks and promotions read the Environment and the Project from the commit. Other runs read them from the worktree, so
 	// they leave out no edit.
-	if g.documents.context != nil || g.builder.Promoting != nil {
+	if g.documents().context != nil || g.builder.Promoting != nil {
 		files = append(files, scope.Configuration.File, scope.Project.File)
 	}
 	changed := slices.DeleteFunc(files, func(file string) bool {
@@ -158,12 +158,12 @@ func untracked(work, committed *authored.Tree, dir string) []string {
 // changedSources returns the input files among those that list returns.
 func (g *Guards) changedSources(ctx context.Context, list changeLister) []string {
 	var sources []*resource.Source
-	for _, d := range g.documents.Declarations {
+	for _, d := range g.documents().Declarations {
 		if d.Unit != nil && !d.FixedSource && d.Unit.Source() != nil {
 			sources = append(sources, d.Unit.Source())
 		}
 	}
-	if len(sources) == 0 || g.documents.Index == nil {
+	if len(sources) == 0 || g.documents().Index == nil {
 		return nil
 	}
 	changed := list(ctx, directoriesOf(sources))
@@ -171,7 +171,7 @@ func (g *Guards) changedSources(ctx context.Context, list changeLister) []string
 		return nil
 	}
 	selected := map[string]bool{}
-	selectInputs(g.documents.Index, sources, selected)
+	selectInputs(g.documents().Index, sources, selected)
 	if index := g.reader.worktreeIndex(ctx); index != nil { // new files are inputs only there
 		selectInputs(index, sources, selected)
 	}

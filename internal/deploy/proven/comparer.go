@@ -19,7 +19,7 @@ import (
 type comparer struct {
 	Request
 	reader     *builder.Reader
-	documents  *builder.Documents // the target's documents, which are those of Trial
+	documents  *builder.Documents // the target's documents, with the choices made so far
 	source     *observed.State    // the pinned state of the source environment
 	previous   *promoted.Record   // the last promotion of each Unit of the target
 	files      *inputs.Comparer
@@ -34,7 +34,7 @@ type comparer struct {
 }
 
 func newComparer(reader *builder.Reader, r Request) (_ *comparer, err error) {
-	c := &comparer{Request: r, reader: reader, documents: r.Trial.Documents, promotions: promotion.Reader{Store: reader.Store},
+	c := &comparer{Request: r, reader: reader, documents: r.Trial.Documents(), promotions: promotion.Reader{Store: reader.Store},
 		texts: map[string]*observed.Root{}}
 	c.tracer = c.promotions.NewTracer()
 	if c.source, err = r.Source.State(); err != nil {

@@ -80,10 +80,12 @@ func (d *draft) isPatch() bool { return d.Selection.Hotfix || d.Selection.Settin
 
 // readUnits expands the documents of the target.
 func (d *draft) readUnits(ctx context.Context) error {
-	declarations, err := d.Trial.Authored(ctx, d.Target)
+	trial := d.Trial.With(d.documents)
+	declarations, err := trial.Authored(ctx, d.Target)
 	if err != nil {
 		return err
 	}
+	d.documents = trial.Documents() // it has fetched the external templates
 	nodes := selection.Map{}
 	for _, name := range slices.Sorted(maps.Keys(declarations)) {
 		node := selection.Authored(declarations[name].Unit)

@@ -201,7 +201,7 @@ func (r *repository) choose(selection resource.PromotionSelection) (string, erro
 	if err != nil {
 		return "", err
 	}
-	units, err := trial.Authored(ctx, prod)
+	units, err := trial.With(release.Documents).Authored(ctx, prod)
 	r.check(err)
 	if !release.Has("shop/app") {
 		return release.Warnings[0].Word + " shop/app", nil

@@ -131,9 +131,9 @@ func (h *hotfix) dropUnaffected(ctx context.Context) error {
 		}
 		h.dropped = append(h.dropped, r)
 		if r.stack {
-			h.documents.DropStack(r.name)
+			h.documents = h.documents.WithoutStack(r.name)
 		} else {
-			h.documents.DropUnit(r.name)
+			h.documents = h.documents.WithoutUnit(r.name)
 		}
 	}
 	return nil

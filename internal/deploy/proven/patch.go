@@ -59,7 +59,7 @@ type decision struct {
 // changes reports whether the patch changes any part of the Unit.
 func (d *decision) changes() bool { return d.edited || d.fixed }
 
-// readRequest reads a copy of the request's documents, which later steps do not change.
+// readRequest reads the request's documents with the Environment of their commit.
 func (p *patch) readRequest(ctx context.Context) (err error) {
 	p.requested, err = p.reader.ReadVersion(ctx, p.Target.Scope, p.Trial.Request)
 	return err
@@ -102,7 +102,7 @@ func (p *patch) patchedUnits() []string {
 
 // chooseDocument chooses one version of a root's document for all of its Units, the members. A member that needs another version gets
 // a conflict.
-func (p *patch) chooseDocument(members []string) error {
+func (p *patch) chooseDocument(members []string) (err error) {
 	r := rootOf(members[0])
 	leader := p.leaderOf(members)
 	version := func(name string) *builder.Version {
@@ -123,9 +123,10 @@ func (p *patch) chooseDocument(members []string) error {
 	p.result.Keeps = true
 	p.adopted[r] = kept
 	if r.stack {
-		return p.documents.AdoptStack(kept, r.name, p.origin(leader).Promotion)
+		p.documents, err = p.documents.WithStackOf(kept, r.name, p.origin(leader).Promotion)
+		return err
 	}
-	p.documents.AdoptUnit(kept, r.name)
+	p.documents = p.documents.WithUnitOf(kept, r.name)
 	return nil
 }
 

@@ -40,7 +40,7 @@ type Request struct {
 	From *environment.Scope
 	// Target is the current state of the target.
 	Target *environment.View
-	// Trial is a Builder with the target's documents. Choose changes and expands them, so it must not be used for a build afterwards.
+	// Trial is a Builder with the target's documents, as they were read.
 	Trial *builder.Builder
 	// KeepValues is set if Source is the state that the Units of a hotfix or setting were last promoted from. Each Unit then keeps the
 	// promoted values of its own last promotion.
@@ -69,6 +69,8 @@ const (
 
 // A Release is the content of a promotion.
 type Release struct {
+	// Documents are those of the target, with the chosen template texts and the documents that a patch keeps.
+	Documents *builder.Documents
 	// Units are the released Units. The Promotion field of each has only the commits that the Unit keeps; Promoted fills in the rest.
 	Units map[string]promoted.Unit
 	// Complete is set if the build gets all documents. Otherwise it gets those of Chosen, which are the released and the left-out Units.
@@ -147,8 +149,7 @@ func rulesFor(d *draft) rules {
 }
 
 // Choose returns the content of a promotion. It chooses the template texts, expands the Stacks, selects the Units, chooses the commit of
-// each Unit's files, and finds the Units that must be clean in the source. The chosen texts, and the documents that a patch keeps,
-// replace those in the documents of r.Trial.
+// each Unit's files, and finds the Units that must be clean in the source.
 func Choose(ctx context.Context, reader *builder.Reader, r Request) (*Release, error) {
 	compare, err := newComparer(reader, r)
 	if err != nil {
@@ -186,5 +187,6 @@ func Choose(ctx context.Context, reader *builder.Reader, r Request) (*Release, e
 	if r.Target.Independent() {
 		d.result.Services = d.services(selected)
 	}
+	d.result.Documents = d.documents
 	return &d.result, nil
 }

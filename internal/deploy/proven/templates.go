@@ -18,8 +18,9 @@ import (
 
 // chooseTemplates calls chooseText for each template, and drops the Stacks that cannot be released with that text.
 func (d *draft) chooseTemplates(ctx context.Context, chooseText func(context.Context, *desired.TemplateInput) error) error {
-	for i := range d.documents.Templates {
-		t := &d.documents.Templates[i]
+	templates := slices.Clone(d.documents.Templates)
+	for i := range templates {
+		t := &templates[i]
 		stored, err := d.storedInSource(t)
 		if err != nil {
 			return err
@@ -37,7 +38,8 @@ func (d *draft) chooseTemplates(ctx context.Context, chooseText func(context.Con
 			d.result.Warnings = append(d.result.Warnings, report.Notef("SKIPS", "the Stack %s is not promoted: %s", name, reason))
 		}
 	}
-	d.documents.Stacks = slices.DeleteFunc(d.documents.Stacks, func(s desired.StackInput) bool { return d.skippedStacks[s.Name] != "" })
+	stacks := slices.DeleteFunc(slices.Clone(d.documents.Stacks), func(s desired.StackInput) bool { return d.skippedStacks[s.Name] != "" })
+	d.documents = d.documents.WithTemplates(templates).WithStacks(stacks)
 	return nil
 }
 

@@ -66,7 +66,9 @@ func (m *matcher) readDefinitions(ctx context.Context, request builder.Request) 
 	}
 	d := definitions{documents: version.Documents, environment: version.Environment, incomplete: request.SkipInvalid}
 	if !d.incomplete {
-		d.units, err = m.Reader.New(s, request, d.documents, nil).Authored(ctx, empty)
+		b := m.Reader.New(s, request, d.documents, nil)
+		d.units, err = b.Authored(ctx, empty)
+		d.documents = b.Documents() // it has fetched the external templates
 		return d, err
 	}
 	d.units = map[string]*desired.Declaration{}
@@ -79,14 +81,10 @@ func (m *matcher) readDefinitions(ctx context.Context, request builder.Request) 
 
 // byStack divides documents into the direct Units, and each Stack with its template.
 func byStack(documents *builder.Documents) []*builder.Documents {
-	direct := documents.Copy()
-	direct.Stacks, direct.Templates = nil, nil
-	parts := []*builder.Documents{direct}
+	parts := []*builder.Documents{documents.WithStacks(nil).WithTemplates(nil)}
 	for _, stack := range documents.Stacks {
-		part := documents.Copy()
-		part.Stacks = []desired.StackInput{stack}
-		part.Templates = slices.DeleteFunc(part.Templates, func(t desired.TemplateInput) bool { return t.Name != stack.TemplateName() })
-		parts = append(parts, part)
+		own := slices.DeleteFunc(slices.Clone(documents.Templates), func(t desired.TemplateInput) bool { return t.Name != stack.TemplateName() })
+		parts = append(parts, documents.WithStacks([]desired.StackInput{stack}).WithTemplates(own))
 	}
 	return parts
 }

@@ -17,11 +17,10 @@ import (
 // An Applier builds and publishes the desired state for one request. A converge calls it repeatedly, because new
 // Receipts resolve the references of further Units.
 type Applier struct {
-	// Scope and Documents are shortcuts to the same fields of Builder.
-	Scope     *environment.Scope
-	Documents *builder.Documents
-	Builder   *builder.Builder
-	Guards    *builder.Guards
+	// Scope is that of Builder.
+	Scope   *environment.Scope
+	Builder *builder.Builder
+	Guards  *builder.Guards
 
 	// OnlyUnitChanges drops all edits of a candidate unless a Unit changes, waits or stops waiting. A gated promotion sets it,
 	// to avoid a pull request that only records newer commits.
@@ -29,6 +28,8 @@ type Applier struct {
 	// ReportsClone makes the next build log how the user's clone differs from the documents that the run uses. The
 	// report waits for a build because it needs the expanded Stacks.
 	ReportsClone bool
+	// GateCovers is that of the request, or the one that the policy puts in its place.
+	GateCovers string
 	// Chain is the approved change that this applier continues, if any.
 	Chain *Chain
 
@@ -51,12 +52,16 @@ type Applier struct {
 	loggedConsumers map[string]bool
 }
 
+// Documents returns the documents as the last build or Expand has expanded them.
+func (a *Applier) Documents() *builder.Documents { return a.Builder.Documents() }
+
 // DryCopy returns an Applier of this Service that builds the same candidates as a, but publishes none. A plan can give it predicted values
 // without affecting a.
 func (svc *Service) DryCopy(a *Applier, view *environment.View) *Applier {
 	request := a.Builder.Request
 	request.Dry = true
-	dry := svc.New(a.Scope, request, a.Documents.Copy(), a.purpose)
+	dry := svc.New(a.Scope, request, a.Documents(), a.purpose)
+	dry.GateCovers = a.GateCovers
 	dry.Chain = a.Chain
 	dry.selected = a.selected
 	dry.excluded = a.excluded
@@ -176,8 +181,8 @@ func (a *Applier) CheckHold(ctx context.Context, view *environment.View) error {
 	return cmp.Or(err, a.NotHeld(ctx, view, candidate))
 }
 
-// Expand adds the Units of the Stacks to the documents, without building a candidate.
-func (a *Applier) Expand(ctx context.Context, view *environment.View) error {
+// Expand returns the documents with the Units of their Stacks, without building a candidate.
+func (a *Applier) Expand(ctx context.Context, view *environment.View) (*builder.Documents, error) {
 	return a.Builder.Expand(ctx, view, a.excluded)
 }
 

@@ -69,7 +69,7 @@ func (svc *Service) Apply(ctx context.Context, r Request) (operation.Outcome, er
 	}
 	svc.Report.Refs(view)
 	run := operation.NewRun("apply", view)
-	run.SourceRevision = a.Documents.Revision
+	run.SourceRevision = a.Documents().Revision
 	candidate, publication, err := a.Apply(ctx, view, confirm)
 	if err != nil {
 		return svc.Abort(run, start, err)
@@ -113,14 +113,11 @@ func (svc *Service) Open(ctx context.Context, s *environment.Scope, r Request) (
 
 // New returns an Applier for documents that are already read.
 func (svc *Service) New(s *environment.Scope, r Request, in *builder.Documents, p Purpose) *Applier {
-	return svc.applier(svc.Builder.New(s, r, in, p.Promoting), p)
+	return svc.applier(svc.Builder.New(s, svc.withPlannedHolds(r), in, p.Promoting), p)
 }
 
 func (svc *Service) applier(b *builder.Builder, p Purpose) *Applier {
-	if b.Request.LiftHold && b.Request.LiftOnly == nil {
-		b.Request.LiftOnly = plannedHolds(svc.Runner.Review.Files)
-	}
-	return &Applier{Scope: b.Scope, Documents: b.Documents, Builder: b, Guards: builder.NewGuards(b),
+	return &Applier{Scope: b.Scope, Builder: b, Guards: builder.NewGuards(b), GateCovers: b.Request.GateCovers,
 		Reported: map[string]string{}, svc: svc, purpose: p, loggedLocks: map[string]bool{}, loggedConsumers: map[string]bool{}}
 }
 
@@ -146,17 +143,17 @@ func (svc *Service) ReadDocuments(ctx context.Context, s *environment.Scope, r R
 // own: Units of a Stack, a rollback or a promotion that still wait for their producers. The Applier updates those Units from
 // new Receipts. It is nil if the environment has nothing of that kind.
 func (svc *Service) WithoutDocuments(ctx context.Context, s *environment.Scope, view *environment.View, r Request) (*Applier, error) {
-	in, err := svc.Builder.ForStacks(ctx, s, view, r)
+	in, err := svc.Builder.ForStacks(ctx, s, view, svc.withPlannedHolds(r))
 	if in == nil || err != nil {
 		return nil, err
 	}
-	purpose := DocumentsPurpose(s.Environment, in.Documents, "")
+	purpose := DocumentsPurpose(s.Environment, in.Documents(), "")
 	purpose.Operation = publish.StackProgress
 	purpose.Message = "Advance durable Stack projections in " + s.Environment
 	if stacks, _ := view.State.Roots.Stacks(); len(stacks) == 0 { // ForStacks has read the Stacks without an error
 		purpose.Message = "Advance the rollback of " + s.Environment
 	}
-	if !in.Documents.Empty() && len(view.Holds.Where(holds.Hold.IsRollback)) == 0 {
+	if !in.Documents().Empty() && len(view.Holds.Where(holds.Hold.IsRollback)) == 0 {
 		purpose.Message = "Advance the promotion to " + s.Environment
 	}
 	purpose.Context = purpose.Context.With("durableProjection", document.NewBool(true)).With("observedRevision",

@@ -70,17 +70,17 @@ func (a *Applier) recordApproval(view *environment.View, c *desired.Candidate) e
 	case waits && a.Chain != nil:
 		return nil // the record is kept
 	case waits && a.mayStartChain(view):
-		approval := &resource.Approval{SourceRevision: a.Documents.Revision, ObservedRevision: view.Observed.Revision(),
+		approval := &resource.Approval{SourceRevision: a.Documents().Revision, ObservedRevision: view.Observed.Revision(),
 			Partition: a.Builder.Request.Partition, Levels: a.levels(c)}
 		if len(a.Builder.Request.Files) > 0 {
-			approval.Files = slices.Sorted(slices.Values(a.Documents.Files()))
+			approval.Files = slices.Sorted(slices.Values(a.Documents().Files()))
 		}
 		data, err := approval.Encode()
 		if err != nil {
 			return err
 		}
 		c.Put(resource.ApprovalPath, desired.File{Blob: document.BlobID(data), Content: data})
-	case current != "" && !a.Documents.FromDesiredState:
+	case current != "" && !a.Documents().FromDesiredState:
 		c.Remove(resource.ApprovalPath)
 	}
 	return nil
@@ -89,8 +89,8 @@ func (a *Applier) recordApproval(view *environment.View, c *desired.Candidate) e
 // mayStartChain reports whether one merge may approve all levels of the change. The documents must come from a commit, and must
 // not be limited to selected Units.
 func (a *Applier) mayStartChain(view *environment.View) bool {
-	coversChain := view.Gated() && a.Builder.Request.GateCovers == CoversChain
-	return coversChain && a.Documents.Revision != "" && a.selected == nil
+	coversChain := view.Gated() && a.GateCovers == CoversChain
+	return coversChain && a.Documents().Revision != "" && a.selected == nil
 }
 
 // leavesWaiting reports whether the candidate makes a Unit wait. An Untouched Unit is outside the run, so its reason does
@@ -112,8 +112,8 @@ func (a *Applier) levels(c *desired.Candidate) [][]string {
 		}
 	}
 	var levels [][]string
-	for _, name := range schedule.New(a.Documents.Producers).Order() {
-		for _, producer := range a.Documents.Producers[name] {
+	for _, name := range schedule.New(a.Documents().Producers).Order() {
+		for _, producer := range a.Documents().Producers[name] {
 			if above := depth[producer]; above > 0 && depth[name] != 1 {
 				depth[name] = max(depth[name], above+1)
 			}
@@ -127,7 +127,7 @@ func (a *Applier) levels(c *desired.Candidate) [][]string {
 		levels[depth[name]-1] = append(levels[depth[name]-1], name)
 	}
 	for _, name := range c.ChangedUnits() { // a Unit that is being deleted has no document, so the loop above missed it
-		if !a.Documents.Given[name] {
+		if !a.Documents().Given[name] {
 			if len(levels) == 0 {
 				levels = append(levels, nil)
 			}

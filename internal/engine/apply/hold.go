@@ -76,7 +76,7 @@ func (svc *Service) deletedSince(ctx context.Context, view *environment.View, h 
 // Call it only after the guards have accepted the documents. They refuse every change to a frozen Unit, so an accepted
 // document of such a Unit must match the rollback.
 func (a *Applier) ReportReverted(view *environment.View) []report.Problem {
-	if a.Documents.FromDesiredState || a.Builder.Request.LiftHold {
+	if a.Documents().FromDesiredState || a.Builder.Request.LiftHold {
 		return nil
 	}
 	reverted := view.Holds.Where(func(h holds.Hold) bool { return h.IsRollback() && a.declaresAll(h.Units) })
@@ -91,7 +91,7 @@ func (a *Applier) ReportReverted(view *environment.View) []report.Problem {
 // declaresAll reports whether the documents of the run declare each of the Units.
 func (a *Applier) declaresAll(units []string) bool {
 	for _, name := range units {
-		if !a.Documents.Given[name] || a.LeavesOut(name) {
+		if !a.Documents().Given[name] || a.LeavesOut(name) {
 			return false
 		}
 	}

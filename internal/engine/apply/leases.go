@@ -62,7 +62,7 @@ func (a *Applier) keepLocked(view *environment.View, c *desired.Candidate) error
 	if err != nil {
 		return err
 	}
-	order := workset.Set{State: next, Documents: a.Documents}.Schedule()
+	order := workset.Set{State: next, Documents: a.Documents()}.Schedule()
 	edited := editedUnits(c.Edits())
 	for name, dependency := range order.Behind(func(name string) bool { return a.Locked[name].Reason != "" }) {
 		_, changes := slices.BinarySearch(edited, name)

@@ -12,7 +12,7 @@ import (
 // LeftOut returns the services that the Applier's candidates have left out so far, sorted. A build without documents releases no
 // service, and passes on those that the promotion before it left out.
 func (a *Applier) LeftOut() selection.Exclusions {
-	if a.Documents.FromDesiredState {
+	if a.Documents().FromDesiredState {
 		return a.Builder.Request.LeaveOut
 	}
 	return a.excluded
@@ -57,5 +57,7 @@ func ReportStopped(run *report.Run, cause error) {
 
 // Again returns a new Applier for the same request, which has left nothing out yet.
 func (a *Applier) Again() *Applier {
-	return a.svc.New(a.Scope, a.Builder.Request, a.Documents.Copy(), a.purpose)
+	again := a.svc.New(a.Scope, a.Builder.Request, a.Documents(), a.purpose)
+	again.GateCovers = a.GateCovers
+	return again
 }

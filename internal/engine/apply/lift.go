@@ -19,6 +19,14 @@ import (
 // reinstateTimeout limits the time that a failed or cancelled run spends on reinstating holds.
 const reinstateTimeout = 30 * time.Second
 
+// withPlannedHolds limits the lift of a request to the holds that the reviewed plans have seen, unless it names holds itself.
+func (svc *Service) withPlannedHolds(r Request) Request {
+	if r.LiftHold && r.LiftOnly == nil {
+		r.LiftOnly = plannedHolds(svc.Runner.Review.Files)
+	}
+	return r
+}
+
 // plannedHolds returns the IDs of the holds that reviewed plans have seen, or nil if that is unknown.
 func plannedHolds(plans []*changeset.Record) []string {
 	if len(plans) == 0 {

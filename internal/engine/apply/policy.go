@@ -30,7 +30,7 @@ func (svc *Service) Read(ctx context.Context, s *environment.Scope, r Request) (
 		a, err = svc.WithoutDocuments(ctx, s, view, r)
 		return a, view, err
 	}
-	a.Builder.Request.GateCovers = policy.WithOptions(resource.Policy{GateCovers: r.GateCovers}).GateCovers
+	a.GateCovers = policy.WithOptions(resource.Policy{GateCovers: r.GateCovers}).GateCovers
 	return a, view, nil
 }
 
@@ -51,7 +51,7 @@ func (svc *Service) ReportPolicy(ctx context.Context, rep operation.Reporter, s 
 		rep.Emit(problem)
 		problems = append(problems, problem)
 	}
-	if policy.ByPromotion() && a != nil && a.Documents.FromDesiredState {
+	if policy.ByPromotion() && a != nil && a.Documents().FromDesiredState {
 		note := report.Notef("NOTE", "%s changes by promotion: edits to its documents and source files take effect with the next promote",
 			s.Environment)
 		problems = append(problems, rep.Problem(report.Notice, note))

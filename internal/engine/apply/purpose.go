@@ -127,7 +127,7 @@ func (a *Applier) change(ctx context.Context, view *environment.View, c *desired
 func (a *Applier) message(units []string) string {
 	m := a.candidateMessage(units)
 	if a.Builder.Promoting == nil {
-		m.Source = a.Documents.Revision
+		m.Source = a.Documents().Revision
 		m.Newest = a.Guards.Older.Newest
 	}
 	return m.String()

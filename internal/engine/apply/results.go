@@ -45,12 +45,12 @@ func (a *Applier) Conclude(ctx context.Context, run *report.Run, view *environme
 
 // Results combines the state of each Unit with the candidate's decision.
 func (a *Applier) Results(view *environment.View, c *desired.Candidate) ([]report.UnitResult, error) {
-	out, err := inspect.Results(view.State, workset.Names(view.State, a.Documents.Declarations))
+	out, err := inspect.Results(view.State, workset.Names(view.State, a.Documents().Declarations))
 	if err != nil {
 		return nil, err
 	}
 	stackFiles := map[string]string{}
-	for _, stack := range a.Documents.Stacks {
+	for _, stack := range a.Documents().Stacks {
 		stackFiles[stack.Name] = stack.File
 	}
 	for i := range out {
@@ -71,7 +71,7 @@ func (a *Applier) Results(view *environment.View, c *desired.Candidate) ([]repor
 			out[i].Err = d.Err.Error()
 		}
 		if len(out[i].Producers) == 0 && d.Declaration != nil && d.Declaration.Unit != nil {
-			out[i].Producers = slices.Clone(a.Documents.Producers[out[i].Unit])
+			out[i].Producers = slices.Clone(a.Documents().Producers[out[i].Unit])
 		}
 	}
 	return out, nil

@@ -77,7 +77,7 @@ func (nothingAssumed) Assume(*expression.Reference) (expression.Evidence, bool) 
 
 // review returns the text of the pull request that applies documents.
 func (a *Applier) review(view *environment.View, c *desired.Candidate) (title string, text report.Proposal) {
-	source := a.Documents.Revision
+	source := a.Documents().Revision
 	if source == "" {
 		source = "none: built from a worktree or from the desired Stacks"
 	}

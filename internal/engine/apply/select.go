@@ -8,6 +8,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
@@ -27,10 +28,11 @@ func (a *Applier) Select(ctx context.Context, view *environment.View, selection 
 	if !lifts && !a.limitsDocuments(view, selection) {
 		return nil
 	}
-	if err := a.Expand(ctx, view); err != nil {
+	all, err := a.Expand(ctx, view)
+	if err != nil {
 		return err
 	}
-	set := workset.Set{Selection: selection, State: view.State, Documents: a.Documents}
+	set := workset.Set{Selection: selection, State: view.State, Documents: all}
 	if err := set.CheckUnits(view.Scope); err != nil {
 		return err
 	}
@@ -43,14 +45,19 @@ func (a *Applier) Select(ctx context.Context, view *environment.View, selection 
 	if view.Independent() {
 		a.reportAdded(set)
 	}
-	allStacks := a.Documents.Stacks
-	a.Builder.Restrict(a.selected)
+	a.use(all.Restrict(a.selected))
 	// The expansion fails if a selected template has new parameters, which its unselected Stacks on the desired branch do not
 	// fit. Those Stacks have to change with the template, so their documents are put back.
-	if a.Expand(ctx, view) != nil {
-		a.Documents.Stacks = slices.DeleteFunc(allStacks, func(s desired.StackInput) bool { return !a.hasTemplateOf(s) })
+	if selected, err := a.Expand(ctx, view); err != nil {
+		a.use(selected.WithStacks(slices.DeleteFunc(slices.Clone(all.Stacks), func(s desired.StackInput) bool { return !a.hasTemplateOf(s) })))
 	}
 	return nil
+}
+
+// use makes the Applier build other documents from now on.
+func (a *Applier) use(documents *builder.Documents) {
+	a.Builder = a.Builder.With(documents)
+	a.Guards = a.Guards.For(a.Builder)
 }
 
 // SelectsByName reports whether Select was given Units or Stacks.
@@ -71,7 +78,7 @@ func (a *Applier) reportAdded(set workset.Set) {
 // between independent services, while a hold remains after --lift-hold, and if the selection leaves out producers.
 func (a *Applier) limitsDocuments(view *environment.View, selection workset.Selection) bool {
 	held := len(view.Holds.After(a.HoldLift(view))) > 0
-	if a.Documents.FromDesiredState {
+	if a.Documents().FromDesiredState {
 		return false
 	}
 	return view.Gated() || view.Independent() || held || selection.WithoutDependencies
@@ -79,7 +86,7 @@ func (a *Applier) limitsDocuments(view *environment.View, selection workset.Sele
 
 // hasTemplateOf reports whether the documents include the template of a Stack.
 func (a *Applier) hasTemplateOf(s desired.StackInput) bool {
-	return slices.ContainsFunc(a.Documents.Templates, func(t desired.TemplateInput) bool { return t.Name == s.TemplateName() })
+	return slices.ContainsFunc(a.Documents().Templates, func(t desired.TemplateInput) bool { return t.Name == s.TemplateName() })
 }
 
 // onlySelected is the guard that refuses a pull request which edits unselected Units. That happens if the change to a

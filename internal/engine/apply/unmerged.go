@@ -25,7 +25,7 @@ func (a *Applier) Unmerged(ctx context.Context, view *environment.View, units []
 	if err != nil {
 		return nil, err
 	}
-	revision, head := a.Documents.Revision, policy.BranchHead
+	revision, head := a.Documents().Revision, policy.BranchHead
 	if len(units) == 0 || revision == "" || head == "" || revision == head {
 		return nil, nil
 	}
@@ -35,7 +35,7 @@ func (a *Applier) Unmerged(ctx context.Context, view *environment.View, units []
 	if isPreview, err := a.isPreview(ctx, head); isPreview || err != nil {
 		return nil, err
 	}
-	files, err := a.svc.Builder.NewComparer().WithoutDocuments(a.Scope.Project, a.Documents.Source)
+	files, err := a.svc.Builder.NewComparer().WithoutDocuments(a.Scope.Project, a.Documents().Source)
 	if err != nil {
 		return nil, err
 	}
@@ -66,21 +66,21 @@ func (a *Applier) isPreview(ctx context.Context, head string) (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	return !slices.ContainsFunc(a.Documents.Files(), func(file string) bool { return commit.BlobID(file) != "" }), nil
+	return !slices.ContainsFunc(a.Documents().Files(), func(file string) bool { return commit.BlobID(file) != "" }), nil
 }
 
 // contentsOf returns the files and the documents that Units take from the applied commit, by Unit.
 func (a *Applier) contentsOf(sources promotion.Reader, files *inputs.Comparer, units []string) map[string][]promotion.Content {
-	revision := a.Documents.Revision
+	revision := a.Documents().Revision
 	contents := map[string][]promotion.Content{}
 	for _, name := range units {
-		documents := DeclaringFiles(a.Documents, a.Scope.Configuration, name)
+		documents := DeclaringFiles(a.Documents(), a.Scope.Configuration, name)
 		if documents == nil {
 			documents = a.usualFiles(name) // the commit may have removed it
 		}
 		contents[name] = []promotion.Content{sources.Documents(revision, documents)}
 	}
-	for _, d := range a.Documents.Declarations {
+	for _, d := range a.Documents().Declarations {
 		// A commit that the document names is its author's choice.
 		hasOwnFiles := d.Unit != nil && d.Unit.Source() != nil && !d.FixedSource
 		if contents[d.Name()] != nil && hasOwnFiles {

@@ -44,7 +44,7 @@ func (s *source) preview(ctx context.Context) (p preview, err error) {
 	}
 	if len(s.view.State.Deleting()) > 0 {
 		// A Stack may declare a marked Unit again, which blockingDeletions sees only after the expansion.
-		_ = s.applier.Expand(ctx, s.view) // Check reports the errors
+		p.next.Documents, _ = s.applier.Expand(ctx, s.view) // Check reports the errors
 	}
 	base := *s.view
 	if p.blocking = blockingDeletions(p.next); len(p.blocking) > 0 {
@@ -61,6 +61,7 @@ func (s *source) preview(ctx context.Context) (p preview, err error) {
 	if err != nil {
 		return p, err
 	}
+	p.next.Documents = s.applier.Documents()
 	s.applier.AnnounceSeparations()
 	p.changed = candidate.ChangedUnits()
 	p.publishLater = s.applier.PublicationActs(nil)

@@ -77,7 +77,7 @@ func (s *source) use(a *apply.Applier) {
 		return
 	case a.Chain != nil:
 		s.mode = approvedChain
-	case a.Documents.FromDesiredState:
+	case a.Documents().FromDesiredState:
 		s.mode = stacksOnly
 	default:
 		s.mode = documents
@@ -296,7 +296,7 @@ func (s *source) report(run *report.Run) {
 		run.Problems = append(run.Problems, s.applier.ReportReverted(s.view)...)
 	}
 	if s.mode != desiredOnly {
-		run.SourceRevision = s.applier.Documents.Revision
+		run.SourceRevision = s.applier.Documents().Revision
 		run.Problems = append(run.Problems, s.applier.Findings()...)
 		s.applier.ReportLeftOut(run)
 		run.MarkHeld()
@@ -307,7 +307,7 @@ func (s *source) report(run *report.Run) {
 func (s *source) units(state *observed.State) workset.Set {
 	set := workset.Set{Selection: s.selection, State: state, Documents: &builder.Documents{}}
 	if s.mode != desiredOnly {
-		set.Documents = s.applier.Documents
+		set.Documents = s.applier.Documents()
 	}
 	return set
 }
@@ -331,7 +331,7 @@ func (s *source) checkNothingDesired() error {
 	switch {
 	case s.held != nil, s.leavesOut():
 		return nil // a hold keeps the first Units out
-	case s.mode != desiredOnly && (s.applier.Documents.Empty() || s.proposes()):
+	case s.mode != desiredOnly && (s.applier.Documents().Empty() || s.proposes()):
 		return nil // the applier has reported that there are no Units, or that all of them wait
 	case s.candidate != nil && len(s.candidate.Failed()) > 0:
 		return nil // the result has their errors

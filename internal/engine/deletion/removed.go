@@ -56,7 +56,7 @@ func (svc *Service) readHead(ctx context.Context, view *environment.View) (*buil
 	if err != nil {
 		return nil, err
 	}
-	return documents, svc.Apply.Builder.New(view.Scope, r, documents, nil).FetchTemplates(ctx, view)
+	return svc.Apply.Builder.New(view.Scope, r, documents, nil).FetchTemplates(ctx, view)
 }
 
 // removalChange returns the change that marks the Units and Stacks without a document for deletion. It has no edits

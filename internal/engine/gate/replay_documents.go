@@ -49,12 +49,9 @@ func (r *replay) builds(ctx context.Context, s *environment.Scope, revision stri
 	}
 	for _, units := range r.selections() { // converge --unit
 		request := apply.Request{Target: s.Target, Authored: true, SourceRevision: revision}
-		ok, err := r.applies(ctx, request, func(request apply.Request) *apply.Applier {
-			a := svc.Apply.New(s, request, all, p)
-			a.Builder.Restrict(units)
-			return a
-		})
-		if err != nil || ok {
+		selected := all.Restrict(units)
+		newApplier := func(request apply.Request) *apply.Applier { return svc.Apply.New(s, request, selected, p) }
+		if ok, err := r.applies(ctx, request, newApplier); err != nil || ok {
 			return ok, err
 		}
 	}
@@ -128,8 +125,6 @@ func (r *replay) applies(ctx context.Context, request apply.Request, newApplier 
 // selections returns up to two guesses at the Units that a run selected with --unit. Both have the Units whose document or
 // reason for waiting changed. For the Stacks that the candidate changes, the wide guess adds all their Units. The narrow one
 // adds a Unit only if the Stack's own inputs changed and the Unit was resolved with the new ones.
-//
-// The narrow guess must come second and be a subset of the wide one, because Restrict removes documents for good.
 func (r *replay) selections() [][]string {
 	before := r.view.State
 	wide := slices.Clone(r.changed)

@@ -29,10 +29,10 @@ func (p *planning) pullRequestEdits(ctx context.Context) (edits, error) {
 		return p.allEdited(), ctx.Err() // the plan of the next promotion reports these documents
 	}
 	edited, err := p.commitEdits(ctx, head)
-	if err != nil || !p.applier.Documents.FromDesiredState {
+	if err != nil || !p.applier.Documents().FromDesiredState {
 		return edited, err
 	}
-	for name := range head.Documents.Given { // an edit that waits for a promotion changes nothing yet
+	for name := range head.Documents().Given { // an edit that waits for a promotion changes nothing yet
 		if edited.units[name] != inputs.OwnEdit || !p.known.rewrites(name) {
 			edited.units[name] = inputs.Unedited
 		}
@@ -43,11 +43,11 @@ func (p *planning) pullRequestEdits(ctx context.Context) (edits, error) {
 // commitEdits returns the edits in the commit of head since it left its base branch. All Units count as edited for a commit of that
 // branch, for one whose base has no valid documents, and for one that changes how documents are released.
 func (p *planning) commitEdits(ctx context.Context, head *apply.Applier) (edits, error) {
-	base, err := p.forkPoint(ctx, head.Documents.Revision)
+	base, err := p.forkPoint(ctx, head.Documents().Revision)
 	if err != nil {
 		return edits{}, err
 	}
-	if base == "" || base == head.Documents.Revision {
+	if base == "" || base == head.Documents().Revision {
 		return p.allEdited(), nil
 	}
 	before := p.authoredAt(ctx, base)

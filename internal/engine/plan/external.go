@@ -34,7 +34,8 @@ type externalProducer struct {
 // planExternal predicts the outputs of producers in other environments. It precedes the first candidate, whose documents may read
 // outputs that do not exist yet.
 func (p *planning) planExternal(ctx context.Context) error {
-	if err := p.applier.Expand(ctx, p.view); err != nil {
+	documents, err := p.applier.Expand(ctx, p.view)
+	if err != nil {
 		return err
 	}
 	set := p.units()
@@ -47,7 +48,7 @@ func (p *planning) planExternal(ctx context.Context) error {
 	for _, name := range p.view.State.Names() {
 		producers[name] = p.view.State.Unit(name).ExternalProducers()
 	}
-	for _, d := range p.applier.Documents.Declarations {
+	for _, d := range documents.Declarations {
 		if d.Unit != nil {
 			producers[d.Name()] = desired.ExternalProducers(d.Unit)
 		}

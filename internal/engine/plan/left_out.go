@@ -16,7 +16,7 @@ import (
 
 // addAfterLift adds the plan of the left-out services to a run. A failure is only a warning, so that it stops no other team's change.
 func (p *planning) addAfterLift(ctx context.Context, run *report.Run) {
-	if len(p.applier.LeftOut()) == 0 || p.proposed != nil || p.applier.Documents.FromDesiredState {
+	if len(p.applier.LeftOut()) == 0 || p.proposed != nil || p.applier.Documents().FromDesiredState {
 		return
 	}
 	var err error

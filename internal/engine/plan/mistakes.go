@@ -15,7 +15,7 @@ import (
 func (p *planning) mistakes(ctx context.Context) (builder.UnitErrors, error) {
 	selected := p.units().Covered()
 	mistakes := p.applier.Builder.Cycles(p.view, selected)
-	if p.proposed != nil || p.applier.Documents.FromDesiredState {
+	if p.proposed != nil || p.applier.Documents().FromDesiredState {
 		return mistakes, nil
 	}
 	undefined, err := p.undefinedProducers(ctx, p.initial.candidate, selected)
@@ -45,7 +45,7 @@ func (p *planning) undefinedProducers(ctx context.Context, c *desired.Candidate,
 // isUnmerged reports whether the planned documents are not merged yet. Either the request says so, or their commit is not on
 // the source branch.
 func (p *planning) isUnmerged(ctx context.Context) (bool, error) {
-	revision := p.applier.Documents.Revision
+	revision := p.applier.Documents().Revision
 	if p.request.Unmerged || revision == "" {
 		return p.request.Unmerged, nil
 	}

@@ -27,12 +27,12 @@ const maxBranchCommits = 500
 // documents that wait for that promotion, or nil if they cannot be read.
 func (p *planning) addNextPromotion(ctx context.Context, run *report.Run) (documents *builder.Documents, _ error) {
 	a, err := p.readAuthored(ctx, p.scope, p.request.SourceRevision)
-	if a != nil {
-		documents = a.Documents
-	}
 	if err == nil {
 		a.Guards.ReportClone(ctx)
 		run.NextPromotion, err = p.planNextPromotion(ctx, a)
+	}
+	if a != nil {
+		documents = a.Documents()
 	}
 	if errors.As(err, new(mistakeError)) {
 		return nil, err
@@ -94,7 +94,8 @@ func (p *planning) readAuthored(ctx context.Context, s *environment.Scope, revis
 		return nil, err
 	}
 	a := p.svc.Apply.New(s, r, documents, apply.DocumentsPurpose(s.Environment, documents, r.Partition))
-	return a, a.Expand(ctx, p.view)
+	_, err = a.Expand(ctx, p.view)
+	return a, err
 }
 
 // endsPromotions reports whether an edit of the Environment may release the documents that were waiting for a promotion.

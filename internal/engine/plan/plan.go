@@ -92,12 +92,12 @@ func (svc *Service) Plan(ctx context.Context, r Request) (operation.Outcome, err
 	}
 	svc.Report.Refs(view)
 	// If the environment changes only by promotion, read has ignored the authored documents. They get a second plan below.
-	unpromoted := r.Authored && a.Documents.FromDesiredState
+	unpromoted := r.Authored && a.Documents().FromDesiredState
 	whole := r.WholeEnvironment()
 	r.Authored = r.Authored && !unpromoted
 	p := svc.newPlanning(s, r, a, view)
 	run := operation.NewRun("plan", view)
-	run.SourceRevision = a.Documents.Revision
+	run.SourceRevision = a.Documents().Revision
 	notices, err := svc.Apply.ReportPolicy(ctx, svc.Report, s, a)
 	if err != nil {
 		return operation.Outcome{}, err
@@ -115,7 +115,7 @@ func (svc *Service) Plan(ctx context.Context, r Request) (operation.Outcome, err
 		return operation.Outcome{Run: svc.Report.Fail(run, start)}, err
 	}
 	p.addAfterLift(ctx, &run)
-	documents := a.Documents
+	documents := a.Documents()
 	if unpromoted {
 		if documents, err = p.addNextPromotion(ctx, &run); err != nil {
 			return operation.Outcome{Run: svc.Report.Fail(run, start)}, err

@@ -120,9 +120,8 @@ func (p *planning) followChain(ctx context.Context, commit *gitstate.Snapshot) e
 	if _, err := a.Check(ctx, merged, merged); err != nil {
 		return cmp.Or(ctx.Err(), apply.Uncovered("%s", err))
 	}
-	a.Builder.Request.Dry = true
 	p.view.State.SetExternal(merged.State.External())
-	p.applier = a
+	p.applier = p.svc.Apply.DryCopy(a, merged)
 	p.proposed.chainView = merged
 	return nil
 }

@@ -21,7 +21,7 @@ func (p *planning) judgePullRequest(ctx context.Context, results, afterLift []re
 		return err
 	}
 	if edited.base != nil {
-		markEdited(results, edited.base.Documents.Snapshot, p.applier.Documents.Snapshot)
+		markEdited(results, edited.base.Documents().Snapshot, p.applier.Documents().Snapshot)
 	}
 	reached := p.newReach(ctx, edited)
 	for _, r := range afterLift {

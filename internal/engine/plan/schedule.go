@@ -200,5 +200,5 @@ func (p *planning) units() workset.Set {
 	if p.applier.SelectsByName() { // a nested plan has no such selection, and needs all producers
 		selection = selection.In(p.view)
 	}
-	return workset.Set{Selection: selection, State: p.known.next, Documents: p.applier.Documents}
+	return workset.Set{Selection: selection, State: p.known.next, Documents: p.applier.Documents()}
 }

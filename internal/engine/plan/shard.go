@@ -28,19 +28,20 @@ func (svc *Service) Shards(ctx context.Context, r apply.Request, n int) ([][]str
 		return nil, err
 	}
 	// A failure is only a warning: this job may lack access to a template that the jobs which converge can read.
-	if err := a.Expand(ctx, view); err != nil {
+	documents, err := a.Expand(ctx, view)
+	if err != nil {
 		svc.Report.Emit(report.Problem{Severity: report.Warning, Message: "new Units of Stacks are in no shard: " + err.Error(),
 			Fix: "correct the Stack, or set template-token for prepare too"})
 	}
-	set := workset.Set{State: view.State, Documents: a.Documents}
+	set := workset.Set{State: view.State, Documents: documents}
 	// Units that are connected through producers share a group. To keep other Units together, the code below adds artificial edges.
 	producers := map[string][]string{}
 	templateOf := map[string]string{} // by Stack
 	first := map[string]string{}      // the first Unit of each template
-	for _, stack := range a.Documents.Stacks {
+	for _, stack := range documents.Stacks {
 		templateOf[stack.Name] = stack.TemplateName()
 	}
-	for _, name := range workset.Names(view.State, a.Documents.Declarations) {
+	for _, name := range workset.Names(view.State, documents.Declarations) {
 		producers[name] = set.Producers(name)
 		// Behind a gate, the Units of one template can only be proposed together.
 		if template := templateOf[resource.StackOf(name)]; template != "" && view.Gated() {

@@ -115,7 +115,7 @@ func (p *planning) planDestroys(ctx context.Context, names []string, reason stri
 		}
 		t.Reason = reason
 		if !p.view.Gated() {
-			t.Fallback = p.applier.Documents.TeardownFallback(p.view.Scope, p.known.next, t.Unit, p.known.candidate)
+			t.Fallback = p.applier.Documents().TeardownFallback(p.view.Scope, p.known.next, t.Unit, p.known.candidate)
 		}
 		tasks = append(tasks, t)
 	}

@@ -36,7 +36,7 @@ type incoming struct {
 
 func (t *target) newIncoming(ctx context.Context, a *apply.Applier, view *environment.View) (_ *incoming, err error) {
 	in := &incoming{target: t, view: view, tracer: t.svc.Sources.NewTracer(), versions: map[string]*builder.Version{}}
-	in.trial = t.svc.Trials.New(t.scope, a.Builder.Request, a.Documents.Copy(), apply.Purpose{Promoting: a.Builder.Promoting})
+	in.trial = t.svc.Trials.New(t.scope, a.Builder.Request, a.Documents(), apply.Purpose{Promoting: a.Builder.Promoting})
 	in.units, _ = in.trial.Builder.Authored(ctx, view) // the build reports invalid documents
 	if t.release != nil {
 		maps.DeleteFunc(in.units, func(name string, _ *desired.Declaration) bool { return !t.release.Has(name) })
@@ -91,7 +91,7 @@ func (in *incoming) brought(ctx context.Context, name string) ([]promotion.Conte
 			contents = append(contents, f.Content(in.files))
 		}
 	}
-	contents = append(contents, in.svc.Sources.Documents(in.revision, in.documentsOf(in.trial.Documents, name)))
+	contents = append(contents, in.svc.Sources.Documents(in.revision, in.documentsOf(in.trial.Documents(), name)))
 	if template := in.release.OtherText(name); template != "" {
 		commit, err := in.tracer.AppliedFrom(ctx, in.theirs, name)
 		if err != nil {
@@ -169,7 +169,7 @@ func (in *incoming) lost(ctx context.Context, name string) (string, error) {
 	if err != nil || from.Document == "" {
 		return "", err
 	}
-	documents := in.svc.Sources.Documents(from.Document, in.documentsOf(in.trial.Documents, name))
+	documents := in.svc.Sources.Documents(from.Document, in.documentsOf(in.trial.Documents(), name))
 	// If the source branch has these documents and the request does not, the job is late, and Guards.NotOlder decides.
 	if commits, err := in.lacking(ctx, documents, in.policy.BranchHead); commits == "" || err != nil {
 		return "", err

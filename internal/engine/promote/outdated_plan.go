@@ -45,7 +45,7 @@ func (t *target) checkReviewed(ctx context.Context, a *apply.Applier, view *envi
 	}
 	var drops []string
 	for _, name := range view.State.Names() {
-		lost, err := w.Drops(ctx, name, t.documentsOf(a.Documents, name))
+		lost, err := w.Drops(ctx, name, t.documentsOf(a.Documents(), name))
 		if err != nil {
 			return fmt.Errorf("cannot check that the reviewed plan keeps what %s has got since: %w; plan and promote again", name, err)
 		}
@@ -104,7 +104,7 @@ func (t *target) comparedStates(ctx context.Context, a *apply.Applier, view *env
 		return w, err
 	}
 	w.Tracer = t.svc.Sources.NewTracer()
-	if w.Files, err = t.newComparer().WithoutDocuments(t.scope.Project, a.Documents.Source); err != nil {
+	if w.Files, err = t.newComparer().WithoutDocuments(t.scope.Project, a.Documents().Source); err != nil {
 		return w, err
 	}
 	if w.Planned, err = w.Tracer.Stage(view.Environment, base); err != nil {

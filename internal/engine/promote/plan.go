@@ -52,7 +52,7 @@ func (t *target) plan(ctx context.Context, r Request, run report.Run, a *apply.A
 	} else { // the converge applies the same documents
 		request.SourceRevision = t.revision
 		request.LeaveOut = leftOut
-		a = svc.Apply.New(t.scope, request, a.Documents, apply.Purpose{})
+		a = svc.Apply.New(t.scope, request, a.Documents(), apply.Purpose{})
 	}
 	if err != nil {
 		return operation.Outcome{}, err

@@ -57,7 +57,7 @@ func (t *target) previewFrom(ctx context.Context, r Request, view, source *envir
 	if t.release != nil {
 		preview.Warnings = t.release.Warnings
 	}
-	dropped, err := t.dropped(ctx, view, a.Documents, preview.Candidate)
+	dropped, err := t.dropped(ctx, view, a.Documents(), preview.Candidate)
 	for _, note := range dropped {
 		if !slices.Contains(preview.Warnings, note) {
 			preview.Warnings = append(preview.Warnings, note)

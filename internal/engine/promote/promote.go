@@ -99,7 +99,7 @@ func (svc *Service) Promote(ctx context.Context, r Request) (operation.Outcome, 
 	svc.Report.Refs(view)
 	if view.Gated() {
 		r.GateCovers = t.policy.WithOptions(resource.Policy{GateCovers: r.GateCovers}).GateCovers
-		a.Builder.Request.GateCovers = r.GateCovers
+		a.GateCovers = r.GateCovers
 		if t, a, err = t.avoidNeedlessReview(ctx, r, a, view); err != nil {
 			return operation.Outcome{}, err
 		}

@@ -27,9 +27,12 @@ func (t *target) readyApplier(ctx context.Context, r Request, request apply.Requ
 	decides := t.policy.Proven() && view.Independent() && view.Replayed == nil && !t.allowsUnclean
 	for {
 		request.LeaveOut = t.leftOut
-		documents := in.Copy()
-		if err := t.chooseRelease(ctx, r, request, documents, view); err != nil {
+		if err := t.chooseRelease(ctx, r, request, in, view); err != nil {
 			return nil, err
+		}
+		documents := in
+		if t.release != nil {
+			documents = t.release.Documents
 		}
 		a, err := t.newApplier(r, request, documents)
 		if err != nil || !decides {

@@ -204,7 +204,7 @@ func (t *target) applier(ctx context.Context, r Request, view *environment.View)
 	if t.source.Observed == pinned {
 		return a, nil
 	}
-	return t.newApplier(r, a.Builder.Request, a.Documents.Copy()) // the proof is in earlier Receipts
+	return t.newApplier(r, a.Builder.Request, a.Documents()) // the proof is in earlier Receipts
 }
 
 // prove returns a *promotion.UncleanError unless the source has deployed the content of the promotion.
@@ -221,15 +221,14 @@ func (t *target) newApplier(r Request, request apply.Request, in *builder.Docume
 	if err != nil {
 		return nil, err
 	}
-	a := t.svc.Apply.New(t.scope, request, in, purpose)
 	if t.release != nil && !t.release.Complete {
-		a.Builder.Restrict(t.release.Chosen)
+		in = in.Restrict(t.release.Chosen)
 	}
-	return a, nil
+	return t.svc.Apply.New(t.scope, request, in, purpose), nil
 }
 
-// chooseRelease sets t.release to the content of a proven promotion, and puts the release's template texts into the
-// documents. Under another policy it only refuses a selection of Units or Stacks.
+// chooseRelease sets t.release to the content of a proven promotion. Under another policy it only refuses a selection
+// of Units or Stacks.
 func (t *target) chooseRelease(ctx context.Context, r Request, request apply.Request, in *builder.Documents, view *environment.View) error {
 	if !t.policy.Proven() && t.svc.selection(r).Limited() {
 		return &document.Error{File: t.scope.Configuration.File, Pointer: "/spec/policy/promote",

@@ -47,7 +47,5 @@ func (svc *Service) dryCandidate(ctx context.Context, view *environment.View, un
 	if err != nil || !documents.Given[unit] {
 		return nil, err
 	}
-	b := svc.Apply.Builder.New(view.Scope, r, documents, nil)
-	b.Restrict([]string{unit})
-	return b.Build(ctx, view, builder.Predictions{}, nil)
+	return svc.Apply.Builder.New(view.Scope, r, documents.Restrict([]string{unit}), nil).Build(ctx, view, builder.Predictions{}, nil)
 }

@@ -102,11 +102,12 @@ func (t *target) build(ctx context.Context, commit string) (*release, error) {
 	if err != nil {
 		return nil, err
 	}
-	candidate, err := t.svc.Apply.New(scope, request, documents, apply.Purpose{}).WithLastValues(ctx, t.view.WithHolds(nil))
+	a := t.svc.Apply.New(scope, request, documents, apply.Purpose{})
+	candidate, err := a.WithLastValues(ctx, t.view.WithHolds(nil))
 	if err != nil {
 		return nil, err
 	}
-	r := &release{graph: workset.Set{State: t.view.State, Documents: documents}.Graph()}
+	r := &release{graph: workset.Set{State: t.view.State, Documents: a.Documents()}.Graph()}
 	for _, d := range candidate.Decisions {
 		deletes := d.Disposition == desired.Marked && d.Changed
 		if d.Declaration != nil || deletes {
