@@ -50,7 +50,7 @@ func (s *ServiceSelector) ForPlan(ctx context.Context, r *plan.Request, names []
 		if err != nil {
 			return nil, err
 		}
-		if err := view.SetDesired(commit); err != nil {
+		if view, err = view.WithDesired(commit); err != nil {
 			return nil, err
 		}
 		return workset.PublishedCatalog(view), nil

@@ -31,7 +31,7 @@ func (r StatusRequest) view(ctx context.Context, environments *environment.Repos
 	if err != nil || r.DesiredRevision == "" {
 		return view, err
 	}
-	return view, view.SelectDesired(ctx, r.DesiredRevision)
+	return view.AtRevision(ctx, r.DesiredRevision)
 }
 
 // Status reports the state of every Unit. It writes nothing.

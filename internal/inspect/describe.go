@@ -61,7 +61,7 @@ func (r *Reader) Describe(ctx context.Context, t environment.Target, name string
 	if _, waits := view.State.Blocks[name]; u == nil && !waits {
 		return Description{}, r.unknownUnit(ctx, view, name)
 	}
-	if err := view.ReadConsumers(ctx); err != nil {
+	if view, err = view.WithConsumers(ctx); err != nil {
 		return Description{}, err
 	}
 	d := Description{Environment: view.Environment, Unit: name,

@@ -56,7 +56,8 @@ func (g *getter) scan(ctx context.Context, t getTarget) (*observed.Scan, error) 
 		return scan, nil
 	}
 	s := &environment.Scope{Target: environment.Target{Environment: t.environment.Name}, Project: g.project}
-	return scan, g.reader.Environments.CheckInputs(ctx, s, scan.State, g.heads[t.refs.Desired])
+	scan.State, err = g.reader.Environments.CheckInputs(ctx, s, scan.State, g.heads[t.refs.Desired])
+	return scan, err
 }
 
 // plane returns one branch of an environment at its head, or at revision if that is set. If read is false, the query does not need the

@@ -166,6 +166,8 @@ type cache struct {
 	hasher   *source.Hasher
 	usable   map[[2]string]bool // by the arguments of revisionUsable
 	renderer *runner.Renderer
+	// producers are the Units of other environments that any build has read, also for a service that was left out since.
+	producers []string
 
 	analyses    map[string]driver.Analysis // by Unit; nil until the documents are analyzed
 	analysisErr error
@@ -245,7 +247,8 @@ func (b *Builder) buildCandidate(ctx context.Context, view *environment.View, va
 	if err != nil {
 		return nil, err
 	}
-	if err := view.ReadProducers(ctx, b.documents.external); err != nil {
+	b.cache.producers = slices.Compact(slices.Sorted(slices.Values(slices.Concat(b.cache.producers, b.documents.external))))
+	if view, err = view.WithProducers(ctx, b.cache.producers); err != nil {
 		return nil, err
 	}
 	analysisErr := b.analyze(ctx)
@@ -294,19 +297,20 @@ func (b *Builder) buildCandidate(ctx context.Context, view *environment.View, va
 	return candidate, b.recordPromoted(candidate)
 }
 
-// checkCandidate refuses conflicting ownership claims. If the candidate deletes a Unit, it also loads into the view which Units of other
-// environments read from this one, because a Unit cannot be torn down before its consumers.
-func (b *Builder) checkCandidate(ctx context.Context, view *environment.View, candidate *desired.Candidate) error {
+// checkCandidate refuses conflicting ownership claims. If the candidate deletes a Unit, it also finds the Units of other
+// environments that read from this one, because a Unit cannot be torn down before its consumers. It sets the candidate's External.
+func (b *Builder) checkCandidate(ctx context.Context, view *environment.View, candidate *desired.Candidate) (err error) {
 	if !b.reader.Inspecting {
 		if err := b.ownership.check(ctx, view, candidate, b.cache.analyses); err != nil {
 			return err
 		}
 	}
 	deletes := slices.ContainsFunc(candidate.Decisions, func(d desired.Decision) bool { return d.Disposition == desired.Marked })
-	if !deletes {
-		return nil
+	if deletes {
+		view, err = view.WithConsumers(ctx)
 	}
-	return view.ReadConsumers(ctx)
+	candidate.External = view.State.External()
+	return err
 }
 
 // declare completes the declarations for a view: it adds the Units of Stacks, and the commits that promotions chose.

@@ -108,7 +108,7 @@ func (r Reader) Prove(ctx context.Context, repository *environment.Repository, f
 		return err
 	}
 	if s.Desired.Revision() == s.Head {
-		if err := repository.CheckInputs(ctx, from, state, s.Desired); err != nil {
+		if state, err = repository.CheckInputs(ctx, from, state, s.Desired); err != nil {
 			return err
 		}
 	}

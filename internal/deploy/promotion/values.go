@@ -23,12 +23,14 @@ func (r Reader) ProveValues(ctx context.Context, repository *environment.Reposit
 		return err
 	}
 	checker := freshness.Checker{Store: r.Store}
-	if _, err := checker.Check(ctx, view.State, view.Origins()); err != nil {
+	outdated, err := checker.Check(ctx, view.State, view.Origins())
+	if err != nil {
 		return err
 	}
+	state := view.State.WithOutdated(outdated)
 	unclean := &UncleanError{Environment: s.Environment.Name, Revision: s.Desired.Revision(), Proven: true}
 	for _, name := range slices.Sorted(maps.Keys(producers)) {
-		for _, in := range view.State.OutdatedInputs(name, observed.ApplyDocuments) {
+		for _, in := range state.OutdatedInputs(name, observed.ApplyDocuments) {
 			if slices.Contains(producers[name], in.Producer) {
 				unclean.Units = append(unclean.Units, observed.Status{Unit: name, Condition: observed.Wait, Reason: "it has not run since " + in.Change})
 			}

@@ -20,18 +20,19 @@ import (
 const maxProposals = 5
 
 // propose publishes a change as a candidate. A missing desired branch is created first, because a pull request needs a base.
-func (p *Publisher) propose(ctx context.Context, view *environment.View, build func() (*Change, error)) (Publication, error) {
+func (p *Publisher) propose(ctx context.Context, a *attempt) (Publication, error) {
 	for range maxProposals {
-		c, err := build()
+		c, err := a.change()
 		if err != nil {
 			return Publication{}, err
 		}
+		view := a.view
 		if len(c.Edits) == 0 {
 			p.Emit(report.RefKept{Ref: view.Refs.Desired})
 			return Publication{}, nil
 		}
 		if view.Desired.Revision() == "" {
-			if err := p.initialize(ctx, view); err != nil {
+			if err := p.initialize(ctx, a); err != nil {
 				return Publication{}, err
 			}
 			continue // build again on the first commit
@@ -44,19 +45,20 @@ func (p *Publisher) propose(ctx context.Context, view *environment.View, build f
 			return publication, err
 		}
 		p.emitMoved(view)
-		if err := view.Refresh(ctx, nil); err != nil {
+		if err := a.refresh(ctx, nil); err != nil {
 			return Publication{}, err
 		}
 	}
 	return Publication{}, fmt.Errorf("%s moved each of the %d times that a candidate was built on it: find out who else publishes there, then run this again",
-		view.Refs.Desired, maxProposals)
+		a.view.Refs.Desired, maxProposals)
 }
 
 // errBaseMoved reports that a candidate was built on a head that is no longer the head.
 var errBaseMoved = errors.New("the desired ref moved")
 
 // initialize creates a gated desired branch, unless another run is faster (docs/spec/promotion-git-action.md, section 5.1).
-func (p *Publisher) initialize(ctx context.Context, view *environment.View) error {
+func (p *Publisher) initialize(ctx context.Context, a *attempt) error {
+	view := a.view
 	data, err := resource.UnpromotedEnvironment(view.Environment, view.Project.WriteFormat)
 	if err != nil {
 		return err
@@ -76,7 +78,7 @@ func (p *Publisher) initialize(ctx context.Context, view *environment.View) erro
 		p.Emit(report.Notef("INIT", "%s now exists, empty, at %s: the base of pull requests",
 			view.Refs.Desired, report.Abbreviate(result.After.Revision())).AsRoutine())
 	}
-	return view.Refresh(ctx, result.After)
+	return a.refresh(ctx, result.After)
 }
 
 // publishCandidate pushes one commit on top of the desired head to a candidate branch, unless it exists

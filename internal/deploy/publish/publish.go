@@ -3,12 +3,10 @@
 package publish
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
-	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/forge"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -71,42 +69,86 @@ type Publisher struct {
 
 // A Maker builds and guards a change.
 type Maker struct {
-	// Make builds the change for the current view. It is called again for each retry. A change without edits publishes nothing.
-	Make func() (*Change, error)
+	// Make builds the change for a view. It is called again for each retry. A change without edits publishes nothing.
+	Make func(*environment.View) (*Change, error)
+	// Moved, if set, runs before Make once a branch has moved, and returns the view to go on with.
+	Moved func(*environment.View) (*environment.View, error)
 	// Admit returns those edits of a change that no lease forbids. pinned holds the heads of the lease and hold branches, which
 	// must not move before the push. Admit is not called for proposals.
-	Admit func(ctx context.Context, pinned map[string]*gitstate.Snapshot, c *Change) ([]gitstate.Edit, error)
+	Admit func(view *environment.View, pinned map[string]*gitstate.Snapshot, c *Change) ([]gitstate.Edit, error)
 	// Approved lets an already reviewed change pass the gate.
 	Approved bool
 }
 
-// Publish pushes or proposes a change and moves the view to the result. A direct push succeeds only if the desired, lease and hold
-// branches are still as the Maker saw them. The publication is empty if nothing changed.
-func (p *Publisher) Publish(ctx context.Context, view *environment.View, m Maker) (Publication, error) {
-	if err := view.StoreImpliedHolds(ctx); err != nil {
-		return Publication{}, err
+// An Outcome is a publication, which is empty if nothing changed, and the view after it.
+type Outcome struct {
+	Publication
+	View *environment.View
+}
+
+// An attempt is a publication in progress.
+type attempt struct {
+	Maker
+	view *environment.View
+	// moved is set from a refresh until Maker.Moved has succeeded.
+	moved bool
+}
+
+// refresh reads the branches again. desired is the head of the desired branch, or nil if that is unknown.
+func (a *attempt) refresh(ctx context.Context, desired *gitstate.Snapshot) (err error) {
+	a.moved = true
+	a.view, err = a.view.Refresh(ctx, desired)
+	return err
+}
+
+// change builds the change for the present view.
+func (a *attempt) change() (_ *Change, err error) {
+	if a.moved && a.Moved != nil {
+		if a.view, err = a.Moved(a.view); err != nil {
+			return nil, err
+		}
 	}
-	if view.Configuration.ChangeGate == resource.PullRequestGate && !m.Approved {
-		return p.propose(ctx, view, m.Make)
+	a.moved = false
+	return a.Make(a.view)
+}
+
+// Publish pushes or proposes a change. A direct push succeeds only if the desired, lease and hold branches are still as the Maker saw
+// them. After an error, the Outcome has the last view that was read.
+func (p *Publisher) Publish(ctx context.Context, view *environment.View, m Maker) (Outcome, error) {
+	view, err := view.StoreImpliedHolds(ctx)
+	if err != nil {
+		return Outcome{View: view}, err
 	}
+	publish := p.push
+	if view.Gated() && !m.Approved {
+		publish = p.propose
+	}
+	a := &attempt{Maker: m, view: view}
+	publication, err := publish(ctx, a)
+	return Outcome{Publication: publication, View: a.view}, err
+}
+
+// push publishes a change on the desired branch.
+func (p *Publisher) push(ctx context.Context, a *attempt) (Publication, error) {
 	var c *Change
 	withheld := false // set if Admit allows no edit, in which case it has reported why
-	old := view.Desired.Revision()
-	result, err := p.Environments.Store.Publisher.UpdatePinned(ctx, view.Refs.Desired, append(view.LeasePins(), view.HoldRef()),
+	ref, holdRef := a.view.Refs.Desired, a.view.HoldRef()
+	old := a.view.Desired.Revision()
+	result, err := p.Environments.Store.Publisher.UpdatePinned(ctx, ref, append(a.view.LeasePins(), holdRef),
 		func(current *gitstate.Snapshot, pinned map[string]*gitstate.Snapshot) (_ []gitstate.Change, err error) {
-			if current.Revision() != view.Desired.Revision() {
-				p.emitMoved(view)
+			if current.Revision() != a.view.Desired.Revision() {
+				p.emitMoved(a.view)
 			}
-			if !view.At(current, pinned[view.HoldRef()]) {
-				if err := view.Refresh(ctx, current); err != nil {
+			if !a.view.At(current, pinned[holdRef]) {
+				if err := a.refresh(ctx, current); err != nil {
 					return nil, err
 				}
 			}
 			old = current.Revision()
-			if c, err = m.Make(); err != nil || len(c.Edits) == 0 {
+			if c, err = a.change(); err != nil || len(c.Edits) == 0 {
 				return nil, err
 			}
-			edits, err := m.Admit(ctx, pinned, c)
+			edits, err := a.Admit(a.view, pinned, c)
 			withheld = len(edits) == 0
 			if err != nil || withheld {
 				return nil, err
@@ -116,18 +158,18 @@ func (p *Publisher) Publish(ctx context.Context, view *environment.View, m Maker
 	if err != nil {
 		return Publication{}, err
 	}
-	if err := cmp.Or(view.SetDesired(result.After), view.CheckInputs(ctx)); err != nil {
+	if a.view, err = a.view.AfterPublishing(ctx, result.After); err != nil {
 		return Publication{}, err
 	}
 	if len(result.Commits) == 0 {
 		if !withheld {
-			p.Emit(report.RefKept{Ref: view.Refs.Desired})
+			p.Emit(report.RefKept{Ref: ref})
 		}
 		return Publication{}, nil
 	}
-	p.Emit(report.RefUpdated{Plane: "desired", Ref: view.Refs.Desired, Old: old, New: view.Desired.Revision(),
-		Message: c.Message})
-	return Publication{Revision: view.Desired.Revision(), TargetRef: view.Refs.Desired, Status: "published", Units: c.Units}, nil
+	revision := a.view.Desired.Revision()
+	p.Emit(report.RefUpdated{Plane: "desired", Ref: ref, Old: old, New: revision, Message: c.Message})
+	return Publication{Revision: revision, TargetRef: ref, Status: "published", Units: c.Units}, nil
 }
 
 func (p *Publisher) emitMoved(view *environment.View) {

@@ -73,77 +73,71 @@ func (svc *Service) DryCopy(a *Applier, view *environment.View) *Applier {
 // A Guard may refuse to publish a candidate on a view.
 type Guard func(context.Context, *environment.View, *desired.Candidate) error
 
-// Apply builds the candidate and publishes it, or proposes it behind a change gate, and updates the view. If the desired or
-// the hold branch moves before the push, the build and all guards are repeated. The publication is empty for a no-op and a
-// dry run. confirm, if set, is the last guard before a publication.
-func (a *Applier) Apply(ctx context.Context, view *environment.View, confirm Guard) (*desired.Candidate, publish.Publication, error) {
+// Apply builds the candidate and publishes it, or proposes it behind a change gate. If the desired or the hold branch moves before
+// the push, the build and all guards are repeated. The publication is empty for a no-op and a dry run, and the Outcome has a view also
+// after an error. confirm, if set, is the last guard before a publication.
+func (a *Applier) Apply(ctx context.Context, view *environment.View, confirm Guard) (*desired.Candidate, publish.Outcome, error) {
 	a.lifted = nil
-	base := view.Desired
-	candidate, publication, err := a.apply(ctx, view, confirm)
-	withheld := len(a.Locked) > 0 && publication.Revision == ""
+	candidate, done, err := a.apply(ctx, view, confirm)
+	withheld := len(a.Locked) > 0 && done.Revision == ""
 	if err != nil || withheld {
-		a.reinstateHolds(ctx, view, base)
+		done.View = a.reinstateHolds(ctx, done.View, view.Desired)
 	}
-	return candidate, publication, err
+	return candidate, done, err
 }
 
-func (a *Applier) apply(ctx context.Context, view *environment.View, confirm Guard) (*desired.Candidate, publish.Publication, error) {
-	candidate, err := a.prepare(ctx, view, confirm)
+func (a *Applier) apply(ctx context.Context, view *environment.View, confirm Guard) (*desired.Candidate, publish.Outcome, error) {
+	candidate, view, err := a.prepare(ctx, view, confirm)
 	if err != nil {
-		return nil, publish.Publication{}, err
+		return nil, publish.Outcome{View: view}, err
 	}
 	if a.Builder.Request.Dry || len(candidate.Edits()) == 0 {
 		a.reportUnpublished(view, candidate)
-		return candidate, publish.Publication{}, nil
+		return candidate, publish.Outcome{View: view}, nil
 	}
-	prepared := view.State
-	publication, err := a.svc.Publisher.Publish(ctx, view, publish.Maker{
+	done, err := a.svc.Publisher.Publish(ctx, view, publish.Maker{
 		Approved: !a.Proposes(),
-		Make: func() (_ *publish.Change, err error) {
-			if view.State != prepared { // Publish has lost a race and refreshed the view
-				prepared = nil // if prepare fails, the next attempt must build again
-				if candidate, err = a.prepare(ctx, view, confirm); err != nil {
-					return nil, err
-				}
-				prepared = view.State
-			}
-			return a.change(ctx, view, candidate)
+		Moved: func(view *environment.View) (prepared *environment.View, err error) {
+			candidate, prepared, err = a.prepare(ctx, view, confirm)
+			return prepared, err
 		},
-		Admit: func(ctx context.Context, pinned map[string]*gitstate.Snapshot, _ *publish.Change) ([]gitstate.Edit, error) {
+		Make: func(view *environment.View) (*publish.Change, error) { return a.change(ctx, view, candidate) },
+		Admit: func(view *environment.View, pinned map[string]*gitstate.Snapshot, _ *publish.Change) ([]gitstate.Edit, error) {
 			return a.unlockedEdits(ctx, view, pinned, candidate)
 		},
 	})
 	if a.Chain != nil && !a.Chain.PushRejected {
-		err = a.advanceChain(view, candidate, publication, err)
+		err = a.advanceChain(done.View, candidate, done.Publication, err)
 	}
 	if err != nil {
-		return nil, publish.Publication{}, err
+		return nil, done, err
 	}
-	a.Guards.Observe(view)
+	a.Guards.Observe(done.View)
 	a.reportLocked()
-	return candidate, publication, nil
+	return candidate, done, nil
 }
 
-// prepare builds the candidate for a view and runs the guards. Except in a dry run, it then asks for confirmation and
-// lifts the holds that the request lifts.
-func (a *Applier) prepare(ctx context.Context, view *environment.View, confirm Guard) (*desired.Candidate, error) {
+// prepare builds the candidate for a view and runs the guards. Except in a dry run, it then asks for confirmation and lifts the holds
+// that the request lifts. It returns the view without those holds, and with the other environments that the candidate has read.
+func (a *Applier) prepare(ctx context.Context, view *environment.View, confirm Guard) (*desired.Candidate, *environment.View, error) {
 	candidate, err := a.Check(ctx, view, view)
 	a.Locked = map[string]Lock{}
 	if err != nil {
-		return nil, err
+		return nil, view, err
 	}
+	view = view.WithExternal(candidate.External)
 	if !a.Builder.Request.Dry {
 		if confirm != nil && len(candidate.Edits()) > 0 {
 			if err := confirm(ctx, view, candidate); err != nil {
-				return nil, err
+				return nil, view, err
 			}
 		}
-		if err := a.lift(ctx, view); err != nil {
-			return nil, err
+		if view, err = a.lift(ctx, view); err != nil {
+			return nil, view, err
 		}
 	}
 	a.ReportWaits(candidate)
-	return candidate, nil
+	return candidate, view, nil
 }
 
 // Check builds the candidate on base and runs the guards against view. Most callers pass the same view twice. The preview of

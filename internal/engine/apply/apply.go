@@ -70,19 +70,19 @@ func (svc *Service) Apply(ctx context.Context, r Request) (operation.Outcome, er
 	svc.Report.Refs(view)
 	run := operation.NewRun("apply", view)
 	run.SourceRevision = a.Documents().Revision
-	candidate, publication, err := a.Apply(ctx, view, confirm)
+	candidate, done, err := a.Apply(ctx, view, confirm)
 	if err != nil {
 		return svc.Abort(run, start, err)
 	}
-	if err := a.Conclude(ctx, &run, view, candidate, publication); err != nil {
+	if err := a.Conclude(ctx, &run, candidate, done); err != nil {
 		return operation.Outcome{}, err
 	}
 	svc.Inspect.ReportInvalid(run.Units)
-	svc.ReportLineage(ctx, &run, view.Desired)
+	svc.ReportLineage(ctx, &run, done.View.Desired)
 	run.Duration = svc.Report.Now().Sub(start)
 	err = cmp.Or(FailUnrenderable(&run, candidate), a.InvalidInPreview(&run))
 	svc.Report.Emit(report.RunFinished{Run: run})
-	return operation.Outcome{Run: run, Publication: publication}, err
+	return operation.Outcome{Run: run, Publication: done.Publication}, err
 }
 
 // FailUnrenderable marks a run as failed and returns an error if the candidate has Units that cannot be rendered, or that

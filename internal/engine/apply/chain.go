@@ -159,7 +159,7 @@ func (a *Applier) CheckCovered(_ context.Context, view *environment.View, c *des
 			return Uncovered("%s was changed since the merge of %s", name, report.Abbreviate(merge.Revision()))
 		}
 	}
-	return checkApprovedProducers(view, c, merge)
+	return checkApprovedProducers(c, merge)
 }
 
 // unchangedSince reports whether a Unit's desired document is the same as at a merge. Finishing a deletion that the merge had

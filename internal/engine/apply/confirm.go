@@ -19,16 +19,16 @@ import (
 // PublishChange publishes a change that is not built from documents, such as a deletion mark or a rollback. It calls build,
 // asks the user to confirm, and calls steps, for example to place a rollback's hold. It fails if a lease locks an edited
 // Unit. If another run pushes first, it starts again with build.
-func (svc *Service) PublishChange(ctx context.Context, view *environment.View, build func() (*publish.Change, error),
-	steps ...func(*publish.Change) error) (publish.Publication, error) {
+func (svc *Service) PublishChange(ctx context.Context, view *environment.View, build func(*environment.View) (*publish.Change, error),
+	steps ...func(*environment.View, *publish.Change) error) (publish.Outcome, error) {
 	var confirmation *operation.Confirmation
 	var refused error // the user's refusal, kept so that a retry does not ask again
 	return svc.Publisher.Publish(ctx, view, publish.Maker{
-		Make: func() (*publish.Change, error) {
+		Make: func(view *environment.View) (*publish.Change, error) {
 			if refused != nil {
 				return nil, refused
 			}
-			c, err := build()
+			c, err := build(view)
 			if err != nil {
 				return nil, err
 			}
@@ -46,13 +46,13 @@ func (svc *Service) PublishChange(ctx context.Context, view *environment.View, b
 				return nil, refused
 			}
 			for _, step := range steps {
-				if err := step(c); err != nil {
+				if err := step(view, c); err != nil {
 					return nil, err
 				}
 			}
 			return c, nil
 		},
-		Admit: func(ctx context.Context, pinned map[string]*gitstate.Snapshot, c *publish.Change) ([]gitstate.Edit, error) {
+		Admit: func(view *environment.View, pinned map[string]*gitstate.Snapshot, c *publish.Change) ([]gitstate.Edit, error) {
 			return c.Edits, svc.refuseLeased(ctx, view, pinned, c.Edits)
 		},
 	})

@@ -15,7 +15,7 @@ func pinProducers(view *environment.View, c *desired.Candidate) error {
 	if !view.Gated() || len(c.Edits()) == 0 {
 		return nil
 	}
-	receipts, err := view.State.External().Receipts()
+	receipts, err := c.External.Receipts()
 	if err != nil {
 		return err
 	}
@@ -34,12 +34,12 @@ func pinProducers(view *environment.View, c *desired.Candidate) error {
 // checkApprovedProducers refuses a level of a chain if a producer in another environment was deployed again after the
 // change was proposed, because its new values would bypass the gate. Producers that had no Receipt then are accepted:
 // the approved change was waiting for them.
-func checkApprovedProducers(view *environment.View, c *desired.Candidate, merge *gitstate.Snapshot) error {
+func checkApprovedProducers(c *desired.Candidate, merge *gitstate.Snapshot) error {
 	approved, err := environment.PinnedReceipts(merge)
 	if err != nil {
 		return err
 	}
-	current, err := view.State.External().Receipts()
+	current, err := c.External.Receipts()
 	if err != nil {
 		return err
 	}

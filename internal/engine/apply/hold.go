@@ -13,21 +13,21 @@ import (
 // A hold freezes Units: documents may not change them until an operator lifts it (docs/spec/holds.md). A rollback places a
 // hold, so that the next push does not undo it, and so does the hold command. Holds are stored on a branch of their own.
 
-// LiftHolds ends holds, entirely or for some of their Units. It updates the hold branch and the view, logs each affected
-// hold, and reports whether there was one.
-func (svc *Service) LiftHolds(ctx context.Context, view *environment.View, lift holds.Lift) (bool, error) {
+// LiftHolds ends holds, entirely or for some of their Units. It updates the hold branch and logs each affected hold. It returns the view
+// with the holds that remain, and the affected ones as they were.
+func (svc *Service) LiftHolds(ctx context.Context, view *environment.View, lift holds.Lift) (*environment.View, holds.List, error) {
 	lifted := view.Holds.ChangedBy(lift)
 	if len(lifted) == 0 {
-		return false, nil
+		return view, nil, nil
 	}
 	if err := view.HoldBranch().Lift(ctx, lift); err != nil {
-		return false, err
+		return view, nil, err
 	}
-	view.Holds = view.Holds.After(lift)
+	view = view.WithHolds(view.Holds.After(lift))
 	for _, h := range lifted {
 		svc.Report.Emit(liftedNote(h, lift, view))
 	}
-	return true, nil
+	return view, lifted, nil
 }
 
 // liftedNote describes the effect of a lift on one hold. The view has the holds that remain.

@@ -58,10 +58,11 @@ func (a *Applier) keepLocked(view *environment.View, c *desired.Candidate) error
 	if len(a.Locked) == 0 {
 		return nil
 	}
-	next, err := StateAfter(view.State, view, c)
+	after, err := view.After(c)
 	if err != nil {
 		return err
 	}
+	next := after.State
 	order := workset.Set{State: next, Documents: a.Documents()}.Schedule()
 	edited := editedUnits(c.Edits())
 	for name, dependency := range order.Behind(func(name string) bool { return a.Locked[name].Reason != "" }) {

@@ -45,34 +45,33 @@ func plannedHolds(plans []*changeset.Record) []string {
 // HoldLift returns the effect that --lift-hold has on the holds of a view.
 func (a *Applier) HoldLift(view *environment.View) holds.Lift { return a.Guards.Lift(view, a.excluded) }
 
-// lift ends the holds that the request lifts, and keeps them for reinstateHolds.
-func (a *Applier) lift(ctx context.Context, view *environment.View) error {
-	lift := a.HoldLift(view)
-	affected := view.Holds.ChangedBy(lift)
-	if _, err := a.svc.LiftHolds(ctx, view, lift); err != nil {
-		return err
-	}
+// lift ends the holds that the request lifts, and keeps them for reinstateHolds. It returns the view without them.
+func (a *Applier) lift(ctx context.Context, view *environment.View) (*environment.View, error) {
+	view, affected, err := a.svc.LiftHolds(ctx, view, a.HoldLift(view))
 	a.lifted = slices.Concat(a.lifted, affected.After(holds.Lift{IDs: a.lifted.IDs()}))
-	return nil
+	return view, err
 }
 
-// reinstateHolds undoes the lift of a publication that failed. base is the desired commit before it. An error is only logged, so that
-// the run ends with the error of the publication.
-func (a *Applier) reinstateHolds(ctx context.Context, view *environment.View, base *gitstate.Snapshot) {
+// reinstateHolds undoes the lift of a publication that failed, and returns the view after that. base is the desired commit before the
+// publication. An error is only logged, so that the run ends with the error of the publication.
+func (a *Applier) reinstateHolds(ctx context.Context, view *environment.View, base *gitstate.Snapshot) *environment.View {
 	if len(a.lifted) == 0 {
-		return
+		return view
 	}
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), reinstateTimeout)
 	defer cancel()
-	if err := a.reinstate(ctx, view, base); err != nil {
+	view, err := a.reinstate(ctx, view, base)
+	if err != nil {
 		a.svc.Report.Problem(report.Warning, report.Notef("LIFTED", "the holds may stay lifted although the publication failed: %s; "+
 			"check gitopsctr status -e %s", err, view.Environment))
 	}
+	return view
 }
 
-func (a *Applier) reinstate(ctx context.Context, view *environment.View, base *gitstate.Snapshot) error {
-	if err := view.Refresh(ctx, nil); err != nil {
-		return err
+func (a *Applier) reinstate(ctx context.Context, view *environment.View, base *gitstate.Snapshot) (*environment.View, error) {
+	view, err := view.Refresh(ctx, nil)
+	if err != nil {
+		return view, err
 	}
 	// The push may have succeeded despite its error, or another run may have published meanwhile. Those Units stay free.
 	earlier := a.lifted
@@ -81,10 +80,10 @@ func (a *Applier) reinstate(ctx context.Context, view *environment.View, base *g
 		earlier = earlier.After(holds.Lift{IDs: earlier.IDs(), Units: changed})
 	}
 	if err := view.HoldBranch().Reinstate(ctx, earlier); err != nil {
-		return err
+		return view, err
 	}
 	for _, h := range earlier {
 		a.svc.Report.Emit(report.Notef("HELD", "the hold on %s (%s) is in force again, because the change was not published", view.Environment, h.Reason))
 	}
-	return view.FetchHolds(ctx)
+	return view.WithCurrentHolds(ctx)
 }

@@ -12,18 +12,12 @@ import (
 
 // preview returns the results of the Units in the state that publishing a candidate would give.
 func (a *Applier) preview(ctx context.Context, view *environment.View, c *desired.Candidate) ([]report.UnitResult, error) {
-	after, err := StateAfter(view.State, view, c)
+	after, err := view.Preview(ctx, c)
 	if err != nil {
 		return nil, err
 	}
-	next := *view
-	next.State = after
-	after.Environment = view.Environment
-	if err := next.CheckInputs(ctx); err != nil {
-		return nil, err
-	}
-	results, err := a.Results(&next, c)
-	MarkPlanned(results, after, ProposedUnits(view.Desired, c))
+	results, err := a.Results(after, c)
+	MarkPlanned(results, after.State, ProposedUnits(view.Desired, c))
 	return results, err
 }
 

@@ -19,7 +19,8 @@ import (
 )
 
 // Conclude completes the report of a run that has published a candidate, or previewed it.
-func (a *Applier) Conclude(ctx context.Context, run *report.Run, view *environment.View, c *desired.Candidate, p publish.Publication) (err error) {
+func (a *Applier) Conclude(ctx context.Context, run *report.Run, c *desired.Candidate, done publish.Outcome) (err error) {
+	view, p := done.View, done.Publication
 	run.Problems = slices.Concat(run.Problems, a.Findings(), a.ReportReverted(view))
 	run.DesiredRevision = view.Desired.Revision()
 	run.Result = report.RunUnchanged

@@ -106,13 +106,14 @@ func (svc *Service) Converge(ctx context.Context, r Request) (operation.Outcome,
 	if err := src.open(ctx, scope); err != nil {
 		return operation.Outcome{}, err
 	}
-	view := src.view
-	r.background(svc.Report).Refs(view)
-	run := operation.NewRun("converge", view)
+	r.background(svc.Report).Refs(src.view)
+	run := operation.NewRun("converge", src.view)
 
-	l := &loop{svc: svc, request: src.request, view: view, source: src, confirm: confirm, ledger: newLedger(view)}
+	l := &loop{svc: svc, request: src.request, source: src, confirm: confirm}
+	l.ledger = newLedger(l.view)
 	l.ledger.drifted = r.Drifted
 	err = l.converge(ctx)
+	view := l.view()
 	// Documents from a commit that is older than the applied one make the run stale, not failed.
 	older, stale := errors.AsType[*builder.OlderError](err)
 	if stale {

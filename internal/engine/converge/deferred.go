@@ -20,10 +20,10 @@ func (l *ledger) deferred(name string) bool {
 // their documents. That changes only with a new desired commit, so a Unit is not retried on the commit that it last ran on.
 func (l *ledger) resumable() string {
 	for _, name := range l.driversRan {
-		if !l.deferred(name) || l.records[name].desired == l.view.Desired.Revision() {
+		if !l.deferred(name) || l.records[name].desired == l.view().Desired.Revision() {
 			continue
 		}
-		status, err := l.view.State.Status(name)
+		status, err := l.view().State.Status(name)
 		if err != nil {
 			continue // a Unit with an unreadable state cannot resume
 		}

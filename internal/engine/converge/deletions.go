@@ -61,7 +61,7 @@ func (q *deletionQueue) due(set workset.Set, l *ledger) []string {
 
 // dueDeletions keeps the deletions that this run has not tried and that no dependent blocks.
 func dueDeletions(names []string, l *ledger) []string {
-	return slices.DeleteFunc(names, func(name string) bool { return l.tried(name) || len(teardown.Blockers(l.view.State, name)) > 0 })
+	return slices.DeleteFunc(names, func(name string) bool { return l.tried(name) || len(teardown.Blockers(l.view().State, name)) > 0 })
 }
 
 // withDependents returns the marked targets and their marked dependents in the same partition, sorted by kind and

@@ -25,7 +25,7 @@ func (l *loop) startDeletions(ctx context.Context, due []string) (deleting bool,
 		if l.ledger.tried(name) {
 			continue
 		}
-		if err := l.startDestroy(ctx, l.view.State.Unit(name)); err != nil {
+		if err := l.startDestroy(ctx, l.view().State.Unit(name)); err != nil {
 			return true, err
 		}
 	}
@@ -55,7 +55,7 @@ func (l *loop) startDestroy(ctx context.Context, u *observed.Unit) error {
 // them. If a teardown fails, only that Unit waits.
 func (l *loop) destroyBlocking(ctx context.Context) error {
 	for {
-		started, err := l.startDeletions(ctx, dueDeletions(blockingDeletions(l.source.units(l.view.State)), l.ledger))
+		started, err := l.startDeletions(ctx, dueDeletions(blockingDeletions(l.source.units(l.view().State)), l.ledger))
 		l.drain()
 		if err = errors.Join(err, ctx.Err()); err != nil || !started {
 			return err
@@ -63,7 +63,7 @@ func (l *loop) destroyBlocking(ctx context.Context) error {
 		if err := l.askAgain(ctx); err != nil {
 			return err
 		}
-		if err := l.view.Refresh(ctx, nil); err != nil {
+		if err := l.source.refresh(ctx, nil); err != nil {
 			return err
 		}
 	}
@@ -72,16 +72,16 @@ func (l *loop) destroyBlocking(ctx context.Context) error {
 // finalizeRoots finishes the deletion of marked Stacks and StackTemplates that have no Units: it replaces each document with
 // a tombstone. Those with Units are finalized together with their last Unit.
 func (l *loop) finalizeRoots(ctx context.Context) error {
-	roots, err := finalizableRoots(l.source.units(l.view.State))
+	roots, err := finalizableRoots(l.source.units(l.view().State))
 	if err != nil || len(roots) == 0 {
 		return err
 	}
-	if err := l.view.RequireLiveDesired(); err != nil {
+	if err := l.view().RequireLiveDesired(); err != nil {
 		return err
 	}
 	for _, root := range roots {
 		message := fmt.Sprintf("Finalize deletion of %s %s", root.Kind, root.Name)
-		result, err := l.svc.Environments.Store.Publisher.Update(ctx, l.view.Refs.Desired, func(current *gitstate.Snapshot) ([]gitstate.Change, error) {
+		result, err := l.svc.Environments.Store.Publisher.Update(ctx, l.view().Refs.Desired, func(current *gitstate.Snapshot) ([]gitstate.Change, error) {
 			if current.BlobID(root.Path) != root.Blob { // another run has changed or finalized it
 				return nil, nil
 			}
@@ -93,10 +93,10 @@ func (l *loop) finalizeRoots(ctx context.Context) error {
 		}
 		if len(result.Commits) > 0 {
 			l.ledger.progressed = true
-			l.svc.Report.Emit(report.RefUpdated{Plane: "desired", Ref: l.view.Refs.Desired, Old: result.Before.Revision(),
+			l.svc.Report.Emit(report.RefUpdated{Plane: "desired", Ref: l.view().Refs.Desired, Old: result.Before.Revision(),
 				New: result.After.Revision(), Message: message})
 		}
-		if err := l.view.Refresh(ctx, result.After); err != nil {
+		if err := l.source.refresh(ctx, result.After); err != nil {
 			return err
 		}
 	}

@@ -15,7 +15,7 @@ func (l *loop) excuseLastRead(ctx context.Context, err error) error {
 	if !l.ledger.progressed || !environment.IsReadFailure(err) || ctx.Err() != nil {
 		return err
 	}
-	if l.view.FollowOwnPushes(ctx) != nil || !l.source.exhausted(ctx) || !l.finished(ctx) {
+	if l.source.followOwnPushes(ctx) != nil || !l.source.exhausted(ctx) || !l.finished(ctx) {
 		return err
 	}
 	l.source.note(report.Warning, operation.Unconfirmed(err))
@@ -25,11 +25,11 @@ func (l *loop) excuseLastRead(ctx context.Context, err error) error {
 // finished reports whether every covered Unit of the view is clean, and none is still to be reapplied or deleted.
 func (l *loop) finished(ctx context.Context) bool {
 	var run report.Run
-	if err := (result{svc: l.svc, view: l.view, source: l.source, ledger: l.ledger}).fill(ctx, &run, false); err != nil {
+	if err := (result{svc: l.svc, view: l.view(), source: l.source, ledger: l.ledger}).fill(ctx, &run, false); err != nil {
 		return false
 	}
 	notReapplied := func(name string) bool { return l.ledger.records[name] == nil }
-	pending := slices.ContainsFunc(l.ledger.drifted, notReapplied) || len(pendingDeletions(l.source.units(l.view.State))) > 0
+	pending := slices.ContainsFunc(l.ledger.drifted, notReapplied) || len(pendingDeletions(l.source.units(l.view().State))) > 0
 	return run.Result == report.RunClean && !pending
 }
 

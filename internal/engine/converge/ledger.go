@@ -16,7 +16,7 @@ import (
 // A ledger records what this run did with each Unit, and derives from that which Units may start. The branches alone cannot
 // decide that: a Unit that is running, or has just failed, still looks ready there.
 type ledger struct {
-	view      *environment.View
+	view      func() *environment.View // returns the run's present view
 	tracker   workset.Tracker
 	rollbacks pendingRollbacks
 	// drifted are the Units to reapply although they are clean.
@@ -58,7 +58,7 @@ type record struct {
 	result            report.UnitResult
 }
 
-func newLedger(view *environment.View) *ledger {
+func newLedger(view func() *environment.View) *ledger {
 	return &ledger{view: view, rollbacks: findPendingRollbacks(view), records: map[string]*record{}, destroyed: map[string]report.UnitResult{}}
 }
 
@@ -66,7 +66,7 @@ func newLedger(view *environment.View) *ledger {
 // as a step nor as another run of the Unit.
 func (l *ledger) begin(u *observed.Unit) {
 	last := l.records[u.Name]
-	r := &record{blob: u.Blob, desired: l.view.Desired.Revision(), times: 1, waitingUnits: len(l.view.State.Blocks),
+	r := &record{blob: u.Blob, desired: l.view().Desired.Revision(), times: 1, waitingUnits: len(l.view().State.Blocks),
 		previous: last, running: true, destroys: u.Metadata.Deletion != nil}
 	if r.destroys {
 		l.destroying++
@@ -138,7 +138,7 @@ func (l *ledger) schedule(set workset.Set) (*schedule.Schedule, error) {
 // stateOf returns the scheduling state of a Unit. It is Ready if it needs to run, Busy if it is running or cannot run now,
 // and Settled otherwise. Only a Settled Unit lets its consumers start.
 func (l *ledger) stateOf(name string) (schedule.State, error) {
-	status, err := l.view.State.Status(name)
+	status, err := l.view().State.Status(name)
 	if err != nil {
 		return schedule.Settled, err
 	}
@@ -180,7 +180,7 @@ func (l *ledger) locked(name string, status observed.Status) bool {
 	if status.Condition != observed.Ready || r.blob != l.blob(name) {
 		return false
 	}
-	attempt, err := l.view.State.Attempt(name)
+	attempt, err := l.view().State.Attempt(name)
 	attemptedAgain := err == nil && attempt.Invalidates() // an unreadable attempt is no evidence of another run
 	return r.result.Outcome == report.Waiting || attemptedAgain
 }
@@ -192,9 +192,9 @@ func (l *ledger) waitingDependency(name string, status observed.Status) string {
 	if status.Condition != observed.Ready {
 		return ""
 	}
-	state := l.view.State
+	state := l.view().State
 	for _, dependency := range state.Roots.TemplateDependencies(state.Unit(name)) {
-		origins := l.view.Origins()
+		origins := l.view().Origins()
 		bypassed := origins.Hold(name).RolledBack && origins.Bypasses(name, dependency)
 		if state.Blocks[dependency] != "" && !bypassed {
 			return dependency
@@ -210,7 +210,7 @@ func (l *ledger) tried(name string) bool {
 		return false
 	}
 	teardownPostponed := r.result.Action == report.Destroy && r.result.Outcome == report.Waiting
-	if teardownPostponed && len(l.view.State.Blocks) < r.waitingUnits {
+	if teardownPostponed && len(l.view().State.Blocks) < r.waitingUnits {
 		return false // a Unit has stopped waiting since, so the teardown may be possible now
 	}
 	return r.running || r.blob == l.blob(name)
@@ -220,7 +220,7 @@ func (l *ledger) tried(name string) bool {
 // returns true, such as a failed one. Units without such a producer are left out.
 func (l *ledger) blockedBy(blocks func(string, observed.Status) bool) map[string]string {
 	producers := l.tracker.Schedule.Behind(func(name string) bool {
-		status, err := l.view.State.Status(name)
+		status, err := l.view().State.Status(name)
 		return err == nil && blocks(name, status)
 	})
 	maps.DeleteFunc(producers, func(name, _ string) bool {
@@ -232,7 +232,7 @@ func (l *ledger) blockedBy(blocks func(string, observed.Status) bool) map[string
 
 // blob returns the blob ID of a Unit's desired document, or "" if it has none.
 func (l *ledger) blob(name string) string {
-	if u := l.view.State.Unit(name); u != nil {
+	if u := l.view().State.Unit(name); u != nil {
 		return u.Blob
 	}
 	return ""

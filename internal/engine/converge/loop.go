@@ -16,7 +16,6 @@ import (
 type loop struct {
 	svc     *Service
 	request Request
-	view    *environment.View
 	source  *source
 	workers *runner.Pool
 	confirm *confirmation
@@ -28,6 +27,9 @@ type loop struct {
 	// shown has the plans that the user has seen. It is nil unless the user can answer; see question.go.
 	shown *review.Shown
 }
+
+// view returns the run's present view.
+func (l *loop) view() *environment.View { return l.source.view }
 
 // run starts drivers and collects their results until no Unit is ready. It then asks about unconfirmed plans, resumes deferred work
 // and, behind a change gate, proposes the next change.
@@ -65,7 +67,7 @@ func (l *loop) run(ctx context.Context) error {
 
 // converge previews the run, publishes the documents, cleans up after earlier runs and enters the loop.
 func (l *loop) converge(ctx context.Context) (err error) {
-	if l.session, err = l.svc.Drivers.OpenSession(ctx, l.view.Scope); err != nil {
+	if l.session, err = l.svc.Drivers.OpenSession(ctx, l.view().Scope); err != nil {
 		return err
 	}
 	l.workers = l.session.NewPool()
@@ -83,15 +85,15 @@ func (l *loop) converge(ctx context.Context) (err error) {
 	if err := l.source.advance(ctx); err != nil {
 		return err
 	}
-	if l.view.Desired.Revision() == "" {
+	if l.view().Desired.Revision() == "" {
 		return l.source.checkNothingDesired()
 	}
-	released, err := l.svc.Drivers.Runner.Leases.ReleaseAll(ctx, l.view.Scope, abandoned)
+	released, err := l.svc.Drivers.Runner.Leases.ReleaseAll(ctx, l.view().Scope, abandoned)
 	l.ledger.progressed = l.ledger.progressed || released
 	if err != nil {
 		return err
 	}
-	if err := l.source.checkSelection(l.view.State); err != nil {
+	if err := l.source.checkSelection(l.view().State); err != nil {
 		return err
 	}
 	if err := l.finalizeRoots(ctx); err != nil {
@@ -110,13 +112,13 @@ func (l *loop) confirmRun(ctx context.Context) (abandoned []*resource.EffectLeas
 	if err != nil {
 		return nil, err
 	}
-	if p.candidate == nil && l.view.Desired.Revision() == "" {
+	if p.candidate == nil && l.view().Desired.Revision() == "" {
 		return nil, nil
 	}
 	if err := l.source.checkSelection(p.next.State); err != nil {
 		return nil, err
 	}
-	if abandoned, l.ledger.foreignLeases, err = l.svc.Drivers.Runner.Leases.Ended(ctx, l.view); err != nil {
+	if abandoned, l.ledger.foreignLeases, err = l.svc.Drivers.Runner.Leases.Ended(ctx, l.view()); err != nil {
 		return nil, err
 	}
 	acts, err := p.actions(abandoned, l.svc.Drivers.Runner.Drivers)
@@ -145,7 +147,7 @@ func (l *loop) refresh(ctx context.Context) error {
 	defer l.throttle.Done(time.Now())
 	l.ledger.settle(l.workers.Collect())
 	l.confirm.postponed = false
-	if err := l.view.Refresh(ctx, nil); err != nil {
+	if err := l.source.refresh(ctx, nil); err != nil {
 		return err
 	}
 	return l.source.advance(ctx)
@@ -159,5 +161,5 @@ func (l *loop) drain() {
 
 // batchReceipts turns the batching of pushes to the observed branch on or off.
 func (l *loop) batchReceipts(on bool) {
-	l.svc.Environments.Store.Publisher.SetBatching(l.view.Refs.Observed, on)
+	l.svc.Environments.Store.Publisher.SetBatching(l.view().Refs.Observed, on)
 }

@@ -46,18 +46,18 @@ func (s *source) preview(ctx context.Context) (p preview, err error) {
 		// A Stack may declare a marked Unit again, which blockingDeletions sees only after the expansion.
 		p.next.Documents, _ = s.applier.Expand(ctx, s.view) // Check reports the errors
 	}
-	base := *s.view
+	base := s.view
 	if p.blocking = blockingDeletions(p.next); len(p.blocking) > 0 {
 		// Build the documents both on the present state and without the blocking Units. If either fails, the run stops before it
 		// destroys anything.
 		if s.initial, err = s.applier.Candidate(ctx, s.view); err != nil {
 			return p, err
 		}
-		if base.State, err = s.view.Without(p.blocking); err != nil {
+		if base, err = s.view.Without(p.blocking); err != nil {
 			return p, err
 		}
 	}
-	candidate, err := s.applier.Check(ctx, s.view, &base)
+	candidate, err := s.applier.Check(ctx, s.view, base)
 	if err != nil {
 		return p, err
 	}
@@ -68,10 +68,12 @@ func (s *source) preview(ctx context.Context) (p preview, err error) {
 	if len(candidate.Edits()) > 0 {
 		p.publishNow = s.applier.PublicationActs(candidate)
 	}
-	if !s.proposesLast() {
-		p.candidate = candidate
-		p.next.State, err = apply.StateAfter(s.view.State, s.view, candidate)
+	if s.proposesLast() {
+		return p, nil
 	}
+	after, err := s.view.After(candidate)
+	p.candidate = candidate
+	p.next.State = after.State
 	return p, err
 }
 

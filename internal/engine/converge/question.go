@@ -45,8 +45,8 @@ func (l *loop) askFirst(ctx context.Context, p preview, acts []report.PlannedAct
 
 // deployment returns the work to plan. Behind a change gate that is the merged state, because the documents are only proposed.
 func (l *loop) deployment(p preview, acts []report.PlannedAction) plan.Deployment {
-	d := plan.Deployment{View: l.view, Reapplied: l.ledger.drifted, EqualInputs: l.request.EqualInputs, Shown: l.shown}
-	if l.source.proposes() && l.view.Desired.Revision() == "" {
+	d := plan.Deployment{View: l.view(), Reapplied: l.ledger.drifted, EqualInputs: l.request.EqualInputs, Shown: l.shown}
+	if l.source.proposes() && l.view().Desired.Revision() == "" {
 		return d
 	}
 	for _, act := range acts {
@@ -70,8 +70,8 @@ func (l *loop) deployment(p preview, acts []report.PlannedAction) plan.Deploymen
 
 // runsDriver reports whether an action may start a driver. A deletion whose teardown has finished does not.
 func (l *loop) runsDriver(act report.PlannedAction) bool {
-	if u := l.view.State.Unit(act.On); act.Verb == report.WillDestroy && marked(u) {
-		evidence, _ := teardown.Evidence(l.view.Observed, u) // the preview has read it without an error
+	if u := l.view().State.Unit(act.On); act.Verb == report.WillDestroy && marked(u) {
+		evidence, _ := teardown.Evidence(l.view().Observed, u) // the preview has read it without an error
 		return evidence == nil
 	}
 	return act.RunsDriver()

@@ -14,33 +14,34 @@ import (
 // pendingRollbacks are the rollbacks of independent services that a run has to deploy. They do not queue behind other services, whose
 // drivers may be slow, fail or be blocked.
 type pendingRollbacks struct {
-	view *environment.View
+	view func() *environment.View // returns the run's present view
 	// graph is that of the run's start. units has all Units of the services that had an undeployed rollback then.
 	graph *selection.Graph
 	units []string
 }
 
-func findPendingRollbacks(view *environment.View) pendingRollbacks {
+func findPendingRollbacks(present func() *environment.View) pendingRollbacks {
+	view := present()
 	if !view.Independent() {
 		return pendingRollbacks{}
 	}
 	origins := view.Origins()
 	pending := slices.DeleteFunc(origins.Frozen(), func(name string) bool { return !origins.Hold(name).RolledBack || !needsDriver(view.State, name) })
 	graph := selection.OfState(view.State)
-	return pendingRollbacks{view: view, graph: graph, units: graph.WholeServices(pending)}
+	return pendingRollbacks{view: present, graph: graph, units: graph.WholeServices(pending)}
 }
 
 // bypass reports whether a Unit need not run after a producer. The order of a schedule is transitive, so that also applies to the
 // service's Units that have nothing to deploy. A producer that is restored too keeps its place, because its values are part of a rollback.
 func (p pendingRollbacks) bypass(consumer, producer string) bool {
-	if _, found := slices.BinarySearch(p.units, consumer); !found || p.view.State.Unit(consumer) == nil {
+	if _, found := slices.BinarySearch(p.units, consumer); !found || p.view().State.Unit(consumer) == nil {
 		return false
 	}
-	origins := p.view.Origins()
+	origins := p.view().Origins()
 	if p.graph.SameService(consumer, producer) || origins.Hold(producer).Restored() {
 		return false
 	}
-	return origins.Hold(consumer).RolledBack || !needsDriver(p.view.State, consumer)
+	return origins.Hold(consumer).RolledBack || !needsDriver(p.view().State, consumer)
 }
 
 // needsDriver reports whether a driver has yet to deploy the desired document of a Unit.

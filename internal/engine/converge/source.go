@@ -13,6 +13,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/gate"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -45,7 +46,7 @@ type source struct {
 	gate      *gate.Service
 	request   Request
 	confirm   *confirmation
-	view      *environment.View
+	view      *environment.View // the run's own, which only the source replaces
 	policy    *environment.Policy
 	selection workset.Selection
 
@@ -112,6 +113,18 @@ func (s *source) open(ctx context.Context, scope *environment.Scope) (err error)
 	s.request.EqualInputs = runner.EqualInputs(options.EqualInputs)
 	s.request.Authored = s.request.Authored && s.mode == documents
 	s.problems, err = s.apply.ReportPolicy(ctx, s.request.background(s.apply.Report), scope, a)
+	return err
+}
+
+// refresh reads the branches again. desired is the head of the desired branch, or nil if that is unknown.
+func (s *source) refresh(ctx context.Context, desired *gitstate.Snapshot) (err error) {
+	s.view, err = s.view.Refresh(ctx, desired)
+	return err
+}
+
+// followOwnPushes takes the place of a refresh that has failed.
+func (s *source) followOwnPushes(ctx context.Context) (err error) {
+	s.view, err = s.view.AtOwnPushes(ctx)
 	return err
 }
 
@@ -219,11 +232,13 @@ func (s *source) publish(ctx context.Context) error {
 	if s.mode == desiredOnly || s.mode == superseded || chainOver {
 		return nil
 	}
-	candidate, publication, err := s.applier.Apply(ctx, s.view, s.confirm.guard(s.applier))
+	candidate, done, err := s.applier.Apply(ctx, s.view, s.confirm.guard(s.applier))
+	s.view = done.View
 	if err != nil {
 		return s.refused(ctx, err)
 	}
 	s.candidate = candidate
+	publication := done.Publication
 	if publication.Revision != "" {
 		publication.Units = slices.Compact(slices.Sorted(slices.Values(slices.Concat(s.publication.Units, publication.Units))))
 		s.publication = publication

@@ -20,7 +20,7 @@ func (l *loop) startReady(ctx context.Context) error {
 	if ctx.Err() != nil || l.workers.Full() {
 		return nil
 	}
-	set := l.source.units(l.view.State)
+	set := l.source.units(l.view().State)
 	if deleting, err := l.startDeletions(ctx, l.deletions.due(set, l.ledger)); deleting || err != nil {
 		return err
 	}
@@ -61,7 +61,7 @@ func (l *loop) confirmStarts(ctx context.Context, order *schedule.Schedule) ([]r
 	var acts []report.PlannedAction
 	room := l.workers.Room()
 	for name := range order.Startable() {
-		status, err := l.view.State.Status(name)
+		status, err := l.view().State.Status(name)
 		if err != nil {
 			return nil, err
 		}
@@ -69,7 +69,7 @@ func (l *loop) confirmStarts(ctx context.Context, order *schedule.Schedule) ([]r
 		if l.ledger.reapplies(name, status) {
 			reason = "repairing drift"
 		}
-		acts = append(acts, report.PlannedAction{Verb: report.WillApply, On: name, Kind: l.view.State.Unit(name).Kind,
+		acts = append(acts, report.PlannedAction{Verb: report.WillApply, On: name, Kind: l.view().State.Unit(name).Kind,
 			Reason: reason})
 		if len(acts) == room && !l.ledger.contended && l.confirm.covers(acts...) {
 			return acts, nil
@@ -84,8 +84,8 @@ func (l *loop) confirmStarts(ctx context.Context, order *schedule.Schedule) ([]r
 func (l *loop) checkRepeat(set workset.Set, name string, limit int) error {
 	switch record := l.ledger.records[name]; {
 	case record == nil:
-	case record.blob == l.ledger.blob(name) && len(l.view.State.OutdatedInputs(name, observed.Rerun)) == 0:
-		return fmt.Errorf("Unit %s is to run again for the document that was just applied: its Receipt did not stay on %s; look for another writer of that branch", name, l.view.Refs.Observed)
+	case record.blob == l.ledger.blob(name) && len(l.view().State.OutdatedInputs(name, observed.Rerun)) == 0:
+		return fmt.Errorf("Unit %s is to run again for the document that was just applied: its Receipt did not stay on %s; look for another writer of that branch", name, l.view().Refs.Observed)
 	case l.request.FailOnRepeat && record.times > 0:
 		return fmt.Errorf("Unit %s is to run a second time in this run, and --fail-on-repeat is set", name)
 	case record.times > limit:
@@ -99,8 +99,8 @@ func (l *loop) newTask(ctx context.Context, action report.Action, name, reason s
 	if limit := l.request.MaxSteps; limit > 0 && l.ledger.steps >= limit && !l.ledger.deferred(name) {
 		return runner.Task{}, fmt.Errorf("the limit of %d driver runs is reached with work left (next: %s); raise --max-steps or run converge again", limit, name)
 	}
-	t, err := l.svc.Drivers.Runner.NewTask(ctx, l.view, action, name)
-	documents := l.source.units(l.view.State).Documents
+	t, err := l.svc.Drivers.Runner.NewTask(ctx, l.view(), action, name)
+	documents := l.source.units(l.view().State).Documents
 	t.Reason = reason
 	t.Shown = l.shown
 	t.Preserve = l.request.RepairDrift

@@ -18,15 +18,15 @@ import (
 
 // cancelDeletion removes deletion marks. This is safe even after a partial teardown: its attempt record keeps the Unit from
 // being clean, so the next converge recreates whatever is missing.
-func (svc *Service) cancelDeletion(ctx context.Context, view *environment.View, r Request) (publish.Publication, error) {
+func (svc *Service) cancelDeletion(ctx context.Context, view *environment.View, r Request) (publish.Outcome, error) {
 	c, err := CancelChange(view, r)
 	if err != nil {
-		return publish.Publication{}, err
+		return publish.Outcome{}, err
 	}
 	for _, name := range c.Units {
 		attempt, err := view.State.Attempt(name)
 		if err != nil {
-			return publish.Publication{}, err
+			return publish.Outcome{}, err
 		}
 		if attempt.Invalidates() && attempt.Operation == resource.AttemptTeardown {
 			svc.Report.Emit(report.Problem{Severity: report.Warning, Unit: name,
@@ -40,9 +40,9 @@ func (svc *Service) cancelDeletion(ctx context.Context, view *environment.View, 
 	case r.Dry:
 		svc.Report.Emit(report.Notef("DRY", "the deletion of %s would be cancelled", r.Name))
 	default:
-		return svc.Apply.PublishChange(ctx, view, func() (*publish.Change, error) { return CancelChange(view, r) })
+		return svc.Apply.PublishChange(ctx, view, func(view *environment.View) (*publish.Change, error) { return CancelChange(view, r) })
 	}
-	return publish.Publication{}, nil
+	return publish.Outcome{View: view}, nil
 }
 
 // CancelChange returns the change that removes the deletion mark of a resource. For a Stack it also removes the marks

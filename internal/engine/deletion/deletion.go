@@ -85,26 +85,27 @@ func (svc *Service) Delete(ctx context.Context, r Request) (operation.Outcome, e
 		}
 	}
 	run := operation.NewRun("delete", view)
-	var publication publish.Publication
+	done := publish.Outcome{View: view}
 	var removed []string
 	switch {
 	case r.Removed:
-		publication, removed, err = svc.deleteRemoved(ctx, view, r.Dry)
+		done, removed, err = svc.deleteRemoved(ctx, view, r.Dry)
 	case retainedAlready(view, r):
 		svc.Report.Emit(report.Notef("SKIP", "%s is deleted already, and its artifacts stay in their registries", r.Name))
 	case r.Cancel:
-		publication, err = svc.cancelDeletion(ctx, view, r)
+		done, err = svc.cancelDeletion(ctx, view, r)
 	case r.TornDownByHand:
-		err = svc.deleteByHand(ctx, view, r)
+		done.View, err = svc.deleteByHand(ctx, view, r)
 	case r.KeepResources:
-		publication, err = svc.deleteKeepingResources(ctx, view, r)
+		done, err = svc.deleteKeepingResources(ctx, view, r)
 	default:
 		run.Problems = append(run.Problems, svc.warnOfDocument(ctx, view, r)...)
-		publication, err = svc.checkAndMark(ctx, view, r)
+		done, err = svc.checkAndMark(ctx, view, r)
 	}
 	if err != nil {
 		return operation.Outcome{Run: svc.Report.Fail(run, start)}, err
 	}
+	view, publication := done.View, done.Publication
 	var effects *report.Effects
 	if r.Dry {
 		effects = svc.effectsOf(view, r, removed)
@@ -126,10 +127,10 @@ func (svc *Service) Delete(ctx context.Context, r Request) (operation.Outcome, e
 }
 
 // checkAndMark marks a resource for deletion. For a Unit it first checks that its teardown would be allowed.
-func (svc *Service) checkAndMark(ctx context.Context, view *environment.View, r Request) (publish.Publication, error) {
+func (svc *Service) checkAndMark(ctx context.Context, view *environment.View, r Request) (publish.Outcome, error) {
 	if r.Kind == "" || r.Kind == "Unit" {
 		if err := svc.checkMark(ctx, view, r); err != nil {
-			return publish.Publication{}, err
+			return publish.Outcome{}, err
 		}
 	}
 	return svc.markForDeletion(ctx, view, r)
@@ -169,9 +170,9 @@ func deletable(view *environment.View, r Request) (*observed.Unit, error) {
 }
 
 // markForDeletion publishes the deletion mark, or proposes it behind a change gate. A Unit that has one is left alone.
-func (svc *Service) markForDeletion(ctx context.Context, view *environment.View, r Request) (publish.Publication, error) {
+func (svc *Service) markForDeletion(ctx context.Context, view *environment.View, r Request) (publish.Outcome, error) {
 	kind := cmp.Or(r.Kind, "Unit")
-	build := func() (*publish.Change, error) {
+	build := func(view *environment.View) (*publish.Change, error) {
 		edits, units, err := MarkEdits(view, r)
 		if err != nil || len(edits) == 0 {
 			return &publish.Change{}, err
@@ -187,12 +188,12 @@ func (svc *Service) markForDeletion(ctx context.Context, view *environment.View,
 	if !r.Dry {
 		return svc.Apply.PublishChange(ctx, view, build)
 	}
-	c, err := build()
+	c, err := build(view)
 	if err != nil {
-		return publish.Publication{}, err
+		return publish.Outcome{}, err
 	}
-	if err := view.ReadConsumers(ctx); err != nil {
-		return publish.Publication{}, err
+	if view, err = view.WithConsumers(ctx); err != nil {
+		return publish.Outcome{}, err
 	}
 	if len(c.Edits) == 0 {
 		svc.Report.Emit(report.Notef("DRY", "%s is marked for deletion already", r.Name))
@@ -200,7 +201,7 @@ func (svc *Service) markForDeletion(ctx context.Context, view *environment.View,
 		svc.Report.Emit(wouldMark(r.Name, view.Refs.Desired, teardown.Blockers(view.State, r.Name)))
 		svc.noteRetentions(view.State, c.Units)
 	}
-	return publish.Publication{}, nil
+	return publish.Outcome{View: view}, nil
 }
 
 // wouldMark describes a dry run of delete.
@@ -237,45 +238,45 @@ func markUnit(u *observed.Unit) (gitstate.Edit, error) {
 	return gitstate.Edit{Path: u.Path, Content: data}, err
 }
 
-// deleteByHand finalizes a marked Unit that an operator tore down manually.
-func (svc *Service) deleteByHand(ctx context.Context, view *environment.View, r Request) error {
+// deleteByHand finalizes a marked Unit that an operator tore down manually, and returns the view after that.
+func (svc *Service) deleteByHand(ctx context.Context, view *environment.View, r Request) (*environment.View, error) {
 	u, err := deletable(view, r)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	if err := view.RequireLiveDesired(); err != nil {
-		return err
+		return nil, err
 	}
 	if u.Metadata.Deletion == nil {
-		return fmt.Errorf("Unit %s is not marked for deletion; run gitopsctr delete unit without --torn-down-by-hand first", r.Name)
+		return nil, fmt.Errorf("Unit %s is not marked for deletion; run gitopsctr delete unit without --torn-down-by-hand first", r.Name)
 	}
 	if blockers := teardown.Blockers(view.State, r.Name); len(blockers) > 0 {
-		return fmt.Errorf("Unit %s is still needed by %s; delete that first, or remove its reference", r.Name, wording.List(blockers))
+		return nil, fmt.Errorf("Unit %s is still needed by %s; delete that first, or remove its reference", r.Name, wording.List(blockers))
 	}
 	t, err := svc.Runner.NewTask(ctx, view, runner.Finalize, u.Name)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	if r.Dry {
 		svc.Report.Emit(report.Notef("DRY", "%s would be recorded as torn down and be finalized", r.Name))
-		return nil
+		return view, nil
 	}
 	act := report.PlannedAction{Verb: report.WillFinalize, On: u.Name, Kind: u.Kind, Reason: "its resources were removed manually; no driver runs"}
 	if err := svc.Confirm.Begin("delete", view.Environment).Ask(ctx, act); err != nil {
-		return err
+		return nil, err
 	}
 	if err := svc.Runner.FinalizeByHand(ctx, t); err != nil {
-		return err
+		return nil, err
 	}
 	svc.Report.Emit(report.Notef(string(report.WillFinalize), "%s is recorded as torn down, and its deletion is finished", r.Name))
 	heads, err := svc.Environments.Store.Remote.Fetch(ctx, view.Refs.Desired)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	if head := heads[view.Refs.Desired]; head != nil {
 		return view.Refresh(ctx, head)
 	}
-	return nil
+	return view, nil
 }
 
 // checkMark runs the ownership check of a teardown before the Unit is marked, so that the user does not publish a deletion

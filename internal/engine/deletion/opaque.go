@@ -183,16 +183,16 @@ func (svc *Service) changeOpaque(ctx context.Context, t environment.Target, name
 		return operation.Outcome{}, err
 	}
 	run := operation.NewRun(name, view)
-	publication, err := svc.Apply.PublishChange(ctx, view, func() (*publish.Change, error) { return build(view) })
+	done, err := svc.Apply.PublishChange(ctx, view, build)
 	if err != nil {
 		return operation.Outcome{Run: svc.Report.Fail(run, start)}, err
 	}
-	svc.Apply.Tidy(ctx, view)
-	run.Result = publication.Result()
-	run.DesiredRevision = view.Desired.Revision()
+	svc.Apply.Tidy(ctx, done.View)
+	run.Result = done.Result()
+	run.DesiredRevision = done.View.Desired.Revision()
 	run.Duration = svc.Report.Now().Sub(start)
 	svc.Report.Emit(report.RunFinished{Run: run})
-	return operation.Outcome{Run: run, Publication: publication}, nil
+	return operation.Outcome{Run: run, Publication: done.Publication}, nil
 }
 
 // opaqueChange returns a change with the given edits. It also removes the Unit's transition block, the stored reason why it

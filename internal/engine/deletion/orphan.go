@@ -19,15 +19,15 @@ import (
 
 // deleteKeepingResources stops managing a Unit, or a Stack and its Units. One commit replaces the documents by tombstones, so no
 // run ever sees a deletion mark and no driver runs. Consumers keep their values until they are applied again.
-func (svc *Service) deleteKeepingResources(ctx context.Context, view *environment.View, r Request) (publish.Publication, error) {
+func (svc *Service) deleteKeepingResources(ctx context.Context, view *environment.View, r Request) (publish.Outcome, error) {
 	if r.Kind == "StackTemplate" {
-		return publish.Publication{}, &operation.UsageError{Message: "--keep-resources is for Units and Stacks; a StackTemplate has no resources"}
+		return publish.Outcome{}, &operation.UsageError{Message: "--keep-resources is for Units and Stacks; a StackTemplate has no resources"}
 	}
 	if err := view.RequireLiveDesired(); err != nil {
-		return publish.Publication{}, err
+		return publish.Outcome{}, err
 	}
 	var units []*observed.Unit
-	build := func() (c *publish.Change, err error) {
+	build := func(view *environment.View) (c *publish.Change, err error) {
 		c = &publish.Change{Operation: publish.Orphan, Context: r.identity().With("keepResources", document.NewBool(true)),
 			Message: "Let go of " + cmp.Or(r.Kind, "Unit") + " " + r.Name + " and keep its resources"}
 		units, c.Edits, err = OrphanEdits(view, r)
@@ -37,17 +37,17 @@ func (svc *Service) deleteKeepingResources(ctx context.Context, view *environmen
 		return c, err
 	}
 	if r.Dry {
-		if _, err := build(); err != nil {
-			return publish.Publication{}, err
+		if _, err := build(view); err != nil {
+			return publish.Outcome{}, err
 		}
 		svc.Report.Emit(report.Notef("DRY", "%s would be removed from %s; its resources would be kept", r.Name, view.Refs.Desired))
-		return publish.Publication{}, nil
+		return publish.Outcome{View: view}, nil
 	}
 	desiredRevision := view.Desired.Revision()
 	before := view.State
-	publication, err := svc.Apply.PublishChange(ctx, view, build)
+	done, err := svc.Apply.PublishChange(ctx, view, build)
 	if err != nil || view.Configuration.ChangeGate == resource.PullRequestGate {
-		return publication, err
+		return done, err
 	}
 	for _, u := range units {
 		evidence := &resource.TeardownEvidence{
@@ -56,11 +56,11 @@ func (svc *Service) deleteKeepingResources(ctx context.Context, view *environmen
 			Details: document.NewMap(document.NewField("resourcesKept", document.NewBool(true))),
 		}
 		if err := svc.Runner.RecordTeardown(ctx, view.Scope, evidence, before.Predecessors(u.Name)); err != nil {
-			return publication, fmt.Errorf("%s is gone from %s, but its Receipt is still on %s, which does no harm: %w", u.Name,
+			return done, fmt.Errorf("%s is gone from %s, but its Receipt is still on %s, which does no harm: %w", u.Name,
 				view.Refs.Desired, view.Refs.Observed, err)
 		}
 	}
-	return publication, nil
+	return done, nil
 }
 
 // OrphanEdits returns the Units of a request, and the edits that replace them and their Stack, marked or not, with tombstones.

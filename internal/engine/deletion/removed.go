@@ -20,33 +20,33 @@ import (
 // deleteRemoved implements `delete removed`. In one commit, it marks every desired Unit and Stack that has no document at
 // HEAD. The plan of the pull request that removed a document lists the same resources, so their teardown has been reviewed
 // there. A dry run returns the Units that it would mark.
-func (svc *Service) deleteRemoved(ctx context.Context, view *environment.View, dry bool) (publish.Publication, []string, error) {
+func (svc *Service) deleteRemoved(ctx context.Context, view *environment.View, dry bool) (publish.Outcome, []string, error) {
 	documents, err := svc.readHead(ctx, view)
 	if err != nil {
-		return publish.Publication{}, nil, err
+		return publish.Outcome{}, nil, err
 	}
-	build := func() (*publish.Change, error) { return svc.removalChange(ctx, view, documents) }
-	c, err := build()
+	build := func(view *environment.View) (*publish.Change, error) { return svc.removalChange(ctx, view, documents) }
+	c, err := build(view)
 	switch {
 	case err != nil:
-		return publish.Publication{}, nil, err
+		return publish.Outcome{}, nil, err
 	case len(c.Edits) == 0:
 		svc.Report.Emit(report.Notef("SKIP", "every Unit of %s has a document at HEAD, is being renamed, belongs to a partition or is marked already",
 			view.Environment))
-		return publish.Publication{}, nil, nil
+		return publish.Outcome{View: view}, nil, nil
 	case !dry:
-		publication, err := svc.Apply.PublishChange(ctx, view, build)
-		return publication, nil, err
+		done, err := svc.Apply.PublishChange(ctx, view, build)
+		return done, nil, err
 	}
-	if err := view.ReadConsumers(ctx); err != nil {
-		return publish.Publication{}, nil, err
+	if view, err = view.WithConsumers(ctx); err != nil {
+		return publish.Outcome{}, nil, err
 	}
 	for _, name := range c.Units {
 		staying := slices.DeleteFunc(teardown.Blockers(view.State, name), func(consumer string) bool { return slices.Contains(c.Units, consumer) })
 		svc.Report.Emit(wouldMark(name, view.Refs.Desired, staying))
 	}
 	svc.noteRetentions(view.State, c.Units)
-	return publish.Publication{}, c.Units, nil
+	return publish.Outcome{View: view}, c.Units, nil
 }
 
 // readHead returns the environment's documents at HEAD. It fetches the templates of other repositories, which may rename Units too.

@@ -112,23 +112,17 @@ func (svc *Service) proveChain(ctx context.Context, s *environment.Scope, view *
 			return err
 		}
 	}
-	// Rebuild the view that the candidate was proposed on, including the Receipts that it read in other environments.
-	then, err := svc.Environments.ReadAt(s, c.Before, evidence)
+	leftOut, err := environment.LeftOutOf(c.Merge)
 	if err != nil {
-		return err
-	}
-	if err := then.Replay(c.Merge); err != nil {
 		return apply.Uncovered("%s", err)
-	}
-	if len(then.ReplayedLeftOut) > 0 { // the holds decide which values those Units took
-		if err := then.FetchHolds(ctx); err != nil {
-			return err
-		}
 	}
 	if _, err := environment.PinnedReceipts(c.Merge); err != nil {
 		return apply.Uncovered("%s", err)
 	}
-	if err := then.PinProducers(ctx, c.Merge); err != nil {
+	// The holds decide only which values the left-out Units took.
+	then, err := svc.Environments.ReadReplay(ctx, s,
+		environment.Replay{Candidate: c.Merge, Base: c.Before, Observed: evidence, WithoutHolds: len(leftOut) == 0})
+	if err != nil {
 		return err
 	}
 	r := &replay{svc: svc, scope: s, view: then, head: c.Merge, heads: heads, approval: c.Approval,

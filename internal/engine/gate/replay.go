@@ -56,17 +56,9 @@ func (svc *Service) replay(ctx context.Context, head, base *gitstate.Snapshot, c
 	if err != nil {
 		return "", err
 	}
-	view, err := svc.Environments.ReadAt(s, base, seen)
+	// The holds affect which Units a run without documents updates.
+	view, err := svc.Environments.ReadReplay(ctx, s, environment.Replay{Candidate: head, Base: base, Observed: seen})
 	if err != nil {
-		return "", err
-	}
-	if err := view.Replay(head); err != nil {
-		return "", err
-	}
-	if err := view.FetchHolds(ctx); err != nil { // holds affect which Units a run without documents updates
-		return "", err
-	}
-	if err := view.PinProducers(ctx, head); err != nil {
 		return "", err
 	}
 	r := &replay{svc: svc, scope: s, view: view, head: head, heads: heads, approval: approval, changed: observed.ChangedUnits(base, head)}

@@ -108,10 +108,11 @@ func (svc *Service) LiftHold(ctx context.Context, r Request) (operation.Outcome,
 		return operation.Outcome{Effects: liftEffects(view, lift, len(r.IDs) > 0, warnings)}, nil
 	}
 	run := operation.NewRun("lift-hold", view)
-	lifted, err := svc.Apply.LiftHolds(ctx, view, lift)
+	view, affected, err := svc.Apply.LiftHolds(ctx, view, lift)
 	if err != nil {
 		return operation.Outcome{Run: svc.Report.Fail(run, start)}, err
 	}
+	lifted := len(affected) > 0
 	run.Result = report.RunPublished
 	if !lifted {
 		run.Result = report.RunUnchanged

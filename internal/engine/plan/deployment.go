@@ -28,16 +28,16 @@ type Deployment struct {
 // unknown values for the outputs that an apply will produce. It runs no guard, because the converge has, and it reads other environments
 // as they are deployed.
 func (svc *Service) PlanDeployment(ctx context.Context, d Deployment) ([]report.UnitResult, error) {
-	view := *d.View
+	view := d.View
 	request := Request{ApplyRequest: apply.Request{Target: view.Target, Dry: true}, Units: d.Units, WithoutDependencies: true}
 	a := svc.Drafts.New(view.Scope, request.ApplyRequest, builder.NoDocuments(), apply.Purpose{})
 	if d.Applier != nil {
-		a = svc.Drafts.DryCopy(d.Applier, &view)
+		a = svc.Drafts.DryCopy(d.Applier, view)
 	}
-	origins := view.WithHolds(view.Holds.After(a.HoldLift(&view))).Origins()
+	origins := view.WithHolds(view.Holds.After(a.HoldLift(view))).Origins()
 	request.RolledBack = slices.DeleteFunc(origins.Frozen(), func(name string) bool { return !origins.Hold(name).RolledBack })
 
-	p := svc.newPlanning(view.Scope, request, a, &view)
+	p := svc.newPlanning(view.Scope, request, a, view)
 	p.shown = d.Shown
 	p.reapplied = d.Reapplied
 	p.equalInputs = d.EqualInputs

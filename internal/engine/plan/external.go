@@ -180,10 +180,11 @@ func (k *forecast) leavesUnplanned(unit string, selected bool) bool {
 
 // keepLastValues lets consumers read the last recorded values of a producer that was not planned. Other values are unknown.
 func (k *forecast) keepLastValues(ctx context.Context, name string) error {
-	if err := k.view.ReadProducers(ctx, []string{name}); err != nil {
+	view, err := k.view.WithProducers(ctx, []string{name})
+	if err != nil {
 		return err
 	}
-	owner, unit := k.view.State.Locate(name)
+	owner, unit := view.State.Locate(name)
 	receipt, err := owner.Receipt(unit)
 	k.external[name] = externalProducer{}
 	k.predicted[name] = document.NewMap()

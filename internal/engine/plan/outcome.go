@@ -89,9 +89,7 @@ func (p *planning) newSummary() *summary {
 
 // results combines the candidate's decisions with the plans of the selected Units.
 func (p *planning) results(ctx context.Context, s *summary) ([]report.UnitResult, error) {
-	next := *p.view
-	next.State = p.known.next
-	results, err := p.applier.Results(&next, p.known.candidate)
+	results, err := p.applier.Results(p.view.WithState(p.known.next), p.known.candidate)
 	if err != nil {
 		return nil, err
 	}

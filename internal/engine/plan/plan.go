@@ -133,7 +133,7 @@ type planning struct {
 	scope   *environment.Scope
 	request Request
 	applier *apply.Applier
-	view    *environment.View // never refreshed
+	view    *environment.View // never refreshed; see useExternal
 	// isAuthored reports whether a Unit still has a document, promoted or not. It is nil unless the whole environment
 	// is planned.
 	isAuthored func(unit string) bool
@@ -317,14 +317,23 @@ func (p *planning) rebuild(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	next, err := apply.StateAfter(cmp.Or(p.known.next, p.view.State), base, candidate)
+	next, err := base.WithState(cmp.Or(p.known.next, p.view.State)).After(candidate) // it reuses the unchanged parts of the last state
 	if err != nil {
 		return err
 	}
+	if p.proposed == nil {
+		p.useExternal(candidate.External)
+	}
 	p.proposed.addCauses(candidate)
 	p.known.candidate = candidate
-	p.known.next = next
+	p.known.next = next.State
 	return nil
+}
+
+// useExternal gives the plan's view the other environments that its candidate reads. Redaction and assumed values look them up there.
+func (p *planning) useExternal(e observed.External) {
+	p.view = p.view.WithExternal(e)
+	p.known.view = p.view
 }
 
 // settle records the outputs of a finished plan for the next rebuild. predicted is nil if the plan predicts none. If there

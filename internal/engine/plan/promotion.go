@@ -19,8 +19,7 @@ func (svc *Service) PlanPromotion(ctx context.Context, run report.Run, view, aft
 	if err := p.startFrom(ctx, after.Desired); err != nil {
 		return operation.Outcome{Run: svc.Report.Fail(run, start)}, err
 	}
-	after.State.SetExternal(p.known.next.External())
-	p.proposed.chainView = after
+	p.proposed.chainView = after.WithExternal(p.known.next.External())
 	if err := p.run(ctx); err != nil {
 		return operation.Outcome{Run: svc.Report.Fail(run, start)}, err
 	}

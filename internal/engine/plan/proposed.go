@@ -80,10 +80,10 @@ func (p *planning) startFrom(ctx context.Context, commit *gitstate.Snapshot) err
 	if err != nil {
 		return fmt.Errorf("the candidate cannot be read: %w", err)
 	}
-	if err := p.svc.Environments.ReadExternal(ctx, p.scope, next); err != nil {
+	if next, err = p.svc.Environments.ReadExternal(ctx, p.scope, next); err != nil {
 		return err
 	}
-	p.view.State.SetExternal(next.External()) // redaction looks up the producers' secrets in the view
+	p.useExternal(next.External())
 	p.known.next = next
 	p.known.candidate = desired.Proposed(p.view.State, next, inspect.Causes)
 	p.proposed = &proposal{candidate: p.known.candidate, state: next}
@@ -108,7 +108,7 @@ func (p *planning) followChain(ctx context.Context, commit *gitstate.Snapshot) e
 	if err != nil {
 		return err
 	}
-	merged.State.SetExternal(p.known.next.External())
+	merged = merged.WithExternal(p.known.next.External())
 	chain, err := p.svc.Gate.OpenChain(ctx, p.scope, merged)
 	if err != nil {
 		return err
@@ -117,10 +117,11 @@ func (p *planning) followChain(ctx context.Context, commit *gitstate.Snapshot) e
 	if err != nil {
 		return cmp.Or(ctx.Err(), apply.Uncovered("%s", err))
 	}
-	if _, err := a.Check(ctx, merged, merged); err != nil {
+	next, err := a.Check(ctx, merged, merged)
+	if err != nil {
 		return cmp.Or(ctx.Err(), apply.Uncovered("%s", err))
 	}
-	p.view.State.SetExternal(merged.State.External())
+	p.useExternal(next.External)
 	p.applier = p.svc.Apply.DryCopy(a, merged)
 	p.proposed.chainView = merged
 	return nil

@@ -87,9 +87,7 @@ func (p *planning) forces(name string) bool {
 func (p *planning) newTask(ctx context.Context, name string) (runner.Task, error) {
 	// A plan may print recorded outputs. Look up which are secret in the published state, whose source code produced them.
 	p.svc.Drivers.Runner.Secrets.RedactRecorded(ctx, p.view.State, append(p.known.next.Unit(name).Producers(), name)...)
-	next := *p.view
-	next.State = p.known.next
-	t, err := p.svc.Drivers.Runner.NewTask(ctx, &next, report.Plan, name)
+	t, err := p.svc.Drivers.Runner.NewTask(ctx, p.view.WithState(p.known.next), report.Plan, name)
 	t.Shown = p.shown
 	t.Preview = &runner.Preview{Published: p.view.State, RolledBack: p.restores(name)}
 	if current := p.view.State.Unit(name); current != nil && current.Blob == t.Unit.Blob {

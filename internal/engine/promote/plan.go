@@ -113,11 +113,7 @@ func (t *target) after(ctx context.Context, a *apply.Applier, view *environment.
 	if err != nil {
 		return nil, err
 	}
-	after := view.WithHolds(view.Holds.After(a.HoldLift(view)))
-	if err := after.SetDesired(commit); err != nil {
-		return nil, err
-	}
-	return after, after.CheckInputs(ctx)
+	return view.WithExternal(c.External).WithHolds(view.Holds.After(a.HoldLift(view))).AfterPublishing(ctx, commit)
 }
 
 // deployment describes the converge that deploys a published promotion. It is the converge that plan previews.

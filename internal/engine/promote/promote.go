@@ -133,16 +133,17 @@ func (svc *Service) Promote(ctx context.Context, r Request) (operation.Outcome, 
 		}
 		return approve(ctx, view, c)
 	}
-	candidate, publication, err := a.Apply(ctx, view, confirm)
+	candidate, done, err := a.Apply(ctx, view, confirm)
 	if err != nil {
 		return svc.Apply.Abort(run, start, err)
 	}
+	view, publication := done.View, done.Publication
 	if r.Dry { // Apply does not call confirm in a dry run
 		if err := check(ctx, view, candidate); err != nil {
 			return svc.Apply.Abort(run, start, err)
 		}
 	}
-	if err := a.Conclude(ctx, &run, view, candidate, publication); err != nil {
+	if err := a.Conclude(ctx, &run, candidate, done); err != nil {
 		return operation.Outcome{}, err
 	}
 	run.Problems = append(run.Problems, t.reportUntested()...)

@@ -147,11 +147,7 @@ func (t *target) readUpstream(ctx context.Context) (*environment.View, error) {
 	if t.previewed != nil {
 		return t.previewed, nil
 	}
-	upstream, err := t.svc.Environments.ReadAt(t.fromScope(), t.source.Desired, t.source.Observed)
-	if err != nil {
-		return nil, err
-	}
-	return upstream, upstream.FetchHolds(ctx)
+	return t.svc.Environments.ReadWithHolds(ctx, t.fromScope(), t.source.Desired, t.source.Observed)
 }
 
 // override ends the reasons that apply only to a service which is not named.

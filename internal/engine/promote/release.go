@@ -71,6 +71,6 @@ func (t *target) search(r Request, view *environment.View, desired, observed *gi
 	if err != nil {
 		return release.Search{}, err
 	}
-	source.SetServiceUnits(view.State.ServiceUnits) // the target decides what is released together
+	source = source.WithServiceUnits(view.State.ServiceUnits) // the target decides what is released together
 	return release.Search{Reader: t.svc.Apply.Builder, View: source, Names: slices.Concat(r.Stacks, r.Units), Target: view}, nil
 }

@@ -67,7 +67,7 @@ func (t *target) read(ctx context.Context) (*environment.View, error) {
 		return nil, err
 	}
 	if t.reviewed != nil && view.Independent() {
-		view.SetServiceUnits(t.reviewed.Promotion.ServiceUnits)
+		return view.WithServiceUnits(t.reviewed.Promotion.ServiceUnits), nil
 	}
 	return view, nil
 }

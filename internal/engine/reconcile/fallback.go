@@ -24,9 +24,7 @@ func (svc *Service) withFallbacks(ctx context.Context, view *environment.View, u
 		return view, nil
 	}
 	svc.Report.Fallbacks(d)
-	next := *view
-	next.State, err = apply.StateAfter(view.State, view, c)
-	return &next, err
+	return view.After(c)
 }
 
 // dryCandidate builds a candidate in which a Unit's missing values are replaced by their dryFallback. That needs the Unit's

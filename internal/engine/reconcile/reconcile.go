@@ -58,7 +58,7 @@ func (svc *Service) Reconcile(ctx context.Context, r Request) (operation.Outcome
 		return operation.Outcome{}, err
 	}
 	head := view.Desired.Revision()
-	if err := view.SelectDesired(ctx, r.DesiredRevision); err != nil {
+	if view, err = view.AtRevision(ctx, r.DesiredRevision); err != nil {
 		return operation.Outcome{}, err
 	}
 	if err := svc.Apply.Publisher.CheckMerged(ctx, view); err != nil {
@@ -72,7 +72,7 @@ func (svc *Service) Reconcile(ctx context.Context, r Request) (operation.Outcome
 	run := operation.NewRun("reconcile", view)
 	result, reconciled, err := svc.reconcileUnit(ctx, view, r, head)
 	if err == nil && result.Outcome == report.Applied {
-		err = svc.advanceStacks(ctx, view, &run)
+		view, err = svc.advanceStacks(ctx, view, &run)
 		run.DesiredRevision = view.Desired.Revision()
 		if status, _ := view.State.Status(r.Unit); status.Outdated {
 			result.State = report.State(status.Condition)
@@ -117,21 +117,29 @@ func (svc *Service) Reconcile(ctx context.Context, r Request) (operation.Outcome
 
 // advanceStacks re-expands the Stacks after a Receipt, so that waiting Units get their documents (docs/spec/reconcile.md, section
 // 3.4). If the branches cannot be read, it goes on from the run's own pushes, and so fails only if there is something to publish.
-func (svc *Service) advanceStacks(ctx context.Context, view *environment.View, run *report.Run) error {
-	if err := view.Refresh(ctx, nil); err != nil {
-		if !environment.IsReadFailure(err) || ctx.Err() != nil || view.FollowOwnPushes(ctx) != nil {
-			return err
+// It returns the last view that it has read, also after an error.
+func (svc *Service) advanceStacks(ctx context.Context, view *environment.View, run *report.Run) (*environment.View, error) {
+	view, err := view.Refresh(ctx, nil)
+	if err != nil {
+		if !environment.IsReadFailure(err) || ctx.Err() != nil {
+			return view, err
 		}
+		own, unread := view.AtOwnPushes(ctx)
+		if unread != nil {
+			return view, err
+		}
+		view = own
 		run.Problems = append(run.Problems, svc.Report.Problem(report.Warning, operation.Unconfirmed(err)))
 	}
 	a, err := svc.Apply.WithoutDocuments(ctx, view.Scope, view, apply.Request{Target: view.Target, Deploys: true})
 	if a == nil || err != nil {
-		return err
+		return view, err
 	}
-	if _, _, err = a.Apply(ctx, view, nil); err != nil {
-		return fmt.Errorf("the Receipt is published, but the Stacks were not updated: %w; run converge", err)
+	_, done, err := a.Apply(ctx, view, nil)
+	if err != nil {
+		return done.View, fmt.Errorf("the Receipt is published, but the Stacks were not updated: %w; run converge", err)
 	}
-	return nil
+	return done.View, nil
 }
 
 // reconcileUnit plans, applies or tears down the requested Unit, or reports why its driver does not run. The boolean

@@ -15,8 +15,7 @@ import (
 // leaves only a needless hold, which is easy to lift. The other order would leave a rollback that the next push
 // undoes.
 type holdPlacer struct {
-	svc  *Service
-	view *environment.View
+	svc *Service
 	// at and nonce identify the rollback in all its attempts.
 	at    time.Time
 	nonce string
@@ -25,8 +24,7 @@ type holdPlacer struct {
 }
 
 // place pushes the hold, unless an earlier attempt did and nothing has changed since.
-func (h *holdPlacer) place(ctx context.Context, b *Candidate, c *publish.Change) error {
-	view := h.view
+func (h *holdPlacer) place(ctx context.Context, view *environment.View, b *Candidate, c *publish.Change) error {
 	hold := b.hold(c)
 	hold.At = h.at
 	hold.By = h.svc.Runner.Controller.By
@@ -55,15 +53,15 @@ func (h *holdPlacer) place(ctx context.Context, b *Candidate, c *publish.Change)
 // withdraw removes the hold of a failed rollback. It keeps the hold if the desired branch has moved, because the push
 // may have succeeded despite the error. It also keeps the hold of a proposed rollback, which has no effect until the
 // merge.
-func (h *holdPlacer) withdraw(ctx context.Context) error {
-	if h.placed == "" || h.view.Gated() {
+func (h *holdPlacer) withdraw(ctx context.Context, view *environment.View) error {
+	if h.placed == "" || view.Gated() {
 		return nil
 	}
-	head, _, err := h.svc.Environments.Store.Remote.Head(ctx, h.view.Refs.Desired)
-	if err != nil || head != h.view.Desired.Revision() {
+	head, _, err := h.svc.Environments.Store.Remote.Head(ctx, view.Refs.Desired)
+	if err != nil || head != view.Desired.Revision() {
 		return err
 	}
-	return h.view.HoldBranch().Lift(ctx, holds.Lift{IDs: []string{h.placed}})
+	return view.HoldBranch().Lift(ctx, holds.Lift{IDs: []string{h.placed}})
 }
 
 // hold returns the hold that protects the rollback.
@@ -84,9 +82,6 @@ func (b *Candidate) preview(ctx context.Context, view *environment.View, c *publ
 	if err != nil {
 		return nil, err
 	}
-	next := view.WithHolds(view.Holds.With(b.hold(c)))
-	if err := next.SetDesired(commit); err != nil {
-		return nil, err
-	}
-	return next.State, next.CheckInputs(ctx)
+	next, err := view.WithHolds(view.Holds.With(b.hold(c))).AfterPublishing(ctx, commit)
+	return next.State, err
 }

@@ -158,9 +158,7 @@ func (c *imageCheck) rehearse(ctx context.Context, view *environment.View, resto
 	if err != nil {
 		return "", err
 	}
-	after := *view
-	after.State = restored
-	return session.Rehearse(ctx, &after, name)
+	return session.Rehearse(ctx, view.WithState(restored), name)
 }
 
 func (c *imageCheck) warn(image pinnedImage, consequence string) {

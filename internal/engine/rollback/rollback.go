@@ -92,7 +92,7 @@ func (svc *Service) Rollback(ctx context.Context, r Request) (operation.Outcome,
 	var notices []report.Problem
 	warn := warner{report: svc.Report, logged: map[string]bool{}}
 	images := imageCheck{svc: svc, preview: r.Dry || r.Plan, rehearsals: map[string]rehearsal{}}
-	build := func() (_ *publish.Change, err error) {
+	build := func(view *environment.View) (_ *publish.Change, err error) {
 		if rollback, err = svc.Rollbacks.Prepare(ctx, view, r.Selection); err != nil {
 			return nil, err
 		}
@@ -124,13 +124,15 @@ func (svc *Service) Rollback(ctx context.Context, r Request) (operation.Outcome,
 	}
 	outcome := operation.Outcome{}
 	if r.Dry || r.Plan {
-		_, err = build()
+		_, err = build(view)
 	} else {
-		hold := holdPlacer{svc: svc, view: view, at: start, nonce: rand.Text()}
-		placeHold := func(c *publish.Change) error { return hold.place(ctx, rollback, c) }
-		outcome.Publication, err = svc.Apply.PublishChange(ctx, view, build, placeHold)
+		hold := holdPlacer{svc: svc, at: start, nonce: rand.Text()}
+		placeHold := func(view *environment.View, c *publish.Change) error { return hold.place(ctx, view, rollback, c) }
+		var done publish.Outcome
+		done, err = svc.Apply.PublishChange(ctx, view, build, placeHold)
+		view, outcome.Publication = done.View, done.Publication
 		if err != nil {
-			err = errors.Join(err, hold.withdraw(context.WithoutCancel(ctx)))
+			err = errors.Join(err, hold.withdraw(context.WithoutCancel(ctx), view))
 		}
 	}
 	if err != nil {

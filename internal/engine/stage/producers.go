@@ -21,8 +21,14 @@ import (
 // chooseProducers chooses a Receipt for each producer in another environment that an earlier stage deploys or reads. All releases are
 // then built with those.
 func (c *check) chooseProducers(ctx context.Context) error {
-	if _, err := c.own.releaseAt(ctx, c.commit); err != nil { // the build adds the producers of the documents to the view
+	own, err := c.own.releaseAt(ctx, c.commit)
+	if err != nil {
 		return err
+	}
+	if own != nil {
+		if c.own.view, err = c.own.view.WithProducers(ctx, own.producers); err != nil {
+			return err
+		}
 	}
 	c.verdict.Producers = resource.ExternalReceipts{}
 	for _, name := range slices.Sorted(maps.Keys(c.own.view.State.External().Producers)) {
@@ -39,7 +45,7 @@ func (c *check) chooseProducers(ctx context.Context) error {
 	}
 	clear(c.own.releases)
 	for _, t := range append([]*target{c.own}, c.earlier...) {
-		if err := t.view.UseReceipts(ctx, c.verdict.Producers); err != nil {
+		if t.view, err = t.view.WithReceipts(ctx, c.verdict.Producers); err != nil {
 			return err
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"maps"
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
@@ -43,6 +44,8 @@ type release struct {
 	// units are sorted by name. They include the Units that the documents delete.
 	units []releasedUnit
 	graph *selection.Graph
+	// producers are the Units of other environments that the documents read, sorted.
+	producers []string
 }
 
 // A releasedUnit is one Unit of a release.
@@ -107,7 +110,8 @@ func (t *target) build(ctx context.Context, commit string) (*release, error) {
 	if err != nil {
 		return nil, err
 	}
-	r := &release{graph: workset.Set{State: t.view.State, Documents: a.Documents()}.Graph()}
+	r := &release{graph: workset.Set{State: t.view.State, Documents: a.Documents()}.Graph(),
+		producers: slices.Sorted(maps.Keys(candidate.External.Producers))}
 	for _, d := range candidate.Decisions {
 		deletes := d.Disposition == desired.Marked && d.Changed
 		if d.Declaration != nil || deletes {

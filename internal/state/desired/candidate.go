@@ -77,6 +77,8 @@ type Candidate struct {
 	Files     map[string]File
 	Decisions []Decision // sorted by Unit
 	Blocks    resource.TransitionBlocks
+	// External has the Units of other environments that it was built with. The builder sets it.
+	External observed.External
 
 	current        observed.Tree
 	units          map[string]*candidateUnit

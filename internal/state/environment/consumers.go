@@ -12,30 +12,29 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/graph"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
-	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// ReadConsumers finds the Units in other environments that read this environment's Units, and adds them to the view. It does
-// nothing if they have been read already.
-func (v *View) ReadConsumers(ctx context.Context) error {
-	return v.repository.readConsumers(ctx, v.Scope, v.State)
+// WithConsumers returns the view with the Units of other environments that read this environment's Units.
+func (v *View) WithConsumers(ctx context.Context) (_ *View, err error) {
+	external := v.State.External()
+	if external.Consumers != nil {
+		return v, nil
+	}
+	v.others.mu.Lock()
+	defer v.others.mu.Unlock()
+	if v.others.consumers == nil {
+		if v.others.consumers, err = v.repository.ExternalConsumers(ctx, v.Scope); err != nil {
+			return v, err
+		}
+	}
+	external.Consumers = v.others.consumers
+	return v.WithExternal(external), nil
 }
 
 // HasExternalConsumers reports whether a Unit of another environment reads one of the view's Units.
 func (v *View) HasExternalConsumers(ctx context.Context, unit string) (bool, error) {
-	if err := v.ReadConsumers(ctx); err != nil {
-		return false, err
-	}
-	return len(v.State.External().Consumers[unit]) > 0, nil
-}
-
-func (r *Repository) readConsumers(ctx context.Context, s *Scope, state *observed.State) (err error) {
-	external := state.External()
-	if external.Consumers == nil {
-		external.Consumers, err = r.ExternalConsumers(ctx, s)
-		state.SetExternal(external)
-	}
-	return err
+	next, err := v.WithConsumers(ctx)
+	return len(next.State.External().Consumers[unit]) > 0, err
 }
 
 // ExternalConsumers returns the Units of other environments that read this one's Units, sorted, by the name of their producer. It

@@ -10,20 +10,19 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// UseReceipts moves some producers in other environments to the states in which they were deployed with the given Receipts, until the
-// view is refreshed.
-func (v *View) UseReceipts(ctx context.Context, receipts resource.ExternalReceipts) error {
-	names := slices.Collect(maps.Keys(receipts))
-	if err := v.ReadProducers(ctx, names); err != nil {
-		return err
+// WithReceipts returns the view with some producers in other environments as they were deployed with the given Receipts. A Refresh
+// reads the current ones again.
+func (v *View) WithReceipts(ctx context.Context, receipts resource.ExternalReceipts) (*View, error) {
+	next, err := v.WithProducers(ctx, slices.Collect(maps.Keys(receipts)))
+	if err != nil {
+		return v, err
 	}
-	external := v.State.External()
+	external := next.State.External()
 	external.Producers = maps.Clone(external.Producers)
 	if err := v.repository.rewind(ctx, external.Producers, receipts); err != nil {
-		return err
+		return v, err
 	}
-	v.State.SetExternal(external)
-	return nil
+	return v.WithExternal(external), nil
 }
 
 // rewind replaces the state of each producer that has an entry in receipts by the state in which that Receipt was deployed.

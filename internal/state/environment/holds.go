@@ -15,35 +15,45 @@ func (v *View) HoldBranch() holds.Branch {
 	return holds.Branch{Store: v.repository.Store, Environment: v.Environment, DesiredRef: v.Refs.Desired}
 }
 
-// WithHolds returns a copy of the view with other holds, for a preview. Its inputs are not checked again.
+// WithHolds returns the view with other holds. Its inputs are not checked again.
 func (v *View) WithHolds(list holds.List) *View {
 	changed := *v
 	changed.Holds = list
 	return &changed
 }
 
-// FetchHolds reads the current holds into a view that ReadAt returned.
-func (v *View) FetchHolds(ctx context.Context) error {
+// ReadWithHolds is ReadAt with the current holds, and the inputs that are outdated under those.
+func (r *Repository) ReadWithHolds(ctx context.Context, s *Scope, desired, observedHead *gitstate.Snapshot) (*View, error) {
+	v, err := r.ReadAt(s, desired, observedHead)
+	if err != nil {
+		return nil, err
+	}
+	return v.WithCurrentHolds(ctx)
+}
+
+// WithCurrentHolds returns the view with the holds of the present hold branch.
+func (v *View) WithCurrentHolds(ctx context.Context) (*View, error) {
 	heads, err := v.repository.Heads(ctx, v.HoldRef())
 	if err != nil {
-		return err
+		return v, err
 	}
-	if err := v.readHolds(ctx, heads[v.HoldRef()]); err != nil {
-		return err
+	next := *v
+	if err := next.readHolds(ctx, heads[v.HoldRef()]); err != nil {
+		return v, err
 	}
-	return v.CheckInputs(ctx)
+	return &next, next.checkInputs(ctx)
 }
 
 // StoreImpliedHolds writes implied holds to the hold branch, if that does not exist yet. They are found only in the rollback
-// commits since the last apply (see holds.Implied), so they would be lost with the next one.
-func (v *View) StoreImpliedHolds(ctx context.Context) error {
+// commits since the last apply (see holds.Implied), so they would be lost with the next one. It returns the view with that branch.
+func (v *View) StoreImpliedHolds(ctx context.Context) (*View, error) {
 	if len(v.Holds) == 0 || v.HoldRevision != "" {
-		return nil
+		return v, nil
 	}
 	if err := v.HoldBranch().StoreImplied(ctx); err != nil {
-		return err
+		return v, err
 	}
-	return v.FetchHolds(ctx)
+	return v.WithCurrentHolds(ctx)
 }
 
 // readHolds sets the holds that are in force, given the head of the hold branch.

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"sync"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
@@ -14,15 +15,19 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// ReadExternal attaches to a state the producers that its Units read in other environments and, if it has pending deletions, the
-// consumers that may block them. Producers that are attached already are refreshed.
-func (r *Repository) ReadExternal(ctx context.Context, s *Scope, state *observed.State) error {
+// ReadExternal returns a state with the producers that its Units read in other environments and, if it has pending deletions, the
+// consumers that may block them. The producers that it has already are refreshed.
+func (r *Repository) ReadExternal(ctx context.Context, s *Scope, state *observed.State) (_ *observed.State, err error) {
 	r.notify(state)
-	names := slices.AppendSeq(state.ExternalProducers(), maps.Keys(state.External().Producers))
-	if err := r.readProducers(ctx, s, state, names); err != nil || len(state.Deleting()) == 0 {
-		return err
+	external := state.External()
+	names := slices.AppendSeq(state.ExternalProducers(), maps.Keys(external.Producers))
+	if external.Producers, err = r.readProducers(ctx, s, external.Producers, names); err != nil {
+		return state, err
 	}
-	return r.readConsumers(ctx, s, state)
+	if len(state.Deleting()) > 0 && external.Consumers == nil {
+		external.Consumers, err = r.ExternalConsumers(ctx, s)
+	}
+	return state.WithExternal(external), err
 }
 
 // notify passes a state to OnRead, if that is set.
@@ -32,56 +37,87 @@ func (r *Repository) notify(state *observed.State) {
 	}
 }
 
-// CheckInputs finds the outdated inputs of a current state that was read without a View. It fetches the holds only if an input
+// CheckInputs returns a current state that was read without a View, with its outdated inputs. It fetches the holds only if an input
 // is outdated.
-func (r *Repository) CheckInputs(ctx context.Context, s *Scope, state *observed.State, desired *gitstate.Snapshot) error {
-	if err := r.readProducers(ctx, s, state, state.ExternalProducers()); err != nil {
-		return err
+func (r *Repository) CheckInputs(ctx context.Context, s *Scope, state *observed.State, desired *gitstate.Snapshot) (*observed.State, error) {
+	producers, err := r.readProducers(ctx, s, nil, state.ExternalProducers())
+	if err != nil {
+		return state, err
 	}
+	state = state.WithExternal(observed.External{Producers: producers})
 	checker := r.newChecker()
 	origins := r.newOrigins(s)
-	current, err := checker.Check(ctx, state, origins.At(desired, state, nil))
-	if err != nil || current {
-		return err
+	outdated, err := checker.Check(ctx, state, origins.At(desired, state, nil))
+	if err != nil || len(outdated) == 0 {
+		return state, err
 	}
 	ref := holds.Ref(state.Desired.Ref)
 	heads, err := r.Heads(ctx, ref)
 	if err != nil {
-		return err
+		return state, err
 	}
 	inForce, err := r.holdsAt(ctx, state.Desired.Ref, desired, heads[ref])
 	if err != nil && !r.Offline {
-		return err
+		return state, err
 	}
-	_, err = checker.Check(ctx, state, origins.At(desired, state, inForce))
-	return err
+	outdated, err = checker.Check(ctx, state, origins.At(desired, state, inForce))
+	return state.WithOutdated(outdated), err
 }
 
-// ReadProducers adds the named Units of other environments to the view, skipping those that it already has. It does nothing
-// after PinProducers.
-func (v *View) ReadProducers(ctx context.Context, names []string) error {
-	if v.producersPinned {
-		return nil
-	}
-	known := v.State.External().Producers
-	missing := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return known[name] != nil })
-	return v.repository.readProducers(ctx, v.Scope, v.State, missing)
+// others caches what a view, and those derived from it, have read of other environments. Asking again then gives the same answer, until
+// the next Refresh.
+type others struct {
+	mu        sync.Mutex
+	producers map[string]*observed.State
+	consumers map[string][]string
 }
 
-// readProducers reads the environments of the named producers with one fetch.
-func (r *Repository) readProducers(ctx context.Context, s *Scope, state *observed.State, names []string) error {
+// WithExternal returns the view with other producers and consumers in other environments, such as those of a candidate.
+func (v *View) WithExternal(e observed.External) *View { return v.WithState(v.State.WithExternal(e)) }
+
+// WithProducers returns the view with the named Units of other environments added. The view of a Replay gets no further ones.
+func (v *View) WithProducers(ctx context.Context, names []string) (*View, error) {
+	external := v.State.External()
+	missing := lackedBy(external.Producers, names)
+	if v.producersPinned || len(missing) == 0 {
+		return v, nil
+	}
+	v.others.mu.Lock()
+	defer v.others.mu.Unlock()
+	read, err := v.repository.readProducers(ctx, v.Scope, v.others.producers, lackedBy(v.others.producers, missing))
+	if err != nil {
+		return v, err
+	}
+	v.others.producers = read
+	producers := map[string]*observed.State{}
+	maps.Copy(producers, external.Producers)
+	for _, name := range missing {
+		producers[name] = read[name]
+	}
+	external.Producers = producers
+	return v.WithExternal(external), nil
+}
+
+// lackedBy returns the names that are not among some producers.
+func lackedBy(producers map[string]*observed.State, names []string) []string {
+	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return producers[name] != nil })
+}
+
+// readProducers returns a copy of known in which the named producers are current. It reads their environments with one fetch.
+func (r *Repository) readProducers(ctx context.Context, s *Scope, known map[string]*observed.State,
+	names []string) (map[string]*observed.State, error) {
 	refs := map[string]resource.Refs{}
 	byRefs := map[resource.Refs][]string{}
 	var branches []string
 	for _, name := range names {
-		if r.FixedProducers[name] != "" && state.External().Producers[name] != nil {
+		if r.FixedProducers[name] != "" && known[name] != nil {
 			continue
 		}
 		environment, _ := resource.SplitExternal(name)
-		if _, known := refs[environment]; !known {
+		if _, listed := refs[environment]; !listed {
 			found, err := r.refsOf(s, environment)
 			if err != nil {
-				return fmt.Errorf("read %s: %w", name, err)
+				return nil, fmt.Errorf("read %s: %w", name, err)
 			}
 			refs[environment] = found
 			branches = append(branches, found.Desired, found.Observed)
@@ -90,21 +126,20 @@ func (r *Repository) readProducers(ctx context.Context, s *Scope, state *observe
 	}
 	heads, err := r.Heads(ctx, branches...)
 	if err != nil {
-		return err
+		return nil, err
 	}
-	external := state.External()
 	producers := map[string]*observed.State{}
-	maps.Copy(producers, external.Producers)
+	maps.Copy(producers, known)
 	for at, names := range byRefs {
 		if err := cmp.Or(r.NotFetched(at.Desired, heads[at.Desired]), r.NotFetched(at.Observed, heads[at.Observed])); err != nil {
-			return err
+			return nil, err
 		}
 		desiredPlane := planeOf(at.Desired, heads[at.Desired])
 		observedPlane := planeOf(at.Observed, heads[at.Observed])
 		owner := producers[names[0]]
 		if owner == nil || owner.Desired.Revision != desiredPlane.Revision || owner.Observed.Revision != observedPlane.Revision {
 			if owner, err = observed.Load(desiredPlane, observedPlane, nil); err != nil {
-				return err
+				return nil, err
 			}
 		}
 		r.notify(owner)
@@ -112,12 +147,7 @@ func (r *Repository) readProducers(ctx context.Context, s *Scope, state *observe
 			producers[name] = owner
 		}
 	}
-	if err := r.rewind(ctx, producers, r.FixedProducers); err != nil {
-		return err
-	}
-	external.Producers = producers
-	state.SetExternal(external)
-	return nil
+	return producers, r.rewind(ctx, producers, r.FixedProducers)
 }
 
 // refsOf returns the branches of another environment of the Project. Without a document, as in a sparse checkout, it has the
@@ -147,33 +177,6 @@ func PinnedReceipts(commit *gitstate.Snapshot) (resource.ExternalReceipts, error
 		return nil, err
 	}
 	return resource.DecodeExternalReceipts(data)
-}
-
-// PinProducers sets the view's producers in other environments to the Receipts that a candidate was built with. A change gate can
-// then build the candidate again with the same values, even if those environments have moved on. The candidate is untrusted, so a
-// producer counts as deployed only if its Receipt is in the history of its observed branch.
-func (v *View) PinProducers(ctx context.Context, candidate *gitstate.Snapshot) error {
-	pinned, err := PinnedReceipts(candidate)
-	if err != nil {
-		return err
-	}
-	if err := v.ReadProducers(ctx, slices.Collect(maps.Keys(pinned))); err != nil {
-		return err
-	}
-	producers := map[string]*observed.State{}
-	for name, blob := range pinned {
-		current, unit := v.State.Locate(name)
-		then, err := v.repository.whenDeployed(ctx, current, unit, blob)
-		if err != nil {
-			return fmt.Errorf("find the pinned Receipt of %s: %w", name, err)
-		}
-		if then != nil {
-			producers[name] = then
-		}
-	}
-	v.producersPinned = true
-	v.State.SetExternal(observed.External{Producers: producers})
-	return nil
 }
 
 // whenDeployed returns an environment as it was while a Unit was deployed with the given Receipt, or nil if it never was.

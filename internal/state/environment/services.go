@@ -55,26 +55,21 @@ func (r *Repository) authoredRenames(s *Scope) map[string]string {
 // the names that the desired Units had earlier.
 func (v *View) ServiceUnits() resource.ServiceUnits { return v.services }
 
-// SetServiceUnits replaces the declared services of the policy, such as by those of a record.
-func (v *View) SetServiceUnits(services resource.ServiceUnits) {
-	v.services = services
-	v.State.ServiceUnits = nil
-	if len(services) > 0 {
-		v.State.ServiceUnits = services.Following(references.RenamesIn(v.State))
-	}
+// WithServiceUnits returns the view with other declared services than those of the policy, such as those of a record.
+func (v *View) WithServiceUnits(services resource.ServiceUnits) *View {
+	state := *v.State
+	next := v.WithState(&state)
+	next.services = services
+	next.declareServices()
+	return next
 }
 
-// Replay prepares a view that ReadAt returned for building a candidate again, with the rules that the candidate records.
-func (v *View) Replay(candidate *gitstate.Snapshot) error {
-	record, err := servicesRecordOf(candidate)
-	if err != nil {
-		return err
+// declareServices puts the services into a new State.
+func (v *View) declareServices() {
+	v.State.ServiceUnits = nil
+	if len(v.services) > 0 {
+		v.State.ServiceUnits = v.services.Following(references.RenamesIn(v.State))
 	}
-	v.Replayed = candidate
-	v.ReplayedLeftOut = record.LeftOut
-	v.origins.Independent = candidate.BlobID(resource.ServicesPath) != ""
-	v.SetServiceUnits(record.ServiceUnits)
-	return nil
 }
 
 // LeftOutOf returns the Units of the services that a candidate left out.
@@ -98,7 +93,7 @@ func servicesRecordOf(candidate *gitstate.Snapshot) (*resource.ServicesRecord, e
 	return resource.DecodeServicesRecord(data)
 }
 
-// RecordServices returns the edits of a candidate together with the record that Replay reads. The record alone is never a change.
+// RecordServices returns the edits of a candidate together with the record that ReadReplay reads. The record alone is never a change.
 func (v *View) RecordServices(edits []gitstate.Edit, leftOut []string) ([]gitstate.Edit, error) {
 	edits = slices.DeleteFunc(slices.Clone(edits), func(e gitstate.Edit) bool { return e.Path == resource.ServicesPath })
 	if len(edits) == 0 {

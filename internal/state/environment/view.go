@@ -17,8 +17,10 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/pins"
 )
 
-// A View is a snapshot of an environment: its configuration, its branches and the state of its Units. It is refreshed after a
-// publication or a lost race.
+// A View is a snapshot of an environment: its configuration, its branches and the state of its Units. It never changes. Methods such
+// as Refresh return a new View, and the owner of a run replaces its own with that.
+//
+// Beside an error, those methods return the View as far as they have read it, so that the run can still report its state.
 type View struct {
 	*Scope
 	Desired, Observed *gitstate.Snapshot
@@ -34,11 +36,12 @@ type View struct {
 	repository      *Repository
 	origins         *origin.Reader
 	freshness       *freshness.Checker
+	others          *others
 	// services are the declared services; see ServiceUnits.
 	services resource.ServiceUnits
 	// noImpliedHold is set once the history is known to imply no hold, so that a refresh need not search it again.
 	noImpliedHold bool
-	// producersPinned is set once PinProducers has fixed the producers in other environments.
+	// producersPinned is set for a Replay, which fixes the producers in other environments.
 	producersPinned bool
 }
 
@@ -118,18 +121,26 @@ func (r *Repository) viewOf(ctx context.Context, s *Scope, heads map[string]*git
 		return nil, err
 	}
 	origin.ExpectCommits(r.Store.Remote, v.Desired, v.State)
-	if err := v.readHolds(ctx, heads[v.HoldRef()]); err != nil {
-		return nil, err
-	}
-	if err := r.ReadExternal(ctx, s, v.State); err != nil {
-		return nil, err
-	}
-	return v, cmp.Or(v.checkLost(ctx), v.CheckInputs(ctx))
+	return v, v.complete(ctx, heads[v.HoldRef()])
 }
 
-// CheckInputs finds the Units with outdated inputs. Reading and refreshing a view include it; SetDesired does not.
-func (v *View) CheckInputs(ctx context.Context) error {
-	_, err := v.freshness.Check(ctx, v.State, v.Origins())
+// The methods complete, checkInputs, load and readHolds fill in a View that nobody else has yet.
+
+// complete adds the holds, the other environments and the outdated inputs. holdHead is the head of the hold branch.
+func (v *View) complete(ctx context.Context, holdHead *gitstate.Snapshot) (err error) {
+	if err := v.readHolds(ctx, holdHead); err != nil {
+		return err
+	}
+	if v.State, err = v.repository.ReadExternal(ctx, v.Scope, v.State); err != nil {
+		return err
+	}
+	return cmp.Or(v.checkLost(ctx), v.checkInputs(ctx))
+}
+
+// checkInputs finds the Units with outdated inputs.
+func (v *View) checkInputs(ctx context.Context) error {
+	outdated, err := v.freshness.Check(ctx, v.State, v.Origins())
+	v.State = v.State.WithOutdated(outdated)
 	return err
 }
 
@@ -143,10 +154,11 @@ func (v *View) At(desired, hold *gitstate.Snapshot) bool {
 	return v.Desired.Revision() == orEmpty(desired).Revision() && v.HoldRevision == orEmpty(hold).Revision()
 }
 
-// ReadAt returns the view at two commits. A missing branch is nil.
+// ReadAt returns the view at two commits. A missing branch is nil. It fetches nothing, so the view has no holds, no other
+// environments and no outdated inputs.
 func (r *Repository) ReadAt(s *Scope, desired, observedHead *gitstate.Snapshot) (*View, error) {
 	v := &View{Scope: s, Desired: orEmpty(desired), Observed: orEmpty(observedHead), Cache: observed.NewCache(), repository: r,
-		origins: r.newOrigins(s), freshness: r.newChecker(), services: s.policyInForce().declaredServices()}
+		origins: r.newOrigins(s), freshness: r.newChecker(), others: &others{}, services: s.policyInForce().declaredServices()}
 	return v, v.load()
 }
 
@@ -158,49 +170,47 @@ func orEmpty(head *gitstate.Snapshot) *gitstate.Snapshot {
 	return head
 }
 
-// Refresh moves the view to the current heads. published is the desired head if the caller knows it, or else nil.
-func (v *View) Refresh(ctx context.Context, published *gitstate.Snapshot) error {
+// Refresh returns the view at the current heads. published is the desired head if the caller knows it, or else nil.
+func (v *View) Refresh(ctx context.Context, published *gitstate.Snapshot) (*View, error) {
 	refs := []string{v.Refs.Observed, v.HoldRef()}
 	if published == nil {
 		refs = append(refs, v.Refs.Desired)
 	}
 	heads, err := v.repository.Store.Remote.Fetch(ctx, refs...)
 	if err != nil {
-		return err
+		return v, err
 	}
-	if published == nil {
-		published = heads[v.Refs.Desired]
+	next, err := v.movedTo(cmp.Or(published, heads[v.Refs.Desired]), heads[v.Refs.Observed])
+	if err != nil {
+		return next, err
 	}
-	v.Desired = orEmpty(published)
-	v.Observed = orEmpty(heads[v.Refs.Observed])
-	if err := v.load(); err != nil {
-		return err
+	if err := v.repository.CheckKinds(next.State); err != nil {
+		return next, err
 	}
-	if err := v.repository.CheckKinds(v.State); err != nil {
-		return err
-	}
-	if err := v.readHolds(ctx, heads[v.HoldRef()]); err != nil {
-		return err
-	}
-	if err := v.repository.ReadExternal(ctx, v.Scope, v.State); err != nil {
-		return err
-	}
-	return cmp.Or(v.checkLost(ctx), v.CheckInputs(ctx))
+	next.others = &others{}
+	return next, next.complete(ctx, heads[v.HoldRef()])
 }
 
-// FollowOwnPushes moves the view to the heads that this run has last fetched or pushed. It takes the place of a Refresh that has failed,
+// movedTo returns a copy of the view at two other commits. A missing branch is nil.
+func (v *View) movedTo(desired, observedHead *gitstate.Snapshot) (*View, error) {
+	next := *v
+	next.Desired = orEmpty(desired)
+	next.Observed = orEmpty(observedHead)
+	return &next, next.load()
+}
+
+// AtOwnPushes returns the view at the heads that this run has last fetched or pushed. It takes the place of a Refresh that has failed,
 // and misses the changes of other runs.
-func (v *View) FollowOwnPushes(ctx context.Context) error {
+func (v *View) AtOwnPushes(ctx context.Context) (*View, error) {
 	heads, err := v.repository.Store.Remote.LastSeen(v.Refs.Desired, v.Refs.Observed)
 	if err != nil {
-		return err
+		return v, err
 	}
-	v.Desired = orEmpty(heads[v.Refs.Desired])
-	v.Observed = orEmpty(heads[v.Refs.Observed])
-	if err := v.load(); err != nil {
-		return err
+	next, err := v.movedTo(heads[v.Refs.Desired], heads[v.Refs.Observed])
+	if err != nil {
+		return next, err
 	}
-	return v.CheckInputs(ctx)
+	return next, next.checkInputs(ctx)
 }
 
 // IsReadFailure reports whether an error means that the remote could not be read.
@@ -209,10 +219,25 @@ func IsReadFailure(err error) bool {
 	return failed
 }
 
-// SetDesired moves the view to a desired commit.
-func (v *View) SetDesired(desired *gitstate.Snapshot) error {
-	v.Desired = desired
-	return v.load()
+// WithDesired returns the view at another desired commit. Its inputs are not checked again.
+func (v *View) WithDesired(desired *gitstate.Snapshot) (*View, error) {
+	return v.movedTo(desired, v.Observed)
+}
+
+// AfterPublishing returns the view once a commit is the head of the desired branch.
+func (v *View) AfterPublishing(ctx context.Context, desired *gitstate.Snapshot) (*View, error) {
+	next, err := v.WithDesired(desired)
+	if err != nil {
+		return next, err
+	}
+	return next, next.checkInputs(ctx)
+}
+
+// WithState returns the view with a state that was derived from its own, such as that of a candidate. Desired stays the published commit.
+func (v *View) WithState(state *observed.State) *View {
+	next := *v
+	next.State = state
+	return &next
 }
 
 // load updates State from the two heads.
@@ -233,7 +258,7 @@ func (v *View) load() error {
 	}
 	state.Environment = v.Environment
 	v.State = state
-	v.SetServiceUnits(v.services)
+	v.declareServices()
 	v.repository.lastState.Store(state)
 	return nil
 }
@@ -246,15 +271,19 @@ func (v *View) RequireDesired() error {
 	return nil
 }
 
-// Without returns the state after the deletion of the named Units.
-func (v *View) Without(gone []string) (*observed.State, error) {
+// Without returns the view after the deletion of the named Units.
+func (v *View) Without(gone []string) (*View, error) {
 	paths := map[string]bool{}
 	for _, name := range gone {
 		paths[v.State.Unit(name).Path] = true
 	}
 	desired := v.State.Desired
 	desired.Tree = treeWithout{desired.Tree, paths}
-	return observed.Next(v.State, desired, v.State.Observed)
+	state, err := observed.Next(v.State, desired, v.State.Observed)
+	if err != nil {
+		return v, err
+	}
+	return v.WithState(state), nil
 }
 
 // treeWithout hides some files of a tree.
@@ -268,21 +297,22 @@ func (t treeWithout) Files(prefix string) []gitstate.File {
 	return slices.DeleteFunc(slices.Clone(t.Tree.Files(prefix)), func(f gitstate.File) bool { return t.paths[f.Path] })
 }
 
-// SelectDesired moves the view to a commit in the history of the desired branch. An empty revision keeps the head.
-func (v *View) SelectDesired(ctx context.Context, revision string) error {
+// AtRevision returns the view at a commit in the history of the desired branch. An empty revision keeps the head.
+func (v *View) AtRevision(ctx context.Context, revision string) (*View, error) {
 	if err := v.RequireDesired(); err != nil || revision == "" {
-		return err
+		return v, err
 	}
 	full, err := v.repository.Store.ResolveIn(ctx, v.Desired.Revision(), revision)
 	if err != nil {
-		return fmt.Errorf("%s: %w", v.Refs.Desired, err)
+		return v, fmt.Errorf("%s: %w", v.Refs.Desired, err)
 	}
 	chosen, err := v.repository.Store.SourceSnapshot(ctx, full)
 	if err != nil {
-		return err
+		return v, err
 	}
-	if err := v.SetDesired(chosen); err != nil {
-		return err
+	next, err := v.WithDesired(chosen)
+	if err != nil {
+		return next, err
 	}
-	return v.ReadProducers(ctx, v.State.ExternalProducers())
+	return next.WithProducers(ctx, next.State.ExternalProducers())
 }

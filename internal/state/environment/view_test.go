@@ -35,7 +35,7 @@ func TestRefreshFollowsTheBranches(t *testing.T) {
 		t.Fatal(err)
 	}
 	desired := publish(t, r, s.Refs.Desired, "environment.yaml", data)
-	if err := view.Refresh(t.Context(), nil); err != nil {
+	if view, err = view.Refresh(t.Context(), nil); err != nil {
 		t.Fatal(err)
 	}
 	if want, got := desired.Revision(), view.Desired.Revision(); want != got {
@@ -49,14 +49,14 @@ func TestRefreshFollowsTheBranches(t *testing.T) {
 	seen := publish(t, r, s.Refs.Observed, evidence.Path(), data)
 	gittest.Run(t, "", "--git-dir", remote, "update-ref", "-d", "refs/heads/"+s.Refs.Desired)
 	want := "has evidence of its commits " + desired.Revision()[:12] + ": it was deleted"
-	if err := view.Refresh(t.Context(), nil); err == nil || !strings.Contains(err.Error(), want) {
+	if view, err = view.Refresh(t.Context(), nil); err == nil || !strings.Contains(err.Error(), want) {
 		t.Fatalf("the desired branch is gone: want an error with %q, got %v", want, err)
 	}
 	if want, got := seen.Revision(), view.Observed.Revision(); want != got {
 		t.Errorf("the observed branch is at %q, want %s", got, want)
 	}
 	// Whoever has just published the desired head knows better than the remote that is asked a moment later.
-	if err := view.Refresh(t.Context(), desired); err != nil {
+	if _, err := view.Refresh(t.Context(), desired); err != nil {
 		t.Errorf("the desired head is known: %v", err)
 	}
 }

@@ -26,12 +26,11 @@ type Checker struct {
 	results map[string]*document.Node // of earlier Receipts, by blob ID
 }
 
-// Check records the outdated inputs in a state, and reports whether all inputs are current.
-func (c *Checker) Check(ctx context.Context, state *observed.State, origins origin.Set) (current bool, err error) {
+// Check returns the outdated inputs of a state, for State.WithOutdated.
+func (c *Checker) Check(ctx context.Context, state *observed.State, origins origin.Set) (observed.Outdated, error) {
 	outdated, err := c.find(ctx, state, origins)
 	awaitRestoredProducers(state, origins, outdated)
-	state.SetOutdated(outdated)
-	return len(outdated) == 0, err
+	return outdated, err
 }
 
 // find returns the outdated inputs of all Units that are not being deleted.

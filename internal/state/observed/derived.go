@@ -7,7 +7,8 @@ import (
 	"sync"
 )
 
-// derived holds indexes that are computed on first use. Next keeps their unchanged parts.
+// derived holds indexes that are computed on first use. Next keeps their unchanged parts. They depend only on the two commits, so
+// the copies that WithExternal and WithOutdated return share them.
 type derived struct {
 	derivedMu     sync.Mutex
 	names         []string            // sorted
@@ -97,21 +98,23 @@ func (s *State) Consumers(producer string) []string {
 }
 
 // Touched returns the Units whose documents, evidence, blocks or outdated inputs may differ between s and the earlier State since.
-// A rebuild uses it to skip all other Units. known is false unless s is since, or was derived from it by at most maxLineage calls
-// of Next.
+// A rebuild uses it to skip all other Units. known is false unless s has the commits of since, or was derived from it by at most
+// maxLineage calls of Next. It is also false if a producer in another environment differs.
 func (s *State) Touched(since *State) (names []string, known bool) {
 	if s == since {
 		return nil, true
 	}
-	if since == nil || since.id == nil {
+	if since == nil || since.id == nil || !maps.Equal(s.external.Producers, since.external.Producers) {
 		return nil, false
 	}
-	at := slices.IndexFunc(s.lineage, func(a ancestor) bool { return a.id == since.id })
-	if at < 0 {
-		return nil, false
-	}
-	for _, a := range s.lineage[at:] {
-		names = append(names, a.touched...)
+	if s.id != since.id {
+		at := slices.IndexFunc(s.lineage, func(a ancestor) bool { return a.id == since.id })
+		if at < 0 {
+			return nil, false
+		}
+		for _, a := range s.lineage[at:] {
+			names = append(names, a.touched...)
+		}
 	}
 	names = slices.AppendSeq(slices.AppendSeq(names, maps.Keys(since.outdated)), maps.Keys(s.outdated))
 	slices.Sort(names)

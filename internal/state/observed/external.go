@@ -1,7 +1,6 @@
 package observed
 
 import (
-	"maps"
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
@@ -15,25 +14,14 @@ type External struct {
 	Consumers map[string][]string
 }
 
-// External returns the producers and consumers in other environments that have been read so far.
-func (s *State) External() External {
-	if e := s.external.Load(); e != nil {
-		return *e
-	}
-	return External{}
-}
+// External returns the producers and consumers in other environments that the State has.
+func (s *State) External() External { return s.external }
 
-// SetExternal attaches other environments. If a producer differs, everything derived from earlier states is discarded.
-func (s *State) SetExternal(e External) {
-	before := s.External()
-	s.external.Store(&e)
-	if maps.Equal(before.Producers, e.Producers) {
-		return
-	}
-	s.statusMu.Lock()
-	defer s.statusMu.Unlock()
-	s.statuses = nil
-	s.lineage = nil
+// WithExternal returns the State with other producers and consumers in other environments.
+func (s *State) WithExternal(e External) *State {
+	next := *s
+	next.external = e
+	return &next
 }
 
 // Locate returns the state that holds a Unit, and the Unit's name there. The state is nil if its environment has not been read.

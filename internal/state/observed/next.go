@@ -25,7 +25,7 @@ func Next(before *State, desired, observed Plane) (*State, error) {
 		return nil, err
 	}
 	s.ServiceUnits = before.ServiceUnits
-	s.external.Store(before.external.Load())
+	s.external = before.external
 	return s, nil
 }
 
@@ -48,7 +48,7 @@ func readChanges(before *State, desired, observed Plane) (*State, error) {
 	}
 	s := &State{Desired: desired, Observed: observed, Environment: before.Environment, Blocks: before.Blocks,
 		units: before.units, receipts: before.receipts, opaque: before.opaque, cache: before.cache, outdated: before.outdated,
-		Roots: before.Roots.next(desired, inDesired), derived: derived{id: new(int)}}
+		Roots: before.Roots.next(desired, inDesired), derived: &derived{id: new(int)}}
 	t := transition{before, s, map[string]bool{}}
 	if err := t.nextDesired(inDesired); err != nil {
 		return nil, fmt.Errorf("read %s: %w", desired.Ref, err)

@@ -35,9 +35,13 @@ const (
 	LiftHold                     // a hold pins the value, so it is not pending work
 )
 
-// SetOutdated makes Status report outdated inputs. Without it, a status only says whether a Unit's own document is deployed,
-// which is all that matters for a past state.
-func (s *State) SetOutdated(o Outdated) { s.outdated = o }
+// WithOutdated returns a State whose Status reports these outdated inputs. Without any, a status only says whether a Unit's own
+// document is deployed, which is all that matters for a past state.
+func (s *State) WithOutdated(o Outdated) *State {
+	next := *s
+	next.outdated = o
+	return &next
+}
 
 // OutdatedInputs returns the outdated inputs of a Unit that have one of the remedies.
 func (s *State) OutdatedInputs(name string, remedies ...Remedy) []OutdatedInput {

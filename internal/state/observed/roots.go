@@ -43,7 +43,7 @@ func newRoots(desired Plane, known *rootSet) *Roots {
 
 // readRoots decodes the Stacks and StackTemplates of a commit. It reuses those in known whose files are unchanged.
 func readRoots(desired Plane, known *rootSet) *rootSet {
-	scan := &Scan{State: &State{Desired: desired}, Stacks: map[string]*Root{}, Templates: map[string]*Root{}, known: known.byFile}
+	scan := &Scan{State: &State{Desired: desired, derived: &derived{}}, Stacks: map[string]*Root{}, Templates: map[string]*Root{}, known: known.byFile}
 	scan.checkRoots(StackFamily, resource.StacksPath, scan.Stacks)
 	if len(scan.errs) > 0 {
 		return &rootSet{err: scan.errs[0].Err, stacksErr: scan.errs[0].Err}

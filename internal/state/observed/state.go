@@ -12,7 +12,6 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"sync/atomic"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
@@ -49,7 +48,7 @@ type Unit struct {
 // Producers returns the Units of its own environment that the Unit depends on, sorted.
 func (u *Unit) Producers() []string { return slices.Clone(u.producers) }
 
-// A State is an environment at one desired and one observed commit. Load and Next create it.
+// A State is an environment at one desired and one observed commit. Load and Next create it, and nothing changes it once it is shared.
 type State struct {
 	Desired, Observed Plane
 	// Environment is the name for messages, if known.
@@ -66,9 +65,9 @@ type State struct {
 	// opaque are the names of the opaque cleanup roots; see OpaqueRoots.
 	opaque   []string
 	cache    *Cache
-	external atomic.Pointer[External]
+	external External
 	outdated Outdated
-	derived
+	*derived
 }
 
 // A Cache shares decoded documents between calls of Load. It is safe for concurrent use.
@@ -93,7 +92,7 @@ func Load(desired, observed Plane, cache *Cache) (*State, error) {
 
 func newState(desired, observed Plane, cache *Cache) *State {
 	return &State{Desired: desired, Observed: observed, Roots: newRoots(desired, &rootSet{}), units: map[string]*Unit{},
-		receipts: indexReceipts(observed.Tree), cache: cache, derived: derived{id: new(int)}}
+		receipts: indexReceipts(observed.Tree), cache: cache, derived: &derived{id: new(int)}}
 }
 
 func (s *State) loadUnits() error {

@@ -1,6 +1,7 @@
-package apply
+package environment
 
 import (
+	"context"
 	"io/fs"
 	"maps"
 	"slices"
@@ -8,7 +9,6 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
-	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
@@ -22,10 +22,25 @@ type candidateTree struct {
 
 var _ observed.Differing = (*candidateTree)(nil)
 
-// StateAfter returns the state that publishing a candidate on a view would give. It reuses the unchanged parts of a previous state.
-func StateAfter(previous *observed.State, view *environment.View, c *desired.Candidate) (*observed.State, error) {
-	tree := &candidateTree{candidate: c, current: view.Desired}
-	return observed.Next(previous, observed.Plane{Ref: view.Refs.Desired, Revision: view.Desired.Revision(), Tree: tree}, view.State.Observed)
+// After returns the view with the state that publishing a candidate would give. Its inputs are not checked again, and Desired stays the
+// commit that the candidate was built on.
+func (v *View) After(c *desired.Candidate) (*View, error) {
+	plane := observed.Plane{Ref: v.Refs.Desired, Revision: v.Desired.Revision(), Tree: &candidateTree{candidate: c, current: v.Desired}}
+	state, err := observed.Next(v.State, plane, v.State.Observed)
+	if err != nil {
+		return v, err
+	}
+	state.Environment = v.Environment
+	return v.WithState(state.WithExternal(c.External)), nil
+}
+
+// Preview is After with the outdated inputs of the new state.
+func (v *View) Preview(ctx context.Context, c *desired.Candidate) (*View, error) {
+	next, err := v.After(c)
+	if err != nil {
+		return next, err
+	}
+	return next, next.checkInputs(ctx)
 }
 
 // Files implements observed.Tree. All files of a desired ref are regular.
