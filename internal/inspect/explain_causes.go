@@ -26,18 +26,17 @@ func causes(prior, current *resource.Unit, filesChanged bool, external []string)
 	for _, name := range external {
 		out = append(out, desired.ExternalInputChanged(name))
 	}
-	resolved := func(key string) []string {
-		return document.ChangedKeys(prior.ResolvedInputs().Get(key), current.ResolvedInputs().Get(key))
-	}
-	if names := resolved("receipts"); len(names) > 0 {
+	before, after := prior.ResolvedInputs(), current.ResolvedInputs()
+	if names := before.Receipts().ChangedIn(after.Receipts()); len(names) > 0 {
 		out.Add("upstream observations changed: " + strings.Join(names, ", "))
 	}
-	for _, key := range []string{"artifacts", "importedArtifacts"} {
-		if names := resolved(key); len(names) > 0 {
+	own, imported := before.Artifacts().ChangedIn(after.Artifacts()), before.ImportedArtifacts().ChangedIn(after.ImportedArtifacts())
+	for _, names := range [][]string{own, imported} {
+		if len(names) > 0 {
 			out.Add("upstream artifacts changed: " + strings.Join(names, ", "))
 		}
 	}
-	if keys := resolved("promotions"); len(keys) > 0 {
+	if keys := before.Promotions().ChangedIn(after.Promotions()); len(keys) > 0 {
 		out.Add("reviewed promotion inputs changed: " + strings.Join(keys, ", "))
 	}
 	if !document.Equal(resource.SpecValues(prior.Spec), resource.SpecValues(current.Spec)) {

@@ -47,7 +47,7 @@ func TestDesiredFromAuthored(t *testing.T) {
 				}
 				resolved[template.Pointer] = value
 			}
-			spec, err := BuildDesiredSpec(authored.Kind, authored.Substitute(resolved), want.Source(), want.ResolvedInputs(), want.Spec.Get("materialization"))
+			spec, err := BuildDesiredSpec(authored.Kind, authored.Substitute(resolved), want.Source(), want.ResolvedInputs().Node(), want.Spec.Get("materialization"))
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -125,7 +125,7 @@ func NewReceipt(u *Unit, qualified, unitBlob, desiredRevision string, controller
 		Result:          result,
 		Artifacts:       artifacts,
 	}
-	if inputs := u.ResolvedInputs(); !inputs.IsNull() {
+	if inputs := u.ResolvedInputs().Node(); !inputs.IsNull() {
 		r.ResolvedInputs = document.NewMap()
 		for _, f := range inputs.Fields() {
 			if !f.Value.IsNull() {

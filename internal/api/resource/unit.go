@@ -2,7 +2,6 @@ package resource
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/shape"
@@ -86,9 +85,6 @@ func (u *Unit) Reconciles() bool {
 // Source returns the source of the Unit, nil for one without.
 func (u *Unit) Source() *Source { return document.As[*Source](u.Spec.Get("source")) }
 
-// ResolvedInputs returns the fingerprints of the referenced documents: the five-key mapping, or a null node.
-func (u *Unit) ResolvedInputs() *document.Node { return u.Spec.Get("resolvedInputs") }
-
 // Producers returns the qualified names of the Units whose Receipts or artifacts the spec was resolved from, and those of
 // dependsOn, rerunAfter and fromOutput, sorted. Units of other environments are left out.
 func (u *Unit) Producers() []string {
@@ -106,20 +102,7 @@ func (u *Unit) ExternalProducers() []string {
 
 // reads returns the Units whose Receipts, artifacts or secret outputs the Unit reads, unsorted and with duplicates.
 func (u *Unit) reads() []string {
-	return append(producersIn(u.ResolvedInputs()), OutputProducers(u.Kind, u.Spec)...)
-}
-
-// producersIn returns the Units whose Receipts or artifacts are listed in spec.resolvedInputs.
-func producersIn(inputs *document.Node) (names []string) {
-	for _, f := range inputs.Get("receipts").Fields() {
-		names = append(names, f.Key)
-	}
-	for _, f := range inputs.Get("artifacts").Fields() {
-		if i := strings.LastIndexByte(f.Key, '/'); i > 0 {
-			names = append(names, f.Key[:i])
-		}
-	}
-	return names
+	return append(u.ResolvedInputs().Producers(), OutputProducers(u.Kind, u.Spec)...)
 }
 
 // A Source locates the files of a Unit.

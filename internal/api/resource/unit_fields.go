@@ -19,7 +19,7 @@ func (u *Unit) PayloadDigest() string { return u.Materialization().Get("digest")
 
 // ImportEvidence returns an entry for each Artifact that the Unit imports from a promotion.
 func (u *Unit) ImportEvidence() []document.Field {
-	return u.ResolvedInputs().Get("importedArtifactEvidence").Fields()
+	return u.ResolvedInputs().ImportEvidence().Fields()
 }
 
 // RerunAfter returns the Units after whose deployment the Unit runs again.

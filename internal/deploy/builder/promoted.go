@@ -90,9 +90,7 @@ func directConsumers(view *environment.View, partition string) []string {
 		if u == nil {
 			return true // it is new, and waits for its first values
 		}
-		inputs := u.ResolvedInputs()
-		reads := len(inputs.Get("receipts").Fields())+len(inputs.Get("artifacts").Fields()) > 0
-		needsValues := reads || view.State.Blocks[name] != ""
+		needsValues := len(u.ResolvedInputs().Producers()) > 0 || view.State.Blocks[name] != ""
 		inPartition := partition == "" || u.Metadata.Partition() == partition
 		if !needsValues || !inPartition {
 			return false

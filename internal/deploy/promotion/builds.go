@@ -138,8 +138,8 @@ func (w *walk) producer(ctx context.Context, s *Stage, u *observed.Unit) error {
 
 // consumer follows all Artifacts and promoted values that a Unit has read.
 func (w *walk) consumer(ctx context.Context, s *Stage, u *observed.Unit) error {
-	for _, f := range u.ResolvedInputs().Get("artifacts").Fields() {
-		if producer := s.State.Unit(path.Dir(f.Key)); producer != nil {
+	for _, name := range u.ResolvedInputs().ArtifactProducers() {
+		if producer := s.State.Unit(name); producer != nil {
 			if err := w.producer(ctx, s, producer); err != nil {
 				return err
 			}

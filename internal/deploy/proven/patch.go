@@ -235,8 +235,8 @@ func (p *patch) keepsValues(u *unit) bool {
 
 // promotedInputs returns the Units of the source that a desired Unit has read with fromPromotion.
 func promotedInputs(u *resource.Unit) (names []string) {
-	for _, f := range u.ResolvedInputs().Get("promotions").Fields() {
-		name, _, _ := strings.Cut(f.Key, "#")
+	for key := range u.ResolvedInputs().Promotions().All() {
+		name, _, _ := strings.Cut(key, "#")
 		names = append(names, name)
 	}
 	return names

@@ -2,10 +2,8 @@ package proven
 
 import (
 	"maps"
-	"path"
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -139,7 +137,5 @@ func (d *draft) counterpartName(ours *observed.Unit) string {
 
 // takesValues reports whether a Unit reads the outputs or Artifacts of a producer, and does not just run after it.
 func takesValues(u *resource.Unit, producer string) bool {
-	read := u.ResolvedInputs()
-	return read.Get("receipts").Has(producer) || slices.Contains(resource.OutputProducers(u.Kind, u.Spec), producer) ||
-		slices.ContainsFunc(read.Get("artifacts").Fields(), func(f document.Field) bool { return path.Dir(f.Key) == producer })
+	return u.ResolvedInputs().Reads(producer) || slices.Contains(resource.OutputProducers(u.Kind, u.Spec), producer)
 }

@@ -129,7 +129,7 @@ func builtFrom(u *resource.Unit, recorded references.Record, authored *resource.
 	if slices.ContainsFunc(recorded, func(ref *expression.Reference) bool { return !declared.Has(ref) }) {
 		return false
 	}
-	spec, err := resource.BuildDesiredSpec(u.Kind, resource.AsWritten(u.Kind, spec, u.Spec), source, u.ResolvedInputs(), u.Materialization())
+	spec, err := resource.BuildDesiredSpec(u.Kind, resource.AsWritten(u.Kind, spec, u.Spec), source, u.ResolvedInputs().Node(), u.Materialization())
 	return err == nil && document.Equal(spec, u.Spec)
 }
 

@@ -51,7 +51,7 @@ func (a approvals) reason(u report.UnitResult) string {
 		return "it was not planned: it waits on " + awaitedValues(f.Awaited)
 	}
 	for _, producer := range u.Producers {
-		if a.reasons[producer] != "" && known.next.Unit(u.Unit) != nil && known.next.Unit(u.Unit).ResolvedInputs().Get("receipts").Has(producer) {
+		if a.reasons[producer] != "" && known.next.Unit(u.Unit) != nil && known.next.Unit(u.Unit).ResolvedInputs().Receipts().Has(producer) {
 			return "it reads " + producer + ", whose plan is incomplete"
 		}
 	}

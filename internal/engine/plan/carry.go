@@ -27,10 +27,8 @@ func (p *planning) carries(ctx context.Context, t runner.Task) bool {
 	if len(t.Preview.Unknown) > 0 || p.known.rereadReason(name) != "" {
 		return false
 	}
-	for _, read := range t.Unit.ResolvedInputs().Get("receipts").Fields() {
-		if p.known.mayChangeUnrecordedOutputs(read.Key) {
-			return false
-		}
+	if slices.ContainsFunc(t.Unit.ResolvedInputs().Receipts().Keys(), p.known.mayChangeUnrecordedOutputs) {
+		return false
 	}
 	t.Equal = p.session.EqualInputs(ctx, p.equalInputs, t)
 	return t.Equal == runner.CarryEqual && t.MayRestamp()

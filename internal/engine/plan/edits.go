@@ -100,7 +100,7 @@ func (p *planning) onlyRepins(ctx context.Context, files *inputs.Comparer, name 
 		return false
 	}
 	// A producer that has run already has no plan here, so its new fingerprint may stand for any change.
-	if !document.Equal(before.ResolvedInputs(), proposed.ResolvedInputs()) {
+	if !document.Equal(before.ResolvedInputs().Node(), proposed.ResolvedInputs().Node()) {
 		return false
 	}
 	if !reflect.DeepEqual(before.Metadata, after.Metadata) || !document.Equal(unpinnedSpec(before), unpinnedSpec(after)) {

@@ -4,10 +4,8 @@ import (
 	"context"
 	"errors"
 	"maps"
-	"path"
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
 	"github.com/gitopsctr/gitopsctr/internal/git/transport"
@@ -130,16 +128,14 @@ func (c *check) isNewer(ctx context.Context, commit string) (bool, error) {
 // readersOf returns the desired Units that have values from the Receipt or the Artifacts of a producer in another environment.
 func (t *target) readersOf(producer string) []string {
 	return slices.DeleteFunc(t.view.State.Names(), func(name string) bool {
-		inputs := t.history.Current(name).Spec.Get("resolvedInputs")
-		isOwn := func(artifact document.Field) bool { return path.Dir(artifact.Key) == producer }
-		return !inputs.Get("receipts").Has(producer) && !slices.ContainsFunc(inputs.Get("artifacts").Fields(), isOwn)
+		return !resource.ResolvedInputsOf(t.history.Current(name).Spec).Reads(producer)
 	})
 }
 
 // readsReceipt reports whether a version has its values from this Receipt of a producer, or from its Artifacts.
 func readsReceipt(v history.Version, producer string, r *observed.Receipt) bool {
-	inputs := v.Spec.Get("resolvedInputs")
-	return inputs.Path("receipts", producer).Str() == r.Blob || slices.ContainsFunc(r.Artifacts, func(a resource.ArtifactDescriptor) bool {
-		return inputs.Path("artifacts", producer+"/"+a.Name).Str() == a.Digest
+	inputs := resource.ResolvedInputsOf(v.Spec)
+	return inputs.Receipts().Get(producer) == r.Blob || slices.ContainsFunc(r.Artifacts, func(a resource.ArtifactDescriptor) bool {
+		return inputs.Artifacts().Get(producer+"/"+a.Name) == a.Digest
 	})
 }

@@ -70,15 +70,15 @@ func (c *Causes) addSpecChanges(current *observed.Unit, spec *document.Node) {
 		c.Add("new Unit")
 		return
 	}
-	oldInputs, newInputs := current.ResolvedInputs(), spec.Get("resolvedInputs")
-	if changed := document.ChangedKeys(oldInputs.Get("receipts"), newInputs.Get("receipts")); len(changed) > 0 {
+	oldInputs, newInputs := current.ResolvedInputs(), resource.ResolvedInputsOf(spec)
+	if changed := oldInputs.Receipts().ChangedIn(newInputs.Receipts()); len(changed) > 0 {
 		c.Add("upstream observations changed: " + strings.Join(changed, ", "))
 	}
-	if changed := document.ChangedKeys(oldInputs.Get("artifacts"), newInputs.Get("artifacts")); len(changed) > 0 {
+	if changed := oldInputs.Artifacts().ChangedIn(newInputs.Artifacts()); len(changed) > 0 {
 		c.Add("upstream artifacts changed: " + strings.Join(changed, ", "))
 	}
 	if !document.Equal(resource.SpecValues(current.Spec), resource.SpecValues(spec)) {
-		if document.Equal(oldInputs, newInputs) {
+		if document.Equal(oldInputs.Node(), newInputs.Node()) {
 			// No reference brought a new value, so the author edited the spec. The input hash covers the spec, so a new hash no
 			// longer shows that a file changed.
 			*c = slices.DeleteFunc(*c, func(cause Cause) bool { return cause.Kind == InputChange })

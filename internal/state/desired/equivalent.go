@@ -2,7 +2,6 @@ package desired
 
 import (
 	"cmp"
-	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
@@ -55,13 +54,16 @@ func sameImports(a, b *Imports) bool {
 // SamePromoted reports whether a desired Unit was resolved from the same promoted documents as the declaration would be.
 func (d *Declaration) SamePromoted(current *resource.Unit, p *Promotion) bool {
 	same := true
-	recorded := current.ResolvedInputs().Get("promotions").Fields()
+	recorded := map[string]bool{}
+	for _, fingerprint := range current.ResolvedInputs().Promotions().All() {
+		recorded[fingerprint] = true
+	}
 	err := expression.Walk("", d.Unit.Spec, func(r *expression.Reference) error {
 		if r.Kind != expression.FromPromotion {
 			return nil
 		}
 		fingerprint, err := p.fingerprint(r, d.Name())
-		same = same && slices.ContainsFunc(recorded, func(f document.Field) bool { return f.Value.Str() == fingerprint })
+		same = same && recorded[fingerprint]
 		return err
 	})
 	return same && err == nil

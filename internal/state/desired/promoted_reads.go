@@ -42,12 +42,12 @@ func (d *Declaration) PromotedReads(known func(unit string) bool) (reads []Promo
 
 // RecordedReads returns the values that a desired Unit has taken from its promotion. Those of imports have no Pointer.
 func RecordedReads(state *observed.State, u *observed.Unit) (reads []PromotedRead) {
-	for _, f := range u.ResolvedInputs().Get("promotions").Fields() {
-		unit, rest, _ := strings.Cut(f.Key, "#")
+	for key := range u.ResolvedInputs().Promotions().All() {
+		unit, rest, _ := strings.Cut(key, "#")
 		artifact, _, _ := strings.Cut(rest, "/")
 		reads = append(reads, PromotedRead{Unit: unit, Artifact: artifact, Pointer: strings.TrimPrefix(rest, artifact)})
 	}
-	evidence := u.ResolvedInputs().Get("importedArtifactEvidence")
+	evidence := u.ResolvedInputs().ImportEvidence()
 	if len(evidence.Fields()) == 0 {
 		return reads
 	}

@@ -21,7 +21,7 @@ func (r *resolver) resolveFrozen(ctx context.Context, in *unitInput, current *ob
 	// record must not be.
 	in.references = references.Read(r.State.Desired.Tree, in.name, current.Spec)
 	spec := current.Spec
-	fingerprints := current.ResolvedInputs()
+	fingerprints := current.ResolvedInputs().Node()
 	for _, outdated := range r.State.OutdatedInputs(in.name, observed.ResolveAgain) {
 		receipt, err := r.State.Receipt(outdated.Producer)
 		if err != nil {
@@ -47,7 +47,7 @@ func (r *resolver) resolveFrozen(ctx context.Context, in *unitInput, current *ob
 	// A producer from which the Unit keeps an older value keeps its fingerprint too, so that status goes on reporting that value.
 	for _, pinned := range r.State.OutdatedInputs(in.name, observed.LiftHold) {
 		if pinned.Artifact == "" {
-			fingerprints = fingerprints.WithAt("/receipts/"+document.PointerToken(pinned.Producer), current.ResolvedInputs().Path("receipts", pinned.Producer))
+			fingerprints = fingerprints.WithAt("/receipts/"+document.PointerToken(pinned.Producer), current.ResolvedInputs().Node().Path("receipts", pinned.Producer))
 		}
 	}
 	return r.complete(ctx, in, spec, fingerprints)

@@ -52,5 +52,5 @@ func (l vanishedLookup) lastValue(ref *expression.Reference) (value *document.No
 		return nil, ""
 	}
 	value, _ = current.Spec.At(ref.At) // Read has checked the pointer
-	return value, current.ResolvedInputs().Path("receipts", ref.Unit).Str()
+	return value, current.ResolvedInputs().Receipts().Get(ref.Unit)
 }

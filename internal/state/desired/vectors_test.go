@@ -179,7 +179,7 @@ spec:
 	blobs := s.promotion.Tree.Files("")
 	want := []string{blobs[1].Blob, blobs[0].Blob} // of web, net
 	var found []string
-	for _, f := range got.ResolvedInputs().Get("promotions").Fields() {
+	for _, f := range got.ResolvedInputs().Node().Get("promotions").Fields() {
 		found = append(found, f.Value.Str())
 	}
 	if diff := cmp.Diff(want, found); diff != "" {
@@ -190,7 +190,7 @@ spec:
 // fingerprintKeys are the keys of resolvedInputs in written order, with null for what is null.
 func fingerprintKeys(u *resource.Unit) []string {
 	var keys []string
-	for _, group := range u.ResolvedInputs().Fields() {
+	for _, group := range u.ResolvedInputs().Node().Fields() {
 		if group.Value.IsNull() {
 			keys = append(keys, group.Key+": null")
 			continue

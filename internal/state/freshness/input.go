@@ -37,11 +37,11 @@ func replacedInputs(state *observed.State, u *observed.Unit) (replaced []input) 
 			replaced = append(replaced, in)
 		}
 	}
-	for _, f := range u.ResolvedInputs().Get("receipts").Fields() {
-		add(input{producer: f.Key, fingerprint: f.Value.Str()})
+	for producer, blob := range u.ResolvedInputs().Receipts().All() {
+		add(input{producer: producer, fingerprint: blob})
 	}
-	for _, f := range u.ResolvedInputs().Get("artifacts").Fields() {
-		add(input{producer: path.Dir(f.Key), artifact: path.Base(f.Key), fingerprint: f.Value.Str()})
+	for key, digest := range u.ResolvedInputs().Artifacts().All() {
+		add(input{producer: path.Dir(key), artifact: path.Base(key), fingerprint: digest})
 	}
 	return replaced
 }

@@ -41,17 +41,17 @@ func ReadDeployment(tree Tree, name, uid string) (resource.Deployment, error) {
 //   - "db@changes", if db is in its rerunAfter.
 func (s *State) InputGenerations(u *Unit) (resource.Generations, error) {
 	generations := resource.Generations{}
-	for _, f := range u.ResolvedInputs().Get("receipts").Fields() {
-		owner, producer := s.Locate(f.Key)
+	for name := range u.ResolvedInputs().Receipts().All() {
+		owner, producer := s.Locate(name)
 		if owner == nil {
 			continue
 		}
 		receipt, err := owner.Receipt(producer)
 		if err != nil {
-			return nil, fmt.Errorf("the producer %s of %s: %w", f.Key, u.Name, err)
+			return nil, fmt.Errorf("the producer %s of %s: %w", name, u.Name, err)
 		}
 		if receipt != nil && receipt.Deployment.OutputGeneration > 0 {
-			generations[f.Key] = receipt.Deployment.OutputGeneration
+			generations[name] = receipt.Deployment.OutputGeneration
 		}
 	}
 	for _, use := range resource.OutputsRead(u.Kind, u.Spec) {

@@ -32,7 +32,7 @@ func (as Artifacts) ImagePins(name string) []ImagePin {
 		return nil
 	}
 	resolved := u.ResolvedInputs()
-	if resolved.Get("artifacts").IsNull() && resolved.Get("promotions").IsNull() && resolved.Get("importedArtifacts").IsNull() {
+	if !resolved.Artifacts().Recorded() && !resolved.Promotions().Recorded() && !resolved.ImportedArtifacts().Recorded() {
 		return nil
 	}
 	var pins []ImagePin
@@ -42,12 +42,12 @@ func (as Artifacts) ImagePins(name string) []ImagePin {
 			pins = append(pins, ImagePin{URI: text})
 		}
 	}
-	if len(pins) == 0 || resolved.Get("artifacts").IsNull() {
+	if len(pins) == 0 {
 		return pins
 	}
-	for _, f := range resolved.Get("artifacts").Fields() {
-		if slash := strings.LastIndexByte(f.Key, '/'); slash > 0 {
-			as.setProducer(pins, f.Key[:slash], f.Key[slash+1:])
+	for key := range resolved.Artifacts().All() {
+		if slash := strings.LastIndexByte(key, '/'); slash > 0 {
+			as.setProducer(pins, key[:slash], key[slash+1:])
 		}
 	}
 	return pins

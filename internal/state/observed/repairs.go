@@ -5,7 +5,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
@@ -40,8 +39,8 @@ func (s *State) ChangedInputs(u *resource.Unit, then, now resource.Generations) 
 			others++
 		}
 	}
-	for _, f := range u.ResolvedInputs().Get("receipts").Fields() {
-		count(f.Key, f.Value.Str())
+	for producer, blob := range u.ResolvedInputs().Receipts().All() {
+		count(producer, blob)
 	}
 	for key, generation := range now {
 		if producer, _, _ := strings.Cut(strings.TrimSuffix(key, resource.RerunSuffix), "#"); then[key] != generation {
@@ -53,8 +52,8 @@ func (s *State) ChangedInputs(u *resource.Unit, then, now resource.Generations) 
 
 // ReadsRepaired reports whether a Unit reads the Receipt of a producer whose last run was a drift repair.
 func (s *State) ReadsRepaired(u *Unit) bool {
-	return slices.ContainsFunc(u.ResolvedInputs().Get("receipts").Fields(), func(f document.Field) bool {
-		receipt := s.receiptOf(f.Key)
+	return slices.ContainsFunc(u.ResolvedInputs().Receipts().Keys(), func(producer string) bool {
+		receipt := s.receiptOf(producer)
 		return receipt != nil && len(receipt.Deployment.Repaired) > 0
 	})
 }

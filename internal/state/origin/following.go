@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/state/holds"
@@ -107,8 +106,8 @@ func (s Set) changesSince(ctx context.Context, u *observed.Unit, revision string
 // readAgain returns the producers whose Receipts or Artifacts two documents of a Unit have read in different versions.
 func readAgain(then, now *resource.Unit) []string {
 	before, after := then.ResolvedInputs(), now.ResolvedInputs()
-	producers := document.ChangedKeys(before.Get("receipts"), after.Get("receipts"))
-	for _, artifact := range document.ChangedKeys(before.Get("artifacts"), after.Get("artifacts")) {
+	producers := before.Receipts().ChangedIn(after.Receipts())
+	for _, artifact := range before.Artifacts().ChangedIn(after.Artifacts()) {
 		producers = append(producers, path.Dir(artifact))
 	}
 	return producers

@@ -31,7 +31,7 @@ func (s Set) hasCurrentArtifact(then *resource.Unit, in observed.OutdatedInput) 
 		return false
 	}
 	descriptor, _ := receipt.Artifact(in.Artifact)
-	if then.ResolvedInputs().Path("artifacts", in.Producer+"/"+in.Artifact).Str() == descriptor.Digest {
+	if then.ResolvedInputs().Artifacts().Get(in.Producer+"/"+in.Artifact) == descriptor.Digest {
 		return true
 	}
 	// The producer has run again, but may have published the same image.

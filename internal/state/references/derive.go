@@ -30,7 +30,7 @@ func Derive(authored *resource.AuthoredUnit, u *resource.Unit, renames Renames) 
 			return nil
 		}
 	}
-	spec, err := resource.BuildDesiredSpec(u.Kind, renames.Spec(u.Kind, expected), u.Source(), u.ResolvedInputs(), u.Materialization())
+	spec, err := resource.BuildDesiredSpec(u.Kind, renames.Spec(u.Kind, expected), u.Source(), u.ResolvedInputs().Node(), u.Materialization())
 	if err != nil || !document.Equal(spec, u.Spec) {
 		return nil
 	}

@@ -1,8 +1,6 @@
 package selection
 
 import (
-	"path"
-
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
@@ -27,11 +25,8 @@ func Desired(state *observed.State, name string) Unit {
 	if u == nil {
 		return Unit{}
 	}
-	node := Unit{Producers: union(u.Producers(), state.Roots.TemplateDependencies(u)), Tested: u.RerunAfter()}
-	for _, artifact := range u.ResolvedInputs().Get("artifacts").Fields() {
-		node.Artifacts = append(node.Artifacts, path.Dir(artifact.Key))
-	}
-	return node
+	return Unit{Producers: union(u.Producers(), state.Roots.TemplateDependencies(u)), Tested: u.RerunAfter(),
+		Artifacts: u.ResolvedInputs().ArtifactProducers()}
 }
 
 // Authored returns the edges of an authored document.
