@@ -46,7 +46,7 @@ func (res result) fill(ctx context.Context, run *report.Run, failed bool) error 
 	waiting := false
 	for i := range units {
 		r := &units[i]
-		res.explain(r, failedProducer[r.Unit], lockedProducer[r.Unit], waitingProducer[r.Unit])
+		res.explain(r, idleUnit{stoppedProducer: failedProducer[r.Unit], leasedProducer: lockedProducer[r.Unit], waitingProducer: waitingProducer[r.Unit]})
 	}
 	res.cycles(units).Fail(units, res.source.candidate)
 	res.failStuckRollbacks(units)
@@ -117,68 +117,57 @@ func (res result) states(ctx context.Context) (units []report.UnitResult, err er
 	return units, nil
 }
 
-// explain adds this run's result to the final state of a Unit, or the reason why the Unit did not run. The producer
-// arguments name a transitive producer that blocks the Unit in that way, or are empty.
-func (res result) explain(r *report.UnitResult, failedProducer, lockedProducer, waitingProducer string) {
+// explain adds this run's result to the final state of a Unit, or the reason why the Unit did not run. idle has the transitive
+// producers that block it.
+func (res result) explain(r *report.UnitResult, idle idleUnit) {
 	u := res.view.State.Unit(r.Unit)
-	_, inReview := slices.BinarySearch(res.source.proposed, r.Unit)
-	var lock apply.Lock
-	if res.source.mode != desiredOnly {
-		lock = res.source.applier.Locked[r.Unit]
-	}
-	// If the new document cannot be built, the Unit fails whatever is found below, even if its previous document was deployed.
-	if d, ok := res.source.candidate.Decision(r.Unit); ok && d.Err != nil {
-		defer func() { r.Outcome, r.Err = report.Failed, cmp.Or(r.Err, d.Err.Error()) }()
-	}
+	_, idle.proposed = slices.BinarySearch(res.source.proposed, r.Unit)
 	status, _ := res.view.State.Status(r.Unit) // an error would have stopped fill before it calls explain
-	dependency := res.ledger.waitingDependency(r.Unit, status)
-	switch record := res.ledger.records[r.Unit]; {
-	case record != nil:
-		res.addTaskResult(r, record.result, status, inReview)
-	case r.State == report.Invalid: // r.Err already explains it
-	case inReview:
-		r.Outcome = report.Waiting // MarkProposed has set the reason
-	case lock.Reason != "":
-		r.Outcome = report.Waiting
-		r.Reason = "its change waits for a lock: " + lock.Reason
-		r.Stuck = lock.Stuck
-	case marked(u):
-		r.Reason = teardown.Pending(u.Metadata, teardown.Blockers(res.view.State, r.Unit))
-		if preview := res.ledger.previews[r.Unit]; preview.NeededApproval != "" {
-			r.NeededApproval = preview.NeededApproval
-			r.Changes = preview.Changes
-			r.PlanText = preview.PlanText
-		}
-	case res.ledger.records[failedProducer] != nil && res.ledger.records[failedProducer].result.Blocked:
-		r.Outcome = report.Waiting
-		r.Reason = "the plan of its producer " + failedProducer + " is blocked"
-	case res.ledger.awaitsAnswer(failedProducer):
-		r.Outcome = report.Waiting
-		r.Reason = "the plan of its producer " + failedProducer + " is not confirmed"
-	case failedProducer != "":
-		r.Outcome = report.Skipped
-		r.Reason = "its producer " + failedProducer + " failed"
-	case lockedProducer != "":
-		r.Outcome = report.Waiting
-		r.Reason = "its producer " + lockedProducer + " is leased by another run"
-	case dependency != "":
-		r.Outcome = report.Waiting
-		r.Reason = "its dependency " + dependency + " waits for its new document"
-	case waitingProducer != "":
-		r.Outcome = report.Waiting
-		r.Reason = "its producer " + waitingProducer + " waits for a dependency"
-	case r.State == report.Ready:
-		r.Outcome = report.Skipped
-		r.Reason = "the run ended before it started"
+	if record := res.ledger.records[r.Unit]; record != nil {
+		res.addTaskResult(r, record.result, status, idle.proposed)
+	} else {
+		res.explainIdle(r, idle, status)
 	}
 	if u != nil {
 		r.Template = inspect.TemplateOf(res.view.State, u)
 	}
+	// If the new document cannot be built, the Unit fails even if its previous document was deployed.
+	if d, ok := res.source.candidate.Decision(r.Unit); ok && d.Err != nil {
+		r.Outcome, r.Err = report.Failed, cmp.Or(r.Err, d.Err.Error())
+	}
 }
 
-// addTaskResult replaces r with the result of the Unit's task, but keeps the fields that describe its final state. inReview
+// explainIdle completes the facts about a Unit without a task, and adds their cause to its result.
+func (res result) explainIdle(r *report.UnitResult, idle idleUnit, status observed.Status) {
+	idle.state = r.State
+	idle.marked = marked(res.view.State.Unit(r.Unit))
+	if res.source.mode != desiredOnly {
+		idle.lock = res.source.applier.Locked[r.Unit]
+	}
+	stopped := res.ledger.records[idle.stoppedProducer]
+	idle.planBlocked = stopped != nil && stopped.result.Blocked
+	idle.planUnconfirmed = res.ledger.awaitsAnswer(idle.stoppedProducer)
+	idle.waitingDependency = res.ledger.waitingDependency(r.Unit, status)
+	cause := idle.cause()
+	idle.describe(cause, r)
+	if cause == markedForDeletion {
+		res.explainDeletion(r)
+	}
+}
+
+// explainDeletion adds what the teardown of a marked Unit waits for, and its plan if that needs an approval.
+func (res result) explainDeletion(r *report.UnitResult) {
+	r.Reason = teardown.Pending(res.view.State.Unit(r.Unit).Metadata, teardown.Blockers(res.view.State, r.Unit))
+	if preview := res.ledger.previews[r.Unit]; preview.NeededApproval != "" {
+		r.NeededApproval = preview.NeededApproval
+		r.Changes = preview.Changes
+		r.PlanText = preview.PlanText
+	}
+}
+
+// addTaskResult replaces r with the result of the Unit's task, but keeps the fields that describe its final state. proposed
 // is set if the Unit's next document waits in a pull request.
-func (res result) addTaskResult(r *report.UnitResult, task report.UnitResult, status observed.Status, inReview bool) {
+func (res result) addTaskResult(r *report.UnitResult, task report.UnitResult, status observed.Status, proposed bool) {
 	final := *r
 	*r = task
 	r.State = final.State
@@ -191,14 +180,14 @@ func (res result) addTaskResult(r *report.UnitResult, task report.UnitResult, st
 		r.Reason = "its plan is not confirmed"
 		r.Err = ""
 	}
-	if r.Outcome == report.Applied && (final.State == report.Wait || inReview) {
+	if r.Outcome == report.Applied && (final.State == report.Wait || proposed) {
 		r.Reason += "; now waits: " + final.Reason
 	}
 	if r.Outcome != report.Waiting && res.ledger.locked(r.Unit, status) {
 		r.Outcome = report.Waiting
 		r.Reason = status.Reason
 	}
-	if inReview && r.Outcome != report.Failed {
+	if proposed && r.Outcome != report.Failed {
 		r.State = report.Wait
 	}
 }
