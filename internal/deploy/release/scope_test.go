@@ -1,0 +1,29 @@
+package release
+
+import (
+	"testing"
+
+	"github.com/gitopsctr/gitopsctr/internal/state/observed/observedtest"
+)
+
+func TestCounterpart(t *testing.T) {
+	t.Parallel()
+	for _, tt := range []struct{ name, ours, theirs, want string }{
+		{"the name comes first", "db=sql", "a=sql db=other", "db"},
+		{"then the first with the kind and directory", "db=sql/", "a=tf:sql b=./sql c=sql", "b"},
+		{"a Unit that is being deleted counts", "db=sql", "a=sql!", "a"},
+		{"without a source, only the name counts", "db", "a", ""},
+		{"another directory does not", "db=sql", "a=other b", ""},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			t.Parallel()
+			got := ""
+			if u := counterpart(observedtest.State(t, tt.ours).Unit("db"), observedtest.State(t, tt.theirs)); u != nil {
+				got = u.Name
+			}
+			if got != tt.want {
+				t.Errorf("want %q, got %q", tt.want, got)
+			}
+		})
+	}
+}
