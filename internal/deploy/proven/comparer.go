@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion"
@@ -105,7 +106,7 @@ func (c *comparer) canKeep(ctx context.Context, u *unit, has string) bool {
 // promoted with that change already.
 func (c *comparer) moves(u *unit) bool {
 	waits := c.Target.State.Blocks[u.formerName()] != ""
-	return !waits && u.current != nil && deployedKey(u.current) != declaredKey(u.Declaration)
+	return !waits && u.current != nil && u.current.SourceKey() != u.Unit.SourceKey()
 }
 
 // unprovenFiles returns the shared files that differ between revision and the commit that the Unit's counterpart runs.
@@ -176,7 +177,7 @@ func (c *comparer) runsSameFiles(ctx context.Context, ours, theirs string) (bool
 	}
 	for _, f := range has {
 		for _, other := range ran {
-			if keyOf(f.Inputs.Kind, f.Inputs.Source) != keyOf(other.Inputs.Kind, other.Inputs.Source) {
+			if resource.SourceKeyOf(f.Inputs.Kind, f.Inputs.Source) != resource.SourceKeyOf(other.Inputs.Kind, other.Inputs.Source) {
 				continue
 			}
 			if differing, err := c.files.NotRun(ctx, f.Inputs, f.Revision(), other.Inputs); err != nil || len(differing) > 0 {

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"maps"
-	"path"
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
@@ -20,14 +19,14 @@ import (
 // yet. u is then pending, and findCounterpart returns a message that says why. Otherwise it returns "".
 func (c *comparer) findCounterpart(ctx context.Context, u *unit) (pending string) {
 	name := u.Name()
-	key := declaredKey(u.Declaration)
+	key := u.Unit.SourceKey()
 	for _, read := range desired.PromotedUnits(u.Declaration) {
 		if c.deployed(read) == nil && c.authoredUnits(ctx)[read] != nil {
 			return c.notDeployed(read)
 		}
 	}
 	u.counterpart = c.deployed(name)
-	if u.counterpart != nil && deployedKey(u.counterpart) == key {
+	if u.counterpart != nil && u.counterpart.SourceKey() == key {
 		return ""
 	}
 	// No deployed Unit has the same name, kind and directory. The source's documents show whether one is still to be deployed.
@@ -35,37 +34,24 @@ func (c *comparer) findCounterpart(ctx context.Context, u *unit) (pending string
 	switch own := authored[name]; {
 	case c.unreadable != nil:
 		return fmt.Sprintf("the documents of %s cannot be read to find its counterpart: %v", c.From.Environment, c.unreadable)
-	case own != nil && (u.counterpart == nil || declaredKey(own) != deployedKey(u.counterpart)):
+	case own != nil && (u.counterpart == nil || own.Unit.SourceKey() != u.counterpart.SourceKey()):
 		return c.notDeployed(name)
 	case u.counterpart != nil || u.Unit.Source() == nil:
 		return ""
 	}
 	// The source has no Unit of this name, so look for the same kind and directory: first deployed, then only in its documents.
 	for _, other := range c.source.Names() {
-		if found := c.deployed(other); found != nil && deployedKey(found) == key {
+		if found := c.deployed(other); found != nil && found.SourceKey() == key {
 			u.counterpart = found
 			return ""
 		}
 	}
 	for _, other := range slices.Sorted(maps.Keys(authored)) {
-		if declaredKey(authored[other]) == key {
+		if authored[other].Unit.SourceKey() == key {
 			return c.notDeployed(other)
 		}
 	}
 	return ""
-}
-
-// A sourceKey is the kind and the directory of a Unit.
-type sourceKey struct{ kind, dir string }
-
-func declaredKey(d *desired.Declaration) sourceKey { return keyOf(d.Kind(), d.Unit.Source()) }
-func deployedKey(u *observed.Unit) sourceKey       { return keyOf(u.Kind, u.Source()) }
-
-func keyOf(kind string, source *resource.Source) sourceKey {
-	if source == nil {
-		return sourceKey{kind: kind}
-	}
-	return sourceKey{kind, path.Clean(source.Path)}
 }
 
 func (c *comparer) notDeployed(name string) string {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 )
@@ -78,7 +79,7 @@ func (h *hotfix) takeFixedFiles(ctx context.Context, u *unit) error {
 // checkMoved refuses a hotfix that changes a Unit's files in a directory which the Unit no longer uses. The fix would be lost.
 func (h *hotfix) checkMoved(ctx context.Context, u *unit, has string) error {
 	then, found := h.requestedInputs(u)
-	if !found || keyOf(then.Kind, then.Source) == declaredKey(u.Declaration) {
+	if !found || resource.SourceKeyOf(then.Kind, then.Source) == u.Unit.SourceKey() {
 		return nil
 	}
 	fixed, err := h.files.Changed(ctx, then, h.fork, h.documents.Revision)

@@ -128,7 +128,7 @@ func (d *draft) counterpartName(ours *observed.Unit) string {
 		return ours.Name
 	}
 	for _, name := range d.source.Names() {
-		if theirs := d.deployed(name); theirs != nil && ours.Source() != nil && deployedKey(theirs) == deployedKey(ours) {
+		if theirs := d.deployed(name); theirs != nil && ours.Source() != nil && theirs.SourceKey() == ours.SourceKey() {
 			return name
 		}
 	}

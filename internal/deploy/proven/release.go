@@ -91,7 +91,7 @@ func (r *release) getsNewContent(ctx context.Context, u *unit) (bool, error) {
 		return false, nil
 	}
 	current := r.currentRevision(ctx, u)
-	if current == "" || deployedKey(u.current) != declaredKey(u.Declaration) {
+	if current == "" || u.current.SourceKey() != u.Unit.SourceKey() {
 		return true, nil
 	}
 	changed, err := r.sharedChanges(ctx, u, current, u.choice.Revision)

@@ -1,7 +1,6 @@
 package release
 
 import (
-	"path"
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
@@ -66,13 +65,12 @@ func suppliers(target *observed.State, u *observed.Unit, source *observed.State)
 
 // counterpart returns the Unit of another environment with the same name, or else with the same kind and directory, or nil.
 func counterpart(u *observed.Unit, other *observed.State) *observed.Unit {
-	own := u.Source()
-	if theirs := other.Unit(u.Name); theirs != nil || own == nil {
+	if theirs := other.Unit(u.Name); theirs != nil || u.Source() == nil {
 		return theirs
 	}
+	key := u.SourceKey()
 	for _, name := range other.Names() {
-		theirs := other.Unit(name)
-		if theirs.Kind == u.Kind && theirs.Source() != nil && path.Clean(theirs.Source().Path) == path.Clean(own.Path) {
+		if theirs := other.Unit(name); theirs.SourceKey() == key {
 			return theirs
 		}
 	}

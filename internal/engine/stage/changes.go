@@ -3,7 +3,6 @@ package stage
 import (
 	"context"
 	"fmt"
-	"path"
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
@@ -127,13 +126,10 @@ func counterparts(ch change, own, theirs *release) []releasedUnit {
 }
 
 func (u releasedUnit) resembles(other releasedUnit) bool {
-	switch {
-	case u.Kind != other.Kind, (u.Source == nil) != (other.Source == nil):
+	if resource.SourceKeyOf(u.Kind, u.Source) != resource.SourceKeyOf(other.Kind, other.Source) {
 		return false
-	case u.Source != nil:
-		return path.Clean(u.Source.Path) == path.Clean(other.Source.Path)
 	}
-	return len(u.externalProducers()) > 0 && slices.Equal(u.externalProducers(), other.externalProducers())
+	return u.Source != nil || (len(u.externalProducers()) > 0 && slices.Equal(u.externalProducers(), other.externalProducers()))
 }
 
 // aspectsOf returns the aspects of a counterpart that a change concerns.
