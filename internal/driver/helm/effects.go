@@ -236,7 +236,9 @@ func (c *comparer) compare(ctx context.Context, e *effect) error {
 	if e.clash = c.findClash(ctx, e, w); e.clash != nil {
 		w.undone = append(w.undone, e.clash.Undone...)
 	}
-	if e.stored == nil || adopts || e.clash != nil || c.drifted(ctx, e) {
+	isNewToRelease := e.stored == nil
+	takesFields := adopts || e.clash != nil
+	if isNewToRelease || takesFields || c.drifted(ctx, e) {
 		c.compareLive(ctx, e, w)
 	} else {
 		e.compareManifests()

@@ -37,6 +37,15 @@ func (k Kind) Transient() bool {
 	return false
 }
 
+// appliesOnlyToPushes reports whether a fetch cannot fail in this way.
+func (k Kind) appliesOnlyToPushes() bool {
+	switch k {
+	case Moved, Protected, HookDeclined, Faltered:
+		return true
+	}
+	return false
+}
+
 // A PushError reports a failed push. The remote is unchanged, unless Detail reports that the outcome could not be checked.
 type PushError struct {
 	Kind   Kind

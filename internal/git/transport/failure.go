@@ -24,7 +24,7 @@ func (r *Remote) fetchError(ctx context.Context, err error) error {
 	if text := unreachable(err); text != "" {
 		detail = r.redactor.clean(text)
 	}
-	if kind == Moved || kind == Protected || kind == HookDeclined || kind == Faltered { // these apply only to pushes
+	if kind.appliesOnlyToPushes() {
 		kind = Other
 	}
 	fix := remedy(readRemedies[kind], kind, detail, err)
