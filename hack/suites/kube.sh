@@ -16,7 +16,9 @@ if [ -z "${GITOPSCTR_TEST_KUBECONFIG:-}" ]; then
     exec bash hack/with-cluster.sh bash hack/suites/kube.sh "$@"
 fi
 
-# The tests mostly wait for controllers, so more of them run at once than there are processors.
-# The skipped tests need no cluster, and have their own step in .ci/run. SKIP is a pattern of further tests.
-go test "${packages[@]}" -count=1 -parallel 6 -timeout 20m -skip "^TestReleases|^TestRollbackWithoutHold\$${SKIP:+|$SKIP}" "$@"
+# These tests of test/releases need no cluster, and have their own step in .ci/run. The names are exact, because test/kube has similar ones.
+without_cluster='^Test(Releases|ReleasesInScenarios|ReleasesNeedNoDeployment|ReleasesPromoteAndRollBack|ReleasesWorkflow|RollbackWithoutHold)$'
+
+# The tests mostly wait for controllers, so more of them run at once than there are processors. SKIP is a pattern of further tests to skip.
+go test "${packages[@]}" -count=1 -parallel 6 -timeout 20m -skip "$without_cluster${SKIP:+|$SKIP}" "$@"
 go test ./test/scripts -count=1 -run '^(TestDriverContract|TestValuesArriveUnchanged)$/(Kubernetes|Helm)' "$@"
