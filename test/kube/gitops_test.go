@@ -111,3 +111,21 @@ func TestReapplyAdoptsObjectsOfAnEarlierRelease(t *testing.T) {
 		s.wantOnly(configMaps, "a")
 	})
 }
+
+// A team may merge a change before it has seen the warning. The conflict must then lead to the same remedy.
+func TestConflictWithPreviousToolNamesTheRemedy(t *testing.T) {
+	forEachMigration(t, []migration{{byFlux, manifestsKind}, {byFlux, releaseKind}}, func(s *subject, tool previousTool) {
+		const remedy = "gitopsctr reconcile --environment dev --unit app --reapply"
+		s.deploy(configMap("a", "x: one, old: set"))
+		s.deployWith(tool, configMap("a", "x: one, old: set"))
+		s.set(configMap("a", "x: two"), noWait)
+		planExit := map[string]int{manifestsKind: 0, releaseKind: 1}[s.kind]
+		s.contains(s.preview(planExit), "kustomize-controller still owns fields of ConfigMap NS/a", remedy)
+		s.contains(s.converge(1), `.data.x belongs to "kustomize-controller"`, remedy)
+
+		s.run(0, repairAction...)
+		live := s.get(configMaps, "a")
+		s.contains(fmt.Sprint(live.Object["data"]), "map[x:two]")
+		s.lacks(fmt.Sprint(live.GetLabels()), "tracked")
+	})
+}

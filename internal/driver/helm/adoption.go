@@ -11,12 +11,16 @@ import (
 
 // This file has the warnings for an application that another tool has deployed before.
 
-// warnAboutAdoption warns about the objects that Argo CD or Flux will still have fields of, about hooks that were written for
-// Argo CD, and about variables that a client-side apply may lose.
-func (o *operation) warnAboutAdoption(in *intent) {
+// warnAboutUnadopted warns about the objects that Argo CD or Flux will still have fields of. It runs before conflicts fail a step,
+// because it names the remedy for those with these tools.
+func (o *operation) warnAboutUnadopted(in *intent) {
 	for _, warning := range in.unadopted.Warnings(o.unit) {
 		o.out.warn("%s", warning)
 	}
+}
+
+// warnAboutAdoption warns about hooks that were written for Argo CD, and about variables that a client-side apply may lose.
+func (o *operation) warnAboutAdoption(in *intent) {
 	if in.writer == nil || in.step == restore { // the chart was not rendered, or nothing changes
 		return
 	}

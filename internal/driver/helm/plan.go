@@ -62,6 +62,7 @@ func (o *operation) plan(ctx context.Context) (driver.Plan, error) {
 	case err != nil:
 		return driver.Plan{}, err
 	case o.cluster != nil:
+		o.warnAboutUnadopted(in)
 		if err := o.checkAgainstCluster(ctx, in); err != nil {
 			return driver.Plan{}, err
 		}

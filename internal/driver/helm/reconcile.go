@@ -71,5 +71,6 @@ func (o *operation) prepare(ctx context.Context) (*intent, error) {
 			return nil, err
 		}
 	}
+	o.warnAboutUnadopted(in)
 	return in, in.conflicts
 }
