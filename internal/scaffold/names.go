@@ -36,11 +36,6 @@ func IsGroupEnvironment(word string) bool {
 	return slices.Contains(groupEnvironments, strings.ToLower(word))
 }
 
-// IsSearched reports whether init looks into a directory of this name.
-func IsSearched(dir string) bool {
-	return !strings.HasPrefix(dir, ".") && !slices.Contains([]string{"node_modules", "vendor", "examples", "testdata"}, dir)
-}
-
 // Words splits text into lower-case runs of ASCII letters and digits.
 func Words(text string) []string {
 	return strings.FieldsFunc(strings.ToLower(text), func(r rune) bool {

@@ -120,6 +120,7 @@ func Propose(tree config.Tree, o Options) (Proposal, error) {
 	}
 	a.skipSharedStates()
 	newLinker(a.instanceSet, o.Answers.RemoteStates).linkInstances()
+	a.reportHiddenRoots()
 	a.reportIgnoredAnswers()
 	a.reportJobVariables()
 	return a.proposal(), nil
@@ -129,6 +130,7 @@ func Propose(tree config.Tree, o Options) (Proposal, error) {
 func discover(tree config.Tree, o Options) (*adoption, error) {
 	a := &adoption{Options: o, rootFinder: newRootFinder(tree, o.Answers.Exclude, o.Unmanaged)}
 	a.applicationPaths = o.Applications.Paths
+	a.assignments = broadestFirst(o.Answers.Environments)
 	a.environmentNames = environmentNames{declared: o.Answers.declaredEnvironments(), fallback: o.Environment}
 	if err := a.findRoots(); err != nil {
 		return nil, err

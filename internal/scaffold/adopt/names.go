@@ -87,7 +87,10 @@ const maxName = 63
 
 // shortName makes a Unit name from a path, without the environment and without generic directories such as terraform.
 func (in *instance) shortName(home, fallback string) string {
-	parts := filter(strings.Split(home, "/"), func(part string) bool { return part != in.dirEnvironment && !oneOf(containers, part) })
+	isContainer := func(part string) bool {
+		return oneOf(containers, part) || oneOf(containers, strings.TrimPrefix(part, "."))
+	}
+	parts := filter(strings.Split(home, "/"), func(part string) bool { return part != in.dirEnvironment && !isContainer(part) })
 	if last := path.Base(in.home); last == "accounts" || last == "projects" { // as the root's own name, this says what it manages
 		parts = append(parts, last)
 	}

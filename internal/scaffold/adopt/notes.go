@@ -17,6 +17,7 @@ const (
 		"Pass --var-file ROOT:FILE for each file that does, or --var-file ROOT: for none"
 	askMissingFile = "root skipped, because this file is missing or malformed. " +
 		"Correct it, or limit the flag to other roots with ROOT: or ROOT@ENVIRONMENT:"
+	askHidden           = "skipped, because it is in a hidden directory. Pass --environments ROOT:NAMES, or --exclude ROOT"
 	askProducer         = "skipped, because it depends on a skipped root"
 	askPossibleProducer = "skipped, because it reads a remote state that may belong to a skipped root. " +
 		"Answer the other questions first, or pass --remote-state ROOT:PRODUCER, or --remote-state ROOT: for none"

@@ -22,7 +22,10 @@ type rootFinder struct {
 	exclude, unmanaged []string
 	// applicationPaths may be excluded too.
 	applicationPaths []string
-	roots            []*root
+	// assignments are the answers of --environments, and hiddenDirs the hidden directories that none of them names.
+	assignments []answer
+	hiddenDirs  []string
+	roots       []*root
 	// notes are the notes that belong to no single instance.
 	notes scaffold.Notes
 }
@@ -44,7 +47,8 @@ func (f *rootFinder) findRoots() error {
 	}
 	excludable := slices.Concat(dirs, f.terragruntDirs, f.stackDirs, f.applicationPaths)
 	for _, pattern := range f.exclude {
-		if !slices.ContainsFunc(excludable, func(dir string) bool { return answerflag.Matches(pattern, dir) }) {
+		matches := func(dir string) bool { return answerflag.Matches(pattern, dir) }
+		if !slices.ContainsFunc(excludable, matches) && !slices.ContainsFunc(f.hiddenRoots(), matches) {
 			return &answerflag.Error{Flag: "exclude", Problem: noSuchRoot(pattern)}
 		}
 	}
@@ -109,12 +113,15 @@ func (f *rootFinder) index() error {
 		name := path.Base(file)
 		dir := path.Dir(file)
 		isIgnored := !scaffold.IsSearched(name) && name != terragrunt.StackDir
-		switch extension := path.Ext(strings.TrimSuffix(name, ".json")); {
+		switch extension := extensionOf(name); {
 		case file == ".":
 			return err
 		case err != nil:
 			f.notes.Add(askUnreadable, file)
 		case entry.IsDir() && (isIgnored || f.isLink(file)):
+			return fs.SkipDir
+		case entry.IsDir() && scaffold.IsHidden(file) && !f.isRequested(file):
+			f.hiddenDirs = append(f.hiddenDirs, file)
 			return fs.SkipDir
 		case name == lockFile:
 			f.lockFiles = append(f.lockFiles, file)
@@ -141,6 +148,9 @@ func (f *rootFinder) index() error {
 		return nil
 	})
 }
+
+// extensionOf returns the extension of a file in either syntax: .tf for main.tf and for main.tf.json.
+func extensionOf(file string) string { return path.Ext(strings.TrimSuffix(file, ".json")) }
 
 // isLink reports whether name is a symbolic link in the tree of a commit. Such a tree lists a link with the type of its target.
 func (repo *repository) isLink(name string) bool {

@@ -18,7 +18,7 @@ var (
 	// otherExtensions mark a file that accompanies or generates a Dockerfile.
 	otherExtensions = strings.Fields(".dockerignore .md .j2 .tpl .tmpl .template .in .bak .orig")
 	// packagingDirs hold the Dockerfile for the code in a parent directory.
-	packagingDirs = strings.Fields("docker .docker dockerfiles build package deploy ci")
+	packagingDirs = strings.Fields("docker .docker dockerfiles build package deploy .deploy ci")
 )
 
 func isDockerfile(name string) bool {

@@ -88,6 +88,17 @@ func isFixture(dir string, environments ...string) bool {
 	})
 }
 
+// setAside returns the note for a directory whose files get a Unit only on request, and "" for other directories.
+func (names environmentNames) setAside(dir string) string {
+	switch {
+	case isFixture(dir, names...):
+		return noteFixture
+	case scaffold.IsHidden(dir):
+		return noteHidden
+	}
+	return ""
+}
+
 // cutWords removes each occurrence of the words of a name, and reports whether there was one.
 func cutWords(words []string, name string) (rest []string, found bool) {
 	wanted := scaffold.Words(name)

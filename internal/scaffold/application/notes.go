@@ -5,6 +5,7 @@ const (
 	noteOtherEnvironment = "is named after none of the environments, so it gets no Unit. " +
 		"Add that one with --environments NAMES, assign it with --environments ROOT:NAME, or pass --exclude ROOT"
 	noteFixture    = "is among tests, samples or extras, so no Unit deploys it. If one should, pass --environments ROOT:NAMES"
+	noteHidden     = "is in a hidden directory, so no Unit deploys it. If one should, pass --environments ROOT:NAMES, and otherwise --exclude ROOT"
 	noteNoWorkload = "has no workload, so no Unit deploys it. If one should, use create unit with --kind " + manifestsKind
 	noteUnreadable = "cannot be read, so it gets no Unit. Correct it, or pass --exclude ROOT"
 	// noteSameObjects takes the environments.

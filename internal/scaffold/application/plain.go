@@ -117,8 +117,8 @@ func (r *Repository) plainSetAt(dir, environment string, names environmentNames)
 		name := relative(dir, file)
 		named := names.ofFile(name)
 		switch {
-		case isFixture(path.Dir(name), names...):
-			set.notes.Add(noteFixture, file)
+		case names.setAside(path.Dir(name)) != "":
+			set.notes.Add(names.setAside(path.Dir(name)), file)
 		case named != "" && !slices.Contains(names, named):
 			set.notes.Add(noteFileOfOtherEnvironment, file)
 		case named != "" && named != environment:

@@ -88,8 +88,9 @@ func (p *proposer) withoutEnvironments() (proposal Proposal) {
 func (p *proposer) findSources() {
 	for _, file := range filter(p.Repository.dockerfiles, p.Repository.includesFile) {
 		unit := p.inAnyEnvironment(func(e Environment) string { return e.builderOf(file) })
-		if unit == "" && isFixture(path.Dir(file), p.names...) && !p.isAssigned(path.Dir(file)) {
-			p.notes.Add(noteFixture, file)
+		isWanted := unit != "" || p.isAssigned(path.Dir(file))
+		if note := p.names.setAside(path.Dir(file)); !isWanted && note != "" {
+			p.notes.Add(note, file)
 			continue
 		}
 		name := imageName(file, p.Project)
@@ -105,8 +106,8 @@ func (p *proposer) findSources() {
 		isOtherEnvironment := s.environment != "" && !slices.Contains(p.names, s.environment)
 		switch isWanted := unit != "" || p.isAssigned(s.dir); {
 		case resource.StackOf(unit) != "":
-		case !isWanted && isFixture(s.dir, p.names...):
-			p.notes.Add(noteFixture, s.dir)
+		case !isWanted && p.names.setAside(s.dir) != "":
+			p.notes.Add(p.names.setAside(s.dir), s.dir)
 		case !isWanted && s.partOf != "":
 			p.notes.Add(fmt.Sprintf(noteDependency, s.partOf), s.dir)
 		case !isWanted && isOtherEnvironment:

@@ -34,7 +34,7 @@ var noteLabels = map[string]string{noteOtherEnvironment: "OTHER", noteFixture: "
 	noteControllerFile: "CONTROLLER", noteRepeatedObject: "REPEATED", noteUnusedValues: "UNUSED-VALUES", noteFileOfOneEnvironment: "ONE",
 	noteDistantValues: "DISTANT", noteNoImage: "NO-IMAGE", noteUnusedImage: "UNUSED", noteSecrets: "SECRETS", noteUnsupported: "UNSUPPORTED",
 	noteTemplateSyntax: "VARIABLE", noteGuessedRelease: "GUESSED", noteNoCounterpart: "NO-COUNTERPART", noteOwnNamespace: "OWN-NAMESPACE",
-	noteSharedObject: "SHARED", noteSameImage: "SAME-IMAGE", noteKept: "KEPT", noteNoWorkloadIn: "NO-WORKLOAD-IN"}
+	noteSharedObject: "SHARED", noteSameImage: "SAME-IMAGE", noteKept: "KEPT", noteNoWorkloadIn: "NO-WORKLOAD-IN", noteHidden: "HIDDEN"}
 
 func labelOf(n scaffold.Note) string {
 	verbs := regexp.MustCompile(`%(\\\[1\\\])?s`)
@@ -216,6 +216,30 @@ func TestPlainManifests(t *testing.T) {
 			existing: []scaffold.Unit{{Environment: "dev", Name: "all", Kind: manifestsKind, SourcePath: "."}},
 			units:    list("prod: all manifests/a", "shop k8s")},
 	})
+}
+
+func TestHiddenDirectories(t *testing.T) {
+	t.Parallel()
+	unusual := files{".ci/Dockerfile": "", ".ci/c/Chart.yaml": "name: c", ".werf/a.yaml": pod("a"), ".x/kustomization.yaml": "resources: []"}
+	checkLayouts(t, map[string]layout{
+		"manifests": {files: files{".docker/Dockerfile": "", ".k8s/a.yaml": pod("acme/shop")}, units: list("shop .k8s acme/shop=shop-image", "shop-image")},
+		"a chart": {files: files{"api/.deploy/Dockerfile": "", ".helm/Chart.yaml": "name: api", ".helm/values.yaml": standardValues},
+			units: list("api .helm image=api-image", "api-image")},
+		"overlays": {files: files{".deploy/dev/kustomization.yaml": "resources: []", ".deploy/prod/kustomization.yaml": "resources: []"},
+			units: list("dev: shop .deploy/dev", "prod: shop .deploy/prod")},
+		"values files": {files: files{"c/Chart.yaml": "name: c", "c/values.yaml": "size: 1", ".deploy/values-prod.yaml": "size: 2", ".ci/values-dev.yaml": "size: 3"},
+			units: list("dev: c c", "prod: c c ../.deploy/values-prod.yaml"), notes: list(".ci/values-dev.yaml UNUSED-VALUES")},
+		"unusual names": {files: unusual, notes: list(".ci/Dockerfile,.ci/c,.x,.werf HIDDEN")},
+		"on request":    {files: unusual, assignments: list(".werf:dev,prod"), exclude: list(".ci", ".x"), units: list("werf .werf")},
+		"among manifests": {files: files{"k8s/a.yaml": pod("a"), "k8s/.old/b.yaml": pod("b")},
+			units: list("shop k8s *.yaml"), notes: list("k8s/.old/b.yaml HIDDEN")},
+		"a hidden overlay of a base": {files: files{"k8s/kustomization.yaml": "resources: []", ".tilt/kustomization.yaml": "resources: [../k8s]"},
+			units: list("shop k8s"), notes: list(".tilt HIDDEN")},
+		"directories of tools": {files: files{".devcontainer/Dockerfile": "", ".terraform/modules/a/Chart.yaml": "name: a", ".terragrunt-cache/a.yaml": pod("a")}},
+	})
+	if !(files{".werf/a.yaml": pod("a")}).scan().HasApplication() {
+		t.Error("want manifests in a hidden directory to count as an application, so that init reports them")
+	}
 }
 
 func TestNoObjectGetsTwoUnits(t *testing.T) {

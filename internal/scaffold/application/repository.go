@@ -26,7 +26,7 @@ const (
 type Scope struct {
 	// Exclude holds the patterns of directories and files that get no Unit.
 	Exclude []string
-	// Include lists directories that are searched even if they are hidden or have a name such as examples.
+	// Include lists directories that are searched even if they have a name such as examples.
 	Include []string
 	// Layout holds the directories of gitopsctr's own documents, which no Unit of manifests may select.
 	Layout scaffold.Layout

@@ -94,6 +94,9 @@ func (f sourceFinder) overlays() []source {
 // isBaseOf reports whether a kustomization is deployed only as a part of another one. That also holds for one that merely lists
 // the bases which an environment's overlay includes one by one.
 func (f sourceFinder) isBaseOf(s, other source) bool {
+	if scaffold.IsHidden(other.dir) && !scaffold.IsHidden(s.dir) {
+		return false // the other one gets no Unit
+	}
 	included := f.kustomizationAt(other.dir).bases
 	if slices.Contains(included, s.dir) {
 		return s.environment == "" || s.environment == other.environment
@@ -120,7 +123,7 @@ func (f sourceFinder) withSiblingEnvironments(sources, siblings []source) []sour
 // plainSources returns the directories of plain manifests that have a workload, and notes the manifests outside them.
 func (f sourceFinder) plainSources() (sources []source) {
 	files := filter(f.plain(), f.includesFile)
-	isSample := func(file string) bool { return isFixture(path.Dir(file), f.names...) }
+	isSample := func(file string) bool { return f.names.setAside(path.Dir(file)) != "" }
 	dirs := f.plainDirs(filter(files, func(file string) bool { return !isSample(file) }), f.names)
 	isLeft := func(file string) bool {
 		return !slices.ContainsFunc(dirs, func(dir string) bool { return takes(dir, path.Dir(file)) })
