@@ -122,6 +122,7 @@ func Propose(tree config.Tree, o Options) (Proposal, error) {
 	newLinker(a.instanceSet, o.Answers.RemoteStates).linkInstances()
 	a.reportHiddenRoots()
 	a.reportIgnoredAnswers()
+	a.reportUnstoredExclusions()
 	a.reportJobVariables()
 	return a.proposal(), nil
 }

@@ -2,9 +2,12 @@ package adopt
 
 import (
 	"fmt"
+	"path"
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/scaffold/answerflag"
 )
 
 // Notes on answers that did not take effect everywhere.
@@ -19,6 +22,11 @@ const (
 
 func noteKept(flag string) string {
 	return fmt.Sprintf("--%s does not apply, because the Unit exists and differs. Edit it, or delete its file and run init again", flag)
+}
+
+func noteUnstoredExclusion(project string) string {
+	return fmt.Sprintf("--exclude applies only to this run, because %s exists. Add the path to spec.unmanaged there, "+
+		"or the next init includes it again", project)
 }
 
 // reportIgnoredAnswers notes the Units that an answer covers but does not change, and the environments that got no Unit.
@@ -42,6 +50,22 @@ func (a *adoption) reportIgnoredAnswers() {
 		isForApplications := a.Applications.Found && (a.Applications.Answered || slices.Contains(a.Answers.Promoting, name))
 		if name != "" && !isForApplications && !a.hasInstanceIn(name) {
 			a.notes.Add(noteNoSuchEnvironment, name)
+		}
+	}
+}
+
+// reportUnstoredExclusions notes the patterns of --exclude that an existing Project lacks. Only a new Project gets them, because init
+// changes no file.
+func (a *adoption) reportUnstoredExclusions() {
+	projects := filter(resource.ProjectFileNames(), a.exists)
+	if len(projects) == 0 {
+		return
+	}
+	for _, pattern := range a.Answers.Exclude {
+		pattern = path.Clean(pattern)
+		covers := func(stored string) bool { return path.Clean(stored) == pattern || answerflag.Matches(stored, pattern) }
+		if !slices.ContainsFunc(a.Unmanaged, covers) {
+			a.notes.Add(noteUnstoredExclusion(projects[0]), pattern)
 		}
 	}
 }
