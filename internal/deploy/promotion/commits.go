@@ -66,31 +66,3 @@ func (l *commitList) text() string {
 	}
 	return wording.Some(l.names, listedCommits)
 }
-
-// MergeBase returns the newest commit in the histories of two commits, or "".
-func (r Reader) MergeBase(ctx context.Context, a, b string) (string, error) {
-	history := r.Store.History
-	contained, err := history.IsAncestor(ctx, b, a)
-	if err != nil {
-		return "", err
-	}
-	if contained {
-		return b, nil
-	}
-	ofB := map[string]bool{}
-	collect := func(commit string) bool {
-		ofB[commit] = true
-		return true
-	}
-	if err := history.Ancestors(ctx, b, collect); err != nil {
-		return "", err
-	}
-	base := ""
-	err = history.Ancestors(ctx, a, func(commit string) bool {
-		if ofB[commit] {
-			base = commit
-		}
-		return base == ""
-	})
-	return base, err
-}

@@ -49,7 +49,7 @@ func (r Reader) Unmerged(ctx context.Context, c Content, head string) (string, e
 	if differing, err := c.Changed(ctx, c.Commit, head); err != nil || len(differing) == 0 {
 		return "", err
 	}
-	base, err := r.MergeBase(ctx, head, c.Commit)
+	base, err := r.Store.History.MergeBase(ctx, head, c.Commit)
 	if err != nil || base == c.Commit {
 		return "", err
 	}

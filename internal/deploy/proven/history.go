@@ -5,7 +5,6 @@ import (
 	"errors"
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/git/transport"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -45,7 +44,7 @@ func (h *history) mergeBase(ctx context.Context, other string) (string, error) {
 	if base, known := h.bases[other]; known || other == "" {
 		return base, nil
 	}
-	base, err := promotion.Reader{Store: h.reader.Store}.MergeBase(ctx, h.head, other)
+	base, err := h.reader.Store.History.MergeBase(ctx, h.head, other)
 	if unreachable(ctx, err) {
 		return "", err
 	}

@@ -189,3 +189,30 @@ func (h *History) commitsDeepening(ctx context.Context, depth int) func(plumbing
 		return c, err
 	}
 }
+
+// MergeBase returns the newest commit in the histories of two commits, or "".
+func (h *History) MergeBase(ctx context.Context, a, b string) (string, error) {
+	contained, err := h.IsAncestor(ctx, b, a)
+	if err != nil {
+		return "", err
+	}
+	if contained {
+		return b, nil
+	}
+	ofB := map[string]bool{}
+	collect := func(commit string) bool {
+		ofB[commit] = true
+		return true
+	}
+	if err := h.Ancestors(ctx, b, collect); err != nil {
+		return "", err
+	}
+	base := ""
+	err = h.Ancestors(ctx, a, func(commit string) bool {
+		if ofB[commit] {
+			base = commit
+		}
+		return base == ""
+	})
+	return base, err
+}
