@@ -3,7 +3,6 @@ package gate
 import (
 	"cmp"
 	"context"
-	"path/filepath"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
@@ -173,10 +172,6 @@ func (svc *Service) ChainApplier(ctx context.Context, s *environment.Scope, c *a
 
 // approvedRequest returns the request for the documents of an approval.
 func (svc *Service) approvedRequest(target environment.Target, approval *resource.Approval) apply.Request {
-	r := apply.Request{Target: target, SourceRevision: approval.SourceRevision, Partition: approval.Partition,
-		Authored: len(approval.Files) == 0, GateCovers: apply.CoversChain}
-	for _, file := range approval.Files {
-		r.Files = append(r.Files, filepath.Join(svc.Environments.Store.Clone.Root(), filepath.FromSlash(file)))
-	}
-	return r
+	return apply.Request{Target: target, SourceRevision: approval.SourceRevision, Partition: approval.Partition,
+		Files: svc.absolute(approval.Files), Authored: len(approval.Files) == 0, GateCovers: apply.CoversChain}
 }

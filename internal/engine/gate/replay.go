@@ -40,6 +40,10 @@ type replay struct {
 	why []string
 	// approval is the candidate's approval record, if any.
 	approval *resource.Approval
+	// keys caches the search for documents across source commits.
+	keys keyCache
+	// directories have the documents that reproduce the candidate, if they had to be searched for.
+	directories []string
 }
 
 // replay describes the operation that produces the candidate, or returns a *CandidateContentError.

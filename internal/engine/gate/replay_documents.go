@@ -15,42 +15,52 @@ import (
 )
 
 // builds reports whether applying the documents of a commit reproduces the candidate. The run may have been given only some
-// of them, so it tries the likely requests, and then the Units that --unit may have selected.
+// of them, or others than the environment's own.
 func (r *replay) builds(ctx context.Context, s *environment.Scope, revision string, p apply.Purpose) (bool, error) {
-	svc := r.svc
-	all, err := svc.Apply.ReadDocuments(ctx, s, apply.Request{Target: s.Target, Authored: true, SourceRevision: revision})
+	if r.approval != nil { // the record names its documents, so no guess is needed
+		return r.buildsRequest(ctx, s, revision, r.svc.approvedRequest(s.Target, r.approval), p)
+	}
+	if ok, err := r.buildsFromOwn(ctx, s, revision, p); err != nil || ok {
+		return ok, err
+	}
+	return r.buildsFromFiles(ctx, s, revision, p)
+}
+
+// buildsFromOwn tries the environment's own documents: the likely requests, and then the Units that --unit may have selected.
+func (r *replay) buildsFromOwn(ctx context.Context, s *environment.Scope, revision string, p apply.Purpose) (bool, error) {
+	whole := apply.Request{Target: s.Target, Authored: true, SourceRevision: revision}
+	all, err := r.svc.Apply.Builder.Read(ctx, s, whole)
 	if err != nil {
 		return false, r.recordFailure(ctx, "", err)
 	}
-	attempts := r.likelyRequests(all, s)
-	if r.approval != nil { // the record names its documents, so the guesses are not needed
-		attempts = []apply.Request{svc.approvedRequest(s.Target, r.approval)}
-	}
-	for _, request := range attempts {
+	for _, request := range r.likelyRequests(all, s) {
 		if !request.Authored && len(request.Files) == 0 && request.Partition == "" {
 			continue
 		}
-		request.Target = s.Target
-		request.SourceRevision = revision
-		in, err := svc.Apply.ReadDocuments(ctx, s, request)
-		if err != nil {
-			if err := r.recordFailure(ctx, "", err); err != nil {
-				return false, err
-			}
-			continue
-		}
-		newApplier := func(request apply.Request) *apply.Applier { return svc.Apply.New(s, request, in, p) }
-		if ok, err := r.applies(ctx, request, newApplier); err != nil || ok {
+		if ok, err := r.buildsRequest(ctx, s, revision, request, p); err != nil || ok {
 			return ok, err
 		}
 	}
-	if r.approval != nil {
-		return false, nil
+	return r.buildsSelection(ctx, s, whole, all, p)
+}
+
+// buildsRequest reports whether the documents that a request selects at a commit reproduce the candidate.
+func (r *replay) buildsRequest(ctx context.Context, s *environment.Scope, revision string, request apply.Request, p apply.Purpose) (bool, error) {
+	request.Target = s.Target
+	request.SourceRevision = revision
+	in, err := r.svc.Apply.Builder.Read(ctx, s, request)
+	if err != nil {
+		return false, r.recordFailure(ctx, "", err)
 	}
-	for _, units := range r.selections() { // converge --unit
-		request := apply.Request{Target: s.Target, Authored: true, SourceRevision: revision}
-		selected := all.Restrict(units)
-		newApplier := func(request apply.Request) *apply.Applier { return svc.Apply.New(s, request, selected, p) }
+	return r.applies(ctx, request, func(request apply.Request) *apply.Applier { return r.svc.Apply.New(s, request, in, p) })
+}
+
+// buildsSelection reports whether converge --unit reproduces the candidate from the documents of a request.
+func (r *replay) buildsSelection(ctx context.Context, s *environment.Scope, request apply.Request, in *builder.Documents,
+	p apply.Purpose) (bool, error) {
+	for _, units := range r.selections() {
+		selected := in.Restrict(units)
+		newApplier := func(request apply.Request) *apply.Applier { return r.svc.Apply.New(s, request, selected, p) }
 		if ok, err := r.applies(ctx, request, newApplier); err != nil || ok {
 			return ok, err
 		}
@@ -188,7 +198,7 @@ func (r *replay) changedRoots(in *builder.Documents, s *environment.Scope) []str
 	return out
 }
 
-// partitions returns the old and new partitions of the changed Units, sorted.
+// partitions returns the old and new partitions of the changed Units, and those of the changed Stacks and templates, sorted.
 func (r *replay) partitions() []string {
 	var out []string
 	after, err := r.proposedState()
@@ -201,6 +211,11 @@ func (r *replay) partitions() []string {
 		}
 		if u := after.Unit(name); u != nil {
 			out = append(out, after.Roots.PartitionOf(u))
+		}
+	}
+	if err == nil {
+		for _, root := range changedRootsOf(r.view.State, after) { // all Units of a new Stack may be waiting
+			out = append(out, root.Metadata.Partition())
 		}
 	}
 	slices.Sort(out)

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
@@ -57,9 +58,14 @@ func (r *replay) apply(ctx context.Context) (string, error) {
 		if err != nil {
 			return "", err
 		}
-		if ok {
-			return "what " + report.Abbreviate(revision) + " authors for " + s.Environment, nil
+		if !ok {
+			continue
 		}
+		made := "what " + report.Abbreviate(revision) + " authors for " + s.Environment
+		if len(r.directories) > 0 {
+			made += " in " + wording.Some(r.directories, 3)
+		}
+		return made, nil
 	}
 	return "", nil
 }
