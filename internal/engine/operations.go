@@ -132,6 +132,9 @@ func (e *Engine) Converge(ctx context.Context, r converge.Request) (operation.Ou
 // Plan previews a converge.
 func (e *Engine) Plan(ctx context.Context, r plan.Request) (operation.Outcome, error) {
 	r.ReportDir = e.Checkout.reportDirectory(r.ReportDir)
+	if r.Unmerged {
+		e.environments.PullRequestBase = r.Base
+	}
 	return e.plan.Plan(ctx, r)
 }
 

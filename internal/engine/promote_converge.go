@@ -21,6 +21,7 @@ func (e *Engine) PromoteAndConverge(ctx context.Context, r promote.Request, conf
 	if len(e.runner.Review.Files) == 0 {
 		plan := r
 		plan.Plan = true
+		plan.BeforePublication = true
 		planned, err := e.Promote(ctx, plan)
 		if err != nil || planned.Record == nil || planned.Declined != nil {
 			return planned, err

@@ -220,7 +220,7 @@ func (p *patch) complete(ctx context.Context, u *unit) error {
 // keepsValues reports whether a Unit keeps taking its promoted values from the source state of its last promotion. It does not if it
 // now reads a source Unit that it did not read before, because that state may not prove the Unit.
 func (p *patch) keepsValues(u *unit) bool {
-	if !p.KeepValues || p.origin(u.formerName()).Promotion.Environment != p.From.Environment {
+	if !p.KeepValues || p.origin(u.formerName()).Promotion.Environment == "" {
 		return false
 	}
 	if d := p.decisions[u.Name()]; d != nil && !d.edited {

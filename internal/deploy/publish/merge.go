@@ -18,7 +18,7 @@ import (
 func (p *Publisher) CheckMerged(ctx context.Context, view *environment.View) error {
 	head := view.Desired
 	parents := head.Parents()
-	if view.Configuration.ChangeGate != resource.PullRequestGate || len(parents) != 2 {
+	if !view.Gated() || len(parents) != 2 {
 		return nil
 	}
 	candidate, err := p.mergedCandidate(ctx, parents[1])

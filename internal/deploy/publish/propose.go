@@ -117,6 +117,9 @@ func (p *Publisher) publishCandidate(ctx context.Context, view *environment.View
 			}
 			return Publication{}, err
 		}
+		if branch := view.GateBranch(); branch != "" {
+			p.Emit(report.Notef("GATE", "%s gives %s a change gate, which also applies to commits without it", branch, view.Environment))
+		}
 		p.Emit(report.Notef("CANDIDATE", "%s is at %s: %s", ref, report.Abbreviate(revision), commit.Subject()))
 	} else {
 		candidate := []environment.RoleRef{{Environment: view.Environment, Role: resource.CandidateRole, Ref: ref}}

@@ -60,6 +60,11 @@ func (svc *Service) Apply(ctx context.Context, r Request) (operation.Outcome, er
 	if err != nil {
 		return operation.Outcome{}, err
 	}
+	if !r.Dry {
+		if err := svc.Environments.CheckWritable(ctx, view.Scope); err != nil {
+			return operation.Outcome{}, err
+		}
+	}
 	ask := a.ConfirmAll("apply")
 	confirm := func(ctx context.Context, view *environment.View, c *desired.Candidate) error {
 		if len(a.MarkActs(report.WillMark, view, c)) == 0 {

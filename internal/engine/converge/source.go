@@ -104,6 +104,9 @@ func (s *source) open(ctx context.Context, scope *environment.Scope) (err error)
 	if s.policy, err = s.apply.Environments.Policy(ctx, scope); err != nil {
 		return err
 	}
+	if err := scope.CheckRefNames(); err != nil {
+		return err
+	}
 	s.use(a)
 	if s.selection = s.request.selection(); s.selection.ByName() {
 		s.selection = s.selection.In(s.view)

@@ -76,6 +76,11 @@ func (svc *Service) Delete(ctx context.Context, r Request) (operation.Outcome, e
 	if err != nil {
 		return operation.Outcome{}, err
 	}
+	if !r.Dry {
+		if err := svc.Environments.CheckWritable(ctx, view.Scope); err != nil {
+			return operation.Outcome{}, err
+		}
+	}
 	if err := view.RequireDesired(); err != nil {
 		return operation.Outcome{}, err
 	}

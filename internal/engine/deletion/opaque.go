@@ -179,6 +179,9 @@ func (svc *Service) changeOpaque(ctx context.Context, t environment.Target, name
 	if err != nil {
 		return operation.Outcome{}, err
 	}
+	if err := svc.Environments.CheckWritable(ctx, view.Scope); err != nil {
+		return operation.Outcome{}, err
+	}
 	if err := view.RequireDesired(); err != nil {
 		return operation.Outcome{}, err
 	}

@@ -46,7 +46,7 @@ func (svc *Service) deleteKeepingResources(ctx context.Context, view *environmen
 	desiredRevision := view.Desired.Revision()
 	before := view.State
 	done, err := svc.Apply.PublishChange(ctx, view, build)
-	if err != nil || view.Configuration.ChangeGate == resource.PullRequestGate {
+	if err != nil || view.Gated() {
 		return done, err
 	}
 	for _, u := range units {

@@ -60,6 +60,9 @@ func (svc *Service) Hold(ctx context.Context, r Request) (operation.Outcome, err
 	if r.Dry {
 		return operation.Outcome{Effects: holdEffects(h)}, nil
 	}
+	if err := view.CheckRefNames(); err != nil {
+		return operation.Outcome{}, err
+	}
 	h.At = start
 	h.By = svc.Runner.Controller.By
 	h.Nonce = rand.Text()
@@ -106,6 +109,9 @@ func (svc *Service) LiftHold(ctx context.Context, r Request) (operation.Outcome,
 	warnings := liftWarnings(ctx, view, lift)
 	if r.Dry {
 		return operation.Outcome{Effects: liftEffects(view, lift, len(r.IDs) > 0, warnings)}, nil
+	}
+	if err := view.CheckRefNames(); err != nil {
+		return operation.Outcome{}, err
 	}
 	run := operation.NewRun("lift-hold", view)
 	view, affected, err := svc.Apply.LiftHolds(ctx, view, lift)

@@ -11,6 +11,7 @@ package promote
 import (
 	"cmp"
 	"context"
+	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion"
@@ -39,7 +40,7 @@ type Service struct {
 // A Request asks to promote from one environment to another (docs/spec/promotion-git-action.md, section 3). The
 // fromPromotion references in the target's documents read the values that the source has deployed.
 type Request struct {
-	// From may be "" if the target allows one source.
+	// From may be "" if the target has a default source; see defaultSource.
 	From, To string
 	// Files are paths of documents and directories in the specification revision. Authored adds the target's own units and
 	// stacks directories, and the StackTemplates of those Stacks. It is implied without Files.
@@ -75,6 +76,22 @@ type Request struct {
 	Dry bool
 	// Plan asks the drivers for the resource changes. Like Dry, it publishes nothing.
 	Plan bool
+	// BeforePublication marks a Plan that the same command publishes. It is refused whenever that publication would be.
+	BeforePublication bool
+}
+
+// publishes reports whether the command is more than a preview.
+func (r Request) publishes() bool { return r.BeforePublication || (!r.Dry && !r.Plan) }
+
+// selects reports whether the request names a Unit or its Stack, or selects all.
+func (r Request) selects(unit string) bool {
+	named := slices.Concat(r.Units, r.Stacks)
+	return len(named) == 0 || slices.Contains(named, unit) || slices.Contains(named, resource.StackOf(unit))
+}
+
+// wantsLastState reports whether a proven promotion reads the source as it was last promoted: a setting, or a hotfix that names no release.
+func (r Request) wantsLastState() bool {
+	return r.SourceDesiredRevision == LastPromoted || (r.Hotfix && r.SourceDesiredRevision == "")
 }
 
 // Promote builds and publishes the target's desired state, behind its change gate where there is one. The order of the steps decides
@@ -91,6 +108,19 @@ func (svc *Service) Promote(ctx context.Context, r Request) (operation.Outcome, 
 	view, err := t.read(ctx)
 	if err != nil {
 		return operation.Outcome{}, err
+	}
+	if r.From == "" {
+		if r.From, err = t.defaultSource(ctx, r, view); err != nil {
+			return operation.Outcome{}, err
+		}
+		if err := t.openSource(ctx, r.From); err != nil {
+			return operation.Outcome{}, err
+		}
+	}
+	if r.publishes() {
+		if err := t.checkWritable(ctx); err != nil {
+			return operation.Outcome{}, err
+		}
 	}
 	a, err := t.applier(ctx, r, view)
 	if err != nil {

@@ -18,17 +18,12 @@ import (
 // This file repeats a promotion from its recorded commits and selection. That is needed to publish a reviewed plan,
 // and to verify a candidate behind a change gate.
 
-// open returns the target of a request and fills in the request's source environment. If the run has a reviewed plan,
-// it also copies the planned commits and selection into the request.
+// open returns the target of a request. If the run has a reviewed plan, it copies the planned source, commits and selection into
+// the request.
 func (svc *Service) open(ctx context.Context, r *Request) (*target, error) {
 	reviewed := svc.Apply.Runner.Review.Files
 	if len(reviewed) == 0 {
-		t, err := svc.openPromotionTarget(ctx, *r)
-		if err != nil {
-			return t, err
-		}
-		r.From = t.from.Name
-		return t, nil
+		return svc.openPromotionTarget(ctx, *r)
 	}
 	planned := reviewed[0].Promotion
 	if len(reviewed) > 1 || planned == nil {
@@ -136,8 +131,11 @@ func (svc *Service) Recorded(ctx context.Context, to string, recorded *resource.
 	if err := t.checkSourceClean(ctx); err != nil {
 		return nil, apply.Purpose{}, err
 	}
-	if !slices.Contains(t.scope.Configuration.AllowedSources, recorded.Environment) {
-		return nil, apply.Purpose{}, fmt.Errorf("%s may not be promoted from %s", to, recorded.Environment)
+	if _, err := svc.Environments.Policy(ctx, t.scope); err != nil {
+		return nil, apply.Purpose{}, err
+	}
+	if refusal := t.sourceRefusal(); refusal != nil {
+		return nil, apply.Purpose{}, refusal
 	}
 	purpose, err := t.purpose(r)
 	return t.scope, purpose, err
@@ -177,7 +175,7 @@ func (svc *Service) RecordedProven(ctx context.Context, view *environment.View, 
 		return nil, err
 	}
 	t.variant = variant
-	t.policy = &environment.Policy{Policy: resource.Policy{Promote: resource.PromoteProven}, Gated: view.Gated()}
+	t.policy = &environment.Policy{Policy: resource.Policy{Promote: resource.PromoteProven}}
 	return t.applier(ctx, r, view)
 }
 

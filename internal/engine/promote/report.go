@@ -23,7 +23,7 @@ func (t *target) reportRelease() (warnings []report.Problem) {
 		}
 		notes = slices.Concat(t.release.Warnings, t.risks)
 	}
-	for _, note := range notes {
+	for _, note := range slices.Concat(t.sourceWarnings, notes) {
 		warnings = append(warnings, t.svc.Report.Problem(report.Warning, note))
 	}
 	return warnings

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -40,7 +41,7 @@ func (t *target) pinSource(ctx context.Context, r Request, view *environment.Vie
 		}
 		revision = last.DesiredRevision
 		if revision == "" && r.SourceDesiredRevision == LastPromoted {
-			return fmt.Errorf("the selected Units of %s have not been promoted from %s yet; leave out --settings", r.To, r.From)
+			return notPromotedFrom(r, view)
 		}
 	} else if revision != "" {
 		if revision, err = t.resolveRelease(ctx, r, view); err != nil {
@@ -58,6 +59,19 @@ func (t *target) pinSource(ctx context.Context, r Request, view *environment.Vie
 	t.svc.Report.Emit(report.RefRead{Plane: "source", Ref: t.fromRefs.Desired, Revision: t.source.Desired.Revision(),
 		Subject: t.source.Desired.Subject()})
 	return nil
+}
+
+// notPromotedFrom returns the error for a setting whose Units have no promotion from its source.
+func notPromotedFrom(r Request, view *environment.View) error {
+	others, err := lastSources(r, view)
+	if err != nil {
+		return err
+	}
+	if len(others) == 0 {
+		return fmt.Errorf("the selected Units of %s have not been promoted from %s yet; leave out --settings", r.To, r.From)
+	}
+	return fmt.Errorf("the selected Units of %s were last promoted from %s, not from %s; name %s as the source, or none",
+		r.To, wording.List(others), r.From, others[0])
 }
 
 // pinReceipts makes the promotion read the source's Receipts at revision, the observed commit of an earlier
@@ -83,11 +97,9 @@ func (t *target) lastPromoted(ctx context.Context, r Request, view *environment.
 	if err != nil {
 		return newest, err
 	}
-	selected := slices.Concat(r.Units, r.Stacks)
 	for _, name := range slices.Sorted(maps.Keys(record.Units)) {
 		last := record.Units[name].Promotion
-		isSelected := len(selected) == 0 || slices.Contains(selected, name) || slices.Contains(selected, resource.StackOf(name))
-		if !isSelected || last.Environment != r.From || last.DesiredRevision == newest.DesiredRevision {
+		if !r.selects(name) || last.Environment != r.From || last.DesiredRevision == newest.DesiredRevision {
 			continue
 		}
 		if newest.DesiredRevision == "" {

@@ -1,6 +1,7 @@
 package promote
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -16,7 +17,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/proven"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
-	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
@@ -27,7 +27,7 @@ import (
 )
 
 // A target is the state of one promotion in progress. It has the target environment (scope) and the source
-// environment (from), both as configured at the specification revision. Only a change gate may be newer; see applier.
+// environment (from), both as configured at the specification revision. The change gate and the allowed sources may be newer.
 type target struct {
 	svc   *Service
 	scope *environment.Scope
@@ -56,6 +56,8 @@ type target struct {
 	leftOut selection.Exclusions
 	// risks are the warnings of findRisks.
 	risks []report.Note
+	// sourceWarnings has the warning of a preview whose source is not allowed yet.
+	sourceWarnings []report.Note
 	// unproven describes the candidate's source files that the source environment has not run.
 	unproven []string
 	// rebuilt describes the images that the target builds although the source environment has them.
@@ -63,13 +65,10 @@ type target struct {
 }
 
 // openPromotionTarget starts a promotion. It reads the configuration of both environments from the specification revision,
-// not from the checkout (docs/spec/promotion-git-action.md, section 2.2).
+// not from the checkout (docs/spec/promotion-git-action.md, section 2.2). If the request names no source, the caller opens it.
 func (svc *Service) openPromotionTarget(ctx context.Context, r Request) (*target, error) {
 	if slices.Contains(r.Files, "-") {
 		return nil, fmt.Errorf("a promotion reads its documents from the specification revision, not from standard input; commit the document and name its file")
-	}
-	if r.From == r.To {
-		return nil, fmt.Errorf("environment %s cannot be promoted to itself; name two environments", r.To)
 	}
 	revision := r.SpecificationRevision
 	if revision == "" {
@@ -97,55 +96,48 @@ func (svc *Service) openPromotionTarget(ctx context.Context, r Request) (*target
 	if err != nil {
 		return nil, err
 	}
-	if r.From == "" {
-		if len(to.AllowedSources) != 1 {
-			return nil, &operation.UsageError{Message: fmt.Sprintf("name the source with --from-environment (the input from-environment); %s allows: %s%s",
-				r.To, wording.OrNone(to.AllowedSources), mistakenForTarget(tree, p, to))}
-		}
-		r.From = to.AllowedSources[0]
-	}
-	if t.from, _, err = environment.Load(tree, p, r.From); err != nil {
-		return nil, err
-	}
-	if t.fromRefs, err = p.Refs(t.from, resource.RefOverrides{}); err != nil {
-		return nil, err
-	}
-	lease, err := p.LeaseRef(r.From)
-	if err != nil {
-		return nil, err
-	}
-	reserved := []resource.RefRole{{Role: "source's desired", Ref: t.fromRefs.Desired},
-		{Role: "source's observed", Ref: t.fromRefs.Observed}, {Role: "source's lease", Ref: lease}}
-	if err := resource.CheckDistinct(append([]resource.RefRole{{Role: "desired", Ref: refs.Desired},
-		{Role: "observed", Ref: refs.Observed}}, reserved[:2]...)...); err != nil {
-		return nil, err
-	}
 	leases, err := svc.Environments.OpenLeases(p, r.To, refs)
 	if err != nil {
 		return nil, err
 	}
 	t.scope = &environment.Scope{Target: environment.Target{Environment: r.To, CandidateRef: r.CandidateRef}, Project: p,
-		Configuration: to, Refs: refs, Leases: leases, Reserved: reserved}
+		Configuration: to, Refs: refs, Leases: leases}
 	svc.Environments.KeepPins(t.scope, refs.Desired)
+	if r.From != "" {
+		if err := t.openSource(ctx, r.From); err != nil {
+			return nil, err
+		}
+	}
 	return t, t.scope.Placed(svc.Environments.CheckScope(ctx, tree, t.scope))
 }
 
-// mistakenForTarget returns a hint if an environment has no source but is the source of others, or else "".
-func mistakenForTarget(tree *authored.Tree, p environment.Project, named *resource.Environment) string {
-	if len(named.AllowedSources) > 0 {
-		return ""
+// openSource reads the configuration of the source environment, and reserves its branches. A hotfix may be older than that environment.
+func (t *target) openSource(ctx context.Context, name string) error {
+	if name == t.scope.Environment {
+		return fmt.Errorf("environment %s cannot be promoted to itself; name two environments", name)
 	}
-	names, _ := environment.Names(tree, p) // an unreadable environment only costs the hint
-	var flags []string
-	for _, name := range names {
-		if other, _, err := environment.Load(tree, p, name); err == nil && slices.Contains(other.AllowedSources, named.Name) {
-			flags = append(flags, "-e "+name)
-		}
+	from, err := t.svc.Environments.OpenAtOrDeclared(ctx, t.tree, t.scope.Project, name)
+	if err != nil {
+		return err
 	}
-	if len(flags) == 0 {
-		return ""
+	lease, err := from.Project.LeaseRef(name)
+	if err != nil {
+		return err
 	}
-	return fmt.Sprintf("\n-e (the input to-environment) names the target; to promote from %s, use %s", named.Name, wording.Either(flags))
+	t.from = from.Configuration
+	t.fromRefs = from.Refs
+	t.scope.Reserved = []resource.RefRole{{Role: "source's desired", Ref: from.Refs.Desired},
+		{Role: "source's observed", Ref: from.Refs.Observed}, {Role: "source's lease", Ref: lease}}
+	return resource.CheckDistinct(append([]resource.RefRole{{Role: "desired", Ref: t.scope.Refs.Desired},
+		{Role: "observed", Ref: t.scope.Refs.Observed}}, t.scope.Reserved[:2]...)...)
+}
+
+// checkWritable refuses a publication whose documents name other branches for either environment than the default branch does.
+func (t *target) checkWritable(ctx context.Context) error {
+	if err := t.svc.Environments.CheckWritable(ctx, t.scope); err != nil {
+		return err
+	}
+	return t.svc.Environments.CheckWritable(ctx, t.fromScope())
 }
 
 // applier returns the Applier that builds and publishes the promotion. It first checks the documents, then that the
@@ -173,19 +165,13 @@ func (t *target) applier(ctx context.Context, r Request, view *environment.View)
 			Message: "a promotion takes authored documents, and this one is in desired form",
 			Fix:     "remove metadata.uid and write its references, or apply it"}
 	}
-	if !slices.Contains(t.scope.Configuration.AllowedSources, r.From) {
-		return nil, &document.Error{File: t.scope.Configuration.File, Pointer: "/spec/promotion/allowedSources",
-			Message: fmt.Sprintf("environment %s may not be promoted from %s; allowed: %s", r.To, r.From,
-				wording.OrNone(t.scope.Configuration.AllowedSources)),
-			Fix: "add it there in a commit of its own, and promote with that specification revision"}
+	policy, err := svc.Environments.Policy(ctx, t.scope)
+	if err != nil {
+		return nil, err
 	}
-	if t.policy == nil {
-		if t.policy, err = svc.Environments.Policy(ctx, t.scope); err != nil {
-			return nil, err
-		}
-	}
-	if t.policy.Proven() && t.policy.Gated { // a hotfix or a waiting plan may be older than the gate
-		t.scope.Configuration.ChangeGate = resource.PullRequestGate
+	t.policy = cmp.Or(t.policy, policy) // a replay has its own
+	if err := t.checkAllowed(ctx, r, view); err != nil {
+		return nil, err
 	}
 	if err := t.scope.CheckGate("promotion"); err != nil {
 		return nil, err

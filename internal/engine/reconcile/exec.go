@@ -22,6 +22,9 @@ func (svc *Service) Exec(ctx context.Context, r ExecRequest) (int, error) {
 	if err != nil {
 		return 0, err
 	}
+	if err := svc.Environments.CheckWritable(ctx, view.Scope); err != nil {
+		return 0, err
+	}
 	if err := svc.Apply.Publisher.CheckMerged(ctx, view); err != nil {
 		return 0, err
 	}

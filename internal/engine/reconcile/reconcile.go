@@ -57,6 +57,11 @@ func (svc *Service) Reconcile(ctx context.Context, r Request) (operation.Outcome
 	if err != nil {
 		return operation.Outcome{}, err
 	}
+	if !r.Dry && !r.Plan {
+		if err := svc.Environments.CheckWritable(ctx, view.Scope); err != nil {
+			return operation.Outcome{}, err
+		}
+	}
 	head := view.Desired.Revision()
 	if view, err = view.AtRevision(ctx, r.DesiredRevision); err != nil {
 		return operation.Outcome{}, err

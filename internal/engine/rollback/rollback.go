@@ -75,6 +75,11 @@ func (svc *Service) Rollback(ctx context.Context, r Request) (operation.Outcome,
 	if err != nil {
 		return operation.Outcome{}, err
 	}
+	if !r.Dry && !r.Plan {
+		if err := svc.Environments.CheckWritable(ctx, view.Scope); err != nil {
+			return operation.Outcome{}, err
+		}
+	}
 	if err := view.RequireDesired(); err != nil {
 		return operation.Outcome{}, err
 	}

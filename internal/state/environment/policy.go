@@ -3,12 +3,10 @@ package environment
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 )
 
@@ -23,11 +21,13 @@ type Policy struct {
 	Branch string
 	// BranchHead is the present commit of Branch, or "".
 	BranchHead string
-	// Gated reports that the default branch or the source branch gives the environment a change gate.
-	Gated bool
 	// Loosened lists the fields in which the run's own document allows more than the one on Branch.
 	Loosened []string
 
+	// declared has the environment on the default branch and on the source branch.
+	declared []declaration
+	// gateBranch is the first of these branches that has a change gate, or "".
+	gateBranch string
 	// tree has the files of BranchHead, or is nil.
 	tree *authored.Tree
 	// renames has the new names of direct Units that have movedFrom, by former name. It is read only if services are declared.
@@ -66,8 +66,8 @@ func (p *Policy) add(next resource.Policy, revision string) {
 	}
 }
 
-// Policy returns the policy in force, and caches it in the scope. Once a view has been read, it needs the network only if HEAD
-// differs from the head of the default branch or the source branch.
+// Policy returns the policy in force, and caches it in the scope. Once a view has been read, it needs the network only for a head
+// of the default branch or the source branch that the clone lacks.
 func (r *Repository) Policy(ctx context.Context, s *Scope) (_ *Policy, err error) {
 	if s.policy == nil {
 		if s.policy, err = r.readPolicy(ctx, s); err != nil {
@@ -80,40 +80,24 @@ func (r *Repository) Policy(ctx context.Context, s *Scope) (_ *Policy, err error
 
 // readPolicy combines the policies on the default branch and the source branch with that of the run's own document.
 func (r *Repository) readPolicy(ctx context.Context, s *Scope) (_ *Policy, err error) {
-	var heads map[string]string
+	policy := &Policy{}
 	if !r.Offline { // an offline run deploys nothing
-		if heads, err = r.Store.Remote.Branches(ctx, ""); err != nil {
+		if policy.declared, err = r.declarations(ctx, s.Environment); err != nil {
 			return nil, err
 		}
 	}
-	policy := &Policy{}
 	own := s.Configuration.Policy
-	defaultBranch := cmp.Or(r.Store.Remote.DefaultBranch(), r.Store.Clone.KnownDefaultBranch(r.Remote), r.Store.Clone.CurrentBranch())
-	for _, branch := range slices.Compact([]string{defaultBranch, r.SourceBranch}) {
-		if heads[branch] == "" {
-			continue
-		}
-		head, known := r.Store.Known(ctx, "HEAD")
-		if !known || head.Revision() != heads[branch] {
-			fetched, err := r.Store.Remote.Fetch(ctx, branch)
-			if err != nil {
-				return nil, err
-			}
-			head = orEmpty(fetched[branch])
-		}
-		env, err := r.lastValid(ctx, head, s.Environment)
-		if err != nil {
-			return nil, fmt.Errorf("branch %s: %w", branch, err)
-		}
-		if env != nil {
-			policy.add(env.Policy, head.Revision())
-			policy.Branch = branch
-			policy.BranchHead = head.Revision()
-			policy.tree = authored.Follow(head).Of(r.Work.Home())
-			policy.Services = env.Policy.Services
-			policy.ServiceUnits = env.Policy.ServiceUnits
-			policy.Gated = policy.Gated || env.ChangeGate == resource.PullRequestGate
-			policy.Loosened = env.Policy.LoosenedBy(own)
+	for _, d := range policy.declared {
+		theirs := d.scope.Configuration.Policy
+		policy.add(theirs, d.head.Revision())
+		policy.Branch = d.branch
+		policy.BranchHead = d.head.Revision()
+		policy.tree = authored.Follow(d.head).Of(r.Work.Home())
+		policy.Services = theirs.Services
+		policy.ServiceUnits = theirs.ServiceUnits
+		policy.Loosened = theirs.LoosenedBy(own)
+		if d.scope.ownGate() && d.branch != r.PullRequestBase {
+			policy.gateBranch = cmp.Or(policy.gateBranch, d.branch)
 		}
 	}
 	if s.Revision == "" { // the run's own document is that of the worktree
@@ -127,40 +111,4 @@ func (r *Repository) readPolicy(ctx context.Context, s *Scope) (_ *Policy, err e
 	policy.add(own, revision)
 	policy.ChangesBy = own.ChangesBy // the plan of a pull request must show the changes that its merge deploys
 	return policy, nil
-}
-
-// maxInvalid limits the commits with invalid configuration that lastValid skips.
-const maxInvalid = 50
-
-// lastValid returns the Environment at a commit, or nil if there is none. For an invalid document it returns the version before,
-// so that a typo neither lifts the policy nor prevents its own fix or a rollback.
-func (r *Repository) lastValid(ctx context.Context, commit *gitstate.Snapshot, name string) (*resource.Environment, error) {
-	for skipped := 0; ; skipped++ {
-		env, err := loadIfPresent(authored.Follow(commit).Of(r.Work.Home()), name)
-		if err == nil || skipped == maxInvalid {
-			return env, err
-		}
-		if len(commit.Parents()) == 0 {
-			return nil, nil
-		}
-		if commit, err = r.Store.SourceSnapshot(ctx, commit.Parents()[0]); err != nil {
-			return nil, err
-		}
-	}
-}
-
-// loadIfPresent returns the named Environment of a tree, or nil if the tree has no Project or no such environment.
-func loadIfPresent(tree *authored.Tree, name string) (*resource.Environment, error) {
-	if _, _, err := resource.FindProject(tree, tree.Home()); errors.Is(err, resource.ErrNoProject) {
-		return nil, nil
-	}
-	project, err := LoadProject(tree)
-	if err != nil {
-		return nil, err
-	}
-	env, _, err := Load(tree, project, name)
-	if errors.As(err, new(*missingEnvironmentError)) {
-		return nil, nil
-	}
-	return env, err
 }

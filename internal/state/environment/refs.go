@@ -85,7 +85,7 @@ func (s *Scope) stateRefs() []RoleRef {
 	if s.Leases != nil {
 		out = append(out, RoleRef{s.Environment, resource.LeaseRole, s.Leases.Ref()})
 	}
-	if s.Configuration.ChangeGate == resource.PullRequestGate {
+	if s.Gated() {
 		if ref, fixed := FixedCandidate(s.Project, s.Configuration, s.CandidateRef); fixed {
 			out = append(out, RoleRef{s.Environment, resource.CandidateRole, ref})
 		}
@@ -99,6 +99,11 @@ func (r *Repository) CheckScope(ctx context.Context, tree *authored.Tree, s *Sco
 	names, err := Names(tree, s.Project)
 	if err != nil {
 		return err
+	}
+	if s.CandidateRef != "" && !s.Gated() { // the gate may be newer than this configuration
+		if err := r.requireRules(ctx, s); err != nil {
+			return err
+		}
 	}
 	if problem := checkRoleTemplates(s); problem != nil {
 		return problem
@@ -201,16 +206,16 @@ func (r *Repository) CheckRefs(ctx context.Context, refs, configured []RoleRef) 
 	return nil
 }
 
-// inDocument returns the error with the position of the field that configures the ref.
-func (e *StateRefError) inDocument(p Project, env *resource.Environment) *document.Error {
-	problem := &document.Error{File: env.File, Message: e.Error(), Pointer: "/spec/refs/" + string(e.Role)}
+// refField returns an error without a message, at the field that configures the ref of a role.
+func refField(p Project, env *resource.Environment, role resource.Role) *document.Error {
+	problem := &document.Error{File: env.File, Pointer: "/spec/refs/" + string(role)}
 	root := env.Document
-	if !root.Path("spec", "refs").Has(string(e.Role)) {
+	if !root.Path("spec", "refs").Has(string(role)) {
 		problem.File = p.File
-		problem.Pointer = "/spec/environmentDefaults/refs/" + string(e.Role)
+		problem.Pointer = "/spec/environmentDefaults/refs/" + string(role)
 		root = p.Document
 	}
-	if e.Role == resource.LeaseRole {
+	if role == resource.LeaseRole {
 		problem.File = p.File
 		problem.Pointer = "/spec/effectLease/store/branch/ref"
 		root = p.Document
@@ -237,8 +242,10 @@ func (s *Scope) Placed(err error) error {
 // Placed adds the position to a *StateRefError. Other errors are unchanged.
 func Placed(err error, p Project, env *resource.Environment) error {
 	var problem *StateRefError
-	if errors.As(err, &problem) {
-		return problem.inDocument(p, env)
+	if !errors.As(err, &problem) {
+		return err
 	}
-	return err
+	placed := refField(p, env, problem.Role)
+	placed.Message = problem.Error()
+	return placed
 }

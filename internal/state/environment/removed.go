@@ -19,8 +19,8 @@ import (
 // Removing an Environment document destroys nothing and leaves its Units unmanaged. The errors in this file list those Units and
 // explain how to restore or delete them.
 
-// Missing replaces the error for a missing Environment with a more specific one if the document is not checked out, or was
-// removed while its Units are deployed. It returns any other error unchanged.
+// Missing replaces the error for a missing Environment with a more specific one if the document is not checked out, is newer than
+// the checkout, or was removed while its Units are deployed. It returns any other error unchanged.
 func (r *Repository) Missing(ctx context.Context, name string, err error) error {
 	var missing *missingEnvironmentError
 	if !errors.As(err, &missing) {
@@ -28,6 +28,15 @@ func (r *Repository) Missing(ctx context.Context, name string, err error) error 
 	}
 	if problem := r.notCheckedOut(ctx, missing); problem != nil {
 		return problem
+	}
+	branch, unreadable := r.addedOn(ctx, name)
+	if unreadable != nil { // the environment may be in use, so no advice to destroy it is safe
+		return err
+	}
+	if branch != "" {
+		return &document.Error{File: missing.problem.File,
+			Message: fmt.Sprintf("environment %q has no document in this checkout, but %s has it", name, branch),
+			Fix:     fmt.Sprintf("check out the newest commit of %s, or merge it into this branch", branch)}
 	}
 	if problem, _ := r.removedError(ctx, name, missing); problem != nil {
 		return problem
@@ -60,6 +69,9 @@ func (r *Repository) Abandoned(ctx context.Context) (errs []error) {
 		if _, _, err := Load(r.Work, p, name); !errors.As(err, &missing) {
 			continue
 		}
+		if branch, err := r.addedOn(ctx, name); branch != "" || err != nil {
+			continue
+		}
 		if problem, had := r.removedError(ctx, name, missing); problem != nil && had {
 			errs = append(errs, problem)
 		}
@@ -68,6 +80,39 @@ func (r *Repository) Abandoned(ctx context.Context) (errs []error) {
 		}
 	}
 	return errs
+}
+
+// addedOn returns the default or the source branch if it has got an environment since HEAD left it, and otherwise "". The checkout is
+// then older than the environment, and has not removed it.
+func (r *Repository) addedOn(ctx context.Context, name string) (branch string, err error) {
+	declared, err := r.declarations(ctx, name)
+	if err != nil {
+		return "", err
+	}
+	for _, d := range declared {
+		if !r.forkHas(ctx, d.head.Revision(), name) {
+			return d.branch, nil
+		}
+	}
+	return "", nil
+}
+
+// forkHas reports whether the merge base of HEAD and a commit is known to have an environment.
+func (r *Repository) forkHas(ctx context.Context, commit, name string) bool {
+	head, err := r.Store.Resolve(ctx, "HEAD")
+	if err != nil {
+		return false
+	}
+	base, err := r.Store.History.MergeBase(ctx, head, commit)
+	if base == "" || err != nil {
+		return false
+	}
+	fork, err := r.Store.SourceSnapshot(ctx, base)
+	if err != nil {
+		return false
+	}
+	scope, err := r.lastValid(ctx, fork, name)
+	return scope != nil && err == nil
 }
 
 // removedError returns the error for an environment with Units but no document, or nil. had reports whether the document was found in the

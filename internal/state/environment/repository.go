@@ -26,6 +26,9 @@ type Repository struct {
 	Remote string
 	// SourceBranch is the branch that the run deploys or that its pull request targets, "" if unknown.
 	SourceBranch string
+	// PullRequestBase is the branch into which a planned pull request will be merged, or "". The plan shows the deployment after the
+	// merge, so the pull request's change gate replaces that of this branch.
+	PullRequestBase string
 	// Offline reads remote-tracking refs instead of the remote.
 	Offline bool
 	// LeaseOwner is written into effect leases, see lease.Owner.

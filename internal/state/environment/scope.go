@@ -67,9 +67,6 @@ func (s *Scope) RequireLiveDesired() error {
 	return nil
 }
 
-// Gated reports whether a change gate protects the desired branch.
-func (s *Scope) Gated() bool { return s.Configuration.ChangeGate == resource.PullRequestGate }
-
 // ProposalRef resolves the candidate ref and refuses one that is a deployment ref of the environment.
 func (s *Scope) ProposalRef(operation, id string) (string, error) {
 	ref, err := s.Project.CandidateRef(s.Configuration, resource.RefOverrides{Candidate: s.CandidateRef}, operation, id)
@@ -96,7 +93,7 @@ func (s *Scope) CheckGate(operation string) error {
 	if err := s.Configuration.CheckPlacement(); err != nil {
 		return err
 	}
-	if s.Configuration.ChangeGate != resource.PullRequestGate {
+	if !s.Gated() {
 		if s.CandidateRef != "" {
 			return fmt.Errorf("--candidate-ref is given, but environment %s has no change gate, so nothing is proposed there; leave it out, or set spec.changeGate: pullRequest", s.Environment)
 		}
