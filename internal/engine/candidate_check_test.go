@@ -6,6 +6,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/engine/rollback"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
 // TestRollbackIsBuiltAgainOnALostRace moves the branch between the checks and the publication.
@@ -20,7 +21,7 @@ func TestRollbackIsBuiltAgainOnALostRace(t *testing.T) {
 	f.publish(units("two", "two"))
 	_, p := f.open(t, "")
 	winner := f.publish(units("two", "three")) // after the planes were read
-	publication, err := f.gate.Apply.PublishChange(t.Context(), p, func() (*publish.Change, error) {
+	publication, err := f.gate.Apply.PublishChange(t.Context(), p, func(p *environment.View) (*publish.Change, error) {
 		b, err := f.gate.Rollbacks.Prepare(t.Context(), p, rollback.Selection{ToDesiredRevision: good, Reason: "r", Units: []string{"lone"}})
 		if err != nil {
 			return nil, err

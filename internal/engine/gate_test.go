@@ -118,8 +118,9 @@ func readVector(t testing.TB, name string) []byte {
 }
 
 // propose publishes a change of the gated environment.
-func (f *gateFixture) propose(ctx context.Context, view *environment.View, build func() (*publish.Change, error)) (publish.Publication, error) {
-	return f.changes.Publish(ctx, view, publish.Maker{Make: build})
+func (f *gateFixture) propose(ctx context.Context, view *environment.View, build func(*environment.View) (*publish.Change, error)) (publish.Publication, error) {
+	outcome, err := f.changes.Publish(ctx, view, publish.Maker{Make: build})
+	return outcome.Publication, err
 }
 
 // TestProposalHasTheRecordedCommits makes the recorded promotion again, at the recorded times: both commit ids and the
@@ -128,7 +129,7 @@ func TestProposalHasTheRecordedCommits(t *testing.T) {
 	t.Parallel()
 	f := newGateFixture(t, stagingFiles, nil)
 	_, p := f.open(t, "")
-	publication, err := f.propose(t.Context(), p, func() (*publish.Change, error) {
+	publication, err := f.propose(t.Context(), p, func(p *environment.View) (*publish.Change, error) {
 		if p.Desired.Revision() != "" {
 			f.now = time.Unix(1796009310, 0).UTC()
 		}
@@ -153,7 +154,7 @@ func TestRerunsFindTheirCandidate(t *testing.T) {
 	f := newGateFixture(t, stagingFiles, nil)
 	_, p := f.open(t, "review/one")
 	propose := func(message string) (publish.Publication, error) {
-		return f.propose(t.Context(), p, func() (*publish.Change, error) {
+		return f.propose(t.Context(), p, func(p *environment.View) (*publish.Change, error) {
 			c := vectorChange(t, p.Desired)
 			if message != "" {
 				c.Message = message
@@ -192,7 +193,7 @@ func TestProposalFollowsItsBase(t *testing.T) {
 	f := newGateFixture(t, stagingFiles, nil)
 	s, p := f.open(t, "")
 	moved := ""
-	publication, err := f.propose(t.Context(), p, func() (*publish.Change, error) {
+	publication, err := f.propose(t.Context(), p, func(p *environment.View) (*publish.Change, error) {
 		c := vectorChange(t, p.Desired)
 		if moved == "" && p.Desired.Revision() != "" { // the first commit is made for the first proposal
 			result, err := f.store.Publisher.Update(context.Background(), s.Refs.Desired, func(*gitstate.Snapshot) ([]gitstate.Change, error) {
@@ -254,7 +255,7 @@ func TestForgeDecidesTheStatus(t *testing.T) {
 			t.Parallel()
 			f := newGateFixture(t, stagingFiles, func(string, string) (publish.Forge, error) { return tt.forge, nil })
 			_, p := f.open(t, "review/one")
-			publication, err := f.propose(t.Context(), p, func() (*publish.Change, error) {
+			publication, err := f.propose(t.Context(), p, func(p *environment.View) (*publish.Change, error) {
 				c := vectorChange(t, p.Desired)
 				if !tt.review {
 					c.Review = nil
