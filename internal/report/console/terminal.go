@@ -166,7 +166,8 @@ func (t *Terminal) finished(e report.UnitFinished) {
 	}
 	failed := e.Result.Outcome == report.Failed
 	// promote --converge asks about its plans, so they are shown like a report even with Quiet.
-	precedesQuestion := t.Quiet && t.ThenConverges && !t.Confirmed && e.Result.Outcome == report.Planned
+	willAsk := t.ThenConverges && !t.Confirmed
+	precedesQuestion := t.Quiet && willAsk && e.Result.Outcome == report.Planned
 	showsPlan := t.reports || precedesQuestion
 	if t.Quiet && !failed && !showsPlan {
 		t.warn(nil, e.Result)

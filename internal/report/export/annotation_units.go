@@ -42,7 +42,9 @@ func failureRemarks(run report.Run) (remarks []remark) {
 // isReported reports whether one of the problems is the error of a failed Unit.
 func isReported(u report.UnitResult, problems []report.Problem) bool {
 	return slices.ContainsFunc(problems, func(p report.Problem) bool {
-		return p.Severity == report.Error && (p.Unit == u.Unit || (p.Position.File != "" && p.String() == u.Err))
+		namesUnit := p.Unit == u.Unit
+		isSameDocumentError := p.Position.File != "" && p.String() == u.Err
+		return p.Severity == report.Error && (namesUnit || isSameDocumentError)
 	})
 }
 

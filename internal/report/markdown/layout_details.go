@@ -133,8 +133,10 @@ func showsDocument(u report.UnitResult) bool {
 	if f == nil || showsPlan(u) || u.Outcome == report.Failed {
 		return false
 	}
-	keepsResources := u.Outcome == report.Planned && !u.Unplanned() && !u.Changes.ChangesResources()
-	if deletedForGood := f.Teardown && !f.Remade; deletedForGood || (keepsResources && !f.Teardown) {
+	hasPlan := u.Outcome == report.Planned && !u.Unplanned()
+	keepsResources := hasPlan && !f.Teardown && !u.Changes.ChangesResources()
+	deletedForGood := f.Teardown && !f.Remade
+	if keepsResources || deletedForGood {
 		return false
 	}
 	return f.Diff != "" && !changesOnlyDigests(f.Diff)

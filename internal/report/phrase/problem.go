@@ -20,7 +20,9 @@ func Problems(run report.Run) []report.Problem {
 	}
 	return slices.DeleteFunc(report.AllProblems(run), func(p report.Problem) bool {
 		at, failed := failedAt[p.Unit]
-		return failed && p.Severity == report.Warning && p.Position.File == at.File && p.Position.Line == at.Line && p.Position.Pointer != ""
+		onFailedLine := failed && p.Position.File == at.File && p.Position.Line == at.Line
+		warnsOfField := p.Severity == report.Warning && p.Position.Pointer != ""
+		return onFailedLine && warnsOfField
 	})
 }
 
