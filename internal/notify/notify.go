@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/forge"
@@ -42,6 +43,12 @@ type Notifier struct {
 
 // key identifies the comment and the drift issue of this environment and Project.
 func (n Notifier) key() string { return n.Environment + " " + n.Directory }
+
+// environmentOf returns the environment whose plan comment has a key, and false for the comment of a preview or of another Project.
+func (n Notifier) environmentOf(key string) (string, bool) {
+	environment, directory, _ := strings.Cut(key, " ")
+	return environment, directory == n.Directory
+}
 
 // runAt returns this workflow run as the author of a comment about a commit.
 func (n Notifier) runAt(commit string) comments.Run {

@@ -4,7 +4,9 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"slices"
+	"sync"
 
 	"github.com/gitopsctr/gitopsctr/internal/forge"
 	"github.com/gitopsctr/gitopsctr/internal/forge/comments"
@@ -42,7 +44,9 @@ func (n Notifier) PostOutcome(ctx context.Context, deployed Deployment) (string,
 	}}
 	hasApproval := slices.ContainsFunc(deployed.Run.Units, func(u report.UnitResult) bool { return u.Approval != "" })
 	d.resolves = markdown.Settled(d.text.Line) || hasApproval
-	err = d.announce(ctx, deployed)
+	if err = d.announce(ctx, deployed); err == nil {
+		err = d.foldOtherPlans(ctx)
+	}
 	if denied(err) {
 		return d.url, nil
 	}
@@ -54,9 +58,10 @@ type delivery struct {
 	notifier Notifier
 	forge    *forge.Repository
 	text     comments.Text
-	seen     map[int]bool // the pull requests that were already handled
-	url      string       // of the first comment that was posted
-	resolves bool         // the deployment succeeded or was approved, so its outcome replaces earlier failures
+	seen     map[int]bool       // the pull requests that were already handled
+	threads  []*comments.Thread // those that it has posted on
+	url      string             // of the first comment that was posted
+	resolves bool               // the deployment succeeded or was approved, so its outcome replaces earlier failures
 }
 
 // announce posts on the pull request whose merge started the run, then on earlier ones.
@@ -130,8 +135,31 @@ func (d *delivery) thread(number int) *comments.Thread {
 func (d *delivery) post(ctx context.Context, thread *comments.Thread) error {
 	url, err := thread.PutOutcome(ctx, d.text, markdown.WithoutNextSteps)
 	d.url = cmp.Or(d.url, url)
+	d.threads = append(d.threads, thread)
 	if errors.As(err, new(*comments.OutdatedError)) {
 		return nil
 	}
 	return err
+}
+
+// foldOtherPlans marks the plans of the other environments as merged, on the pull requests that got the outcome. Their own jobs may
+// wait for days, or never start if this deployment has failed. A plan that leaves nothing to deploy awaits no job, and stays as it is.
+func (d *delivery) foldOtherPlans(ctx context.Context) error {
+	lookUpAccount := sync.OnceValues(func() (string, error) { return d.forge.Account(ctx) })
+	for _, thread := range d.threads {
+		for _, plan := range thread.OpenPlans() {
+			environment, ofProject := d.notifier.environmentOf(plan.Key)
+			if !ofProject || plan.Key == d.text.Key || markdown.Settled(plan.Line) {
+				continue
+			}
+			account, err := lookUpAccount()
+			if err == nil {
+				err = thread.FoldPlan(ctx, plan.Key, account, markdown.MergedNotice(environment, d.notifier.page(0)), markdown.WithoutNextSteps)
+			}
+			if err != nil {
+				return fmt.Errorf("mark the plan for %s as merged: %w", environment, err)
+			}
+		}
+	}
+	return nil
 }

@@ -3,6 +3,7 @@ package action
 import (
 	"fmt"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 
@@ -53,6 +54,44 @@ func TestOutcomeReachesEveryDeliveredPullRequest(t *testing.T) {
 		}
 		if diff := cmp.Diff(step.want, got); diff != "" {
 			t.Fatalf("run %d (-want +got):\n%s%s", 10+i, diff, &j.log)
+		}
+	}
+}
+
+// The job of prod does not start after dev has failed, so the job of dev removes the advice from prod's comment.
+func TestLaterStageNoLongerAsksForTheMerge(t *testing.T) {
+	t.Parallel()
+	server := forgetest.New(t)
+	server.AddIssue(forgetest.Issue{Number: 7, State: "closed", Head: "topic", Base: "main", HeadFullName: forgetest.Repository, Merged: "m7"})
+	newPullRequestJob(t, server, "dev", 1, nil).run(planOf("dev", "a"), nil)
+	newPullRequestJob(t, server, "prod", 1, nil).run(planOf("prod", "a"), nil)
+	newPullRequestJob(t, server, "idle", 1, nil).run(unaffected("idle"), nil)
+	newPullRequestJob(t, server, "other", 1, map[string]string{"INPUT_WORKING-DIRECTORY": "project"}).run(planOf("other", "a"), nil)
+	const planned, merged = "📝 Plan for `prod`: 1 Unit changes", "⏳ Merged; no deployment to `prod` has reported here yet"
+	for i, step := range []struct {
+		app, environment, commit string
+		result                   report.Result
+		want                     string // the headline of prod
+	}{
+		{"deploy[bot]", "dev", "m7", report.RunFailed, planned}, // the job of prod might not trust this editor
+		{"", "dev", "m7", report.RunFailed, merged},
+		{"", "dev", "fix", report.RunClean, merged},
+		{"", "prod", "fix", report.RunClean, "✅ Deployment to `prod` succeeded: 1 Unit ran without changes"},
+	} {
+		server.App = step.app
+		j := newPullRequestJob(t, server, step.environment, 10+i, map[string]string{"GITHUB_EVENT_NAME": "push", "GITHUB_REF": "refs/heads/main",
+			"GITHUB_SHA": step.commit, "INPUT_OPERATION": "converge"})
+		j.result.Commits.Source = []string{step.commit, "m7"}
+		j.run(report.Run{Operation: "converge", Environment: step.environment, Result: step.result,
+			Units: []report.UnitResult{{Unit: "a", Outcome: report.Applied}}}, nil)
+
+		for environment, want := range map[string]string{"prod": step.want, "idle": "✅ Plan for `idle`: no changes", "other": "📝 Plan for `other`: 1 Unit changes"} {
+			bodies := j.bodies()
+			body := bodies[slices.IndexFunc(bodies, func(body string) bool { return strings.Contains(body, "&key="+environment+"+") })]
+			asksForMerge := strings.Contains(body, "Merge to deploy")
+			if strings.Split(body, "\n")[1] != "### "+want || asksForMerge != strings.HasPrefix(want, "📝") {
+				t.Fatalf("run %d: want the headline %q, and advice only below an open plan, got:\n%s\n%s", 10+i, want, body, &j.log)
+			}
 		}
 	}
 }

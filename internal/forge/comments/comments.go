@@ -2,7 +2,7 @@
 // interpret their content.
 //
 // Forges have no compare-and-swap for comments, and matrix jobs write concurrently. Each job therefore writes only its own
-// environment's comment. The index is derived from those, and every writer checks it again afterwards.
+// environment's comment, apart from FoldPlan. The index is derived from those, and every writer checks it again afterwards.
 //
 // Two runs for one environment can also overlap, and the newer run's text must win. They use timed mutual exclusion (Fischer's
 // algorithm): a run writes only within a deadline after it has read the comment. For example, run 7 reads the comment, run 8 replaces
@@ -98,6 +98,8 @@ type Thread struct {
 	author  string                  // the author of this job's comments, for a token that cannot look up its user
 	created map[int64]forge.Comment // the comments that this job created; lists may not show them yet
 
+	lastRead page
+
 	editedAt         time.Time // when this job last edited its comment
 	takenOverAt      time.Time // when it last made an edit that an older run could still overwrite
 	olderRunMayWrite bool      // the job has yet to wait for the settle time after that edit
@@ -134,7 +136,8 @@ func (t *Thread) read(ctx context.Context) (page, error) {
 			all = append(all, c)
 		}
 	}
-	return t.own(ctx, all)
+	t.lastRead, err = t.own(ctx, all)
+	return t.lastRead, err
 }
 
 // own selects the comments that have a marker and were written by our account. It checks the author, because anyone can write a

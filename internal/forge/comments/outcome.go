@@ -39,6 +39,7 @@ func (t *Thread) recordFirst(notes []note, by Run) []note {
 
 // A Status summarizes the comment of one environment. It is zero if there is none.
 type Status struct {
+	Key string
 	// Line and By are those of the newest Text.
 	Line       string
 	By         Run
@@ -52,7 +53,11 @@ func (t *Thread) Status(ctx context.Context, all []forge.Comment, key string) (S
 	if len(notes) == 0 {
 		return Status{}, err
 	}
-	return Status{Line: notes[0].line, By: notes[0].by, HasOutcome: notes[0].hasOutcome()}, nil
+	return notes[0].status(), nil
+}
+
+func (n note) status() Status {
+	return Status{Key: n.key, Line: n.line, By: n.by, HasOutcome: n.hasOutcome()}
 }
 
 // Has reports whether the pull request has a comment with a key.
@@ -82,7 +87,7 @@ func (n note) foldedPlan(number int, withoutAdvice func(string) string) string {
 	if !outdated {
 		notice, plan = "", notice
 	}
-	if strings.HasPrefix(plan, foldStart) { // the text above it is an earlier outcome
+	if strings.HasPrefix(plan, foldStart) { // the text above it is an earlier outcome, or the notice of FoldPlan
 		return strings.TrimRight(plan, "\n")
 	}
 	visible, line, hasRecord := strings.Cut(plan, recordMark)

@@ -22,7 +22,7 @@ const (
 	markSuffix  = " -->\n"
 	noteMark    = markPrefix + "plan "
 	indexMark   = markPrefix + "index "
-	beforeMark  = "\n" + markPrefix + "before" + markSuffix // separates an outdated notice or an outcome from the earlier plan
+	beforeMark  = "\n" + markPrefix + "before" + markSuffix // separates a notice or an outcome from the earlier plan
 )
 
 // Escape disables markers in untrusted text.
@@ -36,7 +36,7 @@ func normal(body string) string {
 // A note is the comment of one environment, with the values from its marker. Its body has these parts, of which only the marker is required:
 //
 //	<!-- gitopsctr:plan attempt=1&digest=…&key=…&line=…&run=7&sha=… -->
-//	the outcome of the deployment or a notice that the plan is outdated, and beforeMark
+//	the outcome of the deployment or a notice that the plan is outdated or merged, and beforeMark
 //	the plan
 //	recordMark and the review record
 //	outcomeMark, if there is an outcome
