@@ -105,7 +105,7 @@ func (w *world) submit(operation, fields string) (summary string, shown, done []
 	return summary, effectsIn(summary), w.effectsSince(before)
 }
 
-var unitRow = regexp.MustCompile("(?m)^\\| `?([a-z/]+)`?(?: `[^`]+`)? \\| (?:❗ )?([^|]+?) \\|")
+var unitRow = regexp.MustCompile("(?m)^\\| `?([a-z/]+)`?(?: `[^`]+`)? \\| \\**([^|*]+?)\\** \\|")
 
 // effectsIn returns the rows of a summary's first table of Units as "ACTION UNIT".
 func effectsIn(summary string) (effects []string) {

@@ -23,25 +23,31 @@ func (l layout) table(units []report.UnitResult) section {
 	if slices.ContainsFunc(rows, func(u report.UnitResult) bool { return l.because(u) != "" }) {
 		columns = append(columns, "Because")
 	}
-	t := section{name: "row", open: "\n" + tableRow(columns) + "|" + strings.Repeat(" --- |", len(columns)) + "\n"}
+	t := newTable(columns...)
 	for _, u := range rows {
-		name := cellCode(shorten(u.Unit, 300))
-		if len(rows) <= linkedRows {
-			name = link(name, l.blob(cmp.Or(u.Document, u.Position.File)))
-		}
-		if u.SourceDir != "" && u.SourceDir != "." {
-			name += " " + cellCode(shorten(u.SourceDir, 300))
-		}
 		effect := l.effect(u)
-		if rank := rowRank(u); rank == rankFailed || rank == rankDestroyed || u.Unplanned() {
-			effect = "**" + effect + "**"
+		if isRisky(u) || u.Unplanned() {
+			effect = bold(effect)
 		}
-		t.parts = append(t.parts, part{tableRow([]string{name, effect, l.because(u)}[:len(columns)]), rowRank(u)})
+		t.addRow(rowRank(u), []string{l.unitCell(u, len(rows)), effect, l.because(u)}[:len(columns)]...)
 	}
 	return t
 }
 
-func tableRow(cells []string) string { return "| " + strings.Join(cells, " | ") + " |\n" }
+// unitCell names a Unit and its directory in a table with a number of rows, and links to the Unit's document.
+func (l layout) unitCell(u report.UnitResult, rows int) string {
+	name := cellCode(shorten(u.Unit, 300))
+	if rows <= linkedRows {
+		name = link(name, l.blob(cmp.Or(u.Document, u.Position.File)))
+	}
+	if u.SourceDir != "" && u.SourceDir != "." {
+		name += " " + cellCode(shorten(u.SourceDir, 300))
+	}
+	return name
+}
+
+// isRisky reports whether a Unit has failed or loses resources.
+func isRisky(u report.UnitResult) bool { return rowRank(u) <= rankDestroyed }
 
 func (l layout) rows(units []report.UnitResult) []report.UnitResult {
 	return slices.DeleteFunc(slices.Clone(units), func(u report.UnitResult) bool { return !l.hasRow(u) })

@@ -9,6 +9,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/report/phrase"
 	"github.com/gitopsctr/gitopsctr/internal/report/sanitize"
 )
 
@@ -49,6 +50,13 @@ func expanded(summary, body string) string {
 func codeHTML(name string) string {
 	return "<code>" + html.EscapeString(sanitize.Line(shorten(name, 300))) + "</code>"
 }
+
+// heading returns the first line of a page. It does not escape the text.
+func heading(mark phrase.Mark, text string) string {
+	return "### " + phrase.Headline{Mark: mark, Text: text}.String() + "\n"
+}
+
+func bold(text string) string { return "**" + text + "**" }
 
 // link returns a Markdown link, or only the text if address is "". It does not escape the text.
 func link(text, address string) string {

@@ -44,24 +44,24 @@ func advice(overview report.Overview) section {
 }
 
 func gridSection(grid report.Grid, now time.Time, links site) section {
-	s := section{name: "row", open: "\n| Unit |"}
+	columns := []string{"Unit"}
 	for _, name := range grid.Environments {
-		s.open += " " + inline(name) + " |"
+		columns = append(columns, inline(name))
 	}
-	s.open += "\n| --- |" + strings.Repeat(" --- |", len(grid.Environments)) + "\n"
+	s := newTable(columns...)
 	for _, row := range grid.Rows {
-		text := "| " + cellCode(row.Unit) + " |"
+		cells := []string{cellCode(row.Unit)}
 		rank := rankUnchanged
 		for _, u := range row.Cells {
 			_, age, flags := u.Cell(now)
 			version := links.release(u.Release())
 			if flags != "" {
-				flags = "**" + flags + "**"
+				flags = bold(flags)
 				rank = rankAttention
 			}
-			text += " " + cmp.Or(strings.TrimSpace(version+" "+age+" "+flags), "–") + " |"
+			cells = append(cells, cmp.Or(strings.TrimSpace(version+" "+age+" "+flags), "–"))
 		}
-		s.parts = append(s.parts, part{text + "\n", rank})
+		s.addRow(rank, cells...)
 	}
 	return s
 }

@@ -21,6 +21,17 @@ type section struct {
 	parts       []part
 }
 
+// newTable returns a section whose parts are the rows of a table.
+func newTable(columns ...string) section {
+	return section{name: "row", open: "\n" + tableRow(columns) + "|" + strings.Repeat(" --- |", len(columns)) + "\n"}
+}
+
+func (s *section) addRow(rank int, cells ...string) {
+	s.parts = append(s.parts, part{tableRow(cells), rank})
+}
+
+func tableRow(cells []string) string { return "| " + strings.Join(cells, " | ") + " |\n" }
+
 // A part is the smallest piece that is kept or omitted. Parts of a higher rank are omitted first.
 type part struct {
 	text string

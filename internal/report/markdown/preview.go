@@ -24,13 +24,13 @@ func PreviewHeadline(run report.Run) string {
 
 // endpoints lists the URLs of a preview.
 func endpoints(all []report.Endpoint) section {
-	rows := section{name: "URL", open: "\n| Unit | Output | URL |\n| --- | --- | --- |\n"}
+	rows := newTable("Unit", "Output", "URL")
 	for _, e := range all {
 		address := cellCode(e.URL)
 		if linkable.MatchString(e.URL) {
 			address = "<" + e.URL + ">"
 		}
-		rows.parts = append(rows.parts, part{tableRow([]string{cellCode(e.Unit), cellCode(e.Name), address}), rankAttention})
+		rows.addRow(rankAttention, cellCode(e.Unit), cellCode(e.Name), address)
 	}
 	return rows
 }

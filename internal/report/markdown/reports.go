@@ -88,8 +88,8 @@ func OutdatedNotice(environment, commit string, o Options) (line, notice string)
 // MergedNotice returns the text above the plan of a merged pull request, until the environment's own job reports. It stays true if that
 // never happens.
 func MergedNotice(environment string, o Options) string {
-	return "### " + string(phrase.Waiting) + " Merged; no deployment to " + codeSpan(shorten(environment, 100)) + " has reported here yet\n\n" +
-		"It may be waiting for an earlier stage or an approval: see " + link("the run", o.FullText) + ".\n"
+	return heading(phrase.Waiting, "Merged; no deployment to "+codeSpan(shorten(environment, 100))+" has reported here yet") +
+		"\nIt may be waiting for an earlier stage or an approval: see " + link("the run", o.FullText) + ".\n"
 }
 
 func (o Options) site() site { return newSite(o.ServerURL, o.Repository) }

@@ -2,7 +2,7 @@ package markdown
 
 import (
 	"cmp"
-	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
@@ -23,55 +23,59 @@ type StagePlan struct {
 // NextStage renders the commit and the Units that the next stage deploys, for its approvers. plans has a documents-only plan
 // for each environment of the stage that has work to do.
 func NextStage(commit string, plans []StagePlan, o Options) string {
-	var names []string
-	var sections []section
-	for _, run := range plans {
-		names = append(names, inline(run.Environment))
-		risks, remarks := layout{Options: o, run: run.Run}.problems()
-		sections = append(sections, pendingUnits(run, o.site()), risks, remarks)
-	}
-	subject := "the desired state as it is"
+	subject := "the published documents as they are"
 	if commit != "" {
 		subject = "commit " + o.site().commitLink(commit)
 	}
-	head := fmt.Sprintf("## Next: %s\n\nThe next job deploys %s. This list compares documents and source files; no plan has run.\n",
-		strings.Join(names, ", "), subject)
-	return page{head: head, sections: sections}.render(nextStageLimit) + "\n"
+	o.Limit = nextStageLimit / max(1, len(plans))
+	var text strings.Builder
+	for _, plan := range plans {
+		l := layout{Options: o, run: plan.Run, subject: phrase.Plan}
+		head := heading(phrase.Waiting, "Next: deployment to "+codeSpan(plan.Environment)) + l.losses(plan.Units) +
+			"\nThe next job deploys " + subject + ". This list compares documents and source files; no plan has run.\n"
+		risks, remarks := l.problems()
+		text.WriteString(page{head: head, sections: []section{risks, l.pendingUnits(plan.Warnings), remarks}}.render(o.Limit-1) + "\n")
+	}
+	return text.String()
 }
 
-// pendingUnits lists the Units that a converge would run, wait for or tear down.
-func pendingUnits(run StagePlan, links site) section {
-	heading := "\n### " + inline(run.Environment) + "\n\n"
-	s := section{name: "row", open: heading + "| Unit | Action | Why | Release |\n| --- | --- | --- | --- |\n"}
-	for _, u := range run.Units {
-		action := "deploy"
-		switch {
-		case u.Teardown():
-			action = "❗ tear down"
-		case u.Outcome == report.Failed:
-			action = "**fails**"
-		case u.Outcome == report.Waiting:
-			action = "deploy when its inputs are ready"
-		case u.Outcome != report.Planned:
-			continue
+// pendingUnits lists the Units that a converge would run, wait for or tear down, with their warnings.
+func (l layout) pendingUnits(warnings map[string]string) section {
+	rows := slices.DeleteFunc(slices.Clone(l.run.Units), func(u report.UnitResult) bool { return pendingAction(u) == "" })
+	if len(rows) == 0 {
+		remark := "\nDocuments change, but no Unit is expected to run.\n"
+		if l.run.Result == report.RunFailed {
+			remark = "\nThe documents could not be compared. The log has the error.\n"
 		}
-		if warning := run.Warnings[u.Unit]; warning != "" {
-			action += " ⚠️ **" + inline(warning) + "**"
+		return section{name: "remark", parts: []part{{remark, rankFailed}}}
+	}
+	t := newTable("Unit", "Action", "Because", "Release")
+	for _, u := range rows {
+		action := pendingAction(u)
+		if warning := warnings[u.Unit]; warning != "" {
+			action += " ⚠️ " + bold(inline(warning))
 		}
-		cells := []string{cellCode(shorten(u.Unit, 300)), action, cell.Because(u), cmp.Or(links.release(u.Release), "–")}
-		s.parts = append(s.parts, part{"| " + strings.Join(cells, " | ") + " |\n", rowRank(u)})
+		t.addRow(rowRank(u), l.unitCell(u, len(rows)), action, cell.Because(u), cmp.Or(l.site().release(u.Release), "–"))
 	}
-	if len(s.parts) > 0 {
-		return s
+	return t
+}
+
+// pendingAction returns the action of a converge on a Unit, or "" if it has none.
+func pendingAction(u report.UnitResult) string {
+	switch {
+	case u.Teardown():
+		return bold(string(report.EffectTearDown))
+	case u.Outcome == report.Failed:
+		return bold("fails")
+	case u.Outcome == report.Waiting:
+		return "deploy when its inputs are ready"
+	case u.Outcome == report.Planned:
+		return string(report.EffectDeploy)
 	}
-	remark := "The desired state changes, but no driver is expected to run.\n"
-	if run.Result == report.RunFailed {
-		remark = "The documents could not be compared. The log has the error.\n"
-	}
-	return section{name: "remark", open: heading, parts: []part{{remark, rankFailed}}}
+	return ""
 }
 
 // Declined renders the summary of a deployment that did not start.
 func Declined(environment string, reason report.Problem) string {
-	return "### " + string(phrase.Failed) + " Deployment to " + codeSpan(environment) + " was declined\n\n" + inline(wording.Capitalize(reason.String())) + "\n"
+	return heading(phrase.Failed, "Deployment to "+codeSpan(environment)+" was declined") + "\n" + inline(wording.Capitalize(reason.String())) + "\n"
 }

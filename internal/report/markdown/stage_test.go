@@ -19,12 +19,13 @@ func TestNextStageFitsAndKeepsTeardowns(t *testing.T) {
 	got := NextStage(commit, []StagePlan{{Run: run}, {Run: report.Run{Environment: "dr", Result: report.RunFailed}}},
 		Options{ServerURL: "https://forge.test", Repository: "o/r"})
 
-	for _, want := range []string{"## Next: prod, dr", "https://forge.test/o/r/commit/" + commit, "`db` | ❗ tear down", "could not be compared"} {
+	for _, want := range []string{"Next: deployment to `prod`", "https://forge.test/o/r/commit/" + commit, "> `db` is deleted", "`db` | **tear down**",
+		"Next: deployment to `dr`", "could not be compared"} {
 		if !strings.Contains(got, want) {
 			t.Errorf("want %q in the summary", want)
 		}
 	}
-	if len(got) > nextStageLimit+1 || strings.Contains(got, "idle") || strings.Contains(got, "@team") {
+	if len(got) > nextStageLimit || strings.Contains(got, "idle") || strings.Contains(got, "@team") {
 		t.Errorf("want a summary within the limit, without unchanged Units and mentions, got %d bytes:\n%.600s", len(got), got)
 	}
 }
