@@ -37,13 +37,13 @@ func ServiceRollbacks(rollbacks []report.ServiceRollback) string {
 		"deploys the other services. To start that run, choose `converge` for `all stages`.\n"
 	s := section{name: "rollback"}
 	for _, r := range rollbacks {
-		field, value := "stack", r.Service
+		field, value, selection := "stack", r.Service, report.Selection{Services: []string{r.Service}}
 		if r.Units != nil {
-			field, value = "unit", strings.Join(r.Units, ",")
+			field, value, selection = "unit", strings.Join(r.Units, ","), report.Selection{Units: r.Units}
 		}
 		form := fmt.Sprintf("Run the workflow with the operation `rollback`, the environment %s, the %s %s, the revision %s and a reason, or run:",
 			codeSpan(r.Environment), field, codeSpan(value), codeSpan(r.Revision))
-		command := fmt.Sprintf("gitopsctr rollback -e %s --%s %s --to %s --reason 'failed deployment' --converge", r.Environment, field, value, r.Revision)
+		command := fmt.Sprintf("gitopsctr rollback -e %s %s --to %s --reason 'failed deployment' --converge", r.Environment, selection.Flags(), r.Revision)
 		s.parts = append(s.parts, part{"\n#### " + codeSpan(r.Service) + "\n\n" + form + "\n\n" + CodeBlock(command), rankFailed})
 		if r.Separation != "" {
 			s.parts = append(s.parts, part{"\n" + inline(wording.Capitalize(r.Separation)) + "\n", rankFailed})
