@@ -82,7 +82,7 @@ func TestDriftIssueRemembers(t *testing.T) {
 	j := newPullRequestJob(t, server, "dev", 10, map[string]string{"GITHUB_EVENT_NAME": "schedule", "INPUT_OPERATION": "verify", "INPUT_DRIFT-ISSUE": "true", "GITHUB_WORKSPACE": workspace})
 	j.run(verifyOf(report.Drifted, "a"), nil)
 	body := server.Issues()[0].Body
-	for _, want := range []string{"<!-- gitopsctr:since a=2020-01-02T03%3A04%3A05Z -->", "since 2020-01-02 03:04 UTC", "[Operate](https://forge.test/acme/shop/actions/workflows/dispatch.yml)"} {
+	for _, want := range []string{"<!-- gitopsctr:since a=2020-01-02T03%3A04%3A05Z -->", "| 2020-01-02 03:04 UTC", "[Operate](https://forge.test/acme/shop/actions/workflows/dispatch.yml)"} {
 		if !strings.Contains(body, want) {
 			t.Errorf("want %q in:\n%s", want, body)
 		}
@@ -141,7 +141,7 @@ func TestDriftIssueListsRepairs(t *testing.T) {
 		j.result.Drift, j.result.Repaired = new(verifyOf(remaining, "b")), []string{"a"}
 		j.run(report.Run{Operation: "converge", Environment: "dev", Result: report.RunClean, Units: []report.UnitResult{
 			{Unit: "a", Outcome: report.Applied, Changes: driver.Changes{Update: 1}, Reason: "repairing drift"}}}, nil)
-		if got := server.Issues(); len(got) != 1 || got[0].State != state || !strings.Contains(got[0].Body, "| `a` | updated 1 resource | repairing drift |") {
+		if got := server.Issues(); len(got) != 1 || got[0].State != state || !strings.Contains(got[0].Body, "| `a` | updated 1 resource | it differed from Git |") {
 			t.Errorf("want one %s issue with the repair, got %+v", state, got)
 		}
 	}

@@ -76,7 +76,7 @@ func forbidden(done Result, failOn FailOn) []report.Problem {
 		exempt := failOn.ExceptHeld || (failOn.ExceptLeftOut && deployedOthers)
 		switch p := done.Publication; {
 		case run.Result == report.RunHeld && !exempt:
-			add("documents were not applied, which fails this step")
+			add("some changes were not deployed, which fails this step")
 		case p.CandidateRef != "" && p.Status == "manual":
 			add("no pull request was opened for %s, which fails this step: open it by hand, or grant the permission named in the log", p.CandidateRef)
 		}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/forge/forgetest"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -221,13 +222,15 @@ func failedScript(name string) report.UnitResult {
 
 func blocked(u report.UnitResult) report.UnitResult {
 	u.Outcome, u.State, u.Action, u.Blocked, u.NeededApproval = report.Failed, report.Ready, report.Apply, true, u.Unit+":0123456789abcdef"
-	u.Err = "blocked: the plan has changes that were not reviewed\n  replace aws_db_instance.main"
+	u.Err = "blocked: the plan has changes that were not reviewed\n  replace aws_db_instance.main: not in the reviewed plan\n" +
+		(&review.ApprovalError{Code: u.NeededApproval}).Error()
 	return u
 }
 
 func held() report.Run {
 	run := runOf("converge", report.RunHeld, deployed(resize("billing")), resting("orders"))
-	run.LeftOut = []report.LeftOut{{Service: "orders", Reason: "it is held (loses orders)", Remedy: "gitopsctr lift-hold -e dev --stack orders"}}
+	run.LeftOut = []report.LeftOut{{Service: "orders", Units: []string{"orders"}, OnHold: true, Reason: "it is held (loses orders)",
+		Remedy: "gitopsctr lift-hold --environment dev --hold 1a2b3c4d"}}
 	run.Problems = []report.Problem{{Severity: report.Warning, Message: run.LeftOut[0].String()}}
 	return run
 }

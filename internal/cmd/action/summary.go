@@ -10,12 +10,15 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/markdown"
+	"github.com/gitopsctr/gitopsctr/internal/report/phrase"
 )
 
 // A summaryPage is the part of the job summary that reports one of a step's requests.
 type summaryPage struct {
 	text    string
 	urgency int
+	// idle is set for a deployment that had nothing to do or to say.
+	idle bool
 }
 
 // urgencyOf ranks a run by the attention that it needs. Among runs that need none, one that changed something comes first.
@@ -29,15 +32,25 @@ func urgencyOf(run report.Run) int {
 	return 0
 }
 
+// isIdle reports whether a run is a converge that changed nothing, and has no problem or advice to show.
+func isIdle(run report.Run) bool {
+	quiet := !hasOutcome(run) && len(report.AllProblems(run)) == 0
+	return run.Operation == string(params.Converge) && quiet && !slices.ContainsFunc(run.Units, phrase.IsRemoved)
+}
+
 // summarize keeps the result of one of a step's requests for writeSummary.
 func (s *step) summarize(req Request, done Result, requestCount int) {
 	if text := s.summaryOf(req, done, markdown.SummaryLimit/requestCount); text != "" {
-		s.pages = append(s.pages, summaryPage{text + "\n", urgencyOf(done.Run)})
+		s.pages = append(s.pages, summaryPage{text + "\n", urgencyOf(done.Run), isIdle(done.Run) && len(done.Endpoints) == 0})
 	}
 }
 
-// writeSummary appends the kept results to the job summary: the most urgent first, and otherwise the newest. A failure is only a warning.
+// writeSummary appends the kept results to the job summary: the most urgent first, and otherwise the newest. It omits an idle deployment
+// that another result follows, such as the drift check of a scheduled run. A failure is only a warning.
 func (s *step) writeSummary() {
+	if len(s.pages) > 1 && s.pages[0].idle {
+		s.pages = s.pages[1:]
+	}
 	slices.Reverse(s.pages)
 	slices.SortStableFunc(s.pages, func(a, b summaryPage) int { return cmp.Compare(b.urgency, a.urgency) })
 	var text strings.Builder
@@ -74,6 +87,9 @@ func (s *step) summaryOf(req Request, done Result, limit int) (text string) {
 		options.WithoutMerge = req.Operation != params.Plan
 		options.Workflow = s.notifier(req).Workflow
 		options.Endpoints = done.Endpoints
+		if len(done.Repaired) > 0 {
+			options.Repaired = len(report.Named(done.Run, report.Applied))
+		}
 		text += markdown.Summary(done.Run, options) + promotion
 	}
 	if status := done.Run.Status; status != nil {

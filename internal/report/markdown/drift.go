@@ -29,6 +29,7 @@ func DriftIssue(run report.Run, o Options, facts DriftFacts) string {
 			run.Units = append(run.Units, report.UnitResult{Unit: name, Outcome: report.Skipped, Reason: "not selected"})
 		}
 	}
+	o.Repaired = len(facts.Applied)
 	l := newLayout(run, o, CommentLimit)
 	l.subject = phrase.DriftCheck
 	l.drift = facts
@@ -66,8 +67,12 @@ func (l layout) unchecked() section {
 	return foldedList(wording.Plural(len(items), "Unit was", "Units were")+" not checked", "unchecked Unit", items)
 }
 
-// age returns a time of the past, and how long ago it was.
-func (f DriftFacts) age(since time.Time) string {
+// age returns the time at which a Unit's drift was first detected and how long ago that was, or "".
+func (f DriftFacts) age(u report.UnitResult) string {
+	since, known := f.Since[u.Unit]
+	if !known {
+		return ""
+	}
 	text := since.UTC().Format("2006-01-02 15:04 UTC")
 	switch hours := int(f.Now.Sub(since).Hours()); {
 	case hours < 1:

@@ -40,7 +40,7 @@ func (l layout) render() string {
 	}
 	risks, remarks := l.problems()
 	table := l.table(units)
-	if l.hasSingleFailure(units) {
+	if l.hasOnlyOneError(units) {
 		table = section{}
 	}
 	sections := slices.Concat(
@@ -60,7 +60,7 @@ func (l layout) render() string {
 
 func (l layout) headline() string {
 	h := prose.Headline(l.run)
-	if n := len(l.drift.Applied); n > 0 && h.Mark == phrase.Settled {
+	if n := l.Repaired; n > 0 && h.Mark == phrase.Settled {
 		h.Text = "Drift in " + codeSpan(shorten(l.run.Environment, 100)) + " was repaired: " + wording.Plural(n, "Unit was", "Units were") + " applied"
 	}
 	return h.String()
@@ -71,10 +71,13 @@ func (l layout) namesOneFailure() bool {
 	return len(report.Named(l.run, report.Failed)) == 1 && len(report.Named(l.run, report.Drifted)) == 0
 }
 
-// hasSingleFailure reports whether the table's only row would be a failure, which the headline and the error already describe.
-func (l layout) hasSingleFailure(units []report.UnitResult) bool {
+// hasOnlyOneError reports whether all rows of the table would repeat one error, which is shown above it with the names of its Units.
+func (l layout) hasOnlyOneError(units []report.UnitResult) bool {
 	rows := l.rows(units)
-	return len(rows) == 1 && rows[0].Outcome == report.Failed && rows[0].Err != ""
+	saysMore := func(u report.UnitResult) bool {
+		return u.Outcome != report.Failed || u.Err == "" || u.Err != rows[0].Err
+	}
+	return len(rows) <= namedWithError && !slices.ContainsFunc(rows, saysMore)
 }
 
 // later renders the changes that a later run deploys, below a title and an explanation.
@@ -106,7 +109,7 @@ func (l layout) unchanged(units []report.UnitResult) section {
 	var items []string
 	for _, u := range units {
 		leftOutOfCheck := l.subject == phrase.DriftCheck && phrase.IsUnchecked(u)
-		if l.hasRow(u) || leftOutOfCheck {
+		if l.hasRow(u) || leftOutOfCheck || l.isLeftOut(u) {
 			continue
 		}
 		item := codeSpan(shorten(u.Unit, 300))
@@ -119,6 +122,11 @@ func (l layout) unchanged(units []report.UnitResult) section {
 		return foldedList(wording.Plural(len(items), "Unit matches", "Units match")+" Git", "matching Unit", items)
 	}
 	return foldedList(wording.Plural(len(items), "Unit is", "Units are")+" unchanged", "unchanged Unit", items)
+}
+
+// isLeftOut reports whether the run did not apply a Unit's document. The headline and a warning name its service.
+func (l layout) isLeftOut(u report.UnitResult) bool {
+	return slices.ContainsFunc(l.run.LeftOut, func(service report.LeftOut) bool { return slices.Contains(service.Units, u.Unit) })
 }
 
 // foldedList returns a collapsed list. name is the noun for an item that does not fit.
@@ -152,7 +160,7 @@ func (l layout) footer() section {
 	}
 	add("commit", cmp.Or(l.Head, run.SourceRevision))
 	if l.Head != "" && l.Head != run.SourceRevision {
-		add("merged as", run.SourceRevision)
+		add("test merge", run.SourceRevision)
 	}
 	if l.Base != run.DesiredRevision { // they are equal for a candidate
 		add(strings.TrimSpace("base "+codeSpan(shorten(l.BaseRef, 300))), l.Base)

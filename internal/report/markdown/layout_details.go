@@ -16,6 +16,9 @@ const (
 	openLines = 30
 )
 
+// namedWithError limits the Units that the title of an error names.
+const namedWithError = 10
+
 // errors shows each distinct error once, expanded. It says which Units have the error, unless the reader knows.
 func (l layout) errors(units []report.UnitResult, unitIsKnown bool) section {
 	var texts []string
@@ -24,10 +27,7 @@ func (l layout) errors(units []report.UnitResult, unitIsKnown bool) section {
 		if u.Err == "" || u.Outcome == report.Waiting {
 			continue
 		}
-		text := u.Err
-		if u.Action == "" { // no tool ran, so the message is ours
-			text = phrase.Fields(text)
-		}
+		text := l.errorText(u)
 		if names[text] == nil {
 			texts = append(texts, text)
 		}
@@ -37,11 +37,24 @@ func (l layout) errors(units []report.UnitResult, unitIsKnown bool) section {
 	for _, text := range texts {
 		block := l.block(text, "", min(60_000, max(1000, l.Limit/4/len(texts))))
 		if !unitIsKnown {
-			block = expanded(wording.Some(names[text], 10)+": the error", block)
+			block = expanded(wording.Some(names[text], namedWithError)+": the error", block)
 		}
 		s.parts = append(s.parts, part{block, rankFailed})
 	}
 	return s
+}
+
+// errorText returns a Unit's error. It omits a last line with the approval code, if the next steps have that code.
+func (l layout) errorText(u report.UnitResult) string {
+	text := u.Err
+	asksForApproval := u.NeededApproval != "" && strings.HasSuffix(text, u.NeededApproval)
+	if end := strings.LastIndexByte(text, '\n'); asksForApproval && end > 0 && l.subject == phrase.Deployment {
+		text = text[:end]
+	}
+	if u.Action == "" { // no tool ran, so the message is ours
+		return phrase.Fields(text)
+	}
+	return text
 }
 
 // plans has a section for each Unit with details. Destructive plans are expanded, and the others only if they have at most room lines

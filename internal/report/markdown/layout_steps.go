@@ -135,7 +135,7 @@ func (l layout) deploymentSteps() (steps []string) {
 	case needsFix || failedAsAWhole:
 		steps = append(steps, l.fixStep(unfinished))
 	case l.run.Result == report.RunHeld:
-		steps = append(steps, "The messages above say why changes were not deployed, and how to release them."+l.inForm("lift-hold", "lifts a hold"))
+		steps = append(steps, l.heldStep())
 	case l.run.Result == report.RunProposed:
 		steps = append(steps, "This environment needs a second review. Merge the pull request that this run proposed.")
 	case l.run.Result == report.RunWaiting && !stuck:
@@ -145,6 +145,16 @@ func (l layout) deploymentSteps() (steps []string) {
 		steps = append(steps, "No run continues a Unit that needs recovery; its row says why."+l.inForm("recover", "releases the locks of ended runs"))
 	}
 	return steps
+}
+
+// heldStep says how to release the changes that a run did not apply. The hold may be in an earlier environment, which its command names.
+func (l layout) heldStep() string {
+	onHold := len(l.run.LeftOut) == 0 || slices.ContainsFunc(l.run.LeftOut, func(service report.LeftOut) bool { return service.OnHold })
+	if !onHold || !l.Workflow.Generated {
+		return "The messages above say why changes were not deployed, and how to release them."
+	}
+	return "To lift a hold, " + link("run the workflow", l.Workflow.URL) + " with the operation `lift-hold`. Take the environment from the command " +
+		"above, and enter the value of its `--hold` as `revision`. The next deployment then applies the changes."
 }
 
 // fixStep returns the remedy for a failed deployment. unfinished are the Units that may have changed something before they failed.
@@ -201,12 +211,14 @@ func (l layout) teardownApproval() section {
 	return s
 }
 
-// manualRun returns the words for starting a run, with a link to the form of the generated workflow.
+// manualRun returns the words for starting a run, with a link to the form of the generated workflow. They name the environment, because
+// the form refuses an approval for all stages, which is its default.
 func (l layout) manualRun() string {
-	if !l.Workflow.Generated {
-		return "start a manual run"
+	text := "start a manual run"
+	if l.Workflow.Generated {
+		text = link(text, l.Workflow.URL)
 	}
-	return link("start a manual run", l.Workflow.URL)
+	return text + " for " + codeSpan(shorten(l.run.Environment, 100))
 }
 
 // operation returns the words for starting an operation in the form of the generated workflow.

@@ -3,7 +3,6 @@ package markdown
 import (
 	"cmp"
 	"slices"
-	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/graph"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -13,23 +12,41 @@ import (
 // effectColumns are the titles of the table's second column.
 var effectColumns = map[phrase.Subject]string{phrase.Plan: "Will", phrase.Deployment: "Result", phrase.DriftCheck: "A repair would"}
 
-// linkedRows limits the rows of a table with links, which would otherwise leave no room for the plans.
-const linkedRows = 100
+// linkedRows limits the rows of a table with links, which would otherwise leave no room for the plans. A small page has a lower limit:
+// each such row needs about linkedRowSize bytes.
+const (
+	linkedRows    = 100
+	linkedRowSize = 300
+)
 
-// table has a row for each Unit that does something. It has no column of reasons if they are all empty.
+// A column is a title, and the function that returns its cell for a Unit.
+type column struct {
+	title string
+	cell  func(report.UnitResult) string
+}
+
+// table has a row for each Unit that does something.
 func (l layout) table(units []report.UnitResult) section {
-	rows := l.rows(units)
-	columns := []string{"Unit", effectColumns[l.subject]}
-	if slices.ContainsFunc(rows, func(u report.UnitResult) bool { return l.because(u) != "" }) {
-		columns = append(columns, "Because")
+	return l.unitTable(l.rows(units), column{effectColumns[l.subject], l.effectCell}, column{"Because", l.because},
+		column{"Drifted since", l.drift.age})
+}
+
+// unitTable returns a table of Units with further columns. It omits a column whose cells are all empty.
+func (l layout) unitTable(rows []report.UnitResult, columns ...column) section {
+	columns = slices.DeleteFunc(columns, func(c column) bool {
+		return !slices.ContainsFunc(rows, func(u report.UnitResult) bool { return c.cell(u) != "" })
+	})
+	titles := []string{"Unit"}
+	for _, c := range columns {
+		titles = append(titles, c.title)
 	}
-	t := newTable(columns...)
+	t := newTable(titles...)
 	for _, u := range rows {
-		effect := l.effect(u)
-		if isRisky(u) || u.Unplanned() {
-			effect = bold(effect)
+		cells := []string{l.unitCell(u, len(rows))}
+		for _, c := range columns {
+			cells = append(cells, c.cell(u))
 		}
-		t.addRow(rowRank(u), []string{l.unitCell(u, len(rows)), effect, l.because(u)}[:len(columns)]...)
+		t.addRow(rowRank(u), cells...)
 	}
 	return t
 }
@@ -37,7 +54,7 @@ func (l layout) table(units []report.UnitResult) section {
 // unitCell names a Unit and its directory in a table with a number of rows, and links to the Unit's document.
 func (l layout) unitCell(u report.UnitResult, rows int) string {
 	name := cellCode(shorten(u.Unit, 300))
-	if rows <= linkedRows {
+	if rows <= min(linkedRows, l.Limit/linkedRowSize) {
 		name = link(name, l.blob(cmp.Or(u.Document, u.Position.File)))
 	}
 	if u.SourceDir != "" && u.SourceDir != "." {
@@ -46,8 +63,13 @@ func (l layout) unitCell(u report.UnitResult, rows int) string {
 	return name
 }
 
-// isRisky reports whether a Unit has failed or loses resources.
-func isRisky(u report.UnitResult) bool { return rowRank(u) <= rankDestroyed }
+// effectCell returns a Unit's effect, in bold if the Unit fails, loses resources or has no plan.
+func (l layout) effectCell(u report.UnitResult) string {
+	if rank := rowRank(u); rank == rankFailed || rank == rankDestroyed || u.Unplanned() {
+		return bold(l.effect(u))
+	}
+	return l.effect(u)
+}
 
 func (l layout) rows(units []report.UnitResult) []report.UnitResult {
 	return slices.DeleteFunc(slices.Clone(units), func(u report.UnitResult) bool { return !l.hasRow(u) })
@@ -76,9 +98,6 @@ func (l layout) effect(u report.UnitResult) string {
 // because returns the reason in a Unit's row. A new release is the whole reason why a Unit was applied.
 func (l layout) because(u report.UnitResult) string {
 	reason := cell.Because(u)
-	if since, known := l.drift.Since[u.Unit]; known {
-		return strings.TrimPrefix(reason+"; it has differed since "+l.drift.age(since), "; ")
-	}
 	if l.subject != phrase.Deployment || u.Release.String() == "" {
 		return reason
 	}

@@ -34,6 +34,8 @@ type Options struct {
 	Untrusted bool
 	// WithoutMerge marks a plan that no merge deploys, such as that of a promotion or a rollback.
 	WithoutMerge bool
+	// Repaired counts the Units that a drift repair applied, if the page is about that repair or about the check after it.
+	Repaired int
 	// Graph is the Mermaid text of the Units' dependency graph, "" for none. GraphSize is how many Units it shows, 0 for all of the run.
 	Graph     string
 	GraphSize int

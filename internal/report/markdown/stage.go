@@ -1,9 +1,7 @@
 package markdown
 
 import (
-	"cmp"
 	"slices"
-	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -28,15 +26,16 @@ func NextStage(commit string, plans []StagePlan, o Options) string {
 		subject = "commit " + o.site().commitLink(commit)
 	}
 	o.Limit = nextStageLimit / max(1, len(plans))
-	var text strings.Builder
+	var sections []section
 	for _, plan := range plans {
 		l := layout{Options: o, run: plan.Run, subject: phrase.Plan}
 		head := heading(phrase.Waiting, "Next: deployment to "+codeSpan(plan.Environment)) + l.losses(plan.Units) +
 			"\nThe next job deploys " + subject + ". This list compares documents and source files; no plan has run.\n"
 		risks, remarks := l.problems()
-		text.WriteString(page{head: head, sections: []section{risks, l.pendingUnits(plan.Warnings), remarks}}.render(o.Limit-1) + "\n")
+		sections = append(sections, section{name: "environment", open: "\n", parts: []part{{head, rankFailed}}},
+			risks, l.pendingUnits(plan.Warnings), remarks)
 	}
-	return text.String()
+	return page{sections: sections}.render(nextStageLimit-1) + "\n"
 }
 
 // pendingUnits lists the Units that a converge would run, wait for or tear down, with their warnings.
@@ -49,15 +48,14 @@ func (l layout) pendingUnits(warnings map[string]string) section {
 		}
 		return section{name: "remark", parts: []part{{remark, rankFailed}}}
 	}
-	t := newTable("Unit", "Action", "Because", "Release")
-	for _, u := range rows {
-		action := pendingAction(u)
+	action := func(u report.UnitResult) string {
 		if warning := warnings[u.Unit]; warning != "" {
-			action += " ⚠️ " + bold(inline(warning))
+			return pendingAction(u) + " ⚠️ " + bold(inline(warning))
 		}
-		t.addRow(rowRank(u), l.unitCell(u, len(rows)), action, cell.Because(u), cmp.Or(l.site().release(u.Release), "–"))
+		return pendingAction(u)
 	}
-	return t
+	release := func(u report.UnitResult) string { return l.site().release(u.Release) }
+	return l.unitTable(rows, column{"Action", action}, column{"Because", cell.Because}, column{"Release", release})
 }
 
 // pendingAction returns the action of a converge on a Unit, or "" if it has none.

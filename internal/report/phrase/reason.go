@@ -57,6 +57,7 @@ var plainWords = strings.NewReplacer(
 	"its desired document would be changed: ", "",
 	"its desired document was not run yet", "it is not deployed yet",
 	"desired document", "document",
+	"repairing drift", "it differed from Git",
 	"it cannot be planned with last values", "it cannot be planned with the current values",
 	"not verified, since ", "",
 	"not verified: ", "",
