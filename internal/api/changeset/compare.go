@@ -13,7 +13,7 @@ type Difference struct {
 }
 
 func (d Difference) String() string {
-	text := string(d.Action) + " " + d.Address
+	text := d.Change.String()
 	if len(d.Unreviewed) == 0 {
 		return text + ": not in the reviewed plan"
 	}

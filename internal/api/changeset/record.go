@@ -84,6 +84,14 @@ type Change struct {
 	Attributes map[string]Pattern `json:"attributes,omitzero"`
 }
 
+// String returns the action and the address for a message. A Command is stored as the update of a Unit, which means that its script runs.
+func (c Change) String() string {
+	if name, isScript := strings.CutPrefix(c.Address, UnitAddress("Command", "")); isScript && c.Action == Update {
+		return "the script of " + name + " will run"
+	}
+	return string(c.Action) + " " + c.Address
+}
+
 // NewRecord returns a record that allows nothing.
 func NewRecord(environment string) *Record {
 	return &Record{Format: format, Environment: environment, Units: map[string]Unit{}, ListsFiles: true}

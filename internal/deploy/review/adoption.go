@@ -61,7 +61,7 @@ const (
 func (r *Reviewer) emptyState(p driver.Proposal) objection {
 	o := objection{summary: "its state is empty, so it would create every resource again", changes: r.changesOf(p)}
 	for _, c := range o.changes {
-		o.lines = append(o.lines, string(c.Action)+" "+c.Address)
+		o.lines = append(o.lines, c.String())
 	}
 	return o.forAdoption()
 }

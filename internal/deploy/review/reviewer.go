@@ -258,7 +258,7 @@ func (r *Reviewer) destructive(p driver.Proposal) *objection {
 	for _, resource := range p.Resources {
 		if resource.Action.Destructive() {
 			c := resource.Change(r.redact)
-			o.lines = append(o.lines, string(c.Action)+" "+c.Address)
+			o.lines = append(o.lines, c.String())
 			o.changes = append(o.changes, c)
 		}
 	}

@@ -95,7 +95,7 @@ func (s *Shown) Check(unit string, p driver.Proposal) error {
 	unconfirmed := &UnconfirmedError{}
 	if planned {
 		for _, d := range differences {
-			unconfirmed.Beyond = append(unconfirmed.Beyond, string(d.Action)+" "+d.Address)
+			unconfirmed.Beyond = append(unconfirmed.Beyond, d.Change.String())
 		}
 	}
 	return unconfirmed

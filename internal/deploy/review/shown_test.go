@@ -21,6 +21,7 @@ func TestShownStopsPlansThatDoMore(t *testing.T) {
 	unknown := sized(changeset.Update, "db", changeset.Unknown())
 	replaced := sized(changeset.Replace, "db", changeset.String("small"))
 	destroyed := changeset.Resource{Address: "disk", Action: changeset.Destroy}
+	script := sized(changeset.Update, changeset.UnitAddress("Command", "app"), changeset.String("small"))
 	const unconfirmed = "its plan is not confirmed"
 	const more = "its plan does more than was shown: "
 	for _, test := range []struct {
@@ -35,6 +36,7 @@ func TestShownStopsPlansThatDoMore(t *testing.T) {
 		{"an empty plan that was not shown", AllChanges, nil, plan(), ""},
 		{"a plan that was not shown", AllChanges, nil, plan(small), unconfirmed},
 		{"another value", AllChanges, plan(small), plan(large), more + "update db"},
+		{"a script", AllChanges, plan(), plan(script), more + "the script of app will run"},
 		{"a change after an empty plan", AllChanges, plan(), plan(destroyed), more + "destroy disk"},
 		{"an update becomes a replacement", AllChanges, plan(small), plan(replaced), more + "replace db"},
 		{"an announced remote run", AllChanges, remote(1), remote(1), ""},

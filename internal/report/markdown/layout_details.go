@@ -157,10 +157,12 @@ func showsDocument(u report.UnitResult) bool {
 
 // lastFailure describes a Unit's last unsuccessful run, or returns "". For a failure of this run, it only lists what is known to have changed.
 func (l layout) lastFailure(u report.UnitResult) string {
-	f := u.LastFailure
-	switch {
-	case f == nil, l.subject != phrase.Deployment:
+	if u.LastFailure == nil || l.subject != phrase.Deployment {
 		return ""
+	}
+	f := *u.LastFailure
+	f.Planned = "" // it has bare counts, in which a script is "1 to update"
+	switch {
 	case u.Action != "" && len(f.Changed) == 0:
 		return ""
 	case u.Action != "":

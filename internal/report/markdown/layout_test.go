@@ -74,6 +74,15 @@ func TestOpenPlans(t *testing.T) {
 	}
 }
 
+func TestEarlierFailureOfAScriptIsNoUpdate(t *testing.T) {
+	t.Parallel()
+	got := Summary(report.Run{Operation: "status", Environment: "dev", Units: []report.UnitResult{{Unit: "migrate", Outcome: report.Unchanged,
+		State: report.Ready, LastFailure: &report.Failure{Operation: "apply", Outcome: "failed", Dirty: true, Planned: "1 to update"}}}}, Options{})
+	if !strings.Contains(got, "Changed: unknown") || strings.Contains(got, "to update") {
+		t.Errorf("want the failure without a count, got:\n%s", got)
+	}
+}
+
 func TestWithoutNextSteps(t *testing.T) {
 	t.Parallel()
 	const quoted = "````diff\n```\n#### Next steps\n\n- in a plan\n````\n"
