@@ -83,6 +83,17 @@ func TestEarlierFailureOfAScriptIsNoUpdate(t *testing.T) {
 	}
 }
 
+// A service may also be left out because it failed in an earlier stage.
+func TestOnlyAHoldIsLifted(t *testing.T) {
+	t.Parallel()
+	for _, onHold := range []bool{true, false} {
+		run := report.Run{Operation: "converge", Environment: "prod", Result: report.RunHeld, LeftOut: []report.LeftOut{{Service: "a", OnHold: onHold}}}
+		if got := Summary(run, Options{Workflow: Workflow{Generated: true}}); strings.Contains(got, "lift-hold") != onHold {
+			t.Errorf("on hold is %v, but the summary is:\n%s", onHold, got)
+		}
+	}
+}
+
 func TestWithoutNextSteps(t *testing.T) {
 	t.Parallel()
 	const quoted = "````diff\n```\n#### Next steps\n\n- in a plan\n````\n"
