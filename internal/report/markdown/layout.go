@@ -44,7 +44,7 @@ func (l layout) render() string {
 		table = section{}
 	}
 	sections := slices.Concat(
-		[]section{risks, l.errors(units, l.namesOneFailure()), table, endpoints(l.Endpoints), approvals(units), remarks,
+		[]section{risks, l.errors(units, l.namesOnlyTheFailure()), table, endpoints(l.Endpoints), approvals(units), remarks,
 			l.plans(units, openLines), l.checks(units), l.teardowns()},
 		l.repairs(),
 		[]section{l.unchecked(), l.unchanged(units)},
@@ -66,9 +66,12 @@ func (l layout) headline() string {
 	return h.String()
 }
 
-// namesOneFailure reports whether the headline names a single failed Unit.
-func (l layout) namesOneFailure() bool {
-	return len(report.Named(l.run, report.Failed)) == 1 && len(report.Named(l.run, report.Drifted)) == 0
+// namesOnlyTheFailure reports whether the head of the page is about a single failed Unit, and no other.
+func (l layout) namesOnlyTheFailure() bool {
+	isOtherRisk := func(u report.UnitResult) bool {
+		return u.Outcome == report.Drifted || (u.Outcome != report.Failed && phrase.IsDestructive(u))
+	}
+	return len(report.Named(l.run, report.Failed)) == 1 && !slices.ContainsFunc(l.run.Units, isOtherRisk)
 }
 
 // hasOnlyOneError reports whether all rows of the table would repeat one error, which is shown above it with the names of its Units.

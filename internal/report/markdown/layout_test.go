@@ -94,6 +94,16 @@ func TestOnlyAHoldIsLifted(t *testing.T) {
 	}
 }
 
+func TestErrorBelowTheLossOfAnotherUnitNamesItsOwn(t *testing.T) {
+	t.Parallel()
+	replaced := driver.Changes{Replace: 1, Resources: []driver.ResourceChange{{Address: "disk", Action: "replace", ForcedBy: "zone"}}}
+	got := Summary(report.Run{Operation: "converge", Environment: "dev", Result: report.RunFailed, Units: []report.UnitResult{
+		{Unit: "db", Outcome: report.Applied, Changes: replaced}, {Unit: "migrate", Outcome: report.Failed, Err: "no table"}}}, Options{})
+	if want := "> `db` replaced `disk`, because `zone` changed.\n\n<details open><summary><code>migrate</code>: the error"; !strings.Contains(got, want) {
+		t.Errorf("want %q in:\n%s", want, got)
+	}
+}
+
 func TestWithoutNextSteps(t *testing.T) {
 	t.Parallel()
 	const quoted = "````diff\n```\n#### Next steps\n\n- in a plan\n````\n"

@@ -147,11 +147,15 @@ func (s Style) Losses(u report.UnitResult, addresses int) string {
 		add(verb(action{infinitive: "run", present: "runs", past: "ran"}) + " its destroy command")
 		return strings.Join(sentences, " ")
 	}
+	changes := " changes"
+	if IsDeployed(u) {
+		changes = " changed"
+	}
 	for _, a := range actions[:destructiveActions] {
 		lost := lostResources(u.Changes, a, addresses)
 		addresses -= len(lost)
 		if n := a.count(u.Changes); n > 0 {
-			add(verb(a) + " " + s.lost(lost, n))
+			add(verb(a) + " " + s.lost(lost, n, changes))
 		}
 	}
 	return strings.Join(sentences, " ")
@@ -204,19 +208,19 @@ func lostResources(c driver.Changes, a action, most int) (lost []driver.Resource
 	return lost
 }
 
-// lost lists some of total resources, with the attributes that force their replacement.
-func (s Style) lost(named []driver.ResourceChange, total int) string {
+// lost lists some of total resources, with the attributes that force their replacement. verb follows each attribute.
+func (s Style) lost(named []driver.ResourceChange, total int, verb string) string {
 	switch {
 	case len(named) == 0:
 		return wording.Count(total, "resource")
 	case total == 1 && named[0].ForcedBy != "":
-		return s.name(named[0].Address) + ", because " + s.name(named[0].ForcedBy) + " changes"
+		return s.name(named[0].Address) + ", because " + s.name(named[0].ForcedBy) + verb
 	}
 	var items []string
 	for _, r := range named {
 		item := s.name(r.Address)
 		if r.ForcedBy != "" {
-			item += " (" + s.name(r.ForcedBy) + " changes)"
+			item += " (" + s.name(r.ForcedBy) + verb + ")"
 		}
 		items = append(items, item)
 	}
