@@ -26,10 +26,11 @@ jobs:
           - {name: lint, steps: lint}
           - {name: test, steps: test long scripts releases race}
           - {name: slow-scripts, steps: slow-scripts}
+          - {name: slow-long, steps: slow-long}
           - {name: e2e, steps: e2e slow-e2e}
-          - {name: frontend, steps: frontend}
+          - {name: frontend, steps: frontend slow-frontend}
           - {name: cluster, steps: kube slow-kube}
-          - {name: shop, steps: shop}
+          - {name: shop, steps: shop slow-shop}
           - {name: forge, steps: workflow forge}
     runs-on: ubuntu-latest
     timeout-minutes: 60

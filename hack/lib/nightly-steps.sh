@@ -11,8 +11,14 @@ first_seed() { sized 1000 "$(date +%s)000"; }
 
 # The slowest parts of the required suites.
 step_slow-scripts() { with_engine bash hack/test.sh --all ./test/scripts -run '^TestScripts$' -only-slow; }
+step_slow-frontend() { bash hack/suites/frontend.sh -v -run "$slow_frontend_tests"; }
+step_slow-shop() { bash hack/suites/shop.sh -v -run "$slow_shop_tests"; }
 step_slow-kube() { PACKAGES=./test/kube bash hack/suites/kube.sh -v -run "$slow_kube_tests"; }
 step_slow-e2e() { bash hack/suites/e2e.sh -v -run "$slow_e2e_tests"; }
+step_slow-long() {
+    bash hack/test.sh --all ./test/model
+    bash hack/test.sh --all -run "$slow_long_tests" ./test/faults ./test/stages
+}
 
 step_faults() {
     go test -tags faults -timeout 80m -v ./test/faults -soak "$(sized 30 800)" -chaos "$(sized 6 350)" -seed "$(first_seed)"

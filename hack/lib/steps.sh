@@ -16,6 +16,9 @@ step_test() {
     with_engine bash hack/test.sh
 }
 
+# The step slow-long runs these tests.
+slow_long_tests='^Test(Chaos|Contention|Faults|Kill.*|ProductionGetsOnlyWhatPassed|Soak)$'
+
 # The package tests that need the complete build, the tests that -short reduces, and the suites without a step of their own.
 step_long() {
     local files tests packages
@@ -23,14 +26,14 @@ step_long() {
     with_engine bash hack/test.sh --all -short "${packages[@]}"
     bash hack/test.sh --all -tags light -run '^TestLightBuild$' ./test/scripts
 
-    mapfile -t files < <(git grep --files-with-matches 'testing\.Short()' -- internal schemas test/model)
+    mapfile -t files < <(git grep --files-with-matches 'testing\.Short()' -- internal schemas)
     tests=$(sed -En 's/^func (Test[A-Za-z0-9_]+).*/\1/p' "${files[@]}" | paste -sd '|' -)
     packages=("${files[@]%/*}")
     # hack/lint.sh runs the skipped test, which only checks types.
     bash hack/test.sh --all -run "^($tests)\$" -skip '^TestProgramFitsOtherSystems$' "${packages[@]/#/./}"
 
     mapfile -t packages < <(go list ./test/... | grep -Ev '/(bench|frontend|kube|model|releases|scripts|shop)$')
-    bash hack/test.sh --all "${packages[@]}"
+    bash hack/test.sh --all -skip "$slow_long_tests" "${packages[@]}"
 }
 
 # The scripts that README's command leaves out, apart from those of the step slow-scripts.
@@ -50,16 +53,17 @@ step_race() {
     bash hack/test.sh --race ./test/model -sequences 2 -skip '^(TestConnectedServices|TestProvenPromotions|TestRegressionSeeds|TestServicesAreIndependent)$'
 }
 
-step_frontend() { bash hack/suites/frontend.sh -v; }
-step_shop() { bash hack/suites/shop.sh -v; }
-
-# The steps slow-kube and slow-e2e run these tests.
+# The step slow-NAME runs the tests that the step NAME skips.
+slow_frontend_tests='^TestLayouts$'
+slow_shop_tests='^TestApplicationTutorial$'
 slow_kube_tests='^Test(ApplicationContract|ManyObjects|RandomMoves)$'
 slow_e2e_tests='^Test(CancellationSavesRecoveryFiles|ContainerDownloadsTools|HostVariantChoosesItsBinary|InstalledProgramRunsTheDemo'
 slow_e2e_tests+='|PreviewOfPullRequest|RejectedStateIsUploaded|ReleasedRefsPinTheImage|ShardsDeliver)$'
+step_frontend() { bash hack/suites/frontend.sh -v -skip "$slow_frontend_tests"; }
+step_shop() { bash hack/suites/shop.sh -v -skip "$slow_shop_tests"; }
 step_kube() { SKIP=$slow_kube_tests bash hack/suites/kube.sh -v; }
 step_e2e() { bash hack/suites/e2e.sh -v -skip "$slow_e2e_tests"; }
 
 # The step forge runs the other tests on Gitea.
-workflow_tests='^TestWorkflowReleases$'
+workflow_tests='^TestCreatedWorkflow$'
 step_workflow() { bash hack/suites/gitea.sh -v -run "$workflow_tests"; }
