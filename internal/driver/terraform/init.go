@@ -12,12 +12,13 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/backend"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/providercache"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/schemacache"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
 )
 
 // init initializes the working directory. extra holds Terragrunt's arguments.
 func (s *session) init(ctx context.Context, extra ...string) error {
-	output, err := s.cli.runInit(ctx, s.driver.providers.For(s.cli.env), extra)
+	output, err := s.cli.runInit(ctx, s.driver, extra)
 	if err != nil {
 		return err
 	}
@@ -35,21 +36,30 @@ func (s *session) init(ctx context.Context, extra ...string) error {
 }
 
 // runInit runs init with the shared provider cache, and again without it if the lock file rejects a cached package.
-func (c *cli) runInit(ctx context.Context, cache *providercache.Cache, extra []string) (string, error) {
+func (c *cli) runInit(ctx context.Context, d *Driver, extra []string) (string, error) {
 	args := slices.Concat(extra, []string{"-input=false", "-no-color"})
 	for _, entry := range c.spec.Terraform.backendConfig() {
 		args = append(args, "-backend-config="+entry)
 	}
 	args = append(args, c.variableFlags("init")...)
+	isHCP := c.module.Backend != nil && backend.IsHCP(c.module.Backend.Type)
 	var workspace []string
-	if b := c.module.Backend; c.spec.Terraform.Workspace != "" && (b == nil || !backend.IsHCP(b.Type)) {
+	if c.spec.Terraform.Workspace != "" && !isHCP {
 		workspace = []string{"TF_WORKSPACE="} // init rejects a workspace that does not exist yet; later commands create it
 	}
 	var output tailBuffer
 	init := func(cache []string) error {
-		output = tailBuffer{}
-		_, err := c.run(ctx, step{name: "init", args: args, env: slices.Concat(workspace, cache), quiet: true, progress: &output})
-		return err
+		run := func() (string, error) {
+			output = tailBuffer{}
+			_, err := c.run(ctx, step{name: "init", args: args, env: slices.Concat(workspace, cache), quiet: true, progress: &output})
+			return output.String(), err
+		}
+		if isHCP {
+			_, err := run()
+			return err
+		}
+		return c.options.Schemas.Install(ctx, schemacache.Installation{Module: c.cacheModule(d.tools), Init: run,
+			Args: slices.Concat(cliArgs(c.env, "init"), extra), Private: []string{c.unit.Checkout.Dir, c.unit.TempDir}})
 	}
 	remedy := "Run `" + string(c.tool.Product) + " providers lock` for this platform to use the cache."
 	installation := providercache.Installation{
@@ -59,6 +69,7 @@ func (c *cli) runInit(ctx context.Context, cache *providercache.Cache, extra []s
 		Dir: c.dir, Private: c.unit.TempDir, Init: init,
 		ID: c.tool.Path + " " + c.spec.Source.Revision + " " + path.Join(c.spec.Source.Path, c.spec.Terraform.generatedUnit()),
 	}
+	cache := d.providers.For(c.env)
 	err := cache.Install(ctx, installation)
 	failedWithCache := err != nil && cache != nil && ctx.Err() == nil
 	if failedWithCache && providercache.Rejected(output.String()) {

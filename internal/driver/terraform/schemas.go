@@ -8,6 +8,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/backend"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/schemacache"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
 )
 
 // openSchemaCache lets the reading steps use the schema cache in the present directory and environment. With Terragrunt, these
@@ -29,13 +30,19 @@ func (s *session) openSchemaCache(ctx context.Context) {
 	c.schemas = schemas
 }
 
-// cacheModule describes the root module to the schema cache.
+// cacheModule describes the initialized root module to the schema cache.
 func (s *session) cacheModule() schemacache.Module {
-	c := s.cli
+	module := s.cli.cacheModule(s.driver.tools)
+	module.InitOutput = s.initOutput
+	return module
+}
+
+// cacheModule describes the root module to the schema cache, without the output of init.
+func (c *cli) cacheModule(finder *tools.Finder) schemacache.Module {
 	return schemacache.Module{
-		Tool: c.tool, Dir: c.dir, DataDir: c.dataDir(), Env: c.env, InitOutput: s.initOutput, Encrypted: c.module.Encryption,
+		Tool: c.tool, Dir: c.dir, DataDir: c.dataDir(), Env: c.env, Encrypted: c.module.Encryption,
 		Off:     c.noteCacheOff,
-		Version: func(ctx context.Context) (string, error) { return s.driver.tools.Version(ctx, c.tool, c.dir, "") },
+		Version: func(ctx context.Context) (string, error) { return finder.Version(ctx, c.tool, c.dir, "") },
 	}
 }
 

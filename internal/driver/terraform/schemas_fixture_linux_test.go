@@ -82,11 +82,6 @@ type cacheFixture struct {
 
 func newCacheFixture(t *testing.T, tool string, minSize int, files map[string]string, env ...string) *cacheFixture {
 	t.Helper()
-	sockets, err := os.MkdirTemp("", "") //nolint:usetesting // the path of t.TempDir is too long for sockets
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = os.RemoveAll(sockets) })
 	f := &cacheFixture{fixture: newFixture(t, files), spec: plainSpec, starts: filepath.Join(t.TempDir(), "starts")}
 	with := func(cache *schemacache.Cache) *terraform.Driver {
 		return newDriver(t, func(o *terraform.Options) {
@@ -96,8 +91,18 @@ func newCacheFixture(t *testing.T, tool string, minSize int, files map[string]st
 		})
 	}
 	f.native = with(nil)
-	f.cached = with(&schemacache.Cache{Dir: sockets, MinSize: minSize, AnyVersion: triesNewTools()})
+	f.cached = with(&schemacache.Cache{Dir: socketDir(t), MinSize: minSize, AnyVersion: triesNewTools()})
 	return f
+}
+
+func socketDir(t *testing.T) string {
+	t.Helper()
+	sockets, err := os.MkdirTemp("", "") //nolint:usetesting // the path of t.TempDir is too long for sockets
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = os.RemoveAll(sockets) })
+	return sockets
 }
 
 // recordingMirror returns a mirror of scripts that log their start and then become a real provider. packages maps the

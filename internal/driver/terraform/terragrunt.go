@@ -195,10 +195,10 @@ func (t relayedTool) Init(ctx context.Context, call relay.Call) (string, error) 
 	if err != nil {
 		return err.Error(), err
 	}
-	c := &cli{options: t.s.cli.options, unit: driver.Unit{TempDir: temp, Log: io.Discard}, tool: t.s.cli.tool, dir: call.Dir, env: call.Env,
-		module: &config.Module{}}
+	unit := driver.Unit{Checkout: driver.Checkout{Dir: t.s.unit.Checkout.Dir}, TempDir: temp, Log: io.Discard}
+	c := &cli{options: t.s.cli.options, unit: unit, tool: t.s.cli.tool, dir: call.Dir, env: call.Env, module: &config.Module{}}
 	parent, _, _ := strings.Cut(call.Dir, terragrunt.CacheDir)
 	c.spec.Source.Revision = t.s.spec.Source.Revision
 	c.spec.Source.Path = strings.TrimPrefix(parent, t.s.unit.Checkout.Dir)
-	return c.runInit(ctx, t.s.driver.providers.For(call.Env), call.Args[1:])
+	return c.runInit(ctx, t.s.driver, call.Args[1:])
 }

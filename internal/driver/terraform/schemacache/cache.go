@@ -3,6 +3,8 @@
 // The tool reattaches (TF_REATTACH_PROVIDERS) to a proxy in this process. The proxy answers the schema calls from memory, reduced
 // to the types that the configuration and the state name, and forwards every other call to a real provider. The package knows
 // only the field numbers of the schema messages. Whenever it cannot show that a result is the native one, it returns ErrRepeat.
+//
+// Under the same conditions, it saves init from installing a package that another init of the run has verified (Cache.Install).
 // See docs/internals/performance.md.
 package schemacache
 
@@ -21,7 +23,7 @@ import (
 // DefaultMinSize is the size of a schema, in bytes, below which the tool loads it fast enough.
 const DefaultMinSize = 1 << 20
 
-// A Cache holds the schemas of one run. It is safe for concurrent use, and a nil Cache is off.
+// A Cache holds the schemas and the verified packages of one run. It is safe for concurrent use, and a nil Cache is off.
 type Cache struct {
 	// Dir is an existing directory for sockets. If its path is too long for them, the cache is not used.
 	Dir string
@@ -30,8 +32,9 @@ type Cache struct {
 	// AnyVersion also serves the versions of a tool that are not known to work, so that tests can try them.
 	AnyVersion bool
 
-	mu      sync.Mutex
-	entries map[key]*entry
+	mu       sync.Mutex
+	entries  map[key]*entry
+	verified []verifiedPackage
 }
 
 // A key identifies a schema. It includes the environment, because providers derive parts of their schema from it: an argument

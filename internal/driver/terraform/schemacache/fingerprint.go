@@ -4,9 +4,6 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"os"
-	"path/filepath"
-
-	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
 )
 
 // A Fingerprint identifies the files that init verifies against each other: a module's configuration, its lock file and its provider
@@ -16,7 +13,7 @@ type Fingerprint [sha256.Size]byte
 
 // Fingerprint returns the present fingerprint of the module, or the zero value if its files cannot be read.
 func (m Module) Fingerprint() Fingerprint {
-	lock, err := os.ReadFile(filepath.Join(m.Dir, tools.LockFile))
+	lock, err := os.ReadFile(m.lockFile())
 	if err != nil {
 		return Fingerprint{}
 	}

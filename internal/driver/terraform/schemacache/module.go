@@ -10,6 +10,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"runtime"
 	"slices"
 	"strings"
 
@@ -18,7 +19,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
 )
 
-// A Module is a root module that init has initialized, and that runs on this machine.
+// A Module is a root module that runs on this machine. Except in an Installation, init has initialized it.
 type Module struct {
 	Tool tools.Program
 	// Version returns the tool's version. It is called only if the module has providers.
@@ -33,6 +34,17 @@ type Module struct {
 	Encrypted bool
 	// Off, if set, receives the reason why the module does not use the cache.
 	Off func(reason string)
+}
+
+func (m Module) lockFile() string { return filepath.Join(m.Dir, tools.LockFile) }
+
+func (m Module) lockedProviders() []config.LockedProvider { return config.ReadLockFile(m.lockFile()) }
+
+func (m Module) providersDir() string { return filepath.Join(m.DataDir, "providers") }
+
+// packageDir returns the path at which the tool looks for the package of a provider.
+func (m Module) packageDir(address, version string) string {
+	return filepath.Join(m.providersDir(), address, version, runtime.GOOS+"_"+runtime.GOARCH)
 }
 
 // knownVersions are the releases for which plans with and without the cache were compared, and those between them. The nightly

@@ -8,16 +8,14 @@ import (
 	"os"
 	"path"
 	"path/filepath"
-	"runtime"
 	"strings"
-
-	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
-	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
 )
 
 // A provider is a package that init has verified against the lock file.
 type provider struct {
-	address    string
+	address, version string
+	// hashes are the checksums in the lock file after init. There is at least one.
+	hashes     []string
 	executable string
 	// stamp is that of the package after init.
 	stamp stamp
@@ -30,9 +28,8 @@ type stamp [sha256.Size]byte
 // installedProviders returns the locked versions of a module's providers. It omits those that it cannot find.
 func installedProviders(m Module) []provider {
 	var providers []provider
-	for _, locked := range config.ReadLockFile(filepath.Join(m.Dir, tools.LockFile)) {
-		dir := filepath.Join(m.DataDir, "providers", locked.Address, locked.Version, runtime.GOOS+"_"+runtime.GOARCH)
-		executable := findExecutable(dir, path.Base(locked.Address))
+	for _, locked := range m.lockedProviders() {
+		executable := findExecutable(m.packageDir(locked.Address, locked.Version), path.Base(locked.Address))
 		if executable == "" || len(locked.Hashes) == 0 {
 			continue
 		}
@@ -40,7 +37,8 @@ func installedProviders(m Module) []provider {
 		if err != nil {
 			continue
 		}
-		providers = append(providers, provider{address: locked.Address, executable: executable, stamp: stamp})
+		providers = append(providers, provider{address: locked.Address, version: locked.Version, hashes: locked.Hashes,
+			executable: executable, stamp: stamp})
 	}
 	return providers
 }
