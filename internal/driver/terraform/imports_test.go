@@ -18,6 +18,16 @@ const importedZone = `import {
 resource "terraform_data" "zone" {}
 `
 
+// replacedImport imports a resource that its configuration then replaces.
+const replacedImport = `import {
+  to = terraform_data.cache
+  id = "made-by-hand"
+}
+resource "terraform_data" "cache" {
+  triggers_replace = "another engine"
+}
+`
+
 // adoptionReviewer refuses an empty state, as the reviewer of an existing Unit does.
 type adoptionReviewer struct{ driver.Reviewer }
 
@@ -40,10 +50,13 @@ func TestImportIsNoResourceInTheState(t *testing.T) {
 		moved.Previous.MovedFrom = func(context.Context) string { return "the old state" }
 		existing.Reviewer = adoptionReviewer{}
 
-		f.write(database)
-		for want, u := range map[string]driver.Unit{"state is missing": lost, "new state is empty": moved, "nothing to adopt": existing} {
-			if _, err := d.Reconcile(t.Context(), u); err == nil || !strings.Contains(err.Error(), want) {
-				t.Fatalf("an import and a creation: want %q, got %v", want, err)
+		guards := map[string]driver.Unit{"state is missing": lost, "new state is empty": moved, "nothing to adopt": existing}
+		for change, text := range map[string]string{"a creation": database["db.tf"], "a replacement": replacedImport} {
+			f.write(map[string]string{"db.tf": text})
+			for want, u := range guards {
+				if _, err := d.Reconcile(t.Context(), u); err == nil || !strings.Contains(err.Error(), want) {
+					t.Fatalf("an import and %s: want %q, got %v", change, want, err)
+				}
 			}
 		}
 		f.write(map[string]string{"db.tf": ""})
@@ -51,15 +64,15 @@ func TestImportIsNoResourceInTheState(t *testing.T) {
 			t.Fatalf("a teardown: want a missing state, got %v", err)
 		}
 
-		// All three guards accept imports alone, and then a creation beside another import.
+		// All three guards accept imports alone, and then a creation and a replacement beside another import.
 		guarded := moved
 		guarded.Reviewer = adoptionReviewer{}
 		mustReconcile(t, d, guarded)
 		f.write(database)
-		f.write(map[string]string{"bucket.tf": strings.ReplaceAll(importedZone, "zone", "bucket")})
+		f.write(map[string]string{"bucket.tf": strings.ReplaceAll(importedZone, "zone", "bucket"), "cache.tf": replacedImport})
 		mustReconcile(t, d, guarded)
-		if got := f.resources(); got != 3 {
-			t.Errorf("resources: want 3, got %d", got)
+		if got := f.resources(); got != 4 {
+			t.Errorf("resources: want 4, got %d", got)
 		}
 	})
 }

@@ -18,7 +18,7 @@ func (pl *planner) review(ctx context.Context, p *plans.Plan) error {
 	proposal := driver.Proposal{Resources: p.Resources, Changes: p.Changes, Text: p.Actions(),
 		JSON: func(ctx context.Context, w io.Writer) error { return pl.writePlanJSON(ctx, p, w) }}
 	listsAll := p.Origin != plans.FromText && p.Partial == ""
-	proposal.EmptyState = listsAll && !p.Found && p.Changes.Create > 0
+	proposal.EmptyState = listsAll && !p.Found && createsResources(p)
 	for _, name := range p.Changes.OutputNames {
 		proposal.Resources = append(proposal.Resources, p.OutputChange(name, slices.Contains(pl.settings.Observe, name)))
 	}

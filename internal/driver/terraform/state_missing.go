@@ -31,7 +31,12 @@ func stateAfter(p *plans.Plan, previous string) string {
 
 // showsResources reports whether a plan finds, creates or imports a resource.
 func showsResources(p *plans.Plan) bool {
-	return p.Found || p.Changes.Create > 0 || p.Changes.Import > 0
+	return p.Found || createsResources(p) || p.Changes.Import > 0
+}
+
+// createsResources reports whether a plan creates a resource. A replacement does too, and an empty state allows one after an import.
+func createsResources(p *plans.Plan) bool {
+	return p.Changes.Create+p.Changes.Replace > 0
 }
 
 // checkStateExists refuses a plan that starts from a new state although the last deployment left resources. An apply would
@@ -42,7 +47,7 @@ func (s *session) checkStateExists(ctx context.Context, p *plans.Plan) error {
 	if !mayHaveResources || u.Mode.Rebuild || p.Found {
 		return nil
 	}
-	createsNothing := !p.Destroy && p.Changes.Create == 0
+	createsNothing := !p.Destroy && !createsResources(p)
 	if createsNothing && p.Changes.Import > 0 {
 		return nil // the imports rebuild the state
 	}
@@ -136,7 +141,7 @@ func (c *cli) stateWasUsed(ctx context.Context) (bool, error) {
 
 // checkMoved refuses an empty state if the Unit has resources in another one, which the apply would duplicate and orphan.
 func (s *session) checkMoved(ctx context.Context, p *plans.Plan) error {
-	if p.Found || p.Changes.Create == 0 || s.unit.Previous.MovedFrom == nil {
+	if p.Found || !createsResources(p) || s.unit.Previous.MovedFrom == nil {
 		return nil
 	}
 	from := s.unit.Previous.MovedFrom(ctx)
