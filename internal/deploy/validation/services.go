@@ -32,6 +32,11 @@ func (v *validation) checkServices(env *resource.Environment, g *unitGraph) {
 			v.problems.fail(&document.Error{File: env.File, Line: service.Line, Column: service.Column, Pointer: at,
 				Message: "the Stack " + service.Key + " is a service of this name already", Fix: "give this service another name"})
 		}
+		if u := direct[service.Key]; u != nil && !lists(service.Value, service.Key, u.MovedFrom()) {
+			v.problems.warn(&document.Error{File: env.File, Line: service.Line, Column: service.Column, Pointer: at,
+				Message: fmt.Sprintf("the service %s does not contain the Unit %[1]s, so --service %[1]s and --unit %[1]s select different Units", service.Key),
+				Fix:     "add the Unit to it, or give the service another name"})
+		}
 		for i, item := range service.Value.Items() {
 			unit := item.Str()
 			if g.mayDefine(unit) || movedFrom[unit] {
@@ -45,4 +50,9 @@ func (v *validation) checkServices(env *resource.Environment, g *unitGraph) {
 				Message: fmt.Sprintf("%s has no direct Unit %q", env.Name, unit), Fix: fix})
 		}
 	}
+}
+
+// lists reports whether the Units of a declared service include one of some names.
+func lists(units *document.Node, names ...string) bool {
+	return slices.ContainsFunc(units.Items(), func(item *document.Node) bool { return slices.Contains(names, item.Str()) })
 }
