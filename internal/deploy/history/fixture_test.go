@@ -11,6 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+	"github.com/gitopsctr/gitopsctr/internal/state/promoted"
 	"github.com/gitopsctr/gitopsctr/internal/state/references"
 )
 
@@ -30,6 +31,9 @@ type fixture struct {
 //	a?      lets the Unit wait
 //	a-      removes it
 //	a2=x    also gives it the value x from a build in another environment
+//	a2~x    also gives it the TAG x
+//	a2:31   also gives it the files of a commit whose ID begins with 31
+//	^a2:31  is a hotfix with that commit, which is unproven
 //	a2+b?   does several things at once
 //	a1@0    is a rollback to step 0
 //
@@ -50,6 +54,7 @@ func play(t *testing.T, steps string) *fixture {
 
 func (f *fixture) step(step string) {
 	message := "Apply"
+	step, isHotfix := strings.CutPrefix(step, "^")
 	step, target, isRollback := strings.Cut(step, "@")
 	if isRollback {
 		message = "Rollback dev to " + f.steps[target[0]-'0'].Revision() + "\n\nReason: bad"
@@ -68,6 +73,9 @@ func (f *fixture) step(step string) {
 		default:
 			version, fails := strings.CutSuffix(version, "!")
 			edits = append(edits, f.publish(name, version)...)
+			if _, files, _ := strings.Cut(version, ":"); isHotfix {
+				edits = append(edits, f.recordHotfix(name, commitOf(files))...)
+			}
 			if !fails {
 				deployed = append(deployed, name)
 			}
@@ -84,13 +92,18 @@ func fileOf(unit string) string { return resource.UnitsPath + "/" + unit + ".yam
 
 // publish returns the document of a Unit and its reference record.
 func (f *fixture) publish(name, version string) []gitstate.Edit {
-	dependencies := ""
+	more := ""
 	if name == "t" {
-		dependencies = ", dependsOn: [a]"
+		more = ", dependsOn: [a]"
 	}
 	version, image, _ := strings.Cut(version, "=")
+	version, files, hasFiles := strings.Cut(version, ":")
+	if hasFiles {
+		more += fmt.Sprintf(", source: {path: app, revision: '%s', inputHash: 'sha256:%064s', driverVersion: 1}", commitOf(files), files)
+	}
+	version, tag, _ := strings.Cut(version, "~")
 	text := fmt.Appendf(nil, "apiVersion: unit.gitopsctr.io/v1\nkind: Command\nmetadata: {name: %s, uid: d1-%[1]s}\n"+
-		"spec: {commands: {apply: run}, inputs: {RELEASE: v%s, IMAGE: i%s}%s}\n", name, version, image, dependencies)
+		"spec: {commands: {apply: run}, inputs: {RELEASE: v%s, IMAGE: i%s, TAG: t%s}%s}\n", name, version, image, tag, more)
 	u, err := resource.DecodeUnit(fileOf(name), text)
 	f.check(err)
 	ref, err := expression.Parse("/inputs/IMAGE", decode(f.t, "{fromReceipt: {environment: build, unit: image, pointer: /outputs/tag}}"))
@@ -98,6 +111,22 @@ func (f *fixture) publish(name, version string) []gitstate.Edit {
 	record, err := references.Record{ref}.Encode(u.Spec)
 	f.check(err)
 	return []gitstate.Edit{{Path: fileOf(name), Content: text}, {Path: references.Path(name), Content: record}}
+}
+
+// commitOf returns the source commit whose ID begins with some digits.
+func commitOf(digits string) string { return digits + strings.Repeat("0", 40-len(digits)) }
+
+// recordHotfix returns the records of a promotion that gives a Unit the unproven files of a commit.
+func (f *fixture) recordHotfix(name, commit string) []gitstate.Edit {
+	p := resource.Promotion{Environment: "dev", DesiredRef: "dev/desired", DesiredRevision: commitOf("d"), ObservedRef: "dev/observed",
+		SpecificationRevision: commit}
+	last, err := p.Encode(document.YAML)
+	f.check(err)
+	record := promoted.Record{Selection: resource.PromotionSelection{Hotfix: true},
+		Units: map[string]promoted.Unit{name: {Promotion: p, Revision: commit, Unproven: "dev has not run " + commit}}}
+	units, err := record.Encode()
+	f.check(err)
+	return []gitstate.Edit{{Path: resource.PromotionStem + ".yaml", Content: last}, {Path: promoted.Path, Content: units}}
 }
 
 func (f *fixture) deploy(name string) {

@@ -41,49 +41,141 @@ type Candidate interface {
 	Unit(name string) *resource.Unit
 }
 
-// Returning returns the Units to which a candidate gives the release that a rollback took from them. now is the state that the candidate
-// is built on.
-func Returning(ctx context.Context, files Files, rollback holds.Rollback, now *observed.State,
-	c Candidate) (units []string) {
-	compare := Comparer{Files: files, Environment: now.Environment}
-	for _, name := range rollback.Units {
-		withdrawn := observed.UnitIn(rollback.Before, name)
-		next := c.Unit(name)
-		if !VersionOf(withdrawn).Exists() || !VersionOf(next).Exists() {
-			continue
-		}
-		current := observed.UnitIn(now.Desired.Tree, name)
-		if unchanged := current != nil && current.Metadata.Deletion == nil && document.Equal(current.Spec, next.Spec); unchanged {
-			continue // no files need to be fetched
-		}
-		restored := observed.UnitIn(rollback.Commit, name)
-		fields := undoneFields(withdrawn, restored, references.Read(rollback.Before, name, withdrawn.Spec))
-		hasRelease := func(u *resource.Unit) bool {
-			if u == nil || u.Metadata.Deletion != nil {
-				return false
-			}
-			return sameFields(fields, withdrawn.Spec, u.Spec) && compare.sameFiles(ctx, VersionOf(withdrawn), VersionOf(u))
-		}
-		if hasRelease(next) && !hasRelease(restored) && !hasRelease(current) {
-			units = append(units, name)
-		}
-	}
-	return units
+// An Offer is a candidate whose Units may get back what a rollback took from them.
+type Offer struct {
+	Candidate Candidate
+	// Includes reports whether the request releases a Unit.
+	Includes func(unit string) bool
+	// Promoted reports whether a field of a Unit has a value of a promotion. It is nil if none has.
+	Promoted func(unit, field string) bool
+	Files    Files
+	// Hotfix is set only for a hotfix. New files of a release may be the fix for the withdrawn ones, but a hotfix is meant to change
+	// the files that the Unit runs, so it must not contain the withdrawn edits.
+	Hotfix Edits
 }
 
-// undoneFields returns the JSON Pointers of the settings and promoted values that a rollback changed. Values from producers are not part
-// of the Unit's own release. restored may be nil.
-func undoneFields(withdrawn, restored *resource.Unit, read references.Record) []string {
-	if restored == nil {
+// A Step is the change from one source commit to another.
+type Step struct{ From, To string }
+
+// Edits compares the changes of a file. promotion.Reader implements it.
+type Edits interface {
+	// Repeats reports whether a step gives a file the content that the original step does, or includes its edit.
+	Repeats(ctx context.Context, file string, step, original Step) (bool, error)
+}
+
+// A Return is the part of a rolled-back release that a Unit gets again. Only the parts that the rollback changed count, each on its own.
+type Return struct {
+	Unit     string
+	Rollback holds.Rollback
+	// Content reports that its files or a promoted value return, or the Unit itself if the rollback removed it.
+	Content bool
+	// Settings are the JSON Pointers of the other fields that return.
+	Settings []string
+	// Whole reports that the Unit gets the files of that release, and every field that the rollback changed.
+	Whole bool
+}
+
+// Returning returns the parts of some rollbacks that an offer would undo, in the order of the rollbacks.
+func (h *History) Returning(ctx context.Context, rollbacks []holds.Rollback, o Offer) (returns []Return, _ error) {
+	for _, rollback := range rollbacks {
+		for _, name := range rollback.Units {
+			next := VersionOf(o.Candidate.Unit(name))
+			if !o.Includes(name) || !next.Exists() {
+				continue
+			}
+			current, err := h.unblocked(ctx, name)
+			if err != nil {
+				return nil, err
+			}
+			if document.Equal(current.Spec, next.Spec) {
+				continue // no files need to be fetched
+			}
+			u := undoing{Offer: o, compare: Comparer{Files: o.Files, Environment: h.state.Environment}, unit: name, rollback: rollback,
+				withdrawn: versionIn(rollback.Before, name), restored: versionIn(rollback.Commit, name), current: current, next: next}
+			if r := u.returned(ctx); r.Content || len(r.Settings) > 0 {
+				returns = append(returns, r)
+			}
+		}
+	}
+	return returns, nil
+}
+
+// unblocked returns the desired version of a Unit, or the one before its blocked hotfix.
+func (h *History) unblocked(ctx context.Context, unit string) (Version, error) {
+	blocked, err := h.BlockedHotfix(ctx, unit)
+	if blocked == nil {
+		return h.Current(unit), err
+	}
+	return versionIn(blocked.Before.Commit, unit), nil
+}
+
+// An undoing compares four versions of a Unit: before and after a rollback, and before and after an offer.
+type undoing struct {
+	Offer
+	compare                            Comparer
+	unit                               string
+	rollback                           holds.Rollback
+	withdrawn, restored, current, next Version
+}
+
+// returned returns the parts that the rollback took, that the Unit lacks now, and that it would get.
+func (u undoing) returned(ctx context.Context) Return {
+	r := Return{Unit: u.unit, Rollback: u.rollback}
+	if !u.withdrawn.Exists() {
+		return r
+	}
+	sameFiles := u.hasFiles(ctx, u.next)
+	r.Whole = sameFiles
+	r.Content = (sameFiles && !u.hasFiles(ctx, u.restored) && !u.hasFiles(ctx, u.current)) || u.carriesEdits(ctx)
+	for _, field := range u.undoneFields() {
+		switch {
+		case !sameField(field, u.withdrawn, u.next):
+			r.Whole = false
+		case u.current.Exists() && sameField(field, u.withdrawn, u.current):
+			// It has returned before.
+		case u.Promoted != nil && u.Promoted(u.unit, field):
+			r.Content = true
+		default:
+			r.Settings = append(r.Settings, field)
+		}
+	}
+	return r
+}
+
+// hasFiles reports whether a version is known to have the withdrawn files.
+func (u undoing) hasFiles(ctx context.Context, v Version) bool {
+	return v.Exists() && u.compare.sameFiles(ctx, u.withdrawn, v)
+}
+
+// carriesEdits reports whether a hotfix has the withdrawn edit of a file, and the Unit does not have it yet. A commit that cannot be read
+// has no edits.
+func (u undoing) carriesEdits(ctx context.Context) bool {
+	if u.Hotfix == nil || u.withdrawn.Source == nil || u.restored.Source == nil {
+		return false
+	}
+	original := Step{From: u.restored.Source.Revision, To: u.withdrawn.Source.Revision}
+	hasEdit := func(v Version, file string) bool {
+		if v.Source == nil {
+			return false
+		}
+		repeats, _ := u.Hotfix.Repeats(ctx, file, Step{From: original.From, To: v.Source.Revision}, original)
+		return repeats
+	}
+	files, _ := u.compare.changedFiles(ctx, u.withdrawn, u.restored)
+	return slices.ContainsFunc(files, func(file string) bool { return hasEdit(u.next, file) && !hasEdit(u.current, file) })
+}
+
+// undoneFields returns the JSON Pointers of the settings and promoted values that the rollback changed, sorted. Values from producers are
+// not part of the Unit's own release.
+func (u undoing) undoneFields() []string {
+	if !u.restored.Exists() {
 		return nil
 	}
-	var fields []string
-	for _, u := range []*resource.Unit{withdrawn, restored} {
-		fields = append(fields, leaves("", resource.SpecSettings(u.Spec))...)
-	}
+	read := references.Read(u.rollback.Before, u.unit, u.withdrawn.Spec)
+	fields := union(leaves("", resource.SpecSettings(u.withdrawn.Spec)), leaves("", resource.SpecSettings(u.restored.Spec)))
 	return slices.DeleteFunc(fields, func(field string) bool {
 		fromProducer := slices.ContainsFunc(read, func(ref *expression.Reference) bool { return ref.ReadsProducer() && ref.Overlaps(field) })
-		return fromProducer || sameFields([]string{field}, withdrawn.Spec, restored.Spec)
+		return fromProducer || sameField(field, u.withdrawn, u.restored)
 	})
 }
 
@@ -98,14 +190,12 @@ func leaves(at string, n *document.Node) (pointers []string) {
 	return pointers
 }
 
-// sameFields reports whether each field has one value in both specs, or is in neither.
-func sameFields(fields []string, a, b *document.Node) bool {
-	return !slices.ContainsFunc(fields, func(field string) bool {
-		ours, errA := a.At(field)
-		theirs, errB := b.At(field)
-		if errA != nil || errB != nil {
-			return errA == nil || errB == nil
-		}
-		return !document.Equal(ours, theirs)
-	})
+// sameField reports whether a field has one value in both versions, or is in neither.
+func sameField(field string, a, b Version) bool {
+	ours, errA := a.Spec.At(field)
+	theirs, errB := b.Spec.At(field)
+	if errA != nil || errB != nil {
+		return errA != nil && errB != nil
+	}
+	return document.Equal(ours, theirs)
 }

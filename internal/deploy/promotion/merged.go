@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -96,6 +97,19 @@ func (r Reader) unmergedFiles(ctx context.Context, files []string, base, branch,
 		return len(files) > 0, nil
 	})
 	return files, err
+}
+
+// Repeats implements history.Edits.
+func (r Reader) Repeats(ctx context.Context, file string, change, original history.Step) (bool, error) {
+	ours, err := r.step(ctx, change.From, change.To)
+	if err != nil {
+		return false, err
+	}
+	theirs, err := r.step(ctx, original.From, original.To)
+	if err != nil {
+		return false, err
+	}
+	return ours.repeats(theirs, file), nil
 }
 
 // A step is the change between two commits.

@@ -4,12 +4,10 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
@@ -79,8 +77,16 @@ func (t *target) checkLaterRollbacks(ctx context.Context, a *apply.Applier, view
 		return fmt.Errorf("compare the reviewed plan with the later rollbacks: %w; plan and promote again", err)
 	}
 	for _, rollback := range rollbacks {
-		units := history.Returning(ctx, in.files, rollback, view.State, candidate)
-		units = slices.DeleteFunc(units, func(name string) bool { return in.units[name] == nil || view.Origins().Hold(name).RolledBack })
+		returns, err := in.returnsOf(ctx, []holds.Rollback{rollback}, candidate)
+		if err != nil {
+			return err
+		}
+		var units []string
+		for _, back := range returns {
+			if !view.Origins().Hold(back.Unit).RolledBack {
+				units = append(units, back.Unit)
+			}
+		}
 		if len(units) > 0 {
 			return fmt.Errorf("the reviewed plan is outdated: since it was made, %s has rolled back %s (%s); plan and promote again",
 				view.Environment, wording.Some(units, 5), rollback.Reason)

@@ -8,9 +8,11 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/proven"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
@@ -117,8 +119,9 @@ type readiness struct {
 	// upstream is the source with its holds, and failing are its needed Units that are not clean.
 	upstream *environment.View
 	failing  []observed.Status
-	// comebacks is empty if the request lifts holds, because it then means to undo rollbacks.
-	comebacks []comeback
+	// returns is empty if the request lifts holds, because it then means to undo rollbacks. candidate has the documents of their Units.
+	returns   []history.Return
+	candidate *desired.Candidate
 }
 
 func (t *target) newReadiness(ctx context.Context, a *apply.Applier, view *environment.View) (_ *readiness, err error) {
@@ -130,7 +133,7 @@ func (t *target) newReadiness(ctx context.Context, a *apply.Applier, view *envir
 		return nil, err
 	}
 	if !a.Builder.Request.LiftHold {
-		if r.comebacks, err = r.findComebacks(ctx); err != nil {
+		if r.returns, r.candidate, err = r.findReturns(ctx); err != nil {
 			return nil, err
 		}
 	}

@@ -3,16 +3,14 @@ package promote
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"slices"
-	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion"
+	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/holds"
@@ -20,81 +18,93 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
-// A comeback is a rollback of the target that the promotion would undo.
-type comeback struct {
-	rollback holds.Rollback
-	// units are the released Units that would get the withdrawn release, and candidate has their documents.
-	units     []string
-	candidate *desired.Candidate
-}
-
-// describe names the release as part of a sentence.
-func (c comeback) describe(target string) string {
-	return fmt.Sprintf("the release that %s rolled back on %s (%s)", target, c.rollback.Commit.Time().UTC().Format(time.DateOnly), c.rollback.Reason)
-}
-
-// findComebacks returns the recent rollbacks that the promotion would undo, newest first.
-func (in *incoming) findComebacks(ctx context.Context) (found []comeback, err error) {
+// findReturns returns the parts of recent rollbacks that the promotion would undo, newest first, and the candidate that has them.
+func (in *incoming) findReturns(ctx context.Context) ([]history.Return, *desired.Candidate, error) {
 	rollbacks, err := history.RecentRollbacks(ctx, in.svc.Environments.Store, in.view.Desired)
 	if err != nil || len(rollbacks) == 0 {
-		return nil, err
+		return nil, nil, err
 	}
 	candidate, err := in.trial.Again().WithLastValues(ctx, in.view)
 	if err != nil {
-		return nil, ctx.Err() // the promotion's own build reports it
+		return nil, nil, ctx.Err() // the promotion's own build reports it
 	}
-	for _, rollback := range rollbacks {
-		units := history.Returning(ctx, in.files, rollback, in.view.State, candidate)
-		units = slices.DeleteFunc(units, func(name string) bool { return in.units[name] == nil })
-		if len(units) > 0 {
-			found = append(found, comeback{rollback: rollback, units: units, candidate: candidate})
-		}
+	returns, err := in.returnsOf(ctx, rollbacks, candidate)
+	return returns, candidate, err
+}
+
+// returnsOf returns the parts of some rollbacks that a candidate of the promotion would undo.
+func (in *incoming) returnsOf(ctx context.Context, rollbacks []holds.Rollback, candidate *desired.Candidate) ([]history.Return, error) {
+	offer := history.Offer{Candidate: candidate, Files: in.files, Promoted: in.isPromoted,
+		Includes: func(unit string) bool { return in.units[unit] != nil }}
+	hotfix, err := in.isHotfix(ctx)
+	if err != nil {
+		return nil, err
 	}
-	return found, nil
+	if hotfix {
+		offer.Hotfix = in.svc.Sources
+	}
+	return history.New(in.svc.Environments.Store, in.view.State, in.view.Cache).Returning(ctx, rollbacks, offer)
+}
+
+// isPromoted reports whether a field of a released Unit takes its value from the source, or from a build.
+func (in *incoming) isPromoted(unit, field string) bool {
+	return slices.ContainsFunc(in.units[unit].References(), func(ref *expression.Reference) bool {
+		return (ref.Kind == expression.FromPromotion || ref.Kind == expression.FromArtifact) && ref.Overlaps(field)
+	})
+}
+
+// isHotfix reports whether the promotion is a hotfix. Without `promote: proven`, any release may name its commit, so a hotfix is a commit
+// that the source branch does not have.
+func (in *incoming) isHotfix(ctx context.Context) (bool, error) {
+	if proven := in.trial.Builder.Promoting.Proven; proven != nil {
+		return proven.Selection.Hotfix, nil
+	}
+	if head := in.policy.BranchHead; head == "" || head == in.revision {
+		return false, nil
+	}
+	merged, err := in.svc.Environments.Store.History.IsAncestor(ctx, in.revision, in.policy.BranchHead)
+	return !merged, err
 }
 
 func (in *incoming) warnOfReturning(ctx context.Context) (notes []report.Note, err error) {
-	comebacks, err := in.findComebacks(ctx)
-	var named []string
-	for _, c := range comebacks {
-		units := slices.DeleteFunc(c.units, func(name string) bool { return slices.Contains(named, name) })
-		if len(units) == 0 {
-			continue
-		}
-		named = append(named, units...)
-		notes = append(notes, report.Notef("RETURNS", "%s: this brings back %s", wording.Some(units, 10), c.describe(in.view.Environment)))
+	returns, _, err := in.findReturns(ctx)
+	for _, c := range apply.Comebacks(in.view.Environment, returns) {
+		notes = append(notes, report.Notef("RETURNS", "%s", c.Message("this")))
 	}
 	return notes, err
 }
 
-// returning returns an obstacle if a service would get a release that was rolled back, and nothing that could be its fix. While the
-// hold lasts, that is the obstacle instead.
+// returning returns an obstacle if a service would get a release that was rolled back, or its content, and nothing that could be its fix.
+// Some of its settings alone only cause the warning. While the hold lasts, that is the obstacle instead.
 func (r *readiness) returning(ctx context.Context, service selection.Service) (selection.Obstacle, error) {
-	frozen := func(name string) bool { return r.view.Origins().Hold(name).Frozen() }
-	for _, c := range r.comebacks {
-		units := slices.DeleteFunc(slices.Clone(c.units), func(name string) bool { return !slices.Contains(service.Units, name) })
-		if len(units) == 0 || slices.ContainsFunc(units, frozen) {
+	returns := slices.DeleteFunc(slices.Clone(r.returns), func(back history.Return) bool { return !slices.Contains(service.Units, back.Unit) })
+	if slices.ContainsFunc(returns, func(back history.Return) bool { return r.view.Origins().Hold(back.Unit).Frozen() }) {
+		return selection.Obstacle{}, nil
+	}
+	for _, back := range returns {
+		if !back.Content && !back.Whole {
 			continue
 		}
-		fixed, err := r.bringsMore(ctx, service, c)
+		fixed, err := r.bringsMore(ctx, service, back.Rollback)
 		if err != nil {
 			return selection.Obstacle{}, err
 		}
 		if !fixed {
-			return selection.Obstacle{Cause: selection.Returns, Reason: "it would get " + c.describe(r.view.Environment) + override}, nil
+			reason := "it would get " + apply.DescribeRelease(r.view.Environment, back.Rollback)
+			return selection.Obstacle{Cause: selection.Returns, Reason: reason + override}, nil
 		}
 	}
 	return selection.Obstacle{}, nil
 }
 
 // bringsMore reports whether a service would get files, builds or promoted values that it has neither now nor in the withdrawn release.
-func (r *readiness) bringsMore(ctx context.Context, service selection.Service, c comeback) (bool, error) {
-	withdrawn, err := r.tracer.Stage(r.view.Environment, c.rollback.Before)
+func (r *readiness) bringsMore(ctx context.Context, service selection.Service, rollback holds.Rollback) (bool, error) {
+	withdrawn, err := r.tracer.Stage(r.view.Environment, rollback.Before)
 	if err != nil {
 		return false, err
 	}
 	for _, name := range service.Units {
-		d, next := r.units[name], c.candidate.Unit(name)
+		d, next := r.units[name], r.candidate.Unit(name)
 		if d == nil {
 			continue
 		}

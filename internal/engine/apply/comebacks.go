@@ -1,0 +1,63 @@
+package apply
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
+	"github.com/gitopsctr/gitopsctr/internal/state/holds"
+)
+
+// A Comeback is a part of a rolled-back release that some Units get again.
+type Comeback struct {
+	Units []string
+	// Subject names the part, for use in a sentence.
+	Subject string
+}
+
+// Comebacks groups the returns of an environment for messages. Each Unit is listed once, with its first return.
+func Comebacks(environment string, returns []history.Return) (comebacks []Comeback) {
+	listed := map[string]bool{}
+	for _, r := range returns {
+		if listed[r.Unit] {
+			continue
+		}
+		listed[r.Unit] = true
+		subject := DescribeRelease(environment, r.Rollback)
+		if !r.Content {
+			subject = describeSettings(r.Settings) + " of " + subject
+		}
+		if i := slices.IndexFunc(comebacks, func(c Comeback) bool { return c.Subject == subject }); i >= 0 {
+			comebacks[i].Units = append(comebacks[i].Units, r.Unit)
+		} else {
+			comebacks = append(comebacks, Comeback{Units: []string{r.Unit}, Subject: subject})
+		}
+	}
+	return comebacks
+}
+
+// Message says that a cause, such as "this", brings the release back.
+func (c Comeback) Message(cause string) string {
+	return fmt.Sprintf("%s: %s brings back %s", wording.Some(c.Units, 10), cause, c.Subject)
+}
+
+// DescribeRelease names the release that a rollback withdrew, for use in a sentence.
+func DescribeRelease(environment string, r holds.Rollback) string {
+	return fmt.Sprintf("the release that %s rolled back on %s (%s)", environment, r.Commit.Time().UTC().Format(time.DateOnly), r.Reason)
+}
+
+func describeSettings(pointers []string) string {
+	var names []string
+	for _, pointer := range pointers {
+		tokens, _ := document.ParsePointer(pointer) // they are the pointers of a spec's fields
+		names = append(names, strings.Join(tokens, "."))
+	}
+	if len(names) == 1 {
+		return "the setting " + names[0]
+	}
+	return "the settings " + wording.Some(names, 5)
+}
