@@ -138,6 +138,8 @@ type Promoting struct {
 	Document *document.Node
 	// Proven holds the Units that are released under promote: proven, and is nil otherwise.
 	Proven *promoted.Record
+	// Replaces are the commits of blocked hotfixes that the promotion replaces. Their Units may go back to older files.
+	Replaces []string
 }
 
 // Predictions are the results that a plan expects from Units that have not run yet. A build uses them in place of Receipts.

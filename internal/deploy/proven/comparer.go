@@ -27,6 +27,8 @@ type comparer struct {
 	promotions promotion.Reader
 	tracer     *promotion.Tracer
 
+	// replaced has the Units whose blocked hotfix the request replaces.
+	replaced map[string]*replacement
 	// texts caches textOf, by the digest of the projection.
 	texts map[string]*observed.Root
 	// authored caches authoredUnits. unreadable is the reason why it is incomplete, or nil.
@@ -36,7 +38,7 @@ type comparer struct {
 
 func newComparer(reader *builder.Reader, r Request) (_ *comparer, err error) {
 	c := &comparer{Request: r, reader: reader, documents: r.Trial.Documents(), promotions: promotion.Reader{Store: reader.Store},
-		texts: map[string]*observed.Root{}}
+		replaced: map[string]*replacement{}, texts: map[string]*observed.Root{}}
 	c.tracer = c.promotions.NewTracer()
 	if c.source, err = r.Source.State(); err != nil {
 		return nil, err
@@ -56,10 +58,21 @@ func newComparer(reader *builder.Reader, r Request) (_ *comparer, err error) {
 	return c, err
 }
 
-// origin returns the origin of a Unit of the target.
+// origin returns the origin of a Unit of the target, without a hotfix that the request replaces.
 func (c *comparer) origin(name string) origin.Origin {
+	if r := c.replaced[name]; r != nil {
+		return r.origin
+	}
 	o, _ := c.Target.Origins().Of(name) // newComparer has read the record
 	return o
+}
+
+// stateOf returns the state of the target that has the template text of a Unit's origin.
+func (c *comparer) stateOf(name string) *observed.State {
+	if r := c.replaced[name]; r != nil {
+		return r.state
+	}
+	return c.Target.State
 }
 
 // inTarget reports whether the target has a Unit of a root, or waits to create one.
@@ -77,6 +90,9 @@ func (c *comparer) requestedRevision(u *unit) string {
 func (c *comparer) currentRevision(ctx context.Context, u *unit) string {
 	if u.current == nil || u.current.Source() == nil {
 		return ""
+	}
+	if c.replaced[u.formerName()] != nil {
+		return c.filesRevision(ctx, u)
 	}
 	if _, err := c.reader.Analyzer.Index(ctx, u.current.Source().Revision); err != nil {
 		return "" // such as the commit of a hotfix whose branch is deleted

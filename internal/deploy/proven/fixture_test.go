@@ -129,6 +129,8 @@ func (r *repository) play(history string) {
 		case "deploy":
 			request := builder.Request{Target: environment.Target{Environment: "dev"}, Authored: true, SourceRevision: "HEAD"}
 			_, err = r.open().Converge(r.t.Context(), converge.Request{ApplyRequest: request})
+		case "run":
+			_, err = r.open().Converge(r.t.Context(), converge.Request{ApplyRequest: builder.Request{Target: environment.Target{Environment: "prod"}}})
 		case "release", "hotfix":
 			_, err = r.open().Promote(r.t.Context(), promote.Request{To: "prod", Hotfix: step == "hotfix"})
 		case "branch": // from the first commit

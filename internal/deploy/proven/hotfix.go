@@ -31,13 +31,22 @@ func (h *hotfix) chooseDocuments(ctx context.Context) error {
 	if err := h.findFork(ctx, names); err != nil {
 		return err
 	}
+	replaces, err := h.replaceBlocked(ctx, names)
+	if err != nil {
+		return err
+	}
+	if replaces { // the Units now start from other commits
+		if err := h.findFork(ctx, names); err != nil {
+			return err
+		}
+	}
 	if err := h.checkFormerNames(ctx); err != nil {
 		return err
 	}
 	if h.fork == "" {
 		return h.chooseTemplates(ctx, h.chooseText)
 	}
-	names, err := h.dropUnfitProducers(ctx, names)
+	names, err = h.dropUnfitProducers(ctx, names)
 	if err != nil {
 		return err
 	}

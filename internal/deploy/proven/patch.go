@@ -166,7 +166,7 @@ func (p *patch) acceptsText(name, other string) bool {
 	ours := p.decisions[name].text
 	theirs := p.decisions[other].text
 	if ours != nil && theirs != nil {
-		return sameWith(p.Target.State, p.Target.Configuration, name, ours, theirs)
+		return sameWith(p.stateOf(name), p.Target.Configuration, name, ours, theirs)
 	}
 	requested := digestOf(p.requested.Template(p.decisions[name].template), cmp.Or(ours, theirs))
 	return cmp.Or(textDigest(ours), requested) == cmp.Or(textDigest(theirs), requested)
@@ -178,7 +178,7 @@ func (p *patch) leaderOf(names []string) string {
 	if i := slices.IndexFunc(names, func(name string) bool { return p.decisions[name].changes() }); i >= 0 {
 		return names[i]
 	}
-	return names[max(0, slices.IndexFunc(names, func(name string) bool { return followsStack(p.Target.State, name) }))]
+	return names[max(0, slices.IndexFunc(names, func(name string) bool { return followsStack(p.stateOf(name), name) }))]
 }
 
 var errOtherVersion = errors.New("it runs another version of its Stack or template")

@@ -118,7 +118,7 @@ func (p *patch) decideText(ctx context.Context, name string, rules patchRules, d
 		return nil
 	}
 	d.template = s.TemplateName()
-	current, err := p.textOf(ctx, p.Target.State, name)
+	current, err := p.textOf(ctx, p.stateOf(name), name)
 	if err != nil || current == nil || current.Name != d.template {
 		d.edited = true
 		return err
@@ -172,7 +172,7 @@ func (p *patch) proveText(ctx context.Context, u *unit) error {
 	if t == nil || p.shared[t.Name] == nil {
 		return nil
 	}
-	ours, err := p.textOf(ctx, p.Target.State, u.formerName())
+	ours, err := p.textOf(ctx, p.stateOf(u.formerName()), u.formerName())
 	if err != nil {
 		return err
 	}
@@ -182,7 +182,7 @@ func (p *patch) proveText(ctx context.Context, u *unit) error {
 			return err
 		}
 	}
-	kept := hasText(ours, *t) || sameWith(p.Target.State, p.Target.Configuration, u.formerName(), ours, p.keptTexts[t.Name])
+	kept := hasText(ours, *t) || sameWith(p.stateOf(u.formerName()), p.Target.Configuration, u.formerName(), ours, p.keptTexts[t.Name])
 	switch {
 	case hasText(theirs, *t):
 		u.needsProof = u.needsProof || !kept

@@ -84,6 +84,8 @@ type Release struct {
 	Values map[string][]string
 	// Fork is the fork point of a hotfix, if it has one.
 	Fork string
+	// Replaces are the commits of the blocked hotfixes that a hotfix replaces.
+	Replaces []string
 	// Keeps is set if a Unit keeps documents, files or values that differ from those of the hotfix.
 	Keeps bool
 	// Notes describe the commits that the promotion brings and holds back. Warnings describe its risks.

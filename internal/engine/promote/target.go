@@ -318,6 +318,7 @@ func (t *target) purpose(r Request) (apply.Purpose, error) {
 	}
 	if t.release != nil {
 		purpose.Promoting.Proven = &promoted.Record{Selection: t.svc.selection(r), Units: t.release.Promoted(*promotion)}
+		purpose.Promoting.Replaces = t.release.Replaces
 	}
 	if t.reviewed != nil && !t.scope.Gated() { // behind a gate, the plan of the pull request is the review
 		purpose.Plan = t.publishedPlan
