@@ -62,7 +62,7 @@ func (r *Reader) outlookOf(ctx context.Context, view, source *environment.View) 
 	if source != nil && source.Environment != view.Environment {
 		o.promotion, o.leftOut = r.nextPromotion(ctx, view, source, cmp.Or(revision, "HEAD"))
 	}
-	if revision == "" || r.isPromoted(ctx, view) {
+	if revision == "" || r.IsPromoted(ctx, view) {
 		return o
 	}
 	o.undeployed = &report.Undeployed{Branch: branch, Revision: revision, Changes: []report.UnitChange{}}
@@ -97,8 +97,19 @@ func (r *Reader) nextPromotion(ctx context.Context, view, source *environment.Vi
 	return p, preview.LeftOut
 }
 
-// isPromoted reports whether an environment receives pushed edits through promotions rather than through apply.
-func (r *Reader) isPromoted(ctx context.Context, view *environment.View) bool {
+// NextDeployment returns the branch whose pushes deploy an environment, and the candidate that its head gives once the holds are lifted.
+// The candidate is nil if no branch has the environment.
+func (r *Reader) NextDeployment(ctx context.Context, view *environment.View) (branch string, _ *desired.Candidate, _ error) {
+	branch, revision := r.pushedCommit(ctx, view)
+	if revision == "" {
+		return "", nil, nil
+	}
+	candidate, err := r.Previewer.PreviewApply(ctx, view.WithHolds(nil), revision)
+	return branch, candidate, err
+}
+
+// IsPromoted reports whether an environment receives pushed edits through promotions rather than through apply.
+func (r *Reader) IsPromoted(ctx context.Context, view *environment.View) bool {
 	if len(view.Configuration.AllowedSources) == 0 {
 		return false
 	}

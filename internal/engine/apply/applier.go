@@ -45,7 +45,8 @@ type Applier struct {
 	liftable        []string             // the Units that a selection limits --lift-hold to; nil for all
 	byName          bool                 // see SelectsByName
 	added           []report.Problem     // the producers that the selection adds
-	returning       []report.Problem     // the warnings about rolled-back Artifacts
+	returning       []report.Problem     // the warnings about rolled-back Artifacts and releases
+	freed           *Lifted              // the rollbacks whose Units --lift-hold frees
 	lifted          holds.List           // the holds that the current Apply has lifted, as they were before
 	announced       []string             // the left-out services that AnnounceSeparations has logged
 	loggedLocks     map[string]bool
@@ -158,6 +159,7 @@ func (a *Applier) Admit(ctx context.Context, view *environment.View, c *desired.
 		}
 	}
 	a.warnOfReturningArtifacts(ctx, view, c)
+	a.warnOfComebacks(ctx, view, c)
 	return nil
 }
 

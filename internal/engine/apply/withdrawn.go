@@ -3,7 +3,6 @@ package apply
 import (
 	"context"
 	"fmt"
-	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
@@ -40,11 +39,8 @@ func (a *Applier) warnOfReturningArtifacts(ctx context.Context, view *environmen
 		return
 	}
 	for _, r := range ReturningArtifacts(ctx, view, a.HoldLift(view)) {
-		warning := r.Warning("release a fix of " + r.Producer + " in the same run, or roll it back too")
-		reported := slices.ContainsFunc(a.returning, func(p report.Problem) bool { return p.Message == warning.Message })
-		if !reported && !r.isReplacedBy(c) {
-			a.returning = append(a.returning, warning)
-			a.svc.Report.Emit(warning)
+		if !r.isReplacedBy(c) {
+			a.warnOnce(r.Warning("release a fix of " + r.Producer + " in the same run, or roll it back too"))
 		}
 	}
 }

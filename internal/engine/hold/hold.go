@@ -14,6 +14,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
+	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/holds"
@@ -24,6 +25,7 @@ type Service struct {
 	Environments *environment.Repository
 	Apply        *apply.Service
 	Runner       *runner.Executor
+	Inspect      *inspect.Reader
 	Report       operation.Reporter
 }
 
@@ -70,7 +72,7 @@ func (svc *Service) Hold(ctx context.Context, r Request) (operation.Outcome, err
 	if err := view.HoldBranch().Place(ctx, h); err != nil {
 		return operation.Outcome{Run: svc.Report.Fail(run, start)}, err
 	}
-	svc.Report.HoldPlaced(h, "")
+	svc.Report.HoldPlaced(h, "", h.LiftCommand())
 	run.Result = report.RunPublished
 	run.Problems = append(operation.HoldNotices(view.Holds.With(h)), svc.reportPublishedWork(ctx, view, h)...)
 	svc.Report.Finish(&run, start)
@@ -106,7 +108,7 @@ func (svc *Service) LiftHold(ctx context.Context, r Request) (operation.Outcome,
 		return operation.Outcome{}, err
 	}
 	lift := holds.Lift{IDs: svc.selectHolds(view, r.IDs), Units: units}
-	warnings := liftWarnings(ctx, view, lift)
+	warnings := svc.liftWarnings(ctx, view, lift)
 	if r.Dry {
 		return operation.Outcome{Effects: liftEffects(view, lift, len(r.IDs) > 0, warnings)}, nil
 	}
@@ -135,16 +137,6 @@ func (svc *Service) LiftHold(ctx context.Context, r Request) (operation.Outcome,
 	run.Problems = append(operation.HoldNotices(view.Holds), warnings...)
 	svc.Report.Finish(&run, start)
 	return operation.Outcome{Run: run, Reconciled: &lifted}, nil
-}
-
-// liftWarnings returns a warning for each rolled-back Artifact that a lift lets return.
-func liftWarnings(ctx context.Context, view *environment.View, lift holds.Lift) (warnings []report.Problem) {
-	for _, r := range apply.ReturningArtifacts(ctx, view, lift) {
-		remedy := fmt.Sprintf("release a fix of %s next, or keep the restored one with gitopsctr hold -e %s --unit %s --reason unfixed",
-			r.Producer, view.Environment, r.Unit)
-		warnings = append(warnings, r.Warning(remedy))
-	}
-	return warnings
 }
 
 // checkIDs refuses a value that cannot be an ID, which would otherwise look like a hold that has ended.

@@ -59,9 +59,9 @@ func (rep Reporter) Routine() Reporter {
 }
 
 // HoldPlaced logs a new hold and the command that lifts it. when is "", or the clause that says when the hold takes effect.
-func (rep Reporter) HoldPlaced(h holds.Hold, when string) {
-	note := report.Notef("HOLD", "%sno run applies documents that change %s until it is lifted (%s)", when, h.Scope(), h.LiftCommand())
-	note.Brief = when + "no release changes " + h.Scope() + " until you run " + h.LiftCommand()
+func (rep Reporter) HoldPlaced(h holds.Hold, when, lift string) {
+	note := report.Notef("HOLD", "%sno run applies documents that change %s until it is lifted (%s)", when, h.Scope(), lift)
+	note.Brief = when + "no release changes " + h.Scope() + " until you run " + lift
 	rep.Emit(note)
 }
 

@@ -9,6 +9,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/holds"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
 // A holdPlacer places the hold of one rollback. The hold is pushed before the rollback. A run that dies in between then
@@ -46,7 +47,8 @@ func (h *holdPlacer) place(ctx context.Context, view *environment.View, b *Candi
 		return err
 	}
 	h.placed = hold.ID()
-	h.svc.Report.HoldPlaced(hold, when)
+	// Lifting only the new hold would not release a service that has been rolled back before.
+	h.svc.Report.HoldPlaced(hold, when, view.Holds.LiftCommandWith(hold, selection.OfState(view.State).WholeServices(hold.Units)))
 	return nil
 }
 

@@ -82,6 +82,20 @@ func (l List) LiftCommand() string {
 	return "gitopsctr lift-hold --environment " + l[0].Environment + " --hold " + strings.Join(l.IDs(), ",")
 }
 
+// LiftCommandWith returns the command line that lifts the hold of a rollback, and the earlier rollback holds of the list for some Units.
+// It frees no other Unit, and leaves manual holds in force.
+func (l List) LiftCommandWith(h Hold, units []string) string {
+	units = union(units, h.Units)
+	lifted := l.Where(func(earlier Hold) bool {
+		return earlier.IsRollback() && earlier.ID() != h.ID() && slices.ContainsFunc(units, earlier.Freezes)
+	}).With(h)
+	freed := slices.DeleteFunc(lifted.Units(), func(unit string) bool { return !contains(units, unit) })
+	if len(freed) == len(lifted.Units()) {
+		return lifted.LiftCommand()
+	}
+	return lifted.LiftCommand() + " --unit " + strings.Join(freed, ",")
+}
+
 // reinstating returns the list with some holds as they were before a lift.
 func (l List) reinstating(earlier List) List {
 	all := slices.Concat(earlier, l.After(Lift{IDs: earlier.IDs()}))

@@ -57,6 +57,33 @@ func TestLiftFreesAddedProducers(t *testing.T) {
 	}
 }
 
+func TestLiftCommandWith(t *testing.T) {
+	t.Parallel()
+	second := Hold{Environment: "prod", Target: "1", Units: []string{"app"}}
+	rollback := func(units ...string) Hold { return Hold{Environment: "prod", Target: "2", Units: units} }
+	for _, tt := range []struct {
+		name    string
+		earlier Hold
+		lifted  bool
+		flags   string
+	}{
+		{name: "the same Unit", earlier: rollback("app"), lifted: true},
+		{name: "another Unit of the service", earlier: rollback("worker"), lifted: true},
+		{name: "another service too", earlier: rollback("web", "worker"), lifted: true, flags: " --unit app,worker"},
+		{name: "only another service", earlier: rollback("web")},
+		{name: "a manual hold", earlier: Hold{Environment: "prod", Units: []string{"app"}}},
+		{name: "an earlier attempt of the same rollback", earlier: second},
+	} {
+		want := second.LiftCommand()
+		if tt.lifted {
+			want = List{tt.earlier, second}.LiftCommand() + tt.flags
+		}
+		if got := (List{tt.earlier}).LiftCommandWith(second, []string{"app", "test", "worker"}); got != want {
+			t.Errorf("%s: want %q, got %q", tt.name, want, got)
+		}
+	}
+}
+
 // Earlier releases read one hold, which must keep all frozen Units and the commits of a rollback.
 func TestSummary(t *testing.T) {
 	t.Parallel()
