@@ -26,7 +26,8 @@ func (a *Applier) Unmerged(ctx context.Context, view *environment.View, units []
 		return nil, err
 	}
 	revision, head := a.Documents().Revision, policy.BranchHead
-	if len(units) == 0 || revision == "" || head == "" || revision == head {
+	differs := revision != "" && head != "" && revision != head
+	if len(units) == 0 || !differs {
 		return nil, nil
 	}
 	if last, _ := view.Promotions().Last(); last != nil && last.SpecificationRevision == revision { // the build reports an invalid record
