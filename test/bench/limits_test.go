@@ -18,7 +18,7 @@ const (
 	maxPeakKiB = 1 << 20 // 1 GiB
 )
 
-// BenchmarkLimits fails if the controller exceeds a limit of docs/internals/performance.md. With -short it uses a hundredth of the
+// BenchmarkLimits fails if the controller exceeds maxGrowth, maxPeakKiB or the time of an init. With -short it uses a hundredth of the
 // Units, which only checks the benchmark itself.
 //
 //	PROVIDERS=MIRROR go test -v -run - -bench Limits -benchtime 1x -timeout 60m ./test/bench
