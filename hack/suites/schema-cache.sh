@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Compares plans with and without the schema cache, with the real AWS provider against moto on loopback, for Terraform and OpenTofu.
-# Arguments go to go test.
+# It also compares installations with and without reused providers, with small ones. Arguments go to go test.
 #
 #   PROVIDERS  a filesystem mirror that holds the AWS provider (default: install it from conda-forge)
 set -euo pipefail
@@ -13,6 +13,8 @@ need_new_terraform
 need_tofu
 command -v terraform >/dev/null || need_conda terraform 1.11 terraform=1.11
 need_moto
+need_providers
+need_terragrunt
 if [ -z "${PROVIDERS:-}" ]; then
     (need_conda providers aws-6.46.0 terraform-provider-aws=6.46.0)
     PROVIDERS=$tools_dir/providers-aws-6.46.0/plugins
@@ -29,5 +31,6 @@ done
 
 # The caller's credentials, profiles and endpoints must not reach the tools.
 unset "${!AWS_@}"
-GITOPSCTR_TEST_AWS_PROVIDER=$PROVIDERS GITOPSCTR_TEST_AWS_ENDPOINT=$endpoint \
-    go test -count 1 -parallel 1 -timeout 30m -v -run TestSchemaCacheKeepsPlansOfAWS ./internal/driver/terraform "$@"
+GITOPSCTR_TEST_AWS_PROVIDER=$PROVIDERS GITOPSCTR_TEST_AWS_ENDPOINT=$endpoint GITOPSCTR_TEST_SCHEMA_CACHE_SUITE=true \
+    go test -count 1 -parallel 1 -timeout 30m -v -run 'TestSchemaCache(KeepsPlansOfAWS|KeepsResults|LeavesVerification|Installs)' \
+    ./internal/driver/terraform "$@"
