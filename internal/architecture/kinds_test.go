@@ -16,7 +16,9 @@ func TestTheControllerNamesNoKind(t *testing.T) {
 	t.Parallel()
 	const fix = "use driver.Capabilities, driver.Analysis or resource.UnitKind"
 	for _, p := range listPackages(t) {
-		if layer, _ := layerOf(p.ImportPath); !slices.Contains([]string{"state", "deploy", "inspect", "engine"}, layer) {
+		layer, _ := layerOf(p.ImportPath)
+		isFixture := slices.Equal(onlyFor[p.ImportPath], []string{"tests"})
+		if isFixture || !slices.Contains([]string{"state", "deploy", "inspect", "engine"}, layer) {
 			continue
 		}
 		for _, imported := range p.Imports {
