@@ -89,7 +89,7 @@ nav:
       - reference/references.md
       - reference/unit-settings.md
       - reference/source-revisions.md
-      - reference/promote-head.md
+      - reference/default-policy.md
       - reference/promotion.md
       - reference/rollback.md
       - reference/review.md
