@@ -162,5 +162,6 @@ nav:
           - spec/adoption.md
           - spec/events.md
           - spec/retries.md
+          - spec/git-settings.md
           - spec/differences.md
           - spec/invariants.md
