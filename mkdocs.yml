@@ -158,6 +158,7 @@ nav:
           - spec/authoring.md
           - spec/execution.md
           - spec/terraform-runs.md
+          - spec/schema-cache.md
           - spec/kubernetes.md
           - spec/adoption.md
           - spec/events.md
