@@ -194,7 +194,10 @@ func (g *Guards) findNewerRelease(ctx context.Context, view *environment.View, s
 		}
 		current := view.State.Unit(stale.Unit)
 		ours := released[stale.Unit].Revision
-		if current == nil || current.Source() == nil || ours == "" || slices.Contains(g.builder.Promoting.Replaces, current.Source().Revision) {
+		if current == nil || current.Source() == nil || ours == "" {
+			continue
+		}
+		if slices.Contains(g.builder.Promoting.Replaces, current.Source().Revision) {
 			continue
 		}
 		if newer, err := g.precedes(ctx, ours, current.Source().Revision); newer || err != nil {

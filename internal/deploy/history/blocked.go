@@ -58,7 +58,8 @@ func (h *History) Untouched(ctx context.Context, unit string, since *State) (boo
 func (h *History) deployedFrom(ctx context.Context, unit string) (*gitstate.Snapshot, error) {
 	receipt, _ := h.state.Receipt(unit) // the Unit's status reports invalid records
 	attempt, invalid := h.state.Attempt(unit)
-	if receipt == nil || receipt.DesiredRevision == "" || invalid != nil || attempt.Invalidates() {
+	mayHaveChanged := invalid != nil || attempt.Invalidates()
+	if receipt == nil || receipt.DesiredRevision == "" || mayHaveChanged {
 		return nil, nil
 	}
 	commit, err := h.store.SourceSnapshot(ctx, receipt.DesiredRevision)

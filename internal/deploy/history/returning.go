@@ -126,7 +126,8 @@ func (u undoing) returned(ctx context.Context) Return {
 	}
 	sameFiles := u.hasFiles(ctx, u.next)
 	r.Whole = sameFiles
-	r.Content = (sameFiles && !u.hasFiles(ctx, u.restored) && !u.hasFiles(ctx, u.current)) || u.carriesEdits(ctx)
+	filesReturn := sameFiles && !u.hasFiles(ctx, u.restored) && !u.hasFiles(ctx, u.current)
+	r.Content = filesReturn || u.carriesEdits(ctx)
 	for _, field := range u.undoneFields() {
 		switch {
 		case !sameField(field, u.withdrawn, u.next):
