@@ -116,14 +116,16 @@ func TestSchemaCacheInstallsAProviderOnce(t *testing.T) {
 	t.Parallel()
 	mirror := exampleMirror(t, map[string]string{"random/1.0.0": "random"})
 	d := sharingDriver(t, newTerraform(t), mirrorSetting(t, mirror))
-	files := map[string]string{"main.tf": backendBlock + requiring("random") + petSource, tools.LockFile: lockEntry(t, mirror, "random/1.0.0")}
+	// The checksum of another platform sorts before all others. The tool rewrites a lock file whose checksums are not sorted.
+	lock := strings.Replace(lockEntry(t, mirror, "random/1.0.0"), "[\n", "[\n    \"h1:"+strings.Repeat("+", 43)+"=\",\n", 1)
+	files := map[string]string{"main.tf": backendBlock + requiring("random") + petSource, tools.LockFile: lock}
 	initialize(t, d, files)
 	f := newFixture(t, files)
 	mustReconcile(t, d, f.with(plainSpec))
 	if reusedProviders(f.Log) != "random v1.0.0" || f.resources() != 1 {
 		t.Errorf("want one resource from the reused provider:\n%s", f.Log)
 	}
-	if diff := cmp.Diff(files[tools.LockFile], readFile(t, filepath.Join(f.Module, tools.LockFile))); diff != "" {
+	if diff := cmp.Diff(lock, readFile(t, filepath.Join(f.Module, tools.LockFile))); diff != "" {
 		t.Errorf("lock file (-want +got):\n%s", diff)
 	}
 }

@@ -1,8 +1,13 @@
 package config
 
 import (
+	"os"
+	"slices"
+
 	"github.com/hashicorp/hcl/v2"
 	"github.com/hashicorp/hcl/v2/hclsimple"
+	"github.com/hashicorp/hcl/v2/hclwrite"
+	"github.com/zclconf/go-cty/cty"
 )
 
 // A LockedProvider is an entry of a dependency lock file.
@@ -23,4 +28,30 @@ func ReadLockFile(path string) []LockedProvider {
 		return nil
 	}
 	return lock.Providers
+}
+
+// LockFileWithHash returns the text of a lock file in which the providers with the given addresses have one more checksum.
+// Sorted checksums stay sorted, because init would otherwise rewrite the file and report a change.
+func LockFileWithHash(path, hash string, addresses []string) (string, error) {
+	data, err := os.ReadFile(path)
+	if err != nil {
+		return "", err
+	}
+	file, diagnostics := hclwrite.ParseConfig(data, path, hcl.InitialPos)
+	if diagnostics.HasErrors() {
+		return "", diagnostics
+	}
+	for _, entry := range ReadLockFile(path) {
+		block := file.Body().FirstMatchingBlock("provider", []string{entry.Address})
+		if block == nil || !slices.Contains(addresses, entry.Address) {
+			continue
+		}
+		position, _ := slices.BinarySearch(entry.Hashes, hash)
+		var hashes []cty.Value
+		for _, text := range slices.Insert(entry.Hashes, position, hash) {
+			hashes = append(hashes, cty.StringVal(text))
+		}
+		block.Body().SetAttributeValue("hashes", cty.ListVal(hashes))
+	}
+	return string(file.Bytes()), nil
 }

@@ -173,7 +173,7 @@ func TestInstallKeepsTheResultOfInit(t *testing.T) {
 	}{
 		"an error":           {err: refused, wantLock: committed},
 		"an unused provider": {written: "# no providers\n", wantLock: "# no providers\n"},
-		"another change": {written: "# new\n" + lockText("1.0.0", strings.Trim(placeholderHash, `"`), "h1:a", "zh:b"),
+		"another change": {written: "# new\n" + lockText("1.0.0", placeholderHash, "h1:a", "zh:b"),
 			wantLock: "# new\n" + committed, hasProvider: true},
 	} {
 		t.Run(name, func(t *testing.T) {

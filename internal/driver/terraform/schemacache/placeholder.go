@@ -9,6 +9,7 @@ import (
 	"syscall"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 )
 
 // The tool does not install a provider if the module already has a package that the lock file accepts. While init runs, an empty
@@ -17,11 +18,11 @@ import (
 // Everything else remains the tool's decision: it checks the version constraints of all modules, asks the registry or mirror for the
 // version, follows -upgrade and removes unused providers from the lock file. For a provider in TF_REATTACH_PROVIDERS it would check nothing.
 
-// placeholderHash is the checksum of an empty directory, quoted as in a lock file.
-const placeholderHash = `"h1:47DEQpj8HBSa+/TImW+5JCeuQeRkm5NMpJWZG3hSuFU="`
+// placeholderHash is the checksum of an empty directory.
+const placeholderHash = "h1:47DEQpj8HBSa+/TImW+5JCeuQeRkm5NMpJWZG3hSuFU="
 
 // withoutPlaceholders removes placeholderHash from a lock file that the tool has written, with one checksum per line.
-var withoutPlaceholders = strings.NewReplacer("    "+placeholderHash+",\n", "")
+var withoutPlaceholders = strings.NewReplacer(`    "`+placeholderHash+"\",\n", "")
 
 // initReusing runs init with placeholders for packages, and then links those that the lock file still selects. It returns the output of
 // init and the linked packages.
@@ -60,17 +61,16 @@ func (in Installation) initReusing(packages []provider) (output string, linked [
 
 // addPlaceholders creates the placeholders and makes the lock file accept them. The returned function removes their checksum again.
 func (m Module) addPlaceholders(packages []provider) (restoreLockFile func() error, err error) {
-	data, err := os.ReadFile(m.lockFile())
-	if err != nil {
-		return nil, err
-	}
-	text := string(data)
+	var addresses []string
 	for _, p := range packages {
 		if err := os.MkdirAll(m.packageDir(p.address, p.version), 0o755); err != nil {
 			return nil, err
 		}
-		listed := `"` + p.hashes[0] + `"`
-		text = strings.ReplaceAll(text, listed, placeholderHash+", "+listed)
+		addresses = append(addresses, p.address)
+	}
+	text, err := config.LockFileWithHash(m.lockFile(), placeholderHash, addresses)
+	if err != nil {
+		return nil, err
 	}
 	// The original is moved and not written, because it may be a link to the file of other modules.
 	original := m.lockFile() + ".gitopsctr"
