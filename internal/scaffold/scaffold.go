@@ -162,7 +162,7 @@ func (p Project) YAML() string {
 	or := func(s, fallback string) string { return scalar(cmp.Or(s, fallback)) }
 	unmanaged := ""
 	if len(p.Unmanaged) > 0 {
-		unmanaged = "  # Directories with Terraform configuration that have no Unit on purpose.\n  unmanaged:\n"
+		unmanaged = "  # Directories whose modules and applications have no Unit on purpose.\n  unmanaged:\n"
 	}
 	for _, pattern := range p.Unmanaged {
 		unmanaged += "    - " + scalar(path.Clean(pattern)) + "\n"

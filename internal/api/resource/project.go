@@ -28,7 +28,7 @@ type Project struct {
 	LeaseTemplate string
 	// CheckoutExclude holds globs of paths that are checked out only for the Units that need them.
 	CheckoutExclude []string
-	// Unmanaged holds patterns of directories with Terraform configuration that have no Unit on purpose.
+	// Unmanaged holds patterns of directories whose modules and applications have no Unit on purpose.
 	Unmanaged []string
 	// Document is the whole document as authored.
 	Document *document.Node
@@ -167,5 +167,5 @@ var projectShape = envelopeShape(GVK{CoreAPI, "Project"}, "Configuration of a re
 				"Globs, relative to the repository root, of large paths that are checked out only for Units that have them as inputs."),
 		), "The private copies of the repository in which drivers run."),
 		shape.Added("unmanaged", shape.List(shape.Text(sourcePath)),
-			"Directories or patterns, relative to the repository root, whose Terraform roots and Terragrunt units have no Unit on purpose."),
+			"Directories or patterns, relative to the repository root, whose Terraform roots, Terragrunt units and applications have no Unit on purpose."),
 	), "The configuration."))
