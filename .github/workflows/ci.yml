@@ -24,7 +24,8 @@ jobs:
       matrix:
         include:
           - {name: lint, steps: lint}
-          - {name: test, steps: test long scripts releases race}
+          - {name: test, steps: test long scripts releases}
+          - {name: race, steps: race slow-race}
           - {name: slow-scripts, steps: slow-scripts}
           - {name: slow-long, steps: slow-long}
           - {name: e2e, steps: e2e slow-e2e}

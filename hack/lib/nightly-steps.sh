@@ -15,6 +15,10 @@ step_slow-frontend() { bash hack/suites/frontend.sh -v -run "$slow_frontend_test
 step_slow-shop() { bash hack/suites/shop.sh -v -run "$slow_shop_tests"; }
 step_slow-kube() { PACKAGES=./test/kube bash hack/suites/kube.sh -v -run "$slow_kube_tests"; }
 step_slow-e2e() { bash hack/suites/e2e.sh -v -run "$slow_e2e_tests"; }
+step_slow-race() {
+    bash hack/test.sh --race -short ./internal/driver/s3frontend ./internal/engine ./internal/git/gitstate
+    bash hack/test.sh --race ./internal/driver/terraform -run 'SchemaCache|ProviderCache|CachedProvider'
+}
 step_slow-long() {
     bash hack/test.sh --all ./test/model
     bash hack/test.sh --all -run "$slow_long_tests" ./test/faults ./test/stages

@@ -42,13 +42,12 @@ step_scripts() { with_engine bash hack/test.sh --all ./test/scripts -only-rest; 
 step_releases() { bash hack/test.sh --all ./test/releases; }
 
 # The packages in which goroutines share state. The detector compiles all dependencies again, so the drivers that import the
-# Kubernetes, Helm or BuildKit libraries get it only in the step race-all.
+# Kubernetes, Helm or BuildKit libraries get it only in the step race-all. The step slow-race has the packages that it slows most.
 step_race() {
     bash hack/test.sh --race -short \
         ./internal/base/{outfile,parallel,pause} ./internal/cmd/action ./internal/deploy/runner/... ./internal/driver \
-        ./internal/driver/{s3frontend,terraform/schemacache} ./internal/engine ./internal/forge ./internal/git/{gitstate,transport} \
+        ./internal/driver/terraform/schemacache ./internal/forge ./internal/git/transport \
         ./internal/project/{authored,source} ./internal/report ./internal/state/observed
-    bash hack/test.sh --race ./internal/driver/terraform -run 'SchemaCache|ProviderCache|CachedProvider'
     # The converge loop, with concurrent Units and jobs. The skipped tests take it through more sequences.
     bash hack/test.sh --race ./test/model -sequences 2 -skip '^(TestConnectedServices|TestProvenPromotions|TestRegressionSeeds|TestServicesAreIndependent)$'
 }
