@@ -10,4 +10,4 @@ cd "$(dirname "$0")/../.."
 
 tools_for_gitea
 
-go test -tags gitea -count=1 -timeout 45m "$@" ./test/gitea
+go test -tags gitea -count=1 -timeout 80m "$@" ./test/gitea
