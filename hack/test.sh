@@ -61,7 +61,7 @@ case ${1:-} in
 --all)
     shift
     tools_for_test
-    go test -timeout 60m "${@:-./...}"
+    GITOPSCTR_TESTS=${GITOPSCTR_TESTS:-long} go test -timeout 60m "${@:-./...}"
     ;;
 --race)
     shift

@@ -26,7 +26,6 @@ jobs:
           - {name: lint, steps: lint}
           - {name: test, steps: test long scripts releases}
           - {name: race, steps: race slow-race}
-          - {name: slow-scripts, steps: slow-scripts}
           - {name: slow-long, steps: slow-long}
           - {name: e2e, steps: e2e slow-e2e}
           - {name: frontend, steps: frontend slow-frontend}

@@ -10,7 +10,6 @@ sized() { if is_nightly; then echo "$2"; else echo "$1"; fi; }
 first_seed() { sized 1000 "$(date +%s)000"; }
 
 # The slowest parts of the required suites.
-step_slow-scripts() { with_engine bash hack/test.sh --all ./test/scripts -run '^TestScripts$' -only-slow; }
 step_slow-frontend() { bash hack/suites/frontend.sh -v -run "$slow_frontend_tests"; }
 step_slow-shop() { bash hack/suites/shop.sh -v -run "$slow_shop_tests"; }
 step_slow-kube() { PACKAGES=./test/kube bash hack/suites/kube.sh -v -run "$slow_kube_tests"; }

@@ -37,7 +37,7 @@ step_long() {
 }
 
 # The scripts that README's command leaves out, apart from those of the step slow-scripts.
-step_scripts() { with_engine bash hack/test.sh --all ./test/scripts -only-rest; }
+step_scripts() { with_engine bash hack/test.sh --all ./test/scripts; }
 
 step_releases() { bash hack/test.sh --all ./test/releases; }
 

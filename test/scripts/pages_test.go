@@ -261,7 +261,7 @@ var (
 // TestPagesAreRun: every block that people copy from a page, and every output that one shows, is tried by a script, or says why not.
 func TestPagesAreRun(t *testing.T) {
 	t.Parallel()
-	files, err := filepath.Glob("testdata/*.txtar")
+	files, err := filepath.Glob("testdata/*/*.txtar")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -40,9 +40,18 @@ func defaultSignals() {
 // TestScripts drives the program against a real bare remote, real git and real terraform. Each script shows one behaviour.
 func TestScripts(t *testing.T) {
 	t.Parallel()
-	params := scriptParams(t)
-	params.Dir, params.Files = "", selectScripts(t)
-	testscript.Run(t, params)
+	subjects, err := os.ReadDir("testdata")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, subject := range subjects {
+		t.Run(subject.Name(), func(t *testing.T) {
+			t.Parallel()
+			params := scriptParams(t)
+			params.Dir = filepath.Join("testdata", subject.Name())
+			testscript.Run(t, params)
+		})
+	}
 }
 
 func scriptParams(t *testing.T) testscript.Params {
@@ -61,7 +70,6 @@ func scriptParams(t *testing.T) testscript.Params {
 		t.Fatal(err)
 	}
 	return testscript.Params{
-		Dir:                 "testdata",
 		RequireExplicitExec: true,
 		RequireUniqueNames:  true,
 		Condition:           condition,
@@ -75,6 +83,7 @@ func scriptParams(t *testing.T) testscript.Params {
 				hosttest.LazyGC,
 				"GORACE=atexit_sleep_ms=0") // a program with the race detector sleeps for a second at its end otherwise
 			env.Setenv("PATH", tools+string(filepath.ListSeparator)+env.Getenv("PATH"))
+			env.Values[testKey{}] = env.T()
 			env.Values[registryKey{}] = newScriptRegistry()
 			env.Values[forgeKey{}] = &scriptForge{}
 			env.Values[reviewsKey{}] = &forgetest.Server{}
@@ -86,6 +95,7 @@ func scriptParams(t *testing.T) testscript.Params {
 			return nil
 		},
 		Cmds: map[string]func(ts *testscript.TestScript, neg bool, args []string){
+			"long":         cmdLong,
 			"await-group":  cmdAwaitGroup,
 			"project":      cmdProject,
 			"repository":   cmdRepository,

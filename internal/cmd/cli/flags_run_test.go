@@ -36,10 +36,12 @@ var (
 func TestEveryFlagIsRun(t *testing.T) {
 	t.Parallel()
 	const project = "../../.."
-	scripts, err := filepath.Glob(project + "/test/scripts/*/*.txtar")
+	scripts, err := filepath.Glob(project + "/test/scripts/testdata/*/*.txtar")
+	mustSucceed(t, err)
+	fixtures, err := filepath.Glob(project + "/test/scripts/*/*.txtar")
 	mustSucceed(t, err)
 	passed := map[string]bool{}
-	for _, script := range scripts {
+	for _, script := range append(scripts, fixtures...) {
 		text, err := os.ReadFile(script)
 		mustSucceed(t, err)
 		for _, call := range scriptCall.FindAllStringSubmatch(string(text), -1) {
