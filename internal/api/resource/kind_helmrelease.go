@@ -27,6 +27,7 @@ var helmRelease = UnitKind{
 					"NAME-VERSION@DIGEST of the chart's archive, or source@DIGEST of the files at source.path."),
 				shape.Required("appVersion", shape.AnyText, "The chart's appVersion.")), "The deployed release.")),
 	},
+	instructions: []shape.Field{existingField},
 	templates: []templatePlace{
 		{path: []string{"chart"}, typed: helmChart(referenceOrText)},
 		{path: []string{"releaseName"}, typed: referenceOrText},

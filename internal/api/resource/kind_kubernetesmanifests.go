@@ -41,6 +41,7 @@ var kubernetesManifests = UnitKind{
 					shape.Required("healthStatus", shape.OneOf("Healthy"), "Health status.")), "The outcome of the deployment."))),
 		),
 	},
+	instructions: []shape.Field{existingField},
 	templates: []templatePlace{
 		{path: []string{"materialize", "values"}}, {path: []string{"materialize", "images"}}, {path: []string{"materialize", "patches"}},
 		{path: []string{"delivery", "cluster"}, typed: authoredCluster},
