@@ -127,10 +127,10 @@ func TestRollbackDuringPlanStopsTheDriver(t *testing.T) {
 	w.release("net", "v2")
 	slow := w.start(w.deploy(), fault{event: pause, at: "plan"})
 	w.must(rollBack("dev", good))
-	before := w.remote.branches()
+	before := w.remote.Branches()
 	w.check(slow.finish().err)
 	w.expect("net", observed.Clean, "v1()", "v1()")
-	if !maps.Equal(before, w.remote.branches()) {
+	if !maps.Equal(before, w.remote.Branches()) {
 		t.Error("the stopped run moved a branch")
 	}
 }

@@ -68,7 +68,7 @@ func (w *world) makeOpaque(name, suffix string) string {
 }
 
 func (w *world) checkCandidate(p publish.Publication) error {
-	heads := w.remote.branches()
+	heads := w.remote.Branches()
 	w.checkOut(p.CandidateRef)
 	return w.start(func(ctx context.Context, e *engine.Engine) (operation.Outcome, error) {
 		return operation.Outcome{}, e.CheckCandidate(ctx, gate.CandidateCheck{Head: heads[p.CandidateRef], Base: heads[p.TargetRef]})

@@ -15,6 +15,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
@@ -182,16 +183,8 @@ func (t tracer) Event(e report.Event) {
 // serve returns the job's own address of the remote, at which each push is a step.
 func (w *world) serve(j *job) string {
 	w.routes.HandleFunc("/"+j.name+"/", func(out http.ResponseWriter, req *http.Request) {
-		respond := func() {
-			contentType, body, err := w.remote.answer(req)
-			if err != nil {
-				http.Error(out, err.Error(), http.StatusNotFound)
-				return
-			}
-			out.Header().Set("Content-Type", contentType)
-			_, _ = out.Write(body) // a cancelled job does not wait for it
-		}
-		if !isPush(req) {
+		respond := func() { w.remote.ServeHTTP(out, req) }
+		if !gittest.IsPush(req) {
 			respond()
 		} else if err := j.step("push", respond); err != nil {
 			http.Error(out, "Forbidden", http.StatusForbidden)

@@ -258,7 +258,7 @@ func (s *sequence) rollBackWithin(env string, n int) {
 func (s *sequence) lift() { s.liftHold(pick(s, "dev", "dev", "prod")) }
 
 func (s *sequence) liftHold(env string) {
-	if s.remote.branches()["gitopsctr/holds/"+env] != "" {
+	if s.remote.Branches()["gitopsctr/holds/"+env] != "" {
 		s.t.Log("lift the hold on", env)
 		s.must(liftHold(env))
 		clear(s.monitors[env].restored)
@@ -271,7 +271,7 @@ func (s *sequence) mergeAny() {
 		if open := s.candidates(env); len(open) > 0 {
 			revision := pick(s, open...)
 			s.t.Logf("merge %.12s into %s", revision, env)
-			s.remote.set(desiredRef(env), revision)
+			s.remote.SetBranch(desiredRef(env), revision)
 		}
 	}
 }

@@ -125,7 +125,7 @@ func TestNoOperationAppliesABlockedChange(t *testing.T) {
 	w.release("net", "v2")
 	w.release("cron", "v2")
 	old, want := w.documents(), w.cloud.values()
-	w.remote.set("old", old.SourceRevision)
+	w.remote.SetBranch("old", old.SourceRevision)
 	w.setPolicy("dev", "reviewedPlan: require")
 	w.setPolicy("prod", "reviewedPlan: require")
 	code := w.blocked("net", w.deploy())
@@ -169,9 +169,9 @@ func TestChangeOfPolicyPublishesNothing(t *testing.T) {
 	w.settle(w.deploy())
 	for _, policy := range []string{"destroy: approve", "reviewedPlan: require, gateCovers: chain", ""} {
 		w.setPolicy("dev", policy)
-		want := w.remote.branches()
+		want := w.remote.Branches()
 		w.must(w.deploy())
-		if diff := cmp.Diff(want, w.remote.branches()); diff != "" {
+		if diff := cmp.Diff(want, w.remote.Branches()); diff != "" {
 			t.Errorf("policy {%s} moved branches (-want +got):\n%s", policy, diff)
 		}
 	}

@@ -320,14 +320,14 @@ func (p *pipeline) promotion(to, service string) release {
 // whole service, or everything.
 func (p *pipeline) hotfix(to, unit string) release {
 	fix := p.next("h")
-	p.remote.set(fix, p.state(to).Unit(unit).Source().Revision)
+	p.remote.SetBranch(fix, p.state(to).Unit(unit).Source().Revision)
 	p.push(fix, gitstate.Edit{Path: unit + "/version", Content: []byte(fix)})
 	if p.random.IntN(3) == 0 {
 		p.extra[unit+"/version"] = fix
 		p.commit()
 	}
 	request := promote.Request{To: to, Units: choose(p, nil, []string{serviceOf(unit)}, []string{serviceOf(unit)}),
-		SpecificationRevision: p.remote.branches()[fix], Hotfix: true}
+		SpecificationRevision: p.remote.Branches()[fix], Hotfix: true}
 	return release{request: request, changes: map[string]running{unit: {File: fix}}, fixed: unit}
 }
 

@@ -66,7 +66,7 @@ func (w *reviewedWorld) propose(version string) operation.Outcome {
 // merged makes the head of main the merge of a pull request with a plan and other comments.
 func (w *reviewedWorld) merged(run report.Run, record *changeset.Record, chatter int) {
 	number := len(w.github.Issues()) + 1
-	w.github.AddIssue(forgetest.Issue{Number: number, State: "closed", Head: "topic", HeadSHA: "head", Base: "main", Merged: w.remote.branches()["main"]})
+	w.github.AddIssue(forgetest.Issue{Number: number, State: "closed", Head: "topic", HeadSHA: "head", Base: "main", Merged: w.remote.Branches()["main"]})
 	comment, err := w.notifier().BeginPlan(w.t.Context(), notify.PullRequest{Number: number, Head: "head"})
 	w.check(err)
 	w.check(comment.Attach(record, &run))
@@ -89,7 +89,7 @@ func (w *reviewedWorld) mergeUnrelated(count int, record *changeset.Record, chat
 // deliver converges and posts the outcome. It checks the live version, the Unit's error and the number of requests.
 func (w *reviewedWorld) deliver(f fault, version, problem string) {
 	w.t.Helper()
-	n, before, head := w.notifier(), len(w.github.Requests()), w.remote.branches()["main"]
+	n, before, head := w.notifier(), len(w.github.Requests()), w.remote.Branches()["main"]
 	j := w.start(w.required(n, w.deploy()), f)
 	commits, err := w.git.History.FirstParents(w.t.Context(), head, 30)
 	w.check(err)

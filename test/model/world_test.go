@@ -53,7 +53,7 @@ type world struct {
 	// deferred is the work that their drivers postpone.
 	deferred string
 
-	remote *remote
+	remote *gittest.Server
 	cloud  *cloud
 	jobs   []*job
 	// git is the test's own access to the remote.
@@ -69,7 +69,7 @@ type world struct {
 
 func newWorld(t *testing.T, s settings, v versions) *world {
 	t.Helper()
-	w := &world{t: t, settings: s, versions: v, extra: map[string]string{}, renamed: map[string]bool{}, remote: newRemote(),
+	w := &world{t: t, settings: s, versions: v, extra: map[string]string{}, renamed: map[string]bool{}, remote: gittest.NewServer(),
 		routes: http.NewServeMux(), cloud: newCloud(), clone: t.TempDir(), temp: t.TempDir()}
 	w.snapshots = map[string]*gitstate.Snapshot{}
 	w.server, w.cache = httptest.NewServer(w.routes), observed.NewCache()
@@ -131,8 +131,8 @@ func (w *world) commit() {
 
 // checkOut makes the head of a branch the clone's HEAD. The worktree stays as it is.
 func (w *world) checkOut(branch string) {
-	dir, revision := filepath.Join(w.clone, ".git"), w.remote.branches()[branch]
-	w.check(w.remote.export(revision, dir))
+	dir, revision := filepath.Join(w.clone, ".git"), w.remote.Branches()[branch]
+	w.check(w.remote.Export(revision, dir))
 	gittest.Write(w.t, filepath.Join(dir, "HEAD"), revision+"\n")
 }
 
@@ -149,14 +149,14 @@ func (w *world) push(branch string, edits ...gitstate.Edit) {
 	w.check(err)
 }
 
-func (w *world) head(branch string) *gitstate.Snapshot { return w.at(w.remote.branches()[branch]) }
+func (w *world) head(branch string) *gitstate.Snapshot { return w.at(w.remote.Branches()[branch]) }
 
 func (w *world) at(revision string) *gitstate.Snapshot {
 	if revision == "" {
 		return gitstate.EmptySnapshot()
 	}
 	if w.snapshots[revision] == nil { // one fetch for all branches
-		heads, err := w.git.Remote.Fetch(w.t.Context(), slices.Collect(maps.Keys(w.remote.branches()))...)
+		heads, err := w.git.Remote.Fetch(w.t.Context(), slices.Collect(maps.Keys(w.remote.Branches()))...)
 		w.check(err)
 		for _, head := range heads {
 			w.snapshots[head.Revision()] = head
@@ -184,7 +184,7 @@ func (w *world) load(d, o *gitstate.Snapshot) *observed.State {
 // candidates returns the revisions of the pull requests that can be merged, sorted by branch.
 func (w *world) candidates(env string) []string {
 	var open []string
-	heads := w.remote.branches()
+	heads := w.remote.Branches()
 	for _, branch := range slices.Sorted(maps.Keys(heads)) {
 		if strings.HasPrefix(branch, "gitopsctr/candidates/"+env+"/") &&
 			slices.Equal(w.at(heads[branch]).Parents(), []string{heads[desiredRef(env)]}) {
@@ -197,8 +197,8 @@ func (w *world) candidates(env string) []string {
 // merge merges the pull request that a command proposed, if it proposed one.
 func (w *world) merge(o operation.Outcome) {
 	if p := o.Publication; p.CandidateRef != "" &&
-		slices.Equal(w.at(p.Revision).Parents(), []string{w.remote.branches()[p.TargetRef]}) {
-		w.remote.set(p.TargetRef, p.Revision)
+		slices.Equal(w.at(p.Revision).Parents(), []string{w.remote.Branches()[p.TargetRef]}) {
+		w.remote.SetBranch(p.TargetRef, p.Revision)
 	}
 }
 
@@ -207,13 +207,13 @@ func (w *world) settle(commands ...command) {
 	w.t.Helper()
 	const rounds = 10
 	for range rounds {
-		before, drivers := w.remote.branches(), 0
+		before, drivers := w.remote.Branches(), 0
 		for _, c := range commands {
 			outcome := w.must(c)
 			drivers += len(outcome.Run.DriversRan)
 			w.merge(outcome)
 		}
-		if drivers == 0 && maps.Equal(before, w.remote.branches()) {
+		if drivers == 0 && maps.Equal(before, w.remote.Branches()) {
 			return
 		}
 	}
@@ -243,7 +243,7 @@ func call[Request any](method func(*engine.Engine, context.Context, Request) (op
 
 // documents asks for all of dev's documents at the current head of main.
 func (w *world) documents() apply.Request {
-	return apply.Request{Target: target("dev"), Authored: true, Partition: "all", SourceRevision: w.remote.branches()["main"]}
+	return apply.Request{Target: target("dev"), Authored: true, Partition: "all", SourceRevision: w.remote.Branches()["main"]}
 }
 
 func (w *world) deploy() command {
@@ -252,7 +252,7 @@ func (w *world) deploy() command {
 
 func (w *world) promote() command {
 	return call((*engine.Engine).Promote,
-		promote.Request{From: "dev", To: "prod", Authored: true, SpecificationRevision: w.remote.branches()["main"]})
+		promote.Request{From: "dev", To: "prod", Authored: true, SpecificationRevision: w.remote.Branches()["main"]})
 }
 
 // convergeIn deploys the desired branch as it is.

@@ -1,5 +1,5 @@
-// Package gittest creates test repositories with real Git. It ignores the user's configuration and fixes authors and dates, so
-// commit IDs are reproducible.
+// Package gittest creates test repositories, with real Git or in memory. It ignores the user's configuration and fixes authors and
+// dates, so commit IDs are reproducible.
 package gittest
 
 import (
