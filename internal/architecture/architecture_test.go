@@ -74,7 +74,11 @@ var onlyFor = map[string][]string{
 	module + "/internal/driver/drivertest":           {"tests"},
 	module + "/internal/git/gittest":                 {"tests"},
 	module + "/internal/state/observed/observedtest": {"tests"},
+	fixture: {"tests"},
 }
+
+// fixture runs the command line for the tests of lower layers. Like a test file, it may import any layer.
+const fixture = module + "/internal/engine/enginetest"
 
 // environmentReaders are the layers that may read the process's environment; all others are given what they need.
 var environmentReaders = []string{"cmd/app", "cmd/action", "cmd/cli", "git/gittest", "base/hosttest"} // tests find Git by PATH
@@ -121,6 +125,9 @@ func TestThePageShowsTheLayers(t *testing.T) {
 
 // faults says what is wrong with the imports of one package.
 func faults(p goPackage) []string {
+	if p.ImportPath == fixture {
+		return nil
+	}
 	layer, ok := layerOf(p.ImportPath)
 	if !ok {
 		return []string{fmt.Sprintf("%s is in no layer: give it a place in the table of layers, or move it into a layer", p.ImportPath)}
@@ -270,6 +277,7 @@ func TestFaults(t *testing.T) {
 		{in("forge"), in("driver/terraform"), false},
 		{in("engine"), in("driver"), true},
 		{in("engine"), in("cmd/cli"), false},
+		{in("engine"), fixture, false},
 		{in("cmd/action"), in("cmd/cli"), false},
 		{in("cmd/cli"), in("cmd/action"), false},
 		{module, in("cmd/action"), true},

@@ -1,9 +1,10 @@
-package review
+package review_test
 
 import (
 	"testing"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
@@ -26,29 +27,29 @@ func TestShownStopsPlansThatDoMore(t *testing.T) {
 	const more = "its plan does more than was shown: "
 	for _, test := range []struct {
 		name          string
-		extent        Extent
+		extent        review.Extent
 		shown, actual *driver.Proposal
 		want          string
 	}{
-		{"the same plan", AllChanges, plan(small, destroyed), plan(small, destroyed), ""},
-		{"a smaller plan", AllChanges, plan(small, destroyed), plan(small), ""},
-		{"a value that was unknown", AllChanges, plan(unknown), plan(large), ""},
-		{"an empty plan that was not shown", AllChanges, nil, plan(), ""},
-		{"a plan that was not shown", AllChanges, nil, plan(small), unconfirmed},
-		{"another value", AllChanges, plan(small), plan(large), more + "update db"},
-		{"a script", AllChanges, plan(), plan(script), more + "the script of app will run"},
-		{"a change after an empty plan", AllChanges, plan(), plan(destroyed), more + "destroy disk"},
-		{"an update becomes a replacement", AllChanges, plan(small), plan(replaced), more + "replace db"},
-		{"an announced remote run", AllChanges, remote(1), remote(1), ""},
-		{"a remote run that destroys more", AllChanges, remote(1), remote(2), unconfirmed},
-		{"an unannounced remote run", AllChanges, plan(), remote(0), unconfirmed},
-		{"losses: an update", OnlyLosses, nil, plan(small), ""},
-		{"losses: a replacement", OnlyLosses, nil, plan(replaced), unconfirmed},
-		{"losses: a shown one", OnlyLosses, plan(destroyed), plan(large, destroyed), ""},
-		{"losses: a harmless remote run", OnlyLosses, nil, remote(0), ""},
-		{"losses: a destructive remote run", OnlyLosses, nil, remote(1), unconfirmed},
+		{"the same plan", review.AllChanges, plan(small, destroyed), plan(small, destroyed), ""},
+		{"a smaller plan", review.AllChanges, plan(small, destroyed), plan(small), ""},
+		{"a value that was unknown", review.AllChanges, plan(unknown), plan(large), ""},
+		{"an empty plan that was not shown", review.AllChanges, nil, plan(), ""},
+		{"a plan that was not shown", review.AllChanges, nil, plan(small), unconfirmed},
+		{"another value", review.AllChanges, plan(small), plan(large), more + "update db"},
+		{"a script", review.AllChanges, plan(), plan(script), more + "the script of app will run"},
+		{"a change after an empty plan", review.AllChanges, plan(), plan(destroyed), more + "destroy disk"},
+		{"an update becomes a replacement", review.AllChanges, plan(small), plan(replaced), more + "replace db"},
+		{"an announced remote run", review.AllChanges, remote(1), remote(1), ""},
+		{"a remote run that destroys more", review.AllChanges, remote(1), remote(2), unconfirmed},
+		{"an unannounced remote run", review.AllChanges, plan(), remote(0), unconfirmed},
+		{"losses: an update", review.OnlyLosses, nil, plan(small), ""},
+		{"losses: a replacement", review.OnlyLosses, nil, plan(replaced), unconfirmed},
+		{"losses: a shown one", review.OnlyLosses, plan(destroyed), plan(large, destroyed), ""},
+		{"losses: a harmless remote run", review.OnlyLosses, nil, remote(0), ""},
+		{"losses: a destructive remote run", review.OnlyLosses, nil, remote(1), unconfirmed},
 	} {
-		shown := NewShown(test.extent, func(s string) string { return s })
+		shown := review.NewShown(test.extent, func(s string) string { return s })
 		if test.shown != nil {
 			shown.Add("app", *test.shown)
 		}
@@ -65,7 +66,7 @@ func TestShownStopsPlansThatDoMore(t *testing.T) {
 func TestShownPlanCountsOnceAndForOneUnit(t *testing.T) {
 	t.Parallel()
 	plan := driver.Proposal{Resources: []changeset.Resource{{Address: "db", Action: changeset.Replace}}}
-	shown := NewShown(AllChanges, func(s string) string { return s })
+	shown := review.NewShown(review.AllChanges, func(s string) string { return s })
 	shown.Add("app", plan)
 	if shown.Check("web", plan) == nil {
 		t.Error("the plan of app allows a change of web")

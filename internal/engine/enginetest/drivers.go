@@ -1,0 +1,185 @@
+package enginetest
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/drivertest"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform"
+)
+
+// A simulator deploys Terraform Units to a cloud. A Unit has one resource for its file "release" and one for each variable, so removing
+// a variable destroys a resource. The capabilities and the analysis are those of the real driver.
+type simulator struct {
+	driver.Driver
+	cloud *cloud
+}
+
+func newSimulator(c *cloud) simulator {
+	return simulator{Driver: terraform.New(terraform.Options{}), cloud: c}
+}
+
+// statePrefix precedes the cloud's key in a backend path.
+const statePrefix = "/state/"
+
+func stateOf(u driver.Unit) string {
+	return strings.TrimPrefix(u.Spec.Path("terraform", "backend", "path").Str(), statePrefix)
+}
+
+func (s simulator) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
+	want, err := declared(u)
+	if err != nil {
+		return driver.Plan{}, err
+	}
+	changes, err := s.propose(ctx, u, want)
+	return driver.Plan{Changes: changes, Outputs: outputs(u, want)}, err
+}
+
+func (s simulator) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, error) {
+	want, err := declared(u)
+	if err != nil {
+		return driver.Result{}, err
+	}
+	changes, err := s.change(ctx, u, want)
+	source := u.Spec.Get("source")
+	applied := document.NewMap().With("sourceRevision", source.Get("revision")).With("path", source.Get("path"))
+	return driver.Result{Changes: changes, Result: document.NewMap().With("applied", applied).With("outputs", outputs(u, want))}, err
+}
+
+func (s simulator) Verify(_ context.Context, u driver.Unit) (driver.Drift, error) {
+	want, err := declared(u)
+	changes := difference(s.cloud.get(stateOf(u)), want).Changes
+	return driver.Drift{Drifted: changes.Any(), Changes: changes}, err
+}
+
+func (s simulator) PlanTeardown(ctx context.Context, u driver.Unit) (driver.Plan, error) {
+	changes, err := s.propose(ctx, u, nil)
+	return driver.Plan{Changes: changes}, err
+}
+
+func (s simulator) Destroy(ctx context.Context, u driver.Unit) (*document.Node, error) {
+	_, err := s.change(ctx, u, nil)
+	return nil, err
+}
+
+// propose submits the plan that leads to the wanted resources for review.
+func (s simulator) propose(ctx context.Context, u driver.Unit, want resources) (driver.Changes, error) {
+	p := difference(s.cloud.get(stateOf(u)), want)
+	if u.Reviewer == nil {
+		return p.Changes, nil
+	}
+	return p.Changes, u.Reviewer.Review(ctx, p)
+}
+
+func (s simulator) change(ctx context.Context, u driver.Unit, want resources) (driver.Changes, error) {
+	changes, err := s.propose(ctx, u, want)
+	if err != nil || !changes.Any() {
+		return changes, err
+	}
+	if err := u.BeginChange(ctx, driver.Change{Step: "apply", Planned: changes}); err != nil {
+		return changes, err
+	}
+	if s.cloud.isBroken(stateOf(u)) {
+		return changes, &driver.Error{Op: "apply", Detail: "the Unit is broken"}
+	}
+	s.cloud.set(stateOf(u), want)
+	return changes, nil
+}
+
+// declared returns the resources that a Unit asks for.
+func declared(u driver.Unit) (resources, error) {
+	version, err := os.ReadFile(filepath.Join(u.Checkout.Dir, u.Spec.Path("source", "path").Str(), release))
+	want := resources{release: string(version)}
+	if variables := u.Spec.Path("terraform", "variables"); variables != nil {
+		for _, f := range variables.Fields() {
+			want[f.Key] = fmt.Sprint(f.Value.Any())
+		}
+	}
+	if image, _, ok := strings.Cut(want["image"], "@"); ok {
+		want["image"] = strings.TrimPrefix(image, imagePrefix)
+	}
+	return want, err
+}
+
+func outputs(u driver.Unit, r resources) *document.Node {
+	out := document.NewMap()
+	for _, name := range u.Spec.Path("terraform", "observeOutputs").Strs() {
+		out = out.With(name, document.NewString(r[name]))
+	}
+	return out
+}
+
+// difference returns the plan that turns the live resources into the wanted ones.
+func difference(live, want resources) driver.Proposal {
+	all := resources{}
+	maps.Copy(all, live)
+	maps.Copy(all, want)
+	p := driver.Proposal{EmptyState: len(live) == 0 && len(want) > 0}
+	var listed []driver.JSONChange
+	for _, address := range slices.Sorted(maps.Keys(all)) {
+		r := changeset.Resource{Address: address, Before: attributes(live[address]), After: attributes(want[address])}
+		switch {
+		case live[address] == want[address]:
+			continue
+		case live[address] == "":
+			r.Action = changeset.Create
+			p.Changes.Create++
+		case want[address] == "":
+			r.Action = changeset.Destroy
+			p.Changes.Destroy++
+		default:
+			r.Action = changeset.Update
+			p.Changes.Update++
+		}
+		p.Resources = append(p.Resources, r)
+		p.Changes.Resources = append(p.Changes.Resources, driver.ResourceChange{Address: address, Action: string(r.Action)})
+		listed = append(listed, driver.JSONChange{Address: address, Action: r.Action})
+	}
+	p.JSON = driver.PlanJSON(listed...)
+	return p
+}
+
+func attributes(value string) changeset.Value {
+	if value == "" {
+		return changeset.Value{}
+	}
+	return changeset.Object(map[string]changeset.Value{"value": changeset.String(value)})
+}
+
+// An imageBuilder simulates the driver of OciImages. The live release of its Unit is that of the last build.
+type imageBuilder struct {
+	drivertest.Stub
+	cloud *cloud
+}
+
+// imagePrefix precedes the release in the name of an image, so that a consumer's resources read "image=v2".
+const imagePrefix = "registry.invalid/"
+
+func (imageBuilder) Kind() string { return "OciImages" }
+
+func (imageBuilder) Plan(context.Context, driver.Unit) (driver.Plan, error) {
+	return driver.Plan{}, nil
+}
+
+func (b imageBuilder) Reconcile(_ context.Context, u driver.Unit) (driver.Result, error) {
+	key := u.Environment + "/" + u.QualifiedName
+	if b.cloud.isBroken(key) {
+		return driver.Result{}, &driver.Error{Op: "build", Detail: "the Unit is broken"}
+	}
+	built, err := declared(u)
+	if err != nil {
+		return driver.Result{}, err
+	}
+	b.cloud.set(key, built)
+	uri := imagePrefix + built[release] + "@sha256:" + document.SHA256Hex([]byte(built[release]))
+	images, err := document.Decode("containers.yaml", fmt.Appendf(nil, "images: {main: {uri: %q}}", uri))
+	return driver.Result{Result: document.NewMap(), Artifacts: map[string]*document.Node{"containers": images}}, err
+}

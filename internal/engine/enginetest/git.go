@@ -1,0 +1,144 @@
+package enginetest
+
+import (
+	"cmp"
+	"maps"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
+)
+
+// Revision returns the ID of the commit that a REVISION names.
+func (w *World) Revision(name string) string {
+	if child, ok := strings.CutSuffix(name, "~"); ok {
+		return w.At(child).Parents[0]
+	}
+	if name == "HEAD" {
+		return w.head
+	}
+	revision := cmp.Or(w.marks[name], w.Remote.Branches()[w.fullName(name)])
+	if revision == "" {
+		w.fatalf("%q is no branch, tag or mark", name)
+	}
+	return revision
+}
+
+// At returns the commit that a REVISION names.
+func (w *World) At(revision string) gittest.Content {
+	content, err := w.Remote.Read(w.Revision(revision))
+	w.Check(err)
+	return content
+}
+
+// fullName returns the name that a branch has on the remote.
+func (w *World) fullName(branch string) string {
+	switch role, _, _ := strings.Cut(branch, "/"); role {
+	case "candidate":
+		return w.candidate
+	case "desired", "observed", "holds", "leases":
+		return "gitopsctr/" + branch
+	}
+	return branch
+}
+
+func (w *World) gitDir() string { return filepath.Join(w.Dir, ".git") }
+
+// initClone creates a Git directory without refs or an index. As in a CI job, its HEAD will be detached.
+func (w *World) initClone() {
+	var alternates strings.Builder
+	for _, dir := range w.alternates {
+		alternates.WriteString(filepath.Join(dir, "objects") + "\n")
+	}
+	gittest.Write(w.T, filepath.Join(w.gitDir(), "objects", "info", "alternates"), alternates.String())
+	gittest.Write(w.T, filepath.Join(w.gitDir(), "config"), "[core]\n\tbare = false\n")
+	w.Check(os.Mkdir(filepath.Join(w.gitDir(), "refs"), 0o755))
+}
+
+func (w *World) setHead(revision string) {
+	w.head = revision
+	w.Check(w.Remote.Export(revision, w.gitDir(), w.alternates...))
+	gittest.Write(w.T, filepath.Join(w.gitDir(), "HEAD"), revision+"\n")
+}
+
+// commitOn commits the worktree with the given parents.
+func (w *World) commitOn(message string, parents ...string) {
+	revision, err := w.Remote.Store(gittest.Content{Files: w.files, Parents: parents, Message: message, Time: w.now()})
+	w.Check(err)
+	w.setHead(revision)
+}
+
+func (w *World) commit(message string) {
+	w.commitOn(withLineBreaks(cmp.Or(message, "Edit")), strings.Fields(w.head)...)
+}
+
+func (w *World) push(string) {
+	if w.head == "" || !maps.Equal(w.files, w.At("HEAD").Files) {
+		w.commit("")
+	}
+	w.Remote.SetBranch(w.branch, w.head)
+}
+
+func (w *World) amend(args string) {
+	last := w.At("HEAD")
+	w.commitOn(w.replaced(last.Message, args), last.Parents...)
+	w.push("")
+}
+
+func (w *World) checkout(args string) {
+	branch, revision := firstWord(args)
+	w.setHead(w.Revision(cmp.Or(revision, branch)))
+	w.branch = w.fullName(branch)
+	w.setFiles(w.At("HEAD").Files)
+}
+
+func (w *World) moveBranch(args string) {
+	branch, revision := firstWord(args)
+	if revision != "" {
+		revision = w.Revision(revision)
+	}
+	w.Remote.SetBranch(w.fullName(branch), revision)
+}
+
+func (w *World) tag(name string) {
+	w.push("")
+	w.marks[name] = w.head
+	w.Remote.SetTag(name, w.head)
+}
+
+func (w *World) mark(args string) {
+	name, revision := firstWord(args)
+	w.marks[name] = w.Revision(revision)
+}
+
+func (w *World) merge(environment string) {
+	if w.Revision("candidate~") != w.Revision("desired/"+environment) {
+		w.fatalf("%s is not based on the head of the desired branch", w.candidate)
+	}
+	w.moveBranch("desired/" + environment + " candidate")
+}
+
+func (w *World) mergeCommit(revision string) {
+	before, after := w.At(revision+"~").Files, w.At(revision).Files
+	for path := range before {
+		if _, kept := after[path]; !kept {
+			w.remove(path)
+		}
+	}
+	for path, text := range after {
+		if text != before[path] {
+			w.Write(path, text)
+		}
+	}
+	w.commitOn("Merge\n", w.head, w.Revision(revision))
+	w.push("")
+}
+
+// uid returns the UID of a desired Unit, Stack or StackTemplate, given as ENV/NAME.
+func (w *World) uid(name string) string {
+	environment, name, _ := strings.Cut(name, "/")
+	files := w.At("desired/" + environment).Files
+	text := cmp.Or(files["units/"+name+".yaml"], files["stacks/"+name+".yaml"], files["stack-templates/"+name+".yaml"])
+	return w.decode(name+".yaml", text).Path("metadata", "uid").Str()
+}

@@ -1,0 +1,120 @@
+package enginetest
+
+import (
+	"cmp"
+	"regexp"
+	"strings"
+)
+
+// A Step carries out one step. args is the text after its first word.
+type Step func(w *World, args string)
+
+var standardSteps = map[string]Step{
+	"unit": (*World).addUnit, "stack": (*World).addStack, "image": (*World).addImage, "release": (*World).release,
+	"var": (*World).setVariable, "set": (*World).set, "unset": (*World).unset,
+	"write": (*World).write, "replace": (*World).replace, "copy": (*World).copy, "remove": (*World).remove,
+
+	"commit": (*World).commit, "push": (*World).push, "amend": (*World).amend, "deploy": (*World).deploy,
+	"checkout": (*World).checkout, "branch": (*World).moveBranch, "tag": (*World).tag, "mark": (*World).mark,
+	"merge": (*World).merge, "merge-commit": (*World).mergeCommit,
+
+	"break": func(w *World, unit string) { w.cloud.setBroken(unit, true) },
+	"mend":  func(w *World, unit string) { w.cloud.setBroken(unit, false) },
+	"drift": (*World).drift, "live": (*World).live, "prints": (*World).prints, "omits": (*World).omits, "!": (*World).fails,
+}
+
+// Do carries out steps, which the package comment describes.
+func (w *World) Do(steps string) {
+	for line := range strings.Lines(strings.ReplaceAll(steps, "; ", "\n")) {
+		line = strings.TrimSpace(line)
+		if line == "" {
+			continue
+		}
+		w.step = line
+		line = w.expand(line)
+		name, args := firstWord(line)
+		switch {
+		case w.steps[name] != nil:
+			w.steps[name](w, args)
+		case standardSteps[name] != nil:
+			standardSteps[name](w, args)
+		default:
+			w.succeeds(line)
+		}
+	}
+}
+
+func firstWord(text string) (word, rest string) {
+	word, rest, _ = strings.Cut(text, " ")
+	return word, rest
+}
+
+var placeholder = regexp.MustCompile(`\$\{[^{}]+\}`)
+
+func (w *World) expand(text string) string {
+	return placeholder.ReplaceAllStringFunc(text, func(match string) string {
+		switch name, args := firstWord(strings.Trim(match, "${}")); name {
+		case "code":
+			return w.code
+		case "uid":
+			return w.uid(args)
+		default:
+			return w.Revision(name)
+		}
+	})
+}
+
+func (w *World) succeeds(command string) {
+	if exit := w.Command(strings.Fields(command)...); exit != 0 {
+		w.fatalf("want success, got exit code %d", exit)
+	}
+}
+
+func (w *World) fails(command string) {
+	if w.Command(strings.Fields(command)...) == 0 {
+		w.fatalf("want a failure, got success")
+	}
+}
+
+func (w *World) deploy(args string) {
+	w.push("")
+	w.succeeds("converge --yes -e " + args)
+}
+
+func (w *World) drift(args string) {
+	unit, text := firstWord(args)
+	w.cloud.set(unit, parseResources(text))
+}
+
+func (w *World) live(args string) {
+	unit, want := firstWord(args)
+	if got := cmp.Or(w.cloud.describe()[unit], none); got != want {
+		w.fatalf("got %q", got)
+	}
+}
+
+func (w *World) prints(text string) {
+	if !contains(w.Output, text) {
+		w.fatalf("want %q in the output", text)
+	}
+}
+
+func (w *World) omits(text string) {
+	if contains(w.Output, text) {
+		w.fatalf("want no %q in the output", text)
+	}
+}
+
+// contains reports whether output has the parts of a pattern in order, however its lines are wrapped.
+func contains(output, pattern string) bool {
+	oneLine := func(text string) string { return strings.Join(strings.Fields(text), " ") }
+	output = oneLine(output)
+	for part := range strings.SplitSeq(oneLine(pattern), "…") {
+		_, rest, found := strings.Cut(output, part)
+		if !found {
+			return false
+		}
+		output = rest
+	}
+	return true
+}
