@@ -31,7 +31,7 @@ func (e *Engine) Enforce(ctx context.Context, name string, options review.Policy
 	if err != nil {
 		return err
 	}
-	declared, err := e.environments.Policy(ctx, scope)
+	declared, err := e.environments.ReadRules(ctx, scope).Policy()
 	if err != nil || options.Under(declared).TakesApprovals() {
 		return err
 	}

@@ -174,7 +174,7 @@ func (s *ServiceSelector) applied(ctx context.Context, r apply.Request) (*workse
 	if err != nil {
 		return nil, err
 	}
-	policy, err := s.environments.Policy(ctx, view.Scope)
+	policy, err := view.Rules.Policy()
 	if err != nil {
 		return nil, err
 	}

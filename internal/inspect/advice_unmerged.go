@@ -18,7 +18,7 @@ func (r *Reader) returnToSource(ctx context.Context, view *environment.View, pus
 	if pushed == nil || applied == "" {
 		return report.Advice{}
 	}
-	policy, err := r.Environments.Policy(ctx, view.Scope)
+	policy, err := view.Rules.Policy()
 	if err != nil || policy.BranchHead == "" || policy.BranchHead == applied {
 		return report.Advice{}
 	}

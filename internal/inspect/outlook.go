@@ -46,7 +46,7 @@ type outlook struct {
 // promotionSource returns the environment from which the next promotion is expected: the source of the last promotion, or else the
 // first allowed source. It returns "" if none is allowed.
 func promotionSource(view *environment.View) string {
-	allowed, _ := view.AllowedSources()
+	allowed, _ := view.Rules.AllowedSources()
 	last, _ := view.Promotions().Last() // the promotion reports an invalid record
 	if last != nil && slices.Contains(allowed, last.Environment) {
 		return last.Environment
@@ -62,7 +62,7 @@ func (r *Reader) outlookOf(ctx context.Context, view, source *environment.View) 
 	if source != nil && source.Environment != view.Environment {
 		o.promotion, o.leftOut = r.nextPromotion(ctx, view, source, cmp.Or(revision, "HEAD"))
 	}
-	if revision == "" || r.IsPromoted(ctx, view) {
+	if revision == "" || r.IsPromoted(view) {
 		return o
 	}
 	o.undeployed = &report.Undeployed{Branch: branch, Revision: revision, Changes: []report.UnitChange{}}
@@ -109,14 +109,14 @@ func (r *Reader) NextDeployment(ctx context.Context, view *environment.View) (br
 }
 
 // IsPromoted reports whether an environment receives pushed edits through promotions rather than through apply.
-func (r *Reader) IsPromoted(ctx context.Context, view *environment.View) bool {
+func (r *Reader) IsPromoted(view *environment.View) bool {
 	if len(view.Configuration.AllowedSources) == 0 {
 		return false
 	}
 	if last, _ := view.Promotions().Last(); last != nil || len(view.State.Names()) == 0 { // the promotion reports an invalid record
 		return true
 	}
-	policy, err := r.Environments.Policy(ctx, view.Scope)
+	policy, err := view.Rules.Policy()
 	if err != nil {
 		return false
 	}
@@ -170,7 +170,7 @@ func (r *Reader) headWith(ctx context.Context, view *environment.View, branch st
 
 // headOf returns the pushed head of a branch, or nil. The branch that the view's policy was read from needs no further request.
 func (r *Reader) headOf(ctx context.Context, view *environment.View, branch string) (*gitstate.Snapshot, error) {
-	if policy, err := r.Environments.Policy(ctx, view.Scope); err == nil && policy.Branch == branch && policy.BranchHead != "" {
+	if policy, err := view.Rules.Policy(); err == nil && policy.Branch == branch && policy.BranchHead != "" {
 		return r.Environments.Store.SourceSnapshot(ctx, policy.BranchHead)
 	}
 	heads, err := r.Environments.Heads(ctx, branch)

@@ -116,7 +116,7 @@ func (b *Builder) tolerates(ctx context.Context, view *environment.View, doc ope
 	}
 	// An earlier run may have accepted the field and left no record, for example because it changed nothing. So tolerate a field that is
 	// on the branch from which the policy is read. A field that only a pull request has is new.
-	policy, err := b.reader.Environments.Policy(ctx, b.Scope)
+	policy, err := view.Rules.Policy()
 	if err != nil {
 		return false, err
 	}

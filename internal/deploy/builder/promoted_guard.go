@@ -17,8 +17,8 @@ func (e *UnpromotedError) Error() string {
 }
 
 // Promoted refuses, under changesBy: promotion, documents from any commit but that of the last promotion.
-func (g *Guards) Promoted(ctx context.Context, view *environment.View, _ *desired.Candidate) error {
-	policy, err := g.reader.Environments.Policy(ctx, view.Scope)
+func (g *Guards) Promoted(_ context.Context, view *environment.View, _ *desired.Candidate) error {
+	policy, err := view.Rules.Policy()
 	if err != nil {
 		return err
 	}

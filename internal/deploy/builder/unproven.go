@@ -18,7 +18,7 @@ func (b *Builder) unprovenSources(ctx context.Context, view *environment.View) [
 	if last, err := view.Promotions().LastID(); err != nil || last == "" || b.Promoting != nil {
 		return nil
 	}
-	if policy, err := b.reader.Environments.Policy(ctx, view.Scope); err != nil || policy.Proven() {
+	if policy, err := view.Rules.Policy(); err != nil || policy.Proven() {
 		return nil // Guards.Promoted reports the error, and under promote: proven it refuses unpromoted documents
 	}
 	files := b.files.WithoutForeignSettings(b.documents.Source)

@@ -23,7 +23,7 @@ func (r *Reader) ForStacks(ctx context.Context, s *environment.Scope, view *envi
 			hasStacks = true
 		}
 	}
-	policy, err := r.Environments.Policy(ctx, s)
+	policy, err := view.Rules.Policy()
 	if err != nil {
 		return nil, err
 	}

@@ -134,6 +134,9 @@ func (p *Publisher) Tidy(ctx context.Context, view *environment.View) error {
 	if !view.Gated() {
 		return nil
 	}
+	if err := view.Rules.CheckWritable(); err != nil {
+		return err
+	}
 	if p.CheckMerged(ctx, view) != nil {
 		return nil // keep the candidates for the operator who investigates
 	}

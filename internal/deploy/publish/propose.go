@@ -109,7 +109,7 @@ func (p *Publisher) publishCandidate(ctx context.Context, view *environment.View
 	}
 	var revision string
 	if existing := heads[ref]; existing == nil {
-		p.Environments.KeepPins(view.Scope, ref)
+		p.Environments.KeepPins(view.Rules, ref)
 		if revision, err = p.Environments.Store.Publisher.Publish(ctx, ref, commit.Revision(), ""); err != nil {
 			var push *transport.PushError
 			if errors.As(err, &push) && push.Kind == transport.Moved {
@@ -117,7 +117,7 @@ func (p *Publisher) publishCandidate(ctx context.Context, view *environment.View
 			}
 			return Publication{}, err
 		}
-		if branch := view.GateBranch(); branch != "" {
+		if branch := view.Rules.GateBranch(); branch != "" {
 			p.Emit(report.Notef("GATE", "%s gives %s a change gate, which also applies to commits without it", branch, view.Environment))
 		}
 		p.Emit(report.Notef("CANDIDATE", "%s is at %s: %s", ref, report.Abbreviate(revision), commit.Subject()))
@@ -130,7 +130,7 @@ func (p *Publisher) publishCandidate(ctx context.Context, view *environment.View
 			return Publication{}, &CandidateError{Ref: ref, Revision: existing.Revision(),
 				Subject: existing.Subject(), Want: commit.Subject()}
 		}
-		if err := p.Environments.KeepCandidatePins(ctx, view.Scope, ref, existing); err != nil {
+		if err := p.Environments.KeepCandidatePins(ctx, view.Rules, ref, existing); err != nil {
 			return Publication{}, err
 		}
 		revision = existing.Revision()

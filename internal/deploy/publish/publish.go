@@ -115,6 +115,9 @@ func (a *attempt) change() (_ *Change, err error) {
 // Publish pushes or proposes a change. A direct push succeeds only if the desired, lease and hold branches are still as the Maker saw
 // them. After an error, the Outcome has the last view that was read.
 func (p *Publisher) Publish(ctx context.Context, view *environment.View, m Maker) (Outcome, error) {
+	if err := view.Rules.CheckWritable(); err != nil {
+		return Outcome{View: view}, err
+	}
 	view, err := view.StoreImpliedHolds(ctx)
 	if err != nil {
 		return Outcome{View: view}, err

@@ -92,7 +92,7 @@ func (r *Reviewer) fromPullRequests(ctx context.Context, s Subject, yield func(r
 	if s.Receipt != nil {
 		deployed = s.Receipt.DesiredRevision
 	}
-	if r.scope.Gated() {
+	if r.rules.Gated() {
 		err := r.search(ctx, offers, r.scope.Refs.Desired, s.DesiredRevision, deployed)
 		if err != nil || offers.enough || s.deployed() != s.Unit.Blob {
 			return err

@@ -23,6 +23,7 @@ var ErrBlocked = errors.New("blocked")
 type Reviewer struct {
 	policy Policy
 	scope  *environment.Scope
+	rules  environment.Rules
 	store  *gitstate.Store
 	redact changeset.Redactor
 
@@ -46,8 +47,8 @@ type plannedUnit struct {
 }
 
 // New returns a Reviewer.
-func New(policy Policy, scope *environment.Scope, store *gitstate.Store, redact changeset.Redactor) *Reviewer {
-	return &Reviewer{policy: policy, scope: scope, store: store, redact: redact,
+func New(policy Policy, scope *environment.Scope, rules environment.Rules, store *gitstate.Store, redact changeset.Redactor) *Reviewer {
+	return &Reviewer{policy: policy, scope: scope, rules: rules, store: store, redact: redact,
 		planned: map[string]plannedUnit{}, receipts: map[string]*observed.Receipt{}, merges: map[string]lookup{},
 		promotions: map[string]*changeset.Record{}, promoted: map[string]*promoted.Record{}}
 }

@@ -42,6 +42,9 @@ func (l *lock) token() string {
 // If the task has a journal, its attempt record may be pushed together with the lease (see Journal.StartEarly).
 func (e *Executor) lock(ctx context.Context, t Task) (unitLock *lock, result report.UnitResult, ok bool) {
 	s := t.view.Scope
+	if err := t.view.Rules.CheckWritable(); err != nil {
+		return nil, e.lockFailure(ctx, t, err), false
+	}
 	reason, err := e.recoveryReason(ctx, t)
 	if err != nil {
 		return nil, e.lockFailure(ctx, t, err), false

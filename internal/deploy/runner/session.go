@@ -38,14 +38,15 @@ type ClaimChecker interface {
 		predecessors []string) error
 }
 
-// NewSession returns the Session of one run on one environment. It reads the environment's policy.
-func (e *Executor) NewSession(ctx context.Context, s *environment.Scope, claims ClaimChecker) (*Session, error) {
-	declared, err := e.Environments.Policy(ctx, s)
+// NewSession returns the Session of one run on one environment, under the rules of a view.
+func (e *Executor) NewSession(view *environment.View, claims ClaimChecker) (*Session, error) {
+	s := view.Scope
+	declared, err := view.Rules.Policy()
 	if err != nil {
 		return nil, err
 	}
 	policy := e.Review.Under(declared)
-	w := &Session{executor: e, scope: s, claims: claims, policy: policy, reviewer: review.New(policy, s, e.store, e.Masker.String)}
+	w := &Session{executor: e, scope: s, claims: claims, policy: policy, reviewer: review.New(policy, s, view.Rules, e.store, e.Masker.String)}
 	w.authoredUnits = sync.OnceValue(func() map[string]*resource.AuthoredUnit {
 		return authored.Units(cmp.Or(s.Tree, e.Environments.Work), authored.UnitsOf(s.Project.EnvironmentsPath, s.Environment))
 	})

@@ -88,11 +88,11 @@ func (e *Executor) teardownRemedies(s *environment.Scope, t Task) string {
 			"To stop managing its resources: "+command+" --keep-resources",
 			"After removing them manually: "+command+" --uid "+t.Unit.Metadata.UID+" --torn-down-by-hand")
 	}
-	if src := t.Unit.Source(); src != nil && !s.Gated() {
+	if src := t.Unit.Source(); src != nil && !t.view.Gated() {
 		lines = append(lines, fmt.Sprintf(
 			"To destroy it, fix %s and run: gitopsctr converge --environment %s", src.Path, s.Environment))
 	}
-	if t.Unit.Spec.Has("commands") && !s.Gated() {
+	if t.Unit.Spec.Has("commands") && !t.view.Gated() {
 		lines = append(lines, "To use another destroy command, write it in the document and run: gitopsctr converge --environment "+s.Environment)
 	}
 	return strings.Join(lines, "\n")

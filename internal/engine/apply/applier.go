@@ -78,6 +78,9 @@ type Guard func(context.Context, *environment.View, *desired.Candidate) error
 // the push, the build and all guards are repeated. The publication is empty for a no-op and a dry run, and the Outcome has a view also
 // after an error. confirm, if set, is the last guard before a publication.
 func (a *Applier) Apply(ctx context.Context, view *environment.View, confirm Guard) (*desired.Candidate, publish.Outcome, error) {
+	if err := view.Rules.CheckWritable(); err != nil && !a.Builder.Request.Dry {
+		return nil, publish.Outcome{View: view}, err
+	}
 	a.lifted = nil
 	candidate, done, err := a.apply(ctx, view, confirm)
 	withheld := len(a.Locked) > 0 && done.Revision == ""
@@ -97,7 +100,7 @@ func (a *Applier) apply(ctx context.Context, view *environment.View, confirm Gua
 		return candidate, publish.Outcome{View: view}, nil
 	}
 	done, err := a.svc.Publisher.Publish(ctx, view, publish.Maker{
-		Approved: !a.Proposes(),
+		Approved: !a.Proposes(view),
 		Moved: func(view *environment.View) (prepared *environment.View, err error) {
 			candidate, prepared, err = a.prepare(ctx, view, confirm)
 			return prepared, err
@@ -229,4 +232,6 @@ func (a *Applier) hasNoEffect(view *environment.View, c *desired.Candidate) bool
 }
 
 // Proposes reports whether candidates need a pull request.
-func (a *Applier) Proposes() bool { return a.Scope.Gated() && (a.Chain == nil || a.Chain.PushRejected) }
+func (a *Applier) Proposes(view *environment.View) bool {
+	return view.Gated() && (a.Chain == nil || a.Chain.PushRejected)
+}

@@ -52,18 +52,13 @@ func (svc *Service) Apply(ctx context.Context, r Request) (operation.Outcome, er
 	if err != nil {
 		return operation.Outcome{}, err
 	}
-	if err := s.CheckGate("apply"); err != nil {
-		return operation.Outcome{}, err
-	}
 	svc.Report.Emit(report.RunStarted{Operation: "apply", Environment: r.Environment})
 	a, view, err := svc.Read(ctx, s, r)
 	if err != nil {
 		return operation.Outcome{}, err
 	}
-	if !r.Dry {
-		if err := svc.Environments.CheckWritable(ctx, view.Scope); err != nil {
-			return operation.Outcome{}, err
-		}
+	if err := view.Rules.CheckGate("apply"); err != nil {
+		return operation.Outcome{}, err
 	}
 	ask := a.ConfirmAll("apply")
 	confirm := func(ctx context.Context, view *environment.View, c *desired.Candidate) error {

@@ -97,16 +97,16 @@ func (a *Applier) ConfirmAll(operation string) Guard {
 	asked := a.svc.Confirm.Begin(operation, a.Scope.Environment)
 	return func(ctx context.Context, view *environment.View, c *desired.Candidate) error {
 		a.AnnounceSeparations()
-		acts := append(a.PublicationActs(c), a.MarkActs(report.WillMark, view, c)...)
+		acts := append(a.PublicationActs(view, c), a.MarkActs(report.WillMark, view, c)...)
 		return asked.Ask(ctx, acts...)
 	}
 }
 
 // PublicationActs returns the action that the confirmation shows for publishing or proposing a candidate. Pass nil for a
 // later candidate that cannot be built before the drivers have run.
-func (a *Applier) PublicationActs(c *desired.Candidate) []report.PlannedAction {
+func (a *Applier) PublicationActs(view *environment.View, c *desired.Candidate) []report.PlannedAction {
 	ref := a.Scope.Refs.Desired
-	if a.Proposes() {
+	if a.Proposes(view) {
 		return []report.PlannedAction{{Verb: report.WillPropose, On: ref, Reason: summarize(c) + ", to be reviewed and merged"}}
 	}
 	return []report.PlannedAction{{Verb: report.WillPublish, On: ref, Reason: summarize(c)}}

@@ -22,7 +22,7 @@ func (svc *Service) Read(ctx context.Context, s *environment.Scope, r Request) (
 	if err != nil {
 		return nil, nil, err
 	}
-	policy, err := svc.Environments.Policy(ctx, s)
+	policy, err := view.Rules.Policy()
 	if err != nil {
 		return nil, nil, err
 	}
@@ -37,8 +37,9 @@ func (svc *Service) Read(ctx context.Context, s *environment.Scope, r Request) (
 // ReportPolicy logs and returns two effects of the policy that a user may not expect: that a looser policy in the
 // run's own Environment document is not in force yet, and that edited documents wait for a promotion. The Applier may
 // be nil.
-func (svc *Service) ReportPolicy(ctx context.Context, rep operation.Reporter, s *environment.Scope, a *Applier) (problems []report.Problem, err error) {
-	policy, err := svc.Environments.Policy(ctx, s)
+func (svc *Service) ReportPolicy(rep operation.Reporter, view *environment.View, a *Applier) (problems []report.Problem, err error) {
+	s := view.Scope
+	policy, err := view.Rules.Policy()
 	if err != nil {
 		return nil, err
 	}

@@ -40,7 +40,7 @@ func (a *Applier) underReview(ctx context.Context, view *environment.View) (open
 	if view.Replayed != nil {
 		return []*gitstate.Snapshot{view.Replayed}, nil
 	}
-	if !a.Proposes() {
+	if !a.Proposes(view) {
 		return nil, nil
 	}
 	store := a.svc.Environments.Store

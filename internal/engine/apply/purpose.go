@@ -102,7 +102,7 @@ func DocumentsPurpose(environment string, in *builder.Documents, partition strin
 // change returns the commit, and behind a gate the pull request, for a candidate.
 func (a *Applier) change(ctx context.Context, view *environment.View, c *desired.Candidate) (*publish.Change, error) {
 	out := &publish.Change{Operation: a.purpose.Operation, Context: a.purpose.Context, Edits: c.Edits(), Units: c.ChangedUnits()}
-	if !a.Proposes() {
+	if !a.Proposes(view) {
 		out.Message = a.message(out.Units)
 		return out, nil
 	}

@@ -21,7 +21,7 @@ import (
 // Unmerged returns the warnings about Units that get changes which the source branch lacks, usually because a feature branch is checked
 // out. A promoted commit gets none, because its promotion has warned, and neither does the preview of a pull request.
 func (a *Applier) Unmerged(ctx context.Context, view *environment.View, units []string) ([]report.Note, error) {
-	policy, err := a.svc.Environments.Policy(ctx, a.Scope)
+	policy, err := view.Rules.Policy()
 	if err != nil {
 		return nil, err
 	}

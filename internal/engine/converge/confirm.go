@@ -53,8 +53,8 @@ func (c *confirmation) try(ctx context.Context, acts ...report.PlannedAction) (b
 // guard returns the guard that confirms the publications of an applier.
 func (c *confirmation) guard(a *apply.Applier) apply.Guard {
 	return func(ctx context.Context, view *environment.View, candidate *desired.Candidate) error {
-		acts := a.PublicationActs(candidate)
-		if !a.Proposes() {
+		acts := a.PublicationActs(view, candidate)
+		if !a.Proposes(view) {
 			acts = append(acts, a.MarkActs(report.WillDestroy, view, candidate)...)
 		}
 		if confirmed, err := c.try(ctx, acts...); confirmed || err != nil {

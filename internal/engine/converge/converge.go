@@ -78,16 +78,14 @@ func (r Request) selection() workset.Selection {
 	return workset.Selection{Units: r.Units, Stacks: r.Stacks, Partition: r.Partition, WithoutDependencies: r.WithoutDependencies}
 }
 
-func (r Request) check(scope *environment.Scope) error {
+// checkRules refuses a request that the rules of its environment do not allow.
+func (r Request) checkRules(rules environment.Rules) error {
 	if r.hasDocuments() {
-		if err := scope.CheckGate("apply"); err != nil {
+		if err := rules.CheckGate("apply"); err != nil {
 			return err
 		}
 	}
-	if r.MaxSteps < 0 {
-		return &operation.UsageError{Message: "--max-steps must be 1 or more"}
-	}
-	return nil
+	return rules.CheckWritable()
 }
 
 // Converge applies the documents of the request, if any, and runs drivers until nothing is left to do.
@@ -97,8 +95,8 @@ func (svc *Service) Converge(ctx context.Context, r Request) (operation.Outcome,
 	if err != nil {
 		return operation.Outcome{}, err
 	}
-	if err := r.check(scope); err != nil {
-		return operation.Outcome{}, err
+	if r.MaxSteps < 0 {
+		return operation.Outcome{}, &operation.UsageError{Message: "--max-steps must be 1 or more"}
 	}
 	svc.Report.Emit(report.RunStarted{Operation: "converge", Environment: r.Environment, Commit: svc.commitOf(ctx, scope, r)})
 	confirm := &confirmation{Confirmation: svc.Confirm.Begin("converge", scope.Environment, r.Confirmed...)}

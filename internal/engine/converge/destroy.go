@@ -1,6 +1,7 @@
 package converge
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -76,7 +77,7 @@ func (l *loop) finalizeRoots(ctx context.Context) error {
 	if err != nil || len(roots) == 0 {
 		return err
 	}
-	if err := l.view().RequireLiveDesired(); err != nil {
+	if err := cmp.Or(l.view().Rules.CheckWritable(), l.view().RequireLiveDesired()); err != nil {
 		return err
 	}
 	for _, root := range roots {

@@ -67,7 +67,7 @@ func (l *loop) run(ctx context.Context) error {
 
 // converge previews the run, publishes the documents, cleans up after earlier runs and enters the loop.
 func (l *loop) converge(ctx context.Context) (err error) {
-	if l.session, err = l.svc.Drivers.OpenSession(ctx, l.view().Scope); err != nil {
+	if l.session, err = l.svc.Drivers.OpenSession(l.view()); err != nil {
 		return err
 	}
 	l.workers = l.session.NewPool()

@@ -64,9 +64,9 @@ func (s *source) preview(ctx context.Context) (p preview, err error) {
 	p.next.Documents = s.applier.Documents()
 	s.applier.AnnounceSeparations()
 	p.changed = candidate.ChangedUnits()
-	p.publishLater = s.applier.PublicationActs(nil)
+	p.publishLater = s.applier.PublicationActs(s.view, nil)
 	if len(candidate.Edits()) > 0 {
-		p.publishNow = s.applier.PublicationActs(candidate)
+		p.publishNow = s.applier.PublicationActs(s.view, candidate)
 	}
 	if s.proposesLast() {
 		return p, nil

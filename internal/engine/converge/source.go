@@ -101,10 +101,10 @@ func (s *source) open(ctx context.Context, scope *environment.Scope) (err error)
 	if err != nil {
 		return err
 	}
-	if s.policy, err = s.apply.Environments.Policy(ctx, scope); err != nil {
+	if s.policy, err = s.view.Rules.Policy(); err != nil {
 		return err
 	}
-	if err := scope.CheckRefNames(); err != nil {
+	if err := s.request.checkRules(s.view.Rules); err != nil {
 		return err
 	}
 	s.use(a)
@@ -115,7 +115,7 @@ func (s *source) open(ctx context.Context, scope *environment.Scope) (err error)
 	s.request.GateCovers = options.GateCovers
 	s.request.EqualInputs = runner.EqualInputs(options.EqualInputs)
 	s.request.Authored = s.request.Authored && s.mode == documents
-	s.problems, err = s.apply.ReportPolicy(ctx, s.request.background(s.apply.Report), scope, a)
+	s.problems, err = s.apply.ReportPolicy(s.request.background(s.apply.Report), s.view, a)
 	return err
 }
 
@@ -190,7 +190,7 @@ func (s *source) resumeChain(ctx context.Context) error {
 }
 
 // proposes reports whether new desired state needs a review.
-func (s *source) proposes() bool { return s.mode != desiredOnly && s.applier.Proposes() }
+func (s *source) proposes() bool { return s.mode != desiredOnly && s.applier.Proposes(s.view) }
 
 // leavesOut reports whether the documents of some services are not applied.
 func (s *source) leavesOut() bool { return s.mode != desiredOnly && len(s.applier.LeftOut()) > 0 }

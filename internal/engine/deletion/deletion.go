@@ -64,24 +64,9 @@ func (r Request) identity() *document.Node {
 // consumers.
 func (svc *Service) Delete(ctx context.Context, r Request) (operation.Outcome, error) {
 	start := svc.Report.Now()
-	s, err := svc.Environments.Open(ctx, r.Target)
+	view, err := svc.Report.StartChange(ctx, svc.Environments,
+		operation.Change{Target: r.Target, Operation: "delete", Unit: r.Name, Candidate: "delete", Dry: r.Dry})
 	if err != nil {
-		return operation.Outcome{}, err
-	}
-	if err := s.CheckGate("delete"); err != nil {
-		return operation.Outcome{}, err
-	}
-	svc.Report.Emit(report.RunStarted{Operation: "delete", Environment: r.Environment, Unit: r.Name})
-	view, err := svc.Environments.Read(ctx, s)
-	if err != nil {
-		return operation.Outcome{}, err
-	}
-	if !r.Dry {
-		if err := svc.Environments.CheckWritable(ctx, view.Scope); err != nil {
-			return operation.Outcome{}, err
-		}
-	}
-	if err := view.RequireDesired(); err != nil {
 		return operation.Outcome{}, err
 	}
 	if r.UID == "" {

@@ -167,22 +167,9 @@ func tombstoneKind(payload *document.Node) resource.GVK {
 func (svc *Service) changeOpaque(ctx context.Context, t environment.Target, name, unit string,
 	build func(*environment.View) (*publish.Change, error)) (operation.Outcome, error) {
 	start := svc.Report.Now()
-	s, err := svc.Environments.Open(ctx, t)
+	view, err := svc.Report.StartChange(ctx, svc.Environments,
+		operation.Change{Target: t, Operation: name, Unit: unit, Candidate: "resolve-opaque-unit"})
 	if err != nil {
-		return operation.Outcome{}, err
-	}
-	if err := s.CheckGate("resolve-opaque-unit"); err != nil {
-		return operation.Outcome{}, err
-	}
-	svc.Report.Emit(report.RunStarted{Operation: name, Environment: s.Environment, Unit: unit})
-	view, err := svc.Environments.Read(ctx, s)
-	if err != nil {
-		return operation.Outcome{}, err
-	}
-	if err := svc.Environments.CheckWritable(ctx, view.Scope); err != nil {
-		return operation.Outcome{}, err
-	}
-	if err := view.RequireDesired(); err != nil {
 		return operation.Outcome{}, err
 	}
 	run := operation.NewRun(name, view)

@@ -119,7 +119,7 @@ func (svc *Service) proveChain(ctx context.Context, s *environment.Scope, view *
 		return apply.Uncovered("%s", err)
 	}
 	// The holds decide only which values the left-out Units took.
-	then, err := svc.Environments.ReadReplay(ctx, s,
+	then, err := svc.Environments.ReadReplay(ctx, view.Rules,
 		environment.Replay{Candidate: c.Merge, Base: c.Before, Observed: evidence, WithoutHolds: len(leftOut) == 0})
 	if err != nil {
 		return err

@@ -47,7 +47,7 @@ func (r *replay) promotion(ctx context.Context) (string, error) {
 	if recorded == nil || err != nil {
 		return "", err
 	}
-	policy, err := r.svc.Environments.Policy(ctx, r.scope)
+	policy, err := r.view.Rules.Policy()
 	if err != nil {
 		return "", err
 	}

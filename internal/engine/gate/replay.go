@@ -61,7 +61,7 @@ func (svc *Service) replay(ctx context.Context, head, base *gitstate.Snapshot, c
 		return "", err
 	}
 	// The holds affect which Units a run without documents updates.
-	view, err := svc.Environments.ReadReplay(ctx, s, environment.Replay{Candidate: head, Base: base, Observed: seen})
+	view, err := svc.Environments.ReadReplay(ctx, svc.Environments.ReadRules(ctx, s), environment.Replay{Candidate: head, Base: base, Observed: seen})
 	if err != nil {
 		return "", err
 	}

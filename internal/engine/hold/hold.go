@@ -62,9 +62,6 @@ func (svc *Service) Hold(ctx context.Context, r Request) (operation.Outcome, err
 	if r.Dry {
 		return operation.Outcome{Effects: holdEffects(h)}, nil
 	}
-	if err := view.CheckRefNames(); err != nil {
-		return operation.Outcome{}, err
-	}
 	h.At = start
 	h.By = svc.Runner.Controller.By
 	h.Nonce = rand.Text()
@@ -112,7 +109,7 @@ func (svc *Service) LiftHold(ctx context.Context, r Request) (operation.Outcome,
 	if r.Dry {
 		return operation.Outcome{Effects: liftEffects(view, lift, len(r.IDs) > 0, warnings)}, nil
 	}
-	if err := view.CheckRefNames(); err != nil {
+	if err := view.Rules.CheckRefNames(); err != nil {
 		return operation.Outcome{}, err
 	}
 	run := operation.NewRun("lift-hold", view)

@@ -25,7 +25,7 @@ func (svc *Service) liftWarnings(ctx context.Context, view *environment.View, li
 
 // warnOfPushedReleases returns the warnings about the rolled-back releases that the source branch still has, if its pushes deploy.
 func (svc *Service) warnOfPushedReleases(ctx context.Context, view *environment.View, lift holds.Lift) (warnings []report.Problem, _ error) {
-	if svc.Inspect.IsPromoted(ctx, view) {
+	if svc.Inspect.IsPromoted(view) {
 		return nil, nil
 	}
 	lifted, err := svc.Apply.Lifted(ctx, view, lift)

@@ -3,7 +3,6 @@ package operation
 
 import (
 	"cmp"
-	"context"
 	"fmt"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
@@ -25,8 +24,8 @@ type Drivers struct {
 }
 
 // OpenSession prepares the driver calls of one operation in an environment.
-func (d Drivers) OpenSession(ctx context.Context, s *environment.Scope) (*runner.Session, error) {
-	return d.Runner.NewSession(ctx, s, ownership.NewGuard(d.Analyzer, s))
+func (d Drivers) OpenSession(view *environment.View) (*runner.Session, error) {
+	return d.Runner.NewSession(view, ownership.NewGuard(d.Analyzer, view.Scope))
 }
 
 // An Outcome is the result of an operation: its report and the values for outputs.

@@ -30,6 +30,30 @@ func (rep Reporter) Start(ctx context.Context, from *environment.Repository, t e
 	return from.Read(ctx, s)
 }
 
+// A Change describes an operation that edits the desired state without documents, such as a rollback or a deletion.
+type Change struct {
+	environment.Target
+	// Operation and Unit are announced. Candidate is the name of the operation in candidate refs.
+	Operation, Unit, Candidate string
+	// Dry is set if nothing will be written.
+	Dry bool
+}
+
+// StartChange is Start for a Change. It refuses one that the rules forbid, and an environment without desired state.
+func (rep Reporter) StartChange(ctx context.Context, from *environment.Repository, c Change) (*environment.View, error) {
+	view, err := rep.Start(ctx, from, c.Target, c.Operation, c.Unit)
+	if err != nil {
+		return nil, err
+	}
+	if err := view.Rules.CheckGate(c.Candidate); err != nil {
+		return nil, err
+	}
+	if err := view.Rules.CheckWritable(); err != nil && !c.Dry {
+		return nil, err
+	}
+	return view, view.RequireDesired()
+}
+
 // Finish sets the duration of a run and emits its result.
 func (rep Reporter) Finish(run *report.Run, start time.Time) {
 	run.Duration = rep.Now().Sub(start)

@@ -61,7 +61,7 @@ func (svc *Service) PlanDeployment(ctx context.Context, d Deployment) ([]report.
 
 // runDeployment is run for a Deployment. published is set if the candidate is the head of the desired branch.
 func (p *planning) runDeployment(ctx context.Context, published bool) (err error) {
-	if p.session, err = p.svc.Drivers.OpenSession(ctx, p.scope); err != nil {
+	if p.session, err = p.svc.Drivers.OpenSession(p.view); err != nil {
 		return err
 	}
 	p.workers = p.session.NewPool()

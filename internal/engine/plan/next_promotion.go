@@ -124,7 +124,7 @@ func (p *planning) authoredAt(ctx context.Context, revision string) *apply.Appli
 // forkPoint returns the newest commit of the base branch that a revision contains, or "".
 func (p *planning) forkPoint(ctx context.Context, revision string) (base string, err error) {
 	store := p.svc.Environments.Store
-	policy, err := p.svc.Environments.Policy(ctx, p.scope)
+	policy, err := p.view.Rules.Policy()
 	if err != nil || policy.Branch == "" || revision == "" {
 		return "", err
 	}

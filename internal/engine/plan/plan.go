@@ -81,13 +81,13 @@ func (svc *Service) Plan(ctx context.Context, r Request) (operation.Outcome, err
 	if err != nil {
 		return operation.Outcome{}, err
 	}
-	if err := s.CheckGate("apply"); err != nil {
-		return operation.Outcome{}, err
-	}
 	svc.Report.Emit(report.RunStarted{Operation: "plan", Environment: r.Environment})
 	r.Dry = true
 	a, view, err := svc.read(ctx, s, r)
 	if err != nil {
+		return operation.Outcome{}, err
+	}
+	if err := view.Rules.CheckGate("apply"); err != nil {
 		return operation.Outcome{}, err
 	}
 	svc.Report.Refs(view)
@@ -98,7 +98,7 @@ func (svc *Service) Plan(ctx context.Context, r Request) (operation.Outcome, err
 	p := svc.newPlanning(s, r, a, view)
 	run := operation.NewRun("plan", view)
 	run.SourceRevision = a.Documents().Revision
-	notices, err := svc.Apply.ReportPolicy(ctx, svc.Report, s, a)
+	notices, err := svc.Apply.ReportPolicy(svc.Report, view, a)
 	if err != nil {
 		return operation.Outcome{}, err
 	}
@@ -214,11 +214,11 @@ func canPlanDespite(refusal error) bool {
 
 // openSession prepares the driver runs and, if they are recorded, plans the producers in other environments.
 func (p *planning) openSession(ctx context.Context) (err error) {
-	if p.session, err = p.svc.Drivers.OpenSession(ctx, p.scope); err != nil {
+	if p.session, err = p.svc.Drivers.OpenSession(p.view); err != nil {
 		return err
 	}
 	p.workers = p.session.NewPool()
-	policy, err := p.svc.Environments.Policy(ctx, p.scope)
+	policy, err := p.view.Rules.Policy()
 	if err != nil {
 		return err
 	}

@@ -33,7 +33,7 @@ func (svc *Service) PlanPromotion(ctx context.Context, run report.Run, view, aft
 // changes by promotion. It reads HEAD, as `delete removed` does, because the promoted commit may be a hotfix that
 // lacks newer documents.
 func (p *planning) authoredAtHead(ctx context.Context) func(unit string) bool {
-	policy, err := p.svc.Environments.Policy(ctx, p.scope)
+	policy, err := p.view.Rules.Policy()
 	if err != nil || !policy.ByPromotion() {
 		return nil
 	}

@@ -104,7 +104,7 @@ func (p *planning) followChain(ctx context.Context, commit *gitstate.Snapshot) e
 	if p.request.Untrusted != nil { // verifying it would render the documents
 		return apply.Uncovered("the candidate is untrusted")
 	}
-	merged, err := p.svc.Environments.ReadAt(p.scope, commit, p.view.Observed)
+	merged, err := p.svc.Environments.ReadUnder(p.view.Rules, commit, p.view.Observed)
 	if err != nil {
 		return err
 	}

@@ -18,12 +18,12 @@ import (
 // new from its source, so it keeps that source even if it is no longer allowed (docs/spec/policy.md, "The source of a promotion").
 
 // defaultSource returns the source environment of a request that names none.
-func (t *target) defaultSource(ctx context.Context, r Request, view *environment.View) (string, error) {
-	policy, err := t.svc.Environments.Policy(ctx, t.scope)
+func (t *target) defaultSource(r Request, view *environment.View) (string, error) {
+	policy, err := t.rules.Policy()
 	if err != nil {
 		return "", err
 	}
-	allowed, _ := t.scope.AllowedSources()
+	allowed, _ := t.rules.AllowedSources()
 	if policy.Proven() && r.wantsLastState() {
 		last, err := lastSources(r, view)
 		if err != nil {
@@ -95,7 +95,7 @@ func (t *target) checkAllowed(ctx context.Context, r Request, view *environment.
 
 // sourceRefusal returns the error for a source that is not allowed, or nil.
 func (t *target) sourceRefusal() *document.Error {
-	allowed, branch := t.scope.AllowedSources()
+	allowed, branch := t.rules.AllowedSources()
 	if slices.Contains(allowed, t.from.Name) {
 		return nil
 	}

@@ -24,6 +24,7 @@ func (svc *Service) Preview(ctx context.Context, view, source *environment.View,
 	if err != nil {
 		return inspect.PromotionPreview{}, err
 	}
+	t.rules = svc.Environments.ReadRules(ctx, t.scope)
 	t.previewed = source
 	var refused error
 	if view.Independent() {

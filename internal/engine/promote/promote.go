@@ -110,7 +110,7 @@ func (svc *Service) Promote(ctx context.Context, r Request) (operation.Outcome, 
 		return operation.Outcome{}, err
 	}
 	if r.From == "" {
-		if r.From, err = t.defaultSource(ctx, r, view); err != nil {
+		if r.From, err = t.defaultSource(r, view); err != nil {
 			return operation.Outcome{}, err
 		}
 		if err := t.openSource(ctx, r.From); err != nil {

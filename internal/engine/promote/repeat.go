@@ -54,13 +54,14 @@ func (svc *Service) open(ctx context.Context, r *Request) (*target, error) {
 	return t, t.checkPlannedRelease(ctx, *r, named)
 }
 
-// read returns the view of the target environment. With a reviewed plan it has the services that were declared then, so that the same
-// Units are released.
+// read returns the view of the target environment, and keeps its rules. With a reviewed plan the view has the services that were
+// declared then, so that the same Units are released.
 func (t *target) read(ctx context.Context) (*environment.View, error) {
 	view, err := t.svc.Environments.Read(ctx, t.scope)
 	if err != nil {
 		return nil, err
 	}
+	t.rules = view.Rules
 	if t.reviewed != nil && view.Independent() {
 		return view.WithServiceUnits(t.reviewed.Promotion.ServiceUnits), nil
 	}
@@ -131,7 +132,7 @@ func (svc *Service) Recorded(ctx context.Context, to string, recorded *resource.
 	if err := t.checkSourceClean(ctx); err != nil {
 		return nil, apply.Purpose{}, err
 	}
-	if _, err := svc.Environments.Policy(ctx, t.scope); err != nil {
+	if _, err := t.rules.Policy(); err != nil {
 		return nil, apply.Purpose{}, err
 	}
 	if refusal := t.sourceRefusal(); refusal != nil {
@@ -185,5 +186,6 @@ func (svc *Service) openRecorded(ctx context.Context, r Request, recorded *resou
 	if err != nil {
 		return nil, err
 	}
+	t.rules = svc.Environments.ReadRules(ctx, t.scope)
 	return t, t.pinRecorded(ctx, recorded)
 }

@@ -135,7 +135,7 @@ func (t *target) keepsValues(ctx context.Context, r Request, view *environment.V
 		if err != nil {
 			return false, fmt.Errorf("read the desired commit that the reviewed plan was made for: %w", err)
 		}
-		if view, err = t.svc.Environments.ReadAt(t.scope, base, nil); err != nil {
+		if view, err = t.svc.Environments.ReadUnder(t.rules, base, nil); err != nil {
 			return false, err
 		}
 	}

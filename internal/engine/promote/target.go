@@ -31,6 +31,8 @@ import (
 type target struct {
 	svc   *Service
 	scope *environment.Scope
+	// rules are those of the scope.
+	rules environment.Rules
 	// revision is the commit of the specification, and tree has its files.
 	revision string
 	tree     *authored.Tree
@@ -102,13 +104,12 @@ func (svc *Service) openPromotionTarget(ctx context.Context, r Request) (*target
 	}
 	t.scope = &environment.Scope{Target: environment.Target{Environment: r.To, CandidateRef: r.CandidateRef}, Project: p,
 		Configuration: to, Refs: refs, Leases: leases}
-	svc.Environments.KeepPins(t.scope, refs.Desired)
 	if r.From != "" {
 		if err := t.openSource(ctx, r.From); err != nil {
 			return nil, err
 		}
 	}
-	return t, t.scope.Placed(svc.Environments.CheckScope(ctx, tree, t.scope))
+	return t, t.scope.Placed(svc.Environments.CheckScope(ctx, t.scope))
 }
 
 // openSource reads the configuration of the source environment, and reserves its branches. A hotfix may be older than that environment.
@@ -134,10 +135,10 @@ func (t *target) openSource(ctx context.Context, name string) error {
 
 // checkWritable refuses a publication whose documents name other branches for either environment than the default branch does.
 func (t *target) checkWritable(ctx context.Context) error {
-	if err := t.svc.Environments.CheckWritable(ctx, t.scope); err != nil {
+	if err := t.rules.CheckWritable(); err != nil {
 		return err
 	}
-	return t.svc.Environments.CheckWritable(ctx, t.fromScope())
+	return t.svc.Environments.ReadRules(ctx, t.fromScope()).CheckWritable()
 }
 
 // applier returns the Applier that builds and publishes the promotion. It first checks the documents, then that the
@@ -165,7 +166,7 @@ func (t *target) applier(ctx context.Context, r Request, view *environment.View)
 			Message: "a promotion takes authored documents, and this one is in desired form",
 			Fix:     "remove metadata.uid and write its references, or apply it"}
 	}
-	policy, err := svc.Environments.Policy(ctx, t.scope)
+	policy, err := t.rules.Policy()
 	if err != nil {
 		return nil, err
 	}
@@ -173,7 +174,7 @@ func (t *target) applier(ctx context.Context, r Request, view *environment.View)
 	if err := t.checkAllowed(ctx, r, view); err != nil {
 		return nil, err
 	}
-	if err := t.scope.CheckGate("promotion"); err != nil {
+	if err := t.rules.CheckGate("promotion"); err != nil {
 		return nil, err
 	}
 	if err := t.pinSource(ctx, r, view); err != nil {
@@ -320,7 +321,7 @@ func (t *target) purpose(r Request) (apply.Purpose, error) {
 		purpose.Promoting.Proven = &promoted.Record{Selection: t.svc.selection(r), Units: t.release.Promoted(*promotion)}
 		purpose.Promoting.Replaces = t.release.Replaces
 	}
-	if t.reviewed != nil && !t.scope.Gated() { // behind a gate, the plan of the pull request is the review
+	if t.reviewed != nil && !t.rules.Gated() { // behind a gate, the plan of the pull request is the review
 		purpose.Plan = t.publishedPlan
 	}
 	return purpose, nil

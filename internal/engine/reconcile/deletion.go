@@ -37,7 +37,7 @@ func (svc *Service) reconcileDeletion(ctx context.Context, view *environment.Vie
 		return report.UnitResult{}, false, err
 	}
 	t.Reason = report.WithRetention("marked for deletion", retention)
-	session, err := svc.Drivers.OpenSession(ctx, view.Scope)
+	session, err := svc.Drivers.OpenSession(view)
 	if err != nil {
 		return report.UnitResult{}, false, err
 	}

@@ -22,7 +22,7 @@ func (svc *Service) Exec(ctx context.Context, r ExecRequest) (int, error) {
 	if err != nil {
 		return 0, err
 	}
-	if err := svc.Environments.CheckWritable(ctx, view.Scope); err != nil {
+	if err := view.Rules.CheckWritable(); err != nil {
 		return 0, err
 	}
 	if err := svc.Apply.Publisher.CheckMerged(ctx, view); err != nil {
@@ -39,7 +39,7 @@ func (svc *Service) Exec(ctx context.Context, r ExecRequest) (int, error) {
 	if err != nil {
 		return 0, err
 	}
-	session, err := svc.Drivers.OpenSession(ctx, view.Scope)
+	session, err := svc.Drivers.OpenSession(view)
 	if err != nil {
 		return 0, err
 	}

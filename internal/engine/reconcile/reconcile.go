@@ -58,7 +58,7 @@ func (svc *Service) Reconcile(ctx context.Context, r Request) (operation.Outcome
 		return operation.Outcome{}, err
 	}
 	if !r.Dry && !r.Plan {
-		if err := svc.Environments.CheckWritable(ctx, view.Scope); err != nil {
+		if err := view.Rules.CheckWritable(); err != nil {
 			return operation.Outcome{}, err
 		}
 	}
@@ -253,7 +253,7 @@ func (svc *Service) runDriver(ctx context.Context, view *environment.View, r Req
 	t.Rebuild = r.Rebuild
 	t.Replace = r.Replace
 	t.Accept = r.AcceptNewResult
-	session, err := svc.Drivers.OpenSession(ctx, view.Scope)
+	session, err := svc.Drivers.OpenSession(view)
 	if err != nil {
 		return report.UnitResult{}, err
 	}

@@ -64,7 +64,7 @@ func (svc *Service) Verify(ctx context.Context, r VerifyRequest) (operation.Outc
 	if err != nil {
 		return operation.Outcome{}, err
 	}
-	session, err := svc.Drivers.OpenSession(ctx, view.Scope)
+	session, err := svc.Drivers.OpenSession(view)
 	if err != nil {
 		return operation.Outcome{}, err
 	}

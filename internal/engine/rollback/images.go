@@ -154,7 +154,7 @@ func (c *imageCheck) restores(ctx context.Context, view *environment.View, resto
 }
 
 func (c *imageCheck) rehearse(ctx context.Context, view *environment.View, restored *observed.State, name string) (string, error) {
-	session, err := c.svc.Runner.NewSession(ctx, view.Scope, ownership.NewGuard(c.svc.Analyzer, view.Scope))
+	session, err := c.svc.Runner.NewSession(view, ownership.NewGuard(c.svc.Analyzer, view.Scope))
 	if err != nil {
 		return "", err
 	}

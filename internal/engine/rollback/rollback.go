@@ -63,24 +63,9 @@ func (svc *Service) Rollback(ctx context.Context, r Request) (operation.Outcome,
 		return operation.Outcome{}, err
 	}
 	r.Reason = reason
-	s, err := svc.Environments.Open(ctx, r.Target)
+	view, err := svc.Report.StartChange(ctx, svc.Environments,
+		operation.Change{Target: r.Target, Operation: "rollback", Candidate: "rollback", Dry: r.Dry || r.Plan})
 	if err != nil {
-		return operation.Outcome{}, err
-	}
-	if err := s.CheckGate("rollback"); err != nil {
-		return operation.Outcome{}, err
-	}
-	svc.Report.Emit(report.RunStarted{Operation: "rollback", Environment: r.Environment})
-	view, err := svc.Environments.Read(ctx, s)
-	if err != nil {
-		return operation.Outcome{}, err
-	}
-	if !r.Dry && !r.Plan {
-		if err := svc.Environments.CheckWritable(ctx, view.Scope); err != nil {
-			return operation.Outcome{}, err
-		}
-	}
-	if err := view.RequireDesired(); err != nil {
 		return operation.Outcome{}, err
 	}
 	svc.Report.Refs(view)
@@ -157,7 +142,7 @@ func (svc *Service) Rollback(ctx context.Context, r Request) (operation.Outcome,
 		outcome.Deployment = rollback.deployment(r.Target, restored)
 	}
 	if asked := outcome.Publication.Revision != ""; asked && r.ConfirmsDeployment {
-		outcome.Deployment.Confirmed = append(slices.Clip(change.Actions), report.PlannedAction{Verb: report.WillPublish, On: s.Refs.Desired})
+		outcome.Deployment.Confirmed = append(slices.Clip(change.Actions), report.PlannedAction{Verb: report.WillPublish, On: view.Refs.Desired})
 	}
 	outcome.Provenance = document.EncodeJSON(rollback.Provenance())
 	run.DesiredRevision = view.Desired.Revision()
@@ -171,12 +156,12 @@ func (svc *Service) Rollback(ctx context.Context, r Request) (operation.Outcome,
 		outcome.Rollback = preview
 		svc.Report.Diffs(units)
 		svc.Report.Emit(report.Notef("DRY", "%s would go back to %s: %s",
-			s.Refs.Desired, report.Abbreviate(rollback.Target.Revision()), describeUnits(units)))
+			view.Refs.Desired, report.Abbreviate(rollback.Target.Revision()), describeUnits(units)))
 		run.Result = report.RunPlanned
 	case outcome.Publication.Revision != "":
 		run.Result = outcome.Publication.Result()
 	default:
-		outcome.Publication = publish.Publication{Revision: view.Desired.Revision(), TargetRef: s.Refs.Desired, Status: "published"}
+		outcome.Publication = publish.Publication{Revision: view.Desired.Revision(), TargetRef: view.Refs.Desired, Status: "published"}
 	}
 	if run.Units, err = inspect.Results(state, state.Names()); err != nil {
 		return operation.Outcome{}, err

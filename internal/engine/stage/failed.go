@@ -36,7 +36,7 @@ func (svc *Service) allIndependent(ctx context.Context, names []string) (bool, e
 		if err != nil {
 			return false, err
 		}
-		if policy, err := svc.Environments.Policy(ctx, scope); err != nil || !policy.Independent() {
+		if policy, err := svc.Environments.ReadRules(ctx, scope).Policy(); err != nil || !policy.Independent() {
 			return false, err
 		}
 	}

@@ -30,8 +30,8 @@ type target struct {
 	releases  map[string]*release // by commit
 }
 
-func (svc *Service) newTarget(ctx context.Context, view *environment.View, documents apply.Request) (*target, error) {
-	policy, err := svc.Environments.Policy(ctx, view.Scope)
+func (svc *Service) newTarget(view *environment.View, documents apply.Request) (*target, error) {
+	policy, err := view.Rules.Policy()
 	if err != nil {
 		return nil, err
 	}

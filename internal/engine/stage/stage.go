@@ -102,7 +102,7 @@ func (svc *Service) open(ctx context.Context, job Job) (_ *check, err error) {
 	if err != nil {
 		return nil, err
 	}
-	if c.own, err = svc.newTarget(ctx, view, job.Documents); err != nil {
+	if c.own, err = svc.newTarget(view, job.Documents); err != nil {
 		return nil, err
 	}
 	c.verdict.Independent = c.own.policy.Independent()
@@ -136,7 +136,7 @@ func (svc *Service) openEarlier(ctx context.Context, names []string) (targets []
 		if err := failures[name]; err != nil {
 			return nil, fmt.Errorf("read the earlier stage %s: %w", name, err)
 		}
-		t, err := svc.newTarget(ctx, views[name], apply.Request{Target: views[name].Target, Authored: true, Default: true})
+		t, err := svc.newTarget(views[name], apply.Request{Target: views[name].Target, Authored: true, Default: true})
 		if err != nil {
 			return nil, err
 		}

@@ -16,9 +16,10 @@ func (v *View) Origins() origin.Set { return v.origins.At(v.Desired, v.State, v.
 func (v *View) Promotions() origin.Records { return origin.RecordsAt(v.Desired) }
 
 // newOrigins returns a reader of origins for an environment.
-func (r *Repository) newOrigins(s *Scope) *origin.Reader {
+func (r *Repository) newOrigins(rules Rules) *origin.Reader {
+	s := rules.own
 	byPromotion := s.Configuration != nil && s.Configuration.Policy.ChangesBy == resource.ChangesByPromotion
-	return &origin.Reader{History: history{r}, ByPromotion: byPromotion, Independent: s.policyInForce().Independent()}
+	return &origin.Reader{History: history{r}, ByPromotion: byPromotion, Independent: rules.policy.Independent()}
 }
 
 // history implements origin.History.

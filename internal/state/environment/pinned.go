@@ -16,10 +16,10 @@ import (
 
 // KeepPins makes every later push to a desired or candidate branch also push pins: refs that keep its source commits
 // reachable. See package pins, and docs/spec/stacks.md, section 9.
-func (r *Repository) KeepPins(s *Scope, branch string) {
+func (r *Repository) KeepPins(rules Rules, branch string) {
 	r.Store.Publisher.SetAdditionalRefs(branch, func(ctx context.Context, head *gitstate.Snapshot) (gitstate.AdditionalRefs, error) {
-		refs, err := r.pinsOf(ctx, s, branch, head)
-		if len(refs.Updates) > 0 && branch == s.Refs.Desired {
+		refs, err := r.pinsOf(ctx, rules, branch, head)
+		if len(refs.Updates) > 0 && branch == rules.own.Refs.Desired {
 			r.publishedWithPins.Store(branch, true)
 		}
 		return refs, err
@@ -27,8 +27,8 @@ func (r *Repository) KeepPins(s *Scope, branch string) {
 }
 
 // pinsOf returns the pin updates to push with a commit.
-func (r *Repository) pinsOf(ctx context.Context, s *Scope, branch string, head *gitstate.Snapshot) (gitstate.AdditionalRefs, error) {
-	keeper, required, err := r.keeperAt(s, head)
+func (r *Repository) pinsOf(ctx context.Context, rules Rules, branch string, head *gitstate.Snapshot) (gitstate.AdditionalRefs, error) {
+	keeper, required, err := r.keeperAt(rules, head)
 	if err != nil {
 		return gitstate.AdditionalRefs{}, err
 	}
@@ -36,21 +36,22 @@ func (r *Repository) pinsOf(ctx context.Context, s *Scope, branch string, head *
 }
 
 // keeperAt returns the Keeper for a commit of a desired or candidate branch, and the pins that the commit needs.
-func (r *Repository) keeperAt(s *Scope, head *gitstate.Snapshot) (*pins.Keeper, []pins.Pin, error) {
-	state, err := r.LoadDesired(s, head)
+func (r *Repository) keeperAt(rules Rules, head *gitstate.Snapshot) (*pins.Keeper, []pins.Pin, error) {
+	state, err := r.LoadDesired(rules.own, head)
 	if err != nil {
 		return nil, nil, err
 	}
-	return r.keeperOf(s, head, state)
+	return r.keeperOf(rules, head, state)
 }
 
 // keeperOf is keeperAt for a loaded state.
-func (r *Repository) keeperOf(s *Scope, head *gitstate.Snapshot, state *observed.State) (*pins.Keeper, []pins.Pin, error) {
+func (r *Repository) keeperOf(rules Rules, head *gitstate.Snapshot, state *observed.State) (*pins.Keeper, []pins.Pin, error) {
+	s := rules.own
 	required, err := pins.Required(s.Environment, state)
 	if err != nil {
 		return nil, nil, err
 	}
-	keeper := &pins.Keeper{Store: r.Store, Environment: s.Environment, Desired: s.Refs.Desired, Gated: s.Gated(), Now: time.Now, Lost: r.LostPin}
+	keeper := &pins.Keeper{Store: r.Store, Environment: s.Environment, Desired: s.Refs.Desired, Gated: rules.Gated(), Now: time.Now, Lost: r.LostPin}
 	unportable := cmp.Or(resource.CheckPortable("", s.Project.Document), resource.CheckPortable("", s.Configuration.Document))
 	if unportable != nil || !portable(state) {
 		keeper.LockOnly = true
@@ -86,9 +87,12 @@ func portable(state *observed.State) bool {
 
 // TidyPins adds missing pins at the end of a run and, if the run published, removes unused ones. An error affects only the pins.
 func (r *Repository) TidyPins(ctx context.Context, v *View) error {
+	if err := v.Rules.CheckWritable(); err != nil {
+		return err
+	}
 	desired := v.Refs.Desired
 	if _, published := r.publishedWithPins.Load(desired); !published {
-		keeper, required, err := r.keeperOf(v.Scope, v.Desired, v.State)
+		keeper, required, err := r.keeperOf(v.Rules, v.Desired, v.State)
 		if err != nil {
 			return err
 		}
@@ -99,7 +103,7 @@ func (r *Repository) TidyPins(ctx context.Context, v *View) error {
 		return fmt.Errorf("read pins: %w", err)
 	}
 	head := orEmpty(heads[desired])
-	keeper, required, err := r.keeperAt(v.Scope, head)
+	keeper, required, err := r.keeperAt(v.Rules, head)
 	if err != nil {
 		return err
 	}
@@ -107,8 +111,8 @@ func (r *Repository) TidyPins(ctx context.Context, v *View) error {
 }
 
 // KeepCandidatePins retains the sources of an existing candidate, if nothing does yet.
-func (r *Repository) KeepCandidatePins(ctx context.Context, s *Scope, branch string, candidate *gitstate.Snapshot) error {
-	keeper, required, err := r.keeperAt(s, candidate)
+func (r *Repository) KeepCandidatePins(ctx context.Context, rules Rules, branch string, candidate *gitstate.Snapshot) error {
+	keeper, required, err := r.keeperAt(rules, candidate)
 	if err != nil {
 		return err
 	}

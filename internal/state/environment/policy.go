@@ -1,9 +1,7 @@
 package environment
 
 import (
-	"cmp"
 	"context"
-	"fmt"
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
@@ -24,10 +22,6 @@ type Policy struct {
 	// Loosened lists the fields in which the run's own document allows more than the one on Branch.
 	Loosened []string
 
-	// declared has the environment on the default branch and on the source branch.
-	declared []declaration
-	// gateBranch is the first of these branches that has a change gate, or "".
-	gateBranch string
 	// tree has the files of BranchHead, or is nil.
 	tree *authored.Tree
 	// renames has the new names of direct Units that have movedFrom, by former name. It is read only if services are declared.
@@ -66,28 +60,11 @@ func (p *Policy) add(next resource.Policy, revision string) {
 	}
 }
 
-// Policy returns the policy in force, and caches it in the scope. Once a view has been read, it needs the network only for a head
-// of the default branch or the source branch that the clone lacks.
-func (r *Repository) Policy(ctx context.Context, s *Scope) (_ *Policy, err error) {
-	if s.policy == nil {
-		if s.policy, err = r.readPolicy(ctx, s); err != nil {
-			return nil, fmt.Errorf("read the policy of %s: %w", s.Environment, err)
-		}
-		s.policy.renames = r.authoredRenames(s)
-	}
-	return s.policy, nil
-}
-
-// readPolicy combines the policies on the default branch and the source branch with that of the run's own document.
-func (r *Repository) readPolicy(ctx context.Context, s *Scope) (_ *Policy, err error) {
+// combinedPolicy combines the policies on the default branch and the source branch with that of the run's own document.
+func (r *Repository) combinedPolicy(ctx context.Context, s *Scope, declared []declaration) (*Policy, error) {
 	policy := &Policy{}
-	if !r.Offline { // an offline run deploys nothing
-		if policy.declared, err = r.declarations(ctx, s.Environment); err != nil {
-			return nil, err
-		}
-	}
 	own := s.Configuration.Policy
-	for _, d := range policy.declared {
+	for _, d := range declared {
 		theirs := d.scope.Configuration.Policy
 		policy.add(theirs, d.head.Revision())
 		policy.Branch = d.branch
@@ -96,19 +73,17 @@ func (r *Repository) readPolicy(ctx context.Context, s *Scope) (_ *Policy, err e
 		policy.Services = theirs.Services
 		policy.ServiceUnits = theirs.ServiceUnits
 		policy.Loosened = theirs.LoosenedBy(own)
-		if d.scope.ownGate() && d.branch != r.PullRequestBase {
-			policy.gateBranch = cmp.Or(policy.gateBranch, d.branch)
-		}
 	}
 	if s.Revision == "" { // the run's own document is that of the worktree
 		policy.add(own, "")
-		return policy, nil
+	} else {
+		revision, err := r.Store.Resolve(ctx, s.Revision)
+		if err != nil {
+			return nil, err
+		}
+		policy.add(own, revision)
+		policy.ChangesBy = own.ChangesBy // the plan of a pull request must show the changes that its merge deploys
 	}
-	revision, err := r.Store.Resolve(ctx, s.Revision)
-	if err != nil {
-		return nil, err
-	}
-	policy.add(own, revision)
-	policy.ChangesBy = own.ChangesBy // the plan of a pull request must show the changes that its merge deploys
+	policy.renames = r.authoredRenames(s, policy)
 	return policy, nil
 }

@@ -46,7 +46,7 @@ func (r *Repository) CheckInputs(ctx context.Context, s *Scope, state *observed.
 	}
 	state = state.WithExternal(observed.External{Producers: producers})
 	checker := r.newChecker()
-	origins := r.newOrigins(s)
+	origins := r.newOrigins(ownRules(s))
 	outdated, err := checker.Check(ctx, state, origins.At(desired, state, nil))
 	if err != nil || len(outdated) == 0 {
 		return state, err

@@ -80,12 +80,12 @@ func FixedCandidate(p Project, env *resource.Environment, override string) (stri
 }
 
 // stateRefs returns the branches that a run may write.
-func (s *Scope) stateRefs() []RoleRef {
+func (s *Scope) stateRefs(gated bool) []RoleRef {
 	out := []RoleRef{{s.Environment, resource.DesiredRole, s.Refs.Desired}, {s.Environment, resource.ObservedRole, s.Refs.Observed}}
 	if s.Leases != nil {
 		out = append(out, RoleRef{s.Environment, resource.LeaseRole, s.Leases.Ref()})
 	}
-	if s.Gated() {
+	if gated {
 		if ref, fixed := FixedCandidate(s.Project, s.Configuration, s.CandidateRef); fixed {
 			out = append(out, RoleRef{s.Environment, resource.CandidateRole, ref})
 		}
@@ -95,20 +95,21 @@ func (s *Scope) stateRefs() []RoleRef {
 
 // CheckScope returns an error if a state branch of the scope is also used for something else, by the clone or by any environment
 // of any Project.
-func (r *Repository) CheckScope(ctx context.Context, tree *authored.Tree, s *Scope) error {
+func (r *Repository) CheckScope(ctx context.Context, s *Scope) error {
+	return r.checkScope(ctx, s, s.ownGate())
+}
+
+// checkScope is CheckScope with or without the branch for candidates.
+func (r *Repository) checkScope(ctx context.Context, s *Scope, gated bool) error {
+	tree := s.Project.tree
 	names, err := Names(tree, s.Project)
 	if err != nil {
 		return err
 	}
-	if s.CandidateRef != "" && !s.Gated() { // the gate may be newer than this configuration
-		if err := r.requireRules(ctx, s); err != nil {
-			return err
-		}
-	}
 	if problem := checkRoleTemplates(s); problem != nil {
 		return problem
 	}
-	return r.CheckRefs(ctx, s.stateRefs(), slices.Concat(ConfiguredRefs(tree, s.Project, names), NeighbourRefs(tree)))
+	return r.CheckRefs(ctx, s.stateRefs(gated), slices.Concat(ConfiguredRefs(tree, s.Project, names), NeighbourRefs(tree)))
 }
 
 // checkRoleTemplates refuses a desired ref that is named like an observed ref, such as gitopsctr/observed/qa, and vice versa,

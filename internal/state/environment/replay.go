@@ -20,8 +20,8 @@ type Replay struct {
 
 // ReadReplay returns the view on which a candidate is built again. It has the services that the candidate records, and the producers in
 // other environments as the candidate has read them, even if those environments have moved on.
-func (r *Repository) ReadReplay(ctx context.Context, s *Scope, replay Replay) (*View, error) {
-	v, err := r.ReadAt(s, replay.Base, replay.Observed)
+func (r *Repository) ReadReplay(ctx context.Context, rules Rules, replay Replay) (*View, error) {
+	v, err := r.ReadUnder(rules, replay.Base, replay.Observed)
 	if err != nil {
 		return nil, err
 	}

@@ -82,8 +82,7 @@ func (r *Repository) Open(ctx context.Context, t Target) (*Scope, error) {
 	if err := r.checkAuthoredKinds(s); err != nil {
 		return nil, err
 	}
-	r.KeepPins(s, refs.Desired)
-	return s, s.Placed(r.CheckScope(ctx, tree, s))
+	return s, s.Placed(r.CheckScope(ctx, s))
 }
 
 // configured returns the tree that holds the configuration.

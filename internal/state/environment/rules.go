@@ -1,6 +1,7 @@
 package environment
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -9,57 +10,134 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
-// The default branch and the source branch also decide on an environment's gate, sources and refs, so that an old checkout cannot loosen
-// them (docs/spec/policy.md, "Gates, sources and branches"). Scope.Configuration keeps the run's own values, because documents read and
-// store them. The methods in this file know only those values until Repository.Policy has been read, which reading a view includes.
+// Rules are the policy, the change gate, the allowed sources and the refs that apply to a run (docs/spec/policy.md). The default branch and
+// the source branch have a say in them, so that no checkout can loosen them. Scope.Configuration keeps the run's own values, because documents
+// read and store those.
+//
+// Rules never change. Each View has them, and the code that writes a branch or locks a Unit takes a View and enforces them itself.
+type Rules struct {
+	own *Scope
+	// declared has the environment on the default branch and on the source branch.
+	declared []declaration
+	policy   *Policy
+	// gateBranch is the first of these branches that has a change gate, or "".
+	gateBranch string
+	// failure is the reason why the branches could not be read, or nil. The rules are then those of the run's own document.
+	failure error
+	// consulted is set if the run has tried to read the branches.
+	consulted bool
+}
+
+// ReadRules returns the rules of a scope. After the run's first fetch, it needs the network only for a head of the default branch or the
+// source branch that the clone lacks.
+//
+// It returns no error, so that status and hold work during an incident. Policy and CheckWritable report a branch that could not be read.
+func (r *Repository) ReadRules(ctx context.Context, s *Scope) Rules {
+	rules, err := r.readRules(ctx, s)
+	if err != nil {
+		rules = ownRules(s)
+		rules.failure = fmt.Errorf("read the policy of %s: %w", s.Environment, err)
+	}
+	rules.consulted = true
+	return rules
+}
+
+func (r *Repository) readRules(ctx context.Context, s *Scope) (rules Rules, err error) {
+	rules.own = s
+	if !r.Offline { // an offline run deploys nothing
+		if rules.declared, err = r.declarations(ctx, s.Environment); err != nil {
+			return rules, err
+		}
+	}
+	for _, d := range rules.declared {
+		if d.scope.ownGate() && d.branch != r.PullRequestBase {
+			rules.gateBranch = cmp.Or(rules.gateBranch, d.branch)
+		}
+	}
+	rules.policy, err = r.combinedPolicy(ctx, s, rules.declared)
+	return rules, err
+}
+
+// ownRules returns the rules of a scope's own document, if it has one. They allow no write.
+func ownRules(s *Scope) Rules {
+	rules := Rules{own: s, policy: &Policy{}}
+	if s.Configuration != nil {
+		rules.policy.Policy = s.Configuration.Policy
+	}
+	return rules
+}
+
+// Policy returns the policy in force, or an error if a branch could not be read.
+func (r Rules) Policy() (*Policy, error) {
+	if r.failure != nil {
+		return nil, r.failure
+	}
+	return r.policy, nil
+}
 
 // Gated reports whether a change gate protects the desired branch.
-func (s *Scope) Gated() bool { return s.ownGate() || s.GateBranch() != "" }
+func (r Rules) Gated() bool { return r.own.ownGate() || r.gateBranch != "" }
 
 func (s *Scope) ownGate() bool { return s.Configuration.ChangeGate == resource.PullRequestGate }
 
 // GateBranch returns the branch that adds a change gate to a configuration without one, or "".
-func (s *Scope) GateBranch() string {
-	if s.ownGate() {
+func (r Rules) GateBranch() string {
+	if r.own.ownGate() {
 		return ""
 	}
-	return s.policyInForce().gateBranch
+	return r.gateBranch
+}
+
+// CheckGate refuses a misplaced gate, a candidate ref without a gate, and a candidate ref that is a deployment ref.
+// Operations that publish call it before any work.
+func (r Rules) CheckGate(operation string) error {
+	if err := r.own.Configuration.CheckPlacement(); err != nil {
+		return err
+	}
+	if r.Gated() {
+		_, err := r.own.ProposalRef(operation, "000000000000")
+		return err
+	}
+	if r.own.CandidateRef == "" {
+		return nil
+	}
+	return cmp.Or(r.checkFetched(), fmt.Errorf("--candidate-ref is given, but environment %s has no change gate, so nothing is proposed there; "+
+		"leave it out, or set spec.changeGate: pullRequest", r.own.Environment))
 }
 
 // AllowedSources returns the environments that may be promoted from. branch is the default branch if that decides, and otherwise "".
-func (s *Scope) AllowedSources() (sources []string, branch string) {
-	for _, d := range s.policyInForce().declared {
+func (r Rules) AllowedSources() (sources []string, branch string) {
+	for _, d := range r.declared {
 		if d.isDefault {
 			return d.scope.Configuration.AllowedSources, d.branch
 		}
 	}
-	return s.Configuration.AllowedSources, ""
+	return r.own.Configuration.AllowedSources, ""
 }
 
-// CheckWritable is the first check of a run that writes. It returns an error if the branches with the rules cannot be fetched, and
-// that of CheckRefNames.
-func (r *Repository) CheckWritable(ctx context.Context, s *Scope) error {
-	if err := r.requireRules(ctx, s); err != nil {
-		return err
-	}
-	return s.CheckRefNames()
-}
+// CheckWritable returns an error if the branches with the rules could not be fetched, or name other refs than the run does. Writers
+// enforce it. An operation calls it only to fail before it reports on the wrong branch or asks a question.
+func (r Rules) CheckWritable() error { return cmp.Or(r.checkFetched(), r.CheckRefNames()) }
 
-// requireRules reads the policy. It accepts a branch that has long been invalid, which has no rules to apply.
-func (r *Repository) requireRules(ctx context.Context, s *Scope) error {
-	if _, err := r.Policy(ctx, s); !errors.As(err, new(*noValidVersionError)) {
-		return err
-	}
-	return nil
-}
-
-// CheckRefNames refuses a desired or observed ref that the scope's documents name, but neither the default nor the source branch does. A run
-// that wrote it would bypass the environment's holds, and keep a second record of the same resources.
-func (s *Scope) CheckRefNames() error {
-	declared := s.policyInForce().declared
-	if len(declared) == 0 {
+// checkFetched returns the failure, except for a branch that has long been invalid, which has no rules to apply.
+func (r Rules) checkFetched() error {
+	if errors.As(r.failure, new(*noValidVersionError)) {
 		return nil
 	}
+	return r.failure
+}
+
+// CheckRefNames refuses a desired or observed ref that the run's documents name, but neither the default nor the source branch does. A run
+// that wrote it would bypass the environment's holds, and keep a second record of the same resources. It is the part of CheckWritable
+// that applies to holds.
+func (r Rules) CheckRefNames() error {
+	if !r.consulted {
+		return errors.New("nothing can be written, because the rules of the environment have not been read")
+	}
+	if len(r.declared) == 0 {
+		return nil
+	}
+	s := r.own
 	for _, ref := range []struct {
 		role     resource.Role
 		override string
@@ -69,10 +147,10 @@ func (s *Scope) CheckRefNames() error {
 		{resource.ObservedRole, s.ObservedRef, func(s *Scope) string { return s.Refs.Observed }},
 	} {
 		agrees := func(d declaration) bool { return ref.in(d.scope) == ref.in(s) }
-		if ref.override != "" || slices.ContainsFunc(declared, agrees) {
+		if ref.override != "" || slices.ContainsFunc(r.declared, agrees) {
 			continue
 		}
-		first := declared[0]
+		first := r.declared[0]
 		problem := refField(s.Project, s.Configuration, ref.role)
 		problem.Message = fmt.Sprintf("the %s ref of %s is %q, but %s names %q", ref.role, s.Environment, ref.in(s), first.branch, ref.in(first.scope))
 		problem.Fix = fmt.Sprintf("if this commit is old, run from %[1]s or copy its refs; to rename the branch, merge the new name into %[1]s first",

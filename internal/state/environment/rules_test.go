@@ -66,8 +66,8 @@ func TestRulesOfTheBranches(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			got := rules{Gated: view.Gated(), Refused: r.CheckWritable(t.Context(), view.Scope) != nil}
-			got.Sources, _ = view.AllowedSources()
+			got := rules{Gated: view.Gated(), Refused: view.Rules.CheckWritable() != nil}
+			got.Sources, _ = view.Rules.AllowedSources()
 			if diff := cmp.Diff(test.want, got); diff != "" {
 				t.Errorf("rules (-want +got):\n%s", diff)
 			}

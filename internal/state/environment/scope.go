@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
@@ -22,7 +21,7 @@ type Target struct {
 	Revision string
 }
 
-// A Scope is the resolved configuration of one environment.
+// A Scope is the resolved configuration of one environment, as the run's own documents have it. The Rules can be stricter.
 type Scope struct {
 	Target
 	// Tree holds Project and Configuration; nil means the worktree.
@@ -33,8 +32,6 @@ type Scope struct {
 	Leases        *lease.Store // nil when the Project has leases off
 	// Reserved are further refs that a candidate must not use.
 	Reserved []resource.RefRole
-
-	policy *Policy // see Repository.Policy
 }
 
 // LeaseRef returns the lease branch, or "" without leases.
@@ -85,22 +82,6 @@ func (s *Scope) ProposalRef(operation, id string) (string, error) {
 		}
 	}
 	return ref, nil
-}
-
-// CheckGate refuses a misplaced gate, a candidate ref without a gate, and a candidate ref that is a deployment ref.
-// Operations that publish call it before any work.
-func (s *Scope) CheckGate(operation string) error {
-	if err := s.Configuration.CheckPlacement(); err != nil {
-		return err
-	}
-	if !s.Gated() {
-		if s.CandidateRef != "" {
-			return fmt.Errorf("--candidate-ref is given, but environment %s has no change gate, so nothing is proposed there; leave it out, or set spec.changeGate: pullRequest", s.Environment)
-		}
-		return nil
-	}
-	_, err := s.ProposalRef(operation, strings.Repeat("0", 12))
-	return err
 }
 
 // UnknownUnit returns the error for a Unit that is not among the known ones.

@@ -37,6 +37,6 @@ func (v *View) Separation(graph *selection.Graph, spread Spread) string {
 		advice += fmt.Sprintf("; to deploy the other changes: gitopsctr %s --environment %s --unit %s (the input units)",
 			spread.Command, v.Environment, strings.Join(units, ","))
 	}
-	maps.Copy(s.Services, v.policyInForce().ServiceUnits) // the line replaces the present field
+	maps.Copy(s.Services, v.Rules.policy.ServiceUnits) // the line replaces the present field
 	return fmt.Sprintf("%s; to separate them, push this line in spec.policy of %s: %s", advice, v.Configuration.File, s.Services.Line())
 }

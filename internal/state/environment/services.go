@@ -15,17 +15,6 @@ import (
 // Independent reports whether the rules of policy.services: independent apply to operations on the view.
 func (v *View) Independent() bool { return v.origins.Independent }
 
-// policyInForce returns the policy that Repository.Policy has read. Until then, it returns that of the scope's own document.
-func (s *Scope) policyInForce() *Policy {
-	switch {
-	case s.policy != nil:
-		return s.policy
-	case s.Configuration != nil:
-		return &Policy{Policy: s.Configuration.Policy}
-	}
-	return &Policy{}
-}
-
 // declaredServices returns the ServiceUnits with both names of each Unit that has movedFrom, or nil unless services are independent.
 func (p *Policy) declaredServices() resource.ServiceUnits {
 	if !p.Independent() {
@@ -36,13 +25,13 @@ func (p *Policy) declaredServices() resource.ServiceUnits {
 
 // authoredRenames returns Policy.renames, from the run's own documents and those beside the policy. The policy may use a new name long
 // before the environment gets it, and a rollback reads no other documents.
-func (r *Repository) authoredRenames(s *Scope) map[string]string {
-	if len(s.policy.declaredServices()) == 0 {
+func (r *Repository) authoredRenames(s *Scope, policy *Policy) map[string]string {
+	if len(policy.declaredServices()) == 0 {
 		return nil
 	}
 	trees := []*authored.Tree{cmp.Or(s.Tree, r.Work)}
-	if s.policy.tree != nil {
-		trees = append(trees, s.policy.tree)
+	if policy.tree != nil {
+		trees = append(trees, policy.tree)
 	}
 	renames := map[string]string{}
 	for _, tree := range trees {

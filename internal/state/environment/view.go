@@ -17,12 +17,13 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/pins"
 )
 
-// A View is a snapshot of an environment: its configuration, its branches and the state of its Units. It never changes. Methods such
+// A View is a snapshot of an environment: its configuration, rules and branches, and the state of its Units. It never changes. Methods such
 // as Refresh return a new View, and the owner of a run replaces its own with that.
 //
 // Beside an error, those methods return the View as far as they have read it, so that the run can still report its state.
 type View struct {
 	*Scope
+	Rules             Rules
 	Desired, Observed *gitstate.Snapshot
 	State             *observed.State
 	// Holds are in force at the desired commit. HoldRevision is the head of their branch, "" without one.
@@ -96,7 +97,7 @@ func (r *Repository) ReadAll(ctx context.Context, names []string) (views map[str
 
 // viewRefs returns the branches that a View is read from.
 func (s *Scope) viewRefs() (refs []string) {
-	for _, own := range s.stateRefs() {
+	for _, own := range s.stateRefs(s.ownGate()) {
 		refs = append(refs, own.Ref)
 	}
 	return append(refs, holds.Ref(s.Refs.Desired), pins.LockRef(s.Refs.Desired)) // the lock would cost its own request later
@@ -107,13 +108,17 @@ func (r *Repository) viewOf(ctx context.Context, s *Scope, heads map[string]*git
 	if err := r.NotFetched(s.Refs.Desired, heads[s.Refs.Desired]); err != nil {
 		return nil, err
 	}
-	if err := r.CheckHeads(s.stateRefs(), heads); err != nil {
+	rules := r.ReadRules(ctx, s)
+	if err := r.CheckHeads(s.stateRefs(rules.Gated()), heads); err != nil {
 		return nil, s.Placed(err)
 	}
-	// The policy decides whether services are independent. If it cannot be read, the scope's own document does, so that status and hold
-	// work during an incident. The operations that enforce the policy report the error.
-	_, _ = r.Policy(ctx, s)
-	v, err := r.ReadAt(s, heads[s.Refs.Desired], heads[s.Refs.Observed])
+	if rules.GateBranch() != "" { // Open did not know that a branch for candidates is needed
+		if err := r.checkScope(ctx, s, true); err != nil {
+			return nil, s.Placed(err)
+		}
+	}
+	r.KeepPins(rules, s.Refs.Desired)
+	v, err := r.ReadUnder(rules, heads[s.Refs.Desired], heads[s.Refs.Observed])
 	if err != nil {
 		return nil, err
 	}
@@ -154,11 +159,19 @@ func (v *View) At(desired, hold *gitstate.Snapshot) bool {
 	return v.Desired.Revision() == orEmpty(desired).Revision() && v.HoldRevision == orEmpty(hold).Revision()
 }
 
+// Gated reports whether a change gate protects the desired branch.
+func (v *View) Gated() bool { return v.Rules.Gated() }
+
 // ReadAt returns the view at two commits. A missing branch is nil. It fetches nothing, so the view has no holds, no other
-// environments and no outdated inputs.
+// environments and no outdated inputs. Its rules are those of the scope's own document, and allow no write.
 func (r *Repository) ReadAt(s *Scope, desired, observedHead *gitstate.Snapshot) (*View, error) {
-	v := &View{Scope: s, Desired: orEmpty(desired), Observed: orEmpty(observedHead), Cache: observed.NewCache(), repository: r,
-		origins: r.newOrigins(s), freshness: r.newChecker(), others: &others{}, services: s.policyInForce().declaredServices()}
+	return r.ReadUnder(ownRules(s), desired, observedHead)
+}
+
+// ReadUnder is ReadAt for a scope whose rules have been read.
+func (r *Repository) ReadUnder(rules Rules, desired, observedHead *gitstate.Snapshot) (*View, error) {
+	v := &View{Scope: rules.own, Rules: rules, Desired: orEmpty(desired), Observed: orEmpty(observedHead), Cache: observed.NewCache(),
+		repository: r, origins: r.newOrigins(rules), freshness: r.newChecker(), others: &others{}, services: rules.policy.declaredServices()}
 	return v, v.load()
 }
 

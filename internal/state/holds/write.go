@@ -13,6 +13,8 @@ import (
 type Branch struct {
 	Store                   *gitstate.Store
 	Environment, DesiredRef string
+	// Refusal is the error of every change if the rules of the environment forbid the run to write, and otherwise nil.
+	Refusal error
 }
 
 // Place adds a hold. It replaces the holds with the given IDs, which earlier attempts of the same operation placed.
@@ -56,6 +58,9 @@ func (b Branch) StoreImplied(ctx context.Context) error {
 // update applies an edit to the stored holds, and deletes the branch if none remains. If the deletion fails, for example because the
 // server forbids deletions or another run has placed a hold, the edit is committed instead.
 func (b Branch) update(ctx context.Context, message string, edit func(List) List) error {
+	if b.Refusal != nil {
+		return b.Refusal
+	}
 	headToDelete, err := b.commit(ctx, message, edit, true)
 	if err != nil || headToDelete == "" {
 		return err
