@@ -86,9 +86,12 @@ func (w *World) drift(args string) {
 	w.cloud.set(unit, parseResources(text))
 }
 
+// Live returns the resources of ENV/UNIT, in the form of the step live.
+func (w *World) Live(unit string) string { return cmp.Or(w.cloud.describe()[unit], none) }
+
 func (w *World) live(args string) {
 	unit, want := firstWord(args)
-	if got := cmp.Or(w.cloud.describe()[unit], none); got != want {
+	if got := w.Live(unit); got != want {
 		w.fatalf("got %q", got)
 	}
 }

@@ -18,24 +18,26 @@ import (
 // A Server is a Git repository in memory that speaks the smart HTTP protocol. A test can make hundreds of requests, and a Git process
 // for each would dominate its cost. go-git's own server has neither compare-and-swap nor shallow fetches.
 //
-// The default branch is main. A Server is safe for concurrent use.
+// The default branch is main at first. A Server is safe for concurrent use.
 type Server struct {
 	mu      sync.Mutex
 	objects *memory.Storage
 	refs    map[string]plumbing.Hash
 	packed  map[plumbing.Hash][]byte // cached pack entries
+	head    string                   // the ref of the default branch
 }
 
 // NewServer returns an empty repository.
 func NewServer() *Server {
-	return &Server{objects: memory.NewStorage(), refs: map[string]plumbing.Hash{}, packed: map[plumbing.Hash][]byte{}}
+	return &Server{objects: memory.NewStorage(), refs: map[string]plumbing.Hash{}, packed: map[plumbing.Hash][]byte{},
+		head: "refs/heads/main"}
 }
 
 // Fork returns an independent copy.
 func (s *Server) Fork() *Server {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	fork := &Server{objects: memory.NewStorage(), refs: maps.Clone(s.refs), packed: maps.Clone(s.packed)}
+	fork := &Server{objects: memory.NewStorage(), refs: maps.Clone(s.refs), packed: maps.Clone(s.packed), head: s.head}
 	fork.objects.Objects = maps.Clone(s.objects.Objects)
 	return fork
 }
@@ -55,6 +57,13 @@ func (s *Server) Branches() map[string]string {
 
 // SetBranch moves a branch without any check, as a forge does. An empty revision deletes it.
 func (s *Server) SetBranch(name, revision string) { s.setRef("refs/heads/"+name, revision) }
+
+// SetDefaultBranch makes HEAD name another branch.
+func (s *Server) SetDefaultBranch(name string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.head = "refs/heads/" + name
+}
 
 // SetTag is like SetBranch, for a lightweight tag.
 func (s *Server) SetTag(name, revision string) { s.setRef("refs/tags/"+name, revision) }

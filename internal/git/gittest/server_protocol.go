@@ -59,10 +59,10 @@ func (p *packets) line(text string) { fmt.Fprintf(&p.Buffer, "%04x%s\n", len(tex
 func (p *packets) flush()           { p.WriteString("0000") }
 
 func (s *Server) advertise(out *packets, service string) {
-	const capabilities = "\x00report-status delete-refs atomic shallow allow-reachable-sha1-in-want symref=HEAD:refs/heads/main"
+	capabilities := "\x00report-status delete-refs atomic shallow allow-reachable-sha1-in-want symref=HEAD:" + s.head
 	out.line("# service=" + service)
 	out.flush()
-	if head, ok := s.refs["refs/heads/main"]; ok {
+	if head, ok := s.refs[s.head]; ok {
 		out.line(head.String() + " HEAD" + capabilities)
 	} else {
 		out.line(plumbing.ZeroHash.String() + " capabilities^{}" + capabilities)

@@ -1,0 +1,33 @@
+package enginetest
+
+import (
+	"context"
+	"path/filepath"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/cmd/action"
+	"github.com/gitopsctr/gitopsctr/internal/cmd/cli"
+	"github.com/gitopsctr/gitopsctr/internal/engine"
+	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+)
+
+// Job runs the Action as a manual run on the checked-out branch, and returns its exit code. Each input is NAME=VALUE.
+func (w *World) Job(inputs ...string) int {
+	event := filepath.Join(w.temp, "event.json")
+	gittest.Write(w.T, event, "{}")
+	variables := map[string]string{"GITHUB_EVENT_NAME": "workflow_dispatch", "GITHUB_EVENT_PATH": event,
+		"GITHUB_REF": "refs/heads/" + w.branch, "GITHUB_SHA": w.head}
+	for _, input := range inputs {
+		name, value, _ := strings.Cut(input, "=")
+		variables["INPUT_"+strings.ToUpper(name)] = value
+	}
+	open := func(ctx context.Context, _ action.Request, sink report.Sink) (*engine.Engine, func() error, error) {
+		return w.open(ctx, &cli.IO{}, cli.Settings{Sink: sink})
+	}
+	var log strings.Builder
+	process := action.Process{Getenv: func(name string) string { return variables[name] }, Dir: w.Dir, Stdout: &log}
+	exit := action.Run(w.T.Context(), process, action.Engine{Open: open})
+	w.Output = log.String()
+	return exit
+}
