@@ -7,6 +7,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
@@ -47,7 +48,7 @@ type InitResult struct {
 	Warnings []string
 	// Skipped counts the Units that were not written because of an open question.
 	Skipped int
-	// MarkedExisting counts the new Units that are marked as existing, and Unmarked the others.
+	// MarkedExisting counts the new Units that are marked as existing, and Unmarked the others that could be.
 	MarkedExisting, Unmarked int
 	// Environments are the names of the adopted environments, in the order of deployment.
 	Environments []string
@@ -81,7 +82,8 @@ func (e *Engine) Init(ctx context.Context, r InitRequest) (InitResult, error) {
 		layout = layoutOf(p)
 	}
 	applications := application.Scan(co.work, application.Scope{Exclude: slices.Concat(r.Answers.Exclude, unmanaged), Layout: layout})
-	proposal, err := e.proposeRoots(ctx, r, layout, unmanaged, applications)
+	options := e.adoptionOptions(ctx, r, layout, unmanaged, applications)
+	proposal, err := co.proposeRoots(options)
 	result := InitResult{Notes: proposal.Notes, Skipped: proposal.Skipped, MarkedExisting: proposal.MarkedExisting, Unmarked: proposal.Unmarked,
 		Environments: slices.Concat(proposal.Stages...), SecretAnswers: proposal.SecretAnswers}
 	if err != nil {
@@ -96,7 +98,8 @@ func (e *Engine) Init(ctx context.Context, r InitRequest) (InitResult, error) {
 		return result, err
 	}
 	survey := application.Survey{Repository: applications, Project: r.Project, Answers: r.Applications, Assignments: r.Answers.Environments,
-		JobFiles: proposal.JobFiles, Environments: e.surveyEnvironments(ctx, proposal, result.Files, sources)}
+		Automated: proposal.Automated, JobFiles: proposal.JobFiles, AtAdoption: options.AtAdoption,
+		Environments: e.surveyEnvironments(ctx, proposal, result.Files, sources)}
 	if err := co.addApplications(&result, survey, layout); err != nil {
 		return result, err
 	}
@@ -119,24 +122,29 @@ func (e *Engine) Init(ctx context.Context, r InitRequest) (InitResult, error) {
 	return result, nil
 }
 
-// proposeRoots returns the environments and the Terraform Units. It fails if the repository has nothing to adopt.
-func (e *Engine) proposeRoots(ctx context.Context, r InitRequest, layout scaffold.Layout, unmanaged []string,
-	applications *application.Repository) (adopt.Proposal, error) {
-	co := e.Checkout
-	existing := adopt.ExistingUnits(co.work, layout)
-	var environments []string
+// adoptionOptions combines a request with the Environments and Units that the Project already has.
+func (e *Engine) adoptionOptions(ctx context.Context, r InitRequest, layout scaffold.Layout, unmanaged []string,
+	applications *application.Repository) adopt.Options {
+	o := adopt.Options{Project: r.Project, Environment: r.Environment, Answers: r.Answers, Workflow: r.Workflow != "",
+		Existing: adopt.ExistingUnits(e.Checkout.work, layout), Unmanaged: unmanaged,
+		Applications: adopt.Applications{Paths: applications.Paths(), Found: applications.HasApplication(), Answered: !r.Applications.IsEmpty()}}
+	var units []*resource.AuthoredUnit
 	for _, in := range e.validator().Inventories(ctx) {
-		environments = append(environments, in.Environment.Name)
+		o.Environments = append(o.Environments, in.Environment.Name)
+		units = slices.AppendSeq(units, maps.Values(in.Units))
 		// Add the Units that Stacks declare, which have no file of their own.
 		maps.DeleteFunc(in.Units, func(name string, _ *resource.AuthoredUnit) bool { return resource.StackOf(name) == "" })
-		existing = append(existing, adopt.Existing(in.Environment.Name, in.Units)...)
+		o.Existing = append(o.Existing, adopt.Existing(in.Environment.Name, in.Units)...)
 	}
-	found := adopt.Applications{Paths: applications.Paths(), Found: applications.HasApplication(), Answered: !r.Applications.IsEmpty()}
-	proposal, err := adopt.Propose(ownership.Worktree{FS: co.work, Dir: co.root},
-		adopt.Options{Project: r.Project, Environment: r.Environment, Answers: r.Answers, Workflow: r.Workflow != "",
-			Existing: existing, Unmanaged: unmanaged, Environments: environments, Applications: found,
-			AtAdoption: func() (driver.Tree, error) { return co.treeAtAdoption(ctx, existing) }})
-	switch empty := len(proposal.Units)+proposal.Skipped == 0 && !found.Found; {
+	o.HasMarkedUnit = slices.ContainsFunc(units, (*resource.AuthoredUnit).Existing)
+	o.AtAdoption = sync.OnceValues(func() (driver.Tree, error) { return e.Checkout.treeAtAdoption(ctx, units) })
+	return o
+}
+
+// proposeRoots returns the environments and the Terraform Units. It fails if the repository has nothing to adopt.
+func (co *Checkout) proposeRoots(o adopt.Options) (adopt.Proposal, error) {
+	proposal, err := adopt.Propose(ownership.Worktree{FS: co.work, Dir: co.root}, o)
+	switch empty := len(proposal.Units)+proposal.Skipped == 0 && !o.Applications.Found; {
 	case err != nil:
 		return proposal, asUsageError(err)
 	case empty && len(proposal.Notes) > 0:
@@ -171,6 +179,8 @@ func (co *Checkout) addApplications(result *InitResult, survey application.Surve
 	result.Files = append(result.Files, files...)
 	result.Notes = append(result.Notes, proposal.Notes...)
 	result.Skipped += proposal.Skipped
+	result.MarkedExisting += proposal.MarkedExisting
+	result.Unmarked += proposal.Unmarked
 	result.Pending = proposal.Pending
 	result.Missing = proposal.Missing
 	return err

@@ -4,19 +4,19 @@ import (
 	"context"
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/project/source"
-	"github.com/gitopsctr/gitopsctr/internal/scaffold/adopt"
 )
 
 // treeAtAdoption implements adopt.Options.AtAdoption. It returns the files of the repository at the time when it adopted
 // gitopsctr, or nil if no Unit is committed. To find that commit, it follows first parents from HEAD as long as they contain
 // the document of one of the Units. In a shallow clone it may stop too early, and more Units are then marked as existing.
-func (co *Checkout) treeAtAdoption(ctx context.Context, units []adopt.ExistingUnit) (driver.Tree, error) {
+func (co *Checkout) treeAtAdoption(ctx context.Context, units []*resource.AuthoredUnit) (driver.Tree, error) {
 	var oldest *gitstate.Snapshot
 	commit, known := co.store.Known(ctx, "HEAD")
-	for known && slices.ContainsFunc(units, func(u adopt.ExistingUnit) bool { return commit.BlobID(u.File) != "" }) {
+	for known && slices.ContainsFunc(units, func(u *resource.AuthoredUnit) bool { return commit.BlobID(u.File) != "" }) {
 		oldest = commit
 		if len(commit.Parents()) == 0 {
 			break

@@ -94,7 +94,7 @@ func (u TerraformUnit) YAML() string {
 	b.WriteString(head(resource.GVK{APIVersion: resource.UnitAPI, Kind: "Terraform"}, resource.Authored, u.Name))
 	b.WriteString("spec:\n")
 	if u.Existing {
-		b.WriteString("  # The first deployment is blocked if its plan has unreviewed changes. Afterwards this has no effect.\n  existing: true\n")
+		b.WriteString(existingField)
 	}
 	fmt.Fprintf(&b, "  source:\n    path: %s\n", scalar(u.SourcePath))
 	if u.Inputs != nil {

@@ -14,6 +14,8 @@ type Unit struct {
 	Environment, Name string
 	// Kind is one of resource.UnitKinds, SourcePath the directory of its files.
 	Kind, SourcePath string
+	// Existing sets spec.existing, which blocks the first deployment if its plan has unreviewed changes.
+	Existing bool
 	// Registry is where the repository publishes images, as HOST/PATH; "" selects an example address.
 	Registry string
 	// KubeContext and Namespace say where a chart or manifests are deployed; "" selects an example.
@@ -79,8 +81,16 @@ func (u Unit) YAML() string {
 	if u.Manifests != nil {
 		spec = u.Manifests.spec(u)
 	}
-	return head(gvk, resource.Authored, u.Name) + "spec:\n" + u.source(kind.Scaffold.Inputs) + spec + optionalSettings
+	spec = u.source(kind.Scaffold.Inputs) + spec
+	if u.Existing {
+		spec = existingField + spec
+	}
+	return head(gvk, resource.Authored, u.Name) + "spec:\n" + spec + optionalSettings
 }
+
+const existingField = `  # The first deployment is blocked if its plan has unreviewed changes. Afterwards this has no effect.
+  existing: true
+`
 
 func (u Unit) kubeContext() string { return scalar(cmp.Or(u.KubeContext, exampleContext)) }
 

@@ -30,11 +30,11 @@ func (o *globalOptions) printInit(c *cobra.Command, result engine.InitResult, dr
 		o.printVerbatim(strings.Split(releaseExamples, "\n")...)
 	}
 	if result.MarkedExisting > 0 {
-		o.printProse("MARK", wording.Count(result.MarkedExisting, "Unit")+" as existing, because the repository has CI or Atlantis configuration",
+		o.printProse("MARK", wording.Count(result.MarkedExisting, "Unit")+" as existing, because the repository has CI, Atlantis, Argo CD or Flux configuration",
 			"a first deployment that changes anything needs a reviewed plan or an approval")
 	} else if result.Unmarked > 0 {
-		o.printProse("NOTE", "no Unit is marked as existing, because nothing shows that another job has deployed these roots",
-			"if they are deployed, set existing: true in each spec, so that a wrong state or variable blocks the first run")
+		o.printProse("NOTE", "no Unit is marked as existing, because nothing shows that another job has deployed them",
+			"if they are deployed, set existing: true in each spec, so that a wrong state or value blocks the first run")
 	}
 	o.printPending(c, result)
 	o.printWarnings(result.Warnings)

@@ -33,7 +33,9 @@ type Options struct {
 	Workflow bool
 	// Existing lists the Terraform Units that already have a document.
 	Existing []ExistingUnit
-	// AtAdoption, if set, returns the tree of the commit that added the first existing Unit. The tree is nil if no Unit is committed.
+	// HasMarkedUnit reports that a Unit of any kind has spec.existing.
+	HasMarkedUnit bool
+	// AtAdoption, if set, returns the tree of the commit that added the first Unit of any kind. The tree is nil if no Unit is committed.
 	AtAdoption func() (driver.Tree, error)
 	// Unmanaged holds the Project's patterns of directories that get no Unit.
 	Unmanaged []string
@@ -48,10 +50,6 @@ type ExistingUnit struct {
 	// Outputs are the names in its terraform.observeOutputs.
 	Outputs []string
 	Spec    *document.Node
-	// File is the path of its document.
-	File string
-	// MarkedExisting reports that the document has spec.existing.
-	MarkedExisting bool
 }
 
 // A Proposal is the result of Propose: the Units that describe a repository, and the questions and assumptions for the user.
@@ -71,7 +69,9 @@ type Proposal struct {
 	Notes    []scaffold.Note
 	// SharedEnvironments are those of the new and the existing environments that are no stage of a release.
 	SharedEnvironments []string
-	// JobFiles are the CI configurations and scripts, if the repository has CI for other programs.
+	// Automated reports that the repository has or had CI for other programs.
+	Automated bool
+	// JobFiles are the CI configurations and scripts of such a repository.
 	JobFiles []string
 	// SecretAnswers are the answers that hold a secret, and must not be printed.
 	SecretAnswers []string
@@ -185,7 +185,8 @@ func (a *adoption) proposal() Proposal {
 	p.Stages = stages(filter(a.instances, func(in *instance) bool { return !in.skipped() }), empty)
 	p.SharedEnvironments = a.sharedEnvironments(slices.Concat(p.Environments, a.Environments))
 	p.SecretAnswers = a.secretAnswers()
-	if a.Applications.Found && a.hadAutomation() {
+	p.Automated = a.hadAutomation()
+	if p.Automated {
 		p.JobFiles = a.jobFiles()
 	}
 	return p

@@ -60,8 +60,7 @@ func (a *adoption) markDeployed() error {
 
 // hadAutomation reports whether the repository has a CI configuration for other programs, or had one when a Unit was written.
 func (a *adoption) hadAutomation() bool {
-	return slices.ContainsFunc(a.Existing, func(u ExistingUnit) bool { return u.MarkedExisting }) ||
-		slices.ContainsFunc(a.ciFiles(), func(file string) bool { return !a.runsOnlyGitopsctr(file) })
+	return a.HasMarkedUnit || slices.ContainsFunc(a.ciFiles(), func(file string) bool { return !a.runsOnlyGitopsctr(file) })
 }
 
 // predatesAdoption returns a function that reports whether an instance was already in the repository when the first Unit was

@@ -44,8 +44,8 @@ func TestLaterInitMarksOnlyWhatPredatesTheAdoption(t *testing.T) {
 		"skipped/main.tf": partial}
 	now := files{"app/staging.tfbackend": s3Settings("staging"), "skipped/dev.tfbackend": s3Settings("skipped"), "dev/queue/main.tf": s3("queue")}
 	maps.Copy(now, then)
-	p, err := Propose(treeOf(now), Options{Environment: "production",
-		Existing:   []ExistingUnit{{Environment: "dev", Name: "app", SourcePath: "app", MarkedExisting: true}},
+	p, err := Propose(treeOf(now), Options{Environment: "production", HasMarkedUnit: true,
+		Existing:   []ExistingUnit{{Environment: "dev", Name: "app", SourcePath: "app"}},
 		AtAdoption: func() (driver.Tree, error) { return treeWithoutLinks{treeOf(then)}, nil }})
 	if err != nil {
 		t.Fatal(err)

@@ -25,7 +25,7 @@ func ExistingUnits(tree *authored.Tree, layout scaffold.Layout) (existing []Exis
 func Existing(environment string, units map[string]*resource.AuthoredUnit) (existing []ExistingUnit) {
 	for _, name := range slices.Sorted(maps.Keys(units)) {
 		if u := units[name]; u.Kind == "Terraform" {
-			existing = append(existing, ExistingUnit{Environment: environment, Name: name, File: u.File, MarkedExisting: u.Existing(),
+			existing = append(existing, ExistingUnit{Environment: environment, Name: name,
 				SourcePath: u.Spec.Path("source", "path").Str(), Spec: u.Spec, Outputs: u.Spec.Path("terraform", "observeOutputs").Strs()})
 		}
 	}

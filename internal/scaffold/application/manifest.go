@@ -106,6 +106,8 @@ var (
 	documentStart = regexp.MustCompile(`(?m)^---`)
 	// typeFields matches the start of a manifest in a document that cannot be parsed.
 	typeFields = regexp.MustCompile(`(?m)^apiVersion: .*\n(?:.*\n)*?kind: |^kind: .*\n(?:.*\n)*?apiVersion: `)
+	// controllerType matches an object of Argo CD or Flux in such a document.
+	controllerType = regexp.MustCompile(`(?m)^apiVersion: ["']?(argoproj\.io/.*\nkind: ["']?App|\S+\.fluxcd\.io/)`)
 )
 
 // manifestAt reads a file. A missing one has no objects.
@@ -129,6 +131,7 @@ func (f *manifestFile) addDocument(text string) {
 	if yaml.Unmarshal([]byte(text), &fields) != nil {
 		f.invalid = true
 		f.typed = f.typed || typeFields.MatchString(text)
+		f.forController = f.forController || controllerType.MatchString(text)
 	} else if fields != nil {
 		f.addObject(fields)
 	}

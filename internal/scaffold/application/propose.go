@@ -36,6 +36,9 @@ func (s Survey) Propose() (Proposal, error) {
 		}
 	}
 	p.skipOverlaps()
+	if err := p.markDeployed(); err != nil {
+		return Proposal{}, err
+	}
 	p.remark()
 	return p.proposal(), nil
 }
@@ -285,6 +288,11 @@ func (p *proposer) proposal() (proposal Proposal) {
 			missing = append(missing, d.missing()...)
 		default:
 			proposal.Units = append(proposal.Units, d.Unit)
+			if d.Existing {
+				proposal.MarkedExisting++
+			} else if d.source != nil {
+				proposal.Unmarked++
+			}
 		}
 	}
 	proposal.Missing = distinctFlags(missing)

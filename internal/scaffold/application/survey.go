@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/scaffold"
 )
 
@@ -21,8 +22,12 @@ type Survey struct {
 	Answers      Answers
 	// Assignments are the values of --environments. Those with a ROOT limit a source to some environments.
 	Assignments []string
-	// JobFiles are the CI configurations and scripts, if another job may have deployed the application.
+	// Automated reports that the repository has or had CI for other programs.
+	Automated bool
+	// JobFiles are the CI configurations and scripts of such a repository.
 	JobFiles []string
+	// AtAdoption, if set, returns the tree of the commit that added the first Unit of any kind. The tree is nil if no Unit is committed.
+	AtAdoption func() (driver.Tree, error)
 }
 
 // An Environment is an environment of the Project.
@@ -45,7 +50,9 @@ type Proposal struct {
 	Missing []*Flag
 	// Skipped counts the Units that are left out until a note is answered.
 	Skipped int
-	Notes   []scaffold.Note
+	// MarkedExisting counts the Units of charts and manifests that are marked as existing, and Unmarked the others.
+	MarkedExisting, Unmarked int
+	Notes                    []scaffold.Note
 }
 
 // A Pending is a Unit that lacks an answer.

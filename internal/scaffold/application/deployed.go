@@ -1,0 +1,71 @@
+package application
+
+import (
+	"io/fs"
+	"path"
+	"slices"
+)
+
+// markDeployed marks the drafts whose objects a job, Argo CD or Flux may have deployed. Those can set values in ways that init
+// cannot read, so the first deployment must compare the Unit with the cluster (docs/spec/adoption.md).
+func (p *proposer) markDeployed() error {
+	drafts := filter(p.drafts, func(d *draft) bool { return d.source != nil })
+	if len(drafts) == 0 || (!p.Automated && !p.Repository.hasControllerObjects()) {
+		return nil
+	}
+	existed, err := p.existedAtAdoption()
+	if err != nil {
+		return err
+	}
+	// An environment that the first init left out is still as old as its overlays and values files.
+	hadFiles := map[string]bool{}
+	for _, d := range drafts {
+		if slices.ContainsFunc(p.environmentFiles(d), existed) {
+			hadFiles[d.Environment] = true
+		}
+	}
+	for _, d := range drafts {
+		hadEnvironment := hadFiles[d.Environment] || existed(path.Join(p.Repository.scope.Layout.EnvironmentsPath, d.Environment))
+		d.Existing = hadEnvironment && slices.ContainsFunc(p.sourceFiles(d), existed)
+	}
+	return nil
+}
+
+// hasControllerObjects reports whether any file configures Argo CD or Flux.
+func (r *Repository) hasControllerObjects() bool {
+	return slices.ContainsFunc(r.yamlFiles, func(file string) bool { return r.manifestAt(file).forController })
+}
+
+// existedAtAdoption returns a function that reports whether a path was in the repository when the first Unit was committed.
+// Until then, every path counts.
+func (s Survey) existedAtAdoption() (func(name string) bool, error) {
+	always := func(string) bool { return true }
+	if s.AtAdoption == nil {
+		return always, nil
+	}
+	tree, err := s.AtAdoption()
+	if tree == nil || err != nil {
+		return always, err
+	}
+	return func(name string) bool {
+		_, err := fs.Stat(tree, name)
+		return err == nil
+	}, nil
+}
+
+// sourceFiles returns the files of which any one shows that a draft's source exists.
+func (p *proposer) sourceFiles(d *draft) []string {
+	switch d.source.form {
+	case chartForm:
+		return []string{path.Join(d.source.dir, chartFile)}
+	case overlayForm:
+		return kustomizationFiles(d.source.dir)
+	}
+	return p.Repository.plainSetAt(d.source.dir, d.Environment, p.names).files
+}
+
+// environmentFiles returns the files of a draft that are named after its environment.
+func (p *proposer) environmentFiles(d *draft) []string {
+	isNamed := func(file string) bool { return d.source.environment != "" || p.names.ofFile(file) == d.Environment }
+	return append(filter(p.sourceFiles(d), isNamed), valuesFilesIn(d.document)...)
+}
