@@ -145,9 +145,14 @@ func Tally(run Run) string {
 
 // Named returns the names of the Units with one of the outcomes, in order. The result is never nil.
 func Named(run Run, outcomes ...Outcome) []string {
+	return Matching(run, func(u UnitResult) bool { return slices.Contains(outcomes, u.Outcome) })
+}
+
+// Matching returns the names of the run's Units that match, in order. The result is never nil.
+func Matching(run Run, matches func(UnitResult) bool) []string {
 	names := []string{}
 	for _, u := range run.Units {
-		if slices.Contains(outcomes, u.Outcome) {
+		if matches(u) {
 			names = append(names, u.Unit)
 		}
 	}

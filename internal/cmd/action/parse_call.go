@@ -219,3 +219,14 @@ func (in inputs) reviewPolicy(r Request) review.Policy {
 	policy.SourceBranch = cmp.Or(strings.TrimPrefix(in.text("source-branch"), "refs/heads/"), in.event.deployedBranch())
 	return policy
 }
+
+// failOn parses the input fail-on.
+func (in inputs) failOn() params.FailOn {
+	// A verify that the user did not name follows the step's converge, which is the operation that "destroy" is meant for.
+	followsConverge := in.op == params.Verify && in.get("operation") != string(params.Verify)
+	checksPlans := followsConverge || params.Named("plan-check").InputOf(in.op)
+	names := in.names("fail-on", cmp.Or(in.text("fail-on"), params.Named("fail-on").Default))
+	failOn, err := params.ParseFailOn(in.op, names, checksPlans)
+	in.reject(err)
+	return failOn
+}

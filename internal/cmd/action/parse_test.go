@@ -88,7 +88,7 @@ func TestParse(t *testing.T) {
 			"push converges what the commit says",
 			map[string]string{"environment": "dev", "working-directory": "app", "fail-on": "waiting, drift", "dry": "false"},
 			Event{Name: "push", SHA: "abc"},
-			Job{Requests: []Request{{Operation: params.Converge, Environment: "dev", Call: callOf(nil, &converge.Request{ApplyRequest: commit}), Trust: abc, Settings: params.Settings{Directory: "/repo/app"}, Reporting: Reporting{FailOn: FailOn{Waiting: true, Drift: true}}}}},
+			Job{Requests: []Request{{Operation: params.Converge, Environment: "dev", Call: callOf(nil, &converge.Request{ApplyRequest: commit}), Trust: abc, Settings: params.Settings{Directory: "/repo/app"}, Reporting: Reporting{FailOn: params.FailOn{Waiting: true, Drift: true}}}}},
 		},
 		{
 			"files of a push",
@@ -154,7 +154,7 @@ func TestParse(t *testing.T) {
 			"named verify fails on drift",
 			map[string]string{"operation": "verify", "environment": "dev", "unit": "a"},
 			Event{Name: "schedule", SHA: "abc"},
-			Job{Requests: []Request{{Operation: params.Verify, Environment: "dev", Call: callOf(nil, &reconcile.VerifyRequest{Target: dev, Units: []string{"a"}}), Trust: abc, Settings: repo, Reporting: Reporting{FailOn: FailOn{Drift: true}}}}},
+			Job{Requests: []Request{{Operation: params.Verify, Environment: "dev", Call: callOf(nil, &reconcile.VerifyRequest{Target: dev, Units: []string{"a"}}), Trust: abc, Settings: repo, Reporting: Reporting{FailOn: params.FailOn{Drift: true}}}}},
 		},
 		{
 			"unused inputs cause warnings",

@@ -28,7 +28,7 @@ type Request struct {
 
 // Reporting holds the options that control how the step reports a result.
 type Reporting struct {
-	FailOn FailOn
+	FailOn params.FailOn
 	// CommentMode is update, changes, recreate or off.
 	CommentMode string
 	// ReportDir receives plan files. It is absolute or relative to Directory.

@@ -8,21 +8,9 @@ import (
 	"testing"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
-	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/forge/forgetest"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
-	"github.com/gitopsctr/gitopsctr/internal/report"
 )
-
-func TestFailOnDestroyIgnoresSupersededFiles(t *testing.T) {
-	run := report.Run{Units: []report.UnitResult{
-		{Unit: "db", Outcome: report.Planned, Changes: driver.Changes{Replace: 1}},
-		{Unit: "site", Outcome: report.Planned, Changes: driver.Changes{Destroy: 2, Superseded: 2}},
-	}}
-	if want, got := "the plan destroys or replaces resources of db", planForbidden(run, FailOn{Destroy: true}); want != got {
-		t.Errorf("want %q, got %q", want, got)
-	}
-}
 
 func TestInvalidReviewInputs(t *testing.T) {
 	for name, value := range map[string]string{"reviewed-plan": "required", "approve": "true", "reviewed": "missing.json"} {

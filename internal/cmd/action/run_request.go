@@ -55,7 +55,7 @@ func (s *step) runRequest(ctx context.Context, req Request, requestCount int, op
 		code = s.fail(bus, err)
 	} else if run.Result == report.RunFailed {
 		code = exitFailed
-	} else if problems := forbidden(done, req.FailOn); len(problems) > 0 {
+	} else if problems := req.FailOn.StepProblems(done.Outcome); len(problems) > 0 {
 		code = exitFailed
 		run.Problems = append(run.Problems, problems...)
 		s.raise(bus, problems...)

@@ -1,0 +1,105 @@
+package params
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+)
+
+// FailOn selects the outcomes that fail a step or a command although its operation succeeded. The option fail-on describes them.
+type FailOn struct {
+	Unpublished, Stuck, Stale, Waiting, Drift, Destroy, Unplanned bool
+	// Idle fails a manual run that deployed and proposed nothing because Units are waiting.
+	Idle bool
+	// ExceptLeftOut exempts from Unpublished a run that deployed around held services, and ExceptHeld also one that found only those.
+	ExceptLeftOut, ExceptHeld bool
+}
+
+// ParseFailOn parses the elements of fail-on for an operation. checksPlans reports whether the step or command plans or deploys Units,
+// without which destroy would have no effect.
+func ParseFailOn(op Operation, names []string, checksPlans bool) (FailOn, *Error) {
+	var f FailOn
+	outcomes := map[string]*bool{"failed": new(bool), "unpublished": &f.Unpublished, "stuck": &f.Stuck, "waiting": &f.Waiting,
+		"stale": &f.Stale, "drift": &f.Drift, "destroy": &f.Destroy, "unplanned": &f.Unplanned}
+	for _, name := range names {
+		problem := fmt.Sprintf("has the element %q", name)
+		unused := fmt.Sprintf("%s, which the operation %s does not use", problem, op)
+		switch {
+		case outcomes[name] == nil:
+			return FailOn{}, &Error{Invalid, "fail-on",
+				problem + "; use failed, unpublished, stuck, stale, waiting, drift, destroy and unplanned, separated by commas"}
+		case name == "destroy" && !checksPlans:
+			return FailOn{}, &Error{Invalid, "fail-on", unused + "; it is for plan and the operations that deploy"}
+		case name == "unplanned" && op != Plan:
+			return FailOn{}, &Error{Invalid, "fail-on", unused + "; it is for plan"}
+		}
+		*outcomes[name] = true
+	}
+	return f, nil
+}
+
+// StepProblems returns an error-level problem for each forbidden outcome of an Action step whose operation has succeeded.
+func (f FailOn) StepProblems(done operation.Outcome) []report.Problem {
+	return f.problems(done, "this step", "the input fail-on")
+}
+
+// problems lists the forbidden outcomes. Their messages say that subject fails, and refer to the option in the given words.
+func (f FailOn) problems(done operation.Outcome, subject, option string) []report.Problem {
+	run := done.Run
+	var out []report.Problem
+	add := func(format string, values ...any) {
+		out = append(out, report.Problem{Severity: report.Error, Message: fmt.Sprintf(format, values...) + " (see " + option + ")"})
+	}
+	if run.Operation == string(Plan) {
+		if text := f.inPlan(run); text != "" {
+			add("%s", text)
+		}
+		return out
+	}
+	stuck := report.Matching(run, func(u report.UnitResult) bool { return u.Stuck && u.Outcome == report.Waiting })
+	onlyWaited := run.Result == report.RunWaiting && len(run.DriversRan) == 0 && done.Publication.CandidateRef == ""
+	switch waiting := report.Named(run, report.Waiting); {
+	case f.Waiting && run.Result == report.RunWaiting:
+		add("units that wait fail %s: %s", subject, strings.Join(waiting, ", "))
+	case f.Stuck && len(stuck) > 0:
+		add("units that need manual recovery fail %s: %s", subject, strings.Join(stuck, ", "))
+	case f.Idle && onlyWaited:
+		out = append(out, report.Problem{Severity: report.Error, Message: "nothing was deployed, because units wait: " + strings.Join(waiting, ", ")})
+	}
+	if f.Drift && run.Result == report.RunDrifted {
+		add("units that have drifted fail %s: %s", subject, strings.Join(report.Named(run, report.Drifted), ", "))
+	}
+	if f.Stale && run.Result == report.RunStale {
+		add("a newer commit was already applied, which fails %s", subject)
+	}
+	if f.Unpublished {
+		deployedOthers := len(run.LeftOut) > 0 && !run.Stopped
+		exempt := f.ExceptHeld || (f.ExceptLeftOut && deployedOthers)
+		switch p := done.Publication; {
+		case run.Result == report.RunHeld && !exempt:
+			add("some changes were not deployed, which fails %s", subject)
+		case p.CandidateRef != "" && p.Status == "manual":
+			add("no pull request was opened for %s, which fails %s: open it by hand, or grant the permission named in the log",
+				p.CandidateRef, subject)
+		}
+	}
+	return out
+}
+
+// inPlan describes the forbidden outcomes of a plan, or returns "".
+func (f FailOn) inPlan(run report.Run) string {
+	var parts []string
+	if waiting := report.Named(run, report.Waiting); f.Waiting && len(waiting) > 0 {
+		parts = append(parts, "units wait: "+strings.Join(waiting, ", "))
+	}
+	destroys := func(u report.UnitResult) bool { return u.Losses() > u.Changes.Superseded || u.Teardown() }
+	if units := report.Matching(run, destroys); f.Destroy && len(units) > 0 {
+		parts = append(parts, "the plan destroys or replaces resources of "+strings.Join(units, ", "))
+	}
+	if units := report.Matching(run, report.UnitResult.Unplanned); f.Unplanned && len(units) > 0 {
+		parts = append(parts, "changed units could not be planned: "+strings.Join(units, ", "))
+	}
+	return strings.Join(parts, "; ")
+}

@@ -1,0 +1,24 @@
+package params_test
+
+import (
+	"testing"
+
+	"github.com/google/go-cmp/cmp"
+
+	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+)
+
+func TestFailOnDestroyIgnoresSupersededFiles(t *testing.T) {
+	t.Parallel()
+	run := report.Run{Operation: "plan", Units: []report.UnitResult{
+		{Unit: "db", Outcome: report.Planned, Changes: driver.Changes{Replace: 1}},
+		{Unit: "site", Outcome: report.Planned, Changes: driver.Changes{Destroy: 2, Superseded: 2}},
+	}}
+	want := []report.Problem{{Severity: report.Error, Message: "the plan destroys or replaces resources of db (see the input fail-on)"}}
+	if diff := cmp.Diff(want, params.FailOn{Destroy: true}.StepProblems(operation.Outcome{Run: run})); diff != "" {
+		t.Errorf("(-want +got):\n%s", diff)
+	}
+}
