@@ -157,12 +157,9 @@ func userDir(s *cli.IO, variable, fallback string) string {
 
 // controller identifies this program in Receipts (docs/spec/documents.md, section 7).
 func controller(s *cli.IO) runner.Controller {
-	c := runner.Controller{Version: cli.Version, Revision: s.Getenv("GITHUB_SHA")}
-	if id := s.Getenv("GITHUB_RUN_ID"); id != "" {
-		c.WorkflowURL = cmp.Or(s.Getenv("GITHUB_SERVER_URL"),
-			"https://github.com") + "/" + s.Getenv("GITHUB_REPOSITORY") + "/actions/runs/" + id
-	}
-	c.By = cmp.Or(s.Getenv("GITHUB_ACTOR"), s.Getenv("USER"), s.Getenv("LOGNAME"))
+	job := currentJob(s)
+	c := runner.Controller{Version: cli.Version, Revision: s.Getenv("GITHUB_SHA"), WorkflowURL: job.url}
+	c.By = cmp.Or(job.user, s.Getenv("USER"), s.Getenv("LOGNAME"))
 	if c.By != "" && c.WorkflowURL != "" {
 		c.By += " in " + c.WorkflowURL
 	}

@@ -56,7 +56,7 @@ func (b *Blocks) Add(ctx context.Context, s *environment.Scope, l *resource.Effe
 	}
 	text += "\nThen release the Unit: " + leases.ConfirmCommand(s.Environment, u.Name)
 	if b.Leases.RunURL != "" {
-		text += "\nThe job's disk goes away with the job: keep the file with actions/upload-artifact in a step with `if: failure() || cancelled()`, see docs/guides/troubleshooting.md. It may contain secrets." +
+		text += "\nThe job's disk goes away with the job: keep the file as an artifact, on GitHub with actions/upload-artifact in a step with `if: failure() || cancelled()`, see docs/guides/troubleshooting.md. It may contain secrets." +
 			"\nDownload that artifact before you re-run the workflow: a re-run makes it inaccessible."
 	}
 	if l != nil {
