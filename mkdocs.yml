@@ -74,6 +74,7 @@ nav:
       - guides/workflow.md
       - guides/cloud-login.md
       - guides/runners.md
+      - guides/other-ci.md
       - guides/pull-requests.md
       - guides/previews.md
       - guides/review.md

@@ -29,6 +29,8 @@ type UnitResult struct {
 	State      State
 	// Stuck marks a waiting Unit that needs an operator, because of an abandoned lease or unsaved state.
 	Stuck bool
+	// Locked marks a Unit that a deployment left waiting because of the lease of another run.
+	Locked bool
 	// Restamped marks a Unit that did not run because its new desired document is equivalent to the deployed one. Its last result was
 	// recorded again for the new document.
 	Restamped bool

@@ -83,7 +83,10 @@ var (
 	flagsOfBranches  = []string{"desired-ref", "observed-ref", "candidate-ref"}
 	// flagsOfSources take commits of the source.
 	flagsOfSources = []string{"source-revision", "hotfix"}
-	flagsOfChoices = map[string][]string{"change-gate": {"none", "pullRequest"}, "write-format": {"yaml", "json"}}
+	flagsOfChoices = map[string][]string{
+		"change-gate": {"none", "pullRequest"}, "write-format": {"yaml", "json"},
+		"fail-on": {"waiting", "stuck", "unpublished", "stale", "destroy"},
+	}
 )
 
 // completeFlags registers the flag completions of a command and its subcommands.

@@ -22,7 +22,7 @@ func newConverge(o *globalOptions) *cobra.Command {
 then deploys every Unit that is not clean. Producers run before their consumers,
 and independent Units run in parallel. Each Receipt is published as soon as its
 Unit finishes. If a Unit is still waiting at the end, the report gives the
-reason and the exit code is 0.
+reason. The exit code is then 0, unless you pass --fail-on waiting.
 
 Use -f to select other documents, or --authored=false to deploy the desired
 branch as it is. If the Environment has the policy changesBy: promotion,
@@ -61,7 +61,7 @@ a terminal.`,
 	c.Flag("stack").Usage = "only the Units of this Stack and their producers (repeatable)"
 	yesFlag(c, &yes)
 	c.Flags().BoolVar(&dryRun, "dry-run", false, "plan the documents instead of deploying them")
-	for _, name := range []string{"reviewed", "approve", "fail-on-destroy", "repair-drift"} { // a plan would ignore these
+	for _, name := range []string{"reviewed", "approve", "fail-on", "fail-on-destroy", "repair-drift"} { // a plan would ignore these
 		c.MarkFlagsMutuallyExclusive("dry-run", name)
 	}
 	return c

@@ -26,6 +26,8 @@ func (o *globalOptions) bind(c *cobra.Command, op params.Operation, fields param
 	if fields["stacks"] != nil {
 		fields["service"] = &o.services
 	}
+	var failOn []string
+	fields["fail-on"] = &failOn
 	maps.DeleteFunc(fields, func(name string, _ any) bool { return !params.Named(name).FlagOf(op) })
 	addFlags(c, fields)
 	if runsDrivers := fields["terraform"] != nil; runsDrivers {
@@ -38,7 +40,7 @@ func (o *globalOptions) bind(c *cobra.Command, op params.Operation, fields param
 			annotate(c, needsEnvironment, "yes")
 		}
 		splitNameLists(fields)
-		return o.checkFlags(c, op)
+		return o.refuse(c, cmp.Or(checkFlags(c, op), o.setFailOn(c, op, failOn)))
 	}
 }
 
@@ -51,15 +53,19 @@ func splitNameLists(fields params.Fields) {
 	}
 }
 
-// checkFlags returns a usage error if the given flags break a rule of the operation.
-func (o *globalOptions) checkFlags(c *cobra.Command, op params.Operation) error {
-	invalid := params.CheckFlags(op, func(option string) string {
+// checkFlags returns the first rule of the operation that the given flags break, or nil.
+func checkFlags(c *cobra.Command, op params.Operation) *params.Error {
+	return params.CheckFlags(op, func(option string) string {
 		flag := c.Flags().Lookup(params.Named(option).FlagName())
 		if flag == nil || !flag.Changed || flag.Value.String() == emptyList {
 			return ""
 		}
 		return flag.Value.String()
 	})
+}
+
+// refuse returns the usage error for an invalid flag, or nil if there is none.
+func (o *globalOptions) refuse(c *cobra.Command, invalid *params.Error) error {
 	if invalid == nil {
 		return nil
 	}

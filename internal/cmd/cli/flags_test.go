@@ -33,6 +33,9 @@ func TestCommandsHaveTheirOptions(t *testing.T) {
 		if d, err := time.ParseDuration(want); err == nil {
 			want = d.String()
 		}
+		if o.Name == "fail-on" {
+			want = emptyList // only the input has a default
+		}
 		for _, op := range slices.Concat(o.For, o.CLIOnly) {
 			if f := findCommand(t, cmp.Or(paths[op], string(op))).Flag(o.FlagName()); f == nil || want != "" && want != f.DefValue {
 				t.Errorf("%s: want --%s with default %q, got %+v", op, o.FlagName(), want, f)

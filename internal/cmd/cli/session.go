@@ -56,6 +56,7 @@ type globalOptions struct {
 	brief    bool // print brief output, also without a terminal
 	settings params.Settings
 	review   params.Review
+	failOn   params.FailOn
 	// services are the values of --service. The command expands them into its request with Engine.Services.
 	services []string
 	// log receives the events of the command. It is nil until run has been called.
@@ -115,10 +116,16 @@ func (o *globalOptions) run(c *cobra.Command, prompt *prompt,
 		e.Complete(c.Context(), &outcome.Run)
 	}
 	outcome.Run, err = e.Redact(outcome.Run, err)
+	var forbidden []report.Problem
+	if err == nil { // as in the Action, a forbidden outcome keeps its result and its outputs
+		forbidden = o.failOn.CommandProblems(outcome)
+		outcome.Run.Problems = append(outcome.Run.Problems, forbidden...)
+		o.warnOfLockedUnits(c, bus, outcome.Run)
+	}
 	if printErr := o.printRun(c, outcome.Run, err); printErr != nil || err != nil {
 		return errors.Join(err, printErr)
 	}
-	return o.writeOutputs(outcome)
+	return errors.Join(o.writeOutputs(outcome), failureOf(forbidden))
 }
 
 // enforceReview validates the review flags and makes the engine enforce them.

@@ -45,6 +45,11 @@ func (f FailOn) StepProblems(done operation.Outcome) []report.Problem {
 	return f.problems(done, "this step", "the input fail-on")
 }
 
+// CommandProblems is like StepProblems, for a command of the CLI.
+func (f FailOn) CommandProblems(done operation.Outcome) []report.Problem {
+	return f.problems(done, "this command", "--fail-on")
+}
+
 // problems lists the forbidden outcomes. Their messages say that subject fails, and refer to the option in the given words.
 func (f FailOn) problems(done operation.Outcome, subject, option string) []report.Problem {
 	run := done.Run

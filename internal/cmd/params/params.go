@@ -61,8 +61,8 @@ var (
 	selecting = ops{Converge, Reconcile, Promote, Rollback, Plan, Verify, Hold, LiftHold, Recover, Status}
 	// targeting operations take an environment and the names of its branches.
 	targeting = ops{Prepare, Apply, Converge, Reconcile, Rollback, Plan, Verify, Hold, LiftHold, Delete, Recover, Status, Get}
-	// ending operations end with outcomes that the input fail-on can turn into failures.
-	ending = ops{Apply, Converge, Reconcile, Promote, Rollback, Plan, Verify, Delete, Recover}
+	// deploying operations have a command that can deploy Units.
+	deploying = ops{Converge, Reconcile, Promote, Rollback}
 	// publishing operations write to the desired branch.
 	publishing = ops{Apply, Converge, Promote, Rollback, Delete}
 	// thenConverging are the operations that are followed by a converge in the Action, but not in the CLI.
@@ -76,7 +76,8 @@ type Option struct {
 	// LongFlag is a second name of the flag, which the help lists too.
 	LongFlag string
 	// Group is its section in the help and the manual.
-	Group   string
+	Group string
+	// Default is the value of an option that is not set. A repeatable flag has none, even if its input does.
 	Default string
 	// InPolicy marks an option that the Environment's policy can also set. Its field stays empty unless the user sets it, so
 	// that the policy takes precedence over Default.

@@ -119,6 +119,7 @@ func (e *Executor) lockFailure(ctx context.Context, t Task, err error) report.Un
 	result := notStarted(t, "", false)
 	if locked, ok := errors.AsType[*lease.LockedError](err); ok {
 		result.Reason = e.Leases.Reason(ctx, t.view.Scope, locked.Lease, t.Unit.Metadata.UID)
+		result.Locked = true
 		result.Stuck = e.Leases.Stuck(ctx, locked.Lease)
 		return result
 	}

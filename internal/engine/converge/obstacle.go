@@ -74,6 +74,7 @@ func (u idleUnit) describe(c cause, r *report.UnitResult) {
 		r.Outcome = report.Waiting // MarkProposed has set the reason
 	case changeLocked:
 		r.Outcome, r.Reason = report.Waiting, "its change waits for a lock: "+u.lock.Reason
+		r.Locked = true
 		r.Stuck = u.lock.Stuck
 	case producerBlocked:
 		r.Outcome, r.Reason = report.Waiting, "the plan of its producer "+u.stoppedProducer+" is blocked"

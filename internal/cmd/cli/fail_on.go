@@ -1,0 +1,51 @@
+package cli
+
+import (
+	"errors"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+)
+
+// setFailOn parses the values of --fail-on.
+func (o *globalOptions) setFailOn(c *cobra.Command, op params.Operation, names []string) *params.Error {
+	for i, name := range names {
+		names[i] = strings.TrimSpace(name)
+	}
+	failOn, invalid := params.ParseFailOn(op, names, true)
+	if invalid != nil {
+		return invalid
+	}
+	onlyPublishes := c.Flag("converge") != nil && !flagIsSet(c, "converge")
+	if failOn.Destroy && onlyPublishes {
+		return &params.Error{Kind: params.Conflict, Option: "fail-on", Problem: "destroy requires --converge"}
+	}
+	o.failOn = failOn
+	o.review.ForbidDestroy = o.review.ForbidDestroy || failOn.Destroy
+	return nil
+}
+
+// failureOf returns the problems as the error of a command, or nil if there are none.
+func failureOf(problems []report.Problem) error {
+	var errs []error
+	for _, p := range problems {
+		errs = append(errs, errors.New(p.Message))
+	}
+	return errors.Join(errs...)
+}
+
+// warnOfLockedUnits warns that a command succeeds although leases have stopped Units. After a killed job, every later job would
+// otherwise pass without deploying them. A user at a terminal has just read that they wait.
+func (o *globalOptions) warnOfLockedUnits(c *cobra.Command, sink report.Sink, run report.Run) {
+	locked := report.Matching(run, func(u report.UnitResult) bool { return u.Locked })
+	if len(locked) == 0 || c.Flags().Changed("fail-on") || o.live() {
+		return
+	}
+	sink.Event(report.Problem{Severity: report.Warning,
+		Message: "the lease of another run has stopped " + wording.Some(locked, 10) + ", but the exit code is 0",
+		Fix:     "to fail instead, pass --fail-on waiting"})
+}
