@@ -2,14 +2,16 @@
 version: 2
 project_name: gitopsctr
 
+env: [CGO_ENABLED=0]
+
+# Every platform's job runs these. The light build has the same commands, and compiles in a third of the time.
 before:
   hooks:
-    - sh -c 'go test ./internal/cmd/cli -run TestManPages -man "$PWD/dist-extra/man"'
-    - sh -c "mkdir -p dist-extra/completions && for s in bash zsh fish; do go run . completion $s > dist-extra/completions/gitopsctr.$s; done"
+    - sh -c 'go test -trimpath -vet=off ./internal/cmd/cli -run TestManPages -man "$PWD/dist-extra/man"'
+    - sh -c "mkdir -p dist-extra/completions && for s in bash zsh fish; do go run -trimpath -tags light . completion $s > dist-extra/completions/gitopsctr.$s || exit; done"
 
 builds:
-  - env: [CGO_ENABLED=0]
-    flags: [-trimpath]
+  - flags: [-trimpath]
     ldflags:
       - -s -w -X github.com/gitopsctr/gitopsctr/internal/cmd/cli.Version=v{{ .Version }}
       - -X github.com/gitopsctr/gitopsctr/internal/scaffold.release={{ envOrDefault "GITHUB_REPOSITORY" "gitopsctr/gitopsctr" }}@v{{ .Version }}
@@ -31,18 +33,12 @@ archives:
       - src: dist-extra/completions/*
         dst: completions
 
+# Each job has only one archive, so hack/release/sign.sh writes the checksums of all.
 checksum:
-  name_template: checksums.txt
+  disable: true
 
 sboms:
   - artifacts: archive
-
-# The checksums vouch for every archive and SBOM, and this for the checksums.
-signs:
-  - artifacts: checksum
-    cmd: sh
-    signature: "${artifact}.sigstore.json"
-    args: [hack/release/sign.sh, "${artifact}", "${signature}"]
 
 snapshot:
   version_template: 0.0.0

@@ -172,10 +172,53 @@ jobs:
           subject-digest: ${{ steps.join.outputs.digest }}
           push-to-registry: true
 
-  binaries:
+  # Each platform has its own job. On the runner of a private repository, one takes about ten minutes and 1.7 GB of build cache, so
+  # six would exhaust its time and its disk.
+  archive:
     needs: check
+    strategy:
+      matrix:
+        os: [linux, darwin, windows]
+        arch: [amd64, arm64]
     runs-on: ubuntu-latest
     timeout-minutes: 60
+    permissions:
+      contents: read
+    steps:
+      - uses: actions/checkout@v7
+        with:
+          persist-credentials: false
+      - id: versions
+        run: bash hack/release/versions.sh >>"$GITHUB_OUTPUT"
+      - uses: actions/setup-go@v6
+        with:
+          go-version: ${{ steps.versions.outputs.go }}
+          cache: false # it has the objects of the tests, which no archive uses
+      - uses: anchore/sbom-action/download-syft@v0
+        with:
+          syft-version: ${{ steps.versions.outputs.syft }}
+      - uses: goreleaser/goreleaser-action@v6
+        with:
+          version: ${{ steps.versions.outputs.goreleaser }}
+          install-only: true
+      - name: Give GoReleaser the version as a local tag
+        run: git tag "$VERSION"
+      - name: Build the archive and its SBOM
+        env:
+          PLATFORM: ${{ matrix.os }}/${{ matrix.arch }}
+        run: bash hack/release/archive.sh "$PLATFORM"
+      - uses: actions/upload-artifact@v7
+        with:
+          name: archive-${{ matrix.os }}-${{ matrix.arch }}
+          path: |
+            dist/*.tar.gz*
+            dist/*.zip*
+          if-no-files-found: error
+
+  binaries:
+    needs: archive
+    runs-on: ubuntu-latest
+    timeout-minutes: 15
     permissions:
       contents: read
       id-token: write
@@ -184,30 +227,27 @@ jobs:
       - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - name: Give GoReleaser the version as a local tag
-        run: git tag "$VERSION"
-      - uses: actions/setup-go@v6
+      - id: versions
+        run: bash hack/release/versions.sh >>"$GITHUB_OUTPUT"
+      # Cosign 3 needs version 4 of the installer, which has no tag v4.
+      - uses: sigstore/cosign-installer@v4.1.2
         with:
-          go-version-file: go.mod
-      # For the SBOM of each archive.
-      - uses: anchore/sbom-action/download-syft@v0
-      # For the signature of the checksums.
-      - uses: sigstore/cosign-installer@v3
-      - uses: goreleaser/goreleaser-action@v6
+          cosign-release: ${{ steps.versions.outputs.cosign }}
+      - uses: actions/download-artifact@v8
         with:
-          version: "~> v2"
-          args: release --clean --skip=publish
+          path: dist
+          pattern: archive-*
+          merge-multiple: true
+      - name: Sign the checksums
+        run: bash hack/release/sign.sh dist
       - if: env.ATTEST == 'true'
         uses: actions/attest@v4
         with:
           subject-checksums: dist/checksums.txt
       - uses: actions/upload-artifact@v7
         with:
-          name: archives
-          path: |
-            dist/*.tar.gz*
-            dist/*.zip*
-            dist/checksums.txt*
+          name: archive-checksums
+          path: dist/checksums.txt*
           if-no-files-found: error
 
   publish:
@@ -220,8 +260,9 @@ jobs:
       - uses: actions/checkout@v7
       - uses: actions/download-artifact@v8
         with:
-          name: archives
           path: dist
+          pattern: archive-*
+          merge-multiple: true
       # A new package may be private, and a runner pulls the image of an Action without logging in.
       - name: Require an image that runners can pull
         if: vars.IMAGE_REGISTRY == ''

@@ -13,15 +13,14 @@ need_terraform
 
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
-config=.goreleaser.yaml
 if [ "$#" -gt 0 ]; then
-    config=$work/goreleaser.yaml
-    targets=$(printf '%s, ' "${@//\//_}")
-    sed -e "s/^    goos: .*/    targets: [${targets%, }]/" -e '/^    goarch:/d' .goreleaser.yaml >"$config"
+    platforms=$(printf '%s,' "$@")
+    bash hack/release/archive.sh "${platforms%,}" --snapshot
+else
+    goreleaser release --snapshot --clean --timeout 3h
 fi
 (cd "$work" && COSIGN_PASSWORD='' cosign generate-key-pair)
-# In the workflow no shell starts GoReleaser, so PWD is not set.
-env -u PWD COSIGN_PASSWORD='' COSIGN_KEY="$work/cosign.key" goreleaser release --snapshot --clean --config "$config"
+COSIGN_PASSWORD='' COSIGN_KEY="$work/cosign.key" bash hack/release/sign.sh dist
 
 cd dist
 sha256sum --check checksums.txt

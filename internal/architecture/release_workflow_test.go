@@ -1,0 +1,65 @@
+package architecture
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// A releaseJob is a job of the Release workflow.
+type releaseJob struct {
+	Strategy struct {
+		Matrix struct{ OS, Arch []string }
+	}
+	Steps []struct {
+		Uses string
+		With map[string]string
+	}
+}
+
+func releaseJobs(t *testing.T) map[string]releaseJob {
+	t.Helper()
+	var workflow struct{ Jobs map[string]releaseJob }
+	readYAML(t, "../../.github/workflows/release.yml", &workflow)
+	return workflow.Jobs
+}
+
+func TestReleaseHasAJobForEachArchive(t *testing.T) {
+	t.Parallel()
+	matrix := releaseJobs(t)["archive"].Strategy.Matrix
+	for _, a := range archives(t) {
+		if !slices.Contains(matrix.OS, a.system) || !slices.Contains(matrix.Arch, a.machine) {
+			t.Errorf("no job builds %s", a.name)
+		}
+	}
+}
+
+// An installer whose input is empty would take another version, without an error.
+func TestReleasePinsItsTools(t *testing.T) {
+	t.Parallel()
+	versions, err := runIn(t, "../..", nil, "bash", "hack/release/versions.sh")
+	if err != nil {
+		t.Fatalf("%v:\n%s", err, versions)
+	}
+	inputs := map[string]map[string]string{}
+	for _, job := range releaseJobs(t) {
+		for _, step := range job.Steps {
+			action, _, _ := strings.Cut(step.Uses, "@")
+			inputs[action] = step.With
+		}
+	}
+	for tool, installer := range map[string]struct{ action, input string }{
+		"go":         {"actions/setup-go", "go-version"},
+		"cosign":     {"sigstore/cosign-installer", "cosign-release"},
+		"goreleaser": {"goreleaser/goreleaser-action", "version"},
+		"syft":       {"anchore/sbom-action/download-syft", "syft-version"},
+	} {
+		if !regexp.MustCompile(`(?m)^` + tool + `=v?\d+\.\d+\.\d+$`).MatchString(versions) {
+			t.Errorf("want an exact version of %s, got:\n%s", tool, versions)
+		}
+		if want, got := "${{ steps.versions.outputs."+tool+" }}", inputs[installer.action][installer.input]; want != got {
+			t.Errorf("%s: want %s: %s, got %q", installer.action, installer.input, want, got)
+		}
+	}
+}
