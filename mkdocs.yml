@@ -83,6 +83,7 @@ nav:
       - guides/drift.md
       - guides/deletion.md
       - guides/troubleshooting.md
+      - guides/runbooks.md
       - guides/security.md
       - guides/upgrading.md
   - Reference:
