@@ -127,19 +127,14 @@ func generatedDir(dir string, block cty.Value) string {
 	return at
 }
 
-// add records the unit or nested stack that a block generates. kind is "unit" or "stack", and place names the block in messages. If the
-// block's path cannot be computed, add falls back to the units that an earlier run of Terragrunt has generated. Without any, it lists
-// the block as opaque.
+// add records the unit or nested stack that a block generates. kind is "unit" or "stack", and place names the block in messages.
 func (s *stack) add(c *component, kind, place string) {
 	e := c.origin[len(c.origin)-1]
 	if text(field(c.block, "enabled")) == "false" {
 		return
 	}
 	if c.dir == "" {
-		s.mayBeStale = true
-		if !s.addPresentUnits(path.Join(e.unit, StackDir), c.origin) {
-			s.opaque = append(s.opaque, place)
-		}
+		s.addUnpredictable(e.unit, c, place)
 		return
 	}
 	s.generated[c.dir] = true
@@ -155,7 +150,19 @@ func (s *stack) add(c *component, kind, place string) {
 	case len(c.origin) < maxNesting && s.exists(path.Join(c.dir, StackFile)):
 		s.mayBeStale = s.mayBeStale || c.template == ""
 		s.expand(c)
+		if len(fields(field(c.block, "autoinclude"))) > 0 { // it may add units to the nested stack
+			s.addUnpredictable(c.dir, c, place)
+		}
 	default:
+		s.opaque = append(s.opaque, place)
+	}
+}
+
+// addUnpredictable falls back to the units that an earlier run of Terragrunt has generated for the stack file in dir. Without any, it
+// lists the block as opaque.
+func (s *stack) addUnpredictable(dir string, c *component, place string) {
+	s.mayBeStale = true
+	if !s.addPresentUnits(path.Join(dir, StackDir), c.origin) {
 		s.opaque = append(s.opaque, place)
 	}
 }

@@ -25,6 +25,9 @@ func TestGeneratedUnits(t *testing.T) {
 		"a remote stack":         {stack: block("stack", "git::x", "s")},
 		"an earlier copy of one": {stack: block("stack", "git::x", "old"), want: "old/.terragrunt-stack/inner"},
 		"a syntax error":         {stack: "unit {"},
+		"an included file":       {stack: `include "s" { path = "../stacks/s/` + StackFile + `" }`, want: "inner", complete: true},
+		"a stack with more units": {want: "s/.terragrunt-stack/inner",
+			stack: strings.Replace(block("stack", "../stacks/s", "s"), "}", "autoinclude {\n"+block("unit", "git::x", "more")+"}\n}", 1)},
 	} {
 		inner := block("unit", "git::x", "inner")
 		units, complete := readerOf(files{"dev/" + StackFile: c.stack, "stacks/s/" + StackFile: inner,
