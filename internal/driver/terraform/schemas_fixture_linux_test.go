@@ -17,7 +17,6 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/base/platform"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform"
@@ -60,15 +59,6 @@ func unsupportedTool(t *testing.T, tool string) string {
 		return ""
 	}
 	return program.Name + " " + version
-}
-
-func newTerraform(t *testing.T) string {
-	t.Helper()
-	tool := os.Getenv("GITOPSCTR_TEST_NEW_TERRAFORM")
-	if tool == "" {
-		hosttest.Missing(t, "GITOPSCTR_TEST_NEW_TERRAFORM")
-	}
-	return tool
 }
 
 // A cacheFixture is a Unit with two drivers that differ only in the schema cache.

@@ -62,7 +62,7 @@ func (pl *planner) previewInputs(ctx context.Context, in config.PlannedInputs) (
 	}{
 		{in, ""},
 		{knownProviders, ""},
-		{knownCounts, "a count or an import depends on an unknown value, so it is planned with the last or fallback value"},
+		{knownCounts, "an import or an argument such as count or enabled depends on an unknown value, so it is planned with the last or fallback value"},
 		{config.PlannedInputs{Variables: in.Variables}, "it could only be planned with the last or fallback values of its inputs"},
 	}
 	var failure error // of the first attempt

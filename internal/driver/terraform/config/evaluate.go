@@ -84,10 +84,10 @@ func (s scope) argument(block hcl.Attributes, name string) cty.Value {
 	return s.evaluate(block[name].Expr)
 }
 
-// repetitions returns a scope for each instance of a block: one per element of its for_each, or none if its count is zero. In all other
-// cases, including an unknown for_each, it returns s alone.
+// repetitions returns a scope for each instance of a block: one per element of its for_each, or none if its count is zero or it is not
+// enabled. In all other cases, including an unknown for_each, it returns s alone.
 func (s scope) repetitions(block hcl.Attributes) (scopes []scope) {
-	if stringOf(s.argument(block, "count")) == "0" {
+	if stringOf(s.argument(block, "count")) == "0" || stringOf(s.argument(block, enabledKey)) == "false" {
 		return nil
 	}
 	elements := s.argument(block, "for_each")

@@ -19,8 +19,7 @@ type PlannedInputs struct {
 	EmptyState string
 	// ShowUnknown makes the plan use unknown values even for inputs whose last applied value is known.
 	ShowUnknown bool
-	// KeepCounts makes count arguments and import blocks use the last applied values despite ShowUnknown, because the tool needs known
-	// values there.
+	// KeepCounts makes count and the other arguments of needsKnownValue use the last applied values despite ShowUnknown.
 	KeepCounts bool
 	// KeepProviderSources does the same for the resources and modules that a provider configuration reads.
 	KeepProviderSources bool
@@ -116,7 +115,7 @@ type rewriter struct {
 type use struct {
 	address string
 	at      hcl.Range
-	// static reports that the reference is in a count argument or an import block, where the tool needs a known value.
+	// static reports that the reference is in an argument, such as count, for which the tool needs a known value.
 	static bool
 }
 
@@ -164,13 +163,28 @@ func usesIn(block *hclsyntax.Block) (uses []use) {
 		if name == "depends_on" || name == "ignore_changes" {
 			continue // they take no expressions
 		}
-		isCount := name == "count" && len(block.Labels) > 0
-		uses = append(uses, usesOf(attribute.Expr, isCount || block.Type == "import")...)
+		uses = append(uses, usesOf(attribute.Expr, needsKnownValue(block, name))...)
 	}
 	for _, nested := range block.Body.Blocks {
 		uses = append(uses, usesIn(nested)...)
 	}
 	return uses
+}
+
+// needsKnownValue reports whether the tool rejects an unknown value in an argument. The values of for_each may be unknown, so it is not
+// among them.
+func needsKnownValue(block *hclsyntax.Block, argument string) bool {
+	switch block.Type {
+	case "import":
+		return true
+	case "lifecycle":
+		return argument == "enabled" || argument == "prevent_destroy"
+	case "action_trigger":
+		return argument == "condition"
+	case "module":
+		return argument == "count" || argument == "source" || argument == "version"
+	}
+	return argument == "count" && len(block.Labels) > 0
 }
 
 // usesOf returns the references in an expression. Each covers only the address, without the attributes that follow it.

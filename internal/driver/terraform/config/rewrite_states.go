@@ -5,7 +5,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/hashicorp/hcl/v2/hclsyntax"
+	"github.com/hashicorp/hcl/v2"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 )
@@ -52,13 +52,13 @@ func (r *rewriter) substituteStates(in PlannedInputs) (overrides []byte) {
 	if len(in.States) == 0 {
 		return nil
 	}
-	sources := map[string]hclsyntax.Attributes{}
+	sources := map[string]hcl.Attributes{}
 	for _, block := range r.blocks {
 		if block.Type == "data" && len(block.Labels) == 2 && block.Labels[0] == remoteState {
 			if sources[block.Labels[1]] == nil {
-				sources[block.Labels[1]] = hclsyntax.Attributes{}
+				sources[block.Labels[1]] = hcl.Attributes{}
 			}
-			maps.Copy(sources[block.Labels[1]], block.Body.Attributes)
+			maps.Copy(sources[block.Labels[1]], argumentsOf(block.Body))
 		}
 	}
 	names := slices.Sorted(maps.Keys(sources))
@@ -67,10 +67,14 @@ func (r *rewriter) substituteStates(in PlannedInputs) (overrides []byte) {
 		// HCL has no way to name a value inside an expression, except with a for loop. format is a loop that evaluates an
 		// expression with d set to each instance of the data source.
 		format := "[for d in [%s] : %s][0]"
-		if sources[name]["count"] != nil {
+		switch {
+		case sources[name]["count"] != nil:
 			format = "[for d in %s : %s]"
-		} else if sources[name]["for_each"] != nil {
+		case sources[name]["for_each"] != nil:
 			format = "{for key, d in %s : key => %s}"
+		case sources[name][enabledKey] != nil:
+			// A disabled data source is null. Comparing d with null would make all outputs sensitive if one setting is.
+			format = "one([for d in [%s] : %s if can(d.backend)])"
 		}
 		unknown := fmt.Sprintf(format, address, r.gen.overlay(in.States, true))
 		last := fmt.Sprintf(format, address, r.gen.overlay(in.States, false))
@@ -86,7 +90,7 @@ func (r *rewriter) substituteStates(in PlannedInputs) (overrides []byte) {
 
 // redirect returns the arguments that make a data source read the empty state file if it addresses a state that is New. Any other
 // address stays as it is.
-func (r *rewriter) redirect(block hclsyntax.Attributes, in PlannedInputs) (arguments string) {
+func (r *rewriter) redirect(block hcl.Attributes, in PlannedInputs) (arguments string) {
 	names := []string{"backend", "config", "workspace"}
 	// The result of stateNumber is an index into choices. The choice d keeps the original arguments.
 	choices := []string{"d"}

@@ -56,9 +56,9 @@ func (m *moduleSyntax) add(body hcl.Body) {
 		case block.Type == "variable" && attributes["default"] != nil:
 			m.defaults[name] = attributes["default"]
 		case block.Type == "module":
-			m.calls[name] = attributes
+			m.calls[name] = argumentsOf(block.Body)
 		case block.Type == "data" && isStateSource(block.Labels[0]):
-			m.states[name] = attributes
+			m.states[name] = argumentsOf(block.Body)
 		}
 	}
 	if native, ok := body.(*hclsyntax.Body); ok {
@@ -124,7 +124,8 @@ func isGuard(node hclsyntax.Node) bool {
 	case *hclsyntax.FunctionCallExpr:
 		return n.Name == "try" || n.Name == "can"
 	case *hclsyntax.Block:
-		return n.Body.Attributes["count"] != nil || n.Body.Attributes["for_each"] != nil
+		arguments := argumentsOf(n.Body)
+		return arguments["count"] != nil || arguments["for_each"] != nil || arguments[enabledKey] != nil
 	}
 	return false
 }
