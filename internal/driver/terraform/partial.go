@@ -23,9 +23,10 @@ func (s *session) checkComplete(p *plans.Plan) error {
 }
 
 // deferred returns the reason why the Unit needs a full run after the partial plan p was applied, or "" if it needs none. wasClean
-// reports that the Unit had no pending work before. Such a Unit needs no further run after -refresh-only, which changes no resource.
+// reports that the Unit had no pending work before. Such a Unit needs no further run after -refresh-only or -invoke.
 func deferred(p *plans.Plan, wasClean bool) string {
-	if p.Partial == "" || (wasClean && strings.HasPrefix(p.Partial, "-refresh-only")) {
+	changesNoResource := strings.HasPrefix(p.Partial, "-refresh-only") || strings.HasPrefix(p.Partial, "-invoke")
+	if p.Partial == "" || (wasClean && changesNoResource) {
 		return ""
 	}
 	return "the last run did not cover the whole Unit because of " + p.Partial
@@ -39,7 +40,7 @@ func partialFlag(env []string, command string) string {
 	flags := []string{"-target", "-target-file", "-exclude", "-exclude-file"}
 	if command == "apply" {
 		variables = append(variables, "TF_CLI_ARGS_plan")
-		flags = append([]string{"-destroy", "-refresh-only"}, flags...)
+		flags = append([]string{"-destroy", "-refresh-only", "-invoke"}, flags...)
 	}
 	for _, flag := range flags {
 		for _, variable := range variables {

@@ -18,10 +18,10 @@ type Arguments struct {
 
 var (
 	valueFlags = []string{"var", "var-file", "target", "target-file", "exclude", "exclude-file", "replace", "out", "state", "state-out",
-		"backup", "parallelism", "lock-timeout", "generate-config-out"}
+		"backup", "parallelism", "lock-timeout", "generate-config-out", "invoke"}
 	// ignoredFlags are dropped, because the driver sets them itself.
 	ignoredFlags = []string{"auto-approve", "input", "no-color", "json", "detailed-exitcode"}
-	applyFlags   = []string{"backup", "state-out"}
+	applyFlags   = []string{"backup", "state-out", "suppress-forget-errors"}
 	commonFlags  = []string{"parallelism", "lock", "lock-timeout", "compact-warnings"}
 )
 

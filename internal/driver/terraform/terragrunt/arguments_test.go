@@ -11,9 +11,11 @@ import (
 func TestArgumentsAreSortedByStep(t *testing.T) {
 	t.Parallel()
 	got := ParseArguments(strings.Fields(
-		"-auto-approve -var a=b --var-file=x.tfvars -lock-timeout 20m -target=m.a -refresh=false -backup=- -input=false -out tfplan saved.tfplan"))
-	want := Arguments{Variables: []string{"-var=a=b", "-var-file=x.tfvars"}, Plan: []string{"-lock-timeout=20m", "-target=m.a", "-refresh=false"},
-		Apply: []string{"-lock-timeout=20m", "-backup=-"}, Out: "tfplan"}
+		"-auto-approve -var a=b --var-file=x.tfvars -lock-timeout 20m -target=m.a -refresh=false -backup=- -input=false -out tfplan " +
+			"-suppress-forget-errors -invoke action.a.b saved.tfplan"))
+	want := Arguments{Variables: []string{"-var=a=b", "-var-file=x.tfvars"},
+		Plan:  []string{"-lock-timeout=20m", "-target=m.a", "-refresh=false", "-invoke=action.a.b"},
+		Apply: []string{"-lock-timeout=20m", "-backup=-", "-suppress-forget-errors"}, Out: "tfplan"}
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
