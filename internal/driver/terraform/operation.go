@@ -15,17 +15,23 @@ type operation struct {
 	purpose purpose
 }
 
-// A purpose decides how an operation treats substitutes, such as mock outputs, for the outputs of Terragrunt dependencies.
+// A purpose decides how an operation treats Terragrunt's exclude block, and substitutes, such as mock outputs, for the outputs of
+// dependencies.
 type purpose int
 
 const (
-	// inspecting accepts substitutes, because inspection and teardown must work in any state of the dependencies.
+	// inspecting reads outputs or runs the user's own command.
 	inspecting purpose = iota
+	// destroying is a teardown or its preview.
+	destroying
 	// previewing accepts substitutes, and warns if they make the plan inexact.
 	previewing
 	// deploying refuses substitutes, because deployments and drift checks need real outputs.
 	deploying
 )
+
+// ignoresDependencies reports whether the operation must work in any state of the dependencies, and so accepts all substitutes.
+func (p purpose) ignoresDependencies() bool { return p == inspecting || p == destroying }
 
 // operate runs work in a session whose working directory is initialized.
 func operate[R any](ctx context.Context, d *Driver, u driver.Unit, op operation, work func(*session, context.Context) (R, error)) (R, error) {

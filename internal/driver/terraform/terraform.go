@@ -127,7 +127,7 @@ func (s *session) plan(ctx context.Context) (driver.Plan, error) {
 
 // PlanTeardown previews Destroy without locking or writing the state.
 func (d *Driver) PlanTeardown(ctx context.Context, u driver.Unit) (driver.Plan, error) {
-	return operate(ctx, d, u, operation{[]string{"plan", "-destroy"}, inspecting}, (*session).planTeardown)
+	return operate(ctx, d, u, operation{[]string{"plan", "-destroy"}, destroying}, (*session).planTeardown)
 }
 
 func (s *session) planTeardown(ctx context.Context) (driver.Plan, error) {
@@ -219,7 +219,7 @@ func (s *session) verify(ctx context.Context) (driver.Drift, error) {
 
 // Destroy plans and applies the destruction of everything in the Unit's state.
 func (d *Driver) Destroy(ctx context.Context, u driver.Unit) (*document.Node, error) {
-	return operate(ctx, d, u, operation{[]string{"destroy"}, inspecting}, (*session).destroy)
+	return operate(ctx, d, u, operation{[]string{"destroy"}, destroying}, (*session).destroy)
 }
 
 func (s *session) destroy(ctx context.Context) (*document.Node, error) {

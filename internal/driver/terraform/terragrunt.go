@@ -47,6 +47,9 @@ func (s *session) throughTerragrunt(ctx context.Context, op operation, work func
 		return err
 	}
 	s.warned.add(c.tool.LockFileWarning(filepath.Join(c.sourceDir, s.spec.Terraform.generatedUnit())))
+	if err := s.checkExclude(op.purpose, rendered); err != nil {
+		return err
+	}
 	if err := s.resolveDependencies(ctx, op, unit, rendered); err != nil {
 		return err
 	}

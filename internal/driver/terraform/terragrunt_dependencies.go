@@ -22,7 +22,7 @@ import (
 // Where the real value of an output is not known, a substitute stands in for it: a mock output, the old value or a placeholder. A
 // deployment or drift check that would use a substitute fails, and a plan warns if a substitute makes it inexact.
 //
-// The function also warns if the Unit's spec does not reference a dependency, or if an exclude block covers its directory.
+// The function also warns if the Unit's spec does not reference a dependency.
 func (s *session) resolveDependencies(ctx context.Context, op operation, unit *terragrunt.Unit, rendered terragrunt.Config) error {
 	planned := map[string][]config.OutputChange{}
 	for _, upstream := range s.unit.Upstream.States {
@@ -35,18 +35,15 @@ func (s *session) resolveDependencies(ctx context.Context, op operation, unit *t
 		return err
 	}
 	s.resolution = resolution
-	if op.purpose != inspecting {
+	if !op.purpose.ignoresDependencies() {
 		s.warned.add(missingLinks(s.unit.Spec.Get("inputs"), s.unitsAt(rendered.Dependencies()))...)
-		if rendered.Excluded() {
-			s.warned.add("An exclude block leaves this directory out of terragrunt run --all, but gitopsctr deploys it because it has a Unit.")
-		}
 	}
 	for _, substitute := range resolution.Substitutes {
 		switch used := substitute.String(); {
 		case op.purpose == deploying:
 			return &driver.Error{Op: "terragrunt " + op.command[0], Detail: strings.TrimSpace("it would use " + used + ", and mock outputs are never applied\n" + substitute.Cause),
 				Fix: "deploy " + substitute.Dependency + " first, or give it these outputs and remove skip_outputs; nothing was applied"}
-		case op.purpose == inspecting:
+		case op.purpose.ignoresDependencies():
 			s.cli.note("Terragrunt uses " + used + ".")
 		case substitute.Kind == terragrunt.Mock || (substitute.Kind == terragrunt.Old && !s.showsSubstitutesAsUnknown()):
 			s.warned.add("The plan uses " + used + ". The apply uses the real values, and may do more than the plan shows.")

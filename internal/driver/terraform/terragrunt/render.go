@@ -57,12 +57,15 @@ func (c Config) Dependencies() []string {
 	return slices.Compact(paths)
 }
 
-// Excluded reports whether an exclude block keeps terragrunt run --all from applying the unit.
-func (c Config) Excluded() bool {
+// Excludes reports whether an exclude block keeps terragrunt run --all from running "apply" or "destroy" in the unit.
+func (c Config) Excludes(command string) bool {
 	return isTrue(c.root.Path("exclude", "if")) && slices.ContainsFunc(c.root.Path("exclude", "actions").Strs(), func(action string) bool {
-		return action == "all" || action == "all_except_output" || action == "apply"
+		return action == "all" || action == "all_except_output" || strings.EqualFold(action, command)
 	})
 }
+
+// NoRun reports whether the exclude block also applies to a command for this unit alone.
+func (c Config) NoRun() bool { return isTrue(c.root.Path("exclude", "no_run")) }
 
 // HasAfterHook reports whether a hook runs after a command.
 func (c Config) HasAfterHook(command string) bool {

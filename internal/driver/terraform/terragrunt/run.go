@@ -36,7 +36,7 @@ func (u *Unit) Run(ctx context.Context, op Operation) error {
 		return r.failure
 	case err == nil && !r.worked:
 		return &driver.Error{Op: command.Name, Detail: "Terragrunt skipped " + u.options.Path + " without running the command",
-			Fix: "remove its exclude block or skip setting, or remove the Unit"}
+			Fix: "remove its exclude block or skip setting, or delete the Unit with --keep-resources"}
 	}
 	return err
 }
