@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Compares plans with and without the schema cache, with the real AWS provider against moto on loopback, for Terraform and OpenTofu.
-# It also compares installations with and without reused providers, with small ones. Arguments go to go test.
+# Runs all tests of the Terraform driver at the full level. That adds the comparison of plans with and without the schema cache, with the
+# real AWS provider against moto on loopback, and compares installations for each tool. Arguments go to go test.
 #
 #   PROVIDERS  a filesystem mirror that holds the AWS provider (default: install it from conda-forge)
 set -euo pipefail
@@ -31,6 +31,5 @@ done
 
 # The caller's credentials, profiles and endpoints must not reach the tools.
 unset "${!AWS_@}"
-GITOPSCTR_TEST_AWS_PROVIDER=$PROVIDERS GITOPSCTR_TEST_AWS_ENDPOINT=$endpoint GITOPSCTR_TEST_SCHEMA_CACHE_SUITE=true \
-    go test -count 1 -parallel 1 -timeout 30m -v -run 'TestSchemaCache(KeepsPlansOfAWS|KeepsResults|LeavesVerification|Installs)' \
-    ./internal/driver/terraform "$@"
+GITOPSCTR_TEST_AWS_PROVIDER=$PROVIDERS GITOPSCTR_TEST_AWS_ENDPOINT=$endpoint GITOPSCTR_TESTS=full \
+    go test -count 1 -parallel 2 -timeout 60m -v ./internal/driver/terraform "$@"

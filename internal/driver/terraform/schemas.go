@@ -42,6 +42,7 @@ func (c *cli) cacheModule(finder *tools.Finder) schemacache.Module {
 	return schemacache.Module{
 		Tool: c.tool, Dir: c.dir, DataDir: c.dataDir(), Env: c.env, Encrypted: c.module.Encryption,
 		Off:     c.noteCacheOff,
+		Log:     c.unit.Log,
 		Version: func(ctx context.Context) (string, error) { return finder.Version(ctx, c.tool, c.dir, "") },
 	}
 }

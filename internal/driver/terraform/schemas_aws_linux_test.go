@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/schemacache"
 )
 
@@ -26,9 +27,10 @@ provider "aws" {
 // hack/suites/schema-cache.sh provides the AWS provider, and a mock of AWS on loopback.
 func TestSchemaCacheKeepsPlansOfAWS(t *testing.T) {
 	t.Parallel()
+	hosttest.Full(t)
 	mirror, endpoint := os.Getenv("GITOPSCTR_TEST_AWS_PROVIDER"), os.Getenv("GITOPSCTR_TEST_AWS_ENDPOINT")
 	if mirror == "" || !strings.HasPrefix(endpoint, "http://127.0.0.1:") {
-		t.Skip("run hack/suites/schema-cache.sh")
+		hosttest.Missing(t, "run hack/suites/schema-cache.sh")
 	}
 	withCacheTools(t, func(t *testing.T, tool string) {
 		name := strings.NewReplacer("/", "-", "_", "-").Replace(t.Name())

@@ -17,6 +17,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/base/platform"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform"
@@ -33,8 +34,8 @@ const repeated = "Running again"
 func withCacheTools(t *testing.T, test func(t *testing.T, tool string)) {
 	t.Helper()
 	withEachTool(t, func(t *testing.T, tool string) {
-		if name := unsupportedTool(t, tool); name != "" && !triesNewTools() {
-			t.Skipf("the schema cache is off for %s", name)
+		if version := toolVersion(t, tool); !schemacache.Supports(version) {
+			hosttest.Missing(t, "the schema cache is off for %s %s", tool, version)
 		}
 		test(t, tool)
 	})
@@ -44,27 +45,14 @@ func withCacheTools(t *testing.T, test func(t *testing.T, tool string)) {
 	})
 }
 
-// triesNewTools reports whether the tests use the cache with versions that are not in knownVersions.
+// triesNewTools reports whether the tests treat every tool as an untested release.
 func triesNewTools() bool { return os.Getenv("GITOPSCTR_TEST_NEWEST_TOOLS") == "true" }
-
-// unsupportedTool returns the name and version of a tool for which the cache is off, or "".
-func unsupportedTool(t *testing.T, tool string) string {
-	t.Helper()
-	program := tools.At(nil, tool)
-	version, err := tools.NewFinder(tools.Options{Env: baseEnv()}).Version(t.Context(), program, "", "")
-	if err != nil {
-		t.Fatal(err)
-	}
-	if schemacache.Supports(program.Product, version) {
-		return ""
-	}
-	return program.Name + " " + version
-}
 
 // A cacheFixture is a Unit with two drivers that differ only in the schema cache.
 type cacheFixture struct {
 	*fixture
 	native, cached *terraform.Driver
+	cache          *schemacache.Cache
 	spec           string
 	// starts is the log of the providers of recordingMirror.
 	starts string
@@ -81,7 +69,8 @@ func newCacheFixture(t *testing.T, tool string, minSize int, files map[string]st
 		})
 	}
 	f.native = with(nil)
-	f.cached = with(&schemacache.Cache{Dir: socketDir(t), MinSize: minSize, AnyVersion: triesNewTools()})
+	f.cache = &schemacache.Cache{Dir: socketDir(t), MinSize: minSize, TreatAsUntested: triesNewTools()}
+	f.cached = with(f.cache)
 	return f
 }
 

@@ -14,6 +14,7 @@ import (
 	"golang.org/x/mod/sumdb/dirhash"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/cache"
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
@@ -33,7 +34,7 @@ func reusedProviders(log *transcript) string {
 		reused = append(reused, match[1])
 	}
 	slices.Sort(reused)
-	return strings.Join(reused, ", ")
+	return strings.Join(slices.Compact(reused), ", ") // Terraform 1.15 names a provider of both the configuration and the state twice
 }
 
 // exampleHost replaces Terraform's registry, whose addresses OpenTofu would rewrite in lock files and states.
@@ -90,7 +91,7 @@ func sharingDriver(t *testing.T, tool string, env ...string) *terraform.Driver {
 	t.Helper()
 	return newDriver(t, func(o *terraform.Options) {
 		o.Tool = tool
-		o.Schemas = &schemacache.Cache{Dir: socketDir(t), AnyVersion: triesNewTools()}
+		o.Schemas = &schemacache.Cache{Dir: socketDir(t), TreatAsUntested: triesNewTools()}
 		o.PluginCacheDir = t.TempDir()
 		o.Cache = cache.Dir(t.TempDir())
 		o.Env = slices.Concat(o.Env, []string{"STARTS=" + os.DevNull}, env)
@@ -130,13 +131,33 @@ func TestSchemaCacheInstallsAProviderOnce(t *testing.T) {
 	}
 }
 
-// withSuiteTools runs a test with each tool, but only in the suite, because it starts the tool many times.
-func withSuiteTools(t *testing.T, test func(t *testing.T, tool string)) {
+// withInstallTools runs a test that starts the tool many times: with a current Terraform, and in a full run with each tool.
+func withInstallTools(t *testing.T, test func(t *testing.T, tool string)) {
 	t.Helper()
-	if os.Getenv("GITOPSCTR_TEST_SCHEMA_CACHE_SUITE") != "true" {
-		t.Skip("run hack/suites/schema-cache.sh")
+	hosttest.Long(t)
+	if hosttest.Selected(t) == hosttest.LevelFull {
+		withCacheTools(t, test)
+		return
 	}
-	withCacheTools(t, test)
+	test(t, newTerraform(t))
+}
+
+func TestSchemaCacheServesAnUntestedRelease(t *testing.T) {
+	t.Parallel()
+	hosttest.Long(t)
+	withCacheTools(t, func(t *testing.T, tool string) {
+		mirror := exampleMirror(t, map[string]string{"random/1.0.0": "random"})
+		files := map[string]string{"main.tf": backendBlock + requiring("random") + petSource + `resource "random_uuid" "b" {}`,
+			tools.LockFile: lockEntry(t, mirror, "random/1.0.0"), "../../state/x.tfstate": petState()}
+		f := newCacheFixture(t, tool, 0, files, mirrorSetting(t, mirror))
+		f.cache.TreatAsUntested = true
+		initialize(t, f.cached, files)
+		mustReconcile(t, f.cached, f.with(plainSpec))
+		f.expectStarts("cached schema", "cached plan", "native apply")
+		if reusedProviders(f.Log) != "random v1.0.0" || f.resources() != 2 {
+			t.Errorf("want two resources from the reused provider:\n%s", f.Log)
+		}
+	})
 }
 
 // An initResult is everything that the init of a Unit can affect.
@@ -197,7 +218,7 @@ func (c installCase) compare(t *testing.T, tool string, d *terraform.Driver, env
 
 func TestSchemaCacheKeepsResultsOfInit(t *testing.T) {
 	t.Parallel()
-	withSuiteTools(t, func(t *testing.T, tool string) {
+	withInstallTools(t, func(t *testing.T, tool string) {
 		mirror := exampleMirror(t, map[string]string{"random/1.0.0": "random", "random/2.0.0": "null", "null/1.0.0": "null", "local/1.0.0": "local"})
 		lock := lockEntry(t, mirror, "random/1.0.0")
 		newer := lockEntry(t, mirror, "random/2.0.0")
@@ -242,7 +263,7 @@ func TestSchemaCacheKeepsResultsOfInit(t *testing.T) {
 // The Unit's own mirror has other files for the version, which its lock file refuses.
 func TestSchemaCacheKeepsResultsOfAUnitsMirror(t *testing.T) {
 	t.Parallel()
-	withSuiteTools(t, func(t *testing.T, tool string) {
+	withInstallTools(t, func(t *testing.T, tool string) {
 		mirror := exampleMirror(t, map[string]string{"random/1.0.0": "random"})
 		files := map[string]string{"main.tf": backendBlock + requiring("random"), tools.LockFile: lockEntry(t, mirror, "random/1.0.0")}
 		d := sharingDriver(t, tool, mirrorSetting(t, mirror))
@@ -257,7 +278,7 @@ func TestSchemaCacheKeepsResultsOfAUnitsMirror(t *testing.T) {
 
 func TestSchemaCacheKeepsResultsOfDownloads(t *testing.T) {
 	t.Parallel()
-	withSuiteTools(t, func(t *testing.T, tool string) {
+	withInstallTools(t, func(t *testing.T, tool string) {
 		mirror := newNetworkMirror(t)
 		source := requireProvider("null") + `resource "null_resource" "a" {}`
 		for name, lock := range map[string]string{"this platform": mirror.lock, "another platform": mirror.foreignLock} {
@@ -273,7 +294,7 @@ func TestSchemaCacheKeepsResultsOfDownloads(t *testing.T) {
 
 func TestSchemaCacheLeavesVerificationToEffects(t *testing.T) {
 	t.Parallel()
-	withSuiteTools(t, func(t *testing.T, tool string) {
+	withInstallTools(t, func(t *testing.T, tool string) {
 		for _, operation := range []string{"apply", "teardown", "exec"} {
 			t.Run(operation, func(t *testing.T) {
 				mirror := exampleMirror(t, map[string]string{"random/1.0.0": "random"})
@@ -311,7 +332,7 @@ func TestSchemaCacheLeavesVerificationToEffects(t *testing.T) {
 // the provider of that init.
 func TestSchemaCacheInstallsAProviderOnceForTerragrunt(t *testing.T) {
 	t.Parallel()
-	withSuiteTools(t, func(t *testing.T, tool string) {
+	withInstallTools(t, func(t *testing.T, tool string) {
 		mirror := exampleMirror(t, map[string]string{"random/1.0.0": "random"})
 		lock := lockEntry(t, mirror, "random/1.0.0")
 		d := sharingDriver(t, tool, mirrorSetting(t, mirror))

@@ -151,7 +151,7 @@ func TestSchemaCacheReportsNativeErrors(t *testing.T) {
 			source, want string
 			repeats      bool
 		}{
-			{`resource "random_string" "a" { length = -1 }`, "must be at least 1", false},
+			{`resource "random_string" "a" { length = -1 }`, "must be at least 1", triesNewTools()},
 			{`resource "random_pets" "a" { provider = random }`, `"random_pet"?`, true},
 		} {
 			f.write(map[string]string{"main.tf": backendBlock + requireProvider("random") + test.source})
@@ -291,17 +291,4 @@ func TestSchemaCacheLeavesRemoteRunsAlone(t *testing.T) {
 		t.Errorf("want the plan to start and reject the backend, got %v", err)
 	}
 	f.expectStarts()
-}
-
-// Users of a new release get no cache until it is added, and nothing else would fail.
-func TestSchemaCacheKnowsTheNewestTools(t *testing.T) {
-	t.Parallel()
-	if !triesNewTools() {
-		t.Skip("run .ci/run newest-schema-cache")
-	}
-	withEachTool(t, func(t *testing.T, tool string) {
-		if name := unsupportedTool(t, tool); name != "" {
-			t.Errorf("the schema cache is off for %s; if all other tests passed, add it to knownVersions and performance.md", name)
-		}
-	})
 }

@@ -29,8 +29,13 @@ type Cache struct {
 	Dir string
 	// MinSize is the size of the smallest schema to cache, in bytes.
 	MinSize int
-	// AnyVersion also serves the versions of a tool that are not known to work, so that tests can try them.
-	AnyVersion bool
+	// TreatAsUntested treats every release like one after newestTested, so that tests can try those rules with the installed tools.
+	TreatAsUntested bool
+
+	// announcement logs that a large provider is not served.
+	announcement sync.Once
+	// incompatible holds the paths of the tools that have failed with errIncompatible.
+	incompatible sync.Map
 
 	mu       sync.Mutex
 	entries  map[key]*entry

@@ -80,7 +80,9 @@ func (c *connection) answer(method string, call grpc.ServerStream) error {
 	}
 	switch path.Base(method) {
 	case "Configure", "ConfigureProvider":
-		c.configured.Store(true)
+		if c.configured.Swap(true) {
+			return fmt.Errorf("%w: one connection is configured twice", errIncompatible)
+		}
 		c.proxy.stopValidators()
 	case "ValidateResourceTypeConfig", "ValidateResourceConfig", "ValidateDataSourceConfig", "ValidateDataResourceConfig":
 		c.validating.Store(true)
@@ -97,8 +99,8 @@ func (c *connection) answerFromCache(call grpc.ServerStream, fields []field) err
 	if err := call.RecvMsg(&request); err != nil {
 		return err
 	}
-	if proto.Size(&request) > 0 {
-		return errors.New("the request has arguments")
+	if proto.Size(&request) > 0 { // the cache holds the answer to an empty request
+		return fmt.Errorf("%w: the request has arguments", errIncompatible)
 	}
 	return call.SendMsg(messageWithout(fields, c.proxy.omitted))
 }

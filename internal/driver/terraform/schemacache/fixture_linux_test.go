@@ -3,7 +3,9 @@ package schemacache
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
+	"io"
 	"net"
 	"os"
 	"os/signal"
@@ -20,7 +22,6 @@ import (
 	"google.golang.org/grpc/credentials/insecure"
 	"google.golang.org/grpc/status"
 	"google.golang.org/protobuf/encoding/protowire"
-	"google.golang.org/protobuf/types/known/emptypb"
 	"google.golang.org/protobuf/types/known/wrapperspb"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
@@ -76,7 +77,7 @@ func serveProvider(variant string) {
 	}
 	listener, err := net.Listen("unix", filepath.Join(dir, fmt.Sprint("p", os.Getpid())))
 	must(err)
-	response := typeField(resourceSchemasField, "cloud_disk")
+	response := append(typeField(resourceSchemasField, "cloud_disk"), typeField(resourceSchemasField, "cloud_net")...)
 	if variant != "needs schema call" {
 		response = append(response, bytesField(serverCapabilitiesField, []byte{schemaOptionalField << 3, 1})...)
 	}
@@ -112,7 +113,8 @@ func serveProvider(variant string) {
 }
 
 // callProviders makes calls of the form CONNECTION:METHOD, and prints its own process and each answer. Like the tools, it may
-// survive a failed call. The step "wait" waits for an interrupt.
+// survive a failed call. A call may end with =ARGUMENT. The step "wait" waits for an interrupt, "say TEXT" prints a line, and "fail TEXT"
+// ends with an error.
 func callProviders(steps []string) {
 	interrupted := make(chan os.Signal, 1)
 	signal.Notify(interrupted, os.Interrupt)
@@ -131,14 +133,23 @@ func callProviders(steps []string) {
 			}
 			continue
 		}
-		name, method, _ := strings.Cut(step, ":")
+		if text, ok := strings.CutPrefix(step, "say "); ok {
+			fmt.Println(text)
+			continue
+		}
+		if text, ok := strings.CutPrefix(step, "fail "); ok {
+			must(errors.New(text))
+		}
+		call, argument, _ := strings.Cut(step, "=")
+		name, method, _ := strings.Cut(call, ":")
 		if connections[name] == nil {
 			conn, err := grpc.NewClient(config.Addr.Network+"://"+config.Addr.String, grpc.WithTransportCredentials(insecure.NewCredentials()))
 			must(err)
 			connections[name] = conn
 		}
 		var answer wrapperspb.StringValue
-		err := connections[name].Invoke(context.Background(), fmt.Sprintf("/tfplugin%d.Provider/%s", config.ProtocolVersion, method), &emptypb.Empty{}, &answer)
+		err := connections[name].Invoke(context.Background(), fmt.Sprintf("/tfplugin%d.Provider/%s", config.ProtocolVersion, method),
+			wrapperspb.String(argument), &answer)
 		fmt.Println(status.Code(err), os.Getpid(), answer.GetValue())
 	}
 }
@@ -148,7 +159,7 @@ func testModule(dir string) Module {
 	must(err)
 	return Module{Tool: tools.Program{Path: self, Product: tools.Terraform}, Dir: dir, DataDir: filepath.Join(dir, ".terraform"),
 		Env: []string{"REGION=north", "LOADS=" + filepath.Join(dir, "loads"), "GORACE=atexit_sleep_ms=0", "GOCOVERDIR=" + os.Getenv("GOCOVERDIR")}, Encrypted: true,
-		Version: func(context.Context) (string, error) { return "1.15.5", nil }}
+		Log: io.Discard, Version: func(context.Context) (string, error) { return "1.15.5", nil }}
 }
 
 func packageDir(m Module, version string) string {

@@ -46,10 +46,10 @@ func (c *Cache) Install(ctx context.Context, in Installation) error {
 	}
 	source := in.source()
 	packages := c.reusable(source, in.lockedProviders())
-	if len(packages) > 0 && c.obstacle(ctx, in.Module) != "" {
+	if len(packages) > 0 && c.admit(ctx, in.Module).obstacle != "" {
 		packages = nil
 	}
-	output, linked, err := in.initReusing(packages)
+	output, linked, err := in.initReusing(ctx, packages)
 	if err != nil {
 		return err
 	}
@@ -97,7 +97,7 @@ func (c *Cache) remember(ctx context.Context, in Installation, source string, li
 		p.executable = filepath.Join(dir, filepath.Base(p.executable))
 		packages = append(packages, verifiedPackage{provider: p, source: source})
 	}
-	if len(packages) == 0 || c.obstacle(ctx, in.Module) != "" {
+	if len(packages) == 0 || c.admit(ctx, in.Module).obstacle != "" {
 		return
 	}
 	c.mu.Lock()

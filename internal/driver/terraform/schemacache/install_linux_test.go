@@ -96,7 +96,7 @@ func TestInstallReusesOnlyVerifiedPackages(t *testing.T) {
 	lock := func(version string, hashes ...string) change { return func(r *root) { r.lock(version, hashes...) } }
 	ownMirror := func(r *root) { writeFile(r.t, filepath.Join(r.Dir, "terraform.d", "plugins", "file"), "") }
 	initialized := func(r *root) { writeFile(r.t, filepath.Join(r.providersDir(), "file"), "") }
-	unknownTool := func(r *root) { r.Version = func(context.Context) (string, error) { return "1.5.7", nil } }
+	release := func(version string) change { return func(r *root) { r.Version = versionOf(version) } }
 	for name, test := range map[string]struct {
 		first, second change
 		reuses        bool
@@ -120,7 +120,8 @@ func TestInstallReusesOnlyVerifiedPackages(t *testing.T) {
 		"a second module with providers": {second: initialized},
 		"dev_overrides":                  {first: func(r *root) { r.output = overridesWarning }},
 		"a debugged second module":       {second: setenv("TF_LOG=debug")},
-		"an untested tool":               {first: unknownTool, second: unknownTool},
+		"an old release":                 {first: release("1.5.7"), second: release("1.5.7")},
+		"an untested release":            {first: release(untested), second: release(untested), reuses: true},
 		"a package that has changed":     {second: func(r *root) { must(r.changePackage()) }},
 		"a change during init":           {second: func(r *root) { r.afterInit = r.changePackage }},
 	} {
@@ -165,13 +166,10 @@ func TestInstallSharesNothingFromAFailedInit(t *testing.T) {
 func TestInstallKeepsTheResultOfInit(t *testing.T) {
 	t.Parallel()
 	committed := lockText("1.0.0", "h1:a", "zh:b")
-	refused := errors.New("the version is not allowed")
 	for name, test := range map[string]struct {
 		written, wantLock string
-		err               error
 		hasProvider       bool
 	}{
-		"an error":           {err: refused, wantLock: committed},
 		"an unused provider": {written: "# no providers\n", wantLock: "# no providers\n"},
 		"another change": {written: "# new\n" + lockText("1.0.0", placeholderHash, "h1:a", "zh:b"),
 			wantLock: "# new\n" + committed, hasProvider: true},
@@ -183,13 +181,12 @@ func TestInstallKeepsTheResultOfInit(t *testing.T) {
 			newRoot(t, mirror).mustInstall(cache)
 			r := newRoot(t, mirror)
 			r.afterInit = func() error {
-				if test.written != "" {
-					writeFile(t, r.lockFile(), test.written)
-				}
-				return test.err
+				writeFile(t, r.lockFile(), test.written)
+				return nil
 			}
-			if err := cache.Install(t.Context(), r.Installation); !errors.Is(err, test.err) || r.installs != 0 {
-				t.Errorf("want %v and no installation, got %v and %d", test.err, err, r.installs)
+			r.mustInstall(cache)
+			if r.installs != 0 {
+				t.Errorf("want no installation, got %d", r.installs)
 			}
 			r.expect(test.wantLock, test.hasProvider)
 		})
@@ -210,5 +207,69 @@ func TestInstallKeepsALinkToASharedLockFile(t *testing.T) {
 	r.mustInstall(cache)
 	if target, err := os.Readlink(r.lockFile()); target != first.lockFile() || r.installs != 0 {
 		t.Errorf("want the link and no installation, got %q, %v and %d", target, err, r.installs)
+	}
+}
+
+// Each tool misbehaves only while it has a placeholder.
+func TestInstallRepeatsAnInitThatMishandlesAPlaceholder(t *testing.T) {
+	t.Parallel()
+	committed := lockText("1.0.0", "h1:a", "zh:b")
+	extended := lockText("1.0.0", placeholderHash, "h1:a", "zh:b")
+	writes := func(lock string) func(*root) error {
+		return func(r *root) error { return os.WriteFile(r.lockFile(), []byte(lock), 0o600) }
+	}
+	for name, misbehave := range map[string]func(*root) error{
+		"it fails":                             func(*root) error { return errors.New("the package has no program") },
+		"it fails after writing the lock file": func(r *root) error { return errors.Join(writes("# empty")(r), errors.New("failed")) },
+		"it indents the lock file otherwise":   writes(strings.ReplaceAll(extended, "    ", "\t")),
+		"it adds another kind of checksum":     writes(lockText("1.0.0", placeholderHash, "h1:a", "h2:empty", "zh:b")),
+		"it keeps only the matching checksum":  writes(lockText("1.0.0", placeholderHash)),
+		"it writes another syntax":             writes(strings.Replace(extended, "provider", "plugin", 1)),
+		"it removes the lock file":             func(r *root) error { return os.Remove(r.lockFile()) },
+		"it records the checksum elsewhere": func(r *root) error {
+			return os.WriteFile(filepath.Join(r.providersDir(), "verified.json"), []byte(placeholderHash), 0o600)
+		},
+		"it writes into the package": func(r *root) error {
+			return os.WriteFile(filepath.Join(r.packageDir(testAddress, "1.0.0"), ".verified"), nil, 0o600)
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			cache := &Cache{}
+			r := newRoot(t, newMirror(t))
+			newRoot(t, r.mirror).mustInstall(cache)
+			r.afterInit = func() error {
+				if r.installs > 0 {
+					return nil
+				}
+				return misbehave(r)
+			}
+			r.mustInstall(cache)
+			if r.installs != 1 {
+				t.Errorf("want one native installation, got %d", r.installs)
+			}
+			r.expect(committed, true)
+		})
+	}
+}
+
+func TestInstallReportsTheNativeErrorUnlessItIsCancelled(t *testing.T) {
+	t.Parallel()
+	for cancelled, want := range map[bool]string{false: "installations: 1", true: "installations: 0"} {
+		cache := &Cache{}
+		r := newRoot(t, newMirror(t))
+		newRoot(t, r.mirror).mustInstall(cache)
+		ctx, cancel := context.WithCancel(t.Context())
+		t.Cleanup(cancel)
+		r.afterInit = func() error {
+			if cancelled {
+				cancel()
+			}
+			return fmt.Errorf("installations: %d", r.installs)
+		}
+		if err := cache.Install(ctx, r.Installation); fmt.Sprint(err) != want {
+			t.Errorf("want %q, got %v", want, err)
+		}
+		r.expect(lockText("1.0.0", "h1:a", "zh:b"), !cancelled)
 	}
 }

@@ -1,7 +1,6 @@
 package schemacache
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
 	"errors"
@@ -9,10 +8,8 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
-	"regexp"
 	"runtime"
 	"slices"
-	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/platform"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
@@ -34,7 +31,12 @@ type Module struct {
 	Encrypted bool
 	// Off, if set, receives the reason why the module does not use the cache.
 	Off func(reason string)
+	// Log receives the lines that explain why a run is slower than usual.
+	Log io.Writer
 }
+
+// note writes a line to the log. A failed write must not stop the operation.
+func (m Module) note(text string) { _, _ = io.WriteString(m.Log, text+"\n") }
 
 func (m Module) lockFile() string { return filepath.Join(m.Dir, tools.LockFile) }
 
@@ -45,63 +47,6 @@ func (m Module) providersDir() string { return filepath.Join(m.DataDir, "provide
 // packageDir returns the path at which the tool looks for the package of a provider.
 func (m Module) packageDir(address, version string) string {
 	return filepath.Join(m.providersDir(), address, version, runtime.GOOS+"_"+runtime.GOARCH)
-}
-
-// knownVersions are the releases for which plans with and without the cache were compared, and those between them. The nightly
-// step newest-schema-cache compares them for the newest releases, and reports one that can be added.
-var knownVersions = map[tools.Product]*regexp.Regexp{
-	tools.Terraform: regexp.MustCompile(`^1\.1[1-5]\.\d+$`),
-	tools.OpenTofu:  regexp.MustCompile(`^1\.1[12]\.\d+$`),
-}
-
-// Supports reports whether the cache is used with a version of a tool.
-func Supports(product tools.Product, version string) bool {
-	known := knownVersions[product]
-	return known != nil && known.MatchString(version)
-}
-
-// overridesWarning is printed by init and plan if the CLI configuration has dev_overrides.
-const overridesWarning = "Provider development overrides are in effect"
-
-// customization describes how the user debugs or replaces providers, or runs the tool through a wrapper, and is "" if they do not. A
-// wrapper may give providers other credentials than the cache would.
-func (m Module) customization() string {
-	for name, value := range variables(m.Env) {
-		debugging := name == reattachVariable || strings.HasPrefix(name, "TF_LOG")
-		if debugging && value != "" {
-			return name + " is set"
-		}
-	}
-	switch {
-	case strings.Contains(m.InitOutput, overridesWarning):
-		return "the CLI configuration has dev_overrides"
-	case !isBinary(m.Tool.Path):
-		return m.Tool.Path + " is a wrapper script"
-	case isShim(m.Tool.Path):
-		return m.Tool.Path + " is a shim of another program"
-	}
-	return ""
-}
-
-// isShim reports whether a path is a link to a program that starts the tool, as those of mise and aqua are.
-func isShim(path string) bool {
-	target, err := filepath.EvalSymlinks(path)
-	name := filepath.Base(target)
-	isTool := name == filepath.Base(path) || strings.Contains(name, "terraform") || strings.Contains(name, "tofu")
-	return err == nil && !isTool
-}
-
-func isBinary(path string) bool {
-	f, err := os.Open(path)
-	if err != nil {
-		return false
-	}
-	defer func() { _ = f.Close() }()
-	magic := make([]byte, 4)
-	if _, err := io.ReadFull(f, magic); err != nil {
-		return false
-	}
-	return bytes.Equal(magic, []byte("\x7fELF"))
 }
 
 // eachSource calls read with each configuration file of all installed modules, for both tools and in both syntaxes.

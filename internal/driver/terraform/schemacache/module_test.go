@@ -8,7 +8,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
 )
 
-// The cache leaves an unknown version alone, so an update of the image would otherwise turn it off unnoticed.
+// An untested release gets no schemas for modules with encryption, so an update of the image would otherwise slow those down unnoticed.
 func TestOpenTofuOfTheImageIsSupported(t *testing.T) {
 	t.Parallel()
 	dockerfile, err := os.ReadFile("../../../../Dockerfile")
@@ -19,7 +19,7 @@ func TestOpenTofuOfTheImageIsSupported(t *testing.T) {
 	if match == nil {
 		t.Fatal("the Dockerfile names no version of OpenTofu")
 	}
-	if version := string(match[1]); !Supports(tools.OpenTofu, version) {
-		t.Errorf("the image has OpenTofu %s; test the cache with it, and add it to knownVersions", version)
+	if version := string(match[1]); !Supports(version) || isUntested(tools.OpenTofu, version) {
+		t.Errorf("the image has OpenTofu %s; test the cache with it, and raise newestTested", version)
 	}
 }

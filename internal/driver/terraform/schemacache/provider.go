@@ -74,6 +74,15 @@ func stampOf(executable string) (stamp, error) {
 	return sha256.Sum256(text), err
 }
 
+// largeExecutable is the size, in bytes, from which a provider takes a noticeable time to hash and start.
+const largeExecutable = 50 << 20
+
+// isLarge reports whether the cache would save much time. The size of the schema is unknown without starting the provider.
+func (p provider) isLarge() bool {
+	info, err := os.Stat(p.executable)
+	return err == nil && info.Size() >= largeExecutable
+}
+
 // checkUnchanged stands in for the checksum that the tool skips when it reattaches.
 func (p provider) checkUnchanged() error {
 	now, err := stampOf(p.executable)

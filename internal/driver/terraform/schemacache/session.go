@@ -1,98 +1,107 @@
 package schemacache
 
 import (
+	"archive/zip"
 	"bytes"
 	"context"
 	"errors"
 	"fmt"
 	"io"
-	"maps"
+	"io/fs"
 	"regexp"
 	"slices"
-	"strings"
+	"strconv"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/tools"
 )
 
 // ErrRepeat reports that the result of a command must be discarded, because the cache may have affected it. The Session is off
 // from then on, so the command is native when it runs again.
 var ErrRepeat = errors.New("the provider schema cache cannot be used")
 
+// errIncompatible is the cause of a repetition that every module would have with the same tool. No later Session serves that tool, or each
+// Unit would plan twice.
+var errIncompatible = errors.New("the tool behaves unexpectedly")
+
 // A Session runs the reading commands of one Module, one at a time. The first plan loads the schemas. Earlier commands are native,
 // because they would not recover that cost. A nil Session runs every command natively.
 type Session struct {
 	cache     *Cache
 	module    Module
+	admission admission
 	installed []provider
-	// cached are the providers of the last plan, and omitted the types that their schemas lacked in it.
-	cached  []cachedProvider
-	omitted typeSet
+	// cached are the providers of the last plan, and reduction describes their schemas in it.
+	cached    []cachedProvider
+	reduction reduction
 }
 
-// Open returns the Session of a module, or nil if the cache must leave it alone. Call it directly after init, or check
+// Open returns the Session of a module, or nil if the cache has nothing to do for it. Call it directly after init, or check
 // the module's Fingerprint afterwards.
 func (c *Cache) Open(ctx context.Context, m Module) *Session {
 	installed := installedProviders(m)
 	if len(installed) == 0 {
 		return nil
 	}
-	if reason := c.obstacle(ctx, m); reason != "" {
-		if m.Off != nil {
-			m.Off(reason)
-		}
-		return nil
+	a := c.admitSchemas(ctx, m)
+	if a.obstacle == "" {
+		return &Session{cache: c, module: m, admission: a, installed: installed}
 	}
-	return &Session{cache: c, module: m, installed: installed}
+	if m.Off != nil {
+		m.Off(a.obstacle)
+	}
+	if a.unintended && slices.ContainsFunc(installed, provider.isLarge) {
+		return &Session{cache: c, module: m, admission: a} // it serves no provider, and its plan says why
+	}
+	return nil
 }
 
-// obstacle returns the reason why a module cannot use the cache, or "".
-func (c *Cache) obstacle(ctx context.Context, m Module) string {
-	switch {
-	case c == nil:
-		return "GITOPSCTR_SCHEMA_CACHE is false"
-	case !available:
-		return "it needs Linux"
+// admitSchemas adds the conditions that only schemas have to those of admit.
+func (c *Cache) admitSchemas(ctx context.Context, m Module) admission {
+	a := c.admit(ctx, m)
+	if a.obstacle != "" {
+		return a
 	}
-	if reason := m.customization(); reason != "" {
-		return reason
+	if _, failed := c.incompatible.Load(m.Tool.Path); failed {
+		return admission{obstacle: m.Tool.Name + " behaved unexpectedly for another Unit"}
 	}
-	version, err := m.Version(ctx)
-	switch {
-	case err != nil:
-		return "the version of " + m.Tool.Name + " is unknown"
-	case !c.AnyVersion && !Supports(m.Tool.Product, version):
-		return "it is not tested with " + m.Tool.Name + " " + version
+	if a.untested && m.Encrypted {
+		return admission{obstacle: "it is not tested with this release of " + m.Tool.Name + " and cannot check encrypted plans", unintended: true}
 	}
-	return ""
+	return a
 }
 
 // Plan runs a plan command with -detailed-exitcode that saves its plan in file. pullState is the command that prints the state.
 // It returns the error of the command, or ErrRepeat.
 func (s *Session) Plan(ctx context.Context, plan, pullState driver.Command, file string) error {
 	if s != nil {
+		s.announceObstacle()
 		s.prepare(ctx, pullState)
 	}
 	if !s.active() {
 		return plan.Run(ctx)
 	}
-	diagnosis := &diagnosis{types: newTypeFinder(s.omitted)}
+	diagnosis := &diagnosis{types: newTypeFinder(s.reduction.omitted)}
 	plan.Log = io.MultiWriter(plan.Log, diagnosis)
 	err, failure := s.run(ctx, plan)
 	code, exited := driver.ExitCode(err)
 	failed := err != nil && code != 2
+	reportedErrors := exited && code == 1
 	switch {
 	case err != nil && ctx.Err() != nil:
 		return err
 	case failure != nil:
 		return s.turnOff(failure)
 	case diagnosis.hasOverrides: // init had another CLI configuration
-		return s.turnOff(errors.New("the CLI configuration has dev_overrides"))
+		return s.turnOff(errors.New(hasOverrides))
+	case diagnosis.mentionsProxy:
+		return s.turnOff(errors.New("the plan's output mentions " + reattachVariable))
 	case !failed:
 		if failure := s.checkPlan(file); failure != nil {
 			return s.turnOff(failure)
 		}
 		return err
-	case exited && code == 1 && diagnosis.independent():
+	case reportedErrors && !s.admission.untested && diagnosis.independent():
 		return err
 	}
 	return s.turnOff(errors.New("the plan's error may depend on it"))
@@ -117,21 +126,33 @@ func (s *Session) Read(ctx context.Context, command driver.Command) error {
 
 func (s *Session) active() bool { return s != nil && len(s.cached) > 0 }
 
+// announceObstacle logs once per run why plans are slow. Other commands than plan may have no log, and lose little time.
+func (s *Session) announceObstacle() {
+	if reason := s.admission.obstacle; reason != "" {
+		s.cache.announcement.Do(func() {
+			s.module.note("Plans with large providers are slower: the schema cache is off, because " + reason + ".")
+		})
+	}
+}
+
 func (s *Session) turnOff(cause error) error {
+	if errors.Is(cause, errIncompatible) {
+		s.cache.incompatible.Store(s.module.Tool.Path, true)
+	}
 	s.installed = nil
 	s.cached = nil
 	return fmt.Errorf("%w: %s", ErrRepeat, cause.Error())
 }
 
 func (s *Session) run(ctx context.Context, command driver.Command) (toolErr, failure error) {
-	p := &proxy{command: command, omitted: s.omitted}
+	p := &proxy{command: command, omitted: s.reduction.omitted}
 	return p.run(ctx, s.cached, s.cache.Dir)
 }
 
 // prepare selects the providers and types for a plan. If it cannot read the configuration or the state, it omits no type.
 func (s *Session) prepare(ctx context.Context, pullState driver.Command) {
 	s.cached = nil
-	s.omitted = nil
+	s.reduction = reduction{}
 	types := typeSet{}
 	for _, p := range s.installed {
 		schema := s.cache.schemaOf(ctx, p, s.module)
@@ -147,32 +168,29 @@ func (s *Session) prepare(ctx context.Context, pullState driver.Command) {
 	if !s.active() || s.module.Encrypted {
 		return
 	}
-	used := newTypeFinder(types)
-	if s.module.eachSource(used.scanSource) != nil {
-		return
-	}
-	pullState.Stdout = used
-	if errors.Join(s.run(ctx, pullState)) != nil { // through the proxy, so that the tool does not hash the providers
-		return
-	}
-	maps.DeleteFunc(types, func(name string, _ bool) bool { return used.found[name] })
-	s.omitted = types
+	s.reduction = reduce(types, s.module, func(state io.Writer) error {
+		pullState.Stdout = state
+		return errors.Join(s.run(ctx, pullState)) // through the proxy, so that the tool does not hash the providers
+	})
 }
 
-// checkPlan makes sure that a saved plan had the schema of every type in its own configuration and state. The state was pulled
-// without its lock and may have changed since. The tool does not always fail then: it skips resources outside -target.
+// checkPlan checks a saved plan. The native apply is no safeguard, because it carries out that plan.
 func (s *Session) checkPlan(file string) error {
-	if len(s.omitted) == 0 {
+	if len(s.reduction.omitted) == 0 && !s.admission.untested {
 		return nil
 	}
-	missing := newTypeFinder(s.omitted)
-	if err := missing.scanPlan(file); err != nil {
-		return fmt.Errorf("the saved plan cannot be checked: %w", err)
+	plan, err := zip.OpenReader(file)
+	if err != nil {
+		return fmt.Errorf("%w: the saved plan cannot be read: %w", errIncompatible, err)
 	}
-	if len(missing.found) > 0 {
-		return errors.New("the plan lacked the schema of " + strings.Join(slices.Sorted(maps.Keys(missing.found)), ", "))
+	defer func() { _ = plan.Close() }()
+	lock, _ := fs.ReadFile(plan, tools.LockFile) // a missing file locks nothing
+	for _, p := range s.cached {
+		if !bytes.Contains(lock, []byte(strconv.Quote(p.address))) { // the apply would refuse the plan
+			return fmt.Errorf("%w: the saved plan does not lock %s", errIncompatible, p.address)
+		}
 	}
-	return nil
+	return s.reduction.check(&plan.Reader)
 }
 
 // schemaError matches the errors about providers and their schemas. Those about an unknown type suggest a name from the schema.
@@ -185,10 +203,12 @@ type diagnosis struct {
 	hasErrors      bool
 	hasSchemaError bool
 	hasOverrides   bool
+	mentionsProxy  bool
 }
 
 func (d *diagnosis) Write(line []byte) (int, error) {
 	d.hasOverrides = d.hasOverrides || bytes.Contains(line, []byte(overridesWarning))
+	d.mentionsProxy = d.mentionsProxy || bytes.Contains(line, []byte(reattachVariable))
 	d.hasErrors = d.hasErrors || bytes.HasPrefix(line, []byte("Error: "))
 	if !d.hasErrors {
 		return len(line), nil

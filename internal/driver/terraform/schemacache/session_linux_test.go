@@ -88,7 +88,7 @@ func TestSchemaIsLoadedOncePerPackageAndEnvironment(t *testing.T) {
 func TestLeftAlone(t *testing.T) {
 	t.Parallel()
 	version := func(v string) func(*Module, *Cache) {
-		return func(m *Module, _ *Cache) { m.Version = func(context.Context) (string, error) { return v, nil } }
+		return func(m *Module, _ *Cache) { m.Version = versionOf(v) }
 	}
 	variable := func(entry string) func(*Module, *Cache) {
 		return func(m *Module, _ *Cache) { m.Env = append(m.Env, entry) }
@@ -107,7 +107,8 @@ func TestLeftAlone(t *testing.T) {
 		"TF_LOG_PROVIDER":                        {change: variable("TF_LOG_PROVIDER=debug")},
 		"TF_REATTACH_PROVIDERS":                  {change: variable("TF_REATTACH_PROVIDERS=the-user's")},
 		"an older tool":                          {change: version("1.10.5")},
-		"a newer tool":                           {change: version("1.99.0")},
+		"another major version":                  {change: version("2.0.0")},
+		"an untested release with encryption":    {change: version(untested)},
 		"a prerelease":                           {change: version("1.15.0-rc1")},
 		"a wrapper script":                       {change: func(m *Module, _ *Cache) { m.Tool.Path = installedProviders(*m)[0].executable }},
 	} {
@@ -123,16 +124,6 @@ func TestLeftAlone(t *testing.T) {
 				t.Errorf("want a native run, got %q and %v", lines, err)
 			}
 		})
-	}
-}
-
-func TestAnyVersionServesANewerTool(t *testing.T) {
-	t.Parallel()
-	m, cache := newModule(t, ""), newCache(t)
-	m.Version = func(context.Context) (string, error) { return "1.99.0", nil }
-	cache.AnyVersion = true
-	if lines, err := plan(t, cache.Open(t.Context(), m), toolCommand(m, "a:Describe")); err != nil || !strings.HasPrefix(lines[0], "OK") {
-		t.Errorf("want a cached run, got %q and %v", lines, err)
 	}
 }
 

@@ -1,14 +1,9 @@
 package schemacache
 
 import (
-	"archive/zip"
 	"encoding/hex"
-	"fmt"
-	"io"
-	"io/fs"
 	"regexp"
 	"slices"
-	"strings"
 )
 
 // A typeSet holds names of resource types and data sources.
@@ -72,35 +67,4 @@ func (f *typeFinder) scanSource(source []byte) {
 		return character
 	}))
 	f.endWord()
-}
-
-// scanPlan reads the configuration and the state from which a saved plan was made.
-func (f *typeFinder) scanPlan(file string) error {
-	archive, err := zip.OpenReader(file)
-	if err != nil {
-		return err
-	}
-	defer func() { _ = archive.Close() }()
-	sources := 0
-	for _, entry := range archive.File {
-		if !strings.HasPrefix(entry.Name, "tfconfig/m-") {
-			continue
-		}
-		source, err := fs.ReadFile(archive, entry.Name)
-		if err != nil {
-			return err
-		}
-		f.scanSource(source)
-		sources++
-	}
-	if sources == 0 {
-		return fmt.Errorf("its configuration: %w", fs.ErrNotExist)
-	}
-	state, err := archive.Open("tfstate-prev")
-	if err != nil {
-		return err
-	}
-	defer func() { _ = state.Close() }()
-	_, err = io.Copy(f, state)
-	return err
 }
