@@ -1,19 +1,22 @@
 #!/usr/bin/env bash
-# Compares gitopsctr with Terragrunt, using the AWS provider against moto on loopback. Needs terraform and micromamba.
-# It runs four independent modules as Terraform Units and as Terragrunt Units, one and twelve modules, and a graph of seven.
-# Arguments go to go test: -bench 'Terragrunt$', -bench TerragruntUnits, -bench ManyModules or -bench Graph selects one.
+# Compares gitopsctr with Terragrunt, using the AWS provider against moto on loopback. Needs micromamba.
+# It prints the table of docs/internals/performance.md, and takes about half an hour on two idle cores.
+# Arguments go to go test: -short checks the benchmark without a provider, and -bench Terragrunt/twelve selects some rows.
+#
+#   PROVIDERS  a filesystem mirror that holds the AWS provider (default: install it from conda-forge)
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 # shellcheck source=hack/lib/tools.sh
 . hack/lib/tools.sh
 
-for tool in terraform micromamba; do
-    command -v "$tool" >/dev/null || { echo "$tool is not on PATH" >&2 && exit 1; }
-done
-original_path=$PATH
+command -v micromamba >/dev/null || { echo "micromamba is not on PATH" >&2 && exit 1; }
 need_terragrunt
-need_conda providers aws-6.46.0 terraform-provider-aws=6.46.0
-need_conda moto 5.1.22 moto=5.1.22 flask flask-cors
+need_moto
+need_new_terraform
+if [ -z "${PROVIDERS:-}" ]; then
+    (need_conda providers aws-6.46.0 terraform-provider-aws=6.46.0)
+    PROVIDERS=$tools_dir/providers-aws-6.46.0/plugins
+fi
 
-PATH=$original_path:$PATH GITOPSCTR_BENCH_PROVIDERS=$tools_dir/providers-aws-6.46.0/plugins \
-    go test -v -run - -bench 'Terragrunt|ManyModules' -benchtime 1x -timeout 90m "$@" ./test/bench
+PATH=$(dirname "$GITOPSCTR_TEST_NEW_TERRAFORM"):$PATH GITOPSCTR_BENCH_PROVIDERS=$PROVIDERS \
+    go test -v -run - -bench Terragrunt -benchtime 1x -timeout 90m "$@" ./test/bench
