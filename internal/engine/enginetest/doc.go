@@ -14,7 +14,9 @@
 //	unit ENV/NAME [PRODUCER]   add a Terraform Unit, whose variable input is the producer's release
 //	stack ENV/NAME             add a Stack of the template service, with the Units api and web, which reads api
 //	image ENV/NAME [CONSUMER]  add an OciImages Unit, and make its image the consumer's variable image
+//	manifests ENV/NAME         add a Unit whose release is rendered to the desired branch, unless it is "invalid"
 //	release NAME VERSION       change the files of a Unit or Stack, in modules/NAME; the first version is v1
+//	rename ENV/NAME NEW        rename a Unit or Stack with movedFrom
 //	var FILE NAME YAML         set a Unit's variable: input, size, disk or image
 //	set FILE A.B.C YAML        set a field
 //	unset FILE A.B.C           remove a field
@@ -29,6 +31,8 @@
 //	commit [MESSAGE]           commit the worktree
 //	push                       commit any edits, and force-push the current branch
 //	amend [OLD NEW]            replace the last commit, optionally with a word of its message changed, and force-push it
+//	squash                     replace the history with one commit, and force-push it
+//	drop REVISION              remove a commit from the remote, with the refs that point to it
 //	deploy ENV [FLAG...]       push, and converge without a question
 //	checkout BRANCH [REVISION] switch to a branch, which may be a state branch, at its head or at the revision
 //	branch BRANCH [REVISION]   move a remote branch, or delete it
@@ -36,6 +40,14 @@
 //	mark NAME REVISION         remember a commit
 //	merge ENV                  fast-forward the desired branch to the candidate
 //	merge-commit REVISION      push the worktree with the revision's last change, as a merge of that revision
+//	show REVISION              print a commit message, for the step prints
+//	at BRANCH REVISION         assert the head of a branch
+//
+// These steps stand for other runs.
+//
+//	race BRANCH REVISION       reset a branch to the revision, and restore its head just before gitopsctr next pushes
+//	lock ENV/UNIT              turn on leases, and leave one on a deployed Unit
+//	unlock ENV/UNIT            release it, as an operator would
 //
 // These steps concern the infrastructure and the last command.
 //
@@ -46,6 +58,6 @@
 //	prints TEXT                assert that the last command printed the text; "…" matches anything
 //	omits TEXT                 assert that it did not
 //
-// In steps and messages, ${REVISION} is a commit ID, ${uid ENV/NAME} the UID of a desired Unit or Stack, and ${code} the approval code
-// that was printed last.
+// In steps and messages, ${REVISION} is a commit ID, ${uid ENV/NAME} the UID of a desired Unit or Stack, ${dir} the worktree, and
+// ${code} the approval code that was printed last.
 package enginetest

@@ -60,6 +60,10 @@ func (s simulator) Verify(_ context.Context, u driver.Unit) (driver.Drift, error
 	return driver.Drift{Drifted: changes.Any(), Changes: changes}, err
 }
 
+func (s simulator) ReadOutputs(_ context.Context, u driver.Unit) (*document.Node, error) {
+	return outputs(u, s.cloud.get(stateOf(u))), nil
+}
+
 func (s simulator) PlanTeardown(ctx context.Context, u driver.Unit) (driver.Plan, error) {
 	changes, err := s.propose(ctx, u, nil)
 	return driver.Plan{Changes: changes}, err
@@ -182,4 +186,20 @@ func (b imageBuilder) Reconcile(_ context.Context, u driver.Unit) (driver.Result
 	uri := imagePrefix + built[release] + "@sha256:" + document.SHA256Hex([]byte(built[release]))
 	images, err := document.Decode("containers.yaml", fmt.Appendf(nil, "images: {main: {uri: %q}}", uri))
 	return driver.Result{Result: document.NewMap(), Artifacts: map[string]*document.Node{"containers": images}}, err
+}
+
+// A renderer simulates the driver of KubernetesManifests that another program delivers. It cannot render the release "invalid".
+type renderer struct{ drivertest.Stub }
+
+func (renderer) Kind() string { return "KubernetesManifests" }
+
+func (renderer) Compare(context.Context, driver.Unit) (driver.Plan, error) { return driver.Plan{}, nil }
+
+func (renderer) Materialize(_ context.Context, r driver.Rendering) (driver.Payload, error) {
+	version, err := os.ReadFile(filepath.Join(r.SourceDir, r.Spec.Path("source", "path").Str(), release))
+	if string(version) == "invalid" {
+		return driver.Payload{}, &driver.Error{Op: "render", Detail: "the release is invalid"}
+	}
+	metadata := document.NewMap().With("renderer", document.NewString("plain")).With("inventory", document.NewList())
+	return driver.Payload{Files: map[string][]byte{release: version}, MediaType: "text/plain", Metadata: metadata}, err
 }

@@ -13,7 +13,11 @@ import (
 // Revision returns the ID of the commit that a REVISION names.
 func (w *World) Revision(name string) string {
 	if child, ok := strings.CutSuffix(name, "~"); ok {
-		return w.At(child).Parents[0]
+		parents := w.At(child).Parents
+		if len(parents) == 0 {
+			w.fatalf("%s has no parent", child)
+		}
+		return parents[0]
 	}
 	if name == "HEAD" {
 		return w.head
@@ -47,18 +51,13 @@ func (w *World) gitDir() string { return filepath.Join(w.Dir, ".git") }
 
 // initClone creates a Git directory without refs or an index. As in a CI job, its HEAD will be detached.
 func (w *World) initClone() {
-	var alternates strings.Builder
-	for _, dir := range w.alternates {
-		alternates.WriteString(filepath.Join(dir, "objects") + "\n")
-	}
-	gittest.Write(w.T, filepath.Join(w.gitDir(), "objects", "info", "alternates"), alternates.String())
 	gittest.Write(w.T, filepath.Join(w.gitDir(), "config"), "[core]\n\tbare = false\n")
 	w.Check(os.Mkdir(filepath.Join(w.gitDir(), "refs"), 0o755))
 }
 
 func (w *World) setHead(revision string) {
 	w.head = revision
-	w.Check(w.Remote.Export(revision, w.gitDir(), w.alternates...))
+	w.Check(w.Remote.Export(revision, w.gitDir()))
 	gittest.Write(w.T, filepath.Join(w.gitDir(), "HEAD"), revision+"\n")
 }
 
@@ -86,6 +85,13 @@ func (w *World) amend(args string) {
 	w.push("")
 }
 
+func (w *World) squash(string) {
+	w.commitOn("Squash\n")
+	w.push("")
+}
+
+func (w *World) drop(revision string) { w.Remote.Drop(w.Revision(revision)) }
+
 func (w *World) checkout(args string) {
 	branch, revision := firstWord(args)
 	w.setHead(w.Revision(cmp.Or(revision, branch)))
@@ -99,6 +105,15 @@ func (w *World) moveBranch(args string) {
 		revision = w.Revision(revision)
 	}
 	w.Remote.SetBranch(w.fullName(branch), revision)
+}
+
+func (w *World) show(revision string) { w.Output = w.At(revision).Message }
+
+func (w *World) isAt(args string) {
+	branch, revision := firstWord(args)
+	if want, got := w.Revision(revision), w.Revision(branch); got != want {
+		w.fatalf("want %s, got %s", want, got)
+	}
 }
 
 func (w *World) tag(name string) {

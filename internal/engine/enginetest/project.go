@@ -92,6 +92,13 @@ func (w *World) addImage(args string) {
 	}
 }
 
+func (w *World) addManifests(unit string) {
+	name := path.Base(unit)
+	spec := "{source: {path: modules/" + name + "}, materialize: {type: plain}, delivery: {mode: external}}"
+	w.Write(documentPath("units", unit), unitDocument("KubernetesManifests", name, spec))
+	w.addSource(name, "manifests.yaml", "{}\n")
+}
+
 // addSource creates modules/NAME with one file and the release v1, unless another environment has done so.
 func (w *World) addSource(name, file, text string) {
 	if file = path.Join("modules", name, file); w.files[file] == "" {
@@ -103,6 +110,15 @@ func (w *World) addSource(name, file, text string) {
 func (w *World) release(args string) {
 	name, version := firstWord(args)
 	w.Write(path.Join("modules", name, release), version)
+}
+
+func (w *World) rename(args string) {
+	old, name := firstWord(args)
+	file := path.Join(path.Dir(w.path(old)), name+".yaml")
+	w.Write(file, w.Read(old))
+	w.remove(old)
+	w.set(file + " metadata.name " + name)
+	w.set(file + " spec.movedFrom " + path.Base(old))
 }
 
 func (w *World) setVariable(args string) {

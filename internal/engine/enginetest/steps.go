@@ -10,13 +10,15 @@ import (
 type Step func(w *World, args string)
 
 var standardSteps = map[string]Step{
-	"unit": (*World).addUnit, "stack": (*World).addStack, "image": (*World).addImage, "release": (*World).release,
-	"var": (*World).setVariable, "set": (*World).set, "unset": (*World).unset,
+	"unit": (*World).addUnit, "stack": (*World).addStack, "image": (*World).addImage, "manifests": (*World).addManifests,
+	"release": (*World).release, "var": (*World).setVariable, "set": (*World).set, "unset": (*World).unset, "rename": (*World).rename,
 	"write": (*World).write, "replace": (*World).replace, "copy": (*World).copy, "remove": (*World).remove,
 
 	"commit": (*World).commit, "push": (*World).push, "amend": (*World).amend, "deploy": (*World).deploy,
 	"checkout": (*World).checkout, "branch": (*World).moveBranch, "tag": (*World).tag, "mark": (*World).mark,
-	"merge": (*World).merge, "merge-commit": (*World).mergeCommit,
+	"merge": (*World).merge, "merge-commit": (*World).mergeCommit, "squash": (*World).squash, "drop": (*World).drop, "show": (*World).show, "at": (*World).isAt,
+
+	"race": (*World).race, "lock": (*World).lock, "unlock": (*World).unlock,
 
 	"break": func(w *World, unit string) { w.cloud.setBroken(unit, true) },
 	"mend":  func(w *World, unit string) { w.cloud.setBroken(unit, false) },
@@ -56,6 +58,8 @@ func (w *World) expand(text string) string {
 		switch name, args := firstWord(strings.Trim(match, "${}")); name {
 		case "code":
 			return w.code
+		case "dir":
+			return w.Dir
 		case "uid":
 			return w.uid(args)
 		default:
@@ -120,4 +124,9 @@ func contains(output, pattern string) bool {
 		output = rest
 	}
 	return true
+}
+
+// Macro returns a Step that stands for other steps. "$1" in them is its arguments.
+func Macro(steps string) Step {
+	return func(w *World, args string) { w.Do(strings.ReplaceAll(steps, "$1", args)) }
 }

@@ -1,6 +1,7 @@
 package enginetest
 
 import (
+	"maps"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -17,7 +18,7 @@ type Table struct {
 	Rows     []Row
 }
 
-// A Row tests one guard. It sets exactly one of Refuses, Blocks and Skips to a gitopsctr command.
+// A Row tests one guard. It sets exactly one of Refuses, Blocks, Skips and LeavesOut to a gitopsctr command.
 type Row struct {
 	Name string
 	// Given are the steps before the command.
@@ -28,6 +29,8 @@ type Row struct {
 	Blocks string
 	// Skips must succeed, move no branch and change no resource.
 	Skips string
+	// LeavesOut must succeed, and may do a part of its work. Allows begins by asserting the part that it has not done.
+	LeavesOut string
 	// Says is part of the command's output. "…" matches anything, and all white space is equal.
 	Says string
 	// Allows are the steps after the command: the nearest legitimate use, or the remedy.
@@ -52,21 +55,22 @@ func (table Table) Run(t *testing.T) {
 }
 
 func (row Row) run(w *World) {
-	command := row.Refuses + row.Blocks + row.Skips
+	command := row.Refuses + row.Blocks + row.Skips + row.LeavesOut
 	if command == "" || row.Says == "" || row.Allows == "" {
 		w.T.Fatal("a row needs a command, its message and a legitimate use")
 	}
 	w.Do(row.Given)
 	branches, resources := w.Remote.Branches(), w.cloud.describe()
-	if row.Skips == "" {
+	maps.Copy(branches, w.racing.pending())
+	if row.Refuses+row.Blocks != "" {
 		command = "! " + command
 	}
 	w.Do(command)
 	w.prints(w.expand(row.Says))
-	if diff := cmp.Diff(resources, w.cloud.describe()); diff != "" {
+	if diff := cmp.Diff(resources, w.cloud.describe()); diff != "" && row.LeavesOut == "" {
 		w.fatalf("resources changed (-before +after):\n%s", diff)
 	}
-	if diff := cmp.Diff(branches, w.Remote.Branches()); diff != "" && row.Blocks == "" {
+	if diff := cmp.Diff(branches, w.Remote.Branches()); diff != "" && row.Refuses+row.Skips != "" {
 		w.fatalf("branches moved (-before +after):\n%s", diff)
 	}
 	w.Do(row.Allows)

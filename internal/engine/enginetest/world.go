@@ -9,7 +9,6 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
-	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -37,13 +36,12 @@ type World struct {
 	// BeforeRequest, if set, runs before the remote answers a request. It can move a branch, as a concurrent run would.
 	BeforeRequest func(*http.Request)
 
-	cloud *cloud
-	steps map[string]Step
-	temp  string
+	cloud  *cloud
+	racing rival
+	steps  map[string]Step
+	temp   string
 	// files are the tracked files of the worktree. Files that commands write, such as plans, are neither committed nor forked.
-	files map[string]string
-	// alternates are the Git directories of the worlds that this one was forked from.
-	alternates   []string
+	files        map[string]string
 	branch, head string
 	marks        map[string]string
 	// candidate is the branch that was proposed last, and code the approval code that was printed last.
@@ -57,6 +55,7 @@ func New(t *testing.T) *World {
 	t.Helper()
 	w := &World{T: t, Remote: gittest.NewServer(), cloud: newCloud(), branch: "main", marks: map[string]string{}}
 	w.start(emptyProject())
+	w.initClone()
 	w.push("")
 	return w
 }
@@ -65,19 +64,22 @@ func New(t *testing.T) *World {
 func (w *World) Fork(t *testing.T) *World {
 	t.Helper()
 	fork := &World{T: t, Remote: w.Remote.Fork(), Configure: w.Configure, cloud: w.cloud.fork(), steps: w.steps,
-		alternates: append(slices.Clone(w.alternates), w.gitDir()), branch: w.branch, marks: maps.Clone(w.marks),
+		branch: w.branch, head: w.head, marks: maps.Clone(w.marks),
 		candidate: w.candidate, code: w.code}
 	fork.seconds.Store(w.seconds.Load())
 	fork.start(w.files)
-	fork.setHead(w.head)
+	fork.Check(os.CopyFS(fork.gitDir(), os.DirFS(w.gitDir())))
 	return fork
 }
 
-// start serves the remote and creates the clone.
+// start serves the remote and writes the worktree.
 func (w *World) start(files map[string]string) {
 	server := httptest.NewServer(http.HandlerFunc(func(out http.ResponseWriter, req *http.Request) {
 		if w.BeforeRequest != nil {
 			w.BeforeRequest(req)
+		}
+		if gittest.IsPush(req) {
+			w.racing.win(w.Remote)
 		}
 		w.Remote.ServeHTTP(out, req)
 	}))
@@ -85,7 +87,6 @@ func (w *World) start(files map[string]string) {
 	w.URL = server.URL + "/shop.git"
 	w.temp = w.T.TempDir()
 	w.Dir = filepath.Join(w.temp, "clone")
-	w.initClone()
 	w.files = map[string]string{}
 	w.setFiles(files)
 }
@@ -125,10 +126,11 @@ func (w *World) open(ctx context.Context, streams *cli.IO, s cli.Settings) (*eng
 		return nil, nil, err
 	}
 	config := engine.Config{
-		Repository: w.Dir, Directory: w.Dir, Temp: temp, MaxParallel: 1, LeaseOwner: "test", Now: w.now,
+		Repository: w.Dir, Directory: w.Dir, Temp: temp, MaxParallel: 1, LeaseOwner: fmt.Sprint("run-", w.seconds.Add(1)), Now: w.now,
 		Git:        gitstate.Options{RemoteURL: w.URL, Environ: []string{}, Retry: gitstate.Retry{Delay: time.Microsecond, Gather: time.Microsecond}},
-		Drivers:    driver.NewRegistry(newSimulator(w.cloud), imageBuilder{cloud: w.cloud}, command.New(command.Options{})),
+		Drivers:    driver.NewRegistry(newSimulator(w.cloud), imageBuilder{cloud: w.cloud}, renderer{}, command.New(command.Options{})),
 		Controller: runner.Controller{Version: "test", By: "operator"},
+		Env:        []string{"PATH=/usr/bin:/bin"}, // for the shell of a plan check
 		Masker:     driver.NewMasker(),
 		Stdin:      streams.In, Sink: s.Sink, Confirm: s.Confirm, ConfirmPlans: s.ConfirmPlans, Offline: s.Offline,
 	}

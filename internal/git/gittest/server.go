@@ -6,7 +6,6 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"sync"
 
@@ -78,9 +77,17 @@ func (s *Server) setRef(ref, revision string) {
 	s.refs[ref] = plumbing.NewHash(revision)
 }
 
-// Export copies one commit with its files into a Git directory. It skips the loose objects of that directory and of its alternates,
-// which are Git directories too.
-func (s *Server) Export(revision, dir string, alternates ...string) error {
+// Drop removes a commit and the refs that point to it, as a forge does some time after a force push.
+func (s *Server) Drop(revision string) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	id := plumbing.NewHash(revision)
+	delete(s.objects.Objects, id)
+	maps.DeleteFunc(s.refs, func(_ string, head plumbing.Hash) bool { return head == id })
+}
+
+// Export copies one commit with its files into a Git directory.
+func (s *Server) Export(revision, dir string) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	commit, err := object.GetCommit(s.objects, plumbing.NewHash(revision))
@@ -92,11 +99,7 @@ func (s *Server) Export(revision, dir string, alternates ...string) error {
 		return err
 	}
 	for id := range ids {
-		has := func(dir string) bool {
-			_, err := os.Stat(loosePath(dir, id))
-			return err == nil
-		}
-		if slices.ContainsFunc(alternates, has) || has(dir) {
+		if _, err := os.Stat(loosePath(dir, id)); err == nil {
 			continue
 		}
 		if err := writeLoose(loosePath(dir, id), s.objects.Objects[id]); err != nil {

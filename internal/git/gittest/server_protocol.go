@@ -130,6 +130,11 @@ func (s *Server) upload(out *packets, body io.Reader) (err error) {
 				continue
 			}
 			commit, err := object.GetCommit(s.objects, id)
+			if errors.Is(err, plumbing.ErrObjectNotFound) {
+				out.Reset()
+				out.line("ERR upload-pack: not our ref " + id.String())
+				return nil
+			}
 			if err != nil {
 				return err
 			}
