@@ -11,14 +11,14 @@ import (
 	"testing"
 
 	"golang.org/x/tools/go/packages"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 )
 
 // TestProgramFitsOtherSystems: the command line is released for Windows and macOS as well. Types are checked from source, and of what
 // others wrote only the declarations, since a build for each of them takes minutes on a machine that has none yet. The race detector finds nothing here and makes it slow.
 func TestProgramFitsOtherSystems(t *testing.T) {
-	if testing.Short() {
-		t.Skip("checks the types of all dependencies twice; hack/lint.sh runs it")
-	}
+	hosttest.Long(t)
 	t.Parallel()
 	for _, system := range []string{"windows", "darwin"} {
 		t.Run(system, func(t *testing.T) {

@@ -37,6 +37,7 @@ func TestMain(m *testing.M) {
 }
 
 func TestUnitsPlanLikeOneRoot(t *testing.T) {
+	hosttest.Long(t)
 	tools := []string{hosttest.Tool(t, "tofu")}
 	if path, err := exec.LookPath("terraform"); err == nil { // the test setup installs only OpenTofu
 		tools = append(tools, path)

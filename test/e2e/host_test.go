@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 )
 
@@ -43,6 +44,7 @@ func TestHostVariantDelivers(t *testing.T) {
 }
 
 func TestHostVariantChoosesItsBinary(t *testing.T) {
+	hosttest.Full(t)
 	_, image := images(t)
 	r, rel := newRemote(t), newRelease(t)
 	repo := newRepository(t, r, image)

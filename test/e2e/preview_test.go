@@ -8,6 +8,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 )
 
 const (
@@ -40,6 +42,7 @@ spec:
 
 // TestPreviewOfPullRequest follows a pull request: opened without the label, labelled, pushed to, closed.
 func TestPreviewOfPullRequest(t *testing.T) {
+	hosttest.Full(t)
 	_, image := images(t)
 	r := newRemote(t)
 	repo := newRepository(t, r, image, "preview.yml")

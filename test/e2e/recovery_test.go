@@ -19,6 +19,7 @@ import (
 var variants = []string{"container", "host"}
 
 func TestRejectedStateIsUploaded(t *testing.T) {
+	hosttest.Full(t)
 	_, image := images(t)
 	for _, variant := range variants {
 		t.Run(variant, func(t *testing.T) {
@@ -49,6 +50,7 @@ exec sleep 120
 `
 
 func TestCancellationSavesRecoveryFiles(t *testing.T) {
+	hosttest.Full(t)
 	_, image := images(t)
 	for _, variant := range variants {
 		t.Run(variant, func(t *testing.T) {

@@ -18,6 +18,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 )
 
@@ -70,6 +71,7 @@ func imageBinary(t *testing.T) string {
 }
 
 func TestReleasedRefsPinTheImage(t *testing.T) {
+	hosttest.Full(t)
 	rel := newRelease(t)
 	for _, tag := range []string{"v1.2.3", "v1.2", "v1"} {
 		if !strings.Contains(rel.clone.git(t, "show", tag+":action.yml"), "image: docker://"+releasedImage+"\n") {
@@ -85,6 +87,7 @@ func TestReleasedRefsPinTheImage(t *testing.T) {
 }
 
 func TestInstalledProgramRunsTheDemo(t *testing.T) {
+	hosttest.Full(t)
 	root := absoluteRoot(t)
 	for name, install := range map[string]func(t *testing.T, dir string){
 		"archive": func(t *testing.T, dir string) {

@@ -13,6 +13,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"sigs.k8s.io/yaml"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 )
 
 const (
@@ -26,6 +28,7 @@ const (
 // TestShardsDeliver splits an environment of 40 Units into four groups and converges each in a container of its own, all
 // at the same time, as the jobs of a matrix do. Each has its own checkout; they meet at the remote's refs only.
 func TestShardsDeliver(t *testing.T) {
+	hosttest.Full(t)
 	_, image := images(t)
 	r := newRemote(t)
 	repo := newRepository(t, r, image)

@@ -18,6 +18,7 @@ import (
 
 // The image has neither Terragrunt nor sops.
 func TestContainerDownloadsTools(t *testing.T) {
+	hosttest.Full(t)
 	// The key pair is the test vector of the age specification.
 	const (
 		key       = "AGE-SECRET-KEY-1GFPYYSJZGFPYYSJZGFPYYSJZGFPYYSJZGFPYYSJZGFPYYSJZGFPQ4EGAEX"

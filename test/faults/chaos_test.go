@@ -11,10 +11,11 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 )
 
-var chaosRounds = flag.Uint("chaos", 0, "number of steps of the chaos test, each a round of all writers (default: 2, or 20 with the build tag faults)")
+var chaosRounds = flag.Uint("chaos", 0, "number of steps of the chaos test, each a round of all writers (default: 2, or 20 at the level full)")
 
 // TestChaos lets three writers at a time do to one environment what they like: converge, apply, delete, bring back, change kinds,
 // roll back, while runs are killed, terminated and cut off from the server. It is the soak test with all of it at once, and with
@@ -23,8 +24,9 @@ var chaosRounds = flag.Uint("chaos", 0, "number of steps of the chaos test, each
 //
 //	go test -tags faults ./test/faults/ -run Chaos -chaos 1000 -timeout 0 -v
 func TestChaos(t *testing.T) {
+	hosttest.Long(t)
 	t.Parallel()
-	rounds, seed := chosenSteps(*chaosRounds, 2, 20), chosenSeed()
+	rounds, seed := chosenSteps(t, *chaosRounds, 2, 20), chosenSeed(t)
 	c := newChaos(t, seed)
 	defer func() {
 		if t.Failed() {

@@ -9,15 +9,17 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 )
 
 // Many processes converge the same environment at once, through one server. Every Unit gets a Receipt for its desired document;
 // with leases its effect happens once, whoever is first, and the Receipts go out in groups.
 func TestContention(t *testing.T) {
+	hosttest.Long(t)
 	const processes = 8
 	count := 16
-	if full {
+	if isFull(t) {
 		count = 200
 	}
 	units := map[string]string{}

@@ -8,6 +8,8 @@ import (
 	"sync"
 	"testing"
 	"time"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 )
 
 var faultShop = map[string]string{"alone": "one", "net": "one", "app": "@net"}
@@ -71,15 +73,16 @@ func (s *shop) changeAll(t *testing.T) {
 // Whatever goes wrong once with one request, the run converges all the same, or ends saying what to do; then the next one
 // converges. No effect is repeated unless its Receipt could not be published.
 func TestFaults(t *testing.T) {
+	hosttest.Long(t)
 	t.Parallel()
 	want := map[bool]outcome{false: undisturbed(t, true, faultShop), true: undisturbedChange(t)}
 	for _, q := range requests {
 		for _, trouble := range troubles {
-			if trouble.onPush && q.on != push && q.on != record && q.on != question || !full && !slices.Contains(q.quick, trouble.name) {
+			if trouble.onPush && q.on != push && q.on != record && q.on != question || !isFull(t) && !slices.Contains(q.quick, trouble.name) {
 				continue
 			}
 			for i, nth := range q.nth {
-				if !full && i > 0 {
+				if !isFull(t) && i > 0 {
 					continue
 				}
 				t.Run(fmt.Sprintf("%s/%s/%d", q.name, trouble.name, nth), func(t *testing.T) {
@@ -142,6 +145,7 @@ func undisturbedChange(t *testing.T) outcome {
 
 // A server that is away for some seconds when a Receipt is to be published costs no evidence: no effect is repeated.
 func TestOutageBetweenEffectAndReceipt(t *testing.T) {
+	hosttest.Long(t)
 	t.Parallel()
 	s := newShop(t, true, faultShop)
 	var mu sync.Mutex
@@ -176,11 +180,12 @@ func TestOutageBetweenEffectAndReceipt(t *testing.T) {
 // A server that refuses all requests of one sort for the whole run, or is away, ends the run soon, with what to do; nothing is
 // lost by that.
 func TestOutage(t *testing.T) {
+	hosttest.Long(t)
 	t.Parallel()
 	want := undisturbed(t, true, faultShop)
 	for _, q := range requests {
 		for _, trouble := range troubles {
-			away := full && trouble.name == "503 Service Unavailable" && (q.on == readRefs || q.ref == observedRef && q.on != record)
+			away := isFull(t) && trouble.name == "503 Service Unavailable" && (q.on == readRefs || q.ref == observedRef && q.on != record)
 			if q.second || !trouble.refuses && !away {
 				continue
 			}

@@ -6,11 +6,13 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 )
 
 // TestInspector makes sure that the inspector finds what it is for: each case breaks one thing on the remote.
 func TestInspector(t *testing.T) {
+	hosttest.Long(t)
 	t.Parallel()
 	converged := newShop(t, true, map[string]string{"alone": "one"})
 	told := converged.converge(t, "--output", "json")

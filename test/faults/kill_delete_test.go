@@ -1,6 +1,10 @@
 package faults
 
-import "testing"
+import (
+	"testing"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
+)
 
 // deleteMatrix is every step of a deletion that others can see, and what a SIGKILL around it leaves; as killMatrix.
 var deleteMatrix = []struct {
@@ -29,13 +33,14 @@ var deleteMatrix = []struct {
 // A deletion that is killed at any step is finished by the next run: evidence is never made twice, and the Unit ends with a
 // tombstone and without a lease.
 func TestKillDeletion(t *testing.T) {
+	hosttest.Long(t)
 	t.Parallel()
 	for _, leases := range []bool{true, false} {
 		undisturbed := deletingShop(t, leases)
 		undisturbed.settle(t)
 		want := undisturbed.outcome(t)
 		for _, row := range deleteMatrix {
-			if !full && row.before {
+			if !isFull(t) && row.before {
 				continue
 			}
 			name, recovered := row.step, 0

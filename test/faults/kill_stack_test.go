@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 )
 
@@ -98,6 +99,7 @@ func (s *shop) checkPins(t *testing.T, when string, exactly bool) {
 // A run that is killed right before or right after any of its pushes, while a template moves on and pins come and go, loses no pin that
 // the desired branch needs. The next run converges to the same state, and leaves no pin that nobody needs.
 func TestKillWhileStacksMove(t *testing.T) {
+	hosttest.Long(t)
 	t.Parallel()
 	calm := stackShop(t)
 	calm.settle(t)
@@ -107,7 +109,7 @@ func TestKillWhileStacksMove(t *testing.T) {
 	for nth := 1; ; nth++ {
 		killed := false
 		for _, before := range []bool{true, false} {
-			if !full && (nth != 1 || !before) && (nth != 3 || before) { // with the first pins, and when the last of them are to go
+			if !isFull(t) && (nth != 1 || !before) && (nth != 3 || before) { // with the first pins, and when the last of them are to go
 				killed = killed || nth <= 3
 				continue
 			}
@@ -130,7 +132,7 @@ func TestKillWhileStacksMove(t *testing.T) {
 			sameOutcome(t, want, s.stackOutcome(t))
 		}
 		if !killed {
-			if full && nth < 5 {
+			if isFull(t) && nth < 5 {
 				t.Errorf("the run has %d pushes only", nth-1)
 			}
 			return

@@ -5,6 +5,8 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"testing"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 )
 
 // killShop has a producer, its consumer, and a Unit that stands alone; they run one after the other: alone, net, app.
@@ -56,11 +58,12 @@ var killMatrix = []struct {
 // A process that is killed at any step leaves refs from which the next run converges to the same state, with the help of
 // one command when it was killed while a driver worked.
 func TestKill(t *testing.T) {
+	hosttest.Long(t)
 	t.Parallel()
 	for _, leases := range []bool{true, false} {
 		want := undisturbed(t, leases, killShop)
 		for _, row := range killMatrix {
-			if !full && row.unit != "alone" {
+			if !isFull(t) && row.unit != "alone" {
 				continue
 			}
 			name, effects, recovered := row.step, row.effects, 0

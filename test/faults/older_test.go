@@ -5,11 +5,14 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 )
 
 // A run of an older commit that is still under way when a newer one was applied does not take that back: it tells that it is
 // stale, and goes on with what the desired ref holds.
 func TestOlderRunIsStale(t *testing.T) {
+	hosttest.Long(t)
 	t.Parallel()
 	for name, test := range map[string]struct {
 		newer func(*testing.T, *shop)
@@ -68,6 +71,7 @@ func TestOlderRunIsStale(t *testing.T) {
 
 // So it is when the newer commit was applied while the older run tore down what stands in the way of its documents.
 func TestOlderRunIsStaleAfterATeardown(t *testing.T) {
+	hosttest.Long(t)
 	t.Parallel()
 	s := newShop(t, false, killShop)
 	s.settle(t)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 )
 
@@ -23,6 +24,7 @@ func (s *shop) refuseJointPushes(t *testing.T) {
 }
 
 func TestPushesForOneChangedUnit(t *testing.T) {
+	hosttest.Long(t)
 	t.Parallel()
 	const start, end = leaseRef + " " + observedRef, observedRef + " " + leaseRef
 	for name, test := range map[string]struct {

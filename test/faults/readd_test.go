@@ -3,11 +3,14 @@ package faults
 import (
 	"strings"
 	"testing"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 )
 
 // A Unit that is back in the source while it and its consumer are still being deleted is made anew: the consumer goes first,
 // then the Unit, and then the documents are applied.
 func TestUnitIsBackBeforeItsConsumerIsGone(t *testing.T) {
+	hosttest.Long(t)
 	t.Parallel()
 	s := newShop(t, true, killShop)
 	s.settle(t)

@@ -7,30 +7,32 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 )
 
 var (
-	soakSteps = flag.Uint("soak", 0, "number of steps of the soak test (default: 8, or 100 with the build tag faults)")
-	soakSeed  = flag.Uint64("seed", 0, "seed of the soak test's operations (default: 1, or the time with the build tag faults)")
+	soakSteps = flag.Uint("soak", 0, "number of steps of the soak test (default: 8, or 100 at the level full)")
+	soakSeed  = flag.Uint64("seed", 0, "seed of the soak test's operations (default: 1, or the time at the level full)")
 )
 
 // chosenSeed keeps the short form repeatable and lets the long form explore.
-func chosenSeed() uint64 {
+func chosenSeed(t *testing.T) uint64 {
 	switch {
 	case *soakSeed != 0:
 		return *soakSeed
-	case full:
+	case isFull(t):
 		return uint64(time.Now().UnixNano())
 	}
 	return 1
 }
 
 // chosenSteps returns the number of steps that a flag requests, or else the default of the short or the long form.
-func chosenSteps(requested uint, short, long int) int {
+func chosenSteps(t *testing.T, requested uint, short, long int) int {
 	switch {
 	case requested != 0:
 		return int(requested)
-	case full:
+	case isFull(t):
 		return long
 	}
 	return short
@@ -42,8 +44,9 @@ func isDefaultRun(requestedSteps uint) bool { return requestedSteps == 0 && *soa
 // TestSoak does to one environment whatever users, other jobs and bad luck do, in a random order, and checks all invariants
 // after each step. Now and then everything must settle.
 func TestSoak(t *testing.T) {
+	hosttest.Long(t)
 	t.Parallel()
-	steps, seed := chosenSteps(*soakSteps, 8, 100), chosenSeed()
+	steps, seed := chosenSteps(t, *soakSteps, 8, 100), chosenSeed(t)
 	g := newGenerator(t, seed)
 	counts := map[string]int{}
 	defer func() {

@@ -23,6 +23,8 @@ import (
 	"github.com/aws/aws-sdk-go-v2/credentials"
 	"github.com/aws/aws-sdk-go-v2/service/s3"
 	ggcr "github.com/google/go-containerregistry/pkg/registry"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 )
 
 const (
@@ -47,8 +49,9 @@ type world struct {
 // newWorld skips the test unless all that it needs was asked for and is there.
 func newWorld(t *testing.T) *world {
 	t.Helper()
+	hosttest.Full(t)
 	if os.Getenv("GITOPSCTR_TEST_FRONTEND") != "1" {
-		t.Skip("needs the npm registry, Node.js 24, Chromium and versitygw: hack/suites/frontend.sh installs them and runs this test")
+		hosttest.Missing(t, "needs the npm registry, Node.js 24, Chromium and versitygw: hack/suites/frontend.sh installs them and runs this test")
 	}
 	w := &world{t: t, home: t.TempDir(), cloud: &cloudFront{sites: map[string]*site{}}}
 	for _, tool := range []string{"node", "npm", "versitygw", "git"} {

@@ -14,6 +14,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 )
 
@@ -36,6 +37,7 @@ func newAdopter(t *testing.T, r *repository) adopter {
 }
 
 func TestGeneratedWorkflow(t *testing.T) {
+	hosttest.Full(t)
 	a := adopt(t)
 	// Each scenario starts where the previous one ended.
 	_ = t.Run("the first push deploys in order", a.firstPush) &&

@@ -18,6 +18,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 )
 
@@ -44,6 +45,7 @@ type issue struct {
 var dev = map[string]string{"environment": "dev"}
 
 func TestGitea(t *testing.T) {
+	hosttest.Full(t)
 	p := buildProgram(t)
 	s := startServer(t)
 	t.Run("two weeks of a team", func(t *testing.T) { twoWeeks(t, s, p) })

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 )
 
@@ -20,6 +21,7 @@ type reviewedRepository struct {
 }
 
 func TestReviewedPlans(t *testing.T) {
+	hosttest.Full(t)
 	r := reviewedRepository{newRepository(t, startServer(t), buildProgram(t), "reviewed"),
 		map[string]string{"environment": "dev", "reviewed-plan": "require"}}
 	web := strings.NewReplacer("name: app", "name: web", "dev-app", "dev-web", "unit: net", "unit: app", "/outputs/url", "/outputs/seen", "r1", "web-1")

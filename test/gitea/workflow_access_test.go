@@ -18,6 +18,7 @@ import (
 	gocmp "github.com/google/go-cmp/cmp"
 	"go.yaml.in/yaml/v3"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 	"github.com/gitopsctr/gitopsctr/internal/scaffold"
 )
@@ -25,6 +26,7 @@ import (
 // TestWorkflowAccess lets act evaluate the workflow for github.com, and lists the jobs that start with their GitHub environment,
 // secrets and write permissions. act offers every secret to every job, so the workflow alone must withhold them.
 func TestWorkflowAccess(t *testing.T) {
+	hosttest.Full(t)
 	t.Parallel()
 	const (
 		ours, fork     = `{"pull_request": {"head": {"repo": {"full_name": "acme/shop"}}}}`, `{"pull_request": {"head": {"repo": {"full_name": "other/shop"}}}}`

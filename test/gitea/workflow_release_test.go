@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 )
 
@@ -35,6 +36,7 @@ spec:
 )
 
 func TestWorkflowReleases(t *testing.T) {
+	hosttest.Full(t)
 	s, p := startServer(t), buildProgram(t)
 	t.Run("generated now", func(t *testing.T) {
 		a := newServices(t, s, p, "current", map[string]string{

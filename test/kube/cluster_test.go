@@ -21,6 +21,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes"
 )
@@ -51,10 +52,7 @@ func newCluster(t *testing.T, change ...func(*kubernetes.Options)) *cluster {
 
 func connect(t testing.TB, change ...func(*kubernetes.Options)) *cluster {
 	t.Helper()
-	kubeconfig := os.Getenv("GITOPSCTR_TEST_KUBECONFIG")
-	if kubeconfig == "" {
-		t.Skip("no API server; run hack/suites/kube.sh")
-	}
+	kubeconfig := hosttest.Kubeconfig(t)
 	config, err := clientcmd.BuildConfigFromFlags("", kubeconfig)
 	check(t, err)
 	config.QPS = -1

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
@@ -19,6 +20,7 @@ func manyConfigMaps(n int, data string) string {
 
 // TestManyObjects has enough objects to be read with a list request.
 func TestManyObjects(t *testing.T) {
+	hosttest.Full(t)
 	c := newCluster(t)
 	first := c.deliver(c.unit(manyConfigMaps(40, "x: one"), direct, nil))
 	c.contains(c.plan(c.next(first, manyConfigMaps(41, "x: one"), direct)), "[1 to create]")

@@ -11,6 +11,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes"
 )
 
@@ -25,7 +26,8 @@ func TestPod(t *testing.T) {
 	}
 	c := newCluster(t)
 	if err := exec.CommandContext(t.Context(), "unshare", "--user", "--map-root-user", "--mount", "mount", "-t", "tmpfs", "none", "/run").Run(); err != nil {
-		t.Skipf("this kernel does not allow private mount namespaces: %v", err)
+		hosttest.Root(t, "because this system restricts user namespaces")
+		hosttest.Missing(t, "this kernel does not allow private mount namespaces: %v", err)
 	}
 	account := c.resource(schema.GroupVersionResource{Version: "v1", Resource: "serviceaccounts"})
 	_, err := account.Create(t.Context(), object("{apiVersion: v1, kind: ServiceAccount, metadata: {name: runner}}"), metav1.CreateOptions{})

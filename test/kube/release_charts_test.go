@@ -26,7 +26,7 @@ import (
 func chartDirectories(t testing.TB) []string {
 	root := os.Getenv("GITOPSCTR_TEST_CHARTS")
 	if root == "" {
-		t.Skip("no charts; run hack/suites/helm-releases.sh")
+		t.Skip("no charts; run hack/suites/helm-releases.sh") //nolint:forbidigo // the charts come from outside hosts
 	}
 	archives, err := filepath.Glob(filepath.Join(root, "*", "old.tgz"))
 	if err != nil || len(archives) == 0 {

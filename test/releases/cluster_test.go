@@ -1,7 +1,8 @@
+//go:build !light
+
 package releases
 
 import (
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -12,16 +13,14 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/yaml"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
 // TestCluster loads the objects that a release delivered in testdata/setup.sh into a real API server, and upgrades.
 func TestCluster(t *testing.T) {
-	kubeconfig := os.Getenv("GITOPSCTR_TEST_KUBECONFIG")
-	if kubeconfig == "" {
-		t.Skip("no API server; run hack/suites/kube.sh")
-	}
+	kubeconfig := hosttest.Kubeconfig(t)
 	env := []string{"KUBECONFIG=" + kubeconfig}
 	server, err := (&cluster.Connector{Env: env}).Connect("admin", "")
 	check(t, err)

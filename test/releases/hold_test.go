@@ -3,10 +3,14 @@ package releases
 import (
 	"slices"
 	"testing"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 )
 
 // A rollback of fccebba has no hold branch, and must behave like one that has.
 func TestRollbackWithoutHold(t *testing.T) {
+	hosttest.Long(t)
+	hosttest.AnyBuild(t)
 	t.Parallel()
 	const (
 		converge  = "converge --environment dev --yes"

@@ -7,9 +7,9 @@
 //
 // To record a release from its binary and its Git revision, add it to releases and run:
 //
-//	go test ./test/releases -run 'TestReleases(InScenarios)?$' -record REVISION -binary /path/to/gitopsctr
-//	go test ./test/releases -run TestReleasesWorkflow -record REVISION -binary /path/to/gitopsctr
-//	PACKAGES=./test/releases bash hack/suites/kube.sh -run TestCluster -record REVISION -binary /path/to/gitopsctr
+//	bash hack/test.sh --all ./test/releases -run 'TestReleases(InScenarios)?$' -record REVISION -binary /path/to/gitopsctr
+//	bash hack/test.sh --all ./test/releases -run TestReleasesWorkflow -record REVISION -binary /path/to/gitopsctr
+//	bash hack/with-cluster.sh bash hack/test.sh --all ./test/releases -run TestCluster -record REVISION -binary /path/to/gitopsctr
 package releases
 
 import (
@@ -26,7 +26,9 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 	"github.com/rogpeppe/go-internal/txtar"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/cmd/app"
+	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 )
 
 var (
@@ -51,10 +53,15 @@ func releasesSince(t *testing.T, first string) []string {
 const current = "gitopsctr"
 
 func TestMain(m *testing.M) {
-	testscript.Main(m, map[string]func(){current: func() { os.Exit(app.Run()) }})
+	testscript.Main(m, map[string]func(){current: func() {
+		gittest.InstallShortcut()
+		os.Exit(app.Run())
+	}})
 }
 
 func TestReleases(t *testing.T) {
+	hosttest.Long(t)
+	hosttest.AnyBuild(t)
 	t.Parallel()
 	if *record != "" {
 		recordRelease(t, *record, *binary)

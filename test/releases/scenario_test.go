@@ -9,6 +9,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/rogpeppe/go-internal/txtar"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 )
 
 // projects lists the variants of testdata/project.sh, each with the first release that is recorded in it.
@@ -29,6 +31,8 @@ type scenario struct {
 // testdata/RELEASE/PROJECT/start.txtar is the state after testdata/project.sh. The file of each scenario beside it has only the
 // later commits.
 func TestReleasesInScenarios(t *testing.T) {
+	hosttest.Long(t)
+	hosttest.AnyBuild(t)
 	t.Parallel()
 	for project, first := range projects {
 		for _, release := range releasesSince(t, first) {

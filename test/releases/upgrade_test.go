@@ -5,10 +5,14 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 )
 
 // An upgrade alone runs no driver, moves no branch and reports no drift. In each state of dev, Unit b consumes an output of a.
 func TestReleasesNeedNoDeployment(t *testing.T) {
+	hosttest.Long(t)
+	hosttest.AnyBuild(t)
 	t.Parallel()
 	for state, environment := range map[string]string{
 		"converged": "dev", "json": "dev", "stack": "dev", "rolledback": "dev", "gatedrollback": "dev", "recovered": "dev", "promoted": "prod",
@@ -24,6 +28,8 @@ func TestReleasesNeedNoDeployment(t *testing.T) {
 
 // A promotion of any release can be followed by another one, and then restored.
 func TestReleasesPromoteAndRollBack(t *testing.T) {
+	hosttest.Long(t)
+	hosttest.AnyBuild(t)
 	t.Parallel()
 	for _, release := range releases {
 		t.Run(release, func(t *testing.T) {

@@ -9,6 +9,8 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
 	"github.com/rogpeppe/go-internal/txtar"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 )
 
 // firstWorkflow is the first release whose generated workflow is recorded.
@@ -84,6 +86,8 @@ var workflowRuns = map[string][]expectedRun{
 //
 // testdata/RELEASE/workflow/generated.txtar has the commits of testdata/workflow.sh, one of which adds the workflow's file.
 func TestReleasesWorkflow(t *testing.T) {
+	hosttest.Long(t)
+	hosttest.AnyBuild(t)
 	t.Parallel()
 	for _, release := range releasesSince(t, firstWorkflow) {
 		if *record != "" && *record != release {

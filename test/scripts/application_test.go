@@ -15,15 +15,15 @@ import (
 	"k8s.io/apimachinery/pkg/watch"
 	coreclient "k8s.io/client-go/kubernetes/typed/core/v1"
 	"k8s.io/client-go/tools/clientcmd"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 )
 
 // TestApplicationTutorial follows docs/tutorial-application.md with Docker, Helm and a real API server.
 func TestApplicationTutorial(t *testing.T) {
+	hosttest.Full(t)
 	t.Parallel()
-	kubeconfig := os.Getenv("GITOPSCTR_TEST_KUBECONFIG")
-	if kubeconfig == "" {
-		t.Skip("no API server; run hack/suites/shop.sh")
-	}
+	kubeconfig := hosttest.Kubeconfig(t)
 	config, err := clientcmd.BuildConfigFromFlags("", kubeconfig)
 	if err != nil {
 		t.Fatal(err)

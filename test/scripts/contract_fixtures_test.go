@@ -26,6 +26,7 @@ import (
 	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/clientcmd"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/oci/bundle"
 	"github.com/gitopsctr/gitopsctr/internal/driver/oci/registry"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
@@ -115,10 +116,7 @@ func (r *contractRun) pushBundle() string {
 }
 
 func (r *contractRun) cluster() func() string {
-	kubeconfig := os.Getenv("GITOPSCTR_TEST_KUBECONFIG")
-	if kubeconfig == "" {
-		r.Skip("no API server; run hack/suites/kube.sh")
-	}
+	kubeconfig := hosttest.Kubeconfig(r)
 	config, err := clientcmd.BuildConfigFromFlags("", kubeconfig)
 	r.check(err)
 	server, err := url.Parse(config.Host)

@@ -17,6 +17,7 @@ import (
 	"golang.org/x/tools/txtar"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 )
 
@@ -43,6 +44,7 @@ const contractSecret = "made-up-4711"
 
 // TestDriverContract runs contract/contract.txtar for every kind.
 func TestDriverContract(t *testing.T) {
+	hosttest.Long(t)
 	t.Parallel()
 	for _, kind := range resource.UnitKinds() {
 		t.Run(kind, func(t *testing.T) {

@@ -20,8 +20,6 @@ func condition(name string) (bool, error) {
 		return err == nil || hosttest.InCI(), nil
 	}
 	switch name {
-	case "docker":
-		return dockerReachable(), nil
 	case "root":
 		return os.Geteuid() == 0, nil
 	case "bash-completion":
@@ -29,25 +27,6 @@ func condition(name string) (bool, error) {
 		return err == nil || hosttest.InCI(), nil
 	}
 	return false, fmt.Errorf("unknown condition %q", name)
-}
-
-// testKey is the key of a script's test among its values.
-type testKey struct{}
-
-func testOf(ts *testscript.TestScript) hosttest.Test {
-	t, ok := ts.Value(testKey{}).(hosttest.Test)
-	if !ok {
-		ts.Fatalf("the script has no test")
-	}
-	return t
-}
-
-// cmdLong marks a script as long. Those without it use each operation once.
-func cmdLong(ts *testscript.TestScript, neg bool, args []string) {
-	if neg || len(args) != 0 {
-		ts.Fatalf("usage: long")
-	}
-	hosttest.Long(testOf(ts))
 }
 
 // sedInPlace is the program "sed-in-place SCRIPT FILE...". The -i options of GNU and BSD sed are incompatible.

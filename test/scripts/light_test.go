@@ -9,10 +9,15 @@ import (
 	"testing"
 
 	"github.com/rogpeppe/go-internal/testscript"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 )
+
+const isLight = true
 
 // TestLightBuild runs the scripts about the limits of the light build. They may run the go command, with the caller's caches.
 func TestLightBuild(t *testing.T) {
+	hosttest.Long(t)
 	t.Parallel()
 	params := scriptParams(t)
 	params.Dir = "light"

@@ -1,4 +1,4 @@
-// Package scripts drives the program from the outside: each file of testdata is one behaviour, told as a script.
+// Package scripts drives the program from the outside. Each script in testdata/SUBJECT tests one behaviour.
 package scripts
 
 import (
@@ -23,8 +23,15 @@ func TestMain(m *testing.M) {
 	if code, ok := relay.Forward(os.Args, os.Environ(), os.Stdout, os.Stderr); ok { // testscript would shorten os.Args[0]
 		os.Exit(code)
 	}
-	testscript.Main(m, map[string]func(){"gitopsctr": func() { os.Exit(app.Run()) }, "fake-docker": fakeDocker, "sed-in-place": sedInPlace,
+	testscript.Main(m, map[string]func(){"gitopsctr": runProgram, "fake-docker": fakeDocker, "sed-in-place": sedInPlace,
 		"in-terminal": inTerminal})
+}
+
+func runProgram() {
+	if os.Getenv(shortcutVariable) != "" {
+		gittest.InstallShortcut()
+	}
+	os.Exit(app.Run())
 }
 
 // defaultSignals lets the programs of the scripts start with the usual signals, also below nohup or in the background of a shell:
@@ -45,10 +52,14 @@ func TestScripts(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, subject := range subjects {
+		files := selectScripts(t, subject)
+		if len(files) == 0 {
+			continue
+		}
 		t.Run(subject.Name(), func(t *testing.T) {
 			t.Parallel()
 			params := scriptParams(t)
-			params.Dir = filepath.Join("testdata", subject.Name())
+			params.Files = files
 			testscript.Run(t, params)
 		})
 	}
@@ -96,6 +107,7 @@ func scriptParams(t *testing.T) testscript.Params {
 		},
 		Cmds: map[string]func(ts *testscript.TestScript, neg bool, args []string){
 			"long":         cmdLong,
+			"needs":        cmdNeeds,
 			"await-group":  cmdAwaitGroup,
 			"project":      cmdProject,
 			"repository":   cmdRepository,

@@ -8,10 +8,13 @@ import (
 	"testing"
 
 	"github.com/rogpeppe/go-internal/testscript"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 )
 
 // TestSites runs the scripts in sites, with the servers of the frontend's contract fixture and the build tools of the bundle's.
 func TestSites(t *testing.T) {
+	hosttest.Long(t)
 	t.Parallel()
 	scripts, err := filepath.Glob("sites/*.txtar")
 	if err != nil || len(scripts) == 0 {

@@ -19,6 +19,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 )
 
@@ -80,6 +81,7 @@ func awkwardValues() []any {
 
 // TestValuesArriveUnchanged deploys awkward values with every kind, and compares what its tool received.
 func TestValuesArriveUnchanged(t *testing.T) {
+	hosttest.Long(t)
 	t.Parallel()
 	for _, kind := range resource.UnitKinds() {
 		t.Run(kind, func(t *testing.T) {

@@ -20,6 +20,8 @@ import (
 	meta "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/kubernetes"
 	"k8s.io/client-go/tools/clientcmd"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 )
 
 // systems gives direct access to the servers that hack/suites/shop.sh started.
@@ -33,9 +35,10 @@ type systems struct {
 
 func connect(t *testing.T) *systems {
 	t.Helper()
+	hosttest.Full(t)
 	s := &systems{t: t, postgres: os.Getenv("SHOP_POSTGRES"), registry: os.Getenv("SHOP_REGISTRY")}
 	if s.postgres == "" {
-		t.Skip("needs PostgreSQL, a registry, Docker, a cluster and moto: hack/suites/shop.sh starts them and runs this test")
+		hosttest.Missing(t, "needs PostgreSQL, a registry, Docker, a cluster and moto: hack/suites/shop.sh starts them and runs this test")
 	}
 	awsConfig, err := config.LoadDefaultConfig(t.Context())
 	check(t, err)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/shape"
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/schemas"
 )
 
@@ -214,9 +215,7 @@ func entryOf(n *document.Node) (published, bool) {
 // published schemas make of the result.
 func TestSchemasAgreeWithShapes(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("takes seconds")
-	}
+	hosttest.Long(t)
 	seen := map[string]int{}
 	var documents []*document.Node
 	for _, text := range samples {

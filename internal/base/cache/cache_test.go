@@ -10,6 +10,8 @@ import (
 	"testing"
 	"testing/fstest"
 	"time"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 )
 
 func files(t *testing.T) string {
@@ -47,7 +49,7 @@ func TestEntryWithALinkIsRefused(t *testing.T) {
 	d := Dir(t.TempDir())
 	d.Save("entry", files(t))
 	if err := os.Symlink("program", filepath.Join(d.entry("entry"), "link")); err != nil {
-		t.Skip("this system makes no links:", err)
+		hosttest.Missing(t, "this system makes no links: %v", err)
 	}
 	if restores(t, d, "entry") {
 		t.Error("it was restored")

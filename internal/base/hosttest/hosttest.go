@@ -4,7 +4,6 @@ package hosttest
 import (
 	"cmp"
 	"fmt"
-	"os"
 	"os/exec"
 	"strconv"
 	"strings"
@@ -15,28 +14,6 @@ import (
 // LazyGC is an environment entry for short Go processes, such as gitopsctr and terraform. With it, most of them exit before their
 // first garbage collection.
 const LazyGC = "GOGC=1600"
-
-// InCI reports whether the tests run in CI, where every prerequisite must be installed.
-func InCI() bool { return os.Getenv("CI") == "true" }
-
-// Missing ends a test that lacks a prerequisite. The test fails in CI and is skipped elsewhere.
-func Missing(t testing.TB, format string, args ...any) {
-	t.Helper()
-	if InCI() {
-		t.Fatalf(format, args...)
-	}
-	t.Skipf(format, args...)
-}
-
-// Tool returns the path of a program, or ends the test as Missing does.
-func Tool(t testing.TB, name string) string {
-	t.Helper()
-	path, err := exec.LookPath(name)
-	if err != nil {
-		Missing(t, "%s is not installed; run the tests through the scripts in hack/", name)
-	}
-	return path
-}
 
 // Timeout bounds a wait for an event that must happen. It is long enough for a busy machine, so only a hang reaches it.
 const Timeout = 5 * time.Minute

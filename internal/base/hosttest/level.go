@@ -55,3 +55,14 @@ func require(t Test, level Level) {
 func Sized[T any](t Test, quick, long, full T) T {
 	return []T{LevelQuick: quick, LevelLong: long, LevelFull: full}[Selected(t)]
 }
+
+// CompleteOnly reports whether this run leaves out the tests that pass with the light build. That build starts three times as fast,
+// so .ci/run uses it for those tests, and then runs the rest of their package with the complete build.
+func CompleteOnly() bool { return os.Getenv("GITOPSCTR_TEST_COMPLETE_ONLY") == "true" }
+
+// AnyBuild marks a test that passes with the light build, in a package that has other tests too. See [CompleteOnly].
+func AnyBuild(t Test) {
+	if CompleteOnly() {
+		t.Skip("runs with the light build")
+	}
+}

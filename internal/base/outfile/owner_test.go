@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/base/platform"
 )
 
@@ -14,9 +15,7 @@ const runnerID = 1001
 
 func runnerDir(t *testing.T) string {
 	t.Helper()
-	if os.Geteuid() != 0 {
-		t.Skip("only root can change owners")
-	}
+	hosttest.Root(t, "to change owners")
 	dir := t.TempDir()
 	if err := os.Chown(dir, runnerID, runnerID); err != nil {
 		t.Fatal(err)

@@ -39,7 +39,7 @@ func TestToolsCannotLookIntoTheController(t *testing.T) {
 func TestHelperController(t *testing.T) {
 	private := os.Getenv("HELPER_CONTROLLER")
 	if private == "" {
-		t.SkipNow()
+		return
 	}
 	if private == "yes" {
 		keepPrivate(cli.Std())

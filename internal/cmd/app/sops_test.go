@@ -9,13 +9,14 @@ import (
 	"runtime"
 	"testing"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/base/release"
 )
 
 func TestSopsIsInstalledFromItsRelease(t *testing.T) {
 	t.Parallel()
 	if runtime.GOOS == "windows" {
-		t.Skip("the asset has another name")
+		hosttest.Missing(t, "the asset has another name")
 	}
 	const assets, program = "/getsops/sops/releases/download/" + sopsVersion + "/", "the program"
 	name := "sops-" + sopsVersion + "." + runtime.GOOS + "." + runtime.GOARCH

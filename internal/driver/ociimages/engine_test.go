@@ -21,12 +21,12 @@ import (
 	"github.com/google/go-containerregistry/pkg/v1/remote"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/ociimages"
 )
 
-// requireDocker is the environment of tests that build for real. GITOPSCTR_TEST_DOCKER=1, which CI sets, makes a missing
-// engine a failure.
+// requireDocker is the environment of tests that build for real.
 func requireDocker(t *testing.T) []string {
 	t.Helper()
 	var env []string
@@ -36,10 +36,7 @@ func requireDocker(t *testing.T) []string {
 		}
 	}
 	if out, err := docker(env, "version", "--format", "{{.Server.Version}}"); err != nil {
-		if os.Getenv("GITOPSCTR_TEST_DOCKER") == "1" {
-			t.Fatalf("GITOPSCTR_TEST_DOCKER=1, but there is no Docker engine: %v %s", err, out)
-		}
-		t.Skipf("no Docker engine is reachable; start one, and set GITOPSCTR_TEST_DOCKER=1 to require it: %s", out)
+		hosttest.Missing(t, "no Docker engine is reachable; run the test through hack/with-docker.sh: %s", out)
 	}
 	return env
 }
@@ -73,10 +70,7 @@ func buildKitEnv(t *testing.T, env []string) []string {
 			return candidate
 		}
 	}
-	if os.Getenv("GITOPSCTR_TEST_DOCKER") == "1" {
-		t.Fatal("GITOPSCTR_TEST_DOCKER=1, but no docker command in PATH can use BuildKit; install docker.io 20.10, or docker buildx")
-	}
-	t.Skip("no docker command in PATH can use BuildKit: newer ones need docker buildx")
+	hosttest.Missing(t, "no docker command in PATH can use BuildKit: newer ones need docker buildx")
 	return nil
 }
 

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform"
 )
@@ -13,10 +14,8 @@ import (
 func TestConstantVariableInAModuleSource(t *testing.T) {
 	t.Parallel()
 	tool := os.Getenv("GITOPSCTR_TEST_NEW_TERRAFORM")
-	if tool == "" && os.Getenv("CI") == "true" {
-		t.Fatal("GITOPSCTR_TEST_NEW_TERRAFORM is not set; hack/test.sh --all sets it")
-	} else if tool == "" {
-		t.Skip("GITOPSCTR_TEST_NEW_TERRAFORM must name Terraform 1.15 or later; hack/test.sh --all sets it")
+	if tool == "" {
+		hosttest.Missing(t, "GITOPSCTR_TEST_NEW_TERRAFORM must name Terraform 1.15 or later; hack/test.sh --all sets it")
 	}
 	f := newFixture(t, map[string]string{
 		"main.tf":    backendBlock + "variable \"release\" {\n  type  = string\n  const = true\n}\nmodule \"m\" { source = \"./${var.release}\" }\n",

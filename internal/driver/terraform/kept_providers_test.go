@@ -22,6 +22,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/base/cache"
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 )
@@ -38,7 +39,7 @@ type networkMirror struct {
 func newNetworkMirror(t *testing.T) *networkMirror {
 	t.Helper()
 	if runtime.GOOS != "linux" {
-		t.Skip("only on Linux does SSL_CERT_FILE make the tool trust the mirror")
+		hosttest.Missing(t, "only on Linux does SSL_CERT_FILE make the tool trust the mirror")
 	}
 	const provider = "registry.terraform.io/hashicorp/null"
 	packages, _ := filepath.Glob(filepath.Join(providerMirror(t), provider, "*", "*"))

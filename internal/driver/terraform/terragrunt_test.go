@@ -13,6 +13,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/base/release"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform"
@@ -38,10 +39,8 @@ const (
 func needProgram(t *testing.T, name string) string {
 	t.Helper()
 	path, err := driver.LookPath(baseEnv(), name)
-	if err != nil && os.Getenv("CI") == "true" {
-		t.Fatal(err)
-	} else if err != nil {
-		t.Skipf("%v; hack/test.sh --all installs it", err)
+	if err != nil {
+		hosttest.Missing(t, "%v; hack/test.sh --all installs it", err)
 	}
 	return path
 }

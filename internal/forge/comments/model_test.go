@@ -11,6 +11,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/base/pause"
 	"github.com/gitopsctr/gitopsctr/internal/forge"
 )
@@ -127,10 +128,7 @@ func (c client) DeleteComment(ctx context.Context, id int64) error {
 // With 2 to 32 jobs of up to three runs, each environment ends with one comment from its newest run, and the index matches.
 func TestNothingIsLostOrStale(t *testing.T) {
 	t.Parallel()
-	rounds := 1000
-	if testing.Short() {
-		rounds = 100
-	}
+	rounds := hosttest.Sized(t, 100, 1000, 1000)
 	lost, stale, duplicate, untrue, requests, jobs := 0, 0, 0, 0, 0, 0
 	for round := range rounds {
 		synctest.Test(t, func(t *testing.T) {

@@ -254,9 +254,7 @@ func TestSSHCommandIsNamed(t *testing.T) {
 // The repository of another user is refused by Git, here or on the server; the error names the place where that is put right.
 func TestRepositoryOfAnotherUser(t *testing.T) {
 	t.Parallel()
-	if os.Geteuid() != 0 {
-		t.Skip("needs root, to make a repository of another user")
-	}
+	hosttest.Root(t, "to make a repository of another user")
 	remote, _ := sourceRemote(t, 1)
 	if err := filepath.WalkDir(remote, func(path string, _ fs.DirEntry, err error) error {
 		if err != nil {

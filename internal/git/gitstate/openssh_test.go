@@ -124,9 +124,7 @@ func TestFailuresOfTheUsersSSH(t *testing.T) {
 
 func TestSSHCommandOfAnotherUserDoesNotRun(t *testing.T) {
 	t.Parallel()
-	if os.Geteuid() != 0 {
-		t.Skip("needs root, to make a clone of another user")
-	}
+	hosttest.Root(t, "to make a clone of another user")
 	a := newSSHAccount(t)
 	remote, _ := sourceRemote(t, 1)
 	global := filepath.Join(t.TempDir(), "gitconfig")

@@ -13,6 +13,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 )
 
@@ -23,7 +24,7 @@ func tree(t *testing.T, files map[string]string) *authored.Tree {
 	for name, text := range files {
 		file := filepath.Join(dir, name)
 		if runtime.GOOS == "darwin" && !utf8.ValidString(name) {
-			t.Skip("macOS refuses file names that are not UTF-8")
+			hosttest.Missing(t, "macOS refuses file names that are not UTF-8")
 		}
 		if err := os.MkdirAll(filepath.Dir(file), 0o755); err != nil {
 			t.Fatal(err)

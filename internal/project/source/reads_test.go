@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 )
 
 func TestReadsOfOneCall(t *testing.T) {
@@ -26,7 +28,7 @@ func TestReadsOfOneCall(t *testing.T) {
 			t.Parallel()
 			c, x := NewCheckouts(t.TempDir()), index(t, repository())
 			if !c.recordsReads() {
-				t.Skip("the temporary directory records no access times")
+				hosttest.Missing(t, "the temporary directory records no access times")
 			}
 			for range watchAfter + 2 { // first by scanning, then by watching
 				files := acquire(t, c, Request{Index: x})

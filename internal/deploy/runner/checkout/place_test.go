@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/base/platform"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
@@ -94,7 +95,7 @@ func TestWaitingForAPlaceEnds(t *testing.T) {
 func TestPlaceIsReusedAfterTheRescue(t *testing.T) {
 	t.Parallel()
 	if !platform.Inherits {
-		t.Skip("the place of a killed run is reused only a day later")
+		hosttest.Missing(t, "the place of a killed run is reused only a day later")
 	}
 	parent, keep := t.TempDir(), t.TempDir()
 	killed, next := enter(t, newRun(t, parent, nil)), newRun(t, parent, nil)

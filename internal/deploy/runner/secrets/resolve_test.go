@@ -34,8 +34,8 @@ func decode(t *testing.T, text string) *document.Node {
 func encrypted(t *testing.T, files map[string]string) (string, *Guard) {
 	t.Helper()
 	program, err := exec.LookPath("sops")
-	if err != nil && !hosttest.InCI() {
-		t.Skip("sops is not installed")
+	if err != nil {
+		hosttest.Missing(t, "sops is not installed")
 	}
 	dir := t.TempDir()
 	for name, text := range files {

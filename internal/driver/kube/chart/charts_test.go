@@ -91,7 +91,7 @@ func TestChartsAsHelm(t *testing.T) {
 // TestPublicCharts compares with the helm command on whatever charts there are. What neither renders says nothing.
 func TestPublicCharts(t *testing.T) {
 	if *charts == "" {
-		t.Skip("no charts; run hack/suites/helm-charts.sh DIRECTORY")
+		t.Skip("no charts; run hack/suites/helm-charts.sh DIRECTORY") //nolint:forbidigo // the charts come from outside hosts
 	}
 	same, neither := 0, 0
 	check := func(dir string) {

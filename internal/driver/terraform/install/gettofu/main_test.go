@@ -9,6 +9,7 @@ import (
 
 	"github.com/opentofu/tofudl/mockmirror"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 )
 
@@ -23,9 +24,7 @@ download_or_build_tofu
 tofu`
 
 func TestTestScriptPrefersTheVerifiedDownload(t *testing.T) {
-	if testing.Short() {
-		t.Skip("links and runs the program")
-	}
+	hosttest.Long(t)
 	t.Parallel()
 	mirror := mockmirror.NewFromBinary(t, []byte("#!/bin/sh\necho downloaded\n"))
 	key := filepath.Join(t.TempDir(), "key.asc")

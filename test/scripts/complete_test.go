@@ -1,0 +1,5 @@
+//go:build !light
+
+package scripts
+
+const isLight = false
