@@ -11,6 +11,7 @@ linters:
     - copyloopvar
     - errcheck
     - errorlint
+    - forbidigo
     - gocritic
     - gosec
     - govet
@@ -33,6 +34,11 @@ linters:
         - fmt.Fprint(*bytes.Buffer)
         - fmt.Fprintf(*bytes.Buffer)
         - fmt.Fprintln(*bytes.Buffer)
+    forbidigo:
+      analyze-types: true
+      forbid:
+        - pattern: ^(testing\.(T|TB|F)|hosttest\.Test)\.Skip(f|Now)?$
+          msg: a plain skip would pass in CI; use Long, Full or Missing of hosttest
     gocritic:
       disabled-checks:
         - ifElseChain # a switch is not always the clearer form
@@ -83,6 +89,8 @@ linters:
       # A test reads and writes what it likes, and a fixture may ignore a clean-up's error.
       - path: _test\.go$
         linters: [gosec, bodyclose]
+      - path: ^internal/base/hosttest/
+        linters: [forbidigo]
 
 formatters:
   enable: [gofmt]

@@ -18,9 +18,7 @@ if [ -n "$unformatted" ]; then
     exit 1
 fi
 go mod tidy -diff
-go test -run TestProgramFitsOtherSystems ./internal/architecture
 GOMEMLIMIT=6GiB golangci-lint run ./... # it holds the syntax of all dependencies
-golangci-lint run --build-tags faults ./test/faults # the tag replaces a file
-golangci-lint run --build-tags light ./internal/cmd/app # likewise
+golangci-lint run --build-tags light ./internal/cmd/app # the tag replaces a file
 shellcheck entrypoint.sh .ci/run bin/* hack/*.sh hack/*/*.sh test/scripts/tools/*
 actionlint .github/workflows/*.yml examples/workflows/*.yml examples/shop/.github/workflows/*.yml

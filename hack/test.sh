@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
 # Runs the tests. Further arguments go to go test.
-#   hack/test.sh                                the short tests of the light build, which use each operation once; installs only OpenTofu
+#   hack/test.sh                                the quick tests of the light build, which use each operation once; installs only OpenTofu
 #   hack/test.sh -run Name ./internal/engine    one test
-#   hack/test.sh --cover                        more tests, on the complete build, and their coverage of the core layers
-#   hack/test.sh --all                          all tests that need no server; installs their tools, some of them as root
-#   hack/test.sh --all ./test/scripts           all tests of some packages
+#   hack/test.sh --cover                        the long tests too, and their coverage of the core layers
+#   hack/test.sh --all                          the long tests too, unless they need a server; installs their tools, some of them as root
+#   hack/test.sh --all ./test/scripts           the same for some packages
 #   hack/test.sh --race ./internal/engine       the same with the race detector
 set -euo pipefail
 cd "$(dirname "$0")/.."
@@ -25,16 +25,17 @@ race=(-race -tags kustomize_disable_go_plugin_support)
 test_with_tofu() {
     need_terraform
     [ "${GITOPSCTR_TEST_TOOLS:-}" = all ] || unset CI
-    go test -timeout 30m "$@"
+    go test -timeout 80m "$@"
 }
 
 # cover: fails if the tests execute less than 75% of the statements of a core layer. The scripts' processes count too.
 cover() {
     local layers=(api project state deploy engine inspect) packages profile=${TMPDIR:-/tmp}/gitopsctr-coverage.out
     packages=$(printf './internal/%s/...,' "${layers[@]}")
-    need_sops # its tests are part of the layer deploy
-    test_with_tofu -coverpkg "${packages%,}" -coverprofile "$profile" "$@" -short -skip '^(TestDriverContract|TestSites)$' \
-        ./internal/... ./schemas ./test/model ./test/scripts | sed 's/[[:space:]]coverage: .*//'
+    tools_for_test
+    # shellcheck disable=SC2046 # one word for each package
+    GITOPSCTR_TESTS=long test_with_tofu -tags light -coverpkg "${packages%,}" -coverprofile "$profile" "$@" $(light_packages) |
+        sed 's/[[:space:]]coverage: .*//'
     echo "To see the lines: go tool cover -html $profile"
     # Each test binary lists each block: FILE:RANGE STATEMENTS COUNT
     awk 'NR > 1 {
@@ -55,20 +56,20 @@ case ${1:-} in
 '')
     light=$(light_packages)
     # shellcheck disable=SC2086 # one word for each package
-    test_with_tofu -tags light -short $light
+    test_with_tofu -tags light $light
     ;;
 --cover) cover "${@:2}" ;;
 --all)
     shift
     tools_for_test
-    GITOPSCTR_TESTS=${GITOPSCTR_TESTS:-long} go test -timeout 60m "${@:-./...}"
+    GITOPSCTR_TESTS=${GITOPSCTR_TESTS:-long} go test -timeout 80m "${@:-./...}"
     ;;
 --race)
     shift
     tools_for_test
     # Otherwise every program with the race detector sleeps for a second before it exits.
     export GORACE="atexit_sleep_ms=0 ${GORACE:-}"
-    CGO_ENABLED=1 go test "${race[@]}" -timeout 60m "${@:-./...}"
+    GITOPSCTR_TESTS=${GITOPSCTR_TESTS-long} CGO_ENABLED=1 go test "${race[@]}" -timeout 80m "${@:-./...}"
     ;;
 *) test_with_tofu "$@" ;;
 esac

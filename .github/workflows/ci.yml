@@ -15,25 +15,16 @@ concurrency:
   # A newer commit of a pull request replaces the older; every commit of main is checked.
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
-# The jobs run the steps of .ci/run, and also the steps forge and slow-*.
+# The jobs run the steps of .ci/run at the level full, and the two suites that need a browser.
 jobs:
   check:
-    name: ${{ matrix.name }}
+    name: ${{ matrix.step }}
     strategy:
       fail-fast: false
       matrix:
-        include:
-          - {name: lint, steps: lint}
-          - {name: test, steps: test long scripts releases}
-          - {name: race, steps: race slow-race}
-          - {name: slow-long, steps: slow-long}
-          - {name: e2e, steps: e2e slow-e2e}
-          - {name: frontend, steps: frontend slow-frontend}
-          - {name: cluster, steps: kube slow-kube}
-          - {name: shop, steps: shop slow-shop}
-          - {name: forge, steps: workflow forge}
+        step: [lint, test, suites, race, drivers, kube, e2e, forge, frontend, shop]
     runs-on: ubuntu-latest
-    timeout-minutes: 60
+    timeout-minutes: 90
     steps:
       - uses: actions/checkout@v7
         with:
@@ -46,4 +37,6 @@ jobs:
       - uses: hashicorp/setup-terraform@v3
         with:
           terraform_wrapper: false
-      - run: bash .ci/run ${{ matrix.steps }}
+      - run: bash .ci/run ${{ matrix.step }}
+        env:
+          GITOPSCTR_TESTS: full

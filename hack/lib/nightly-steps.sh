@@ -1,4 +1,4 @@
-# shellcheck shell=bash disable=SC2154 # runner.sh sets run_dir, and steps.sh sets the patterns of tests
+# shellcheck shell=bash disable=SC2154 # runner.sh sets run_dir
 # The steps that take too long for every change. They run with reduced counts and fixed seeds, unless NIGHTLY=true.
 
 is_nightly() { [ "${NIGHTLY:-}" = true ]; }
@@ -9,30 +9,21 @@ sized() { if is_nightly; then echo "$2"; else echo "$1"; fi; }
 # first_seed: prints a seed beyond those of the required steps.
 first_seed() { sized 1000 "$(date +%s)000"; }
 
-# The slowest parts of the required suites.
-step_slow-frontend() { bash hack/suites/frontend.sh -v -run "$slow_frontend_tests"; }
-step_slow-shop() { bash hack/suites/shop.sh -v -run "$slow_shop_tests"; }
-step_slow-kube() { PACKAGES=./test/kube bash hack/suites/kube.sh -v -run "$slow_kube_tests"; }
-step_slow-e2e() { bash hack/suites/e2e.sh -v -run "$slow_e2e_tests"; }
-step_slow-race() {
-    bash hack/test.sh --race -short ./internal/driver/s3frontend ./internal/engine ./internal/git/gitstate
-    bash hack/test.sh --race ./internal/driver/terraform -run 'SchemaCache|ProviderCache|CachedProvider'
-}
-step_slow-long() {
-    bash hack/test.sh --all ./test/model
-    bash hack/test.sh --all -run "$slow_long_tests" ./test/faults ./test/stages
-}
+step_frontend() { bash hack/suites/frontend.sh -v; }
+step_shop() { bash hack/suites/shop.sh -v; }
 
 step_faults() {
-    go test -tags faults -timeout 80m -v ./test/faults -soak "$(sized 30 800)" -chaos "$(sized 6 350)" -seed "$(first_seed)"
+    GITOPSCTR_TESTS=full go test -tags light -timeout 80m -v ./test/faults \
+        -soak "$(sized 30 800)" -chaos "$(sized 6 350)" -seed "$(first_seed)"
 }
 
-step_model() { go test -timeout 80m ./test/model -run TestModel -sequences "$(sized 20 2000)"; }
+# The property tests, with all their fixed seeds.
+step_model() { GITOPSCTR_TESTS=full bash hack/test.sh --all -tags light ./internal/engine/... ./test/model ./test/stages; }
 
 # In batches, because the test's memory grows with the number of sequences.
 step_model-seeds() {
     for _ in $(seq "$(sized 1 8)"); do
-        go test -timeout 20m ./test/model -sequences "$(sized 5 250)" -seed "$(first_seed)"
+        go test -tags light -timeout 40m ./test/model -sequences "$(sized 5 250)" -seed "$(first_seed)"
     done
 }
 
@@ -54,12 +45,13 @@ step_newest-tofu() {
 
 # test_newest PACKAGE: runs the tests that use Terraform with the newest releases of the package and of Terragrunt.
 test_newest() {
+    export GITOPSCTR_TESTS=long
     need_newest "$1"
     need_newest terragrunt
     if is_nightly; then
-        bash hack/test.sh --all ./internal/driver/terraform/... ./test/scripts
+        bash hack/test.sh --all -tags light ./internal/driver/terraform/... ./test/scripts
     else
-        bash hack/test.sh --all ./test/scripts -run '^TestScripts$/^(converge_cascade|drift_repair|reviewed_file|state_moved|terragrunt_.*)$'
+        bash hack/test.sh --all -tags light ./test/scripts -subjects drift,terraform,terragrunt
     fi
 }
 
@@ -82,7 +74,6 @@ step_coverage() { bash hack/test.sh --cover; }
 step_estate() { bash hack/suites/estate.sh; }
 step_schema-cache() { bash hack/suites/schema-cache.sh; }
 step_fuzz() { bash hack/suites/fuzz.sh "$(sized 2000x 3m)"; }
-step_forge() { bash hack/suites/gitea.sh -v -skip "$workflow_tests"; }
 
 # Only root can start buildkitd.
 step_images() { as_root env "PATH=$PATH" CI=true bash hack/suites/images.sh; }
@@ -95,7 +86,7 @@ step_helm-charts() {
 
 # .ci/run --full leaves these out. The first downloads public charts, and the others compile every dependency again.
 step_helm-releases() { bash hack/suites/helm-releases.sh; }
-step_race-all() { with_engine bash hack/test.sh --race; }
+step_race-all() { bash hack/with-docker.sh bash hack/with-cluster.sh bash hack/test.sh --race; }
 step_archive() { bash hack/release/check.sh linux/amd64; }
 
 # Fails for a release that the schema cache does not know, after comparing its plans. .ci/run --full therefore leaves it out too.
@@ -104,5 +95,5 @@ step_newest-schema-cache() {
     need_newest terraform
     need_newest opentofu
     need_newest terragrunt
-    GITOPSCTR_TEST_NEWEST_TOOLS=true bash hack/suites/schema-cache.sh -run TestSchemaCache
+    GITOPSCTR_TEST_NEWEST_TOOLS=true bash hack/suites/schema-cache.sh
 }

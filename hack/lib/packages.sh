@@ -13,3 +13,8 @@ light_packages() {
 complete_packages() {
     go list -e -find ./internal/... | grep -E -e "$heavy_packages" -e '/internal/cmd/app$'
 }
+
+# light_suites: prints the suites that need no server and that README's command leaves out.
+light_suites() {
+    go list -e -find ./test/... | grep -Ev '/(bench|frontend|kube|model|scripts|shop)$'
+}

@@ -67,3 +67,13 @@ report_run() {
     cat "$run_dir/results"
     printf '%-18s %8s\n' "whole run" "$SECONDS"
 }
+
+# use_memory_for_temporary_files: moves the step's temporary files to /dev/shm, if that has 4 GiB free and can hold programs.
+# Tests write many small files, and a disk's file system adds about a seventh to their CPU time.
+use_memory_for_temporary_files() {
+    local free options
+    read -r free options < <(findmnt --noheadings --bytes --output AVAIL,OPTIONS /dev/shm) || return 0
+    if [ "$free" -ge $((4 << 30)) ] && [[ $options != *noexec* ]]; then
+        export TMPDIR=/dev/shm
+    fi
+}

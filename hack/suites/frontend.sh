@@ -13,4 +13,4 @@ tools_for_frontend
 registry=$(npm config get registry)
 export npm_config_registry=$registry COREPACK_NPM_REGISTRY=${registry%/} YARN_NPM_REGISTRY_SERVER=${registry%/}
 
-GITOPSCTR_TEST_FRONTEND=1 go test -count=1 -timeout 15m "$@" ./test/frontend
+GITOPSCTR_TESTS=full GITOPSCTR_TEST_FRONTEND=1 go test -count=1 -timeout 30m "$@" ./test/frontend

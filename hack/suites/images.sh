@@ -11,5 +11,5 @@ optional need_attesters
 if [ "$(id -u)" -eq 0 ]; then
     optional need_buildkit
 fi
-export GITOPSCTR_TEST_REGISTRY=docker-registry
-exec go test -tags buildkit -count=1 -timeout 20m "$@" ./internal/driver/ociimages
+export GITOPSCTR_TESTS=full GITOPSCTR_TEST_REGISTRY=docker-registry
+exec bash hack/with-docker.sh go test -tags buildkit -count=1 -timeout 20m "$@" ./internal/driver/ociimages

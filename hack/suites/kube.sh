@@ -10,15 +10,10 @@ cd "$(dirname "$0")/../.."
 
 tools_for_kube
 
-read -ra packages <<<"${PACKAGES:-./test/kube ./test/releases}"
 if [ -z "${GITOPSCTR_TEST_KUBECONFIG:-}" ]; then
-    compile_tests "${packages[@]}" # before the servers compete for the processors
+    compile_tests ./test/kube # before the servers compete for the processors
     exec bash hack/with-cluster.sh bash hack/suites/kube.sh "$@"
 fi
 
-# These tests of test/releases need no cluster, and have their own step in .ci/run. The names are exact, because test/kube has similar ones.
-without_cluster='^Test(Releases|ReleasesInScenarios|ReleasesNeedNoDeployment|ReleasesPromoteAndRollBack|ReleasesWorkflow|RollbackWithoutHold)$'
-
-# The tests mostly wait for controllers, so more of them run at once than there are processors. SKIP is a pattern of further tests to skip.
-go test "${packages[@]}" -count=1 -parallel 6 -timeout 20m -skip "$without_cluster${SKIP:+|$SKIP}" "$@"
-go test ./test/scripts -count=1 -run '^(TestDriverContract|TestValuesArriveUnchanged)$/(Kubernetes|Helm)' "$@"
+# The tests mostly wait for controllers, so more of them run at once than there are processors.
+GITOPSCTR_TESTS=${GITOPSCTR_TESTS:-long} go test ./test/kube -count=1 -parallel 6 -timeout 40m "$@"

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Takes examples/shop from its first deployment to its teardown. It installs and starts PostgreSQL, a registry, Docker, a
-# Kubernetes control plane and moto on loopback. The second tutorial uses the same cluster. Arguments go to go test.
+# Kubernetes control plane and moto on loopback. Arguments go to go test.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
 # shellcheck source=hack/lib/tools.sh
@@ -11,7 +11,7 @@ cd "$(dirname "$0")/../.."
 . hack/lib/servers.sh
 
 if [ -z "${GITOPSCTR_TEST_KUBECONFIG:-}" ]; then
-    compile_tests ./test/shop ./test/scripts # before the servers compete for the processors
+    compile_tests ./test/shop # before the servers compete for the processors
     exec bash hack/with-docker.sh bash hack/with-cluster.sh bash hack/suites/shop.sh "$@"
 fi
 
@@ -62,4 +62,4 @@ printf 'provider_installation {\n  filesystem_mirror { path = "%s" }\n}\n' "$mir
 export AWS_ENDPOINT_URL=http://$moto AWS_EC2_METADATA_DISABLED=true AWS_REGION=us-east-1 AWS_ACCESS_KEY_ID=testing \
     AWS_SECRET_ACCESS_KEY=testingtesting AWS_CONFIG_FILE=/dev/null AWS_SHARED_CREDENTIALS_FILE=/dev/null \
     TF_CLI_CONFIG_FILE=$work/terraformrc CHECKPOINT_DISABLE=1 KUBECONFIG=$GITOPSCTR_TEST_KUBECONFIG npm_config_cache=$tools_dir/npm-cache
-go test -count=1 -timeout 20m -run '^(TestShop|TestApplicationTutorial)$' "$@" ./test/shop ./test/scripts
+GITOPSCTR_TESTS=full go test -count=1 -timeout 20m "$@" ./test/shop

@@ -1,11 +1,13 @@
 package scripts
 
 import (
+	"flag"
 	"os"
 	"path/filepath"
 	"regexp"
 	"runtime"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/rogpeppe/go-internal/testscript"
@@ -13,6 +15,8 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 )
+
+var subjects = flag.String("subjects", "", "the directories of testdata to run, separated by commas (default: all)")
 
 // shortcutVariable makes a script's gitopsctr use [gittest.InstallShortcut].
 const shortcutVariable = "TEST_GIT_SHORTCUT"
@@ -73,6 +77,9 @@ var (
 // selectScripts returns the scripts of a subject that this run includes.
 func selectScripts(t *testing.T, subject os.DirEntry) []string {
 	t.Helper()
+	if *subjects != "" && !slices.Contains(strings.Split(*subjects, ","), subject.Name()) {
+		return nil
+	}
 	return slices.DeleteFunc(scriptFiles(t, filepath.Join("testdata", subject.Name(), "*.txtar")), func(file string) bool {
 		return hosttest.CompleteOnly() && !needsCompleteBuild.Match(commandsOf(t, file))
 	})

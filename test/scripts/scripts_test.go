@@ -47,11 +47,11 @@ func defaultSignals() {
 // TestScripts drives the program against a real bare remote, real git and real terraform. Each script shows one behaviour.
 func TestScripts(t *testing.T) {
 	t.Parallel()
-	subjects, err := os.ReadDir("testdata")
+	directories, err := os.ReadDir("testdata")
 	if err != nil {
 		t.Fatal(err)
 	}
-	for _, subject := range subjects {
+	for _, subject := range directories {
 		files := selectScripts(t, subject)
 		if len(files) == 0 {
 			continue
