@@ -71,6 +71,7 @@ func (c *toolChooser) choose(in *instance) {
 	if in.tool != "" && needsVersion {
 		in.version = c.toolVersion(in.tool, pinned)
 	}
+	in.followRequiredVersion(pinned.versionFiles)
 	c.chooseTerragruntVersion(in, pinned)
 	c.reportConflicts(in, pinned)
 

@@ -11,6 +11,7 @@ func TestToolFromEvidence(t *testing.T) {
 		terraformLock = `provider "registry.terraform.io/hashicorp/aws" {}`
 		tofuLock      = `provider "registry.opentofu.org/hashicorp/aws" {}`
 	)
+	requires := func(constraint string) string { return `terraform { required_version = "` + constraint + `" }` }
 	for name, c := range map[string]struct {
 		files      files
 		tool, note string
@@ -30,6 +31,15 @@ func TestToolFromEvidence(t *testing.T) {
 		"mise and CI differ":               {files{"mise.toml": "terraform = \"1.9.0\"", workflow: "TF_VERSION: 1.8.0"}, " terraform=1.9.0", noteConflictingPins},
 		"pins that agree":                  {files{".terraform-version": "1.9.0", ".tool-versions": "terraform 1.9.0", workflow: "TF_VERSION: 1.9.0"}, " terraform", ""},
 		"a job for each root":              {files{"app/.terraform-version": "1.9.0", workflow: "terraform_version: 1.9.0\nterraform_version: 1.8.0"}, " terraform", ""},
+		"required_version":                 {files{"app/v.tf": requires("1.9.0"), "app/" + lockFile: terraformLock}, " terraform=1.9.0", ""},
+		"required_version of OpenTofu":     {files{"app/v.tofu": requires(">= 1.6, = 1.10")}, " opentofu=1.10.0", ""},
+		"required_version before OpenTofu": {files{"app/v.tf": requires("1.5.7"), "app/" + lockFile: tofuLock}, " opentofu", noteRequiredVersion},
+		"required_version is a range":      {files{"app/v.tofu": requires(">= 1.9.0, != 1.9.1")}, " opentofu", ""},
+		"required_version is overridden":   {files{"app/v.tofu": requires("1.9.0"), "app/override.tf": requires("~> 1.9")}, " opentofu", ""},
+		"required_version without a tool":  {files{"app/v.tf": requires("1.9.0")}, "", noteRequiredVersion + noteUnknownTool},
+		"required_version agrees":          {files{"app/v.tf": requires("1.9.0"), ".terraform-version": "1.9.0"}, " terraform", ""},
+		"required_version differs":         {files{"app/v.tf": requires("1.9.0"), workflow: "terraform_version: 1.8.0"}, " terraform=1.8.0", noteRequiredVersion},
+		"required_version selects a job":   {files{"app/v.tf": requires("1.9.0"), workflow: "terraform_version: 1.9.0\nterraform_version: 1.8.0"}, " terraform=1.9.0", ""},
 		"a command":                        {files{"Makefile": "# was: terraform apply\nall:\n\ttofu apply\n"}, " opentofu", ""},
 		"both tools":                       {files{"a.sh": "terraform plan", "b.sh": "tofu plan"}, "", noteUnknownTool},
 	} {

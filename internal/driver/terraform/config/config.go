@@ -35,6 +35,8 @@ type Module struct {
 	Encryption bool
 	// Constants reports whether a variable has the argument const. Terraform needs its value even to load the module.
 	Constants bool
+	// RequiredVersions are the values of required_version, all of which the tool must satisfy.
+	RequiredVersions []string
 	// Calls maps the names of local modules to their sources, such as "../../modules/m".
 	Calls map[string]string
 	// Paths are the relative paths with ".." in the module's strings. They name files that it may read outside its directory.

@@ -28,6 +28,10 @@ func (m *Module) addFile(name string, data []byte) {
 		m.Complete = false
 	}
 	m.merge(declared)
+	if isOverrideFile(name) && len(declared.RequiredCore) > 0 {
+		m.RequiredVersions = nil
+	}
+	m.RequiredVersions = append(m.RequiredVersions, declared.RequiredCore...)
 	m.readBlocks(file.Body)
 	if native, ok := file.Body.(*hclsyntax.Body); ok {
 		m.Providers = m.Providers || slices.ContainsFunc(native.Blocks, func(b *hclsyntax.Block) bool { return b.Type == "provider" })
