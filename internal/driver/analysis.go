@@ -9,7 +9,7 @@ import (
 // An Analysis holds the findings about a Unit that need no tool run. Every error has a Pointer below spec.
 //
 // Every run analyzes every Unit, so findings that are costly or rarely needed are functions. A driver may leave them nil.
-// ExternalInputs, Files, Modules and DeclaresString need a Subject with a Tree.
+// ExternalInputs, Files, MissingFiles, Modules and DeclaresString need a Subject with a Tree.
 type Analysis struct {
 	// Errors keep the Unit from being published.
 	Errors []*Error
@@ -40,6 +40,8 @@ type Analysis struct {
 	ExternalInputs func() []Part
 	// Files returns how the tool will use the file system.
 	Files func() FileUsage
+	// MissingFiles returns a warning about files that the tool needs and the tree lacks, or nil.
+	MissingFiles func() *Error
 	// Modules returns the directories of the local modules that the tool loads, including those that the tree lacks.
 	Modules func() []string
 	// Loads reports whether the tool reads a file in source.path just because of its name.

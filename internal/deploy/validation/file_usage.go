@@ -34,6 +34,17 @@ func (c *sourceChecker) checkFileUsage(u *resource.AuthoredUnit, analysis driver
 	}
 }
 
+// checkMissingFiles warns about files that a Unit's tool needs and no commit will have. The analysis must be that of the input tree,
+// which lacks the files that Git ignores.
+func (c *sourceChecker) checkMissingFiles(u *resource.AuthoredUnit, analysis driver.Analysis) {
+	if analysis.MissingFiles == nil {
+		return
+	}
+	if missing := analysis.MissingFiles(); missing != nil {
+		c.problems.warn(warningAt(u, missing.Pointer, missing.Detail, missing.Fix))
+	}
+}
+
 // trackedPaths returns the Unit's directory and its external inputs.
 func trackedPaths(u *resource.AuthoredUnit, analysis driver.Analysis, tree *source.Index) []string {
 	src := u.Source()

@@ -55,6 +55,7 @@ func (c *sourceChecker) check(u *resource.AuthoredUnit) error {
 	c.checkExcludedFiles(u, analysis, trees.files)
 	c.checkSubmodules(u, analysis, trees.files)
 	c.checkValuesFiles(u, trees.files)
+	c.checkMissingFiles(u, analysis)
 	if c.analyzeFiles {
 		c.checkFileUsage(u, analysis, trees.files)
 		c.checkScripts(u, trees.files)

@@ -27,6 +27,9 @@ func (*Driver) Analyze(s driver.Subject) driver.Analysis {
 	analysis.Warnings = inputWarnings(spec.Source, files, s.Tree)
 	analysis.ExternalInputs = func() []driver.Part { return externalInputs(path.Clean(spec.Source.Path), files, s.Tree) }
 	analysis.Files = func() driver.FileUsage { return fileUsage(s.Tree, files) }
+	if !s.Spec.Has("prepare") { // its commands may create any file
+		analysis.MissingFiles = func() *driver.Error { return missingFiles(s.Tree, spec.Build) }
+	}
 	contextMissing := files.context != "." && !isDir(s.Tree, files.context)
 	if contextMissing && !s.Spec.Has("prepare") { // a prepare command may create it
 		analysis.Errors = append(analysis.Errors, noContext(files.context))

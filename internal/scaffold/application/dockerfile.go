@@ -90,3 +90,13 @@ func countPresent(tree fs.FS, dir string, patterns []string) (n int) {
 	}
 	return n
 }
+
+// missingFiles returns the paths that a Dockerfile copies and its context lacks.
+func (b build) missingFiles(tree fs.FS, file string) (names []string) {
+	text, _ := fs.ReadFile(tree, file) // the build reports a missing or invalid Dockerfile
+	inputs, _ := dockerfile.Parse(text, nil)
+	for _, source := range inputs.Missing("", func(name string) bool { return countPresent(tree, b.context, []string{name}) > 0 }) {
+		names = append(names, source.Text)
+	}
+	return names
+}

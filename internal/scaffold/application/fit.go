@@ -83,7 +83,7 @@ func (f Fitter) withAnswers(u scaffold.Unit, dir string) (_ scaffold.Unit, err e
 	return u, nil
 }
 
-func (f Fitter) fitImage(u scaffold.Unit) (Fitted, error) {
+func (f Fitter) fitImage(u scaffold.Unit) (fitted Fitted, err error) {
 	dir := u.SourcePath
 	dockerfile := f.locate(path.Join(u.SourcePath, defaultDockerfile), u.SourcePath)
 	if dockerfile != "" {
@@ -94,9 +94,12 @@ func (f Fitter) fitImage(u scaffold.Unit) (Fitted, error) {
 		u.Dockerfile = dockerfile
 		u.Context = b.context
 		u.SourcePath = b.source
+		if missing := b.missingFiles(f.Repository.tree, dockerfile); len(missing) > 0 {
+			fitted.Notes.Add(noteMissingFiles, dockerfile+" ("+wording.Some(missing, 3)+")")
+		}
 	}
-	u, err := f.withAnswers(u, dir)
-	return Fitted{Unit: u}, err
+	fitted.Unit, err = f.withAnswers(u, dir)
+	return fitted, err
 }
 
 func (f Fitter) fitRelease(u scaffold.Unit, images []string) (fitted Fitted, err error) {

@@ -34,6 +34,7 @@ const (
 	noteDistantValues        = "is assumed to hold values of the chart, because of its name and contents. Check valuesFiles"
 	noteNoImage              = "matches no image of the repository, so it runs its default images. To connect one, use create unit with --image"
 	noteUnusedImage          = "is connected to no chart or manifests. Connect it with create unit --image, or pass --exclude with its path"
+	noteMissingFiles         = "copies files that its build context lacks. Add the commands that create them to the Unit's prepare, or correct build.context"
 	noteSecrets              = "has Secrets with values, which a deployment refuses. Move them out, or set allowSecrets in the Unit"
 	noteUnsupported          = "has a remote base or helmCharts, which a deployment refuses. Commit their files, as kustomize localize does"
 	noteTemplateSyntax       = "has a variable in a name, a namespace or an image, which no Unit replaces"

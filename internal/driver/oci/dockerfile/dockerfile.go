@@ -27,6 +27,8 @@ type Inputs struct {
 	ComputedSources []Operand
 	// Bases are the images that FROM names, except scratch and earlier stages.
 	Bases []Operand
+
+	stages []stageInputs
 }
 
 // An Operand is a path or an image name in a Dockerfile, with the line of its instruction.
@@ -58,10 +60,14 @@ func Parse(text []byte, buildArgs map[string]string) (Inputs, error) {
 		variables := scope{lex: global.lex, values: map[string]string{}, global: global.values}
 		maps.Copy(variables.values, scopeOfStage[strings.ToLower(stage.BaseName)].values)
 		scopeOfStage[strings.ToLower(stage.Name)] = variables
+		base, _ := global.expand(stage.BaseName) // the build reports invalid syntax
+		read := stageInputs{name: stage.Name, from: []string{base}}
 		for _, command := range stage.Commands {
 			variables.declare(command, buildArgs)
 			inputs.addSources(command, expandDefaults, variables.expand)
+			read.add(command, variables.expand)
 		}
+		inputs.stages = append(inputs.stages, read)
 	}
 	return inputs, nil
 }
