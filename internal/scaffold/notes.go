@@ -10,6 +10,8 @@ import (
 type Note struct {
 	Places []string
 	Text   string
+	// Examples are blocks of lines that the user can add to a document.
+	Examples []string
 }
 
 // String returns the note with all its places.
@@ -30,6 +32,12 @@ func (ns *Notes) Add(text string, places ...string) {
 			*ns = append(*ns, Note{Places: []string{place}, Text: text})
 		}
 	}
+}
+
+// AddExample adds an example to the note with a text, which must have been added before.
+func (ns *Notes) AddExample(text, example string) {
+	n := &(*ns)[slices.IndexFunc(*ns, func(n Note) bool { return n.Text == text })]
+	n.Examples = append(n.Examples, example)
 }
 
 // Distinct returns the notes with each place once.

@@ -54,6 +54,14 @@ func (u Unit) chartValues() string {
 	return text + nestedValues(u.ImageValues)
 }
 
+// ImageFields renders only the fields that pass images to the Unit's chart or manifests.
+func (u Unit) ImageFields() string {
+	if u.Manifests != nil {
+		return "spec:\n  materialize:" + u.Manifests.imagesField()
+	}
+	return "spec:\n  values:" + nestedValues(u.ImageValues)
+}
+
 // nestedValues renders values as the nested mappings below spec.values. Each line starts with a line break.
 func nestedValues(values []ImageValue) string {
 	var text strings.Builder

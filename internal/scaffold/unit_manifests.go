@@ -39,17 +39,21 @@ const manifestsSpec = `  materialize:
 
 // spec renders the fields after spec.source.
 func (m Manifests) spec(u Unit) string {
-	var fields strings.Builder
-	if m.Paths == nil {
-		fields.WriteString("type: kustomize")
-	} else {
-		fields.WriteString("type: plain\n    paths: " + flow(m.Paths) + "  # relative to source.path")
+	renderer := "type: kustomize"
+	if m.Paths != nil {
+		renderer = "type: plain\n    paths: " + flow(m.Paths) + "  # relative to source.path"
 	}
+	return fmt.Sprintf(manifestsSpec, renderer+m.imagesField(), u.kubeContext(), scalar(cmp.Or(u.Namespace, m.Namespace, u.Name)))
+}
+
+// imagesField renders materialize.images, if there are any. Each line starts with a line break.
+func (m Manifests) imagesField() string {
+	var fields strings.Builder
 	if len(m.Images) > 0 {
 		fields.WriteString("\n    images:")
 	}
 	for _, image := range m.Images {
 		fmt.Fprintf(&fields, "\n      - name: %s\n        newName:\n          %s", scalar(image.Name), imageReference(image.Unit, image.Target, "uri"))
 	}
-	return fmt.Sprintf(manifestsSpec, fields.String(), u.kubeContext(), scalar(cmp.Or(u.Namespace, m.Namespace, u.Name)))
+	return fields.String()
 }

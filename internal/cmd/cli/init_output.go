@@ -141,9 +141,16 @@ func completingCommand(c *cobra.Command, result engine.InitResult) string {
 func (o *globalOptions) printNotes(notes []scaffold.Note) {
 	for _, note := range notes {
 		text := note.Short()
+		examples := note.Examples[:min(len(note.Examples), 3)]
 		if o.verbose {
 			text = note.String()
+			examples = note.Examples
 		}
 		o.printProse("LOOK AT", singleLine(text))
+		for _, example := range examples {
+			for line := range strings.SplitSeq(example, "\n") {
+				o.printVerbatim(singleLine(line))
+			}
+		}
 	}
 }

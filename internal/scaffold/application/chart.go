@@ -115,22 +115,14 @@ type imageValue struct {
 
 func (v imageValue) path() string { return strings.Join(v.keys, ".") }
 
-// mayBeOwn reports whether the default may stand for an image of the repository. A bare name such as redis is an official image,
-// but nginx is the placeholder of helm create.
-func (v imageValue) mayBeOwn() bool {
-	return v.repository == "" || v.repository == "nginx" || strings.Contains(v.repository, "/")
-}
-
-// names returns the names that the image may have: that of the default repository, and the keys of the value.
-func (v imageValue) names() []string {
-	repository, _, _ := strings.Cut(path.Base(v.repository), ":")
-	names := []string{slug(repository)}
+// label returns the name that the keys give the image, or "". Only the nearest key counts: api.proxy.image is not the image of api.
+func (v imageValue) label() string {
 	for _, key := range slices.Backward(v.keys) {
-		if key != mainImage { // only the nearest key names the image: api.proxy.image is not the image of api
-			return append(names, slug(strings.TrimSuffix(key, "Image")))
+		if key != mainImage {
+			return slug(strings.TrimSuffix(key, "Image"))
 		}
 	}
-	return names
+	return ""
 }
 
 // imageValues finds the images in the mapping at a path of a chart's default values.

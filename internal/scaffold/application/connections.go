@@ -1,112 +1,76 @@
 package application
 
 import (
+	"cmp"
 	"path"
 	"slices"
 	"strings"
 )
 
-// stockImages commonly run beside an application, and are not built from its Dockerfile.
-var stockImages = strings.Fields("alpine busybox curl envoy mariadb memcached mongo mysql nginx postgres postgresql rabbitmq redis valkey")
-
-// An image is a Dockerfile with the name of its existing or new Unit.
-type image struct{ dockerfile, name, unit string }
-
-// A connection passes an image to a chart or to manifests.
-type connection struct {
-	// at is the chart's value, or the name of the image in the manifests.
-	at    string
-	image image
-}
-
-// argument returns the connection as a value of --image.
-func (c connection) argument() string {
-	if c.at == mainImage {
-		return c.image.unit
-	}
-	return c.at + "=" + c.image.unit
-}
-
-// imageNamed returns the index of the image that has one of the names, or else of the longest name that ends one of them, as api
-// ends shop-api, or else of the Dockerfile with such a variant. It returns -1 if there is none.
-func imageNamed(images []image, names ...string) int {
-	found := -1
-	for at, i := range images {
-		if slices.Contains(names, i.name) {
-			return at
-		}
-		endsName := slices.ContainsFunc(names, func(name string) bool { return strings.HasSuffix(name, "-"+i.name) })
-		if endsName && (found < 0 || len(i.name) > len(images[found].name)) {
-			found = at
-		}
-	}
-	if found >= 0 {
-		return found
-	}
-	return slices.IndexFunc(images, func(i image) bool {
-		variant := variantOf(i.dockerfile)
-		return variant != "" && slices.Contains(names, variant)
-	})
-}
-
-// connections matches the image values of the chart with the images. alone reports that there is no other chart.
-func (c chart) connections(images []image, alone bool) (connections []connection) {
-	for _, value := range c.images {
-		at := imageNamed(images, value.names()...)
-		isMain := value.path() == mainImage
-		if own := slices.IndexFunc(images, c.belongsTo); isMain && own >= 0 {
-			at = own
-		} else if isMain && alone && len(images) == 1 && value.mayBeOwn() {
-			at = 0
-		}
-		if at >= 0 {
-			connections = append(connections, connection{value.path(), images[at]})
-		}
-	}
-	return connections
-}
-
-// belongsTo reports whether the chart has the name of an image, or lies in its service's directory.
-func (c chart) belongsTo(i image) bool {
-	sameName := i.name == slug(c.name) || i.name == slug(path.Base(c.dir))
-	return sameName || strings.HasPrefix(c.dir, path.Dir(i.dockerfile)+"/")
-}
-
-// connections matches the images of the manifests with those of the repository. alone reports that the environment has no other manifests.
-func (c *contents) connections(images []image, alone bool) (connections []connection) {
-	for _, name := range c.imageNames() {
-		if c.holdsSeveral(name, images) {
+// connectSlots returns the slots of an environment's sources, and connects those that can only mean one of its builds. The first
+// deployment accepts a connected image without a review, so a doubtful slot must stay as it is.
+func (p *proposer) connectSlots(e Environment, sources []source) (slots []*slot) {
+	builds := newBuilds(p.imagesOf(e))
+	byForm := groupBy(sources, func(s source) form { return s.form })
+	for _, s := range sources {
+		alone := len(byForm[s.form]) == 1
+		if s.form == chartForm {
+			slots = append(slots, p.Repository.chartAt(s.dir, e.Name, p.names).slots(s, builds, alone)...)
 			continue
 		}
-		at := imageNamed(images, slug(path.Base(name)), slug(path.Base(c.images[name])))
-		if at < 0 && slices.Contains(c.ownImages(), name) {
-			at = slices.IndexFunc(images, func(i image) bool { return c.runsAs(name, i.name) })
-		}
-		if at >= 0 {
-			connections = append(connections, connection{name, images[at]})
-		}
+		found := p.contentsOf(s.dir, e.Name)
+		slots = append(slots, found.slots(s, builds, alone)...)
 	}
-	if own := c.ownImages(); len(connections) == 0 && alone && len(images) == 1 && len(own) == 1 {
-		return []connection{{own[0], images[0]}}
+	matched := filter(slots, func(s *slot) bool { return s.evidence != noEvidence })
+	for build, candidates := range groupBy(matched, func(s *slot) image { return s.image }) {
+		registry, _ := p.Answers.value(registryFlag, path.Dir(build.dockerfile), e.Name) // the image's own Unit reports an invalid answer
+		connectBest(candidates, registry)
 	}
-	return connections
+	return slots
 }
 
-// runsAs reports whether a container of a name runs an image.
-func (c *contents) runsAs(image, name string) bool {
-	return slices.ContainsFunc(c.containers, func(one container) bool { return one.name == name && repositoryOf(one.reference) == image })
+// connectBest chooses among the slots that match one build. Those with the strongest evidence win, if they mean one image.
+// Otherwise only the team's registry can tell its own image from a vendor's.
+func connectBest(candidates []*slot, registry string) {
+	best := slices.MaxFunc(candidates, func(a, b *slot) int { return cmp.Compare(a.evidence, b.evidence) }).evidence
+	winners := filter(candidates, func(s *slot) bool { return s.evidence == best })
+	hasRivals := len(distinct(winners, func(s *slot) string { return s.repository })) > 1
+	if !meanOneImage(winners) {
+		winners = filter(winners, func(s *slot) bool { return s.repository == "" || strings.HasPrefix(s.repository, registry+"/") })
+	}
+	if !meanOneImage(winners) {
+		return
+	}
+	wonRepositories := distinct(winners, func(s *slot) string { return s.repository })
+	wonSources := distinct(winners, func(s *slot) string { return s.source.dir })
+	hasOnePlaceholder := meanOneImage(filter(candidates, func(s *slot) bool { return s.evidence == placeholder }))
+	for _, s := range candidates {
+		// A placeholder beside the build's own name stands for something else, but in another source it does not.
+		isOnlyPlaceholder := s.evidence == placeholder && hasOnePlaceholder && !slices.Contains(wonSources, s.source.dir)
+		s.connected = slices.Contains(wonRepositories, s.repository) || slices.Contains(winners, s) || isOnlyPlaceholder
+		s.guessed = s.evidence < sameName || hasRivals
+	}
 }
 
-// holdsSeveral reports whether the tags of an image name stand for several of the images, as in shop:api and shop:web. Images
-// are replaced by name, so they would all get the same image.
-func (c *contents) holdsSeveral(name string, images []image) bool {
-	tagged := slices.DeleteFunc(slices.Clone(images), func(i image) bool {
-		return !slices.ContainsFunc(c.containers, func(one container) bool { return strings.HasPrefix(one.reference, name+":"+i.name) })
+// meanOneImage reports whether slots with equal evidence name the same image, though perhaps on different hosts.
+func meanOneImage(slots []*slot) bool {
+	names := distinct(slots, func(s *slot) string {
+		if s.evidence == sameName {
+			return ""
+		}
+		return cmp.Or(slug(path.Base(s.repository)), s.at)
 	})
-	return len(tagged) > 1
+	return len(names) <= 1 && len(distinct(slots, (*slot).owner)) <= 1
 }
 
-// ownImages returns the names of the images that may be built in the repository.
-func (c *contents) ownImages() []string {
-	return slices.DeleteFunc(c.imageNames(), func(name string) bool { return slices.Contains(stockImages, path.Base(c.images[name])) })
+// owner returns the account that publishes the slot's image, as acme does ghcr.io/acme/shop, or "" if that is unknown.
+func (s *slot) owner() string {
+	owner := path.Base(path.Dir(s.repository))
+	switch {
+	case owner == "." && isStock(s.repository):
+		return "library"
+	case owner == ".", hasTemplateSyntax(owner):
+		return ""
+	}
+	return owner
 }

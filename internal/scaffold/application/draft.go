@@ -16,7 +16,7 @@ type draft struct {
 	source *source
 	// place is the Dockerfile or directory that notes name, and sourcePath the value of --source-path.
 	place, sourcePath string
-	connections       []connection
+	slots             []*slot
 	// producers are the drafts whose images it runs or copies.
 	producers []*draft
 	verdict   verdict
@@ -47,9 +47,14 @@ func (d *draft) isPending() bool {
 	return len(d.missing()) > 0 || slices.ContainsFunc(d.producers, (*draft).isPending)
 }
 
+// connections returns the slots that get an image of the repository.
+func (d *draft) connections() []*slot {
+	return filter(d.slots, func(s *slot) bool { return s.connected })
+}
+
 func (d *draft) imageArguments() (arguments []string) {
-	for _, c := range d.connections {
-		arguments = append(arguments, c.argument())
+	for _, s := range d.connections() {
+		arguments = append(arguments, s.argument(s.image.unit))
 	}
 	return arguments
 }

@@ -193,6 +193,9 @@ func (c *contents) addContainers(fields map[string]any) {
 // repositoryOf returns an image reference without its tag and digest.
 func repositoryOf(reference string) string {
 	name, _, _ := strings.Cut(reference, "@")
+	if colon := strings.LastIndex(name, ":$"); colon > strings.LastIndex(name, "/") { // the variable may have a colon too: ${TAG:-latest}
+		return name[:colon]
+	}
 	if colon := strings.LastIndex(name, ":"); colon > strings.LastIndex(name, "/") {
 		return name[:colon]
 	}

@@ -32,15 +32,18 @@ const (
 const (
 	noteFileOfOneEnvironment = "is deployed only to the environment in its name. Check materialize.paths"
 	noteDistantValues        = "is assumed to hold values of the chart, because of its name and contents. Check valuesFiles"
-	noteNoImage              = "matches no image of the repository, so it runs its default images. To connect one, use create unit with --image"
-	noteUnusedImage          = "is connected to no chart or manifests. Connect it with create unit --image, or pass --exclude with its path"
-	noteMissingFiles         = "copies files that its build context lacks. Add the commands that create them to the Unit's prepare, or correct build.context"
-	noteSecrets              = "has Secrets with values, which a deployment refuses. Move them out, or set allowSecrets in the Unit"
-	noteUnsupported          = "has a remote base or helmCharts, which a deployment refuses. Commit their files, as kustomize localize does"
-	noteTemplateSyntax       = "has a variable in a name, a namespace or an image, which no Unit replaces"
-	noteGuessedRelease       = "the release is assumed to have the name of the chart. If helm list shows another name, " +
+	noteNoImage              = "matches no image of the repository, so it runs its default images. To connect one, add a fromArtifact reference to its Units"
+	noteUnusedImage          = "is connected to no chart or manifests. " +
+		"Add a fromArtifact reference to the Units that run it, or delete its own Units and pass --exclude with its path"
+	noteMissingFiles   = "copies files that its build context lacks. Add the commands that create them to the Unit's prepare, or correct build.context"
+	noteSecrets        = "has Secrets with values, which a deployment refuses. Move them out, or set allowSecrets in the Unit"
+	noteUnsupported    = "has a remote base or helmCharts, which a deployment refuses. Commit their files, as kustomize localize does"
+	noteTemplateSyntax = "has a variable in a name, a namespace or an image, which no Unit replaces"
+	noteGuessedRelease = "the release is assumed to have the name of the chart. If helm list shows another name, " +
 		"correct releaseName in the Units, or they install a second release"
 	noteOwnNamespace = "--namespace does not apply, because the manifests name their own"
+	// noteGuessedImage takes a Dockerfile.
+	noteGuessedImage = "is assumed to be the image of %s. If it is not, remove its fromArtifact references from the Units"
 	// noteNoCounterpart takes the environments.
 	noteNoCounterpart = "has no counterpart in %s, so the application gets no Unit there"
 	// noteNoWorkloadIn takes an environment.

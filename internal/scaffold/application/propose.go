@@ -40,6 +40,7 @@ func (s Survey) Propose() (Proposal, error) {
 		return Proposal{}, err
 	}
 	p.remark()
+	p.remarkOnImages()
 	return p.proposal(), nil
 }
 
@@ -55,11 +56,16 @@ type proposer struct {
 	// unitOf maps the directory of each source to the name of its Units, which a promotion needs to be the same in all environments.
 	unitOf map[string]string
 	drafts []*draft
-	notes  scaffold.Notes
+	// slots are those of all sources, by environment.
+	slots map[string][]*slot
+	// suggested holds the Dockerfiles and sources for which a note shows how to connect an image.
+	suggested map[string]bool
+	notes     scaffold.Notes
 }
 
 func newProposer(s Survey) *proposer {
-	p := &proposer{Survey: s, environments: inReleaseOrder(s.Environments), unitOf: map[string]string{}}
+	p := &proposer{Survey: s, environments: inReleaseOrder(s.Environments), unitOf: map[string]string{},
+		slots: map[string][]*slot{}, suggested: map[string]bool{}}
 	for _, e := range p.environments {
 		p.names = append(p.names, e.Name)
 		p.taken = slices.AppendSeq(p.taken, maps.Keys(e.Units))
@@ -203,25 +209,22 @@ func (p *proposer) draftImages(e Environment) error {
 
 func (p *proposer) draftSources(e Environment) error {
 	sources := filter(p.sources, func(s source) bool { return p.runsIn(s, e) })
+	p.slots[e.Name] = p.connectSlots(e, sources)
+	slots := groupBy(p.slots[e.Name], func(s *slot) source { return s.source })
 	lacking := filter(sources, func(s source) bool { return e.deployerOf(s) == "" }) // before the drafts join the Units
 	for _, s := range sources {
 		if !slices.Contains(lacking, s) {
 			p.compareExisting(e, e.Units[e.deployerOf(s)], s.dir)
 			continue
 		}
-		d := &draft{source: &s, place: s.dir, sourcePath: s.dir}
-		rivals := filter(sources, func(other source) bool { return other.form == s.form })
-		if s.form == chartForm {
-			d.connections = p.Repository.chartAt(s.dir, e.Name, p.names).connections(p.imagesOf(e), len(rivals) == 1)
-		} else {
-			found := p.contentsOf(s.dir, e.Name)
-			if s.form == plainForm && !found.hasWorkload() {
+		if s.form == plainForm {
+			if found := p.contentsOf(s.dir, e.Name); !found.hasWorkload() {
 				p.noteEmptySet(s, e)
 				continue
 			}
-			d.connections = found.connections(p.imagesOf(e), len(rivals) == 1)
 		}
-		for _, c := range d.connections {
+		d := &draft{source: &s, place: s.dir, sourcePath: s.dir, slots: slots[s]}
+		for _, c := range d.connections() {
 			d.producers = append(d.producers, p.draftNamed(e.Name, c.image.unit)...)
 		}
 		name := p.unitOf[s.dir]
@@ -243,19 +246,23 @@ func (p *proposer) contentsOf(dir, environment string) contents {
 	return p.Repository.plainSetAt(dir, environment, p.names).contents
 }
 
-// complete fits a draft, and adds it to its environment.
-func (p *proposer) complete(d *draft, e Environment, name, kind string) (err error) {
+func (p *proposer) fitter(e Environment) Fitter {
 	f := Fitter{Repository: p.Repository, Answers: p.Answers, Environments: p.names, Units: e.Units, Promoted: map[string]*resource.AuthoredUnit{}}
 	for _, other := range p.environments {
 		if slices.Contains(e.Sources, other.Name) {
 			maps.Copy(f.Promoted, other.Units)
 		}
 	}
+	return f
+}
+
+// complete fits a draft, and adds it to its environment.
+func (p *proposer) complete(d *draft, e Environment, name, kind string) (err error) {
 	u := scaffold.Unit{Environment: e.Name, Name: name, Kind: kind, SourcePath: d.sourcePath}
 	if kind == releaseKind { // the Unit's name may have got a number
 		u.ReleaseName = d.source.name
 	}
-	d.Fitted, err = f.fit(u, d.imageArguments())
+	d.Fitted, err = p.fitter(e).fit(u, d.imageArguments())
 	if _, isAnswer := errors.AsType[*answerflag.Error](err); isAnswer {
 		return err
 	}

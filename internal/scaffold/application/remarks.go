@@ -16,25 +16,12 @@ func (p *proposer) remark() {
 	for _, d := range filter(p.drafts, func(d *draft) bool { return d.verdict == accepted }) {
 		p.notes.Merge(d.Notes)
 		if d.source == nil {
-			p.remarkOnImage(d)
 			continue
-		}
-		if len(p.images) > 0 && len(d.connections) == 0 {
-			p.notes.Add(noteNoImage, d.place)
 		}
 		p.remarkOnCounterparts(d)
 		if d.Kind == releaseKind {
 			p.remarkOnChart(d)
 		}
-	}
-}
-
-func (p *proposer) remarkOnImage(d *draft) {
-	runsImage := func(other *draft) bool {
-		return other.verdict != redundant && slices.ContainsFunc(other.connections, func(c connection) bool { return c.image.dockerfile == d.place })
-	}
-	if len(p.sources) > 0 && !slices.ContainsFunc(p.drafts, runsImage) {
-		p.notes.Add(noteUnusedImage, d.place)
 	}
 }
 

@@ -145,8 +145,3 @@ func relative(dir, file string) string {
 	}
 	return "../" + relative(path.Dir(dir), file)
 }
-
-// filter returns a copy of the list with the items for which keep returns true.
-func filter[T any](list []T, keep func(T) bool) []T {
-	return slices.DeleteFunc(slices.Clone(list), func(item T) bool { return !keep(item) })
-}
