@@ -147,3 +147,21 @@ func references(prefix string, values *document.Node) (found []string) {
 	}
 	return found
 }
+
+func TestOnlyPossibleManifestsAreParsed(t *testing.T) {
+	t.Parallel()
+	for text, want := range map[string]bool{
+		"apiVersion: v1\r\nkind: Pod\r\n":                true,
+		"# a comment\n\n  apiVersion: v1\n  'kind': Pod": true,
+		"a: b\n--- # next\n  kind: Pod":                  true,
+		"--- {apiVersion: v1,\n   kind: Pod}":            true,
+		`{"kind": "Pod"}`:                                true,
+		"openapi: 3.0.0\nschemas:\n  kind: {}":           false,
+		`{"schemas": {"kind": "Pod"}}`:                   false,
+		`[{"kind": "Pod"}]`:                              false,
+	} {
+		if got := mayHaveKind(text); got != want {
+			t.Errorf("%q: want %t, got %t", text, want, got)
+		}
+	}
+}

@@ -27,3 +27,11 @@ func distinct[T any](list []T, key func(T) string) (keys []string) {
 	slices.Sort(keys)
 	return slices.Compact(keys)
 }
+
+func setOf[T comparable](list []T) map[T]bool {
+	set := map[T]bool{}
+	for _, item := range list {
+		set[item] = true
+	}
+	return set
+}

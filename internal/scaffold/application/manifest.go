@@ -2,6 +2,7 @@ package application
 
 import (
 	"cmp"
+	"encoding/json"
 	"io/fs"
 	"maps"
 	"regexp"
@@ -89,7 +90,7 @@ func (c *contents) addImage(name string) {
 	c.images[name] = name
 }
 
-// A manifestFile is a YAML file, read as manifests.
+// A manifestFile is a YAML or JSON file, read as manifests.
 type manifestFile struct {
 	contents
 	// typed reports that a document has an apiVersion and a kind.
@@ -117,13 +118,44 @@ func (r *Repository) manifestAt(file string) manifestFile {
 		return f
 	}
 	data, _ := fs.ReadFile(r.tree, file) // a build or a deployment reports a missing file
-	if text := string(data); strings.Contains(text, "kind") {
+	text := strings.TrimPrefix(string(data), "\uFEFF")
+	if mayHaveKind(text) {
 		for _, document := range documentStart.Split(text, -1) {
 			f.addDocument(document)
 		}
+		f.invalid = f.invalid || (isJSON(file) && !json.Valid([]byte(text))) // of several values, a Unit would read only the first
 	}
 	r.manifests[file] = f
 	return f
+}
+
+// mayHaveKind reports whether a document of a file may have the top-level field kind. It spares parsing large files of other
+// types as YAML, such as API descriptions.
+func mayHaveKind(text string) bool {
+	if !strings.Contains(text, "kind") {
+		return false
+	}
+	if json.Valid([]byte(text)) {
+		var fields struct{ Kind string }
+		return json.Unmarshal([]byte(text), &fields) == nil && fields.Kind != ""
+	}
+	topIndent := len(text)
+	for line := range strings.Lines(text) {
+		if rest, startsDocument := strings.CutPrefix(line, "---"); startsDocument {
+			line = rest
+			topIndent = len(text)
+		}
+		content := strings.TrimLeft(line, " \t\r\n")
+		indent := len(line) - len(content)
+		if content == "" || content[0] == '#' || indent > topIndent {
+			continue
+		}
+		topIndent = indent
+		if content[0] == '{' || strings.HasPrefix(strings.TrimLeft(content, `"'`), "kind") {
+			return true
+		}
+	}
+	return false
 }
 
 func (f *manifestFile) addDocument(text string) {

@@ -23,6 +23,7 @@ const (
 const (
 	noteFileOfOtherEnvironment = "is named after none of the environments, so it is left out. If it applies, add it to materialize.paths"
 	noteInvalidManifest        = "is left out, because it is a template, a symbolic link or not a valid manifest"
+	noteNoManifest             = "is left out, because it is no manifest or belongs to another tool. If kubectl applies it, add it to materialize.paths"
 	noteControllerFile         = "is left out, because it configures Argo CD or Flux"
 	noteRepeatedObject         = "is left out where another file of the Unit declares the same object. Check materialize.paths"
 	noteUnusedValues           = "looks like a values file, but no Unit uses it. If it applies, add it to valuesFiles, or its environment with --environments"
@@ -30,7 +31,7 @@ const (
 
 // Remarks on Units.
 const (
-	noteFileOfOneEnvironment = "is deployed only to the environment in its name. Check materialize.paths"
+	noteFileOfOneEnvironment = "is left out of all environments but the one in its name. Check materialize.paths"
 	noteDistantValues        = "is assumed to hold values of the chart, because of its name and contents. Check valuesFiles"
 	noteNoImage              = "matches no image of the repository, so it runs its default images. To connect one, add a fromArtifact reference to its Units"
 	noteUnusedImage          = "is connected to no chart or manifests. " +

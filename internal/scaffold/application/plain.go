@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/scaffold"
 )
 
@@ -25,7 +26,7 @@ func (r *Repository) findPlainFiles() []string {
 			}
 		}
 	}
-	return filter(r.yamlFiles, func(file string) bool {
+	return filter(r.dataFiles["."], func(file string) bool {
 		owns := func(dir string) bool {
 			if dir == "." { // the rest of the repository is below it too
 				return path.Dir(file) == "." || within(file, "templates") || within(file, "crds")
@@ -106,7 +107,7 @@ type plainSet struct {
 // plainSetAt selects the manifests below dir for an environment, which is one of names.
 func (r *Repository) plainSetAt(dir, environment string, names environmentNames) plainSet {
 	set := plainSet{dir: dir}
-	files := filter(r.plain(), func(file string) bool { return takes(dir, path.Dir(file)) && r.includesFile(file) })
+	files := filter(r.plainBelow()[dir], func(file string) bool { return takes(dir, path.Dir(file)) && r.includesFile(file) })
 	hasWorkload := slices.ContainsFunc(files, func(file string) bool { return r.manifestAt(file).hasWorkload() })
 	// If two files declare one object, the first keeps it: that of the environment, or else the one with the shorter path.
 	isCommon := func(file string) bool { return names.ofFile(relative(dir, file)) == "" }
@@ -122,7 +123,9 @@ func (r *Repository) plainSetAt(dir, environment string, names environmentNames)
 		case named != "" && !slices.Contains(names, named):
 			set.notes.Add(noteFileOfOtherEnvironment, file)
 		case named != "" && named != environment:
-			continue
+			if names.ofFile(path.Base(name)) != "" {
+				set.notes.Add(noteFileOfOneEnvironment, file)
+			}
 		case f.invalid || r.links[file]:
 			set.notes.Add(noteInvalidManifest, file)
 		case f.forController && hasWorkload:
@@ -138,7 +141,18 @@ func (r *Repository) plainSetAt(dir, environment string, names environmentNames)
 		}
 	}
 	slices.Sort(set.files)
+	set.notes.Add(noteNoManifest, r.otherFilesBeside(set)...)
 	return set
+}
+
+// otherFilesBeside returns the files that kubectl would read from the directories of a set, but that are no plain manifests.
+func (r *Repository) otherFilesBeside(set plainSet) []string {
+	isPlain := setOf(r.plainBelow()[set.dir])
+	isUsed := setOf(distinct(set.files, path.Dir))
+	return filter(r.dataFiles[set.dir], func(file string) bool {
+		isWanted := r.includesFile(file) && !slices.Contains(resource.ProjectFileNames(), file)
+		return isUsed[path.Dir(file)] && !isPlain[file] && isWanted
+	})
 }
 
 func (s *plainSet) declares(o object) bool { return slices.Contains(s.objects, o) }
@@ -148,9 +162,14 @@ var globSyntax = regexp.MustCompile(`[*?\[]`)
 // patterns returns the value of materialize.paths that selects exactly the files of a set. It prefers wildcards, so that the Unit also
 // deploys the files that are added later.
 func (r *Repository) patterns(set plainSet) (patterns []string) {
-	others := filter(r.yamlFiles, func(file string) bool { return within(file, set.dir) && !slices.Contains(set.files, file) })
+	isTaken := setOf(set.files)
+	hasJSON := slices.ContainsFunc(set.files, isJSON)
+	others := filter(r.dataFiles[set.dir], func(file string) bool { return !isTaken[file] && (hasJSON || isYAML(file)) })
 	hasDocuments := within(r.scope.Layout.EnvironmentsPath, set.dir) || within(r.scope.Layout.StackTemplatesPath, set.dir)
 	if len(others) == 0 && !hasDocuments && !r.hasUnsearchedDir(set.dir) {
+		if hasJSON {
+			return append(slices.Clone(allYAML), "**/*.json")
+		}
 		return allYAML
 	}
 	for _, file := range set.files {

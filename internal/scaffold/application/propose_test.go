@@ -35,7 +35,7 @@ var noteLabels = map[string]string{noteOtherEnvironment: "OTHER", noteFixture: "
 	noteDistantValues: "DISTANT", noteNoImage: "NO-IMAGE", noteUnusedImage: "UNUSED", noteSecrets: "SECRETS", noteUnsupported: "UNSUPPORTED",
 	noteTemplateSyntax: "VARIABLE", noteGuessedRelease: "GUESSED", noteNoCounterpart: "NO-COUNTERPART", noteOwnNamespace: "OWN-NAMESPACE",
 	noteSharedObject: "SHARED", noteSameImage: "SAME-IMAGE", noteKept: "KEPT", noteNoWorkloadIn: "NO-WORKLOAD-IN", noteHidden: "HIDDEN",
-	noteGuessedImage: "ASSUMED"}
+	noteGuessedImage: "ASSUMED", noteNoManifest: "NO-MANIFEST"}
 
 func labelOf(n scaffold.Note) string {
 	verbs := regexp.MustCompile(`%(\\\[1\\\])?s`)
@@ -191,6 +191,7 @@ func TestOverlays(t *testing.T) {
 func TestPlainManifests(t *testing.T) {
 	t.Parallel()
 	service := manifest("v1", "Service", "name: web")
+	const serviceJSON = "{\n\t" + `"apiVersion": "v1", "kind": "Service", "metadata": {"name": "web"}}`
 	application := manifest("argoproj.io/v1alpha1", "Application", "name: web")
 	checkLayouts(t, map[string]layout{
 		"a directory": {files: files{"web/Dockerfile": "", "k8s/web.yaml": pod("acme/web:1"), "k8s/more/service.yml": service},
@@ -206,7 +207,15 @@ func TestPlainManifests(t *testing.T) {
 			notes: list("k8s/a-prod.yaml ONE", "k8s/a-qa.yaml OTHER-FILE", "k8s/a.yaml REPEATED")},
 		"other files in the directory": {files: files{"k8s/a[1].yaml": pod("a"), "k8s/app.yaml": application, "k8s/compose.yaml": "services: {}",
 			"k8s/skaffold.yaml": manifest("skaffold/v4", "Config", "name: a"), "k8s/t.yaml": service + "spec: {{ .spec }}: :\n"},
-			units: list("shop k8s a[[]1].yaml"), notes: list("k8s/app.yaml CONTROLLER", "k8s/t.yaml INVALID")},
+			units: list("shop k8s a[[]1].yaml"), notes: list("k8s/app.yaml CONTROLLER", "k8s/compose.yaml,k8s/skaffold.yaml NO-MANIFEST", "k8s/t.yaml INVALID")},
+		"JSON":      {files: files{"k8s/a.yaml": pod("a"), "k8s/s.json": serviceJSON}, units: list("shop k8s **/*.yaml **/*.yml **/*.json")},
+		"only JSON": {files: files{"k8s/a.json": strings.ReplaceAll(serviceJSON, "Service", "Pod"), "k8s/data/a.json": "{}"}, units: list("shop k8s *.json")},
+		"other JSON": {files: files{"k8s/a.yaml": pod("a"), "k8s/policy.json": "{}", "k8s/two.json": serviceJSON + serviceJSON},
+			units: list("shop k8s"), notes: list("k8s/policy.json NO-MANIFEST", "k8s/two.json INVALID")},
+		"a file of a kustomization": {files: files{"k8s/a.yaml": pod("a"), "k8s/s.yaml": service, "o/kustomization.yaml": "resources: [../k8s/s.yaml]"},
+			units: list("o o", "shop k8s a.yaml"), notes: list("k8s/s.yaml NO-MANIFEST")},
+		"a file that no environment gets": {files: files{"prod/a.yaml": pod("a"), "prod/dev-portal.yaml": service},
+			units: list("prod: shop prod a.yaml"), notes: list("prod NO-COUNTERPART", "prod/dev-portal.yaml ONE")},
 		"around our own documents": {files: files{"a.yaml": pod("a"), "deployment/b.yaml": pod("b")},
 			units: list("shop . a.yaml", "shop-2 deployment *.yaml")},
 		"no workload": {files: files{"argo/app.yaml": application, "ops/s.yaml": service, "tests/a.yaml": pod("a"), "tests/b/s.yaml": service},

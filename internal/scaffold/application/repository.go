@@ -38,8 +38,12 @@ type Repository struct {
 	scope Scope
 	// The lists are in the order of a walk, and include the excluded files.
 	dockerfiles, chartDirs, kustomizationDirs, yamlFiles []string
+	// dataFiles holds, for each directory, the files in or below it that kubectl would read: YAML and JSON.
+	dataFiles map[string][]string
 	// plain returns the files with manifests that belong to no chart and no kustomization.
-	plain       func() []string
+	plain func() []string
+	// plainBelow returns them for each directory that they are in or below.
+	plainBelow  func() map[string][]string
 	skippedDirs []string
 	links       map[string]bool
 
@@ -51,7 +55,7 @@ type Repository struct {
 
 // Scan indexes a tree. It skips the directories that it cannot read.
 func Scan(tree fs.FS, scope Scope) *Repository {
-	r := &Repository{tree: tree, scope: scope, links: map[string]bool{}, manifests: map[string]manifestFile{},
+	r := &Repository{tree: tree, scope: scope, dataFiles: map[string][]string{}, links: map[string]bool{}, manifests: map[string]manifestFile{},
 		mappings: map[string]map[string]any{}, valuesByChart: map[string][]valuesFile{}, kustomizations: map[string]*kustomization{}}
 	// The tree's own ReadDir follows symbolic links, which would find a source twice or loop.
 	_ = fs.WalkDir(struct{ fs.FS }{tree}, ".", func(file string, entry fs.DirEntry, err error) error { // the function returns no error
@@ -70,6 +74,7 @@ func Scan(tree fs.FS, scope Scope) *Repository {
 		return nil
 	})
 	r.plain = sync.OnceValue(r.findPlainFiles)
+	r.plainBelow = sync.OnceValue(func() map[string][]string { return byParents(r.plain()) })
 	return r
 }
 
@@ -78,8 +83,13 @@ func (r *Repository) add(file string, entry fs.DirEntry) {
 	if entry.Type()&fs.ModeSymlink != 0 {
 		r.links[file] = true
 	}
-	if extension := path.Ext(name); extension == ".yaml" || extension == ".yml" {
+	if isYAML(file) {
 		r.yamlFiles = append(r.yamlFiles, file)
+	}
+	if isYAML(file) || isJSON(file) {
+		for _, dir := range parents(file) {
+			r.dataFiles[dir] = append(r.dataFiles[dir], file)
+		}
 	}
 	switch dir := path.Dir(file); {
 	case isDockerfile(name):
@@ -123,6 +133,29 @@ func (r *Repository) includesFile(file string) bool {
 func (r *Repository) isFile(name string) bool {
 	info, err := fs.Stat(r.tree, name)
 	return err == nil && !info.IsDir()
+}
+
+func isYAML(file string) bool { return path.Ext(file) == ".yaml" || path.Ext(file) == ".yml" }
+
+func isJSON(file string) bool { return path.Ext(file) == ".json" }
+
+// parents returns the directories above a path of the repository, the nearest first: a/b, a and "." for a/b/c.
+func parents(name string) (dirs []string) {
+	for dir := path.Dir(name); dir != name; name, dir = dir, path.Dir(dir) {
+		dirs = append(dirs, dir)
+	}
+	return dirs
+}
+
+// byParents returns, for each directory, the paths below it.
+func byParents(names []string) map[string][]string {
+	below := map[string][]string{}
+	for _, name := range names {
+		for _, dir := range parents(name) {
+			below[dir] = append(below[dir], name)
+		}
+	}
+	return below
 }
 
 // within reports whether name is dir or lies below it.
