@@ -128,6 +128,9 @@ func (e *Engine) adoptionOptions(ctx context.Context, r InitRequest, layout scaf
 	o := adopt.Options{Project: r.Project, Environment: r.Environment, Answers: r.Answers, Workflow: r.Workflow != "",
 		Existing: adopt.ExistingUnits(e.Checkout.work, layout), Unmanaged: unmanaged,
 		Applications: adopt.Applications{Paths: applications.Paths(), Found: applications.HasApplication(), Answered: !r.Applications.IsEmpty()}}
+	o.Applications.FindEnvironments = func() []string {
+		return application.Survey{Repository: applications, Project: r.Project, Answers: r.Applications}.FindEnvironments(r.Environment)
+	}
 	var units []*resource.AuthoredUnit
 	for _, in := range e.validator().Inventories(ctx) {
 		o.Environments = append(o.Environments, in.Environment.Name)

@@ -31,6 +31,8 @@ Environments come from directories, var files, backend files, workspaces,
 atlantis.yaml and the variable with which Terragrunt selects a state. A root
 that reads another root's state with terraform_remote_state depends on it.
 If nothing names other environments, those of --promote-from are created.
+If nothing names any, a first init with --kube-context takes them from the names
+of overlays and values files, unless they would deploy the same objects.
 
 A Terragrunt unit keeps running through Terragrunt. If it has a
 terragrunt.rendered.json, it is converted to plain Terraform instead.

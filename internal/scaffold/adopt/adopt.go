@@ -179,8 +179,8 @@ func (a *adoption) proposal() Proposal {
 	slices.SortFunc(p.Units, func(a, b scaffold.TerraformUnit) int {
 		return cmp.Or(strings.Compare(a.Environment, b.Environment), strings.Compare(a.Name, b.Name))
 	})
-	p.Notes = a.notes.Distinct()
 	empty := a.emptyEnvironments(p.Environments)
+	p.Notes = a.notes.Distinct()
 	p.Environments = slices.Sorted(slices.Values(append(p.Environments, empty...)))
 	p.Stages = stages(filter(a.instances, func(in *instance) bool { return !in.skipped() }), empty)
 	p.SharedEnvironments = a.sharedEnvironments(slices.Concat(p.Environments, a.Environments))

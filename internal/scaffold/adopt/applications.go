@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/scaffold"
 )
 
@@ -14,7 +15,12 @@ type Applications struct {
 	Paths []string
 	// Found reports that one of them needs a Unit, and Answered that the user has said where they are deployed.
 	Found, Answered bool
+	// FindEnvironments, if set, returns the environments that their files name.
+	FindEnvironments func() []string
 }
+
+const noteFoundEnvironments = "these environments are assumed from the names of overlays, directories and values files, and every push deploys them. " +
+	"To change that, delete the new files and pass --environments NAMES or --promote-from TARGET=SOURCE"
 
 // areNamedBy reports whether the ROOT of an answer matches one of the paths.
 func (apps Applications) areNamedBy(an answer) bool {
@@ -23,6 +29,11 @@ func (apps Applications) areNamedBy(an answer) bool {
 
 // emptyEnvironments returns the environments that are created although no Terraform Unit is in them. used are the others.
 func (a *adoption) emptyEnvironments(used []string) []string {
+	isEmpty := func(name string) bool { return !slices.Contains(used, name) }
+	if names := a.applicationEnvironments(); len(names) > 0 {
+		a.notes.Add(noteFoundEnvironments, wording.All(names))
+		return filter(names, isEmpty)
+	}
 	names := a.promotionEnvironments()
 	if a.Applications.Found && len(a.instances) == 0 {
 		names = a.environmentsWithoutRoots()
@@ -41,8 +52,19 @@ func (a *adoption) emptyEnvironments(used []string) []string {
 			names = append(names, strings.Split(an.Value, ",")...)
 		}
 	}
-	names = filter(names, func(name string) bool { return !slices.Contains(used, name) })
-	return slices.Compact(slices.Sorted(slices.Values(names)))
+	return slices.Compact(slices.Sorted(slices.Values(filter(names, isEmpty))))
+}
+
+// applicationEnvironments returns the environments that the files of the applications name. They count only if the applications get
+// their Units now, and neither the Project, a flag nor a root names an environment.
+func (a *adoption) applicationEnvironments() []string {
+	flagNamesOne := a.Answers.Environment != "" || len(a.Answers.Environments)+len(a.Answers.Promoting) > 0
+	rootNamesOne := slices.ContainsFunc(a.instances, func(in *instance) bool { return len(in.label) > 0 })
+	isNamed := flagNamesOne || rootNamesOne || len(a.Environments) > 0
+	if isNamed || !a.Applications.Answered || a.Applications.FindEnvironments == nil {
+		return nil
+	}
+	return a.Applications.FindEnvironments()
 }
 
 // environmentsWithoutRoots returns the environments of a repository that has only applications.

@@ -23,19 +23,9 @@ func (s Survey) Propose() (Proposal, error) {
 	if len(s.Environments) == 0 {
 		return p.withoutEnvironments(), nil
 	}
-	if err := s.Answers.checkScopes(s.Repository.Paths, p.names); err != nil {
+	if err := p.draftAll(); err != nil {
 		return Proposal{}, err
 	}
-	p.findSources()
-	for _, e := range p.environments {
-		if err := p.draftImages(e); err != nil {
-			return Proposal{}, err
-		}
-		if err := p.draftSources(e); err != nil {
-			return Proposal{}, err
-		}
-	}
-	p.skipOverlaps()
 	if err := p.markDeployed(); err != nil {
 		return Proposal{}, err
 	}
@@ -71,6 +61,24 @@ func newProposer(s Survey) *proposer {
 		p.taken = slices.AppendSeq(p.taken, maps.Keys(e.Units))
 	}
 	return p
+}
+
+// draftAll drafts the Units of all environments, and gives each its verdict. It fails only for an unusable answer.
+func (p *proposer) draftAll() error {
+	if err := p.Answers.checkScopes(p.Repository.Paths, p.names); err != nil {
+		return err
+	}
+	p.findSources()
+	for _, e := range p.environments {
+		if err := p.draftImages(e); err != nil {
+			return err
+		}
+		if err := p.draftSources(e); err != nil {
+			return err
+		}
+	}
+	p.skipOverlaps()
+	return nil
 }
 
 func (p *proposer) finder() sourceFinder {
