@@ -103,6 +103,9 @@ func (e *Engine) Init(ctx context.Context, r InitRequest) (InitResult, error) {
 	if err := co.addApplications(&result, survey, layout); err != nil {
 		return result, err
 	}
+	if result.MarkedExisting > 0 && len(proposal.DeployingJobs) > 0 {
+		result.Notes = append(result.Notes, scaffold.Note{Places: proposal.DeployingJobs, Text: adopt.NoteDeployingJob})
+	}
 	if r.Workflow != "" && len(survey.Environments) > 0 {
 		if err := e.addWorkflow(ctx, &result, r, proposal.Stages, slices.Collect(maps.Keys(sources))); err != nil {
 			return result, err

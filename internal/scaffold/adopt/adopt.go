@@ -73,6 +73,8 @@ type Proposal struct {
 	Automated bool
 	// JobFiles are the CI configurations and scripts of such a repository.
 	JobFiles []string
+	// DeployingJobs are the CI configurations that still deploy without gitopsctr.
+	DeployingJobs []string
 	// SecretAnswers are the answers that hold a secret, and must not be printed.
 	SecretAnswers []string
 }
@@ -188,6 +190,7 @@ func (a *adoption) proposal() Proposal {
 	p.Automated = a.hadAutomation()
 	if p.Automated {
 		p.JobFiles = a.jobFiles()
+		p.DeployingJobs = a.deployingJobs()
 	}
 	return p
 }

@@ -35,11 +35,10 @@ func (repo *repository) ciFiles() []string {
 	return slices.Concat(filter(repo.automationFiles, isPipeline), repo.glob(jobPatterns), repo.glob(servicePatterns))
 }
 
-// runsOnlyGitopsctr reports whether a CI configuration mentions gitopsctr and does not call Terraform or OpenTofu itself.
+// runsOnlyGitopsctr reports whether a CI configuration mentions gitopsctr, and neither calls Terraform nor deploys in another way.
 func (repo *repository) runsOnlyGitopsctr(file string) bool {
-	data, _ := repo.tree.ReadFile(file) // an unreadable file may run anything
-	text := comment.ReplaceAllString(string(data), "")
-	return strings.Contains(text, "gitopsctr") && !calledTool.MatchString(text)
+	text := repo.commandsIn(file)
+	return strings.Contains(text, "gitopsctr") && !calledTool.MatchString(text) && !repo.deploys(file)
 }
 
 // markDeployed marks the new instances that another program may have deployed.
