@@ -9,6 +9,8 @@ import (
 	"strings"
 
 	"sigs.k8s.io/yaml"
+
+	"github.com/gitopsctr/gitopsctr/internal/scaffold"
 )
 
 const (
@@ -73,7 +75,7 @@ func (r *Repository) chartName(dir string) string {
 // isInstallable reports whether a chart is neither a library nor a subchart in another chart's charts directory.
 func (r *Repository) isInstallable(dir string) bool {
 	parent := path.Dir(dir)
-	isSubchart := path.Base(parent) == "charts" && slices.Contains(r.chartDirs, path.Dir(parent))
+	isSubchart := path.Base(parent) == "charts" && r.isChart[path.Dir(parent)]
 	return !isSubchart && r.mappingAt(path.Join(dir, chartFile))["type"] != "library"
 }
 
@@ -114,6 +116,15 @@ type imageValue struct {
 }
 
 func (v imageValue) path() string { return strings.Join(v.keys, ".") }
+
+// references returns the values that set the parts to the image which a Unit publishes as target.
+func (v imageValue) references(unit, target string) (values []scaffold.ImageValue) {
+	for _, part := range slices.Sorted(maps.Keys(v.parts)) {
+		keys := slices.Concat(v.keys[:len(v.keys)-1], strings.Split(part, "."))
+		values = append(values, scaffold.ImageValue{Keys: keys, Unit: unit, Target: target, Field: v.parts[part]})
+	}
+	return values
+}
 
 // label returns the name that the keys give the image, or "". Only the nearest key counts: api.proxy.image is not the image of api.
 func (v imageValue) label() string {

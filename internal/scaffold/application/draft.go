@@ -54,7 +54,7 @@ func (d *draft) connections() []*slot {
 
 func (d *draft) imageArguments() (arguments []string) {
 	for _, s := range d.connections() {
-		arguments = append(arguments, s.argument(s.image.unit))
+		arguments = append(arguments, s.argument())
 	}
 	return arguments
 }

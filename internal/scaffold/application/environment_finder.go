@@ -82,8 +82,8 @@ func (f sourceFinder) environmentDir(s source) string {
 // environmentsOfValues returns the environments after which the values files of a chart are named.
 func (r *Repository) environmentsOfValues(dir string) (names []string) {
 	nameOf := func(f valuesFile) string { return strings.Join(withoutWords(f.label, valuesWords), "-") }
-	for _, f := range r.valuesCandidates(dir) {
-		if f.certain && scaffold.IsCommonEnvironment(nameOf(f)) {
+	for _, f := range r.valuesCandidates(dir, func(f valuesFile) bool { return scaffold.IsCommonEnvironment(nameOf(f)) }) {
+		if f.certain {
 			names = append(names, nameOf(f))
 		}
 	}

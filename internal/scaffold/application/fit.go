@@ -2,7 +2,6 @@ package application
 
 import (
 	"fmt"
-	"maps"
 	"path"
 	"slices"
 	"strings"
@@ -103,8 +102,10 @@ func (f Fitter) fitImage(u scaffold.Unit) (fitted Fitted, err error) {
 }
 
 func (f Fitter) fitRelease(u scaffold.Unit, images []string) (fitted Fitted, err error) {
+	var c chart
 	if file := f.locate(path.Join(u.SourcePath, chartFile)); file != "" {
 		u.SourcePath = path.Dir(file)
+		c = f.Repository.chartAt(u.SourcePath, u.Environment, f.Environments)
 		for _, values := range f.Repository.valuesFilesOf(u.SourcePath, u.Environment, f.Environments) {
 			u.ValuesFiles = append(u.ValuesFiles, relative(u.SourcePath, values.path))
 			if values.distant {
@@ -113,7 +114,7 @@ func (f Fitter) fitRelease(u scaffold.Unit, images []string) (fitted Fitted, err
 		}
 	}
 	for _, argument := range images {
-		values, err := f.connect(u, argument)
+		values, err := f.connect(u, c, argument)
 		if err != nil {
 			return Fitted{}, fmt.Errorf("--image %s: %w", argument, err)
 		}
@@ -129,10 +130,12 @@ func (f Fitter) unusedValues(u scaffold.Unit) (files []string) {
 	for _, other := range f.Units {
 		used = append(used, valuesFilesIn(other)...)
 	}
-	for _, candidate := range f.Repository.valuesCandidates(u.SourcePath) {
-		isUsed := slices.Contains(u.ValuesFiles, relative(u.SourcePath, candidate.path)) || slices.Contains(used, candidate.path)
+	mayApply := func(candidate valuesFile) bool {
 		isCommon := !candidate.distant && len(withoutWords(candidate.label, slices.Concat(valuesWords, []string{"common"}))) == 0
-		if !isUsed && (candidate.mentions(u.Environment) || isCommon) {
+		return isCommon || candidate.mentions(u.Environment)
+	}
+	for _, candidate := range f.Repository.valuesCandidates(u.SourcePath, mayApply) {
+		if !slices.Contains(u.ValuesFiles, relative(u.SourcePath, candidate.path)) && !slices.Contains(used, candidate.path) {
 			files = append(files, candidate.path)
 		}
 	}
@@ -148,7 +151,7 @@ func valuesFilesIn(u *resource.AuthoredUnit) (files []string) {
 }
 
 // connect returns the values that give a chart the image of one --image argument.
-func (f Fitter) connect(u scaffold.Unit, argument string) (values []scaffold.ImageValue, err error) {
+func (f Fitter) connect(u scaffold.Unit, c chart, argument string) (values []scaffold.ImageValue, err error) {
 	at, producer, named := strings.Cut(argument, "=")
 	if !named {
 		at, producer = mainImage, argument
@@ -157,27 +160,26 @@ func (f Fitter) connect(u scaffold.Unit, argument string) (values []scaffold.Ima
 	if err != nil {
 		return nil, err
 	}
-	value, err := f.imageValue(u, at)
+	value, err := c.imageValue(u, at)
 	if err != nil {
 		return nil, err
 	}
-	for _, part := range slices.Sorted(maps.Keys(value.parts)) {
-		keys := slices.Concat(value.keys[:len(value.keys)-1], strings.Split(part, "."))
-		if slices.ContainsFunc(u.ImageValues, func(v scaffold.ImageValue) bool { return slices.Equal(v.Keys, keys) }) {
+	values = value.references(producer, target)
+	for _, added := range values {
+		if slices.ContainsFunc(u.ImageValues, func(v scaffold.ImageValue) bool { return slices.Equal(v.Keys, added.Keys) }) {
 			return nil, fmt.Errorf("%s already has an image; name another value with --image VALUE=UNIT", at)
 		}
-		values = append(values, scaffold.ImageValue{Keys: keys, Unit: producer, Target: target, Field: value.parts[part]})
 	}
 	return values, nil
 }
 
 // imageValue returns the image at a path in the values that a Unit's chart has in its environment.
-func (f Fitter) imageValue(u scaffold.Unit, at string) (imageValue, error) {
-	if slug(f.Repository.chartName(u.SourcePath)) == "" {
+func (c chart) imageValue(u scaffold.Unit, at string) (imageValue, error) {
+	if slug(c.name) == "" {
 		return imageValue{}, fmt.Errorf("%s is missing or invalid; name the chart's directory with --source-path", path.Join(u.SourcePath, chartFile))
 	}
 	var paths []string
-	for _, value := range f.Repository.chartAt(u.SourcePath, u.Environment, f.Environments).images {
+	for _, value := range c.images {
 		if value.path() == at {
 			return value, nil
 		}

@@ -96,9 +96,9 @@ func (f *Fitted) remarkOn(found contents) {
 	for _, o := range found.objects {
 		texts = append(texts, o.name, o.namespace)
 	}
+	isReplaced := setOf(distinct(f.Manifests.Images, func(image scaffold.ManifestImage) string { return image.Name }))
 	for _, c := range found.containers {
-		isReplaced := func(image scaffold.ManifestImage) bool { return image.Name == repositoryOf(c.reference) }
-		if f.Manifests.Paths != nil && !slices.ContainsFunc(f.Manifests.Images, isReplaced) { // a kustomization may replace it itself
+		if f.Manifests.Paths != nil && !isReplaced[repositoryOf(c.reference)] { // a kustomization may replace it itself
 			texts = append(texts, c.reference)
 		}
 	}
@@ -112,9 +112,9 @@ func (f Fitter) replaceImage(u scaffold.Unit, found contents, argument string) (
 	name, producer, named := strings.Cut(argument, "=")
 	if !named {
 		name, producer = mainImage, argument
-	}
-	if own := found.ownImages(); !named && len(own) == 1 {
-		name = own[0]
+		if own := found.ownImages(); len(own) == 1 {
+			name = own[0]
+		}
 	}
 	switch {
 	case len(found.images) == 0:

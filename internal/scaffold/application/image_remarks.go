@@ -72,17 +72,17 @@ func likeliest(slots []*slot, unit string) *slot {
 // suggest adds to the note about a place the lines that give a slot the image of a producer. Other environments need the same lines,
 // so only the first one's are shown.
 func (p *proposer) suggest(note, place string, e Environment, s *slot, producer string) {
-	if s == nil || p.suggested[place] {
+	target := firstTarget(e.Units[producer])
+	if s == nil || target == "" || p.suggested[place] {
 		return
 	}
-	u := scaffold.Unit{Environment: e.Name, Name: p.unitOf[s.source.dir], Kind: s.source.kind(), SourcePath: s.source.dir}
-	fitted, err := p.fitter(e).fit(u, []string{s.argument(producer)})
-	if err != nil { // the environment lacks the producer
-		return
+	u := scaffold.Unit{ImageValues: s.value.references(producer, target)}
+	if s.source.form != chartForm {
+		u.Manifests = &scaffold.Manifests{Images: []scaffold.ManifestImage{{Name: s.at, Unit: producer, Target: target}}}
 	}
 	p.suggested[place] = true
 	p.suggested[s.source.dir] = true
 	heading := fmt.Sprintf("# If %s is the image of %s, merge this into each %s:\n", cmp.Or(s.repository, "the value "+s.at), producer,
-		path.Join("units", u.Name+".yaml"))
-	p.notes.AddExample(note, heading+fitted.ImageFields())
+		path.Join("units", p.unitOf[s.source.dir]+".yaml"))
+	p.notes.AddExample(note, heading+u.ImageFields())
 }

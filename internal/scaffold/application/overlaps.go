@@ -54,28 +54,62 @@ func (f footprint) common(other footprint) []object {
 	if f.kubeContext != other.kubeContext || f.isPending() || other.isPending() {
 		return nil
 	}
-	return filter(f.objects, func(o object) bool { return slices.Contains(other.objects, o) })
+	inOther := setOf(other.objects)
+	return filter(f.objects, func(o object) bool { return inOther[o] })
+}
+
+// footprints is a list with the positions at which each object and each image occurs.
+type footprints struct {
+	all      []footprint
+	byObject map[object][]int
+	byImage  map[string][]int
+}
+
+func (list *footprints) add(f footprint) {
+	for _, o := range f.objects {
+		list.byObject[o] = append(list.byObject[o], len(list.all))
+	}
+	for _, unit := range f.images {
+		list.byImage[unit] = append(list.byImage[unit], len(list.all))
+	}
+	list.all = append(list.all, f)
+}
+
+// touching returns the footprints that have an object or an image of f, in their order.
+func (list *footprints) touching(f footprint) (others []footprint) {
+	var positions []int
+	for _, o := range f.objects {
+		positions = append(positions, list.byObject[o]...)
+	}
+	for _, unit := range f.images {
+		positions = append(positions, list.byImage[unit]...)
+	}
+	slices.Sort(positions)
+	for _, at := range slices.Compact(positions) {
+		others = append(others, list.all[at])
+	}
+	return others
 }
 
 // skipOverlaps gives their verdict to the drafts. In one environment, the first Unit of a workload is kept.
 // Across environments none of the new ones is, because nothing says to which environment the objects belong.
 func (p *proposer) skipOverlaps() {
-	var kept []footprint
+	kept := &footprints{byObject: map[object][]int{}, byImage: map[string][]int{}}
 	for _, e := range p.Environments { // without the drafts
 		for _, name := range slices.Sorted(maps.Keys(e.Units)) {
-			kept = append(kept, p.footprintOf(e.Name, e.Units[name]))
+			kept.add(p.footprintOf(e.Name, e.Units[name]))
 		}
 	}
 	for _, d := range filter(p.drafts, func(d *draft) bool { return d.source != nil }) {
 		f := p.footprintOf(d.Environment, d.document)
 		f.draft = d
-		p.compareInEnvironment(f, filter(kept, func(other footprint) bool { return other.environment == d.Environment }))
+		p.compareInEnvironment(f, filter(kept.touching(f), func(other footprint) bool { return other.environment == d.Environment }))
 		if d.verdict == accepted {
-			kept = append(kept, f)
+			kept.add(f)
 		}
 	}
-	for _, f := range filter(kept, func(f footprint) bool { return f.draft != nil }) {
-		p.compareAcrossEnvironments(f, kept)
+	for _, f := range filter(kept.all, func(f footprint) bool { return f.draft != nil }) {
+		p.compareAcrossEnvironments(f, kept.touching(f))
 	}
 }
 
@@ -110,7 +144,8 @@ func (p *proposer) isAlternative(f, other footprint) bool {
 	sharesImage := slices.ContainsFunc(f.images, func(unit string) bool { return slices.Contains(other.images, unit) })
 	areServers := slices.ContainsFunc(f.objects, isServer) && slices.ContainsFunc(other.objects, isServer)
 	mayShareCluster := f.kubeContext == other.kubeContext || f.isPending() || other.isPending()
-	if !sharesImage || !areServers || !mayShareCluster || p.isAssigned(f.dir) {
+	runSameImage := sharesImage && areServers && mayShareCluster
+	if !runSameImage || p.isAssigned(f.dir) {
 		return false
 	}
 	servesAll := func(dir string) bool { return p.finder().sourceAt(f.form, dir).environment == "" }

@@ -17,7 +17,7 @@ var allYAML = []string{"**/*.yaml", "**/*.yml"}
 
 // findPlainFiles returns the files with manifests that belong to no chart and no kustomization.
 func (r *Repository) findPlainFiles() []string {
-	owners := slices.Concat(r.chartDirs, r.kustomizationDirs)
+	owners := setOf(slices.Concat(r.chartDirs, r.kustomizationDirs))
 	listed := map[string]bool{}
 	for _, dir := range r.kustomizationDirs {
 		if k := r.kustomizationAt(dir); k != nil {
@@ -27,13 +27,10 @@ func (r *Repository) findPlainFiles() []string {
 		}
 	}
 	return filter(r.dataFiles["."], func(file string) bool {
-		owns := func(dir string) bool {
-			if dir == "." { // the rest of the repository is below it too
-				return path.Dir(file) == "." || within(file, "templates") || within(file, "crds")
-			}
-			return within(file, dir)
-		}
-		if listed[file] || slices.ContainsFunc(owners, owns) {
+		// A source at the top of the repository does not own everything below it.
+		isAtTop := path.Dir(file) == "." || within(file, "templates") || within(file, "crds")
+		isOwned := isBelowAny(file, owners) || (isAtTop && owners["."])
+		if listed[file] || isOwned {
 			return false
 		}
 		return r.manifestAt(file).typed && !r.manifestAt(file).forTool
@@ -46,31 +43,28 @@ func (r *Repository) findPlainFiles() []string {
 // k8s/api and k8s/web, move that Unit up to the nearest directory around both, provided that it holds no other sources, and no variants
 // of one workload.
 func (r *Repository) plainDirs(files []string, names environmentNames) []string {
-	found := map[string]bool{}
-	for _, file := range files {
-		if r.manifestAt(file).hasWorkload() {
-			found[path.Dir(file)] = true
-		}
-	}
-	withWorkload := slices.Collect(maps.Keys(found))
-	otherSources := slices.Concat(r.dockerfiles, r.chartDirs, r.kustomizationDirs)
-	for _, file := range files {
+	workloads := filter(files, func(file string) bool { return r.manifestAt(file).hasWorkload() })
+	found := setOf(distinct(workloads, path.Dir))
+	workloadsBelow := byParents(workloads)
+	otherSourcesBelow := byParents(slices.Concat(r.dockerfiles, r.chartDirs, r.kustomizationDirs))
+	nearestWithWorkload := func(file string) string {
 		dir := path.Dir(file)
-		contains := func(name string) bool { return within(name, dir) }
-		for dir != "." && !slices.ContainsFunc(withWorkload, contains) {
+		for dir != "." && len(workloadsBelow[dir]) == 0 {
 			dir = path.Dir(dir)
 		}
-		if dir == "." || found[dir] {
-			continue
-		}
-		if !r.manifestAt(file).forController && !slices.ContainsFunc(otherSources, contains) && !r.hasVariants(filter(files, contains), names) {
+		return dir
+	}
+	for _, dir := range distinct(filter(files, func(file string) bool { return !r.manifestAt(file).forController }), nearestWithWorkload) {
+		if dir != "." && len(otherSourcesBelow[dir]) == 0 && !r.hasVariants(workloadsBelow[dir], names) {
 			found[dir] = true
 		}
 	}
-	dirs := slices.Sorted(maps.Keys(found))
-	return filter(dirs, func(dir string) bool {
-		return !slices.ContainsFunc(dirs, func(other string) bool { return other != dir && takes(other, dir) })
-	})
+	return filter(slices.Sorted(maps.Keys(found)), func(dir string) bool { return !isBelowAny(dir, found) })
+}
+
+// isBelowAny reports whether a path lies below one of the directories, other than the top of the repository.
+func isBelowAny(name string, dirs map[string]bool) bool {
+	return slices.ContainsFunc(parents(name), func(dir string) bool { return dir != "." && dirs[dir] })
 }
 
 // hasVariants reports whether files in two directories declare one workload for the same environment.
@@ -112,6 +106,7 @@ func (r *Repository) plainSetAt(dir, environment string, names environmentNames)
 	// If two files declare one object, the first keeps it: that of the environment, or else the one with the shorter path.
 	isCommon := func(file string) bool { return names.ofFile(relative(dir, file)) == "" }
 	slices.SortStableFunc(files, func(a, b string) int { return cmp.Compare(len(a), len(b)) })
+	isDeclared := map[object]bool{}
 	specific := filter(files, func(file string) bool { return !isCommon(file) })
 	for _, file := range slices.Concat(specific, filter(files, isCommon)) {
 		f := r.manifestAt(file)
@@ -130,11 +125,12 @@ func (r *Repository) plainSetAt(dir, environment string, names environmentNames)
 			set.notes.Add(noteInvalidManifest, file)
 		case f.forController && hasWorkload:
 			set.notes.Add(noteControllerFile, file)
-		case slices.ContainsFunc(f.objects, set.declares):
+		case slices.ContainsFunc(f.objects, func(o object) bool { return isDeclared[o] }):
 			set.notes.Add(noteRepeatedObject, file)
 		default:
 			set.files = append(set.files, file)
 			set.add(f.contents)
+			maps.Copy(isDeclared, setOf(f.objects))
 			if named != "" && names.ofFile(path.Base(name)) != "" {
 				set.notes.Add(noteFileOfOneEnvironment, file)
 			}
@@ -155,8 +151,6 @@ func (r *Repository) otherFilesBeside(set plainSet) []string {
 	})
 }
 
-func (s *plainSet) declares(o object) bool { return slices.Contains(s.objects, o) }
-
 var globSyntax = regexp.MustCompile(`[*?\[]`)
 
 // patterns returns the value of materialize.paths that selects exactly the files of a set. It prefers wildcards, so that the Unit also
@@ -172,10 +166,10 @@ func (r *Repository) patterns(set plainSet) (patterns []string) {
 		}
 		return allYAML
 	}
+	hasOthers := setOf(distinct(others, path.Dir))
 	for _, file := range set.files {
 		name := globSyntax.ReplaceAllString(relative(set.dir, file), "[$0]")
-		hasOthers := slices.ContainsFunc(others, func(other string) bool { return path.Dir(other) == path.Dir(file) })
-		if !hasOthers && path.Dir(file) != "." { // the repository root gets gitopsctr.yaml
+		if !hasOthers[path.Dir(file)] && path.Dir(file) != "." { // the repository root gets gitopsctr.yaml
 			name = path.Join(path.Dir(name), "*"+path.Ext(name))
 		}
 		if !slices.Contains(patterns, name) {

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"maps"
 	"path"
 	"slices"
 
@@ -43,9 +42,15 @@ type proposer struct {
 	taken        unitNames
 	images       []image
 	sources      []source
+	// sourcesByName groups the sources of one application, which differ by environment.
+	sourcesByName map[string][]source
+	// existing indexes the Units without the drafts, by environment.
+	existing map[string]existingUnits
 	// unitOf maps the directory of each source to the name of its Units, which a promotion needs to be the same in all environments.
 	unitOf map[string]string
 	drafts []*draft
+	// draftOf finds a draft by its document.
+	draftOf map[*resource.AuthoredUnit]*draft
 	// slots are those of all sources, by environment.
 	slots map[string][]*slot
 	// suggested holds the Dockerfiles and sources for which a note shows how to connect an image.
@@ -54,11 +59,15 @@ type proposer struct {
 }
 
 func newProposer(s Survey) *proposer {
-	p := &proposer{Survey: s, environments: inReleaseOrder(s.Environments), unitOf: map[string]string{},
+	p := &proposer{Survey: s, environments: inReleaseOrder(s.Environments), taken: unitNames{}, unitOf: map[string]string{},
+		existing: map[string]existingUnits{}, draftOf: map[*resource.AuthoredUnit]*draft{},
 		slots: map[string][]*slot{}, suggested: map[string]bool{}}
 	for _, e := range p.environments {
 		p.names = append(p.names, e.Name)
-		p.taken = slices.AppendSeq(p.taken, maps.Keys(e.Units))
+		p.existing[e.Name] = indexUnits(e.Units)
+		for name := range e.Units {
+			p.taken[name] = true
+		}
 	}
 	return p
 }
@@ -104,7 +113,7 @@ func (p *proposer) withoutEnvironments() (proposal Proposal) {
 // environment, because a team then adds a Stack for the next.
 func (p *proposer) findSources() {
 	for _, file := range filter(p.Repository.dockerfiles, p.Repository.includesFile) {
-		unit := p.inAnyEnvironment(func(e Environment) string { return e.builderOf(file) })
+		unit := p.inAnyEnvironment(func(units existingUnits) string { return units.builders[file] })
 		isWanted := unit != "" || p.isAssigned(path.Dir(file))
 		if note := p.names.setAside(path.Dir(file)); !isWanted && note != "" {
 			p.notes.Add(note, file)
@@ -119,7 +128,7 @@ func (p *proposer) findSources() {
 		}
 	}
 	for _, s := range p.finder().sources() {
-		unit := p.inAnyEnvironment(func(e Environment) string { return e.deployerOf(s) })
+		unit := p.inAnyEnvironment(func(units existingUnits) string { return units.deployerOf(s) })
 		isOtherEnvironment := s.environment != "" && !slices.Contains(p.names, s.environment)
 		switch isWanted := unit != "" || p.isAssigned(s.dir); {
 		case resource.StackOf(unit) != "":
@@ -134,32 +143,14 @@ func (p *proposer) findSources() {
 			p.unitOf[s.dir] = unit
 		}
 	}
-	for _, s := range p.sources {
-		if p.unitOf[s.dir] == "" {
-			p.unitOf[s.dir] = p.newName(s)
-		}
-	}
-}
-
-// newName returns the name of the Unit that the source's counterpart has in other environments, or else a free one.
-func (p *proposer) newName(s source) string {
-	for _, counterpart := range p.sources {
-		name := p.unitOf[counterpart.dir]
-		isTaken := slices.ContainsFunc(p.environments, func(e Environment) bool {
-			hasName := func(other source) bool { return p.unitOf[other.dir] == name && p.runsIn(other, e) }
-			return p.runsIn(s, e) && (e.Units[name] != nil || slices.ContainsFunc(p.sources, hasName))
-		})
-		if name != "" && counterpart.name == s.name && counterpart.kind() == s.kind() && !isTaken {
-			return name
-		}
-	}
-	return p.taken.add(s.name)
+	p.sourcesByName = groupBy(p.sources, func(s source) string { return s.name })
+	p.nameUnits()
 }
 
 // inAnyEnvironment returns the first name that find returns, or "".
-func (p *proposer) inAnyEnvironment(find func(Environment) string) (name string) {
+func (p *proposer) inAnyEnvironment(find func(existingUnits) string) (name string) {
 	for _, e := range p.environments {
-		name = cmp.Or(name, find(e))
+		name = cmp.Or(name, find(p.existing[e.Name]))
 	}
 	return name
 }
@@ -187,7 +178,7 @@ func (p *proposer) runsIn(s source, e Environment) bool {
 // imagesOf returns the images that an environment builds or copies.
 func (p *proposer) imagesOf(e Environment) (images []image) {
 	for _, i := range p.images {
-		i.unit = cmp.Or(e.builderOf(i.dockerfile), i.unit)
+		i.unit = cmp.Or(p.existing[e.Name].builders[i.dockerfile], i.unit)
 		if existing := e.Units[i.unit]; firstTarget(existing) != "" || (existing == nil && p.runsIn(source{dir: path.Dir(i.dockerfile)}, e)) {
 			images = append(images, i)
 		}
@@ -219,10 +210,9 @@ func (p *proposer) draftSources(e Environment) error {
 	sources := filter(p.sources, func(s source) bool { return p.runsIn(s, e) })
 	p.slots[e.Name] = p.connectSlots(e, sources)
 	slots := groupBy(p.slots[e.Name], func(s *slot) source { return s.source })
-	lacking := filter(sources, func(s source) bool { return e.deployerOf(s) == "" }) // before the drafts join the Units
 	for _, s := range sources {
-		if !slices.Contains(lacking, s) {
-			p.compareExisting(e, e.Units[e.deployerOf(s)], s.dir)
+		if unit := p.existing[e.Name].deployerOf(s); unit != "" {
+			p.compareExisting(e, e.Units[unit], s.dir)
 			continue
 		}
 		if s.form == plainForm {
@@ -254,11 +244,12 @@ func (p *proposer) contentsOf(dir, environment string) contents {
 	return p.Repository.plainSetAt(dir, environment, p.names).contents
 }
 
-func (p *proposer) fitter(e Environment) Fitter {
+// fitter returns the Fitter for the Unit of a name.
+func (p *proposer) fitter(e Environment, name string) Fitter {
 	f := Fitter{Repository: p.Repository, Answers: p.Answers, Environments: p.names, Units: e.Units, Promoted: map[string]*resource.AuthoredUnit{}}
 	for _, other := range p.environments {
-		if slices.Contains(e.Sources, other.Name) {
-			maps.Copy(f.Promoted, other.Units)
+		if slices.Contains(e.Sources, other.Name) && other.Units[name] != nil {
+			f.Promoted[name] = other.Units[name]
 		}
 	}
 	return f
@@ -270,7 +261,7 @@ func (p *proposer) complete(d *draft, e Environment, name, kind string) (err err
 	if kind == releaseKind { // the Unit's name may have got a number
 		u.ReleaseName = d.source.name
 	}
-	d.Fitted, err = p.fitter(e).fit(u, d.imageArguments())
+	d.Fitted, err = p.fitter(e, name).fit(u, d.imageArguments())
 	if _, isAnswer := errors.AsType[*answerflag.Error](err); isAnswer {
 		return err
 	}
@@ -283,12 +274,18 @@ func (p *proposer) complete(d *draft, e Environment, name, kind string) (err err
 	}
 	e.Units[name] = d.document
 	p.drafts = append(p.drafts, d)
+	p.draftOf[d.document] = d
 	return nil
 }
 
 // draftNamed returns the draft of a Unit as a list, which is empty if the Unit exists.
 func (p *proposer) draftNamed(environment, name string) []*draft {
-	return filter(p.drafts, func(d *draft) bool { return d.Environment == environment && d.Name == name })
+	for _, e := range p.environments {
+		if d := p.draftOf[e.Units[name]]; d != nil && e.Name == environment {
+			return []*draft{d}
+		}
+	}
+	return nil
 }
 
 func (p *proposer) proposal() (proposal Proposal) {

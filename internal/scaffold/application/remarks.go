@@ -13,6 +13,8 @@ import (
 
 // remark notes the assumptions about the new Units, and what they leave out. It says nothing about the Units that exist.
 func (p *proposer) remark() {
+	usedValues := p.usedValuesFiles()
+	installed := p.installedReleases()
 	for _, d := range filter(p.drafts, func(d *draft) bool { return d.verdict == accepted }) {
 		p.notes.Merge(d.Notes)
 		if d.source == nil {
@@ -20,7 +22,7 @@ func (p *proposer) remark() {
 		}
 		p.remarkOnCounterparts(d)
 		if d.Kind == releaseKind {
-			p.remarkOnChart(d)
+			p.remarkOnChart(d, usedValues, installed)
 		}
 	}
 }
@@ -29,8 +31,8 @@ func (p *proposer) remark() {
 func (p *proposer) remarkOnCounterparts(d *draft) {
 	var lacking []string
 	for _, e := range p.environments {
-		isCounterpart := func(other source) bool { return other.name == d.source.name && p.runsIn(other, e) }
-		if !e.Shared && e.Units[d.Name] == nil && !slices.ContainsFunc(p.sources, isCounterpart) {
+		isCounterpart := func(other source) bool { return p.runsIn(other, e) }
+		if !e.Shared && e.Units[d.Name] == nil && !slices.ContainsFunc(p.sourcesByName[d.source.name], isCounterpart) {
 			lacking = append(lacking, e.Name)
 		}
 	}
@@ -45,19 +47,23 @@ func (p *proposer) noteEmptySet(s source, e Environment) {
 	p.notes.Add(fmt.Sprintf(noteNoWorkloadIn, e.Name), s.dir)
 }
 
-func (p *proposer) remarkOnChart(d *draft) {
+// usedValuesFiles returns the values files of all Units and drafts.
+func (p *proposer) usedValuesFiles() map[string]bool {
 	var used []string
 	for _, e := range p.environments {
 		for _, u := range e.Units {
 			used = append(used, valuesFilesIn(u)...)
 		}
 	}
-	for _, f := range p.Repository.valuesCandidates(d.SourcePath) {
-		if f.looksUsed(p.names) && !slices.Contains(used, f.path) {
-			p.notes.Add(noteUnusedValues, f.path)
-		}
+	return setOf(used)
+}
+
+func (p *proposer) remarkOnChart(d *draft, usedValues, installed map[string]bool) {
+	isLeftOut := func(f valuesFile) bool { return !usedValues[f.path] && f.looksUsed(p.names) }
+	for _, f := range p.Repository.valuesCandidates(d.SourcePath, isLeftOut) {
+		p.notes.Add(noteUnusedValues, f.path)
 	}
-	if len(p.JobFiles) > 0 && !d.isPending() && !p.jobInstalls(d.ReleaseName) {
+	if len(p.JobFiles) > 0 && !d.isPending() && !installed[d.ReleaseName] {
 		p.notes.Add(noteGuessedRelease, d.place+" ("+d.ReleaseName+")")
 	}
 }
@@ -65,13 +71,16 @@ func (p *proposer) remarkOnChart(d *draft) {
 // helmCommand matches a command that installs a release, and captures its first argument if no flag with a value precedes it.
 var helmCommand = regexp.MustCompile(`\bhelm +(?:upgrade|install)(?: +(?:--install|-i|--wait|--atomic|--create-namespace|(?:-n|--namespace)[ =]\S+))* +["']?([\w.-]+)["']? `)
 
-// jobInstalls reports whether a CI configuration or a script installs a release of this name.
-func (p *proposer) jobInstalls(release string) bool {
-	return slices.ContainsFunc(p.JobFiles, func(file string) bool {
+// installedReleases returns the names of the releases that the CI configurations and scripts install.
+func (p *proposer) installedReleases() map[string]bool {
+	installed := map[string]bool{}
+	for _, file := range p.JobFiles {
 		data, _ := fs.ReadFile(p.Repository.tree, file) // an unreadable file confirms nothing
-		commands := helmCommand.FindAllStringSubmatch(strings.ReplaceAll(string(data), "\\\n", " "), -1)
-		return slices.ContainsFunc(commands, func(match []string) bool { return match[1] == release })
-	})
+		for _, match := range helmCommand.FindAllStringSubmatch(strings.ReplaceAll(string(data), "\\\n", " "), -1) {
+			installed[match[1]] = true
+		}
+	}
+	return installed
 }
 
 // compareExisting notes the answers that contradict an existing Unit, which init does not overwrite. dir is the Unit's source.

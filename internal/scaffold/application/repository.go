@@ -44,6 +44,8 @@ type Repository struct {
 	plain func() []string
 	// plainBelow returns them for each directory that they are in or below.
 	plainBelow  func() map[string][]string
+	values      func() valuesIndex
+	isChart     map[string]bool
 	skippedDirs []string
 	links       map[string]bool
 
@@ -73,6 +75,8 @@ func Scan(tree fs.FS, scope Scope) *Repository {
 		}
 		return nil
 	})
+	r.isChart = setOf(r.chartDirs)
+	r.values = sync.OnceValue(r.newValuesIndex)
 	r.plain = sync.OnceValue(r.findPlainFiles)
 	r.plainBelow = sync.OnceValue(func() map[string][]string { return byParents(r.plain()) })
 	return r

@@ -13,6 +13,8 @@ type slot struct {
 	source source
 	// at is the chart's value, or the name of the image in the manifests.
 	at string
+	// value describes that value. It is zero for manifests.
+	value imageValue
 	// repository is the image that the source has there. It is "" for a chart without a default of its own.
 	repository string
 	// match is the build that the slot may mean, judging by its own source.
@@ -54,12 +56,12 @@ func isStock(repository string) bool { return slices.Contains(stockImages, path.
 
 func isPlaceholder(repository string) bool { return placeholders.MatchString(path.Base(repository)) }
 
-// argument returns the value of --image that connects the slot to a Unit.
-func (s *slot) argument(unit string) string {
+// argument returns the value of --image that connects the slot to its match.
+func (s *slot) argument() string {
 	if s.at == mainImage {
-		return unit
+		return s.image.unit
 	}
-	return s.at + "=" + unit
+	return s.at + "=" + s.image.unit
 }
 
 // slots returns the image values of the chart. alone reports that the environment has no other chart.
@@ -69,7 +71,7 @@ func (c chart) slots(s source, builds builds, alone bool) (slots []*slot) {
 		if value.path() == mainImage && repository == "nginx" { // the default of helm create
 			repository = ""
 		}
-		slots = append(slots, &slot{source: s, at: value.path(), repository: repository, match: c.match(value, repository, builds, alone)})
+		slots = append(slots, &slot{source: s, at: value.path(), value: value, repository: repository, match: c.match(value, repository, builds, alone)})
 	}
 	return slots
 }

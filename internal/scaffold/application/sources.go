@@ -68,10 +68,16 @@ func (f sourceFinder) charts() (charts []source) {
 		environment := cmp.Or(f.names.named(path.Base(dir)), f.sourceAt(chartForm, path.Dir(dir)).environment)
 		charts = append(charts, source{form: chartForm, dir: dir, environment: environment, name: name})
 	}
-	for i, c := range charts {
-		if at := slices.IndexFunc(charts, func(other source) bool { return f.dependsOn(other.dir, c.dir) }); at >= 0 {
-			charts[i].partOf = charts[at].dir
+	partOf := map[string]string{}
+	for _, c := range slices.Backward(charts) {
+		for _, dependency := range f.dependenciesOf(c.dir) {
+			if dependency != c.dir {
+				partOf[dependency] = c.dir
+			}
 		}
+	}
+	for i, c := range charts {
+		charts[i].partOf = partOf[c.dir]
 	}
 	return charts
 }
@@ -86,33 +92,37 @@ func (f sourceFinder) overlays() []source {
 		}
 		all = append(all, f.sourceAt(overlayForm, dir))
 	}
-	return f.withSiblingEnvironments(filter(all, func(s source) bool {
-		return !f.kustomizationAt(s.dir).component && !slices.ContainsFunc(all, func(other source) bool { return f.isBaseOf(s, other) })
-	}), all)
+	includers := map[string][]source{}
+	for _, s := range all {
+		for _, base := range f.kustomizationAt(s.dir).bases {
+			includers[base] = append(includers[base], s)
+		}
+	}
+	return f.withSiblingEnvironments(filter(all, func(s source) bool { return !f.kustomizationAt(s.dir).component && !f.isBase(s, includers) }), all)
 }
 
-// isBaseOf reports whether a kustomization is deployed only as a part of another one. That also holds for one that merely lists
-// the bases which an environment's overlay includes one by one.
-func (f sourceFinder) isBaseOf(s, other source) bool {
-	if scaffold.IsHidden(other.dir) && !scaffold.IsHidden(s.dir) {
-		return false // the other one gets no Unit
+// isBase reports whether a kustomization is deployed only as a part of another one. That also holds for one that merely lists
+// the bases which an environment's overlay includes one by one. includers are the kustomizations that include each directory.
+func (f sourceFinder) isBase(s source, includers map[string][]source) bool {
+	getsUnit := func(other source) bool { return !scaffold.IsHidden(other.dir) || scaffold.IsHidden(s.dir) }
+	replaces := func(other source) bool {
+		return getsUnit(other) && (s.environment == "" || s.environment == other.environment)
 	}
-	included := f.kustomizationAt(other.dir).bases
-	if slices.Contains(included, s.dir) {
-		return s.environment == "" || s.environment == other.environment
+	if slices.ContainsFunc(includers[s.dir], replaces) {
+		return true
 	}
-	sharesPart := slices.ContainsFunc(f.kustomizationAt(s.dir).bases, func(base string) bool {
-		return path.Dir(base) == s.dir && slices.Contains(included, base)
+	isOfEnvironment := func(other source) bool { return getsUnit(other) && other.environment != "" }
+	return s.environment == "" && slices.ContainsFunc(f.kustomizationAt(s.dir).bases, func(base string) bool {
+		return path.Dir(base) == s.dir && slices.ContainsFunc(includers[base], isOfEnvironment)
 	})
-	return sharesPart && s.environment == "" && other.environment != ""
 }
 
 // withSiblingEnvironments takes a source that lies beside that of an environment for an environment too, as overlays/local beside
 // overlays/prod.
 func (f sourceFinder) withSiblingEnvironments(sources, siblings []source) []source {
+	named := groupBy(filter(siblings, func(s source) bool { return s.environment != "" }), func(s source) string { return path.Dir(s.dir) })
 	for i, s := range sources {
-		isBeside := func(other source) bool { return other.environment != "" && path.Dir(other.dir) == path.Dir(s.dir) }
-		if s.environment == "" && s.dir != "." && slices.ContainsFunc(siblings, isBeside) {
+		if s.environment == "" && s.dir != "." && len(named[path.Dir(s.dir)]) > 0 {
 			sources[i].environment = path.Base(s.dir)
 			sources[i].name = f.sourceAt(s.form, path.Dir(s.dir)).name
 		}
@@ -125,11 +135,11 @@ func (f sourceFinder) plainSources() (sources []source) {
 	files := filter(f.plain(), f.includesFile)
 	isSample := func(file string) bool { return f.names.setAside(path.Dir(file)) != "" }
 	dirs := f.plainDirs(filter(files, func(file string) bool { return !isSample(file) }), f.names)
-	isLeft := func(file string) bool {
-		return !slices.ContainsFunc(dirs, func(dir string) bool { return takes(dir, path.Dir(file)) })
-	}
+	hasUnit := setOf(dirs)
+	isLeft := func(file string) bool { return !hasUnit[path.Dir(file)] && !isBelowAny(file, hasUnit) }
 	dirs = append(dirs, f.plainDirs(filter(filter(files, isSample), isLeft), f.names)...) // they get a Unit only on request
 	for _, dir := range dirs {
+		hasUnit[dir] = true
 		sources = append(sources, f.sourceAt(plainForm, dir))
 	}
 	for _, file := range filter(files, isLeft) {

@@ -90,50 +90,6 @@ func inReleaseOrder(environments []Environment) (ordered []Environment) {
 	return ordered
 }
 
-// firstUnit returns the name of the first Unit that matches, or "".
-func (e Environment) firstUnit(matches func(*resource.AuthoredUnit) bool) string {
-	for _, name := range slices.Sorted(maps.Keys(e.Units)) {
-		if matches(e.Units[name]) {
-			return name
-		}
-	}
-	return ""
-}
-
-// builderOf returns the first Unit that builds a Dockerfile, or "".
-func (e Environment) builderOf(dockerfile string) string {
-	return e.firstUnit(func(u *resource.AuthoredUnit) bool {
-		return path.Clean(u.Spec.Path("build", "dockerfile").Str()) == dockerfile
-	})
-}
-
-// deployerOf returns the first Unit that deploys a source, or "".
-func (e Environment) deployerOf(s source) string {
-	return e.firstUnit(func(u *resource.AuthoredUnit) bool {
-		dir := sourcePathOf(u)
-		if dir != s.dir {
-			return s.form == plainForm && selectsManifestsOf(u, s.dir)
-		}
-		// A script in the directory of a chart or of manifests deploys them, but one at the top of the repository may do anything.
-		return u.Kind == releaseKind || u.Kind == manifestsKind || (u.Kind == "Command" && dir != ".")
-	})
-}
-
-// selectsManifestsOf reports whether a Unit of plain manifests has a pattern that leads into dir, or starts below it.
-func selectsManifestsOf(u *resource.AuthoredUnit, dir string) bool {
-	if dir == "." || u.Spec.Path("materialize", "type").Str() != "plain" {
-		return false
-	}
-	patterns := u.Spec.Path("materialize", "paths").Strs()
-	if len(patterns) == 0 {
-		patterns = allYAML
-	}
-	return slices.ContainsFunc(patterns, func(pattern string) bool {
-		start := path.Join(sourcePathOf(u), globSyntax.Split(pattern, 2)[0])
-		return within(start, dir) || (within(dir, start) && strings.Contains(pattern, "**"))
-	})
-}
-
 // sourcePathOf returns "" for a Unit without a source.
 func sourcePathOf(u *resource.AuthoredUnit) string {
 	if dir := u.Spec.Path("source", "path").Str(); dir != "" {
