@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io/fs"
 	"path"
+	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
@@ -22,9 +23,10 @@ func missingFiles(tree fs.FS, build *buildSpec) *driver.Error {
 	}
 	inputs, _ := files.readInputs(tree) // the build reports an invalid Dockerfile
 	ignored := ignoreRules(tree, files)
-	inContext := func(name string) bool {
-		name = path.Join(files.context, name)
-		return isDir(tree, name) || (isFile(tree, name) && !ignored(name)) // an ignored directory may have exceptions
+	isSent := func(name string) bool { return isDir(tree, name) || !ignored(name) } // an ignored directory may have exceptions
+	inContext := func(pattern string) bool {
+		matches, _ := fs.Glob(tree, path.Join(files.context, pattern)) // the build reports an invalid pattern
+		return slices.ContainsFunc(matches, isSent)
 	}
 	var names []string
 	for _, source := range inputs.Missing(cmp.Or(build.Target, fromFile.Target), inContext) {

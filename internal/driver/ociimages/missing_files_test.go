@@ -15,6 +15,8 @@ func TestCopiedFilesThatTheContextLacks(t *testing.T) {
 	for name, test := range map[string]struct{ lines, build, settings, want string }{
 		"a file":                           {lines: "COPY src/a target/app.jar /", want: "target/app.jar (line 2)"},
 		"a pattern in a missing directory": {lines: "ARG JAR=target/*.jar\nADD $JAR /", want: "target/*.jar (line 3)"},
+		"a name with a version":            {lines: "ARG N\nCOPY app-$N.jar /a", want: "app-*.jar (line 3)"},
+		"patterns on their own":            {lines: "COPY .npmrc* /\nCOPY go.su[m] /\nCOPY src/*a /"},
 		"a mount":                          {lines: "RUN --mount=source=go.sum,target=/s true", want: "go.sum (line 2)"},
 		"an ignored file":                  {lines: "COPY key /", want: "key (line 2)"},
 		"present and optional files":       {lines: "COPY . src yarn.lock* src/*.pem /"},

@@ -11,15 +11,18 @@ import (
 
 // stageInputs are the paths and the other stages or images that one stage reads.
 type stageInputs struct {
-	name    string
-	sources []Operand
+	name string
+	// sources has the paths of each instruction.
+	sources [][]Operand
 	from    []string
 }
 
 func (s *stageInputs) add(command instructions.Command, expand instructions.SingleWordExpander) {
+	var sources []Operand
 	for _, source := range contextPaths(command, expand) {
-		s.sources = append(s.sources, Operand{source, lineOf(command.Location())})
+		sources = append(sources, Operand{source, lineOf(command.Location())})
 	}
+	s.sources = append(s.sources, sources)
 	switch c := command.(type) {
 	case *instructions.CopyCommand:
 		s.from = append(s.from, c.From)
@@ -31,21 +34,33 @@ func (s *stageInputs) add(command instructions.Command, expand instructions.Sing
 }
 
 // Missing returns the paths that the build of a target stage reads and its context lacks. The target "" is the last stage. has reports
-// whether the context has a path. A pattern, such as target/*.jar, is missing only if its directory is, because yarn.lock* is the
-// usual way to copy an optional file.
-func (d Inputs) Missing(target string, has func(name string) bool) (missing []Operand) {
+// whether a path or pattern matches anything in the context.
+func (d Inputs) Missing(target string, has func(pattern string) bool) (missing []Operand) {
 	for _, stage := range d.builtStages(target) {
-		for _, source := range stage.sources {
-			fixed := path.Clean(source.Text)
-			for strings.ContainsAny(fixed, "*?[") {
-				fixed = path.Dir(fixed)
-			}
-			if fixed != "." && !has(fixed) {
-				missing = append(missing, source)
+		for _, sources := range stage.sources {
+			for _, source := range sources {
+				if required := requiredPart(source.Text, len(sources) == 1); required != "." && !has(required) {
+					missing = append(missing, source)
+				}
 			}
 		}
 	}
 	return missing
+}
+
+// requiredPart returns the part of a path that must exist. Patterns such as yarn.lock* are the usual way to copy an optional file, so
+// only their directory must. The exception is a pattern such as app-*.jar that is the only source of its instruction.
+func requiredPart(source string, alone bool) string {
+	const wildcards = "*?["
+	source = path.Clean(source)
+	isOptional := !alone || strings.HasSuffix(source, "*") || strings.ContainsAny(source, "?[")
+	if !isOptional && !strings.ContainsAny(path.Dir(source), wildcards) {
+		return source
+	}
+	for strings.ContainsAny(source, wildcards) {
+		source = path.Dir(source)
+	}
+	return source
 }
 
 // builtStages returns the target and the stages that it needs, in the order of the file. BuildKit skips the others.
