@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"path"
 	"slices"
 	"strings"
 	"sync"
@@ -67,6 +68,8 @@ type WrittenFile struct {
 	Kept bool
 }
 
+func (f WrittenFile) isNewUnit() bool { return !f.Kept && path.Base(path.Dir(f.Path)) == "units" }
+
 // Init writes the Project, Environments, Units and workflow for the root modules and applications in the worktree. It overwrites
 // nothing. The result holds notes even if there is an error.
 func (e *Engine) Init(ctx context.Context, r InitRequest) (InitResult, error) {
@@ -103,7 +106,7 @@ func (e *Engine) Init(ctx context.Context, r InitRequest) (InitResult, error) {
 	if err := co.addApplications(&result, survey, layout); err != nil {
 		return result, err
 	}
-	if result.MarkedExisting > 0 && len(proposal.DeployingJobs) > 0 {
+	if slices.ContainsFunc(result.Files, WrittenFile.isNewUnit) && len(proposal.DeployingJobs) > 0 {
 		result.Notes = append(result.Notes, scaffold.Note{Places: proposal.DeployingJobs, Text: adopt.NoteDeployingJob})
 	}
 	if r.Workflow != "" && len(survey.Environments) > 0 {

@@ -15,12 +15,13 @@ var (
 	deployCommand = regexp.MustCompile(`(?m)\b(?:(?:terraform|tofu|terragrunt|helmfile|argocd) (?:.* )?(?:apply|sync)|` +
 		`helm3? (?:-\S+ (?:\S+ )?|secrets )*(?:upgrade|install)|(?:kubectl|oc) (?:.* )?(?:apply|replace|set image)|` +
 		`kustomize edit set image|skaffold (?:run|deploy))\b.*$`)
-	// deployStep matches an action or a reusable workflow whose name says that it deploys.
-	deployStep = regexp.MustCompile(`(?i)\buses: *\S*(?:deploy|-apply).*`)
+	// deployStep matches an action, a reusable workflow or a script whose name says that it deploys.
+	deployStep = regexp.MustCompile(`(?i)\buses: *\S*(?:deploy|-apply).*|\b(?:run|command|script): *["']?\S*/deploy.*`)
 	// harmlessWords mark a match that deploys nothing, or nothing that a Unit replaces.
 	harmlessWords = regexp.MustCompile(`--dry-run\s*$|--dry-run(?:=\w+)? [^|]*$|deploy-pages|pages-deploy`)
 	// makeCall matches a call of make, just or task whose target suggests a deployment.
-	makeCall = regexp.MustCompile(`\b(?:make|just|task) .*(?:deploy|apply|release)`)
+	makeCall     = regexp.MustCompile(`\b(?:make|just|task) .*(?:deploy|apply|release)`)
+	continuation = regexp.MustCompile(` *\\\r?\n\s*`)
 )
 
 // deployingJobs returns the CI configurations that deploy without gitopsctr, themselves or through a script of the repository.
@@ -57,5 +58,3 @@ func (repo *repository) commandsIn(file string) string {
 	data, _ := repo.tree.ReadFile(file)
 	return continuation.ReplaceAllString(comment.ReplaceAllString(string(data), ""), " ")
 }
-
-var continuation = regexp.MustCompile(` *\\\r?\n\s*`)

@@ -1,7 +1,6 @@
 package application
 
 import (
-	"strings"
 	"testing"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
@@ -40,15 +39,18 @@ func TestPrintedLinesConnectTheImage(t *testing.T) {
 	t.Parallel()
 	for name, test := range map[string]struct {
 		layout
-		// want maps pointers in the lines to their values.
+		examples int
+		// want maps pointers in the first example to their values.
 		want map[string]string
 	}{
-		"manifests": {layout{files: files{"k8s/a.yaml": pod("acme/front", "vendor/kafka")}},
-			map[string]string{"/spec/materialize/images/0/name": "acme/front", "/spec/materialize/images/0/newName/fromArtifact/unit": "ui-image"}},
-		"a chart": {layout{files: files{"c/Chart.yaml": "name: shop", "c/values.yaml": "{db: {image: redis}, front: {image: {repository: a}}}"}},
-			map[string]string{"/spec/values/front/image/tag/fromArtifact/pointer": "/images/main/tag"}},
-		"a Unit that exists": {layout{files: files{"k8s/a.yaml": pod("acme/api", "acme/ui")}, assignments: list("k8s:dev"),
-			existing: []scaffold.Unit{{Environment: "dev", Name: "shop", Kind: manifestsKind, SourcePath: "k8s"}}},
+		"manifests without a match": {layout{files: files{"k8s/a.yaml": pod("acme/front", "vendor/kafka")}}, 1,
+			map[string]string{"/spec/materialize/images/0/name": "IMAGE", "/spec/materialize/images/0/newName/fromArtifact/unit": "UNIT"}},
+		"a chart without a match": {layout{files: files{"c/Chart.yaml": "name: shop"}}, 1,
+			map[string]string{"/spec/values/image/tag/fromArtifact/pointer": "/images/main/tag"}},
+		"a chart with two": {layout{files: files{"c/Chart.yaml": "name: shop", "c/values.yaml": "{a: {image: x/a-ui}, b: {image: x/b-ui}}"}}, 2,
+			map[string]string{"/spec/values/a/image/fromArtifact/pointer": "/images/main/uri", "/spec/values/a/image/fromArtifact/unit": "ui-image"}},
+		"a Unit that exists": {layout{files: files{"k8s/a.yaml": pod("acme/api", "acme/ui")}, assignments: list("k8s:dev", "ui:dev"),
+			existing: []scaffold.Unit{{Environment: "dev", Name: "shop", Kind: manifestsKind, SourcePath: "k8s"}}}, 1,
 			map[string]string{"/spec/materialize/images/0/name": "acme/ui"}},
 	} {
 		test.files["ui/Dockerfile"] = ""
@@ -56,8 +58,8 @@ func TestPrintedLinesConnectTheImage(t *testing.T) {
 		for _, n := range propose(t, test.survey(t)).Notes {
 			examples = append(examples, n.Examples...)
 		}
-		if len(examples) != 1 || !strings.Contains(examples[0], "units/shop.yaml") {
-			t.Fatalf("%s: want one example for shop, got %q", name, examples)
+		if len(examples) != test.examples {
+			t.Fatalf("%s: want %d examples, got %q", name, test.examples, examples)
 		}
 		lines, err := document.Decode("lines.yaml", []byte(examples[0]))
 		if err != nil {

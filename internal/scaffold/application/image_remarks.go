@@ -3,8 +3,6 @@ package application
 import (
 	"cmp"
 	"fmt"
-	"path"
-	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/scaffold"
 )
@@ -22,13 +20,13 @@ func (p *proposer) remarkOnImages() {
 		}
 	}
 	for _, e := range p.environments {
-		free := p.freeSlots(e)
+		candidates := groupBy(p.slots[e.Name], func(s *slot) string { return s.image.dockerfile })
 		for _, d := range filter(p.drafts, func(d *draft) bool { return d.verdict == accepted && d.Environment == e.Name }) {
 			if d.source != nil {
 				p.remarkOnConnections(d, e)
 			} else if !isRun[d.place] {
 				p.notes.Add(noteUnusedImage, d.place)
-				p.suggest(noteUnusedImage, d.place, e, likeliest(free, d.Name), d.Name)
+				p.suggest(noteUnusedImage, e, candidates[d.place], p.sources[0].form)
 			}
 		}
 	}
@@ -38,51 +36,50 @@ func (p *proposer) remarkOnConnections(d *draft, e Environment) {
 	for _, s := range filter(d.connections(), func(s *slot) bool { return s.guessed }) {
 		p.notes.Add(fmt.Sprintf(noteGuessedImage, s.image.dockerfile), d.place+" ("+cmp.Or(s.repository, s.at)+")")
 	}
-	if len(d.connections()) > 0 {
-		return
-	}
-	p.notes.Add(noteNoImage, d.place)
-	if s := likeliest(filter(d.slots, (*slot).mayBeOwn), ""); s != nil {
-		p.suggest(noteNoImage, d.place, e, s, cmp.Or(s.image.unit, p.images[0].unit))
+	if len(d.connections()) == 0 {
+		p.notes.Add(noteNoImage, d.place)
+		p.suggest(noteNoImage, e, d.slots, d.source.form)
 	}
 }
 
-func (s *slot) mayBeOwn() bool { return s.evidence != noEvidence || !isStock(s.repository) }
-
-// freeSlots returns the slots of an environment's Units that may lack one of the repository's images. In a Unit that exists, these
-// include the matches of new images, because init does not edit it.
-func (p *proposer) freeSlots(e Environment) []*slot {
-	drafts := groupBy(filter(p.drafts, func(d *draft) bool { return d.Environment == e.Name }), func(d *draft) string { return d.place })
-	return filter(p.slots[e.Name], func(s *slot) bool {
-		if own := drafts[s.source.dir]; own != nil {
-			return own[0].verdict == accepted && !s.connected && s.mayBeOwn()
+// suggest adds to a note the lines that connect each of the slots to its match. If none has a match, any names would be a blind
+// guess, so it shows the lines for a source of the form with placeholders.
+func (p *proposer) suggest(note string, e Environment, slots []*slot, form form) {
+	var examples []string
+	for _, s := range slots {
+		unit := p.unitOf[s.source.dir]
+		d := p.draftOf[e.Units[unit]]
+		hasUnit := e.Units[unit] != nil && (d == nil || d.verdict == accepted)
+		if target := firstTarget(e.Units[s.image.unit]); hasUnit && target != "" {
+			examples = append(examples, fmt.Sprintf("# If %s is the image of %s, merge this into each units/%s.yaml:\n%s",
+				cmp.Or(s.repository, "the value "+s.at), s.image.unit, unit, s.fields(s.image.unit, target)))
 		}
-		return s.mayBeOwn() && (!s.connected || drafts[s.image.dockerfile] != nil)
-	})
+	}
+	if len(examples) == 0 {
+		examples = []string{generalExample(form)}
+	}
+	for _, example := range examples {
+		if !p.suggested[example] {
+			p.suggested[example] = true
+			p.notes.AddExample(note, example)
+		}
+	}
 }
 
-// likeliest returns a slot that matches the image of a Unit, or else the first. It returns nil if there is none.
-func likeliest(slots []*slot, unit string) *slot {
-	if len(slots) == 0 {
-		return nil
+func generalExample(form form) string {
+	s := slot{source: source{form: form}, at: "IMAGE", value: mappingImage([]string{mainImage}, nil)}
+	heading := "# Replace UNIT with the image's Unit, and IMAGE with its name in the manifests:\n"
+	if form == chartForm {
+		heading = "# Replace UNIT with the image's Unit, and use the keys that the chart reads:\n"
 	}
-	return slots[max(0, slices.IndexFunc(slots, func(s *slot) bool { return s.image.unit == unit }))]
+	return heading + s.fields("UNIT", "main")
 }
 
-// suggest adds to the note about a place the lines that give a slot the image of a producer. Other environments need the same lines,
-// so only the first one's are shown.
-func (p *proposer) suggest(note, place string, e Environment, s *slot, producer string) {
-	target := firstTarget(e.Units[producer])
-	if s == nil || target == "" || p.suggested[place] {
-		return
+// fields renders the part of a spec that gives the slot the image which a Unit publishes as target.
+func (s *slot) fields(unit, target string) string {
+	if s.source.form == chartForm {
+		return scaffold.Unit{ImageValues: s.value.references(unit, target)}.ImageFields()
 	}
-	u := scaffold.Unit{ImageValues: s.value.references(producer, target)}
-	if s.source.form != chartForm {
-		u.Manifests = &scaffold.Manifests{Images: []scaffold.ManifestImage{{Name: s.at, Unit: producer, Target: target}}}
-	}
-	p.suggested[place] = true
-	p.suggested[s.source.dir] = true
-	heading := fmt.Sprintf("# If %s is the image of %s, merge this into each %s:\n", cmp.Or(s.repository, "the value "+s.at), producer,
-		path.Join("units", p.unitOf[s.source.dir]+".yaml"))
-	p.notes.AddExample(note, heading+u.ImageFields())
+	images := []scaffold.ManifestImage{{Name: s.at, Unit: unit, Target: target}}
+	return scaffold.Unit{Manifests: &scaffold.Manifests{Images: images}}.ImageFields()
 }

@@ -7,6 +7,7 @@ const (
 	noteFixture    = "is among tests, samples or extras, so no Unit deploys it. If one should, pass --environments ROOT:NAMES"
 	noteHidden     = "is in a hidden directory, so no Unit deploys it. If one should, pass --environments ROOT:NAMES, and otherwise --exclude ROOT"
 	noteNoWorkload = "has no workload, so no Unit deploys it. If one should, use create unit with --kind " + manifestsKind
+	noteTemplate   = "is a template of manifests, so no Unit deploys it. Rename it to .yaml and replace all its variables except the images, or pass --exclude ROOT"
 	noteUnreadable = "cannot be read, so it gets no Unit. Correct it, or pass --exclude ROOT"
 	// noteSameObjects takes the environments.
 	noteSameObjects = "skipped, because %s would deploy the same objects to one cluster. " +

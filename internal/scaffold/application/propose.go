@@ -53,7 +53,7 @@ type proposer struct {
 	draftOf map[*resource.AuthoredUnit]*draft
 	// slots are those of all sources, by environment.
 	slots map[string][]*slot
-	// suggested holds the Dockerfiles and sources for which a note shows how to connect an image.
+	// suggested holds the examples that a note has already.
 	suggested map[string]bool
 	notes     scaffold.Notes
 }

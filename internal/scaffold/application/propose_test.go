@@ -35,7 +35,7 @@ var noteLabels = map[string]string{noteOtherEnvironment: "OTHER", noteFixture: "
 	noteDistantValues: "DISTANT", noteNoImage: "NO-IMAGE", noteUnusedImage: "UNUSED", noteSecrets: "SECRETS", noteUnsupported: "UNSUPPORTED",
 	noteTemplateSyntax: "VARIABLE", noteGuessedRelease: "GUESSED", noteNoCounterpart: "NO-COUNTERPART", noteOwnNamespace: "OWN-NAMESPACE",
 	noteSharedObject: "SHARED", noteSameImage: "SAME-IMAGE", noteKept: "KEPT", noteNoWorkloadIn: "NO-WORKLOAD-IN", noteHidden: "HIDDEN",
-	noteGuessedImage: "ASSUMED", noteNoManifest: "NO-MANIFEST"}
+	noteGuessedImage: "ASSUMED", noteNoManifest: "NO-MANIFEST", noteTemplate: "TEMPLATE"}
 
 func labelOf(n scaffold.Note) string {
 	verbs := regexp.MustCompile(`%(\\\[1\\\])?s`)
@@ -208,6 +208,8 @@ func TestPlainManifests(t *testing.T) {
 		"other files in the directory": {files: files{"k8s/a[1].yaml": pod("a"), "k8s/app.yaml": application, "k8s/compose.yaml": "services: {}",
 			"k8s/skaffold.yaml": manifest("skaffold/v4", "Config", "name: a"), "k8s/t.yaml": service + "spec: {{ .spec }}: :\n"},
 			units: list("shop k8s a[[]1].yaml"), notes: list("k8s/app.yaml CONTROLLER", "k8s/compose.yaml,k8s/skaffold.yaml NO-MANIFEST", "k8s/t.yaml INVALID")},
+		"templates": {files: files{"k8s/a.yaml": pod("a"), "k8s/b.tpl": pod("${IMAGE}"), "other/c.yml.j2": service + "{% end %}", "mail.tmpl": "kind regards",
+			"c/Chart.yaml": "name: c", "c/templates/_a.tpl": service}, units: list("c c", "shop k8s"), notes: list("k8s/b.tpl,other/c.yml.j2 TEMPLATE")},
 		"JSON":      {files: files{"k8s/a.yaml": pod("a"), "k8s/s.json": serviceJSON}, units: list("shop k8s **/*.yaml **/*.yml **/*.json")},
 		"only JSON": {files: files{"k8s/a.json": strings.ReplaceAll(serviceJSON, "Service", "Pod"), "k8s/data/a.json": "{}"}, units: list("shop k8s *.json")},
 		"other JSON": {files: files{"k8s/a.yaml": pod("a"), "k8s/policy.json": "{}", "k8s/two.json": serviceJSON + serviceJSON},

@@ -22,6 +22,9 @@ const (
 	releaseKind   = "HelmRelease"
 )
 
+// templateExtensions mark the files that a job fills in before it passes them to kubectl.
+var templateExtensions = strings.Fields(".tpl .tmpl .template .envsubst .j2 .erb .in")
+
 // A Scope limits the files of a Repository.
 type Scope struct {
 	// Exclude holds the patterns of directories and files that get no Unit.
@@ -37,7 +40,7 @@ type Repository struct {
 	tree  fs.FS
 	scope Scope
 	// The lists are in the order of a walk, and include the excluded files.
-	dockerfiles, chartDirs, kustomizationDirs, yamlFiles []string
+	dockerfiles, chartDirs, kustomizationDirs, yamlFiles, templates []string
 	// dataFiles holds, for each directory, the files in or below it that kubectl would read: YAML and JSON.
 	dataFiles map[string][]string
 	// plain returns the files with manifests that belong to no chart and no kustomization.
@@ -98,6 +101,8 @@ func (r *Repository) add(file string, entry fs.DirEntry) {
 	switch dir := path.Dir(file); {
 	case isDockerfile(name):
 		r.dockerfiles = append(r.dockerfiles, file)
+	case slices.Contains(templateExtensions, path.Ext(name)):
+		r.templates = append(r.templates, file)
 	case name == chartFile:
 		r.chartDirs = append(r.chartDirs, dir)
 	case slices.Contains(kustomizationNames, name) && !slices.Contains(r.kustomizationDirs, dir):
@@ -108,7 +113,7 @@ func (r *Repository) add(file string, entry fs.DirEntry) {
 // Paths returns the files and directories that --exclude and the ROOT of an answer may name.
 func (r *Repository) Paths() []string {
 	paths := slices.Concat(r.chartDirs, r.kustomizationDirs)
-	for _, file := range slices.Concat(r.dockerfiles, r.plain()) {
+	for _, file := range slices.Concat(r.dockerfiles, r.plain(), r.templates) {
 		paths = append(paths, file, path.Dir(file))
 	}
 	return paths

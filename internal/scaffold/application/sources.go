@@ -50,8 +50,18 @@ type sourceFinder struct {
 // sources returns the sources in the order in which they are preferred, if several deploy one workload: those of one environment
 // first, and then charts, overlays and plain manifests.
 func (f sourceFinder) sources() []source {
+	f.notes.Add(noteTemplate, filter(f.templates, f.isManifestTemplate)...)
 	all := slices.Concat(f.charts(), f.overlays(), f.plainSources())
 	return slices.Concat(filter(all, func(s source) bool { return s.environment != "" }), filter(all, func(s source) bool { return s.environment == "" }))
+}
+
+// isManifestTemplate reports whether a template outside charts and tests yields Kubernetes objects.
+func (f sourceFinder) isManifestTemplate(file string) bool {
+	isInChart := isBelowAny(file, f.isChart) || (f.isChart["."] && within(file, "templates"))
+	if isInChart || isFixture(path.Dir(file), f.names...) || !f.includesFile(file) {
+		return false
+	}
+	return f.manifestAt(file).typed && !f.manifestAt(file).forTool
 }
 
 func (f sourceFinder) charts() (charts []source) {
