@@ -29,7 +29,7 @@ func TestKustomizeMatchesTheCommand(t *testing.T) {
 		}
 		dir := filepath.Dir(file)
 		want, wantErr := exec.CommandContext(t.Context(), hosttest.Tool(t, "kustomize"), "build", dir).Output()
-		got, err := kustomize.Build(kustomize.Request{Root: root, Dir: dir, Overrides: []byte("{}")})
+		got, _, err := kustomize.Build(kustomize.Request{Root: root, Dir: dir, Overrides: []byte("{}")})
 		if (wantErr == nil) != (err == nil) || !bytes.Equal(want, got) {
 			t.Errorf("%s: want (%v)\n%s\ngot (%v)\n%s", dir, wantErr, want, err, got)
 		}

@@ -34,7 +34,7 @@ type renderRequest struct {
 }
 
 type renderResponse struct {
-	// Rendering is the result. For a kustomization, only its Manifest is set.
+	// Rendering is the result. For a kustomization, only its Manifest and Warnings are set.
 	Rendering chartRendering
 	Err       string
 	// Missing are chart dependencies that a further request must supply.
@@ -85,7 +85,7 @@ func RenderChild(stdin io.Reader, stdout, stderr io.Writer) int {
 	var response renderResponse
 	switch {
 	case request.Kustomize != nil:
-		response.Rendering.Manifest, err = kustomize.Build(*request.Kustomize)
+		response.Rendering.Manifest, response.Rendering.Warnings, err = kustomize.Build(*request.Kustomize)
 	case request.Chart != nil:
 		response.Rendering, err = examineChart(context.Background(), *request.Chart)
 	}

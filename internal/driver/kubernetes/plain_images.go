@@ -77,6 +77,9 @@ func setImage(container map[string]any, images []config.Image) string {
 	text, _ := container["image"].(string)
 	old := parseImage(text)
 	for _, image := range images {
+		if tag, ok := strings.CutPrefix(text, image.Name+":$"); ok && !strings.ContainsAny(tag, "/@") { // it may have a colon: ${TAG:-latest}
+			old = imageReference{name: image.Name, tag: "$" + tag}
+		}
 		if text == "" || image.Name != old.name {
 			continue
 		}

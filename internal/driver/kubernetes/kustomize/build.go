@@ -30,21 +30,30 @@ type Request struct {
 	Overrides []byte
 }
 
-// Build returns the manifests of a kustomization.
-func Build(r Request) ([]byte, error) {
+// Build returns the manifests of a kustomization, and a warning for each of the Unit's images that they lack.
+func Build(r Request) (manifests []byte, warnings []string, err error) {
 	options := krusty.MakeDefaultOptions()
 	options.Reorder = krusty.ReorderOptionUnspecified // the command's default
 	files := &repository{FileSystem: filesys.MakeFsOnDisk(), request: r}
 	resources, err := krusty.MakeKustomizer(options).Run(files, r.Dir)
 	switch {
 	case files.refusal != nil:
-		return nil, files.refusal
+		return nil, nil, files.refusal
 	case err != nil && types.IsErrOnlyBuiltinPluginsAllowed(err), err != nil && strings.Contains(err.Error(), "external plugins disabled"):
-		return nil, fmt.Errorf("plugins and KRM functions are not supported; commit their output instead: %w", err)
+		return nil, nil, fmt.Errorf("plugins and KRM functions are not supported; commit their output instead: %w", err)
 	case err != nil:
-		return nil, err
+		return nil, nil, err
 	}
-	return resources.AsYaml()
+	if manifests, err = resources.AsYaml(); err != nil {
+		return nil, nil, err
+	}
+	for _, image := range files.images {
+		if !hasImage(manifests, image) {
+			warnings = append(warnings, fmt.Sprintf("no object gets the image that materialize.images sets for %q; "+
+				"use the name that the image has in the kustomization's resources, after its bases have renamed it", image.Name))
+		}
+	}
+	return manifests, warnings, nil
 }
 
 // A repository confines kustomize to one directory tree, and checks each kustomization as it is read.
@@ -53,6 +62,8 @@ type repository struct {
 	request Request
 	// refusal is the first read that was refused. kustomize would report it as a missing file.
 	refusal error
+	// images are the Unit's entries in the top kustomization, once that has been read.
+	images []types.Image
 }
 
 // ReadFile reads a file for kustomize. It refuses files outside the repository and unsupported kustomizations, and adds the Unit's
@@ -81,7 +92,7 @@ func (r *repository) ReadFile(name string) ([]byte, error) {
 		return refuse(err)
 	}
 	if filepath.Dir(name) == r.request.Dir {
-		if data, err = override(data, &k, r.request.Overrides); err != nil {
+		if data, err = r.override(data, &k); err != nil {
 			return refuse(err)
 		}
 	}
