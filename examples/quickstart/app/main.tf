@@ -11,5 +11,5 @@ resource "terraform_data" "app" {
 }
 
 output "greeting" {
-  value = terraform_data.app.output
+  value = terraform_data.app.input
 }

@@ -10,10 +10,6 @@ spec:
     backend:
       path: /STATE/app.tfstate
     variables:
-      api_url:
-        # The value comes from the Receipt of the other Unit. Until there is one, this Unit waits.
-        fromReceipt:
-          unit: infrastructure
-          pointer: /outputs/api_url
-          dryFallback: https://not-known-yet.invalid
+      # The value comes from the Receipt of the other Unit. Until there is one, this Unit waits.
+      api_url: {fromReceipt: {unit: infrastructure, pointer: /outputs/api_url}}
     observeOutputs: [greeting]

@@ -11,6 +11,6 @@ spec:
     backend:
       path: /STATE/infrastructure.tfstate
     variables:
-      environment: dev
+      domain: dev.example.test
     # These outputs go into the Receipt, where other Units can read them.
     observeOutputs: [api_url]
