@@ -40,7 +40,7 @@ func cmdPicture(ts *testscript.TestScript, neg bool, args []string) {
 		ts.Check(os.WriteFile(file, []byte(picture), 0o644))
 	}
 	if diff := cmp.Diff(variesByRun.ReplaceAllString(ts.ReadFile(file), "…"), variesByRun.ReplaceAllString(picture, "…")); diff != "" {
-		ts.Fatalf("%s is outdated; run go test -tags light ./test/scripts -run TestPictures -redraw (-file +screen):\n%s", args[0], diff)
+		ts.Fatalf("%s is outdated; run GITOPSCTR_TESTS=long go test -tags light ./test/scripts -run TestPictures -redraw (-file +screen):\n%s", args[0], diff)
 	}
 }
 
