@@ -158,6 +158,9 @@ func Open(ctx context.Context, c Config) (*Engine, error) {
 	if err != nil {
 		return nil, err
 	}
+	if c.Controller.By == "" && !c.Offline {
+		c.Controller.By = store.Clone.UserName(ctx)
+	}
 	e := &Engine{Config: c, store: store, root: store.Clone.Root()}
 	if e.dir, err = os.OpenRoot(e.root); err != nil {
 		return nil, errors.Join(fmt.Errorf("open the worktree: %w", err), store.Close())
@@ -169,7 +172,7 @@ func Open(ctx context.Context, c Config) (*Engine, error) {
 	e.work = authored.Follow(files)
 	e.work = e.work.Of(environment.HomeOf(e.work, directoryWithin(e.root, c.Repository)))
 	e.environments = &environment.Repository{Store: store, Work: e.work, Remote: cmp.Or(options.RemoteName, "origin"),
-		Offline: c.Offline, LeaseOwner: c.LeaseOwner}
+		Offline: c.Offline, By: c.Controller.By, LeaseOwner: c.LeaseOwner}
 	e.environments.LostPin = func(pin pins.Pin) {
 		e.emit(report.Problem{Severity: report.Warning,
 			Message: fmt.Sprintf("the source commit %s that %s names is not on the remote, so it cannot be kept", pin.Revision, pin.Name),

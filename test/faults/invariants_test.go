@@ -83,7 +83,7 @@ func (i *inspector) inspect(t *testing.T) []string {
 			if authored := gittest.Run(t, i.shop.clone, "rev-parse", "HEAD"); head != authored {
 				i.fault("forward only: the source branch is at %s, the author left it at %s", head, authored)
 			}
-		case desiredRef, observedRef, leaseRef, holdRef: // a hold goes when it is lifted
+		case desiredRef, observedRef, leaseRef, holdRef:
 		default:
 			i.fault("forward only: there is a ref %s", ref)
 		}

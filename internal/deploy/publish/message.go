@@ -15,7 +15,7 @@ const (
 	// published, each after the producers in the one before have been deployed.
 	approvedTrailer = "Approved-Change"
 	// requesterTrailer names the user behind a direct commit that no source commit has caused, such as a promotion or a rollback.
-	requesterTrailer = "Requested-By"
+	requesterTrailer = trailers.RequesterKey
 )
 
 // A Message is the commit message of an apply or promotion. The bytes of its subject are specified.
@@ -135,14 +135,10 @@ var requesterLine = regexp.MustCompile(`\n` + requesterTrailer + `: (.+)\n*$`)
 // messageBy returns the message of a direct commit, with a trailer that names the user who requested it. Applies and Stack
 // progress get no such trailer, and neither does a change if by is "".
 func (c *Change) messageBy(by string) string {
-	if by == "" || c.Operation == Apply || c.Operation == StackProgress {
+	if c.Operation == Apply || c.Operation == StackProgress {
 		return c.Message
 	}
-	text := strings.TrimRight(c.Message, "\n") + "\n"
-	if !strings.Contains(text, "\n\n") { // it has no trailers yet
-		text += "\n"
-	}
-	return text + requesterTrailer + ": " + strings.Join(strings.Fields(by), " ")
+	return trailers.WithRequester(c.Message, by)
 }
 
 // Requester returns the user who requested a commit, without the address of the workflow run, or "" if it is not recorded.

@@ -98,3 +98,11 @@ func (c *Clone) home() string {
 	}
 	return ""
 }
+
+// UserName returns Git's user.name, or "". Without Git, only the clone's own configuration is read.
+func (c *Clone) UserName(ctx context.Context) string {
+	if out, err := c.git(ctx, nil, "config", "--get", "user.name"); err == nil {
+		return strings.TrimSpace(string(out))
+	}
+	return c.settings().Section("user").Option("name")
+}

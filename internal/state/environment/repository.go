@@ -31,6 +31,8 @@ type Repository struct {
 	PullRequestBase string
 	// Offline reads remote-tracking refs instead of the remote.
 	Offline bool
+	// By names the user of this run, and is "" if that is unknown.
+	By string
 	// LeaseOwner is written into effect leases, see lease.Owner.
 	LeaseOwner string
 	// FixedProducers are Units of other environments that are read as they were with these Receipts, whatever has been deployed since.

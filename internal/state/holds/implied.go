@@ -32,7 +32,8 @@ func Implied(ctx context.Context, store *gitstate.Store, ref string, head *gitst
 		parents := at.Parents()
 		rollback := rollbackSubject.FindStringSubmatch(at.Subject())
 		if rollback == nil && trailers.Source(at.Message()) != "" {
-			// A release that writes this trailer also places holds, so there is no hold branch because all holds were lifted.
+			// A release that writes this trailer also places holds, so there is no hold branch because a lift of an earlier
+			// release deleted it.
 			return nil, nil
 		}
 		appliesDocuments := len(parents) == 1 && rollback == nil && !progressSubject.MatchString(at.Subject())

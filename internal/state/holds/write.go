@@ -7,12 +7,15 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/state/trailers"
 )
 
 // A Branch writes the holds of one environment. Each change is applied to the current head, so runs never lose each other's holds.
 type Branch struct {
 	Store                   *gitstate.Store
 	Environment, DesiredRef string
+	// By names the user of this run, and is "" if that is unknown.
+	By string
 	// Refusal is the error of every change if the rules of the environment forbid the run to write, and otherwise nil.
 	Refusal error
 }
@@ -33,7 +36,8 @@ func (b Branch) Place(ctx context.Context, h Hold, replaces ...string) error {
 
 // Lift ends holds for the Units of a lift. Holds that have ended already are no error.
 func (b Branch) Lift(ctx context.Context, lift Lift) error {
-	err := b.update(ctx, "Lift the hold on "+b.Environment, func(current List) List { return current.After(lift) })
+	message := trailers.WithRequester("Lift the hold on "+b.Environment, b.By)
+	err := b.update(ctx, message, func(current List) List { return current.After(lift) })
 	if err != nil {
 		return fmt.Errorf("lift the hold on %s: %w", b.Environment, err)
 	}
@@ -55,45 +59,28 @@ func (b Branch) StoreImplied(ctx context.Context) error {
 	return b.update(ctx, "Hold "+b.Environment+" after its rollback", func(current List) List { return current })
 }
 
-// update applies an edit to the stored holds, and deletes the branch if none remains. If the deletion fails, for example because the
-// server forbids deletions or another run has placed a hold, the edit is committed instead.
+// update applies an edit to the stored holds. The branch stays after the last lift, because its history is the record of who placed and
+// lifted each hold.
 func (b Branch) update(ctx context.Context, message string, edit func(List) List) error {
 	if b.Refusal != nil {
 		return b.Refusal
 	}
-	headToDelete, err := b.commit(ctx, message, edit, true)
-	if err != nil || headToDelete == "" {
-		return err
-	}
-	if b.Store.Publisher.Push(ctx, []gitstate.RefUpdate{{Ref: Ref(b.DesiredRef), Expected: headToDelete}}) == nil {
-		return nil
-	}
-	_, err = b.commit(ctx, message, edit, false)
-	return err
-}
-
-// commit pushes the edited holds and returns "". With mayDelete, if no hold remains and the branch should be deleted, it pushes nothing
-// and returns the head that it has read.
-func (b Branch) commit(ctx context.Context, message string, edit func(List) List, mayDelete bool) (headToDelete string, err error) {
 	heads, err := b.Store.Remote.Fetch(ctx, b.DesiredRef, Ref(b.DesiredRef))
 	if err != nil {
-		return "", err
+		return err
 	}
 	desired := heads[b.DesiredRef]
 	implied, err := Implied(ctx, b.Store, b.DesiredRef, desired)
 	if err != nil {
-		return "", err
+		return err
 	}
 	_, err = b.Store.Publisher.Update(ctx, Ref(b.DesiredRef), func(head *gitstate.Snapshot) ([]gitstate.Change, error) {
-		headToDelete = ""
 		current, err := b.current(ctx, head, desired, implied)
 		if err != nil {
 			return nil, err
 		}
 		next := edit(current)
-		needsBranch := len(next) > 0 || len(implied) > 0 // a missing branch would bring the implied holds back
-		if !needsBranch && (mayDelete || head.Revision() == "") {
-			headToDelete = head.Revision()
+		if len(current)+len(next) == 0 {
 			return nil, nil
 		}
 		content := b.encode(next)
@@ -102,7 +89,7 @@ func (b Branch) commit(ctx context.Context, message string, edit func(List) List
 		}
 		return []gitstate.Change{{Message: message, Edits: []gitstate.Edit{{Path: fileName, Content: content}}}}, nil
 	})
-	return headToDelete, err
+	return err
 }
 
 // current returns the holds that an edit starts from: the stored ones that may still apply, or else the implied ones.

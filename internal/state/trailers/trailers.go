@@ -1,4 +1,5 @@
 // Package trailers reads the source commits that the message of a desired commit records. Package publish writes them.
+// It also records who requested a commit.
 package trailers
 
 import (
@@ -29,4 +30,19 @@ func first(message, key string) string {
 		}
 	}
 	return ""
+}
+
+// RequesterKey is the key of the trailer that names the user who requested a commit.
+const RequesterKey = "Requested-By"
+
+// WithRequester returns a message with that trailer, unless by is "".
+func WithRequester(message, by string) string {
+	if by == "" {
+		return message
+	}
+	text := strings.TrimRight(message, "\n") + "\n"
+	if !strings.Contains(text, "\n\n") { // it has no trailers yet
+		text += "\n"
+	}
+	return text + RequesterKey + ": " + strings.Join(strings.Fields(by), " ")
 }
