@@ -51,3 +51,6 @@ func (docs *Documents) Restrict(units []string) *Documents {
 	next.selected = names
 	return next
 }
+
+// Partial reports whether the documents are only a selection of those that were read.
+func (docs *Documents) Partial() bool { return docs.partial }

@@ -34,6 +34,8 @@ type Candidate struct {
 	Approved string
 	// Units are those whose documents it changes, sorted.
 	Units []string
+	// undelivered are those of them whose proposed documents the desired branch lacks.
+	undelivered []string
 }
 
 // Candidates returns an environment's candidates, sorted by branch. It misses branches named by --candidate-ref or by a pattern without
@@ -84,6 +86,8 @@ func Candidates(ctx context.Context, store *gitstate.Store, s *environment.Scope
 			return nil, err
 		}
 		c.Units = observed.ChangedUnits(base, at)
+		differing := observed.ChangedUnits(desired, at)
+		c.undelivered = slices.DeleteFunc(slices.Clone(c.Units), func(name string) bool { return !slices.Contains(differing, name) })
 		out = append(out, c)
 	}
 	slices.SortFunc(out, func(a, b Candidate) int { return strings.Compare(a.Ref, b.Ref) })
@@ -122,10 +126,28 @@ func (p *Publisher) obsolete(c Candidate, all []Candidate) bool {
 			return other.Ref == p.proposed && other.Ref != c.Ref && other.covers(c)
 		})
 	case Outdated:
-		return slices.ContainsFunc(all, func(other Candidate) bool { return other.Standing == Open && other.topic() == c.topic() })
+		return p.proposedAgain(c, all)
 	default:
 		return true
 	}
+}
+
+// proposedAgain reports whether open candidates with the topic of an outdated one have taken its place. Each of its Units must be in one of
+// them, or have nothing left to propose. Deleting the branch would otherwise close the only pull request for another team's change.
+func (p *Publisher) proposedAgain(outdated Candidate, all []Candidate) bool {
+	hasSuccessor := false
+	remaining := slices.Clone(outdated.undelivered)
+	for _, other := range all {
+		if other.Standing != Open || other.topic() != outdated.topic() {
+			continue
+		}
+		hasSuccessor = true
+		remaining = slices.DeleteFunc(remaining, func(name string) bool { return slices.Contains(other.Units, name) })
+		if other.Ref == p.proposed && p.considered != nil {
+			remaining = slices.DeleteFunc(remaining, p.considered)
+		}
+	}
+	return hasSuccessor && len(remaining) == 0
 }
 
 // Tidy deletes candidate branches that were merged, are outdated and proposed again, or are covered by this run's proposal. A branch

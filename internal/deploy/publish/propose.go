@@ -137,6 +137,7 @@ func (p *Publisher) publishCandidate(ctx context.Context, view *environment.View
 		p.Emit(report.Notef("KEEP", "%s proposes exactly this already, at %s: %s", ref, report.Abbreviate(revision), commit.Subject()))
 	}
 	p.proposed = ref
+	p.considered = c.Considered
 	publication := Publication{Revision: revision, TargetRef: view.Refs.Desired, CandidateRef: ref, Units: c.Units}
 	publication.Status, publication.URL = p.review(ctx, view.Scope, c, ref)
 	return publication, nil

@@ -24,6 +24,8 @@ type Change struct {
 	Message string
 	Edits   []gitstate.Edit
 	Units   []string // the Units whose files change, sorted
+	// Considered, if set, reports whether the change would include a Unit if that had anything to propose.
+	Considered func(unit string) bool
 	// Actions are listed below the publication when the user is asked to confirm it.
 	Actions []report.PlannedAction
 	// Review is the pull request to open; nil leaves that to the calling workflow. Head and Base are filled in here.
@@ -64,7 +66,8 @@ type Publisher struct {
 	// pull requests.
 	OpenForge func(server, repository string) (Forge, error)
 
-	proposed string // the branch of the candidate that was published last, "" for none
+	proposed   string                 // the branch of the candidate that was published last, "" for none
+	considered func(unit string) bool // see Change.Considered
 }
 
 // A Maker builds and guards a change.

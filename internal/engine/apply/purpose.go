@@ -111,6 +111,7 @@ func (a *Applier) change(ctx context.Context, view *environment.View, c *desired
 		return nil, err
 	}
 	out.Message = a.candidateMessage(out.Units).String()
+	out.Considered = a.considers
 	review := a.review
 	if a.purpose.Review != nil {
 		review = a.purpose.Review

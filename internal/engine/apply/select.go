@@ -60,6 +60,18 @@ func (a *Applier) use(documents *builder.Documents) {
 	a.Guards = a.Guards.For(a.Builder)
 }
 
+// considers reports whether a candidate has all pending changes of a Unit. A request for the whole environment also covers the Units
+// whose documents were removed.
+func (a *Applier) considers(unit string) bool {
+	switch {
+	case a.LeavesOut(unit):
+		return false
+	case a.selected != nil:
+		return slices.Contains(a.selected, unit)
+	}
+	return a.Documents().Given[unit] || (a.Builder.Request.WholeEnvironment() && !a.Documents().Partial())
+}
+
 // SelectsByName reports whether Select was given Units or Stacks.
 func (a *Applier) SelectsByName() bool { return a.byName }
 
