@@ -79,15 +79,21 @@ func (s *setting) takeFiles(ctx context.Context, u *unit, pending string) error 
 			report.Abbreviate(s.origin(u.formerName()).Files), s.From.Environment)
 	}
 	needsSourceFiles := has == "" || u.FixedSource
-	if needsSourceFiles || (pending != "" && s.moves(u)) {
+	if needsSourceFiles {
 		return s.chooseProvenFiles(ctx, u, pending)
+	}
+	hotfix := HotfixRemedy(cmp.Or(s.origin(u.formerName()).Document, has))
+	if pending != "" && s.moves(u) {
+		u.skipped = fmt.Sprintf("its kind or directory has changed since its last release to %s; to change a setting, release it first, or %s",
+			s.Target.Environment, hotfix)
+		return nil
 	}
 	s.keepFiles(u, has)
 	if err := s.takeOwnFiles(ctx, u, has, pending != ""); err != nil {
 		return err
 	}
 	if !u.newFiles && !s.canKeep(ctx, u, has) {
-		u.skipped = fmt.Sprintf("its document names shared files that it does not run; release them from %s", s.From.Environment)
+		u.skipped = fmt.Sprintf("its document names shared files that it does not run; release them from %s, or %s", s.From.Environment, hotfix)
 	}
 	return nil
 }
@@ -159,9 +165,14 @@ func (s *setting) checkOwnHotfix(ctx context.Context, u *unit, own []string, bas
 	return s.mergeError("files", has)
 }
 
+// HotfixRemedy returns the advice for a change that cannot be promoted as a setting. commit is the one to start from.
+func HotfixRemedy(commit string) string {
+	return fmt.Sprintf("make that change on a branch from commit %s, and promote the branch with --hotfix", report.Abbreviate(commit))
+}
+
 // noCommitError returns the error for a setting for which takeOwnFiles finds no commit.
 func (s *setting) noCommitError(own, shared []string, base, has string) error {
-	remedy := fmt.Sprintf("make that change on a branch from commit %s, and promote the branch with --hotfix", report.Abbreviate(has))
+	remedy := HotfixRemedy(has)
 	if base != has {
 		remedy = fmt.Sprintf("merge commit %s into the branch of %s, or %s", report.Abbreviate(has), report.Abbreviate(s.documents.Revision), remedy)
 	}

@@ -113,8 +113,10 @@ func (svc *Service) Promote(ctx context.Context, r Request) (operation.Outcome, 
 		if r.From, err = t.defaultSource(r, view); err != nil {
 			return operation.Outcome{}, err
 		}
+	}
+	if t.from == nil {
 		if err := t.openSource(ctx, r.From); err != nil {
-			return operation.Outcome{}, err
+			return operation.Outcome{}, t.explainGoneSource(ctx, r, view, err)
 		}
 	}
 	if r.publishes() {

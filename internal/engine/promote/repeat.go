@@ -23,7 +23,11 @@ import (
 func (svc *Service) open(ctx context.Context, r *Request) (*target, error) {
 	reviewed := svc.Apply.Runner.Review.Files
 	if len(reviewed) == 0 {
-		return svc.openPromotionTarget(ctx, *r)
+		opening := *r
+		if r.SourceDesiredRevision == LastPromoted { // if its source is gone, the remedy depends on the target's view
+			opening.From = ""
+		}
+		return svc.openPromotionTarget(ctx, opening)
 	}
 	planned := reviewed[0].Promotion
 	if len(reviewed) > 1 || planned == nil {

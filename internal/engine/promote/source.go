@@ -1,6 +1,7 @@
 package promote
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -10,6 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/proven"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -72,6 +74,20 @@ func notPromotedFrom(r Request, view *environment.View) error {
 	}
 	return fmt.Errorf("the selected Units of %s were last promoted from %s, not from %s; name %s as the source, or none",
 		r.To, wording.List(others), r.From, others[0])
+}
+
+// explainGoneSource replaces the error of a setting whose source was renamed or removed since the last promotion. It returns other
+// errors unchanged.
+func (t *target) explainGoneSource(ctx context.Context, r Request, view *environment.View, cause error) error {
+	if !environment.IsMissing(cause) || !r.wantsLastState() {
+		return cause
+	}
+	last, err := t.lastPromoted(ctx, r, view)
+	if err != nil || last.DesiredRevision == "" {
+		return cmp.Or(err, cause)
+	}
+	return fmt.Errorf("the selected Units of %s were last promoted from %s, which has no document any more; "+
+		"to change a setting, release them from the present source first, or %s", r.To, r.From, proven.HotfixRemedy(last.SpecificationRevision))
 }
 
 // pinReceipts makes the promotion read the source's Receipts at revision, the observed commit of an earlier

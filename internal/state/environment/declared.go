@@ -105,7 +105,7 @@ func (r *Repository) openIfPresent(commit *gitstate.Snapshot, name string) (*Sco
 		return nil, err
 	}
 	scope, err := OpenAt(tree, project, name)
-	if errors.As(err, new(*missingEnvironmentError)) {
+	if IsMissing(err) {
 		return nil, nil
 	}
 	return scope, err
@@ -115,7 +115,7 @@ func (r *Repository) openIfPresent(commit *gitstate.Snapshot, name string) (*Sco
 // branch or the source branch configures.
 func (r *Repository) OpenAtOrDeclared(ctx context.Context, tree *authored.Tree, p Project, name string) (*Scope, error) {
 	scope, err := OpenAt(tree, p, name)
-	if !errors.As(err, new(*missingEnvironmentError)) {
+	if !IsMissing(err) {
 		return scope, err
 	}
 	declared, unreadable := r.declarations(ctx, name)

@@ -100,6 +100,9 @@ func (e *missingEnvironmentError) Error() string { return e.problem.Error() }
 // Unwrap returns the error with its position.
 func (e *missingEnvironmentError) Unwrap() error { return e.problem }
 
+// IsMissing reports whether an error means that an environment has no document.
+func IsMissing(err error) bool { return errors.As(err, new(*missingEnvironmentError)) }
+
 // missingEnvironment returns the error for an environment without a document. Its remedy lists the existing environments.
 func missingEnvironment(tree *authored.Tree, p Project, stem, name string) error {
 	fix := "create it: gitopsctr create environment " + name
