@@ -46,7 +46,7 @@ type outlook struct {
 // promotionSource returns the environment from which the next promotion is expected: the source of the last promotion, or else the
 // first allowed source. It returns "" if none is allowed.
 func promotionSource(view *environment.View) string {
-	allowed, _ := view.Rules.AllowedSources()
+	allowed := view.Rules.AllowedSources()
 	last, _ := view.Promotions().Last() // the promotion reports an invalid record
 	if last != nil && slices.Contains(allowed, last.Environment) {
 		return last.Environment

@@ -35,6 +35,7 @@ func (in inputs) request(dir string) Request {
 	r.Directory = platform.Absolute(dir, r.Directory)
 	r.FailOn = in.failOn()
 	r.Review = in.reviewPolicy(r)
+	r.SourceBranchNamed = in.text("source-branch") != ""
 	return r
 }
 

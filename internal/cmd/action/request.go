@@ -20,6 +20,8 @@ type Request struct {
 	// Review holds the conditions for applying a plan. PlanAuthor is a further account whose plan comments count as reviewed plans.
 	Review     review.Policy
 	PlanAuthor string
+	// SourceBranchNamed is set if the workflow names Review.SourceBranch, instead of leaving it to the event.
+	SourceBranchNamed bool
 	// FixedProducers are the Receipts of other environments that the job of a stage reads.
 	FixedProducers resource.ExternalReceipts
 	Reporting

@@ -182,6 +182,7 @@ func (s *step) parsePresets(presets []preset) (all Job, err error) {
 			return all, err
 		}
 		for _, req := range job.Requests {
+			req.SourceBranchNamed = true // the job route names it, and stops a run on any other branch
 			req.FailOn.Stale = true
 			req.FailOn.ExceptLeftOut = true
 			req.FailOn.Idle = !s.event.Form.followsStages() && req.Operation != params.Status

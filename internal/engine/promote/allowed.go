@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
@@ -14,8 +15,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
-// The default branch decides which environments may be promoted from. A hotfix or setting that keeps the last promoted state takes nothing
-// new from its source, so it keeps that source even if it is no longer allowed (docs/spec/policy.md, "The source of a promotion").
+// The default branch and a named source branch decide which environments may be promoted from. A hotfix or setting that keeps the last
+// promoted state takes nothing new from its source, so it keeps that source even if it is no longer allowed (docs/spec/policy.md,
+// "The source of a promotion").
 
 // defaultSource returns the source environment of a request that names none.
 func (t *target) defaultSource(r Request, view *environment.View) (string, error) {
@@ -23,7 +25,7 @@ func (t *target) defaultSource(r Request, view *environment.View) (string, error
 	if err != nil {
 		return "", err
 	}
-	allowed, _ := t.rules.AllowedSources()
+	allowed := t.rules.AllowedSources()
 	if policy.Proven() && r.wantsLastState() {
 		last, err := lastSources(r, view)
 		if err != nil {
@@ -95,20 +97,33 @@ func (t *target) checkAllowed(ctx context.Context, r Request, view *environment.
 
 // sourceRefusal returns the error for a source that is not allowed, or nil.
 func (t *target) sourceRefusal() *document.Error {
-	allowed, branch := t.rules.AllowedSources()
-	if slices.Contains(allowed, t.from.Name) {
+	if slices.Contains(t.rules.AllowedSources(), t.from.Name) {
 		return nil
 	}
-	label := "allowed"
-	if !slices.Equal(allowed, t.scope.Configuration.AllowedSources) {
-		label = "allowed on " + branch
+	lists := t.rules.SourceLists()
+	allowed := describeLists(lists)
+	fix := fmt.Sprintf("promote from an allowed environment, or add %s to the list on %s", t.from.Name, lists[0].Branch)
+	switch {
+	case len(lists) > 1:
+		fix = fmt.Sprintf("both branches must allow it; when you replace a source, keep the old source on %s until the change reaches %s",
+			lists[0].Branch, lists[1].Branch)
+	case lists[0].Branch == "":
+		fix = "add it there in a commit of its own, and promote with that specification revision"
 	}
-	fix := "add it there in a commit of its own, and promote with that specification revision"
-	if branch != "" {
-		fix = fmt.Sprintf("promote from an allowed environment, or add %s to the list on %s", t.from.Name, branch)
+	if len(lists) == 1 && slices.Equal(lists[0].Sources, t.scope.Configuration.AllowedSources) {
+		allowed = "allowed: " + wording.OrNone(lists[0].Sources)
 	}
 	return &document.Error{File: t.scope.Configuration.File, Pointer: "/spec/promotion/allowedSources", Fix: fix,
-		Message: fmt.Sprintf("environment %s may not be promoted from %s; %s: %s", t.scope.Environment, t.from.Name, label, wording.OrNone(allowed))}
+		Message: fmt.Sprintf("environment %s may not be promoted from %s; %s", t.scope.Environment, t.from.Name, allowed)}
+}
+
+// describeLists names the sources that each branch allows.
+func describeLists(lists []environment.SourceList) string {
+	var parts []string
+	for _, list := range lists {
+		parts = append(parts, fmt.Sprintf("allowed on %s: %s", list.Branch, wording.OrNone(list.Sources)))
+	}
+	return strings.Join(parts, "; ")
 }
 
 // keepsLastState reports whether a proven hotfix or setting reads the source at the commit that its Units were last promoted from. The

@@ -15,9 +15,10 @@ import (
 // A declaration is an environment as the default branch or the source branch configures it. Its rules apply to every run, whichever
 // commit that run has checked out.
 type declaration struct {
-	branch    string
-	isDefault bool
-	head      *gitstate.Snapshot
+	branch string
+	// authoritative is set for the default branch and for a source branch that the workflow names.
+	authoritative bool
+	head          *gitstate.Snapshot
 	// scope is from the head, or from an earlier commit if the head's configuration is invalid.
 	scope *Scope
 }
@@ -45,7 +46,8 @@ func (r *Repository) declarations(ctx context.Context, name string) (found []dec
 			return nil, fmt.Errorf("branch %s: %w", branch, err)
 		}
 		if scope != nil {
-			found = append(found, declaration{branch: branch, isDefault: branch == defaultBranch, head: head, scope: scope})
+			authoritative := branch == defaultBranch || r.SourceBranchNamed
+			found = append(found, declaration{branch: branch, authoritative: authoritative, head: head, scope: scope})
 		}
 	}
 	return found, nil

@@ -26,6 +26,8 @@ type Repository struct {
 	Remote string
 	// SourceBranch is the branch that the run deploys or that its pull request targets, "" if unknown.
 	SourceBranch string
+	// SourceBranchNamed is set if the workflow names that branch. Otherwise it is just the one that the job runs on, and may be a feature branch.
+	SourceBranchNamed bool
 	// PullRequestBase is the branch into which a planned pull request will be merged, or "". The plan shows the deployment after the
 	// merge, so the pull request's change gate replaces that of this branch.
 	PullRequestBase string

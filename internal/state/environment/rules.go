@@ -105,14 +105,34 @@ func (r Rules) CheckGate(operation string) error {
 		"leave it out, or set spec.changeGate: pullRequest", r.own.Environment))
 }
 
-// AllowedSources returns the environments that may be promoted from. branch is the default branch if that decides, and otherwise "".
-func (r Rules) AllowedSources() (sources []string, branch string) {
+// A SourceList is the promotion.allowedSources of one branch. Branch is "" for the run's own document.
+type SourceList struct {
+	Branch  string
+	Sources []string
+}
+
+// SourceLists returns the lists that must all have the source of a promotion: that of the default branch, and then that of a named source
+// branch. If neither has the environment, it returns the run's own.
+func (r Rules) SourceLists() (lists []SourceList) {
 	for _, d := range r.declared {
-		if d.isDefault {
-			return d.scope.Configuration.AllowedSources, d.branch
+		if d.authoritative {
+			lists = append(lists, SourceList{d.branch, d.scope.Configuration.AllowedSources})
 		}
 	}
-	return r.own.Configuration.AllowedSources, ""
+	if lists == nil {
+		return []SourceList{{Sources: r.own.Configuration.AllowedSources}}
+	}
+	return lists
+}
+
+// AllowedSources returns the environments that may be promoted from.
+func (r Rules) AllowedSources() []string {
+	lists := r.SourceLists()
+	allowed := slices.Clone(lists[0].Sources)
+	for _, list := range lists[1:] {
+		allowed = slices.DeleteFunc(allowed, func(name string) bool { return !slices.Contains(list.Sources, name) })
+	}
+	return allowed
 }
 
 // CheckWritable returns an error if the branches with the rules could not be fetched, or name other refs than the run does. Writers

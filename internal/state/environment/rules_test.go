@@ -27,6 +27,7 @@ func TestRulesOfTheBranches(t *testing.T) {
 	for _, test := range []struct {
 		name, main, source, own string
 		pullRequestBase, flag   string
+		named                   bool
 		want                    rules
 	}{
 		{name: "the default branch adds its gate", main: gate, source: plain, own: plain, want: rules{Gated: true}},
@@ -35,6 +36,9 @@ func TestRulesOfTheBranches(t *testing.T) {
 		{name: "a pull request replaces the gate of its base", main: plain, source: gate, own: plain, pullRequestBase: "source"},
 		{name: "a pull request keeps the gate of another branch", main: gate, source: gate, own: plain, pullRequestBase: "source", want: rules{Gated: true}},
 		{name: "the default branch decides the sources", main: fromQA, source: fromLab, own: fromLab, want: rules{Sources: []string{"qa"}}},
+		{name: "a named source branch must allow the source too", main: "{promotion: {allowedSources: [qa, lab]}}", source: fromLab, own: fromQA,
+			named: true, want: rules{Sources: []string{"lab"}}},
+		{name: "a named source branch alone decides for a new environment", source: fromLab, own: fromQA, named: true, want: rules{Sources: []string{"lab"}}},
 		{name: "the default branch may allow no source", main: plain, own: fromLab},
 		{name: "a new environment has its own sources", own: fromLab, want: rules{Sources: []string{"lab"}}},
 		{name: "a ref that no branch names is refused", main: plain, source: plain, own: renamed, want: rules{Refused: true}},
@@ -61,13 +65,14 @@ func TestRulesOfTheBranches(t *testing.T) {
 			}
 			configure(test.own)
 			r.SourceBranch = "source"
+			r.SourceBranchNamed = test.named
 			r.PullRequestBase = test.pullRequestBase
 			view, err := r.View(t.Context(), environment.Target{Environment: "dev", DesiredRef: test.flag})
 			if err != nil {
 				t.Fatal(err)
 			}
 			got := rules{Gated: view.Gated(), Refused: view.Rules.CheckWritable() != nil}
-			got.Sources, _ = view.Rules.AllowedSources()
+			got.Sources = view.Rules.AllowedSources()
 			if diff := cmp.Diff(test.want, got); diff != "" {
 				t.Errorf("rules (-want +got):\n%s", diff)
 			}
