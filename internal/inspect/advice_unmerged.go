@@ -13,6 +13,9 @@ import (
 // returnToSource returns the step that deploys the source branch after an unmerged commit, if a plain converge would not. That is so in two
 // cases. If the branch's head precedes the applied commit, a converge stops as stale. If the other branch is still checked out and fully
 // deployed, a converge does nothing. The command fetches first, so that it deploys the newest commit whenever it is run.
+//
+// Unless the source branch is named, it must be checked out. A team may deploy from main while its default branch is develop, and that
+// looks the same as a deployed feature branch.
 func (r *Reader) returnToSource(ctx context.Context, view *environment.View, pushed *report.Undeployed) report.Advice {
 	applied := publish.Parse(view.Desired.Message()).Source
 	if pushed == nil || applied == "" {
@@ -20,6 +23,9 @@ func (r *Reader) returnToSource(ctx context.Context, view *environment.View, pus
 	}
 	policy, err := view.Rules.Policy()
 	if err != nil || policy.BranchHead == "" || policy.BranchHead == applied {
+		return report.Advice{}
+	}
+	if !r.Environments.SourceBranchNamed && !r.isCheckedOut(ctx, policy.Branch, policy.BranchHead) {
 		return report.Advice{}
 	}
 	needed := false
@@ -36,4 +42,14 @@ func (r *Reader) returnToSource(ctx context.Context, view *environment.View, pus
 	return report.Advice{Step: report.StepReturn, Object: fmt.Sprintf(
 		"git fetch %s && gitopsctr converge -e %s --source-revision %s --allow-older-source",
 		wording.ShellWord(remote), view.Environment, wording.ShellWord(remote+"/"+policy.Branch))}
+}
+
+// isCheckedOut reports whether HEAD is on a branch, or detached at its head.
+func (r *Reader) isCheckedOut(ctx context.Context, branch, head string) bool {
+	store := r.Environments.Store
+	if current := store.Clone.CurrentBranch(); current != "" {
+		return current == branch
+	}
+	revision, err := store.Resolve(ctx, "HEAD")
+	return err == nil && revision == head
 }
