@@ -90,29 +90,11 @@ func (r *Repository) addedOn(ctx context.Context, name string) (branch string, e
 		return "", err
 	}
 	for _, d := range declared {
-		if !r.forkHas(ctx, d.head.Revision(), name) {
+		if fork, _ := r.atFork(ctx, "HEAD", d.head.Revision(), name); fork == nil { // an unreadable history proves no removal
 			return d.branch, nil
 		}
 	}
 	return "", nil
-}
-
-// forkHas reports whether the merge base of HEAD and a commit is known to have an environment.
-func (r *Repository) forkHas(ctx context.Context, commit, name string) bool {
-	head, err := r.Store.Resolve(ctx, "HEAD")
-	if err != nil {
-		return false
-	}
-	base, err := r.Store.History.MergeBase(ctx, head, commit)
-	if base == "" || err != nil {
-		return false
-	}
-	fork, err := r.Store.SourceSnapshot(ctx, base)
-	if err != nil {
-		return false
-	}
-	scope, err := r.lastValid(ctx, fork, name)
-	return scope != nil && err == nil
 }
 
 // removedError returns the error for an environment with Units but no document, or nil. had reports whether the document was found in the

@@ -19,7 +19,9 @@ type Rules struct {
 	own *Scope
 	// declared has the environment on the default branch and on the source branch.
 	declared []declaration
-	policy   *Policy
+	// naming are those of them that may name the refs.
+	naming []declaration
+	policy *Policy
 	// gateBranch is the first of these branches that has a change gate, or "".
 	gateBranch string
 	// failure is the reason why the branches could not be read, or nil. The rules are then those of the run's own document.
@@ -53,6 +55,9 @@ func (r *Repository) readRules(ctx context.Context, s *Scope) (rules Rules, err 
 		if d.scope.ownGate() && d.branch != r.PullRequestBase {
 			rules.gateBranch = cmp.Or(rules.gateBranch, d.branch)
 		}
+	}
+	if rules.naming, err = r.withCurrentRefs(ctx, rules); err != nil {
+		return rules, err
 	}
 	rules.policy, err = r.combinedPolicy(ctx, s, rules.declared)
 	return rules, err
@@ -154,7 +159,7 @@ func (r Rules) CheckRefNames() error {
 	if !r.consulted {
 		return errors.New("nothing can be written, because the rules of the environment have not been read")
 	}
-	if len(r.declared) == 0 {
+	if len(r.naming) == 0 {
 		return nil
 	}
 	s := r.own
@@ -167,10 +172,10 @@ func (r Rules) CheckRefNames() error {
 		{resource.ObservedRole, s.ObservedRef, func(s *Scope) string { return s.Refs.Observed }},
 	} {
 		agrees := func(d declaration) bool { return ref.in(d.scope) == ref.in(s) }
-		if ref.override != "" || slices.ContainsFunc(r.declared, agrees) {
+		if ref.override != "" || slices.ContainsFunc(r.naming, agrees) {
 			continue
 		}
-		first := r.declared[0]
+		first := r.naming[0]
 		problem := refField(s.Project, s.Configuration, ref.role)
 		problem.Message = fmt.Sprintf("the %s ref of %s is %q, but %s names %q", ref.role, s.Environment, ref.in(s), first.branch, ref.in(first.scope))
 		problem.Fix = fmt.Sprintf("if this commit is old, run from %[1]s or copy its refs; to rename the branch, merge the new name into %[1]s first",

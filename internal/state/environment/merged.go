@@ -1,0 +1,61 @@
+package environment
+
+import (
+	"context"
+	"slices"
+)
+
+// mainline returns the branch that changes are merged into for deployment: a named source branch, or else the default branch. It is
+// nil if neither has the environment.
+func (r Rules) mainline() *declaration {
+	for i, d := range slices.Backward(r.declared) {
+		if d.authoritative {
+			return &r.declared[i]
+		}
+	}
+	return nil
+}
+
+// withCurrentRefs returns the declarations that may name the refs. It leaves out a branch that still has the names which the mainline has
+// replaced since they forked, once the new desired branch exists.
+func (r *Repository) withCurrentRefs(ctx context.Context, rules Rules) ([]declaration, error) {
+	main := rules.mainline()
+	if main == nil || main.scope.Refs == rules.own.Refs {
+		return rules.declared, nil
+	}
+	heads, err := r.Store.Remote.Branches(ctx, "")
+	if err != nil || heads[main.scope.Refs.Desired] == "" {
+		return rules.declared, err
+	}
+	current := []declaration{*main}
+	for _, d := range rules.declared {
+		if d.scope.Refs == main.scope.Refs {
+			continue
+		}
+		fork, err := r.atFork(ctx, d.head.Revision(), main.head.Revision(), rules.own.Environment)
+		if err != nil {
+			return nil, err
+		}
+		if fork == nil || fork.Refs != d.scope.Refs {
+			current = append(current, d)
+		}
+	}
+	return current, nil
+}
+
+// atFork returns an environment as the merge base of two revisions configures it, or nil if there is none.
+func (r *Repository) atFork(ctx context.Context, revision, other, name string) (*Scope, error) {
+	commit, err := r.Store.Resolve(ctx, revision)
+	if err != nil {
+		return nil, err
+	}
+	base, err := r.Store.History.MergeBase(ctx, commit, other)
+	if base == "" || err != nil {
+		return nil, err
+	}
+	fork, err := r.Store.SourceSnapshot(ctx, base)
+	if err != nil {
+		return nil, err
+	}
+	return r.lastValid(ctx, fork, name)
+}
