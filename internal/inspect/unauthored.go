@@ -74,12 +74,18 @@ func (r *Reader) AuthoredIn(documents *builder.Documents, s *environment.Scope, 
 	return NewPendingMoves(cmp.Or(documents.Source, r.Environments.Work), s, state, documents.Templates).Or(documents.Defines)
 }
 
+// NotRemovedIn is AuthoredIn for advice. It also accepts a Unit that is newer than the commit of the documents.
+func (r *Reader) NotRemovedIn(ctx context.Context, documents *builder.Documents, view *environment.View, state *observed.State) func(unit string) bool {
+	isAuthored := r.AuthoredIn(documents, view.Scope, state)
+	return func(unit string) bool { return isAuthored(unit) || view.AddedSince(ctx, documents.Revision, unit) }
+}
+
 // Authored returns a function that reports whether the worktree still defines or renames a Unit or its Stack. unitFiles is the result
 // of UnitFiles.
 //
 // Usually that just means that the worktree has the document. But if the environment's directory for Units, or that for Stacks, has no
 // documents at all, the user may apply them from other files. A Unit then counts as authored, unless the Git history shows that its
-// document was once in that directory.
+// document was once in that directory. A Unit that is newer than the checkout counts as authored too.
 func (r *Reader) Authored(ctx context.Context, view *environment.View, unitFiles map[string]string) func(unit string) bool {
 	stacks := authored.StacksOf(view.Project.EnvironmentsPath, view.Environment)
 	stackFiles, stacksErr := authored.ByName(r.Environments.Work, stacks)
@@ -95,9 +101,9 @@ func (r *Reader) Authored(ctx context.Context, view *environment.View, unitFiles
 		switch name := cmp.Or(owner, unit); {
 		case owner != "" && stacksErr != nil:
 			return true // never suggest a deletion because a directory is unreadable
-		case len(files) > 0:
-			return files[name] != ""
-		case r.wasAuthored(ctx, appliedFrom(view, unit), dir, name):
+		case files[name] != "", view.AddedSince(ctx, "", unit):
+			return true
+		case len(files) > 0, r.wasAuthored(ctx, appliedFrom(view, unit), dir, name):
 			return false
 		default:
 			return !inHistory()[path.Join(dir, name)]

@@ -104,7 +104,7 @@ func (res result) states(ctx context.Context) (units []report.UnitResult, err er
 	switch {
 	case src.held != nil: // the run has dropped its documents, so there is nothing to compare with
 	case src.request.WholeEnvironment():
-		inspect.MarkUnauthored(units, state, res.view.Environment, res.svc.Inspect.AuthoredIn(set.Documents, res.view.Scope, state))
+		inspect.MarkUnauthored(units, state, res.view.Environment, res.svc.Inspect.NotRemovedIn(ctx, set.Documents, res.view, state))
 	case !src.request.hasDocuments() && !set.Limited():
 		files, err := res.svc.Inspect.UnitFiles(res.view.Scope)
 		if err != nil {

@@ -122,7 +122,7 @@ func (svc *Service) Plan(ctx context.Context, r Request) (operation.Outcome, err
 		}
 	}
 	if whole && documents != nil {
-		p.isAuthored = svc.Inspect.AuthoredIn(documents, s, p.known.next)
+		p.isAuthored = svc.Inspect.NotRemovedIn(ctx, documents, view, p.known.next)
 	}
 	return p.outcome(ctx, run, start)
 }

@@ -41,5 +41,5 @@ func (p *planning) authoredAtHead(ctx context.Context) func(unit string) bool {
 	if err != nil {
 		return nil // an invalid document at HEAD must not stop a hotfix
 	}
-	return p.svc.Inspect.AuthoredIn(documents, p.scope, p.known.next)
+	return p.svc.Inspect.NotRemovedIn(ctx, documents, p.view, p.known.next)
 }

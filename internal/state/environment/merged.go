@@ -1,8 +1,12 @@
 package environment
 
 import (
+	"cmp"
 	"context"
 	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 )
 
 // mainline returns the branch that changes are merged into for deployment: a named source branch, or else the default branch. It is
@@ -14,6 +18,27 @@ func (r Rules) mainline() *declaration {
 		}
 	}
 	return nil
+}
+
+// AddedSince reports whether the mainline has got the document of a Unit, or of its Stack, since a revision left it. That revision then
+// lacks the document without having removed it. "" stands for HEAD.
+func (v *View) AddedSince(ctx context.Context, revision, unit string) bool {
+	main := v.Rules.mainline()
+	if main == nil || !main.scope.hasDocument(unit) {
+		return false
+	}
+	fork, _ := v.repository.atFork(ctx, cmp.Or(revision, "HEAD"), main.head.Revision(), v.Environment) // an unreadable history proves no removal
+	return fork == nil || !fork.hasDocument(unit)
+}
+
+// hasDocument reports whether the environment's own directories have the document of a Unit or of its Stack.
+func (s *Scope) hasDocument(unit string) bool {
+	dir, name := authored.UnitsOf(s.Project.EnvironmentsPath, s.Environment), unit
+	if stack := resource.StackOf(unit); stack != "" {
+		dir, name = authored.StacksOf(s.Project.EnvironmentsPath, s.Environment), stack
+	}
+	files, err := authored.ByName(s.Project.tree, dir)
+	return err == nil && files[name] != ""
 }
 
 // withCurrentRefs returns the declarations that may name the refs. It leaves out a branch that still has the names which the mainline has
