@@ -140,6 +140,8 @@ type Promoting struct {
 	Proven *promoted.Record
 	// Replaces are the commits of blocked hotfixes that the promotion replaces. Their Units may go back to older files.
 	Replaces []string
+	// Pinned is set if the commit of the documents is that of a hotfix or a reviewed plan, and not just the one that is checked out.
+	Pinned bool
 }
 
 // Predictions are the results that a plan expects from Units that have not run yet. A build uses them in place of Receipts.

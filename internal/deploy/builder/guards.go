@@ -1,6 +1,7 @@
 package builder
 
 import (
+	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/holds"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -14,10 +15,12 @@ type Guards struct {
 
 	reader    *Reader
 	builder   *Builder
-	ancestors map[string]bool // caches inHistory
-	pushed    bool            // the remote is known to have the documents
-	unpulled  string          // the checked-out branch, if ReportClone found it behind the remote
-	seen      *observed.State // the state as this run last read or published it
+	ancestors map[string]bool     // caches inHistory
+	versions  map[string]*Version // caches versionAt
+	dropped   []report.Problem    // the warnings of findDropped
+	pushed    bool                // the remote is known to have the documents
+	unpulled  string              // the checked-out branch, if ReportClone found it behind the remote
+	seen      *observed.State     // the state as this run last read or published it
 
 	firstHolds holds.List // the holds in force when the run started
 	selected   []string   // see Select
@@ -25,7 +28,7 @@ type Guards struct {
 
 // NewGuards returns the guards for the candidates of a builder.
 func NewGuards(b *Builder) *Guards {
-	return &Guards{reader: b.reader, builder: b, ancestors: map[string]bool{}}
+	return &Guards{reader: b.reader, builder: b, ancestors: map[string]bool{}, versions: map[string]*Version{}}
 }
 
 // For returns the guards for another Builder of the same request. They know what these have seen.

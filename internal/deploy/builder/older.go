@@ -30,13 +30,19 @@ type OlderError struct {
 	Unit string
 	// Ours is the commit that this run applies, Theirs the newer one.
 	Ours, Theirs string
-	// Flag names the override.
-	Flag string
+	// Lacks lists the merged commits that the Unit would lose, if Ours is not an ancestor of Theirs but on another branch.
+	Lacks string
 	// Unpulled reports that the clone's branch is behind the remote, which is the likely cause.
 	Unpulled bool
 }
 
 func (e *OlderError) Error() string {
+	const flag = "--allow-older-source (the input allow-older-source)"
+	if e.Lacks != "" {
+		return fmt.Sprintf("commit %s lacks merged changes that %s has now: %s; nothing was changed; "+
+			"check out the newest commit of the deployed branch, or merge it; to revert them on purpose, use %s",
+			report.Abbreviate(e.Ours), e.Unit, e.Lacks, flag)
+	}
 	what := e.Ref
 	if e.Unit != "" {
 		what = fmt.Sprintf("Unit %s on %s", e.Unit, e.Ref)
@@ -46,7 +52,7 @@ func (e *OlderError) Error() string {
 		pull = "run git pull, or "
 	}
 	return fmt.Sprintf("commit %s is older than the applied commit: %s comes from the newer commit %s; nothing was changed; "+
-		"%sto go back to that commit on purpose, use %s, or roll back", report.Abbreviate(e.Ours), what, report.Abbreviate(e.Theirs), pull, e.Flag)
+		"%sto go back to that commit on purpose, use %s, or roll back", report.Abbreviate(e.Ours), what, report.Abbreviate(e.Theirs), pull, flag)
 }
 
 // Older describes a deliberate return to an older commit, for the commit trailers.
@@ -71,6 +77,9 @@ func (g *Guards) NotOlder(ctx context.Context, view *environment.View, c *desire
 		return nil
 	}
 	stale, err := g.findNewer(ctx, view, c)
+	if stale == nil && err == nil {
+		stale, err = g.findDropped(ctx, view, c)
+	}
 	if err != nil {
 		return err
 	}
@@ -95,12 +104,12 @@ func (g *Guards) NotOlder(ctx context.Context, view *environment.View, c *desire
 	return nil
 }
 
-// Warnings returns the guards that the request overrode, for the run's report.
+// Warnings returns the guards that the request overrode and the changes that it drops, for the run's report.
 func (g *Guards) Warnings() []report.Problem {
 	if g.Older.Than == "" {
-		return nil
+		return g.dropped
 	}
-	return []report.Problem{g.olderNote().Problem(report.Warning)}
+	return append(slices.Clip(g.dropped), g.olderNote().Problem(report.Warning))
 }
 
 func (g *Guards) olderNote() report.Note {
@@ -120,8 +129,7 @@ func (g *Guards) forcedBack(ctx context.Context) (bool, error) {
 // findNewer returns an OlderError if the candidate would change a Unit that comes from a newer commit, and otherwise nil. It looks for a
 // newer commit in the last promotion, in the source revisions of the changed Units, and in the trailers of the desired branch.
 func (g *Guards) findNewer(ctx context.Context, view *environment.View, c *desired.Candidate) (*OlderError, error) {
-	stale := &OlderError{Ref: g.builder.Scope.Refs.Desired, Ours: g.documents().Revision, Unpulled: g.unpulled != "",
-		Flag: "--allow-older-source (the input allow-older-source)"}
+	stale := &OlderError{Ref: g.builder.Scope.Refs.Desired, Ours: g.documents().Revision, Unpulled: g.unpulled != ""}
 	if p := g.builder.Promoting; p != nil && p.Proven != nil {
 		return g.findNewerRelease(ctx, view, stale)
 	}

@@ -317,6 +317,7 @@ func (t *target) purpose(r Request) (apply.Purpose, error) {
 		PromotionPath: resource.PromotionStem + t.scope.Project.WriteFormat.Suffix(),
 		Review:        t.review,
 	}
+	purpose.Promoting.Pinned = r.Hotfix || t.reviewed != nil
 	if t.release != nil {
 		purpose.Promoting.Proven = &promoted.Record{Selection: t.svc.selection(r), Units: t.release.Promoted(*promotion)}
 		purpose.Promoting.Replaces = t.release.Replaces

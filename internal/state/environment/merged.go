@@ -20,6 +20,14 @@ func (r Rules) mainline() *declaration {
 	return nil
 }
 
+// MainlineHead returns the commit at the head of the mainline, or "".
+func (r Rules) MainlineHead() string {
+	if main := r.mainline(); main != nil {
+		return main.head.Revision()
+	}
+	return ""
+}
+
 // AddedSince reports whether the mainline has got the document of a Unit, or of its Stack, since a revision left it. That revision then
 // lacks the document without having removed it. "" stands for HEAD.
 func (v *View) AddedSince(ctx context.Context, revision, unit string) bool {
