@@ -21,6 +21,7 @@ func (b *Builder) FetchTemplates(ctx context.Context, view *environment.View) (*
 // CheckRemovedAt returns an error unless revision descends from the deployed commits. Only then does a missing document mean that its
 // Unit was removed: an old checkout, or another branch, also lacks the documents that were added since.
 func (r *Reader) CheckRemovedAt(ctx context.Context, view *environment.View, revision string, units []string) error {
+	const remedy = "check out the newest commit of the deployed branch, or delete the Units by name"
 	g := NewGuards(&Builder{reader: r, documents: &Documents{Revision: revision}})
 	newest, err := g.reader.newestApplied(ctx, view)
 	if err != nil {
@@ -41,8 +42,13 @@ func (r *Reader) CheckRemovedAt(ctx context.Context, view *environment.View, rev
 			return err
 		}
 		if !within {
-			return fmt.Errorf("HEAD (%s) does not contain the deployed commit %s, so it may lack documents that were never removed; "+
-				"check out the newest commit of the deployed branch, or delete the Units by name", report.Abbreviate(revision), report.Abbreviate(other))
+			return fmt.Errorf("HEAD (%s) does not contain the deployed commit %s, so it may lack documents that were never removed; %s",
+				report.Abbreviate(revision), report.Abbreviate(other), remedy)
+		}
+	}
+	for _, name := range units { // behind a change gate, no commit is recorded for a Unit without a source
+		if view.AddedSince(ctx, revision, name) {
+			return fmt.Errorf("HEAD (%s) is older than the document of %s, and has not removed it; %s", report.Abbreviate(revision), name, remedy)
 		}
 	}
 	return nil
