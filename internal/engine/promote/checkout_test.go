@@ -3,10 +3,12 @@ package promote_test
 import (
 	"testing"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/engine/enginetest"
 )
 
 func TestCheckoutThatLacksPromotedDocuments(t *testing.T) {
+	hosttest.Long(t)
 	const (
 		release = "promote -e prod --converge --yes"
 		scale   = "var prod/app size 5; commit Scale; push; " + release + "; "
