@@ -168,6 +168,10 @@ func (j *judge) stateOf(ctx context.Context, c Change, withdrawn []string) (repo
 	if passed, err := j.passed(ctx, c.Release, service); !passed {
 		return report.ReleaseIncomplete, err
 	}
+	end := cmp.Or(j.ends[service], j.walk.present)
+	if finished, err := j.walk.finished(ctx, c, end, j.unitsOf(service, end)); !finished {
+		return report.ReleaseIncomplete, err
+	}
 	if j.ends[service] != nil {
 		return report.ReleaseDeployed, nil
 	}
@@ -180,9 +184,8 @@ func (j *judge) passed(ctx context.Context, r *Release, service string) (bool, e
 		return true, nil
 	}
 	w := j.walk
-	isForeign := func(name string) bool { return w.history.Graph().ServiceOf(w.renames.Of(name)).Name != service }
 	for _, at := range slices.Compact([]*State{r.newest, cmp.Or(j.ends[service], w.present)}) {
-		units := slices.DeleteFunc(w.scope.Named(at.State), isForeign)
+		units := j.unitsOf(service, at)
 		if len(at.waiting(units)) > 0 {
 			continue
 		}
@@ -192,4 +195,10 @@ func (j *judge) passed(ctx context.Context, r *Release, service string) (bool, e
 		}
 	}
 	return false, nil
+}
+
+// unitsOf returns the Units of the scope that a service has in a state.
+func (j *judge) unitsOf(service string, at *State) []string {
+	w := j.walk
+	return slices.DeleteFunc(w.scope.Named(at.State), func(name string) bool { return w.history.Graph().ServiceOf(w.renames.Of(name)).Name != service })
 }

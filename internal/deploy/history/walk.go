@@ -23,6 +23,8 @@ type Walk struct {
 	// documents is the set of the blob IDs of all visited Units. changes counts the changes of each Unit.
 	documents map[string]bool
 	changes   map[string]int
+	// ages numbers the visited commits from 0.
+	ages map[string]int
 	// proofs caches Undeployed while the Units stay the same.
 	proofs map[string][]string
 	// rollbacks are the visited rollbacks whose targets the walk has not reached yet, newest first.
@@ -38,7 +40,7 @@ type rollback struct {
 // Walk starts a walk at head, the desired commit of the present state.
 func (h *History) Walk(head *gitstate.Snapshot, scope Scope, files Files) *Walk {
 	return &Walk{history: h, present: NewState(head, h.state), scope: scope, files: files, renames: references.RenamesIn(h.state),
-		documents: map[string]bool{}, changes: map[string]int{}, proofs: map[string][]string{}}
+		documents: map[string]bool{}, changes: map[string]int{}, ages: map[string]int{}, proofs: map[string][]string{}}
 }
 
 // maxBatch limits the states that are read ahead.
@@ -124,6 +126,7 @@ func (w *Walk) advance(ctx context.Context, at *State) error {
 		}
 	}
 	w.rollbacks = slices.DeleteFunc(w.rollbacks, func(r rollback) bool { return r.Restores(at.Commit) })
+	w.ages[at.Commit.Revision()] = len(w.ages)
 	w.last = at
 	return nil
 }
