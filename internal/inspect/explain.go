@@ -9,6 +9,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+	"github.com/gitopsctr/gitopsctr/internal/state/references"
 )
 
 // maxLinesPerKind limits the lines of each kind in a short explanation.
@@ -75,7 +76,8 @@ func (x *explainer) explainReady(ctx context.Context, status observed.Status) ([
 	}
 	files := x.sources.changedFiles(ctx, before, now, current.Unit)
 	external := x.sources.analyzer.ChangedExternalInputs(ctx, x.scope.Environment, prior, current.Unit)
-	notes = append(notes, x.lines("CAUSE", causes(prior, current.Unit, len(files) > 0, external).Texts())...)
+	read := references.Read(x.view.State.Desired.Tree, status.Unit, current.Spec)
+	notes = append(notes, x.lines("CAUSE", causes(prior, current.Unit, read, len(files) > 0, external).Texts())...)
 	if len(files) > 0 {
 		notes = append(notes, x.lines("COMMIT", x.sources.commits(ctx, before, now, current.Unit))...)
 	}

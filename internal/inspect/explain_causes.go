@@ -6,11 +6,12 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
+	"github.com/gitopsctr/gitopsctr/internal/state/references"
 )
 
 // causes lists the differences between two desired documents of one Unit (docs/spec/inspection.md, section 6). filesChanged reports a
-// change in its input files, and external names the changed external inputs.
-func causes(prior, current *resource.Unit, filesChanged bool, external []string) desired.Causes {
+// change in its input files, and external names the changed external inputs. read is the reference record of current.
+func causes(prior, current *resource.Unit, read references.Record, filesChanged bool, external []string) desired.Causes {
 	var out desired.Causes
 	oldSource := prior.Source()
 	newSource := current.Source()
@@ -39,7 +40,8 @@ func causes(prior, current *resource.Unit, filesChanged bool, external []string)
 	if keys := before.Promotions().ChangedIn(after.Promotions()); len(keys) > 0 {
 		out.Add("reviewed promotion inputs changed: " + strings.Join(keys, ", "))
 	}
-	if !document.Equal(resource.SpecValues(prior.Spec), resource.SpecValues(current.Spec)) {
+	onlyValues := !document.Equal(before.Node(), after.Node()) && read.SameSettings(prior.Spec, current.Spec, read)
+	if !onlyValues && !document.Equal(resource.SpecValues(prior.Spec), resource.SpecValues(current.Spec)) {
 		out = append(out, desired.SpecChanged())
 	}
 	switch {
@@ -69,4 +71,6 @@ func changedFields(at string, a, b *document.Node) []string {
 }
 
 // Causes returns the differences between two desired documents of one Unit.
-func Causes(before, now *resource.Unit) desired.Causes { return causes(before, now, true, nil) }
+func Causes(before, now *resource.Unit, read references.Record) desired.Causes {
+	return causes(before, now, read, true, nil)
+}

@@ -64,8 +64,9 @@ func (c Causes) Texts() (texts []string) {
 // String returns the descriptions, separated by commas.
 func (c Causes) String() string { return strings.Join(c.Texts(), ", ") }
 
-// addSpecChanges adds the differences between a Unit's current document, which may be nil, and its new spec.
-func (c *Causes) addSpecChanges(current *observed.Unit, spec *document.Node) {
+// addSpecChanges adds the differences between a Unit's current document, which may be nil, and its new spec. onlyValues reports
+// that the settings of the two are equal, apart from the values of references.
+func (c *Causes) addSpecChanges(current *observed.Unit, spec *document.Node, onlyValues bool) {
 	if current == nil {
 		c.Add("new Unit")
 		return
@@ -77,7 +78,8 @@ func (c *Causes) addSpecChanges(current *observed.Unit, spec *document.Node) {
 	if changed := oldInputs.Artifacts().ChangedIn(newInputs.Artifacts()); len(changed) > 0 {
 		c.Add("upstream artifacts changed: " + strings.Join(changed, ", "))
 	}
-	if !document.Equal(resource.SpecValues(current.Spec), resource.SpecValues(spec)) {
+	explained := onlyValues && len(*c) > 0
+	if !explained && !document.Equal(resource.SpecValues(current.Spec), resource.SpecValues(spec)) {
 		if document.Equal(oldInputs.Node(), newInputs.Node()) {
 			// No reference brought a new value, so the author edited the spec. The input hash covers the spec, so a new hash no
 			// longer shows that a file changed.

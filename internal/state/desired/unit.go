@@ -10,6 +10,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+	"github.com/gitopsctr/gitopsctr/internal/state/references"
 )
 
 // A unitInput is the working state of one declaration during a build. resolve fills it in, and settle turns it into the outcome.
@@ -237,7 +238,8 @@ func (r *resolver) write(in *unitInput, spec *document.Node) error {
 	}
 	in.out.put(path, newFile(data))
 	in.out.unit = &candidateUnit{Unit: u, blob: in.out.files[path].Blob}
-	in.causes.addSpecChanges(current, spec)
+	onlyValues := current != nil && references.Read(r.State.Desired.Tree, in.name, current.Spec).SameSettings(current.Spec, spec, in.references)
+	in.causes.addSpecChanges(current, spec, onlyValues)
 	return nil
 }
 
