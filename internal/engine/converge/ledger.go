@@ -110,6 +110,9 @@ func (l *ledger) settle(finished []runner.Result) {
 			l.contended = l.contended || result.Outcome == report.Waiting || result.Outcome == report.Unchanged
 			l.noDriverRan(name)
 		}
+		if r.previous != nil && r.resumes == nil {
+			r.result = withEarlierChanges(r.previous.result, r.result)
+		}
 		switch {
 		case result.Outcome == report.Destroyed:
 			l.progressed = true
@@ -120,6 +123,21 @@ func (l *ledger) settle(finished []runner.Result) {
 			l.observed = cmp.Or(result.ReceiptRevision, l.observed)
 		}
 	}
+}
+
+// withEarlierChanges returns the result of a Unit that has succeeded twice in one run, so that the second task does not hide the changes
+// of the first.
+func withEarlierChanges(first, second report.UnitResult) report.UnitResult {
+	succeeded := second.Outcome == report.Applied || second.Outcome == report.Unchanged
+	if first.Outcome != report.Applied || !succeeded {
+		return second
+	}
+	both := combine(first, second)
+	both.Outcome, both.Restamped = report.Applied, false
+	if !second.Changes.Any() {
+		both.Changes, both.Reason = first.Changes, first.Reason
+	}
+	return both
 }
 
 func (l *ledger) noDriverRan(name string) {
