@@ -107,7 +107,11 @@ func (svc *Service) LiftHold(ctx context.Context, r Request) (operation.Outcome,
 	lift := holds.Lift{IDs: svc.selectHolds(view, r.IDs), Units: units}
 	warnings := svc.liftWarnings(ctx, view, lift)
 	if r.Dry {
-		return operation.Outcome{Effects: liftEffects(view, lift, len(r.IDs) > 0, warnings)}, nil
+		effects := liftEffects(view, lift, len(r.IDs) > 0, warnings)
+		if next := svc.Inspect.AfterLift(ctx, view.WithHolds(view.Holds.After(lift))); next != "" {
+			effects.Notes = append(effects.Notes, "Afterwards, "+next+".")
+		}
+		return operation.Outcome{Effects: effects}, nil
 	}
 	if err := view.Rules.CheckRefNames(); err != nil {
 		return operation.Outcome{}, err
@@ -132,6 +136,9 @@ func (svc *Service) LiftHold(ctx context.Context, r Request) (operation.Outcome,
 		svc.Report.Emit(warning)
 	}
 	run.Problems = append(operation.HoldNotices(view.Holds), warnings...)
+	if next := svc.Inspect.AfterLift(ctx, view); lifted && next != "" {
+		run.Problems = append(run.Problems, svc.Report.Problem(report.Notice, report.Notef("NOTE", "%s", next)))
+	}
 	svc.Report.Finish(&run, start)
 	return operation.Outcome{Run: run, Reconciled: &lifted}, nil
 }

@@ -102,7 +102,7 @@ func (svc *Service) RecoverLeases(ctx context.Context, r RecoverLeasesRequest) (
 	}
 	for _, unit := range r.Units {
 		if !slices.ContainsFunc(run.Units, func(u report.UnitResult) bool { return u.Unit == unit }) {
-			svc.Report.Emit(notLeased(s, unit))
+			run.Problems = append(run.Problems, svc.Report.Problem(report.Notice, notLeased(s, unit)))
 		}
 	}
 	switch {
