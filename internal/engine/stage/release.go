@@ -93,19 +93,10 @@ func (t *target) build(ctx context.Context, commit string) (*release, error) {
 	} else if !exists {
 		return &release{graph: selection.OfState(t.view.State)}, nil
 	}
-	request := t.documents
-	request.Revision = commit
-	request.SourceRevision = commit
-	request.Deploys = true
-	scope, err := t.svc.Environments.Open(ctx, request.Target)
+	a, err := t.applierAt(ctx, commit)
 	if err != nil {
 		return nil, err
 	}
-	documents, err := t.svc.Apply.ReadDocuments(ctx, scope, request)
-	if err != nil {
-		return nil, err
-	}
-	a := t.svc.Apply.New(scope, request, documents, apply.Purpose{})
 	candidate, err := a.WithLastValues(ctx, t.view.WithHolds(nil))
 	if err != nil {
 		return nil, err
@@ -119,6 +110,23 @@ func (t *target) build(ctx context.Context, commit string) (*release, error) {
 		}
 	}
 	return r, nil
+}
+
+// applierAt reads the documents of a commit.
+func (t *target) applierAt(ctx context.Context, commit string) (*apply.Applier, error) {
+	request := t.documents
+	request.Revision = commit
+	request.SourceRevision = commit
+	request.Deploys = true
+	scope, err := t.svc.Environments.Open(ctx, request.Target)
+	if err != nil {
+		return nil, err
+	}
+	documents, err := t.svc.Apply.ReadDocuments(ctx, scope, request)
+	if err != nil {
+		return nil, err
+	}
+	return t.svc.Apply.New(scope, request, documents, apply.Purpose{}), nil
 }
 
 func (t *target) existsAt(ctx context.Context, commit string) (bool, error) {

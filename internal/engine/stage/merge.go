@@ -1,0 +1,135 @@
+package stage
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
+	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/holds"
+)
+
+// MarkHeld marks the Units in the plan of a pull request that the holds of earlier stages would stop after its merge. It returns a warning
+// for each such stage. documents is the request of the plan.
+func (svc *Service) MarkHeld(ctx context.Context, documents apply.Request, earlier []string, plan report.Run) (warnings []report.Problem, err error) {
+	planned := report.Named(report.OwnChanges(plan), report.Planned, report.Waiting)
+	if len(planned) == 0 {
+		return nil, nil
+	}
+	c := &check{svc: svc, commit: plan.SourceRevision, files: svc.Apply.Builder.NewComparer()}
+	c.earlier, err = svc.openEarlier(ctx, earlier)
+	if !slices.ContainsFunc(c.earlier, func(t *target) bool { return len(t.view.Holds) > 0 }) {
+		return nil, err
+	}
+	view, err := svc.Environments.View(ctx, documents.Target)
+	if err != nil {
+		return nil, err
+	}
+	if c.own, err = svc.newTarget(view, documents); err != nil {
+		return nil, err
+	}
+	for i, t := range c.earlier {
+		stopped, err := c.stoppedBy(ctx, i, planned)
+		if err != nil {
+			return warnings, err
+		}
+		if len(stopped.units) == 0 {
+			continue
+		}
+		for _, u := range plan.Units {
+			u.Forecast.Held = u.Forecast.Held || slices.Contains(stopped.units, u.Unit)
+		}
+		warnings = append(warnings, report.Problem{Severity: report.Warning, Fix: "to lift it: " + stopped.holds.LiftCommand(),
+			Message: fmt.Sprintf("a hold in the earlier stage %s (%s) stops the changes to %s", t.name, stopped.holds[0].Reason, wording.Some(stopped.units, 5))})
+	}
+	return warnings, nil
+}
+
+// A stoppage names planned Units, and the holds of an earlier stage that stop them.
+type stoppage struct {
+	units []string
+	holds holds.List
+}
+
+// stoppedBy returns the planned Units that the holds of the earlier environment with an index stop.
+func (c *check) stoppedBy(ctx context.Context, index int, planned []string) (stoppage, error) {
+	t := c.earlier[index]
+	if len(t.view.Holds) == 0 {
+		return stoppage{}, nil
+	}
+	theirs, err := t.releaseAt(ctx, c.commit)
+	if theirs == nil {
+		return stoppage{}, err
+	}
+	if !t.policy.Independent() {
+		if refusing, err := t.refusingHolds(ctx, c.commit); len(refusing) > 0 || err != nil {
+			return stoppage{planned, refusing}, err
+		}
+	}
+	own, err := c.own.releaseAt(ctx, c.commit)
+	if own == nil {
+		return stoppage{}, err
+	}
+	stopped, err := c.heldServices(ctx, own, theirs, t, planned)
+	independent := c.own.policy.Independent() && !slices.ContainsFunc(c.earlier[index:], func(t *target) bool { return !t.policy.Independent() })
+	if len(stopped.units) > 0 && !independent {
+		stopped.units = planned
+	}
+	return stopped, err
+}
+
+// refusingHolds returns the holds that refuse the documents of a commit.
+func (t *target) refusingHolds(ctx context.Context, commit string) (holds.List, error) {
+	a, err := t.applierAt(ctx, commit)
+	if err != nil {
+		return nil, err
+	}
+	err = a.CheckHold(ctx, t.view)
+	if held, ok := errors.AsType[*builder.HeldError](err); ok {
+		return held.Holds, nil
+	}
+	return nil, err
+}
+
+// heldServices returns the planned Units of the services that follow the holds on their counterparts in t.
+func (c *check) heldServices(ctx context.Context, own, theirs *release, t *target, planned []string) (stoppage, error) {
+	var services, frozen []string
+	for _, released := range own.units {
+		if !slices.Contains(planned, released.name) {
+			continue
+		}
+		ch := c.changeOf(ctx, released)
+		for _, u := range counterparts(ch, own, theirs) {
+			service := theirs.graph.ServiceOf(u.name).Units
+			held := heldUnit{releasedUnit: u, in: t, graph: theirs.graph, holds: t.view.Origins().Freezing(service)}
+			stops, err := c.willStop(ctx, ch, held)
+			if err != nil {
+				return stoppage{}, err
+			}
+			if stops {
+				services = append(services, own.graph.ServiceOf(ch.name).Units...)
+				frozen = append(frozen, service...)
+			}
+		}
+	}
+	units := slices.DeleteFunc(slices.Clone(planned), func(name string) bool { return !slices.Contains(services, name) })
+	return stoppage{units, t.view.Origins().Freezing(frozen)}, nil
+}
+
+// willStop reports whether the holds on a counterpart's service, if it has any, will stop a planned change; see followHolds.
+func (c *check) willStop(ctx context.Context, ch change, u heldUnit) (bool, error) {
+	switch {
+	case len(u.holds) == 0:
+		return false, nil
+	case len(ch.edits)+len(ch.values) == 0: // only the plan knows of its change, such as the value of a shared build
+		return len(u.externalProducers()) > 0, nil
+	case !u.in.policy.Independent(), c.isRestored(ctx, ch, u):
+		return false, nil
+	}
+	unrelated, err := c.isOwnSetting(ctx, ch, u)
+	return !unrelated, err
+}
