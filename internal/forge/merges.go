@@ -38,6 +38,8 @@ type Merge struct {
 	Number int
 	// Head is its last commit before the merge.
 	Head string
+	// Time is when it was merged.
+	Time time.Time
 
 	opened time.Time
 }
@@ -122,6 +124,6 @@ func (m *Merges) list(ctx context.Context, key branchCommit) error {
 // add caches a pull request under key, if it was merged into that branch and no other is cached there.
 func (m *Merges) add(key branchCommit, p *github.PullRequest) {
 	if p.GetBase().GetRef() == key.branch && !p.GetMergedAt().IsZero() && m.known[key].Number == 0 {
-		m.known[key] = Merge{Number: p.GetNumber(), Head: p.GetHead().GetSHA(), opened: p.GetCreatedAt().Time}
+		m.known[key] = Merge{Number: p.GetNumber(), Head: p.GetHead().GetSHA(), Time: p.GetMergedAt().Time, opened: p.GetCreatedAt().Time}
 	}
 }

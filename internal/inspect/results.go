@@ -3,6 +3,7 @@ package inspect
 import (
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -37,6 +38,7 @@ func Results(state *observed.State, names []string) ([]report.UnitResult, error)
 		if receipt != nil {
 			r.Receipt = receipt.Path
 			r.ReceiptRevision = state.Observed.Revision
+			r.LastSuccess, _ = time.Parse(time.RFC3339, receipt.LastSuccess().Time) // an invalid time is unknown
 		}
 		attempt, err := state.Attempt(status.Unit)
 		if err != nil {

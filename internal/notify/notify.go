@@ -76,3 +76,8 @@ func needsPermission(err error, permission string) error {
 	}
 	return err
 }
+
+// mayNotComment returns ErrMayNotComment with the forge's answer and the remedy.
+func mayNotComment(answer error) error {
+	return fmt.Errorf("%w (%w); give the job pull-requests: write, or set comment-mode to off", ErrMayNotComment, answer)
+}

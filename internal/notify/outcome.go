@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/forge"
 	"github.com/gitopsctr/gitopsctr/internal/forge/comments"
@@ -30,7 +31,7 @@ type Deployment struct {
 type RecentCommits struct{ Source, Desired []string }
 
 // PostOutcome adds the outcome of a deployment to the pull requests that it delivered, and returns the first comment's URL.
-// A token without access to them is not an error: deployments do not need it.
+// The error is ErrMayNotComment if it found one, but the token lacks the permission.
 func (n Notifier) PostOutcome(ctx context.Context, deployed Deployment) (string, error) {
 	ctx, cancel := context.WithTimeout(ctx, Timeout)
 	defer cancel()
@@ -38,9 +39,8 @@ func (n Notifier) PostOutcome(ctx context.Context, deployed Deployment) (string,
 	if err != nil {
 		return "", nil // the token belongs to another forge
 	}
-	d := &delivery{notifier: n, forge: repo, seen: map[int]bool{}, text: comments.Text{
+	d := &delivery{notifier: n, forge: repo, run: deployed.Run, seen: map[int]bool{}, text: comments.Text{
 		Key: n.key(), By: n.runAt(deployed.Commit), Line: markdown.Headline(deployed.Run),
-		Body: func(limit int) string { return markdown.Outcome(deployed.Run, n.page(limit)) },
 	}}
 	hasApproval := slices.ContainsFunc(deployed.Run.Units, func(u report.UnitResult) bool { return u.Approval != "" })
 	d.resolves = markdown.Settled(d.text.Line) || hasApproval
@@ -48,7 +48,7 @@ func (n Notifier) PostOutcome(ctx context.Context, deployed Deployment) (string,
 		err = d.foldOtherPlans(ctx)
 	}
 	if denied(err) {
-		return d.url, nil
+		return d.url, mayNotComment(err)
 	}
 	return d.url, err
 }
@@ -57,7 +57,8 @@ func (n Notifier) PostOutcome(ctx context.Context, deployed Deployment) (string,
 type delivery struct {
 	notifier Notifier
 	forge    *forge.Repository
-	text     comments.Text
+	run      report.Run
+	text     comments.Text      // without a body, which differs between pull requests
 	seen     map[int]bool       // the pull requests that were already handled
 	threads  []*comments.Thread // those that it has posted on
 	url      string             // of the first comment that was posted
@@ -66,17 +67,17 @@ type delivery struct {
 
 // announce posts on the pull request whose merge started the run, then on earlier ones.
 func (d *delivery) announce(ctx context.Context, deployed Deployment) error {
-	number := deployed.Merged
+	pull := forge.Merge{Number: deployed.Merged}
 	if deployed.Pushed {
-		pull, err := d.forge.Merges.Find(ctx, deployed.Commit, deployed.Branch)
+		found, err := d.forge.Merges.Find(ctx, deployed.Commit, deployed.Branch)
 		if err != nil {
 			return nil //nolint:nilerr // without the lookup, it is unknown whether any pull request needs the outcome
 		}
-		number = pull.Number
+		pull = found
 	}
-	d.seen[number] = true
-	if number != 0 {
-		if err := d.post(ctx, d.thread(number)); err != nil {
+	d.seen[pull.Number] = true
+	if pull.Number != 0 {
+		if err := d.post(ctx, d.thread(pull.Number), pull.Time); err != nil {
 			return err
 		}
 	}
@@ -119,7 +120,7 @@ func (d *delivery) catchUp(ctx context.Context, branch string, commits []string)
 		}
 		awaitsOutcome := status.Line != "" && !settled
 		if status.HasOutcome || awaitsOutcome {
-			if err := d.post(ctx, thread); err != nil {
+			if err := d.post(ctx, thread, pull.Time); err != nil {
 				return err
 			}
 		}
@@ -132,8 +133,10 @@ func (d *delivery) thread(number int) *comments.Thread {
 }
 
 // post adds the outcome to one pull request, unless a newer run has already reported there.
-func (d *delivery) post(ctx context.Context, thread *comments.Thread) error {
-	url, err := thread.PutOutcome(ctx, d.text, markdown.WithoutNextSteps)
+func (d *delivery) post(ctx context.Context, thread *comments.Thread, merged time.Time) error {
+	text := d.text
+	text.Body = func(limit int) string { return markdown.Outcome(d.run, merged, d.notifier.page(limit)) }
+	url, err := thread.PutOutcome(ctx, text, markdown.WithoutNextSteps)
 	d.url = cmp.Or(d.url, url)
 	d.threads = append(d.threads, thread)
 	if errors.As(err, new(*comments.OutdatedError)) {

@@ -46,8 +46,7 @@ func (n Notifier) PostPreview(ctx context.Context, p Preview) error {
 			return markdown.Preview(p.Run, page)
 		}})
 	if denied(err) {
-		n.Log("to post the preview's URLs on the pull request, give the job pull-requests: write")
-		return nil
+		return mayNotComment(err)
 	}
 	if errors.As(err, new(*comments.OutdatedError)) {
 		return nil

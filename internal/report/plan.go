@@ -19,7 +19,7 @@ type Forecast struct {
 	Teardown bool `json:"teardown"`
 	// Retention says why the teardown leaves the Unit's resources in place. If it is empty, they will all be destroyed.
 	Retention string `json:"retention,omitempty"`
-	// Held reports that the change comes from a new value that the Unit's hold refuses.
+	// Held reports that a hold will stop the change: that of an earlier stage, or the Unit's own, which refuses a new value.
 	Held bool `json:"held,omitempty"`
 	// Remade reports that the Unit is created again after its teardown.
 	Remade bool `json:"remade,omitempty"`

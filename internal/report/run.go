@@ -63,6 +63,8 @@ type UnitResult struct {
 	CheckOutput string
 	// LastFailure is the last driver run if it did not succeed, whether in this run or an earlier one.
 	LastFailure *Failure
+	// LastSuccess is the time of the last successful driver run, if it is known.
+	LastSuccess time.Time
 	// Receipt is the path of the Receipt on the observed ref, and ReceiptRevision its commit. Both are "" if there is none.
 	Receipt, ReceiptRevision string
 	// Position locates the authored Unit. SourceDir is its source path in the repository, or "".
@@ -139,6 +141,8 @@ type Run struct {
 	Stopped bool
 	// Proposed is set if a run with documents has pushed a candidate for a change gate. The result RunHeld does not show that.
 	Proposed bool
+	// Gated is set for a plan of documents whose deployment needs a second review. Recorded is set for a plan that counts as a review.
+	Gated, Recorded bool
 	// Status is set by status.
 	Status *EnvironmentStatus
 	// Leases are sorted by Unit, and read only for machine-readable reports.

@@ -6,6 +6,7 @@ import (
 	"net/http"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -16,7 +17,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/forge"
 	"github.com/gitopsctr/gitopsctr/internal/forge/forgetest"
+	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reporttest"
 )
 
 // A pullRequestJob is a step of a pull request's workflow, with a forge.
@@ -224,18 +227,41 @@ func TestCancellationBeforeAnyDriverMarksThePlan(t *testing.T) {
 
 func TestTokenThatMayNotComment(t *testing.T) {
 	t.Parallel()
-	server := forgetest.New(t)
-	server.Fail(forgetest.Failure{Method: http.MethodPost, Path: "/comments", Status: 403, Message: "Resource not accessible by integration"})
-	j := newPullRequestJob(t, server, "dev", 10, nil)
-	if code := j.run(planOf("dev", "a"), nil); code != exitOK {
-		t.Errorf("exit code %d, want 0", code)
+	for name, c := range map[string]struct {
+		env   map[string]string
+		warns bool
+	}{
+		"a plan":     {nil, true},
+		"an outcome": {map[string]string{"GITHUB_EVENT_NAME": "push", "GITHUB_REF": "refs/heads/main", "GITHUB_SHA": reporttest.RevA}, true},
+		"Dependabot": {map[string]string{"GITHUB_ACTOR": "dependabot[bot]"}, false},
+		"a fork":     {map[string]string{"GITHUB_EVENT_PATH": forkEvent(t)}, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			server := forgetest.New(t)
+			server.AddIssue(forgetest.Issue{Number: 6, State: "closed", Head: "topic", Base: "main", Merged: reporttest.RevA})
+			server.Fail(forgetest.Failure{Method: http.MethodPost, Path: "/comments", Status: 403, Message: "Resource not accessible by integration"})
+			j := newPullRequestJob(t, server, "dev", 10, c.env)
+			if code := j.run(planOf("dev", "a"), nil); code != exitOK {
+				t.Errorf("exit code %d, want 0", code)
+			}
+			said := regexp.MustCompile(`.*may not comment.*pull-requests: write`).FindAllString(j.log.String(), -1)
+			if len(said) != 1 || strings.HasPrefix(said[0], "::warning") != c.warns {
+				t.Errorf("want it said once, as a warning: %t, got:\n%s", c.warns, &j.log)
+			}
+			if !strings.Contains(read(t, j.summary), "`a`") {
+				t.Errorf("the summary has no plan:\n%s", read(t, j.summary))
+			}
+		})
 	}
-	if n := strings.Count(j.log.String(), "may not comment on pull request #7"); n != 1 {
-		t.Errorf("want it said once, got %d times:\n%s", n, &j.log)
-	}
-	if !strings.Contains(read(t, j.summary), "`a`") {
-		t.Errorf("the summary has no plan:\n%s", read(t, j.summary))
-	}
+}
+
+// forkEvent writes the event of a pull request from another repository, and returns its path.
+func forkEvent(t *testing.T) string {
+	t.Helper()
+	path := filepath.Join(t.TempDir(), "event.json")
+	gittest.Write(t, path, `{"pull_request": {"number": 7, "head": {"repo": {"full_name": "other/shop"}}, "base": {"repo": {"full_name": "acme/shop"}}}}`)
+	return path
 }
 
 func TestCommentRaces(t *testing.T) {

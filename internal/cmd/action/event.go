@@ -68,18 +68,6 @@ func (e Event) deployedBranch() string {
 	return cmp.Or(e.Candidate.BaseRef, e.DefaultBranch)
 }
 
-// behindWarning returns a warning if the plan of a pull request would seem to revert newer commits of its base, and otherwise "". GitHub
-// runs a pull request on a merge with its base, so that cannot happen there. Gitea and Forgejo run it on its head.
-func (e Event) behindWarning() string {
-	base := e.Candidate
-	baseMoved := e.MergeBase != "" && base.Base != "" && e.MergeBase != base.Base
-	runsOnHead := e.SHA == base.Head
-	if e.Name != "pull_request" || !baseMoved || !runsOnHead {
-		return ""
-	}
-	return fmt.Sprintf("the branch lacks the changes to %s since %.12s, so this plan shows them as reverted: update the branch", base.BaseRef, e.MergeBase)
-}
-
 // readEvent reads the runner's context. Some runners provide no event file.
 func readEvent(gh *githubactions.Action) (Event, error) {
 	facts, err := gh.Context()

@@ -42,3 +42,13 @@ func (s *step) notifier(req Request) notify.Notifier {
 
 // commentsEnabled reports whether the request allows comments and the job has a forge to post them on.
 func (s *step) commentsEnabled(req Request) bool { return req.CommentMode != "off" && s.hasForge() }
+
+// warnOfComment warns if a comment was not posted. Forks and Dependabot are expected to have a read-only token, so that is only logged.
+func (s *step) warnOfComment(err error, consequence string) {
+	readOnly := s.event.Origin().Fork || s.gh.Getenv("GITHUB_ACTOR") == "dependabot[bot]"
+	if readOnly && errors.Is(err, notify.ErrMayNotComment) {
+		s.note(err.Error())
+		return
+	}
+	s.warnOf(err, consequence)
+}

@@ -27,7 +27,7 @@ func (s *step) previewEffects(ctx context.Context, ops Operations, req Request) 
 	done, err := ops.Run(ctx, req, report.Serial())
 	if err != nil {
 		s.warnOf(err, "the operation cannot be previewed")
-		done.Effects = &report.Effects{Notes: []string{"The operation cannot be previewed, and will probably fail: " + err.Error()}}
+		done.Effects = &report.Effects{Notes: []string{"The operation cannot be previewed, and will probably fail: " + s.event.Form.reword(err.Error())}}
 	}
-	s.warnOf(s.files().Summary(markdown.Effects(s.event.Form["operation"], req.Environment, *done.Effects, nil)), "the job has no summary")
+	s.topics = append(s.topics, markdown.Effects(s.operation(), req.Environment, *done.Effects, nil))
 }

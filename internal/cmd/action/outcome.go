@@ -41,7 +41,7 @@ func (s *step) postOutcome(ctx context.Context, req Request, done Result) {
 	}
 	var err error
 	s.tally.commentURL, err = s.notifier(req).PostOutcome(ctx, d)
-	s.warnOf(err, "cannot add the outcome to its pull request")
+	s.warnOfComment(err, "cannot add the outcome to its pull request")
 }
 
 // updateDriftIssue writes the result of a drift check, and of the repair before it, to the environment's drift issue.
@@ -50,6 +50,7 @@ func (s *step) updateDriftIssue(ctx context.Context, req Request, done Result) {
 	selectsUnits := call != nil && len(call.Request.Units) > 0
 	repairedPartition := s.repair.Drift != nil && s.gh.GetInput("partition") != ""
 	check := notify.DriftCheck{Run: done.Run, Partial: selectsUnits || repairedPartition}
+	check.Run.Problems = slices.DeleteFunc(slices.Clone(done.Run.Problems), func(p report.Problem) bool { return slices.Contains(done.Forbidden, p) })
 	if len(s.repair.Repaired) > 0 {
 		check.Repaired = slices.DeleteFunc(slices.Clone(s.repair.Run.Units), func(u report.UnitResult) bool { return u.Outcome != report.Applied })
 	}

@@ -8,7 +8,9 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/gate"
+	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/engine/plan"
+	"github.com/gitopsctr/gitopsctr/internal/engine/stage"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
@@ -20,6 +22,16 @@ type planCall struct {
 	UnderReview underReview
 	// PullRequest is set if the event's pull request may be a candidate. It is one if its base is a desired branch.
 	PullRequest gate.CandidateCheck
+	// Earlier are the environments that the generated workflow deploys before the planned one.
+	Earlier []string
+}
+
+// addEarlierStages gives the plan of a pull request the stages that its merge must pass first.
+func (s *step) addEarlierStages(req Request) {
+	if c, isPlan := req.Call.(*planCall); isPlan && c.Unmerged {
+		stages := stage.ParseSequence(s.gh.Getenv(stagesVariable))
+		c.Earlier = stages.Before(stages.Index(req.Environment), req.Environment)
+	}
 }
 
 // resolve selects the candidate if the pull request goes into a desired branch, and otherwise the commit under review.
@@ -51,15 +63,29 @@ func (c *planCall) resolve(ctx context.Context, e *engine.Engine) (err error) {
 // run makes the plan. For untrusted code it only compares documents and runs no driver.
 func (c *planCall) run(ctx context.Context, e *engine.Engine, sink report.Sink) (Result, error) {
 	if c.Untrusted == nil {
-		return resultOf(e.Plan(ctx, c.Request))
+		return resultOf(c.plan(ctx, e))
 	}
 	c.Static = true
 	note := report.Notef("DOCUMENTS", "documents only, no driver runs: %s; to run drivers on untrusted code, set allow-fork-plans",
 		c.Untrusted.Reason)
 	sink.Event(note)
-	outcome, err := e.Plan(ctx, c.Request)
+	outcome, err := c.plan(ctx, e)
 	outcome.Run.Problems = append(outcome.Run.Problems, note.Problem(report.Notice))
 	return resultOf(outcome, err)
+}
+
+// plan makes the plan, and marks the changes that the holds of earlier stages stop.
+func (c *planCall) plan(ctx context.Context, e *engine.Engine) (operation.Outcome, error) {
+	outcome, err := e.Plan(ctx, c.Request)
+	if err != nil || c.Candidate != "" {
+		return outcome, err
+	}
+	warnings, err := e.Stages.MarkHeld(ctx, c.ApplyRequest, c.Earlier, outcome.Run)
+	if err != nil {
+		warnings = append(warnings, report.Problem{Severity: report.Warning, Message: "cannot check the holds of earlier stages: " + err.Error()})
+	}
+	outcome.Run.Problems = append(outcome.Run.Problems, warnings...)
+	return outcome, nil
 }
 
 // A prepareCall resolves the desired revision, and may split the Units into groups for a job matrix.

@@ -52,14 +52,10 @@ func (s *step) postPlan(ctx context.Context, req Request, comment *notify.PlanCo
 	case needed: // the comment could not be started, so report why the forge cannot be opened
 		_, err = s.openForge()
 	}
-	switch {
-	case err != nil && needed:
+	if err != nil && needed {
 		return fmt.Errorf("%s: %w; run the job again before merging, or approve the changes afterwards", unreviewed, err)
-	case errors.Is(err, notify.ErrMayNotComment):
-		s.note(err.Error())
-	default:
-		s.warnOf(err, fmt.Sprintf("the plan is not on pull request #%d", e.PullRequest))
 	}
+	s.warnOfComment(err, fmt.Sprintf("the plan is not on pull request #%d", e.PullRequest))
 	return nil
 }
 

@@ -30,6 +30,6 @@ func (s *step) postPreview(ctx context.Context, req Request, done Result) {
 	if !converged || !canComment || ctx.Err() != nil {
 		return
 	}
-	s.warnOf(s.notifier(req).PostPreview(ctx, notify.Preview{PullRequest: s.event.PullRequest, Head: s.event.HeadSHA,
+	s.warnOfComment(s.notifier(req).PostPreview(ctx, notify.Preview{PullRequest: s.event.PullRequest, Head: s.event.HeadSHA,
 		Partition: call.Request.Partition, Run: done.Run, Endpoints: done.Endpoints}), "cannot post the preview's URLs")
 }

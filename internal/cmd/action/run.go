@@ -25,6 +25,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/console"
 	"github.com/gitopsctr/gitopsctr/internal/report/export"
+	"github.com/gitopsctr/gitopsctr/internal/report/markdown"
 )
 
 // Exit codes (docs/spec/promotion-git-action.md, section 1).
@@ -69,6 +70,7 @@ func Run(ctx context.Context, p Process, ops Operations) int {
 	s.log.mask(gh.GetInput("github-token"))
 	s.all.Environment = gh.GetInput("environment")
 	code := s.run(ctx, ops)
+	s.writeSummary()
 	for _, a := range export.Annotations(s.all) {
 		s.log.annotate(a)
 	}
@@ -87,8 +89,9 @@ type step struct {
 	all report.Run
 	// tally sums up the operations for the step's outputs.
 	tally tally
-	// pages are the results that the job summary does not have yet.
-	pages []summaryPage
+	// result and topics make up the job summary. result is nil before the first operation.
+	result *stepResult
+	topics []markdown.Topic
 	// previous is the result of the last operation.
 	previous Result
 	// repair is the result of the step's drift repair, if it made one.
@@ -128,7 +131,6 @@ func (s *step) runJob(ctx context.Context, ops Operations, job Job, err error) i
 		s.raise(report.Serial(newSink(s.log)), report.Problem{Severity: report.Notice, Message: "nothing to do: " + job.Idle})
 		return s.end(report.RunUnchanged, nil)
 	}
-	defer s.writeSummary()
 	code := exitOK
 	for _, req := range job.Requests {
 		// A failed deployment must not hide the drift of other Units.
@@ -137,7 +139,7 @@ func (s *step) runJob(ctx context.Context, ops Operations, job Job, err error) i
 			break
 		}
 		s.all.Environment = req.Environment
-		result := s.runRequest(ctx, req, len(job.Requests), ops)
+		result := s.runRequest(ctx, req, ops)
 		code = max(code, result)
 		if req.Operation != params.Converge && s.tally.result == report.RunProposed { // a proposed change is deployed only after its merge
 			break
@@ -149,6 +151,9 @@ func (s *step) runJob(ctx context.Context, ops Operations, job Job, err error) i
 // end writes the outputs of a step that ends without an engine result, and returns the exit code. If err is not nil, the result
 // is failed.
 func (s *step) end(result report.Result, err error, outputs ...stepfile.Output) int {
+	if err != nil {
+		s.topics = append(s.topics, s.failureTopic(err))
+	}
 	bus := report.Serial(newSink(s.log))
 	code := exitOK
 	if err != nil {
@@ -164,7 +169,7 @@ func (s *step) end(result report.Result, err error, outputs ...stepfile.Output) 
 
 // fail reports an error and returns its exit code.
 func (s *step) fail(bus *report.Bus, err error) int {
-	s.raise(bus, problemsOf(err)...)
+	s.raise(bus, s.problemsOf(err)...)
 	if errors.As(err, new(*InputError)) {
 		return exitUsage
 	}

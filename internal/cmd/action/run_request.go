@@ -10,8 +10,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
-// runRequest runs one of the step's requestCount Requests, reports its result and returns its exit code.
-func (s *step) runRequest(ctx context.Context, req Request, requestCount int, ops Operations) int {
+// runRequest runs one of the step's Requests, reports its result and returns its exit code.
+func (s *step) runRequest(ctx context.Context, req Request, ops Operations) int {
 	if req.Operation == params.Comment {
 		url, err := s.commentFromFile(ctx, req)
 		return s.end(report.RunPublished, err, stepfile.Output{Name: "comment-url", Value: url})
@@ -25,6 +25,7 @@ func (s *step) runRequest(ctx context.Context, req Request, requestCount int, op
 	stop := bus.Heartbeat(ctx, heartbeat)
 	req.Review.PullRequests = s.notifier(req).ReviewedPlans(req.PlanAuthor)
 	req.ListCommits = s.postsOutcome(req)
+	s.addEarlierStages(req)
 	req.limitTo(s.previous.Outcome)
 	done, err := s.runOnce(ctx, req, bus, ops)
 	s.previous = done
@@ -41,8 +42,11 @@ func (s *step) runRequest(ctx context.Context, req Request, requestCount int, op
 		run.Environment = req.Environment
 	}
 
-	run.Problems = append(run.Problems, s.planWarnings(req, done, bus)...)
-	s.all.Problems = append(s.all.Problems, run.Problems...)
+	run.Problems = append(run.Problems, s.planWarnings(req, done)...)
+	s.all.Problems = report.MergeProblems(s.all.Problems, run.Problems)
+	if req.Operation == params.Converge { // it has the final state of the Units that the step has published
+		s.all.Units = nil
+	}
 	s.all.Units = append(s.all.Units, run.Units...)
 	code := exitOK
 	if err != nil {
@@ -51,13 +55,14 @@ func (s *step) runRequest(ctx context.Context, req Request, requestCount int, op
 		if errors.As(err, &done.NoTarget) {
 			err = errors.New(done.NoTarget.MessageFor("the input " + s.revisionInput()))
 		}
-		run.Problems = append(run.Problems, problemsOf(err)...)
+		run.Problems = append(run.Problems, s.problemsOf(err)...)
 		code = s.fail(bus, err)
 	} else if run.Result == report.RunFailed {
 		code = exitFailed
 	} else if problems := req.FailOn.StepProblems(done.Outcome); len(problems) > 0 {
 		code = exitFailed
 		run.Problems = append(run.Problems, problems...)
+		done.Forbidden = problems
 		s.raise(bus, problems...)
 	}
 	done.Run = run
@@ -65,31 +70,23 @@ func (s *step) runRequest(ctx context.Context, req Request, requestCount int, op
 		run.Problems, run.Units = s.all.Problems, s.all.Units
 		s.all = run
 	}
-	return max(code, s.reportResult(ctx, req, done, comment, bus, requestCount))
+	return max(code, s.reportResult(ctx, req, done, comment, bus))
 }
 
-// planWarnings returns the warnings that the event adds to a plan: the branch is behind its base, or the plan cannot count as the
-// review because no driver ran. It also logs the first.
-func (s *step) planWarnings(req Request, done Result, bus *report.Bus) []report.Problem {
-	var warnings []report.Problem
-	if text := s.event.behindWarning(); text != "" && req.Operation == params.Plan {
-		behind := report.Problem{Severity: report.Warning, Message: text}
-		warnings = append(warnings, behind)
-		bus.Event(behind)
-	}
+// planWarnings warns if a plan cannot count as the review of its pull request, because no driver ran.
+func (s *step) planWarnings(req Request, done Result) []report.Problem {
 	plan, isPlan := req.Call.(*planCall)
 	documentsOnly := isPlan && plan.Static
 	needsReview := done.RecordRequired && s.event.PullRequest != 0
 	if documentsOnly && needsReview && report.CountPlan(report.OwnChanges(done.Run)).Unplanned > 0 {
-		warnings = append(warnings, report.Unreviewed())
+		return []report.Problem{report.Unreviewed()}
 	}
-	return warnings
+	return nil
 }
 
 // reportResult writes a Request's result to the log, the forge, the step's outputs and the job summary. It returns a non-zero exit
 // code if the outputs or a required review record could not be stored.
-func (s *step) reportResult(ctx context.Context, req Request, done Result, comment *notify.PlanComment, bus *report.Bus,
-	requestCount int) int {
+func (s *step) reportResult(ctx context.Context, req Request, done Result, comment *notify.PlanComment, bus *report.Bus) int {
 	code := exitOK
 	s.printText(done.Text)
 	if err := s.postPlan(ctx, req, comment, done); err != nil {
@@ -105,7 +102,7 @@ func (s *step) reportResult(ctx context.Context, req Request, done Result, comme
 		code = max(code, s.fail(bus, err))
 	}
 	s.postPreview(ctx, req, done)
-	s.summarize(req, done, requestCount)
+	s.summarize(req, done)
 	return code
 }
 

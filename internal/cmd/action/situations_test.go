@@ -144,7 +144,7 @@ func each(n int, unit func(name string) report.UnitResult) (units []report.UnitR
 }
 
 func resting(name string) report.UnitResult {
-	return report.UnitResult{Unit: name, Outcome: report.Unchanged, State: report.Clean, SourceDir: "infra/" + name,
+	return report.UnitResult{Unit: name, Outcome: report.Unchanged, State: report.Clean, SourceDir: "infra/" + name, LastSuccess: time.Unix(1e9, 0),
 		Position: report.Position{File: "deployment/environments/dev/units/" + name + ".yaml", Line: 1}}
 }
 

@@ -78,15 +78,21 @@ func (s *step) startNextStage(ctx context.Context, ops Operations, router stage.
 	case next.Declined != nil:
 		err := fmt.Errorf("%s cannot be deployed, so no later stage starts: %w", next.Declined.Environment, next.Declined.Reason)
 		if first == 0 || next.Declined.State == stage.Refused {
-			return s.end(report.RunFailed, err)
+			s.topics = append(s.topics, markdown.Declined(next.Declined.Environment, problemsOf(err)[0]))
+			return max(s.fail(report.Serial(newSink(s.log)), err), s.end(report.RunFailed, nil))
 		}
-		s.warn(err.Error(), "")
+		s.stopStages(err.Error(), "")
 	case first == 0:
-		const idle = "every environment of the workflow is up to date"
-		s.warnOf(s.files().Summary("There is nothing to do: "+idle+".\n"), "the job has no summary")
-		return s.runJob(ctx, ops, Job{Idle: idle}, nil)
+		s.topics = append(s.topics, markdown.UpToDate())
+		return s.runJob(ctx, ops, Job{Idle: "every environment of the workflow is up to date"}, nil)
 	}
 	return exitOK
+}
+
+// stopStages warns that a job starts no later stage, although it has succeeded.
+func (s *step) stopStages(message, fix string) {
+	s.warn(message, fix)
+	s.topics = append(s.topics, markdown.StagesStopped(report.Problem{Severity: report.Warning, Message: message, Fix: fix}))
 }
 
 // previewConverge shows the approvers of a manual converge its Units, and marks those that bypass an earlier stage.
@@ -113,14 +119,14 @@ func (s *step) offerRollbacks(ctx context.Context, router stage.Router, index in
 	}
 	rollbacks, err := router.Rollbacks(ctx, index, environment, report.Named(s.all, report.Failed))
 	if len(rollbacks) > 0 {
-		err = s.files().Summary(markdown.ServiceRollbacks(rollbacks))
+		s.topics = append(s.topics, markdown.ServiceRollbacks(rollbacks))
 	}
 	s.warnOf(err, "the summary offers no rollback")
 }
 
 // announce writes the work of the next job to the summary.
 func (s *step) announce(commit string, plans []markdown.StagePlan) {
-	s.warnOf(s.files().Summary(markdown.NextStage(commit, plans, s.summaryOptions())), "the job's summary lacks the next stage")
+	s.topics = append(s.topics, markdown.NextStage(commit, plans, s.summaryOptions())...)
 }
 
 // startSelected starts the job of the form's environment.

@@ -137,7 +137,7 @@ func (s *step) deliverStage(ctx context.Context, ops Operations, router stage.Ro
 		return s.end(report.RunFailed, err)
 	}
 	if len(unfinished) > 0 {
-		s.warn("this job starts no later stage, because work is left in "+strings.Join(unfinished, ", "),
+		s.stopStages("this job starts no later stage, because work is left in "+strings.Join(unfinished, ", "),
 			"the job that finishes it continues, or else the next push or scheduled run")
 		return exitOK
 	}
@@ -165,7 +165,7 @@ func (s *step) decline(name string, findings []stage.Finding) int {
 		Message: fmt.Sprintf("commit %s was not deployed: %s", report.Abbreviate(s.event.SHA), stage.Describe(findings)),
 		Fix:     "the run of a newer commit deploys the changes that remain; to start one, run converge for " + allStages}
 	s.raise(report.Serial(newSink(s.log)), problem)
-	s.warnOf(s.files().Summary(markdown.Declined(name, problem)), "the job has no summary")
+	s.topics = append(s.topics, markdown.Declined(name, problem))
 	return max(exitFailed, s.end(report.RunStale, nil))
 }
 

@@ -10,101 +10,108 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/markdown"
-	"github.com/gitopsctr/gitopsctr/internal/report/phrase"
 )
 
-// A summaryPage is the part of the job summary that reports one of a step's requests.
-type summaryPage struct {
-	text    string
-	urgency int
-	// idle is set for a deployment that had nothing to do or to say.
-	idle bool
+// A step has one page in the job summary, which it writes at its end. The page has the final result of its requests, and then the topics
+// that concern the next job.
+
+// A stepResult is the result of all requests of a step. The first request names the operation.
+type stepResult struct {
+	request Request
+	Result
+	// check is the drift check that followed a deployment, or nil.
+	check *report.Run
 }
 
-// urgencyOf ranks a run by the attention that it needs. Among runs that need none, one that changed something comes first.
-func urgencyOf(run report.Run) int {
-	if rank := slices.Index(severity, run.Result); rank >= slices.Index(severity, report.RunProposed) {
-		return rank
-	}
-	if changedAnything(run) {
-		return 1
-	}
-	return 0
-}
-
-// isIdle reports whether a run is a converge that changed nothing, and has no problem or advice to show.
-func isIdle(run report.Run) bool {
-	quiet := !hasOutcome(run) && len(report.AllProblems(run)) == 0
-	return run.Operation == string(params.Converge) && quiet && !slices.ContainsFunc(run.Units, phrase.IsRemoved)
-}
-
-// summarize keeps the result of one of a step's requests for writeSummary.
-func (s *step) summarize(req Request, done Result, requestCount int) {
-	if text := s.summaryOf(req, done, markdown.SummaryLimit/requestCount); text != "" {
-		s.pages = append(s.pages, summaryPage{text + "\n", urgencyOf(done.Run), isIdle(done.Run) && len(done.Endpoints) == 0})
+// summarize adds the result of a request to that of the step.
+func (s *step) summarize(req Request, done Result) {
+	switch {
+	case s.result == nil:
+		s.result = &stepResult{request: req, Result: done}
+	case req.Operation == params.Verify:
+		s.result.check = &done.Run
+	default:
+		s.result.Run = s.result.Run.ContinuedBy(done.Run)
 	}
 }
 
-// writeSummary appends the kept results to the job summary: the most urgent first, and otherwise the newest. It omits an idle deployment
-// that another result follows, such as the drift check of a scheduled run. A failure is only a warning.
+// writeSummary writes the step's page. A failure is only a warning.
 func (s *step) writeSummary() {
-	if len(s.pages) > 1 && s.pages[0].idle {
-		s.pages = s.pages[1:]
+	topics := s.topics
+	if s.result != nil {
+		topics = append(s.topicsOf(*s.result), topics...)
 	}
-	slices.Reverse(s.pages)
-	slices.SortStableFunc(s.pages, func(a, b summaryPage) int { return cmp.Compare(b.urgency, a.urgency) })
-	var text strings.Builder
-	for _, page := range s.pages {
-		text.WriteString(page.text)
-	}
-	s.pages = nil
-	if err := s.files().Summary(text.String()); err != nil {
-		s.all.Problems = append(s.all.Problems, report.Problem{Severity: report.Warning, Message: err.Error()})
+	if len(topics) > 0 {
+		s.warnOf(s.files().Summary(markdown.JobSummary(s.summaryOptions(), topics...)+"\n"), "the job has no summary")
 	}
 }
 
-// summaryOf renders a result in about limit bytes.
-func (s *step) summaryOf(req Request, done Result, limit int) (text string) {
-	options := s.summaryOptions()
-	if done.NoTarget != nil && len(done.NoTarget.Targets) > 0 {
-		return markdown.RollbackTargets(req.Environment, s.revisionInput(), inspect.ReleaseRows(done.NoTarget.Targets), options)
+// topicsOf renders a result within the size limit of a summary.
+func (s *step) topicsOf(r stepResult) []markdown.Topic {
+	options, environment := s.summaryOptions(), r.request.Environment
+	switch {
+	case r.NoTarget != nil && len(r.NoTarget.Targets) > 0:
+		return []markdown.Topic{markdown.RollbackTargets(environment, s.revisionInput(), inspect.ReleaseRows(r.NoTarget.Targets), options)}
+	case r.Effects != nil:
+		return []markdown.Topic{markdown.Effects(s.operation(), environment, *r.Effects, report.AllProblems(r.Run))}
+	case r.Rollback != nil && s.gh.GetInput("plan") != "true":
+		return []markdown.Topic{markdown.RollbackPreview(environment, *r.Rollback, report.AllProblems(r.Run), options)}
 	}
-	if done.Effects != nil {
-		return markdown.Effects(string(req.Operation), req.Environment, *done.Effects, report.AllProblems(done.Run))
+	options.Limit = markdown.SummaryLimit / 2
+	details := r.details(options)
+	onlyReads := slices.Contains([]params.Operation{params.Prepare, params.CheckCandidate, params.Get}, r.request.Operation)
+	if onlyReads && r.Run.Result != report.RunFailed {
+		return details
 	}
-	if done.Rollback != nil {
-		options.Limit = limit / 2
-		text = markdown.RollbackPreview(req.Environment, *done.Rollback, options) + "\n"
+	if len(details) == 0 {
+		options.Limit = markdown.SummaryLimit - len("\n")
 	}
-	promotion := ""
-	if done.Promotion != nil {
-		promotion = "\n" + done.Promotion.Summary
+	options.Graph, options.GraphSize = dependencyGraph(r.Run)
+	options.WithoutMerge = r.request.Operation != params.Plan
+	options.Workflow = s.notifier(r.request).Workflow
+	options.Endpoints = r.Endpoints
+	if r.check != nil {
+		return slices.Insert(details, 0, markdown.CheckedResult(r.Run, *r.check, len(r.Repaired) > 0, options))
 	}
-	onlyOverview := done.Overview != nil && len(done.Run.Problems) == 0
-	if !onlyOverview && !slices.Contains([]params.Operation{params.Prepare, params.CheckCandidate, params.Get}, req.Operation) {
-		options.Graph, options.GraphSize = dependencyGraph(done.Run)
-		options.Limit = max(1000, limit-len(text)-len(promotion)-1)
-		options.WithoutMerge = req.Operation != params.Plan
-		options.Workflow = s.notifier(req).Workflow
-		options.Endpoints = done.Endpoints
-		if len(done.Repaired) > 0 {
-			options.Repaired = len(report.Named(done.Run, report.Applied))
-		}
-		text += markdown.Summary(done.Run, options) + promotion
+	return slices.Insert(details, 0, markdown.Result(r.Run, options))
+}
+
+// details returns the topics that an operation has besides its run.
+func (r stepResult) details(options markdown.Options) []markdown.Topic {
+	switch {
+	case r.Rollback != nil:
+		return []markdown.Topic{markdown.RollbackPreview(r.request.Environment, *r.Rollback, nil, options)}
+	case r.Promotion != nil && r.Promotion.Summary != "":
+		return []markdown.Topic{markdown.Promotion(r.Promotion.Summary)}
+	case r.Run.Status != nil:
+		return []markdown.Topic{markdown.Overview(report.Overview{*r.Run.Status}, time.Now(), options)}
+	case r.Overview != nil:
+		paragraphs := strings.Split(r.Text, "\n\n") // the overview as text, and then the table of environments
+		return []markdown.Topic{markdown.Overview(r.Overview, time.Now(), options), markdown.Listing("Branches", paragraphs[len(paragraphs)-1])}
+	case r.Text != "":
+		return []markdown.Topic{markdown.Listing("Resources", r.Text)}
 	}
-	if status := done.Run.Status; status != nil {
-		options.Limit = max(1000, markdown.SummaryLimit-len(text)-1)
-		text += "\n" + markdown.Overview(report.Overview{*status}, time.Now(), options)
+	return nil
+}
+
+// failureTopic describes an error outside the step's requests.
+func (s *step) failureTopic(err error) markdown.Topic {
+	if s.result != nil {
+		return markdown.StagesStopped(problemsOf(err)[0])
 	}
-	if done.Overview != nil {
-		paragraphs := strings.Split(done.Text, "\n\n") // the overview as text, and then the table of environments
-		table := "\n" + markdown.CodeBlock(paragraphs[len(paragraphs)-1])
-		options.Limit = markdown.SummaryLimit - len(table)
-		text += markdown.Overview(done.Overview, time.Now(), options) + table
-	} else if done.Text != "" {
-		text += markdown.CodeBlock(done.Text)
+	environment := s.gh.GetInput("environment")
+	if s.usesForm() {
+		environment = s.event.Form["environment"]
 	}
-	return text
+	return markdown.Failure(s.operation(), environment, s.problemsOf(err))
+}
+
+// operation returns the name by which the user knows the step's operation.
+func (s *step) operation() string {
+	if s.inWorkflow() {
+		return cmp.Or(s.event.Form["operation"], string(params.Converge))
+	}
+	return cmp.Or(s.gh.GetInput("operation"), "the step")
 }
 
 func (s *step) summaryOptions() markdown.Options {
@@ -114,7 +121,7 @@ func (s *step) summaryOptions() markdown.Options {
 // revisionInput returns the name of the input that holds a rollback's target. The form of the generated workflow has its own name
 // for it.
 func (s *step) revisionInput() string {
-	if op := params.Operation(s.gh.GetInput("operation")); op == params.Route || op == params.Deliver {
+	if s.inWorkflow() {
 		return "revision"
 	}
 	return "rollback-revision"

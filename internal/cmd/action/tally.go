@@ -33,6 +33,10 @@ func (t *tally) add(run report.Run) {
 	if deployed || slices.Index(severity, run.Result) > slices.Index(severity, t.result) {
 		t.result = run.Result
 	}
+	if run.Operation == string(params.Converge) { // a Unit may have waited for it
+		covered := report.Matching(run, func(report.UnitResult) bool { return true })
+		t.waiting = slices.DeleteFunc(t.waiting, func(name string) bool { return slices.Contains(covered, name) })
+	}
 	t.waiting = union(t.waiting, report.Named(run, report.Waiting))
 	t.failed = union(t.failed, report.Named(run, report.Failed))
 	t.drifted = union(t.drifted, report.Named(run, report.Drifted))

@@ -44,6 +44,7 @@ type Issue struct {
 	HeadSHA      string
 	HeadFullName string // repository of the head
 	Merged       string // the commit that merged it, "" when it is not
+	MergedAt     string // in RFC 3339 format; the default is in 2024
 }
 
 // A Failure is an error response that the server sends in place of its normal one.
@@ -372,7 +373,7 @@ func (s *Server) issueJSON(i Issue, kind string) any {
 		out["base"] = map[string]any{"ref": i.Base, "repo": map[string]any{"full_name": Repository}}
 	}
 	if i.Merged != "" {
-		out["merged_at"] = "2024-01-02T03:04:05Z"
+		out["merged_at"] = cmp.Or(i.MergedAt, "2024-01-02T03:04:05Z")
 		out["created_at"] = s.opened(i.Number)
 		out["merge_commit_sha"] = i.Merged
 	}

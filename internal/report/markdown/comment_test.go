@@ -57,7 +57,7 @@ func TestCommentProperties(t *testing.T) {
 		run := randomPlan(random)
 		limit := []int{5_000, 20_000, CommentLimit, SummaryLimit}[random.IntN(4)]
 		checkPage(t, run, Comment(run, Options{Limit: limit, ServerURL: "https://forge.test", Repository: "a/b"}), limit)
-		checkPage(t, run, Summary(run, Options{Limit: limit}), limit)
+		checkPage(t, run, summaryOf(run, Options{Limit: limit}), limit)
 		if t.Failed() {
 			t.Fatalf("%d units, limit %d", len(run.Units), limit)
 		}

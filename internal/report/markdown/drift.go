@@ -1,7 +1,6 @@
 package markdown
 
 import (
-	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -29,42 +28,53 @@ func DriftIssue(run report.Run, o Options, facts DriftFacts) string {
 			run.Units = append(run.Units, report.UnitResult{Unit: name, Outcome: report.Skipped, Reason: "not selected"})
 		}
 	}
-	o.Repaired = len(facts.Applied)
+	run.Operation = "verify"
 	l := newLayout(run, o, CommentLimit)
-	l.subject = phrase.DriftCheck
 	l.drift = facts
-	return l.render()
+	if len(facts.Applied) == 0 {
+		return l.render(prose.Headline(run), l.page())
+	}
+	return l.render(l.after(withoutToolOutput(report.Run{Environment: run.Environment, Units: facts.Applied}), true))
 }
 
-// repairs shows a drift repair as a deployment, and lists the resources that it changed.
-func (l layout) repairs() []section {
+// CheckedResult is the topic of a deployment and the drift check that followed it. repair reports that the deployment repaired drift.
+func CheckedResult(deployment, check report.Run, repair bool, o Options) Topic {
+	whole := newLayout(deployment, o, SummaryLimit)
+	whole.run.Units = slices.Concat(deployment.Units, check.Units)
+	if !repair { // a repair includes its check
+		whole.run.Duration += check.Duration
+	}
+	return whole.topic(newLayout(check, o, SummaryLimit).after(deployment, repair))
+}
+
+// after returns one page for the layout's drift check and the deployment before it.
+func (l layout) after(deployment report.Run, repair bool) (phrase.Headline, page) {
+	both := phrase.NewCheckedDeployment(deployment, l.run, repair)
+	l.Limit /= 2
+	l.run = both.Check
+	first := newLayout(both.Deployment, l.Options, l.Limit)
+	deployed, checked := arrange(first.run.Units), arrange(l.run.Units)
+	all := layout{Options: l.Options, run: report.Run{Units: slices.Concat(arrange(deployment.Units), checked),
+		Problems: report.MergeProblems(deployment.Problems, l.run.Problems)}}
+	risks, remarks := all.problems()
+	sections := slices.Concat(
+		[]section{risks, first.errors(deployed, false), l.errors(checked, false), first.table(deployed), l.table(checked), approvals(deployed),
+			remarks, first.plans(deployed, openLines), l.plans(checked, openLines), first.checks(deployed), l.repairedResources()},
+		first.lists(deployed), l.lists(checked),
+		[]section{first.graph(), stepSection(slices.Concat(first.nextSteps(), l.driftSteps())), first.teardownApproval()},
+	)
+	return prose.CheckedHeadline(both), page{head: all.losses(all.run.Units), where: l.where(), sections: sections}
+}
+
+// repairedResources lists the resources that a drift repair changed.
+func (l layout) repairedResources() section {
 	var changes []string
 	for _, u := range l.drift.Applied {
 		for line := range strings.Lines(changedResources(u, 1000)) {
 			changes = append(changes, codeSpan(shorten(u.Unit, 300))+": "+strings.TrimSpace(strings.TrimPrefix(line, "-")))
 		}
 	}
-	repair := layout{Options: l.Options, run: l.run, subject: phrase.Deployment}
-	return []section{repair.table(l.drift.Applied), foldedList("The resources that the repair changed", "repaired resource", changes)}
-}
-
-// unchecked lists the Units whose live state a drift check has not found out.
-func (l layout) unchecked() section {
-	if l.subject != phrase.DriftCheck {
-		return section{}
-	}
-	var items []string
-	for _, u := range l.run.Units {
-		if u.Outcome == report.Drifted || u.Outcome == report.Verified {
-			continue
-		}
-		item := codeSpan(shorten(u.Unit, 300))
-		if _, drifted := l.drift.Since[u.Unit]; drifted {
-			item += " (drifted at its last check)"
-		}
-		items = append(items, item+": "+cmp.Or(prose.Because(u), inline(string(u.Outcome))))
-	}
-	return foldedList(wording.Plural(len(items), "Unit was", "Units were")+" not checked", "unchecked Unit", items)
+	return foldedList("The resources that the repair changed", "repaired resource", changes)
 }
 
 // age returns the time at which a Unit's drift was first detected and how long ago that was, or "".

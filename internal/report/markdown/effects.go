@@ -10,7 +10,7 @@ import (
 )
 
 // Effects renders the preview of an operation, for its approvers. Teardowns are omitted last.
-func Effects(operation, environment string, e report.Effects, problems []report.Problem) string {
+func Effects(operation, environment string, e report.Effects, problems []report.Problem) Topic {
 	rows := newTable("Unit", "Action", "Because")
 	mark := phrase.Changes
 	for _, u := range e.Units {
@@ -20,7 +20,7 @@ func Effects(operation, environment string, e report.Effects, problems []report.
 		}
 		rows.addRow(rank, cellCode(shorten(u.Unit, 300)), action, inline(shorten(report.PlainReason(u.Reason, nil), 500)))
 	}
-	head := heading(mark, "Preview of "+codeSpan(operation)+" in "+codeSpan(environment))
+	head := ""
 	for _, note := range e.Notes {
 		head += "\n" + inline(shorten(note, 2000)) + "\n"
 	}
@@ -28,12 +28,13 @@ func Effects(operation, environment string, e report.Effects, problems []report.
 		head += "\nNo Unit changes.\n"
 	}
 	risks, remarks := layout{run: report.Run{Problems: problems}}.problems()
-	return page{head: head, sections: []section{risks, rows, remarks}}.render(SummaryLimit)
+	title := "Preview of " + codeSpan(operation) + " in " + codeSpan(environment)
+	return newTopic(mark, title, page{head: head, sections: []section{risks, rows, remarks}}, SummaryLimit)
 }
 
 // ServiceRollbacks renders the rollbacks that let the other services continue, as fields of the workflow's form and as commands.
-func ServiceRollbacks(rollbacks []report.ServiceRollback) string {
-	head := heading(phrase.Waiting, "Later stages are stopped") + "\nPush a fix, or roll back each failed service. It is then held, and the next run " +
+func ServiceRollbacks(rollbacks []report.ServiceRollback) Topic {
+	head := "\nPush a fix, or roll back each failed service. It is then held, and the next run " +
 		"deploys the other services. To start that run, choose `converge` for `all stages`.\n"
 	s := section{name: "rollback"}
 	for _, r := range rollbacks {
@@ -44,10 +45,10 @@ func ServiceRollbacks(rollbacks []report.ServiceRollback) string {
 		form := fmt.Sprintf("Run the workflow with the operation `rollback`, the environment %s, the %s %s, the revision %s and a reason, or run:",
 			codeSpan(r.Environment), field, codeSpan(value), codeSpan(r.Revision))
 		command := fmt.Sprintf("gitopsctr rollback -e %s %s --to %s --reason 'failed deployment' --converge", r.Environment, selection.Flags(), r.Revision)
-		s.parts = append(s.parts, part{"\n#### " + codeSpan(r.Service) + "\n\n" + form + "\n\n" + CodeBlock(command), rankFailed})
+		s.parts = append(s.parts, part{"\n##### " + codeSpan(r.Service) + "\n\n" + form + "\n\n" + CodeBlock(command), rankFailed})
 		if r.Separation != "" {
 			s.parts = append(s.parts, part{"\n" + inline(wording.Capitalize(r.Separation)) + "\n", rankFailed})
 		}
 	}
-	return page{head: head, sections: []section{s}}.render(nextStageLimit)
+	return newTopic(phrase.Waiting, stagesStopped, page{head: head, sections: []section{s}}, nextStageLimit)
 }

@@ -15,8 +15,8 @@ import (
 // issue: the outcome, the risks, one table, the details, the next steps and the footer. The files layout_*.go have the larger parts.
 type layout struct {
 	Options
-	run     report.Run
-	subject phrase.Subject
+	run    report.Run
+	groups phrase.Grouping
 	// drift is set only for the drift issue.
 	drift DriftFacts
 }
@@ -29,14 +29,22 @@ var (
 
 func newLayout(run report.Run, o Options, defaultLimit int) layout {
 	o.Limit = o.limit(defaultLimit)
-	return layout{Options: o, run: run, subject: phrase.SubjectOf(run)}
+	return layout{Options: o, run: run, groups: phrase.GroupingOf(run)}
 }
 
-func (l layout) render() string {
+// render returns a comment or an issue.
+func (l layout) render(headline phrase.Headline, body page) string {
+	body.head = heading(headline.Mark, headline.Text) + body.head
+	body.sections = append(body.sections, section{name: "footer", parts: []part{{l.footer(), rankRefs}}})
+	return body.render(l.Limit)
+}
+
+// page returns the parts between the headline and the footer.
+func (l layout) page() page {
 	units := arrange(report.OwnChanges(l.run).Units)
-	head := "### " + l.headline() + "\n"
+	head := ""
 	if l.Untrusted {
-		head += "\n_This plan was produced by untrusted code from another repository and may be inaccurate._\n"
+		head = "\n_This plan was produced by untrusted code from another repository and may be inaccurate._\n"
 	}
 	risks, remarks := l.problems()
 	table := l.table(units)
@@ -46,24 +54,15 @@ func (l layout) render() string {
 	sections := slices.Concat(
 		[]section{risks, l.errors(units, l.namesOnlyTheFailure()), table, endpoints(l.Endpoints), approvals(units), remarks,
 			l.plans(units, openLines), l.checks(units), l.teardowns()},
-		l.repairs(),
-		[]section{l.unchecked(), l.unchanged(units)},
+		l.lists(units),
 		l.later(phrase.Pending(l.run), "Already pending",
 			"This pull request does not cause these changes, and is not their review. The next deployment applies those that are not blocked."),
 		l.later(l.run.AfterLift, "On hold", "These changes are deployed only after the hold is lifted."),
 		l.later(l.run.NextPromotion, "Next promotion",
 			"Merging does not deploy or approve these changes. The next promotion brings them, and its own plan is their review."),
-		[]section{l.graph(), l.nextSteps(), l.teardownApproval(), l.footer()},
+		[]section{l.graph(), stepSection(l.nextSteps()), l.teardownApproval()},
 	)
-	return page{head: head + l.losses(units), where: l.where(), sections: sections}.render(l.Limit)
-}
-
-func (l layout) headline() string {
-	h := prose.Headline(l.run)
-	if n := l.Repaired; n > 0 && h.Mark == phrase.Settled {
-		h.Text = "Drift in " + codeSpan(shorten(l.run.Environment, 100)) + " was repaired: " + wording.Plural(n, "Unit was", "Units were") + " applied"
-	}
-	return h.String()
+	return page{head: head + l.losses(units), where: l.where(), sections: sections}
 }
 
 // namesOnlyTheFailure reports whether the head of the page is about a single failed Unit, and no other.
@@ -89,10 +88,11 @@ func (l layout) later(units []report.UnitResult, title, text string) []section {
 		return nil
 	}
 	l.Limit /= 2
+	l.groups = phrase.Grouping{Subject: phrase.Plan}
 	units = arrange(units)
 	intro := "\n#### " + title + "\n\n" + text + "\n" + l.losses(units)
-	return []section{{name: "warning", parts: []part{{intro, rankFailed}}},
-		l.errors(units, false), l.table(units), l.plans(units, 0), l.checks(units), l.unchanged(units)}
+	return append([]section{{name: "warning", parts: []part{{intro, rankFailed}}},
+		l.errors(units, false), l.table(units), l.plans(units, 0), l.checks(units)}, l.lists(units)...)
 }
 
 // approvals names the users who approved blocked Units.
@@ -103,40 +103,6 @@ func approvals(units []report.UnitResult) section {
 			text := fmt.Sprintf("- %s was approved by %s with %s.\n", codeSpan(u.Unit), codeSpan(u.Approver), codeSpan(u.Approval))
 			s.parts = append(s.parts, part{text, rankAttention})
 		}
-	}
-	return s
-}
-
-// unchanged folds the Units that do nothing into one line.
-func (l layout) unchanged(units []report.UnitResult) section {
-	var items []string
-	for _, u := range units {
-		leftOutOfCheck := l.subject == phrase.DriftCheck && phrase.IsUnchecked(u)
-		if l.hasRow(u) || leftOutOfCheck || l.isLeftOut(u) {
-			continue
-		}
-		item := codeSpan(shorten(u.Unit, 300))
-		if phrase.IsIdle(u) {
-			item += ": " + strings.TrimSuffix(l.effect(u)+"; "+prose.Because(u), "; ")
-		}
-		items = append(items, item)
-	}
-	if l.subject == phrase.DriftCheck {
-		return foldedList(wording.Plural(len(items), "Unit matches", "Units match")+" Git", "matching Unit", items)
-	}
-	return foldedList(wording.Plural(len(items), "Unit is", "Units are")+" unchanged", "unchanged Unit", items)
-}
-
-// isLeftOut reports whether the run did not apply a Unit's document. The headline and a warning name its service.
-func (l layout) isLeftOut(u report.UnitResult) bool {
-	return slices.ContainsFunc(l.run.LeftOut, func(service report.LeftOut) bool { return slices.Contains(service.Units, u.Unit) })
-}
-
-// foldedList returns a collapsed list. name is the noun for an item that does not fit.
-func foldedList(title, name string, items []string) section {
-	s := section{name: name, open: "\n<details><summary>" + title + "</summary>\n\n", close: "\n</details>\n"}
-	for _, item := range items {
-		s.parts = append(s.parts, part{"- " + item + "\n", rankUnchanged})
 	}
 	return s
 }
@@ -153,7 +119,7 @@ func (l layout) graph() section {
 }
 
 // footer names gitopsctr, and the commits and tools of the run.
-func (l layout) footer() section {
+func (l layout) footer() string {
 	run, site := l.run, l.site()
 	texts := []string{"gitopsctr"}
 	add := func(label, revision string) {
@@ -187,7 +153,7 @@ func (l layout) footer() section {
 	if run.Lineage != nil {
 		texts = append(texts, inline(run.Lineage.String()))
 	}
-	return section{name: "footer", parts: []part{{"\n<sub>" + strings.Join(texts, " · ") + "</sub>\n", rankRefs}}}
+	return "\n<sub>" + strings.Join(texts, " · ") + "</sub>\n"
 }
 
 // toolsOf lists the tools that the drivers reported.

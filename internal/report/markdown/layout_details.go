@@ -48,7 +48,7 @@ func (l layout) errors(units []report.UnitResult, unitIsKnown bool) section {
 func (l layout) errorText(u report.UnitResult) string {
 	text := u.Err
 	asksForApproval := u.NeededApproval != "" && strings.HasSuffix(text, u.NeededApproval)
-	if end := strings.LastIndexByte(text, '\n'); asksForApproval && end > 0 && l.subject == phrase.Deployment {
+	if end := strings.LastIndexByte(text, '\n'); asksForApproval && end > 0 && l.groups.Subject == phrase.Deployment {
 		text = text[:end]
 	}
 	if u.Action == "" { // no tool ran, so the message is ours
@@ -105,7 +105,7 @@ func (l layout) detailTitle(u report.UnitResult) string {
 		return "the change of its settings"
 	case u.PlanText == "" && l.lastFailure(u) != "":
 		return "its last run"
-	case phrase.IsScript(u) && l.subject == phrase.DriftCheck:
+	case phrase.IsScript(u) && l.groups.Subject == phrase.DriftCheck:
 		return "the output of its check"
 	}
 	return "the plan"
@@ -157,7 +157,7 @@ func showsDocument(u report.UnitResult) bool {
 
 // lastFailure describes a Unit's last unsuccessful run, or returns "". For a failure of this run, it only lists what is known to have changed.
 func (l layout) lastFailure(u report.UnitResult) string {
-	if u.LastFailure == nil || l.subject != phrase.Deployment {
+	if u.LastFailure == nil || l.groups.Subject != phrase.Deployment {
 		return ""
 	}
 	f := *u.LastFailure

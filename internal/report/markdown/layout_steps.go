@@ -45,18 +45,21 @@ func opensFence(line string) bool {
 	return strings.HasPrefix(line, "```") && !strings.Contains(strings.TrimLeft(line, "`"), "`")
 }
 
-// nextSteps says what the reader should do, one step on each line. A list would look like the content of the folded section above it.
-func (l layout) nextSteps() section {
-	var steps []string
+// nextSteps says what the reader should do.
+func (l layout) nextSteps() (steps []string) {
 	switch {
-	case l.subject == phrase.Plan:
+	case l.groups.Subject == phrase.Plan:
 		steps = l.planSteps()
-	case l.subject == phrase.DriftCheck:
+	case l.groups.Subject == phrase.DriftCheck:
 		steps = l.driftSteps()
 	case l.run.Operation != "status": // its overview has the advice
 		steps = l.deploymentSteps()
 	}
-	steps = append(steps, l.deletionSteps()...)
+	return append(steps, l.deletionSteps()...)
+}
+
+// stepSection has one step on each line. A list would look like the content of the folded section above it.
+func stepSection(steps []string) section {
 	s := section{name: "next step", open: "\n" + stepsMark + "\n\n"}
 	for _, step := range steps {
 		s.parts = append(s.parts, part{step + "\n", rankProblem})
@@ -77,8 +80,8 @@ func (l layout) planSteps() (steps []string) {
 	if count.Unplanned > 0 {
 		steps = append(steps, "Review the Units that are not planned with care: their changes are unknown and may be destructive.")
 	}
-	if slices.ContainsFunc(run.Units, usesLastValues) {
-		steps = append(steps, "Where a value is known after apply, the plan uses the current one. The new value may change or replace more.")
+	if warning := prose.OldValues(run); warning != "" {
+		steps = append(steps, warning)
 	}
 	if count.Teardown > count.Retaining && !l.WithoutMerge {
 		steps = append(steps, "A Unit that is already marked for deletion is destroyed by the next deployment, even without this merge.")
@@ -89,6 +92,9 @@ func (l layout) planSteps() (steps []string) {
 	blocked := slices.ContainsFunc(run.Problems, report.Problem.IsUnreviewed)
 	if mergeDeploys := !failed && !blocked && !l.WithoutMerge; mergeDeploys {
 		steps = append(steps, mergeStep(run)...)
+	}
+	if held := report.Matching(run, report.UnitResult.Held); len(held) > 0 {
+		steps = append(steps, "A hold stops the changes to "+prose.Names(held, 5)+". They are deployed only after it is lifted.")
 	}
 	if len(run.LeftOut) > 0 {
 		steps = append(steps, "The deployment leaves out "+codeSpan(shorten(report.ServicesLeftOut(run.LeftOut), 300))+"; the warnings above say why.")
@@ -103,15 +109,12 @@ func mergeStep(run report.Run) []string {
 	switch {
 	case toDeploy == 0:
 		return nil
+	case run.Gated:
+		return []string{"Merge to propose the deployment. This environment then needs a second review."}
 	case len(run.LeftOut) > 0, slices.ContainsFunc(run.Units, report.UnitResult.Held):
 		return []string{"Merge to deploy " + wording.Count(toDeploy, "Unit") + "."}
 	}
 	return []string{"Merge to deploy."}
-}
-
-// usesLastValues reports whether the Unit was planned with a producer's last known value in place of a future one.
-func usesLastValues(u report.UnitResult) bool {
-	return u.Approximate() && slices.ContainsFunc(u.Forecast.Awaited, func(a report.Awaited) bool { return !a.Unknown })
 }
 
 func (l layout) deploymentSteps() (steps []string) {
@@ -140,11 +143,26 @@ func (l layout) deploymentSteps() (steps []string) {
 		steps = append(steps, "This environment needs a second review. Merge the pull request that this run proposed.")
 	case l.run.Result == report.RunWaiting && !stuck:
 		steps = append(steps, "The next run retries the waiting Units.")
+	case l.run.Result == report.RunPublished && slices.Contains([]string{"lift-hold", "recover"}, l.run.Operation):
+		steps = append(steps, l.resumeStep())
 	}
 	if stuck {
 		steps = append(steps, "No run continues a Unit that needs recovery; its row says why."+l.inForm("recover", "releases the locks of ended runs"))
 	}
 	return steps
+}
+
+// resumeStep says how to deploy the work that a hold or a lock had stopped.
+func (l layout) resumeStep() string {
+	step := "This job deployed nothing. "
+	if slices.ContainsFunc(l.run.Problems, func(p report.Problem) bool { return p.Severity == report.Warning }) {
+		step += "First deal with the warnings above. "
+	}
+	if !l.Workflow.Generated {
+		return step + "The next push or `converge` starts a deployment."
+	}
+	return step + "To start the next deployment, also in the later stages, " + link("run the workflow", l.Workflow.URL) +
+		" for `all stages` with the operation `converge`."
 }
 
 // heldStep says how to release the changes that a run did not apply. The hold may be in an earlier environment, which its command names.
@@ -160,13 +178,28 @@ func (l layout) heldStep() string {
 // fixStep returns the remedy for a failed deployment. unfinished are the Units that may have changed something before they failed.
 func (l layout) fixStep(unfinished []string) string {
 	step := "Fix the cause in a new pull request, or " + link("run the job again", l.FullText) + "."
+	if l.run.Operation != "converge" { // a merge would not continue a rollback, a promotion or a reapply
+		step = "Fix the cause, and " + link("run the job again", l.FullText) + "."
+	}
 	if len(unfinished) > 0 {
-		step = prose.Names(unfinished, 5) + " may be partly applied. " + step
+		step = prose.Names(unfinished, 5) + " may be partly " + l.partly(unfinished) + ". " + step
+	}
+	if l.run.Operation == "rollback" {
+		step = "The earlier release is not fully restored. " + step
 	}
 	if slices.ContainsFunc(l.run.Units, phrase.IsDeployed) {
 		step += " The Units that succeeded are not repeated."
 	}
 	return step
+}
+
+// partly names the work that some failed Units have begun.
+func (l layout) partly(units []string) string {
+	applies := func(u report.UnitResult) bool { return u.Action != report.Destroy && slices.Contains(units, u.Unit) }
+	if slices.ContainsFunc(l.run.Units, applies) {
+		return "applied"
+	}
+	return "destroyed"
 }
 
 // deletionSteps says how to delete the Units whose documents were removed.
@@ -176,7 +209,7 @@ func (l layout) deletionSteps() (steps []string) {
 		return nil
 	}
 	when := "To delete "
-	if l.subject == phrase.Plan && !l.WithoutMerge {
+	if l.groups.Subject == phrase.Plan && !l.WithoutMerge {
 		when = "After the merge, to delete "
 	}
 	var commands, all []string

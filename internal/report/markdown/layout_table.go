@@ -27,7 +27,7 @@ type column struct {
 
 // table has a row for each Unit that does something.
 func (l layout) table(units []report.UnitResult) section {
-	return l.unitTable(l.rows(units), column{effectColumns[l.subject], l.effectCell}, column{"Because", l.because},
+	return l.unitTable(l.rows(units), column{effectColumns[l.groups.Subject], l.effectCell}, column{"Because", l.because},
 		column{"Drifted since", l.drift.age})
 }
 
@@ -75,22 +75,9 @@ func (l layout) rows(units []report.UnitResult) []report.UnitResult {
 	return slices.DeleteFunc(slices.Clone(units), func(u report.UnitResult) bool { return !l.hasRow(u) })
 }
 
-// hasRow reports whether a Unit does something, or needs something done.
-func (l layout) hasRow(u report.UnitResult) bool {
-	switch {
-	case l.subject == phrase.DriftCheck:
-		return u.Outcome == report.Drifted
-	case phrase.IsRemoved(u), u.Teardown():
-		return true
-	case u.Outcome == report.Unchanged:
-		return l.subject == phrase.Deployment && u.Shown() == report.StillReady
-	}
-	return !phrase.IsIdle(u)
-}
-
 func (l layout) effect(u report.UnitResult) string {
-	if l.subject == phrase.Deployment {
-		return cell.Result(u)
+	if l.groups.Subject == phrase.Deployment {
+		return cell.Result(u, l.groups.Of(u))
 	}
 	return phrase.Will(u)
 }
@@ -98,10 +85,13 @@ func (l layout) effect(u report.UnitResult) string {
 // because returns the reason in a Unit's row. A new release is the whole reason why a Unit was applied.
 func (l layout) because(u report.UnitResult) string {
 	reason := cell.Because(u)
-	if l.subject != phrase.Deployment || u.Release.String() == "" {
+	if l.groups.Subject != phrase.Deployment || u.Release.String() == "" {
 		return reason
 	}
 	release := "new release " + l.site().release(u.Release)
+	if l.run.Operation == "rollback" {
+		release = "back to " + l.site().release(u.Release)
+	}
 	if u.Outcome == report.Applied && u.State != report.Wait && !u.Deferred {
 		return release
 	}

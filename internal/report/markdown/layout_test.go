@@ -76,7 +76,7 @@ func TestOpenPlans(t *testing.T) {
 
 func TestEarlierFailureOfAScriptIsNoUpdate(t *testing.T) {
 	t.Parallel()
-	got := Summary(report.Run{Operation: "status", Environment: "dev", Units: []report.UnitResult{{Unit: "migrate", Outcome: report.Unchanged,
+	got := summaryOf(report.Run{Operation: "status", Environment: "dev", Units: []report.UnitResult{{Unit: "migrate", Outcome: report.Unchanged,
 		State: report.Ready, LastFailure: &report.Failure{Operation: "apply", Outcome: "failed", Dirty: true, Planned: "1 to update"}}}}, Options{})
 	if !strings.Contains(got, "Changed: unknown") || strings.Contains(got, "to update") {
 		t.Errorf("want the failure without a count, got:\n%s", got)
@@ -88,7 +88,7 @@ func TestOnlyAHoldIsLifted(t *testing.T) {
 	t.Parallel()
 	for _, onHold := range []bool{true, false} {
 		run := report.Run{Operation: "converge", Environment: "prod", Result: report.RunHeld, LeftOut: []report.LeftOut{{Service: "a", OnHold: onHold}}}
-		if got := Summary(run, Options{Workflow: Workflow{Generated: true}}); strings.Contains(got, "lift-hold") != onHold {
+		if got := summaryOf(run, Options{Workflow: Workflow{Generated: true}}); strings.Contains(got, "lift-hold") != onHold {
 			t.Errorf("on hold is %v, but the summary is:\n%s", onHold, got)
 		}
 	}
@@ -97,7 +97,7 @@ func TestOnlyAHoldIsLifted(t *testing.T) {
 func TestErrorBelowTheLossOfAnotherUnitNamesItsOwn(t *testing.T) {
 	t.Parallel()
 	replaced := driver.Changes{Replace: 1, Resources: []driver.ResourceChange{{Address: "disk", Action: "replace", ForcedBy: "zone"}}}
-	got := Summary(report.Run{Operation: "converge", Environment: "dev", Result: report.RunFailed, Units: []report.UnitResult{
+	got := summaryOf(report.Run{Operation: "converge", Environment: "dev", Result: report.RunFailed, Units: []report.UnitResult{
 		{Unit: "db", Outcome: report.Applied, Changes: replaced}, {Unit: "migrate", Outcome: report.Failed, Err: "no table"}}}, Options{})
 	if want := "> `db` replaced `disk`, because `zone` changed.\n\n<details open><summary><code>migrate</code>: the error"; !strings.Contains(got, want) {
 		t.Errorf("want %q in:\n%s", want, got)

@@ -10,8 +10,8 @@ import (
 )
 
 // Overview renders the table of Units by environment for a job summary. Rows with flags are omitted last.
-func Overview(overview report.Overview, now time.Time, o Options) string {
-	p := page{head: "## Status\n"}
+func Overview(overview report.Overview, now time.Time, o Options) Topic {
+	var p page
 	for _, grid := range overview.WithLeftOutBehind().Grids(report.GridColumns) {
 		p.sections = append(p.sections, gridSection(grid, now, o.site()))
 	}
@@ -24,12 +24,12 @@ func Overview(overview report.Overview, now time.Time, o Options) string {
 		remarks.parts = append(remarks.parts, part{text, rankWaiting})
 	}
 	p.sections = append(p.sections, remarks, advice(overview))
-	return p.render(o.limit(SummaryLimit))
+	return newTopic("", "Status of each Unit", p, o.limit(SummaryLimit))
 }
 
 // advice lists the next step of each environment, with the reasons of the Units that need an operator.
 func advice(overview report.Overview) section {
-	s := section{name: "next step", open: "\n### Next steps\n\n"}
+	s := section{name: "next step", open: "\n#### Next steps\n\n"}
 	for _, e := range overview {
 		if step := e.NextStep(); step != "" {
 			s.parts = append(s.parts, part{"- " + inline(e.Name) + ": " + codeSpan(shorten(step, 2000)) + "\n", rankAttention})

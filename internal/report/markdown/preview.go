@@ -4,6 +4,7 @@ import (
 	"regexp"
 
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/phrase"
 )
 
 // linkable matches the URLs that cannot end an autolink or a table cell.
@@ -13,13 +14,15 @@ var linkable = regexp.MustCompile(`^https?://[\w.:/%~+-]+$`)
 func Preview(run report.Run, o Options) string {
 	l := newLayout(run, o, CommentLimit)
 	l.run.SourceRevision = o.Head // the deployed commit is often made by the job
-	return page{head: "### " + PreviewHeadline(run) + "\n", where: o.where(), sections: []section{endpoints(o.Endpoints), l.footer()}}.render(l.Limit)
+	return l.render(previewHeadline(run), page{where: o.where(), sections: []section{endpoints(o.Endpoints)}})
 }
 
 // PreviewHeadline returns the first line of a Preview.
-func PreviewHeadline(run report.Run) string {
+func PreviewHeadline(run report.Run) string { return previewHeadline(run).String() }
+
+func previewHeadline(run report.Run) phrase.Headline {
 	run.Operation = "preview"
-	return Headline(run)
+	return prose.Headline(run)
 }
 
 // endpoints lists the URLs of a preview.

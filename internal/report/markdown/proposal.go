@@ -45,9 +45,11 @@ func ProposalBody(p report.Proposal) string {
 	return page{head: head.String(), sections: []section{rows, diffs, next}, where: "See the commit."}.render(proposalLimit)
 }
 
+const changesHeading = "\n### What changes\n"
+
 // proposedChanges returns the table of changed Units and their folded diffs.
 func proposedChanges(units []report.ProposedUnit) (rows, diffs section) {
-	rows = section{name: "unit", open: "\n### What changes\n\n| Unit | Change | Why |\n| --- | --- | --- |\n"}
+	rows = section{name: "unit", open: changesHeading + "\n| Unit | Change | Why |\n| --- | --- | --- |\n"}
 	byLevel := slices.ContainsFunc(units, func(u report.ProposedUnit) bool { return u.Level > 0 })
 	if byLevel {
 		rows.open = "\n### What changes, level by level\n\n| Level | Unit | Change | Why |\n| --- | --- | --- | --- |\n"

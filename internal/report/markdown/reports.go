@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/phrase"
@@ -34,8 +35,6 @@ type Options struct {
 	Untrusted bool
 	// WithoutMerge marks a plan that no merge deploys, such as that of a promotion or a rollback.
 	WithoutMerge bool
-	// Repaired counts the Units that a drift repair applied, if the page is about that repair or about the check after it.
-	Repaired int
 	// Graph is the Mermaid text of the Units' dependency graph, "" for none. GraphSize is how many Units it shows, 0 for all of the run.
 	Graph     string
 	GraphSize int
@@ -54,21 +53,28 @@ type Workflow struct {
 
 // Comment renders a run for a pull request. External text is escaped and cannot mention users. The result fits the limit, lists the
 // omitted parts and always counts the destroyed resources.
-func Comment(run report.Run, o Options) string { return newLayout(run, o, CommentLimit).render() }
+func Comment(run report.Run, o Options) string {
+	l := newLayout(run, o, CommentLimit)
+	return l.render(prose.Headline(run), l.page())
+}
 
-// Summary renders a run as a job summary. It differs from a Comment only in its default limit.
-func Summary(run report.Run, o Options) string { return newLayout(run, o, SummaryLimit).render() }
+// Outcome renders a deployment for a pull request that was merged at a time, which is zero if it is unknown.
+func Outcome(run report.Run, merged time.Time, o Options) string {
+	l := newLayout(withoutToolOutput(run), o, CommentLimit)
+	l.groups.Merge = &merged
+	return l.render(prose.Headline(run), l.page())
+}
 
-// Outcome renders a deployment for a merged pull request. It omits the output of the tools that changed something: the plan is in the same
-// comment, and the runner masks a job's secrets only in its log and its summary.
-func Outcome(run report.Run, o Options) string {
+// withoutToolOutput removes the output of the tools that changed something. The runner masks a job's secrets only in its log and its
+// summary, not in comments and issues.
+func withoutToolOutput(run report.Run) report.Run {
 	run.Units = slices.Clone(run.Units)
 	for i, u := range run.Units {
 		if phrase.IsDeployed(u) || (u.Outcome == report.Failed && !u.Blocked) {
 			run.Units[i].PlanText = ""
 		}
 	}
-	return Comment(run, o)
+	return run
 }
 
 // Headline returns the first line of a run's page, without the markup of a heading.

@@ -3,7 +3,6 @@ package markdown
 import (
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/phrase"
 )
@@ -20,22 +19,20 @@ type StagePlan struct {
 
 // NextStage renders the commit and the Units that the next stage deploys, for its approvers. plans has a documents-only plan
 // for each environment of the stage that has work to do.
-func NextStage(commit string, plans []StagePlan, o Options) string {
+func NextStage(commit string, plans []StagePlan, o Options) (topics []Topic) {
 	subject := "the published documents as they are"
 	if commit != "" {
 		subject = "commit " + o.site().commitLink(commit)
 	}
 	o.Limit = nextStageLimit / max(1, len(plans))
-	var sections []section
 	for _, plan := range plans {
-		l := layout{Options: o, run: plan.Run, subject: phrase.Plan}
-		head := heading(phrase.Waiting, "Next: deployment to "+codeSpan(plan.Environment)) + l.losses(plan.Units) +
-			"\nThe next job deploys " + subject + ". This list compares documents and source files; no plan has run.\n"
+		l := layout{Options: o, run: plan.Run, groups: phrase.Grouping{Subject: phrase.Plan}}
+		head := l.losses(plan.Units) + "\nThe next job deploys " + subject + ". This list compares documents and source files; no plan has run.\n"
 		risks, remarks := l.problems()
-		sections = append(sections, section{name: "environment", open: "\n", parts: []part{{head, rankFailed}}},
-			risks, l.pendingUnits(plan.Warnings), remarks)
+		body := page{head: head, sections: []section{risks, l.pendingUnits(plan.Warnings), remarks}}
+		topics = append(topics, newTopic(phrase.Waiting, "Next: deployment to "+codeSpan(plan.Environment), body, o.Limit))
 	}
-	return page{sections: sections}.render(nextStageLimit-1) + "\n"
+	return topics
 }
 
 // pendingUnits lists the Units that a converge would run, wait for or tear down, with their warnings.
@@ -73,7 +70,26 @@ func pendingAction(u report.UnitResult) string {
 	return ""
 }
 
-// Declined renders the summary of a deployment that did not start.
-func Declined(environment string, reason report.Problem) string {
-	return heading(phrase.Failed, "Deployment to "+codeSpan(environment)+" was declined") + "\n" + inline(wording.Capitalize(reason.String())) + "\n"
+// Declined is the topic of a deployment that did not start.
+func Declined(environment string, reason report.Problem) Topic {
+	return problemTopic(markOf(reason), "Deployment to "+codeSpan(environment)+" was declined", reason)
+}
+
+const stagesStopped = "Later stages are stopped"
+
+// StagesStopped says why a job starts no later stage.
+func StagesStopped(reason report.Problem) Topic {
+	return problemTopic(markOf(reason), stagesStopped, reason)
+}
+
+// UpToDate is the topic of a run that has no stage to start.
+func UpToDate() Topic {
+	return problemTopic(phrase.Settled, "There is nothing to do: every environment of the workflow is up to date")
+}
+
+func markOf(reason report.Problem) phrase.Mark {
+	if reason.Severity == report.Error {
+		return phrase.Failed
+	}
+	return phrase.Waiting
 }

@@ -16,8 +16,8 @@ func TestNextStageFitsAndKeepsTeardowns(t *testing.T) {
 	run.Units = append(run.Units, report.UnitResult{Unit: "idle", Outcome: report.Unchanged},
 		report.UnitResult{Unit: "db", Outcome: report.Planned, Forecast: &report.Forecast{Teardown: true}})
 
-	got := NextStage(commit, []StagePlan{{Run: run}, {Run: report.Run{Environment: "dr", Result: report.RunFailed}}},
-		Options{ServerURL: "https://forge.test", Repository: "o/r"})
+	got := JobSummary(Options{}, NextStage(commit, []StagePlan{{Run: run}, {Run: report.Run{Environment: "dr", Result: report.RunFailed}}},
+		Options{ServerURL: "https://forge.test", Repository: "o/r"})...)
 
 	for _, want := range []string{"Next: deployment to `prod`", "https://forge.test/o/r/commit/" + commit, "> `db` is deleted", "`db` | **tear down**",
 		"Next: deployment to `dr`", "could not be compared"} {

@@ -18,7 +18,7 @@ import (
 func TestSummaryGraphSizes(t *testing.T) {
 	t.Parallel()
 	for nodes, want := range map[int]bool{largestGraph: true, largestGraph + 1: false} {
-		if got := strings.Contains(Summary(reporttest.CleanRun(nodes), Options{Graph: "graph LR"}), "```mermaid"); got != want {
+		if got := strings.Contains(summaryOf(reporttest.CleanRun(nodes), Options{Graph: "graph LR"}), "```mermaid"); got != want {
 			t.Errorf("%d Units: want graph %v, got %v", nodes, want, got)
 		}
 	}
@@ -32,7 +32,7 @@ func TestSummaryEscapesForeignText(t *testing.T) {
 		run.Units[0].SourceDir, run.Units[0].Position.File, run.Units[0].Tool = hostile, hostile, hostile
 		run.Units[1].DeleteWith, run.Units[1].LastFailure = hostile, &report.Failure{Step: hostile, RunURL: hostile}
 		run.Problems[0].Fix = "run gitopsctr status -e " + hostile
-		checkForeign(t, Summary(run, Options{ServerURL: "https://git.example", Repository: "a)b/c|d", Checkout: reporttest.RevA}))
+		checkForeign(t, summaryOf(run, Options{ServerURL: "https://git.example", Repository: "a)b/c|d", Checkout: reporttest.RevA}))
 	}
 }
 
@@ -44,7 +44,7 @@ func TestSummarySaysWhatItLeavesOut(t *testing.T) {
 	}
 	run.Units = append(run.Units, report.UnitResult{Unit: "gone", Outcome: report.Destroyed, Action: report.Destroy},
 		report.UnitResult{Unit: "z", Outcome: report.Failed, Err: "cause\n" + strings.Repeat("x", 5000)})
-	got := Summary(run, Options{Limit: 2500})
+	got := summaryOf(run, Options{Limit: 2500})
 	for _, want := range []string{"| `z` | **failed** | cause |\n| `gone` | **deleted** |", "xxx", "Fix the cause", "_Omitted to fit the size limit: "} {
 		if !strings.Contains(got, want) {
 			t.Errorf("want %q in:\n%s", want, got)
@@ -55,7 +55,7 @@ func TestSummarySaysWhatItLeavesOut(t *testing.T) {
 func TestSummaryWithoutLinks(t *testing.T) {
 	t.Parallel()
 	for _, server := range []string{"", "javascript:alert(1)", "https://user:secret@git.example", "://", "git.example"} {
-		got := Summary(reporttest.ConvergeRun(), Options{ServerURL: server, Repository: "acme/shop"})
+		got := summaryOf(reporttest.ConvergeRun(), Options{ServerURL: server, Repository: "acme/shop"})
 		if strings.Contains(got, "](") || strings.Contains(got, "secret") {
 			t.Errorf("server %q makes links:\n%s", server, got)
 		}
@@ -79,7 +79,7 @@ func TestSummaryKeepsToItsLimit(t *testing.T) {
 			run.Problems = append(run.Problems, report.Problem{Severity: report.Error, Message: text(200)})
 		}
 		limit := 60_000 + random.IntN(300_000)
-		got := Summary(run, Options{ServerURL: "https://git.example", Repository: "a/b", Graph: text(1000), Limit: limit})
+		got := summaryOf(run, Options{ServerURL: "https://git.example", Repository: "a/b", Graph: text(1000), Limit: limit})
 		if len(got) > limit {
 			t.Errorf("%d bytes, limit %d", len(got), limit)
 		}
@@ -122,7 +122,7 @@ func TestLineageIsReported(t *testing.T) {
 	t.Parallel()
 	run := report.Run{Operation: "converge", Environment: "staging", Result: report.RunClean, Lineage: &report.Lineage{Environment: "staging", Source: "dev",
 		SourceRevision: reporttest.RevA, SpecificationRevision: reporttest.RevB, SourceHead: reporttest.RevB, Behind: 3}}
-	if got, want := Summary(run, Options{}), " · staging was promoted from dev at aaaaaaaaaaaa (documents of bbbbbbbbbbbb); dev is 3 commits ahead of that</sub>"; !strings.Contains(strings.ReplaceAll(got, `\`, ""), want) {
+	if got, want := summaryOf(run, Options{}), " · staging was promoted from dev at aaaaaaaaaaaa (documents of bbbbbbbbbbbb); dev is 3 commits ahead of that</sub>"; !strings.Contains(strings.ReplaceAll(got, `\`, ""), want) {
 		t.Errorf("the summary does not contain %q:\n%s", want, got)
 	}
 	var out bytes.Buffer
@@ -142,3 +142,5 @@ func TestLineageIsReported(t *testing.T) {
 		t.Errorf("the JSON does not contain\n%s\nbut is\n%s", want, out.String())
 	}
 }
+
+func summaryOf(run report.Run, o Options) string { return JobSummary(o, Result(run, o)) }

@@ -42,37 +42,27 @@ func resourceChanges(c driver.Changes, verb func(action) string) (parts []string
 	return parts
 }
 
+// futures has the words of Will for the groups that need no more.
+var futures = map[Group]string{
+	Blocked: "be blocked", Failing: "fail", Skipped: "be skipped", Deleted: "be deleted", Unplanned: "run; not planned", Waits: "wait",
+	Removed: "stay deployed", Idle: "run without changes",
+}
+
 // Will completes the sentence "The Unit will …" for a plan, and "A repair would …" for drift.
 func Will(u report.UnitResult) string {
-	switch {
-	case u.Outcome == report.Failed && u.Blocked:
-		return "be blocked"
-	case u.Outcome == report.Failed:
-		return "fail"
-	case u.Outcome == report.Skipped:
-		return "be skipped"
-	case u.Teardown() && u.Forecast.Remade:
+	switch group := (Grouping{Subject: Plan}).Of(u); {
+	case group == Deleted && u.Teardown() && u.Forecast.Remade:
 		return "be deleted and recreated"
-	case u.Teardown():
-		return "be deleted"
-	case u.Unplanned():
-		return "run; not planned"
-	case u.Outcome == report.Waiting:
-		return "wait"
-	case IsRemoved(u):
-		return "stay deployed"
+	case futures[group] != "":
+		return futures[group]
 	case HidesEffects(u):
 		return "run; effects not shown"
 	case IsScript(u):
 		return "run the script"
-	case IsIdle(u):
-		return "run without changes"
+	case group == MayChange:
+		return "perhaps " + plannedChanges(u) + u.RefreshNote()
 	}
-	text := plannedChanges(u)
-	if IsUncertain(u) || (u.Changes.Unrefreshed && !u.Changes.Any()) {
-		text = "perhaps " + text
-	}
-	return text + u.RefreshNote()
+	return plannedChanges(u) + u.RefreshNote()
 }
 
 func plannedChanges(u report.UnitResult) string {
@@ -87,27 +77,23 @@ func plannedChanges(u report.UnitResult) string {
 	return "change"
 }
 
-// Result says what a deployment did with the Unit.
-func (s Style) Result(u report.UnitResult) string {
-	switch shown := u.Shown(); {
-	case shown == report.Failed && u.Blocked:
-		return "blocked"
-	case shown == report.Stuck:
-		return "needs recovery"
-	case shown == report.Waiting:
-		return "waits"
-	case shown == report.Destroyed:
-		return "deleted"
-	case IsRemoved(u):
-		return "stays deployed"
-	case shown == report.StillReady:
-		return "not deployed yet"
-	case shown != report.Applied:
-		return s.Text(string(shown))
+// results has the words of Result for the groups that need no more.
+var results = map[Group]string{
+	Blocked: "blocked", NeedsRecovery: "needs recovery", Waits: "waits", Deleted: "deleted", Removed: "stays deployed",
+	NotDeployed: "not deployed yet", Unlocked: "unlocked",
+}
+
+// Result says what a deployment did with a Unit of a group.
+func (s Style) Result(u report.UnitResult, group Group) string {
+	switch {
+	case results[group] != "":
+		return results[group]
+	case u.Outcome != report.Applied:
+		return s.Text(string(u.Shown()))
 	case IsScript(u):
 		return "ran"
 	case !u.Changes.Any():
-		return "ran without changes" + u.RefreshNote()
+		return "applied; no resource changed" + u.RefreshNote()
 	}
 	parts := resourceChanges(u.Changes, past)
 	if outputs := s.changedOutputs(u.Changes); outputs != "" {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -15,7 +16,7 @@ type Headline struct {
 	Text string
 }
 
-func (h Headline) String() string { return string(h.Mark) + " " + h.Text }
+func (h Headline) String() string { return strings.TrimPrefix(string(h.Mark)+" "+h.Text, " ") }
 
 // A Mark is the symbol that starts a Headline.
 type Mark string
@@ -31,6 +32,12 @@ const (
 	Settled Mark = "✅"
 )
 
+// Outranks reports whether a mark needs more attention than another.
+func (m Mark) Outranks(other Mark) bool {
+	urgency := []Mark{Settled, Changes, Waiting, Risky, Failed}
+	return slices.Index(urgency, m) > slices.Index(urgency, other)
+}
+
 // namedFailures limits the Units that a headline names.
 const namedFailures = 3
 
@@ -40,37 +47,42 @@ func (s Style) Headline(run report.Run) Headline {
 	case run.Operation == "validate":
 		return s.validation(run)
 	case SubjectOf(run) == DriftCheck:
-		return s.driftHeadline(run)
+		return s.driftHeadline(run, len(run.Units))
 	case SubjectOf(run) == Plan:
 		return s.planHeadline(run)
 	}
 	return s.deploymentHeadline(run)
 }
 
-// titles name the operations other than plan and verify, with the preposition for their environment.
+// titles name the operations of the Action and of the form, with the preposition for their environment.
 var titles = map[string]struct{ noun, preposition string }{
-	"converge":  {"Deployment", "to"},
-	"reconcile": {"Deployment", "to"},
-	"apply":     {"Update", "of"},
-	"promote":   {"Promotion", "to"},
-	"rollback":  {"Rollback", "of"},
-	"delete":    {"Deletion", "in"},
-	"hold":      {"Hold", "on"},
-	"lift-hold": {"Lifting the hold", "on"},
-	"recover":   {"Recovery", "of"},
-	"status":    {"Status", "of"},
+	"converge":       {"Deployment", "to"},
+	"reconcile":      {"Deployment", "to"},
+	"apply":          {"Update", "of"},
+	"promote":        {"Promotion", "to"},
+	"rollback":       {"Rollback", "of"},
+	"delete":         {"Deletion", "in"},
+	"delete-removed": {"Deletion", "in"},
+	"reapply":        {"Deployment", "to"},
+	"plan":           {"Plan", "for"},
+	"plan-promotion": {"Plan", "for"},
+	"verify":         {"Drift check", "of"},
+	"hold":           {"Hold", "on"},
+	"lift-hold":      {"Lifting the hold", "on"},
+	"recover":        {"Recovery", "of"},
+	"status":         {"Status", "of"},
 }
 
-// title names the run's operation and its environment, if it has one.
-func (s Style) title(run report.Run) string {
-	title, known := titles[run.Operation]
+// Title names an operation and its environment, if it has one.
+func (s Style) Title(operation, environment string) string {
+	title, known := titles[operation]
 	if !known {
-		title.noun, title.preposition = s.Text(wording.Capitalize(run.Operation)), "in"
+		title.noun, title.preposition = s.Text(wording.Capitalize(clip(operation, longestName))), "in"
 	}
-	if run.Environment == "" {
+	if environment == "" {
 		return title.noun
 	}
-	return title.noun + " " + title.preposition + " " + s.name(run.Environment)
+	return title.noun + " " + title.preposition + " " + s.name(environment)
 }
 
 // detailed appends the details to a statement, if there are any.
@@ -100,16 +112,18 @@ func (s Style) validation(run report.Run) Headline {
 	return Headline{Settled, documents + " are valid"}
 }
 
-func (s Style) driftHeadline(run report.Run) Headline {
+// driftHeadline returns the outcome of a drift check that covered a number of Units. The run may have only some of them.
+func (s Style) driftHeadline(run report.Run, all int) Headline {
 	environment := s.name(run.Environment)
-	drifted, matching := len(report.Named(run, report.Drifted)), len(report.Named(run, report.Verified))
+	n := Grouping{Subject: DriftCheck}.census(run.Units)
+	drifted := n[Drifted]
 	var gaps clauses
-	gaps.count(len(run.Units)-drifted-matching, "Unit was not checked", "Units were not checked")
+	gaps.count(n[Unchecked], "Unit was not checked", "Units were not checked")
 	var found clauses
 	switch {
 	case drifted > 0:
 		one, many := "Unit differs from Git", "Units differ from Git"
-		if all := len(run.Units); drifted < all {
+		if drifted < all {
 			one, many = fmt.Sprintf("of %d Units differs from Git", all), fmt.Sprintf("of %d %s", all, many)
 		}
 		found.count(drifted, one, many)
@@ -117,7 +131,7 @@ func (s Style) driftHeadline(run report.Run) Headline {
 	case hasFailed(run):
 		return Headline{Failed, s.failure("Drift check of "+environment, run)}
 	}
-	found.count(matching, "Unit matches Git", "Units match Git")
+	found.count(n[Matching], "Unit matches Git", "Units match Git")
 	if len(gaps) > 0 {
 		return Headline{Waiting, detailed("Drift check of "+environment+" is incomplete", append(found, gaps...).String())}
 	}
@@ -125,11 +139,11 @@ func (s Style) driftHeadline(run report.Run) Headline {
 }
 
 func (s Style) deploymentHeadline(run report.Run) Headline {
-	title := s.title(run)
-	done, left := accomplished(run.Units), remaining(run.Units)
+	title := s.Title(run.Operation, run.Environment)
+	done, left := accomplished(run), remaining(run)
 	all := slices.Concat(done, left).String()
 	failed := report.Named(run, report.Failed)
-	onlyBlocked := len(failed) > 0 && countUnits(run.Units, func(u report.UnitResult) bool { return u.Blocked }) == len(failed)
+	onlyBlocked := len(failed) > 0 && GroupingOf(run).census(run.Units)[Failing] == 0
 	switch {
 	case onlyBlocked:
 		return Headline{Failed, detailed(title+" is blocked", s.Names(failed, namedFailures))}
@@ -168,25 +182,19 @@ func (s Style) held(title string, run report.Run, details clauses) string {
 }
 
 // accomplished counts the Units that a deployment changed, and the resources that they lost.
-func accomplished(units []report.UnitResult) (c clauses) {
-	var applied, idle, deleted int
-	var lost report.Losses
-	for _, u := range units {
-		switch {
-		case u.Outcome == report.Destroyed:
-			deleted++
-		case IsIdle(u):
-			idle++
-		case u.Outcome == report.Applied:
-			applied++
-			lost.Destroy += u.Changes.Destroy
-			lost.Replace += u.Changes.Replace
-		}
-	}
-	c.count(applied, "Unit was applied", "Units were applied")
-	c.count(deleted, "Unit was deleted", "Units were deleted")
+func accomplished(run report.Run) (c clauses) {
+	grouping := GroupingOf(run)
+	n := grouping.census(run.Units)
+	c.count(n[Applied], "Unit was applied", "Units were applied")
+	c.count(n[Deleted], "Unit was deleted", "Units were deleted")
+	c.count(n[Unlocked], "Unit was unlocked", "Units were unlocked")
 	if len(c) == 0 {
-		c.count(idle, "Unit ran without changes", "Units ran without changes")
+		c.count(n[Idle], "Unit ran without changes", "Units ran without changes")
+	}
+	var lost report.Losses
+	for _, u := range grouping.In(run.Units, Applied) {
+		lost.Destroy += u.Changes.Destroy
+		lost.Replace += u.Changes.Replace
 	}
 	c.count(lost.Destroy, "resource was destroyed", "resources were destroyed")
 	c.count(lost.Replace, "resource was replaced", "resources were replaced")
@@ -194,20 +202,18 @@ func accomplished(units []report.UnitResult) (c clauses) {
 }
 
 // remaining counts the Units that a later run must deploy.
-func remaining(units []report.UnitResult) (c clauses) {
-	shown := func(outcomes ...report.Outcome) int {
-		return countUnits(units, func(u report.UnitResult) bool { return slices.Contains(outcomes, u.Shown()) })
-	}
-	c.count(shown(report.Stuck), "Unit needs recovery", "Units need recovery")
-	c.count(shown(report.Waiting), "Unit waits", "Units wait")
-	c.count(shown(report.StillReady, report.Skipped), "Unit is not deployed yet", "Units are not deployed yet")
+func remaining(run report.Run) (c clauses) {
+	n := GroupingOf(run).census(run.Units)
+	c.count(n[NeedsRecovery], "Unit needs recovery", "Units need recovery")
+	c.count(n[Waits], "Unit waits", "Units wait")
+	c.count(n[NotDeployed]+n[Skipped], "Unit is not deployed yet", "Units are not deployed yet")
 	return c
 }
 
 // withRemoved adds the Units whose documents were removed to the details of a headline.
 func withRemoved(details string, units []report.UnitResult) string {
 	var removed clauses
-	removed.count(countUnits(units, IsRemoved), "removed Unit stays deployed", "removed Units stay deployed")
+	removed.count(Grouping{}.census(units)[Removed], "removed Unit stays deployed", "removed Units stay deployed")
 	if len(removed) == 0 {
 		return details
 	}
@@ -260,39 +266,20 @@ func later(label string, units []report.UnitResult) string {
 
 // plannedWork counts the Units that a plan would run, apart from deletions.
 func plannedWork(units []report.UnitResult) (c clauses) {
-	var failing, changing, scripts, uncertain, unplanned, waiting, idle int
-	for _, u := range units {
-		switch {
-		case u.Outcome == report.Failed, u.Outcome == report.Skipped:
-			failing++
-		case u.Teardown():
-		case u.Unplanned():
-			unplanned++
-		case u.Outcome == report.Waiting:
-			waiting++
-		case u.Outcome != report.Planned:
-		case IsScript(u):
-			scripts++
-		case IsIdle(u):
-			idle++
-		case IsUncertain(u), u.Changes.Unrefreshed && !u.Changes.Any():
-			uncertain++
-		default:
-			changing++
-		}
-	}
-	c.count(failing, "Unit has no valid plan", "Units have no valid plan")
+	n := Grouping{Subject: Plan}.census(units)
+	changing, uncertain := n[Changing], n[MayChange]
+	c.count(n[Failing]+n[Blocked]+n[Skipped], "Unit has no valid plan", "Units have no valid plan")
 	if changing > 0 && uncertain > 0 {
 		c = append(c, fmt.Sprintf("up to %d Units change", changing+uncertain))
 	} else {
 		c.count(changing, "Unit changes", "Units change")
 		c.count(uncertain, "Unit may change", "Units may change")
 	}
-	c.count(scripts, "script will run", "scripts will run")
-	c.count(unplanned, "Unit is not planned", "Units are not planned")
-	c.count(waiting, "Unit waits", "Units wait")
+	c.count(n[RunsScript], "script will run", "scripts will run")
+	c.count(n[Unplanned], "Unit is not planned", "Units are not planned")
+	c.count(n[Waits], "Unit waits", "Units wait")
 	if len(c) == 0 {
-		c.count(idle, "Unit runs without changes", "Units run without changes")
+		c.count(n[Idle], "Unit runs without changes", "Units run without changes")
 	}
 	return c
 }
@@ -300,7 +287,7 @@ func plannedWork(units []report.UnitResult) (c clauses) {
 // plannedLosses counts the Units that a plan deletes, and the resources that the other Units lose.
 func plannedLosses(units []report.UnitResult) (c clauses) {
 	n := report.CountPlan(report.Run{Units: units})
-	c.count(n.Teardown, "Unit is deleted", "Units are deleted")
+	c.count(Grouping{Subject: Plan}.census(units)[Deleted], "Unit is deleted", "Units are deleted")
 	c.count(n.Certain.Destroy, "resource is destroyed", "resources are destroyed")
 	c.count(n.Certain.Replace, "resource is replaced", "resources are replaced")
 	c.count(n.Certain.Forget, "resource is no longer managed", "resources are no longer managed")

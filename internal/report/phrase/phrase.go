@@ -85,12 +85,3 @@ func (c clauses) String() string {
 	}
 	return strings.Join(c[:last], ", ") + ", and " + c[last]
 }
-
-func countUnits(units []report.UnitResult, matches func(report.UnitResult) bool) (n int) {
-	for _, u := range units {
-		if matches(u) {
-			n++
-		}
-	}
-	return n
-}

@@ -48,8 +48,3 @@ func IsIdle(u report.UnitResult) bool {
 
 // IsRemoved reports whether the Unit only stays deployed although its document was removed.
 func IsRemoved(u report.UnitResult) bool { return u.DeleteWith != "" && u.Outcome == report.Unchanged }
-
-// IsUnchecked reports whether a drift check has left the Unit out.
-func IsUnchecked(u report.UnitResult) bool {
-	return !slices.Contains([]report.Outcome{report.Verified, report.Drifted, report.Failed}, u.Outcome)
-}

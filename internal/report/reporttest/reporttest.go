@@ -1,4 +1,4 @@
-// Package reporttest has sample runs for the tests of the renderers.
+// Package reporttest has sample runs for the tests of the renderers, and reads the pages that they render.
 package reporttest
 
 import (

@@ -1,0 +1,60 @@
+package action
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+)
+
+// inWorkflow reports whether the step belongs to a job of the generated workflow that routes or deploys.
+func (s *step) inWorkflow() bool {
+	op := params.Operation(s.gh.GetInput("operation"))
+	return op == params.Route || op == params.Deliver
+}
+
+// usesForm reports whether the user has started the step with the form, and so can set neither inputs nor flags.
+func (s *step) usesForm() bool { return s.inWorkflow() && len(s.event.Form) > 0 }
+
+// problemsOf describes an error in the words of the form, if the step has one.
+func (s *step) problemsOf(err error) []report.Problem {
+	problems := problemsOf(err)
+	if !s.usesForm() {
+		return problems
+	}
+	for i, p := range problems {
+		problems[i].Message, problems[i].Fix = s.event.Form.reword(p.Message), s.event.Form.reword(p.Fix)
+	}
+	return problems
+}
+
+// fieldsByOption maps the inputs and flags that the form sets to its fields.
+var fieldsByOption = map[string]string{
+	"operation": "operation", "environment": "environment", "to-environment": "environment",
+	"unit": "unit", "units": "unit", "name": "unit", "stack": "stack", "stacks": "stack", "service": "stack",
+	"from": "from", "from-environment": "from", "source-desired-revision": "from", "release": "from",
+	"revision": "revision", "rollback-revision": "revision", "specification-revision": "revision", "hold": "revision", "to": "revision",
+	"reason": "reason", "approve": "approve",
+}
+
+// optionMention matches the mention of an input or a flag, with its name in a group. It also matches a command up to the end of its
+// clause and quoted text, which must stay as they are.
+var optionMention = regexp.MustCompile(`^input "([a-z-]+)"|the input ([a-z-]+)|\B--([a-z-]+)(?: \(the input [a-z-]+\))?|` +
+	`gitopsctr [^;()\n]*|"[^"]*"`)
+
+// reword replaces the inputs, flags and operations in a message with those of the form.
+func (f form) reword(message string) string {
+	if f["operation"] == "reapply" {
+		message = strings.NewReplacer("the operation reconcile", "the operation reapply",
+			"reconcile runs one; use converge for several", "reapply runs one; start a run for each").Replace(message)
+	}
+	return optionMention.ReplaceAllStringFunc(message, func(mention string) string {
+		if field, inForm := fieldsByOption[cmp.Or(optionMention.FindStringSubmatch(mention)[1:]...)]; inForm {
+			return fmt.Sprintf("the field %q", field)
+		}
+		return mention
+	})
+}

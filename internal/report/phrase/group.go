@@ -1,0 +1,165 @@
+package phrase
+
+import (
+	"slices"
+	"time"
+
+	"github.com/gitopsctr/gitopsctr/internal/report"
+)
+
+// A Group is the one outcome under which a page shows a Unit. The tables and lists of a page, and the counts of its headline, all
+// follow from it.
+type Group int
+
+// The groups of plans and deployments.
+const (
+	// Unknown is an outcome that the subject does not have. It gets a row, so that no list makes a claim about it.
+	Unknown Group = iota
+	Failing
+	Blocked
+	Skipped
+	Waits
+	Deleted
+	Removed   // its document is gone, but it stays deployed
+	Idle      // its tool runs, and changes nothing
+	Unchanged // it does not run, and has no work left
+	Postponed // it does not run, because its changes wait for the end of a hold or for a promotion
+
+	// Only plans have these.
+	Changing
+	MayChange
+	RunsScript
+	Unplanned
+
+	// Only deployments have these.
+	Applied
+	AppliedEarlier // it does not run, but another run may have changed it since the merge
+	NotDeployed
+	NeedsRecovery
+	Unlocked
+
+	// Drift checks have only these.
+	Drifted
+	Matching
+	Unchecked
+)
+
+// A Grouping assigns the Units of one run to their groups.
+type Grouping struct {
+	Subject Subject
+	// Merge is set for the outcome in a pull request, which stands for all runs since that time. It is the zero time if that is unknown.
+	Merge *time.Time
+
+	recovery  bool
+	postponed map[string]bool
+}
+
+// GroupingOf returns the Grouping of a run.
+func GroupingOf(run report.Run) Grouping {
+	g := Grouping{Subject: SubjectOf(run), recovery: run.Operation == "recover", postponed: map[string]bool{}}
+	for _, service := range run.LeftOut {
+		for _, name := range service.Units {
+			g.postponed[name] = true
+		}
+	}
+	for _, u := range slices.Concat(run.AfterLift, run.NextPromotion) {
+		g.postponed[u.Unit] = true
+	}
+	return g
+}
+
+// Of returns the group of a Unit.
+func (g Grouping) Of(u report.UnitResult) Group {
+	switch {
+	case g.Subject == DriftCheck:
+		return checkedGroup(u)
+	case u.Outcome == report.Failed && u.Blocked:
+		return Blocked
+	case u.Outcome == report.Failed:
+		return Failing
+	case u.Outcome == report.Skipped:
+		return Skipped
+	case u.Teardown(), u.Outcome == report.Destroyed:
+		return Deleted
+	case u.Outcome == report.Unchanged:
+		return g.restingGroup(u)
+	case IsIdle(u):
+		return Idle
+	case g.Subject == Plan:
+		return plannedGroup(u)
+	}
+	return deployedGroup(u)
+}
+
+func checkedGroup(u report.UnitResult) Group {
+	switch u.Outcome {
+	case report.Drifted:
+		return Drifted
+	case report.Verified:
+		return Matching
+	}
+	return Unchecked
+}
+
+// restingGroup returns the group of a Unit whose driver does not run.
+func (g Grouping) restingGroup(u report.UnitResult) Group {
+	switch {
+	case g.recovery:
+		return Unlocked
+	case IsRemoved(u):
+		return Removed
+	case g.Subject == Deployment && u.State == report.Ready:
+		return NotDeployed
+	case g.Subject == Deployment && u.State == report.Wait:
+		return Waits
+	case g.postponed[u.Unit]:
+		return Postponed
+	case g.Merge != nil && (u.LastSuccess.IsZero() || !u.LastSuccess.Before(*g.Merge)):
+		return AppliedEarlier
+	}
+	return Unchanged
+}
+
+func plannedGroup(u report.UnitResult) Group {
+	switch {
+	case u.Unplanned():
+		return Unplanned
+	case u.Outcome == report.Waiting:
+		return Waits
+	case u.Outcome != report.Planned:
+		return Unknown
+	case IsScript(u):
+		return RunsScript
+	case IsUncertain(u), u.Changes.Unrefreshed && !u.Changes.Any():
+		return MayChange
+	}
+	return Changing
+}
+
+func deployedGroup(u report.UnitResult) Group {
+	switch u.Shown() {
+	case report.Stuck:
+		return NeedsRecovery
+	case report.Waiting:
+		return Waits
+	case report.Applied:
+		return Applied
+	}
+	return Unknown
+}
+
+// In returns the Units that are in one of the groups.
+func (g Grouping) In(units []report.UnitResult, groups ...Group) []report.UnitResult {
+	return slices.DeleteFunc(slices.Clone(units), func(u report.UnitResult) bool { return !slices.Contains(groups, g.Of(u)) })
+}
+
+// A census counts Units by group.
+type census map[Group]int
+
+func (g Grouping) census(units []report.UnitResult) census {
+	n := census{}
+	for _, u := range units {
+		n[g.Of(u)]++
+	}
+	return n
+}
