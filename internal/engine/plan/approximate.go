@@ -7,6 +7,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/phrase"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 )
 
@@ -57,10 +58,13 @@ func (k *forecast) awaited(waits []*expression.Unavailable) []report.Awaited {
 }
 
 // reportApproximate logs the Units that were planned with assumed values.
-func (s *summary) reportApproximate(results []report.UnitResult) {
-	for _, r := range results {
+func (s *summary) reportApproximate(run report.Run) {
+	for _, r := range run.Units {
 		if r.Forecast != nil && r.Forecast.Certainty == report.Approximate {
 			s.report.Emit(report.Notef("APPROX", "%s: %s", r.Unit, r.Reason))
 		}
+	}
+	if warning := phrase.Plain().OldValues(run); warning != "" {
+		s.report.Emit(report.Notef("NOTE", "%s", warning))
 	}
 }

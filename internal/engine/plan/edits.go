@@ -16,6 +16,7 @@ type edits struct {
 	units map[string]inputs.Edit
 	// base has the documents that the commit started from. It is nil if they are unknown, or if no converge would deploy them.
 	base *apply.Applier
+	fork fork
 }
 
 // pullRequestEdits returns the edits that merging the planned pull request deploys.
@@ -37,24 +38,25 @@ func (p *planning) pullRequestEdits(ctx context.Context) (edits, error) {
 			edited.units[name] = inputs.Unedited
 		}
 	}
-	return edits{units: edited.units}, nil
+	return edits{units: edited.units, fork: edited.fork}, nil
 }
 
 // commitEdits returns the edits in the commit of head since it left its base branch. All Units count as edited for a commit of that
 // branch, for one whose base has no valid documents, and for one that changes how documents are released.
 func (p *planning) commitEdits(ctx context.Context, head *apply.Applier) (edits, error) {
-	base, err := p.forkPoint(ctx, head.Documents().Revision)
+	f, err := p.forkOf(ctx, head.Documents().Revision)
 	if err != nil {
 		return edits{}, err
 	}
-	if base == "" || base == head.Documents().Revision {
-		return p.allEdited(), nil
+	all := edits{units: p.allEdited().units, fork: f}
+	if f.point == "" || f.point == head.Documents().Revision {
+		return all, nil
 	}
-	before := p.authoredAt(ctx, base)
+	before := p.authoredAt(ctx, f.point)
 	if before == nil || endsPromotions(before.Builder.Scope.Configuration, p.scope.Configuration) {
-		return p.allEdited(), ctx.Err()
+		return all, ctx.Err()
 	}
-	return edits{units: head.Builder.Edited(ctx, before.Builder), base: before}, nil
+	return edits{units: head.Builder.Edited(ctx, before.Builder), base: before, fork: f}, nil
 }
 
 // editedUnits returns the Units that have edits of their own in the commit of head.

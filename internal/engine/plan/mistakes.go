@@ -49,8 +49,8 @@ func (p *planning) isUnmerged(ctx context.Context) (bool, error) {
 	if p.request.Unmerged || revision == "" {
 		return p.request.Unmerged, nil
 	}
-	base, err := p.forkPoint(ctx, revision)
-	return base != revision, err
+	f, err := p.forkOf(ctx, revision)
+	return f.point != revision, err
 }
 
 // A mistakeError wraps the document errors that a pull request would bring into the next promotion. It fails the

@@ -121,17 +121,32 @@ func (p *planning) authoredAt(ctx context.Context, revision string) *apply.Appli
 	return a
 }
 
-// forkPoint returns the newest commit of the base branch that a revision contains, or "".
-func (p *planning) forkPoint(ctx context.Context, revision string) (base string, err error) {
-	store := p.svc.Environments.Store
+// A fork says where a commit has left its base branch. It is the zero value if there is no such branch.
+type fork struct {
+	branch, head string
+	// point is the newest commit of the branch that the commit contains, or "" if none was found.
+	point string
+}
+
+// forkOf finds the fork of a revision.
+func (p *planning) forkOf(ctx context.Context, revision string) (f fork, err error) {
 	policy, err := p.view.Rules.Policy()
 	if err != nil || policy.Branch == "" || revision == "" {
-		return "", err
+		return fork{}, err
 	}
-	head, _, err := store.Remote.Head(ctx, cmp.Or(p.request.Base, policy.Branch))
-	if err != nil || head == "" || head == revision {
-		return head, err
+	f.branch = cmp.Or(p.request.Base, policy.Branch)
+	if f.head, _, err = p.svc.Environments.Store.Remote.Head(ctx, f.branch); err != nil || f.head == "" {
+		return fork{}, err
 	}
+	f.point, err = p.forkPoint(ctx, revision, f.head)
+	return f, err
+}
+
+func (p *planning) forkPoint(ctx context.Context, revision, head string) (base string, err error) {
+	if head == revision {
+		return head, nil
+	}
+	store := p.svc.Environments.Store
 	// GitHub plans a merge with the head of the base, for which a shallow checkout need not fetch any history.
 	if commit, known := store.Known(ctx, revision); known && slices.Contains(commit.Parents(), head) {
 		return head, nil

@@ -28,11 +28,14 @@ func (p *planning) outcome(ctx context.Context, run report.Run, start time.Time)
 		return operation.Outcome{}, err
 	}
 	mistakes.Fail(run.Units, p.known.candidate)
-	if err := p.judgePullRequest(ctx, run.Units, run.AfterLift); err != nil {
+	omitted, err := p.judgePullRequest(ctx, &run)
+	if err != nil {
 		return operation.Outcome{}, err
 	}
 	s.reportCarried(run.Units)
-	s.reportApproximate(run.Units)
+	run.Gated = p.view.Gated() && p.proposed == nil
+	run.Recorded = p.known.recorded
+	s.reportApproximate(run)
 	svc.Inspect.ReportUnauthored(run.Units)
 	svc.Inspect.ReportInvalid(run.Units)
 	p.dropReviewableCodes(run.Units)
@@ -60,6 +63,9 @@ func (p *planning) outcome(ctx context.Context, run report.Run, start time.Time)
 	record := p.session.Record()
 	if record != nil {
 		record.Holds = p.view.Holds.IDs()
+		for _, name := range omitted {
+			delete(record.Units, name)
+		}
 		p.recordAfterLift(record, run.AfterLift)
 	}
 	return operation.Outcome{Run: run, Record: record, RecordRequired: p.session.Policy().Mode == review.Require,

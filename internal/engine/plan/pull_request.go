@@ -11,14 +11,15 @@ import (
 )
 
 // judgePullRequest adjusts the results for the check of a pull request. It marks the work that was already pending on the base, and decides
-// which Units fail the check.
-func (p *planning) judgePullRequest(ctx context.Context, results, afterLift []report.UnitResult) error {
+// which Units fail the check. It returns the Units whose plans it has removed, because the pull request is behind.
+func (p *planning) judgePullRequest(ctx context.Context, run *report.Run) (omitted []string, _ error) {
+	results, afterLift := run.Units, run.AfterLift
 	if !p.request.Unmerged || !slices.ContainsFunc(slices.Concat(results, afterLift), hasWork) {
-		return nil
+		return nil, nil
 	}
 	edited, err := p.pullRequestEdits(ctx)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	if edited.base != nil {
 		markEdited(results, edited.base.Documents().Snapshot, p.applier.Documents().Snapshot)
@@ -41,7 +42,7 @@ func (p *planning) judgePullRequest(ctx context.Context, results, afterLift []re
 			p.judgeFailure(r, graph, affected)
 		}
 	}
-	return nil
+	return p.lagOf(ctx, edited.fork).correct(run, p.svc.Report), nil
 }
 
 // hasWork reports whether a plan shows anything for a Unit.

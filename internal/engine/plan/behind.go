@@ -1,0 +1,91 @@
+package plan
+
+import (
+	"context"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/inputs"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+)
+
+// A pull request is behind if its base branch has commits that the planned commit lacks. Gitea plans the head of a pull request, and GitHub
+// reuses its old test merge when a job runs again. Such a plan would revert the newer commits, which the merge does not do.
+
+// A lag is the effect of those commits on a plan. The zero value is that of a plan that is not behind.
+type lag struct {
+	// branch is the base branch.
+	branch string
+	// units are the published Units that the newer commits change, and their consumers.
+	units map[string]bool
+}
+
+// lagOf compares the head of the base branch with the commit at which the pull request left it.
+func (p *planning) lagOf(ctx context.Context, f fork) lag {
+	if f.head == f.point {
+		return lag{}
+	}
+	newer := map[string]bool{}
+	for name, edit := range p.editsSince(ctx, f) {
+		// In an environment that changes by promotion, most pending work does not depend on the planned commit.
+		removed := p.isAuthored != nil && !p.isAuthored(name)
+		undone := removed || p.known.rewrites(name) || p.applier.LeavesOut(name)
+		newer[name] = edit != inputs.Unedited && undone && p.view.State.Unit(name) != nil
+	}
+	return lag{branch: f.branch, units: p.withConsumers(newer, func(string, string) bool { return true })}
+}
+
+// editsSince returns the edits of the newer commits. If they are not known, all Units count as edited.
+func (p *planning) editsSince(ctx context.Context, f fork) map[string]inputs.Edit {
+	if f.point == "" {
+		return p.allEdited().units
+	}
+	before, now := p.authoredAt(ctx, f.point), p.authoredAt(ctx, f.head)
+	if before == nil || now == nil {
+		return p.allEdited().units
+	}
+	return now.Builder.Edited(ctx, before.Builder)
+}
+
+// correct removes the plans that would only revert newer commits, and returns their Units. A Unit that the pull request changes too keeps
+// its plan, which is then approximate. It adds a warning that names both kinds.
+func (l lag) correct(run *report.Run, log operation.Reporter) (omitted []string) {
+	if l.branch == "" {
+		return nil
+	}
+	run.AfterLift = slices.DeleteFunc(run.AfterLift, func(u report.UnitResult) bool { return l.units[u.Unit] && u.Unrelated() })
+	var mixed []string
+	for i, u := range run.Units {
+		switch {
+		case !l.units[u.Unit] || !hasWork(u):
+		case u.Unrelated():
+			omitted = append(omitted, u.Unit)
+			run.Units[i] = l.withoutPlan(u)
+		case u.Outcome == report.Planned && !u.Unplanned():
+			mixed = append(mixed, u.Unit)
+			u.Forecast.Certainty = report.Approximate
+		}
+	}
+	text := "the planned commit is behind " + l.branch
+	if len(omitted) > 0 {
+		text += "; the plan leaves out " + wording.Some(omitted, 5) + ", which only the newer commits change"
+	}
+	if len(mixed) > 0 {
+		text += "; the plan of " + wording.Some(mixed, 5) + " may show newer changes as reverted, but the merge keeps them"
+	}
+	run.Problems = append(run.Problems, log.Problem(report.Warning, report.Notef("BEHIND", "%s; update the branch for an exact plan", text)))
+	return omitted
+}
+
+// withoutPlan returns the result of a Unit that the merge does not change. A failure stays, because it may have stopped other plans.
+func (l lag) withoutPlan(u report.UnitResult) report.UnitResult {
+	u.Changes, u.PlanText, u.Warnings = driver.Changes{}, "", nil
+	u.DeleteWith, u.NeededApproval = "", ""
+	u.Forecast = &report.Forecast{Certainty: report.DocumentOnly, Unrelated: true}
+	if u.Outcome != report.Failed {
+		u.Outcome, u.Reason, u.Restamped = report.Unchanged, "only newer commits of "+l.branch+" change it", false
+	}
+	return u
+}
