@@ -99,7 +99,7 @@ func TestRecordAccumulatesAndIsReported(t *testing.T) {
 		t.Errorf("want a dirty record without tool output, got %+v; inventory (-want +got):\n%s", a, diff)
 	}
 	run := w.must(call((*engine.Engine).Status, engine.StatusRequest{Target: target("dev")})).Run
-	summary := markdown.Summary(run, markdown.Options{ServerURL: "https://forge.test", Repository: "o/r"})
+	summary := markdown.Comment(run, markdown.Options{ServerURL: "https://forge.test", Repository: "o/r"})
 	for _, want := range []string{"apply failed at 2027", "update first", a.RunURL} {
 		if details := fmt.Sprint(run.Units[0].Details); !strings.Contains(summary, want) || !strings.Contains(details, want) {
 			t.Errorf("want %q in the status and the summary, got\n%s\n%s", want, details, summary)

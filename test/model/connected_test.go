@@ -9,23 +9,22 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 	"github.com/gitopsctr/gitopsctr/internal/state/holds"
 )
 
 // TestConnectedServices checks invariant 18 of docs/spec/invariants.md in random histories of services that read each other.
 func TestConnectedServices(t *testing.T) {
-	if testing.Short() && !measuresCoverage() {
-		t.Skip("runs long random histories")
-	}
+	hosttest.Long(t)
 	t.Parallel()
-	for seed := *firstSeed; seed < *firstSeed+(*sequences+4)/5; seed++ {
+	for seed := *firstSeed; seed < *firstSeed+(sequenceCount(t)+4)/5; seed++ {
 		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
 			t.Parallel()
 			newPlatform(t, seed, ofStacks).run()
 		})
 	}
-	for seed := *firstSeed; seed < *firstSeed+(*sequences+9)/10; seed++ {
+	for seed := *firstSeed; seed < *firstSeed+(sequenceCount(t)+9)/10; seed++ {
 		t.Run(fmt.Sprint("direct,seed=", seed), func(t *testing.T) {
 			t.Parallel()
 			newPlatform(t, seed, ofDirectUnits).run()

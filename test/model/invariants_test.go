@@ -20,12 +20,15 @@ type monitor struct {
 	restored map[string]string
 	// appPinned is set from a rollback of app alone until the hold is lifted.
 	appPinned bool
+	// inspected are the desired and observed commits at the last check of status and history.
+	inspected [2]string
 }
 
 func (m *monitor) inspect() {
 	head := m.head(desiredRef(m.env))
 	m.checkHistory(head)
 	m.seen = head.Revision()
+	m.checkInspection()
 	if len(m.checkClean()) > 0 {
 		return
 	}

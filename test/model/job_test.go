@@ -17,6 +17,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reporttest"
 )
 
 // An event is something that happens to a job.
@@ -52,10 +53,14 @@ type job struct {
 	paused, resumed, done chan struct{}
 	outcome               operation.Outcome
 	err                   error
+	// page is its report, unless it was killed.
+	page reporttest.Page
 
 	mu     sync.Mutex // held during a step, so that a pause stops all goroutines of the job
 	fault  fault
 	killed bool
+	// steps are those that it has performed.
+	steps []string
 
 	// notes has the texts of the logged notes as its keys.
 	notes sync.Map
@@ -89,6 +94,7 @@ func (j *job) step(name string, do func()) error {
 		return errKilled
 	}
 	do()
+	j.steps = append(j.steps, name)
 	return nil
 }
 
@@ -122,6 +128,7 @@ func (w *world) start(c command, f fault) *job {
 		defer stop()
 		j.outcome, j.err = w.execute(ctx, j, address, c)
 		w.t.Logf("    job %s: %s, drivers %v, error: %v", j.name, j.outcome.Run.Result, j.outcome.Run.DriversRan, j.err)
+		w.checkPage(j)
 	}()
 	select {
 	case <-j.paused:

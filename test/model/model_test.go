@@ -18,6 +18,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
@@ -27,7 +28,7 @@ import (
 )
 
 var (
-	sequences = flag.Uint64("sequences", 10, "number of sequences that TestModel runs")
+	sequences = flag.Uint64("sequences", 0, "number of sequences that TestModel runs; the default depends on the test level")
 	actions   = flag.Int("actions", 10, "number of actions in a sequence")
 	firstSeed = flag.Uint64("seed", 1, "seed of the first sequence")
 	trace     = flag.Bool("trace-jobs", false, "log the notes and pushes of every job")
@@ -35,23 +36,26 @@ var (
 
 var environments = []string{"dev", "prod"}
 
-// TestModel checks invariants 13 to 15 of docs/spec/invariants.md after every job, and convergence at the end.
+// TestModel checks invariants 13 to 15 and 19 of docs/spec/invariants.md after every job, and convergence at the end.
 func TestModel(t *testing.T) {
 	t.Parallel()
-	count := *sequences
-	if testing.Short() && !measuresCoverage() {
-		count = min(count, 2) // one plain and one extended sequence
-	}
-	for seed := *firstSeed; seed < *firstSeed+count; seed++ {
+	for seed := *firstSeed; seed < *firstSeed+sequenceCount(t); seed++ {
 		runSequence(t, seed, *actions, seed%2 == 0)
 	}
 }
 
-// measuresCoverage reports whether this is hack/test.sh --cover, for which -short does not reduce the random sequences.
-func measuresCoverage() bool { return testing.CoverMode() != "" }
+// sequenceCount returns the number of sequences of TestModel, of which every second one is extended. The longer histories of the other
+// tests run a fraction of it.
+func sequenceCount(t *testing.T) uint64 {
+	if *sequences > 0 {
+		return *sequences
+	}
+	return hosttest.Sized[uint64](t, 1, 2, 10)
+}
 
 // TestRegressionSeeds repeats the sequences that have found a bug.
 func TestRegressionSeeds(t *testing.T) {
+	hosttest.Long(t)
 	t.Parallel()
 	runSequence(t, 15, 10, false)
 	runSequence(t, 1618, 4, false)
@@ -115,7 +119,7 @@ func (s *sequence) act() {
 	for _, j := range s.pausedJobs() {
 		if s.oneIn(2) {
 			s.t.Log("resume", j.name)
-			j.finish()
+			s.checkSuccess(j.finish())
 			s.inspect()
 		}
 	}
@@ -143,7 +147,9 @@ func (s *sequence) run(label string, c command) {
 		f = fault{event, pick(s, "plan", "first", "second", "second", "output"), pick(s, 0, 0, 1)}
 	}
 	s.t.Log(label, f)
-	if j := s.start(c, f); !s.oneIn(4) && closed(j.done) {
+	j := s.start(c, f)
+	s.checkSuccess(j)
+	if !s.oneIn(4) && closed(j.done) {
 		s.merge(j.outcome)
 	}
 	s.inspect()
@@ -293,7 +299,7 @@ func (s *sequence) bootstrap(env string, commands ...command) {
 func (s *sequence) converges() {
 	s.t.Log("converge without faults")
 	for _, j := range s.pausedJobs() {
-		j.finish()
+		s.checkSuccess(j.finish())
 		s.inspect()
 	}
 	for _, env := range environments {

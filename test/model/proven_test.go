@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/proven"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
@@ -46,11 +47,9 @@ func unitsOf(service string) []string {
 // TestProvenPromotions checks invariant 16 of docs/spec/invariants.md in random histories of three environments, with failures,
 // rollbacks, hotfixes, settings and plans that are published late.
 func TestProvenPromotions(t *testing.T) {
-	if testing.Short() && !measuresCoverage() {
-		t.Skip("runs long random histories")
-	}
+	hosttest.Long(t)
 	t.Parallel()
-	for seed := *firstSeed; seed < *firstSeed+(*sequences+2)/3; seed++ {
+	for seed := *firstSeed; seed < *firstSeed+(sequenceCount(t)+2)/3; seed++ {
 		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
 			t.Parallel()
 			p := newPipeline(t, seed)

@@ -14,6 +14,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
@@ -30,11 +31,9 @@ import (
 // TestServicesAreIndependent checks invariant 17 of docs/spec/invariants.md in random histories of three environments. It ends each
 // by following the printed remedies, which must lead to clean environments that run the head of main.
 func TestServicesAreIndependent(t *testing.T) {
-	if testing.Short() && !measuresCoverage() {
-		t.Skip("runs long random histories")
-	}
+	hosttest.Long(t)
 	t.Parallel()
-	for seed := *firstSeed; seed < *firstSeed+(*sequences+4)/5; seed++ {
+	for seed := *firstSeed; seed < *firstSeed+(sequenceCount(t)+4)/5; seed++ {
 		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
 			t.Parallel()
 			c := newCompany(t, seed)

@@ -2,7 +2,6 @@ package stages
 
 import (
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -12,11 +11,13 @@ import (
 	"github.com/google/go-cmp/cmp"
 	"github.com/google/go-cmp/cmp/cmpopts"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 )
 
 // Each row continues from the state that the previous one left.
 func TestPreviewShowsTheEffect(t *testing.T) {
+	hosttest.Long(t)
 	t.Parallel()
 	w := newWorld(t, false, "form.txtar")
 	w.commit("orders", "v0")
@@ -181,14 +182,7 @@ func (w *world) remove(documents ...string) {
 }
 
 // publish applies the documents of lab without deploying them.
-func (w *world) publish() {
-	c := exec.CommandContext(w.t.Context(), "gitopsctr", "apply", "-e", "lab", "--authored", "--source-revision", "HEAD")
-	c.Dir = w.clone
-	c.Env = []string{"PATH=" + os.Getenv("PATH"), "HOME=" + w.dir, "TMPDIR=" + w.dir, "GOCOVERDIR=" + os.Getenv("GOCOVERDIR")}
-	if out, err := c.CombinedOutput(); err != nil {
-		w.t.Fatalf("apply: %v\n%s", err, out)
-	}
-}
+func (w *world) publish() { w.cli("apply", "-e", "lab", "--authored", "--source-revision", "HEAD") }
 
 func without(all, some []string) []string {
 	return slices.DeleteFunc(slices.Clone(all), func(s string) bool { return slices.Contains(some, s) })

@@ -1,10 +1,12 @@
-// Package stages runs the jobs of the generated workflow in random orders, and checks what reaches production.
+// Package stages runs the jobs of the generated workflow in random orders, and checks what reaches production and what the jobs report.
 //
-//	go test ./test/stages -sequences 50 -rounds 6 -timeout 0
-//	go test ./test/stages -seed 17 -sequences 1 -v
+//	GITOPSCTR_TESTS=long go test ./test/stages -sequences 50 -rounds 6 -timeout 0
+//	GITOPSCTR_TESTS=long go test ./test/stages -seed 17 -sequences 1 -v
+//	GITOPSCTR_TESTS=long go test ./test/stages -run TestReportsAreTrue -pages -v
 package stages
 
 import (
+	"cmp"
 	"flag"
 	"fmt"
 	"math/rand/v2"
@@ -13,22 +15,24 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 )
 
 var (
-	sequences = flag.Uint64("sequences", 2, "number of sequences")
-	rounds    = flag.Int("rounds", 2, "number of releases with an incident in a sequence")
+	sequences = flag.Uint64("sequences", 0, "number of sequences; the default depends on the test level")
+	rounds    = flag.Int("rounds", 0, "number of incidents in a sequence; the default depends on the test level")
 	firstSeed = flag.Uint64("seed", 1, "seed of the first sequence; services are independent for even seeds")
 )
 
 func TestProductionGetsOnlyWhatPassed(t *testing.T) {
+	hosttest.Long(t)
 	t.Parallel()
-	for seed := *firstSeed; seed < *firstSeed+*sequences; seed++ {
+	for seed := *firstSeed; seed < *firstSeed+cmp.Or(*sequences, 2); seed++ {
 		t.Run(fmt.Sprint("seed=", seed), func(t *testing.T) {
 			t.Parallel()
 			s := newSequence(t, seed)
-			for range *rounds {
+			for range cmp.Or(*rounds, hosttest.Sized(t, 1, 1, 2)) {
 				s.round()
 			}
 			s.wantHeadAfterRepair()

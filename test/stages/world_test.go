@@ -17,6 +17,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/cmd/app"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
+	"github.com/gitopsctr/gitopsctr/internal/report/reporttest"
 )
 
 func TestMain(m *testing.M) {
@@ -36,8 +37,9 @@ type world struct {
 	independent        bool
 	// env has further variables for the jobs.
 	env []string
-	// log is the output of the last job.
-	log string
+	// log is the output of the last job, and page its summary.
+	log  string
+	page reporttest.Page
 }
 
 // newWorld returns the project with the further files of an archive in testdata.
@@ -76,12 +78,15 @@ var (
 	annotation = regexp.MustCompile(`(?m)^::(error|warning).*`)
 )
 
-// job runs one job, and returns the index of the job that it starts, or 0.
+// job runs one job of a push or a manual run, and returns the index of the job that it starts, or 0.
 func (w *world) job(commit, name string, form ...string) (next int, succeeded bool) {
-	c := exec.CommandContext(w.t.Context(), "sh", append([]string{"job", commit, name}, form...)...)
-	c.Dir = w.clone
-	c.Env = []string{"PATH=" + os.Getenv("PATH"), "HOME=" + w.dir, "TMPDIR=" + w.dir, "WORK=" + w.dir, "REMOTE=" + w.remote,
-		"GOCOVERDIR=" + os.Getenv("GOCOVERDIR"), hosttest.LazyGC}
+	return w.runScript("job", commit, name, form...)
+}
+
+// runScript runs a job with a script of the project, and checks its reports.
+func (w *world) runScript(script, commit, name string, form ...string) (next int, succeeded bool) {
+	before := w.deployments(name)
+	c := w.command("sh", append([]string{script, commit, name}, form...)...)
 	c.Env = append(c.Env, w.env...)
 	out, err := c.CombinedOutput()
 	w.log = string(out)
@@ -92,7 +97,36 @@ func (w *world) job(commit, name string, form ...string) (next int, succeeded bo
 		next, _ = strconv.Atoi(match[1]) // the pattern admits only a digit
 	}
 	w.t.Logf("  %.7s %s %v: exit %d, next %d %.200s", commit, name, form, c.ProcessState.ExitCode(), next, annotation.Find(out))
+	w.checkReports(name, before, err == nil)
 	return next, err == nil
+}
+
+// command returns a process that runs in the clone.
+func (w *world) command(name string, args ...string) *exec.Cmd {
+	c := exec.CommandContext(w.t.Context(), name, args...)
+	c.Dir = w.clone
+	c.Env = []string{"PATH=" + os.Getenv("PATH"), "HOME=" + w.dir, "TMPDIR=" + w.dir, "WORK=" + w.dir, "REMOTE=" + w.remote,
+		"GOCOVERDIR=" + os.Getenv("GOCOVERDIR"), hosttest.LazyGC}
+	return c
+}
+
+// cli runs a command of gitopsctr that must succeed, and returns its standard output.
+func (w *world) cli(args ...string) string {
+	var stderr strings.Builder
+	c := w.command("gitopsctr", args...)
+	c.Stderr = &stderr
+	out, err := c.Output()
+	if err != nil {
+		w.t.Fatalf("%v: %v\n%s", args, err, &stderr)
+	}
+	return string(out)
+}
+
+func (w *world) check(err error) {
+	w.t.Helper()
+	if err != nil {
+		w.t.Fatal(err)
+	}
 }
 
 func (w *world) read(file string) string {
