@@ -65,6 +65,6 @@ func (s *summary) reportApproximate(run report.Run) {
 		}
 	}
 	if warning := phrase.Plain().OldValues(run); warning != "" {
-		s.report.Emit(report.Notef("NOTE", "%s", warning))
+		s.report.Emit(report.Notef("NOTE", "%s", warning).AsRoutine())
 	}
 }

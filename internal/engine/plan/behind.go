@@ -20,10 +20,13 @@ type lag struct {
 	branch string
 	// units are the published Units that the newer commits change, and their consumers.
 	units map[string]bool
+	// own are the edits of the pull request.
+	own map[string]inputs.Edit
 }
 
 // lagOf compares the head of the base branch with the commit at which the pull request left it.
-func (p *planning) lagOf(ctx context.Context, f fork) lag {
+func (p *planning) lagOf(ctx context.Context, edited edits) lag {
+	f := edited.fork
 	if f.head == f.point {
 		return lag{}
 	}
@@ -34,7 +37,7 @@ func (p *planning) lagOf(ctx context.Context, f fork) lag {
 		undone := removed || p.known.rewrites(name) || p.applier.LeavesOut(name)
 		newer[name] = edit != inputs.Unedited && undone && p.view.State.Unit(name) != nil
 	}
-	return lag{branch: f.branch, units: p.withConsumers(newer, func(string, string) bool { return true })}
+	return lag{branch: f.branch, own: edited.units, units: p.withConsumers(newer, func(string, string) bool { return true })}
 }
 
 // editsSince returns the edits of the newer commits. If they are not known, all Units count as edited.
@@ -60,7 +63,7 @@ func (l lag) correct(run *report.Run, log operation.Reporter) (omitted []string)
 	for i, u := range run.Units {
 		switch {
 		case !l.units[u.Unit] || !hasWork(u):
-		case u.Unrelated():
+		case u.Unrelated(), l.lacksDocument(u):
 			omitted = append(omitted, u.Unit)
 			run.Units[i] = l.withoutPlan(u)
 		case u.Outcome == report.Planned && !u.Unplanned():
@@ -70,7 +73,7 @@ func (l lag) correct(run *report.Run, log operation.Reporter) (omitted []string)
 	}
 	text := "the planned commit is behind " + l.branch
 	if len(omitted) > 0 {
-		text += "; the plan leaves out " + wording.Some(omitted, 5) + ", which only the newer commits change"
+		text += "; the plan leaves out " + wording.Some(omitted, 5) + ", which the newer commits change"
 	}
 	if len(mixed) > 0 {
 		text += "; the plan of " + wording.Some(mixed, 5) + " may show newer changes as reverted, but the merge keeps them"
@@ -79,13 +82,18 @@ func (l lag) correct(run *report.Run, log operation.Reporter) (omitted []string)
 	return omitted
 }
 
-// withoutPlan returns the result of a Unit that the merge does not change. A failure stays, because it may have stopped other plans.
+// lacksDocument reports whether a Unit seems to be removed, although the pull request has not removed it.
+func (l lag) lacksDocument(u report.UnitResult) bool {
+	return (u.Teardown() || u.DeleteWith != "") && l.own[u.Unit] == inputs.Unedited
+}
+
+// withoutPlan returns the result of a Unit whose plan is left out. A failure stays, because it may have stopped other plans.
 func (l lag) withoutPlan(u report.UnitResult) report.UnitResult {
 	u.Changes, u.PlanText, u.Warnings = driver.Changes{}, "", nil
 	u.DeleteWith, u.NeededApproval = "", ""
 	u.Forecast = &report.Forecast{Certainty: report.DocumentOnly, Unrelated: true}
 	if u.Outcome != report.Failed {
-		u.Outcome, u.Reason, u.Restamped = report.Unchanged, "only newer commits of "+l.branch+" change it", false
+		u.Outcome, u.Reason, u.Restamped = report.Unchanged, "newer commits of "+l.branch+" change it", false
 	}
 	return u
 }

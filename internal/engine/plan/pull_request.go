@@ -42,7 +42,7 @@ func (p *planning) judgePullRequest(ctx context.Context, run *report.Run) (omitt
 			p.judgeFailure(r, graph, affected)
 		}
 	}
-	return p.lagOf(ctx, edited.fork).correct(run, p.svc.Report), nil
+	return p.lagOf(ctx, edited).correct(run, p.svc.Report), nil
 }
 
 // hasWork reports whether a plan shows anything for a Unit.
