@@ -139,7 +139,7 @@ func TestDispatchPromotes(t *testing.T) {
 			t.Errorf("the pull request does not name %s:\n%s", text, open[0].Body)
 		}
 	}
-	if !strings.Contains(first.summary, "## Promote dev to production") {
+	if !strings.Contains(first.summary, "#### Promote dev to production") {
 		t.Errorf("the job summary does not tell of the promotion:\n%s", first.summary)
 	}
 

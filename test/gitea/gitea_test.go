@@ -172,7 +172,7 @@ func withoutIndex(all []issue) []issue {
 	return slices.DeleteFunc(all, func(i issue) bool { return strings.HasPrefix(i.Body, "<!-- gitopsctr:index ") })
 }
 
-// testScopes: a token that may not comment fails nothing, and the log says once why; one that may not ask whose it is
+// testScopes: a token that may not comment fails nothing, and one warning says why; one that may not ask whose it is
 // still keeps one comment.
 func testScopes(t *testing.T, r *repository) {
 	deliver(t, r)

@@ -56,7 +56,7 @@ func aChange(t *testing.T, w *team) {
 	})
 	plan.ends(t, 0, "planned")
 	wants(t, "the first plan", w.comment(t, number, "dev"), "1 resource may be replaced", "may replace `terraform_data.database`, because `triggers_replace` changes", "up to 4 Units change",
-		"the plan uses the current one", "base `main`")
+		"replacements may be missing", "base `main`")
 
 	w.replace(t, unitFile("dev", "database"), "postgres-17", "postgres-16")
 	w.replace(t, unitFile("dev", "cache"), "size: 2", "size: 1")
