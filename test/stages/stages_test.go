@@ -39,7 +39,9 @@ func TestProductionGetsOnlyWhatPassed(t *testing.T) {
 			if s.independent {
 				s.wantRevertDespiteRollback(pick(s, services...), pick(s, "dev", "staging"))
 			}
-			s.wantProgressDuringPushes()
+			if !s.independent || hosttest.Selected(t) == hosttest.LevelFull {
+				s.wantProgressDuringPushes()
+			}
 		})
 	}
 }
