@@ -58,7 +58,9 @@ func newGateFixture(t testing.TB, files map[string]string, openForge func(string
 	if err := os.Mkdir(temp, 0o755); err != nil {
 		t.Fatal(err)
 	}
-	e, err := Open(t.Context(), Config{Repository: clone, Directory: clone, Temp: temp, Sink: f, OpenForge: openForge, Now: func() time.Time { return f.now }})
+	git := gitstate.Options{Environ: []string{"GIT_CONFIG_NOSYSTEM=1"}} // the user's name would enter the commit messages
+	e, err := Open(t.Context(), Config{Repository: clone, Directory: clone, Temp: temp, Git: git, Sink: f, OpenForge: openForge,
+		Now: func() time.Time { return f.now }})
 	if err != nil {
 		t.Fatal(err)
 	}
