@@ -3,6 +3,7 @@ package helm
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 
 	release "helm.sh/helm/v4/pkg/release/v1"
@@ -32,7 +33,7 @@ func (d *deployer) run(ctx context.Context) error {
 		perform = d.uninstall
 	}
 	if err := perform(ctx); err != nil {
-		return d.explain(ctx, err)
+		return d.explain(ctx, d.cluster.NamePortHolder(ctx, err, maps.Keys(d.intent.writer.deployed)))
 	}
 	return d.deleteLeftovers(ctx)
 }
@@ -45,7 +46,7 @@ func (d *deployer) explain(ctx context.Context, err error) error {
 	case cluster.Conflicts(err) != nil: // a hook or an operator has changed an object since the preview
 		return &driver.Error{Op: d.intent.step.command(), Detail: err.Error(), Fix: conflictRemedy, Err: err}
 	default:
-		return &driver.Error{Op: d.intent.step.command(), Detail: err.Error(), Fix: cluster.LabelRemedy(err), Err: err}
+		return &driver.Error{Op: d.intent.step.command(), Detail: err.Error(), Fix: cluster.Remedy(err), Err: err}
 	}
 }
 

@@ -3,6 +3,7 @@ package helm
 import (
 	"cmp"
 	"context"
+	"maps"
 	"reflect"
 	"slices"
 
@@ -214,6 +215,7 @@ func (c *comparer) validate(ctx context.Context) error {
 		if err == nil {
 			return nil
 		}
+		err = c.cluster.NamePortHolder(ctx, err, maps.Keys(c.intent.writer.deployed))
 		schemaMayChange := changesCRDs && !scheme.Scheme.Recognizes(e.GVK())
 		hookMayDelete := hasHooks && cluster.IsImmutable(err)
 		mayBecomeValid := len(e.next.unknown) > 0 || schemaMayChange || hookMayDelete
@@ -223,7 +225,7 @@ func (c *comparer) validate(ctx context.Context) error {
 		case cluster.IsDenied(err):
 			c.out.warn("the objects were not validated, because these credentials cannot send dry runs")
 		case cluster.IsInvalid(err) && !mayBecomeValid:
-			fix := cmp.Or(cluster.LabelRemedy(err), "correct the values or the chart")
+			fix := cmp.Or(cluster.Remedy(err), "correct the values or the chart")
 			return &driver.Error{Op: "apply " + e.String(), Detail: err.Error() + blame(w), Fix: fix, Err: err}
 		default:
 			c.out.warn("the dry run of %s failed: %v", e, err)

@@ -167,7 +167,11 @@ func (d *Driver) payloadFiles(op string, response renderResponse, temporary ...s
 		for _, dir := range temporary {
 			response.Err = strings.ReplaceAll(response.Err, dir+string(filepath.Separator), "")
 		}
-		return nil, &driver.Error{Op: op, Detail: d.options.Mask.String(response.Err)}
+		failure := &driver.Error{Op: op, Detail: d.options.Mask.String(response.Err)}
+		if strings.Contains(response.Err, "missing metadata.name") { // Kustomize refuses such an object before manifest.Read sees it
+			failure.Fix = manifest.GenerateNameRemedy
+		}
+		return nil, failure
 	case len(bytes.TrimSpace(response.Rendering.Manifest)) == 0:
 		return nil, &driver.Error{Op: op, Detail: "it renders nothing", Fix: "correct its files or spec.materialize"}
 	case len(response.Rendering.Manifest) > maxPayload:

@@ -42,23 +42,11 @@ func Error(op string, err error) *driver.Error {
 	case IsNamespaceMissing(err):
 		e.Fix = "add the Namespace to the manifests, or create it first"
 	case IsInvalid(err):
-		e.Fix = cmp.Or(LabelRemedy(err), "correct the manifest")
+		e.Fix = cmp.Or(Remedy(err), "correct the manifest")
 	case statusOf(err).Code == 0:
 		e.Fix = "check that the cluster is reachable and run again; the next run continues the delivery"
 	}
 	return e
-}
-
-var digestInLabel = regexp.MustCompile(`(?i)(labels|selector): Invalid value: "[^"]*@sha256`)
-
-// LabelRemedy returns the remedy if the server rejected a label that contains an image's digest, and otherwise "". The tag of a
-// ContainerImages Artifact is NAME@DIGEST, and many charts copy their tag into a label.
-func LabelRemedy(err error) string {
-	if !digestInLabel.MatchString(err.Error()) {
-		return ""
-	}
-	return `the image tag NAME@DIGEST is not a valid label: add | splitList "@" | first to the tag in the label's template; ` +
-		"if you cannot edit the chart, pass /images/TARGET/digest to its digest value, or use a version from the image's publish.tags as the tag"
 }
 
 // Join combines the errors of several objects, ignoring nil.

@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-func TestLabelRemedy(t *testing.T) {
+func TestRemedy(t *testing.T) {
 	for message, want := range map[string]bool{
 		`metadata.labels: Invalid value: "shop@sha256:ab": must be no more than 63 bytes`: true,
 		`spec.selector.matchLabels: Invalid value: "shop@sha256_ab": a valid label must`:  true,
@@ -13,7 +13,7 @@ func TestLabelRemedy(t *testing.T) {
 		`metadata.labels: Invalid value: "team@example.test": a valid label must`:         false,
 		`spec.containers[0].image: Invalid value: " shop@sha256:ab": must not have`:       false,
 	} {
-		if got := LabelRemedy(errors.New(message)); (got != "") != want {
+		if got := Remedy(errors.New(message)); (got != "") != want {
 			t.Errorf("%s: want a remedy: %t, got %q", message, want, got)
 		}
 	}

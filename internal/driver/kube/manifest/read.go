@@ -127,6 +127,10 @@ func keepLetters(text []byte, content any) {
 	}
 }
 
+// GenerateNameRemedy is the remedy for an object whose name the server would choose.
+const GenerateNameRemedy = "replace metadata.generateName with a fixed metadata.name, by which later runs find the object; " +
+	"a Job then runs again if it is a Helm hook, or if it changes and delivery.recreate is true"
+
 // withContent appends an object, or the items of a List.
 func (o Objects) withContent(place string, content any) (Objects, error) {
 	fields, ok := content.(map[string]any)
@@ -154,6 +158,8 @@ func (o Objects) withContent(place string, content any) (Objects, error) {
 		switch {
 		case err != nil, value != nil && !isText:
 			return nil, errorAt(place, strings.Join(f.path, ".")+" is not a string; put it in quotes if it looks like something else")
+		case text == "" && f.to == &id.Name && u.GetGenerateName() != "":
+			return nil, &driver.Error{Op: place, Detail: "has no metadata.name", Fix: GenerateNameRemedy}
 		case text == "" && !f.optional:
 			return nil, errorAt(place, "has no "+strings.Join(f.path, "."))
 		}

@@ -2,6 +2,7 @@ package delivery
 
 import (
 	"context"
+	"maps"
 	"slices"
 	"sync"
 	"time"
@@ -60,7 +61,7 @@ func stageOf(id manifest.ID) stage {
 func (a *applier) applyAll(ctx context.Context, writes []*write, previewer *previewer) error {
 	for current := range stages {
 		if current == ordinary {
-			if err := cluster.Each(ctx, writes, func(w *write) error { return a.checkLate(ctx, w) }); err != nil {
+			if err := cluster.Each(ctx, writes, func(w *write) error { return a.checkLate(ctx, w, previewer.history) }); err != nil {
 				return err
 			}
 		}
@@ -88,7 +89,7 @@ func (a *applier) applyAll(ctx context.Context, writes []*write, previewer *prev
 
 // checkLate repeats the failed dry run of a new object, now that its Namespace and CRD exist and the pre hooks have run. An
 // invalid object then stops the release before any ordinary object is changed.
-func (a *applier) checkLate(ctx context.Context, w *write) error {
+func (a *applier) checkLate(ctx context.Context, w *write, h *history) error {
 	if w.dryRunErr == nil || w.live != nil || stageOf(w.ID) < ordinary {
 		return nil
 	}
@@ -102,7 +103,7 @@ func (a *applier) checkLate(ctx context.Context, w *write) error {
 		case w.redefined:
 			return retry.Transient(applyError(a.spec, o.ID, err))
 		}
-		return applyError(a.spec, o.ID, err)
+		return applyError(a.spec, o.ID, a.cluster.NamePortHolder(ctx, err, maps.Keys(h.owned)))
 	})
 }
 

@@ -3,6 +3,7 @@ package delivery
 import (
 	"cmp"
 	"context"
+	"maps"
 	"slices"
 	"strings"
 
@@ -93,6 +94,7 @@ func (v *previewer) preview(ctx context.Context, w *write, mode purpose) error {
 		_, err := v.cluster.Apply(ctx, body, metav1.ApplyOptions{FieldManager: v.manager, Force: true, DryRun: dryRun})
 		w.dryRunErr = v.validateElsewhere(ctx, o, err)
 	}
+	w.dryRunErr = v.cluster.NamePortHolder(ctx, w.dryRunErr, maps.Keys(v.history.owned))
 	if cluster.IsInaccessible(w.dryRunErr) {
 		return cluster.Error("compare "+o.String(), w.dryRunErr)
 	}
