@@ -40,6 +40,8 @@ func (d *Delivery) compareManifests(ctx context.Context, before, after map[strin
 	if err != nil {
 		return driver.Plan{}, err
 	}
+	d.warnAboutArgoHooks(next)
+	old, next = slices.DeleteFunc(old, d.skips), slices.DeleteFunc(next, d.skips)
 	for _, o := range next {
 		d.payload.declared[o.Key()] = o.ID
 	}

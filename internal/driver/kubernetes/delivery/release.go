@@ -31,6 +31,10 @@ func (d *Delivery) planRelease(ctx context.Context, mode purpose) (*changeSet, e
 		d.out.warn("context %s points at a different cluster than the last delivery; the old inventory is not used for pruning here, "+
 			"and the objects in the previous cluster stay", d.spec.Delivery.ClusterName())
 	}
+	if mode != forVerify {
+		d.warnAboutArgoHooks(d.payload.objects)
+	}
+	d.payload.objects = slices.DeleteFunc(slices.Clone(d.payload.objects), d.skips)
 	for _, o := range d.payload.all() {
 		d.payload.declared[o.Key()] = o.ID
 	}

@@ -3,6 +3,7 @@ package delivery
 import (
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"sync"
 
@@ -23,13 +24,18 @@ func (t *transcript) log(format string, args ...any) {
 	_, _ = fmt.Fprintf(t.output, format+"\n", args...) // a full transcript must not stop the delivery
 }
 
-// warn adds a warning to the result and to the transcript.
+// warn adds a warning to the result and to the transcript, once.
 func (t *transcript) warn(format string, args ...any) {
 	text := fmt.Sprintf(format, args...)
-	t.log("WARN    %s", text)
 	t.mu.Lock()
-	defer t.mu.Unlock()
-	t.warnings = append(t.warnings, text)
+	repeated := slices.Contains(t.warnings, text)
+	if !repeated {
+		t.warnings = append(t.warnings, text)
+	}
+	t.mu.Unlock()
+	if !repeated {
+		t.log("WARN    %s", text)
+	}
 }
 
 // abridge joins the first names of a list and counts the rest.
