@@ -230,7 +230,7 @@ func (c *comparer) compare(ctx context.Context, e *effect) error {
 	}
 	w := c.prepare(ctx, e, e.next)
 	adopts := len(w.takeover.Adoption.Tools()) > 0
-	if !adopts {
+	if !adopts && !e.shared {
 		e.unadopted = managed.Adoptable(managed.GitOpsManagers, w.body, e.live)
 	}
 	if e.clash = c.findClash(ctx, e, w); e.clash != nil {

@@ -34,6 +34,8 @@ type writer struct {
 	restores bool
 	// adoptsAll is set if every object is adopted from Argo CD and Flux, and not only those that are new to the release.
 	adoptsAll bool
+	// first is set if the Unit takes the release over from another program.
+	first bool
 	// left are the objects that Helm must not see, because they belong to another release or Unit.
 	left map[manifest.Key]bool
 	// clashing are the fields of other managers that the preview has found to be incompatible with each object's manifest. The write
@@ -57,6 +59,7 @@ func newWriter(ctx context.Context, s *liveRelease, in *intent, u driver.Unit, h
 	prunes := func(_ context.Context, live *unstructured.Unstructured) bool { return s.spec.owns(live) && !kept(live) }
 	revision := cmp.Or(in.target, s.history.last())
 	return &writer{arbiter: managed.NewArbiter(s.cluster, declared, prunes, u.Mode, history), next: in.rendering.objects,
+		first:     !s.history.deployedByGitopsctr() && u.Previous.Result == nil,
 		adoptsAll: !s.history.deployedByGitopsctr() || managed.AdoptsAgain(ctx, u),
 		restores:  in.step == restore, left: map[manifest.Key]bool{}, clashing: map[manifest.Key][]fieldpath.Path{},
 		serverSide: in.step == install || revision.ApplyMethod == string(release.ApplyMethodServerSideApply),
@@ -106,7 +109,7 @@ func (wr *writer) prepare(ctx context.Context, body, live *unstructured.Unstruct
 	w := write{body: body, takeover: managed.NewTakeover(fieldManager, earlierManagers, body, live)}
 	failedWithOtherContent := slices.ContainsFunc(wr.failed[key], func(obj object) bool { return obj.Content != wr.deployed[key].Content })
 	w.inherits = !wr.restores && (len(earlierManagers) > 0 || failedWithOtherContent)
-	w.takeover.Adoption = wr.adoption(ctx, body, live)
+	wr.adopt(ctx, body, live, &w.takeover)
 	wr.arbiter.KeepReplicas(ctx, body, live, w.takeover)
 	w.undone = wr.arbiter.ReclaimEdits(ctx, body, live, &w.takeover)
 	w.takeover.Fields = append(w.takeover.Fields, wr.clashing[key]...)
@@ -118,17 +121,20 @@ func (wr *writer) prepare(ctx context.Context, body, live *unstructured.Unstruct
 	return w
 }
 
-// adoption returns the fields of an object that pass to the release from Argo CD and Flux. An object that is new to the release is
-// also adopted from kubectl apply, whose later writes are manual edits.
-func (wr *writer) adoption(ctx context.Context, body, live *unstructured.Unstructured) managed.Adoption {
-	stored, deployed := wr.deployed[manifest.IDOf(live).Key()]
-	switch {
-	case !deployed:
-		return wr.arbiter.Adopt(ctx, fieldManager, slices.Concat(managed.GitOpsManagers, managed.KubectlManagers), body, nil, live)
-	case wr.adoptsAll:
-		return wr.arbiter.Adopt(ctx, fieldManager, managed.GitOpsManagers, body, stored.Body(), live)
+// adopt adds the fields of an object that pass to the release from Argo CD and Flux to a takeover. At its first delivery, the object
+// is also adopted from kubectl, whose later writes are manual edits.
+func (wr *writer) adopt(ctx context.Context, body, live *unstructured.Unstructured, t *managed.Takeover) {
+	var replaced *unstructured.Unstructured
+	if stored, deployed := wr.deployed[manifest.IDOf(live).Key()]; deployed {
+		replaced = stored.Body()
 	}
-	return managed.Adoption{}
+	switch {
+	case replaced == nil, wr.first:
+		t.Adoption = wr.arbiter.Adopt(ctx, fieldManager, slices.Concat(managed.GitOpsManagers, managed.KubectlManagers(live)), body, replaced, live)
+		t.Fields = append(t.Fields, wr.arbiter.ScaledByKubectl(ctx, body, live)...)
+	case wr.adoptsAll:
+		t.Adoption = wr.arbiter.Adopt(ctx, fieldManager, managed.GitOpsManagers, body, replaced, live)
+	}
 }
 
 // earlierManagers returns the field managers whose fields pass to the release: the KubernetesManifests Units that deployed the

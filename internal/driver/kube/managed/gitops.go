@@ -17,47 +17,20 @@ import (
 
 // This file adopts objects from the GitOps tools Argo CD and Flux. Unlike kubectl and Helm, they do not lose all their fields: they
 // add some that are in no manifest of the Unit, for example with the patches of a Flux Kustomization, and the application may
-// depend on those. A HelmRelease adopts from kubectl apply in the same way, because Helm too leaves the fields that a chart lacks.
+// depend on those. Objects are adopted from commands such as kubectl set in the same way. A HelmRelease also treats kubectl apply so,
+// because Helm too leaves the fields that a chart lacks.
 
 // GitOpsManagers are the field managers of Argo CD and Flux.
 var GitOpsManagers = []string{"argocd-application-controller", "argocd-controller", "helm-controller", "kustomize-controller"}
 
-// trackingFields maps the field manager of each tool that an object can be adopted from to the labels and annotations with which
-// it keeps track of its objects. A GitOps tool does not prune an object that lacks them.
-var trackingFields = map[string]*fieldpath.Set{
-	"argocd-controller":             argoTracking,
-	"argocd-application-controller": argoTracking, // the name in older versions
-	"kustomize-controller": fieldpath.NewSet(label("kustomize.toolkit.fluxcd.io/name"), label("kustomize.toolkit.fluxcd.io/namespace"),
-		annotation("kustomize.toolkit.fluxcd.io/checksum")),
-	"helm-controller": fieldpath.NewSet(label("helm.toolkit.fluxcd.io/name"), label("helm.toolkit.fluxcd.io/namespace"),
-		label("app.kubernetes.io/managed-by"), annotation("meta.helm.sh/release-name"), annotation("meta.helm.sh/release-namespace")),
-	"kubectl-client-side-apply": fieldpath.NewSet(lastApplied),
-	"kubectl":                   fieldpath.NewSet(lastApplied),
-}
-
-var lastApplied = annotation("kubectl.kubernetes.io/last-applied-configuration")
-
-var argoTracking = fieldpath.NewSet(label("app.kubernetes.io/instance"), label("argocd.argoproj.io/instance"),
-	annotation("argocd.argoproj.io/tracking-id"), annotation("argocd.argoproj.io/installation-id"), lastApplied)
-
-func label(key string) fieldpath.Path { return fieldpath.MakePathOrDie("metadata", "labels", key) }
-
-func annotation(key string) fieldpath.Path {
-	return fieldpath.MakePathOrDie("metadata", "annotations", key)
-}
-
 // metadataMaps are the maps of labels and annotations themselves. A client-side apply owns them apart from their keys.
 var metadataMaps = fieldpath.NewSet(fieldpath.MakePathOrDie("metadata", "labels"), fieldpath.MakePathOrDie("metadata", "annotations"))
 
-// Adoptable returns those of the tools from which an object can be adopted: the ones that track it, or own a field of body. It
-// returns none for a Namespace or CRD, which a tool's other applications may need.
+// Adoptable returns those of the tools from which an object can be adopted: the ones that track it, or own a field of body.
 func Adoptable(tools []string, body, live *unstructured.Unstructured) []string {
-	if manifest.IDOf(live).Cascades() {
-		return nil
-	}
 	return slices.DeleteFunc(Writers(live, tools), func(tool string) bool {
 		values := Declared(live, toolFields(live, tool).Leaves())
-		claimed := Declared(body, values).Union(values.Intersection(trackingFields[tool]))
+		claimed := Declared(body, values).Union(values.Intersection(removedTracking(tool, live)))
 		return claimed.Difference(placeholders(body, live, values)).Empty()
 	})
 }
@@ -89,6 +62,8 @@ type Adoption struct {
 	taken map[string]*fieldpath.Set
 	// left names the fields that stay with each tool.
 	left map[string][]string
+	// sharedWith is the value of sharedAnnotation, or "".
+	sharedWith string
 }
 
 // Adopt plans the adoption of an object by manager. From each of the tools it takes the fields that body declares or manager owns
@@ -110,11 +85,11 @@ func (a *Arbiter) Adopt(ctx context.Context, manager string, tools []string, bod
 	wanted = wanted.Difference(placeholders(body, live, theirs))
 	wanted = wanted.Union(a.defaults(ctx, live, tools, wanted))
 
-	adoption := Adoption{taken: map[string]*fieldpath.Set{}, left: map[string][]string{}}
+	adoption := Adoption{taken: map[string]*fieldpath.Set{}, left: map[string][]string{}, sharedWith: SharedWith(live)}
 	for _, tool := range tools {
 		fields := toolFields(live, tool)
-		adoption.taken[tool] = fields.Intersection(wanted.Union(trackingFields[tool]))
-		adoption.left[tool] = summarize(body, fields.Leaves().Difference(adoption.taken[tool]))
+		adoption.taken[tool] = fields.Intersection(wanted.Union(removedTracking(tool, live)))
+		adoption.left[tool] = summarize(body, fields.Leaves().Difference(adoption.taken[tool]).Difference(trackingOf(tool)))
 	}
 	return adoption
 }
@@ -131,7 +106,7 @@ func (a *Arbiter) defaults(ctx context.Context, live *unstructured.Unstructured,
 	})
 	keep := wanted.Union(FieldsOfOthers(live, tools)).RecursiveDifference(items)
 	for _, tool := range tools {
-		keep = keep.Union(Fields(live, tool).Intersection(trackingFields[tool]))
+		keep = keep.Union(Fields(live, tool).Intersection(trackingOf(tool)))
 	}
 	defaults, err := Defaults(ctx, a.cluster, live, tools, keep)
 	if err != nil { // the object is not valid without the other fields, so all of them stay
@@ -174,6 +149,9 @@ func (a Adoption) Notes() (notes []string) {
 			notes = append(notes, "not in the manifest, and left to "+tool+": "+wording.Some(left, shown))
 		}
 	}
+	if a.sharedWith != "" {
+		notes = append(notes, "gets the annotation "+sharedAnnotation)
+	}
 	return notes
 }
 
@@ -181,7 +159,7 @@ func (a Adoption) Notes() (notes []string) {
 // client-side apply computes its removals.
 func (a Adoption) CopyTracking(original, live *unstructured.Unstructured) {
 	for tool, taken := range a.taken {
-		Declared(live, taken.Intersection(trackingFields[tool])).Iterate(func(path fieldpath.Path) {
+		Declared(live, taken.Intersection(trackingOf(tool))).Iterate(func(path fieldpath.Path) {
 			// Helm has already refused a manifest whose metadata is malformed.
 			_ = unstructured.SetNestedField(original.Object, FieldAt(live.Object, path), "metadata", *path[1].FieldName, *path[2].FieldName)
 		})

@@ -24,11 +24,18 @@ import (
 // UnitPrefix is the prefix of the field manager's name of every KubernetesManifests Unit.
 const UnitPrefix = "gitopsctr-"
 
-// KubectlManagers are the field managers of kubectl apply.
-var KubectlManagers = []string{"kubectl-client-side-apply", "kubectl"}
-
 // ToolManagers are the field managers of kubectl apply and Helm.
-var ToolManagers = slices.Concat(KubectlManagers, []string{"helm"})
+var ToolManagers = []string{"kubectl-client-side-apply", "kubectl", "helm"}
+
+// KubectlManagers returns the field managers of the kubectl commands that have written an object, such as create, set and apply.
+func KubectlManagers(o metav1.Object) (names []string) {
+	for _, entry := range Entries(o) {
+		if isKubectl(entry.Manager) && !slices.Contains(names, entry.Manager) {
+			names = append(names, entry.Manager)
+		}
+	}
+	return names
+}
 
 // Entries returns an object's field managers, ignoring subresources such as status and scale.
 func Entries(o metav1.Object) []metav1.ManagedFieldsEntry {

@@ -56,6 +56,19 @@ func (a *Arbiter) KeepReplicas(ctx context.Context, body, live *unstructured.Uns
 	}
 }
 
+// ScaledByKubectl returns the field spec.replicas if a first delivery takes it from kubectl scale: body declares it, and it is not
+// left to an autoscaler.
+func (a *Arbiter) ScaledByKubectl(ctx context.Context, body, live *unstructured.Unstructured) []fieldpath.Path {
+	_, declared := replicas(body)
+	for _, e := range live.GetManagedFields() {
+		byKubectl := e.Subresource == "scale" && isKubectl(e.Manager)
+		if declared && byKubectl && a.ruleOnReplicas(ctx, body, live, e.Manager) != cede {
+			return []fieldpath.Path{replicasPath}
+		}
+	}
+	return nil
+}
+
 // scaledBefore reports whether a workload's replicas were set through its scale subresource, which autoscalers use.
 func scaledBefore(live *unstructured.Unstructured) bool {
 	return slices.ContainsFunc(live.GetManagedFields(), func(e metav1.ManagedFieldsEntry) bool {

@@ -159,7 +159,7 @@ func (t Takeover) prune(body, live *unstructured.Unstructured) *unstructured.Uns
 // ConcurrentWrites is the retry policy for a read-modify-write that conflicts with a write by a controller or another Unit.
 var ConcurrentWrites = retry.Policy{Attempts: 10, Delay: 10 * time.Millisecond, MaxDelay: time.Second, Jitter: 0.5}
 
-// Execute performs the takeover in the cluster. It patches only the object's managed fields.
+// Execute performs the takeover in the cluster. It patches only the object's managed fields and sharedAnnotation.
 func (t Takeover) Execute(ctx context.Context, c *cluster.Cluster, id manifest.ID) error {
 	resource, err := c.Resource(id)
 	if err != nil {
@@ -174,12 +174,15 @@ func (t Takeover) Execute(ctx context.Context, c *cluster.Cluster, id manifest.I
 		if err != nil {
 			return err
 		}
-		patch, err := json.Marshal(metav1.PartialObjectMetadata{
-			ObjectMeta: metav1.ObjectMeta{ResourceVersion: live.GetResourceVersion(), ManagedFields: entries}})
+		metadata := metav1.ObjectMeta{ResourceVersion: live.GetResourceVersion(), ManagedFields: entries}
+		if t.Adoption.sharedWith != "" {
+			metadata.Annotations = map[string]string{sharedAnnotation: t.Adoption.sharedWith}
+		}
+		patch, err := json.Marshal(metav1.PartialObjectMetadata{ObjectMeta: metadata})
 		if err != nil {
 			return err
 		}
-		if _, err = resource.Patch(ctx, id.Name, types.MergePatchType, patch, metav1.PatchOptions{}); apierrors.IsConflict(err) {
+		if _, err = resource.Patch(ctx, id.Name, types.MergePatchType, patch, metav1.PatchOptions{FieldManager: "gitopsctr"}); apierrors.IsConflict(err) {
 			return retry.Transient(err)
 		}
 		return err

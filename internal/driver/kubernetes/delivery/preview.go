@@ -66,9 +66,10 @@ type write struct {
 	irreversible []cluster.Conflict
 }
 
-// owns reports whether the Unit owns a field of the live object after the takeover.
+// owns reports whether the Unit or a previous deployer owns a field of the live object. Adopted fields do not count, because a GitOps
+// tool may still deploy them for other applications.
 func (w *write) owns(field fieldpath.Path) bool {
-	return w.takeover.Owned(w.live).Has(field)
+	return managed.Fields(w.live, append([]string{w.takeover.Manager}, w.takeover.From...)...).Has(field)
 }
 
 // preview completes a write that has only its object and live state, by sending a dry run. A failed dry run is stored in

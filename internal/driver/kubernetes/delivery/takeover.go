@@ -16,7 +16,8 @@ import (
 // earlier deployer has set could be neither changed nor removed.
 //
 // The Unit always takes the fields of its predecessors: the Units that have given the object up, as after a rename. At its first
-// delivery of the object, it also takes the fields of kubectl and Helm, and adopts the object from Argo CD and Flux.
+// delivery of the object, it also takes the fields of kubectl apply and Helm, and adopts the object from Argo CD, Flux and kubectl's
+// other commands.
 func (v *previewer) planTakeover(ctx context.Context, o manifest.Object, live *unstructured.Unstructured) managed.Takeover {
 	var tools, from []string
 	delivered := fieldpath.NewSet() // by this Unit or its predecessors
@@ -37,7 +38,11 @@ func (v *previewer) planTakeover(ctx context.Context, o manifest.Object, live *u
 		from = append(from, tools...)
 	}
 	t := managed.NewTakeover(v.manager, from, o.Body(), live)
-	if first || v.adoptsAgain {
+	if first {
+		commands := slices.DeleteFunc(managed.KubectlManagers(live), func(name string) bool { return slices.Contains(from, name) })
+		t.Adoption = v.arbiter.Adopt(ctx, v.manager, slices.Concat(managed.GitOpsManagers, commands), o.Body(), nil, live)
+		t.Fields = append(t.Fields, v.arbiter.ScaledByKubectl(ctx, o.Body(), live)...)
+	} else if v.adoptsAgain {
 		t.Adoption = v.arbiter.Adopt(ctx, v.manager, managed.GitOpsManagers, o.Body(), nil, live)
 	}
 	// A record without a UID may come from an older gitopsctr, which did no takeover at the first delivery. Make up for that now, as
@@ -67,7 +72,7 @@ func (d *Delivery) warnAboutUnadopted(set *changeSet) {
 	unadopted := managed.Unadopted{}
 	for _, w := range set.writes {
 		updated := w.live != nil && !terminating(w.live) && w.Action != diff.Replace
-		if updated && len(w.takeover.Adoption.Tools()) == 0 {
+		if updated && !w.left && len(w.takeover.Adoption.Tools()) == 0 {
 			unadopted.Add(w.ID, managed.Adoptable(managed.GitOpsManagers, w.object.Body(), w.live))
 		}
 	}

@@ -161,10 +161,10 @@ func (pr *pruner) judgeContents(ctx context.Context, container *unstructured.Uns
 
 // otherDeployer returns the field manager of another tool that deploys the object, or "". A manager that applies only other fields
 // than this Unit does not count, since it is probably a controller that adds to the object. Argo CD and Flux always count for a
-// Namespace or CRD, which is never adopted from them.
+// Namespace or CRD, also after its adoption.
 func (pr *pruner) otherDeployer(o *unstructured.Unstructured) string {
-	if tools := managed.Writers(o, managed.GitOpsManagers); len(tools) > 0 && manifest.IDOf(o).Cascades() {
-		return tools[0]
+	if tool := managed.SharedWith(o); tool != "" {
+		return tool
 	}
 	all := managed.Appliers(o)
 	for _, manager := range all {
