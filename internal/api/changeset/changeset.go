@@ -59,6 +59,9 @@ type Resource struct {
 	// LeftoverOf is the address of the resource whose failed creation or replacement left this object behind, or "". For a tainted
 	// Terraform object it equals Address. A deposed object has an Address of its own.
 	LeftoverOf string
+	// Predicted is the same action as a plan with read-only credentials describes it, or nil. It lacks the values that the server adds,
+	// such as defaults. A review of either form allows the action.
+	Predicted *Resource
 }
 
 // A Redactor replaces the secrets in a string.

@@ -52,6 +52,11 @@ func (all reviews) of(address string) review {
 
 // check reports whether a planned action is allowed. If the action is refused because of its values, unreviewed names those attributes.
 func (all reviews) check(r Resource) (unreviewed []string, allowed bool) {
+	if r.Predicted != nil {
+		if _, allowed := all.check(*r.Predicted); allowed {
+			return nil, true
+		}
+	}
 	own := all.of(r.Address)
 	if slices.ContainsFunc(own.changes, func(c Change) bool { return c.Action.includes(r.Action) }) {
 		unreviewed = own.unreviewed(r)

@@ -62,15 +62,18 @@ func (c *comparer) compareLive(ctx context.Context, e *effect, w write) {
 		result = c.predict(e, w)
 	}
 	e.Change = diff.Between(e.ID, e.live, result.Object)
+	unchanged := diff.None
 	switch adoption := w.takeover.Adoption; {
 	case len(adoption.Tools()) > 0:
-		e.Action = cmp.Or(e.Action, diff.Import)
+		unchanged = diff.Import
 		e.Notes = append([]string{"adopted from " + wording.List(adoption.Tools())}, adoption.Notes()...)
 	case e.foreign && !e.shared:
 		e.Notes = []string{"adopted"}
 	case e.stored != nil:
 		e.Notes = []string{"differs from the deployed revision"}
 	}
+	e.Action = cmp.Or(e.Action, unchanged)
+	e.SetPrediction(c.predict(e, w).Object, unchanged)
 }
 
 // blame returns a clause that names the other managers of the fields that a rejected write changes, or "". One of them may have
@@ -193,7 +196,7 @@ func (c *comparer) predict(e *effect, w write) managed.Outcome {
 			}
 		})
 	}
-	after := managed.Predict(w.body, w.takeover.Adoption.Prune(w.body, e.live), unchanged)
+	after := managed.Predict(w.body, managed.Takeover{Adoption: w.takeover.Adoption}.WithoutRemoved(w.body, e.live), unchanged)
 	// The apply removes a deployed field unless the write still sets it or another manager owns it too.
 	keep := managed.Declared(w.body, own).Union(managed.FieldsOfOthers(e.live, []string{fieldManager}))
 	managed.RemoveFields(after.Object, deployed, keep)

@@ -20,27 +20,38 @@ func (in *intent) changes(s *liveRelease, r *redactor) (changes []diff.Change) {
 	}
 	secrets := r.replacer()
 	for _, e := range in.effects {
-		change := e.Change
-		if e.next != nil {
-			change.SetUnknown(e.next.unknown)
-			if e.next.hasGeneratedName() {
-				change.Name = e.next.generatedName()
-			}
+		if change := e.conceal(e.markUnknown(e.Change), secrets); change.Action != diff.None {
+			changes = append(changes, change)
 		}
-		if change.Action == diff.None {
-			continue
-		}
-		if !change.IsCRD() { // CRDs are large, and have no secrets
-			change.Hide(func(pointer string) bool {
-				secretData := change.IsSecret() && strings.HasPrefix(pointer, "/data")  // package diff hides it anyway
-				checksum := strings.Contains(pointer, "/metadata/annotations/checksum") // often the hash of a Secret
-				return checksum || (slices.Contains(e.sensitive, pointer) && !secretData)
-			})
-			change.Redact(secrets)
-		}
-		changes = append(changes, change)
 	}
 	return changes
+}
+
+// markUnknown returns a change of the effect's object in which the values that differ in each rendering are unknown.
+func (e *effect) markUnknown(change diff.Change) diff.Change {
+	if e.next == nil {
+		return change
+	}
+	return change.Edited(func(c *diff.Change) {
+		c.SetUnknown(e.next.unknown)
+		if e.next.hasGeneratedName() {
+			c.Name = e.next.generatedName()
+		}
+	})
+}
+
+// conceal returns a change of the effect's object without secrets.
+func (e *effect) conceal(change diff.Change, secrets *strings.Replacer) diff.Change {
+	if change.IsCRD() { // CRDs are large, and have no secrets
+		return change
+	}
+	return change.Edited(func(c *diff.Change) {
+		c.Hide(func(pointer string) bool {
+			secretData := c.IsSecret() && strings.HasPrefix(pointer, "/data") // package diff hides it anyway
+			return diff.IsChecksum(pointer) || (slices.Contains(e.sensitive, pointer) && !secretData)
+		})
+		c.Redact(secrets)
+	})
 }
 
 // releaseID returns the ID under which plans list the release itself. No such object exists in the cluster.

@@ -3,11 +3,13 @@
 package diff
 
 import (
+	"cmp"
 	"reflect"
 	"slices"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/managed"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
@@ -33,6 +35,8 @@ type Change struct {
 	Before, After *unstructured.Unstructured
 	// Notes explain the action.
 	Notes []string
+	// Predicted is the change as credentials that cannot send dry runs plan it, or nil. See changeset.Resource.
+	Predicted *Change
 	// unknown lists the JSON Pointers of the fields in After for which a review accepts any value.
 	unknown []string
 }
@@ -46,6 +50,27 @@ func Between(id manifest.ID, before, after *unstructured.Unstructured) Change {
 	case !reflect.DeepEqual(authored(before), authored(after)):
 		c.Action = Update
 	}
+	return c
+}
+
+// SetPrediction sets Predicted for the update of a live object, given its predicted result. A prediction that misses a change is left
+// out, so that its review does not allow that change. unchanged is the action of a plan that predicts no difference.
+func (c *Change) SetPrediction(result *unstructured.Unstructured, unchanged Action) {
+	if managed.Foresees(c.Before, result, c.After) {
+		predicted := Between(c.ID, c.Before, result)
+		predicted.Action = cmp.Or(predicted.Action, unchanged)
+		c.Predicted = &predicted
+	}
+}
+
+// Edited returns a copy of the change in which edit has been applied to the change and to its prediction.
+func (c Change) Edited(edit func(*Change)) Change {
+	c.unknown = slices.Clone(c.unknown)
+	if c.Predicted != nil {
+		predicted := c.Predicted.Edited(edit)
+		c.Predicted = &predicted
+	}
+	edit(&c)
 	return c
 }
 

@@ -26,20 +26,32 @@ func Proposal(changes []Change) (driver.Proposal, error) {
 	p := driver.Proposal{Changes: plan.Changes, Text: plan.Text}
 	var listed []driver.JSONChange
 	for _, c := range changes {
-		before, _, err := c.normalize(c.Before, nil)
+		resource, public, err := c.reviewForm()
 		if err != nil {
 			return p, err
 		}
-		after, public, err := c.normalize(c.After, c.unknown)
-		if err != nil {
-			return p, err
-		}
-		action := changeset.Action(c.Action)
-		p.Resources = append(p.Resources, changeset.Resource{Address: c.String(), Action: action, Before: before, After: after})
-		listed = append(listed, driver.JSONChange{Address: c.String(), Type: c.Kind, Action: action, After: public})
+		p.Resources = append(p.Resources, resource)
+		listed = append(listed, driver.JSONChange{Address: c.String(), Type: c.Kind, Action: resource.Action, After: public})
 	}
 	p.JSON = driver.PlanJSON(listed...)
 	return p, nil
+}
+
+// reviewForm returns the change as reviews compare it, and its resulting object for the plan's JSON.
+func (c Change) reviewForm() (r changeset.Resource, public *document.Node, err error) {
+	r = changeset.Resource{Address: c.String(), Action: changeset.Action(c.Action)}
+	if c.Predicted != nil && c.Predicted.Action != None {
+		predicted, _, err := c.Predicted.reviewForm()
+		if err != nil {
+			return r, nil, err
+		}
+		r.Predicted = &predicted
+	}
+	if r.Before, _, err = c.normalize(c.Before, nil); err != nil {
+		return r, nil, err
+	}
+	r.After, public, err = c.normalize(c.After, c.unknown)
+	return r, public, err
 }
 
 // normalize returns an object in two forms: a value that reviews compare, in which Secret data is marked sensitive, and a document
@@ -104,9 +116,14 @@ func MarkUnknown(changes []*Change, placeholders []string) {
 	}
 	if configurationUnknown {
 		for _, c := range changes {
-			c.mark(func(pointer, _ string) bool { return strings.Contains(pointer, "/metadata/annotations/checksum") })
+			c.mark(func(pointer, _ string) bool { return IsChecksum(pointer) })
 		}
 	}
+}
+
+// IsChecksum reports whether a field is an annotation with the hash of a ConfigMap or Secret.
+func IsChecksum(pointer string) bool {
+	return strings.Contains(pointer, "/metadata/annotations/checksum")
 }
 
 // mark replaces the matching strings of After, except those that identify the object.

@@ -12,6 +12,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
@@ -60,6 +61,8 @@ func placeholders(body, live *unstructured.Unstructured, fields *fieldpath.Set) 
 type Adoption struct {
 	// taken are the fields that each tool loses. Other managers of the same fields keep them.
 	taken map[string]*fieldpath.Set
+	// defaults are those of them that are taken only because a dry run has shown that they have their default values.
+	defaults *fieldpath.Set
 	// left names the fields that stay with each tool.
 	left map[string][]string
 	// sharedWith is the value of sharedAnnotation, or "".
@@ -83,20 +86,28 @@ func (a *Arbiter) Adopt(ctx context.Context, manager string, tools []string, bod
 		wanted = wanted.Union(Declared(replaced, theirs))
 	}
 	wanted = wanted.Difference(placeholders(body, live, theirs))
-	wanted = wanted.Union(a.defaults(ctx, live, tools, wanted))
+	defaults, err := a.defaults(ctx, live, tools, wanted)
+	if err != nil { // for example, the object is not valid without the other fields, so all of them stay
+		defaults = fieldpath.NewSet()
+	}
+	wanted = wanted.Union(defaults)
 
-	adoption := Adoption{taken: map[string]*fieldpath.Set{}, left: map[string][]string{}, sharedWith: SharedWith(live)}
+	adoption := Adoption{taken: map[string]*fieldpath.Set{}, left: map[string][]string{}, defaults: defaults, sharedWith: SharedWith(live)}
 	for _, tool := range tools {
 		fields := toolFields(live, tool)
 		adoption.taken[tool] = fields.Intersection(wanted.Union(removedTracking(tool, live)))
-		adoption.left[tool] = summarize(body, fields.Leaves().Difference(adoption.taken[tool]).Difference(trackingOf(tool)))
+		left := fields.Leaves().Difference(adoption.taken[tool]).Difference(trackingOf(tool))
+		if cluster.IsDenied(err) { // the others may be defaults
+			left = left.Intersection(explicitFields(live))
+		}
+		adoption.left[tool] = summarize(body, left)
 	}
 	return adoption
 }
 
 // defaults returns the fields of tools, apart from wanted, that have the server's default value. A client-side apply owns these.
 // If they stayed with the tool, a probe that leaves the manifest would remain in the cluster as its default timeouts.
-func (a *Arbiter) defaults(ctx context.Context, live *unstructured.Unstructured, tools []string, wanted *fieldpath.Set) *fieldpath.Set {
+func (a *Arbiter) defaults(ctx context.Context, live *unstructured.Unstructured, tools []string, wanted *fieldpath.Set) (*fieldpath.Set, error) {
 	// A list item is never a default, so remove each unwanted one as a whole, even if another manager has a field in it.
 	items := fieldpath.NewSet()
 	Fields(live, tools...).Difference(wanted).Iterate(func(path fieldpath.Path) {
@@ -108,11 +119,7 @@ func (a *Arbiter) defaults(ctx context.Context, live *unstructured.Unstructured,
 	for _, tool := range tools {
 		keep = keep.Union(Fields(live, tool).Intersection(trackingOf(tool)))
 	}
-	defaults, err := Defaults(ctx, a.cluster, live, tools, keep)
-	if err != nil { // the object is not valid without the other fields, so all of them stay
-		return fieldpath.NewSet()
-	}
-	return defaults
+	return Defaults(ctx, a.cluster, live, tools, keep)
 }
 
 // templateGeneration is a counter that the server keeps on a DaemonSet, and attributes to its creator.
@@ -164,11 +171,6 @@ func (a Adoption) CopyTracking(original, live *unstructured.Unstructured) {
 			_ = unstructured.SetNestedField(original.Object, FieldAt(live.Object, path), "metadata", *path[1].FieldName, *path[2].FieldName)
 		})
 	}
-}
-
-// Prune returns a copy of live without the adopted fields that an apply of body removes.
-func (a Adoption) Prune(body, live *unstructured.Unstructured) *unstructured.Unstructured {
-	return Takeover{Adoption: a}.prune(body, live)
 }
 
 // fields returns the fields that any of the tools loses.

@@ -157,15 +157,31 @@ func (p part) overlay(live any) any {
 			return written
 		}
 		items, _ := live.([]any)
-		for i := range written {
-			item, e := p.item(i, written[i])
-			if at := slices.IndexFunc(items, func(other any) bool { return selects(e, other) }); at >= 0 {
-				items[at] = item.overlay(items[at])
-			} else {
-				items = append(items, written[i])
-			}
-		}
-		return items
+		return p.overlayItems(written, items)
 	}
 	return p.written
+}
+
+// overlayItems is overlay for a list with keys. The manifest decides the order of its own items.
+func (p part) overlayItems(written, items []any) []any {
+	var places []int
+	var merged []any
+	for i := range written {
+		item, e := p.item(i, written[i])
+		at := slices.IndexFunc(items, func(other any) bool { return selects(e, other) })
+		if at >= 0 {
+			items[at] = item.overlay(items[at])
+		} else {
+			at = len(items)
+			items = append(items, written[i])
+		}
+		if !slices.Contains(places, at) {
+			places, merged = append(places, at), append(merged, items[at])
+		}
+	}
+	slices.Sort(places)
+	for i, at := range places {
+		items[at] = merged[i]
+	}
+	return items
 }

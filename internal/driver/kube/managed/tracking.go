@@ -16,11 +16,13 @@ var trackingFields = map[string]*fieldpath.Set{
 	"argocd-application-controller": argoTracking, // the name in older versions
 	"kustomize-controller": fieldpath.NewSet(label("kustomize.toolkit.fluxcd.io/name"), label("kustomize.toolkit.fluxcd.io/namespace"),
 		annotation("kustomize.toolkit.fluxcd.io/checksum")),
-	"helm-controller": fieldpath.NewSet(label("helm.toolkit.fluxcd.io/name"), label("helm.toolkit.fluxcd.io/namespace"),
-		label("app.kubernetes.io/managed-by"), annotation("meta.helm.sh/release-name"), annotation("meta.helm.sh/release-namespace")),
+	"helm-controller":           fieldpath.NewSet(label("helm.toolkit.fluxcd.io/name"), label("helm.toolkit.fluxcd.io/namespace")).Union(helmTracking),
 	"kubectl-client-side-apply": fieldpath.NewSet(lastApplied),
 	"kubectl":                   fieldpath.NewSet(lastApplied),
 }
+
+var helmTracking = fieldpath.NewSet(label("app.kubernetes.io/managed-by"), annotation("meta.helm.sh/release-name"),
+	annotation("meta.helm.sh/release-namespace"))
 
 var lastApplied = annotation("kubectl.kubernetes.io/last-applied-configuration")
 
@@ -31,6 +33,17 @@ func label(key string) fieldpath.Path { return fieldpath.MakePathOrDie("metadata
 
 func annotation(key string) fieldpath.Path {
 	return fieldpath.MakePathOrDie("metadata", "annotations", key)
+}
+
+// Tracking returns the labels and annotations with which Helm, kubectl, the server and the tools that have written an object keep
+// track of it. They do not affect the application.
+func Tracking(live *unstructured.Unstructured) *fieldpath.Set {
+	fields := helmTracking.Union(fieldpath.NewSet(lastApplied, templateGeneration,
+		annotation("deployment.kubernetes.io/revision"), annotation("kubernetes.io/change-cause")))
+	for _, tool := range Writers(live, GitOpsManagers) {
+		fields = fields.Union(trackingOf(tool))
+	}
+	return fields
 }
 
 // trackingOf returns the tracking fields of a tool.

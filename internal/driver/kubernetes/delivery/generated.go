@@ -74,7 +74,7 @@ func (d *Delivery) maskGenerated(changes []diff.Change) []diff.Change {
 			if rendersAgain {
 				kept = nil
 			}
-			c.After = generated.Mask(o, fields, kept, c.After)
+			*c = c.Edited(func(c *diff.Change) { c.After = generated.Mask(o, fields, kept, c.After) })
 			if c.Before == nil {
 				c.Name = c.After.GetName()
 			}

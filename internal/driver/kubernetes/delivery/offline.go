@@ -1,6 +1,7 @@
 package delivery
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -40,6 +41,10 @@ func (d *Delivery) compareManifests(ctx context.Context, before, after map[strin
 	if err != nil {
 		return driver.Plan{}, err
 	}
+	if d.history != nil { // the cluster has listed its types, but refused a later request
+		d.asApplied(old, cmp.Or(previousDelivery(ctx, d.unit).Namespace, d.spec.Delivery.Namespace))
+		d.asApplied(next, d.spec.Delivery.Namespace)
+	}
 	d.warnAboutArgoHooks(next)
 	old, next = slices.DeleteFunc(old, d.skips), slices.DeleteFunc(next, d.skips)
 	for _, o := range next {
@@ -65,6 +70,15 @@ func (d *Delivery) compareManifests(ctx context.Context, before, after map[strin
 		}
 	}
 	return d.propose(ctx, changes)
+}
+
+// asApplied gives objects the namespaces and the form in which a deployment applies them, so that a review can compare the two.
+func (d *Delivery) asApplied(objects manifest.Objects, namespace string) {
+	for i := range objects {
+		o := &objects[i]
+		o.ID = d.cluster.WithNamespace(o.ID, cmp.Or(namespace, d.cluster.Namespace))
+		o.Content = o.Body()
+	}
 }
 
 // deployable returns the objects and hooks that a release of a payload creates.

@@ -3,6 +3,7 @@ package delivery
 import (
 	"cmp"
 	"context"
+	"errors"
 	"maps"
 	"slices"
 	"strings"
@@ -61,6 +62,8 @@ type write struct {
 	conflict error
 	// dryRunErr is the error of the dry run. judgeDryRuns decides whether it stops the release.
 	dryRunErr error
+	// readOnly is set in a plan whose credentials may not send the dry run.
+	readOnly bool
 	// irreversible are the conflicts of a manifest that the server rejects. They may be edits that cannot be reverted, such as the
 	// expansion of a volume.
 	irreversible []cluster.Conflict
@@ -93,7 +96,9 @@ func (v *previewer) preview(ctx context.Context, w *write, mode purpose) error {
 	case mode != forVerify:
 		// Validate the new object. The dry run is forced, in case another Unit has created the object since it was read.
 		_, err := v.cluster.Apply(ctx, body, metav1.ApplyOptions{FieldManager: v.manager, Force: true, DryRun: dryRun})
-		w.dryRunErr = v.validateElsewhere(ctx, o, err)
+		if w.readOnly = mode == forPlan && cluster.IsDenied(err); !w.readOnly {
+			w.dryRunErr = v.validateElsewhere(ctx, o, err)
+		}
 	}
 	w.dryRunErr = v.cluster.NamePortHolder(ctx, w.dryRunErr, maps.Keys(v.history.owned))
 	if cluster.IsInaccessible(w.dryRunErr) {
@@ -116,6 +121,10 @@ func (v *previewer) previewUpdate(ctx context.Context, w *write, mode purpose) e
 	if w.IsCRD() && serverAnswered && v.leaveDefinition(w, result, mode) {
 		return nil
 	}
+	if w.readOnly && v.spec.Delivery.Recreate && changesJobTemplate(w.live, result.Object) {
+		w.Action, w.Before = diff.Update, w.live
+		return v.previewReplace(ctx, w, errors.New("the template of a Job is immutable"))
+	}
 	if clash := v.arbiter.FindClash(ctx, w.object.Body(), w.live, w.takeover, err); clash != nil {
 		w.takeover.Fields = append(w.takeover.Fields, clash.Fields...)
 		result.Object = clash.Object
@@ -135,6 +144,9 @@ func (v *previewer) previewUpdate(ctx context.Context, w *write, mode purpose) e
 		return err
 	}
 	v.recordUpdate(w, result, undone)
+	if mode == forApply && w.Action != diff.None {
+		w.SetPrediction(v.predict(ctx, w).Object, diff.Import)
+	}
 	return nil
 }
 
@@ -165,10 +177,14 @@ func (v *previewer) recordUpdate(w *write, result managed.Outcome, undone []clus
 	}
 }
 
-// dryRunUpdate returns the result of a forced apply, with the conflicts that remain after the takeover. A drift check
+// dryRunUpdate returns the result of a forced apply, with the conflicts that remain after the takeover. A plan or drift check
 // predicts it if the credentials cannot send a dry run. The conflicts are also returned with an error.
 func (v *previewer) dryRunUpdate(ctx context.Context, w *write, mode purpose) (managed.Outcome, error) {
 	result, err := v.arbiter.Apply(ctx, w.takeover.DryRunBody(w.object.Body()), metav1.ApplyOptions{FieldManager: v.manager, Force: true, DryRun: dryRun})
+	if mode == forPlan && cluster.IsDenied(err) {
+		w.readOnly = true
+		return v.predict(ctx, w), nil
+	}
 	if mode == forVerify && cluster.IsDenied(err) {
 		body := w.object.Body()
 		result = v.arbiter.Settle(ctx, body, w.live, &w.takeover)
@@ -201,7 +217,7 @@ func (v *previewer) previewReplace(ctx context.Context, w *write, immutable erro
 	if len(v.peers.declaring(ctx, w.Key())) > 0 || v.peers.foreignUnit(w.live, w.takeover.From...) != "" {
 		return immutable
 	}
-	if err := v.cluster.ValidateNew(ctx, w.object); err != nil {
+	if err := v.cluster.ValidateNew(ctx, w.object); err != nil && !w.readOnly {
 		return err
 	}
 	w.Action = diff.Replace

@@ -53,6 +53,10 @@ func (v *previewer) judgeDryRuns(ctx context.Context, set *changeSet, mode purpo
 			rejections = append(rejections, rejection)
 		}
 	}
+	if slices.ContainsFunc(set.writes, func(w *write) bool { return w.readOnly }) {
+		v.warnAboutReadOnly(rejections)
+		return nil
+	}
 	if err := cluster.Join(append(rejections, v.validateHooks(ctx, set, redefined, mode)...)); err != nil {
 		return &rejectedError{err}
 	}
