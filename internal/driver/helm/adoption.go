@@ -1,10 +1,9 @@
 package helm
 
 import (
-	"context"
-	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 )
@@ -74,25 +73,40 @@ func repeatedVariables(node any) (names []string) {
 	return names
 }
 
-// warnAboutOtherNamespaces warns before an installation if a release of the same name exists in another namespace. The Unit was
-// probably meant to take that release over. The releases of other Units do not count, because environments often share a cluster.
-func (o *operation) warnAboutOtherNamespaces(ctx context.Context) {
-	selector := fmt.Sprintf("owner=helm,name=%s,status notin (superseded,uninstalled)", o.spec.ReleaseName)
-	records, err := o.cluster.SecretMetadata(ctx, selector)
-	if err != nil { // many jobs may not list the Secrets of all namespaces
+// warnAboutMissingValues names the values that a release was given before the Unit's first deployment, and that the Unit lacks. They
+// often come from the --set flags of a job. It prints only their keys, because any of them may be a secret.
+func (o *operation) warnAboutMissingValues(in *intent) {
+	current := o.history.current()
+	if current == nil || o.unit.Previous.Result != nil {
 		return
 	}
-	unowned := map[string]bool{}
-	for _, record := range records {
-		unowned[record.Namespace] = true
+	const shown = 50
+	if missing := missingKeys("", current.Config, in.values.tree); len(missing) > 0 {
+		o.out.warn("the live release has values that the Unit lacks: %s; to keep them, add them to values or secretValues; "+
+			"to see them, run helm get values %s --namespace %s%s --revision %d",
+			wording.Some(missing, shown), o.spec.ReleaseName, o.spec.Namespace, o.spec.contextFlag("--kube-context"), current.Version)
 	}
-	for _, record := range records {
-		if record.Labels[unitLabel] != "" || record.Namespace == o.spec.Namespace {
-			delete(unowned, record.Namespace)
+}
+
+// missingKeys returns the keys of given that present lacks, in the notation of --set.
+func missingKeys(prefix string, given, present tree) (missing []string) {
+	for _, key := range slices.Sorted(maps.Keys(given)) {
+		value, found := present[key]
+		inner, isMap := value.(tree)
+		name := prefix + strings.ReplaceAll(key, ".", `\.`)
+		if nested, ok := given[key].(tree); ok && (isMap || !found) {
+			missing = append(missing, missingKeys(name+".", nested, inner)...)
+		} else if !found {
+			missing = append(missing, name)
 		}
 	}
-	if len(unowned) > 0 {
-		o.out.warn("this installs a new release in %s, although a release named %s exists in %s; to take that one over, set namespace to its namespace",
-			o.spec.Namespace, o.spec.ReleaseName, wording.Some(slices.Sorted(maps.Keys(unowned)), 5))
+	return missing
+}
+
+// contextFlag returns the flag, with a leading space, by which a printed command reaches the Unit's kubeconfig context, or "".
+func (s spec) contextFlag(name string) string {
+	if s.Cluster.KubeContext == "" {
+		return ""
 	}
+	return " " + name + " " + wording.ShellWord(s.Cluster.KubeContext)
 }

@@ -65,7 +65,7 @@ func (c *comparer) findEffects(ctx context.Context) error {
 	}
 	if c.cluster != nil {
 		err = cluster.Each(ctx, all, func(e *effect) (err error) {
-			if e.needsLiveState() {
+			if c.needsLiveState(e) {
 				if e.live, err = c.cluster.Get(ctx, e.ID); err != nil {
 					return err
 				}
@@ -78,6 +78,7 @@ func (c *comparer) findEffects(ctx context.Context) error {
 		}
 	}
 	c.intent.effects = nil
+	c.intent.running = nil
 	c.intent.conflicts = nil
 	c.intent.unadopted = managed.Unadopted{}
 	var conflicts []error
@@ -85,6 +86,9 @@ func (c *comparer) findEffects(ctx context.Context) error {
 		mayChange := e.After != nil && len(e.next.unknown) > 0 // it has a field whose value is known only at the apply
 		if e.Action != diff.None || mayChange {
 			c.intent.effects = append(c.intent.effects, *e)
+		}
+		if e.live != nil && e.next != nil && e.next.hook == "" {
+			c.intent.running = append(c.intent.running, e.live)
 		}
 		if e.left {
 			c.intent.writer.left[e.Key()] = true
@@ -99,13 +103,6 @@ func (c *comparer) findEffects(ctx context.Context) error {
 		c.intent.conflicts = cluster.Join(conflicts)
 	}
 	return err
-}
-
-// needsLiveState reports whether the comparison needs the live object. Hooks are normally deleted and created again, so their live
-// state does not matter. The exceptions are volumes and Namespaces, whose deletion loses data.
-func (e *effect) needsLiveState() bool {
-	isHook := e.next != nil && e.next.hook != ""
-	return !isHook || e.IsVolume() || e.IsNamespace()
 }
 
 // candidates returns an effect, still without an action, for every object that the step may touch.
@@ -210,10 +207,7 @@ func (c *comparer) compare(ctx context.Context, e *effect) error {
 	case e.next == nil:
 		return c.compareRemoval(ctx, e)
 	case e.next.hook != "":
-		e.compareManifests()
-		if e.live != nil && e.next.HasPolicy(manifest.BeforeCreation) {
-			e.Action = diff.Replace // the data in it is lost
-		}
+		e.compareHook()
 		return nil
 	case e.live == nil:
 		// A Job that deleted itself after finishing has not drifted.

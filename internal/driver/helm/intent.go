@@ -2,6 +2,7 @@ package helm
 
 import (
 	release "helm.sh/helm/v4/pkg/release/v1"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/managed"
 )
@@ -41,6 +42,8 @@ type intent struct {
 	rendering *rendering
 	writer    *writer
 	effects   []effect
+	// running are the live objects that the step's manifests describe, without hooks.
+	running []*unstructured.Unstructured
 	// conflicts are the field manager conflicts that would fail the step midway, including those of objects that it does not
 	// change.
 	conflicts error

@@ -2,6 +2,7 @@ package helm
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"strings"
 
@@ -35,7 +36,7 @@ func (o *operation) plan(ctx context.Context) (driver.Plan, error) {
 		o.out.warn("the cluster was not asked, so this plan only compares renderings of the chart: %v", err)
 		inexact = "it was planned without access to the cluster"
 	}
-	if err := o.owners.check(ctx); err != nil {
+	if err := errors.Join(o.owners.check(ctx), o.checkRecords()); err != nil {
 		return driver.Plan{}, err
 	}
 	if err := o.checkUnfinished(ctx, o.unit); err != nil {
@@ -45,14 +46,13 @@ func (o *operation) plan(ctx context.Context) (driver.Plan, error) {
 	if err != nil {
 		return driver.Plan{}, err
 	}
-	if o.cluster != nil && in.step == install {
-		o.warnAboutOtherNamespaces(ctx)
-	}
+	o.warnAboutMissingValues(in)
 	if o.cluster == nil && o.unit.Previous.Result != nil {
 		err = o.previewOffline(ctx, in)
 	} else {
 		err = o.preview(ctx, in)
 	}
+	o.warnAboutOtherNamespaces(ctx, in)
 	switch {
 	case err != nil && in.rendering == nil && o.mayRenderLater(ctx, in, err):
 		o.out.warn("the objects cannot be shown yet: %v", err)

@@ -51,14 +51,17 @@ func (o *operation) prepare(ctx context.Context) (*intent, error) {
 	if err := o.connect(ctx, o.driver.clusters, o.unit); err != nil {
 		return nil, err
 	}
-	if err := errors.Join(o.owners.check(ctx), o.checkUnfinished(ctx, o.unit)); err != nil {
+	if err := errors.Join(o.owners.check(ctx), o.checkRecords(), o.checkUnfinished(ctx, o.unit)); err != nil {
 		return nil, err
 	}
 	in, err := o.decide(ctx)
 	if err != nil {
 		return nil, err
 	}
-	if err := o.preview(ctx, in); err != nil {
+	o.warnAboutMissingValues(in)
+	err = o.preview(ctx, in)
+	o.warnAboutOtherNamespaces(ctx, in) // it may explain the error
+	if err != nil {
 		return nil, err
 	}
 	if in.idle() && o.unit.Mode.Redeploy { // a redeployment is requested although nothing has drifted: upgrade, to run lookups and hooks again

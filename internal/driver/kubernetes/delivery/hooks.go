@@ -66,13 +66,26 @@ func (d *Delivery) planHooks(phase manifest.Phase) []hookRun {
 	for _, o := range d.payload.hooks.In(phase) {
 		change := diff.Between(o.ID, nil, o.Body())
 		change.Notes = []string{string(phase) + " hook"}
-		// Recreating a hook is routine and counts as destructive only where data is lost.
-		if o.IsVolume() && d.applier.applied[o.Key()] != nil && o.HasPolicy(manifest.BeforeCreation) {
+		if d.hookLosesData(o, phase) {
 			change.Action = diff.Replace
 		}
 		runs = append(runs, hookRun{Change: change, object: o, phase: phase})
 	}
 	return runs
+}
+
+// hookLosesData reports whether a hook counts as a replacement. Recreating a hook is routine, except for a volume, and for a Secret
+// that something else has created: a chart may generate an encryption key once, in an install hook.
+func (d *Delivery) hookLosesData(o manifest.Object, phase manifest.Phase) bool {
+	live := d.applier.applied[o.Key()]
+	if live == nil {
+		return false
+	}
+	if o.IsSecret() {
+		installs := phase == manifest.PreInstall || phase == manifest.PostInstall
+		return installs && !slices.Contains(managed.Appliers(live), d.peers.manager)
+	}
+	return o.IsVolume() && o.HasPolicy(manifest.BeforeCreation)
 }
 
 // A hookRunner executes Helm hooks and their delete policies.

@@ -1,0 +1,101 @@
+package helm
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+
+	status "helm.sh/helm/v4/pkg/release/common"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+)
+
+// This file finds the release that a new Unit was meant to take over, if Helm's records and the Unit's namespace disagree. With
+// targetNamespace, Flux stores the records of a release apart from its objects. Helm's actions need both in one namespace.
+
+// checkRecords refuses a first deployment that has found the records of a release whose objects are in another namespace. It would
+// deploy a second copy of the objects, and leave the running ones alone.
+func (o *operation) checkRecords() error {
+	current := o.history.current()
+	if current == nil || current.Namespace == o.spec.Namespace || o.unit.Previous.Result != nil {
+		return nil
+	}
+	return &driver.Error{Op: "take over " + o.spec.String(), Pointer: "/namespace",
+		Detail: "only its records are in " + o.spec.Namespace + ", and its objects are in " + current.Namespace,
+		Fix:    o.spec.takeoverRemedy(o.spec.Namespace, current.Namespace)}
+}
+
+// warnAboutOtherNamespaces warns before an installation if a release of the same name has its records in another namespace.
+func (o *operation) warnAboutOtherNamespaces(ctx context.Context, in *intent) {
+	if o.cluster == nil || in.step != install {
+		return
+	}
+	releases, err := o.unownedReleases(ctx)
+	if err != nil { // many jobs may not list the Secrets of all namespaces
+		releases = o.fluxReleases(in)
+	}
+	for _, records := range slices.Sorted(maps.Keys(releases)) {
+		o.out.warn("this installs a new release in %s, although a release named %s exists in %s; to take that one over, %s",
+			o.spec.Namespace, o.spec.ReleaseName, records, o.spec.takeoverRemedy(records, releases[records]))
+	}
+}
+
+// unownedReleases returns the other releases of the same name, as a map from the namespace of the records to that of the objects. The
+// releases of other Units do not count, because environments often share a cluster.
+func (o *operation) unownedReleases(ctx context.Context) (map[string]string, error) {
+	records, err := o.cluster.SecretMetadata(ctx, "owner=helm,name="+o.spec.ReleaseName+",status notin (superseded,uninstalled)")
+	if err != nil {
+		return nil, err
+	}
+	releases := map[string]string{}
+	for _, record := range records {
+		releases[record.Namespace] = record.Namespace
+	}
+	for _, record := range records {
+		if record.Labels[unitLabel] != "" || record.Namespace == o.spec.Namespace {
+			delete(releases, record.Namespace)
+		}
+	}
+	const shown = 5
+	for i, namespace := range slices.Sorted(maps.Keys(releases)) {
+		revisions, err := o.helm.query(revisionQuery{releaseName: releaseName{namespace, o.spec.ReleaseName}, status: status.StatusDeployed})
+		if err == nil && len(revisions) > 0 {
+			releases[namespace] = revisions.last().Namespace
+		}
+		if i >= shown && releases[namespace] != o.spec.Namespace {
+			delete(releases, namespace)
+		}
+	}
+	return releases, nil
+}
+
+// fluxReleases is like unownedReleases, but asks the running objects. Flux labels them with the namespace of its HelmRelease, where it
+// stores the records by default.
+func (o *operation) fluxReleases(in *intent) map[string]string {
+	releases := map[string]string{}
+	for _, live := range in.running {
+		records := live.GetLabels()["helm.toolkit.fluxcd.io/namespace"]
+		if records != "" && records != o.spec.Namespace && o.spec.owns(live) {
+			releases[records] = o.spec.Namespace
+		}
+	}
+	return releases
+}
+
+// takeoverRemedy returns the steps after which the Unit continues a release, given the namespaces of its records and of its objects.
+// The command deletes the records only after it has copied all of them.
+func (s spec) takeoverRemedy(records, objects string) string {
+	var steps []string
+	if objects != s.Namespace {
+		steps = append(steps, "set namespace to "+objects)
+	}
+	if records != objects {
+		cluster := s.contextFlag("--context")
+		secrets := fmt.Sprintf("secret%s --namespace %s --selector owner=helm,name=%s", cluster, records, s.ReleaseName)
+		steps = append(steps, "stop Flux", fmt.Sprintf("move Helm's records to the objects with kubectl get %s --output yaml | sed '/^ *namespace: /d' | "+
+			"kubectl create%s --namespace %s --filename - && kubectl delete %[1]s", secrets, cluster, wording.ShellWord(objects)))
+	}
+	return wording.All(steps)
+}
