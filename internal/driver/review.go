@@ -21,11 +21,27 @@ type Proposal struct {
 	Incomparable string
 	// EmptyState reports that the plan creates resources, and neither finds nor imports any.
 	EmptyState bool
+	// Adoption is set if Unit.Existing is, by a driver whose first deployment has changes even if the Unit matches what runs.
+	Adoption *Adoption
 	// Changes and Text are reported if the plan is blocked.
 	Changes Changes
 	Text    string
 	// JSON writes the plan for a plan check.
 	JSON func(ctx context.Context, w io.Writer) error
+}
+
+// Existing describes the first deployment of a Unit that is marked as existing (docs/spec/adoption.md).
+type Existing struct {
+	// Images are the images of the Artifacts that the Unit reads. They are built anew, so they differ from the running ones.
+	Images []string
+}
+
+// An Adoption is the part of a first deployment that shows a difference between the Unit and the running application.
+type Adoption struct {
+	// Differences are the plan's Resources without the changes that every adoption makes, such as those of tracking labels.
+	Differences []changeset.Resource
+	// Settings names the fields of the Unit with which a user removes a difference.
+	Settings string
 }
 
 // A JSONChange is one resource in the plan JSON of a driver whose tool has no such format.

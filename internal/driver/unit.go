@@ -78,6 +78,8 @@ type Unit struct {
 	Journal Journal
 	// Reviewer receives the driver's plan, see Capabilities.ProposesChanges. It is nil if nothing records or checks plans.
 	Reviewer Reviewer
+	// Existing is set if the Reviewer checks that the Unit matches the resources that it adopts. See Proposal.Adoption.
+	Existing *Existing
 	// ReviewLosses submits the whole Unit for review, with the addresses of the resources that the plan destroys. It may be nil,
 	// see Capabilities.ListsLosses. After an error the driver must change nothing and return an error that wraps it.
 	ReviewLosses func(ctx context.Context, addresses []string, plan Plan) error

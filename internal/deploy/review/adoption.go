@@ -1,9 +1,13 @@
 package review
 
 import (
+	"context"
 	"fmt"
+	"slices"
 	"strings"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -39,31 +43,66 @@ func (p Policy) ApprovesAdoption(state *observed.State) bool {
 	return false
 }
 
-const (
-	adoptionCauses = "Compare its workspace, backend settings and variables with those of the job that deployed it before."
-	adoptionRemedy = "If it is a new Unit, remove spec.existing from its document."
-)
-
-// These warnings are for the preview of a plan whose Subject adopts resources.
-const (
-	// AdoptionWarning is for a plan with changes.
-	AdoptionWarning = "This Unit is marked as existing, but its plan has changes. Its first deployment will be blocked " +
-		"unless they are reviewed or approved.\n" + adoptionCauses + " " + adoptionRemedy
-	// MergeAdoptsWarning replaces AdoptionWarning in a pull request whose plan is that review.
-	MergeAdoptsWarning = "This Unit is marked as existing, but its plan has changes. Merging applies them.\n" + adoptionCauses
-	// EmptyStateWarning is for a plan that starts from an empty state.
-	EmptyStateWarning = "This Unit is marked as existing, but its state is empty, so it would create every resource again. " +
-		"Its first deployment will be blocked unless it is approved.\n" + adoptionCauses + " " + adoptionRemedy
-)
+// checkAdoption returns the objection to the first deployment of an unadopted Unit, or else the reviewed plans that it needed.
+func (r *Reviewer) checkAdoption(ctx context.Context, s Subject, p driver.Proposal) (sources []string, o *objection) {
+	switch {
+	case p.EmptyState:
+		o = r.emptyState(p)
+	case p.Adoption != nil:
+		sources, o = r.compareDifferences(ctx, s, p.Adoption.Differences)
+	default:
+		sources, o = r.compare(ctx, s, p, asRecorded)
+	}
+	if o != nil {
+		o.summary = "the Unit is marked as existing, but " + o.summary
+		o.notes = append(o.notes, adoptionCauses(p), adoptionRemedy)
+	}
+	return sources, o
+}
 
 // emptyState returns the objection to an adoption that finds no resources. No review overrides it: in the pull request that adds a Unit,
 // a plan that creates everything looks normal.
-func (r *Reviewer) emptyState(p driver.Proposal) objection {
-	o := objection{summary: "its state is empty, so it would create every resource again", changes: r.changesOf(p)}
+func (r *Reviewer) emptyState(p driver.Proposal) *objection {
+	o := &objection{summary: emptiness(p), changes: r.changesOf(p)}
 	for _, c := range o.changes {
 		o.lines = append(o.lines, c.String())
 	}
-	return o.forAdoption()
+	return o
+}
+
+// compareDifferences objects to the differences between a Unit and its running application, unless reviewed plans have shown all of them
+// with their values. The objection then lists them all, because they often have one cause.
+func (r *Reviewer) compareDifferences(ctx context.Context, s Subject, differences []changeset.Resource) ([]string, *objection) {
+	p := driver.Proposal{Resources: differences}
+	o := &objection{summary: "it differs from what runs", lines: r.describeDifferences(differences), changes: r.changesOf(p)}
+	if slices.ContainsFunc(differences, r.needsApproval) {
+		return nil, o
+	}
+	sources, unreviewed := r.compare(ctx, s, p, changeset.Change.OnlyShown)
+	if unreviewed == nil {
+		return sources, nil
+	}
+	o.summary += ", and no reviewed plan showed all of these values"
+	o.notes = unreviewed.notes
+	return nil, o
+}
+
+// needsApproval reports whether no review allows a difference: it loses a resource, or sets a value that plans hide.
+func (r *Reviewer) needsApproval(difference changeset.Resource) bool {
+	return difference.Action.Destructive() || !difference.ShowsValues(r.redact)
+}
+
+// describeDifferences returns one line for each difference.
+func (r *Reviewer) describeDifferences(differences []changeset.Resource) (lines []string) {
+	const shown = 10
+	for _, d := range differences {
+		line := d.Change(r.redact).String()
+		if d.Action == changeset.Update {
+			line += ": " + wording.Some(d.Attributes(r.redact), shown)
+		}
+		lines = append(lines, line)
+	}
+	return lines
 }
 
 // forWithdrawal rewords the objection to the teardown of an unadopted Unit, and adds the remedy that keeps its resources.
@@ -72,12 +111,5 @@ func (o objection) forWithdrawal(environment string, u *observed.Unit) objection
 	o.lines = append(o.lines,
 		fmt.Sprintf("To keep them: gitopsctr delete unit --environment %s --name %s --uid %s --keep-resources", environment, u.Name, u.Metadata.UID),
 		"Or "+report.KeepInForm+".")
-	return o
-}
-
-// forAdoption rewords an objection to unreviewed changes for a Unit that adopts resources, and adds the usual causes and the remedy.
-func (o objection) forAdoption() objection {
-	o.summary = "the Unit is marked as existing, but " + o.summary
-	o.lines = append(o.lines, adoptionCauses, adoptionRemedy)
 	return o
 }

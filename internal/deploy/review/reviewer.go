@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"sync"
 
@@ -132,6 +133,8 @@ type Verdict struct {
 type objection struct {
 	summary string
 	lines   []string
+	// notes follow the lines, with explanations and remedies.
+	notes []string
 	// changes are the exact changes that an approval would allow.
 	changes []changeset.Change
 	// noForge is the error of a search for reviewed plans that had no forge to ask.
@@ -139,7 +142,7 @@ type objection struct {
 }
 
 func (o objection) String() string {
-	return o.summary + "\n  " + strings.Join(o.lines, "\n  ")
+	return o.summary + "\n  " + strings.Join(slices.Concat(o.lines, o.notes), "\n  ")
 }
 
 // Admit decides whether a plan may be applied. It objects to a failed plan check, changes that were not reviewed, forbidden destruction
@@ -153,14 +156,16 @@ func (r *Reviewer) Admit(ctx context.Context, s Subject, p driver.Proposal) (Ver
 	if s.FailedCheck != nil {
 		objections = append(objections, objection{summary: "the plan check failed", lines: []string{s.FailedCheck.Error()}, changes: r.changesOf(p)})
 	}
-	if s.Adopts() && p.EmptyState {
-		objections = append(objections, r.emptyState(p))
-	} else if r.needsReview(s, p) {
-		switch sources, o := r.compare(ctx, r.initial(s), p); {
+	if s.Adopts() {
+		var o *objection
+		if verdict.Sources, o = r.checkAdoption(ctx, r.initial(s), p); o != nil {
+			objections = append(objections, *o)
+		}
+	}
+	if r.needsReview(s, p) {
+		switch sources, o := r.compare(ctx, r.initial(s), p, asRecorded); {
 		case o == nil:
 			verdict.Sources = sources
-		case s.Adopts():
-			objections = append(objections, o.forAdoption())
 		case r.modeOf(s) == Warn && o.noForge != nil:
 			r.warnOfForge.Do(func() {
 				verdict.RunWarning = "changes are applied without a review (reviewedPlan: warn), because " + o.noForge.Error()
@@ -204,16 +209,18 @@ func (r *Reviewer) modeOf(s Subject) Mode {
 // needsReview reports whether a plan must be compared with the reviewed ones.
 func (r *Reviewer) needsReview(s Subject, p driver.Proposal) bool {
 	switch {
-	case s.Adopts():
-		return true
+	case s.Adopts() && (p.Adoption == nil || p.EmptyState): // checkAdoption covers the whole plan
+		return false
 	case r.modeOf(s) == Off, s.Rollback:
 		return false
 	}
 	return !s.Repair || r.destructive(p) != nil
 }
 
-// compare reads reviewed plans, newest first, until they cover the proposal. The objection is nil if they do.
-func (r *Reviewer) compare(ctx context.Context, s Subject, p driver.Proposal) (sources []string, o *objection) {
+// compare reads reviewed plans, newest first, until they cover the proposal. The objection is nil if they do. count returns
+// the part of a reviewed change that counts.
+func (r *Reviewer) compare(ctx context.Context, s Subject, p driver.Proposal,
+	count func(changeset.Change) changeset.Change) (sources []string, o *objection) {
 	o = &objection{summary: "the plan has changes that were not reviewed"}
 	differences := changeset.Compare(p.Resources, nil, r.redact)
 	var notes []string
@@ -233,7 +240,9 @@ func (r *Reviewer) compare(ctx context.Context, s Subject, p driver.Proposal) (s
 				continue
 			}
 			sources = append(sources, plan.source)
-			reviewed = append(reviewed, plan.changes...)
+			for _, c := range plan.changes {
+				reviewed = append(reviewed, count(c))
+			}
 			if differences = changeset.Compare(p.Resources, reviewed, r.redact); len(differences) == 0 {
 				return sources, nil
 			}
@@ -244,14 +253,16 @@ func (r *Reviewer) compare(ctx context.Context, s Subject, p driver.Proposal) (s
 		o.changes = append(o.changes, d.Change)
 	}
 	if len(sources) > 0 {
-		o.lines = append(o.lines, "Compared with "+strings.Join(sources, ", ")+".")
+		o.notes = append(o.notes, "Compared with "+strings.Join(sources, ", ")+".")
 	} else if p.Incomparable == "" {
-		o.lines = append(o.lines, "No plan reviewed since the Unit's last deployment shows changes to it.")
+		o.notes = append(o.notes, "No plan reviewed since the Unit's last deployment shows changes to it.")
 	}
 	const maxNotes = 5
-	o.lines = append(o.lines, notes[:min(len(notes), maxNotes)]...)
+	o.notes = append(o.notes, notes[:min(len(notes), maxNotes)]...)
 	return nil, o
 }
+
+func asRecorded(c changeset.Change) changeset.Change { return c }
 
 // destructive returns an objection if the plan destroys or replaces resources.
 func (r *Reviewer) destructive(p driver.Proposal) *objection {

@@ -37,6 +37,9 @@ func (w *Session) reviewed(t Task, call driverCall) driverCall {
 		if policy.Mode != review.Off || t.Shown != nil {
 			u.Unknown = t.preview().Unknown
 		}
+		if t.subject().Adopts() {
+			u.Existing = &driver.Existing{Images: t.inputs.connectedImages}
+		}
 		r := &unitReview{session: w, task: t, unit: u, preview: t.action == report.Plan}
 		switch can := d.Capabilities(); {
 		case can.ProposesChanges:
@@ -154,12 +157,11 @@ func (r *unitReview) warnInPreview(subject review.Subject, p driver.Proposal) {
 	if protected && slices.ContainsFunc(p.Resources, func(c changeset.Resource) bool { return c.Action.Destructive() }) {
 		r.warnings = append(r.warnings, "This plan destroys or replaces resources, so its deployment will need an approval.")
 	}
-	switch {
-	case !subject.Adopts():
-	case p.EmptyState:
-		r.warnings = append(r.warnings, review.EmptyStateWarning)
-	case len(p.Resources) > 0:
-		r.warnings = append(r.warnings, review.AdoptionWarning)
+	if !subject.Adopts() {
+		return
+	}
+	if warning := r.session.reviewer.AdoptionWarning(p); warning != "" {
+		r.warnings = append(r.warnings, warning)
 	}
 }
 

@@ -55,6 +55,8 @@ type comparer struct {
 	rolledBack bool
 	// force is set if the Unit overrides conflicts with other field managers.
 	force bool
+	// existing is set until the first deployment of a Unit that is marked as existing.
+	existing bool
 }
 
 // findEffects compares the objects of the intent with the release and with the cluster, and sets its effects and conflicts.
@@ -176,6 +178,7 @@ func (e *effect) compareManifests() {
 	case e.stored == nil:
 		e.Change = diff.Between(e.ID, nil, e.next.Body())
 		if e.next.hook != "" {
+			e.Hook = true
 			e.Notes = []string{e.next.hook + " hook"}
 		}
 	case e.stored.Content != e.next.Content || len(e.next.unknown) > 0:

@@ -13,7 +13,7 @@ func (c *comparer) needsLiveState(e *effect) bool {
 	case e.next == nil || e.next.hook == "":
 		return true
 	case e.IsSecret():
-		return c.intent.step == install && !c.hasRunHook(e.ID)
+		return (c.intent.step == install || c.existing) && !c.hasRunHook(e.ID)
 	}
 	return e.IsVolume() || e.IsNamespace()
 }

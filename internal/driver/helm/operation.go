@@ -138,6 +138,7 @@ func (o *operation) compare(ctx context.Context, in *intent) error {
 
 func (o *operation) comparer(in *intent) *comparer {
 	return &comparer{liveRelease: o.liveRelease, intent: in, parser: o.parser, out: o.out, rolledBack: o.unit.Mode.RolledBack, force: o.forces(),
+		existing: o.unit.Existing != nil,
 		adopterOf: func(ctx context.Context, id manifest.ID) string {
 			return cluster.AdopterOf(ctx, o.unit, o.identity, id, o.out.warn)
 		},
@@ -150,7 +151,7 @@ func (o *operation) forces() bool { return o.spec.ForceConflicts || o.unit.Mode.
 // execute passes the changes to the reviewer, records the attempt and runs the step. It stops after the review if the release is
 // up to date.
 func (o *operation) execute(ctx context.Context, in *intent, changes []diff.Change) error {
-	if err := in.review(ctx, o.liveRelease, o.unit.Reviewer, changes); err != nil {
+	if err := o.review(ctx, in, changes); err != nil {
 		return err
 	}
 	if in.idle() && o.history.owner() == o.self { // with another owner, the deployer must still label the release as the Unit's

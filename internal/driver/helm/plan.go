@@ -27,10 +27,11 @@ func (o *operation) plan(ctx context.Context) (driver.Plan, error) {
 	}
 	inexact := ""
 	newCluster := cluster.MayChange(o.unit, clusterPointer)
+	isNew := o.unit.Previous.Result == nil && o.unit.Existing == nil
 	switch err := o.connect(ctx, o.driver.clusters, o.unit); {
 	case ctx.Err() != nil:
 		return driver.Plan{}, context.Cause(ctx)
-	case err != nil && newCluster && o.unit.Previous.Result == nil:
+	case err != nil && newCluster && isNew:
 		o.out.log("the cluster does not exist yet, so the chart is rendered without lookups")
 	case err != nil:
 		o.out.warn("the cluster was not asked, so this plan only compares renderings of the chart: %v", err)
@@ -59,6 +60,9 @@ func (o *operation) plan(ctx context.Context) (driver.Plan, error) {
 		if in.step != install {
 			inexact = "the chart cannot be rendered yet"
 		}
+	case o.unit.Existing != nil && cluster.IsDenied(err):
+		o.out.warn("this plan cannot show whether the Unit matches what runs: %v", err)
+		return o.planUncompared(ctx, in.changes(o.liveRelease, o.out.secrets), "its credentials cannot read every object")
 	case err != nil:
 		return driver.Plan{}, err
 	case o.cluster != nil:
@@ -75,9 +79,12 @@ func (o *operation) plan(ctx context.Context) (driver.Plan, error) {
 		alternatives = append(alternatives, in.installation(o.spec))
 	}
 	changes := in.changes(o.liveRelease, o.out.secrets)
+	if o.unit.Existing != nil && (o.cluster == nil || in.rendering == nil) {
+		return o.planUncompared(ctx, changes, inexact)
+	}
 	plan := o.out.plan(changes)
 	plan.Inexact = inexact
-	return plan, in.review(ctx, o.liveRelease, o.unit.Reviewer, changes, alternatives...)
+	return plan, o.review(ctx, in, changes, alternatives...)
 }
 
 // checkAgainstCluster fails a plan whose step would meet conflicts or have an object rejected, and warns about outdated CRDs.

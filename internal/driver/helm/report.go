@@ -8,7 +8,6 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
-	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
@@ -106,7 +105,8 @@ func (in *intent) installation(s spec) diff.Change {
 //
 // An installation is reviewed by its chart and values instead of its new objects. Those objects depend on the cluster's version and
 // types, which a plan cannot know if the same pull request creates the cluster or installs a CRD.
-func (in *intent) review(ctx context.Context, s *liveRelease, reviewer driver.Reviewer, changes []diff.Change, alternatives ...diff.Change) error {
+func (o *operation) review(ctx context.Context, in *intent, changes []diff.Change, alternatives ...diff.Change) error {
+	reviewer := o.unit.Reviewer
 	if reviewer == nil {
 		return nil
 	}
@@ -114,8 +114,11 @@ func (in *intent) review(ctx context.Context, s *liveRelease, reviewer driver.Re
 	if err != nil {
 		return err
 	}
+	if o.unit.Existing != nil {
+		return o.reviewAdoption(ctx, in, proposal)
+	}
 	if in.step == install { // keep the entry of the release itself, adopted objects and destructive changes
-		existing := map[string]bool{s.spec.releaseID().String(): true}
+		existing := map[string]bool{o.spec.releaseID().String(): true}
 		for _, e := range in.effects {
 			existing[e.String()] = e.foreign
 		}

@@ -122,7 +122,7 @@ func (o *operation) planTeardown(ctx context.Context) (driver.Plan, error) {
 		return o.out.plan(nil), err
 	}
 	changes := uninstallation.changes(o.liveRelease, o.out.secrets)
-	return o.out.plan(changes), uninstallation.review(ctx, o.liveRelease, o.unit.Reviewer, changes)
+	return o.out.plan(changes), o.review(ctx, uninstallation, changes)
 }
 
 // previewTeardownForPlan connects and calls previewTeardown. If the cluster is inaccessible or the teardown would be postponed, it

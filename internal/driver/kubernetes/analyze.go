@@ -44,6 +44,9 @@ func plainFiles(spec config.Spec) (usage driver.FileUsage) {
 
 // checkSpec refuses values that the schema accepts: paths that leave the source, empty strings and timeouts that are not positive.
 func checkSpec(authored *document.Node, spec config.Spec) error {
+	if spec.External() && document.As[bool](authored.Get("existing")) {
+		return driver.Invalid("/existing", "needs a direct delivery, which can compare the manifests with the cluster", "remove it")
+	}
 	for i, pattern := range spec.Materialize.Paths {
 		if err := source.CheckPath(pattern); err != nil {
 			return driver.Invalid(fmt.Sprintf("/materialize/paths/%d", i), err.Error(), "write a pattern below source.path, such as **/*.yaml")

@@ -53,14 +53,17 @@ func hasWork(r report.UnitResult) bool {
 // judgeAdoption replaces the warning about an existing Unit by its consequence for the pull request: an empty state fails the check, and
 // the merge applies any other change that this plan reviews.
 func (p *planning) judgeAdoption(r *report.UnitResult) {
-	if i := slices.Index(r.Warnings, review.EmptyStateWarning); i >= 0 && r.Outcome == report.Planned {
+	if i := slices.IndexFunc(r.Warnings, review.IsEmptyStateWarning); i >= 0 && r.Outcome == report.Planned {
+		r.Err = r.Warnings[i]
 		r.Warnings = slices.Concat(r.Warnings[:i], r.Warnings[i+1:])
 		r.Outcome = report.Failed
-		r.Err = review.EmptyStateWarning
 	}
 	mergeDeploys := !p.view.Gated() || p.proposed != nil
-	if i := slices.Index(r.Warnings, review.AdoptionWarning); i >= 0 && p.known.recorded && mergeDeploys {
-		r.Warnings = slices.Replace(slices.Clone(r.Warnings), i, i+1, review.MergeAdoptsWarning)
+	if p.known.recorded && mergeDeploys {
+		r.Warnings = slices.Clone(r.Warnings)
+		for i, warning := range r.Warnings {
+			r.Warnings[i] = review.WarningForMerge(warning)
+		}
 	}
 }
 

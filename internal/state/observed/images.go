@@ -1,6 +1,7 @@
 package observed
 
 import (
+	"path"
 	"regexp"
 	"slices"
 	"strings"
@@ -77,4 +78,25 @@ func (as Artifacts) setProducer(pins []ImagePin, producer, artifact string) {
 			}
 		}
 	}
+}
+
+// ConnectedImages returns the images of the Artifacts that a desired Unit reads. A promotion does not record where its values were
+// built, so every image that a promoted Unit pins counts too.
+func (as Artifacts) ConnectedImages(u *Unit) (images []string) {
+	resolved := u.ResolvedInputs()
+	promoted := resolved.Promotions().Recorded() || resolved.ImportedArtifacts().Recorded()
+	for _, pin := range as.ImagePins(u.Name) {
+		if promoted || pin.Producer != "" {
+			images = append(images, pin.URI)
+		}
+	}
+	for key := range resolved.Artifacts().All() { // these include producers in other environments, and images without a digest
+		owner, producer := as.state.Locate(path.Dir(key))
+		if owner == nil {
+			continue
+		}
+		payloads, _ := ArtifactsOf(owner).Last(producer) // references to an unreadable Artifact report the error
+		images = append(images, payloads[path.Base(key)].Get("images").Texts()...)
+	}
+	return images
 }

@@ -33,6 +33,8 @@ type Change struct {
 	manifest.ID
 	Action        Action
 	Before, After *unstructured.Unstructured
+	// Hook is set if the object is created as a Helm hook.
+	Hook bool
 	// Notes explain the action.
 	Notes []string
 	// Predicted is the change as credentials that cannot send dry runs plan it, or nil. See changeset.Resource.

@@ -75,6 +75,18 @@ func (c *Change) Redact(secrets *strings.Replacer) {
 	c.Before, c.After = rewrite(c.Before, redact), rewrite(c.After, redact)
 }
 
+// HideRedacted hides the changed strings of which Redact would remove a part, so that they still count as changed.
+func (c *Change) HideRedacted(secrets *strings.Replacer) {
+	hidden := map[string]bool{}
+	rewrite(c.After, func(pointer string, value any) (any, bool) {
+		if text, ok := value.(string); ok && secrets.Replace(text) != text {
+			hidden[pointer] = c.Before == nil || manifest.ValueAt(c.Before.Object, pointer) != text
+		}
+		return value, false
+	})
+	c.Hide(func(pointer string) bool { return hidden[pointer] })
+}
+
 // rewrite returns a copy of an object, without the fields that the server maintains, to which replace has been applied.
 func rewrite(o *unstructured.Unstructured, replace manifest.Replacer) *unstructured.Unstructured {
 	if o == nil {

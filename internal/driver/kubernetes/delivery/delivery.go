@@ -100,18 +100,23 @@ func (d *Delivery) Plan(ctx context.Context) (driver.Plan, error) {
 	return d.propose(ctx, set.changes())
 }
 
+const plannedOffline = "it was planned without access to the cluster"
+
 // planWithoutCluster is the fallback after planning against the cluster has failed with cause. It returns cause if the server
 // rejected the manifests, or if there is no published payload to compare with.
 func (d *Delivery) planWithoutCluster(ctx context.Context, cause error) (driver.Plan, error) {
 	if d.unit.Published == nil || ctx.Err() != nil || errors.As(cause, new(*rejectedError)) {
 		return driver.Plan{}, cause
 	}
+	if d.unit.Existing != nil {
+		return d.planUncompared(ctx, cause)
+	}
 	if d.clusterMayChange() && d.unit.Previous.Result == nil { // the cluster does not exist yet, so all objects are new
 		return d.compareManifests(ctx, nil, d.unit.Payload)
 	}
 	d.out.warn("the cluster was not asked, so this is the difference between the manifests only: %v", cause)
 	plan, err := d.PlanOffline(ctx)
-	plan.Inexact = "it was planned without access to the cluster"
+	plan.Inexact = plannedOffline
 	return plan, err
 }
 

@@ -65,6 +65,7 @@ func (d *Delivery) planHooks(phase manifest.Phase) []hookRun {
 	var runs []hookRun
 	for _, o := range d.payload.hooks.In(phase) {
 		change := diff.Between(o.ID, nil, o.Body())
+		change.Hook = true
 		change.Notes = []string{string(phase) + " hook"}
 		if d.hookLosesData(o, phase) {
 			change.Action = diff.Replace
@@ -82,8 +83,8 @@ func (d *Delivery) hookLosesData(o manifest.Object, phase manifest.Phase) bool {
 		return false
 	}
 	if o.IsSecret() {
-		installs := phase == manifest.PreInstall || phase == manifest.PostInstall
-		return installs && !slices.Contains(managed.Appliers(live), d.peers.manager)
+		first := phase == manifest.PreInstall || phase == manifest.PostInstall || d.unit.Existing != nil
+		return first && !slices.Contains(managed.Appliers(live), d.peers.manager)
 	}
 	return o.IsVolume() && o.HasPolicy(manifest.BeforeCreation)
 }

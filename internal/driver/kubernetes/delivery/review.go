@@ -23,6 +23,9 @@ func (d *Delivery) review(ctx context.Context, changes []diff.Change) error {
 		}
 		proposal.Resources = masked.Resources
 	}
+	if d.unit.Existing != nil {
+		return d.reviewAdoption(ctx, proposal, changes)
+	}
 	if proposal.Resources, err = d.forNewCluster(proposal.Resources); err != nil {
 		return err
 	}
