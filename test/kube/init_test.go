@@ -61,7 +61,7 @@ func TestOverlaysFromInit(t *testing.T) {
 }
 
 // serveImage starts a registry with one image in the repository "built".
-func serveImage(t *testing.T) (host, digest string) {
+func serveImage(t testing.TB) (host, digest string) {
 	t.Helper()
 	server := httptest.NewServer(registry.New(registry.Logger(log.New(io.Discard, "", 0))))
 	t.Cleanup(server.Close)

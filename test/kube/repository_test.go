@@ -110,3 +110,22 @@ func (r *repository) run(want int, args ...string) string {
 	}
 	return string(out)
 }
+
+// copyFiles copies a directory into the repository.
+func (r *repository) copyFiles(from, to string) {
+	r.t.Helper()
+	check(r.t, os.CopyFS(filepath.Join(r.dir, to), os.DirFS(from)))
+}
+
+// shell runs a command line of helm and kubectl in the repository, and returns its output.
+func (r *repository) shell(line string) string {
+	r.t.Helper()
+	command := exec.CommandContext(r.t.Context(), "sh", "-c", r.fill(line))
+	command.Dir = r.dir
+	command.Env = []string{"PATH=" + os.Getenv("PATH"), "KUBECONFIG=" + r.kubeconfig, "HOME=" + filepath.Dir(r.kubeconfig)}
+	out, err := command.CombinedOutput()
+	if err != nil {
+		r.t.Fatalf("%s: %v\n%s", line, err, out)
+	}
+	return string(out)
+}
