@@ -7,6 +7,8 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+
+	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 )
 
 // markExisting sets spec.existing in the Unit "app".
@@ -177,4 +179,27 @@ func TestValueThatThePlanDidNotKnowIsNotReviewed(t *testing.T) {
 	r.contains(r.preview(0, "--out", file), "x: (known after apply)")
 	r.contains(r.converge(1, "--reviewed", file), "update ConfigMap NS/a: data/x")
 	r.contains(r.value("a", "x"), "one")
+}
+
+func TestPromotionDoesNotReviewItsOwnAdoption(t *testing.T) {
+	r := &repository{cluster: newCluster(t), dir: filepath.Join(t.TempDir(), "shop"), remote: gittest.Bare(t)}
+	r.shopChart(bare("ConfigMap", "name: site") + "data: {host: '{{ .Values.host }}'}\n")
+	r.write("chart/values.yaml", "host: default")
+	r.write(".github/workflows/deploy.yml", "on: push")
+	gittest.Clone(t, r.dir, r.remote)
+	r.push()
+	r.shell("helm install shop chart -n NS-dev --create-namespace && helm install shop chart -n NS-prod --create-namespace --set host=live")
+	host := func() string { return r.shell("kubectl -n NS-prod get configmap site -o 'jsonpath={.data.host}'") }
+	r.run(0, "init", "--promote-from", "prod=dev", "--environments", "chart:dev,prod", "--kube-context", "admin", "--namespace", r.fill("NS-{environment}"))
+	r.push()
+	r.run(0, "converge", "-e", "dev", "--yes")
+
+	r.contains(r.run(1, "promote", "-e", "prod", "--converge", "--yes"), "it differs from what runs")
+	r.contains(r.run(1, "converge", "-e", "prod", "--yes"), "it differs from what runs")
+	r.contains(host(), "live")
+
+	file := r.planFile()
+	r.run(0, "promote", "-e", "prod", "--plan", "--out", file)
+	r.run(0, "promote", "-e", "prod", "--reviewed", file, "--converge", "--yes")
+	r.contains(host(), "default")
 }

@@ -33,6 +33,8 @@ type Record struct {
 	Holds []string `json:"holds,omitzero"`
 	// Promotion is set in the plan of a promotion.
 	Promotion *Promotion `json:"promotion,omitempty"`
+	// Immediate is set if one command made the plan and went on to deploy it, so that nobody may have read it.
+	Immediate bool `json:"immediate,omitempty"`
 }
 
 // A Promotion pins the commits and the selection of a planned promotion.

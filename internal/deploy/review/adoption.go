@@ -51,7 +51,7 @@ func (r *Reviewer) checkAdoption(ctx context.Context, s Subject, p driver.Propos
 	case p.Adoption != nil:
 		sources, o = r.compareDifferences(ctx, s, p.Adoption.Differences)
 	default:
-		sources, o = r.compare(ctx, s, p, asRecorded)
+		sources, o = r.compare(ctx, s, p, reviewedPlan.allChanges)
 	}
 	if o != nil {
 		o.summary = "the Unit is marked as existing, but " + o.summary
@@ -78,13 +78,25 @@ func (r *Reviewer) compareDifferences(ctx context.Context, s Subject, difference
 	if slices.ContainsFunc(differences, r.needsApproval) {
 		return nil, o
 	}
-	sources, unreviewed := r.compare(ctx, s, p, changeset.Change.OnlyShown)
+	sources, unreviewed := r.compare(ctx, s, p, reviewedPlan.shownChanges)
 	if unreviewed == nil {
 		return sources, nil
 	}
 	o.summary += ", and no reviewed plan showed all of these values"
 	o.notes = unreviewed.notes
 	return nil, o
+}
+
+// shownChanges returns the changes as far as a reviewer has seen them. Otherwise promote --converge --yes would review a wrong guess
+// by itself, in production.
+func (p reviewedPlan) shownChanges() (shown []changeset.Change) {
+	if p.immediate {
+		return nil
+	}
+	for _, c := range p.changes {
+		shown = append(shown, c.OnlyShown())
+	}
+	return shown
 }
 
 // needsApproval reports whether no review allows a difference: it loses a resource, or sets a value that plans hide.

@@ -21,7 +21,11 @@ const maxCommits = 100
 type reviewedPlan struct {
 	source  string
 	changes []changeset.Change
+	// immediate is that of the record.
+	immediate bool
 }
+
+func (p reviewedPlan) allChanges() []changeset.Change { return p.changes }
 
 // A lookup is the cached result of PullRequests.Merged.
 type lookup struct {
@@ -75,7 +79,7 @@ func (r *Reviewer) fromFiles(s Subject, versions []string, yield func(reviewedPl
 		if !slices.Contains(versions, unit.Deployed) {
 			problem = errors.New("the plan file is stale: the Unit was deployed after it was written")
 		}
-		if planned && !yield(reviewedPlan{"the plan file", unit.Changes}, problem) {
+		if planned && !yield(reviewedPlan{"the plan file", unit.Changes, record.Immediate}, problem) {
 			return
 		}
 	}

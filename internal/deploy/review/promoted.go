@@ -38,7 +38,7 @@ func (r *Reviewer) fromPromotions(ctx context.Context, s Subject, versions []str
 				return false, err
 			}
 			unit, planned := s.planIn(record)
-			if planned && slices.Contains(versions, unit.Deployed) && !yield(reviewedPlan{"the plan of the promotion", unit.Changes}, nil) {
+			if planned && slices.Contains(versions, unit.Deployed) && !yield(reviewedPlan{"the plan of the promotion", unit.Changes, record.Immediate}, nil) {
 				return false, nil
 			}
 		}

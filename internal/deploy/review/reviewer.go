@@ -163,7 +163,7 @@ func (r *Reviewer) Admit(ctx context.Context, s Subject, p driver.Proposal) (Ver
 		}
 	}
 	if r.needsReview(s, p) {
-		switch sources, o := r.compare(ctx, r.initial(s), p, asRecorded); {
+		switch sources, o := r.compare(ctx, r.initial(s), p, reviewedPlan.allChanges); {
 		case o == nil:
 			verdict.Sources = sources
 		case r.modeOf(s) == Warn && o.noForge != nil:
@@ -218,9 +218,9 @@ func (r *Reviewer) needsReview(s Subject, p driver.Proposal) bool {
 }
 
 // compare reads reviewed plans, newest first, until they cover the proposal. The objection is nil if they do. count returns
-// the part of a reviewed change that counts.
+// the changes of a reviewed plan that count.
 func (r *Reviewer) compare(ctx context.Context, s Subject, p driver.Proposal,
-	count func(changeset.Change) changeset.Change) (sources []string, o *objection) {
+	count func(reviewedPlan) []changeset.Change) (sources []string, o *objection) {
 	o = &objection{summary: "the plan has changes that were not reviewed"}
 	differences := changeset.Compare(p.Resources, nil, r.redact)
 	var notes []string
@@ -239,10 +239,12 @@ func (r *Reviewer) compare(ctx context.Context, s Subject, p driver.Proposal,
 				notes = append(notes, problem.Error())
 				continue
 			}
-			sources = append(sources, plan.source)
-			for _, c := range plan.changes {
-				reviewed = append(reviewed, count(c))
+			changes := count(plan)
+			if len(changes) == 0 {
+				continue
 			}
+			sources = append(sources, plan.source)
+			reviewed = append(reviewed, changes...)
 			if differences = changeset.Compare(p.Resources, reviewed, r.redact); len(differences) == 0 {
 				return sources, nil
 			}
@@ -261,8 +263,6 @@ func (r *Reviewer) compare(ctx context.Context, s Subject, p driver.Proposal,
 	o.notes = append(o.notes, notes[:min(len(notes), maxNotes)]...)
 	return nil, o
 }
-
-func asRecorded(c changeset.Change) changeset.Change { return c }
 
 // destructive returns an objection if the plan destroys or replaces resources.
 func (r *Reviewer) destructive(p driver.Proposal) *objection {

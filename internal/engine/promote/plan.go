@@ -64,6 +64,7 @@ func (t *target) plan(ctx context.Context, r Request, run report.Run, a *apply.A
 		return outcome, err
 	}
 	outcome.Record.Holds = view.Holds.IDs() // the planned view lacks the lifted ones
+	outcome.Record.Immediate = r.BeforePublication
 	outcome.Record.Promotion = t.planned(r, view, lifted.IDs())
 	outcome.Record.Promotion.LeftOut = leftOut.Units()
 	outcome.LeftOut = leftOut.With(a.LeftOut()) // planned values may have reached further held services
