@@ -15,6 +15,11 @@ func (w *Walk) finished(ctx context.Context, c Change, end *State, units []strin
 	if slices.ContainsFunc(c.Units, awaitsTeardown) {
 		return false, nil
 	}
+	// A document with a new source commit has no Receipt from another time, which saves the search.
+	mayRecur := c.Restoring != nil || slices.ContainsFunc(c.Units, func(u ChangedUnit) bool { return u.To.Source == nil })
+	if end != w.present && !mayRecur {
+		return true, nil
+	}
 	units = slices.DeleteFunc(slices.Clone(units), func(name string) bool { return end.Unit(name) == nil || !end.Unit(name).Reconciles() })
 	then, err := w.observedAt(ctx, end, units)
 	if then == nil {
