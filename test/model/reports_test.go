@@ -101,7 +101,7 @@ func (m *monitor) wantLive(command, revision string, units ...string) {
 	}
 	for _, unit := range units {
 		for _, value := range m.cloud.values()[m.env+"/"+identity(unit)] {
-			if got, _, _ := strings.Cut(value, "("); got != want[identity(unit)] {
+			if !strings.HasPrefix(value+"(", want[identity(unit)]+"(") { // both are "" for a deleted Unit
 				m.t.Fatalf("false report of %s: %s/%s has %q at %.12s, but %q is live", command, m.env, unit, want[identity(unit)], revision, value)
 			}
 		}

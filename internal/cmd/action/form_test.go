@@ -25,3 +25,17 @@ func TestFormPassesTheSelectionOfAHold(t *testing.T) {
 		}
 	}
 }
+
+func TestFormRewordsOnlyItsOwnOptions(t *testing.T) {
+	t.Parallel()
+	for message, want := range map[string]string{
+		`input "stacks" is "--unit"`:                                   `the field "stack" is "--unit"`,
+		`input "max-parallel" is "x"`:                                  `input "max-parallel" is "x"`,
+		`use --unit; or: gitopsctr hold --unit a`:                      `use the field "unit"; or: gitopsctr hold --unit a`,
+		`name it with --from-environment (the input from-environment)`: `name it with the field "from"`,
+	} {
+		if got := (form{}).reword(message); got != want {
+			t.Errorf("want %s, got %s", want, got)
+		}
+	}
+}

@@ -1,0 +1,65 @@
+package markdown
+
+import (
+	"cmp"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reporttest"
+)
+
+// TestEveryOutcomeIsInOneGroup pairs each outcome of a deployment with each outcome of the drift check after it.
+func TestEveryOutcomeIsInOneGroup(t *testing.T) {
+	t.Parallel()
+	results := map[report.Outcome]report.Result{report.Failed: report.RunFailed, report.Waiting: report.RunWaiting, report.Drifted: report.RunDrifted}
+	runWith := func(operation string, outcome report.Outcome) report.Run {
+		u := report.UnitResult{Unit: "db", Outcome: outcome}
+		if outcome == report.Applied {
+			u.Changes = driver.Changes{Destroy: 1}
+		}
+		return report.Run{Operation: operation, Environment: "dev", Result: cmp.Or(results[outcome], report.RunClean), Units: []report.UnitResult{u}}
+	}
+	for _, deployed := range []report.Outcome{report.Unchanged, report.Applied, report.Waiting, report.Skipped, report.Failed} {
+		for _, checked := range []report.Outcome{report.Verified, report.Drifted, report.Waiting, report.Failed} {
+			page, err := reporttest.ReadPage(JobSummary(Options{}, CheckedResult(runWith("converge", deployed), runWith("verify", checked), false, Options{})))
+			switch {
+			case err != nil, page.Says["db"] == "",
+				page.Failed() != (deployed == report.Failed || checked == report.Failed),
+				page.Succeeded() && checked == report.Drifted,
+				deployed == report.Applied && !strings.Contains(page.Text, "destroyed 1 resource"):
+				t.Errorf("%s and then %s: %v\n%s", deployed, checked, err, page.Text)
+			}
+		}
+	}
+}
+
+func TestOutcomeCallsUnchangedOnlyWhatRanBeforeTheMerge(t *testing.T) {
+	t.Parallel()
+	merge := time.Unix(1e9, 0)
+	for name, c := range map[string]struct {
+		ran, merged time.Time
+		want        string
+	}{
+		"before the merge":      {merge.Add(-time.Hour), merge, "is unchanged"},
+		"in an earlier attempt": {merge.Add(time.Minute), merge, "was deployed by an earlier run"},
+		"at an unknown time":    {time.Time{}, merge, "was deployed by an earlier run"},
+		"the merge is unknown":  {merge, time.Time{}, "was deployed by an earlier run"},
+	} {
+		run := reporttest.CleanRun(1)
+		run.Units[0].LastSuccess = c.ran
+		if page, err := reporttest.ReadPage(Outcome(run, c.merged, Options{})); err != nil || page.Says["u"] != c.want {
+			t.Errorf("%s: want %q, got %q, %v", name, c.want, page.Says["u"], err)
+		}
+	}
+}
+
+func TestMergeBehindAGateOnlyProposes(t *testing.T) {
+	t.Parallel()
+	run := report.Run{Operation: "plan", Gated: true, Units: []report.UnitResult{{Unit: "db", Outcome: report.Planned}}}
+	if got := Comment(run, Options{}); strings.Contains(got, "Merge to deploy") || !strings.Contains(got, "Merge to propose") {
+		t.Errorf("want the advice to propose, got:\n%s", got)
+	}
+}
