@@ -2,9 +2,13 @@ package builder_test
 
 import (
 	"fmt"
+	"net/http"
+	"net/http/httptest"
 	"strings"
 	"testing"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/enginetest"
@@ -17,10 +21,26 @@ const externalTemplate = `stack dev/shop; copy template library/service.yaml
 
 const applyValid = "checkout main valid; push; apply -e dev --authored; prints TEMPLATE service is"
 
+var librarySteps = map[string]enginetest.Step{
+	// hide-library points the template to a server that answers as a forge does for a private repository.
+	"hide-library": func(w *enginetest.World, _ string) {
+		server := httptest.NewServer(http.NotFoundHandler())
+		w.T.Cleanup(server.Close)
+		w.Do("set template spec.source.fromGit.repository " + server.URL + "/library.git")
+	},
+}
+
 func TestTemplateFromGit(t *testing.T) {
 	enginetest.Table{
+		Steps: librarySteps,
 		Given: externalTemplate,
 		Rows: []enginetest.Row{{
+			Name:    "a private repository",
+			Given:   "hide-library; push",
+			Refuses: "apply -e dev --authored",
+			Says:    "for a private repository, GITOPSCTR_TEMPLATE_TOKEN",
+			Allows:  applyValid,
+		}, {
 			Name:    "an invalid address",
 			Given:   "set template spec.source.fromGit.repository https://; push",
 			Refuses: "apply -e dev --authored",
@@ -70,6 +90,15 @@ func TestTemplateFromGit(t *testing.T) {
 			Allows:  applyValid,
 		}},
 	}.Run(t)
+}
+
+func TestTemplateIsTooLarge(t *testing.T) {
+	hosttest.Long(t)
+	t.Setenv("PATH", "")
+	w := enginetest.New(t)
+	w.Do(externalTemplate)
+	w.Write("library/service.yaml", strings.Repeat("#", document.MaxSize+1))
+	w.Do("push; ! apply -e dev --authored; prints /spec/source/fromGit/path:…a document may have; " + applyValid)
 }
 
 func TestTemplateFromPromotion(t *testing.T) {

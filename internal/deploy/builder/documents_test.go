@@ -4,8 +4,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/gitopsctr/gitopsctr/internal/driver"
-	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/enginetest"
 	"github.com/gitopsctr/gitopsctr/internal/engine/plan"
@@ -15,15 +13,6 @@ import (
 var documentSteps = map[string]enginetest.Step{
 	// export copies a file of the desired branch to exported.yaml.
 	"export": func(w *enginetest.World, file string) { w.Write("exported.yaml", w.At("desired/dev").Files[file]) },
-	"omit-driver": func(w *enginetest.World, kind string) {
-		w.Configure = func(c *engine.Config) {
-			c.Drivers[kind] = driver.Omitted{UnitKind: kind, Remedy: "install the complete build"}
-		}
-	},
-	"remove-driver": func(w *enginetest.World, kind string) {
-		w.Configure = func(c *engine.Config) { delete(c.Drivers, kind) }
-	},
-	"all-drivers": func(w *enginetest.World, _ string) { w.Configure = nil },
 }
 
 func TestInvalidDocument(t *testing.T) {
@@ -89,13 +78,28 @@ func TestInvalidDocument(t *testing.T) {
 			Given:   "image dev/img; push; omit-driver OciImages",
 			Refuses: "apply -e dev --authored",
 			Says:    "has no driver for Units of kind OciImages…install the complete build",
-			Allows:  "all-drivers; apply -e dev --authored",
+			Allows:  "reset-engine; apply -e dev --authored",
+		}, {
+			Name:    "an omitted driver in a file outside the environment",
+			Given:   "image dev/img; copy dev/img other/img.yaml; remove dev/img; push; omit-driver OciImages",
+			Refuses: "apply -e dev -f other",
+			Says:    "other/img.yaml:2:7: /kind…install the complete build",
+			Allows:  "omits RESULT; reset-engine; apply -e dev -f other",
+		}, {
+			Name: "an omitted driver in a template outside the project",
+			Given: `stack dev/shop
+				set template spec.unitTemplates.web {apiVersion: unit.gitopsctr.io/v1, kind: Command, spec: {commands: {apply: exit 0}}}
+				copy template other/service.yaml; copy dev/shop other/shop.yaml; remove template dev/shop; push
+				omit-driver Command`,
+			Refuses: "apply -e dev -f other",
+			Says:    "other/service.yaml…install the complete build",
+			Allows:  "reset-engine; apply -e dev -f other",
 		}, {
 			Name:    "a replacement without a driver",
 			Given:   "image dev/db; push; remove-driver OciImages",
 			Refuses: "converge -e dev --yes",
 			Says:    "has no driver for Units of kind OciImages, so the existing Unit is not replaced",
-			Allows:  "all-drivers; converge -e dev --yes",
+			Allows:  "reset-engine; converge -e dev --yes",
 		}, {
 			Name:    "a replacement with a broken source",
 			Given:   "image dev/app; deploy dev; unit dev/app; write modules/app/broken.tf resource {{; push",

@@ -110,7 +110,7 @@ func TestOlderSource(t *testing.T) {
 			Allows: "promote -e prod --allow-older-source; prints is applied on purpose",
 		}, {
 			Name:   "a proven promotion of older documents",
-			Given:  "set prod spec.policy.promote proven; push; var prod/db size 2; push; promote -e prod; checkout main main~",
+			Given:  "set prod spec.policy.promote proven; push; promote -e prod; commit; push; promote -e prod; checkout main main~",
 			Skips:  "promote -e prod",
 			Says:   "Unit db on gitopsctr/desired/prod comes from the newer commit",
 			Allows: "promote -e prod --allow-older-source --converge --yes; live prod/db v2",

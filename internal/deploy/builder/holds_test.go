@@ -46,6 +46,13 @@ func TestFrozenUnit(t *testing.T) {
 			Says:   "the documents would change web",
 			Allows: "lift-hold -e dev; converge -e dev --yes; live dev/web v1",
 		}, {
+			Name: "a promotion that cannot select Units",
+			Given: `unit prod/app; unit prod/cron; push; promote -e prod; hold -e prod --unit app --reason incident; release app v2
+				release cron v2; push`,
+			Skips:  "promote -e prod",
+			Says:   "the documents would change app",
+			Allows: "omits to deploy the other changes; promote -e prod --lift-hold --converge --yes; live prod/app v2",
+		}, {
 			Name: "a value that a rollback has pinned",
 			Given: `lift-hold -e dev; release db v2; mark good desired/dev; deploy dev
 				rollback -e dev --to ${good} --unit app --reason bad --converge --yes`,

@@ -2,6 +2,7 @@ package publish_test
 
 import (
 	"fmt"
+	"maps"
 	"net/http"
 	"strings"
 	"testing"
@@ -10,6 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/engine/enginetest"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
@@ -49,6 +51,12 @@ func TestProposal(t *testing.T) {
 		}, {
 			Name:    "a source branch as the ref",
 			Given:   "branch topic main",
+			Refuses: "apply -e dev --authored --candidate-ref topic",
+			Says:    `"topic", which holds the Project document gitopsctr.yaml`,
+			Allows:  "branch topic; apply -e dev --authored --candidate-ref topic",
+		}, {
+			Name:    "a source branch that is pushed meanwhile",
+			Given:   "branch topic main; race topic",
 			Refuses: "apply -e dev --authored --candidate-ref topic",
 			Says:    `"topic", which holds the Project document gitopsctr.yaml`,
 			Allows:  "branch topic; apply -e dev --authored --candidate-ref topic",
@@ -143,29 +151,67 @@ func TestLostRace(t *testing.T) {
 	}.Run(t)
 }
 
-func TestUnreadableChange(t *testing.T) {
+// No operation should make these changes, so the rows call the Publisher themselves.
+func TestChangeIsCheckedAgain(t *testing.T) {
 	t.Setenv("PATH", "")
-	w := enginetest.New(t)
-	w.Do("stack dev/shop; unit dev/db; push; apply -e dev --authored")
-	publisher := publish.Publisher{Environments: w.Engine().Inspect.Environments}
-	view, err := publisher.Environments.View(t.Context(), environment.Target{Environment: "dev"})
-	w.Check(err)
+	start := enginetest.New(t)
+	start.Do("stack dev/shop; unit dev/db; push; apply -e dev --authored; set dev spec.changeGate pullRequest; push")
+	const unreadable = "the desired state that would be published cannot be read"
+	valid := gitstate.Edit{Path: "units/db.yaml", Delete: true}
 	for _, row := range []struct {
-		name    string
-		edit    gitstate.Edit
-		refused bool
+		name, given string
+		edit        gitstate.Edit
+		refusal     string
 	}{
-		{"an invalid Unit", gitstate.Edit{Path: "units/db.yaml", Content: []byte("kind: Unknown")}, true},
-		{"a Unit without its Stack", gitstate.Edit{Path: "stacks/shop.yaml", Delete: true}, true},
-		{"a removed Unit", gitstate.Edit{Path: "units/db.yaml", Delete: true}, false},
+		{name: "a valid change", edit: valid},
+		{name: "an invalid Unit", edit: gitstate.Edit{Path: "units/db.yaml", Content: []byte("kind: Unknown")}, refusal: unreadable},
+		{name: "a Unit without its Stack", edit: gitstate.Edit{Path: "stacks/shop.yaml", Delete: true}, refusal: unreadable},
+		{name: "a branch that only the checkout names", given: "branch copy desired/dev; set dev spec.refs.desired copy", edit: valid, refusal: "copy"},
 	} {
-		want := "<nil>"
-		if row.refused {
-			want = "the desired state that would be published cannot be read"
+		t.Run(row.name, func(t *testing.T) {
+			t.Parallel()
+			w := start.Fork(t)
+			w.Do(row.given)
+			before := w.Remote.Branches()
+			publisher := publish.Publisher{Environments: w.Engine().Inspect.Environments, Emit: func(report.Event) {}}
+			view, err := publisher.Environments.View(t.Context(), environment.Target{Environment: "dev"})
+			w.Check(err)
+			_, err = publisher.Publish(t.Context(), view, publish.Maker{Make: func(*environment.View) (*publish.Change, error) {
+				return &publish.Change{Operation: publish.Apply, Context: document.NewMap(), Message: "Edit", Edits: []gitstate.Edit{row.edit}}, nil
+			}})
+			if row.refusal == "" {
+				w.Check(err)
+				return
+			}
+			if !strings.Contains(fmt.Sprint(err), row.refusal) {
+				t.Errorf("want %q, got %v", row.refusal, err)
+			}
+			if !maps.Equal(before, w.Remote.Branches()) {
+				t.Error("a branch moved")
+			}
+		})
+	}
+}
+
+func TestRequireForge(t *testing.T) {
+	t.Parallel()
+	for remote, want := range map[string]string{
+		t.TempDir():                        "the remote is on no forge",
+		"https://github.invalid/acme/shop": "there is no token for github.invalid: set GH_TOKEN",
+		"https://forge.invalid/acme/shop":  "there is no token for forge.invalid, or its API is not known",
+	} {
+		store, err := gitstate.Open(t.Context(), gitstate.Options{RemoteURL: remote, Dir: t.TempDir()}) // it makes no request
+		if err != nil {
+			t.Fatal(err)
 		}
-		err := publisher.CheckChange(t.Context(), view, &publish.Change{Edits: []gitstate.Edit{row.edit}})
-		if !strings.HasPrefix(fmt.Sprint(err), want) {
-			t.Errorf("%s: want %s, got %v", row.name, want, err)
+		t.Cleanup(func() { _ = store.Close() })
+		publisher := publish.Publisher{Environments: &environment.Repository{Store: store}}
+		if _, err := publisher.RequireForge(); !strings.HasPrefix(fmt.Sprint(err), want) {
+			t.Errorf("%s: want %q, got %v", remote, want, err)
+		}
+		publisher.OpenForge = func(_, _ string) (publish.Forge, error) { return struct{ publish.Forge }{}, nil }
+		if _, err := publisher.RequireForge(); err != nil {
+			t.Errorf("%s with a forge: %v", remote, err)
 		}
 	}
 }

@@ -131,6 +131,14 @@ func TestRequiredReview(t *testing.T) {
 			Says:    `plan.json is a plan of environment "prod", not "dev"`,
 			Allows:  "deploy prod --reviewed plan.json",
 		}, {
+			Name: "a deployment whose source commit is not recorded",
+			Given: `unit prod/db; push; promote -e prod --converge --yes; checkout observed/prod
+				unset units/db.yaml status.controller.revision; push; checkout main; set prod spec.policy.reviewedPlan require
+				release db v3; push`,
+			Blocks: "converge -e prod --yes",
+			Says:   "the search for reviewed plans stopped: the source commit of desired revision…is not recorded",
+			Allows: "plan -e prod --out plan.json; converge -e prod --yes --reviewed plan.json; live prod/db v3",
+		}, {
 			Name:    "a file that is no plan",
 			Given:   "write plan.json text",
 			Refuses: "converge -e dev --yes --reviewed plan.json",

@@ -1,11 +1,11 @@
 package validation_test
 
 import (
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
-	"github.com/gitopsctr/gitopsctr/internal/driver"
-	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/engine/enginetest"
 )
 
@@ -34,7 +34,7 @@ func TestConfiguration(t *testing.T) {
 			Name:    "one branch for desired and observed state",
 			Given:   "set dev spec.refs {desired: state, observed: state}",
 			Refuses: "validate",
-			Says:    "/spec/refs",
+			Says:    `/spec/refs: the desired and the observed ref of dev are both "state"`,
 			Allows:  "set dev spec.refs.observed receipts; validate",
 		}, {
 			Name:    "a branch of another environment",
@@ -106,20 +106,18 @@ func TestNamedFile(t *testing.T) {
 	}.Run(t)
 }
 
-var driverSteps = map[string]enginetest.Step{
-	"remove-driver": func(w *enginetest.World, kind string) {
-		w.Configure = func(c *engine.Config) { delete(c.Drivers, kind) }
-	},
-	"omit-driver": func(w *enginetest.World, kind string) {
-		w.Configure = func(c *engine.Config) {
-			c.Drivers[kind] = driver.Omitted{UnitKind: kind, Remedy: "install the complete build"}
-		}
+var linkSteps = map[string]enginetest.Step{
+	// link-stacks makes the directory of dev's Stacks a symbolic link.
+	"link-stacks": func(w *enginetest.World, target string) {
+		link := filepath.Join(w.Dir, "deployment/environments/dev/stacks")
+		w.Check(os.RemoveAll(link))
+		w.Check(os.Symlink(target, link))
 	},
 }
 
 func TestUnitDocument(t *testing.T) {
 	enginetest.Table{
-		Steps: driverSteps,
+		Steps: linkSteps,
 		Given: "unit dev/db",
 		Rows: []enginetest.Row{{
 			Name:    "no YAML",
@@ -174,13 +172,32 @@ func TestUnitDocument(t *testing.T) {
 			Given:   "image dev/img; omit-driver OciImages",
 			Refuses: "validate",
 			Says:    "img.yaml:2:7: /kind…install the complete build",
-			Allows:  "omit-driver HelmRelease; validate",
+			Allows:  "reset-engine; validate",
 		}, {
 			Name:    "a kind that no driver renders",
 			Given:   "manifests dev/web; remove-driver KubernetesManifests",
 			Refuses: "validate",
 			Says:    "/kind…render",
-			Allows:  "remove-driver OciImages; validate",
+			Allows:  "reset-engine; validate",
+		}, {
+			Name:    "a directory that links out of the repository",
+			Given:   "link-stacks ../../../..",
+			Refuses: "validate",
+			Says:    "deployment/environments/dev/stacks",
+			Allows:  "link-stacks ../../../modules/db; validate",
+		}, {
+			Name:   "a deployed file outside the environment",
+			Given:  "copy dev/db other/db.yaml; set other/db.yaml spec.env {GITOPSCTR_TOKEN: text}; push",
+			Skips:  "apply -e dev -f other --dry-run",
+			Says:   "WARN other/db.yaml…/spec/env/GITOPSCTR_TOKEN",
+			Allows: "copy dev/db other/db.yaml; push; apply -e dev -f other --dry-run; omits WARN",
+		}, {
+			Name: "a missing values file",
+			Given: `manifests dev/web
+				set dev/web spec.materialize {type: helm, releaseName: web, namespace: shop, values: {}, valuesFiles: [dev.yaml]}`,
+			Skips:  "validate",
+			Says:   `there is no values file "modules/web/dev.yaml"`,
+			Allows: "write modules/web/dev.yaml {}; validate; omits values file",
 		}, {
 			Name:    "one state for two Units",
 			Given:   "unit dev/app; replace dev/app /state/dev/app /state/dev/db",
@@ -288,6 +305,12 @@ func TestStacksAndTemplates(t *testing.T) {
 			Refuses: "validate",
 			Says:    "none",
 			Allows:  "unset template spec.unitTemplates.api.dependsOn; validate",
+		}, {
+			Name:    "an added field that only the expansion shows",
+			Given:   "set dev/shop spec.overrides.api {timeout: 5m}",
+			Refuses: "validate --portable",
+			Says:    "/spec/unitTemplates/api/spec/timeout",
+			Allows:  "validate",
 		}, {
 			Name:    "an invalid address",
 			Given:   `set template spec {source: {fromGit: {repository: "https://", revision: main, path: service.yaml}}}`,

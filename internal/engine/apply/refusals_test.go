@@ -3,17 +3,39 @@ package apply_test
 import (
 	"context"
 	"errors"
+	"fmt"
+	"path/filepath"
 	"testing"
 
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/engine/enginetest"
+	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
+// setPushURL makes gitopsctr read the remote from the clone's configuration, with a suffix added to its push URL.
+func setPushURL(w *enginetest.World, suffix string) {
+	config := fmt.Sprintf("[remote \"origin\"]\nurl = %s\npushurl = %[1]s%s\n", w.URL, suffix)
+	gittest.Write(w.T, filepath.Join(w.Dir, ".git", "config"), config)
+	w.Configure = func(c *engine.Config) { c.Git.RemoteURL = "" }
+}
+
 func TestApplyRequest(t *testing.T) {
 	enginetest.Table{
+		Steps: map[string]enginetest.Step{"push-url": setPushURL},
 		Given: "unit dev/db; unit dev/app db; deploy dev; release app v2; push",
 		Rows: []enginetest.Row{{
+			Name:    "a dry run that could not push",
+			Given:   "push-url -fork",
+			Refuses: "apply -e dev --authored --dry-run",
+			Says:    "remote.origin.pushurl names another repository",
+			Allows:  "push-url; apply -e dev --authored --dry-run",
+		}, {
+			Name:    "a path outside the repository, as a usage error",
+			Refuses: "apply -e dev -f ../other --source-revision HEAD",
+			Says:    "is outside the repository",
+			Allows:  "omits FAILED; apply -e dev --authored --source-revision HEAD",
+		}, {
 			Name:    "a path that does not exist",
 			Refuses: "apply -e dev -f missing --source-revision HEAD",
 			Says:    "missing: file does not exist",

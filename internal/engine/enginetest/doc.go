@@ -1,5 +1,5 @@
 // Package enginetest runs tables of refusals against a repository and infrastructure in memory. It calls the command line in the test's
-// process and starts neither Git nor a tool, so a command takes milliseconds. Use it from an external test package.
+// process and starts neither Git nor a tool, so a row is much cheaper than a script. Use it from an external test package.
 //
 // A [Table] builds one situation, and each [Row] continues from its own copy. Every situation starts with a Project without leases and
 // two empty environments: dev, and prod, which may be promoted from dev.
@@ -49,6 +49,12 @@
 //	lock ENV/UNIT              turn on leases, and leave one on a deployed Unit
 //	unlock ENV/UNIT            release it, as an operator would
 //
+// These steps set [World.Configure].
+//
+//	omit-driver KIND           leave out a driver, as the light build does
+//	remove-driver KIND         have no driver for the kind at all
+//	reset-engine               use the ordinary engine again
+//
 // These steps concern the infrastructure and the last command.
 //
 //	break ENV/UNIT             make the Unit's runs fail
@@ -60,4 +66,6 @@
 //
 // In steps and messages, ${REVISION} is a commit ID, ${uid ENV/NAME} the UID of a desired Unit or Stack, ${dir} the worktree, and
 // ${code} the approval code that was printed last.
+//
+// Plan checks and Command Units do start a shell.
 package enginetest

@@ -4,6 +4,9 @@ import (
 	"cmp"
 	"regexp"
 	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/engine"
 )
 
 // A Step carries out one step. args is the text after its first word.
@@ -20,9 +23,11 @@ var standardSteps = map[string]Step{
 
 	"race": (*World).race, "lock": (*World).lock, "unlock": (*World).unlock,
 
-	"break": func(w *World, unit string) { w.cloud.setBroken(unit, true) },
-	"mend":  func(w *World, unit string) { w.cloud.setBroken(unit, false) },
-	"drift": (*World).drift, "live": (*World).live, "prints": (*World).prints, "omits": (*World).omits, "!": (*World).fails,
+	"break":       func(w *World, unit string) { w.cloud.setBroken(unit, true) },
+	"mend":        func(w *World, unit string) { w.cloud.setBroken(unit, false) },
+	"omit-driver": (*World).omitDriver, "remove-driver": (*World).removeDriver,
+	"reset-engine": func(w *World, _ string) { w.Configure = nil },
+	"drift":        (*World).drift, "live": (*World).live, "prints": (*World).prints, "omits": (*World).omits, "!": (*World).fails,
 }
 
 // Do carries out steps, which the package comment describes.
@@ -83,6 +88,16 @@ func (w *World) fails(command string) {
 func (w *World) deploy(args string) {
 	w.push("")
 	w.succeeds("converge --yes -e " + args)
+}
+
+func (w *World) omitDriver(kind string) {
+	w.Configure = func(c *engine.Config) {
+		c.Drivers[kind] = driver.Omitted{UnitKind: kind, Remedy: "install the complete build"}
+	}
+}
+
+func (w *World) removeDriver(kind string) {
+	w.Configure = func(c *engine.Config) { delete(c.Drivers, kind) }
 }
 
 func (w *World) drift(args string) {

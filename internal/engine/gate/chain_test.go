@@ -21,6 +21,13 @@ func TestChainCandidate(t *testing.T) {
 			Says:    "which is not on the observed branch",
 			Allows:  "verify dev; merge dev; checkout main; deploy dev; live dev/app v1 input=v2",
 		}, {
+			Name: "a later level of a Unit that was edited since the approval",
+			Given: `merge dev; mark approved desired/dev; deploy dev; mark level desired/dev; checkout desired/dev approved
+				var units/app.yaml size 9; push; checkout edited desired/dev; write extra text; push`,
+			Refuses: checkDev,
+			Says:    "the next level of an approved change: app was changed since the merge",
+			Allows:  "branch desired/dev approved; checkout edited level; push; " + checkDev + "; prints is level 2 of 2",
+		}, {
 			Name:    "Receipts without an observed branch",
 			Given:   "mark receipts observed/dev; branch observed/dev; checkout candidate",
 			Refuses: checkDev,

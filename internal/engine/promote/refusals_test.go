@@ -80,9 +80,9 @@ func TestPromotionRequest(t *testing.T) {
 		}, {
 			Name:    "a branch of the target that only the checkout names",
 			Given:   "checkout topic main; set prod spec.refs.desired copy; push",
-			Refuses: "promote -e prod",
+			Refuses: "promote -e prod --converge --yes",
 			Says:    "copy…main",
-			Allows:  "checkout main; promote -e prod",
+			Allows:  "omits PLAN; checkout main; promote -e prod --converge --yes",
 		}, {
 			Name:    "a branch of the source that only the checkout names",
 			Given:   "branch copy desired/dev; checkout topic main; set dev spec.refs.desired copy; push",

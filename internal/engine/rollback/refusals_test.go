@@ -1,9 +1,13 @@
 package rollback_test
 
 import (
+	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/gitopsctr/gitopsctr/internal/engine/enginetest"
+	"github.com/gitopsctr/gitopsctr/internal/engine/rollback"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
 // twoReleases has deployed v1 of db and of its consumer app, which is the state "good", and then v2 of app.
@@ -37,6 +41,11 @@ func TestRollbackRequest(t *testing.T) {
 			Refuses: "rollback -e dev --reason bad --unit db",
 			Says:    "dev has no earlier state in which db worked",
 			Allows:  "restore --unit db",
+		}, {
+			Name:    "no target and no desired state",
+			Refuses: "rollback -e prod --reason bad",
+			Says:    "environment prod has no desired state",
+			Allows:  "history -e dev --complete",
 		}, {
 			Name:    "an environment without a desired state",
 			Refuses: "rollback -e prod --to v1 --reason bad",
@@ -113,6 +122,20 @@ func TestRollbackRequest(t *testing.T) {
 	}.Run(t)
 }
 
+func TestReleasesNeedDesiredState(t *testing.T) {
+	t.Setenv("PATH", "")
+	w := enginetest.New(t)
+	request := rollback.Request{Target: environment.Target{Environment: "dev"}}
+	_, err := w.Engine().Releases(t.Context(), request, 10)
+	if want := "environment dev has no desired state"; !strings.Contains(fmt.Sprint(err), want) {
+		t.Fatalf("want %q, got %v", want, err)
+	}
+	w.Do("unit dev/db; deploy dev")
+	if releases, err := w.Engine().Releases(t.Context(), request, 10); len(releases) != 1 {
+		t.Errorf("want one release, got %v, %v", releases, err)
+	}
+}
+
 func TestRollbackTarget(t *testing.T) {
 	enginetest.Table{
 		Steps: targetSteps,
@@ -167,6 +190,13 @@ func TestRollbackTarget(t *testing.T) {
 			Says:    "Unit cron is of kind OciImages now and was of kind Terraform then",
 			Allows:  "restore --unit app; live dev/app v2 input=v1",
 		}, {
+			Name: "a deleted Unit whose driver the build omits",
+			Given: `image dev/img; deploy dev; mark good desired/dev; remove dev/img; push
+				delete unit img -e dev --yes --keep-resources; omit-driver OciImages`,
+			Refuses: "rollback -e dev --to ${good} --reason bad",
+			Says:    "has no driver for Units of kind OciImages",
+			Allows:  "reset-engine; rollback -e dev --to ${good} --reason bad",
+		}, {
 			Name: "a name that another Unit has taken",
 			Given: `unit dev/cron; deploy dev; mark both desired/dev; delete unit cron -e dev --yes --keep-resources
 				mark good desired/dev; rename dev/app cron; release app v3; deploy dev`,
@@ -186,7 +216,7 @@ func TestRollbackTarget(t *testing.T) {
 				deploy dev --allow-older-source; lose v3`,
 			Refuses: "rollback -e dev --to ${lost} --reason bad",
 			Says:    "cannot roll back app: its source commit ${v3} is not available (the remote does not have it)",
-			Allows:  "restore",
+			Allows:  "history -e dev --complete -o json; prints ${good}; omits ${lost}; restore",
 		}},
 	}.Run(t)
 }
