@@ -72,6 +72,7 @@ func (o *operation) plan(ctx context.Context) (driver.Plan, error) {
 		}
 	}
 	o.warnAboutLeftovers(in)
+	o.warnAboutImages(in)
 	o.warnAboutAdoption(in)
 	var alternatives []diff.Change // changes that the reviewed plan permits besides those that it shows
 	if newCluster && in.step != install {

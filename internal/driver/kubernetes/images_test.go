@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 )
 
 var builtImage = "example.test/built@sha256:" + strings.Repeat("ab", 32)
@@ -28,6 +30,31 @@ func TestImagesWithPlaceholdersAreReplaced(t *testing.T) {
 		want := "  - image: " + strings.Join(kept, "\n  - image: ") + strings.Repeat("\n  - image: "+builtImage, len(replaced)) + "\n"
 		if !strings.HasSuffix(got, want) || len(payload.Warnings) > 0 {
 			t.Errorf("%s: want no warnings and:\n%s\ngot %q and:\n%s", renderer, want, payload.Warnings, got)
+		}
+	}
+}
+
+func TestImageThatNoObjectHasGetsAWarning(t *testing.T) {
+	t.Parallel()
+	chart := map[string]string{"Chart.yaml": "{apiVersion: v2, name: a, version: 1.0.0}", "templates/pod.yaml": podWith("{{ .Values.image }}")}
+	const helm = "type: helm, releaseName: a, namespace: a, values: "
+	for name, test := range map[string]struct {
+		files             map[string]string
+		materialize, want string
+	}{
+		"an overlay lacks the name":        {overlay, "type: kustomize, images: [{name: api, newName: 'IMAGE'}]", `"api"`},
+		"an overlay has the tag elsewhere": {overlay, "type: kustomize, images: [{name: api, newTag: '1'}]", `"api"`},
+		"an overlay renames it":            {overlay, "type: kustomize, images: [{name: web, newTag: '2'}]", ""},
+		"a name is a pattern":              {overlay, "type: kustomize, images: [{name: '.*/web', newTag: '2'}]", ""},
+		"a chart ignores the value":        {chart, helm + "{image: nginx, app: {image: 'IMAGE'}}", "/app/image"},
+		"the image is not built yet":       {chart, helm + "{image: nginx, appImage: '" + expression.Placeholder + "'}", "/appImage"},
+		"a hash of something else":         {chart, helm + "{image: nginx, checksum: " + strings.Repeat("ab", 32) + "}", ""},
+		"a chart uses the value":           {chart, helm + "{image: 'IMAGE', unused: text}", ""},
+	} {
+		payload, err := render(t, test.files, "{"+strings.ReplaceAll(test.materialize, "IMAGE", builtImage)+"}")
+		check(t, err)
+		if got := strings.Join(payload.Warnings, "\n"); !strings.Contains(got, test.want) || (got == "") != (test.want == "") {
+			t.Errorf("%s: want a warning about %q, got %q", name, test.want, got)
 		}
 	}
 }

@@ -121,7 +121,7 @@ func (d *Driver) renderChart(ctx context.Context, r driver.Rendering, spec confi
 			return rendered{}, err
 		}
 	}
-	out.warnings = response.Rendering.Warnings
+	out.warnings = slices.Concat(response.Rendering.Warnings, chart.ImageWarnings(settings.Values, string(response.Rendering.Manifest)))
 	if out.files, err = d.payloadFiles(op, response, dir, root); err != nil {
 		return out, err
 	}
@@ -156,7 +156,7 @@ func (d *Driver) renderKustomization(ctx context.Context, r driver.Rendering, sp
 		return rendered{}, err
 	}
 	files, err := d.payloadFiles(op, response, root)
-	return rendered{files: files, version: kustomize.Version + "+sdk"}, err
+	return rendered{files: files, version: kustomize.Version + "+sdk", warnings: response.Rendering.Warnings}, err
 }
 
 // payloadFiles returns the payload in a response, or an error if the rendering failed, is empty or is too large. It removes the

@@ -1,0 +1,22 @@
+package helm
+
+import (
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/chart"
+)
+
+// warnAboutImages warns about the images in the Unit's values that neither an object nor a hook of the intent has.
+func (o *operation) warnAboutImages(in *intent) {
+	if in.rendering == nil {
+		return
+	}
+	revision := in.rendering.revision
+	manifests := []string{revision.Manifest}
+	for _, hook := range revision.Hooks {
+		manifests = append(manifests, hook.Manifest)
+	}
+	for _, warning := range chart.ImageWarnings(o.spec.Values, strings.Join(manifests, "\n")) {
+		o.out.warn("%s", warning)
+	}
+}
