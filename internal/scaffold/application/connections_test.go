@@ -45,6 +45,8 @@ func TestPrintedLinesConnectTheImage(t *testing.T) {
 	}{
 		"manifests without a match": {layout{files: files{"k8s/a.yaml": pod("acme/front", "vendor/kafka")}}, 1,
 			map[string]string{"/spec/materialize/images/0/name": "IMAGE", "/spec/materialize/images/0/newName/fromArtifact/unit": "UNIT"}},
+		"a match that lost": {layout{files: files{"a/a.yaml": pod("acme/ui"), "b/b.yaml": pod("vendor/kafka-ui")}}, 1,
+			map[string]string{"/spec/materialize/images/0/name": "IMAGE"}},
 		"a chart without a match": {layout{files: files{"c/Chart.yaml": "name: shop"}}, 1,
 			map[string]string{"/spec/values/image/tag/fromArtifact/pointer": "/images/main/tag"}},
 		"a chart with two": {layout{files: files{"c/Chart.yaml": "name: shop", "c/values.yaml": "{a: {image: x/a-ui}, b: {image: x/b-ui}}"}}, 2,

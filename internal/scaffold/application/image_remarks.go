@@ -23,7 +23,7 @@ func (p *proposer) remarkOnImages() {
 		candidates := groupBy(p.slots[e.Name], func(s *slot) string { return s.image.dockerfile })
 		for _, d := range filter(p.drafts, func(d *draft) bool { return d.verdict == accepted && d.Environment == e.Name }) {
 			if d.source != nil {
-				p.remarkOnConnections(d, e)
+				p.remarkOnConnections(d, e, isRun)
 			} else if !isRun[d.place] {
 				p.notes.Add(noteUnusedImage, d.place)
 				p.suggest(noteUnusedImage, e, candidates[d.place], p.sources[0].form)
@@ -32,13 +32,15 @@ func (p *proposer) remarkOnImages() {
 	}
 }
 
-func (p *proposer) remarkOnConnections(d *draft, e Environment) {
+// remarkOnConnections notes the guesses of a source, or that it has no connection. isRun holds the Dockerfiles that have one. It
+// suggests none of those, because an image that lost to a better match is probably a vendor's.
+func (p *proposer) remarkOnConnections(d *draft, e Environment, isRun map[string]bool) {
 	for _, s := range filter(d.connections(), func(s *slot) bool { return s.guessed }) {
 		p.notes.Add(fmt.Sprintf(noteGuessedImage, s.image.dockerfile), d.place+" ("+cmp.Or(s.repository, s.at)+")")
 	}
 	if len(d.connections()) == 0 {
 		p.notes.Add(noteNoImage, d.place)
-		p.suggest(noteNoImage, e, d.slots, d.source.form)
+		p.suggest(noteNoImage, e, filter(d.slots, func(s *slot) bool { return !isRun[s.image.dockerfile] }), d.source.form)
 	}
 }
 
