@@ -13,7 +13,7 @@ step_frontend() { bash hack/suites/frontend.sh -v; }
 step_shop() { bash hack/suites/shop.sh -v; }
 
 step_faults() {
-    GITOPSCTR_TESTS=full go test -tags light -timeout 80m -v ./test/faults \
+    GITOPSCTR_TESTS=full go test -timeout 80m -v ./test/faults \
         -soak "$(sized 30 800)" -chaos "$(sized 6 350)" -seed "$(first_seed)"
 }
 

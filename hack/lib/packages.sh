@@ -16,5 +16,5 @@ complete_packages() {
 
 # light_suites: prints the suites that need no server and that README's command leaves out.
 light_suites() {
-    go list -e -find ./test/... | grep -Ev '/(bench|frontend|kube|model|scripts|shop)$'
+    go list -e -find ./test/... | grep -Ev '/(bench|faults|frontend|kube|model|scripts|shop)$'
 }

@@ -16,10 +16,9 @@ import (
 // TestKustomizeMatchesTheCommand builds every kustomization below testdata, or below the directory that
 // GITOPSCTR_TEST_KUSTOMIZATIONS names, and compares the bytes. That directory must have no remote bases.
 func TestKustomizeMatchesTheCommand(t *testing.T) {
+	hosttest.Long(t)
+	hosttest.Tool(t, "kustomize")
 	root := os.Getenv("GITOPSCTR_TEST_KUSTOMIZATIONS")
-	if root == "" && os.Getenv("GITOPSCTR_TEST_KUBECONFIG") == "" {
-		t.Skip("run hack/suites/kube.sh, which installs kustomize")
-	}
 	root, err := filepath.Abs(cmp.Or(root, "testdata"))
 	check(t, err)
 	compared := 0
