@@ -11,6 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/install"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/schemacache"
+	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
 // grace is the time between a tool's SIGINT and its SIGKILL. A CI runner may allow less; see abortBeforeKill.
@@ -19,6 +20,11 @@ const grace = 60 * time.Second
 // coreDrivers returns the drivers that every build has.
 func coreDrivers(s *cli.IO, settings cli.Settings, temp string, masker *driver.Masker, installer *release.Installer) []driver.Driver {
 	env := toolEnvironment(s, settings.DriverEnv)
+	note := func(message string) {
+		if settings.Sink != nil {
+			settings.Sink.Event(report.Notef("NOTE", "%s", masker.String(message)))
+		}
+	}
 	return []driver.Driver{terraform.New(terraform.Options{
 		Env:              withFasterGC(env, availableMemory(), settings.MaxParallel),
 		Tool:             settings.Terraform,
@@ -30,7 +36,7 @@ func coreDrivers(s *cli.IO, settings cli.Settings, temp string, masker *driver.M
 		Verbose:          settings.Verbose,
 		PluginCacheDir:   filepath.Join(temp, "plugins"),
 		Cache:            installer.Cache,
-		Schemas:          schemaCache(s, temp),
+		Schemas:          schemaCache(s, temp, note),
 		Timeouts:         driver.Timeouts{Grace: grace, Lock: settings.LockTimeout},
 		Mask:             masker,
 	}), command.New(command.Options{
@@ -41,9 +47,9 @@ func coreDrivers(s *cli.IO, settings cli.Settings, temp string, masker *driver.M
 }
 
 // schemaCache returns the run's cache of provider schemas, or nil if the user has turned it off.
-func schemaCache(s *cli.IO, temp string) *schemacache.Cache {
+func schemaCache(s *cli.IO, temp string, announce func(string)) *schemacache.Cache {
 	if s.Getenv("GITOPSCTR_SCHEMA_CACHE") == "false" {
 		return nil
 	}
-	return &schemacache.Cache{Dir: temp, MinSize: schemacache.DefaultMinSize}
+	return &schemacache.Cache{Dir: temp, MinSize: schemacache.DefaultMinSize, Announce: announce}
 }

@@ -31,7 +31,7 @@ func TestSchemaCacheCanBeTurnedOff(t *testing.T) {
 	t.Parallel()
 	for value, want := range map[string]bool{"": true, "true": true, "false": false} {
 		s := &cli.IO{Environ: []string{"GITOPSCTR_SCHEMA_CACHE=" + value}}
-		if got := schemaCache(s, t.TempDir()) != nil; got != want {
+		if got := schemaCache(s, t.TempDir(), nil) != nil; got != want {
 			t.Errorf("with %q: want the cache to be %t, got %t", value, want, got)
 		}
 	}

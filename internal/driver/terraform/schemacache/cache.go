@@ -31,8 +31,9 @@ type Cache struct {
 	MinSize int
 	// TreatAsUntested treats every release like one after newestTested, so that tests can try those rules with the installed tools.
 	TreatAsUntested bool
+	// Announce, if set, receives at most one message: that the tool keeps the cache from serving a large provider.
+	Announce func(message string)
 
-	// announcement logs that a large provider is not served.
 	announcement sync.Once
 	// incompatible holds the paths of the tools that have failed with errIncompatible.
 	incompatible sync.Map
@@ -40,6 +41,15 @@ type Cache struct {
 	mu       sync.Mutex
 	entries  map[key]*entry
 	verified []verifiedPackage
+}
+
+// announceOff reports once per run why plans are slow.
+func (c *Cache) announceOff(reason string) {
+	if c.Announce != nil {
+		c.announcement.Do(func() {
+			c.Announce("plans with large providers are slower: the schema cache is off, because " + reason)
+		})
+	}
 }
 
 // A key identifies a schema. It includes the environment, because providers derive parts of their schema from it: an argument

@@ -31,7 +31,7 @@ type Module struct {
 	Encrypted bool
 	// Off, if set, receives the reason why the module does not use the cache.
 	Off func(reason string)
-	// Log receives the lines that explain why a run is slower than usual.
+	// Log receives the cause of a repeated init.
 	Log io.Writer
 }
 

@@ -97,8 +97,13 @@ func TestAnUntestedReleaseIsServedWhileItBehaves(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			m, cache := diskModule(t, untested), newCache(t)
+			announced := false
+			cache.Announce = func(string) { announced = true }
 			session := cache.Open(t.Context(), m)
 			native, err := test.release.plan(t, session, m)
+			if announced != test.wholeRun {
+				t.Errorf("want an announcement: %t, got %t", test.wholeRun, announced)
+			}
 			if test.cause == "" {
 				if native || err != nil {
 					t.Errorf("want a cached plan, got native = %t and %v", native, err)
@@ -165,7 +170,7 @@ func TestALostCacheIsAnnouncedOncePerRun(t *testing.T) {
 			}
 			for unit, want := range []string{test.want, ""} {
 				var log strings.Builder
-				changed.Log = &log
+				cache.Announce = func(message string) { log.WriteString(message) }
 				_, err := release{}.plan(t, cache.Open(t.Context(), changed), m)
 				if got := log.String(); err != nil || !strings.Contains(got, want) || (got == "") != (want == "") {
 					t.Errorf("Unit %d: want %q in the log, got %q and %v", unit, want, got, err)

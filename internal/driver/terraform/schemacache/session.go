@@ -75,7 +75,9 @@ func (c *Cache) admitSchemas(ctx context.Context, m Module) admission {
 // It returns the error of the command, or ErrRepeat.
 func (s *Session) Plan(ctx context.Context, plan, pullState driver.Command, file string) error {
 	if s != nil {
-		s.announceObstacle()
+		if reason := s.admission.obstacle; reason != "" { // only here, because other commands lose little time
+			s.cache.announceOff(reason)
+		}
 		s.prepare(ctx, pullState)
 	}
 	if !s.active() {
@@ -126,18 +128,10 @@ func (s *Session) Read(ctx context.Context, command driver.Command) error {
 
 func (s *Session) active() bool { return s != nil && len(s.cached) > 0 }
 
-// announceObstacle logs once per run why plans are slow. Other commands than plan may have no log, and lose little time.
-func (s *Session) announceObstacle() {
-	if reason := s.admission.obstacle; reason != "" {
-		s.cache.announcement.Do(func() {
-			s.module.note("Plans with large providers are slower: the schema cache is off, because " + reason + ".")
-		})
-	}
-}
-
 func (s *Session) turnOff(cause error) error {
 	if errors.Is(cause, errIncompatible) {
 		s.cache.incompatible.Store(s.module.Tool.Path, true)
+		s.cache.announceOff("a check failed: " + cause.Error())
 	}
 	s.installed = nil
 	s.cached = nil
