@@ -2,6 +2,7 @@ package terraform_test
 
 import (
 	"errors"
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -45,5 +46,25 @@ func TestAnInvokedActionIsNoDeployment(t *testing.T) {
 	f.unit.Mode = driver.Mode{Redeploy: true, Clean: true}
 	if reason := mustReconcile(t, d, f.with(plainSpec)).Deferred; reason != "" {
 		t.Errorf("want a deployed Unit to stay clean, got %q", reason)
+	}
+}
+
+func TestOnlyOpenTofuAppliesWithConstantVariables(t *testing.T) {
+	t.Parallel()
+	for name, want := range map[string]bool{"terraform": false, "tofu": true} {
+		s := newStub(t, emptyPlan, "{}")
+		tool := filepath.Join(t.TempDir(), name)
+		if err := os.Symlink(s.options.Tool, tool); err != nil {
+			t.Fatal(err)
+		}
+		s.options.Tool = tool
+		f := newFixture(t, map[string]string{"main.tf": `variable "v" { const = true }`})
+		if _, err := terraform.New(s.options).Destroy(t.Context(), f.with("{backend: {}, variables: {v: a}, observeOutputs: []}")); err != nil {
+			t.Fatal(err)
+		}
+		calls := s.calls(t, nil)
+		if last := calls[len(calls)-1]; !strings.HasPrefix(last, "apply") || strings.Contains(last, "-var-file") != want {
+			t.Errorf("%s: want an apply with variables: %t, got %q", name, want, last)
+		}
 	}
 }

@@ -56,7 +56,7 @@ func (c *cli) variableFlags(command string, nested ...string) []string {
 	case "init", "plan", "import", "console", "refresh", "test":
 		needed = true
 	case "apply": // older versions reject variables when they apply a saved plan
-		needed = c.module.Ephemeral || (c.module.Encryption && c.earlyVariables)
+		needed = c.applyRereadsVariables() || (c.module.Encryption && c.earlyVariables)
 	case "output", "force-unlock", "untaint":
 		needed = c.earlyVariables
 	case "show", "taint", "graph", "providers", "validate", "get", "modules": // Terraform 1.15 needs constant variables in these
@@ -75,6 +75,12 @@ func (c *cli) variableFlags(command string, nested ...string) []string {
 		flags = append(flags, "-var-file="+file)
 	}
 	return flags
+}
+
+// applyRereadsVariables reports whether the module has variables that apply does not take from a saved plan: ephemeral ones, and with
+// OpenTofu constant ones.
+func (c *cli) applyRereadsVariables() bool {
+	return c.module.Ephemeral || (c.module.Constants && c.tool.Product == tools.OpenTofu)
 }
 
 // detectEarlyVariables sets c.earlyVariables, which is true for OpenTofu 1.8 and later. Those versions allow variables in backends,
