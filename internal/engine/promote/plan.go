@@ -29,6 +29,7 @@ func (t *target) plan(ctx context.Context, r Request, run report.Run, a *apply.A
 	a.ReportLeftOut(&run)
 	run.Problems = slices.Concat(run.Problems, t.reportUntested(), a.Findings())
 	if err := apply.FailUnrenderable(&run, candidate); err != nil {
+		a.ReportWaits(candidate)
 		for _, name := range candidate.Failed() {
 			d, _ := candidate.Decision(name)
 			run.Problems = append(run.Problems, report.Problems(d.Err)...)

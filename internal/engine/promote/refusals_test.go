@@ -118,7 +118,7 @@ func TestPromotionRequest(t *testing.T) {
 			Given:   "manifests prod/web; release web invalid; push",
 			Refuses: "promote -e prod --plan -o json",
 			Says:    "the release is invalid",
-			Allows:  "release web v1; push; promote -e prod --plan -o json",
+			Allows:  "! promote -e prod --plan; prints the release is invalid; release web v1; push; promote -e prod --plan -o json",
 		}, {
 			Name:    "a selection without the policy",
 			Refuses: "promote -e prod --unit app",
