@@ -277,6 +277,9 @@ func (svc *Service) checkMark(ctx context.Context, view *environment.View, r Req
 	if u == nil || u.Metadata.Deletion != nil {
 		return nil
 	}
+	if err := svc.checkNotMoving(view, r); err != nil { // first, because the renamed Unit has the same claim
+		return err
+	}
 	analysis, err := svc.Analyzer.AnalyzeDesired(ctx, view.Environment, view.Environment, u.Unit)
 	if err != nil || analysis.Claim == nil {
 		return nil //nolint:nilerr // if the source cannot be analyzed, the teardown reports that

@@ -47,6 +47,12 @@ func TestDeleteUnit(t *testing.T) {
 			Says:    "web takes over its resources with movedFrom",
 			Allows:  "unset dev/web spec.movedFrom; delete unit app -e dev --yes",
 		}, {
+			Name:    "a Unit that is being renamed, and keeps its state",
+			Given:   "rename dev/app web; push",
+			Refuses: "delete unit app -e dev --yes",
+			Says:    "web takes over its resources with movedFrom",
+			Allows:  "deploy dev; delete unit web -e dev --yes",
+		}, {
 			Name:    "a state that another Unit uses",
 			Given:   "checkout desired/dev; replace units/db.yaml /state/dev/db /state/dev/app; push; checkout main",
 			Refuses: "delete unit app -e dev --yes",
