@@ -176,8 +176,15 @@ func (u undoing) undoneFields() []string {
 	fields := union(leaves("", resource.SpecSettings(u.withdrawn.Spec)), leaves("", resource.SpecSettings(u.restored.Spec)))
 	return slices.DeleteFunc(fields, func(field string) bool {
 		fromProducer := slices.ContainsFunc(read, func(ref *expression.Reference) bool { return ref.ReadsProducer() && ref.Overlaps(field) })
-		return fromProducer || sameField(field, u.withdrawn, u.restored)
+		listedByKey := isMapping(field, u.withdrawn) && isMapping(field, u.restored)
+		return fromProducer || listedByKey || sameField(field, u.withdrawn, u.restored)
 	})
+}
+
+// isMapping reports whether a field of a version is a mapping, which may be empty.
+func isMapping(field string, v Version) bool {
+	n, err := v.Spec.At(field)
+	return err == nil && !n.IsNull() && n.Kind == document.Map
 }
 
 // leaves returns the JSON Pointers of the values below a node that have no fields.

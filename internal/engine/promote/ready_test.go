@@ -126,7 +126,7 @@ func TestHalfOfRolledBackRelease(t *testing.T) {
 			Name:      "its files with other settings",
 			LeavesOut: "promote -e prod --converge --yes",
 			Says:      "app is left out: it would get the release that prod rolled back…shop is left out: it would get the release",
-			Allows: `prints RETURNS blog/api: this brings back the setting…terraform.variables.size of the release that prod rolled back on…(errors)
+			Allows: `prints RETURNS blog/api: this brings back the setting terraform.variables.size of the release that prod rolled back on…(errors)
 				live prod/shop/api v1; live prod/app v1; live prod/blog/api v2 size=0`,
 		}, {
 			Name:      "its files behind a gate",
