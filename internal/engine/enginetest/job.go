@@ -2,6 +2,7 @@ package enginetest
 
 import (
 	"context"
+	"encoding/json"
 	"path/filepath"
 	"strings"
 
@@ -13,11 +14,16 @@ import (
 )
 
 // Job runs the Action as a manual run on the checked-out branch, and returns its exit code. Each input is NAME=VALUE.
-func (w *World) Job(inputs ...string) int {
+func (w *World) Job(inputs ...string) int { return w.FormJob(nil, inputs...) }
+
+// FormJob is Job for a run of the generated workflow, whose form has these fields. Its stages are dev and prod.
+func (w *World) FormJob(form map[string]string, inputs ...string) int {
+	payload, err := json.Marshal(map[string]any{"inputs": form})
+	w.Check(err)
 	event := filepath.Join(w.temp, "event.json")
-	gittest.Write(w.T, event, "{}")
+	gittest.Write(w.T, event, string(payload))
 	variables := map[string]string{"GITHUB_EVENT_NAME": "workflow_dispatch", "GITHUB_EVENT_PATH": event,
-		"GITHUB_REF": "refs/heads/" + w.branch, "GITHUB_SHA": w.head}
+		"GITHUB_REF": "refs/heads/" + w.branch, "GITHUB_SHA": w.head, "GITOPSCTR_STAGES": "dev prod"}
 	for _, input := range inputs {
 		name, value, _ := strings.Cut(input, "=")
 		variables["INPUT_"+strings.ToUpper(name)] = value

@@ -34,3 +34,21 @@ func TestSourceMustBeAllowedOnTheNamedBranchToo(t *testing.T) {
 	job(0, "source-branch=main")
 	w.Do("converge -e prod --yes; live prod/app v2 size=2")
 }
+
+// Only the job route has the input source-branch.
+func TestJobsOfTheGeneratedWorkflowHaveANamedBranch(t *testing.T) {
+	t.Parallel()
+	w := enginetest.New(t)
+	w.Do("unit dev/app; unit prod/app; deploy dev; branch develop main")
+	w.Remote.SetDefaultBranch("develop")
+	form := map[string]string{"operation": "promote", "environment": "prod"}
+	w.FormJob(form, "operation=deliver", "plan=true")
+
+	w.Do("mark planned main; unset prod spec.promotion; push; checkout main planned")
+	w.FormJob(form, "operation=deliver", "environment=prod")
+	w.Do("live prod/app none; prints may not be promoted from dev")
+
+	w.Do("branch main planned")
+	w.FormJob(form, "operation=deliver", "environment=prod")
+	w.Do("live prod/app v1")
+}
