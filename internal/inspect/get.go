@@ -214,11 +214,14 @@ func (g *getter) leaseStates(ctx context.Context, t getTarget) (func(unit string
 		return nil, nil
 	}
 	leases, err := g.reader.Environments.OpenLeases(g.project, t.environment.Name, t.refs)
-	if err != nil || leases == nil {
+	if err != nil {
 		return nil, nil //nolint:nilerr // commands that take leases report an invalid lease branch
 	}
 	s := &environment.Scope{Target: environment.Target{Environment: t.environment.Name}, Project: g.project,
 		Configuration: t.environment, Refs: t.refs, Leases: leases}
+	if s = g.reader.Environments.WithLeasesInForce(ctx, s); s.Leases == nil {
+		return nil, nil
+	}
 	observed := g.heads[t.refs.Observed]
 	if observed == nil {
 		observed = gitstate.EmptySnapshot()

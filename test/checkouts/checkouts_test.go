@@ -50,6 +50,8 @@ func TestCheckoutRevertsNothing(t *testing.T) {
 // A change is an edit that the checkout lacks.
 type change struct {
 	name, edit string
+	// before are steps that the checkout does have.
+	before string
 	// policy is the one that prod must have had before, or "" for any.
 	policy string
 	// released is set if the edit takes effect by a release. A rule does so by its merge.
@@ -97,6 +99,17 @@ var changes = []change{
 		}
 		o.wantKept("mail", "v1")
 	}},
+	{name: "minimumEvidence", before: "manifests dev/site; manifests prod/site; set dev spec.promotionPolicy.minimumEvidence materialized",
+		edit: "unset dev spec.promotionPolicy; deploy dev", check: func(o outcome) {
+			// A hotfix or setting reads dev as it was before it had the Unit.
+			releases := o.writer.is("promote --converge") || o.writer.is("promote --from-environment")
+			if releases && o.At("desired/prod").Files["units/site.yaml"] != "" {
+				o.T.Errorf("want no promotion of site, which dev has only published:\n%s", o.log)
+			}
+		}},
+	{name: "leases", edit: "lock prod/app; drift prod/app busy", check: outcome.wantLocked},
+	{name: "lease branch", before: "set project spec.effectLease {store: {branch: {ref: locks}}}",
+		edit: "lock prod/app; drift prod/app busy", check: outcome.wantLocked},
 }
 
 // An outcome is the world after a command.
@@ -127,6 +140,15 @@ func (o outcome) deploy() {
 func (o outcome) wantLive(unit, want string) {
 	if got := o.Live("prod/" + unit); !strings.Contains(got, want) {
 		o.T.Errorf("want %s to run %q, got %q:\n%s", unit, want, got, o.log)
+	}
+}
+
+// wantLocked checks that neither the document nor the resources of app have changed under the lease of another run.
+func (o outcome) wantLocked() {
+	o.wantLive("app", "busy")
+	const file = "units/app.yaml"
+	if o.At("desired/prod").Files[file] != o.At("merged").Files[file] {
+		o.T.Errorf("want the leased Unit to keep its document:\n%s", o.log)
 	}
 }
 

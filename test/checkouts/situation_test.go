@@ -73,7 +73,7 @@ func (s situation) String() string {
 	return fmt.Sprintf("%s, %s, %s, policy %s, checkout %q", s.change.name, s.flow, s.entry, s.policy, s.checkout)
 }
 
-// start returns a world in which prod has had two releases. The mark "first" is its first state, and "fork" the head of main.
+// start returns a world in which prod has had two releases. The mark "first" is its first state.
 func start(t *testing.T, policy string) *enginetest.World {
 	t.Helper()
 	w := enginetest.New(t)
@@ -82,12 +82,13 @@ func start(t *testing.T, policy string) *enginetest.World {
 		w.Do(strings.ReplaceAll("unit ENV/app; var ENV/app size 1; unit ENV/spare; stack ENV/shop", "ENV", name))
 	}
 	w.Do(`deploy dev; promote -e prod --converge --yes; mark first desired/prod
-		release app v2; deploy dev; deploy staging; promote -e prod --converge --yes; mark fork main`)
+		release app v2; deploy dev; deploy staging; promote -e prod --converge --yes`)
 	return w
 }
 
-// merge makes the change, and deploys it from main.
+// merge makes the change, and deploys it from main. The mark "fork" is the commit before it, and "merged" the state of prod after it.
 func (s situation) merge(w *enginetest.World) {
+	w.Do(s.change.before + "; push; mark fork main")
 	if s.flow != trunk {
 		w.Do("branch develop main")
 		w.Remote.SetDefaultBranch("develop")
@@ -100,6 +101,7 @@ func (s situation) merge(w *enginetest.World) {
 	if s.change.released {
 		w.Do("deploy dev; promote -e prod --converge --yes")
 	}
+	w.Do("mark merged desired/prod")
 }
 
 // run starts a writer, and returns its exit code.

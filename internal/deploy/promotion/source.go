@@ -33,6 +33,8 @@ type Source struct {
 	Head string
 	// Needed are the Units that must be clean; nil for all.
 	Needed []string
+	// EvidenceBranch is a branch that requires reconciled Units although Environment does not, or "".
+	EvidenceBranch string
 }
 
 // An UncleanError refuses to promote from a state that is not proven to work (docs/spec/promotion-git-action.md, section 3.2).
@@ -184,6 +186,11 @@ func (s *Source) unclean(state *observed.State) ([]observed.Status, error) {
 	if err != nil {
 		return nil, err
 	}
+	for i, u := range statuses {
+		if u.Condition == observed.Materialized && s.EvidenceBranch != "" {
+			statuses[i].Reason += ", but " + s.EvidenceBranch + " requires minimumEvidence: reconciled"
+		}
+	}
 	return slices.DeleteFunc(statuses, func(u observed.Status) bool { return s.evidence().Accepts(u) || !Concerns(s.Needed, u.Unit) }), nil
 }
 
@@ -196,9 +203,9 @@ func Concerns(needed []string, unit string) bool {
 	})
 }
 
-// evidence returns the minimum evidence of the source's Environment.
+// evidence returns the minimum evidence in force.
 func (s *Source) evidence() history.Evidence {
-	if s.Environment.MinimumEvidence == resource.MaterializedEvidence {
+	if s.Environment.MinimumEvidence == resource.MaterializedEvidence && s.EvidenceBranch == "" {
 		return history.CleanOrPublished
 	}
 	return history.Clean

@@ -32,7 +32,7 @@ func (a *Applier) unlockedEdits(ctx context.Context, view *environment.View, pin
 	if !a.Builder.Request.Deploys {
 		return c.Edits(), a.svc.refuseLeased(ctx, view, pinned, c.Edits())
 	}
-	all, err := a.svc.Runner.Leases.Blocking(ctx, a.Scope, pinned, view.Desired, view.Observed, editedUnits(c.Edits()))
+	all, err := a.svc.Runner.Leases.Blocking(ctx, view.Scope, pinned, view.Desired, view.Observed, editedUnits(c.Edits()))
 	if err != nil {
 		return nil, err
 	}
@@ -42,7 +42,7 @@ func (a *Applier) unlockedEdits(ctx context.Context, view *environment.View, pin
 		}
 	}
 	for name, l := range all {
-		a.Locked[name] = Lock{Reason: a.svc.Runner.Leases.Reason(ctx, a.Scope, l, ""), Stuck: a.svc.Runner.Leases.Stuck(ctx, l)}
+		a.Locked[name] = Lock{Reason: a.svc.Runner.Leases.Reason(ctx, view.Scope, l, ""), Stuck: a.svc.Runner.Leases.Stuck(ctx, l)}
 	}
 	if err := a.keepLocked(view, c); err != nil {
 		return nil, err

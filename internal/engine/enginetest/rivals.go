@@ -5,6 +5,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 )
 
@@ -51,11 +52,15 @@ func (w *World) lock(unit string) {
 	environment, name, _ := strings.Cut(unit, "/")
 	w.set(`project spec.effectLease {store: {branch: {ref: "gitopsctr/leases/{environment}"}}}`)
 	w.push("")
-	observed, leases := "observed/"+environment, "leases/"+environment
-	before := w.Revision(observed)
+	observed := w.fullName("observed/" + environment)
+	before := w.Remote.Branches()
 	w.succeeds("reconcile --reapply -e " + environment + " --unit " + name)
-	w.Remote.SetBranch(w.fullName(observed), before)
-	w.Remote.SetBranch(w.fullName(leases), w.Revision(leases+"~"))
+	w.Remote.SetBranch(observed, before[observed])
+	for branch, head := range w.Remote.Branches() { // the default branch may name another lease branch
+		if head != before[branch] && w.At(branch).Files[resource.LeaseStorePath] != "" {
+			w.Remote.SetBranch(branch, w.Revision(branch+"~"))
+		}
+	}
 }
 
 func (w *World) unlock(unit string) {

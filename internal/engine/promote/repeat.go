@@ -58,14 +58,14 @@ func (svc *Service) open(ctx context.Context, r *Request) (*target, error) {
 	return t, t.checkPlannedRelease(ctx, *r, named)
 }
 
-// read returns the view of the target environment, and keeps its rules. With a reviewed plan the view has the services that were
+// read returns the view of the target environment, and keeps its scope and rules. With a reviewed plan the view has the services that were
 // declared then, so that the same Units are released.
 func (t *target) read(ctx context.Context) (*environment.View, error) {
 	view, err := t.svc.Environments.Read(ctx, t.scope)
 	if err != nil {
 		return nil, err
 	}
-	t.rules = view.Rules
+	t.scope, t.rules = view.Scope, view.Rules
 	if t.reviewed != nil && view.Independent() {
 		return view.WithServiceUnits(t.reviewed.Promotion.ServiceUnits), nil
 	}
@@ -133,6 +133,7 @@ func (svc *Service) Recorded(ctx context.Context, to string, recorded *resource.
 	if err != nil {
 		return nil, apply.Purpose{}, err
 	}
+	t.source.EvidenceBranch = t.evidenceBranch(ctx)
 	if err := t.checkSourceClean(ctx); err != nil {
 		return nil, apply.Purpose{}, err
 	}

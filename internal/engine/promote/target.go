@@ -58,7 +58,7 @@ type target struct {
 	leftOut selection.Exclusions
 	// risks are the warnings of findRisks.
 	risks []report.Note
-	// sourceWarnings has the warning of a preview whose source is not allowed yet.
+	// sourceWarnings are the warnings of a preview whose source or evidence is not allowed yet.
 	sourceWarnings []report.Note
 	// unproven describes the candidate's source files that the source environment has not run.
 	unproven []string
@@ -178,6 +178,9 @@ func (t *target) applier(ctx context.Context, r Request, view *environment.View)
 		return nil, err
 	}
 	if err := t.pinSource(ctx, r, view); err != nil {
+		return nil, err
+	}
+	if err := t.tightenEvidence(ctx, r, view); err != nil {
 		return nil, err
 	}
 	a, err := t.readyApplier(ctx, r, request, in, view)

@@ -37,6 +37,7 @@ func (svc *Service) RecoverEffectLease(ctx context.Context, r RecoverRequest) (r
 	if err != nil {
 		return "", err
 	}
+	s = svc.Environments.WithLeasesInForce(ctx, s)
 	if s.Leases == nil {
 		return "", fmt.Errorf("the Project has no lease branch (spec.effectLease), so Unit %s cannot be leased", r.Unit)
 	}
@@ -70,6 +71,7 @@ func (svc *Service) ConfirmRecovery(ctx context.Context, r ConfirmRecoveryReques
 	if err != nil {
 		return "", err
 	}
+	s = svc.Environments.WithLeasesInForce(ctx, s)
 	released, err := svc.Runner.Unsaved.Confirm(s, r.Unit)
 	if err != nil || s.Leases == nil {
 		return "", err

@@ -10,12 +10,13 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 )
 
-// Rules are the policy, the change gate, the allowed sources and the refs that apply to a run (docs/spec/policy.md). The default branch and
-// the source branch have a say in them, so that no checkout can loosen them. Scope.Configuration keeps the run's own values, because documents
-// read and store those.
+// Rules are the policy, change gate, allowed sources, minimum evidence, refs and leases that apply to a run (docs/spec/policy.md). The default
+// branch and the source branch have a say in them, so that no checkout can loosen them. Scope.Configuration keeps the run's own values,
+// because documents read and store those.
 //
 // Rules never change. Each View has them, and the code that writes a branch or locks a Unit takes a View and enforces them itself.
 type Rules struct {
+	// own is the scope of the run, with the leases in force.
 	own *Scope
 	// declared has the environment on the default branch and on the source branch.
 	declared []declaration
@@ -31,7 +32,7 @@ type Rules struct {
 }
 
 // ReadRules returns the rules of a scope. After the run's first fetch, it needs the network only for a head of the default branch or the
-// source branch that the clone lacks.
+// source branch that the clone lacks, and for a lease branch that the scope does not name.
 //
 // It returns no error, so that status and hold work during an incident. Policy and CheckWritable report a branch that could not be read.
 func (r *Repository) ReadRules(ctx context.Context, s *Scope) Rules {
@@ -45,11 +46,13 @@ func (r *Repository) ReadRules(ctx context.Context, s *Scope) Rules {
 }
 
 func (r *Repository) readRules(ctx context.Context, s *Scope) (rules Rules, err error) {
-	rules.own = s
 	if !r.Offline { // an offline run deploys nothing
 		if rules.declared, err = r.declarations(ctx, s.Environment); err != nil {
 			return rules, err
 		}
+	}
+	if rules.own, err = r.withLeasesInForce(ctx, s, rules.declared); err != nil {
+		return rules, err
 	}
 	for _, d := range rules.declared {
 		if d.scope.ownGate() && d.branch != r.PullRequestBase {
@@ -138,6 +141,16 @@ func (r Rules) AllowedSources() []string {
 		allowed = slices.DeleteFunc(allowed, func(name string) bool { return !slices.Contains(list.Sources, name) })
 	}
 	return allowed
+}
+
+// EvidenceBranch returns the first branch on which the environment has the minimumEvidence reconciled, or "".
+func (r Rules) EvidenceBranch() string {
+	for _, d := range r.declared {
+		if d.scope.Configuration.MinimumEvidence == resource.ReconciledEvidence {
+			return d.branch
+		}
+	}
+	return ""
 }
 
 // CheckWritable returns an error if the branches with the rules could not be fetched, or name other refs than the run does. Writers

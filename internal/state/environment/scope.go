@@ -29,7 +29,8 @@ type Scope struct {
 	Project       Project
 	Configuration *resource.Environment
 	Refs          resource.Refs
-	Leases        *lease.Store // nil when the Project has leases off
+	// Leases is nil if leases are off. The Scope of a View has those in force, which the Project may not name.
+	Leases *lease.Store
 	// Reserved are further refs that a candidate must not use.
 	Reserved []resource.RefRole
 }
@@ -75,7 +76,7 @@ func (s *Scope) ProposalRef(operation, id string) (string, error) {
 		return "", err
 	}
 	taken := append([]resource.RefRole{{Role: "desired", Ref: s.Refs.Desired}, {Role: "observed", Ref: s.Refs.Observed},
-		{Role: "lease", Ref: lease}}, s.Reserved...)
+		{Role: "lease", Ref: cmp.Or(s.LeaseRef(), lease)}}, s.Reserved...)
 	for _, role := range taken {
 		if role.Ref == ref {
 			return "", fmt.Errorf("the candidate ref of %s is %q, which is the %s ref: give the candidate a branch of its own", s.Environment, ref, role.Role)
