@@ -94,6 +94,13 @@ func TestRequiredReview(t *testing.T) {
 			Says:   "the plan has changes that were not reviewed",
 			Allows: "set dev spec.policy.reviewedPlan warn; deploy dev; prints applied without a review; live dev/db v2",
 		}, {
+			Name:   "a blocked plan is not called applied",
+			Given:  "set dev spec.policy {reviewedPlan: warn, destroy: approve}; push; delete unit db -e dev --yes",
+			Blocks: "converge -e dev --yes --authored=false",
+			Says:   "destroys or replaces",
+			Allows: `omits applied without a review; converge -e dev --yes --authored=false --approve ${code}
+				prints applied without a review; live dev/db none`,
+		}, {
 			Name:   "a change of a Unit on hold",
 			Given:  "apply -e dev --authored; hold -e dev --reason wait",
 			Blocks: "converge -e dev --yes --authored=false",

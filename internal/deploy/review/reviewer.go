@@ -150,6 +150,7 @@ func (o objection) String() string {
 func (r *Reviewer) Admit(ctx context.Context, s Subject, p driver.Proposal) (Verdict, error) {
 	var verdict Verdict
 	var objections []objection
+	var noForge error
 	if s.tearsDown() {
 		p.Resources = effectsOf(p)
 	}
@@ -167,9 +168,7 @@ func (r *Reviewer) Admit(ctx context.Context, s Subject, p driver.Proposal) (Ver
 		case o == nil:
 			verdict.Sources = sources
 		case r.modeOf(s) == Warn && o.noForge != nil:
-			r.warnOfForge.Do(func() {
-				verdict.RunWarning = "changes are applied without a review (reviewedPlan: warn), because " + o.noForge.Error()
-			})
+			noForge = o.noForge
 		case r.modeOf(s) == Warn:
 			verdict.Warning = "reviewed-plan: require would block this Unit: " + o.String()
 		default:
@@ -191,11 +190,26 @@ func (r *Reviewer) Admit(ctx context.Context, s Subject, p driver.Proposal) (Ver
 	if unproven != nil {
 		objections = append(objections, *unproven)
 	}
-	if err = cmp.Or(ctx.Err(), err); err != nil || len(objections) == 0 {
+	if err = cmp.Or(ctx.Err(), err); err != nil {
 		return verdict, err
 	}
-	verdict.Approval, err = r.approval(s, p, objections)
-	return verdict, err
+	if len(objections) > 0 {
+		if verdict.Approval, err = r.approval(s, p, objections); err != nil {
+			return verdict, err
+		}
+	}
+	verdict.RunWarning = r.runWarning(noForge)
+	return verdict, nil
+}
+
+// runWarning returns the warning for the first plan that is admitted although there was no forge to ask, and otherwise "".
+func (r *Reviewer) runWarning(noForge error) (warning string) {
+	if noForge != nil {
+		r.warnOfForge.Do(func() {
+			warning = "changes are applied without a review (reviewedPlan: warn), because " + noForge.Error()
+		})
+	}
+	return warning
 }
 
 // modeOf returns the mode that applies to a subject.
