@@ -98,12 +98,19 @@ func (r *repository) rollBack(revision string) {
 // run runs the program, checks its exit code and returns its output.
 func (r *repository) run(want int, args ...string) string {
 	r.t.Helper()
+	return r.runWith(nil, want, args...)
+}
+
+// runWith is run with further environment variables.
+func (r *repository) runWith(variables []string, want int, args ...string) string {
+	r.t.Helper()
 	program, err := os.Executable()
 	check(r.t, err)
 	command := exec.CommandContext(r.t.Context(), program, args...)
 	command.Dir = r.dir
 	command.Env = append(os.Environ(), asProgram+"=1", "KUBECONFIG="+r.kubeconfig, "HOME="+r.t.TempDir(), "GITHUB_ACTIONS=", "NO_COLOR=1",
 		"GITOPSCTR_GIT_AUTHOR_NAME=a", "GITOPSCTR_GIT_AUTHOR_EMAIL=a@example.test")
+	command.Env = append(command.Env, variables...)
 	out, err := command.CombinedOutput()
 	if got := command.ProcessState.ExitCode(); got != want {
 		r.t.Fatalf("gitopsctr %s: want exit code %d, got %d (%v):\n%s", strings.Join(args, " "), want, got, err, out)
