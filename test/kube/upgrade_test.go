@@ -2,12 +2,15 @@ package kube
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
@@ -92,4 +95,43 @@ func TestPausedDeploymentIsAvailable(t *testing.T) {
 	first := c.deliver(c.unit(web("one", "", ""), waitFor("deploy/web", "Available", 600), nil))
 	c.deliver(c.next(first, web("two", "paused: true", ""), waitFor("deploy/web", "Available", 60)))
 	c.contains(spec(c.get(deployments, "web")), "web:two")
+}
+
+// Release cce80a63 did not adopt these objects, so its plan records lack their imports.
+func TestPlanRecordWithoutIncidentalImports(t *testing.T) {
+	forEachMigration(t, nativeMigrations, func(s *subject, tool previousTool) {
+		namespace := bare("Namespace", "name: NS-team, labels: {team: shop}")
+		if tool.helm {
+			s.deployWith(tool, namespace+web("one", "", ""))
+		} else {
+			s.tool("kubectl", s.fill(web("one", "", "")), "create", "--validate=false", "--filename", "-")
+		}
+		s.shell("kubectl -n NS set image deployment/web web=example.test/web:two")
+		s.deployWith(byFlux, namespace)
+		s.set(namespace+web("two", "", "")+configMap("a", "x: one"), noWait)
+		s.contains(s.converge(0, "--reviewed", s.planWithoutImports(2)), "2 to import")
+		s.contains(s.value("a", "x"), "one")
+	})
+}
+
+func TestImportFromAnotherDeployerNeedsAReview(t *testing.T) {
+	r := newRepository(t)
+	r.deployWith(byKubectl, configMap("a", "x: one"))
+	r.deployWith(previousTool{manager: byFlux.manager, serverSide: true}, configMap("b", "x: one"))
+	r.plain("app", configMap("a", "x: one")+configMap("b", "x: one")+configMap("c", ""), direct)
+	r.contains(r.converge(1, "--reviewed", r.planWithoutImports(2)), "import ConfigMap NS/a: not in", "import ConfigMap NS/b: not in")
+}
+
+// planWithoutImports returns the file of a plan record from which the given number of imports has been removed.
+func (r *repository) planWithoutImports(imports int) string {
+	r.t.Helper()
+	file := r.planFile()
+	r.contains(r.preview(0, "--out", file), fmt.Sprint(imports, " to import"))
+	records, err := review.ReadFiles("", []string{file}, "dev")
+	check(r.t, err)
+	unit := records[0].Units["app"]
+	unit.Changes = slices.DeleteFunc(unit.Changes, func(c changeset.Change) bool { return c.Action == changeset.Import })
+	records[0].Units["app"] = unit
+	check(r.t, review.WriteFile("", file, r.dir, "dev", records[0]))
+	return file
 }

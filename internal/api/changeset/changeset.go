@@ -62,6 +62,8 @@ type Resource struct {
 	// Predicted is the same action as a plan with read-only credentials describes it, or nil. It lacks the values that the server adds,
 	// such as defaults. A review of either form allows the action.
 	Predicted *Resource
+	// Incidental is set for an import that needs no review, because it changes no value and displaces no other deployer.
+	Incidental bool
 }
 
 // A Redactor replaces the secrets in a string.

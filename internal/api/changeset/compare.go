@@ -52,6 +52,9 @@ func (all reviews) of(address string) review {
 
 // check reports whether a planned action is allowed. If the action is refused because of its values, unreviewed names those attributes.
 func (all reviews) check(r Resource) (unreviewed []string, allowed bool) {
+	if r.Incidental {
+		return nil, true
+	}
 	if r.Predicted != nil {
 		if _, allowed := all.check(*r.Predicted); allowed {
 			return nil, true

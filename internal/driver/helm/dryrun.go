@@ -66,6 +66,7 @@ func (c *comparer) compareLive(ctx context.Context, e *effect, w write) {
 	switch adoption := w.takeover.Adoption; {
 	case len(adoption.Tools()) > 0:
 		unchanged = diff.Import
+		e.Incidental = !w.takeover.Displaces(e.ID)
 		e.Notes = append([]string{"adopted from " + wording.List(adoption.Tools())}, adoption.Notes()...)
 	case e.foreign && !e.shared:
 		e.Notes = []string{"adopted"}

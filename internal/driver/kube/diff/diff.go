@@ -35,6 +35,8 @@ type Change struct {
 	Before, After *unstructured.Unstructured
 	// Hook is set if the object is created as a Helm hook.
 	Hook bool
+	// Incidental is set if the adoption of the object displaces no other deployer. An Import then needs no review.
+	Incidental bool
 	// Notes explain the action.
 	Notes []string
 	// Predicted is the change as credentials that cannot send dry runs plan it, or nil. See changeset.Resource.

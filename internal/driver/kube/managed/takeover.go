@@ -156,6 +156,14 @@ func (t Takeover) prune(body, live *unstructured.Unstructured) *unstructured.Uns
 	return pruned
 }
 
+// Displaces reports whether an object passes from another deployer: a manager that loses all its fields, or Argo CD or Flux. Those two
+// keep tracking a Namespace or CRD.
+func (t Takeover) Displaces(id manifest.ID) bool {
+	isOther := func(manager string) bool { return manager != t.Manager }
+	isGitOps := func(tool string) bool { return slices.Contains(GitOpsManagers, tool) }
+	return slices.ContainsFunc(t.From, isOther) || (!id.Cascades() && slices.ContainsFunc(t.Adoption.Tools(), isGitOps))
+}
+
 // ConcurrentWrites is the retry policy for a read-modify-write that conflicts with a write by a controller or another Unit.
 var ConcurrentWrites = retry.Policy{Attempts: 10, Delay: 10 * time.Millisecond, MaxDelay: time.Second, Jitter: 0.5}
 

@@ -159,6 +159,7 @@ func (v *previewer) recordUpdate(w *write, result managed.Outcome, undone []clus
 	w.needed = w.Action != diff.None || changesOwners
 	if from := slices.Concat(w.takeover.From, w.takeover.Adoption.Tools()); len(from) > 0 {
 		w.Action = cmp.Or(w.Action, diff.Import)
+		w.Incidental = !w.takeover.Displaces(w.ID)
 		w.Notes = append(w.Notes, "adopted from "+strings.Join(from, ", "))
 		w.Notes = append(w.Notes, w.takeover.Adoption.Notes()...)
 	}
