@@ -25,6 +25,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/plan"
 	"github.com/gitopsctr/gitopsctr/internal/engine/reconcile"
 	"github.com/gitopsctr/gitopsctr/internal/engine/repair"
+	"github.com/gitopsctr/gitopsctr/internal/engine/rollback"
 	"github.com/gitopsctr/gitopsctr/internal/engine/stage"
 	"github.com/gitopsctr/gitopsctr/internal/forge"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
@@ -135,6 +136,7 @@ type Engine struct {
 	converge  *converge.Service
 	reconcile *reconcile.Service
 	repair    *repair.Service
+	rollback  *rollback.Service
 }
 
 // Open prepares the engine: it finds the repository and opens the private object store.

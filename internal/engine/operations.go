@@ -98,8 +98,8 @@ func (e *Engine) wire(documents *builder.Reader) {
 	e.repair = &repair.Service{Environments: e.environments, Converge: e.converge, Reconcile: e.reconcile}
 	e.deletions = &deletion.Service{Environments: e.environments, Apply: applier, Runner: e.runner, Analyzer: e.analyzer,
 		Confirm: confirm, Report: e.report}
-	e.rollbacks = &rollback.Service{Environments: e.environments, Apply: applier, Rollbacks: restorer, Runner: e.runner, Analyzer: e.analyzer,
-		Inspect: e.Inspect, Report: e.report, DeploymentActions: e.converge.PossibleActions,
+	e.rollback = &rollback.Service{Environments: e.environments, Apply: applier, Rollbacks: restorer, Runner: e.runner, Analyzer: e.analyzer,
+		Inspect: e.Inspect, Report: e.report, Converge: e.converge,
 		Plan: func(ctx context.Context, t environment.Target, candidate string, restored []string) (operation.Outcome, error) {
 			return e.Plan(ctx, plan.Request{ApplyRequest: apply.Request{Target: t}, Candidate: candidate, RolledBack: restored})
 		}}
@@ -107,6 +107,7 @@ func (e *Engine) wire(documents *builder.Reader) {
 	e.recoveries = &recovery.Service{Environments: e.environments, Runner: e.runner, Report: e.report}
 	e.Services = &ServiceSelector{environments: e.environments, apply: e.newPreviewer().apply, promote: promoter, plan: e.plan, emit: e.emit}
 	e.applies = applier
+	e.rollbacks = e.rollback
 	e.promotions = promoter
 	e.shards = e.plan
 	e.candidates = e.gate
@@ -123,10 +124,12 @@ func (e *Engine) silent(svc *apply.Service) *apply.Service {
 
 // Converge runs drivers until nothing is left to do.
 func (e *Engine) Converge(ctx context.Context, r converge.Request) (operation.Outcome, error) {
+	run := e.converge.Converge
 	if r.RepairDrift {
-		return e.repair.Repair(ctx, r)
+		run = e.repair.Repair
 	}
-	return e.converge.Converge(ctx, r)
+	outcome, err := run(ctx, r)
+	return outcome, e.explainRefusal(ctx, r.Target, err)
 }
 
 // Plan previews a converge.
@@ -141,5 +144,6 @@ func (e *Engine) Plan(ctx context.Context, r plan.Request) (operation.Outcome, e
 // Reconcile runs the driver of one Unit.
 func (e *Engine) Reconcile(ctx context.Context, r reconcile.Request) (operation.Outcome, error) {
 	r.ReportDir = e.Checkout.reportDirectory(r.ReportDir)
-	return e.reconcile.Reconcile(ctx, r)
+	outcome, err := e.reconcile.Reconcile(ctx, r)
+	return outcome, e.explainRefusal(ctx, r.Target, err)
 }

@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -10,6 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/engine/promote"
 	"github.com/gitopsctr/gitopsctr/internal/engine/rollback"
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
@@ -17,34 +19,75 @@ import (
 // plan as its review. If the run already has a reviewed plan, it uses that one and does not plan again.
 func (e *Engine) PromoteAndConverge(ctx context.Context, r promote.Request, confirm func(context.Context) error) (operation.Outcome, error) {
 	e.runner.Review.Mode = review.Require
-	var shown *changeset.Record
-	if len(e.runner.Review.Files) == 0 {
-		plan := r
-		plan.Plan = true
-		plan.BeforePublication = true
+	if len(e.runner.Review.Files) > 0 {
+		if err := confirm(ctx); err != nil {
+			return operation.Outcome{}, &operation.RefusedError{Cause: err}
+		}
+		return e.promoteReviewed(ctx, r, e.runner.NewShown(review.OnlyLosses)) // that plan is not on the screen
+	}
+	plan := r
+	plan.Plan = true
+	plan.BeforePublication = true
+	for {
+		if e.ConfirmPlans != nil {
+			plan.Shown = e.runner.NewShown(review.AllChanges)
+			plan.Shown.Streamed = true
+		}
 		planned, err := e.Promote(ctx, plan)
 		if err != nil || planned.Record == nil || planned.Declined != nil {
 			return planned, err
 		}
-		e.runner.Review.Files = []*changeset.Record{planned.Record}
-		shown = planned.Record
-		r.LeftOut = planned.LeftOut
+		if err := confirm(ctx); err != nil {
+			return operation.Outcome{}, &operation.RefusedError{Cause: err}
+		}
+		overtaken, err := e.overtaken(ctx, planned.Run)
+		if err != nil {
+			return operation.Outcome{}, err
+		}
+		if len(overtaken) == 0 {
+			e.runner.Review.Files = []*changeset.Record{planned.Record}
+			r.LeftOut = planned.LeftOut
+			return e.promoteReviewed(ctx, r, plan.Shown)
+		}
+		e.emit(operation.OvertakenNote(overtaken))
 	}
-	if err := confirm(ctx); err != nil {
-		return operation.Outcome{}, &operation.RefusedError{Cause: err}
+}
+
+// overtaken returns the Units of a plan that another run has changed while the user was asked. Without a terminal it returns none, and the
+// publication refuses an outdated plan.
+func (e *Engine) overtaken(ctx context.Context, planned report.Run) ([]string, error) {
+	if e.ConfirmPlans == nil {
+		return nil, nil
 	}
+	heads, err := e.store.Remote.Fetch(ctx, planned.DesiredRef, planned.ObservedRef)
+	if err != nil {
+		return nil, err
+	}
+	missing := gitstate.EmptySnapshot()
+	desired, _ := e.store.Stored(planned.DesiredBefore)
+	observed, _ := e.store.Stored(planned.ObservedBefore)
+	then := operation.Heads{Desired: cmp.Or(desired, missing), Observed: cmp.Or(observed, missing)}
+	now := operation.Heads{Desired: cmp.Or(heads[planned.DesiredRef], missing), Observed: cmp.Or(heads[planned.ObservedRef], missing)}
+	var units []string
+	for _, u := range planned.Units {
+		units = append(units, u.Unit)
+	}
+	return now.Overtaken(then, units), nil
+}
+
+// promoteReviewed publishes and deploys the promotion that the run's reviewed plan shows.
+func (e *Engine) promoteReviewed(ctx context.Context, r promote.Request, shown *review.Shown) (operation.Outcome, error) {
 	published, err := e.Promote(ctx, r)
 	if err != nil || published.Deployment == nil {
 		return published, err
 	}
 	d := published.Deployment
-	outcome, err := e.deploy(ctx, published, converge.Request{ApplyRequest: d.Request, Units: d.Units, WithoutDependencies: true, ShownPlan: shown})
+	outcome, err := e.deploy(ctx, published, converge.Request{ApplyRequest: d.Request, Units: d.Units, WithoutDependencies: true, Shown: shown})
 	e.SuggestRollback(ctx, published.Run, outcome.Run)
 	return outcome, err
 }
 
-// RollbackAndConverge publishes a rollback and deploys it, after one question unless a Unit would lose resources. It applies no documents,
-// which would undo it.
+// RollbackAndConverge publishes a rollback and deploys it, after one question for both. It applies no documents, which would undo it.
 func (e *Engine) RollbackAndConverge(ctx context.Context, r rollback.Request) (operation.Outcome, error) {
 	r.ConfirmsDeployment = e.Confirm != nil
 	published, err := e.Rollback(ctx, r)
@@ -53,7 +96,7 @@ func (e *Engine) RollbackAndConverge(ctx context.Context, r rollback.Request) (o
 	}
 	d := published.Deployment
 	return e.deploy(ctx, published, converge.Request{ApplyRequest: d.Request, Units: d.Units, WithoutDependencies: true,
-		Restored: d.Restored, Confirmed: d.Confirmed})
+		Restored: d.Restored, Confirmed: d.Confirmed, Shown: d.Shown})
 }
 
 // deploy runs the converge that follows a promotion or rollback, and adds the publication and its problems to the outcome.

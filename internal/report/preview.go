@@ -49,7 +49,11 @@ const (
 	WillFinalize Verb = "FINALIZE"
 )
 
-func (Preview) event() {}
+// Declined reports that the user has answered a question with no.
+type Declined struct{}
+
+func (Preview) event()  {}
+func (Declined) event() {}
 
 // Key identifies the action for confirmation. Confirming MayApply also covers WillApply.
 func (a PlannedAction) Key() string {
@@ -62,6 +66,16 @@ func (a PlannedAction) Key() string {
 // RunsDriver reports whether the action applies or destroys a Unit.
 func (a PlannedAction) RunsDriver() bool {
 	return a.Verb == WillApply || a.Verb == MayApply || a.Verb == WillDestroy
+}
+
+// DriverUnits returns the Units that some actions apply or destroy, in order and without duplicates.
+func DriverUnits(acts []PlannedAction) (units []string) {
+	for _, a := range acts {
+		if a.RunsDriver() && !slices.Contains(units, a.On) {
+			units = append(units, a.On)
+		}
+	}
+	return units
 }
 
 // Destroys reports whether the actions include the teardown of a Unit.

@@ -118,6 +118,13 @@ func (o *globalOptions) printFailure(err error) {
 	if log == nil {
 		log = console.NewTerminal(o.io.Err, false)
 	}
+	refused, ok := errors.AsType[*operation.RefusedError](err)
+	if ok && errors.Is(refused, errDeclined) {
+		log.Decline(refused.Consequence(), refused.Remedies)
+		if err.Error() == refused.Error() { // a no is not a failure
+			return
+		}
+	}
 	if repeatsResult := log.ShowedFailure() && onlyListsUnits(err); !repeatsResult {
 		log.Fail(err)
 	}
@@ -125,8 +132,7 @@ func (o *globalOptions) printFailure(err error) {
 
 // printInterruption reports an interruption and any other errors.
 func printInterruption(s *IO, err error) {
-	var refused *operation.RefusedError
-	if errors.As(err, &refused) && !refused.Begun {
+	if operation.RefusedAtOnce(err) {
 		_, _ = fmt.Fprintln(s.Err, "    FAILED   gitopsctr: interrupted; no ref was moved and nothing was run")
 		return
 	}

@@ -24,9 +24,11 @@ type prompt struct {
 	// onlyPlans is set if the command asks its own question, so that the engine asks only about plans that the user has not seen.
 	onlyPlans bool
 	lines     *bufio.Reader
+	// log receives the events of the command.
+	log report.Sink
 }
 
-var errDeclined = errors.New("not approved; answer y, or run again with --yes")
+var errDeclined = errors.New("not approved")
 
 var errNoTerminal = errors.New("not approved: standard input is not a terminal; review the changes above and run again with --yes")
 
@@ -103,6 +105,7 @@ func (c *prompt) confirm(ctx context.Context, question string) error {
 			_, _ = fmt.Fprintln(c.io.Err)
 		}
 		if text != "y" && text != "yes" {
+			c.log.Event(report.Declined{})
 			return errDeclined
 		}
 		return nil

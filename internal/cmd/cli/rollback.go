@@ -35,7 +35,7 @@ restored Units until you run lift-hold. Documents that you revert to match are
 still applied.
 
 --converge also deploys the rollback, as the Action's rollback operation does.
-In a terminal, it asks again before a Unit destroys or replaces a resource.
+In a terminal, it shows the plans of the Units before it asks for confirmation.
 Without the flag no driver runs: run converge next.
 Behind a change gate, the rollback takes effect when its pull request is merged.
 

@@ -96,6 +96,7 @@ func (o *globalOptions) run(c *cobra.Command, prompt *prompt,
 		settings.Confirm = prompt.ask
 	}
 	if prompt != nil && prompt.hasTerminal() {
+		prompt.log = bus
 		settings.ConfirmPlans = prompt.ask
 	}
 	e, done, err := o.open(c.Context(), o.io, settings)

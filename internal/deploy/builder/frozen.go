@@ -10,6 +10,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 	"github.com/gitopsctr/gitopsctr/internal/state/origin"
+	"github.com/gitopsctr/gitopsctr/internal/state/references"
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
@@ -19,10 +20,13 @@ import (
 // desired.Build freezes only the Units that are listed in in.Frozen. So buildFrozen builds, adds the Units that the candidate must not
 // change to that list, and builds again until it finds no more.
 func (b *Builder) buildFrozen(ctx context.Context, view *environment.View, in desired.Input) (*desired.Candidate, error) {
+	if in.Predictions.Planned != nil {
+		b.followRestored(ctx, view, &in)
+	}
 	for _, name := range view.State.Names() {
 		switch u := view.State.Unit(name); {
 		case slices.Contains(in.Frozen, name):
-			// addFollowers has handled it.
+			// It is a follower.
 		case b.undeclared(&in, u) && len(view.State.OutdatedInputs(name, observed.ResolveAgain)) > 0:
 			// A rollback restored it and its producer. It has no document here, but must take the producer's new values.
 			freeze(&in, u)
@@ -50,6 +54,31 @@ func (b *Builder) buildFrozen(ctx context.Context, view *environment.View, in de
 			return candidate, nil
 		}
 		in.Frozen = append(in.Frozen, more...)
+	}
+}
+
+// followRestored lets a plan give restored Units the planned values of their restored producers. A deployment takes those values from
+// the new Receipts instead, which a plan does not have.
+func (b *Builder) followRestored(ctx context.Context, view *environment.View, in *desired.Input) {
+	origins := view.Origins()
+	for _, name := range view.State.Names() {
+		u := view.State.Unit(name)
+		if !origins.Hold(name).Restored() || u.Metadata.Deletion != nil {
+			continue
+		}
+		restored := slices.DeleteFunc(slices.Clone(origins.Recorded(u)), func(ref *expression.Reference) bool {
+			return origins.LinkOf(ctx, u, ref) != origin.Restored
+		})
+		if len(restored) == 0 {
+			continue
+		}
+		if in.Follows == nil {
+			in.Follows = map[string]references.Record{}
+		}
+		in.Follows[name] = append(in.Follows[name], restored...)
+		if b.undeclared(in, u) && !slices.Contains(in.Frozen, name) {
+			freeze(in, u)
+		}
 	}
 }
 

@@ -14,6 +14,9 @@ import (
 //
 // An answer is a confirmation, not a review. Shown plans are never stored, and no Reviewer reads them, so they satisfy no Policy.
 type Shown struct {
+	// Streamed is set, before the first plan, if each plan is printed when it ends. Otherwise the question lists them.
+	Streamed bool
+
 	extent Extent
 	redact changeset.Redactor
 
@@ -34,6 +37,8 @@ const (
 // A shownPlan is the sum of the plans that were shown for one Unit.
 type shownPlan struct {
 	changes []changeset.Change
+	// resources has the same changes by address, with the values that they started from.
+	resources map[string][]changeset.Resource
 	// losses counts the destroyed and replaced resources. It stands in for the addresses that an incomparable plan may lack.
 	losses int
 	// incomparable is set if the user was warned that the apply may do more than the plan.
@@ -50,24 +55,16 @@ func (s *Shown) Add(unit string, p driver.Proposal) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	plan := s.plans[unit]
+	if plan.resources == nil {
+		plan.resources = map[string][]changeset.Resource{}
+	}
 	for _, resource := range p.Resources {
+		plan.resources[resource.Address] = append(plan.resources[resource.Address], resource)
 		plan.changes = append(plan.changes, resource.Change(s.redact))
 	}
 	plan.losses = max(plan.losses, lossesOf(p))
 	plan.incomparable = plan.incomparable || p.Incomparable != ""
 	s.plans[unit] = plan
-}
-
-// AddRecord records the plans that the same command has shown and recorded for a review. The record may be nil.
-func (s *Shown) AddRecord(record *changeset.Record) {
-	if record == nil {
-		return
-	}
-	s.mu.Lock()
-	defer s.mu.Unlock()
-	for name, unit := range record.Units {
-		s.plans[name] = shownPlan{changes: slices.Clone(unit.Changes)}
-	}
 }
 
 // Forget removes the plans of a Unit that has carried them out, so that they allow nothing a second time.
@@ -77,7 +74,7 @@ func (s *Shown) Forget(unit string) {
 	delete(s.plans, unit)
 }
 
-// Check returns an *UnconfirmedError if a Unit's real plan does more than its shown ones.
+// Check returns an *UnconfirmedError if a Unit's real plan does more than its shown ones, or overwrites a value that they did not show.
 func (s *Shown) Check(unit string, p driver.Proposal) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -87,6 +84,11 @@ func (s *Shown) Check(unit string, p driver.Proposal) error {
 		resources = slices.DeleteFunc(slices.Clone(resources), func(r changeset.Resource) bool { return !r.Action.Destructive() })
 	}
 	differences := changeset.Compare(resources, shown.changes, s.redact)
+	for _, r := range resources {
+		if len(differences) == 0 && r.Overwrites(shown.resources[r.Address]) {
+			return &UnconfirmedError{Beyond: []string{r.Change(s.redact).String() + ", which has changed since"}}
+		}
+	}
 	unwarned := s.extent == AllChanges && !shown.incomparable
 	mayDoMore := p.Incomparable != "" && (unwarned || lossesOf(p) > shown.losses)
 	if len(differences) == 0 && !mayDoMore {

@@ -23,6 +23,10 @@ func TestShownStopsPlansThatDoMore(t *testing.T) {
 	replaced := sized(changeset.Replace, "db", changeset.String("small"))
 	destroyed := changeset.Resource{Address: "disk", Action: changeset.Destroy}
 	script := sized(changeset.Update, changeset.UnitAddress("Command", "app"), changeset.String("small"))
+	from := func(size string, r changeset.Resource) changeset.Resource {
+		r.Before = changeset.Object(map[string]changeset.Value{"size": changeset.String(size)})
+		return r
+	}
 	const unconfirmed = "its plan is not confirmed"
 	const more = "its plan does more than was shown: "
 	for _, test := range []struct {
@@ -37,6 +41,10 @@ func TestShownStopsPlansThatDoMore(t *testing.T) {
 		{"an empty plan that was not shown", review.AllChanges, nil, plan(), ""},
 		{"a plan that was not shown", review.AllChanges, nil, plan(small), unconfirmed},
 		{"another value", review.AllChanges, plan(small), plan(large), more + "update db"},
+		{"the same old value", review.AllChanges, plan(from("tiny", unknown)), plan(from("tiny", small)), ""},
+		{"another old value", review.AllChanges, plan(from("tiny", small)), plan(from("huge", small)), more + "update db, which has changed since"},
+		{"another old value of a computed attribute", review.AllChanges, plan(from("tiny", unknown)), plan(from("huge", unknown)), ""},
+		{"another old value of a lost resource", review.AllChanges, plan(from("tiny", destroyed)), plan(from("huge", destroyed)), ""},
 		{"a script", review.AllChanges, plan(), plan(script), more + "the script of app will run"},
 		{"a change after an empty plan", review.AllChanges, plan(), plan(destroyed), more + "destroy disk"},
 		{"an update becomes a replacement", review.AllChanges, plan(small), plan(replaced), more + "replace db"},

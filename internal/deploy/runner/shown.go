@@ -15,8 +15,8 @@ import (
 // take its time to show that plan, ask, and run the task again.
 
 // NewShown returns the store for the plans of one command's questions.
-func (w *Session) NewShown(extent review.Extent) *review.Shown {
-	return review.NewShown(extent, w.executor.Masker.String)
+func (e *Executor) NewShown(extent review.Extent) *review.Shown {
+	return review.NewShown(extent, e.Masker.String)
 }
 
 // AsPlan returns the task that plans an apply or a teardown.
@@ -27,7 +27,8 @@ func (t Task) AsPlan() Task {
 
 // awaitsPreview reports whether the result of a task will be printed as a part of the next question.
 func (t Task) awaitsPreview(result report.UnitResult) bool {
-	return result.Unconfirmed || (t.Shown != nil && t.action == report.Plan)
+	listed := t.Shown != nil && t.action == report.Plan && !t.Shown.Streamed
+	return result.Unconfirmed || listed
 }
 
 // forgetShown ends the confirmation of a Unit that has done all its work.

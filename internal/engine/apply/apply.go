@@ -60,17 +60,17 @@ func (svc *Service) Apply(ctx context.Context, r Request) (operation.Outcome, er
 	if err := view.Rules.CheckGate("apply"); err != nil {
 		return operation.Outcome{}, err
 	}
-	ask := a.ConfirmAll("apply")
+	question := a.NewQuestion("apply")
 	confirm := func(ctx context.Context, view *environment.View, c *desired.Candidate) error {
 		if len(a.MarkActs(report.WillMark, view, c)) == 0 {
 			return nil // ask only about deletions, because the user can see all other changes in the documents
 		}
-		return ask(ctx, view, c)
+		return question.Ask(ctx, view, c)
 	}
 	svc.Report.Refs(view)
 	run := operation.NewRun("apply", view)
 	run.SourceRevision = a.Documents().Revision
-	candidate, done, err := a.Apply(ctx, view, confirm)
+	candidate, done, err := question.Apply(ctx, view, confirm)
 	if err != nil {
 		return svc.Abort(run, start, err)
 	}

@@ -16,46 +16,91 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// PublishChange publishes a change that is not built from documents, such as a deletion mark or a rollback. It calls build,
-// asks the user to confirm, and calls steps, for example to place a rollback's hold. It fails if a lease locks an edited
-// Unit. If another run pushes first, it starts again with build.
-func (svc *Service) PublishChange(ctx context.Context, view *environment.View, build func(*environment.View) (*publish.Change, error),
-	steps ...func(*environment.View, *publish.Change) error) (publish.Outcome, error) {
-	var confirmation *operation.Confirmation
+// An Editor makes a change that is not built from documents, such as a deletion mark or a rollback.
+type Editor struct {
+	// Build returns the change for a view. It writes nothing, and is called again if another run has moved a branch.
+	Build func(*environment.View) (*publish.Change, error)
+	// Plan, if set, returns the plans that the question about the last built change shows at a terminal.
+	Plan func(*environment.View) ([]report.UnitResult, error)
+	// BeforePush, if set, runs after the confirmation, for example to place a rollback's hold.
+	BeforePush func(*environment.View, *publish.Change) error
+}
+
+// PublishChange is Edit for an Editor that only builds.
+func (svc *Service) PublishChange(ctx context.Context, view *environment.View,
+	build func(*environment.View) (*publish.Change, error)) (publish.Outcome, error) {
+	return svc.Edit(ctx, view, Editor{Build: build})
+}
+
+// Edit builds a change, asks the user to confirm it and publishes it. It fails if a lease locks an edited Unit.
+func (svc *Service) Edit(ctx context.Context, view *environment.View, e Editor) (publish.Outcome, error) {
+	confirmation := svc.Confirm.Begin("", view.Environment)
 	var refused error // the user's refusal, kept so that a retry does not ask again
+	confirmed := func(view *environment.View) (*publish.Change, error) {
+		if refused != nil {
+			return nil, refused
+		}
+		c, err := e.Build(view)
+		if err != nil {
+			return nil, err
+		}
+		if c.Edits, err = view.RecordServices(c.Edits, nil); err != nil || len(c.Edits) == 0 {
+			return c, err
+		}
+		refused = svc.askAbout(ctx, confirmation, view, c, e)
+		return c, refused
+	}
+	view, err := askBeforeWriting(ctx, confirmation, view, func(view *environment.View) error {
+		_, err := confirmed(view)
+		return err
+	})
+	if err != nil {
+		return publish.Outcome{View: view}, err
+	}
 	return svc.Publisher.Publish(ctx, view, publish.Maker{
 		Make: func(view *environment.View) (*publish.Change, error) {
-			if refused != nil {
-				return nil, refused
-			}
-			c, err := build(view)
-			if err != nil {
-				return nil, err
-			}
-			if c.Edits, err = view.RecordServices(c.Edits, nil); err != nil || len(c.Edits) == 0 {
+			c, err := confirmed(view)
+			if err != nil || len(c.Edits) == 0 || e.BeforePush == nil {
 				return c, err
 			}
-			if confirmation == nil {
-				confirmation = svc.Confirm.Begin(c.Operation.Command(), view.Environment)
-			}
-			act := report.PlannedAction{Verb: report.WillPublish, On: view.Refs.Desired, Reason: publish.FirstLine(c.Message)}
-			if view.Gated() {
-				act.Verb = report.WillPropose
-			}
-			if refused = confirmation.Ask(ctx, slices.Concat([]report.PlannedAction{act}, c.Actions, svc.editedActs(view.Desired, c))...); refused != nil {
-				return nil, refused
-			}
-			for _, step := range steps {
-				if err := step(view, c); err != nil {
-					return nil, err
-				}
-			}
-			return c, nil
+			return c, e.BeforePush(view, c)
 		},
 		Admit: func(view *environment.View, pinned map[string]*gitstate.Snapshot, c *publish.Change) ([]gitstate.Edit, error) {
 			return c.Edits, svc.refuseLeased(ctx, view, pinned, c.Edits)
 		},
 	})
+}
+
+// askBeforeWriting settles the question of a user at a terminal, and returns the view to publish on. Other runs do not wait for an answer,
+// so they save that build and confirm as they publish.
+func askBeforeWriting(ctx context.Context, c *operation.Confirmation, view *environment.View,
+	ask func(*environment.View) error) (*environment.View, error) {
+	if !c.Interactive() || !c.AsksAboutPlans() {
+		return view, nil
+	}
+	if err := view.Rules.CheckWritable(); err != nil {
+		return view, err
+	}
+	return c.Settle(ctx, view, ask)
+}
+
+// askAbout asks the user to confirm an Editor's change, as far as no earlier answer covers it.
+func (svc *Service) askAbout(ctx context.Context, confirmation *operation.Confirmation, view *environment.View, c *publish.Change, e Editor) error {
+	confirmation.Operation = c.Operation.Command()
+	act := report.PlannedAction{Verb: report.WillPublish, On: view.Refs.Desired, Reason: publish.FirstLine(c.Message)}
+	if view.Gated() {
+		act.Verb = report.WillPropose
+	}
+	acts := slices.Concat([]report.PlannedAction{act}, c.Actions, svc.editedActs(view.Desired, c))
+	answered := confirmation.Stands(view, append(editedUnits(c.Edits), report.DriverUnits(acts)...))
+	if answered || e.Plan == nil || !confirmation.AsksAboutPlans() {
+		return confirmation.Ask(ctx, acts...)
+	}
+	plans, err := e.Plan(view)
+	if err != nil {
+		return err
+	}
+	return confirmation.AskAboutPlans(ctx, plans, acts...)
 }
 
 // editedActs returns an action for each Unit that a change marks for deletion.
@@ -92,14 +137,46 @@ func markedAtPath(commit *gitstate.Snapshot, path string) bool {
 	return u.Metadata.Deletion != nil
 }
 
-// ConfirmAll returns a guard that asks the user to confirm each publication.
-func (a *Applier) ConfirmAll(operation string) Guard {
-	asked := a.svc.Confirm.Begin(operation, a.Scope.Environment)
-	return func(ctx context.Context, view *environment.View, c *desired.Candidate) error {
-		a.AnnounceSeparations()
-		acts := append(a.PublicationActs(view, c), a.MarkActs(report.WillMark, view, c)...)
-		return asked.Ask(ctx, acts...)
+// A Question asks the user about the publications of an Applier.
+type Question struct {
+	applier      *Applier
+	confirmation *operation.Confirmation
+}
+
+// NewQuestion returns the Question of an operation.
+func (a *Applier) NewQuestion(operation string) Question {
+	return Question{a, a.svc.Confirm.Begin(operation, a.Scope.Environment)}
+}
+
+// Ask is the guard that asks the user to confirm a candidate, as far as no earlier answer covers it.
+func (q Question) Ask(ctx context.Context, view *environment.View, c *desired.Candidate) error {
+	a := q.applier
+	a.AnnounceSeparations()
+	units := c.ChangedUnits()
+	for _, d := range c.Waiting() {
+		units = append(units, d.Unit)
 	}
+	q.confirmation.Stands(view, units) // if it does not, all actions are asked about again
+	return q.confirmation.Ask(ctx, append(a.PublicationActs(view, c), a.MarkActs(report.WillMark, view, c)...)...)
+}
+
+// Apply is Applier.Apply for a guard that calls Ask. It lifts no hold before the answer is known to be current.
+func (q Question) Apply(ctx context.Context, view *environment.View, confirm Guard) (*desired.Candidate, publish.Outcome, error) {
+	a := q.applier
+	if a.Builder.Request.Dry {
+		return a.Apply(ctx, view, confirm)
+	}
+	view, err := askBeforeWriting(ctx, q.confirmation, view, func(view *environment.View) error {
+		c, err := a.Check(ctx, view, view)
+		if err != nil || len(c.Edits()) == 0 {
+			return err
+		}
+		return confirm(ctx, view.WithExternal(c.External), c)
+	})
+	if err != nil {
+		return nil, publish.Outcome{View: view}, err
+	}
+	return a.Apply(ctx, view, confirm)
 }
 
 // PublicationActs returns the action that the confirmation shows for publishing or proposing a candidate. Pass nil for a

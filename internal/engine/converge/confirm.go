@@ -3,6 +3,7 @@ package converge
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
@@ -10,9 +11,10 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// errPostponed aborts a publication that needs a prompt while drivers are running.
+// errPostponed aborts a publication that needs a prompt while drivers are running, or new plans.
 var errPostponed = errors.New("confirmation is postponed until no driver is running")
 
 // A confirmation asks about actions that the preview did not cover, such as work that another run published. It never prompts
@@ -22,18 +24,35 @@ type confirmation struct {
 	workers *runner.Pool
 	// postponed is set while a publication waits for the pool to become idle.
 	postponed bool
-	// byPlans is set if a Unit is asked about by its real plan, so that its driver may start without a question.
-	byPlans bool
+	// known has the blob ID of each desired document that the user's answer was about, or that this run has published since.
+	known map[string]string
+	// overtaken are the Units whose documents another run has replaced, and that a postponed publication would overwrite.
+	overtaken []string
 }
 
-// covers reports whether drivers may start for all the actions without a question.
+// know records the desired documents of some Units as known.
+func (c *confirmation) know(state *observed.State, units []string) {
+	for _, name := range units {
+		if u := state.Unit(name); u != nil {
+			c.known[name] = u.Blob
+		}
+	}
+}
+
+// unknown returns those of the Units whose desired documents are not known.
+func (c *confirmation) unknown(state *observed.State, units []string) []string {
+	return slices.DeleteFunc(units, func(name string) bool { return state.Unit(name) == nil || state.Unit(name).Blob == c.known[name] })
+}
+
+// covers reports whether drivers may start for all the actions without a question. At a terminal they always may, because a Unit is
+// asked about by its real plan.
 func (c *confirmation) covers(acts ...report.PlannedAction) bool {
-	return c.byPlans || len(c.Missing(acts...)) == 0
+	return c.AsksAboutPlans() || len(c.Missing(acts...)) == 0
 }
 
 // tryDrivers is try for actions that start drivers.
 func (c *confirmation) tryDrivers(ctx context.Context, acts ...report.PlannedAction) (bool, error) {
-	if c.byPlans {
+	if c.AsksAboutPlans() {
 		return true, nil
 	}
 	return c.try(ctx, acts...)
@@ -53,6 +72,13 @@ func (c *confirmation) try(ctx context.Context, acts ...report.PlannedAction) (b
 // guard returns the guard that confirms the publications of an applier.
 func (c *confirmation) guard(a *apply.Applier) apply.Guard {
 	return func(ctx context.Context, view *environment.View, candidate *desired.Candidate) error {
+		if c.AsksAboutPlans() && !a.Proposes(view) {
+			c.overtaken = c.unknown(view.State, candidate.ChangedUnits())
+		}
+		if len(c.overtaken) > 0 {
+			c.postponed = true
+			return errPostponed
+		}
 		acts := a.PublicationActs(view, candidate)
 		if !a.Proposes(view) {
 			acts = append(acts, a.MarkActs(report.WillDestroy, view, candidate)...)

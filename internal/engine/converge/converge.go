@@ -10,8 +10,8 @@ import (
 	"context"
 	"errors"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/gate"
@@ -48,8 +48,8 @@ type Request struct {
 	Restored []string
 	// Confirmed are the actions that the user has confirmed already.
 	Confirmed []report.PlannedAction
-	// ShownPlan is the plan that the user has confirmed with the promotion that the run deploys, or nil.
-	ShownPlan *changeset.Record
+	// Shown has the plans of that confirmation. If it is nil and the user can answer, the run makes its own.
+	Shown *review.Shown
 	// MaxSteps limits the number of driver runs; 0 is unlimited.
 	MaxSteps     int
 	FailOnRepeat bool
@@ -99,7 +99,7 @@ func (svc *Service) Converge(ctx context.Context, r Request) (operation.Outcome,
 		return operation.Outcome{}, &operation.UsageError{Message: "--max-steps must be 1 or more"}
 	}
 	svc.Report.Emit(report.RunStarted{Operation: "converge", Environment: r.Environment, Commit: svc.commitOf(ctx, scope, r)})
-	confirm := &confirmation{Confirmation: svc.Confirm.Begin("converge", scope.Environment, r.Confirmed...)}
+	confirm := &confirmation{Confirmation: svc.Confirm.Begin("converge", scope.Environment, r.Confirmed...), known: map[string]string{}}
 	src := &source{apply: svc.Apply, gate: svc.Gate, request: r, confirm: confirm}
 	if err := src.open(ctx, scope); err != nil {
 		return operation.Outcome{}, err
@@ -117,8 +117,7 @@ func (svc *Service) Converge(ctx context.Context, r Request) (operation.Outcome,
 	if stale {
 		err = nil
 	}
-	refused, _ := errors.AsType[*operation.RefusedError](err)
-	begun := refused == nil || refused.Begun // if the user refused the first prompt, nothing ran and no result is logged
+	begun := !operation.RefusedAtOnce(err) // if the user refused the first prompt, nothing ran and no result is logged
 
 	res := result{svc: svc, view: view, source: src, ledger: l.ledger}
 	// An earlier error takes precedence, and a stale run must not fail just because its Units cannot be listed.
@@ -132,7 +131,9 @@ func (svc *Service) Converge(ctx context.Context, r Request) (operation.Outcome,
 		svc.Apply.RecordDeclined(&run, older)
 	}
 	src.report(&run)
-	svc.Apply.Tidy(ctx, view)
+	if begun {
+		svc.Apply.Tidy(ctx, view)
+	}
 	if err == nil {
 		svc.Apply.ReportLineage(ctx, &run, view.Desired)
 		res.emitIdleLeases(ctx, run.Units)

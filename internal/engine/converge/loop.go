@@ -9,6 +9,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
+	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
@@ -43,6 +44,9 @@ func (l *loop) run(ctx context.Context) error {
 		switch {
 		case stalled && len(l.ledger.unconfirmed) > 0:
 			if err := l.askAgain(ctx); err != nil {
+				return err
+			}
+			if err := l.refresh(ctx); err != nil {
 				return err
 			}
 		case stalled:
@@ -82,7 +86,7 @@ func (l *loop) converge(ctx context.Context) (err error) {
 	if err := l.destroyBlocking(ctx); err != nil {
 		return err
 	}
-	if err := l.source.advance(ctx); err != nil {
+	if err := l.advance(ctx); err != nil {
 		return err
 	}
 	if l.view().Desired.Revision() == "" {
@@ -108,6 +112,16 @@ func (l *loop) converge(ctx context.Context) (err error) {
 // confirmRun previews the run and asks for confirmation before anything changes. It returns the leases that earlier runs
 // failed to release although their work is finished.
 func (l *loop) confirmRun(ctx context.Context) (abandoned []*resource.EffectLease, err error) {
+	l.source.view, err = l.confirm.Settle(ctx, l.view(), func(view *environment.View) (err error) {
+		l.source.view = view
+		abandoned, err = l.confirmView(ctx)
+		return err
+	})
+	return abandoned, err
+}
+
+// confirmView is confirmRun for the present view.
+func (l *loop) confirmView(ctx context.Context) (abandoned []*resource.EffectLease, err error) {
 	p, err := l.source.preview(ctx)
 	if err != nil {
 		return nil, err
@@ -125,6 +139,10 @@ func (l *loop) confirmRun(ctx context.Context) (abandoned []*resource.EffectLeas
 	if err != nil {
 		return nil, err
 	}
+	if l.confirm.Stands(l.view(), append(report.DriverUnits(acts), p.changed...)) {
+		return abandoned, nil
+	}
+	l.confirm.know(l.view().State, l.view().State.Names())
 	l.source.warnOfUnmerged(ctx, p, acts)
 	return abandoned, l.askFirst(ctx, p, acts)
 }
@@ -146,11 +164,29 @@ func (l *loop) refreshDue() bool {
 func (l *loop) refresh(ctx context.Context) error {
 	defer l.throttle.Done(time.Now())
 	l.ledger.settle(l.workers.Collect())
-	l.confirm.postponed = false
 	if err := l.source.refresh(ctx, nil); err != nil {
 		return err
 	}
-	return l.source.advance(ctx)
+	return l.advance(ctx)
+}
+
+// advance lets the source publish. If that would overwrite the work of another run, it plans and asks again once the pool is idle.
+func (l *loop) advance(ctx context.Context) error {
+	for {
+		l.confirm.postponed = false
+		l.confirm.overtaken = nil
+		if err := l.source.advance(ctx); err != nil {
+			return err
+		}
+		if len(l.confirm.overtaken) == 0 || !l.workers.Idle() {
+			return nil
+		}
+		l.confirm.Expire(l.confirm.overtaken)
+		if _, err := l.confirmRun(ctx); err != nil {
+			return err
+		}
+		l.restartStopped() // the new question had their plans too
+	}
 }
 
 // drain waits for all tasks and records their results.

@@ -7,7 +7,6 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
@@ -36,10 +35,23 @@ type preview struct {
 	publishNow, publishLater []report.PlannedAction
 }
 
-// preview builds and checks the first candidate, without publishing it.
-func (s *source) preview(ctx context.Context) (p preview, err error) {
+// preview builds and checks the next candidate, without publishing it. If the work of another run refuses the documents, it previews the
+// run that remains.
+func (s *source) preview(ctx context.Context) (preview, error) {
+	p, err := s.previewMode(ctx)
+	if err == nil {
+		return p, nil
+	}
+	if err := s.refused(ctx, err); err != nil {
+		return p, err
+	}
+	return s.previewMode(ctx)
+}
+
+// previewMode returns the preview of the present mode.
+func (s *source) previewMode(ctx context.Context) (p preview, err error) {
 	p = preview{view: s.view, next: s.units(s.view.State), drifted: s.request.Drifted}
-	if s.mode == desiredOnly {
+	if s.ended() {
 		return p, nil
 	}
 	if len(s.view.State.Deleting()) > 0 {
@@ -75,24 +87,6 @@ func (s *source) preview(ctx context.Context) (p preview, err error) {
 	p.candidate = candidate
 	p.next.State = after.State
 	return p, err
-}
-
-// PossibleActions returns everything that a converge without documents may do once next, a successor of the view's state, is published.
-// units are the Units that it covers, or nil for all. No candidate is built, so every consumer counts as one that may get new values.
-func (svc *Service) PossibleActions(view *environment.View, next *observed.State, units []string) ([]report.PlannedAction, error) {
-	set := workset.Set{Selection: workset.Selection{Units: units, WithoutDependencies: true}, State: next, Documents: &builder.Documents{}}
-	acts, err := preview{view: view, next: set}.actions(nil, svc.Drivers.Runner.Drivers)
-	if err != nil {
-		return nil, err
-	}
-	for _, name := range set.Covered() {
-		listed := slices.ContainsFunc(acts, func(a report.PlannedAction) bool { return a.On == name })
-		isConsumer := len(producersOf(next, name)) > 0 || next.Blocks[name] != ""
-		if isConsumer && !listed && !marked(next.Unit(name)) {
-			acts = append(acts, report.PlannedAction{Verb: report.MayApply, On: name})
-		}
-	}
-	return acts, nil
 }
 
 // actions returns everything that the run may do, in order. abandoned are the leases to release.

@@ -7,6 +7,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/engine/plan"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
@@ -20,61 +21,73 @@ func (l *loop) askFirst(ctx context.Context, p preview, acts []report.PlannedAct
 	switch {
 	case !l.confirm.AsksAboutPlans():
 		return l.confirm.Ask(ctx, acts...)
-	case l.request.FollowsPublication: // the promotion or rollback has asked
-		l.shown = l.session.NewShown(review.OnlyLosses)
-		l.shown.AddRecord(l.request.ShownPlan)
+	case l.shown == nil && l.request.Shown != nil: // the promotion or rollback has asked
+		l.shown = l.request.Shown
 		return l.confirm.Ask(ctx, acts...)
 	}
-	l.confirm.byPlans = true
-	l.shown = l.session.NewShown(review.AllChanges)
-	d := l.deployment(p, acts)
-	if len(d.Units) == 0 {
-		return l.confirm.Ask(ctx, acts...)
+	plans, shown, err := l.svc.plan(ctx, l.deployment(p, acts))
+	if err != nil {
+		return err
 	}
-	plans, err := l.svc.Plan.PlanDeployment(ctx, d)
-	switch {
-	case ctx.Err() != nil:
-		return ctx.Err()
-	case err != nil:
-		l.shown = l.session.NewShown(review.AllChanges) // the finished plans are not shown
-		l.svc.Report.Emit(report.Notef("WARN", "the run cannot be planned, so each Unit is asked about in its turn: %s", err))
-		return l.confirm.Ask(ctx, acts...)
+	l.shown = shown
+	if !l.confirm.Begun() && !l.request.FollowsPublication {
+		if err := l.refuseFutile(p, acts, plans); err != nil {
+			return err
+		}
 	}
 	return l.confirm.AskAboutPlans(ctx, plans, acts...)
 }
 
+// plan returns the plans for a question, and the Shown that holds the tasks to them. It fails only if the run is cancelled.
+func (svc *Service) plan(ctx context.Context, d plan.Deployment) ([]report.UnitResult, *review.Shown, error) {
+	d.Shown = svc.Drivers.Runner.NewShown(review.AllChanges)
+	if len(d.Units) == 0 {
+		return nil, d.Shown, nil
+	}
+	plans, err := svc.Plan.PlanDeployment(ctx, d)
+	if err != nil && ctx.Err() == nil {
+		svc.Report.Emit(report.Notef("WARN", "the run cannot be planned, so each Unit is asked about in its turn: %s", err))
+		d.Shown = svc.Drivers.Runner.NewShown(review.AllChanges) // the finished plans are not shown
+	}
+	return plans, d.Shown, ctx.Err()
+}
+
 // deployment returns the work to plan. Behind a change gate that is the merged state, because the documents are only proposed.
 func (l *loop) deployment(p preview, acts []report.PlannedAction) plan.Deployment {
-	d := plan.Deployment{View: l.view(), Reapplied: l.ledger.drifted, EqualInputs: l.request.EqualInputs, Shown: l.shown}
+	d := plan.Deployment{View: l.view(), Reapplied: l.ledger.drifted, EqualInputs: l.request.EqualInputs}
 	if l.source.proposes() && l.view().Desired.Revision() == "" {
 		return d
 	}
-	for _, act := range acts {
-		if l.runsDriver(act) && !slices.Contains(d.Units, act.On) {
-			d.Units = append(d.Units, act.On)
-		}
+	var published []string
+	if p.candidate != nil {
+		d.Applier = l.source.applier
+		published = p.changed
 	}
-	if p.candidate == nil {
-		return d
-	}
-	d.Applier = l.source.applier
-	// Another controller delivers a materialized Unit, so its publication is its deployment.
-	for _, name := range p.candidate.ChangedUnits() {
-		status, err := p.next.State.Status(name)
-		if err == nil && status.Condition == observed.Materialized && !slices.Contains(d.Units, name) {
-			d.Units = append(d.Units, name)
-		}
-	}
+	d.Units = unitsToPlan(l.view(), p.next.State, acts, published)
 	return d
 }
 
-// runsDriver reports whether an action may start a driver. A deletion whose teardown has finished does not.
-func (l *loop) runsDriver(act report.PlannedAction) bool {
-	if u := l.view().State.Unit(act.On); act.Verb == report.WillDestroy && marked(u) {
-		evidence, _ := teardown.Evidence(l.view().Observed, u) // the preview has read it without an error
-		return evidence == nil
+// unitsToPlan returns the Units that some actions deploy, in order. published are those that get new documents in next.
+func unitsToPlan(view *environment.View, next *observed.State, acts []report.PlannedAction, published []string) []string {
+	units := report.DriverUnits(slices.DeleteFunc(slices.Clone(acts), func(act report.PlannedAction) bool { return tornDown(view, act) }))
+	// Another controller delivers a materialized Unit, so its publication is its deployment.
+	for _, name := range published {
+		status, err := next.Status(name)
+		if err == nil && status.Condition == observed.Materialized && !slices.Contains(units, name) {
+			units = append(units, name)
+		}
 	}
-	return act.RunsDriver()
+	return units
+}
+
+// tornDown reports whether an action is a deletion whose teardown has finished, and which so starts no driver.
+func tornDown(view *environment.View, act report.PlannedAction) bool {
+	u := view.State.Unit(act.On)
+	if act.Verb != report.WillDestroy || !marked(u) {
+		return false
+	}
+	evidence, _ := teardown.Evidence(view.Observed, u) // the preview has read it without an error
+	return evidence != nil
 }
 
 // askAgain shows the real plans of the Units that were stopped, and lets them start again if the user confirms. The pool must be idle.
@@ -96,9 +109,14 @@ func (l *loop) askAgain(ctx context.Context) error {
 	if err := l.confirm.AskAboutPlans(ctx, plans, acts...); err != nil {
 		return err
 	}
+	l.restartStopped()
+	return nil
+}
+
+// restartStopped lets the Units that were stopped for a question start again.
+func (l *loop) restartStopped() {
 	l.ledger.confirm()
 	l.deletions = deletionQueue{} // it has dropped the stopped teardowns
-	return nil
 }
 
 // stop records that a task has ended for a question. It has changed nothing, so it does not count as a step.

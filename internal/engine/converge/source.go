@@ -229,17 +229,27 @@ func (s *source) propose(ctx context.Context) error {
 	return s.publish(ctx)
 }
 
-// publish builds the next candidate and publishes or proposes it, unless the mode has nothing more to publish.
-func (s *source) publish(ctx context.Context) error {
+// ended reports whether the mode has nothing more to publish.
+func (s *source) ended() bool {
 	chainOver := s.mode == approvedChain && s.applier.Chain.Over
-	if s.mode == desiredOnly || s.mode == superseded || chainOver {
+	return s.mode == desiredOnly || s.mode == superseded || chainOver
+}
+
+// publish builds the next candidate and publishes or proposes it, unless the source has ended.
+func (s *source) publish(ctx context.Context) error {
+	if s.ended() {
 		return nil
 	}
 	candidate, done, err := s.applier.Apply(ctx, s.view, s.confirm.guard(s.applier))
 	s.view = done.View
 	if err != nil {
-		return s.refused(ctx, err)
+		_, held := errors.AsType[*builder.HeldError](err)
+		if err := s.refused(ctx, err); err != nil || !held {
+			return err
+		}
+		return s.advance(ctx)
 	}
+	s.confirm.know(s.view.State, done.Units)
 	s.candidate = candidate
 	publication := done.Publication
 	if publication.Revision != "" {
@@ -259,10 +269,7 @@ func (s *source) publish(ctx context.Context) error {
 // refused changes the mode if a guard refused a publication and the run can continue without it. Other errors are returned.
 func (s *source) refused(ctx context.Context, err error) error {
 	if held, ok := errors.AsType[*builder.HeldError](err); ok {
-		if err := s.setAside(ctx, held); err != nil {
-			return err
-		}
-		return s.advance(ctx)
+		return s.setAside(ctx, held)
 	}
 	if newer, ok := errors.AsType[*builder.SupersededError](err); ok {
 		s.mode = superseded

@@ -2,7 +2,6 @@ package operation
 
 import (
 	"context"
-	"fmt"
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -26,16 +25,25 @@ func (c Confirmer) Begin(operation, environment string, earlier ...report.Planne
 	for _, a := range earlier {
 		confirmed[a.Key()] = true
 	}
-	return &Confirmation{confirmer: c, operation: operation, environment: environment, confirmed: confirmed, begun: len(earlier) > 0}
+	return &Confirmation{confirmer: c, Operation: operation, environment: environment, confirmed: confirmed, begun: len(earlier) > 0}
 }
 
 // A Confirmation remembers the actions that were confirmed in one run, so that the user is asked about each only once.
 type Confirmation struct {
-	confirmer              Confirmer
-	operation, environment string
-	confirmed              map[string]bool
-	begun                  bool
+	// Operation is the name of the command in previews.
+	Operation string
+
+	confirmer   Confirmer
+	environment string
+	confirmed   map[string]bool
+	begun       bool
+	// answers counts the questions that the user has confirmed at a terminal. basis is the state that the last one was about, or nil.
+	answers int
+	basis   *Heads
 }
+
+// Begun reports whether an earlier part of the command was confirmed and done.
+func (c *Confirmation) Begun() bool { return c.begun }
 
 // Interactive reports whether Ask may prompt the user.
 func (c *Confirmation) Interactive() bool { return c.confirmer.Prompt != nil }
@@ -58,8 +66,11 @@ func (c *Confirmation) Ask(ctx context.Context, acts ...report.PlannedAction) er
 }
 
 // AskAboutPlans previews actions with the plans of their Units, and asks the user to confirm them, even if the actions alone were
-// confirmed before.
+// confirmed before. Without actions there is nothing to ask.
 func (c *Confirmation) AskAboutPlans(ctx context.Context, plans []report.UnitResult, acts ...report.PlannedAction) error {
+	if len(acts) == 0 {
+		return nil
+	}
 	var previewed []report.UnitResult
 	for _, plan := range plans {
 		previewed = append(previewed, plan.AsPreviewed())
@@ -74,11 +85,14 @@ func (c *Confirmation) ask(ctx context.Context, prompt func(context.Context, rep
 	}
 	needed := slices.ContainsFunc(acts, func(a report.PlannedAction) bool { return a.Verb != report.WillTakeOver })
 	asks := prompt != nil && needed
-	preview := report.Preview{Operation: c.operation, Environment: c.environment, Actions: acts, Plans: plans, Further: c.begun, Unasked: !asks}
+	preview := report.Preview{Operation: c.Operation, Environment: c.environment, Actions: acts, Plans: plans, Further: c.begun, Unasked: !asks}
 	c.confirmer.Emit(preview)
 	if asks {
 		if err := prompt(ctx, preview); err != nil {
-			return &RefusedError{Begun: c.begun, Cause: err}
+			return &RefusedError{Begun: c.begun, Cause: err, Units: report.DriverUnits(acts)}
+		}
+		if c.AsksAboutPlans() { // without a terminal, the prompt has not waited
+			c.answers++
 		}
 	}
 	for _, a := range acts {
@@ -87,21 +101,3 @@ func (c *Confirmation) ask(ctx context.Context, prompt func(context.Context, rep
 	c.begun = c.begun || needed
 	return nil
 }
-
-// A RefusedError reports that the user did not confirm a preview.
-type RefusedError struct {
-	// Begun is set if an earlier part of the run was confirmed and done.
-	Begun bool
-	// Cause is the answer, or why there was none.
-	Cause error
-}
-
-func (e *RefusedError) Error() string {
-	if e.Begun {
-		return fmt.Sprintf("%s; previously approved work is published, and nothing further was started", e.Cause)
-	}
-	return fmt.Sprintf("%s; no ref was moved and nothing was run", e.Cause)
-}
-
-// Unwrap returns the cause.
-func (e *RefusedError) Unwrap() error { return e.Cause }

@@ -11,6 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/ownership"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -73,6 +74,8 @@ type Deployment struct {
 	Restored []string
 	// Confirmed are the actions that the user has confirmed together with the publication.
 	Confirmed []report.PlannedAction
+	// Shown has the plans of that question, and is nil if it had none.
+	Shown *review.Shown
 }
 
 // Published returns the step outputs that describe the publication.

@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -15,6 +16,8 @@ import (
 // A Deployment is the work of a converge that has read its documents and is about to ask the user.
 type Deployment struct {
 	View *environment.View
+	// After is set if the converge follows a rollback that is not published yet. It has that commit and its hold.
+	After *environment.View
 	// Applier is the one with which the converge publishes. It is nil if the desired branch is deployed as it is.
 	Applier *apply.Applier
 	// Units are those that the converge may run, in order. Reapplied are those of them that run although they are clean.
@@ -28,7 +31,7 @@ type Deployment struct {
 // unknown values for the outputs that an apply will produce. It runs no guard, because the converge has, and it reads other environments
 // as they are deployed.
 func (svc *Service) PlanDeployment(ctx context.Context, d Deployment) ([]report.UnitResult, error) {
-	view := d.View
+	view := cmp.Or(d.After, d.View)
 	request := Request{ApplyRequest: apply.Request{Target: view.Target, Dry: true}, Units: d.Units, WithoutDependencies: true}
 	a := svc.Drafts.New(view.Scope, request.ApplyRequest, builder.NoDocuments(), apply.Purpose{})
 	if d.Applier != nil {
@@ -37,12 +40,12 @@ func (svc *Service) PlanDeployment(ctx context.Context, d Deployment) ([]report.
 	origins := view.WithHolds(view.Holds.After(a.HoldLift(view))).Origins()
 	request.RolledBack = slices.DeleteFunc(origins.Frozen(), func(name string) bool { return !origins.Hold(name).RolledBack })
 
-	p := svc.newPlanning(view.Scope, request, a, view)
+	p := svc.newPlanning(view.Scope, request, a, d.View)
 	p.shown = d.Shown
 	p.reapplied = d.Reapplied
 	p.equalInputs = d.EqualInputs
 	p.known.recorded = true
-	if err := p.runDeployment(ctx, d.Applier == nil); err != nil {
+	if err := p.runDeployment(ctx, d); err != nil {
 		return nil, err
 	}
 	results, err := p.results(ctx, p.newSummary())
@@ -59,18 +62,21 @@ func (svc *Service) PlanDeployment(ctx context.Context, d Deployment) ([]report.
 	return results, nil
 }
 
-// runDeployment is run for a Deployment. published is set if the candidate is the head of the desired branch.
-func (p *planning) runDeployment(ctx context.Context, published bool) (err error) {
+// runDeployment is run for a Deployment.
+func (p *planning) runDeployment(ctx context.Context, d Deployment) (err error) {
 	if p.session, err = p.svc.Drivers.OpenSession(p.view); err != nil {
 		return err
 	}
 	p.workers = p.session.NewPool()
-	if published {
-		err = p.startFrom(ctx, p.view.Desired)
-	} else {
-		err = p.rebuild(ctx)
+	if d.After != nil || d.Applier == nil {
+		if err := p.startFrom(ctx, cmp.Or(d.After, d.View).Desired); err != nil {
+			return err
+		}
 	}
-	if err != nil {
+	if d.After != nil && d.Applier != nil {
+		p.proposed.chainView = d.After.WithExternal(p.known.next.External())
+	}
+	if err := p.rebuild(ctx); err != nil {
 		return err
 	}
 	return p.planAll(ctx)

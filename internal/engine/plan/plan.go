@@ -143,7 +143,7 @@ type planning struct {
 	workers  *runner.Pool
 	// equalInputs is the environment's policy.
 	equalInputs runner.EqualInputs
-	// shown and reapplied are set only for a Deployment.
+	// shown is set if a question follows, and reapplied only for a Deployment.
 	shown     *review.Shown
 	reapplied []string
 

@@ -3,6 +3,7 @@ package plan
 import (
 	"context"
 
+	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -10,12 +11,14 @@ import (
 )
 
 // PlanPromotion plans a promotion and the converge that follows it. The view after contains the unpublished commit of
-// the promotion, and the Applier builds the later dependency levels on it. units limits the plan; nil plans all.
+// the promotion, and the Applier builds the later dependency levels on it. units limits the plan; nil plans all. shown receives the
+// plans, and may be nil.
 func (svc *Service) PlanPromotion(ctx context.Context, run report.Run, view, after *environment.View, a *apply.Applier,
-	units []string) (operation.Outcome, error) {
+	units []string, shown *review.Shown) (operation.Outcome, error) {
 	start := svc.Report.Now()
 	p := svc.newPlanning(view.Scope, Request{ApplyRequest: apply.Request{Target: view.Target, Dry: true}, Units: units,
 		WithoutDependencies: true}, a, view)
+	p.shown = shown
 	if err := p.startFrom(ctx, after.Desired); err != nil {
 		return operation.Outcome{Run: svc.Report.Fail(run, start)}, err
 	}

@@ -58,7 +58,7 @@ func (t *target) plan(ctx context.Context, r Request, run report.Run, a *apply.A
 	if err != nil {
 		return operation.Outcome{}, err
 	}
-	outcome, err := svc.Plan(ctx, run, view, after, a, t.affected(r, after, candidate))
+	outcome, err := svc.Plan(ctx, run, view, after, a, t.affected(r, after, candidate), r.Shown)
 	outcome.Promotion = t.preview()
 	outcome.Idle = idle
 	if err != nil || outcome.Record == nil {

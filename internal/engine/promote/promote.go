@@ -16,6 +16,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/report"
@@ -34,7 +35,8 @@ type Service struct {
 	Trials *apply.Service
 	// Plan previews a promotion. The view after contains its unpublished desired commit, and the Applier builds the
 	// later dependency levels on that commit.
-	Plan func(ctx context.Context, run report.Run, view, after *environment.View, a *apply.Applier, units []string) (operation.Outcome, error)
+	Plan func(ctx context.Context, run report.Run, view, after *environment.View, a *apply.Applier, units []string,
+		shown *review.Shown) (operation.Outcome, error)
 }
 
 // A Request asks to promote from one environment to another (docs/spec/promotion-git-action.md, section 3). The
@@ -78,6 +80,8 @@ type Request struct {
 	Plan bool
 	// BeforePublication marks a Plan that the same command publishes. It is refused whenever that publication would be.
 	BeforePublication bool
+	// Shown, if set, receives the plans of such a Plan, for a user who is asked about them.
+	Shown *review.Shown
 }
 
 // publishes reports whether the command is more than a preview.
@@ -149,7 +153,7 @@ func (svc *Service) Promote(ctx context.Context, r Request) (operation.Outcome, 
 	if r.Plan {
 		return t.plan(ctx, r, run, a, view)
 	}
-	approve := a.ConfirmAll("promote")
+	question := a.NewQuestion("promote")
 	check := func(ctx context.Context, view *environment.View, c *desired.Candidate) error {
 		if err := t.checkReviewed(ctx, a, view, c); err != nil {
 			return err
@@ -163,9 +167,9 @@ func (svc *Service) Promote(ctx context.Context, r Request) (operation.Outcome, 
 		if err := check(ctx, view, c); err != nil {
 			return err
 		}
-		return approve(ctx, view, c)
+		return question.Ask(ctx, view, c)
 	}
-	candidate, done, err := a.Apply(ctx, view, confirm)
+	candidate, done, err := question.Apply(ctx, view, confirm)
 	if err != nil {
 		return svc.Apply.Abort(run, start, err)
 	}

@@ -47,7 +47,7 @@ func (svc *Service) reconcileDeletion(ctx context.Context, view *environment.Vie
 		if t.TornDown() {
 			act.Reason = "torn down already; its deletion is finalized"
 		}
-		if result, err = svc.runConfirmed(ctx, session, view.Environment, t, act); err != nil {
+		if result, err = svc.runConfirmed(ctx, session, view, t, act, r.confirmation); err != nil {
 			return report.UnitResult{}, false, err
 		}
 	} else { // no driver runs, and the result has the remedy

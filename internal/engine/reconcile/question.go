@@ -2,27 +2,42 @@ package reconcile
 
 import (
 	"context"
+	"errors"
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
+	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
+
+// errOvertaken restarts a reconcile whose Unit another run has changed during the question.
+var errOvertaken = errors.New("another run has changed the Unit")
 
 // runConfirmed runs an apply or a teardown once the user has confirmed it. If the user can answer, the question follows the task's plan,
 // and is repeated while the real plan does more.
-func (svc *Service) runConfirmed(ctx context.Context, session *runner.Session, environment string, t runner.Task,
-	act report.PlannedAction) (report.UnitResult, error) {
-	confirmation := svc.Confirm.Begin("reconcile", environment)
+func (svc *Service) runConfirmed(ctx context.Context, session *runner.Session, view *environment.View, t runner.Task,
+	act report.PlannedAction, confirmation *operation.Confirmation) (report.UnitResult, error) {
 	if !confirmation.AsksAboutPlans() || t.TornDown() {
 		if err := confirmation.Ask(ctx, act); err != nil {
 			return report.UnitResult{}, err
 		}
 		return session.Run(ctx, t).UnitResult, nil
 	}
-	t.Shown = session.NewShown(review.AllChanges)
+	t.Shown = svc.Drivers.Runner.NewShown(review.AllChanges)
 	result := session.Run(ctx, t.AsPlan()).UnitResult
 	for ctx.Err() == nil {
-		if err := confirmation.AskAboutPlans(ctx, []report.UnitResult{result}, act); err != nil {
+		_, err := confirmation.Settle(ctx, view, func(now *environment.View) error {
+			if now == view {
+				return confirmation.AskAboutPlans(ctx, []report.UnitResult{result}, act)
+			}
+			if overtaken := operation.HeadsOf(now).Overtaken(operation.HeadsOf(view), []string{act.On}); len(overtaken) > 0 {
+				confirmation.Expire(overtaken)
+				return errOvertaken
+			}
+			return nil
+		})
+		if err != nil {
 			return report.UnitResult{}, err
 		}
 		if result = session.Run(ctx, t).UnitResult; !result.Unconfirmed {

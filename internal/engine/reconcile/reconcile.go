@@ -4,6 +4,7 @@ package reconcile
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -44,10 +45,18 @@ type Request struct {
 	Replace []string
 	// Dry only returns the Effects.
 	Dry bool
+
+	// confirmation outlasts a restart, so that a refusal knows whether the command has done anything.
+	confirmation *operation.Confirmation
 }
 
 // Reconcile runs one Unit's driver unless its Receipt is current (docs/spec/reconcile.md, section 3).
 func (svc *Service) Reconcile(ctx context.Context, r Request) (operation.Outcome, error) {
+	r.confirmation = svc.Confirm.Begin("reconcile", r.Environment)
+	return svc.reconcile(ctx, r)
+}
+
+func (svc *Service) reconcile(ctx context.Context, r Request) (operation.Outcome, error) {
 	start := svc.Report.Now()
 	if r.Rebuild || len(r.Replace) > 0 {
 		r.Reapply = true
@@ -76,6 +85,9 @@ func (svc *Service) Reconcile(ctx context.Context, r Request) (operation.Outcome
 	svc.Report.Refs(view)
 	run := operation.NewRun("reconcile", view)
 	result, reconciled, err := svc.reconcileUnit(ctx, view, r, head)
+	if errors.Is(err, errOvertaken) {
+		return svc.reconcile(ctx, r)
+	}
 	if err == nil && result.Outcome == report.Applied {
 		view, err = svc.advanceStacks(ctx, view, &run)
 		run.DesiredRevision = view.Desired.Revision()
@@ -84,7 +96,7 @@ func (svc *Service) Reconcile(ctx context.Context, r Request) (operation.Outcome
 			svc.Report.Emit(report.UnitState{Unit: r.Unit, State: result.State, Reason: status.Reason})
 		}
 	}
-	if !r.Plan {
+	if !r.Plan && !operation.RefusedAtOnce(err) {
 		svc.Apply.Tidy(ctx, view)
 	}
 	run.Duration = svc.Report.Now().Sub(start)
@@ -261,7 +273,7 @@ func (svc *Service) runDriver(ctx context.Context, view *environment.View, r Req
 		return session.Run(ctx, t).UnitResult, nil
 	}
 	act := report.PlannedAction{Verb: report.WillApply, On: r.Unit, Kind: t.Unit.Kind, Reason: reason}
-	return svc.runConfirmed(ctx, session, view.Environment, t, act)
+	return svc.runConfirmed(ctx, session, view, t, act, r.confirmation)
 }
 
 // failure returns the error of a run whose only Unit failed.

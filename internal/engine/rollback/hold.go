@@ -8,7 +8,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/holds"
-	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
 
@@ -73,9 +72,9 @@ func (b *Candidate) hold(c *publish.Change) holds.Hold {
 		Units: c.Units, Unchanged: unchanged, AddedProducers: b.producersByReader()}
 }
 
-// preview returns the state that the rollback and its hold would give. It is used to compare the restored values with
+// preview returns the view that the rollback and its hold would give. It is used to compare the restored values with
 // the live ones.
-func (b *Candidate) preview(ctx context.Context, view *environment.View, c *publish.Change) (*observed.State, error) {
+func (b *Candidate) preview(ctx context.Context, view *environment.View, c *publish.Change) (*environment.View, error) {
 	tree, err := b.Store.Committer.BuildTree(view.Desired, c.Edits)
 	if err != nil {
 		return nil, err
@@ -84,6 +83,5 @@ func (b *Candidate) preview(ctx context.Context, view *environment.View, c *publ
 	if err != nil {
 		return nil, err
 	}
-	next, err := view.WithHolds(view.Holds.With(b.hold(c))).AfterPublishing(ctx, commit)
-	return next.State, err
+	return view.WithHolds(view.Holds.With(b.hold(c))).AfterPublishing(ctx, commit)
 }

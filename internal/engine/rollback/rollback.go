@@ -15,6 +15,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/ownership"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
@@ -34,10 +35,17 @@ type Service struct {
 	Analyzer     *ownership.Analyzer
 	Inspect      *inspect.Reader
 	Report       operation.Reporter
-	// DeploymentActions lists the possible actions of the converge that deploys some Units of an unpublished state.
-	DeploymentActions func(view *environment.View, next *observed.State, units []string) ([]report.PlannedAction, error)
+	Converge     Previewer
 	// Plan plans the unpublished commit of a rollback.
 	Plan func(ctx context.Context, t environment.Target, candidate string, restored []string) (operation.Outcome, error)
+}
+
+// A Previewer previews the converge that deploys an unpublished state.
+type Previewer interface {
+	// PossibleActions lists its actions for some Units.
+	PossibleActions(view *environment.View, next *observed.State, units []string) ([]report.PlannedAction, error)
+	// PlanActions plans them. A Unit whose plan fails is listed as such.
+	PlanActions(ctx context.Context, view, after *environment.View, acts []report.PlannedAction) ([]report.UnitResult, *review.Shown, error)
 }
 
 // A Request asks to publish an earlier desired state again, whole or for some Units (docs/spec/promotion-git-action.md,
@@ -48,7 +56,7 @@ type Request struct {
 	Dry bool
 	// Plan asks the drivers for the resource changes. Like Dry, it publishes nothing.
 	Plan bool
-	// ConfirmsDeployment adds the actions of the following converge to the question, so that the user accepts or declines both.
+	// ConfirmsDeployment adds the actions and plans of the following converge to the question, so that the user accepts or declines both.
 	ConfirmsDeployment bool
 }
 
@@ -77,11 +85,12 @@ func (svc *Service) Rollback(ctx context.Context, r Request) (operation.Outcome,
 	// build runs again if another run pushes first. These variables hold the results of its last call.
 	var rollback *Candidate
 	var change *publish.Change
-	var restored *observed.State
+	var after *environment.View
 	var older olderSecrets
 	var notices []report.Problem
 	warn := warner{report: svc.Report, logged: map[string]bool{}}
 	images := imageCheck{svc: svc, preview: r.Dry || r.Plan, rehearsals: map[string]rehearsal{}}
+	asksToDeploy := r.ConfirmsDeployment && !view.Gated()
 	build := func(view *environment.View) (_ *publish.Change, err error) {
 		if rollback, err = svc.Rollbacks.Prepare(ctx, view, r.Selection); err != nil {
 			return nil, err
@@ -89,9 +98,10 @@ func (svc *Service) Rollback(ctx context.Context, r Request) (operation.Outcome,
 		if change, err = rollback.Change(); err != nil {
 			return nil, err
 		}
-		if restored, err = rollback.preview(ctx, view, change); err != nil {
+		if after, err = rollback.preview(ctx, view, change); err != nil {
 			return nil, err
 		}
+		restored := after.State
 		change.Actions = restoreActions(change.Units, svc.Inspect.RestoredChanges(ctx, view, restored, change.Units))
 		if err := images.run(ctx, view, restored); err != nil {
 			return nil, err
@@ -105,21 +115,29 @@ func (svc *Service) Rollback(ctx context.Context, r Request) (operation.Outcome,
 			rollback.separationWarnings(view))
 		warn.announce(rollback, restored, change.Units)
 		warn.problems(notices)
-		if !r.ConfirmsDeployment || view.Gated() {
+		if !asksToDeploy {
 			return change, nil
 		}
-		actions, err := svc.DeploymentActions(view, restored, rollback.deployment(r.Target, restored).Units)
+		actions, err := svc.Converge.PossibleActions(view, restored, rollback.deployment(r.Target, restored).Units)
 		change.Actions = append(change.Actions, actions...)
 		return change, err
+	}
+	var shown *review.Shown
+	editor := apply.Editor{Build: build}
+	if asksToDeploy {
+		editor.Plan = func(view *environment.View) (plans []report.UnitResult, err error) {
+			plans, shown, err = svc.Converge.PlanActions(ctx, view, after, change.Actions)
+			return plans, err
+		}
 	}
 	outcome := operation.Outcome{}
 	if r.Dry || r.Plan {
 		_, err = build(view)
 	} else {
 		hold := holdPlacer{svc: svc, at: start, nonce: rand.Text()}
-		placeHold := func(view *environment.View, c *publish.Change) error { return hold.place(ctx, view, rollback, c) }
+		editor.BeforePush = func(view *environment.View, c *publish.Change) error { return hold.place(ctx, view, rollback, c) }
 		var done publish.Outcome
-		done, err = svc.Apply.PublishChange(ctx, view, build, placeHold)
+		done, err = svc.Apply.Edit(ctx, view, editor)
 		view, outcome.Publication = done.View, done.Publication
 		if err != nil {
 			err = errors.Join(err, hold.withdraw(context.WithoutCancel(ctx), view))
@@ -128,6 +146,7 @@ func (svc *Service) Rollback(ctx context.Context, r Request) (operation.Outcome,
 	if err != nil {
 		return operation.Outcome{Run: svc.Report.Fail(run, start)}, err
 	}
+	restored := after.State
 	run.Problems = append(run.Problems, notices...)
 	preview := &report.RollbackPreview{Target: rollback.Target.Revision(), Reason: r.Reason, Units: restoredUnits(base, change)}
 	if r.Plan {
@@ -142,6 +161,7 @@ func (svc *Service) Rollback(ctx context.Context, r Request) (operation.Outcome,
 		outcome.Deployment = rollback.deployment(r.Target, restored)
 	}
 	if asked := outcome.Publication.Revision != ""; asked && r.ConfirmsDeployment {
+		outcome.Deployment.Shown = shown
 		outcome.Deployment.Confirmed = append(slices.Clip(change.Actions), report.PlannedAction{Verb: report.WillPublish, On: view.Refs.Desired})
 	}
 	outcome.Provenance = document.EncodeJSON(rollback.Provenance())

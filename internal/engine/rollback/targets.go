@@ -11,6 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
@@ -112,7 +113,7 @@ func (svc *Service) restorable(ctx context.Context, view *environment.View, s Se
 	}
 	s.ToDesiredRevision = state.Revision()
 	b := svc.Rollbacks.begin(view, s)
-	err := svc.rehearse(ctx, view, b)
+	_, err := svc.rehearse(ctx, view, b)
 	if _, unreachable := errors.AsType[*transport.FetchError](err); unreachable || ctx.Err() != nil {
 		return false, cmp.Or(ctx.Err(), err)
 	}
@@ -123,18 +124,18 @@ func (svc *Service) restorable(ctx context.Context, view *environment.View, s Se
 }
 
 // rehearse builds a rollback and checks it, without publishing it.
-func (svc *Service) rehearse(ctx context.Context, view *environment.View, b *Candidate) error {
+func (svc *Service) rehearse(ctx context.Context, view *environment.View, b *Candidate) (*publish.Change, error) {
 	if err := b.choose(ctx, view); err != nil {
-		return err
+		return nil, err
 	}
 	if err := b.checkSources(ctx); err != nil {
-		return err
+		return nil, err
 	}
 	c, err := b.Change()
 	if err != nil {
-		return err
+		return nil, err
 	}
-	return svc.Apply.Publisher.CheckChange(ctx, view, c)
+	return c, svc.Apply.Publisher.CheckChange(ctx, view, c)
 }
 
 var fullRevision = regexp.MustCompile(`\b[0-9a-f]{40}\b`)

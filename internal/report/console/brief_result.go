@@ -24,7 +24,7 @@ func (t *Terminal) briefResult(run report.Run) {
 			t.say(t.report, "PLAN", "in total "+count.String())
 		}
 		return
-	case b.Repairs && run.Operation == "verify":
+	case b.Repairs && run.Operation == "verify", t.onlyDeclined(run):
 		return
 	case run.Operation == "status":
 	case failed && len(run.Units) == 0 && b.publication == "": // the command's error is the result

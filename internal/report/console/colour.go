@@ -88,7 +88,7 @@ func wordRole(word, message string) role {
 		return muted
 	case "DONE", "CLEAN", "VALID", "KEEP", "UPDATE", "OBSERVE", "MATERIALIZED", "UP TO DATE", "ADDED", "UPDATED":
 		return success
-	case "WAIT", "REFRESH", "SKIP", "RETRY", "DRY", "MANUAL", "DRIFT", "UNSCOPED", "APPROVE", "WARN", "LOCKED", "UNSAVED":
+	case "WAIT", "REFRESH", "SKIP", "RETRY", "DRY", "MANUAL", "DRIFT", "UNSCOPED", "APPROVE", "DECLINED", "WARN", "LOCKED", "UNSAVED":
 		return warning
 	case "FAILED", "BLOCKED", "ERROR", "INVALID":
 		return failure

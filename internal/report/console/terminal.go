@@ -39,6 +39,7 @@ type Terminal struct {
 	runHeading       []Line // the run's heading, to write before its lines; nil if it was written when the run started
 	section          section
 	listedConsumers  bool // a preview has named the Units that wait for their producers
+	declined         bool // the user has answered no
 }
 
 // A stream is a writer and its colour setting.
@@ -89,6 +90,10 @@ func (t *Terminal) Event(event report.Event) {
 		defer t.live.draw()
 		t.live.event(event)
 	}
+	if _, ok := event.(report.Declined); ok {
+		t.declined = true
+		return
+	}
 	if preview, ok := event.(report.Preview); ok && len(preview.Plans) > 0 {
 		t.previewPlans(preview)
 		return
@@ -121,6 +126,9 @@ func (t *Terminal) Event(event report.Event) {
 		return
 	case report.RunFinished:
 		t.warn(e.Run.Problems, e.Run.Units...)
+		if t.onlyDeclined(e.Run) {
+			return
+		}
 	}
 	lines := t.transcript.Lines(event) // also updates the transcript's state
 	if !t.shows(event) {

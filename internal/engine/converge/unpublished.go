@@ -1,0 +1,51 @@
+package converge
+
+import (
+	"context"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
+	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
+	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
+	"github.com/gitopsctr/gitopsctr/internal/engine/plan"
+	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// A rollback asks one question for its publication and the converge that follows. This file previews that converge.
+
+// PossibleActions returns everything that a converge without documents may do once next, a successor of the view's state, is published.
+// units are the Units that it covers, or nil for all. No candidate is built, so every consumer counts as one that may get new values.
+func (svc *Service) PossibleActions(view *environment.View, next *observed.State, units []string) ([]report.PlannedAction, error) {
+	set := workset.Set{Selection: workset.Selection{Units: units, WithoutDependencies: true}, State: next, Documents: &builder.Documents{}}
+	acts, err := preview{view: view, next: set}.actions(nil, svc.Drivers.Runner.Drivers)
+	if err != nil {
+		return nil, err
+	}
+	for _, name := range set.Covered() {
+		listed := slices.ContainsFunc(acts, func(a report.PlannedAction) bool { return a.On == name })
+		isConsumer := len(producersOf(next, name)) > 0 || next.Blocks[name] != ""
+		if isConsumer && !listed && !marked(next.Unit(name)) {
+			acts = append(acts, report.PlannedAction{Verb: report.MayApply, On: name})
+		}
+	}
+	return acts, nil
+}
+
+// PlanActions plans the result of PossibleActions. The view after has the unpublished commit. The converge must be given the Shown.
+func (svc *Service) PlanActions(ctx context.Context, view, after *environment.View,
+	acts []report.PlannedAction) ([]report.UnitResult, *review.Shown, error) {
+	policy, err := view.Rules.Policy()
+	if err != nil {
+		return nil, nil, err
+	}
+	a, err := svc.Plan.Drafts.WithoutDocuments(ctx, view.Scope, after, apply.Request{Target: view.Target, Dry: true, Deploys: true})
+	if err != nil { // it must not prevent the rollback
+		svc.Report.Emit(report.Notef("WARN", "the consumers are planned without new values: %s", err))
+	}
+	units := unitsToPlan(view, after.State, acts, observed.ChangedUnits(view.Desired, after.Desired))
+	return svc.plan(ctx, plan.Deployment{View: view, After: after, Applier: a, Units: units, EqualInputs: runner.EqualInputs(policy.EqualInputs)})
+}

@@ -1,0 +1,73 @@
+package rollback
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/environment"
+	"github.com/gitopsctr/gitopsctr/internal/state/observed"
+)
+
+// maxRehearsals limits the rollbacks that WithdrawCommand tries.
+const maxRehearsals = 10
+
+// WithdrawCommand returns the rollback that gives desired Units their deployed documents back, so that no run deploys their published
+// changes. left are the Units that it does not cover; if those are all, the command is "". It names a commit, so it restores the same
+// state after later releases.
+func (svc *Service) WithdrawCommand(ctx context.Context, view *environment.View, units []string) (command string, left []string) {
+	var s Selection
+	for _, name := range units {
+		if receipt, _ := view.State.Receipt(name); receipt != nil { // an invalid one is no evidence of a deployed document
+			s.Units = append(s.Units, name)
+		} else {
+			left = append(left, name)
+		}
+	}
+	if !s.limited() {
+		return "", units
+	}
+	found := false
+	searched, rehearsed := 0, 0
+	err := svc.Environments.Store.History.Walk(ctx, view.Desired.Revision(), func(at *gitstate.Snapshot) (bool, error) {
+		searched++
+		if hasDeployedDocuments(at, view.State, s.Units) {
+			rehearsed++
+			s.ToDesiredRevision = at.Revision()
+			found = svc.leavesNoWork(ctx, view, s)
+		}
+		return !found && searched < maxTargets && rehearsed < maxRehearsals, nil
+	})
+	if err != nil || !found {
+		return "", units
+	}
+	return fmt.Sprintf("gitopsctr rollback -e %s %s --to %s --reason declined",
+		view.Environment, report.Selection{Units: s.Units}.Flags(), report.Abbreviate(s.ToDesiredRevision)), left
+}
+
+// hasDeployedDocuments reports whether a desired commit has the documents that some Units run now.
+func hasDeployedDocuments(commit *gitstate.Snapshot, now *observed.State, units []string) bool {
+	return !slices.ContainsFunc(units, func(name string) bool {
+		deployed, err := now.Deployed(name, commit.BlobID(now.Unit(name).Path))
+		return err != nil || !deployed
+	})
+}
+
+// leavesNoWork reports whether a rollback would be accepted, and would leave the selected Units and all that it changes clean.
+func (svc *Service) leavesNoWork(ctx context.Context, view *environment.View, s Selection) bool {
+	b := svc.Rollbacks.begin(view, s)
+	change, err := svc.rehearse(ctx, view, b)
+	if err != nil || len(change.Edits) == 0 {
+		return false
+	}
+	after, err := b.preview(ctx, view, change)
+	if err != nil {
+		return false
+	}
+	return !slices.ContainsFunc(slices.Concat(s.Units, change.Units), func(name string) bool {
+		status, err := after.State.Status(name)
+		return err != nil || status.Condition != observed.Clean
+	})
+}
