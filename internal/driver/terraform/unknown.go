@@ -79,14 +79,14 @@ func (pl *planner) previewInputs(ctx context.Context, in config.PlannedInputs) (
 				continue
 			}
 			*pl.warned = earlier // drop the warnings of the failed attempt
-			pl.warned.add("The Unit cannot be planned with unknown inputs or planned outputs, so this plan uses last or fallback values:\n" + failure.Error())
+			pl.warned.add("The Unit cannot be planned with unknown inputs or planned outputs, so this plan uses last or fallback values: " + failure.Error())
 		}
 		p, err := pl.previewRewritten(ctx, module)
 		if err == nil {
 			p.Inexact = cmp.Or(attempt.inexact, module.Inexact)
 			return p, nil
 		}
-		failure = cmp.Or(failure, err)
+		failure = cmp.Or(failure, inUserTerms(err))
 		lastTried = module
 	}
 	return nil, failure

@@ -1,0 +1,49 @@
+package terraform
+
+import (
+	"errors"
+	"regexp"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+)
+
+var (
+	// rejectedArgument matches the heading of a diagnostic about an argument that must be known, and the place of that argument.
+	rejectedArgument = regexp.MustCompile(`^Invalid (for_each|count|import id) argument\s+on (\S+ line \d+)`)
+	untilApply       = regexp.MustCompile(`(until|after)\s+apply`)
+	// generatedName matches the local values that config.Rewrite puts in place of a variable or of another local value.
+	generatedName = regexp.MustCompile(`local\.gitopsctr_(?:known_)?(var|local)_`)
+)
+
+// inUserTerms rewords the failed plan of a rewritten module, whose text the user has never seen. If the tool has only rejected unknown
+// values, the error becomes one line: the module is valid, and the tool's advice does not apply.
+func inUserTerms(err error) error {
+	failed, ok := errors.AsType[*driver.Error](err)
+	if !ok || failed.Error() != err.Error() {
+		return err
+	}
+	reworded := *failed
+	reworded.Detail = generatedName.ReplaceAllString(failed.Detail, "$1.")
+	if argument := needsKnownValue(failed.Detail); argument != "" {
+		reworded.Op = ""
+		reworded.Detail = argument + " needs a value that is known only after apply"
+	}
+	return &reworded
+}
+
+// needsKnownValue describes an argument for which the tool has rejected an unknown value. It returns "" if the output has any other error.
+func needsKnownValue(output string) (argument string) {
+	for _, diagnostic := range strings.Split(output, "Error: ")[1:] {
+		match := rejectedArgument.FindStringSubmatch(diagnostic)
+		switch {
+		case match == nil || !untilApply.MatchString(diagnostic):
+			return ""
+		case strings.HasPrefix(match[2], "gitopsctr_providers.tf"):
+			argument = "a provider"
+		default:
+			argument = "the " + match[1] + " in " + match[2]
+		}
+	}
+	return argument
+}
