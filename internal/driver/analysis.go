@@ -102,6 +102,8 @@ type Claim struct {
 	Shown string
 	// Pointer locates the field of the spec that names the resource.
 	Pointer string
+	// Location has the known parts of a state's address. It is empty for other claims.
+	Location Location
 }
 
 // A Part is a file or directory of a source tree.

@@ -265,7 +265,9 @@ func TestRollbackOfStack(t *testing.T) {
 			Allows:  "restore --stack shop --stack blog; live dev/shop/web v1 input=v1",
 		}, {
 			Name: "a Unit that left after its Stack was renamed",
-			Given: `rename dev/shop store; copy modules/shop/main.tf modules/store/main.tf; release store v2; deploy dev
+			Given: `remove dev/blog; delete stack blog -e dev --yes; deploy dev
+				set template spec.unitTemplates.api.spec.terraform.backend.path /state/dev/shop/api
+				rename dev/shop store; copy modules/shop/main.tf modules/store/main.tf; release store v2; deploy dev
 				set dev/store spec.units [api]; deploy dev`,
 			Refuses: "rollback -e dev --to ${good} --reason bad --stack store",
 			Says:    "cannot bring back store/web: …renamed since roll back the other Units with --unit",

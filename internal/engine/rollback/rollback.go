@@ -95,6 +95,9 @@ func (svc *Service) Rollback(ctx context.Context, r Request) (operation.Outcome,
 		if rollback, err = svc.Rollbacks.Prepare(ctx, view, r.Selection); err != nil {
 			return nil, err
 		}
+		if err := svc.checkStates(ctx, rollback); err != nil {
+			return nil, err
+		}
 		if change, err = rollback.Change(); err != nil {
 			return nil, err
 		}

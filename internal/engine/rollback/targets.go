@@ -131,6 +131,9 @@ func (svc *Service) rehearse(ctx context.Context, view *environment.View, b *Can
 	if err := b.checkSources(ctx); err != nil {
 		return nil, err
 	}
+	if err := svc.checkStates(ctx, b); err != nil {
+		return nil, err
+	}
 	c, err := b.Change()
 	if err != nil {
 		return nil, err

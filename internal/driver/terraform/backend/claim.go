@@ -128,7 +128,7 @@ func (st State) Claim(s driver.Subject) *driver.Claim {
 	if len(shown) > 0 {
 		text += " with " + strings.Join(shown, ", ")
 	}
-	return &driver.Claim{Key: string(identity), Shown: text, Pointer: "/terraform/backend"}
+	return &driver.Claim{Key: string(identity), Shown: text, Pointer: "/terraform/backend", Location: st.location()}
 }
 
 // value returns a setting's effective value.

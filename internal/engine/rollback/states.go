@@ -1,0 +1,55 @@
+package rollback
+
+import (
+	"context"
+	"errors"
+	"fmt"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+)
+
+// checkStates refuses a rollback that would give a Unit another Terraform state than that of its last successful deployment. A state that
+// was moved usually leaves a copy behind. The rollback would succeed against that copy, and leave the newer resources unmanaged.
+func (svc *Service) checkStates(ctx context.Context, b *Candidate) error {
+	var errs []error
+	for _, name := range b.materialized {
+		errs = append(errs, svc.checkState(ctx, b, name))
+	}
+	return errors.Join(errs...)
+}
+
+func (svc *Service) checkState(ctx context.Context, b *Candidate, name string) error {
+	restored := b.historic.Unit(name)
+	if b.current.Unit(name) == nil || !svc.Runner.Drivers.Capabilities(restored.Kind).Stateful {
+		return nil
+	}
+	receipt, _ := b.current.LastReceipt(name) // an invalid one names no state
+	if receipt == nil || receipt.UnitBlob == restored.Blob {
+		return nil
+	}
+	then := svc.stateOf(ctx, b, restored.Unit)
+	now := svc.stateOf(ctx, b, svc.Environments.UnitAt(ctx, receipt.DesiredRevision, receipt.Subject.QualifiedName))
+	part := then.Location.Difference(now.Location)
+	if part == "" {
+		return nil
+	}
+	if then.Shown == now.Shown { // they omit the server
+		then.Shown += " at " + then.Location[part]
+		now.Shown += " at " + now.Location[part]
+	}
+	return fmt.Errorf("cannot roll back %s: it would return to %s, but its resources are now in %s; "+
+		"revert the bad change in the source, ship a hotfix, or roll back other Units with --unit", name, then.Shown, now.Shown)
+}
+
+// stateOf returns the state of a version of a Unit, which may be nil. An unknown state has no location, and so stops no rollback.
+func (svc *Service) stateOf(ctx context.Context, b *Candidate, u *resource.Unit) driver.Claim {
+	if u == nil {
+		return driver.Claim{}
+	}
+	analysis, err := svc.Analyzer.AnalyzeDesired(ctx, b.scope.Environment, b.scope.Environment, u)
+	if err != nil || analysis.Claim == nil {
+		return driver.Claim{}
+	}
+	return *analysis.Claim
+}
