@@ -102,7 +102,8 @@ func Run(ctx context.Context, s *IO, args []string, open Open, action Action) in
 	case errors.As(err, &exit):
 		return exit.code
 	case errors.As(err, &usage):
-		_, _ = fmt.Fprintf(s.Err, "gitopsctr: %s\n", strings.Join(sanitize.Lines(usage.Message), "\n"))
+		message := "gitopsctr: " + strings.Join(sanitize.Lines(usage.Message), "\n")
+		_, _ = fmt.Fprintln(s.Err, console.WrapFirstLine(message, options.proseWidth()))
 		return ExitUsage
 	case errors.Is(err, context.Canceled) && ctx.Err() != nil:
 		printInterruption(s, err)
@@ -126,7 +127,7 @@ func (o *globalOptions) printFailure(err error) {
 		}
 	}
 	if repeatsResult := log.ShowedFailure() && onlyListsUnits(err); !repeatsResult {
-		log.Fail(err)
+		log.Fail(err, o.proseWidth())
 	}
 }
 

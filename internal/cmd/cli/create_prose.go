@@ -10,12 +10,8 @@ import (
 
 // printProse prints a status line of init or create, with each sentence on a line of its own. In a terminal they wrap at spaces.
 func (o *globalOptions) printProse(label string, sentences ...string) {
-	width := 0
-	if o.live() {
-		width, _ = o.screen()
-	}
 	for _, sentence := range sentences {
-		for _, line := range console.WrapStatus(sentence, width) {
+		for _, line := range console.WrapStatus(sentence, o.proseWidth()) {
 			o.printStatus(label, line)
 			label = ""
 		}

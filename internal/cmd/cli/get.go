@@ -171,7 +171,7 @@ func (o *globalOptions) get(c *cobra.Command, q inspect.Query) error {
 		}
 		q.SortRows(list)
 		for _, note := range slices.Concat(list.Notes, q.OutputHints(list)) {
-			o.terminal(c).Event(note)
+			o.hints(c).Event(note)
 		}
 		if len(list.Items) > 0 || len(list.Errors) == 0 {
 			out := o.io.Out
@@ -191,7 +191,7 @@ func (o *globalOptions) get(c *cobra.Command, q inspect.Query) error {
 
 // warnOfAbandoned warns about deployed environments whose document was removed.
 func (o *globalOptions) warnOfAbandoned(ctx context.Context, c *cobra.Command, e *engine.Engine) {
-	terminal := o.terminal(c)
+	terminal := o.hints(c)
 	for _, problem := range report.Problems(errors.Join(e.Checkout.AbandonedEnvironments(ctx)...)) {
 		problem.Severity = report.Warning
 		terminal.Event(problem)

@@ -40,7 +40,7 @@ func (o *globalOptions) watch(c *cobra.Command, q inspect.Query, interval time.D
 		for _, note := range notes {
 			if !slices.Contains(printed, note) {
 				printed = append(printed, note)
-				o.terminal(c).Event(note)
+				o.hints(c).Event(note)
 			}
 		}
 		if text != "" && text != last {

@@ -184,7 +184,7 @@ func (q Question) Apply(ctx context.Context, view *environment.View, confirm Gua
 func (a *Applier) PublicationActs(view *environment.View, c *desired.Candidate) []report.PlannedAction {
 	ref := a.Scope.Refs.Desired
 	if a.Proposes(view) {
-		return []report.PlannedAction{{Verb: report.WillPropose, On: ref, Reason: summarize(c) + ", to be reviewed and merged"}}
+		return []report.PlannedAction{{Verb: report.WillPropose, On: ref, Reason: "after review and merge, " + summarize(c)}}
 	}
 	return []report.PlannedAction{{Verb: report.WillPublish, On: ref, Reason: summarize(c)}}
 }
@@ -194,7 +194,7 @@ func summarize(c *desired.Candidate) string {
 	if c == nil {
 		return "values that are known after apply"
 	}
-	text := "records beside the Units"
+	text := "only records change"
 	switch n := len(c.ChangedUnits()); n {
 	case 0:
 	case 1:
@@ -208,10 +208,13 @@ func summarize(c *desired.Candidate) string {
 			waiting++
 		}
 	}
-	if waiting > 0 {
-		text += fmt.Sprintf(", %d wait", waiting)
+	switch waiting {
+	case 0:
+		return text
+	case 1:
+		return text + ", and 1 Unit has to wait"
 	}
-	return text
+	return fmt.Sprintf("%s, and %d Units have to wait", text, waiting)
 }
 
 // MarkActs returns an action with the given verb for each Unit that a candidate marks for deletion. A Unit whose deletion waits for

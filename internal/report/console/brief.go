@@ -50,13 +50,13 @@ func (t *Terminal) BeBrief(b Brief) {
 // ShowedFailure reports whether a brief result has named the failed or drifted Units, so that an error need not list them again.
 func (t *Terminal) ShowedFailure() bool { return t.brief != nil && t.brief.failure }
 
-// Fail writes the error that ends the command. Brief mode wraps it, unless it has several lines, which may be a tool's output.
-func (t *Terminal) Fail(err error) {
+// Fail writes the error that ends the command. Its prose wraps at a positive width.
+func (t *Terminal) Fail(err error, width int) {
 	if t.brief != nil && !strings.Contains(err.Error(), "\n") {
 		t.say(t.progress, "FAILED", report.PlainReason(err.Error(), nil))
 		return
 	}
-	for _, line := range FailureLines(err) {
+	for _, line := range FailureLines(err, width) {
 		t.write(t.progress, line.String()+"\n")
 	}
 }

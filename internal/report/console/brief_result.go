@@ -147,6 +147,9 @@ func (t *Terminal) nextSteps(run report.Run) (steps []string) {
 	if step := t.brief.afterFailure(run); step != "" {
 		steps = append(steps, step)
 	}
+	if _, idle := report.NoOp(run); idle && run.Operation == "plan" && len(run.Units) > 0 {
+		steps = append(steps, "no tool ran; to check the live resources: gitopsctr verify -e "+run.Environment)
+	}
 	return steps
 }
 

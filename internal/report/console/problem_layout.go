@@ -62,8 +62,8 @@ func opensQuote(message string, i int) bool {
 // isProblem reports whether a note is a warning or an error.
 func isProblem(n report.Note) bool { return n.Word == "WARN" || wordRole(n.Word, "") == failure }
 
-// FailureLines renders the error that ends a command, with one FAILED entry per cause.
-func FailureLines(err error) []Line {
+// FailureLines renders the error that ends a command, with one FAILED entry per cause. Its prose wraps at a positive width.
+func FailureLines(err error, width int) []Line {
 	problems := report.Problems(err)
 	texts := make([]string, len(problems))
 	for i, p := range problems {
@@ -71,11 +71,12 @@ func FailureLines(err error) []Line {
 	}
 	var lines []Line
 	add := func(message string) {
-		lines = append(lines, Line{Word: "FAILED", spans: []span{{text, "gitopsctr: " + remedyBelow(strings.TrimSpace(message))}}})
+		lines = append(lines, Line{Word: "FAILED", spans: []span{{text, wrapProblem("gitopsctr: "+strings.TrimSpace(message), width)}}})
 	}
 	if strings.Join(texts, "\n") != err.Error() { // a wrapper added context that the problems lack
 		for _, line := range sanitize.Lines(strings.TrimSpace(err.Error())) {
 			add(line)
+			width = 0 // further lines may be a tool's output
 		}
 		return lines
 	}

@@ -30,7 +30,7 @@ func TestFailureLines(t *testing.T) {
 			[]string{"a: /x: is empty\nset it\nalso at c: /x\nalso at d: /x", "b: /x: is empty\nremove it"}},
 	} {
 		var got []string
-		for _, line := range console.FailureLines(tc.err) {
+		for _, line := range console.FailureLines(tc.err, 0) {
 			got = append(got, strings.TrimPrefix(line.Text(), "gitopsctr: "))
 		}
 		if diff := cmp.Diff(tc.want, got); diff != "" {
