@@ -18,7 +18,7 @@ step_faults() {
 }
 
 # The property tests, with all their fixed seeds.
-step_model() { GITOPSCTR_TESTS=full bash hack/test.sh --all -tags light ./internal/engine/... ./test/model ./test/stages; }
+step_model() { GITOPSCTR_TESTS=full bash hack/test.sh --all -tags light ./internal/engine/... ./test/model ./test/questions ./test/stages; }
 
 # In batches, because the test's memory grows with the number of sequences.
 step_model-seeds() {
