@@ -38,5 +38,5 @@ func Run() int {
 	defer stop()
 	std := cli.Std()
 	keepPrivate(std)
-	return cli.Run(ctx, std, os.Args[1:], OpenEngine, func(ctx context.Context) int { return runAction(ctx, std) })
+	return cli.Run(ctx, std, os.Args[1:], OpenEngine, runAction)
 }

@@ -64,8 +64,16 @@ func (s *IO) escaped() *IO {
 	return &out
 }
 
-// An Action runs the GitHub Action entry point and returns its exit code.
-type Action func(ctx context.Context) int
+// unescaped undoes escaped, for the Action, which writes workflow commands itself.
+func (s *IO) unescaped() *IO {
+	out := *s
+	out.Out = sanitize.Raw(s.Out)
+	out.Err = sanitize.Raw(s.Err)
+	return &out
+}
+
+// An Action runs the GitHub Action entry point with the variables and streams of s, and returns its exit code.
+type Action func(ctx context.Context, s *IO, open Open) int
 
 // exitError carries the exit code of a command that has already printed its result. Run prints nothing for it.
 type exitError struct{ code int }
@@ -177,7 +185,7 @@ for each successful deployment.`,
 		newPromote(options), newRollback(options), newHold(options), newLiftHold(options), newCheckCandidate(options), newExec(options),
 		newValidate(options), newResolveDesired(options), newGet(options), newDescribe(options), newHistory(options),
 		newDiff(options), newExplain(options), newDependencies(options), newInit(options), newCreate(options),
-		newSchemas(options), newDemo(options), newVersion(options),
+		newSchemas(options), newDemo(options, action), newVersion(options),
 		newDelete(options),
 	)
 	addRecovery(root, options)
@@ -189,7 +197,7 @@ for each successful deployment.`,
 			Args:   cobra.NoArgs,
 			RunE: func(c *cobra.Command, _ []string) error {
 				options.started = true
-				if code := action(c.Context()); code != 0 {
+				if code := action(c.Context(), options.io.unescaped(), options.open); code != 0 {
 					return &exitError{code: code}
 				}
 				return nil

@@ -13,12 +13,14 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/cmd/action"
 	"github.com/gitopsctr/gitopsctr/internal/cmd/cli/demo"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/install"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
 // It is not parallel: a fork while the download is open for writing would make its start fail with "text file busy".
@@ -31,7 +33,7 @@ func TestDemoDownloadsTofu(t *testing.T) {
 		t.Helper()
 		var stdout, stderr strings.Builder
 		s := &IO{In: strings.NewReader(""), Out: &stdout, Err: &stderr, Environ: []string{"PATH=" + bin, "HOME=" + bin, "CHECKPOINT_DISABLE=1"}, Getwd: os.Getwd}
-		if got := Run(t.Context(), s, args, openWithMirror(t, mirror), nil); got != want {
+		if got := Run(t.Context(), s, args, openWithMirror(t, mirror), runAction); got != want {
 			t.Fatalf("%v: want exit code %d, got %d:\n%s%s", args, want, got, &stdout, &stderr)
 		}
 		return stderr.String()
@@ -50,6 +52,16 @@ func TestDemoDownloadsTofu(t *testing.T) {
 	if log := run(mirror, ExitFailure, "demo", "--install-tofu", "--dir", t.TempDir()); !strings.Contains(strings.ToLower(log), "signature") {
 		t.Errorf("want the signature refused, got:\n%s", log)
 	}
+}
+
+// runAction is the Action's entry point, without a forge.
+func runAction(ctx context.Context, s *IO, open Open) int {
+	process := action.Process{Getenv: s.Getenv, Environ: s.Environ, Dir: s.Getenv("GITHUB_WORKSPACE"), Stdout: s.Out}
+	return action.Run(ctx, process, action.Engine{
+		Open: func(ctx context.Context, req action.Request, sink report.Sink) (*engine.Engine, func() error, error) {
+			return open(ctx, s, Settings{Settings: req.Settings, Sink: sink})
+		},
+	})
 }
 
 // serveTofu starts a mirror on loopback that has program as the demo's release of OpenTofu.

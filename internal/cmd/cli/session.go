@@ -70,6 +70,13 @@ func (o *globalOptions) checkOutput() error {
 	return &operation.UsageError{Message: fmt.Sprintf("--output must be text, json or yaml, not %q", o.output)}
 }
 
+func (o *globalOptions) checkVerbosity(c *cobra.Command) error {
+	if o.quiet && o.verbose {
+		return usageError(c, "--quiet and --verbose exclude each other")
+	}
+	return nil
+}
+
 // run opens an engine, runs op on it and prints the outcome. It is for the commands that log their progress and support a JSON or YAML
 // report of the run. prompt asks before the engine changes anything; nil means that nothing is asked.
 func (o *globalOptions) run(c *cobra.Command, prompt *prompt,
@@ -81,8 +88,8 @@ func (o *globalOptions) run(c *cobra.Command, prompt *prompt,
 	if o.settings.MaxParallel < 0 {
 		return usageError(c, fmt.Sprintf("--max-parallel must be 1 or more, not %d", o.settings.MaxParallel))
 	}
-	if o.quiet && o.verbose {
-		return usageError(c, "--quiet and --verbose exclude each other")
+	if err := o.checkVerbosity(c); err != nil {
+		return err
 	}
 	o.log = o.terminal(c)
 	bus := report.Serial(o.log)

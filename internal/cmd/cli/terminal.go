@@ -15,18 +15,12 @@ import (
 // terminal returns the event sink of a command. It logs to standard error, and prints text reports, such as a plan, to standard
 // output.
 func (o *globalOptions) terminal(c *cobra.Command) *console.Terminal {
-	colour := func(w io.Writer) bool {
-		isTerminal, isRegular := streamKind(w)
-		return console.Colour(o.io.Getenv, isTerminal, isRegular)
-	}
-	t := console.NewTerminal(o.io.Err, colour(o.io.Err))
-	t.Quiet = o.quiet
-	t.Verbose = o.verbose
+	t := o.newTerminal()
 	t.Confirmed = flagIsSet(c, "yes")
 	t.ThenConverges = flagIsSet(c, "converge")
 	reports := printsReport(c) && !o.structured()
 	if reports {
-		t.ReportTo(o.io.Out, colour(o.io.Out))
+		t.ReportTo(o.io.Out, o.colour(o.io.Out))
 		t.WrapAt(o.statusScreen().Width)
 	}
 	isBrief := o.isBrief(c, reports)
@@ -34,9 +28,23 @@ func (o *globalOptions) terminal(c *cobra.Command) *console.Terminal {
 		t.BeBrief(o.describeCommand(c))
 	}
 	if o.live() && (isBrief || reports) {
-		t.Watch(console.NewLive(o.io.Err, colour(o.io.Err), o.screen, time.Now))
+		t.Watch(console.NewLive(o.io.Err, o.colour(o.io.Err), o.screen, time.Now))
 	}
 	return t
+}
+
+// newTerminal returns a sink that logs to standard error, with the user's verbosity.
+func (o *globalOptions) newTerminal() *console.Terminal {
+	t := console.NewTerminal(o.io.Err, o.colour(o.io.Err))
+	t.Quiet = o.quiet
+	t.Verbose = o.verbose
+	return t
+}
+
+// colour reports whether output to a stream is coloured.
+func (o *globalOptions) colour(w io.Writer) bool {
+	isTerminal, isRegular := streamKind(w)
+	return console.Colour(o.io.Getenv, isTerminal, isRegular)
 }
 
 // printsReport reports whether the command's result is a report, which belongs on standard output.

@@ -1,4 +1,5 @@
-// Package demo sets up the example repository of "gitopsctr demo" for the tools that a machine has. It deploys nothing itself.
+// Package demo sets up the example repository of "gitopsctr demo" for the tools that a machine has. It then plays the
+// events of three jobs there. It deploys nothing itself: its caller runs the Action.
 package demo
 
 import (
@@ -24,6 +25,8 @@ type Example struct {
 	root  string // the example's directory in files
 	// edit is a shell command that changes the infrastructure.
 	edit string
+	// liveFile is the file in the state directory that stands for the running app.
+	liveFile string
 	// pinsTofu adds a version file, so that the Terraform driver downloads and verifies OpenTofu, also in the user's later runs.
 	pinsTofu bool
 }
@@ -35,9 +38,10 @@ func Choose(environ []string, mayDownload bool) (Example, error) {
 		return err == nil
 	}
 	terraform := Example{
-		files: examples.Quickstart,
-		root:  "quickstart",
-		edit:  `echo 'resource "terraform_data" "cache" {}' >> infrastructure/main.tf`,
+		files:    examples.Quickstart,
+		root:     "quickstart",
+		edit:     `echo 'resource "terraform_data" "cache" {}' >> infrastructure/main.tf`,
+		liveFile: "app.tfstate",
 	}
 	switch {
 	case has("terraform"), has("tofu"):
@@ -48,10 +52,11 @@ func Choose(environ []string, mayDownload bool) (Example, error) {
 		return terraform, nil
 	case has("sh"):
 		return Example{
-			Notice: "Neither terraform nor tofu is on PATH, so the demo deploys Command Units.",
-			files:  examples.Commands,
-			root:   "commands",
-			edit:   "echo cache >> infrastructure/resources.txt",
+			Notice:   "Neither terraform nor tofu is on PATH, so the demo deploys Command Units.",
+			files:    examples.Commands,
+			root:     "commands",
+			edit:     "echo cache >> infrastructure/resources.txt",
+			liveFile: "app.txt",
 		}, nil
 	}
 	return Example{}, errors.New("the demo needs terraform, tofu or sh on PATH; install one, or add --install-tofu to download OpenTofu")

@@ -17,11 +17,12 @@ import (
 type Workspace struct {
 	// Repository is the path of the clone.
 	Repository string
-	// Environ is an environment in which Git and Terraform ignore the user's settings.
+	// Environ is an environment without the user's settings for Git and Terraform, and without the variables of a CI job.
 	Environ []string
 
-	dir     string
-	example Example
+	dir        string
+	example    Example
+	gitProgram string
 }
 
 // Create sets up an example in dir, which must be empty or new. If dir is "", it uses a new temporary directory.
@@ -41,11 +42,11 @@ func Create(ctx context.Context, dir string, example Example, environ []string) 
 	if err := os.WriteFile(emptyFile, nil, 0o644); err != nil {
 		return nil, err
 	}
-	w := &Workspace{Repository: filepath.Join(dir, "repository"), Environ: isolate(environ, emptyFile), dir: dir, example: example}
+	w := &Workspace{Repository: filepath.Join(dir, "repository"), Environ: isolate(environ, emptyFile), dir: dir, example: example, gitProgram: git}
 	if err := example.write(w.Repository, state); err != nil {
 		return nil, fmt.Errorf("write the example: %w", err)
 	}
-	if err := w.push(ctx, git); err != nil {
+	if err := w.push(ctx); err != nil {
 		return nil, err
 	}
 	return w, nil
@@ -73,11 +74,19 @@ func emptyDirectory(dir string) (string, error) {
 	return absolute, nil
 }
 
-// isolate returns environ without the variables of Git and Terraform, and with emptyFile as the configuration of both.
+var (
+	// ignoredPrefixes start the variables that configure Git, Terraform or gitopsctr, or that describe a CI job and its forge.
+	ignoredPrefixes = []string{"GIT_", "TF_", "GITOPSCTR_", "GITHUB_", "GH_", "INPUT_", "ACTIONS_", "RUNNER_", "GITLAB_", "JENKINS_"}
+	// locations are exceptions, which only say where this machine keeps programs and temporary files.
+	locations = []string{"GIT_EXEC_PATH", "GITOPSCTR_CACHE_DIR", "GITOPSCTR_GITHUB_MIRROR", "RUNNER_TEMP"}
+)
+
+// isolate returns environ without the ignored variables, and with emptyFile as the configuration of Git and Terraform.
 func isolate(environ []string, emptyFile string) []string {
 	kept := slices.DeleteFunc(slices.Clone(environ), func(entry string) bool {
-		locatesGit := strings.HasPrefix(entry, "GIT_EXEC_PATH=")
-		return !locatesGit && (strings.HasPrefix(entry, "GIT_") || strings.HasPrefix(entry, "TF_"))
+		name, _, _ := strings.Cut(entry, "=")
+		ignored := slices.ContainsFunc(ignoredPrefixes, func(prefix string) bool { return strings.HasPrefix(name, prefix) })
+		return ignored && !slices.Contains(locations, name)
 	})
 	return append(kept, "GIT_CONFIG_GLOBAL="+emptyFile, "GIT_CONFIG_NOSYSTEM=1", "TF_CLI_CONFIG_FILE="+emptyFile, "CHECKPOINT_DISABLE=1")
 }
@@ -98,8 +107,8 @@ var cloneSettings = [][2]string{
 }
 
 // push creates the remote, and pushes the example's files to it as the first commit.
-func (w *Workspace) push(ctx context.Context, git string) error {
-	remote := filepath.Join(w.dir, "remote.git")
+func (w *Workspace) push(ctx context.Context) error {
+	remote := w.remote()
 	commands := [][]string{
 		{"init", "--bare", "--initial-branch=main", remote},
 		{"config", "--file", filepath.Join(remote, "config"), "core.hooksPath", "hooks"},
@@ -114,13 +123,31 @@ func (w *Workspace) push(ctx context.Context, git string) error {
 		[]string{"commit", "--message=Describe the environment dev"},
 		[]string{"push", "--set-upstream", "origin", "main"},
 	)
+	return w.gitAll(ctx, commands)
+}
+
+func (w *Workspace) remote() string { return filepath.Join(w.dir, "remote.git") }
+
+// gitAll runs Git commands in the clone, until one fails.
+func (w *Workspace) gitAll(ctx context.Context, commands [][]string) error {
 	for _, args := range commands {
-		c := exec.CommandContext(ctx, git, args...)
-		c.Dir = w.Repository
-		c.Env = w.Environ
-		if out, err := c.CombinedOutput(); err != nil {
-			return fmt.Errorf("git %s: %w: %s", args[0], err, strings.TrimSpace(string(out)))
+		if _, err := w.git(ctx, args...); err != nil {
+			return err
 		}
 	}
 	return nil
+}
+
+// git runs a Git command in the clone, and returns its output.
+func (w *Workspace) git(ctx context.Context, args ...string) (string, error) {
+	var stderr strings.Builder
+	c := exec.CommandContext(ctx, w.gitProgram, args...)
+	c.Dir = w.Repository
+	c.Env = w.Environ
+	c.Stderr = &stderr
+	out, err := c.Output()
+	if err != nil {
+		return "", fmt.Errorf("git %s: %w: %s", strings.Join(args, " "), err, strings.TrimSpace(stderr.String()))
+	}
+	return strings.TrimSpace(string(out)), nil
 }
