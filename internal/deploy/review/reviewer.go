@@ -37,8 +37,8 @@ type Reviewer struct {
 	promoted   map[string]*promoted.Record
 	// branchHead caches the head of the source branch.
 	branchHead string
-	// warnOfForge limits the warning about a missing forge to one for the run.
-	warnOfForge sync.Once
+	// runWarnings are those that a Verdict has had.
+	runWarnings []string
 }
 
 // A plannedUnit is a plan that Add has collected. deployed is the blob ID of the Unit's document that was deployed at that time.
@@ -123,7 +123,7 @@ type Verdict struct {
 	Sources []string
 	// Warning describes its unreviewed changes in mode Warn.
 	Warning string
-	// RunWarning replaces Warning if there is no forge to compare with. Only the first such Verdict has it.
+	// RunWarning replaces Warning if there is nothing to compare with. Only the first such Verdict has it.
 	RunWarning string
 	// Approval is the code that allowed it, if it needed one.
 	Approval string
@@ -137,8 +137,8 @@ type objection struct {
 	notes []string
 	// changes are the exact changes that an approval would allow.
 	changes []changeset.Change
-	// noForge is the error of a search for reviewed plans that had no forge to ask.
-	noForge error
+	// runWarning replaces the objection in mode Warn, if its cause is the same for many Units.
+	runWarning string
 }
 
 func (o objection) String() string {
@@ -150,7 +150,7 @@ func (o objection) String() string {
 func (r *Reviewer) Admit(ctx context.Context, s Subject, p driver.Proposal) (Verdict, error) {
 	var verdict Verdict
 	var objections []objection
-	var noForge error
+	var runWarning string
 	if s.tearsDown() {
 		p.Resources = effectsOf(p)
 	}
@@ -167,8 +167,8 @@ func (r *Reviewer) Admit(ctx context.Context, s Subject, p driver.Proposal) (Ver
 		switch sources, o := r.compare(ctx, r.initial(s), p, reviewedPlan.allChanges); {
 		case o == nil:
 			verdict.Sources = sources
-		case r.modeOf(s) == Warn && o.noForge != nil:
-			noForge = o.noForge
+		case r.modeOf(s) == Warn && o.runWarning != "":
+			runWarning = o.runWarning
 		case r.modeOf(s) == Warn:
 			verdict.Warning = "reviewed-plan: require would block this Unit: " + o.String()
 		default:
@@ -198,17 +198,18 @@ func (r *Reviewer) Admit(ctx context.Context, s Subject, p driver.Proposal) (Ver
 			return verdict, err
 		}
 	}
-	verdict.RunWarning = r.runWarning(noForge)
+	verdict.RunWarning = r.once(runWarning)
 	return verdict, nil
 }
 
-// runWarning returns the warning for the first plan that is admitted although there was no forge to ask, and otherwise "".
-func (r *Reviewer) runWarning(noForge error) (warning string) {
-	if noForge != nil {
-		r.warnOfForge.Do(func() {
-			warning = "changes are applied without a review (reviewedPlan: warn), because " + noForge.Error()
-		})
+// once returns a warning the first time that it is given, and otherwise "".
+func (r *Reviewer) once(warning string) string {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if slices.Contains(r.runWarnings, warning) {
+		return ""
 	}
+	r.runWarnings = append(r.runWarnings, warning)
 	return warning
 }
 
@@ -247,7 +248,7 @@ func (r *Reviewer) compare(ctx context.Context, s Subject, p driver.Proposal,
 		var reviewed []changeset.Change
 		for plan, problem := range r.reviewedPlans(ctx, s) {
 			if errors.Is(problem, ErrNoForge) && len(sources) == 0 {
-				o.noForge = errors.Unwrap(problem)
+				o.runWarning = "changes are applied without a review (reviewedPlan: warn), because " + errors.Unwrap(problem).Error()
 			}
 			if problem != nil {
 				notes = append(notes, problem.Error())
@@ -274,7 +275,12 @@ func (r *Reviewer) compare(ctx context.Context, s Subject, p driver.Proposal,
 		o.notes = append(o.notes, "No plan reviewed since the Unit's last deployment shows changes to it.")
 	}
 	const maxNotes = 5
-	o.notes = append(o.notes, notes[:min(len(notes), maxNotes)]...)
+	notes = notes[:min(len(notes), maxNotes)]
+	o.notes = append(o.notes, notes...)
+	onlyNew := s.Receipt == nil && len(sources) == 0 && p.Incomparable == "" && r.destructive(p) == nil
+	if onlyNew && o.runWarning == "" {
+		o.runWarning = strings.Join(append([]string{"new Units are deployed without a review (reviewedPlan: warn)"}, notes...), "; ")
+	}
 	return nil, o
 }
 
