@@ -19,7 +19,8 @@ cd "$(dirname "$0")/.."
 [ "$(uname)" != Darwin ] || export TMPDIR=/private/tmp
 
 # The race detector needs cgo. With cgo, Kustomize's support for Go plugins, which is never enabled, makes every link slow.
-race=(-race -tags kustomize_disable_go_plugin_support)
+# It also compiles everything again, which is faster without the data for debuggers.
+race=(-race -gcflags=all=-dwarf=false -tags kustomize_disable_go_plugin_support)
 
 # Tests that need another tool are skipped, also in CI, unless the caller has installed all tools with tools_for_test.
 test_with_tofu() {
@@ -34,7 +35,7 @@ cover() {
     packages=$(printf './internal/%s/...,' "${layers[@]}")
     tools_for_test
     # shellcheck disable=SC2046 # one word for each package
-    GITOPSCTR_TESTS=long test_with_tofu -tags light -coverpkg "${packages%,}" -coverprofile "$profile" "$@" $(light_packages) |
+    GITOPSCTR_TESTS=long test_with_tofu -tags light -coverpkg "${packages%,}" -coverprofile "$profile" "$@" $(light_packages) $(light_suites | grep /internal/) |
         sed 's/[[:space:]]coverage: .*//'
     echo "To see the lines: go tool cover -html $profile"
     # Each test binary lists each block: FILE:RANGE STATEMENTS COUNT

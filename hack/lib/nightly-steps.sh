@@ -18,7 +18,7 @@ step_faults() {
 }
 
 # The property tests, with all their fixed seeds.
-step_model() { GITOPSCTR_TESTS=full bash hack/test.sh --all -tags light ./internal/engine/... ./test/model ./test/questions ./test/stages; }
+step_model() { GITOPSCTR_TESTS=full bash hack/test.sh --all -tags light ./internal/engine/... ./test/{checkouts,model,questions,stages}; }
 
 # In batches, because the test's memory grows with the number of sequences.
 step_model-seeds() {
@@ -89,7 +89,7 @@ step_helm-releases() { bash hack/suites/helm-releases.sh; }
 step_race-all() { bash hack/with-docker.sh bash hack/with-cluster.sh bash hack/test.sh --race; }
 step_archive() { bash hack/release/check.sh linux/amd64; }
 
-# Fails for a release that the schema cache does not know, after comparing its plans. .ci/run --full therefore leaves it out too.
+# Its result depends on the releases of the day, so .ci/run --full leaves it out too.
 step_newest-schema-cache() {
     need_providers
     need_newest terraform
