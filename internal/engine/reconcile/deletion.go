@@ -13,7 +13,7 @@ import (
 
 // reconcileDeletion tears down a Unit that is marked for deletion, and reports whether it was destroyed
 // (docs/spec/reconcile.md, section 3.1 step 6). head is the newest desired commit.
-func (svc *Service) reconcileDeletion(ctx context.Context, view *environment.View, r Request,
+func (svc *Service) reconcileDeletion(ctx context.Context, view *environment.View, r command,
 	head string) (report.UnitResult, bool, error) {
 	u := view.State.Unit(r.Unit)
 	blockers := teardown.Blockers(view.State, r.Unit)

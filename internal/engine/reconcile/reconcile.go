@@ -45,18 +45,21 @@ type Request struct {
 	Replace []string
 	// Dry only returns the Effects.
 	Dry bool
+}
 
+// A command is a Request in progress.
+type command struct {
+	Request
 	// confirmation outlasts a restart, so that a refusal knows whether the command has done anything.
 	confirmation *operation.Confirmation
 }
 
 // Reconcile runs one Unit's driver unless its Receipt is current (docs/spec/reconcile.md, section 3).
 func (svc *Service) Reconcile(ctx context.Context, r Request) (operation.Outcome, error) {
-	r.confirmation = svc.Confirm.Begin("reconcile", r.Environment)
-	return svc.reconcile(ctx, r)
+	return svc.reconcile(ctx, command{r, svc.Confirm.Begin("reconcile", r.Environment)})
 }
 
-func (svc *Service) reconcile(ctx context.Context, r Request) (operation.Outcome, error) {
+func (svc *Service) reconcile(ctx context.Context, r command) (operation.Outcome, error) {
 	start := svc.Report.Now()
 	if r.Rebuild || len(r.Replace) > 0 {
 		r.Reapply = true
@@ -79,7 +82,7 @@ func (svc *Service) reconcile(ctx context.Context, r Request) (operation.Outcome
 		return operation.Outcome{}, err
 	}
 	if r.Dry {
-		effects, err := svc.effectsOf(view, r)
+		effects, err := svc.effectsOf(view, r.Request)
 		return operation.Outcome{Effects: effects}, err
 	}
 	svc.Report.Refs(view)
@@ -161,11 +164,11 @@ func (svc *Service) advanceStacks(ctx context.Context, view *environment.View, r
 
 // reconcileUnit plans, applies or tears down the requested Unit, or reports why its driver does not run. The boolean
 // result is set if it changed something. head is the newest desired commit.
-func (svc *Service) reconcileUnit(ctx context.Context, view *environment.View, r Request,
+func (svc *Service) reconcileUnit(ctx context.Context, view *environment.View, r command,
 	head string) (report.UnitResult, bool, error) {
 	none := report.UnitResult{}
 	if view.State.Blocks[r.Unit] == "" {
-		if result, released, finalized, err := svc.reconcileFinalized(ctx, view, r); finalized {
+		if result, released, finalized, err := svc.reconcileFinalized(ctx, view, r.Request); finalized {
 			return result, released, err
 		}
 	}
@@ -210,7 +213,7 @@ func (svc *Service) reconcileUnit(ctx context.Context, view *environment.View, r
 		return none, false, fmt.Errorf("Unit %s is of kind %s, which has nothing to rebuild; omit --rebuild", r.Unit, u.Kind)
 	}
 	switch {
-	case skipsDriver(r, u, kind, status):
+	case skipsDriver(r.Request, u, kind, status):
 		svc.Report.Emit(report.UnitState{Unit: r.Unit, State: report.State(status.Condition), Reason: status.Reason})
 		return result, false, nil
 	case status.Condition == observed.Invalid && !r.Reapply && !r.Plan:
@@ -224,7 +227,7 @@ func (svc *Service) reconcileUnit(ctx context.Context, view *environment.View, r
 	if len(kind.Artifacts) == 0 && r.Reapply {
 		r.AcceptNewResult = true // a reapply may change outputs, and consumers must get the live ones
 	}
-	if result, err = svc.runDriver(ctx, view, r, runReason(status, r), preview); err != nil {
+	if result, err = svc.runDriver(ctx, view, r, runReason(status, r.Request), preview); err != nil {
 		return none, false, err
 	}
 	return result, result.Outcome == report.Applied, failure(result)
@@ -248,7 +251,7 @@ func skipsDriver(r Request, u *observed.Unit, kind resource.UnitKind, status obs
 }
 
 // runDriver plans the Unit, or applies it after confirmation. preview may be nil.
-func (svc *Service) runDriver(ctx context.Context, view *environment.View, r Request, reason string,
+func (svc *Service) runDriver(ctx context.Context, view *environment.View, r command, reason string,
 	preview *runner.Preview) (report.UnitResult, error) {
 	action := report.Apply
 	if r.Plan {
