@@ -20,5 +20,5 @@ complete_packages() {
 # light_suites: prints the tables of guards and the suites that need no server and that README's command leaves out.
 light_suites() {
     go list -e -find ./internal/... | grep -E "$guard_packages"
-    go list -e -find ./test/... | grep -Ev '/(bench|faults|frontend|kube|model|scripts|shop)$'
+    go list -e -find ./test/... | grep -Ev '/(bench|faults|frontend|interop|kube|model|scripts|shop)$'
 }

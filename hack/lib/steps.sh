@@ -29,7 +29,7 @@ step_drivers() {
     mapfile -t packages < <(complete_packages)
     use_memory_for_temporary_files
     GITOPSCTR_TEST_COMPLETE_ONLY=true bash hack/with-docker.sh bash hack/with-cluster.sh \
-        bash hack/test.sh --all "${packages[@]}" ./test/{faults,releases,scripts}
+        bash hack/test.sh --all "${packages[@]}" ./test/{faults,interop,releases,scripts}
 }
 
 step_kube() { bash hack/suites/kube.sh; }
