@@ -43,5 +43,5 @@ step_race() {
     GITOPSCTR_TESTS='' bash hack/test.sh --race \
         ./internal/base/{outfile,parallel,pause} ./internal/cmd/action ./internal/deploy/runner/... ./internal/driver \
         ./internal/driver/terraform/schemacache ./internal/engine ./internal/forge ./internal/git/transport \
-        ./internal/project/{authored,source} ./internal/report ./internal/state/observed ./test/model
+        ./internal/project/{authored,source} ./internal/report ./internal/state/observed
 }

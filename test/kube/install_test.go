@@ -5,9 +5,12 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 )
 
 func TestChartsThatHelmInstalls(t *testing.T) {
+	hosttest.Full(t)
 	r := newRepository(t)
 	native := connect(t)
 	template := bare("Secret", "name: empty") +

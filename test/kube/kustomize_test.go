@@ -16,7 +16,7 @@ import (
 // TestKustomizeMatchesTheCommand builds every kustomization below testdata, or below the directory that
 // GITOPSCTR_TEST_KUSTOMIZATIONS names, and compares the bytes. That directory must have no remote bases.
 func TestKustomizeMatchesTheCommand(t *testing.T) {
-	hosttest.Long(t)
+	hosttest.Full(t)
 	hosttest.Tool(t, "kustomize")
 	root := os.Getenv("GITOPSCTR_TEST_KUSTOMIZATIONS")
 	root, err := filepath.Abs(cmp.Or(root, "testdata"))

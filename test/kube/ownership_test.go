@@ -11,6 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 )
@@ -21,7 +22,7 @@ var failing = waitFor("nosuchtype/x", "Ready", 1)
 // TestRandomMoves moves, changes and drops objects among three Units, some of which fail.
 func TestRandomMoves(t *testing.T) {
 	t.Parallel()
-	for seed := range uint64(3) {
+	for seed := range hosttest.Sized[uint64](t, 1, 1, 3) {
 		t.Run(fmt.Sprint("seed ", seed), func(t *testing.T) {
 			r, random := newRepository(t), rand.New(rand.NewPCG(seed, 28))
 			units := []string{"a", "b", "c"}

@@ -32,6 +32,15 @@ func testOf(ts *testscript.TestScript) hosttest.Test {
 	return t
 }
 
+// cmdFull marks a long script that tests no guard.
+func cmdFull(ts *testscript.TestScript, neg bool, args []string) {
+	if neg || len(args) != 0 {
+		ts.Fatalf("usage: full")
+	}
+	hosttest.Full(testOf(ts))
+	ts.Setenv(shortcutVariable, "1")
+}
+
 // cmdLong marks a script as long. The other scripts use each operation once, and Git serves all their requests.
 func cmdLong(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) != 0 {
@@ -70,7 +79,8 @@ func cmdNeeds(ts *testscript.TestScript, neg bool, args []string) {
 }
 
 var (
-	needsCompleteBuild = regexp.MustCompile(`(?m)^\s*needs .*complete-build`)
+	// The step that has the light build stays at the level long, so the complete build also runs the scripts of the level full.
+	needsCompleteBuild = regexp.MustCompile(`(?m)^\s*(needs .*complete-build|full$)`)
 	skipCommand        = regexp.MustCompile(`(?m)^\s*(\[\S+\] )*skip\b.*`)
 )
 

@@ -107,6 +107,7 @@ func scriptParams(t *testing.T) testscript.Params {
 		},
 		Cmds: map[string]func(ts *testscript.TestScript, neg bool, args []string){
 			"long":         cmdLong,
+			"full":         cmdFull,
 			"needs":        cmdNeeds,
 			"await-group":  cmdAwaitGroup,
 			"project":      cmdProject,
