@@ -33,7 +33,10 @@ func (e *Engine) explainRefusal(ctx context.Context, target environment.Target, 
 // isPending reports whether a Unit has published work that no driver has done.
 func isPending(state *observed.State, name string) bool {
 	status, err := state.Status(name)
-	return err == nil && state.Unit(name) != nil && (status.Condition == observed.Ready || status.Condition == observed.Wait)
+	if err != nil || state.Unit(name) == nil {
+		return false
+	}
+	return status.Condition == observed.Ready || status.Condition == observed.Wait
 }
 
 // withdrawals returns the steps that keep the next run from deploying the published changes of some Units.

@@ -277,8 +277,9 @@ func (r *Reviewer) compare(ctx context.Context, s Subject, p driver.Proposal,
 	const maxNotes = 5
 	notes = notes[:min(len(notes), maxNotes)]
 	o.notes = append(o.notes, notes...)
-	onlyNew := s.Receipt == nil && len(sources) == 0 && p.Incomparable == "" && r.destructive(p) == nil
-	if onlyNew && o.runWarning == "" {
+	newAndUnreviewed := s.Receipt == nil && len(sources) == 0
+	destroysNothing := p.Incomparable == "" && r.destructive(p) == nil
+	if newAndUnreviewed && destroysNothing && o.runWarning == "" {
 		o.runWarning = strings.Join(append([]string{"new Units are deployed without a review (reviewedPlan: warn)"}, notes...), "; ")
 	}
 	return nil, o
