@@ -36,6 +36,10 @@ type UnitResult struct {
 	Restamped bool
 	// Deferred reports that the driver succeeded but postponed part of its work, so the Unit stays ready.
 	Deferred bool
+	// TornDown reports that a teardown has succeeded. The Unit can still fail, if its deletion cannot be recorded.
+	TornDown bool
+	// DeletedFirst reports that the run has torn down a Unit that is desired again. The other fields describe its successor.
+	DeletedFirst bool
 	// Reason explains in one line why it ran, waits or failed.
 	Reason   string
 	Action   Action // "" when no driver ran

@@ -123,6 +123,9 @@ func (u UnitResult) Shown() Outcome {
 	return u.Outcome
 }
 
+// WasDeleted reports whether the run has deleted the Unit, even if it has then created it again.
+func (u UnitResult) WasDeleted() bool { return u.Outcome == Destroyed || u.DeletedFirst }
+
 // Tally counts the Units by outcome, "2 applied, 1 waiting, 14 unchanged"; "no units" when there are none.
 func Tally(run Run) string {
 	var parts []string

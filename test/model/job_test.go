@@ -64,6 +64,8 @@ type job struct {
 
 	// notes has the texts of the logged notes as its keys.
 	notes sync.Map
+	// finalized has the Units whose deletion the job has finished as its keys.
+	finalized sync.Map
 }
 
 var errKilled = errors.New("the job was killed")
@@ -178,6 +180,11 @@ type tracer struct {
 func (t tracer) Event(e report.Event) {
 	if note, ok := e.(report.Note); ok {
 		t.job.notes.Store(note.Text, true)
+	}
+	if ref, ok := e.(report.RefUpdated); ok {
+		if unit, found := strings.CutPrefix(ref.Message, "Finalize deletion of Unit "); found {
+			t.job.finalized.Store(unit, true)
+		}
 	}
 	if note, ok := e.(report.Note); ok && *trace {
 		t.world.t.Logf("      job %s: %s %s", t.job.name, note.Word, note.Text)

@@ -40,6 +40,12 @@ func (w *world) checkPage(j *job) {
 			w.t.Errorf("false report of job %s: it has not changed %s:\n%s", j.name, unit, j.page.Text)
 		}
 	}
+	for unit := range j.page.Says {
+		_, deleted := j.finalized.Load(unit)
+		if deleted && !strings.Contains(j.page.Text, "`"+unit+"` was deleted") {
+			w.t.Errorf("false report of job %s: it has deleted %s:\n%s", j.name, unit, j.page.Text)
+		}
+	}
 }
 
 func (j *job) hasChanged(unit string) bool {
@@ -100,10 +106,18 @@ func (m *monitor) wantLive(command, revision string, units ...string) {
 		delete(want, identity(name))
 	}
 	for _, unit := range units {
+		if deleted := want[identity(unit)] == ""; deleted && m.hasSuccessor(unit) {
+			continue
+		}
 		for _, value := range m.cloud.values()[m.env+"/"+identity(unit)] {
 			if !strings.HasPrefix(value+"(", want[identity(unit)]+"(") { // both are "" for a deleted Unit
 				m.t.Fatalf("false report of %s: %s/%s has %q at %.12s, but %q is live", command, m.env, unit, want[identity(unit)], revision, value)
 			}
 		}
 	}
+}
+
+// hasSuccessor reports whether a Unit exists under its other name. The cloud has the same objects for both names.
+func (m *monitor) hasSuccessor(unit string) bool {
+	return slices.ContainsFunc(m.state(m.env).Names(), func(name string) bool { return name != unit && identity(name) == identity(unit) })
 }

@@ -36,6 +36,7 @@ var episodes = []episode{
 	{name: "pull request", play: (*team).pullRequest},
 	{name: "branch behind", play: (*team).branchBehind},
 	{name: "schedule", play: (*team).scheduledRun},
+	{name: "late restore", play: (*team).restoreTooLate},
 }
 
 // seedsPerDeck is the number of consecutive seeds that together play each episode once.
@@ -185,18 +186,35 @@ func (m *team) reapply(fails bool) {
 	m.want("^### ✅ No drift")
 }
 
+const cacheDocument = "deployment/environments/test/units/cache.yaml"
+
 // deleteCache removes the document of cache, deletes the Unit with an operation, and creates it again.
 func (m *team) deleteCache(fails bool, operation string, fields ...string) {
-	const document = "deployment/environments/test/units/cache.yaml"
-	m.git("rm", document)
+	m.git("rm", cacheDocument)
 	m.release("api")
 	m.want("To delete `cache`, .* `delete-removed`")
 	m.breakIf(fails, "test", "cache")
 	m.operate(operation, "test", fields...)
 	m.retryIf(fails)
 	m.want("^### ✅ Deletion in `test` succeeded: 1 Unit was deleted")
-	m.git("checkout", "HEAD^", "--", document)
+	m.git("checkout", "HEAD^", "--", cacheDocument)
 	m.release("cache")
+}
+
+// restoreTooLate restores the document of a Unit whose teardown has failed. The next job finishes the teardown and creates the Unit again.
+func (m *team) restoreTooLate(bool) {
+	m.git("rm", cacheDocument)
+	m.release("api")
+	m.breakIf(true, "test", "cache")
+	m.operate("delete-removed", "test")
+	m.heal()
+	m.git("checkout", "HEAD^", "--", cacheDocument)
+	m.commit("cache", m.newVersion())
+	m.operate("converge", "test")
+	m.want("^### ✅ Deployment to `test` succeeded: 1 Unit was deleted and recreated")
+	if !strings.Contains(m.log, "first destroyed cache") {
+		m.falsehood(m.page, "no annotation names the teardown:\n%s", m.log)
+	}
 }
 
 // recoverLease resets the branches to the middle of a run, as if that had been killed. The recovery fails while the run seems to go on.

@@ -62,6 +62,7 @@ func (w *Session) tearDown(ctx context.Context, t Task) report.UnitResult {
 		}
 	}
 	t.driverEnded()
+	result.TornDown = true
 	finishCtx, cancel := pause.WithGracePeriod(ctx)
 	defer cancel()
 	if err := e.finishTeardown(finishCtx, t, e.withApproval(details, result.Approval)); err != nil {

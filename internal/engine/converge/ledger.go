@@ -144,6 +144,16 @@ func withEarlierChanges(first, second report.UnitResult) report.UnitResult {
 	return both
 }
 
+// deletedFirst reports whether this run has torn down a Unit that still exists. Either a document has created the Unit again, or another
+// run has cancelled the deletion too late.
+func (l *ledger) deletedFirst(name string) bool {
+	_, deleted := l.destroyed[name]
+	for r := l.records[name]; r != nil; r = r.previous {
+		deleted = deleted || r.result.TornDown
+	}
+	return deleted && !marked(l.view().State.Unit(name))
+}
+
 func (l *ledger) noDriverRan(name string) {
 	if i := slices.Index(l.driversRan, name); i >= 0 {
 		l.driversRan = slices.Delete(l.driversRan, i, i+1)

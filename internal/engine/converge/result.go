@@ -47,6 +47,7 @@ func (res result) fill(ctx context.Context, run *report.Run, failed bool) error 
 	for i := range units {
 		r := &units[i]
 		res.explain(r, idleUnit{stoppedProducer: failedProducer[r.Unit], leasedProducer: lockedProducer[r.Unit], waitingProducer: waitingProducer[r.Unit]})
+		r.DeletedFirst = res.ledger.deletedFirst(r.Unit)
 	}
 	res.cycles(units).Fail(units, res.source.candidate)
 	res.failStuckRollbacks(units)

@@ -84,11 +84,14 @@ func overview(run report.Run) []remark {
 		return []remark{{level: report.Notice, prefix: "Plan for ", message: headline}}
 	}
 	var parts []string
-	for _, outcome := range []report.Outcome{report.Applied, report.Destroyed} {
-		if names := report.Named(run, outcome); len(names) > 0 {
-			parts = append(parts, string(outcome)+" "+wording.List(names))
+	add := func(verb string, names []string) {
+		if len(names) > 0 {
+			parts = append(parts, verb+" "+wording.List(names))
 		}
 	}
+	add("first destroyed", report.Matching(run, func(u report.UnitResult) bool { return u.DeletedFirst }))
+	add("applied", report.Named(run, report.Applied))
+	add("destroyed", report.Named(run, report.Destroyed))
 	r := remark{level: report.Notice, one: "changed"}
 	if len(parts) == 0 {
 		r.one = "waits"

@@ -63,3 +63,26 @@ func TestMergeBehindAGateOnlyProposes(t *testing.T) {
 		t.Errorf("want the advice to propose, got:\n%s", got)
 	}
 }
+
+func TestDeletionShowsWhateverFollowsIt(t *testing.T) {
+	t.Parallel()
+	const recreated, missing = "> `db` was deleted and recreated.\n", "> `db` was deleted, and is not recreated yet.\n"
+	script := driver.Changes{Update: 1, Resources: []driver.ResourceChange{{Action: "update", Address: driver.ScriptAddress}}}
+	for name, c := range map[string]struct {
+		successor report.UnitResult
+		want      string
+	}{
+		"a script":               {report.UnitResult{Outcome: report.Applied, State: report.Clean, Changes: script}, recreated},
+		"no changes":             {report.UnitResult{Outcome: report.Applied, State: report.Clean}, recreated},
+		"another run applies it": {report.UnitResult{Outcome: report.Unchanged, State: report.Clean}, recreated},
+		"it needs no driver":     {report.UnitResult{Outcome: report.Unchanged, State: report.Materialized}, recreated},
+		"it awaits a review":     {report.UnitResult{Outcome: report.Waiting, State: report.Wait}, missing},
+		"its producer fails":     {report.UnitResult{Outcome: report.Skipped, State: report.Ready}, missing},
+	} {
+		c.successor.Unit, c.successor.DeletedFirst = "db", true
+		page, err := reporttest.ReadPage(Comment(report.Run{Operation: "converge", Units: []report.UnitResult{c.successor}}, Options{}))
+		if err != nil || !strings.Contains(page.Text, c.want) || len(page.Units(reporttest.Untouched)) > 0 {
+			t.Errorf("%s: want %q, got %v:\n%s", name, c.want, err, page.Text)
+		}
+	}
+}

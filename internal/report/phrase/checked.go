@@ -30,7 +30,7 @@ func NewCheckedDeployment(deployment, check report.Run, repair bool) CheckedDepl
 		if known && !outranks(u, group) {
 			continue
 		}
-		if group == Applied {
+		if group == Applied || group == Recreated {
 			u.Reason = strings.TrimSuffix("it was applied before this check; "+u.Reason, "; ")
 		}
 		checked[u.Unit] = true

@@ -80,7 +80,7 @@ func plannedChanges(u report.UnitResult) string {
 // results has the words of Result for the groups that need no more.
 var results = map[Group]string{
 	Blocked: "blocked", NeedsRecovery: "needs recovery", Waits: "waits", Deleted: "deleted", Removed: "stays deployed",
-	NotDeployed: "not deployed yet", Unlocked: "unlocked",
+	NotDeployed: "not deployed yet", Unlocked: "unlocked", Recreated: "deleted and recreated",
 }
 
 // Result says what a deployment did with a Unit of a group.
@@ -129,7 +129,7 @@ func (s Style) Losses(u report.UnitResult, addresses int) string {
 	if deletion := s.deletion(u); deletion != "" {
 		add(deletion)
 	}
-	if IsScript(u) {
+	if IsScript(u) && !u.DeletedFirst { // the script of a successor is its apply command
 		add(verb(action{infinitive: "run", present: "runs", past: "ran"}) + " its destroy command")
 		return strings.Join(sentences, " ")
 	}
@@ -166,10 +166,14 @@ func lossVerb(u report.UnitResult) func(action) string {
 
 // deletion returns the predicate for a Unit that is deleted, or "".
 func (s Style) deletion(u report.UnitResult) string {
-	if u.Outcome == report.Destroyed {
+	switch {
+	case u.Outcome == report.Destroyed:
 		return "was deleted"
-	}
-	if !u.Teardown() {
+	case isRecreated(u):
+		return "was deleted and recreated"
+	case u.DeletedFirst:
+		return "was deleted, and is not recreated yet"
+	case !u.Teardown():
 		return ""
 	}
 	text := "is deleted"

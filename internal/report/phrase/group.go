@@ -34,6 +34,7 @@ const (
 	// Only deployments have these.
 	Applied
 	AppliedEarlier // it does not run, but another run may have changed it since the merge
+	Recreated
 	NotDeployed
 	NeedsRecovery
 	Unlocked
@@ -81,6 +82,8 @@ func (g Grouping) Of(u report.UnitResult) Group {
 		return Skipped
 	case u.Teardown(), u.Outcome == report.Destroyed:
 		return Deleted
+	case isRecreated(u):
+		return Recreated
 	case u.Outcome == report.Unchanged:
 		return g.restingGroup(u)
 	case IsIdle(u):

@@ -187,6 +187,7 @@ func accomplished(run report.Run) (c clauses) {
 	n := grouping.census(run.Units)
 	c.count(n[Applied], "Unit was applied", "Units were applied")
 	c.count(n[Deleted], "Unit was deleted", "Units were deleted")
+	c.count(n[Recreated], "Unit was deleted and recreated", "Units were deleted and recreated")
 	c.count(n[Unlocked], "Unit was unlocked", "Units were unlocked")
 	if len(c) == 0 {
 		c.count(n[Idle], "Unit ran without changes", "Units ran without changes")

@@ -21,7 +21,13 @@ func HidesEffects(u report.UnitResult) bool {
 
 // IsDestructive reports whether the Unit is deleted, or a resource of it is destroyed, replaced or forgotten.
 func IsDestructive(u report.UnitResult) bool {
-	return u.Losses()+u.Changes.Forget > 0 || u.Teardown() || u.Outcome == report.Destroyed
+	return u.Losses()+u.Changes.Forget > 0 || u.Teardown() || u.WasDeleted()
+}
+
+// isRecreated reports whether the run has deleted the Unit, and its successor is deployed.
+func isRecreated(u report.UnitResult) bool {
+	deployed := u.Outcome == report.Applied || u.State == report.Clean || u.State == report.Materialized
+	return u.DeletedFirst && deployed
 }
 
 // IsUncertain reports whether the Unit was planned with a substitute for a value, so that its real changes may differ.

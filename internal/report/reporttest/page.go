@@ -94,7 +94,8 @@ func (p Page) readFailures(text string) {
 // Patterns for Page.Units.
 const (
 	// Applied matches the Units that the job has changed successfully.
-	Applied = `ran|(applied;|created|updated|replaced|destroyed|changed) .*`
+	Applied     = appliedOnly + `|deleted and recreated`
+	appliedOnly = `ran|(applied;|created|updated|replaced|destroyed|changed) .*`
 	// Untouched matches the Units that the job has not changed, and that have no work left.
 	Untouched = `is unchanged|ran without changes|was deployed by an earlier run`
 	// Unfinished matches the Units that a later job must deploy.
@@ -103,24 +104,25 @@ const (
 
 // counted maps the clauses of a headline to the statements that they count.
 var counted = map[string]string{
-	`was applied`:          Applied,
-	`was unlocked`:         `unlocked`,
-	`was deleted`:          `deleted`,
-	`ran without changes`:  `ran without changes`,
-	`runs without changes`: `runs without changes`,
-	`needs? recovery`:      `needs recovery`,
-	`waits?`:               `waits?`,
-	`is not deployed yet`:  `not deployed yet|skipped`,
-	`stays? deployed`:      `stays? deployed`,
-	`differs? from Git`:    `differs from Git`,
-	`matches Git`:          `matches Git`,
-	`was not checked`:      `was not checked`,
-	`will run`:             `run the script|run; effects not shown`,
-	`is not planned`:       `run; not planned`,
-	`is deleted`:           `be deleted.*`,
-	`may change`:           `perhaps .*`,
-	`changes?`:             `(create|update|replace|destroy|change|import|move|stop managing)\b.*`,
-	`up to change`:         `(perhaps|create|update|replace|destroy|change|import|move|stop managing)\b.*`,
+	`was applied`:               appliedOnly,
+	`was unlocked`:              `unlocked`,
+	`was deleted`:               `deleted`,
+	`was deleted and recreated`: `deleted and recreated`,
+	`ran without changes`:       `ran without changes`,
+	`runs without changes`:      `runs without changes`,
+	`needs? recovery`:           `needs recovery`,
+	`waits?`:                    `waits?`,
+	`is not deployed yet`:       `not deployed yet|skipped`,
+	`stays? deployed`:           `stays? deployed`,
+	`differs? from Git`:         `differs from Git`,
+	`matches Git`:               `matches Git`,
+	`was not checked`:           `was not checked`,
+	`will run`:                  `run the script|run; effects not shown`,
+	`is not planned`:            `run; not planned`,
+	`is deleted`:                `be deleted.*`,
+	`may change`:                `perhaps .*`,
+	`changes?`:                  `(create|update|replace|destroy|change|import|move|stop managing)\b.*`,
+	`up to change`:              `(perhaps|create|update|replace|destroy|change|import|move|stop managing)\b.*`,
 }
 
 func (p Page) checkCounts() (faults []error) {

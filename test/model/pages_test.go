@@ -1,0 +1,41 @@
+package model
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/gitopsctr/gitopsctr/internal/engine/deletion"
+)
+
+// A marked Unit whose document is back is torn down and created again by one run.
+func TestPageOfARecreatedUnit(t *testing.T) {
+	t.Parallel()
+	markCron := func(w *world) { w.must(remove(deletion.Request{Name: "cron"})) }
+	markWeb := func(w *world) {
+		w.extra[templateFile] = template("db: " + unit("", "{fromParameter: {name: version}}", ""))
+		w.release("shop", "v1")
+		w.start(w.deploy(), fault{event: fail, at: "plan shop/web"})
+		clear(w.extra)
+		w.release("shop", "v1")
+	}
+	for name, test := range map[string]struct {
+		mark  func(*world)
+		fault fault
+		want  string
+	}{
+		"a direct Unit":     {markCron, fault{}, "succeeded: 1 Unit was deleted and recreated"},
+		"a Unit of a Stack": {markWeb, fault{}, "`shop/web` was deleted and recreated."},
+		"a failed creation": {markCron, fault{fail, "plan cron", 1}, "`cron` was deleted, and is not recreated yet."},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			w, _ := deployed(t, settings{}, "cron", "shop")
+			test.mark(w)
+			j := w.start(w.deploy(), test.fault)
+			w.checkSuccess(j)
+			if !strings.Contains(j.page.Text, test.want) {
+				t.Errorf("want %q in:\n%s", test.want, j.page.Text)
+			}
+		})
+	}
+}
