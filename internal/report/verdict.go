@@ -54,7 +54,7 @@ func Standing(results []UnitResult) Standings {
 		case r.Outcome == Destroyed && r.State == "": // the Unit no longer exists
 		case r.Outcome == Failed:
 			n.Failed = append(n.Failed, r.Unit)
-		case r.Outcome == Waiting || r.State == Wait: // includes a clean Unit whose new document is not yet published
+		case r.Waits() || r.State == Wait: // includes a clean Unit whose new document is not yet published
 			n.Waits = append(n.Waits, r.Unit)
 		case r.State == Clean || r.State == Materialized:
 			n.Settled++
@@ -125,6 +125,12 @@ func (u UnitResult) Shown() Outcome {
 
 // WasDeleted reports whether the run has deleted the Unit, even if it has then created it again.
 func (u UnitResult) WasDeleted() bool { return u.Outcome == Destroyed || u.DeletedFirst }
+
+// Waits reports whether the Unit has waited, or needs another run although it was applied.
+func (u UnitResult) Waits() bool {
+	hasWorkLeft := u.State == Wait || u.State == Ready
+	return u.Outcome == Waiting || (u.Outcome == Applied && hasWorkLeft)
+}
 
 // Tally counts the Units by outcome, "2 applied, 1 waiting, 14 unchanged"; "no units" when there are none.
 func Tally(run Run) string {

@@ -58,6 +58,7 @@ func TestRegressionSeeds(t *testing.T) {
 	hosttest.Long(t)
 	t.Parallel()
 	runSequence(t, 15, 10, false)
+	runSequence(t, 311, 10, false)
 	runSequence(t, 347, 10, false)
 	runSequence(t, 1618, 4, false)
 }

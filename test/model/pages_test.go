@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/gitopsctr/gitopsctr/internal/engine/deletion"
+	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
 // A marked Unit whose document is back is torn down and created again by one run.
@@ -35,6 +36,33 @@ func TestPageOfARecreatedUnit(t *testing.T) {
 			w.checkSuccess(j)
 			if !strings.Contains(j.page.Text, test.want) {
 				t.Errorf("want %q in:\n%s", test.want, j.page.Text)
+			}
+		})
+	}
+}
+
+// The job pauses after its Receipt, when it publishes the next document of the Unit's consumer.
+func TestResultOfAnOvertakenReconcile(t *testing.T) {
+	t.Parallel()
+	for name, test := range map[string]struct {
+		version string
+		fault   fault
+		want    report.Result
+	}{
+		"by a complete release": {"v2", fault{}, report.RunClean},
+		"by a partial release":  {"v2", fault{event: fail, at: "second shop/db"}, report.RunWaiting},
+		"by a partial teardown": {"", fault{event: fail, at: "second shop/db"}, report.RunWaiting},
+		"by a whole teardown":   {"", fault{}, report.RunClean},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			w, _ := deployed(t, settings{leases: true}, "cron", "shop")
+			j := w.start(replace("shop/db", "id"), fault{pause, "push", 4})
+			w.release("shop", test.version)
+			w.start(w.deploy(), test.fault)
+			w.checkSuccess(j.finish())
+			if got := j.outcome.Run.Result; got != test.want {
+				t.Errorf("want %s, got %s:\n%s", test.want, got, j.page.Text)
 			}
 		})
 	}

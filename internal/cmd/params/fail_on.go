@@ -65,7 +65,7 @@ func (f FailOn) problems(done operation.Outcome, subject, option string) []repor
 	}
 	stuck := report.Matching(run, func(u report.UnitResult) bool { return u.Stuck && u.Outcome == report.Waiting })
 	onlyWaited := run.Result == report.RunWaiting && len(run.DriversRan) == 0 && done.Publication.CandidateRef == ""
-	switch waiting := report.Named(run, report.Waiting); {
+	switch waiting := report.Matching(run, report.UnitResult.Waits); {
 	case f.Waiting && run.Result == report.RunWaiting:
 		add("units that wait fail %s: %s", subject, strings.Join(waiting, ", "))
 	case f.Stuck && len(stuck) > 0:

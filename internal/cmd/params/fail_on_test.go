@@ -22,3 +22,15 @@ func TestFailOnDestroyIgnoresSupersededFiles(t *testing.T) {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
 }
+
+func TestFailOnWaitingNamesAppliedUnitsWithWorkLeft(t *testing.T) {
+	t.Parallel()
+	run := report.Run{Operation: "reconcile", Result: report.RunWaiting, Units: []report.UnitResult{
+		{Unit: "db", Outcome: report.Applied, State: report.Ready},
+		{Unit: "net", Outcome: report.Applied, State: report.Clean},
+	}}
+	want := []report.Problem{{Severity: report.Error, Message: "units that wait fail this command: db (see --fail-on)"}}
+	if diff := cmp.Diff(want, params.FailOn{Waiting: true}.CommandProblems(operation.Outcome{Run: run})); diff != "" {
+		t.Errorf("(-want +got):\n%s", diff)
+	}
+}

@@ -94,9 +94,8 @@ func (svc *Service) reconcile(ctx context.Context, r command) (operation.Outcome
 	if err == nil && result.Outcome == report.Applied {
 		view, err = svc.advanceStacks(ctx, view, &run)
 		run.DesiredRevision = view.Desired.Revision()
-		if status, _ := view.State.Status(r.Unit); status.Outdated {
-			result.State = report.State(status.Condition)
-			svc.Report.Emit(report.UnitState{Unit: r.Unit, State: result.State, Reason: status.Reason})
+		if err == nil {
+			result, err = svc.withFinalState(result, view.State)
 		}
 	}
 	if !r.Plan && !operation.RefusedAtOnce(err) {
@@ -124,8 +123,7 @@ func (svc *Service) reconcile(ctx context.Context, r command) (operation.Outcome
 		run.Result = report.RunPlanned
 	case report.Applied, report.Destroyed:
 		run.Result = report.RunClean
-		waitsAgain := result.State == report.Wait && result.Outcome == report.Applied
-		if result.Deferred || waitsAgain {
+		if result.Deferred || result.Waits() {
 			run.Result = report.RunWaiting
 		}
 	default:
@@ -133,6 +131,25 @@ func (svc *Service) reconcile(ctx context.Context, r command) (operation.Outcome
 	}
 	svc.Report.Emit(report.RunFinished{Run: run})
 	return operation.Outcome{Run: run, Reconciled: &reconciled}, nil
+}
+
+// withFinalState updates the result of an applied Unit that has work left: its input values are outdated, or another run has meanwhile
+// changed it or marked it for deletion.
+func (svc *Service) withFinalState(result report.UnitResult, state *observed.State) (report.UnitResult, error) {
+	status, err := state.Status(result.Unit)
+	if err != nil {
+		return result, err
+	}
+	deleted := state.Unit(result.Unit) == nil
+	if deleted || result.State == report.State(status.Condition) {
+		return result, nil
+	}
+	result.State = report.State(status.Condition)
+	if result.Waits() {
+		result.Reason += "; now waits: " + status.Reason
+		svc.Report.Emit(report.UnitState{Unit: result.Unit, State: result.State, Reason: status.Reason})
+	}
+	return result, nil
 }
 
 // advanceStacks re-expands the Stacks after a Receipt, so that waiting Units get their documents (docs/spec/reconcile.md, section
