@@ -4,6 +4,7 @@ import (
 	"regexp"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 
@@ -152,6 +153,17 @@ func TestDeletionSteps(t *testing.T) {
 		got := Comment(planRun(c.units...), Options{Workflow: Workflow{Generated: c.generated}})
 		if !strings.Contains(got, want) || strings.Contains(got, "delete-removed") != strings.Contains(want, "delete-removed") {
 			t.Errorf("want %q in:\n%s", want, got)
+		}
+	}
+}
+
+// An applied Unit ends as waiting if another run has started on it since.
+func TestOutcomeHasNoOutputOfAnApply(t *testing.T) {
+	t.Parallel()
+	for _, outcome := range []report.Outcome{report.Applied, report.Failed, report.Waiting} {
+		u := report.UnitResult{Unit: "db", Action: report.Apply, Outcome: outcome, Changes: driver.Changes{Update: 1}, PlanText: "hunter2"}
+		if got := Outcome(report.Run{Operation: "converge", Units: []report.UnitResult{u}}, time.Time{}, Options{}); strings.Contains(got, "hunter2") {
+			t.Errorf("%s: the comment has the tool's output:\n%s", outcome, got)
 		}
 	}
 }

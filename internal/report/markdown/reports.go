@@ -70,7 +70,8 @@ func Outcome(run report.Run, merged time.Time, o Options) string {
 func withoutToolOutput(run report.Run) report.Run {
 	run.Units = slices.Clone(run.Units)
 	for i, u := range run.Units {
-		if phrase.IsDeployed(u) || (u.Outcome == report.Failed && !u.Blocked) {
+		overtaken := u.Outcome == report.Waiting && u.Action == report.Apply
+		if phrase.IsDeployed(u) || overtaken || (u.Outcome == report.Failed && !u.Blocked) {
 			run.Units[i].PlanText = ""
 		}
 	}
