@@ -52,7 +52,7 @@ func (l layout) losses(units []report.UnitResult) string {
 func (l layout) problems() (risks, remarks section) {
 	risks = section{name: "problem", open: "\n"}
 	remarks = section{name: "remark", open: "\n"}
-	all := phrase.Problems(l.run)
+	all := slices.DeleteFunc(phrase.Problems(l.run), l.isQuoted)
 	severities := []report.Severity{report.Error, report.Warning, report.Notice}
 	slices.SortStableFunc(all, func(a, b report.Problem) int {
 		return slices.Index(severities, a.Severity) - slices.Index(severities, b.Severity)
@@ -67,6 +67,14 @@ func (l layout) problems() (risks, remarks section) {
 		}
 	}
 	return risks, remarks
+}
+
+// isQuoted reports whether a problem is a notice that a warning includes, as the warning about a hold's effect includes the hold.
+func (l layout) isQuoted(p report.Problem) bool {
+	quotes := func(other report.Problem) bool {
+		return other.Severity == report.Warning && strings.Contains(other.Message, p.Message)
+	}
+	return p.Severity == report.Notice && slices.ContainsFunc(l.run.Problems, quotes)
 }
 
 // problem renders a message, followed by the places that have it.

@@ -157,6 +157,18 @@ func TestDeletionSteps(t *testing.T) {
 	}
 }
 
+func TestNoticeThatAWarningQuotesIsLeftOut(t *testing.T) {
+	t.Parallel()
+	got := Comment(report.Run{Operation: "plan", Problems: []report.Problem{
+		{Severity: report.Warning, Message: "web is left out: dev is on hold (audit); lift it"},
+		{Severity: report.Notice, Message: "dev is on hold (audit)"},
+		{Severity: report.Notice, Message: "dev is on hold (incident)"},
+	}}, Options{})
+	if strings.Count(got, "(audit)") != 1 || strings.Count(got, "(incident)") != 1 {
+		t.Errorf("want each hold once, got:\n%s", got)
+	}
+}
+
 // An applied Unit ends as waiting if another run has started on it since.
 func TestOutcomeHasNoOutputOfAnApply(t *testing.T) {
 	t.Parallel()
