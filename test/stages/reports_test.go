@@ -230,7 +230,7 @@ func (m *team) recoverLease(fails bool) {
 	if fails {
 		m.github.Answer(killed, `{"status": "in_progress", "run_attempt": 1}`)
 		m.operate("recover", "test", "unit=api")
-		m.want("^### ⏳ Recovery of `test` is incomplete")
+		m.want("(?s)^### ⏳ Recovery of `test` is incomplete.*units are still locked: api")
 	}
 	m.github.Answer(killed, `{"status": "completed", "run_attempt": 1}`)
 	m.operate("recover", "test", "unit=api")
@@ -242,9 +242,14 @@ func (m *team) recoverLease(fails bool) {
 func (m *team) status(fails bool) {
 	m.breakIf(fails, "test", "api")
 	m.release("db")
-	m.operate("status", m.pick("test", "all stages"))
-	if strings.Contains(m.page.Text, "**failed**") != fails {
-		m.falsehood(m.page, "want a failed Unit: %t", fails)
+	for _, environment := range []string{"all stages", "test"} {
+		m.operate("status", environment)
+		if strings.Contains(m.page.Text, "**failed**") != fails {
+			m.falsehood(m.page, "want a failed Unit: %t", fails)
+		}
+	}
+	if fails {
+		m.want("^### ⚠️ Status of `test`: 1 Unit failed earlier")
 	}
 	m.heal()
 	m.convergeAll()

@@ -70,6 +70,8 @@ func (f FailOn) problems(done operation.Outcome, subject, option string) []repor
 		add("units that wait fail %s: %s", subject, strings.Join(waiting, ", "))
 	case f.Stuck && len(stuck) > 0:
 		add("units that need manual recovery fail %s: %s", subject, strings.Join(stuck, ", "))
+	case f.Idle && onlyWaited && run.Operation == string(Recover):
+		out = append(out, report.Problem{Severity: report.Error, Message: "units are still locked: " + strings.Join(waiting, ", ")})
 	case f.Idle && onlyWaited:
 		out = append(out, report.Problem{Severity: report.Error, Message: "nothing was deployed, because units wait: " + strings.Join(waiting, ", ")})
 	}

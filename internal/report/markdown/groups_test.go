@@ -86,3 +86,16 @@ func TestDeletionShowsWhateverFollowsIt(t *testing.T) {
 		}
 	}
 }
+
+func TestStatusLeadsWithAFailedUnit(t *testing.T) {
+	t.Parallel()
+	run := report.Run{Operation: "status", Environment: "dev",
+		Units: []report.UnitResult{{Unit: "api", Outcome: report.Unchanged, State: report.Ready}, {Unit: "db", Outcome: report.Unchanged, State: report.Ready}},
+		Status: &report.EnvironmentStatus{Units: []report.UnitStatus{
+			{Unit: "api", Flags: []report.Flag{report.FlagPending}}, {Unit: "db", Flags: []report.Flag{report.FlagFailed}},
+		}}}
+	const want = "⚠️ Status of `dev`: 1 Unit failed earlier, and 1 Unit is not deployed yet"
+	if page, err := reporttest.ReadPage(Comment(run, Options{})); err != nil || page.Headline != want {
+		t.Errorf("want %q, got %v:\n%s", want, err, page.Text)
+	}
+}

@@ -80,7 +80,7 @@ func plannedChanges(u report.UnitResult) string {
 // results has the words of Result for the groups that need no more.
 var results = map[Group]string{
 	Blocked: "blocked", NeedsRecovery: "needs recovery", Waits: "waits", Deleted: "deleted", Removed: "stays deployed",
-	NotDeployed: "not deployed yet", Unlocked: "unlocked", Recreated: "deleted and recreated",
+	NotDeployed: "not deployed yet", FailedEarlier: "failed earlier", Unlocked: "unlocked", Recreated: "deleted and recreated",
 }
 
 // Result says what a deployment did with a Unit of a group.

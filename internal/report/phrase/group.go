@@ -36,6 +36,7 @@ const (
 	AppliedEarlier // it does not run, but another run may have changed it since the merge
 	Recreated
 	NotDeployed
+	FailedEarlier // in a status, its last run has failed
 	NeedsRecovery
 	Unlocked
 
@@ -51,13 +52,19 @@ type Grouping struct {
 	// Merge is set for the outcome in a pull request, which stands for all runs since that time. It is the zero time if that is unknown.
 	Merge *time.Time
 
-	recovery  bool
-	postponed map[string]bool
+	recovery      bool
+	postponed     map[string]bool
+	failedEarlier map[string]bool
 }
 
 // GroupingOf returns the Grouping of a run.
 func GroupingOf(run report.Run) Grouping {
-	g := Grouping{Subject: SubjectOf(run), recovery: run.Operation == "recover", postponed: map[string]bool{}}
+	g := Grouping{Subject: SubjectOf(run), recovery: run.Operation == "recover", postponed: map[string]bool{}, failedEarlier: map[string]bool{}}
+	if run.Status != nil {
+		for _, u := range run.Status.Units {
+			g.failedEarlier[u.Unit] = u.Has(report.FlagFailed)
+		}
+	}
 	for _, service := range run.LeftOut {
 		for _, name := range service.Units {
 			g.postponed[name] = true
@@ -109,6 +116,8 @@ func (g Grouping) restingGroup(u report.UnitResult) Group {
 	switch {
 	case g.recovery:
 		return Unlocked
+	case g.failedEarlier[u.Unit]:
+		return FailedEarlier
 	case IsRemoved(u):
 		return Removed
 	case g.Subject == Deployment && u.State == report.Ready:

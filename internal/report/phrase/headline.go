@@ -143,7 +143,8 @@ func (s Style) deploymentHeadline(run report.Run) Headline {
 	done, left := accomplished(run), remaining(run)
 	all := slices.Concat(done, left).String()
 	failed := report.Named(run, report.Failed)
-	onlyBlocked := len(failed) > 0 && GroupingOf(run).census(run.Units)[Failing] == 0
+	n := GroupingOf(run).census(run.Units)
+	onlyBlocked := len(failed) > 0 && n[Failing] == 0
 	switch {
 	case onlyBlocked:
 		return Headline{Failed, detailed(title+" is blocked", s.Names(failed, namedFailures))}
@@ -157,6 +158,8 @@ func (s Style) deploymentHeadline(run report.Run) Headline {
 		return Headline{Waiting, title + " was skipped: a newer commit is deployed"}
 	case run.WouldPublish:
 		return Headline{Changes, title + " is a dry run: nothing was changed"}
+	case n[FailedEarlier] > 0:
+		return Headline{Risky, detailed(title, all)}
 	case run.Operation == "status": // its Units do not show the changes that are pushed but not applied, so it claims no success
 		return Headline{Changes, detailed(title, all)}
 	case len(left) > 0 && run.Result == report.RunPublished:
@@ -205,6 +208,7 @@ func accomplished(run report.Run) (c clauses) {
 // remaining counts the Units that a later run must deploy.
 func remaining(run report.Run) (c clauses) {
 	n := GroupingOf(run).census(run.Units)
+	c.count(n[FailedEarlier], "Unit failed earlier", "Units failed earlier")
 	c.count(n[NeedsRecovery], "Unit needs recovery", "Units need recovery")
 	c.count(n[Waits], "Unit waits", "Units wait")
 	c.count(n[NotDeployed]+n[Skipped], "Unit is not deployed yet", "Units are not deployed yet")

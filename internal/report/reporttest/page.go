@@ -99,7 +99,7 @@ const (
 	// Untouched matches the Units that the job has not changed, and that have no work left.
 	Untouched = `is unchanged|ran without changes|was deployed by an earlier run`
 	// Unfinished matches the Units that a later job must deploy.
-	Unfinished = `failed|blocked|waits|skipped|needs recovery|not deployed yet`
+	Unfinished = `failed|failed earlier|blocked|waits|skipped|needs recovery|not deployed yet`
 )
 
 // counted maps the clauses of a headline to the statements that they count.
@@ -110,6 +110,7 @@ var counted = map[string]string{
 	`was deleted and recreated`: `deleted and recreated`,
 	`ran without changes`:       `ran without changes`,
 	`runs without changes`:      `runs without changes`,
+	`failed earlier`:            `failed earlier`,
 	`needs? recovery`:           `needs recovery`,
 	`waits?`:                    `waits?`,
 	`is not deployed yet`:       `not deployed yet|skipped`,
