@@ -6,6 +6,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/state/holds"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
@@ -18,8 +19,6 @@ type monitor struct {
 	good []string
 	// restored are the versions that rollbacks brought back, by Unit, until they are lifted or reverted.
 	restored map[string]string
-	// appPinned is set from a rollback of app alone until the hold is lifted.
-	appPinned bool
 	// inspected are the desired and observed commits at the last check of status and history.
 	inspected [2]string
 }
@@ -46,11 +45,19 @@ func (m *monitor) checkCurrent() {
 		live, _ := m.cloud.credentials(m.env + "/" + producers[name])
 		_, used := m.cloud.credentials(m.env + "/" + name)
 		u := m.status(m.env)[m.presentName(name)]
-		pinned := name == "app" && m.appPinned && used.password == live.password && len(u.Warnings) > 0
+		pinned := name == "app" && m.isAppPinned() && used.password == live.password && len(u.Warnings) > 0
 		if u.State == report.Clean && !pinned {
 			m.t.Fatalf("clean means current: %s/%s is clean with %v, but its producer has %v", m.env, name, used, live)
 		}
 	}
+}
+
+// isAppPinned reports whether a rollback holds app without its producer. The hold precedes the rollback's commit, which may never follow.
+func (m *monitor) isAppPinned() bool {
+	ref := desiredRef(m.env)
+	inForce, err := holds.InForce(m.t.Context(), m.git, m.head(holds.Ref(ref)), m.head(ref).Revision())
+	m.check(err)
+	return slices.ContainsFunc(inForce, func(h holds.Hold) bool { return h.Restores("app") && !h.Restores("net") })
 }
 
 // presentName returns the desired name of a Unit that may have been renamed.
@@ -102,7 +109,6 @@ func (m *monitor) checkHistory(commit *gitstate.Snapshot) versions {
 	}
 	before := m.checkHistory(m.at(commit.Parents()[0]))
 	m.check(state.CheckGraph())
-	m.appPinned = m.appPinned || strings.Contains(commit.Message(), "Requested-Units: app\n")
 	for name, version := range now {
 		if version != before[name] && strings.HasPrefix(commit.Subject(), "Rollback ") {
 			m.restored[name] = version

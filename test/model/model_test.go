@@ -270,7 +270,6 @@ func (s *sequence) liftHold(env string) {
 		s.t.Log("lift the hold on", env)
 		s.must(liftHold(env))
 		clear(s.monitors[env].restored)
-		s.monitors[env].appPinned = false
 	}
 }
 
