@@ -12,9 +12,9 @@ import (
 
 // Retry limits the retries of [Publisher.Update] and [Publisher.Publish]. Zero fields select the defaults.
 type Retry struct {
-	Races    int           // maximum number of lost races; default 500, so that Window ends the retries first
-	Attempts int           // maximum number of outages; default 500, for the same reason
-	Window   time.Duration // no new attempt starts later than this after the first; default 2 minutes
+	Races    int           // maximum number of lost races; default 500
+	Attempts int           // maximum number of outages; default 500, so that Window ends the retries first
+	Window   time.Duration // how long an outage is retried; default 2 minutes
 	Delay    time.Duration // mean delay before the second attempt, doubled each time up to 2 seconds; default 50 ms
 	Gather   time.Duration // how long an update waits for others at most, see [Publisher.SetBatching]; default 1 second
 }
@@ -26,8 +26,9 @@ const (
 	maxTimeouts = 2
 )
 
-// publish repeats a push after lost races and outages until the window closes. Delays after a race stay short, because
-// a client that backs off for long keeps losing to newer ones.
+// publish repeats a push after lost races and outages. Only outages have a time limit: a lost race shows that the remote works, and a run
+// that gives up may lose the Receipt of a change that it has made. Delays after a race stay short, because a client that backs off for
+// long keeps losing to newer ones.
 func (r Retry) publish(ctx context.Context, push func() error) error {
 	races := retry.Policy{Attempts: r.Races, Delay: r.Delay, MaxDelay: 300 * time.Millisecond, Jitter: 0.5}
 	window := r.newWindow()
@@ -40,7 +41,8 @@ func (r Retry) publish(ctx context.Context, push func() error) error {
 		if lock.stale(err) {
 			return err // a lock file counts as a lost race, but no retry gets past an abandoned one
 		}
-		if transport.KindOf(err) == transport.Moved && window.allowsRetry(ctx, err) {
+		if transport.KindOf(err) == transport.Moved && ctx.Err() == nil {
+			window.end = time.Now().Add(r.Window)
 			return retry.Transient(err)
 		}
 		return err

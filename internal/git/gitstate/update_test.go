@@ -76,10 +76,11 @@ func TestUpdateWithNothingToDo(t *testing.T) {
 	}
 }
 
+// The window for outages has closed before the first race is lost, which must not end the retries.
 func TestUpdateBuildsAnewAfterLostRace(t *testing.T) {
 	t.Parallel()
 	remote := gittest.Bare(t)
-	s := open(t, gitstate.Options{RemoteURL: remote})
+	s := open(t, gitstate.Options{RemoteURL: remote, Retry: gitstate.Retry{Window: time.Nanosecond}})
 	other := open(t, gitstate.Options{RemoteURL: remote})
 	publish(t, s, "b", "m", map[string]string{"f": "0"})
 	var seen []string
