@@ -307,6 +307,9 @@ func (s *sequence) converges() {
 		s.recoverLeases(env)
 		s.liftHold(env)
 	}
+	if dev := s.state("dev"); slices.Contains(dev.Deleting(), "app") && dev.Unit("smoke") != nil {
+		s.merge(s.must(remove(deletion.Request{Name: "app", Cancel: true}))) // a Unit with a dependent is never torn down
+	}
 	if len(s.state("dev").Deleting()) > 0 {
 		s.must(convergeIn("dev")) // documents of a Stack are refused until its deletion has finished
 	}
