@@ -4,6 +4,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/gitopsctr/gitopsctr/internal/engine"
+	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
+	"github.com/gitopsctr/gitopsctr/internal/engine/converge"
 	"github.com/gitopsctr/gitopsctr/internal/engine/deletion"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
@@ -38,6 +41,25 @@ func TestPageOfARecreatedUnit(t *testing.T) {
 				t.Errorf("want %q in:\n%s", test.want, j.page.Text)
 			}
 		})
+	}
+}
+
+// A cancelled run cannot read the branches again, so its last view still has the Unit.
+func TestPageOfARunCancelledAfterADeletion(t *testing.T) {
+	t.Parallel()
+	for _, withDocuments := range []bool{false, true} {
+		w, _ := deployed(t, settings{leases: true}, "cron", "shop")
+		w.release("shop", "")
+		w.must(remove(deletion.Request{Kind: "Stack", Name: "shop"}))
+		run := converge.Request{ApplyRequest: apply.Request{Target: target("dev")}}
+		if withDocuments {
+			w.start(w.deploy(), fault{event: fail, at: "plan"}) // leaves nothing to publish
+			run.ApplyRequest = w.documents()
+		}
+		page := w.start(call((*engine.Engine).Converge, run), fault{cancel, "push", 4}).page
+		if page.Says["shop/web"] != "deleted" || page.Says["shop/db"] != "waits" || strings.Contains(page.Text, "still needed") {
+			t.Errorf("want shop/web deleted, and shop/db not needed by it:\n%s", page.Text)
+		}
 	}
 }
 

@@ -144,6 +144,13 @@ func withEarlierChanges(first, second report.UnitResult) report.UnitResult {
 	return both
 }
 
+// deletedSinceView reports whether the view still has a Unit that this run has deleted. A run that is cancelled, or cannot read the
+// branches, ends with such a view.
+func (l *ledger) deletedSinceView(name string) bool {
+	_, deleted := l.destroyed[name]
+	return deleted && l.records[name] == nil && marked(l.view().State.Unit(name))
+}
+
 // deletedFirst reports whether this run has torn down a Unit that still exists. Either a document has created the Unit again, or another
 // run has cancelled the deletion too late.
 func (l *ledger) deletedFirst(name string) bool {

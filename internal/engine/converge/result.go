@@ -100,7 +100,7 @@ func (res result) states(ctx context.Context) (units []report.UnitResult, err er
 		return nil, err
 	}
 	apply.MarkProposed(units, src.candidate, src.publication)
-	units = slices.DeleteFunc(units, func(r report.UnitResult) bool { return !covered.Has(r.Unit) })
+	units = slices.DeleteFunc(units, func(r report.UnitResult) bool { return !covered.Has(r.Unit) || res.ledger.deletedSinceView(r.Unit) })
 	// Point out the Units that are still deployed although their documents were removed.
 	switch {
 	case src.held != nil: // the run has dropped its documents, so there is nothing to compare with
@@ -158,7 +158,8 @@ func (res result) explainIdle(r *report.UnitResult, idle idleUnit, status observ
 
 // explainDeletion adds what the teardown of a marked Unit waits for, and its plan if that needs an approval.
 func (res result) explainDeletion(r *report.UnitResult) {
-	r.Reason = teardown.Pending(res.view.State.Unit(r.Unit).Metadata, teardown.Blockers(res.view.State, r.Unit))
+	blockers := slices.DeleteFunc(teardown.Blockers(res.view.State, r.Unit), res.ledger.deletedSinceView)
+	r.Reason = teardown.Pending(res.view.State.Unit(r.Unit).Metadata, blockers)
 	if preview := res.ledger.previews[r.Unit]; preview.NeededApproval != "" {
 		r.NeededApproval = preview.NeededApproval
 		r.Changes = preview.Changes
