@@ -145,13 +145,19 @@ func (c *conversation) checkRemedies() {
 		c.write(match[1] + " --yes")
 	}
 	c.try("converge -e prod --yes --authored=false")
+	changes := c.cloud.takeChanges()
 	if len(remedies) > 0 && !strings.Contains(c.ending(), "--cancel") { // the documents would replace a marked Unit
 		c.try("converge -e prod --yes")
+		// As after a no to the first question, a run with documents deploys the changes that were never published.
+		unpublished := func(made change) bool {
+			return !strings.Contains(c.ending(), " "+strings.TrimPrefix(made.unit, "prod/"))
+		}
+		changes = append(changes, slices.DeleteFunc(c.cloud.takeChanges(), unpublished)...)
 	}
 	announced := strings.Contains(c.ending(), "the next run applies")
 	unpreventable := strings.Contains(c.ending(), "no command withdraws")
 	expected := announced && unpreventable
-	for _, made := range c.cloud.takeChanges() {
+	for _, made := range changes {
 		if slices.Contains(declined, made.unit) && !expected {
 			c.fail("the next run made a declined change", made)
 		}
