@@ -71,7 +71,8 @@ func withoutToolOutput(run report.Run) report.Run {
 	run.Units = slices.Clone(run.Units)
 	for i, u := range run.Units {
 		overtaken := u.Outcome == report.Waiting && u.Action == report.Apply
-		if phrase.IsDeployed(u) || overtaken || (u.Outcome == report.Failed && !u.Blocked) {
+		toolFailed := u.Outcome == report.Failed && !u.Blocked
+		if phrase.IsDeployed(u) || overtaken || toolFailed {
 			run.Units[i].PlanText = ""
 		}
 	}
