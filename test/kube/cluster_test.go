@@ -116,9 +116,8 @@ func object(text string) *unstructured.Unstructured {
 func (c *cluster) unit(manifests, delivery string, previous *document.Node) driver.Unit {
 	c.t.Helper()
 	source := c.t.TempDir()
-	fill := strings.NewReplacer("NS", c.namespace).Replace
-	check(c.t, os.WriteFile(filepath.Join(source, "all.yaml"), []byte(fill(manifests)), 0o644))
-	spec, err := document.Decode("spec.yaml", []byte("source: {path: .}\nmaterialize: {type: plain, paths: null, allowSecrets: true}\ndelivery: "+fill(delivery)+"\n"))
+	check(c.t, os.WriteFile(filepath.Join(source, "all.yaml"), []byte(c.fill(manifests)), 0o644))
+	spec, err := document.Decode("spec.yaml", []byte("source: {path: .}\nmaterialize: {type: plain, paths: null, allowSecrets: true}\ndelivery: "+c.fill(delivery)+"\n"))
 	check(c.t, err)
 	payload, err := c.driver.Materialize(c.t.Context(), driver.Rendering{Spec: spec, SourceDir: source, TempDir: c.t.TempDir(), Log: io.Discard})
 	check(c.t, err)

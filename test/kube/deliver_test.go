@@ -68,7 +68,7 @@ func TestPruneKeepsWhatOthersOwn(t *testing.T) {
 	other.QualifiedName = "other"
 	c.reconcile(other)
 	check(t, c.client.Resource(configMaps).Namespace(c.namespace).Delete(t.Context(), "kept", metav1.DeleteOptions{}))
-	_, err := c.client.Resource(configMaps).Namespace(c.namespace).Create(t.Context(), object(strings.ReplaceAll(strings.TrimPrefix(configMap("kept", "x: mine"), "--- #\n"), "NS", c.namespace)), metav1.CreateOptions{})
+	_, err := c.client.Resource(configMaps).Namespace(c.namespace).Create(t.Context(), object(c.fill(strings.TrimPrefix(configMap("kept", "x: mine"), "--- #\n"))), metav1.CreateOptions{})
 	check(t, err)
 
 	c.reconcile(c.unit(configMap("a", "x: one"), direct, result))
@@ -236,7 +236,7 @@ func TestFailuresAreExplained(t *testing.T) {
 		t.Run(tc.name, func(t *testing.T) {
 			t.Parallel()
 			_, err := c.driver.Reconcile(t.Context(), c.unit(tc.manifests, tc.delivery, nil))
-			if want := strings.ReplaceAll(tc.want, "NS", c.namespace); err == nil || !strings.Contains(err.Error(), want) {
+			if want := c.fill(tc.want); err == nil || !strings.Contains(err.Error(), want) {
 				t.Errorf("want %q, got %v", want, err)
 			}
 		})

@@ -6,8 +6,10 @@ import (
 	"maps"
 	"os/exec"
 	"path/filepath"
+	"regexp"
 	"slices"
 	"strings"
+	"testing"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -64,7 +66,21 @@ func thing(name, version, fields string) string {
 	return doc("apiVersion: NS.example.test/" + version + "\nkind: Thing\nmetadata: {name: " + name + ", namespace: NS}\n" + fields)
 }
 
-func (c *cluster) fill(text string) string { return strings.ReplaceAll(text, "NS", c.namespace) }
+// placeholder matches only the whole word, because generated passwords can contain its letters.
+var placeholder = regexp.MustCompile(`\bNS\b`)
+
+// fill replaces NS with the test's namespace.
+func (c *cluster) fill(text string) string {
+	return placeholder.ReplaceAllLiteralString(text, c.namespace)
+}
+
+func TestFillKeepsRandomValues(t *testing.T) {
+	c := &cluster{namespace: "shop"}
+	got := c.fill("NS/web gitopsctr-NS-web things.NS.test NSab aNSb abNS 1NS2")
+	if want := "shop/web gitopsctr-shop-web things.shop.test NSab aNSb abNS 1NS2"; got != want {
+		t.Errorf("want %q, got %q", want, got)
+	}
+}
 
 // deliver reconciles a Unit.
 func (c *cluster) deliver(u driver.Unit) driver.Result {
