@@ -37,7 +37,7 @@ func (t *tally) add(run report.Run) {
 		covered := report.Matching(run, func(report.UnitResult) bool { return true })
 		t.waiting = slices.DeleteFunc(t.waiting, func(name string) bool { return slices.Contains(covered, name) })
 	}
-	t.waiting = union(t.waiting, report.Named(run, report.Waiting))
+	t.waiting = union(t.waiting, waitingUnits(run))
 	t.failed = union(t.failed, report.Named(run, report.Failed))
 	t.drifted = union(t.drifted, report.Named(run, report.Drifted))
 	t.ran = union(t.ran, run.DriversRan)
@@ -50,6 +50,14 @@ func (t *tally) add(run report.Run) {
 			t.changes = sumChanges(t.changes, u.Changes)
 		}
 	}
+}
+
+// waitingUnits returns the Units that need another run.
+func waitingUnits(run report.Run) []string {
+	if run.Result == report.RunFailed { // it may have ended before it read the new state of the Units that it applied
+		return report.Named(run, report.Waiting)
+	}
+	return report.Matching(run, report.UnitResult.Waits)
 }
 
 func sumChanges(a, b driver.Changes) driver.Changes {
