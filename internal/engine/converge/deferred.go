@@ -1,10 +1,6 @@
 package converge
 
 import (
-	"cmp"
-	"slices"
-
-	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
@@ -32,28 +28,4 @@ func (l *ledger) resumable() string {
 		}
 	}
 	return ""
-}
-
-// combine merges the result of a task into the result of the task that resumed its deferred work. If both changed a
-// resource, the later action is reported.
-func combine(first, resumed report.UnitResult) report.UnitResult {
-	c := &resumed.Changes
-	counters := map[string]*int{"create": &c.Create, "update": &c.Update, "replace": &c.Replace, "destroy": &c.Destroy,
-		"forget": &c.Forget, "move": &c.Move, "import": &c.Import}
-	listed := map[string]bool{}
-	for _, r := range c.Resources {
-		listed[r.Address] = true
-	}
-	for _, r := range first.Changes.Resources {
-		if counter := counters[r.Action]; counter != nil && !listed[r.Address] {
-			*counter++
-			c.Resources = append(c.Resources, r)
-		}
-	}
-	resumed.Action = first.Action
-	resumed.Approval = cmp.Or(resumed.Approval, first.Approval)
-	resumed.Duration += first.Duration
-	resumed.PlanText = first.PlanText + resumed.PlanText
-	resumed.Warnings = slices.Compact(slices.Sorted(slices.Values(slices.Concat(first.Warnings, resumed.Warnings))))
-	return resumed
 }

@@ -125,25 +125,6 @@ func (l *ledger) settle(finished []runner.Result) {
 	}
 }
 
-// withEarlierChanges returns the result of a Unit's second task in one run. If that has succeeded, it includes the changes of the first.
-func withEarlierChanges(first, second report.UnitResult) report.UnitResult {
-	if second.Outcome != report.Applied && second.Outcome != report.Unchanged {
-		return second
-	}
-	// A task can fail after its changes, for example when it publishes its Receipt. The second one then finds nothing left to do.
-	failedLate := first.Outcome == report.Failed && !first.Blocked && first.Changes.Any()
-	leftNothing := second.Outcome == report.Applied && !second.Changes.Any()
-	if changed := first.Outcome == report.Applied || (failedLate && leftNothing); !changed {
-		return second
-	}
-	both := combine(first, second)
-	both.Outcome, both.Restamped = report.Applied, false
-	if !second.Changes.Any() {
-		both.Changes = first.Changes
-	}
-	return both
-}
-
 // deletedSinceView reports whether the view still has a Unit that this run has deleted. A run that is cancelled, or cannot read the
 // branches, ends with such a view.
 func (l *ledger) deletedSinceView(name string) bool {
