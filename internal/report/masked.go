@@ -89,6 +89,13 @@ func maskedChange(r driver.ResourceChange, hide func(string) string) driver.Reso
 	return r
 }
 
+func maskedChanges(c driver.Changes, hide func(string) string) driver.Changes {
+	c.OutputNames = masked(c.OutputNames, hide, maskedText)
+	c.Resources = masked(c.Resources, hide, maskedChange)
+	c.External = masked(c.External, hide, maskedChange)
+	return c
+}
+
 // MaskedResult redacts a Unit's result, including resource addresses, which contain for_each keys.
 func MaskedResult(u UnitResult, hide func(string) string) UnitResult {
 	u.Reason = hide(u.Reason)
@@ -102,9 +109,10 @@ func MaskedResult(u UnitResult, hide func(string) string) UnitResult {
 	u.Approval = hide(u.Approval)
 	u.Approver = hide(u.Approver)
 	u.NeededApproval = hide(u.NeededApproval)
-	u.Changes.OutputNames = masked(u.Changes.OutputNames, hide, maskedText)
-	u.Changes.Resources = masked(u.Changes.Resources, hide, maskedChange)
-	u.Changes.External = masked(u.Changes.External, hide, maskedChange)
+	u.Changes = maskedChanges(u.Changes, hide)
+	if u.Earlier != nil {
+		u.Earlier = new(maskedChanges(*u.Earlier, hide))
+	}
 	u.Warnings = masked(u.Warnings, hide, maskedText)
 	if u.Forecast != nil {
 		f := *u.Forecast

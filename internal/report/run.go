@@ -40,6 +40,8 @@ type UnitResult struct {
 	TornDown bool
 	// DeletedFirst reports that the run has torn down a Unit that is desired again. The other fields describe its successor.
 	DeletedFirst bool
+	// Earlier has the changes of the applies that succeeded in this run, if the Unit has failed or waited since. Otherwise it is nil.
+	Earlier *driver.Changes
 	// Reason explains in one line why it ran, waits or failed.
 	Reason   string
 	Action   Action // "" when no driver ran

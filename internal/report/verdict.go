@@ -126,6 +126,17 @@ func (u UnitResult) Shown() Outcome {
 // WasDeleted reports whether the run has deleted the Unit, even if it has then created it again.
 func (u UnitResult) WasDeleted() bool { return u.Outcome == Destroyed || u.DeletedFirst }
 
+// WasApplied reports whether the run has applied the Unit, even if it has failed or waited since.
+func (u UnitResult) WasApplied() bool { return u.Outcome == Applied || u.Earlier != nil }
+
+// EarlierApply returns the result that the Unit had before it failed or waited, if the run had applied it.
+func (u UnitResult) EarlierApply() (UnitResult, bool) {
+	if u.Earlier == nil {
+		return UnitResult{}, false
+	}
+	return UnitResult{Unit: u.Unit, Outcome: Applied, Action: Apply, Changes: *u.Earlier}, true
+}
+
 // Waits reports whether the Unit has waited, or needs another run although it was applied.
 func (u UnitResult) Waits() bool {
 	hasWorkLeft := u.State == Wait || u.State == Ready

@@ -15,7 +15,7 @@ import (
 
 // changedUnits returns the Units that a run changed, or would change.
 func changedUnits(run report.Run) []string {
-	return report.Matching(run, func(u report.UnitResult) bool { return wasChanged(u) || u.DeletedFirst || wouldChange(u) })
+	return report.Matching(run, func(u report.UnitResult) bool { return u.WasApplied() || u.WasDeleted() || wouldChange(u) })
 }
 
 // wouldChange reports whether a plan expects a Unit to change.

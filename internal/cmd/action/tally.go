@@ -46,6 +46,9 @@ func (t *tally) add(run report.Run) {
 	t.reconciled = t.reconciled || changedAnything(run)
 	t.destroys += report.CountPlan(run).Destroys()
 	for _, u := range run.Units {
+		if u.Earlier != nil {
+			t.changes = sumChanges(t.changes, *u.Earlier)
+		}
 		if u.Outcome == report.Planned || wasChanged(u) || u.Teardown() {
 			t.changes = sumChanges(t.changes, u.Changes)
 		}

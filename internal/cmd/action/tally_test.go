@@ -4,6 +4,7 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
@@ -34,5 +35,15 @@ func TestAppliedUnitOfACancelledRunDoesNotWait(t *testing.T) {
 	run := report.Run{Result: report.RunFailed, Units: []report.UnitResult{{Unit: "db", Outcome: report.Applied, State: report.Ready}}}
 	if got := waitingUnits(run); len(got) > 0 {
 		t.Errorf("want no waiting Unit, got %v", got)
+	}
+}
+
+func TestOutputsCountAnApplyBeforeAFailure(t *testing.T) {
+	t.Parallel()
+	earlier := driver.Changes{Destroy: 1}
+	var sum tally
+	sum.add(report.Run{Units: []report.UnitResult{{Unit: "db", Outcome: report.Failed, Changes: driver.Changes{Update: 1}, Earlier: &earlier}}})
+	if !slices.Equal(sum.changed, []string{"db"}) || sum.changes.String() != "1 to destroy" {
+		t.Errorf("want only the earlier change of db, got %s in %v", sum.changes, sum.changed)
 	}
 }

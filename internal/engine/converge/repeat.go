@@ -4,20 +4,36 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
-// withEarlierChanges returns the result of a Unit's second task in one run. If that has succeeded, it includes the changes of the first.
-func withEarlierChanges(first, second report.UnitResult) report.UnitResult {
-	if second.Outcome != report.Applied && second.Outcome != report.Unchanged {
-		return second
+// withEarlierChanges returns the result of a Unit's next task in one run, with the changes of the tasks before it.
+func withEarlierChanges(last, next report.UnitResult) report.UnitResult {
+	applied, found := last.EarlierApply()
+	if last.Outcome == report.Applied {
+		applied, found = last, true
 	}
-	// A task can fail after its changes, for example when it publishes its Receipt. The second one then finds nothing left to do.
-	failedLate := first.Outcome == report.Failed && !first.Blocked && first.Changes.Any()
-	leftNothing := second.Outcome == report.Applied && !second.Changes.Any()
-	if changed := first.Outcome == report.Applied || (failedLate && leftNothing); !changed {
-		return second
+	if next.Outcome != report.Applied && next.Outcome != report.Unchanged {
+		if found {
+			next.Earlier = &applied.Changes
+		}
+		return next
 	}
+	// A task can fail after its changes, for example when it publishes its Receipt. The next one then finds nothing left to do.
+	failedLate := last.Outcome == report.Failed && !last.Blocked && last.Changes.Any()
+	leftNothing := next.Outcome == report.Applied && !next.Changes.Any()
+	if failedLate && leftNothing {
+		next = asOneApply(last, next)
+	}
+	if !found {
+		return next
+	}
+	return asOneApply(applied, next)
+}
+
+// asOneApply merges a task that has made changes into a later one that has succeeded.
+func asOneApply(first, second report.UnitResult) report.UnitResult {
 	both := combine(first, second)
 	both.Outcome, both.Restamped = report.Applied, false
 	if !second.Changes.Any() {
@@ -26,26 +42,41 @@ func withEarlierChanges(first, second report.UnitResult) report.UnitResult {
 	return both
 }
 
-// combine merges the result of a task into the result of the task that resumed its deferred work. If both changed a
-// resource, the later action is reported.
-func combine(first, resumed report.UnitResult) report.UnitResult {
-	c := &resumed.Changes
+// combine merges the result of a task into that of a later task of its Unit.
+func combine(first, second report.UnitResult) report.UnitResult {
+	second.Changes = combineChanges(first.Changes, second.Changes)
+	second.Action = first.Action
+	second.Approval = cmp.Or(second.Approval, first.Approval)
+	second.Duration += first.Duration
+	second.PlanText = first.PlanText + second.PlanText
+	second.Warnings = slices.Compact(slices.Sorted(slices.Values(slices.Concat(first.Warnings, second.Warnings))))
+	return second
+}
+
+// combineChanges adds the resources of first to c. If both change a resource, the later action counts, unless it would hide a loss:
+// a resource that was destroyed and exists again counts as replaced.
+func combineChanges(first, c driver.Changes) driver.Changes {
 	counters := map[string]*int{"create": &c.Create, "update": &c.Update, "replace": &c.Replace, "destroy": &c.Destroy,
 		"forget": &c.Forget, "move": &c.Move, "import": &c.Import}
-	listed := map[string]bool{}
-	for _, r := range c.Resources {
-		listed[r.Address] = true
+	c.Resources = slices.Clone(c.Resources)
+	index := map[string]int{}
+	for i, r := range c.Resources {
+		index[r.Address] = i
 	}
-	for _, r := range first.Changes.Resources {
-		if counter := counters[r.Action]; counter != nil && !listed[r.Address] {
-			*counter++
+	for _, r := range first.Resources {
+		switch i, listed := index[r.Address]; {
+		case !listed && counters[r.Action] != nil:
+			*counters[r.Action]++
 			c.Resources = append(c.Resources, r)
+		case listed && hidesLoss(r.Action, c.Resources[i].Action):
+			*counters[c.Resources[i].Action]--
+			c.Replace++
+			c.Resources[i].Action, c.Resources[i].ForcedBy = "replace", r.ForcedBy
 		}
 	}
-	resumed.Action = first.Action
-	resumed.Approval = cmp.Or(resumed.Approval, first.Approval)
-	resumed.Duration += first.Duration
-	resumed.PlanText = first.PlanText + resumed.PlanText
-	resumed.Warnings = slices.Compact(slices.Sorted(slices.Values(slices.Concat(first.Warnings, resumed.Warnings))))
-	return resumed
+	return c
+}
+
+func hidesLoss(first, second string) bool {
+	return (first == "destroy" && second == "create") || (first == "replace" && second == "update")
 }

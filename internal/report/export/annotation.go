@@ -90,7 +90,7 @@ func overview(run report.Run) []remark {
 		}
 	}
 	add("first destroyed", report.Matching(run, func(u report.UnitResult) bool { return u.DeletedFirst }))
-	add("applied", report.Named(run, report.Applied))
+	add("applied", report.Matching(run, report.UnitResult.WasApplied))
 	add("destroyed", report.Named(run, report.Destroyed))
 	r := remark{level: report.Notice, one: "changed"}
 	if len(parts) == 0 {

@@ -52,7 +52,7 @@ func (l layout) page() page {
 		table = section{}
 	}
 	sections := slices.Concat(
-		[]section{risks, l.errors(units, l.namesOnlyTheFailure()), table, endpoints(l.Endpoints), approvals(units), remarks,
+		[]section{risks, l.errors(units, l.namesOnlyTheFailure()), table, earlierApplies(units), endpoints(l.Endpoints), approvals(units), remarks,
 			l.plans(units, openLines), l.checks(units), l.teardowns()},
 		l.lists(units),
 		l.later(phrase.Pending(l.run), "Already pending",
@@ -93,6 +93,18 @@ func (l layout) later(units []report.UnitResult, title, text string) []section {
 	intro := "\n#### " + title + "\n\n" + text + "\n" + l.losses(units)
 	return append([]section{{name: "warning", parts: []part{{intro, rankFailed}}},
 		l.errors(units, false), l.table(units), l.plans(units, 0), l.checks(units)}, l.lists(units)...)
+}
+
+// earlierApplies says what the run did with Units before they failed or waited.
+func earlierApplies(units []report.UnitResult) section {
+	s := section{name: "earlier change", open: "\n"}
+	for _, u := range units {
+		if earlier, found := u.EarlierApply(); found && earlier.Changes.Any() {
+			text := fmt.Sprintf("- Earlier in this run, %s %s.\n", codeSpan(u.Unit), prose.Result(earlier, phrase.Applied))
+			s.parts = append(s.parts, part{text, rankAttention})
+		}
+	}
+	return s
 }
 
 // approvals names the users who approved blocked Units.

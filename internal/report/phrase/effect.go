@@ -117,6 +117,25 @@ func (s Style) changedOutputs(c driver.Changes) string {
 
 // Losses says in whole sentences which resources a destructive Unit loses. It names at most a number of addresses, and counts the others.
 func (s Style) Losses(u report.UnitResult, addresses int) string {
+	earlier, found := u.EarlierApply()
+	if !found {
+		return s.taskLosses(u, addresses)
+	}
+	u.Earlier = nil
+	if !u.TornDown { // the deletion came before the earlier applies
+		earlier.DeletedFirst, u.DeletedFirst = u.DeletedFirst, false
+	}
+	var parts []string
+	for _, task := range []report.UnitResult{earlier, u} {
+		if IsDestructive(task) {
+			parts = append(parts, s.taskLosses(task, addresses))
+		}
+	}
+	return strings.Join(parts, " ")
+}
+
+// taskLosses is Losses for a result without earlier applies.
+func (s Style) taskLosses(u report.UnitResult, addresses int) string {
 	subject, verb := s.name(u.Unit), lossVerb(u)
 	if u.Outcome == report.Drifted {
 		subject = "A repair of " + subject

@@ -21,6 +21,9 @@ func HidesEffects(u report.UnitResult) bool {
 
 // IsDestructive reports whether the Unit is deleted, or a resource of it is destroyed, replaced or forgotten.
 func IsDestructive(u report.UnitResult) bool {
+	if earlier, found := u.EarlierApply(); found && IsDestructive(earlier) {
+		return true
+	}
 	return u.Losses()+u.Changes.Forget > 0 || u.Teardown() || u.WasDeleted()
 }
 
