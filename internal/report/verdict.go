@@ -129,6 +129,9 @@ func (u UnitResult) WasDeleted() bool { return u.Outcome == Destroyed || u.Delet
 // WasApplied reports whether the run has applied the Unit, even if it has failed or waited since.
 func (u UnitResult) WasApplied() bool { return u.Outcome == Applied || u.Earlier != nil }
 
+// Overtaken reports whether the Unit waits for another run, which started on it after this run's apply.
+func (u UnitResult) Overtaken() bool { return u.Outcome == Waiting && u.Action == Apply }
+
 // EarlierApply returns the result that the Unit had before it failed or waited, if the run had applied it.
 func (u UnitResult) EarlierApply() (UnitResult, bool) {
 	if u.Earlier == nil {

@@ -89,3 +89,16 @@ func TestResultOfAnOvertakenReconcile(t *testing.T) {
 		})
 	}
 }
+
+// The job pauses in the Unit's consumer, and another run fails halfway through a replacement.
+func TestPageOfAnOvertakenConverge(t *testing.T) {
+	t.Parallel()
+	w, _ := deployed(t, settings{leases: true}, "cron", "shop")
+	w.release("shop", "v2")
+	j := w.start(w.deploy(), fault{event: pause, at: "second shop/web"})
+	w.start(replace("shop/db", "id"), fault{event: fail, at: "second shop/db"})
+	page := j.finish().page
+	if page.Says["shop/db"] != "waits" || !strings.Contains(page.Text, "Earlier in this run, `shop/db` updated 2 resources.") {
+		t.Errorf("want shop/db updated, and then waiting:\n%s", page.Text)
+	}
+}

@@ -186,6 +186,9 @@ func (res result) addTaskResult(r *report.UnitResult, task report.UnitResult, st
 		r.Reason += "; now waits: " + final.Reason
 	}
 	if r.Outcome != report.Waiting && res.ledger.locked(r.Unit, status) {
+		if r.Outcome == report.Applied {
+			r.Earlier = &task.Changes
+		}
 		r.Outcome = report.Waiting
 		r.Reason = status.Reason
 	}

@@ -99,3 +99,13 @@ func TestStatusLeadsWithAFailedUnit(t *testing.T) {
 		t.Errorf("want %q, got %v:\n%s", want, err, page.Text)
 	}
 }
+
+func TestLossesOfAnOvertakenUnitAreFacts(t *testing.T) {
+	t.Parallel()
+	lost := driver.Changes{Destroy: 1}
+	u := report.UnitResult{Unit: "db", Outcome: report.Waiting, Action: report.Apply, Changes: lost, Earlier: &lost}
+	const want = "> `db` destroyed 1 resource.\n"
+	if got := Comment(report.Run{Operation: "converge", Units: []report.UnitResult{u}}, Options{}); !strings.Contains(got, want) {
+		t.Errorf("want %q in:\n%s", want, got)
+	}
+}

@@ -70,9 +70,8 @@ func Outcome(run report.Run, merged time.Time, o Options) string {
 func withoutToolOutput(run report.Run) report.Run {
 	run.Units = slices.Clone(run.Units)
 	for i, u := range run.Units {
-		overtaken := u.Outcome == report.Waiting && u.Action == report.Apply
 		toolFailed := u.Outcome == report.Failed && !u.Blocked
-		if phrase.IsDeployed(u) || overtaken || toolFailed {
+		if phrase.IsDeployed(u) || u.Overtaken() || toolFailed {
 			run.Units[i].PlanText = ""
 		}
 	}

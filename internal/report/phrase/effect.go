@@ -127,7 +127,7 @@ func (s Style) Losses(u report.UnitResult, addresses int) string {
 	}
 	var parts []string
 	for _, task := range []report.UnitResult{earlier, u} {
-		if IsDestructive(task) {
+		if IsDestructive(task) && !task.Overtaken() { // the changes of an overtaken Unit are the earlier ones
 			parts = append(parts, s.taskLosses(task, addresses))
 		}
 	}
