@@ -78,5 +78,7 @@ func combineChanges(first, c driver.Changes) driver.Changes {
 }
 
 func hidesLoss(first, second string) bool {
-	return (first == "destroy" && second == "create") || (first == "replace" && second == "update")
+	recreated := first == "destroy" && second == "create"
+	replacementUpdated := first == "replace" && second == "update"
+	return recreated || replacementUpdated
 }
