@@ -78,7 +78,7 @@ var onlyFor = map[string][]string{
 }
 
 // fixture runs the command line for the tests of lower layers. Like a test file, it may import any layer.
-const fixture = module + "/internal/engine/enginetest"
+const fixture = module + "/internal/enginetest"
 
 // environmentReaders are the layers that may read the process's environment; all others are given what they need.
 var environmentReaders = []string{"cmd/app", "cmd/action", "cmd/cli", "git/gittest", "base/hosttest"} // tests find Git by PATH

@@ -5,8 +5,8 @@ import (
 	"testing"
 
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
-	"github.com/gitopsctr/gitopsctr/internal/engine/enginetest"
 	"github.com/gitopsctr/gitopsctr/internal/engine/plan"
+	"github.com/gitopsctr/gitopsctr/internal/enginetest"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 

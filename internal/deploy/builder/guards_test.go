@@ -3,7 +3,7 @@ package builder_test
 import (
 	"testing"
 
-	"github.com/gitopsctr/gitopsctr/internal/engine/enginetest"
+	"github.com/gitopsctr/gitopsctr/internal/enginetest"
 )
 
 func TestUnpushedSource(t *testing.T) {

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/gitopsctr/gitopsctr/internal/engine/enginetest"
+	"github.com/gitopsctr/gitopsctr/internal/enginetest"
 )
 
 func TestOutdatedCandidateStaysUntilItsUnitsAreProposedAgain(t *testing.T) {

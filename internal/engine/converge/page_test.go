@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/gitopsctr/gitopsctr/internal/engine/converge"
-	"github.com/gitopsctr/gitopsctr/internal/engine/enginetest"
+	"github.com/gitopsctr/gitopsctr/internal/enginetest"
 	"github.com/gitopsctr/gitopsctr/internal/report/markdown"
 	"github.com/gitopsctr/gitopsctr/internal/report/reporttest"
 )

@@ -3,7 +3,7 @@ package deletion_test
 import (
 	"testing"
 
-	"github.com/gitopsctr/gitopsctr/internal/engine/enginetest"
+	"github.com/gitopsctr/gitopsctr/internal/enginetest"
 )
 
 // Behind a gate, nothing records the commit of a Unit without a source.

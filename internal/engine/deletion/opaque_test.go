@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/gitopsctr/gitopsctr/internal/engine/enginetest"
+	"github.com/gitopsctr/gitopsctr/internal/enginetest"
 )
 
 // wrap moves a Unit of the checked-out desired branch into an opaque cleanup root with the UID d1-NAME, as the Python implementation

@@ -3,7 +3,7 @@ package gate_test
 import (
 	"testing"
 
-	"github.com/gitopsctr/gitopsctr/internal/engine/enginetest"
+	"github.com/gitopsctr/gitopsctr/internal/enginetest"
 )
 
 // proposedChain proposes a change of db and of its consumer app, which one merge approves.

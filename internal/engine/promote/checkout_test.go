@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
-	"github.com/gitopsctr/gitopsctr/internal/engine/enginetest"
+	"github.com/gitopsctr/gitopsctr/internal/enginetest"
 )
 
 func TestCheckoutThatLacksPromotedDocuments(t *testing.T) {

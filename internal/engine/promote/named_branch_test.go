@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/gitopsctr/gitopsctr/internal/engine/enginetest"
+	"github.com/gitopsctr/gitopsctr/internal/enginetest"
 )
 
 func TestSourceMustBeAllowedOnTheNamedBranchToo(t *testing.T) {

@@ -3,7 +3,7 @@ package promote_test
 import (
 	"testing"
 
-	"github.com/gitopsctr/gitopsctr/internal/engine/enginetest"
+	"github.com/gitopsctr/gitopsctr/internal/enginetest"
 )
 
 // A promotion without a selection leaves out the services that are not ready, and releases the others.

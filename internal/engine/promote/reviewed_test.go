@@ -3,7 +3,7 @@ package promote_test
 import (
 	"testing"
 
-	"github.com/gitopsctr/gitopsctr/internal/engine/enginetest"
+	"github.com/gitopsctr/gitopsctr/internal/enginetest"
 )
 
 // twoServices runs v1 of the independent services app and cron in dev and in prod. It ends with v2 of app in dev.

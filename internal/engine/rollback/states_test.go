@@ -3,7 +3,7 @@ package rollback_test
 import (
 	"testing"
 
-	"github.com/gitopsctr/gitopsctr/internal/engine/enginetest"
+	"github.com/gitopsctr/gitopsctr/internal/enginetest"
 )
 
 func TestRollbackKeepsTheState(t *testing.T) {
