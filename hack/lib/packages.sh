@@ -5,7 +5,7 @@
 heavy_packages='/internal/(driver/(helm|kube|kubernetes|oci|ociimages|s3frontend|vitebundle)(/|$)|scaffold$)'
 
 # The tables of guards. Each links the whole CLI, which takes longer than its tests.
-guard_packages='/internal/(deploy/(builder|publish|review|validation)|engine/(apply|converge|deletion|gate|hold|promote|rollback))$'
+guard_packages='/tables$'
 
 # light_packages: prints the packages that README's command tests.
 light_packages() {

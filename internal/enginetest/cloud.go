@@ -1,6 +1,7 @@
 package enginetest
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"strings"
@@ -12,6 +13,8 @@ type cloud struct {
 	mu     sync.Mutex
 	live   map[string]resources
 	broken map[string]bool
+	// runs are the keys whose driver deployed or destroyed during the last command, in order.
+	runs []string
 }
 
 // resources are the values of one Unit's resources by address. They are replaced as a whole, never edited.
@@ -20,7 +23,7 @@ type resources map[string]string
 const (
 	// release names a file of each source, and the resource and the output that have its text.
 	release = "release"
-	// none describes a Unit without resources.
+	// none describes a Unit without resources, and a command without runs.
 	none = "none"
 )
 
@@ -91,4 +94,23 @@ func (c *cloud) setBroken(key string, broken bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.broken[key] = broken
+}
+
+func (c *cloud) recordRun(key string) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.runs = append(c.runs, key)
+}
+
+func (c *cloud) forgetRuns() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.runs = nil
+}
+
+// describeRuns returns the runs in the form of the step ran.
+func (c *cloud) describeRuns() string {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return cmp.Or(strings.Join(c.runs, " "), none)
 }

@@ -1,71 +1,44 @@
-// Package enginetest runs tables of refusals against a repository and infrastructure in memory. It calls the command line in the test's
-// process and starts neither Git nor a tool, so a row is much cheaper than a script. Use it from an external test package.
+// Package enginetest runs tables of rules against a repository and infrastructure in memory. It calls the command line in the test's
+// process and starts neither Git nor a tool, except a shell for plan checks and Command Units. Use it from the directory "tables" of
+// the package that decides the rule.
 //
 // A [Table] builds one situation, and each [Row] continues from its own copy. Every situation starts with a Project without leases and
-// two empty environments: dev, and prod, which may be promoted from dev.
+// the empty environments dev and prod, which may be promoted from dev. Steps are separated by line breaks or "; ":
 //
-// # Steps
+//	promote -e prod             any other step is a gitopsctr command that must succeed; no argument has a space
+//	! COMMAND, exits N COMMAND  it must exit with 1, or with N
+//	unchanged STEP              the step must move no branch and change no resource
+//	stdout TEXT, stderr TEXT    assert a stream of the last command; prints TEXT accepts both, and omits TEXT neither
+//	ran ENV/UNIT...             assert the Units that it deployed or destroyed, in order, or "none"
+//	live ENV/UNIT RESOURCES     assert "none", or the release and the variables, as in "v2 input=v1"; drift sets them
+//	break ENV/UNIT              make the Unit's runs fail, until mend
 //
-// Steps are separated by line breaks or "; ". A step that is not listed here is a gitopsctr command, such as "promote -e prod". It must
-// succeed, or fail if it begins with "!". Its arguments cannot contain spaces.
+//	unit ENV/NAME [PRODUCER]    add a Terraform Unit, whose variable input is the producer's release
+//	stack ENV/NAME              add a Stack of the template service, with the Units api and web, which reads api
+//	image ENV/NAME [CONSUMER]   add an OciImages Unit, and make its image the consumer's variable image
+//	manifests ENV/NAME          add a Unit whose release is rendered to the desired branch, unless it is "invalid"
+//	release NAME VERSION        change the files of a Unit or Stack, in modules/NAME; the first version is v1
+//	rename ENV/NAME NEW         rename a Unit or Stack with movedFrom
+//	var FILE NAME YAML          set a Unit's variable: input, size, disk or image
+//	set FILE A.B YAML           set a field; unset FILE A.B removes it
+//	write FILE TEXT             \n is a line break; also replace FILE WORD NEW, copy FILE PATH and remove FILE...
 //
-// These steps edit the worktree. A FILE is a path or the short name of a document: "project", "template", "dev" or "dev/app".
+//	commit [MESSAGE], push      push commits any edits first; tag NAME pushes, and tags HEAD
+//	deploy ENV [FLAG...]        push, and converge without a question
+//	amend [WORD NEW], squash    replace the last commit, optionally with a changed message, or all commits, and force-push
+//	checkout BRANCH [REVISION]  switch to a branch, which may be a state branch
+//	branch BRANCH [REVISION]    move or delete a remote branch; drop REVISION removes a commit and its refs from the remote
+//	merge ENV                   fast-forward the desired branch to the candidate
+//	merge-commit REVISION       push the worktree with the revision's last change, as a merge of that revision
+//	mark NAME REVISION          remember a commit; at BRANCH REVISION asserts the head of a branch
+//	show REVISION[:PATH]        print a commit message or a file; files REVISION and branches print names
 //
-//	unit ENV/NAME [PRODUCER]   add a Terraform Unit, whose variable input is the producer's release
-//	stack ENV/NAME             add a Stack of the template service, with the Units api and web, which reads api
-//	image ENV/NAME [CONSUMER]  add an OciImages Unit, and make its image the consumer's variable image
-//	manifests ENV/NAME         add a Unit whose release is rendered to the desired branch, unless it is "invalid"
-//	release NAME VERSION       change the files of a Unit or Stack, in modules/NAME; the first version is v1
-//	rename ENV/NAME NEW        rename a Unit or Stack with movedFrom
-//	var FILE NAME YAML         set a Unit's variable: input, size, disk or image
-//	set FILE A.B.C YAML        set a field
-//	unset FILE A.B.C           remove a field
-//	write FILE TEXT            write a file; \n is a line break
-//	replace FILE OLD NEW       replace a word, which must occur
-//	copy FILE PATH             copy a file
-//	remove FILE...             remove files or directories
+//	race BRANCH REVISION        reset a branch, and restore its head just before gitopsctr next pushes
+//	lock ENV/UNIT               turn on leases, and leave one on a deployed Unit, until unlock
+//	omit-driver KIND            as in the light build; remove-driver KIND has no driver at all, and reset-engine undoes both
 //
-// These steps use Git. A REVISION is a branch, a tag, a mark, "HEAD", or "candidate" for the last proposal, and may end in "~" for its
-// parent. The prefix "gitopsctr/" of a branch is optional.
-//
-//	commit [MESSAGE]           commit the worktree
-//	push                       commit any edits, and force-push the current branch
-//	amend [OLD NEW]            replace the last commit, optionally with a word of its message changed, and force-push it
-//	squash                     replace the history with one commit, and force-push it
-//	drop REVISION              remove a commit from the remote, with the refs that point to it
-//	deploy ENV [FLAG...]       push, and converge without a question
-//	checkout BRANCH [REVISION] switch to a branch, which may be a state branch, at its head or at the revision
-//	branch BRANCH [REVISION]   move a remote branch, or delete it
-//	tag NAME                   push, and tag HEAD
-//	mark NAME REVISION         remember a commit
-//	merge ENV                  fast-forward the desired branch to the candidate
-//	merge-commit REVISION      push the worktree with the revision's last change, as a merge of that revision
-//	show REVISION              print a commit message, for the step prints
-//	at BRANCH REVISION         assert the head of a branch
-//
-// These steps stand for other runs.
-//
-//	race BRANCH REVISION       reset a branch to the revision, and restore its head just before gitopsctr next pushes
-//	lock ENV/UNIT              turn on leases, and leave one on a deployed Unit
-//	unlock ENV/UNIT            release it, as an operator would
-//
-// These steps set [World.Configure].
-//
-//	omit-driver KIND           leave out a driver, as the light build does
-//	remove-driver KIND         have no driver for the kind at all
-//	reset-engine               use the ordinary engine again
-//
-// These steps concern the infrastructure and the last command.
-//
-//	break ENV/UNIT             make the Unit's runs fail
-//	mend ENV/UNIT              let them succeed again
-//	drift ENV/UNIT RESOURCES   replace the live resources
-//	live ENV/UNIT RESOURCES    assert them: "none", or the release and then the variables, as in "v2 input=v1"
-//	prints TEXT                assert that the last command printed the text; "…" matches anything
-//	omits TEXT                 assert that it did not
-//
-// In steps and messages, ${REVISION} is a commit ID, ${uid ENV/NAME} the UID of a desired Unit or Stack, ${dir} the worktree, and
-// ${code} the approval code that was printed last.
-//
-// Plan checks and Command Units do start a shell.
+// A FILE is a path, or "project", "template", "dev" or "dev/app" for a document. A REVISION is a branch with or without "gitopsctr/", a
+// tag, a mark, "HEAD", or "candidate" for the last proposal, and may end in "~" for its parent. In a TEXT, all white space is equal and
+// "…" matches anything; with "¶" for the start or the end of a line, it must match within one line. ${REVISION} is a commit ID,
+// ${uid ENV/NAME} the UID of a desired Unit or Stack, ${dir} the worktree, and ${code} the last approval code.
 package enginetest

@@ -85,8 +85,12 @@ func (s simulator) propose(ctx context.Context, u driver.Unit, want resources) (
 
 func (s simulator) change(ctx context.Context, u driver.Unit, want resources) (driver.Changes, error) {
 	changes, err := s.propose(ctx, u, want)
-	if err != nil || !changes.Any() {
+	if err != nil {
 		return changes, err
+	}
+	s.cloud.recordRun(stateOf(u))
+	if !changes.Any() {
+		return changes, nil
 	}
 	if err := u.BeginChange(ctx, driver.Change{Step: "apply", Planned: changes}); err != nil {
 		return changes, err
@@ -175,6 +179,7 @@ func (imageBuilder) Plan(context.Context, driver.Unit) (driver.Plan, error) {
 
 func (b imageBuilder) Reconcile(_ context.Context, u driver.Unit) (driver.Result, error) {
 	key := u.Environment + "/" + u.QualifiedName
+	b.cloud.recordRun(key)
 	if b.cloud.isBroken(key) {
 		return driver.Result{}, &driver.Error{Op: "build", Detail: "the Unit is broken"}
 	}

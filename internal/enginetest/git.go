@@ -5,6 +5,7 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
@@ -107,7 +108,28 @@ func (w *World) moveBranch(args string) {
 	w.Remote.SetBranch(w.fullName(branch), revision)
 }
 
-func (w *World) show(revision string) { w.Output = w.At(revision).Message }
+// show prints the message of a REVISION, or the file of REVISION:PATH.
+func (w *World) show(args string) {
+	revision, path, isFile := strings.Cut(args, ":")
+	commit := w.At(revision)
+	if !isFile {
+		w.Stdout, w.Stderr = commit.Message, ""
+		return
+	}
+	text, exists := commit.Files[path]
+	if !exists {
+		w.fatalf("%s has no file %s", revision, path)
+	}
+	w.Stdout, w.Stderr = text, ""
+}
+
+func (w *World) listFiles(revision string) { w.printNames(w.At(revision).Files) }
+
+func (w *World) listBranches(string) { w.printNames(w.Remote.Branches()) }
+
+func (w *World) printNames(entries map[string]string) {
+	w.Stdout, w.Stderr = strings.Join(slices.Sorted(maps.Keys(entries)), "\n")+"\n", ""
+}
 
 func (w *World) isAt(args string) {
 	branch, revision := firstWord(args)

@@ -31,9 +31,10 @@ func (w *World) FormJob(form map[string]string, inputs ...string) int {
 	open := func(ctx context.Context, _ action.Request, sink report.Sink) (*engine.Engine, func() error, error) {
 		return w.open(ctx, &cli.IO{}, cli.Settings{Sink: sink})
 	}
+	w.cloud.forgetRuns()
 	var log strings.Builder
 	process := action.Process{Getenv: func(name string) string { return variables[name] }, Dir: w.Dir, Stdout: &log}
 	exit := action.Run(w.T.Context(), process, action.Engine{Open: open})
-	w.Output = log.String()
+	w.Stdout, w.Stderr = log.String(), ""
 	return exit
 }

@@ -1,10 +1,10 @@
 package enginetest
 
 import (
-	"cmp"
 	"regexp"
 	"strings"
 
+	"github.com/gitopsctr/gitopsctr/internal/cmd/cli"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 )
@@ -19,15 +19,24 @@ var standardSteps = map[string]Step{
 
 	"commit": (*World).commit, "push": (*World).push, "amend": (*World).amend, "deploy": (*World).deploy,
 	"checkout": (*World).checkout, "branch": (*World).moveBranch, "tag": (*World).tag, "mark": (*World).mark,
-	"merge": (*World).merge, "merge-commit": (*World).mergeCommit, "squash": (*World).squash, "drop": (*World).drop, "show": (*World).show, "at": (*World).isAt,
+	"merge": (*World).merge, "merge-commit": (*World).mergeCommit, "squash": (*World).squash, "drop": (*World).drop,
+	"show": (*World).show, "files": (*World).listFiles, "branches": (*World).listBranches, "at": (*World).isAt,
 
 	"race": (*World).race, "lock": (*World).lock, "unlock": (*World).unlock,
 
-	"break":       func(w *World, unit string) { w.cloud.setBroken(unit, true) },
-	"mend":        func(w *World, unit string) { w.cloud.setBroken(unit, false) },
 	"omit-driver": (*World).omitDriver, "remove-driver": (*World).removeDriver,
 	"reset-engine": func(w *World, _ string) { w.Configure = nil },
-	"drift":        (*World).drift, "live": (*World).live, "prints": (*World).prints, "omits": (*World).omits, "!": (*World).fails,
+
+	"break": func(w *World, unit string) { w.cloud.setBroken(unit, true) },
+	"mend":  func(w *World, unit string) { w.cloud.setBroken(unit, false) },
+	"drift": (*World).drift, "live": (*World).live, "ran": (*World).ran,
+
+	"!":      func(w *World, command string) { w.expectExit(cli.ExitFailure, command) },
+	"exits":  (*World).exits,
+	"stdout": func(w *World, pattern string) { w.expectText("standard output", w.Stdout, pattern) },
+	"stderr": func(w *World, pattern string) { w.expectText("standard error", w.Stderr, pattern) },
+	"prints": func(w *World, pattern string) { w.expectText("the output", w.Output(), pattern) },
+	"omits":  (*World).omits,
 }
 
 // Do carries out steps, which the package comment describes.
@@ -38,16 +47,21 @@ func (w *World) Do(steps string) {
 			continue
 		}
 		w.step = line
-		line = w.expand(line)
-		name, args := firstWord(line)
-		switch {
-		case w.steps[name] != nil:
-			w.steps[name](w, args)
-		case standardSteps[name] != nil:
-			standardSteps[name](w, args)
-		default:
-			w.succeeds(line)
-		}
+		w.do(w.expand(line))
+	}
+}
+
+// do carries out one step without placeholders.
+func (w *World) do(step string) {
+	switch name, args := firstWord(step); {
+	case w.steps[name] != nil:
+		w.steps[name](w, args)
+	case name == "unchanged":
+		w.expectUnchanged(func() { w.do(args) })
+	case standardSteps[name] != nil:
+		standardSteps[name](w, args)
+	default:
+		w.succeeds(step)
 	}
 }
 
@@ -73,18 +87,6 @@ func (w *World) expand(text string) string {
 	})
 }
 
-func (w *World) succeeds(command string) {
-	if exit := w.Command(strings.Fields(command)...); exit != 0 {
-		w.fatalf("want success, got exit code %d", exit)
-	}
-}
-
-func (w *World) fails(command string) {
-	if w.Command(strings.Fields(command)...) == 0 {
-		w.fatalf("want a failure, got success")
-	}
-}
-
 func (w *World) deploy(args string) {
 	w.push("")
 	w.succeeds("converge --yes -e " + args)
@@ -103,42 +105,6 @@ func (w *World) removeDriver(kind string) {
 func (w *World) drift(args string) {
 	unit, text := firstWord(args)
 	w.cloud.set(unit, parseResources(text))
-}
-
-// Live returns the resources of ENV/UNIT, in the form of the step live.
-func (w *World) Live(unit string) string { return cmp.Or(w.cloud.describe()[unit], none) }
-
-func (w *World) live(args string) {
-	unit, want := firstWord(args)
-	if got := w.Live(unit); got != want {
-		w.fatalf("got %q", got)
-	}
-}
-
-func (w *World) prints(text string) {
-	if !contains(w.Output, text) {
-		w.fatalf("want %q in the output", text)
-	}
-}
-
-func (w *World) omits(text string) {
-	if contains(w.Output, text) {
-		w.fatalf("want no %q in the output", text)
-	}
-}
-
-// contains reports whether output has the parts of a pattern in order, however its lines are wrapped.
-func contains(output, pattern string) bool {
-	oneLine := func(text string) string { return strings.Join(strings.Fields(text), " ") }
-	output = oneLine(output)
-	for part := range strings.SplitSeq(oneLine(pattern), "…") {
-		_, rest, found := strings.Cut(output, part)
-		if !found {
-			return false
-		}
-		output = rest
-	}
-	return true
 }
 
 // Macro returns a Step that stands for other steps. "$1" in them is its arguments.

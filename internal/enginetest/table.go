@@ -1,10 +1,13 @@
 package enginetest
 
 import (
-	"maps"
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
 	"testing"
 
-	"github.com/google/go-cmp/cmp"
+	"github.com/gitopsctr/gitopsctr/internal/cmd/cli"
 )
 
 // A Table is a list of rows that start from one situation.
@@ -18,22 +21,28 @@ type Table struct {
 	Rows     []Row
 }
 
-// A Row tests one guard. It sets exactly one of Refuses, Blocks, Skips and LeavesOut to a gitopsctr command.
+// A Row tests one rule. It sets exactly one of Succeeds, Refuses, Blocks, Skips and LeavesOut to a gitopsctr command.
 type Row struct {
 	Name string
 	// Given are the steps before the command.
 	Given string
+	// Succeeds must succeed. Then asserts its result.
+	Succeeds string
 	// Refuses must fail, move no branch and change no resource.
 	Refuses string
 	// Blocks must fail and change no resource. It may publish the desired state and record its attempt.
 	Blocks string
 	// Skips must succeed, move no branch and change no resource.
 	Skips string
-	// LeavesOut must succeed, and may do a part of its work. Allows begins by asserting the part that it has not done.
+	// LeavesOut must succeed, and may do a part of its work. Then or Allows asserts the part that it has not done.
 	LeavesOut string
-	// Says is part of the command's output. "…" matches anything, and all white space is equal.
-	Says string
-	// Allows are the steps after the command: the nearest legitimate use, or the remedy.
+	// Exit is the exit code of Refuses or Blocks, if it is not cli.ExitFailure.
+	Exit int
+	// Says is a TEXT in the command's standard error, and Prints one in its standard output. A guard needs one of them.
+	Says, Prints string
+	// Then are the steps that assert the result of the command.
+	Then string
+	// Allows are the last steps, which a guard needs: the nearest legitimate use, or the remedy.
 	Allows string
 }
 
@@ -55,23 +64,40 @@ func (table Table) Run(t *testing.T) {
 }
 
 func (row Row) run(w *World) {
-	command := row.Refuses + row.Blocks + row.Skips + row.LeavesOut
-	if command == "" || row.Says == "" || row.Allows == "" {
-		w.T.Fatal("a row needs a command, its message and a legitimate use")
-	}
+	command, err := row.command()
+	w.Check(err)
 	w.Do(row.Given)
-	branches, resources := w.Remote.Branches(), w.cloud.describe()
-	maps.Copy(branches, w.racing.pending())
-	if row.Refuses+row.Blocks != "" {
-		command = "! " + command
+	run := func() { w.Do(command) }
+	switch {
+	case row.Refuses+row.Skips != "":
+		w.expectUnchanged(run)
+	case row.Blocks != "":
+		w.expectSameResources(run)
+	default:
+		run()
 	}
-	w.Do(command)
-	w.prints(w.expand(row.Says))
-	if diff := cmp.Diff(resources, w.cloud.describe()); diff != "" && row.LeavesOut == "" {
-		w.fatalf("resources changed (-before +after):\n%s", diff)
-	}
-	if diff := cmp.Diff(branches, w.Remote.Branches()); diff != "" && row.Refuses+row.Skips != "" {
-		w.fatalf("branches moved (-before +after):\n%s", diff)
-	}
+	w.expectText("standard error", w.Stderr, w.expand(row.Says))
+	w.expectText("standard output", w.Stdout, w.expand(row.Prints))
+	w.Do(row.Then)
 	w.Do(row.Allows)
+}
+
+// command returns the row's command as a step that asserts its exit code. It returns an error for a row that asserts too little.
+func (row Row) command() (string, error) {
+	commands := []string{row.Succeeds, row.Refuses, row.Blocks, row.Skips, row.LeavesOut}
+	commands = slices.DeleteFunc(commands, func(command string) bool { return command == "" })
+	isGuard, fails, hasMessage := row.Succeeds == "", row.Refuses+row.Blocks != "", row.Says+row.Prints != ""
+	switch {
+	case len(commands) != 1:
+		return "", errors.New("a row needs exactly one command")
+	case isGuard && (!hasMessage || row.Allows == ""):
+		return "", errors.New("the row of a guard needs its message and a legitimate use")
+	case !hasMessage && row.Then == "":
+		return "", errors.New("a row needs a message or a result")
+	case fails:
+		return fmt.Sprintf("exits %d %s", cmp.Or(row.Exit, cli.ExitFailure), commands[0]), nil
+	case row.Exit != 0:
+		return "", errors.New("only a command that fails has an exit code")
+	}
+	return commands[0], nil
 }

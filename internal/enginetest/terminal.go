@@ -17,6 +17,7 @@ func (w *World) InTerminal(agrees func(screen string) bool, args ...string) int 
 	w.Check(err)
 	defer func() { w.Check(user.Close()) }()
 	const end = "\x00" // macOS discards unread output when a terminal closes, so the reader waits for this instead
+	w.cloud.forgetRuns()
 	exit := make(chan int, 1)
 	go func() {
 		streams := &cli.IO{In: program, Out: program, Err: program, Environ: []string{"TERM=xterm", "NO_COLOR=1"},
@@ -42,6 +43,6 @@ func (w *World) InTerminal(agrees func(screen string) bool, args ...string) int 
 		w.Check(err)
 	}
 	w.Check(program.Close())
-	w.Output = strings.TrimSuffix(screen.String(), end)
+	w.Stdout, w.Stderr = strings.TrimSuffix(screen.String(), end), ""
 	return <-exit
 }

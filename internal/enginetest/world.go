@@ -29,8 +29,8 @@ type World struct {
 	Remote *gittest.Server
 	// Dir is the worktree of the clone, and URL the address of the remote.
 	Dir, URL string
-	// Output is the standard output and standard error of the last command.
-	Output string
+	// Stdout and Stderr are the streams of the last command. A job and a terminal have only Stdout.
+	Stdout, Stderr string
 	// Configure, if set, changes the engine of each command, for example to add a driver or to answer questions.
 	Configure func(*engine.Config)
 	// BeforeRequest, if set, runs before the remote answers a request. It can move a branch, as a concurrent run would.
@@ -96,11 +96,12 @@ var approvalCode = regexp.MustCompile(`[\w/-]+:[0-9a-f]{16}\b`)
 // Command runs gitopsctr in the clone, without a terminal, and returns its exit code.
 func (w *World) Command(args ...string) int {
 	before := w.Remote.Branches()
+	w.cloud.forgetRuns()
 	var out, log strings.Builder
 	streams := &cli.IO{In: strings.NewReader(""), Out: &out, Err: &log, Getwd: func() (string, error) { return w.Dir, nil }}
 	exit := cli.Run(w.T.Context(), streams, args, w.open, nil)
-	w.Output = out.String() + log.String()
-	if code := approvalCode.FindString(w.Output); code != "" {
+	w.Stdout, w.Stderr = out.String(), log.String()
+	if code := approvalCode.FindString(w.Output()); code != "" {
 		w.code = code
 	}
 	for branch := range w.Remote.Branches() {
@@ -110,6 +111,9 @@ func (w *World) Command(args ...string) int {
 	}
 	return exit
 }
+
+// Output returns both streams of the last command.
+func (w *World) Output() string { return w.Stdout + w.Stderr }
 
 // Engine opens an engine on the clone, for requests that the command line cannot make.
 func (w *World) Engine() *engine.Engine {
@@ -157,5 +161,5 @@ func (w *World) Check(err error) {
 
 func (w *World) fatalf(format string, args ...any) {
 	w.T.Helper()
-	w.T.Fatalf("%s: %s\nThe last command printed:\n%s", w.step, fmt.Sprintf(format, args...), w.Output)
+	w.T.Fatalf("%s: %s\n[stdout]\n%s[stderr]\n%s", w.step, fmt.Sprintf(format, args...), w.Stdout, w.Stderr)
 }

@@ -39,7 +39,7 @@ func TestCheckoutRevertsNothing(t *testing.T) {
 					w := worlds[c.given].Fork(t)
 					o := outcome{World: w, situation: s, writer: c, before: w.Remote.Branches()}
 					s.entry.run(w, c)
-					o.log = w.Output
+					o.log = w.Output()
 					s.change.check(o)
 				})
 			}
@@ -94,8 +94,8 @@ var changes = []change{
 		if o.writer.everyday {
 			o.situation.entry.run(o.World, writer{command: "status", inputs: "status"})
 		}
-		if advice := regexp.MustCompile(`gitopsctr delete .*mail`); advice.MatchString(o.log + o.Output) {
-			o.T.Errorf("want no advice to delete mail, got:\n%s\n%s", o.log, o.Output)
+		if advice := regexp.MustCompile(`gitopsctr delete .*mail`); advice.MatchString(o.log + o.Output()) {
+			o.T.Errorf("want no advice to delete mail, got:\n%s\n%s", o.log, o.Output())
 		}
 		o.wantKept("mail", "v1")
 	}},

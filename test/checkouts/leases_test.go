@@ -13,7 +13,7 @@ func TestOldCheckoutUsesTheLeasesInForce(t *testing.T) {
 		Given: `unit dev/app; unit prod/app; deploy dev; promote -e prod --converge --yes
 			release app v2; deploy dev; tag v2; branch old main; lock prod/app; checkout old`,
 		Steps: map[string]enginetest.Step{"follow-advice": func(w *enginetest.World, _ string) {
-			w.Do(regexp.MustCompile(`recover\S* .*--token \S+( --confirm-stopped)?`).FindString(w.Output))
+			w.Do(regexp.MustCompile(`recover\S* .*--token \S+( --confirm-stopped)?`).FindString(w.Output()))
 		}},
 		Rows: []enginetest.Row{{
 			Name:   "converge",

@@ -71,7 +71,7 @@ func TestEachWriterWritesFromACurrentCheckout(t *testing.T) {
 				w.Do(c.given)
 				before := w.Remote.Branches()
 				if exit := e.run(w, c); exit != 0 || maps.Equal(before, w.Remote.Branches()) {
-					t.Errorf("want a branch to move, got exit code %d:\n%s", exit, w.Output)
+					t.Errorf("want a branch to move, got exit code %d:\n%s", exit, w.Output())
 				}
 			})
 		}

@@ -44,7 +44,7 @@ func converse(m *team, args []string, turns ...turn) (asked, exit int) {
 	c := &conversation{team: m, turns: turns, branches: m.Remote.Branches()}
 	m.cloud.takeChanges()
 	exit = m.InTerminal(c.agrees, args...)
-	c.screen = m.Output
+	c.screen = m.Output()
 	if c.declined {
 		c.checkRefusal(exit)
 	}

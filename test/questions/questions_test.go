@@ -101,11 +101,11 @@ func (c command) check(m *team) {
 		m.T.Run(fmt.Sprint(i), func(t *testing.T) { converse(m.fork(t, seed), args, turns...) })
 	}
 	if asked, _ := converse(m, args, turn{nothing, no}); asked != 1 {
-		m.T.Fatalf("want one question, got %d:\n%s", asked, m.Output)
+		m.T.Fatalf("want one question, got %d:\n%s", asked, m.Output())
 	}
 	// Behind a gate, the next level of a deployment is a proposal with its own question.
 	if asked, exit := converse(m, args, turn{nothing, yes}, turn{nothing, yes}); exit != 0 || (asked != 1 && !m.gated) {
-		m.T.Fatalf("undisturbed: want success after one question, got exit code %d after %d:\n%s", exit, asked, m.Output)
+		m.T.Fatalf("undisturbed: want success after one question, got exit code %d after %d:\n%s", exit, asked, m.Output())
 	}
 }
 

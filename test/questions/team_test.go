@@ -149,7 +149,7 @@ func hotfixOf(module string) interference {
 		if m.promotes {
 			command := "promote -e prod --converge --yes --allow-older-source --hotfix " + branch + " --unit " + module
 			for i := 0; i < 3 && !m.try(command); i++ { // each dependency level needs its approval
-				command += " --approve " + approvalCode.FindString(m.Output)
+				command += " --approve " + approvalCode.FindString(m.Output())
 			}
 		} else {
 			m.try("converge -e prod --yes --allow-older-source --unit " + module)

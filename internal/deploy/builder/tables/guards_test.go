@@ -3,6 +3,7 @@ package tables
 import (
 	"testing"
 
+	"github.com/gitopsctr/gitopsctr/internal/cmd/cli"
 	"github.com/gitopsctr/gitopsctr/internal/enginetest"
 )
 
@@ -43,6 +44,7 @@ func TestMissingDocuments(t *testing.T) {
 		}, {
 			Name:    "paths without documents",
 			Refuses: "apply -e dev -f modules",
+			Exit:    cli.ExitUsage,
 			Says:    "no documents: the given paths hold none",
 			Allows:  "apply -e dev -f modules --partition other",
 		}, {

@@ -34,7 +34,7 @@ func TestOutdatedCandidateStaysUntilItsUnitsAreProposedAgain(t *testing.T) {
 			w := base.Fork(t)
 			w.Do(test.steps + "; prints CANDIDATE")
 			if stays := slices.Contains(slices.Collect(maps.Values(w.Remote.Branches())), w.Revision("outdated")); stays != test.stays {
-				t.Errorf("the candidate stays: want %t, got %t:\n%s", test.stays, stays, w.Output)
+				t.Errorf("the candidate stays: want %t, got %t:\n%s", test.stays, stays, w.Output())
 			}
 		})
 	}

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/cmd/cli"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/enginetest"
@@ -57,11 +58,13 @@ func TestApprovalCode(t *testing.T) {
 		Rows: []enginetest.Row{{
 			Name:    "a malformed code",
 			Refuses: "converge -e dev --yes --fail-on-destroy --approve db",
+			Exit:    cli.ExitUsage,
 			Says:    `"db" is not an approval code`,
 			Allows:  "deploy dev --fail-on-destroy --approve ${code}; live dev/db v1",
 		}, {
 			Name:    "a code that nothing would check",
 			Refuses: "converge -e dev --yes --approve ${code}",
+			Exit:    cli.ExitUsage,
 			Says:    "this run would apply unapproved changes too",
 			Allows:  "deploy dev --fail-on-destroy --approve ${code}",
 		}, {
@@ -135,6 +138,7 @@ func TestRequiredReview(t *testing.T) {
 			Name:    "the plan of another environment",
 			Given:   "unit prod/db; push; plan -e prod --out plan.json",
 			Refuses: "converge -e dev --yes --reviewed plan.json",
+			Exit:    cli.ExitUsage,
 			Says:    `plan.json is a plan of environment "prod", not "dev"`,
 			Allows:  "deploy prod --reviewed plan.json",
 		}, {
@@ -149,6 +153,7 @@ func TestRequiredReview(t *testing.T) {
 			Name:    "a file that is no plan",
 			Given:   "write plan.json text",
 			Refuses: "converge -e dev --yes --reviewed plan.json",
+			Exit:    cli.ExitUsage,
 			Says:    "plan.json: not a plan record…create it with plan --out",
 			Allows:  "plan -e dev --out plan.json; converge -e dev --yes --reviewed plan.json",
 		}},

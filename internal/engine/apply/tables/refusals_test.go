@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/gitopsctr/gitopsctr/internal/cmd/cli"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/enginetest"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
@@ -33,6 +34,7 @@ func TestApplyRequest(t *testing.T) {
 		}, {
 			Name:    "a path outside the repository, as a usage error",
 			Refuses: "apply -e dev -f ../other --source-revision HEAD",
+			Exit:    cli.ExitUsage,
 			Says:    "is outside the repository",
 			Allows:  "omits FAILED; apply -e dev --authored --source-revision HEAD",
 		}, {
@@ -43,6 +45,7 @@ func TestApplyRequest(t *testing.T) {
 		}, {
 			Name:    "a path without documents",
 			Refuses: "apply -e dev -f modules",
+			Exit:    cli.ExitUsage,
 			Says:    "no documents: the given paths hold none",
 			Allows:  "apply -e dev -f modules --partition preview",
 		}, {

@@ -98,10 +98,10 @@ func TestDialogues(t *testing.T) {
 				return answer == "y"
 			}, strings.Fields(d.command+" -e dev")...)
 			if asked != len(d.answers) || exit != d.exit {
-				t.Fatalf("want %d questions and exit code %d, got %d and %d:\n%s", len(d.answers), d.exit, asked, exit, w.Output)
+				t.Fatalf("want %d questions and exit code %d, got %d and %d:\n%s", len(d.answers), d.exit, asked, exit, w.Output())
 			}
 			w.Do("prints " + d.prints)
-			for _, match := range recommended.FindAllStringSubmatch(w.Output, -1) {
+			for _, match := range recommended.FindAllStringSubmatch(w.Output(), -1) {
 				w.Do(match[1])
 			}
 			w.Do(d.then)

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/gitopsctr/gitopsctr/internal/cmd/cli"
 	"github.com/gitopsctr/gitopsctr/internal/enginetest"
 )
 
@@ -72,6 +73,7 @@ func TestOpaqueUnits(t *testing.T) {
 		}, {
 			Name:    "finalizing with a long reason",
 			Refuses: finalize + "--unit old --uid d1-old --deletion-generation 1 --reason " + strings.Repeat("x", 501),
+			Exit:    cli.ExitUsage,
 			Says:    "--reason must be one line of 1 to 500 characters",
 			Allows:  "finalize-old",
 		}, {

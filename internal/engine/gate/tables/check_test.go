@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/gitopsctr/gitopsctr/internal/cmd/cli"
 	"github.com/gitopsctr/gitopsctr/internal/enginetest"
 )
 
@@ -43,6 +44,7 @@ func TestCandidateCommit(t *testing.T) {
 			Name:    "a revision that is no commit ID",
 			Given:   "checkout candidate",
 			Refuses: "check-candidate --head HEAD --base ${desired/dev}",
+			Exit:    cli.ExitUsage,
 			Says:    "the head revision must be a full commit id",
 			Allows:  "verify dev; prints is based directly on…authors for dev",
 		}, {

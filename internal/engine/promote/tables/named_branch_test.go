@@ -13,7 +13,7 @@ func TestSourceMustBeAllowedOnTheNamedBranchToo(t *testing.T) {
 	job := func(want int, inputs string) {
 		t.Helper()
 		if got := w.Job(strings.Fields("operation=promote to-environment=prod " + inputs)...); got != want {
-			t.Fatalf("%s: want exit code %d, got %d:\n%s", inputs, want, got, w.Output)
+			t.Fatalf("%s: want exit code %d, got %d:\n%s", inputs, want, got, w.Output())
 		}
 	}
 	w.Do(`unit dev/app; unit prod/app; set prod spec.policy.promote proven; deploy dev; promote -e prod --converge --yes

@@ -3,6 +3,7 @@ package tables
 import (
 	"testing"
 
+	"github.com/gitopsctr/gitopsctr/internal/cmd/cli"
 	"github.com/gitopsctr/gitopsctr/internal/enginetest"
 )
 
@@ -19,11 +20,13 @@ func TestPromotionRequest(t *testing.T) {
 			Name:    "no source among several",
 			Given:   "set prod spec.promotion.allowedSources [dev, qa]; push",
 			Refuses: "promote -e prod",
+			Exit:    cli.ExitUsage,
 			Says:    "name the source with --from-environment…prod allows: dev, qa",
 			Allows:  "promote -e prod --from-environment dev",
 		}, {
 			Name:    "the source in place of the target",
 			Refuses: "promote -e dev",
+			Exit:    cli.ExitUsage,
 			Says:    "to promote from dev, use -e prod",
 			Allows:  "promote -e prod",
 		}, {
@@ -58,6 +61,7 @@ func TestPromotionRequest(t *testing.T) {
 			Name:    "a target without documents",
 			Given:   "remove prod/app; push",
 			Refuses: "promote -e prod",
+			Exit:    cli.ExitUsage,
 			Says:    "prod has no documents at commit",
 			Allows:  "unit prod/app; push; promote -e prod",
 		}, {

@@ -3,6 +3,7 @@ package tables
 import (
 	"testing"
 
+	"github.com/gitopsctr/gitopsctr/internal/cmd/cli"
 	"github.com/gitopsctr/gitopsctr/internal/enginetest"
 )
 
@@ -28,42 +29,49 @@ func TestOptionsBesidePlan(t *testing.T) {
 			Name:    "a plan of no promotion",
 			Given:   "plan -e prod --out plan.json",
 			Refuses: "promote -e prod --reviewed plan.json",
+			Exit:    cli.ExitUsage,
 			Says:    "a promotion takes one reviewed file",
 			Allows:  "plan-promotion; publish-plan; live prod/app v2",
 		}, {
 			Name:    "another source",
 			Given:   "plan-promotion",
 			Refuses: "promote -e prod --reviewed plan.json --from-environment qa",
+			Exit:    cli.ExitUsage,
 			Says:    "the reviewed plan was made with another source environment",
 			Allows:  "publish-plan --from-environment dev",
 		}, {
 			Name:    "another hotfix",
 			Given:   "plan-promotion",
 			Refuses: "promote -e prod --reviewed plan.json --hotfix v1",
+			Exit:    cli.ExitUsage,
 			Says:    "the reviewed plan was made with another specification revision",
 			Allows:  "publish-plan --hotfix v2",
 		}, {
 			Name:    "other Units",
 			Given:   "plan-promotion --unit app",
 			Refuses: "promote -e prod --reviewed plan.json --unit cron",
+			Exit:    cli.ExitUsage,
 			Says:    "the reviewed plan was made with other Units or Stacks",
 			Allows:  "publish-plan --unit app",
 		}, {
 			Name:    "another partition",
 			Given:   "plan-promotion",
 			Refuses: "promote -e prod --reviewed plan.json --authored --partition all",
+			Exit:    cli.ExitUsage,
 			Says:    "the reviewed plan was made with other files or another partition",
 			Allows:  "publish-plan --authored",
 		}, {
 			Name:    "another release",
 			Given:   "plan-promotion",
 			Refuses: "promote -e prod --reviewed plan.json --release v1",
+			Exit:    cli.ExitUsage,
 			Says:    "the reviewed plan was made with another source desired revision",
 			Allows:  "publish-plan --release v2",
 		}, {
 			Name:    "another desired commit",
 			Given:   "plan-promotion",
 			Refuses: "promote -e prod --reviewed plan.json --release ${desired/dev~}",
+			Exit:    cli.ExitUsage,
 			Says:    "the reviewed plan was made with another source desired revision",
 			Allows:  "publish-plan --release ${desired/dev}",
 		}},

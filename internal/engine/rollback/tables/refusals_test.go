@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/gitopsctr/gitopsctr/internal/cmd/cli"
 	"github.com/gitopsctr/gitopsctr/internal/engine/rollback"
 	"github.com/gitopsctr/gitopsctr/internal/enginetest"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
@@ -34,11 +35,13 @@ func TestRollbackRequest(t *testing.T) {
 		Rows: []enginetest.Row{{
 			Name:    "no target",
 			Refuses: "rollback -e dev --reason bad",
+			Exit:    cli.ExitUsage,
 			Says:    "the states of dev in which all Units worked",
 			Allows:  "rollback -e dev --to previous --reason bad --converge --yes; live dev/app v1 input=v1",
 		}, {
 			Name:    "no target and no earlier state",
 			Refuses: "rollback -e dev --reason bad --unit db",
+			Exit:    cli.ExitUsage,
 			Says:    "dev has no earlier state in which db worked",
 			Allows:  "restore --unit db",
 		}, {

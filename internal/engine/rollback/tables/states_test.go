@@ -18,7 +18,7 @@ func TestRollbackKeepsTheState(t *testing.T) {
 			Name:    "other Units can be rolled back",
 			Given:   move + "release db v2; release cache v2; deploy dev",
 			Refuses: back + "previous --converge", Says: says,
-			Allows: "! rollback -e dev --reason bad; prints has no earlier state; " +
+			Allows: "exits 2 rollback -e dev --reason bad; prints has no earlier state; " +
 				back + "previous --converge --unit cache; live dev/cache v1; live dev/moved v2",
 		}, {
 			Name:    "a release after the move, and an undeployed typo, can be rolled back",
