@@ -29,6 +29,9 @@ type Clone struct {
 	symbolicMu   sync.Mutex
 	symbolicRefs map[string]string // targets of the symbolic refs that were read
 
+	branchesMu sync.Mutex
+	branches   map[string]plumbing.Hash // nil until they are listed
+
 	headMu sync.Mutex
 	head   plumbing.Hash // zero until HEAD is resolved
 }

@@ -30,3 +30,27 @@ func TestEachStoreResolvesHeadOnce(t *testing.T) {
 	wantHead(running, first)
 	wantHead(open(t, gitstate.Options{Workspace: clone}), second)
 }
+
+func TestKnownBranchAgreesWithKnown(t *testing.T) {
+	t.Parallel()
+	clone := t.TempDir()
+	gittest.Clone(t, clone, gittest.Bare(t))
+	gittest.Commit(t, clone, "first")
+	gittest.Run(t, clone, "branch", "packed/topic")
+	gittest.Run(t, clone, "pack-refs", "--all")
+	gittest.Commit(t, clone, "second")
+	gittest.Run(t, clone, "update-ref", "refs/remotes/origin/main", "HEAD")
+	gittest.Run(t, clone, "symbolic-ref", "refs/remotes/origin/HEAD", "refs/remotes/origin/main")
+	gittest.Run(t, clone, "tag", "only-a-tag")
+	s := open(t, gitstate.Options{Workspace: clone})
+	for ref, exists := range map[string]bool{
+		"refs/heads/packed/topic": true, "refs/remotes/origin/main": true, "refs/remotes/origin/HEAD": true,
+		"refs/heads/packed": false, "refs/heads/only-a-tag": false, "refs/remotes/other/main": false,
+	} {
+		want, _ := s.Known(t.Context(), ref)
+		got, known := s.KnownBranch(t.Context(), ref)
+		if known != exists || known && got.Revision() != want.Revision() {
+			t.Errorf("%s: want %v (%t), got %v (%t)", ref, want, exists, got, known)
+		}
+	}
+}

@@ -157,7 +157,7 @@ func (r *Repository) aliasedBranch(ctx context.Context, ref string) string {
 			continue
 		}
 		for _, known := range []string{"refs/heads/" + branch, "refs/remotes/" + r.Remote + "/" + branch} {
-			if _, ok := r.Store.Known(ctx, known); ok {
+			if _, ok := r.Store.KnownBranch(ctx, known); ok {
 				return branch
 			}
 		}
@@ -197,7 +197,7 @@ func (r *Repository) CheckRefs(ctx context.Context, refs, configured []RoleRef) 
 			return problem
 		}
 		for _, known := range []string{"refs/heads/" + own.Ref, "refs/remotes/" + r.Remote + "/" + own.Ref} {
-			if head, ok := r.Store.Known(ctx, known); ok {
+			if head, ok := r.Store.KnownBranch(ctx, known); ok {
 				if problem.What = describeProject(head); problem.What != "" {
 					return problem
 				}
