@@ -28,6 +28,13 @@ export CGO_ENABLED=0
 # golangci-lint runs vet. Inside go test it has other flags, and would analyze all dependencies again.
 GOFLAGS=$(go env GOFLAGS)
 [[ $GOFLAGS == *-vet=* ]] || GOFLAGS+=" -vet=off"
+
+# The largest libraries that the light build leaves out. Tests run little of their code, and they compile a third faster without inlining
+# and the data for debuggers. Releases keep the defaults.
+large_libraries=(github.com/{aws,go-openapi,google/certificate-transparency-go,google/gnostic-models,prometheus,sigstore,tetratelabs}
+    go.opentelemetry.io helm.sh oras.land k8s.io/{api,apiextensions-apiserver,apimachinery,cli-runtime,kube-openapi,kubectl}
+    k8s.io/client-go/{applyconfigurations,discovery,informers,kubernetes,listers,rest,tools} sigs.k8s.io/{controller-runtime,kustomize})
+[[ $GOFLAGS == *-gcflags=* ]] || GOFLAGS+=$(printf " '-gcflags=%s/...=-dwarf=false -l'" "${large_libraries[@]}")
 export GOFLAGS
 
 # Most processes here are short Go programs, such as the compiler and terraform, that spend much of their time collecting garbage.

@@ -6,6 +6,7 @@ set -euo pipefail
 cd "$(dirname "$0")/../.."
 # shellcheck source=hack/lib/tools.sh
 . hack/lib/tools.sh
+unset GOFLAGS # those of the tests
 need_conda release "$GORELEASER_VERSION" "goreleaser=$GORELEASER_VERSION"
 need_attesters
 need unzip unzip
