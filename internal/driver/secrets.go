@@ -3,9 +3,10 @@ package driver
 import (
 	"encoding/json"
 	"net/url"
-	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 // SecretsFromEnv returns the secrets in an environment ("NAME=value"): the values of variables whose names suggest a secret, and
@@ -61,15 +62,15 @@ func secretName(name string) bool {
 
 var (
 	// userInfo matches the credentials of a URL.
-	userInfo = regexp.MustCompile(`[a-zA-Z][a-zA-Z0-9+.-]*://([^\s/?#"'<>]*)@`)
+	userInfo = lazyregexp.New(`[a-zA-Z][a-zA-Z0-9+.-]*://([^\s/?#"'<>]*)@`)
 	// login matches "user:password@host", an address without a scheme that database drivers and git accept.
-	login = regexp.MustCompile(`^[^\s:/@]+:([^\s/]+)@[^\s@]+$`)
+	login = lazyregexp.New(`^[^\s:/@]+:([^\s/]+)@[^\s@]+$`)
 	// header matches the credentials in the value of an Authorization header.
-	header = regexp.MustCompile(`(?i)\b(?:basic|bearer)\s+([A-Za-z0-9+/=._~-]{6,})`)
+	header = lazyregexp.New(`(?i)\b(?:basic|bearer)\s+([A-Za-z0-9+/=._~-]{6,})`)
 	// pair is "name=value" in a connection string, a query or a cookie.
-	pair = regexp.MustCompile(`(?:^|[;&?,\s])\s*([A-Za-z][A-Za-z0-9 _.-]*?)\s*=\s*("[^"]*"|'[^']*'|[^;&\s"']+)`)
+	pair = lazyregexp.New(`(?:^|[;&?,\s])\s*([A-Za-z][A-Za-z0-9 _.-]*?)\s*=\s*("[^"]*"|'[^']*'|[^;&\s"']+)`)
 	// hook is an address whose path is the secret.
-	hook = regexp.MustCompile(`(?i)^https?://[^/\s]+/\S*(?:/services/|/?webhooks?/|/hooks?/)\S*$|^https?://hooks\.\S+$`)
+	hook = lazyregexp.New(`(?i)^https?://[^/\s]+/\S*(?:/services/|/?webhooks?/|/hooks?/)\S*$|^https?://hooks\.\S+$`)
 )
 
 // minToken is the length from which a URL's user without password is taken for a token rather than for a name.

@@ -6,11 +6,11 @@ import (
 	"errors"
 	"io/fs"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/scaffold"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 )
@@ -100,9 +100,9 @@ func withProposed(environments []scaffold.WorkflowEnvironment, files []WrittenFi
 }
 
 var (
-	remoteHost = regexp.MustCompile(`^(?:\w+://)?(?:[^/@]+@)?([\w-]+\.[\w.-]+)[:/]`)
+	remoteHost = lazyregexp.New(`^(?:\w+://)?(?:[^/@]+@)?([\w-]+\.[\w.-]+)[:/]`)
 	// githubHost also matches SSH aliases such as github.com-work.
-	githubHost = regexp.MustCompile(`(?i)(^|\.)(github|ghe)\.com([-_][\w-]+)?$`)
+	githubHost = lazyregexp.New(`(?i)(^|\.)(github|ghe)\.com([-_][\w-]+)?$`)
 )
 
 // isSelfHosted reports whether a remote URL is on a server that GitHub does not run. It returns false if the URL shows no

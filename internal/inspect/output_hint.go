@@ -3,18 +3,18 @@ package inspect
 import (
 	"fmt"
 	"reflect"
-	"regexp"
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
 var (
-	mentionsOutputs = regexp.MustCompile(`\boutputs?\b`)
+	mentionsOutputs = lazyregexp.New(`\boutputs?\b`)
 	// lastKey matches the last field of the first path.
-	lastKey = regexp.MustCompile(`([\w-]+)['\]]*(?:\}|$)`)
+	lastKey = lazyregexp.New(`([\w-]+)['\]]*(?:\}|$)`)
 )
 
 // OutputHints says where the outputs of a Unit are, if the query's jsonpath looks for one in a single document and finds nothing. As

@@ -6,13 +6,13 @@ import (
 	"net/url"
 	"os"
 	"path"
-	"regexp"
 	"strings"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/report/markdown"
 )
 
-var workflowName = regexp.MustCompile(`(?m)^name:[ \t]*["']?([^"'\n#]+)`)
+var workflowName = lazyregexp.New(`(?m)^name:[ \t]*["']?([^"'\n#]+)`)
 
 // FindWorkflow returns the manual workflow that reports link to, or the zero value. inStages reports that the generated workflow runs this
 // job and deploys the environment; its file is then preferred. Otherwise the result is the first file of the workspace that contains the

@@ -1,18 +1,19 @@
 package report
 
 import (
-	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 // awaitedProducer matches the reason of a Unit that needs another Unit to run. Its groups are the producer, the location of the
 // reference, and any further explanation.
-var awaitedProducer = regexp.MustCompile(
+var awaitedProducer = lazyregexp.New(
 	`^(?:receipt is stale|receipt does not exist|dependency is not ready): ([^\s:,]+)((?: \(/spec[^()]*\))?(?: at \S+:\d+)?)(.*)$`)
 
 // stoppedProducer matches the reason of a Unit whose producer failed or was blocked in the same run.
-var stoppedProducer = regexp.MustCompile(`^(?:the plan of )?its producer (\S+) (failed|is blocked)$`)
+var stoppedProducer = lazyregexp.New(`^(?:the plan of )?its producer (\S+) (failed|is blocked)$`)
 
 var plainCauses = strings.NewReplacer(
 	"no observation receipt", "never deployed",

@@ -3,11 +3,12 @@ package scaffold
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
 	"go.yaml.in/yaml/v3"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 // An Action is a published version of the gitopsctr Action, as a step's "uses" names it. Each version has two variants: OWNER/REPO@REF
@@ -18,7 +19,7 @@ type Action struct {
 	host            bool
 }
 
-var actionName = regexp.MustCompile(`^(https?://[\w.-]+(:\d+)?/)?\w[\w.-]*/[\w.-]+(/host)?@\w[\w./+-]*$`)
+var actionName = lazyregexp.New(`^(https?://[\w.-]+(:\d+)?/)?\w[\w.-]*/[\w.-]+(/host)?@\w[\w./+-]*$`)
 
 // ParseAction reads "OWNER/REPO@REF". It returns the zero Action for "".
 func ParseAction(text string) (Action, error) {

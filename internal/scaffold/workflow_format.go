@@ -1,10 +1,11 @@
 package scaffold
 
 import (
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 // lineWidth is the width beyond which the workflow's lists and expressions take several lines.
@@ -86,7 +87,7 @@ func flowItem(s string) string {
 	return scalar(s)
 }
 
-var nameWithExpression = regexp.MustCompile(`^(\w[\w.-]*)?\$\{\{ [\w.]+ \}\}[\w.-]*$`)
+var nameWithExpression = lazyregexp.New(`^(\w[\w.-]*)?\$\{\{ [\w.]+ \}\}[\w.-]*$`)
 
 // blockValue renders a string as the value of a mapping entry.
 func blockValue(s string) string {

@@ -2,9 +2,10 @@ package scaffold
 
 import (
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 // A tier is the position of an environment on the way to production.
@@ -22,7 +23,7 @@ const (
 // tierNames are tried in order, so pre-prod is not production, and shared-prod is.
 var tierNames = []struct {
 	tier  tier
-	words *regexp.Regexp
+	words *lazyregexp.Regexp
 }{
 	{stagingTier, anyWord("(pre|non)-?(prod|production|prd)")},
 	{productionTier, anyWord("prod", "production", "prd")},
@@ -33,8 +34,8 @@ var tierNames = []struct {
 	{productionTier, anyWord("live")},
 }
 
-func anyWord(patterns ...string) *regexp.Regexp {
-	return regexp.MustCompile(`\b(` + strings.Join(patterns, "|") + `)\d*\b`)
+func anyWord(patterns ...string) *lazyregexp.Regexp {
+	return lazyregexp.New(`\b(` + strings.Join(patterns, "|") + `)\d*\b`)
 }
 
 // tierOf guesses the tier of an environment from its name. An unknown name counts as shared if read is set, which means that other

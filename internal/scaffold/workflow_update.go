@@ -9,6 +9,8 @@ import (
 	"strings"
 
 	"go.yaml.in/yaml/v3"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 // Update renders the workflow and keeps the team's edits to the existing file, which may be empty or come from an earlier release.
@@ -63,7 +65,7 @@ type update struct {
 }
 
 // earlierComments matches the comments of earlier releases' files that the template now words differently.
-var earlierComments = regexp.MustCompile(`(?m)^ *# Add logins and set-up steps here .*\n| # on every runner, later steps can read .*$`)
+var earlierComments = lazyregexp.New(`(?m)^ *# Add logins and set-up steps here .*\n| # on every runner, later steps can read .*$`)
 
 func newUpdate(w Workflow, existing string) *update {
 	u := &update{Workflow: w.WithStagesOf([]byte(existing)), existing: earlierComments.ReplaceAllString(existing, ""), replacesAction: w.Action != Action{}}
@@ -84,9 +86,9 @@ func newUpdate(w Workflow, existing string) *update {
 }
 
 // containerKubeconfig matches the two ways to give the container a kubeconfig: the variable, and its own home directory.
-var containerKubeconfig = regexp.MustCompile(`\bKUBECONFIG[:=]|_github_home/\.kube`)
+var containerKubeconfig = lazyregexp.New(`\bKUBECONFIG[:=]|_github_home/\.kube`)
 
-var readsNext = regexp.MustCompile(`needs\.[\w*-]+\.outputs\.next\b`)
+var readsNext = lazyregexp.New(`needs\.[\w*-]+\.outputs\.next\b`)
 
 // actionWarnings returns the warnings about an Action that the user did not choose.
 func (u *update) actionWarnings() []string {
@@ -243,7 +245,7 @@ func (u *update) carryJob(job, workflow *yaml.Node, source string) {
 }
 
 // generatedOutput matches the job outputs with which any release starts a stage, as "NAME: VALUE".
-var generatedOutput = regexp.MustCompile(`^(next|matrix|deploy-\S+|stage-\S+): \$\{\{ steps\.gitopsctr\.outputs\.(next|matrix)\s`)
+var generatedOutput = lazyregexp.New(`^(next|matrix|deploy-\S+|stage-\S+): \$\{\{ steps\.gitopsctr\.outputs\.(next|matrix)\s`)
 
 // removeGeneratedOutputs leaves only the team's own entries in a job's outputs.
 func removeGeneratedOutputs(outputs *yaml.Node) {

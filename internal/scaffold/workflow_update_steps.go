@@ -8,6 +8,8 @@ import (
 	"strings"
 
 	"go.yaml.in/yaml/v3"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 // mergeSteps merges the freshly generated steps of a job into the steps that it has in the existing file. The old steps keep their order,
@@ -79,7 +81,7 @@ func mergeSetup(step, old *yaml.Node) *yaml.Node {
 }
 
 // earlierLogin matches the condition of a cloud login in earlier releases' files.
-var earlierLogin = regexp.MustCompile(`^` + regexp.QuoteMeta(isTrusted) + `( && vars\.\w+)$`)
+var earlierLogin = lazyregexp.New(`^` + regexp.QuoteMeta(isTrusted) + `( && vars\.\w+)$`)
 
 // skipDependabotLogins makes the logins in an earlier release's job check depend on DOCUMENTS_ONLY. It does nothing if the team has changed
 // the input documents-only, as it does to give Dependabot full plans.

@@ -2,9 +2,10 @@ package document
 
 import (
 	"bytes"
-	"regexp"
 
 	"go.yaml.in/yaml/v3"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 // checkLexis refuses text that the parser accepts but the specification does not: tabs as separators or indentation, the escape \',
@@ -48,7 +49,7 @@ type lexisScan struct {
 }
 
 // gluedComment matches a block scalar's header that is directly followed by a comment.
-var gluedComment = regexp.MustCompile(`[|>][-+0-9]*#`)
+var gluedComment = lazyregexp.New(`[|>][-+0-9]*#`)
 
 // visit marks the scalars of a tree in document order.
 func (s *lexisScan) visit(y *yaml.Node) {

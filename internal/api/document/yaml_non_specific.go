@@ -1,9 +1,9 @@
 package document
 
 import (
-	"regexp"
-
 	"go.yaml.in/yaml/v3"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 // markNonSpecific marks each scalar with the non-specific tag "!" as plain, so that its type follows from its text even if it is quoted.
@@ -30,6 +30,6 @@ func markNonSpecific(data []byte, roots []*yaml.Node) {
 }
 
 var (
-	nonSpecific       = regexp.MustCompile(`!\s`)
-	propertiesWithTag = regexp.MustCompile(`^(?:&\S+\s+)?!\s`)
+	nonSpecific       = lazyregexp.New(`!\s`)
+	propertiesWithTag = lazyregexp.New(`^(?:&\S+\s+)?!\s`)
 )

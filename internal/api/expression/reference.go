@@ -7,13 +7,13 @@ package expression
 
 import (
 	"fmt"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 // Kind is the key that makes a mapping a reference.
@@ -286,4 +286,4 @@ func kindOf(n *document.Node) string {
 }
 
 // upperCamel matches the name of a kind, such as ContainerImages.
-var upperCamel = regexp.MustCompile(`^[A-Z][A-Za-z0-9]*$`)
+var upperCamel = lazyregexp.New(`^[A-Z][A-Za-z0-9]*$`)

@@ -2,7 +2,8 @@ package shape
 
 import (
 	"fmt"
-	"regexp"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 // A Rule restricts a string. The published JSON Schemas use its patterns. The decoders call OK instead, which may be a faster
@@ -23,8 +24,8 @@ func Pattern(pattern, says string) *Rule { return Compiled(Rule{Pattern: pattern
 
 // Compiled returns r with an OK function that checks Pattern, Not and Longest.
 func Compiled(r Rule) *Rule {
-	must := regexp.MustCompile(r.Pattern)
-	mustNot := regexp.MustCompile(r.Not)
+	must := lazyregexp.New(r.Pattern)
+	mustNot := lazyregexp.New(r.Not)
 	r.OK = func(s string) bool {
 		if r.Longest != 0 && len(s) > r.Longest {
 			return false

@@ -3,9 +3,9 @@ package action
 import (
 	"cmp"
 	"fmt"
-	"regexp"
 	"strings"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
@@ -42,7 +42,7 @@ var fieldsByOption = map[string]string{
 
 // optionMention matches the mention of an input or a flag, with its name in a group. It also matches a command up to the end of its
 // clause and quoted text, which must stay as they are.
-var optionMention = regexp.MustCompile(`^input "([a-z-]+)"|the input ([a-z-]+)|\B--([a-z-]+)(?: \(the input [a-z-]+\))?|` +
+var optionMention = lazyregexp.New(`^input "([a-z-]+)"|the input ([a-z-]+)|\B--([a-z-]+)(?: \(the input [a-z-]+\))?|` +
 	`gitopsctr [^;()\n]*|"[^"]*"`)
 
 // reword replaces the inputs, flags and operations in a message with those of the form.

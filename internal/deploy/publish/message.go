@@ -2,9 +2,9 @@ package publish
 
 import (
 	"fmt"
-	"regexp"
 	"strings"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/state/trailers"
 )
 
@@ -64,8 +64,8 @@ func (m Message) String() string {
 }
 
 var (
-	approvedLine = regexp.MustCompile(`(?m)^` + approvedTrailer + `: ([0-9a-f]{40}) \((.*)\)$`)
-	olderLine    = regexp.MustCompile(`(?m)^` + olderTrailer + `: ([0-9a-f]{40}) \((.*)\)$`)
+	approvedLine = lazyregexp.New(`(?m)^` + approvedTrailer + `: ([0-9a-f]{40}) \((.*)\)$`)
+	olderLine    = lazyregexp.New(`(?m)^` + olderTrailer + `: ([0-9a-f]{40}) \((.*)\)$`)
 )
 
 // Parse reads the subject and trailers of any commit message. The first of repeated trailers counts.
@@ -108,7 +108,7 @@ func (r Rollback) String() string {
 		r.Environment, r.Target, r.From, r.Target, proof, requested, strings.Join(r.Materialized, ", "), r.Reason)
 }
 
-var rollbackText = regexp.MustCompile(`^Rollback (\S+) to [0-9a-f]{40}\n\nFrom-Desired-Revision: ([0-9a-f]{40})\nTarget-Desired-Revision: ([0-9a-f]{40})\n` +
+var rollbackText = lazyregexp.New(`^Rollback (\S+) to [0-9a-f]{40}\n\nFrom-Desired-Revision: ([0-9a-f]{40})\nTarget-Desired-Revision: ([0-9a-f]{40})\n` +
 	`Target-Observed-Revision: (None|[0-9a-f]{40})\nRequested-Units: ([^\n]*)\nMaterialized-Units: ([^\n]*)\nReason: ((?s:.*?))\n*$`)
 
 // ParseRollback reads the message of a rollback; ok is false for any other.
@@ -130,7 +130,7 @@ func ParseRollback(text string) (r Rollback, ok bool) {
 	return r, true
 }
 
-var requesterLine = regexp.MustCompile(`\n` + requesterTrailer + `: (.+)\n*$`)
+var requesterLine = lazyregexp.New(`\n` + requesterTrailer + `: (.+)\n*$`)
 
 // messageBy returns the message of a direct commit, with a trailer that names the user who requested it. Applies and Stack
 // progress get no such trailer, and neither does a change if by is "".

@@ -2,11 +2,12 @@ package helm
 
 import (
 	"encoding/json"
-	"regexp"
 	"slices"
 
 	helmchart "helm.sh/helm/v4/pkg/chart/v2"
 	release "helm.sh/helm/v4/pkg/release/v1"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 // A secrecy records which values and fields of a revision are secret. A later plan uses it to hide them, even if the secrets or
@@ -81,8 +82,8 @@ func (c *loadedChart) withoutKeywords(v values) []string {
 }
 
 var (
-	comparison = regexp.MustCompile(`[({ ](eq|ne|has|list) [^}]*`)
-	quotedWord = regexp.MustCompile(`"([\w.-]+)"`)
+	comparison = lazyregexp.New(`[({ ](eq|ne|has|list) [^}]*`)
+	quotedWord = lazyregexp.New(`"([\w.-]+)"`)
 )
 
 // keywordsOf returns the quoted words that the templates of a chart and of its dependencies pass to eq, ne, has or list.

@@ -10,10 +10,10 @@ import (
 	"os"
 	"path"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
@@ -40,7 +40,7 @@ type firstErrorWriter struct {
 	line string
 }
 
-var errorLine = regexp.MustCompile(`(?i)(^|[^a-z0-9-])(error|fatal|panic|undefined reference|cannot find|no such file)(:|!|\[|\s|$)`)
+var errorLine = lazyregexp.New(`(?i)(^|[^a-z0-9-])(error|fatal|panic|undefined reference|cannot find|no such file)(:|!|\[|\s|$)`)
 
 func (f *firstErrorWriter) Write(p []byte) (int, error) {
 	if f.line == "" && errorLine.Match(p) {
@@ -50,7 +50,7 @@ func (f *firstErrorWriter) Write(p []byte) (int, error) {
 }
 
 // missingFile matches the builders' errors for a COPY source that is not in the build context.
-var missingFile = regexp.MustCompile(`excluded by \.dockerignore: stat ([^:\s]+): file does not exist|"(/[^"]+)": not found`)
+var missingFile = lazyregexp.New(`excluded by \.dockerignore: stat ([^:\s]+): file does not exist|"(/[^"]+)": not found`)
 
 // explainBuild adds remedies to common Docker failures.
 func (b *builder) explainBuild(err error) error {

@@ -7,11 +7,11 @@ import (
 	"fmt"
 	"io"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/config"
 	"github.com/gitopsctr/gitopsctr/internal/driver/terraform/jsonstream"
@@ -144,7 +144,7 @@ func (b *tailBuffer) Write(p []byte) (int, error) {
 
 func (b *tailBuffer) String() string { return string(b.data[max(0, len(b.data)-tailLimit):]) }
 
-var lockID = regexp.MustCompile(`(?m)^[^\w\n]*ID:\s+([0-9A-Za-z][0-9A-Za-z-]*)\s*$`)
+var lockID = lazyregexp.New(`(?m)^[^\w\n]*ID:\s+([0-9A-Za-z][0-9A-Za-z-]*)\s*$`)
 
 // explainLock adds a remedy to the error of a command that could not lock the state.
 func (c *cli) explainLock(err error, output string) error {

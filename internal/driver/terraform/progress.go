@@ -2,8 +2,8 @@ package terraform
 
 import (
 	"bytes"
-	"regexp"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
@@ -16,7 +16,7 @@ type progress struct {
 
 // completedLine matches a line such as "aws_instance.web: Creation complete after 2s". The text before the colon must be a resource
 // address, so that the output of a provisioner is never recorded as a change.
-var completedLine = regexp.MustCompile(
+var completedLine = lazyregexp.New(
 	`^((?:[\pL\pN_.-]|\[\d+\]|\["(?:[^"\\]|\\.)*"\])+): (Creation|Modifications|Destruction) complete after `)
 
 func (p *progress) Write(lines []byte) (int, error) {

@@ -2,18 +2,18 @@ package terraform
 
 import (
 	"errors"
-	"regexp"
 	"strings"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
 var (
 	// rejectedArgument matches the heading of a diagnostic about an argument that must be known, and the place of that argument.
-	rejectedArgument = regexp.MustCompile(`^Invalid (for_each|count|import id) argument\s+on (\S+ line \d+)`)
-	untilApply       = regexp.MustCompile(`(until|after)\s+apply`)
+	rejectedArgument = lazyregexp.New(`^Invalid (for_each|count|import id) argument\s+on (\S+ line \d+)`)
+	untilApply       = lazyregexp.New(`(until|after)\s+apply`)
 	// generatedName matches the local values that config.Rewrite puts in place of a variable or of another local value.
-	generatedName = regexp.MustCompile(`local\.gitopsctr_(?:known_)?(var|local)_`)
+	generatedName = lazyregexp.New(`local\.gitopsctr_(?:known_)?(var|local)_`)
 )
 
 // inUserTerms rewords the failed plan of a rewritten module, whose text the user has never seen. If the tool has only rejected unknown

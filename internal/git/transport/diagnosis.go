@@ -7,11 +7,12 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"regexp"
 	"slices"
 	"strings"
 
 	"golang.org/x/crypto/ssh/knownhosts"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 // A diagnosis is a specific cause of a failure and its remedy.
@@ -21,7 +22,7 @@ type diagnosis struct {
 	detail, fix string
 }
 
-var dubiousOwnership = regexp.MustCompile(`detected dubious ownership in repository at '([^'\n]+)'`)
+var dubiousOwnership = lazyregexp.New(`detected dubious ownership in repository at '([^'\n]+)'`)
 
 // diagnose recognizes failures whose remedy depends on more than their kind.
 func (r *Remote) diagnose(err error, detail string) (c diagnosis, known bool) {

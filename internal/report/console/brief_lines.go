@@ -1,9 +1,9 @@
 package console
 
 import (
-	"regexp"
 	"strings"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/report/sanitize"
 )
 
@@ -61,7 +61,7 @@ func (t *Terminal) quote(output string) {
 const policyLine = `serviceUnits: \{[^}]*\}\S*`
 
 // unbreakable matches the pieces of prose that stay on one line, so that they can be copied or read at a glance.
-var unbreakable = regexp.MustCompile(strings.Join([]string{
+var unbreakable = lazyregexp.New(strings.Join([]string{
 	// A shell loop.
 	`for \w+ in .*; done\S*`,
 	// A command, up to a remark in parentheses or the end of its clause.
@@ -88,9 +88,9 @@ func wrapProse(prose string, width int) (lines []string) {
 }
 
 var (
-	terraformPlan = regexp.MustCompile(`(?m)^(?:(?:Terraform|OpenTofu) will perform the following actions|Changes to Outputs):$`)
+	terraformPlan = lazyregexp.New(`(?m)^(?:(?:Terraform|OpenTofu) will perform the following actions|Changes to Outputs):$`)
 	// terraformFiller matches only at the start of a line. Terraform indents every line of a value, even an empty one.
-	terraformFiller = regexp.MustCompile(`(?m)^(?:` + strings.Join([]string{
+	terraformFiller = lazyregexp.New(`(?m)^(?:` + strings.Join([]string{
 		`(?:Terraform|OpenTofu) used the selected providers .*\n(?:.+\n)*`, // the legend
 		`(?:Terraform|OpenTofu) will perform the following actions:\n`,
 		`Plan: \d+ to .*\n`,

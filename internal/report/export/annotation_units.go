@@ -4,11 +4,11 @@ import (
 	"cmp"
 	"path"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/phrase"
 )
@@ -49,7 +49,7 @@ func isReported(u report.UnitResult, problems []report.Problem) bool {
 }
 
 // toolPosition matches the location in a Terraform or OpenTofu error.
-var toolPosition = regexp.MustCompile(`(?m)^[\s│]*on ([^\s:]+) line (\d+)`)
+var toolPosition = lazyregexp.New(`(?m)^[\s│]*on ([^\s:]+) line (\d+)`)
 
 // locate returns the place and the message of a Unit's error. The place is the one in the error, or else that of the authored Unit.
 func locate(u report.UnitResult) (at report.Position, message string) {

@@ -1,12 +1,13 @@
 package markdown
 
 import (
-	"regexp"
 	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 // legend matches Terraform's explanation of its symbols, which would be coloured like changes.
-var legend = regexp.MustCompile(`(?m)^(Terraform|OpenTofu) used the selected providers to generate the following execution\n(.+\n)+\n*`)
+var legend = lazyregexp.New(`(?m)^(Terraform|OpenTofu) used the selected providers to generate the following execution\n(.+\n)+\n*`)
 
 // signOf splits a line of a plan into indentation, change symbol and text.
 func signOf(line string) (indent, sign, rest string) {
@@ -40,8 +41,8 @@ func planDiff(plan string) string { return strings.Trim(asDiff(plan), "\r\n") }
 
 // resourceHead matches the heading of a resource in a plan. lossHead matches it if the resource is destroyed or replaced.
 var (
-	resourceHead = regexp.MustCompile(`^  # \S.* (will be|must be) `)
-	lossHead     = regexp.MustCompile(` (will be destroyed|(will|must) be replaced)`)
+	resourceHead = lazyregexp.New(`^  # \S.* (will be|must be) `)
+	lossHead     = lazyregexp.New(` (will be destroyed|(will|must) be replaced)`)
 )
 
 // lossesFirst moves destroyed and replaced resources before the others. It never drops a line, whatever the plan's format.
@@ -65,7 +66,7 @@ func lossesFirst(plan string) string {
 }
 
 // digestLine matches a changed line of a diff whose value is a digest, a commit or the ID of a future Receipt.
-var digestLine = regexp.MustCompile(`^[+-]\s*(- )?[\w./-]+:\s*["']?(sha256:)?([0-9a-f]{32,64}|\(known after apply\))["']?\s*$`)
+var digestLine = lazyregexp.New(`^[+-]\s*(- )?[\w./-]+:\s*["']?(sha256:)?([0-9a-f]{32,64}|\(known after apply\))["']?\s*$`)
 
 // changesOnlyDigests reports whether a diff changes only digests and revisions.
 func changesOnlyDigests(diff string) bool {

@@ -1,14 +1,13 @@
 package markdown
 
 import (
-	"regexp"
-
+	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/phrase"
 )
 
 // linkable matches the URLs that cannot end an autolink or a table cell.
-var linkable = regexp.MustCompile(`^https?://[\w.:/%~+-]+$`)
+var linkable = lazyregexp.New(`^https?://[\w.:/%~+-]+$`)
 
 // Preview renders the state and the URLs of a pull request's preview, within the limit.
 func Preview(run report.Run, o Options) string {

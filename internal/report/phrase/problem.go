@@ -2,10 +2,10 @@ package phrase
 
 import (
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strconv"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
@@ -27,7 +27,7 @@ func Problems(run report.Run) []report.Problem {
 }
 
 // documentPosition matches the location at the start of an error in a document, with its JSON Pointer.
-var documentPosition = regexp.MustCompile(`^([^\s:]+):(\d{1,9}):(\d{1,9}): (?:/\S+: )?`)
+var documentPosition = lazyregexp.New(`^([^\s:]+):(\d{1,9}):(\d{1,9}): (?:/\S+: )?`)
 
 // DocumentError splits the error of a Unit that failed because of a document into its location and its message.
 func DocumentError(u report.UnitResult) (at report.Position, message string, found bool) {

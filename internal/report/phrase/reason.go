@@ -2,10 +2,10 @@ package phrase
 
 import (
 	"cmp"
-	"regexp"
 	"slices"
 	"strings"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
@@ -64,7 +64,7 @@ var plainWords = strings.NewReplacer(
 )
 
 // editedNames matches a clause that lists edited fields and files.
-var editedNames = regexp.MustCompile(`^([^\s,]+(?:, [^\s,]+)*)((?: and \d+ more)? changed)$`)
+var editedNames = lazyregexp.New(`^([^\s,]+(?:, [^\s,]+)*)((?: and \d+ more)? changed)$`)
 
 func (s Style) clause(text string) string {
 	text = clip(Fields(plainWords.Replace(text)), longestReason)
@@ -123,7 +123,7 @@ func Field(pointer string) string {
 }
 
 // specPointer matches a JSON Pointer into a spec, with the character before it, which tells it from the end of a path.
-var specPointer = regexp.MustCompile(`(^|[\s(])(/spec(?:/[\w~-]+(?:\.[\w~-]+)*)+)`)
+var specPointer = lazyregexp.New(`(^|[\s(])(/spec(?:/[\w~-]+(?:\.[\w~-]+)*)+)`)
 
 // Fields replaces the JSON Pointers in a message with the names of their fields.
 func Fields(message string) string {
@@ -134,7 +134,7 @@ func Fields(message string) string {
 }
 
 // exitStatus matches the end of the first line of a failed command's error. The command's last output follows that line.
-var exitStatus = regexp.MustCompile(`exit status \d+:?$`)
+var exitStatus = lazyregexp.New(`exit status \d+:?$`)
 
 // failureMessage returns the cause of a failure in one line. If that line ends with an exit status, the status is replaced
 // by the last line that the command printed, or by the whole output of a plan check.

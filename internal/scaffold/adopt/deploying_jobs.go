@@ -2,9 +2,10 @@ package adopt
 
 import (
 	"path"
-	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 // NoteDeployingJob is the note for Proposal.DeployingJobs.
@@ -12,16 +13,16 @@ const NoteDeployingJob = "seems to deploy too. Remove the steps that the new Uni
 
 var (
 	// deployCommand matches a command line that changes infrastructure or a cluster.
-	deployCommand = regexp.MustCompile(`(?m)\b(?:(?:terraform|tofu|terragrunt|helmfile|argocd) (?:.* )?(?:apply|sync)|` +
+	deployCommand = lazyregexp.New(`(?m)\b(?:(?:terraform|tofu|terragrunt|helmfile|argocd) (?:.* )?(?:apply|sync)|` +
 		`helm3? (?:-\S+ (?:\S+ )?|secrets )*(?:upgrade|install)|(?:kubectl|oc) (?:.* )?(?:apply|replace|set image)|` +
 		`kustomize edit set image|skaffold (?:run|deploy))\b.*$`)
 	// deployStep matches an action, a reusable workflow or a script whose name says that it deploys.
-	deployStep = regexp.MustCompile(`(?i)\buses: *\S*(?:deploy|-apply).*|\b(?:run|command|script): *["']?\S*/deploy.*`)
+	deployStep = lazyregexp.New(`(?i)\buses: *\S*(?:deploy|-apply).*|\b(?:run|command|script): *["']?\S*/deploy.*`)
 	// harmlessWords mark a match that deploys nothing, or nothing that a Unit replaces.
-	harmlessWords = regexp.MustCompile(`--dry-run\s*$|--dry-run(?:=\w+)? [^|]*$|deploy-pages|pages-deploy`)
+	harmlessWords = lazyregexp.New(`--dry-run\s*$|--dry-run(?:=\w+)? [^|]*$|deploy-pages|pages-deploy`)
 	// makeCall matches a call of make, just or task whose target suggests a deployment.
-	makeCall     = regexp.MustCompile(`\b(?:make|just|task) .*(?:deploy|apply|release)`)
-	continuation = regexp.MustCompile(` *\\\r?\n\s*`)
+	makeCall     = lazyregexp.New(`\b(?:make|just|task) .*(?:deploy|apply|release)`)
+	continuation = lazyregexp.New(` *\\\r?\n\s*`)
 )
 
 // deployingJobs returns the CI configurations that deploy without gitopsctr, themselves or through a script of the repository.

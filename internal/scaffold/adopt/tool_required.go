@@ -2,17 +2,18 @@ package adopt
 
 import (
 	"cmp"
-	"regexp"
 	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 const noteRequiredVersion = "required_version demands this version, but the Unit is not pinned to it. Set terraform.tool and terraform.version"
 
 var (
 	// exactConstraint matches a constraint that allows one version, and captures MAJOR.MINOR and the rest.
-	exactConstraint = regexp.MustCompile(`(?:^|,)\s*=?\s*v?(\d+\.\d+)(\.\d+(?:-[0-9A-Za-z.]+)?)?\s*(?:,|$)`)
+	exactConstraint = lazyregexp.New(`(?:^|,)\s*=?\s*v?(\d+\.\d+)(\.\d+(?:-[0-9A-Za-z.]+)?)?\s*(?:,|$)`)
 	// beforeOpenTofu matches the versions that only Terraform has.
-	beforeOpenTofu = regexp.MustCompile(`^(0|1\.[0-5])\.`)
+	beforeOpenTofu = lazyregexp.New(`^(0|1\.[0-5])\.`)
 )
 
 // followRequiredVersion pins the exact required_version of an instance, if its tool is known and nothing else pins it. It notes a

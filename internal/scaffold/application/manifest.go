@@ -5,11 +5,12 @@ import (
 	"encoding/json"
 	"io/fs"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 
 	"sigs.k8s.io/yaml"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 var (
@@ -104,11 +105,11 @@ type manifestFile struct {
 func (f manifestFile) hasWorkload() bool { return f.contents.hasWorkload() }
 
 var (
-	documentStart = regexp.MustCompile(`(?m)^---`)
+	documentStart = lazyregexp.New(`(?m)^---`)
 	// typeFields matches the start of a manifest in a document that cannot be parsed.
-	typeFields = regexp.MustCompile(`(?m)^apiVersion: .*\n(?:.*\n)*?kind: |^kind: .*\n(?:.*\n)*?apiVersion: `)
+	typeFields = lazyregexp.New(`(?m)^apiVersion: .*\n(?:.*\n)*?kind: |^kind: .*\n(?:.*\n)*?apiVersion: `)
 	// controllerType matches an object of Argo CD or Flux in such a document.
-	controllerType = regexp.MustCompile(`(?m)^apiVersion: ["']?(argoproj\.io/.*\nkind: ["']?App|\S+\.fluxcd\.io/)`)
+	controllerType = lazyregexp.New(`(?m)^apiVersion: ["']?(argoproj\.io/.*\nkind: ["']?App|\S+\.fluxcd\.io/)`)
 )
 
 // manifestAt reads a file. A missing one has no objects.

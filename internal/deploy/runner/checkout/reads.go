@@ -4,11 +4,11 @@ import (
 	"encoding/json"
 	"fmt"
 	"path"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/project/source"
 )
@@ -41,7 +41,7 @@ func (c *Checkout) checkReads(read []string) {
 }
 
 // metadataNames are files that tools look for in every directory, or load with a package, without using them for the result.
-var metadataNames = regexp.MustCompile(`^(\.(git|docker|helm|terraform|npm)ignore|\.git(attributes|keep|modules)|\.editorconfig|\.tool-versions|` +
+var metadataNames = lazyregexp.New(`^(\.(git|docker|helm|terraform|npm)ignore|\.git(attributes|keep|modules)|\.editorconfig|\.tool-versions|` +
 	`\.(terraform|opentofu|terragrunt)-version|\.?mise\.toml|(README|LICENSE|CHANGELOG)(\.md|\.txt)?)$`)
 
 func isMetadata(file string) bool { return metadataNames.MatchString(path.Base(file)) }
@@ -106,8 +106,8 @@ func (c *Checkout) summarize(files, read []string) []string {
 var (
 	globLiteral = strings.NewReplacer("*", "[*]", "?", "[?]", "[", "[[]")
 	// plainScalar matches paths that YAML reads as strings without quotes.
-	plainScalar = regexp.MustCompile(`^[A-Za-z_][\w./-]*$`)
-	yamlKeyword = regexp.MustCompile(`^(?i:true|false|yes|no|on|off|null)$`)
+	plainScalar = lazyregexp.New(`^[A-Za-z_][\w./-]*$`)
+	yamlKeyword = lazyregexp.New(`^(?i:true|false|yes|no|on|off|null)$`)
 )
 
 // flowList returns a YAML list of the existing globs, followed by globs for the paths.

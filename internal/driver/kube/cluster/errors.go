@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"net/url"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -14,6 +13,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 )
 
@@ -103,7 +103,7 @@ func IsNamespaceMissing(err error) bool {
 	return apierrors.IsNotFound(err) && strings.HasPrefix(statusOf(err).Message, "namespaces ")
 }
 
-var denied = regexp.MustCompile(`cannot \w+ resource`)
+var denied = lazyregexp.New(`cannot \w+ resource`)
 
 // IsDenied reports whether the credentials lack a permission. It also checks the message, because admission controllers use the
 // same status code.
@@ -116,7 +116,7 @@ func IsInaccessible(err error) bool {
 	return IsDenied(err) || apierrors.IsUnauthorized(err) || errors.As(err, new(*url.Error))
 }
 
-var immutable = regexp.MustCompile(`immutable|may not change|cannot change roleRef|updates to .* are forbidden`)
+var immutable = lazyregexp.New(`immutable|may not change|cannot change roleRef|updates to .* are forbidden`)
 
 // IsImmutable reports whether the server rejected a change to an immutable field.
 func IsImmutable(err error) bool {

@@ -4,20 +4,20 @@ import (
 	"context"
 	"fmt"
 	"iter"
-	"regexp"
 	"slices"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
 var (
-	digestInLabel    = regexp.MustCompile(`(?i)(labels|selector): Invalid value: "[^"]*@sha256`)
-	repeatedVariable = regexp.MustCompile(`\.env: duplicate entries for key \[name="([^"]+)"\]`)
-	allocatedPort    = regexp.MustCompile(`nodePort: Invalid value: (\d+): provided port is already allocated`)
+	digestInLabel    = lazyregexp.New(`(?i)(labels|selector): Invalid value: "[^"]*@sha256`)
+	repeatedVariable = lazyregexp.New(`\.env: duplicate entries for key \[name="([^"]+)"\]`)
+	allocatedPort    = lazyregexp.New(`nodePort: Invalid value: (\d+): provided port is already allocated`)
 )
 
 // Remedy returns the remedy for a common rejection of a manifest, or "".

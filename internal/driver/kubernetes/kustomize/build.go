@@ -9,7 +9,6 @@ import (
 	"io/fs"
 	"path"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -17,6 +16,8 @@ import (
 	"sigs.k8s.io/kustomize/api/krusty"
 	"sigs.k8s.io/kustomize/api/types"
 	"sigs.k8s.io/kustomize/kyaml/filesys"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 )
 
 // Version is the release of the kustomize command that corresponds to the library.
@@ -100,10 +101,10 @@ func (r *repository) ReadFile(name string) ([]byte, error) {
 }
 
 // remote matches the references that kustomize clones or downloads.
-var remote = regexp.MustCompile(`(?i)^(git::|[a-z]+://|[a-z][a-z0-9-]*@|github\.com[/:])`)
+var remote = lazyregexp.New(`(?i)^(git::|[a-z]+://|[a-z][a-z0-9-]*@|github\.com[/:])`)
 
 // credentials matches the user and password of a URL.
-var credentials = regexp.MustCompile(`//[^/]*@`)
+var credentials = lazyregexp.New(`//[^/]*@`)
 
 func checkSupported(k *types.Kustomization) error {
 	if len(k.HelmCharts)+len(k.HelmChartInflationGenerator) > 0 {
