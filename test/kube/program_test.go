@@ -18,6 +18,7 @@ const asProgram = "GITOPSCTR_TEST_AS_PROGRAM"
 
 func TestMain(m *testing.M) {
 	if os.Getenv(asProgram) == "1" || len(os.Args) == 2 && os.Args[1] == kubernetes.RenderArgument {
+		gittest.InstallShortcut()
 		os.Exit(app.Main())
 	}
 	os.Exit(m.Run())

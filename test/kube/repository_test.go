@@ -8,6 +8,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
 	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
 )
 
@@ -109,7 +110,7 @@ func (r *repository) runWith(variables []string, want int, args ...string) strin
 	command := exec.CommandContext(r.t.Context(), program, args...)
 	command.Dir = r.dir
 	command.Env = append(os.Environ(), asProgram+"=1", "KUBECONFIG="+r.kubeconfig, "HOME="+r.t.TempDir(), "GITHUB_ACTIONS=", "NO_COLOR=1",
-		"GITOPSCTR_GIT_AUTHOR_NAME=a", "GITOPSCTR_GIT_AUTHOR_EMAIL=a@example.test")
+		"GITOPSCTR_GIT_AUTHOR_NAME=a", "GITOPSCTR_GIT_AUTHOR_EMAIL=a@example.test", hosttest.LazyGC)
 	command.Env = append(command.Env, variables...)
 	out, err := command.CombinedOutput()
 	if got := command.ProcessState.ExitCode(); got != want {

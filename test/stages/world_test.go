@@ -21,7 +21,10 @@ import (
 )
 
 func TestMain(m *testing.M) {
-	testscript.Main(m, map[string]func(){"gitopsctr": func() { os.Exit(app.Run()) }})
+	testscript.Main(m, map[string]func(){"gitopsctr": func() {
+		gittest.InstallShortcut()
+		os.Exit(app.Run())
+	}})
 }
 
 var (
