@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs the tests. Further arguments go to go test.
-#   hack/test.sh                                the quick tests of the light build, which use each operation once; installs only OpenTofu
+#   hack/test.sh                                each operation once, references, Receipts and the stored bytes; installs only OpenTofu
 #   hack/test.sh -run Name ./internal/engine    one test
 #   hack/test.sh --cover                        the long tests too, and their coverage of the core layers
 #   hack/test.sh --all                          the long tests too, unless they need a server; installs their tools, some of them as root
@@ -35,7 +35,8 @@ cover() {
     packages=$(printf './internal/%s/...,' "${layers[@]}")
     tools_for_test
     # shellcheck disable=SC2046 # one word for each package
-    GITOPSCTR_TESTS=long test_with_tofu -tags light -coverpkg "${packages%,}" -coverprofile "$profile" "$@" $(light_packages) $(light_suites | grep /internal/) |
+    GITOPSCTR_TESTS=long test_with_tofu -tags light -coverpkg "${packages%,}" -coverprofile "$profile" "$@" \
+        $(light_packages | grep -E '/internal/|/test/(model|scripts)$') |
         sed 's/[[:space:]]coverage: .*//'
     echo "To see the lines: go tool cover -html $profile"
     # Each test binary lists each block: FILE:RANGE STATEMENTS COUNT
@@ -55,9 +56,9 @@ cover() {
 
 case ${1:-} in
 '')
-    light=$(light_packages)
+    packages=$(readme_packages)
     # shellcheck disable=SC2086 # one word for each package
-    test_with_tofu -tags light $light
+    test_with_tofu -tags light $packages
     ;;
 --cover) cover "${@:2}" ;;
 --all)

@@ -1,24 +1,29 @@
 # shellcheck shell=bash
-# Divides the package tests between README's command, which uses the light build, and .ci/run.
+# Divides the packages among the steps of .ci/run. internal/architecture tests that each belongs to one.
 
-# The drivers that the light build leaves out, the libraries that only they use, and a package whose tests import them.
-heavy_packages='/internal/(driver/(helm|kube|kubernetes|oci|ociimages|s3frontend|vitebundle)(/|$)|scaffold$)'
+# The drivers that the light build leaves out, the libraries that only they use, and the tests that need them.
+heavy_packages='/internal/(driver/(helm|kube|kubernetes|oci|ociimages|s3frontend|vitebundle)(/|$)|scaffold$)|/test/interop$'
 
-# The tables of guards. Each links the whole CLI, which takes longer than its tests.
-guard_packages='/tables$'
+# The suites that have their own script in hack/suites, or their own nightly step.
+separate_suites='/test/(bench|e2e|frontend|gitea|kube|shop)$'
 
-# light_packages: prints the packages that README's command tests.
+# readme_packages: prints the packages that README's command tests: the stored bytes, references, Receipts, and the scripts. Linking a
+# test takes longer than running most of them, so the list is short.
+readme_packages() {
+    go list -e -find -tags light ./internal/api/... ./internal/project/stack ./internal/state/{desired,observed} ./test/scripts
+}
+
+# light_packages: prints the packages whose tests need only the light build and no server.
 light_packages() {
-    go list -e -find -tags light ./internal/... ./schemas ./test/model ./test/scripts | grep -Ev -e "$heavy_packages" -e "$guard_packages"
+    go list -e -find -tags light ./... | grep -Ev -e "$heavy_packages" -e "$separate_suites"
 }
 
-# complete_packages: prints the packages that need the complete build, and the one that differs between the builds.
+# other_light_packages: prints those that README's command leaves out.
+other_light_packages() {
+    light_packages | grep -vxFf <(readme_packages)
+}
+
+# complete_packages: prints the packages that need the complete build, for all of their tests or for some.
 complete_packages() {
-    go list -e -find ./internal/... | grep -E -e "$heavy_packages" -e '/internal/cmd/app$'
-}
-
-# light_suites: prints the tables of guards and the suites that need no server and that README's command leaves out.
-light_suites() {
-    go list -e -find ./internal/... | grep -E "$guard_packages"
-    go list -e -find ./test/... | grep -Ev '/(bench|faults|frontend|interop|kube|model|scripts|shop)$'
+    go list -e -find ./... | grep -E -e "$heavy_packages" -e '/internal/cmd/app$' -e '/test/(releases|scripts)$'
 }

@@ -15,10 +15,10 @@ step_test() {
     GITOPSCTR_TESTS=long bash hack/test.sh
 }
 
-# The other suites that need only the light build.
+# The other packages and suites that need only the light build.
 step_suites() {
     local packages
-    mapfile -t packages < <(light_suites)
+    mapfile -t packages < <(other_light_packages)
     use_memory_for_temporary_files
     GITOPSCTR_TESTS=long bash hack/test.sh --all -tags light "${packages[@]}"
 }
@@ -29,7 +29,7 @@ step_drivers() {
     mapfile -t packages < <(complete_packages)
     use_memory_for_temporary_files
     GITOPSCTR_TEST_COMPLETE_ONLY=true bash hack/with-docker.sh bash hack/with-cluster.sh \
-        bash hack/test.sh --all "${packages[@]}" ./test/{faults,interop,releases,scripts}
+        bash hack/test.sh --all "${packages[@]}"
 }
 
 step_kube() { bash hack/suites/kube.sh; }

@@ -77,7 +77,7 @@ var onlyFor = map[string][]string{
 	fixture: {"tests"},
 }
 
-// fixture runs the command line for the tests of lower layers. Like a test file, it may import any layer.
+// fixture runs the command line for the tables of lower layers. Like a test file, it may import any layer.
 const fixture = module + "/internal/enginetest"
 
 // environmentReaders are the layers that may read the process's environment; all others are given what they need.
@@ -353,7 +353,7 @@ func listPackages(t *testing.T) []goPackage {
 // again when one comes, goes or changes: it does not see what its own child process reads.
 func readFolders(t *testing.T, root string) {
 	t.Helper()
-	for _, top := range []string{"internal", "schemas", "examples"} {
+	for _, top := range []string{"internal", "schemas", "examples", "test"} {
 		err := filepath.WalkDir(filepath.Join(root, top), func(_ string, _ os.DirEntry, err error) error {
 			if errors.Is(err, os.ErrNotExist) {
 				return nil

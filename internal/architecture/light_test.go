@@ -34,11 +34,7 @@ func goList(t *testing.T, args ...string) []string {
 
 func TestLightBuildHasNoHeavyLibrary(t *testing.T) {
 	t.Parallel()
-	tested, err := runIn(t, "../..", nil, "bash", "-c", ". hack/lib/packages.sh && light_packages")
-	if err != nil {
-		t.Fatalf("%v\n%s", err, tested)
-	}
-	args := append([]string{"-deps", "-test", "-f", `{{.ImportPath}} {{join .Imports " "}}`, "."}, strings.Fields(tested)...)
+	args := append([]string{"-deps", "-test", "-f", `{{.ImportPath}} {{join .Imports " "}}`}, printedBy(t, "packages.sh", "light_packages")...)
 	for _, line := range goList(t, args...) {
 		words := strings.Fields(line)
 		if isHeavy(words[0]) {
@@ -48,6 +44,17 @@ func TestLightBuildHasNoHeavyLibrary(t *testing.T) {
 			if isHeavy(imported) {
 				t.Errorf("the light build or its tests compile %s, because %s imports it", imported, words[0])
 			}
+		}
+	}
+}
+
+// README's two commands share compiled packages only while their flags are the same.
+func TestCompilerFlagsOfTestsSpareTheLightBuild(t *testing.T) {
+	t.Parallel()
+	libraries := printedBy(t, "tools.sh", `echo "${large_libraries[@]}"`)
+	for _, importPath := range goList(t, "-deps", ".") {
+		if slices.ContainsFunc(libraries, func(library string) bool { return below(importPath, library) }) {
+			t.Errorf("the light build has %s; take it out of large_libraries in hack/lib/tools.sh", importPath)
 		}
 	}
 }
