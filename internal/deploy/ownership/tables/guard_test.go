@@ -62,6 +62,12 @@ func TestClaimAtRunTime(t *testing.T) {
 		Steps: claimSteps,
 		Given: "claim-at-run-time; unit dev/db; deploy dev",
 		Rows: []enginetest.Row{{
+			Name:    "a claim that the analysis finds is refused before that",
+			Given:   "share dev/app; push",
+			Refuses: "converge -e dev --yes",
+			Says:    "units/app.yaml:…Unit db of environment dev…also has the state /state/dev/db",
+			Allows:  "unit dev/app; deploy dev; live dev/app v1",
+		}, {
 			Name:   "the state of a desired Unit",
 			Given:  "share dev/app; var dev/app size 1; push",
 			Blocks: "converge -e dev --yes",

@@ -73,6 +73,12 @@ func TestUnknownNames(t *testing.T) {
 			Says:    "environment prod has no desired state…apply its Units first",
 			Allows:  "apply -e prod --authored; converge -e prod --authored=false --yes",
 		}, {
+			Name:    "a promoted environment without a desired branch",
+			Given:   "unit prod/db; set prod spec.policy.changesBy promotion; push",
+			Refuses: "reconcile -e prod --unit db --yes",
+			Says:    "environment prod has no desired state…promote to it first",
+			Allows:  "promote -e prod; reconcile -e prod --unit db --yes; live prod/db v1",
+		}, {
 			Name:    "a branch that the clone has not fetched",
 			Refuses: "get units -e dev --offline",
 			Says:    "gitopsctr/desired/dev is not fetched",
@@ -107,6 +113,20 @@ func TestEnvironmentThatMayNotBeWritten(t *testing.T) {
 			Refuses: "apply -e dev --authored",
 			Says:    "state…main",
 			Allows:  "checkout main HEAD; push; apply -e dev --authored",
+		}},
+	}.Run(t)
+}
+
+func TestInvalidEnvironmentOnTheDefaultBranch(t *testing.T) {
+	enginetest.Table{
+		Given: "unit dev/db; deploy dev; tag ungated; set dev spec.changeGate pullRequest; push",
+		Rows: []enginetest.Row{{
+			Name:      "does not lift the gate of its last valid version",
+			Given:     "set dev spec.changeGate typo; push; checkout topic ungated; release db v2; push",
+			LeavesOut: "converge -e dev --yes",
+			Says:      "main gives dev a change gate",
+			Then:      "live dev/db v1",
+			Allows:    "merge dev; converge -e dev --authored=false --yes; live dev/db v2",
 		}},
 	}.Run(t)
 }
