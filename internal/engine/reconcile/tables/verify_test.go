@@ -1,0 +1,93 @@
+package tables
+
+import (
+	"context"
+	"testing"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/engine"
+	"github.com/gitopsctr/gitopsctr/internal/enginetest"
+)
+
+// An overtakenVerifier finds drift, after another run has moved the desired branch.
+type overtakenVerifier struct {
+	driver.Driver
+	overtake func()
+}
+
+func (d overtakenVerifier) Verify(context.Context, driver.Unit) (driver.Drift, error) {
+	d.overtake()
+	return driver.Drift{Drifted: true}, nil
+}
+
+// publishDuringCheck is a step that moves the desired branch of dev to a revision during each following check.
+func publishDuringCheck(w *enginetest.World, revision string) {
+	head := w.Revision(revision)
+	w.Configure = func(c *engine.Config) {
+		c.Drivers["Terraform"] = overtakenVerifier{c.Drivers["Terraform"], func() { w.Remote.SetBranch("gitopsctr/desired/dev", head) }}
+	}
+}
+
+func TestVerify(t *testing.T) {
+	const smoke = "write deployment/environments/dev/units/smoke.yaml " +
+		"{apiVersion: unit.gitopsctr.io/v1, kind: Command, metadata: {name: smoke}, spec: {commands: {apply: run}}}"
+	enginetest.Table{
+		Given: "unit dev/db; unit dev/app db; deploy dev",
+		Steps: steps,
+		Rows: []enginetest.Row{{
+			Name:    "drift fails the check, and is not repaired",
+			Given:   "drift dev/db manual",
+			Refuses: "verify -e dev",
+			Says:    "drift: db",
+			Allows:  "verify -e dev --unit app; stdout RESULT CLEAN",
+		}, {
+			Name:   "a document that is not deployed yet is no drift",
+			Given:  "release app v2; push; apply -e dev --authored",
+			Skips:  "verify -e dev",
+			Prints: "app: not verified, since its desired document was not run yet…RESULT WAIT",
+			Allows: "deploy dev; verify -e dev; stdout RESULT CLEAN",
+		}, {
+			Name:   "a consumer with outdated values is not clean",
+			Given:  newDB,
+			Skips:  "verify -e dev",
+			Prints: "RESULT WAIT…waiting: app",
+			Allows: "deploy dev; verify -e dev; stdout RESULT CLEAN",
+		}, {
+			Name: "a document that changes during the check is no drift",
+			Given: `release app v2; push; apply -e dev --authored; mark next desired/dev; branch desired/dev next~
+				publish-during-check next`,
+			LeavesOut: "verify -e dev --unit app",
+			Prints:    "another run changed its desired document during the check",
+			Allows:    "! verify -e dev --unit db; stderr drift: db",
+		}, {
+			Name:    "an unknown Unit",
+			Refuses: "verify -e dev --unit ap",
+			Says:    `environment dev has no Unit "ap"`,
+			Allows:  "verify -e dev --unit app",
+		}, {
+			Name:    "a kind without a drift check",
+			Given:   "image dev/build; deploy dev",
+			Refuses: "verify -e dev --unit build",
+			Says:    "Unit build cannot be verified: kind OciImages has no verify",
+			Allows:  "verify -e dev --unit app",
+		}, {
+			Name:    "a Command without a drift check is left out, unless it is named",
+			Given:   smoke + "; push; apply -e dev --authored",
+			Refuses: "verify -e dev --unit smoke",
+			Says:    "Unit smoke cannot be verified: its document defines no drift check",
+			Allows:  "verify -e dev; stdout RESULT CLEAN",
+		}, {
+			Name:      "a Unit that another controller delivers is left out",
+			Given:     "manifests dev/site; deploy dev",
+			LeavesOut: "verify -e dev",
+			Prints:    "RESULT CLEAN",
+			Allows:    "omits site",
+		}, {
+			Name:    "an environment that was never applied",
+			Given:   "verify -e prod; prints nothing to verify; unit prod/db; push",
+			Refuses: "verify -e prod",
+			Says:    "environment prod has no desired state",
+			Allows:  "deploy prod; verify -e prod",
+		}},
+	}.Run(t)
+}
