@@ -25,17 +25,17 @@ func TestWhichPlansArePosted(t *testing.T) {
 		units        string
 		comment, err string
 	}{
-		"no changes":                             {pull: pullRequest(1), units: "app=unchanged", comment: "no changes"},
-		"no changes, when only changes count":    {pull: pullRequest(1), onlyChanges: true, units: "app=unchanged"},
-		"no changes any more":                    {pull: pullRequest(1), onlyChanges: true, earlierRun: 4, units: "app=unchanged", comment: "no changes"},
-		"changes, when only changes count":       {pull: pullRequest(1), onlyChanges: true, units: "app=planned", comment: "`app`"},
-		"a failure, when only changes count":     {pull: pullRequest(1), onlyChanges: true, comment: "failed"},
-		"an older head, when only changes count": {pull: advanced, onlyChanges: true, units: "app=planned"},
-		"after the plan of a newer run":          {pull: pullRequest(1), earlierRun: 6, units: "app=planned", comment: "`old`"},
-		"after the merge":                        {pull: mergedPullRequest(1), units: "app=planned", comment: "`app`"},
-		"a record before the merge":              {pull: pullRequest(1), recorded: true, units: "app=planned", comment: "gitopsctr:record"},
-		"a record after the merge":               {pull: mergedPullRequest(1), recorded: true, units: "app=planned", err: "was merged before"},
-		"a record for an unknown pull request":   {pull: pullRequest(2), recorded: true, units: "app=planned", err: "404"},
+		"no changes":                           {pull: pullRequest(1), units: "app=unchanged", comment: "no changes"},
+		"no changes, with OnlyChanges":         {pull: pullRequest(1), onlyChanges: true, units: "app=unchanged"},
+		"no changes any more":                  {pull: pullRequest(1), onlyChanges: true, earlierRun: 4, units: "app=unchanged", comment: "no changes"},
+		"changes, with OnlyChanges":            {pull: pullRequest(1), onlyChanges: true, units: "app=planned", comment: "`app`"},
+		"a failure, with OnlyChanges":          {pull: pullRequest(1), onlyChanges: true, comment: "failed"},
+		"an older head, with OnlyChanges":      {pull: advanced, onlyChanges: true, units: "app=planned"},
+		"after the plan of a newer run":        {pull: pullRequest(1), earlierRun: 6, units: "app=planned", comment: "`old`"},
+		"after the merge":                      {pull: mergedPullRequest(1), units: "app=planned", comment: "`app`"},
+		"a record before the merge":            {pull: pullRequest(1), recorded: true, units: "app=planned", comment: "gitopsctr:record"},
+		"a record after the merge":             {pull: mergedPullRequest(1), recorded: true, units: "app=planned", err: "was merged before"},
+		"a record for an unknown pull request": {pull: pullRequest(2), recorded: true, units: "app=planned", err: "404"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
