@@ -22,7 +22,7 @@ func TestCheckoutThatLacksPromotedDocuments(t *testing.T) {
 			Rows: []enginetest.Row{
 				{Name: "on purpose", Given: scale + feature, Skips: release, Says: stale,
 					Allows: release + " --allow-older-source; prints OLDER; live prod/app v1 size=1"},
-				{Name: "until main is merged", Given: scale + feature, Skips: "promote -e prod --plan", Says: stale,
+				{Name: "until main is merged", Given: scale + feature, Skips: "promote -e prod --plan", Prints: stale,
 					Allows: "merge-commit main; var prod/app size 6; push; " + release + "; live prod/app v1 size=6"},
 				{Name: "until the change is picked", Given: scale + feature, Skips: release, Says: stale,
 					Allows: "var prod/app size 5; push; var prod/app size 6; push; " + release + "; omits DROPS; live prod/app v1 size=6"},
