@@ -3,8 +3,6 @@ package tables
 import (
 	"testing"
 
-	"github.com/gitopsctr/gitopsctr/internal/driver/command"
-	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/enginetest"
 )
 
@@ -27,10 +25,6 @@ spec:
 `
 
 var placementSteps = map[string]enginetest.Step{
-	// run-commands lets Command Units find a shell.
-	"run-commands": func(w *enginetest.World, _ string) {
-		w.Configure = func(c *engine.Config) { c.Drivers["Command"] = command.New(command.Options{Env: c.Env}) }
-	},
 	"add-job": func(w *enginetest.World, _ string) {
 		w.Write("deployment/environments/dev/units/job.yaml", jobWithNotes)
 	},
@@ -44,7 +38,7 @@ var placementSteps = map[string]enginetest.Step{
 func TestFieldOnTheWrongLevel(t *testing.T) {
 	enginetest.Table{
 		Steps: placementSteps,
-		Given: "run-commands; stack dev/orders; add-job; deploy dev; omits wrong level",
+		Given: "stack dev/orders; add-job; deploy dev; omits wrong level",
 		Rows: []enginetest.Row{{
 			Name:    "parameters beside the spec of an Environment",
 			Given:   `write dev apiVersion: gitopsctr.io/v1\nkind: Environment\nmetadata: {name: dev}\nspec: {}\nparameters: {domain: a}; push`,

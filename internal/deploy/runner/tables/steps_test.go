@@ -9,7 +9,6 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
-	"github.com/gitopsctr/gitopsctr/internal/driver/command"
 	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/enginetest"
 )
@@ -40,10 +39,6 @@ var steps = map[string]enginetest.Step{
 	// live-output makes drift checks find no drift, and this value of the output release.
 	"live-output": func(w *enginetest.World, value string) {
 		verifyWith(w, driver.Drift{Outputs: document.NewMap().With("release", document.NewString(value))})
-	},
-	// shell lets Command Units find sh.
-	"shell": func(w *enginetest.World, _ string) {
-		w.Configure = func(c *engine.Config) { c.Drivers["Command"] = command.New(command.Options{Env: c.Env}) }
 	},
 	"unchecked": func(w *enginetest.World, reason string) { verifyWith(w, driver.Drift{Unchecked: reason}) },
 	"registry": func(w *enginetest.World, state string) {

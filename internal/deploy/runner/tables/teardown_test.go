@@ -108,7 +108,7 @@ func TestCorrectedDestroyCommand(t *testing.T) {
 	)
 	enginetest.Table{
 		Steps: steps,
-		Given: "shell; write " + plain + " " + unit + "metadata: {name: plain}, spec: {inputs: {NAME: old}, " + commands + "}}" +
+		Given: "write " + plain + " " + unit + "metadata: {name: plain}, spec: {inputs: {NAME: old}, " + commands + "}}" +
 			"; write app/file text; write " + sourced + " " + unit + "metadata: {name: sourced}, spec: {source: {path: app}, " + commands + "}}" +
 			"; stack dev/shop; set template spec.unitTemplates {app: " + unit + "spec: {" + commands + "}}}" +
 			`; deploy dev; delete unit plain -e dev --yes; delete unit sourced -e dev --yes; remove dev/shop; push

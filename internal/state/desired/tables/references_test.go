@@ -4,8 +4,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/gitopsctr/gitopsctr/internal/driver/command"
-	"github.com/gitopsctr/gitopsctr/internal/engine"
 	"github.com/gitopsctr/gitopsctr/internal/enginetest"
 )
 
@@ -78,10 +76,6 @@ func TestValueThatLooksLikeAReference(t *testing.T) {
 		`a desired document cannot hold the key "fromReceipt"`
 	enginetest.Table{
 		Steps: map[string]enginetest.Step{
-			// run-commands lets Command Units find a shell.
-			"run-commands": func(w *enginetest.World, _ string) {
-				w.Configure = func(c *engine.Config) { c.Drivers["Command"] = command.New(command.Options{Env: c.Env}) }
-			},
 			"rename-keys": enginetest.Macro("replace net/outputs.json fromReceipt from_receipt; replace net/outputs.json fromEnv from_env; push"),
 			"published": func(w *enginetest.World, want string) {
 				w.Do("files desired/dev")
@@ -90,7 +84,7 @@ func TestValueThatLooksLikeAReference(t *testing.T) {
 				}
 			},
 		},
-		Given: "run-commands; " + lookalikes,
+		Given: lookalikes,
 		Rows: []enginetest.Row{{
 			Name:    "fails the plan of its consumer",
 			Refuses: "plan -e dev",
