@@ -28,15 +28,14 @@ func (l *lab) facts(program, call string) []string {
 		args = args[1:]
 	}
 	writeFile(l.t, l.path("effects"), "")
-	const listBranches = "git -C ../remote for-each-ref"
-	before := lines(l.shell(listBranches))
+	before := l.remoteRefs()
 	var facts []string
 	if args[0] == "action" {
 		facts = l.stepFacts(program, args[1], args[2:])
 	} else {
 		facts = l.commandFacts(program, args)
 	}
-	moved := slices.DeleteFunc(lines(l.shell(listBranches)), func(branch string) bool { return slices.Contains(before, branch) })
+	moved := slices.DeleteFunc(l.remoteRefs(), func(branch string) bool { return slices.Contains(before, branch) })
 	facts = append(facts, fmt.Sprintf("moved %q", movedBranch.FindAllString(strings.Join(moved, " "), -1)),
 		fmt.Sprintf("effects %q", lines(readFile(l.t, l.path("effects")))))
 	slices.Sort(facts)
@@ -84,7 +83,7 @@ func (l *lab) stepFacts(program, event string, inputs []string) []string {
 	writeFile(l.t, l.path("event"), `{"repository": {"default_branch": "main", "full_name": "example/lab"}}`)
 	writeFile(l.t, l.path("outputs"), "")
 	env := []string{"GITHUB_ACTIONS=true", "GITHUB_WORKSPACE=" + l.path("clone"), "GITHUB_REF=refs/heads/main",
-		"GITHUB_SHA=" + strings.TrimSpace(l.shell("git rev-parse HEAD")), "GITHUB_EVENT_NAME=" + event,
+		"GITHUB_SHA=" + l.git("rev-parse", "HEAD"), "GITHUB_EVENT_NAME=" + event,
 		"GITHUB_EVENT_PATH=" + l.path("event"), "GITHUB_OUTPUT=" + l.path("outputs"), "GITHUB_STEP_SUMMARY=" + l.path("summary")}
 	for _, input := range inputs {
 		name, value, _ := strings.Cut(input, "=")

@@ -2,6 +2,7 @@ package releases
 
 import (
 	"errors"
+	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -22,8 +23,11 @@ type lab struct {
 	env []string
 }
 
-// gitConfig turns off automatic maintenance, which starts a process after each commit and fetch.
-const gitConfig = `[user]
+// gitConfig turns off automatic maintenance, which starts a process after each commit and fetch, and compression and fsync.
+const gitConfig = `[core]
+compression = 0
+fsync = none
+[user]
 name = test
 email = test@example.test
 [init]
@@ -46,7 +50,7 @@ func newLab(t *testing.T) *lab {
 		check(t, os.Symlink(script, l.path("bin/"+tool)))
 	}
 	check(t, gittest.InitBare(l.path("remote")))
-	l.shell("cd .. && git clone --quiet --template= remote clone")
+	l.git("-C", "..", "clone", "--quiet", "--template=", "remote", "clone")
 	return l
 }
 
@@ -66,7 +70,7 @@ func labWithoutFiles(t *testing.T) *lab {
 func (l *lab) copy(t *testing.T) *lab {
 	t.Helper()
 	copied := labWithoutFiles(t)
-	check(t, os.CopyFS(copied.dir, os.DirFS(l.dir)))
+	check(t, copyFiles(l.dir, copied.dir))
 	file := copied.path("clone/.git/config")
 	config := readFile(t, file)
 	if !strings.Contains(config, l.dir) {
@@ -76,49 +80,44 @@ func (l *lab) copy(t *testing.T) *lab {
 	return copied
 }
 
-// snapshot records the remote's branches, the live values, the plan record and the files in saved. It leaves out the history of the
-// known commits. A fast-export stream keeps the commit IDs and is readable in a diff.
-func (l *lab) snapshot(known ...string) *txtar.Archive {
-	l.t.Helper()
-	branches := l.shell("git -C ../remote fast-export --reference-excluded-parents --all --not " + strings.Join(known, " "))
-	snapshot := &txtar.Archive{Files: []txtar.File{
-		{Name: "branches", Data: []byte(branches)},
-		{Name: "live", Data: []byte(l.shell("cd ../live && grep -H . *"))},
-		{Name: "plan.json", Data: []byte(l.shell("[ ! -f ../plan.json ] || cat ../plan.json"))},
-	}}
-	saved, err := os.ReadDir(l.path("saved"))
-	check(l.t, err)
-	for _, file := range saved {
-		name := "saved/" + file.Name()
-		snapshot.Files = append(snapshot.Files, txtar.File{Name: name, Data: []byte(readFile(l.t, l.path(name)))})
-	}
-	return snapshot
+// copyFiles copies the content of a directory. Git's objects never change, so they become hard links.
+func copyFiles(from, to string) error {
+	return fs.WalkDir(os.DirFS(from), ".", func(name string, entry fs.DirEntry, err error) error {
+		if err != nil || name == "." {
+			return err
+		}
+		source, target := filepath.Join(from, name), filepath.Join(to, name)
+		switch {
+		case entry.IsDir():
+			return os.Mkdir(target, 0o750)
+		case entry.Type() == fs.ModeSymlink:
+			destination, err := os.Readlink(source)
+			return errors.Join(err, os.Symlink(destination, target))
+		case strings.HasPrefix(name, "remote/objects/") || strings.HasPrefix(name, "clone/.git/objects/"):
+			return os.Link(source, target)
+		}
+		info, err := entry.Info()
+		if err != nil {
+			return err
+		}
+		data, err := os.ReadFile(source)
+		return errors.Join(err, os.WriteFile(target, data, info.Mode()))
+	})
 }
 
-// restore builds a lab from a snapshot. The snapshots with the history that it leaves out come before it.
-func restore(t *testing.T, snapshots ...*txtar.Archive) *lab {
-	t.Helper()
-	l := newLab(t)
-	for i, snapshot := range snapshots {
-		if i > 0 {
-			l.shell("cd ../remote && git for-each-ref --format='delete %(refname)' | git update-ref --stdin")
+// remoteRefs returns the name and the commit of each ref of the remote. It starts no process, and so cannot read packed refs.
+func (l *lab) remoteRefs() (refs []string) {
+	l.t.Helper()
+	if _, err := os.Stat(l.path("remote/packed-refs")); err == nil {
+		l.t.Fatal("the remote has packed refs")
+	}
+	check(l.t, fs.WalkDir(os.DirFS(l.path("remote")), "refs", func(name string, entry fs.DirEntry, err error) error {
+		if err == nil && !entry.IsDir() {
+			refs = append(refs, name+" "+strings.TrimSpace(readFile(l.t, l.path("remote/"+name))))
 		}
-		writeFile(t, l.path("branches"), section(snapshot, "branches"))
-		l.shell("git -C ../remote fast-import --quiet <../branches")
-	}
-	l.shell("git fetch --quiet --tags && git reset --quiet --hard origin/main")
-
-	last := snapshots[len(snapshots)-1]
-	for _, file := range last.Files {
-		if file.Name == "plan.json" || strings.HasPrefix(file.Name, "saved/") {
-			writeFile(t, l.path(file.Name), string(file.Data))
-		}
-	}
-	for _, line := range lines(section(last, "live")) {
-		state, value, _ := strings.Cut(line, ":")
-		writeFile(t, l.path("live/"+state), value+"\n")
-	}
-	return l
+		return err
+	}))
+	return refs
 }
 
 func (l *lab) path(name string) string { return filepath.Join(l.dir, name) }
@@ -150,6 +149,16 @@ func (l *lab) shell(script string, env ...string) string {
 		l.t.Fatalf("%s: exit %d\n%s", script, code, stderr)
 	}
 	return stdout
+}
+
+// git runs a Git command that must succeed, and returns its trimmed output.
+func (l *lab) git(args ...string) string {
+	l.t.Helper()
+	stdout, stderr, code := l.run(nil, "git", args...)
+	if code != 0 {
+		l.t.Fatalf("git %s: exit %d\n%s", strings.Join(args, " "), code, stderr)
+	}
+	return strings.TrimSpace(stdout)
 }
 
 // lines returns the lines of text that are neither empty nor comments.

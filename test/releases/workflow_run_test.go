@@ -38,7 +38,7 @@ func (l *lab) runWorkflow(trigger string) *workflowRun {
 }
 
 func (r *workflowRun) setEvent(event string, fields []string) {
-	head := strings.TrimSpace(r.shell("git rev-parse HEAD"))
+	head := r.git("rev-parse", "HEAD")
 	r.properties = properties{"github.event_name": event, "github.sha": head, "github.ref": "refs/heads/main"}
 	repository := map[string]string{"default_branch": "main", "full_name": "example/lab"}
 	payload := map[string]any{"repository": repository}
@@ -50,7 +50,7 @@ func (r *workflowRun) setEvent(event string, fields []string) {
 			r.properties["inputs."+name] = value
 		}
 	case "pull_request":
-		base := strings.TrimSpace(r.shell("git rev-parse origin/main"))
+		base := r.git("rev-parse", "origin/main")
 		r.properties["github.ref"] = "refs/pull/1/merge"
 		payload["pull_request"] = map[string]any{
 			"number": 1,
@@ -75,7 +75,7 @@ func (r *workflowRun) fillForm(fields []string) map[string]string {
 			r.t.Fatalf("the form has no field %s", name)
 		}
 		if name == "revision" {
-			value = strings.TrimSpace(r.shell("git rev-parse " + value))
+			value = r.git("rev-parse", value)
 		}
 		form[name] = value
 	}

@@ -29,12 +29,13 @@ push() {
 	git commit --quiet --message=change
 	git push --quiet origin HEAD
 }
-mark() { # NAME: tags the source commit as NAME, and the desired commits as dev-NAME and prod-NAME
+mark() { # NAME: tags the source commit as NAME, and the desired commits as dev-NAME and prod-NAME, in the clone
 	git fetch --quiet
-	git tag "$1"
-	git tag "dev-$1" origin/gitopsctr/desired/dev
-	git tag "prod-$1" origin/gitopsctr/desired/prod
-	git push --quiet --tags
+	git update-ref --stdin <<-END
+		create refs/tags/$1 HEAD
+		create refs/tags/dev-$1 origin/gitopsctr/desired/dev
+		create refs/tags/prod-$1 origin/gitopsctr/desired/prod
+	END
 }
 gate() { # ENVIRONMENT: requires pull requests, each of which covers a whole chain
 	edit "$environments/$1/environment.yaml" 'changeGate: none' 'changeGate: pullRequest'
@@ -42,6 +43,7 @@ gate() { # ENVIRONMENT: requires pull requests, each of which covers a whole cha
 	push
 }
 collect_garbage() { # removes the commits that no ref of the remote retains, and continues in a new clone without a cache
+	git push --quiet --tags
 	git -C "$LAB/remote" gc --quiet --prune=now
 	cd "$LAB"
 	rm -rf clone .cache
@@ -107,6 +109,7 @@ fail() { # MESSAGE
 	echo "after $(cat "$LAB/last"): $1" | tee -a "$LAB/failures" >&2
 }
 ran() { # LINE...: exactly these runs happened since the last check, in any order
+	[ $# -gt 0 ] || [ -s "$LAB/effects" ] || return 0
 	want=$(printf '%s\n' "$@" | sed '/^$/d' | sort) got=$(sort "$LAB/effects")
 	[ "$got" = "$want" ] || fail "$(printf 'other Units ran\nwant:\n%s\ngot:\n%s' "$want" "$got")"
 	: >"$LAB/effects"
