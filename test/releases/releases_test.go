@@ -5,6 +5,10 @@
 // testdata/differences.txtar. The scenarios in testdata/scenarios go further: a release runs their first half, and the current program
 // the second. TestReleasesWorkflow runs the current program under the workflow that a release generated.
 //
+// All recordings are kept, but one that equals the next release's is not replayed: see replay_test.go. The comparison ignores
+// times, random values, and the hashes that it can compute from them. The newest release, the scenario released and the cluster's
+// recordings are always replayed.
+//
 // To record a release from its binary and its Git revision, add it to releases and run:
 //
 //	bash hack/test.sh --all ./test/releases -run 'TestReleases(InScenarios)?$' -record REVISION -binary /path/to/gitopsctr
@@ -37,7 +41,7 @@ var (
 )
 
 // releases lists the released commits, oldest first.
-var releases = []string{"fccebba", "3f76089", "c8cc895", "a7ca6196", "2b050b37", "be5e45c7", "d40b0358", "c46aba6c", "cce80a63"}
+var releases = []string{"fccebba", "3f76089", "c8cc895", "a7ca6196", "2b050b37", "be5e45c7", "d40b0358", "c46aba6c", "cce80a63", "d4b9fcee"}
 
 // releasesSince returns a release and all later ones.
 func releasesSince(t *testing.T, first string) []string {
@@ -51,6 +55,9 @@ func releasesSince(t *testing.T, first string) []string {
 
 // current is the program under test, which TestMain puts on PATH.
 const current = "gitopsctr"
+
+// callPrefix begins the name of a section with the facts of a call.
+const callPrefix = "$ "
 
 func TestMain(m *testing.M) {
 	testscript.Main(m, map[string]func(){current: func() {
@@ -75,29 +82,30 @@ func TestReleases(t *testing.T) {
 		files = append(files, recordings(t, "testdata/"+release+"/*.txtar")...)
 	}
 	for _, file := range files {
-		name := strings.TrimSuffix(strings.TrimPrefix(filepath.ToSlash(file), "testdata/"), ".txtar")
-		t.Run(name, func(t *testing.T) {
+		release, name := filepath.Base(filepath.Dir(file)), strings.TrimSuffix(filepath.Base(file), ".txtar")
+		sections := sectionsToReplay(t, release, name, differences)
+		if len(sections) == 0 {
+			continue
+		}
+		t.Run(release+"/"+name, func(t *testing.T) {
 			t.Parallel()
-			recording := readArchive(t, file)
 			var restored *lab
-			for _, recorded := range recording.Files {
+			if recording := readArchive(t, file); section(recording, "branches") != "" {
+				restored = restore(t, recording)
+			}
+			for _, recorded := range sections {
 				var got []string
-				switch call, isCall := strings.CutPrefix(recorded.Name, "$ "); {
-				case recorded.Name == "branches": // precedes the calls
-					restored = restore(t, recording)
-					continue
-				case isCall:
-					got = restored.copy(t).facts(current, call)
-				case recorded.Name == "flags":
+				switch recorded.Name {
+				case "flags":
 					readFlags.Do(func() { flags = newLab(t).flags(current) })
 					got = flags
-				case recorded.Name == "action.yml":
+				case "action.yml":
 					got = actionInterface(t, readFile(t, "../../action.yml"))
 				default:
-					continue
+					got = restored.copy(t).facts(current, strings.TrimPrefix(recorded.Name, callPrefix))
 				}
 				lost := slices.DeleteFunc(lines(string(recorded.Data)), func(fact string) bool { return slices.Contains(got, fact) })
-				key := name + " " + recorded.Name
+				key := release + "/" + name + " " + recorded.Name
 				if diff := cmp.Diff(lines(section(differences, key)), lost, cmpopts.EquateEmpty()); diff != "" {
 					t.Errorf("%s: recorded facts that no longer hold (-allowed +got):\n%s\ncurrent facts: %.1000s", key, diff, strings.Join(got, " | "))
 				}
@@ -127,8 +135,9 @@ func recordRelease(t *testing.T, release, program string) {
 		l := newLab(t)
 		l.shell(`sh "$TESTDATA/setup.sh" `+name, "RELEASE="+program)
 		recording := l.snapshot()
+		restored := restore(t, recording)
 		for _, call := range lines(string(state.Data)) {
-			recording.Files = append(recording.Files, entry("$ "+call, restore(t, recording).facts(program, call)))
+			recording.Files = append(recording.Files, entry(callPrefix+call, restored.copy(t).facts(program, call)))
 		}
 		save(name, recording)
 	}

@@ -60,9 +60,14 @@ func runScenarios(t *testing.T, release, project string) {
 		writeFile(t, startFile, string(txtar.Format(l.snapshot())))
 	}
 	start := readArchive(t, startFile)
+	withStart := newLab(t)
+	withStart.importBranches(start)
 	for _, s := range readScenarios(t) {
 		coversRelease := s.since == "" || slices.Contains(releasesSince(t, s.since), release)
 		if !coversRelease || !slices.Contains(s.projects, project) {
+			continue
+		}
+		if *record == "" && !s.needsReplay(t, release, project) {
 			continue
 		}
 		t.Run(s.name, func(t *testing.T) {
@@ -72,7 +77,9 @@ func runScenarios(t *testing.T, release, project string) {
 				writeFile(t, file, string(txtar.Format(recordScenario(t, s, project, start))))
 				return
 			}
-			restore(t, start, readArchive(t, file)).play(s.after, "PROJECT="+project, "RECORDED_BY="+release)
+			l := withStart.copy(t)
+			l.load(readArchive(t, file))
+			l.play(s.after, "PROJECT="+project, "RECORDED_BY="+release)
 		})
 	}
 }
@@ -80,13 +87,15 @@ func runScenarios(t *testing.T, release, project string) {
 func recordScenario(t *testing.T, s scenario, project string, start *txtar.Archive) *txtar.Archive {
 	t.Helper()
 	l := restore(t, start)
-	known := lines(l.shell("git -C ../remote rev-parse --all"))
+	known := lines(l.git("rev-parse", "--all"))
 	l.useRelease()
 	l.play(s.before, "PROJECT="+project)
 	recording := l.snapshot(known...)
 
+	restored := restore(t, start, recording)
+	restored.pushMarks()
 	const listBranches = "git -C ../remote for-each-ref"
-	if diff := cmp.Diff(l.shell(listBranches), restore(t, start, recording).shell(listBranches)); diff != "" {
+	if diff := cmp.Diff(l.shell(listBranches), restored.shell(listBranches)); diff != "" {
 		t.Fatalf("the recording does not restore the branches (-want +got):\n%s", diff)
 	}
 	return recording

@@ -18,7 +18,11 @@ func TestReleasesNeedNoDeployment(t *testing.T) {
 		"converged": "dev", "json": "dev", "stack": "dev", "rolledback": "dev", "gatedrollback": "dev", "recovered": "dev", "promoted": "prod",
 	} {
 		for _, file := range recordings(t, "testdata/*/"+state+".txtar") {
-			t.Run(filepath.Base(filepath.Dir(file))+"/"+state, func(t *testing.T) {
+			release := filepath.Base(filepath.Dir(file))
+			if nextHasSameState(t, release, state) {
+				continue
+			}
+			t.Run(release+"/"+state, func(t *testing.T) {
 				t.Parallel()
 				restore(t, readArchive(t, file)).wantSettled(environment)
 			})
@@ -32,6 +36,9 @@ func TestReleasesPromoteAndRollBack(t *testing.T) {
 	hosttest.AnyBuild(t)
 	t.Parallel()
 	for _, release := range releases {
+		if nextHasSameState(t, release, "promoted") {
+			continue
+		}
 		t.Run(release, func(t *testing.T) {
 			t.Parallel()
 			restore(t, readArchive(t, "testdata/"+release+"/promoted.txtar")).play(`

@@ -93,6 +93,9 @@ func TestReleasesWorkflow(t *testing.T) {
 		if *record != "" && *record != release {
 			continue
 		}
+		if *record == "" && nextHasSameState(t, release, "proven/start", "workflow/generated") {
+			continue
+		}
 		t.Run(release, func(t *testing.T) {
 			t.Parallel()
 			testWorkflow(t, release)
