@@ -4,6 +4,7 @@ package releases
 
 import (
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -18,27 +19,26 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
+// firstAdoption is the first release that is recorded in testdata/adoption.txtar.
+const firstAdoption = "d4b9fcee"
+
 // TestCluster loads the objects that a release delivered in testdata/setup.sh into a real API server, and upgrades.
 func TestCluster(t *testing.T) {
-	kubeconfig := hosttest.Kubeconfig(t)
-	env := []string{"KUBECONFIG=" + kubeconfig}
-	server, err := (&cluster.Connector{Env: env}).Connect("admin", "")
-	check(t, err)
-	identity, err := server.Identify(t.Context())
-	check(t, err)
+	server := connect(t)
 	if *record != "" {
-		recordCluster(t, env, identity)
+		l := newLab(t)
+		server.use(l, "release-"+*record)
+		l.shell(`sh "$TESTDATA/setup.sh" cluster`, "RELEASE="+*binary)
+		server.record(l, "delivered",
+			`"namespace/$NS" $(kubectl get deployments,configmaps,secrets --namespace "$NS" --selector owner!=helm --output name)`)
 		return
 	}
 	for _, file := range recordings(t, "testdata/*/cluster/delivered.txtar") {
 		release := strings.Split(filepath.ToSlash(file), "/")[1]
 		t.Run(release, func(t *testing.T) {
 			t.Parallel()
-			// Inventories name the cluster and the objects' UIDs. The new ones have the same length, so the stream stays valid.
-			recording := readArchive(t, file)
-			renamed := append(createObjects(t, server, section(recording, "objects")), lines(section(recording, "identity"))[0], string(identity))
-			l := restore(t, txtar.Parse([]byte(strings.NewReplacer(renamed...).Replace(readFile(t, file)))))
-			l.env = append(append(l.env, env...), "NS=release-"+release)
+			l := server.restore(t, file)
+			server.use(l, "release-"+release)
 			l.wantSettled("dev")
 
 			// The next change touches only what it names, and prunes by the release's inventory.
@@ -53,6 +53,75 @@ func TestCluster(t *testing.T) {
 			}
 		})
 	}
+}
+
+// TestClusterAdoption upgrades while a team moves its running applications to gitopsctr.
+func TestClusterAdoption(t *testing.T) {
+	server := connect(t)
+	scripts := readArchive(t, "testdata/adoption.txtar")
+	for _, release := range releasesSince(t, firstAdoption) {
+		if *record != "" && *record != release {
+			continue
+		}
+		t.Run(release, func(t *testing.T) {
+			t.Parallel()
+			namespace := "adoption-" + release
+			if *record != "" {
+				l := newLab(t)
+				l.useRelease()
+				server.use(l, namespace)
+				l.play(section(scripts, "before"))
+				server.record(l, "adoption",
+					`"namespace/$NS" "namespace/$NS-shared" $(kubectl get configmaps,secrets --namespace "$NS" --output name)`)
+				return
+			}
+			l := server.restore(t, recordingFile(release, "cluster/adoption"))
+			server.use(l, namespace)
+			l.play(section(scripts, "after"))
+		})
+	}
+}
+
+// An apiServer is the cluster of hack/with-cluster.sh.
+type apiServer struct {
+	cluster  *cluster.Cluster
+	identity cluster.Identity
+	env      []string
+}
+
+func connect(t *testing.T) apiServer {
+	t.Helper()
+	env := []string{"KUBECONFIG=" + hosttest.Kubeconfig(t)}
+	connected, err := (&cluster.Connector{Env: env}).Connect("admin", "")
+	check(t, err)
+	identity, err := connected.Identify(t.Context())
+	check(t, err)
+	return apiServer{cluster: connected, identity: identity, env: env}
+}
+
+// use gives the commands of a lab the server's kubeconfig, and a namespace in $NS.
+func (s apiServer) use(l *lab, namespace string) {
+	l.env = slices.Concat(l.env, s.env, []string{"NS=" + namespace})
+}
+
+// record writes the snapshot of a lab, with the objects that some arguments of kubectl get name.
+func (s apiServer) record(l *lab, name, arguments string) {
+	l.t.Helper()
+	objects := l.shell("kubectl get " + arguments + ` --namespace "$NS" --show-managed-fields --output yaml`)
+	recording := l.snapshot()
+	recording.Files = append(recording.Files,
+		txtar.File{Name: "identity", Data: []byte(s.identity)}, txtar.File{Name: "objects", Data: []byte(objects)})
+	writeFile(l.t, recordingFile(*record, "cluster/"+name), string(txtar.Format(recording)))
+}
+
+// restore creates the objects of a recording, and returns its lab.
+func (s apiServer) restore(t *testing.T, file string) *lab {
+	t.Helper()
+	recording := readArchive(t, file)
+	// Inventories name the cluster and the objects' UIDs. The new ones have the same length, so the stream stays valid.
+	renamed := createObjects(t, s.cluster, section(recording, "objects"))
+	renamed = append(renamed, lines(section(recording, "identity"))[0], string(s.identity))
+	return restore(t, txtar.Parse([]byte(strings.NewReplacer(renamed...).Replace(readFile(t, file)))))
 }
 
 // createObjects restores a List with its field managers, and returns each recorded UID followed by the new one.
@@ -74,16 +143,4 @@ func createObjects(t *testing.T, server *cluster.Cluster, text string) (uids []s
 		check(t, err)
 	}
 	return uids
-}
-
-func recordCluster(t *testing.T, env []string, identity cluster.Identity) {
-	t.Helper()
-	l := newLab(t)
-	l.env = append(append(l.env, env...), "RELEASE="+*binary, "NS=release-"+*record)
-	l.shell(`sh "$TESTDATA/setup.sh" cluster`)
-	objects := l.shell(`kubectl get "namespace/$NS" $(kubectl get deployments,configmaps,secrets --namespace "$NS" --selector owner!=helm --output name) \
-		--namespace "$NS" --show-managed-fields --output yaml`)
-	recording := l.snapshot()
-	recording.Files = append(recording.Files, txtar.File{Name: "identity", Data: []byte(identity)}, txtar.File{Name: "objects", Data: []byte(objects)})
-	writeFile(t, filepath.Join("testdata", *record, "cluster", "delivered.txtar"), string(txtar.Format(recording)))
 }
