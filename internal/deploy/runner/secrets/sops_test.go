@@ -1,0 +1,69 @@
+package secrets
+
+import (
+	"context"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/hosttest"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/git/gittest"
+)
+
+func TestFromSopsNeedsAFileThatTheJobCanDecrypt(t *testing.T) {
+	t.Parallel()
+	shell := hosttest.Tool(t, "sh")
+	const (
+		ciphertext = "ENC[AES256_GCM,data:YWJj,iv:ZGVm,tag:Z2hp,type:str]"
+		mapping    = "token: " + ciphertext + "\nsops: {}\n"
+		binary     = `{"data": "` + ciphertext + `", "sops": {}}`
+		// These scripts stand in for sops.
+		decrypts = `printf '{"token": "decrypted"}'`
+		lacksKey = `printf 'Failed to get the data key.\n\nage1example: FAILED\n\nRecovery failed because\n' >&2; exit 128`
+	)
+	for _, tt := range []struct {
+		name, file, pointer, sops string
+		noSource                  bool
+		want, wantErr             string
+	}{
+		{name: "a key of an encrypted file", file: mapping, pointer: "/token", sops: decrypts, want: "decrypted"},
+		{name: "a Unit without a source", file: mapping, pointer: "/token", sops: decrypts, noSource: true,
+			wantErr: "spec.secretEnv.TOKEN: fromSops needs spec.source"},
+		{name: "a file that is not encrypted", file: "token: committed\n", pointer: "/token", sops: decrypts,
+			wantErr: "secret is not encrypted with SOPS; encrypt it"},
+		{name: "a whole binary file", file: binary, sops: "printf decrypted", want: "decrypted"},
+		{name: "a key of a binary file", file: binary, pointer: "/token", sops: decrypts,
+			wantErr: "secret is encrypted as a binary file, which has no keys; remove pointer"},
+		{name: "a job without the key", file: mapping, pointer: "/token", sops: lacksKey,
+			wantErr: "the job has no key for it:\nage1example: FAILED"},
+		{name: "another failure of sops", file: mapping, pointer: "/token", sops: "echo MAC mismatch >&2; exit 51", wantErr: "MAC mismatch"},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			t.Parallel()
+			dir := t.TempDir()
+			program := filepath.Join(dir, "sops")
+			gittest.Program(t, program, "#!"+shell+"\n"+tt.sops+"\n")
+			gittest.Write(t, filepath.Join(dir, "secret"), tt.file)
+			g := NewGuard([]string{"PATH=" + dir}, driver.NewMasker(), nil, nil)
+			g.InstallSops = func(context.Context) (string, error) { return program, nil }
+
+			source := "file: secret"
+			if tt.pointer != "" {
+				source += ", pointer: " + tt.pointer
+			}
+			u := driver.Unit{Kind: "Command", TempDir: dir, Spec: decode(t, "secretEnv: {TOKEN: {fromSops: {"+source+"}}}")}
+			if !tt.noSource {
+				u.Spec = u.Spec.With("source", decode(t, "path: ."))
+				u.Checkout.Dir = dir
+			}
+			_, err := g.Resolve(t.Context(), &u, nil, required)
+			if (err != nil) != (tt.wantErr != "") || err != nil && !strings.Contains(err.Error(), tt.wantErr) {
+				t.Errorf("want the error %q, got %v", tt.wantErr, err)
+			}
+			if got, _ := driver.Lookup(u.Env, "TOKEN"); got != tt.want {
+				t.Errorf("want the value %q, got %q", tt.want, got)
+			}
+		})
+	}
+}
