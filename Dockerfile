@@ -7,14 +7,14 @@
 ARG GO_IMAGE=golang:1.26.8-bookworm
 ARG BASE_IMAGE=debian:trixie-20251117-slim
 ARG TOFU_IMAGE=ghcr.io/opentofu/opentofu:1.12.6-minimal
-# The end-to-end tests add compiled dependencies to this image.
+# The end-to-end tests add compiled packages to this image, with the SOURCE_DIR and the GOFLAGS that they were compiled with.
 ARG BUILD_IMAGE=${GO_IMAGE}
 
 FROM ${TOFU_IMAGE} AS tofu
 
 FROM ${BUILD_IMAGE} AS modules
 ENV CGO_ENABLED=0
-WORKDIR /src
+WORKDIR ${SOURCE_DIR:-/src}
 COPY go.mod go.sum ./
 RUN go mod download
 

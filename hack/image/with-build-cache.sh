@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs a command with BUILD_IMAGE set: with-build-cache.sh COMMAND [ARGUMENT…]
-# That image is the Dockerfile's GO_IMAGE with this machine's compiled dependencies, which a test build then does not compile again.
+# That image is the Dockerfile's GO_IMAGE with this machine's compiled packages, which a test build then does not compile again.
 # Go ignores them if the image has another version of Go or another platform. Releases do not use it.
 set -euo pipefail
 cd "$(dirname "$0")/../.."
@@ -9,7 +9,7 @@ cd "$(dirname "$0")/../.."
 
 go_image=$(sed -n 's/^ARG GO_IMAGE=//p' Dockerfile)
 cache=$(go env GOCACHE)
-archives=$(go list -export -deps -f '{{if not (and .Module .Module.Main)}}{{.Export}}{{end}}' . | sed "s|^$cache/||" | sort -u)
+archives=$(go list -export -deps -f '{{.Export}}' . | sed "s|^$cache/||" | sort -u)
 
 # The files of the cache: each archive HASH-d, and the entries that name its hash.
 cache_files() {
@@ -18,15 +18,15 @@ cache_files() {
 }
 
 export BUILD_IMAGE=gitopsctr:build-cache
-content=$(cksum <<<"$go_image $archives")
+content=$(cksum <<<"$go_image $PWD $archives")
 if [ "$(docker image inspect --format '{{.Comment}}' "$BUILD_IMAGE" 2>/dev/null)" != "$content" ]; then
     docker image rm --force "$BUILD_IMAGE" >/dev/null 2>&1 || true
     container=$(docker create "$go_image" true)
     trap 'docker rm "$container" >/dev/null' EXIT
     cache_files | tar -C "$cache" -c -T - | docker cp - "$container:/opt"
-    # The directory of a package is part of its key in the cache.
+    # The directory and the flags of a package are part of its key in the cache.
     docker commit --message "$content" --change 'ENV GOCACHE=/opt' --change "ENV GOMODCACHE=$(go env GOMODCACHE)" \
-        "$container" "$BUILD_IMAGE" >/dev/null
+        --change "ENV SOURCE_DIR=\"$PWD\"" --change "ENV GOFLAGS=\"$GOFLAGS\"" "$container" "$BUILD_IMAGE" >/dev/null
 fi
 
 "$@"
