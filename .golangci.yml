@@ -11,6 +11,7 @@ linters:
     - copyloopvar
     - errcheck
     - errorlint
+    - exhaustive
     - forbidigo
     - gocritic
     - gosec
@@ -34,6 +35,11 @@ linters:
         - fmt.Fprint(*bytes.Buffer)
         - fmt.Fprintf(*bytes.Buffer)
         - fmt.Fprintln(*bytes.Buffer)
+    exhaustive:
+      # A switch or map that must have every member of its type is marked with //exhaustive:enforce.
+      check: [switch, map]
+      explicit-exhaustive-switch: true
+      explicit-exhaustive-map: true
     forbidigo:
       analyze-types: true
       forbid:

@@ -11,6 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
@@ -54,18 +55,18 @@ func TestSourceMustBeClean(t *testing.T) {
 	}{
 		{name: "observed", files: map[string]string{"units/lone.yaml": lone}, observe: true},
 		{name: "not observed", files: map[string]string{"units/lone.yaml": lone},
-			want: []observed.Status{{Unit: "lone", Condition: observed.Ready, Reason: "no observation receipt"}}},
+			want: []observed.Status{{Unit: "lone", Condition: observed.Ready, Reason: reason.Parse("no observation receipt")}}},
 		{name: "published for external delivery", files: manifests(t),
-			want: []observed.Status{{Unit: "cm", Condition: observed.Materialized, Reason: "desired payload is published for external delivery"}}},
+			want: []observed.Status{{Unit: "cm", Condition: observed.Materialized, Reason: reason.Parse("desired payload is published for external delivery")}}},
 		{name: "published is enough", files: manifests(t), evidence: resource.MaterializedEvidence},
 		{name: "published is not enough for a Unit that is observed", files: map[string]string{"units/lone.yaml": lone}, evidence: resource.MaterializedEvidence,
-			want: []observed.Status{{Unit: "lone", Condition: observed.Ready, Reason: "no observation receipt"}}},
+			want: []observed.Status{{Unit: "lone", Condition: observed.Ready, Reason: reason.Parse("no observation receipt")}}},
 		{name: "blocked", files: map[string]string{"units/lone.yaml": lone, resource.BlocksPath: blocks("lone")}, observe: true,
-			want: []observed.Status{{Unit: "lone", Condition: observed.Wait, Reason: "receipt does not exist: lone"}}},
+			want: []observed.Status{{Unit: "lone", Condition: observed.Wait, Reason: reason.Parse("receipt does not exist: lone")}}},
 		{name: "a block of a Unit that is not there does not count", files: map[string]string{"units/lone.yaml": lone, resource.BlocksPath: blocks("other")}, observe: true},
 		{name: "being deleted", observe: true,
 			files: map[string]string{"units/lone.yaml": terraform("lone", "d1-l", "one", "  deletion: {generation: 1, resourceDigest: '"+digestOne+"'}\n")},
-			want:  []observed.Status{{Unit: "lone", Condition: observed.Wait, Reason: "deletion pending finalization (UID d1-l, generation 1)"}}},
+			want:  []observed.Status{{Unit: "lone", Condition: observed.Wait, Reason: reason.Parse("deletion pending finalization (UID d1-l, generation 1)")}}},
 		{name: "no Units", files: map[string]string{"promotion.txt": "x"}, err: "environment staging has no Units at"},
 	}
 	for _, tt := range tests {

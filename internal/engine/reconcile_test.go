@@ -12,6 +12,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/engine/reconcile"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 )
 
 func (s *system) reconcile(r reconcile.Request) (operation.Outcome, error) {
@@ -97,7 +98,7 @@ func TestReconcileTearsDownConsumersFirst(t *testing.T) {
 		wantRun(t, s.must(s.reconcile(reconcile.Request{Unit: unit})).Run, report.RunClean, unit+" destroyed")
 	}
 	s.wantLive(values{})
-	if got := s.must(s.reconcile(reconcile.Request{Unit: "net"})).Run.Units[0].Reason; !strings.Contains(got, "finalized") {
+	if got := s.must(s.reconcile(reconcile.Request{Unit: "net"})).Run.Units[0].Reason; !got.Has(reason.Finalized) {
 		t.Errorf("want a repeated teardown to find the deletion finalized, got %q", got)
 	}
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/holds"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -51,9 +52,9 @@ func (r *Reader) newBoard(ctx context.Context, view *environment.View, whole out
 	var reasons []string
 	var inForce []report.HoldStatus
 	for _, h := range view.Holds {
-		reason := r.redact(cmp.Or(h.Reason, "no reason given"))
-		reasons = append(reasons, reason)
-		inForce = append(inForce, report.HoldStatus{ID: h.ID(), Reason: reason, Scope: h.Scope(), Lift: h.LiftCommand()})
+		why := r.redact(cmp.Or(h.Reason, "no reason given"))
+		reasons = append(reasons, why)
+		inForce = append(inForce, report.HoldStatus{ID: h.ID(), Reason: why, Scope: h.Scope(), Lift: h.LiftCommand()})
 	}
 	b := &board{reader: r, view: view, leases: leases, shownHolds: map[string]bool{}, status: report.EnvironmentStatus{Name: view.Environment,
 		Hold: strings.Join(reasons, "; "), Holds: inForce, Units: []report.UnitStatus{}, Undeployed: o.undeployed, Promotion: o.promotion}}
@@ -101,6 +102,7 @@ func (b *board) add(ctx context.Context, name string, explanation []report.Note)
 	for i := range row.Details {
 		row.Details[i].Text = b.reader.redact(row.Details[i].Text)
 		row.Details[i].Brief = b.reader.redact(row.Details[i].Brief)
+		row.Details[i].Reason = row.Details[i].Reason.Masked(b.reader.redact)
 	}
 	row.Failure = row.Failure.Masked(b.reader.redact)
 	b.status.Units = append(b.status.Units, row)
@@ -116,7 +118,7 @@ func (b *board) row(ctx context.Context, name string, explanation []report.Note)
 	if err != nil {
 		return row, err
 	}
-	row = report.UnitStatus{Unit: name, State: report.State(status.Condition), Reason: status.Reason, Flags: []report.Flag{}}
+	row = report.UnitStatus{Unit: name, State: report.State(status.Condition), Reason: status.Reason.String(), Flags: []report.Flag{}}
 	u := state.Unit(name)
 	if flag := flagOf(u, status.Condition, attempt); flag != "" {
 		row.Flags = append(row.Flags, flag)
@@ -134,13 +136,13 @@ func (b *board) row(ctx context.Context, name string, explanation []report.Note)
 		explain(&row, "reason", invalidEvidence(state, status))
 	}
 	for _, note := range slices.Concat(explanation, row.Failure.Notes()) {
-		explain(&row, strings.ToLower(note.Word), note.Text)
+		row.Details = append(row.Details, report.Detail{Kind: strings.ToLower(note.Word), Text: note.Text, Brief: note.Brief})
 	}
 	b.addChanges(&row)
 	if err := b.addLock(&row); err != nil {
 		return row, err
 	}
-	b.addAdvice(ctx, &row)
+	b.addAdvice(ctx, &row, status.Reason)
 	b.addHolds(&row)
 	return row, nil
 }
@@ -206,39 +208,39 @@ func (b *board) addLock(row *report.UnitStatus) error {
 	lease, leased := b.leases[row.Unit]
 	flag := report.FlagLocked
 	switch {
-	case !leased && unsaved == "":
+	case !leased && unsaved == nil:
 		return nil
-	case lease.Report.Ended && unsaved == "":
-		explain(row, "lease", lease.Reason+", and the next converge releases it")
+	case lease.Report.Ended && unsaved == nil:
+		explain(row, "lease", lease.Reason.String()+", and the next converge releases it")
 		return nil
-	case lease.Running && unsaved == "":
+	case lease.Running && unsaved == nil:
 		flag = report.FlagRunning
 	}
 	row.Flags = append(row.Flags, flag)
 	if leased {
 		explain(row, "lease", b.leaseText(lease))
 	}
-	if unsaved != "" {
-		explain(row, "state", unsaved)
+	if unsaved != nil {
+		explain(row, "state", unsaved.String())
 	}
 	return nil
 }
 
 // leaseText names the holder of a lease and the remedy.
 func (b *board) leaseText(lease LockedUnit) string {
-	if b.verbose && !strings.Contains(lease.Reason, lease.Release) {
-		return lease.Reason + "; once the run and all its processes have stopped: " + lease.Release
+	if b.verbose {
+		return lease.Reason.WithRelease(lease.facts).String()
 	}
-	return lease.Reason
+	return lease.Reason.String()
 }
 
 // addAdvice adds the reason and the next step, which both depend on the flags. The row itself names the step only after a run that went
 // wrong, and not for locked and invalid Units, whose other lines have the remedy.
-func (b *board) addAdvice(ctx context.Context, row *report.UnitStatus) {
+func (b *board) addAdvice(ctx context.Context, row *report.UnitStatus, own reason.List) {
 	row.Advice = b.adviser.forUnit(ctx, row)
 	row.Tests = b.adviser.testsOf(row)
 	if row.State == report.Ready || row.State == report.Wait {
-		row.Details = slices.Insert(row.Details, 0, report.Detail{Kind: "reason", Text: row.ShownReason()})
+		row.Details = slices.Insert(row.Details, 0, row.ShownReason(own))
 	}
 	if row.NeedsOperator() && !row.Has(report.FlagLocked) && row.State != report.Invalid {
 		next := b.status.NextFor(*row)

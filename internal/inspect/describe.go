@@ -71,7 +71,7 @@ func (r *Reader) Describe(ctx context.Context, t environment.Target, name string
 		return d, err
 	}
 	d.State = status.Condition
-	d.Reason = status.Reason
+	d.Reason = status.Reason.String()
 	var o outlook
 	if t.DesiredRef == "" && t.ObservedRef == "" {
 		o = r.readOutlook(ctx, view)
@@ -107,7 +107,7 @@ func (r *Reader) Describe(ctx context.Context, t environment.Target, name string
 		return d, err
 	}
 	d.LastFailure = report.FailureOf(attempt)
-	d.Lease = b.leases[name].Reason
+	d.Lease = b.leases[name].Reason.String()
 	if d.Events, d.EventsTruncated, err = r.lastChanges(ctx, view, u, receipt); err != nil {
 		return d, fmt.Errorf("read the history of %s: %w", view.Refs.Desired, err)
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
@@ -31,7 +32,7 @@ func (e *InvalidEvidenceError) Error() string {
 func (r *Reader) ReportInvalid(results []report.UnitResult) {
 	for _, result := range results {
 		if result.State == report.Invalid {
-			r.Emit(report.UnitState{Unit: result.Unit, State: report.Invalid, Reason: result.Err})
+			r.Emit(report.UnitState{Unit: result.Unit, State: report.Invalid, Reason: reason.Text(result.Err)})
 		}
 	}
 }

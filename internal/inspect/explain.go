@@ -7,6 +7,8 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/ownership"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
+	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 	"github.com/gitopsctr/gitopsctr/internal/state/references"
@@ -14,9 +16,6 @@ import (
 
 // maxLinesPerKind limits the lines of each kind in a short explanation.
 const maxLinesPerKind = 5
-
-// noPriorUnit is the explanation of a Unit that has never been deployed.
-const noPriorUnit = "no prior desired unit is available for comparison"
 
 // An explainer finds the reasons that status prints for a READY Unit, which is one that needs to run. It compares the Unit's desired
 // document with the one that was last deployed, and lists the fields, commits and files that changed (docs/spec/inspection.md, section
@@ -66,23 +65,37 @@ func (x *explainer) explainReady(ctx context.Context, status observed.Status) ([
 		prior = x.reader.Environments.UnitAt(ctx, receipt.DesiredRevision, status.Unit)
 	}
 	if prior == nil {
-		return []report.Note{{Word: "CAUSE", Text: noPriorUnit}}, nil
+		return []report.Note{{Word: "CAUSE", Text: "no prior desired unit is available for comparison", Routine: true}}, nil
 	}
 	before := pinnedRevision(prior)
 	now := pinnedRevision(current.Unit)
 	notes := []report.Note{
-		{Word: "LAST", Text: "desired " + x.described(ctx, receipt.DesiredRevision) + "; source " + x.described(ctx, before)},
-		{Word: "CURRENT", Text: "desired " + x.described(ctx, x.view.Desired.Revision()) + "; source " + x.described(ctx, now)},
+		{Word: "LAST", Text: "desired " + x.described(ctx, receipt.DesiredRevision) + "; source " + x.described(ctx, before), Routine: true},
+		{Word: "CURRENT", Text: "desired " + x.described(ctx, x.view.Desired.Revision()) + "; source " + x.described(ctx, now), Routine: true},
 	}
 	files := x.sources.changedFiles(ctx, before, now, current.Unit)
 	external := x.sources.analyzer.ChangedExternalInputs(ctx, x.scope.Environment, prior, current.Unit)
 	read := references.Read(x.view.State.Desired.Tree, status.Unit, current.Spec)
-	notes = append(notes, x.lines("CAUSE", causes(prior, current.Unit, read, len(files) > 0, external).Texts())...)
+	notes = append(notes, x.causeLines(causes(prior, current.Unit, read, len(files) > 0, external))...)
 	if len(files) > 0 {
 		notes = append(notes, x.lines("COMMIT", x.sources.commits(ctx, before, now, current.Unit))...)
 	}
 	notes = append(notes, x.lines("FILE", files)...)
 	return append(notes, x.lines("FIELD", changedFields("", resource.SpecValues(prior.Spec), resource.SpecValues(current.Spec)))...), nil
+}
+
+// causeLines returns a line for each cause, with its plain words for a brief report.
+func (x *explainer) causeLines(causes desired.Causes) []report.Note {
+	var texts, plain []string
+	for _, cause := range causes {
+		texts = append(texts, reason.List{cause}.String())
+		plain = append(plain, reason.List{cause}.Plain(nil))
+	}
+	notes := x.lines("CAUSE", texts)
+	for i, brief := range x.lines("CAUSE", plain) {
+		notes[i].Brief = brief.Text
+	}
+	return notes
 }
 
 func (x *explainer) lines(word string, texts []string) []report.Note {

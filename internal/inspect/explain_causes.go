@@ -1,10 +1,9 @@
 package inspect
 
 import (
-	"strings"
-
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/references"
 )
@@ -18,38 +17,38 @@ func causes(prior, current *resource.Unit, read references.Record, filesChanged 
 	haveSources := oldSource != nil && newSource != nil
 	versionChanged := haveSources && oldSource.DriverVersion != newSource.DriverVersion
 	if prior.Kind != current.Kind || versionChanged {
-		out.Add("reconciliation driver changed")
+		out.Add(reason.DriverChanged.List())
 	}
 	hashChanged := haveSources && oldSource.InputHash != newSource.InputHash
 	if hashChanged && filesChanged {
-		out = append(out, desired.InputsChanged())
+		out.Add(reason.FilesChanged.List())
 	}
 	for _, name := range external {
-		out = append(out, desired.ExternalInputChanged(name))
+		out.Add(reason.ExternalInputChanged.With(name))
 	}
 	before, after := prior.ResolvedInputs(), current.ResolvedInputs()
 	if names := before.Receipts().ChangedIn(after.Receipts()); len(names) > 0 {
-		out.Add("upstream observations changed: " + strings.Join(names, ", "))
+		out.Add(reason.NewResults.Naming(names...))
 	}
 	own, imported := before.Artifacts().ChangedIn(after.Artifacts()), before.ImportedArtifacts().ChangedIn(after.ImportedArtifacts())
 	for _, names := range [][]string{own, imported} {
 		if len(names) > 0 {
-			out.Add("upstream artifacts changed: " + strings.Join(names, ", "))
+			out.Add(reason.NewArtifacts.Naming(names...))
 		}
 	}
 	if keys := before.Promotions().ChangedIn(after.Promotions()); len(keys) > 0 {
-		out.Add("reviewed promotion inputs changed: " + strings.Join(keys, ", "))
+		out.Add(reason.NewPromotionInputs.Naming(keys...))
 	}
 	onlyValues := !document.Equal(before.Node(), after.Node()) && read.SameSettings(prior.Spec, current.Spec, read)
 	if !onlyValues && !document.Equal(resource.SpecValues(prior.Spec), resource.SpecValues(current.Spec)) {
-		out = append(out, desired.SpecChanged())
+		out.Add(reason.SpecChanged.List())
 	}
 	switch {
 	case len(out) > 0:
 	case hashChanged:
-		out.Add("source input fingerprint changed")
+		out.Add(reason.FingerprintChanged.List())
 	default:
-		out.Add("desired unit content changed")
+		out.Add(reason.ContentChanged.List())
 	}
 	return out
 }

@@ -6,6 +6,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/leases"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/lease"
 )
@@ -15,11 +16,10 @@ import (
 type LockedUnit struct {
 	Report report.Lease
 	// Reason names the holder and the remedy.
-	Reason string
+	Reason reason.List
 	// Running reports that the holder is known to be still running, and has not left the lease to an operator.
 	Running bool
-	// Release is the command that removes the lease.
-	Release string
+	facts   reason.Lease
 }
 
 // Leases returns the environment's leases by Unit.
@@ -36,11 +36,11 @@ func (r *Reader) Leases(ctx context.Context, s *environment.Scope, desired, obse
 		l := held.EffectLease
 		holder, _ := r.Runner.Leases.HolderOf(ctx, l)
 		h := LockedUnit{Report: r.leaseReport(ctx, s, held, holder), Reason: r.Runner.Leases.Reason(ctx, s, l, ""),
-			Release: leases.RecoverCommand(s.Environment, l)}
+			facts: leases.Facts(s.Environment, l)}
 		_, _, kept := lease.Kept(l)
 		h.Running = holder == leases.HolderRunning && !kept
 		if held.Ended {
-			h.Reason = "the lease that " + l.Owner + " left behind; its effect had ended"
+			h.Reason = reason.LeaseLeftBehind.Of(h.facts)
 		}
 		out[l.QualifiedName] = h
 	}
@@ -64,19 +64,19 @@ func (r *Reader) leaseReport(ctx context.Context, s *environment.Scope, held lea
 // leaseLookup returns a function that looks up the status word and the reason for a Unit's lease. The word is RUNNING while the
 // holder may be active, LEASED once it has ended, and "" without a lease.
 func (r *Reader) leaseLookup(ctx context.Context, s *environment.Scope, desired,
-	observed *gitstate.Snapshot) (func(unit string) (word, reason string), error) {
+	observed *gitstate.Snapshot) (func(unit string) (word, why string), error) {
 	held, err := r.Leases(ctx, s, desired, observed)
 	if err != nil {
 		return nil, err
 	}
-	return func(unit string) (word, reason string) {
+	return func(unit string) (word, why string) {
 		h, ok := held[unit]
 		switch {
 		case !ok:
 			return "", ""
 		case h.Report.Over:
-			return "LEASED", h.Reason
+			return "LEASED", h.Reason.String()
 		}
-		return "RUNNING", h.Reason
+		return "RUNNING", h.Reason.String()
 	}, nil
 }

@@ -111,14 +111,12 @@ func (r *Reader) explainedResults(ctx context.Context, view *environment.View, n
 	return selected, nil
 }
 
-// shownDetails returns the explanation of a Unit for the table. The compared commits are shown only on request.
+// shownDetails returns the explanation of a Unit for the table. Its routine lines, such as the compared commits, are shown only on request.
 func shownDetails(result report.UnitResult, verbose bool) []report.Note {
 	if verbose {
 		return result.Details
 	}
-	return slices.DeleteFunc(slices.Clone(result.Details), func(note report.Note) bool {
-		return note.Word == "LAST" || note.Word == "CURRENT" || note.Text == noPriorUnit
-	})
+	return slices.DeleteFunc(slices.Clone(result.Details), func(note report.Note) bool { return note.Routine })
 }
 
 // readOutlook returns the outlook of one environment, for which it reads the source of the next promotion.

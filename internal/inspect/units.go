@@ -18,7 +18,7 @@ func (c *collector) unit(u *observed.Unit) {
 	c.add(c.scan.Desired, item, u.Metadata.Labels, func() []string {
 		state, err := c.scan.UnitState(u.Name)
 		condition := string(state.Condition)
-		reason := state.Reason
+		reason := state.Reason.String()
 		if err != nil {
 			c.addErrors(err)
 			condition = invalid

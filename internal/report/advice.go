@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 )
 
 // Advice is the one step that moves a Unit forward. status, describe and job summaries all print it.
@@ -154,15 +155,23 @@ var flagReasons = map[Flag]string{
 	FlagUndeployed: "its pushed changes are not deployed",
 }
 
-// ShownReason returns the reason for the state that reports show. A waiting Unit keeps its own, because that names what it waits for.
-func (u *UnitStatus) ShownReason() string {
-	if u.State == Wait {
-		return u.Reason
+// ShownReason returns the line with the reason for the state that reports show. own is the reason of the Unit's State.
+func (u *UnitStatus) ShownReason(own reason.List) Detail {
+	if text := u.flagReason(); text != "" {
+		return Detail{Kind: "reason", Text: text}
 	}
-	return cmp.Or(flagReasons[u.Shown()], u.Reason)
+	return Detail{Kind: "reason", Text: own.String(), Reason: own}
+}
+
+// flagReason explains the flag that reports show, or returns "". A waiting Unit keeps its own reason, which names what it waits for.
+func (u *UnitStatus) flagReason() string {
+	if u.State == Wait {
+		return ""
+	}
+	return flagReasons[u.Shown()]
 }
 
 // Headline returns the shown state with its reason, such as "FAILED: its last run failed".
 func (u *UnitStatus) Headline() string {
-	return cmp.Or(strings.ToUpper(string(u.Shown())), string(u.State)) + ": " + u.ShownReason()
+	return cmp.Or(strings.ToUpper(string(u.Shown())), string(u.State)) + ": " + cmp.Or(u.flagReason(), u.Reason)
 }

@@ -1,6 +1,8 @@
 package report
 
 import (
+	"cmp"
+	"errors"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
@@ -28,3 +30,20 @@ func Cause(failure string) string {
 	}
 	return head
 }
+
+// A BriefError is an error that quotes reasons, and so has other words for the brief output of a terminal.
+type BriefError interface {
+	error
+	Brief() string
+}
+
+// BriefText returns the text of an error, with the brief words of a BriefError that it wraps.
+func BriefText(err error) string {
+	if brief, ok := errors.AsType[BriefError](err); ok {
+		return strings.Replace(err.Error(), brief.Error(), brief.Brief(), 1)
+	}
+	return err.Error()
+}
+
+// Failure returns the error text of a failed Unit, or else its reason.
+func (u UnitResult) Failure() string { return cmp.Or(u.Err, u.Reason.String()) }

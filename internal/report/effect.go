@@ -1,5 +1,7 @@
 package report
 
+import "github.com/gitopsctr/gitopsctr/internal/report/reason"
+
 // Effects describe what an operation will do, for the approver of its job.
 type Effects struct {
 	Units []Effect
@@ -11,7 +13,7 @@ type Effects struct {
 type Effect struct {
 	Unit   string
 	Action EffectAction
-	Reason string
+	Reason reason.List
 }
 
 // An EffectAction names an Effect.
@@ -29,16 +31,16 @@ const (
 )
 
 // Add appends the same Effect for each of the Units.
-func (e *Effects) Add(action EffectAction, reason string, units ...string) {
+func (e *Effects) Add(action EffectAction, why reason.List, units ...string) {
 	for _, unit := range units {
-		e.Units = append(e.Units, Effect{unit, action, reason})
+		e.Units = append(e.Units, Effect{unit, action, why})
 	}
 }
 
 // Masked redacts the effects with hide.
 func (e Effects) Masked(hide func(string) string) Effects {
 	e.Units = masked(e.Units, hide, func(u Effect, hide func(string) string) Effect {
-		u.Reason = hide(u.Reason)
+		u.Reason = u.Reason.Masked(hide)
 		return u
 	})
 	e.Notes = masked(e.Notes, hide, func(note string, hide func(string) string) string { return hide(note) })

@@ -5,6 +5,8 @@ package report
 import (
 	"fmt"
 	"time"
+
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 )
 
 // A Sink receives events in order, from one goroutine at a time (see Serial), and must not block for long.
@@ -69,7 +71,7 @@ type RefRead struct {
 type UnitState struct {
 	Unit   string
 	State  State
-	Reason string
+	Reason reason.List
 	// Details explain a READY state: causes, commits, files and fields.
 	Details []Note
 }
@@ -89,7 +91,7 @@ type RefKept struct{ Ref string }
 type UnitStarted struct {
 	Unit, Kind string
 	Action     Action
-	Reason     string
+	Reason     reason.List
 }
 
 // UnitOutput is one line of a driver's output, without its line break, secrets masked.

@@ -18,13 +18,13 @@ func Masked(e Event, hide func(string) string) Event {
 	case Preview:
 		e.Actions = slices.Clone(e.Actions)
 		for i := range e.Actions {
-			e.Actions[i].Reason = hide(e.Actions[i].Reason)
+			e.Actions[i].Reason = e.Actions[i].Reason.Masked(hide)
 			e.Actions[i].Brief = hide(e.Actions[i].Brief)
 		}
 		e.Plans = masked(e.Plans, hide, MaskedResult)
 		return e
 	case UnitState:
-		e.Reason = hide(e.Reason)
+		e.Reason = e.Reason.Masked(hide)
 		e.Details = masked(e.Details, hide, maskedNote)
 		return e
 	case StatusTable:
@@ -33,7 +33,7 @@ func Masked(e Event, hide func(string) string) Event {
 		e.Message = hide(e.Message)
 		return e
 	case UnitStarted:
-		e.Reason = hide(e.Reason)
+		e.Reason = e.Reason.Masked(hide)
 		return e
 	case UnitOutput:
 		e.Line = hide(e.Line)
@@ -98,7 +98,7 @@ func maskedChanges(c driver.Changes, hide func(string) string) driver.Changes {
 
 // MaskedResult redacts a Unit's result, including resource addresses, which contain for_each keys.
 func MaskedResult(u UnitResult, hide func(string) string) UnitResult {
-	u.Reason = hide(u.Reason)
+	u.Reason = u.Reason.Masked(hide)
 	u.PlanText = hide(u.PlanText)
 	u.Err = hide(u.Err)
 	u.Details = masked(u.Details, hide, maskedNote)
@@ -121,7 +121,7 @@ func MaskedResult(u UnitResult, hide func(string) string) UnitResult {
 		f.Awaited = slices.Clone(f.Awaited)
 		for i := range f.Awaited {
 			f.Awaited[i].Value = hide(f.Awaited[i].Value)
-			f.Awaited[i].Cause = hide(f.Awaited[i].Cause)
+			f.Awaited[i].Cause = f.Awaited[i].Cause.Masked(hide)
 		}
 		f.Fallbacks = slices.Clone(f.Fallbacks)
 		for i := range f.Fallbacks {
@@ -185,6 +185,7 @@ func maskedUnitStatus(u UnitStatus, hide func(string) string) UnitStatus {
 func maskedDetail(d Detail, hide func(string) string) Detail {
 	d.Text = hide(d.Text)
 	d.Brief = hide(d.Brief)
+	d.Reason = d.Reason.Masked(hide)
 	return d
 }
 

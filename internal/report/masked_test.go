@@ -9,6 +9,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 )
 
 const canary = "canary-4711"
@@ -66,7 +67,11 @@ func isPlain(at string) bool {
 
 // fill writes the canary into every text below v; lists get one item, and pointers a value.
 func fill(v reflect.Value) {
-	switch v.Kind() { //nolint:exhaustive // the others hold no text
+	if v.Type() == reflect.TypeFor[reason.List]() { // it contains itself
+		v.Set(reflect.ValueOf(reason.Text(canary).And(reason.NowWaits.Quoting(reason.Replaces.Naming(canary)))))
+		return
+	}
+	switch v.Kind() { // the others hold no text
 	case reflect.String:
 		v.SetString(canary)
 	case reflect.Slice:

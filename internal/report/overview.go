@@ -10,6 +10,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 )
 
 // An Overview shows what is deployed in each environment. The sources of promotions precede their targets.
@@ -66,6 +67,8 @@ type Detail struct {
 	Text string `json:"text"`
 	// Brief, if set, replaces Text in a brief report.
 	Brief string `json:"-"`
+	// Reason is set if Text is the reason of the Unit's state. A brief report words it itself.
+	Reason reason.List `json:"-"`
 }
 
 // Has reports whether the Unit has any of the flags.

@@ -3,6 +3,8 @@ package report
 import (
 	"slices"
 	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 )
 
 // Forecast describes a Unit's plan: its certainty, its unknown values and the change to its desired document.
@@ -25,14 +27,6 @@ type Forecast struct {
 	Remade bool `json:"remade,omitempty"`
 	// Unrelated reports that the work was pending on the base of the planned pull request, which therefore does not review it.
 	Unrelated bool `json:"unrelated,omitempty"`
-}
-
-// WithRetention appends to the reason for a deletion the clause that says why the resources stay, if there is one.
-func WithRetention(reason, retention string) string {
-	if retention == "" {
-		return reason
-	}
-	return reason + "; " + retention
 }
 
 // Certainty classifies how reliable a plan is.
@@ -59,8 +53,8 @@ type Awaited struct {
 	// Value names it: "infrastructure.api_url".
 	Value string `json:"value"`
 	// At is the JSON Pointer of the reference, and Cause the reason why it is unresolved.
-	At    string `json:"pointer"`
-	Cause string `json:"cause"`
+	At    string      `json:"pointer"`
+	Cause reason.List `json:"cause"`
 	// Unknown reports that the Unit was planned with the value unknown, instead of with its last value.
 	Unknown bool `json:"unknown,omitempty"`
 }

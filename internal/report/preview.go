@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 )
 
 // A Preview lists a run's next actions before it moves a ref or starts a driver, so that the user can decline.
@@ -26,9 +27,8 @@ type PlannedAction struct {
 	// On is the qualified name of a Unit, "Stack NAME" or "StackTemplate NAME", or a ref.
 	On string
 	// Kind is set only for a Unit.
-	Kind string
-	// Reason is a single line.
-	Reason string
+	Kind   string
+	Reason reason.List
 	// Brief, if set, replaces Reason in a brief report and in a summary.
 	Brief string
 }
@@ -89,7 +89,7 @@ func (u UnitResult) AsPreviewed() UnitResult {
 	switch {
 	case u.Err != "" && !u.Blocked:
 		if u.Outcome == Failed || u.Unconfirmed {
-			u.Reason = "its plan failed"
+			u.Reason = reason.PlanFailed.List()
 		}
 	case u.Outcome == Waiting && !u.Unconfirmed && !u.Teardown(): // it lacks a value
 	default:

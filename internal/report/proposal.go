@@ -1,5 +1,7 @@
 package report
 
+import "github.com/gitopsctr/gitopsctr/internal/report/reason"
+
 // A Proposal describes a candidate for its reviewers.
 type Proposal struct {
 	// Lead is the first paragraph; plain text.
@@ -23,7 +25,7 @@ type Fact struct{ Name, Value string }
 type ProposedUnit struct {
 	Unit   string
 	Change ChangeKind
-	Reason string
+	Reason reason.List
 	// Diff compares the accepted document with the proposed one; "" when there is none.
 	Diff string
 	// Level is the Unit's level in an approved chain, where the merge publishes level 1. It is 0 outside a chain.
@@ -54,7 +56,7 @@ type RollbackPreview struct {
 func (p RollbackPreview) Masked(hide func(string) string) RollbackPreview {
 	p.Reason = hide(p.Reason)
 	p.Units = masked(p.Units, hide, func(u ProposedUnit, hide func(string) string) ProposedUnit {
-		u.Reason = hide(u.Reason)
+		u.Reason = u.Reason.Masked(hide)
 		u.Diff = hide(u.Diff)
 		return u
 	})

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 )
 
 // An Outcome says how a run ended for one Unit.
@@ -42,8 +43,8 @@ type UnitResult struct {
 	DeletedFirst bool
 	// Earlier has the changes of the applies that succeeded in this run, if the Unit has failed or waited since. Otherwise it is nil.
 	Earlier *driver.Changes
-	// Reason explains in one line why it ran, waits or failed.
-	Reason   string
+	// Reason says why it ran, waits or failed.
+	Reason   reason.List
 	Action   Action // "" when no driver ran
 	Duration time.Duration
 	Changes  driver.Changes

@@ -103,7 +103,7 @@ func TestOutdatedConsumerIsPendingWork(t *testing.T) {
 			t.Parallel()
 			w, _ := deployed(t, settings{leases: true}, "net", "app")
 			w.must(replace("net", what))
-			if app := w.status("dev")["app"]; app.State != want || !strings.Contains(app.Reason, "net") {
+			if app := w.status("dev")["app"]; app.State != want || !strings.Contains(app.Reason.String(), "net") {
 				t.Errorf("want %s because of net, got %s: %s", want, app.State, app.Reason)
 			}
 			if err := w.start(w.promote(), fault{}).err; err == nil || !strings.Contains(err.Error(), "not clean") {

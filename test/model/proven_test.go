@@ -241,7 +241,7 @@ func (p *pipeline) converge(env string, f fault) operation.Outcome {
 	p.checkLive()
 	held := slices.ContainsFunc(j.outcome.Run.Problems, func(problem report.Problem) bool { return strings.Contains(problem.Fix, "lift-hold") })
 	for _, u := range j.outcome.Run.Units {
-		if j.err == nil && !held && j.outcome.Publication.CandidateRef == "" && strings.Contains(u.Reason, "inputs are outdated") {
+		if j.err == nil && !held && j.outcome.Publication.CandidateRef == "" && strings.Contains(u.Reason.String(), "inputs are outdated") {
 			p.t.Fatalf("%s of %s does not get its producer's value: %s", u.Unit, env, u.Reason)
 		}
 	}

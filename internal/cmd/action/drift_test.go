@@ -11,6 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/forge/forgetest"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 )
 
 func verifyOf(outcome report.Outcome, unit string) report.Run {
@@ -140,7 +141,7 @@ func TestDriftIssueListsRepairs(t *testing.T) {
 		j := newPullRequestJob(t, server, "dev", 10, map[string]string{"GITHUB_EVENT_NAME": "schedule", "INPUT_REPAIR-DRIFT": "true", "INPUT_DRIFT-ISSUE": "true"})
 		j.result.Drift, j.result.Repaired = new(verifyOf(remaining, "b")), []string{"a"}
 		j.run(report.Run{Operation: "converge", Environment: "dev", Result: report.RunClean, Units: []report.UnitResult{
-			{Unit: "a", Outcome: report.Applied, Changes: driver.Changes{Update: 1}, Reason: "repairing drift"}}}, nil)
+			{Unit: "a", Outcome: report.Applied, Changes: driver.Changes{Update: 1}, Reason: reason.Parse("repairing drift")}}}, nil)
 		if got := server.Issues(); len(got) != 1 || got[0].State != state || !strings.Contains(got[0].Body, "| `a` | updated 1 resource | it differed from Git |") {
 			t.Errorf("want one %s issue with the repair, got %+v", state, got)
 		}

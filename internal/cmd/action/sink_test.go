@@ -10,6 +10,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 )
 
 // played returns the log of the events.
@@ -28,20 +29,20 @@ func applied(unit string) report.UnitFinished {
 }
 
 func started(unit string) report.UnitStarted {
-	return report.UnitStarted{Unit: unit, Kind: "Terraform", Action: report.Apply, Reason: "no receipt"}
+	return report.UnitStarted{Unit: unit, Kind: "Terraform", Action: report.Apply, Reason: reason.Parse("no receipt")}
 }
 
 func TestSinkOneAfterTheOther(t *testing.T) {
 	t.Parallel()
 	got := played(
 		report.RunStarted{Operation: "converge", Environment: "dev"},
-		report.UnitState{Unit: "app", State: report.Wait, Reason: "receipt does not exist: net"},
+		report.UnitState{Unit: "app", State: report.Wait, Reason: reason.Parse("receipt does not exist: net")},
 		started("net"),
 		report.UnitOutput{Unit: "net", Line: "Creating..."},
 		report.UnitRunning{Unit: "net", Elapsed: 30 * time.Second},
 		applied("net"),
 		report.RefUpdated{Plane: "observed", Ref: "o", New: "abc", Message: "Observe net"},
-		report.UnitFinished{Result: report.UnitResult{Unit: "app", Outcome: report.Waiting, Reason: "r"}},
+		report.UnitFinished{Result: report.UnitResult{Unit: "app", Outcome: report.Waiting, Reason: reason.Parse("r")}},
 	)
 	want := `
 ==> Converge dev
@@ -142,14 +143,14 @@ func TestSinkExecutesNoForeignCommand(t *testing.T) {
 		events := []report.Event{
 			report.RunStarted{Operation: evil, Environment: evil},
 			report.RefRead{Plane: evil, Ref: evil, Revision: evil, Subject: evil},
-			report.UnitState{Unit: evil, State: report.State(evil), Reason: evil, Details: []report.Note{{Word: "CAUSE", Text: evil}}},
-			report.UnitStarted{Unit: "a", Kind: evil, Action: report.Action(evil), Reason: evil},
+			report.UnitState{Unit: evil, State: report.State(evil), Reason: reason.Parse(evil), Details: []report.Note{{Word: "CAUSE", Text: evil}}},
+			report.UnitStarted{Unit: "a", Kind: evil, Action: report.Action(evil), Reason: reason.Parse(evil)},
 			report.UnitStarted{Unit: evil, Kind: evil},
 			report.UnitOutput{Unit: "a", Line: evil},
 			report.UnitOutput{Unit: evil, Line: evil},
 			report.UnitRunning{Unit: evil},
-			report.UnitFinished{Result: report.UnitResult{Unit: evil, Outcome: report.Failed, Err: evil, Reason: evil}},
-			report.UnitFinished{Result: report.UnitResult{Unit: "a", Outcome: report.Outcome(evil), Reason: evil}},
+			report.UnitFinished{Result: report.UnitResult{Unit: evil, Outcome: report.Failed, Err: evil, Reason: reason.Parse(evil)}},
+			report.UnitFinished{Result: report.UnitResult{Unit: "a", Outcome: report.Outcome(evil), Reason: reason.Parse(evil)}},
 			report.RefUpdated{Ref: evil, Old: evil, New: evil, Message: evil},
 			report.RefKept{Ref: evil},
 			report.Problem{Severity: report.Error, Unit: evil, Position: report.Position{File: evil, Pointer: evil}, Message: evil, Fix: evil},

@@ -17,6 +17,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/forge/forgetest"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/report/reporttest"
 )
 
@@ -127,7 +128,7 @@ func situations() map[string]situation {
 		"schedule_failed_deployment": {event: "schedule", answers: []answer{
 			{run: runOf("converge", report.RunFailed, resting("db"), failedScript("migrate"))},
 			{run: runOf("verify", report.RunWaiting, verified("db"), report.UnitResult{Unit: "migrate", Outcome: report.Waiting,
-				Reason: "not verified, since its desired document was not run yet (desired inputs changed since its last receipt); run converge first"})}}},
+				Reason: reason.UnverifiedPending.Quoting(reason.ChangedSinceDeployment.List()).And(reason.ConvergeFirst.List())})}}},
 	}
 }
 
@@ -150,7 +151,7 @@ func resting(name string) report.UnitResult {
 
 func resize(name string) report.UnitResult {
 	u := resting(name)
-	u.Reason, u.Tool = "terraform.variables.size changed", "terraform 1.11.4"
+	u.Reason, u.Tool = reason.Edited.Naming("terraform.variables.size"), "terraform 1.11.4"
 	u.Changes = driver.Changes{Update: 1, Resources: []driver.ResourceChange{{Address: "aws_instance.web", Action: "update"}}}
 	u.PlanText = "  # aws_instance.web will be updated in-place\n  ~ resource \"aws_instance\" \"web\" {\n      ~ instance_type = \"t3.small\" -> \"t3.large\"\n    }\n"
 	return u
@@ -158,7 +159,7 @@ func resize(name string) report.UnitResult {
 
 func replace(name string) report.UnitResult {
 	u := resize(name)
-	u.Reason = "terraform.variables.engine changed"
+	u.Reason = reason.Parse("terraform.variables.engine changed")
 	u.Changes = driver.Changes{Replace: 1, Resources: []driver.ResourceChange{{Address: "aws_db_instance.main", Action: "replace", ForcedBy: "engine"}}}
 	u.PlanText = "  # aws_db_instance.main must be replaced\n-/+ resource \"aws_db_instance\" \"main\" {\n      ~ engine = \"mysql\" -> \"postgres\" # forces replacement\n    }\n"
 	return u
@@ -166,7 +167,7 @@ func replace(name string) report.UnitResult {
 
 func migration(name string) report.UnitResult {
 	u := resting(name)
-	u.Reason = u.SourceDir + "/002_add_orders.sql changed"
+	u.Reason = reason.Parse(u.SourceDir + "/002_add_orders.sql changed")
 	u.Changes = driver.Changes{Update: 1, Resources: []driver.ResourceChange{{Address: driver.ScriptAddress, Action: "update"}}}
 	u.PlanText = driver.UnplannedScript + "The Unit has no plan command, so its effects are not shown.\n"
 	return u
@@ -182,9 +183,9 @@ func planned(u report.UnitResult) report.UnitResult {
 func replacement() report.Run {
 	follower := func(u report.UnitResult) report.UnitResult {
 		u = planned(u)
-		u.Edited, u.Producers, u.Reason = false, []string{"db"}, "planned with last values: db.host (known after apply of db)"
+		u.Edited, u.Producers, u.Reason = false, []string{"db"}, reason.Parse("planned with last values: db.host (known after apply of db)")
 		u.Forecast = &report.Forecast{Certainty: report.Approximate,
-			Awaited: []report.Awaited{{Value: "db.host", At: "/spec/inputs/HOST", Cause: "known after apply of db"}}}
+			Awaited: []report.Awaited{{Value: "db.host", At: "/spec/inputs/HOST", Cause: reason.Parse("known after apply of db")}}}
 		return u
 	}
 	return runOf("plan", report.RunPlanned, follower(resting("app")), planned(replace("db")), resting("dns"), follower(migration("migrate")))
@@ -204,7 +205,7 @@ func removed(name string) report.UnitResult {
 }
 
 func deployed(u report.UnitResult) report.UnitResult {
-	u.Outcome, u.Action, u.Reason, u.Duration = report.Applied, report.Apply, "unit specification changed", 12*time.Second
+	u.Outcome, u.Action, u.Reason, u.Duration = report.Applied, report.Apply, reason.SpecChanged.List(), 12*time.Second
 	return u
 }
 
@@ -243,13 +244,13 @@ func verified(name string) report.UnitResult {
 
 func drifted(name string) report.UnitResult {
 	u := resize(name)
-	u.Outcome, u.Action, u.Reason = report.Drifted, report.Verify, "live infrastructure differs: 1 to update"
+	u.Outcome, u.Action, u.Reason = report.Drifted, report.Verify, reason.Drifted.With("1 to update")
 	return u
 }
 
 func repair() answer {
 	app := deployed(resize("app"))
-	app.Reason = "repairing drift"
+	app.Reason = reason.Parse("repairing drift")
 	a := answer{run: runOf("converge", report.RunClean, app, resting("db"))}
 	a.published.Drift, a.published.Repaired = new(runOf("verify", report.RunClean, verified("app"), verified("db"))), []string{"app"}
 	return a

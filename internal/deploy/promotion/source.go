@@ -14,6 +14,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/history"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
@@ -49,9 +50,23 @@ type UncleanError struct {
 }
 
 func (e *UncleanError) Error() string {
+	return e.text(func(u observed.Status) string { return strings.ToLower(string(u.Condition)) + ": " + u.Reason.String() })
+}
+
+// Brief implements report.BriefError.
+func (e *UncleanError) Brief() string {
+	return e.text(func(u observed.Status) string {
+		if u.Reason.WaitsForReceipt() {
+			return u.Reason.Plain(nil)
+		}
+		return strings.ToLower(string(u.Condition)) + ": " + u.Reason.Quoted()
+	})
+}
+
+func (e *UncleanError) text(describe func(observed.Status) string) string {
 	parts := make([]string, len(e.Units))
 	for i, u := range e.Units {
-		parts[i] = fmt.Sprintf("%s (%s: %s)", u.Unit, strings.ToLower(string(u.Condition)), u.Reason)
+		parts[i] = u.Unit + " (" + describe(u) + ")"
 	}
 	fix := fmt.Sprintf("run converge for %s first, ", e.Environment)
 	switch {
@@ -149,7 +164,7 @@ func (s *Source) Unclean(at *gitstate.Snapshot, cache *observed.Cache) ([]observ
 	units, err := s.unclean(state)
 	for _, name := range s.needed(state) {
 		if changed := state.RerunDue(name); changed != "" {
-			units = append(units, observed.Status{Unit: changed, Condition: observed.Ready, Reason: name + " has not run since its deployment"})
+			units = append(units, observed.Status{Unit: changed, Condition: observed.Ready, Reason: reason.NotTested.About(name)})
 		}
 	}
 	return units, err
@@ -188,7 +203,7 @@ func (s *Source) unclean(state *observed.State) ([]observed.Status, error) {
 	}
 	for i, u := range statuses {
 		if u.Condition == observed.Materialized && s.EvidenceBranch != "" {
-			statuses[i].Reason += ", but " + s.EvidenceBranch + " requires minimumEvidence: reconciled"
+			statuses[i].Reason = reason.List{{Kind: reason.InsufficientEvidence, Causes: u.Reason, Ref: s.EvidenceBranch}}
 		}
 	}
 	return slices.DeleteFunc(statuses, func(u observed.Status) bool { return s.evidence().Accepts(u) || !Concerns(s.Needed, u.Unit) }), nil

@@ -5,6 +5,7 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/freshness"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -32,7 +33,7 @@ func (r Reader) ProveValues(ctx context.Context, repository *environment.Reposit
 	for _, name := range slices.Sorted(maps.Keys(producers)) {
 		for _, in := range state.OutdatedInputs(name, observed.ApplyDocuments) {
 			if slices.Contains(producers[name], in.Producer) {
-				unclean.Units = append(unclean.Units, observed.Status{Unit: name, Condition: observed.Wait, Reason: "it has not run since " + in.Change})
+				unclean.Units = append(unclean.Units, observed.Status{Unit: name, Condition: observed.Wait, Reason: reason.NotRunSince.With(in.Change)})
 			}
 		}
 	}

@@ -5,8 +5,8 @@ import (
 	"sync"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
-	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 )
 
 // Shown holds the plans that a command has put on the user's terminal before a question. A Unit whose real plan does more is stopped, so
@@ -111,9 +111,12 @@ type UnconfirmedError struct {
 	Beyond []string
 }
 
-func (e *UnconfirmedError) Error() string {
+func (e *UnconfirmedError) Error() string { return e.Reason().String() }
+
+// Reason returns the reason why the Unit waits.
+func (e *UnconfirmedError) Reason() reason.List {
 	if len(e.Beyond) == 0 {
-		return "its plan is not confirmed"
+		return reason.Unconfirmed.List()
 	}
-	return "its plan does more than was shown: " + wording.Some(e.Beyond, 3)
+	return reason.ExceedsShownPlan.NamingSome(e.Beyond, 3)
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/journal"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 )
 
 // reconcile runs the driver's Reconcile and publishes nothing. It returns the result to report, and the driver's own result and error.
@@ -84,11 +85,11 @@ func (e *Executor) recordSuccess(ctx context.Context, t Task, held *lock, eviden
 	if evidence.Deferred != "" {
 		result.State = report.Ready
 		result.Deferred = true
-		result.Reason = e.Masker.String(evidence.Deferred)
+		result.Reason = reason.Text(e.Masker.String(evidence.Deferred))
 	}
 	if published.Moved {
 		result.State = report.Ready
-		result.Reason += "; its desired document changed while the driver ran, so it will run again"
+		result.Reason = result.Reason.And(reason.SupersededDuringRun.List())
 	}
 	return nil
 }

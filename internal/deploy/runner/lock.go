@@ -11,6 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/locallock"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/lease"
 	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
@@ -45,12 +46,12 @@ func (e *Executor) lock(ctx context.Context, t Task) (unitLock *lock, result rep
 	if err := t.view.Rules.CheckWritable(); err != nil {
 		return nil, e.lockFailure(ctx, t, err), false
 	}
-	reason, err := e.recoveryReason(ctx, t)
+	unsaved, err := e.recoveryReason(ctx, t)
 	if err != nil {
 		return nil, e.lockFailure(ctx, t, err), false
 	}
-	if reason != "" {
-		result = notStarted(t, reason, false)
+	if unsaved != nil {
+		result = notStarted(t, unsaved, false)
 		result.Stuck = true
 		return nil, result, false
 	}
@@ -75,35 +76,35 @@ func (e *Executor) lock(ctx context.Context, t Task) (unitLock *lock, result rep
 			return nil, result, false
 		}
 	}
-	return unitLock, notStarted(t, "", false), true
+	return unitLock, notStarted(t, nil, false), true
 }
 
-// recoveryReason returns why the Unit needs state recovery on this machine, under its own or an earlier name, or "".
-func (e *Executor) recoveryReason(ctx context.Context, t Task) (string, error) {
+// recoveryReason returns why the Unit needs state recovery on this machine, under its own or an earlier name, or nil.
+func (e *Executor) recoveryReason(ctx context.Context, t Task) (reason.List, error) {
 	if err := e.Unsaved.Share(ctx, t.view.Scope, t.Unit.Name); err != nil {
-		return "", err
+		return nil, err
 	}
 	for _, name := range append(t.predecessors(), t.Unit.Name) {
-		if reason, err := e.Unsaved.Reason(t.view.Scope, name); err != nil || reason != "" {
-			return reason, err
+		if why, err := e.Unsaved.Reason(t.view.Scope, name); err != nil || why != nil {
+			return why, err
 		}
 	}
-	return "", nil
+	return nil, nil
 }
 
 // stillNeeded reads the branches again and reports whether the driver should start. If not, the result says why.
 func (e *Executor) stillNeeded(ctx context.Context, t Task) (report.UnitResult, bool) {
-	reason, deployed, err := e.recheck(ctx, t)
+	why, deployed, err := e.recheck(ctx, t)
 	if err != nil {
 		return e.lockFailure(ctx, t, err), false
 	}
-	return notStarted(t, reason, deployed), reason == ""
+	return notStarted(t, why, deployed), why == nil
 }
 
 // notStarted returns the result of a task whose driver has not run. The Unit waits, unless another run has deployed it.
-func notStarted(t Task, reason string, deployed bool) report.UnitResult {
+func notStarted(t Task, why reason.List, deployed bool) report.UnitResult {
 	result := report.UnitResult{Unit: t.Unit.Name, Kind: t.Unit.Kind, State: report.Ready, Outcome: report.Waiting,
-		Reason: reason, Producers: t.Unit.Producers()}
+		Reason: why, Producers: t.Unit.Producers()}
 	if t.tearsDown() {
 		result.State = report.Wait
 	}
@@ -116,7 +117,7 @@ func notStarted(t Task, reason string, deployed bool) report.UnitResult {
 
 // lockFailure returns the result for an error of lock. If another run holds the lease, the Unit waits. Otherwise it has failed.
 func (e *Executor) lockFailure(ctx context.Context, t Task, err error) report.UnitResult {
-	result := notStarted(t, "", false)
+	result := notStarted(t, nil, false)
 	if locked, ok := errors.AsType[*lease.LockedError](err); ok {
 		result.Reason = e.Leases.Reason(ctx, t.view.Scope, locked.Lease, t.Unit.Metadata.UID)
 		result.Locked = true
@@ -195,23 +196,22 @@ func (e *Executor) acquireLease(ctx context.Context, t Task, attempt *gitstate.E
 
 // recheck fetches the branches again. It returns a reason if the driver must not start. done reports that another run has
 // deployed the Unit.
-func (e *Executor) recheck(ctx context.Context, t Task) (reason string, done bool, err error) {
+func (e *Executor) recheck(ctx context.Context, t Task) (why reason.List, done bool, err error) {
 	s := t.view.Scope
 	destroy := t.tearsDown()
 	heads, err := e.store.Remote.Fetch(ctx, s.Refs.Desired, s.Refs.Observed)
 	if err != nil {
-		return "", false, err
+		return nil, false, err
 	}
 	desiredHead := heads[s.Refs.Desired]
 	observedHead := heads[s.Refs.Observed]
 	if desiredHead == nil || desiredHead.BlobID(t.Unit.Path) != t.Unit.Blob {
-		return fmt.Sprintf("its desired document changed on %s before its driver started; the next run works on the new one",
-			s.Refs.Desired), false, nil
+		return reason.SupersededBeforeStart.On(s.Refs.Desired), false, nil
 	}
 	if destroy && desiredHead.Revision() != t.revision() {
 		state, err := e.Environments.LoadDesired(s, desiredHead)
 		if err != nil {
-			return "", false, err
+			return nil, false, err
 		}
 		if blockers := teardown.Blockers(state, t.Unit.Name); len(blockers) > 0 {
 			return teardown.Pending(t.Unit.Metadata, blockers), false, nil
@@ -222,13 +222,13 @@ func (e *Executor) recheck(ctx context.Context, t Task) (reason string, done boo
 		if blockers := consumers[t.Unit.Name]; len(blockers) > 0 {
 			return teardown.Pending(t.Unit.Metadata, blockers), false, nil
 		}
-		return "", false, err
+		return nil, false, err
 	}
 	if observedHead == nil || t.Reapply {
-		return "", false, nil
+		return nil, false, nil
 	}
 	if done, err := journal.Deployed(observedHead, t.Unit, t.inputs.generations); err != nil || !done {
-		return "", false, err
+		return nil, false, err
 	}
-	return journal.DeployedElsewhere, true, nil
+	return reason.DeployedElsewhere.List(), true, nil
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/journal"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 )
 
 // EqualInputs is the policy for a Unit whose values are unchanged, although its document has new fingerprints of its producers' Receipts
@@ -37,7 +38,7 @@ func (w *Session) restamp(ctx context.Context, t Task, held *lock) (result repor
 	t.journal = w.newJournal(t, "")
 	result = report.UnitResult{Unit: t.Unit.Name, Kind: t.Unit.Kind, Producers: t.Unit.Producers(),
 		Outcome: report.Unchanged, Restamped: true,
-		Reason: "same values as before; its result stands"}
+		Reason: reason.ResultStands.List()}
 	if t.Equal == PlanEqual {
 		check := t.AsPlan()
 		check.Shown = nil // no question follows this plan

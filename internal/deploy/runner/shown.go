@@ -93,7 +93,7 @@ func awaitingAnswer(result report.UnitResult, cause *review.UnconfirmedError, pl
 	result.Action = ""
 	result.Err = planFailure
 	if len(cause.Beyond) > 0 {
-		result.Reason = cause.Error()
+		result.Reason = cause.Reason()
 	}
 	return result
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/journal"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -29,7 +30,7 @@ const (
 // A Task is one action on one desired Unit. NewTask reads the facts from a view; the caller adds the options of its run.
 type Task struct {
 	Unit      *observed.Unit
-	Reason    string
+	Reason    reason.List
 	ReportDir string
 	Reapply   bool // run although the Receipt is current
 	Rebuild   bool // build again although the result exists

@@ -14,6 +14,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 	"github.com/gitopsctr/gitopsctr/internal/state/references"
@@ -71,7 +72,7 @@ func (w *Session) tearDown(ctx context.Context, t Task) report.UnitResult {
 	} else {
 		result.State = ""
 		result.Outcome = report.Destroyed
-		result.Reason = "deleted"
+		result.Reason = reason.Deleted.List()
 	}
 	e.unlockAfter(ctx, held, t, nil, &result)
 	return result
@@ -87,7 +88,7 @@ func (w *Session) recordFailedTeardown(ctx context.Context, t Task, driverErr er
 		result.Err = ""
 	case errors.Is(driverErr, driver.ErrPostponed):
 		result.Outcome = report.Waiting
-		result.Reason = result.Err
+		result.Reason = reason.Text(result.Err)
 		result.Err = ""
 	default:
 		t.journal.Fail(ctx, driverErr, result)
@@ -223,8 +224,8 @@ func (e *Executor) emitCommit(plane, ref string, result gitstate.UpdateResult, m
 }
 
 // noTeardown returns the remedy for a Unit that no driver can tear down.
-func (e *Executor) noTeardown(t Task, environment string) string {
+func (e *Executor) noTeardown(t Task, environment string) reason.List {
 	why := cmp.Or(e.Drivers.Retention(t.Unit.Kind, t.Unit.Spec), "drivers of kind "+t.Unit.Kind+" do not tear down")
-	return fmt.Sprintf("%s: remove by hand what Unit %s made, then record that with gitopsctr delete unit --environment %s --name %s --uid %s --torn-down-by-hand",
-		why, t.Unit.Name, environment, t.Unit.Name, t.Unit.Metadata.UID)
+	return reason.List{{Kind: reason.NoTeardown, Detail: why, Unit: t.Unit.Name,
+		Lease: &reason.Lease{Environment: environment, Unit: t.Unit.Name, UID: t.Unit.Metadata.UID}}}
 }

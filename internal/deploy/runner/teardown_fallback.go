@@ -9,6 +9,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
@@ -35,7 +36,7 @@ func (w *Session) withFallback(ctx context.Context, t Task, result *report.UnitR
 	}
 	retryTask := t
 	retryTask.Unit = t.Fallback
-	retryTask.Reason = "marked for deletion; with the fallback source"
+	retryTask.Reason = reason.Marked.List().And(reason.FallbackSource.List())
 	if !document.Equal(t.Unit.Spec.Get("commands"), t.Fallback.Spec.Get("commands")) {
 		w.executor.Emit(report.Notef("MENDED", "%s: its teardown failed and is retried with the destroy command of its document", t.Unit.Name))
 		return retryTask, true

@@ -1,7 +1,6 @@
 package runner
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -20,7 +19,7 @@ func (w *Session) RunTool(ctx context.Context, t Task, in driver.Invocation) (co
 	t.Reapply = true // a current Receipt is no reason to skip the command
 	held, result, ok := e.lock(ctx, t)
 	if !ok {
-		return 0, fmt.Errorf("cannot lock Unit %s: %s", t.Unit.Name, cmp.Or(result.Err, result.Reason))
+		return 0, fmt.Errorf("cannot lock Unit %s: %s", t.Unit.Name, result.Failure())
 	}
 	err = w.callDriver(driver.WithInheritedLock(ctx, held.file), t, func(string) {},
 		func(ctx context.Context, _ driver.Driver, u driver.Unit) (err error) {

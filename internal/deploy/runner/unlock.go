@@ -23,7 +23,7 @@ func (e *Executor) unlockAfter(ctx context.Context, unitLock *lock, t Task, driv
 		return
 	}
 	if unitLock.lease != nil && effectUnknown(driverErr) {
-		result.Err += fmt.Sprintf("\nIts changes are unknown, so the Unit stays leased. Once all its processes have stopped: %s", leases.Remedy(s.Environment, unitLock.lease))
+		result.Err += fmt.Sprintf("\nIts changes are unknown, so the Unit stays leased. Once all its processes have stopped: %s", leases.Facts(s.Environment, unitLock.lease).RecoverCommands())
 		locallock.Release(unitLock.file)
 		return
 	}
@@ -61,7 +61,7 @@ func (e *Executor) releaseLease(ctx context.Context, s *environment.Scope, l *re
 	if err := s.Leases.Release(ctx, l); err != nil {
 		e.Emit(report.Problem{Severity: report.Warning, Unit: l.QualifiedName,
 			Message: "its lease was not released: " + e.Masker.String(err.Error()),
-			Fix:     "once this run has ended: " + leases.Remedy(s.Environment, l)})
+			Fix:     "once this run has ended: " + leases.Facts(s.Environment, l).RecoverCommands()})
 	}
 }
 

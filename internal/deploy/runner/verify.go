@@ -6,9 +6,9 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
-	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
@@ -33,13 +33,13 @@ func (w *Session) verify(ctx context.Context, t Task) report.UnitResult {
 		for line := range strings.Lines(text) {
 			w.executor.Emit(report.Notef("|", "%s", strings.TrimRight(line, "\n")).AsRoutine())
 		}
-		result.Reason = "its recorded outputs are outdated: " + wording.List(changed) + "; reapply records them"
+		result.Reason = reason.OutputsOutdated.Naming(changed...)
 	case drift.Drifted:
 		result.Outcome = report.Drifted
-		result.Reason = "live infrastructure differs: " + result.Changes.String()
+		result.Reason = reason.Drifted.With(result.Changes.String())
 	case drift.Unchecked != "":
 		result.Outcome = report.Waiting
-		result.Reason = "not verified: " + drift.Unchecked
+		result.Reason = reason.Unverified.With(drift.Unchecked)
 	default: // the plan may still list reads, which are not drift
 		result.Outcome = report.Verified
 		result.Changes = driver.Changes{}

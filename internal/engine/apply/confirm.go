@@ -1,7 +1,6 @@
 package apply
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"slices"
@@ -11,6 +10,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -87,7 +87,7 @@ func askBeforeWriting(ctx context.Context, c *operation.Confirmation, view *envi
 // askAbout asks the user to confirm an Editor's change, as far as no earlier answer covers it.
 func (svc *Service) askAbout(ctx context.Context, confirmation *operation.Confirmation, view *environment.View, c *publish.Change, e Editor) error {
 	confirmation.Operation = c.Operation.Command()
-	act := report.PlannedAction{Verb: report.WillPublish, On: view.Refs.Desired, Reason: publish.FirstLine(c.Message)}
+	act := report.PlannedAction{Verb: report.WillPublish, On: view.Refs.Desired, Reason: reason.Text(publish.FirstLine(c.Message))}
 	if view.Gated() {
 		act.Verb = report.WillPropose
 	}
@@ -118,8 +118,8 @@ func (svc *Service) editedActs(base *gitstate.Snapshot, c *publish.Change) []rep
 		if markedAtPath(base, edit.Path) {
 			continue
 		}
-		reason := cmp.Or(svc.Runner.Drivers.Retention(u.Kind, u.Spec), "the next converge destroys its resources")
-		acts = append(acts, report.PlannedAction{Verb: report.WillMark, On: name, Kind: u.Kind, Reason: reason})
+		why := reason.Text(svc.Runner.Drivers.Retention(u.Kind, u.Spec)).Or(reason.NextConvergeDestroys.List())
+		acts = append(acts, report.PlannedAction{Verb: report.WillMark, On: name, Kind: u.Kind, Reason: why})
 	}
 	return acts
 }
@@ -184,9 +184,9 @@ func (q Question) Apply(ctx context.Context, view *environment.View, confirm Gua
 func (a *Applier) PublicationActs(view *environment.View, c *desired.Candidate) []report.PlannedAction {
 	ref := a.Scope.Refs.Desired
 	if a.Proposes(view) {
-		return []report.PlannedAction{{Verb: report.WillPropose, On: ref, Reason: "after review and merge, " + summarize(c)}}
+		return []report.PlannedAction{{Verb: report.WillPropose, On: ref, Reason: reason.Text("after review and merge, " + summarize(c))}}
 	}
-	return []report.PlannedAction{{Verb: report.WillPublish, On: ref, Reason: summarize(c)}}
+	return []report.PlannedAction{{Verb: report.WillPublish, On: ref, Reason: reason.Text(summarize(c))}}
 }
 
 // summarize counts the changed and waiting Units of a candidate.
@@ -225,10 +225,10 @@ func (a *Applier) MarkActs(verb report.Verb, view *environment.View, c *desired.
 		if d.Disposition != desired.Marked {
 			continue
 		}
-		act := report.PlannedAction{Verb: verb, On: d.Unit, Reason: d.Gone}
+		act := report.PlannedAction{Verb: verb, On: d.Unit, Reason: reason.Text(d.Gone)}
 		if u := view.State.Unit(d.Unit); u != nil {
 			act.Kind = u.Kind
-			act.Reason = report.WithRetention(MarkReason(u, d), a.Retention(u))
+			act.Reason = MarkReason(u, d).And(reason.Text(a.Retention(u)))
 			if !a.svc.Runner.Drivers.Destroys(u.Kind, u.Spec) {
 				act.Verb = report.WillMark
 			}
@@ -244,9 +244,9 @@ func (a *Applier) Retention(u *observed.Unit) string {
 }
 
 // MarkReason says why a candidate marks a Unit for deletion.
-func MarkReason(u *observed.Unit, d desired.Decision) string {
+func MarkReason(u *observed.Unit, d desired.Decision) reason.List {
 	if d.Declaration != nil {
-		return fmt.Sprintf("its kind changes from %s to %s", u.Kind, d.Declaration.Kind())
+		return reason.List{{Kind: reason.KindChanges, From: u.Kind, To: d.Declaration.Kind()}}
 	}
-	return d.Gone
+	return reason.Text(d.Gone)
 }

@@ -33,7 +33,7 @@ func ProposedUnits(base *gitstate.Snapshot, c *desired.Candidate) []report.Propo
 		case waits:
 			units[i].Reason = waitReason(d)
 		default:
-			units[i].Reason = d.Causes.String()
+			units[i].Reason = d.Causes.Reason()
 		}
 		if changed && d.Disposition == desired.Marked {
 			units[i].Change = report.ChangeMarked

@@ -10,6 +10,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
@@ -17,7 +18,7 @@ import (
 // A Lock explains why a Unit's change cannot be published now. A run takes a lease on a Unit while its driver works, and the
 // Unit's desired document must not change until the lease is released.
 type Lock struct {
-	Reason string
+	Reason reason.List
 	// Stuck is set if only an operator can release the lease.
 	Stuck bool
 	// Dependency names the leased Unit if the lease is on a dependency, not on the locked Unit itself.
@@ -65,13 +66,15 @@ func (a *Applier) keepLocked(view *environment.View, c *desired.Candidate) error
 	next := after.State
 	order := workset.Set{State: next, Documents: a.Documents()}.Schedule()
 	edited := editedUnits(c.Edits())
-	for name, dependency := range order.Behind(func(name string) bool { return a.Locked[name].Reason != "" }) {
+	for name, dependency := range order.Behind(func(name string) bool { return a.Locked[name].Reason != nil }) {
 		_, changes := slices.BinarySearch(edited, name)
 		u := next.Unit(name)
 		stays := u != nil && u.Metadata.Deletion == nil
 		if changes && name != dependency && stays {
 			lock := a.Locked[dependency]
-			a.Locked[name] = Lock{Reason: "it depends on " + dependency + ", which is " + lock.Reason, Stuck: lock.Stuck, Dependency: dependency}
+			why := reason.DependencyLocked.Introducing(lock.Reason)
+			why[0].Unit = dependency
+			a.Locked[name] = Lock{Reason: why, Stuck: lock.Stuck, Dependency: dependency}
 		}
 	}
 	for name := range a.Locked {
@@ -115,7 +118,7 @@ func (svc *Service) refuseLeased(ctx context.Context, view *environment.View, he
 	if err != nil || len(all) == 0 {
 		return err
 	}
-	refusal := &leases.LeasedError{Ref: view.Refs.Desired, Reasons: map[string]string{}}
+	refusal := &leases.LeasedError{Ref: view.Refs.Desired, Reasons: map[string]reason.List{}}
 	for name, l := range all {
 		refusal.Reasons[name] = svc.Runner.Leases.Reason(ctx, view.Scope, l, "")
 	}

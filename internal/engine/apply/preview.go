@@ -5,6 +5,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -48,9 +49,19 @@ func MarkPlanned(results []report.UnitResult, after *observed.State, units []rep
 			continue
 		}
 		r.Outcome = report.Planned
-		r.Reason = "its desired document would be " + string(u.Change)
-		if u.Reason != "" {
-			r.Reason += ": " + u.Reason
-		}
+		r.Reason = wouldBe(u)
 	}
+}
+
+// wouldBe returns the reason of a Unit whose document a dry run would change.
+func wouldBe(u report.ProposedUnit) reason.List {
+	switch {
+	case len(u.Reason) == 0:
+		return reason.WouldBe.With(string(u.Change))
+	case u.Change == report.ChangeEdited:
+		return reason.WouldChange.Introducing(u.Reason)
+	}
+	why := reason.WouldBeBecause.Introducing(u.Reason)
+	why[0].Detail = string(u.Change)
+	return why
 }

@@ -2,7 +2,6 @@ package apply
 
 import (
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -13,6 +12,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/forge"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/markdown"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/promoted"
@@ -83,7 +83,7 @@ func MarkProposed(units []report.UnitResult, c *desired.Candidate, p publish.Pub
 	changed := c.ChangedUnits() // sorted
 	for i := range units {
 		if _, waits := slices.BinarySearch(changed, units[i].Unit); waits {
-			units[i].Reason = fmt.Sprintf("its new desired state waits for the merge of %s into %s", p.CandidateRef, p.TargetRef)
+			units[i].Reason = reason.List{{Kind: reason.AwaitsMerge, From: p.CandidateRef, To: p.TargetRef}}
 		}
 	}
 }

@@ -3,7 +3,6 @@ package apply
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -14,6 +13,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
@@ -99,22 +99,20 @@ func position(d desired.Decision) report.Position {
 }
 
 // waitReason lists the missing values with their positions and causes.
-func waitReason(d desired.Decision) string {
+func waitReason(d desired.Decision) (why reason.List) {
 	if len(d.Waits) == 0 {
-		return d.Reason
+		return reason.Parse(d.Reason) // it may be that of an earlier run
 	}
-	parts := make([]string, len(d.Waits))
-	for i, w := range d.Waits {
-		parts[i] = fmt.Sprintf("%s (/spec%s, %s)", w.Error(), w.Reference.At, w.Reference)
-		inAuthoredFile := d.Declaration != nil && !d.Declaration.Stored
+	inAuthoredFile := d.Declaration != nil && !d.Declaration.Stored
+	for _, w := range d.Waits {
+		wait := reason.WaitOf(w)
+		wait.Pointer, wait.Expression, wait.Hint = "/spec"+w.Reference.At, w.Reference.String(), w.Hint
 		if n := w.Reference.Node; n != nil && n.Line > 0 && inAuthoredFile {
-			parts[i] += fmt.Sprintf(" at %s:%d", d.Declaration.File, n.Line)
+			wait.File, wait.Line = d.Declaration.File, int(n.Line)
 		}
-		if w.Hint != "" {
-			parts[i] += ": " + w.Hint
-		}
+		why = append(why, wait.List()...)
 	}
-	return strings.Join(parts, "; ")
+	return why
 }
 
 // ReportWaits logs each new reason for waiting once. Units that only need their producers to run share one line.
@@ -212,7 +210,7 @@ func DryRunEvent(c *desired.Candidate, s *environment.Scope) report.Event {
 		case d.Disposition == desired.Marked:
 			units = append(units, d.Unit+" (marked for deletion)")
 		case d.Changed && len(d.Causes) > 0:
-			units = append(units, d.Unit+" ("+d.Causes.String()+")")
+			units = append(units, d.Unit+" ("+d.Causes.Reason().String()+")")
 		case d.Changed:
 			units = append(units, d.Unit)
 		}

@@ -11,6 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
@@ -42,7 +43,7 @@ func (a *Applier) addCoverage(ctx context.Context, view *environment.View, c *de
 			if _, shown := at[name]; !shown {
 				at[name] = len(text.Units)
 				text.Units = append(text.Units,
-					report.ProposedUnit{Unit: name, Change: report.ChangeFollows, Reason: "its inputs will change"})
+					report.ProposedUnit{Unit: name, Change: report.ChangeFollows, Reason: reason.InputsWillChange.List()})
 			}
 			u := &text.Units[at[name]]
 			u.Level = i + 1

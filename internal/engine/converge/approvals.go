@@ -6,6 +6,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 )
 
 // previewWaitingTeardowns plans the teardowns that are queued behind a teardown that needs an approval. The run can
@@ -25,7 +26,7 @@ func (l *loop) previewWaitingTeardowns(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		t.Reason = "marked for deletion; previewing its teardown"
+		t.Reason = reason.Marked.List().And(reason.TeardownPreview.List())
 		t.Fallback = l.source.fallback(t.Unit)
 		tasks = append(tasks, t)
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
@@ -36,7 +37,7 @@ func (l *loop) startDeletions(ctx context.Context, due []string) (deleting bool,
 func (l *loop) startDestroy(ctx context.Context, u *observed.Unit) error {
 	drivers := l.svc.Drivers.Runner.Drivers
 	act := report.PlannedAction{Verb: report.WillDestroy, On: u.Name, Kind: u.Kind,
-		Reason: report.WithRetention("marked for deletion", drivers.Retention(u.Kind, u.Spec))}
+		Reason: reason.Marked.List().And(reason.Text(drivers.Retention(u.Kind, u.Spec)))}
 	if drivers.Destroys(u.Kind, u.Spec) { // otherwise the task runs no driver
 		if confirmed, err := l.confirm.tryDrivers(ctx, act); !confirmed {
 			return err

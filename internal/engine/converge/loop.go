@@ -10,6 +10,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
@@ -54,7 +55,7 @@ func (l *loop) run(ctx context.Context) error {
 			if name == "" {
 				return l.source.propose(ctx)
 			}
-			if err := l.startApply(ctx, name, "resuming deferred work"); err != nil {
+			if err := l.startApply(ctx, name, reason.Resumes.List()); err != nil {
 				return err
 			}
 		case l.workers.Idle() || l.refreshDue():

@@ -3,6 +3,7 @@ package converge
 import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 )
 
 // A cause is the reason why a run has not started the driver of a Unit.
@@ -44,7 +45,7 @@ func (u idleUnit) cause() cause {
 		return noCause
 	case u.proposed:
 		return inReview
-	case u.lock.Reason != "":
+	case u.lock.Reason != nil:
 		return changeLocked
 	case u.marked:
 		return markedForDeletion
@@ -66,29 +67,30 @@ func (u idleUnit) cause() cause {
 	return noCause
 }
 
-// describe words a cause as the outcome and the reason of the Unit's result.
+// describe sets the outcome and the reason of the Unit's result for a cause.
 func (u idleUnit) describe(c cause, r *report.UnitResult) {
+	//exhaustive:enforce
 	switch c {
 	case noCause, markedForDeletion: // see result.explainDeletion
 	case inReview:
 		r.Outcome = report.Waiting // MarkProposed has set the reason
 	case changeLocked:
-		r.Outcome, r.Reason = report.Waiting, "its change waits for a lock: "+u.lock.Reason
+		r.Outcome, r.Reason = report.Waiting, reason.ChangeLocked.Introducing(u.lock.Reason)
 		r.Locked = true
 		r.Stuck = u.lock.Stuck
 	case producerBlocked:
-		r.Outcome, r.Reason = report.Waiting, "the plan of its producer "+u.stoppedProducer+" is blocked"
+		r.Outcome, r.Reason = report.Waiting, reason.ProducerBlocked.About(u.stoppedProducer)
 	case producerUnconfirmed:
-		r.Outcome, r.Reason = report.Waiting, "the plan of its producer "+u.stoppedProducer+" is not confirmed"
+		r.Outcome, r.Reason = report.Waiting, reason.ProducerUnconfirmed.About(u.stoppedProducer)
 	case producerFailed:
-		r.Outcome, r.Reason = report.Skipped, "its producer "+u.stoppedProducer+" failed"
+		r.Outcome, r.Reason = report.Skipped, reason.ProducerFailed.About(u.stoppedProducer)
 	case producerLeased:
-		r.Outcome, r.Reason = report.Waiting, "its producer "+u.leasedProducer+" is leased by another run"
+		r.Outcome, r.Reason = report.Waiting, reason.ProducerLeased.About(u.leasedProducer)
 	case dependencyWaits:
-		r.Outcome, r.Reason = report.Waiting, "its dependency "+u.waitingDependency+" waits for its new document"
+		r.Outcome, r.Reason = report.Waiting, reason.DependencyWaits.About(u.waitingDependency)
 	case producerWaits:
-		r.Outcome, r.Reason = report.Waiting, "its producer "+u.waitingProducer+" waits for a dependency"
+		r.Outcome, r.Reason = report.Waiting, reason.ProducerWaits.About(u.waitingProducer)
 	case runEnded:
-		r.Outcome, r.Reason = report.Skipped, "the run ended before it started"
+		r.Outcome, r.Reason = report.Skipped, reason.RunEnded.List()
 	}
 }

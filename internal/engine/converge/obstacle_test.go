@@ -5,6 +5,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 )
 
 // Each row adds a fact to those of the rows before it, and that fact takes precedence.
@@ -26,7 +27,7 @@ func TestCauseOfAnIdleUnit(t *testing.T) {
 		{func() { u.planUnconfirmed = true }, producerUnconfirmed, report.Waiting, "the plan of its producer db is not confirmed"},
 		{func() { u.planBlocked = true }, producerBlocked, report.Waiting, "the plan of its producer db is blocked"},
 		{func() { u.marked = true }, markedForDeletion, "", ""},
-		{func() { u.lock = apply.Lock{Reason: "leased"} }, changeLocked, report.Waiting, "its change waits for a lock: leased"},
+		{func() { u.lock = apply.Lock{Reason: reason.Text("leased")} }, changeLocked, report.Waiting, "its change waits for a lock: leased"},
 		{func() { u.proposed = true }, inReview, report.Waiting, ""},
 		{func() { u.state = report.Invalid }, noCause, "", ""},
 	} {
@@ -34,7 +35,7 @@ func TestCauseOfAnIdleUnit(t *testing.T) {
 		var r report.UnitResult
 		got := u.cause()
 		u.describe(got, &r)
-		if got != tt.cause || r.Outcome != tt.outcome || r.Reason != tt.reason {
+		if got != tt.cause || r.Outcome != tt.outcome || r.Reason.String() != tt.reason {
 			t.Errorf("%+v: want %d, %q and %q, got %d, %q and %q", u, tt.cause, tt.outcome, tt.reason, got, r.Outcome, r.Reason)
 		}
 	}

@@ -6,11 +6,11 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -102,7 +102,7 @@ func (p preview) actions(abandoned []*resource.EffectLease, drivers driver.Regis
 	}
 	for _, l := range abandoned {
 		acts = append(acts, report.PlannedAction{Verb: report.WillTakeOver, On: l.QualifiedName,
-			Reason: "the lease that " + l.Owner + " left behind; its effect had ended"})
+			Reason: reason.LeaseLeftBehind.Of(reason.Lease{Owner: l.Owner})})
 	}
 	return slices.Concat(acts, destroys, applies, followers), nil
 }
@@ -126,28 +126,28 @@ func (p preview) destroys(drivers driver.Registry) ([]report.PlannedAction, erro
 		if err != nil {
 			return nil, fmt.Errorf("read %s: %w", p.view.Refs.Observed, err)
 		}
-		reason := "marked for deletion"
+		why := reason.Marked.List()
 		switch d, _ := p.candidate.Decision(name); {
 		case slices.Contains(p.blocking, name):
-			reason = "marked for deletion, then recreated from its document"
+			why = reason.MarkedForRecreation.List()
 		case d.Disposition == desired.Marked:
-			reason = apply.MarkReason(u, d)
+			why = apply.MarkReason(u, d)
 		}
-		reason = report.WithRetention(reason, drivers.Retention(u.Kind, u.Spec))
+		why = why.And(reason.Text(drivers.Retention(u.Kind, u.Spec)))
 		switch blockers := teardown.Blockers(state, name); {
 		case evidence != nil:
-			reason = "torn down already; its deletion is finalized"
+			why = reason.TornDownAlready.List()
 		case !drivers.Destroys(u.Kind, u.Spec):
 			continue // its driver has no teardown, so an operator has to remove its resources
 		case len(blockers) > 0:
-			reason += "; after " + wording.List(blockers)
+			why = why.And(reason.TeardownFollows.Naming(blockers...))
 		}
-		acts = append(acts, report.PlannedAction{Verb: report.WillDestroy, On: name, Kind: u.Kind, Reason: reason})
+		acts = append(acts, report.PlannedAction{Verb: report.WillDestroy, On: name, Kind: u.Kind, Reason: why})
 	}
 	roots, err := finalizableRoots(p.next)
 	for _, root := range roots {
 		acts = append(acts, report.PlannedAction{Verb: report.WillFinalize, On: root.Kind + " " + root.Name,
-			Reason: "marked for deletion, and nothing needs it"})
+			Reason: reason.MarkedUnneeded.List()})
 	}
 	return acts, err
 }
@@ -177,7 +177,7 @@ func (p preview) applies(destroys []report.PlannedAction) (ready, followers []re
 		case status.Condition == observed.Ready && !marked(u):
 			ready = append(ready, a)
 		case status.Condition == observed.Clean && slices.Contains(p.drifted, name):
-			a.Reason = "repairing drift"
+			a.Reason = reason.RepairsDrift.List()
 			ready = append(ready, a)
 		case recreated, !marked(u) && slices.ContainsFunc(p.next.Producers(name), willRun):
 			a.Verb = report.MayApply

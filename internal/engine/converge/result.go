@@ -12,6 +12,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
@@ -179,11 +180,11 @@ func (res result) addTaskResult(r *report.UnitResult, task report.UnitResult, st
 	r.SourceDir = final.SourceDir
 	r.DeleteWith = final.DeleteWith
 	if r.Unconfirmed {
-		r.Reason = "its plan is not confirmed"
+		r.Reason = reason.Unconfirmed.List()
 		r.Err = ""
 	}
 	if r.Outcome == report.Applied && (final.State == report.Wait || proposed) {
-		r.Reason += "; now waits: " + final.Reason
+		r.Reason = r.Reason.And(reason.NowWaits.Introducing(final.Reason))
 	}
 	if r.Outcome != report.Waiting && res.ledger.locked(r.Unit, status) {
 		if r.Outcome == report.Applied {

@@ -12,6 +12,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
@@ -65,12 +66,12 @@ func (l *loop) confirmStarts(ctx context.Context, order *schedule.Schedule) ([]r
 		if err != nil {
 			return nil, err
 		}
-		reason := workset.Reason(l.source.candidate, name, status)
+		why := workset.Reason(l.source.candidate, name, status)
 		if l.ledger.reapplies(name, status) {
-			reason = "repairing drift"
+			why = reason.RepairsDrift.List()
 		}
 		acts = append(acts, report.PlannedAction{Verb: report.WillApply, On: name, Kind: l.view().State.Unit(name).Kind,
-			Reason: reason})
+			Reason: why})
 		if len(acts) == room && !l.ledger.contended && l.confirm.covers(acts...) {
 			return acts, nil
 		}
@@ -95,13 +96,13 @@ func (l *loop) checkRepeat(set workset.Set, name string, limit int) error {
 }
 
 // newTask returns a task with the options that applies and deletions share. It fails if --max-steps is reached.
-func (l *loop) newTask(ctx context.Context, action report.Action, name, reason string) (runner.Task, error) {
+func (l *loop) newTask(ctx context.Context, action report.Action, name string, why reason.List) (runner.Task, error) {
 	if limit := l.request.MaxSteps; limit > 0 && l.ledger.steps >= limit && !l.ledger.deferred(name) {
 		return runner.Task{}, fmt.Errorf("the limit of %d driver runs is reached with work left (next: %s); raise --max-steps or run converge again", limit, name)
 	}
 	t, err := l.svc.Drivers.Runner.NewTask(ctx, l.view(), action, name)
 	documents := l.source.units(l.view().State).Documents
-	t.Reason = reason
+	t.Reason = why
 	t.Shown = l.shown
 	t.Preserve = l.request.RepairDrift
 	t.Declarations = documents.Declarations
@@ -113,8 +114,8 @@ func (l *loop) newTask(ctx context.Context, action report.Action, name, reason s
 	return t, err
 }
 
-func (l *loop) startApply(ctx context.Context, name, reason string) error {
-	t, err := l.newTask(ctx, report.Apply, name, reason)
+func (l *loop) startApply(ctx context.Context, name string, why reason.List) error {
+	t, err := l.newTask(ctx, report.Apply, name, why)
 	if err != nil {
 		return err
 	}

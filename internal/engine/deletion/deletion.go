@@ -21,6 +21,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
@@ -251,7 +252,7 @@ func (svc *Service) deleteByHand(ctx context.Context, view *environment.View, r 
 		svc.Report.Emit(report.Notef("DRY", "%s would be recorded as torn down and be finalized", r.Name))
 		return view, nil
 	}
-	act := report.PlannedAction{Verb: report.WillFinalize, On: u.Name, Kind: u.Kind, Reason: "its resources were removed manually; no driver runs"}
+	act := report.PlannedAction{Verb: report.WillFinalize, On: u.Name, Kind: u.Kind, Reason: reason.RemovedByHand.List()}
 	if err := svc.Confirm.Begin("delete", view.Environment).Ask(ctx, act); err != nil {
 		return nil, err
 	}

@@ -3,8 +3,8 @@ package deletion
 import (
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
@@ -24,29 +24,29 @@ func (svc *Service) effectsOf(view *environment.View, r Request, removed []strin
 	if view.Gated() {
 		e.Notes = append(e.Notes, "The job proposes the deletion in a pull request. It takes effect after the merge.")
 	}
-	units, reason := removed, "its document was removed"
+	units, why := removed, reason.DocumentRemoved
 	switch {
 	case r.OfUnit():
-		units, reason = []string{r.Name}, "it is deleted"
+		units, why = []string{r.Name}, reason.UnitDeleted
 	case r.Kind == "Stack":
-		units, reason = selection.Named(view.State.Names(), nil, []string{r.Name}), "its Stack is deleted"
+		units, why = selection.Named(view.State.Names(), nil, []string{r.Name}), reason.StackDeleted
 	case r.Kind == "StackTemplate":
 		e.Notes = append(e.Notes, "The StackTemplate "+r.Name+" is deleted once no Stack uses it.")
 	}
 	if r.KeepResources {
-		e.Add(report.EffectStopManaging, "its resources are kept", units...)
+		e.Add(report.EffectStopManaging, reason.ResourcesKept.List(), units...)
 		return e
 	}
 	if r.OfUnit() {
-		e.Add(report.EffectTearDown, svc.teardownText(view.State, r.Name, reason, units), r.Name)
+		e.Add(report.EffectTearDown, svc.teardownReason(view.State, r.Name, why, units), r.Name)
 		return e
 	}
-	svc.addConverge(e, view.State, units, reason)
+	svc.addConverge(e, view.State, units, why)
 	return e
 }
 
 // addConverge adds the effects of converging a whole environment after some Units were marked. It also finishes other published work.
-func (svc *Service) addConverge(e *report.Effects, state *observed.State, marked []string, reason string) {
+func (svc *Service) addConverge(e *report.Effects, state *observed.State, marked []string, why reason.Kind) {
 	leaving := slices.Concat(marked, state.Deleting())
 	ready := slices.DeleteFunc(slices.Clone(state.Names()), func(name string) bool {
 		status, err := state.Status(name)
@@ -56,20 +56,26 @@ func (svc *Service) addConverge(e *report.Effects, state *observed.State, marked
 	for _, name := range state.Names() {
 		switch {
 		case slices.Contains(marked, name):
-			e.Add(report.EffectTearDown, svc.teardownText(state, name, reason, leaving), name)
+			e.Add(report.EffectTearDown, svc.teardownReason(state, name, why, leaving), name)
 		case slices.Contains(leaving, name):
-			e.Add(report.EffectTearDown, svc.teardownText(state, name, "it is marked for deletion already", leaving), name)
+			e.Add(report.EffectTearDown, svc.teardownReason(state, name, reason.MarkedAlready, leaving), name)
 		case slices.Contains(ready, name):
-			e.Add(report.EffectDeploy, "its published document is not deployed yet", name)
+			e.Add(report.EffectDeploy, reason.PublishedPending.List(), name)
 		case slices.Contains(following, name):
-			e.Add(report.EffectDeploy, "it may have to follow a Unit that is deployed", name)
+			e.Add(report.EffectDeploy, reason.MayFollow.List(), name)
 		}
 	}
 }
 
-// teardownText extends the reason for a Unit's teardown by the resources that stay and the dependents that delay it.
-func (svc *Service) teardownText(state *observed.State, unit, reason string, leaving []string) string {
-	return report.WithRetention(reason, svc.retention(state, unit)) + waitText(state, unit, leaving)
+// teardownReason extends the cause of a Unit's teardown by the resources that stay, and by the dependents that delay it because they are
+// not leaving themselves.
+func (svc *Service) teardownReason(state *observed.State, unit string, cause reason.Kind, leaving []string) reason.List {
+	why := cause.List().And(reason.Text(svc.retention(state, unit)))
+	staying := slices.DeleteFunc(teardown.Blockers(state, unit), func(name string) bool { return slices.Contains(leaving, name) })
+	if len(staying) == 0 {
+		return why
+	}
+	return why.And(reason.TeardownAwaits.Naming(staying...))
 }
 
 // noteRetentions logs which of the Units would keep their resources if they were deleted.
@@ -88,13 +94,4 @@ func (svc *Service) retention(state *observed.State, unit string) string {
 		return ""
 	}
 	return svc.Runner.Drivers.Retention(u.Kind, u.Spec)
-}
-
-// waitText names the dependents that delay a Unit's teardown because they are not leaving themselves, or returns "".
-func waitText(state *observed.State, unit string, leaving []string) string {
-	staying := slices.DeleteFunc(teardown.Blockers(state, unit), func(name string) bool { return slices.Contains(leaving, name) })
-	if len(staying) == 0 {
-		return ""
-	}
-	return "; its teardown waits for " + wording.List(staying)
 }

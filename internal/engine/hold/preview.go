@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/holds"
 )
@@ -13,7 +14,7 @@ import (
 // holdEffects describes a hold that is not placed yet.
 func holdEffects(h holds.Hold) *report.Effects {
 	e := &report.Effects{Notes: []string{"Until the hold is lifted, no run applies documents that change " + h.Scope() + "."}}
-	e.Add(report.EffectHold, h.Reason, h.Units...)
+	e.Add(report.EffectHold, reason.Text(h.Reason), h.Units...)
 	return e
 }
 
@@ -28,14 +29,14 @@ func liftEffects(view *environment.View, lift holds.Lift, named bool, warnings [
 	}
 	for _, h := range lifted {
 		for _, unit := range h.FreedBy(selected) {
-			reason := fmt.Sprintf("held by %s (%s)", cmp.Or(h.By, "an unknown user"), h.Reason)
+			why := fmt.Sprintf("held by %s (%s)", cmp.Or(h.By, "an unknown user"), h.Reason)
 			switch {
 			case after.Hold(unit).Frozen():
-				reason += "; another hold remains"
+				why += "; another hold remains"
 			case h.IsRollback():
-				reason += "; the next deployment can undo this rollback"
+				why += "; the next deployment can undo this rollback"
 			}
-			e.Add(report.EffectLiftHold, reason, unit)
+			e.Add(report.EffectLiftHold, reason.Text(why), unit)
 		}
 	}
 	for _, warning := range warnings {

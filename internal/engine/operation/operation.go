@@ -2,7 +2,6 @@
 package operation
 
 import (
-	"cmp"
 	"fmt"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
@@ -138,7 +137,7 @@ func DriversFailed(results []report.UnitResult) error {
 		switch {
 		case r.Outcome != report.Failed:
 		case e == nil:
-			e = &DriverError{Units: []string{r.Unit}, Cause: report.Cause(cmp.Or(r.Err, r.Reason))}
+			e = &DriverError{Units: []string{r.Unit}, Cause: report.Cause(r.Failure())}
 		default:
 			e.Units = append(e.Units, r.Unit)
 		}

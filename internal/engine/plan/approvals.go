@@ -48,7 +48,7 @@ func (a approvals) reason(u report.UnitResult) string {
 	case f.Remade:
 		return "it cannot be planned before the old Unit is torn down"
 	case f.Certainty == report.Deferred:
-		return "it was not planned: it waits on " + awaitedValues(f.Awaited)
+		return "it was not planned: it " + waitsOn(f.Awaited).String()
 	}
 	for _, producer := range u.Producers {
 		if a.reasons[producer] != "" && known.next.Unit(u.Unit) != nil && known.next.Unit(u.Unit).ResolvedInputs().Receipts().Has(producer) {

@@ -9,6 +9,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 )
 
 // A pull request is behind if its base branch has commits that the planned commit lacks. Gitea plans the head of a pull request, and GitHub
@@ -93,7 +94,7 @@ func (l lag) withoutPlan(u report.UnitResult) report.UnitResult {
 	u.DeleteWith, u.NeededApproval = "", ""
 	u.Forecast = &report.Forecast{Certainty: report.DocumentOnly, Unrelated: true}
 	if u.Outcome != report.Failed {
-		u.Outcome, u.Reason, u.Restamped = report.Unchanged, "newer commits of "+l.branch+" change it", false
+		u.Outcome, u.Reason, u.Restamped = report.Unchanged, reason.ChangedByNewerCommits.On(l.branch), false
 	}
 	return u
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
@@ -24,7 +25,7 @@ func (p *planning) carries(ctx context.Context, t runner.Task) bool {
 	if p.forces(name) || p.known.approximates(name) {
 		return false
 	}
-	if len(t.Preview.Unknown) > 0 || p.known.rereadReason(name) != "" {
+	if len(t.Preview.Unknown) > 0 || p.known.rereadReason(name) != nil {
 		return false
 	}
 	if slices.ContainsFunc(t.Unit.ResolvedInputs().Receipts().Keys(), p.known.mayChangeUnrecordedOutputs) {
@@ -91,7 +92,7 @@ func (s *summary) reportCarried(results []report.UnitResult) {
 	var names []string
 	for i := range results {
 		if r := &results[i]; r.Restamped {
-			r.Outcome, r.Reason = report.Unchanged, "same values as before; its result will be carried"
+			r.Outcome, r.Reason = report.Unchanged, reason.ResultWillBeCarried.List()
 			names = append(names, r.Unit)
 		}
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
@@ -235,7 +236,7 @@ func withExternalNames(env string, emit func(report.Event)) func(report.Event) {
 			event = e
 		case report.UnitFinished:
 			if e.Result.Unit = name(e.Result.Unit); e.Result.Outcome == report.Failed {
-				e.Result = report.UnitResult{Unit: e.Result.Unit, Kind: e.Result.Kind, Outcome: report.Skipped, Reason: e.Result.Err}
+				e.Result = report.UnitResult{Unit: e.Result.Unit, Kind: e.Result.Kind, Outcome: report.Skipped, Reason: reason.Text(e.Result.Err)}
 			}
 			event = e
 		}

@@ -7,6 +7,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -87,17 +88,17 @@ func (k *forecast) evidence(unit string) (expression.Evidence, bool) {
 }
 
 // cause explains why a value is unavailable.
-func (k *forecast) cause(w *expression.Unavailable) string {
+func (k *forecast) cause(w *expression.Unavailable) reason.List {
 	plan := k.plans[w.Producer]
 	switch {
 	case plan != nil && plan.result.Outcome == report.Failed:
-		return "the plan of " + w.Producer + " failed"
+		return reason.ProducerPlanFailed.About(w.Producer)
 	case plan != nil:
-		return "known after apply of " + w.Producer
+		return reason.KnownAfterApply.About(w.Producer)
 	case k.recreated(w.Producer):
-		return "known after " + w.Producer + " is recreated"
+		return reason.KnownAfterRecreation.About(w.Producer)
 	case w.Producer != "" && k.decision(w.Producer) != nil && len(k.decision(w.Producer).Waits) > 0:
-		return w.Producer + " is waiting too"
+		return reason.ProducerWaitsToo.About(w.Producer)
 	}
-	return w.Error()
+	return reason.WaitOf(w).List()
 }

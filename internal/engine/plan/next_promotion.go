@@ -213,5 +213,5 @@ func (k *forecast) passesOn(producer, consumer string) bool {
 	if plan == nil || plan.result.Outcome != report.Planned || u == nil {
 		return true
 	}
-	return plan.result.Changes.Outputs > 0 || !k.drivers.Capabilities(plan.result.Kind).ProposesChanges || k.rereadReason(consumer) != ""
+	return plan.result.Changes.Outputs > 0 || !k.drivers.Capabilities(plan.result.Kind).ProposesChanges || k.rereadReason(consumer) != nil
 }

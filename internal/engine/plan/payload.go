@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
@@ -32,7 +33,7 @@ func (p *planning) completePayload(ctx context.Context, r *report.UnitResult, do
 	r.Changes = plan.Changes
 	r.PlanText = svc.Drivers.Runner.Masker.String(plan.Text)
 	if !documentsOnly {
-		r.Outcome, r.Action, r.Reason = report.Planned, report.Plan, "published for the controller that delivers it"
+		r.Outcome, r.Action, r.Reason = report.Planned, report.Plan, reason.PublishedForDelivery.List()
 	}
 	svc.Report.Emit(report.UnitStarted{Unit: r.Unit, Kind: r.Kind, Action: report.Plan, Reason: r.Reason})
 	for line := range strings.Lines(r.PlanText) {

@@ -7,6 +7,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 )
 
@@ -22,7 +23,7 @@ func (s *summary) setPosition(ctx context.Context, r *report.UnitResult, d *desi
 		old = u.Spec
 	}
 	pointer := firstDifference("", resource.SpecValues(old), resource.SpecValues(spec))
-	filesChanged := d.Causes.Has(desired.InputChange) || d.Causes.Has(desired.ExternalInputChange)
+	filesChanged := d.Causes.Has(reason.FilesChanged, reason.ExternalInputChanged)
 	if pointer == "" && filesChanged {
 		pointer = "/source"
 		if at := s.changedSource(ctx, r.Unit); at.File != "" {

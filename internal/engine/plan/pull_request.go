@@ -6,6 +6,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
@@ -83,8 +84,8 @@ func (p *planning) judgeFailure(r *report.UnitResult, graph *selection.Graph, af
 // tolerateFailure turns the failed plan of another service into a warning.
 func (p *planning) tolerateFailure(r *report.UnitResult) {
 	r.Outcome = report.Skipped
-	r.Reason = "its plan fails, but this pull request does not reach its service"
-	r.Warnings = append(slices.Clone(r.Warnings), r.Reason+":\n"+r.Err)
+	r.Reason = reason.UnrelatedFailure.List()
+	r.Warnings = append(slices.Clone(r.Warnings), r.Reason.String()+":\n"+r.Err)
 	r.Err = ""
 	p.svc.Report.Emit(report.Notef("NOTE", "%s: %s", r.Unit, r.Reason))
 }

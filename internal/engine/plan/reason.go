@@ -3,11 +3,10 @@ package plan
 import (
 	"context"
 	"slices"
-	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
-	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 )
 
@@ -30,19 +29,15 @@ func (s *summary) leadWithOwnChange(ctx context.Context, r *report.UnitResult, d
 	if len(own) == 0 {
 		return
 	}
-	causes := []string{wording.Some(own, 3) + " changed"}
-	rest, ok := strings.CutPrefix(r.Reason, d.Causes.String())
-	if !ok || len(d.Causes) == 0 {
-		r.Reason = causes[0] + "; " + r.Reason
+	edited := reason.Edited.NamingSome(own, 3)
+	if startsWithCauses := len(d.Causes) > 0 && len(r.Reason) > 0 && r.Reason[:1].Equal(d.Causes.Reason()); !startsWithCauses {
+		r.Reason = edited.And(r.Reason)
 		return
 	}
-	for _, cause := range d.Causes {
-		alreadyNamed := cause.Kind == desired.SpecChange || cause.Kind == desired.InputChange || cause.Text == causes[0]
-		if !alreadyNamed {
-			causes = append(causes, cause.Text)
-		}
-	}
-	r.Reason = strings.Join(causes, "; ") + rest
+	others := slices.DeleteFunc(slices.Clone(reason.List(d.Causes)), func(cause reason.Reason) bool {
+		return cause.Kind == reason.SpecChanged || cause.Kind == reason.FilesChanged || edited.Equal(reason.List{cause})
+	})
+	r.Reason = slices.Concat(edited, others, r.Reason[1:])
 }
 
 // editedFields returns the paths of the fields that differ between old and next because the user edited a literal
@@ -72,3 +67,43 @@ func editedFields(path string, old, next, authored *document.Node) []string {
 }
 
 func isMap(n *document.Node) bool { return n != nil && n.Kind == document.Map }
+
+// waitsOn returns the reason of a Unit that is not planned for want of values.
+func waitsOn(awaited []report.Awaited) reason.List {
+	return reason.AwaitsValues.Quoting(awaitedValues(awaited))
+}
+
+// plannedWith returns the reason of an approximate plan. unknown is set if the plan left the values unknown, instead of using the last.
+func plannedWith(awaited []report.Awaited, unknown bool) reason.List {
+	if unknown {
+		return reason.PlannedWithUnknownValues.Quoting(awaitedValues(awaited))
+	}
+	return reason.PlannedWithLastValues.Quoting(awaitedValues(awaited))
+}
+
+// failsWith is plannedWith for a plan that has failed.
+func failsWith(awaited []report.Awaited, unknown bool) reason.List {
+	if unknown {
+		return waitsOn(awaited).And(reason.FailsWithUnknownValues.List())
+	}
+	return waitsOn(awaited).And(reason.FailsWithLastValues.List())
+}
+
+// assuming is plannedWith for a plan that starts.
+func assuming(unknown bool) reason.List {
+	if unknown {
+		return reason.WithUnknownValues.List()
+	}
+	return reason.WithLastValues.List()
+}
+
+// awaitedValues lists the awaited values with their causes, without duplicates.
+func awaitedValues(awaited []report.Awaited) (values reason.List) {
+	for _, a := range awaited {
+		isListed := func(value reason.Reason) bool { return value.Detail == a.Value && value.Causes.Equal(a.Cause) }
+		if !slices.ContainsFunc(values, isListed) {
+			values = append(values, reason.Reason{Kind: reason.Value, Detail: a.Value, Causes: a.Cause})
+		}
+	}
+	return values
+}

@@ -3,16 +3,15 @@ package plan
 import (
 	"bytes"
 	"context"
-	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
@@ -74,7 +73,7 @@ func (s *summary) complete(ctx context.Context, r *report.UnitResult, certainty 
 	if f.Teardown {
 		f.Remade = d != nil && d.Declaration != nil
 		f.Retention = s.applier.Retention(s.known.next.Unit(r.Unit))
-		r.Reason = report.WithRetention(s.teardownReason(r.Unit, d), f.Retention)
+		r.Reason = s.teardownReason(r.Unit, d).And(reason.Text(f.Retention))
 		s.addDestroyPlan(r)
 	}
 	if s.unverified && r.Outcome == report.Waiting {
@@ -91,7 +90,7 @@ func (s *summary) complete(ctx context.Context, r *report.UnitResult, certainty 
 	case len(d.Waits) > 0:
 		f.Certainty = report.Deferred
 		f.Awaited = s.known.awaited(d.Waits)
-		r.Reason = "waits on " + awaitedValues(f.Awaited)
+		r.Reason = waitsOn(f.Awaited)
 		if d.Draft != nil {
 			f.Diff, f.Changed = s.applier.DraftDiff(s.known.view, d)
 			s.setPosition(ctx, r, d, d.Draft)
@@ -146,43 +145,35 @@ func (s *summary) completeApproximate(r *report.UnitResult) {
 	case r.Outcome == report.Failed && !r.Blocked:
 		r.Outcome = report.Waiting
 		f.Certainty = report.Deferred
-		r.Reason = "waits on " + awaitedValues(f.Awaited) + "; it cannot be planned with " + assumedValues(s.known.recorded)
+		r.Reason = failsWith(f.Awaited, s.known.recorded)
 	default:
 		f.Certainty = report.Approximate
 		unknown := s.known.recorded && s.known.plans[r.Unit] != nil && s.known.plans[r.Unit].inexact == ""
 		for i := range f.Awaited {
 			f.Awaited[i].Unknown = unknown
 		}
-		r.Reason = "planned with " + assumedValues(unknown) + ": " + awaitedValues(f.Awaited)
+		r.Reason = plannedWith(f.Awaited, unknown)
 	}
-}
-
-// assumedValues names the kind of values that an approximate plan has used.
-func assumedValues(unknown bool) string {
-	if unknown {
-		return "unknown values"
-	}
-	return "last values"
 }
 
 // teardownReason describes the pending deletion of a Unit.
-func (s *summary) teardownReason(name string, d *desired.Decision) string {
+func (s *summary) teardownReason(name string, d *desired.Decision) reason.List {
 	u := s.known.next.Unit(name)
-	reason := "marked for deletion"
+	why := reason.Marked.List()
 	if s.applier.Retention(u) == "" {
-		reason += ": it is torn down"
+		why = reason.MarkedForTeardown.List()
 	}
-	if d != nil && d.Declaration != nil {
-		reason += ", then recreated from " + d.Declaration.File
-		if kind := d.Declaration.Kind(); kind != u.Kind {
-			reason = fmt.Sprintf("kind changes from %s to %s: the old unit is torn down, then the new one is made from %s",
-				u.Kind, kind, d.Declaration.File)
-		}
+	switch {
+	case d == nil || d.Declaration == nil:
+	case d.Declaration.Kind() == u.Kind:
+		why = reason.List{{Kind: reason.Recreated, Causes: why, File: d.Declaration.File}}
+	default:
+		why = reason.List{{Kind: reason.RecreatedAsKind, From: u.Kind, To: d.Declaration.Kind(), File: d.Declaration.File}}
 	}
 	if blockers := teardown.Blockers(s.certain, name); len(blockers) > 0 {
-		reason += "; it waits until " + wording.List(blockers) + " no longer needs it"
+		return why.And(reason.TeardownWaits.Naming(blockers...))
 	}
-	return reason
+	return why
 }
 
 // valueName returns the short name of a referenced value, such as "infrastructure.api_url".
@@ -198,17 +189,6 @@ func valueName(r *expression.Reference) string {
 		parts[0] = string(r.Kind)
 	}
 	return strings.Join(parts, ".")
-}
-
-// awaitedValues lists the awaited values with their causes, without duplicates.
-func awaitedValues(awaited []report.Awaited) string {
-	var names []string
-	for _, a := range awaited {
-		if text := a.Value + " (" + a.Cause + ")"; !slices.Contains(names, text) {
-			names = append(names, text)
-		}
-	}
-	return strings.Join(names, ", ")
 }
 
 // documentBytes returns the bytes of a Unit's document. It ignores read errors, since the file was read when the state was

@@ -1,11 +1,9 @@
 package plan
 
 import (
-	"cmp"
 	"context"
 	"path/filepath"
 	"slices"
-	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
@@ -15,6 +13,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
@@ -66,7 +65,7 @@ func (p *planning) stateOf(name string) (schedule.State, error) {
 	if err != nil {
 		return schedule.Settled, err
 	}
-	runsAlthoughClean := status.Condition == observed.Clean && (p.forces(name) || p.known.rereadReason(name) != "")
+	runsAlthoughClean := status.Condition == observed.Clean && (p.forces(name) || p.known.rereadReason(name) != nil)
 	if status.Condition == observed.Ready || runsAlthoughClean {
 		return schedule.Ready, nil
 	}
@@ -115,18 +114,18 @@ func (p *planning) start(ctx context.Context, name string, status observed.Statu
 	if slices.Contains(p.reapplied, name) {
 		t.Reapply = true
 		t.Preserve = true
-		t.Reason = cmp.Or(t.Reason, "repairing drift")
+		t.Reason = t.Reason.Or(reason.RepairsDrift.List())
 	}
 	if p.replaces(name) {
 		t.Replace = p.request.Replace
-		t.Reason = "replacing " + strings.Join(p.request.Replace, ", ")
+		t.Reason = reason.Replaces.Naming(p.request.Replace...)
 	}
 	if p.known.approximates(name) {
-		t.Reason += "; with " + assumedValues(p.known.recorded)
+		t.Reason = t.Reason.And(assuming(p.known.recorded))
 	}
 	if p.request.Static {
 		p.known.plans[name] = &unitPlan{result: report.UnitResult{Unit: name, Kind: t.Unit.Kind, Outcome: report.Planned,
-			Reason:   t.Reason + "; documents only, no driver was asked",
+			Reason:   t.Reason.And(reason.DocumentsOnly.List()),
 			Forecast: &report.Forecast{Certainty: report.DocumentOnly}}}
 		return nil
 	}

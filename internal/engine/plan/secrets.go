@@ -6,6 +6,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 )
 
 // fromOutput passes a producer's output, typically a secret, to a consumer when its driver runs. The value is not in the
@@ -72,17 +73,17 @@ func (k *forecast) outputsRead(name string, least outputFate) []resource.SecretU
 	return slices.DeleteFunc(resource.OutputsRead(u.Kind, u.Spec), func(use resource.SecretUse) bool { return k.fateOf(use.Output) < least })
 }
 
-// rereadReason explains why a clean Unit will run after its producers, or returns "".
-func (k *forecast) rereadReason(name string) string {
+// rereadReason explains why a clean Unit will run after its producers, or returns nil.
+func (k *forecast) rereadReason(name string) reason.List {
 	if uses := k.outputsRead(name, outputReread); len(uses) > 0 {
-		return "outputs of " + uses[0].Output.Producer() + " will change"
+		return reason.OutputsWillChange.About(uses[0].Output.Producer())
 	}
 	for _, producer := range k.next.Unit(name).RerunAfter() {
 		if k.willChange(producer) {
-			return "it reruns after " + producer
+			return reason.RerunsAfter.About(producer)
 		}
 	}
-	return ""
+	return nil
 }
 
 // willChange reports whether the deployment of a successfully planned Unit may change something. It returns false for an
@@ -118,15 +119,15 @@ func (s *summary) completeSecrets(r *report.UnitResult) {
 	var awaited []report.Awaited
 	for _, use := range uses {
 		awaited = append(awaited, report.Awaited{Value: use.Output.Producer() + "." + use.Output.Name, At: "/spec" + use.At,
-			Cause: "known after apply of " + use.Output.Producer(), Unknown: plan.inexact == "" && r.Outcome != report.Failed})
+			Cause: reason.KnownAfterApply.About(use.Output.Producer()), Unknown: plan.inexact == "" && r.Outcome != report.Failed})
 	}
 	f.Awaited = append(f.Awaited, awaited...)
 	if r.Outcome == report.Failed && !r.Blocked {
 		r.Outcome = report.Waiting
 		f.Certainty = report.Deferred
-		r.Reason = "waits on " + awaitedValues(f.Awaited) + "; it cannot be planned with " + assumedValues(true)
+		r.Reason = failsWith(f.Awaited, true)
 		return
 	}
 	f.Certainty = report.Approximate
-	r.Reason += "; planned with " + assumedValues(plan.inexact == "") + ": " + awaitedValues(awaited)
+	r.Reason = r.Reason.And(plannedWith(awaited, plan.inexact == ""))
 }

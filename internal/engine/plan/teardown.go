@@ -11,6 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
@@ -33,7 +34,7 @@ func (p *planning) planTeardowns(ctx context.Context) {
 			names = append(names, name)
 		}
 	}
-	p.teardowns = p.planDestroys(ctx, names, "marked for deletion")
+	p.teardowns = p.planDestroys(ctx, names, reason.Marked.List())
 }
 
 // planRemovals runs the destroy plans of Units whose documents were removed. The review of the pull request then
@@ -53,7 +54,7 @@ func (p *planning) planRemovals(ctx context.Context, results []report.UnitResult
 			names = append(names, r.Unit)
 		}
 	}
-	plans := p.planDestroys(ctx, names, "its document was removed; previewing a later delete")
+	plans := p.planDestroys(ctx, names, reason.RemovalPreview.List())
 	for i := range results {
 		r := &results[i]
 		switch plan, planned := plans[r.Unit]; {
@@ -101,7 +102,7 @@ func asMarked(u *observed.Unit) (*observed.Unit, error) {
 }
 
 // planDestroys returns the destroy plans of Units by name.
-func (p *planning) planDestroys(ctx context.Context, names []string, reason string) map[string]report.UnitResult {
+func (p *planning) planDestroys(ctx context.Context, names []string, why reason.List) map[string]report.UnitResult {
 	plans := map[string]report.UnitResult{}
 	var tasks []runner.Task
 	for _, name := range names {
@@ -113,7 +114,7 @@ func (p *planning) planDestroys(ctx context.Context, names []string, reason stri
 			plans[name] = report.UnitResult{Unit: name, Kind: t.Unit.Kind, Outcome: report.Failed, Err: err.Error()}
 			continue
 		}
-		t.Reason = reason
+		t.Reason = why
 		if !p.view.Gated() {
 			t.Fallback = p.applier.Documents().TeardownFallback(p.view.Scope, p.known.next, t.Unit, p.known.candidate)
 		}

@@ -1,6 +1,7 @@
 package promote
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -72,7 +73,7 @@ func (t *target) nextLeftOut(ctx context.Context, r Request, a *apply.Applier, v
 			continue
 		}
 		if t.svc.selection(r).Limited() || t.reviewed != nil {
-			return nil, refusal(service.Name+" cannot be promoted: "+obstacle.Reason, t.leftOut)
+			return nil, notReadyError{lead: service.Name + " cannot be promoted: ", obstacle: obstacle, leftOut: t.leftOut}
 		}
 		if check != nil {
 			obstacle.Separation = check.separation(ctx, service)
@@ -83,16 +84,35 @@ func (t *target) nextLeftOut(ctx context.Context, r Request, a *apply.Applier, v
 	case 0:
 		return t.heldServices(ctx, a, view), nil
 	case len(t.release.Services):
-		return nil, refusal("no service is ready to be promoted from "+t.from.Name, slices.Concat(t.leftOut, more))
+		return nil, notReadyError{lead: "no service is ready to be promoted from " + t.from.Name, leftOut: slices.Concat(t.leftOut, more)}
 	}
 	return more, nil
 }
 
-func refusal(text string, leftOut selection.Exclusions) error {
-	for _, service := range leftOut.Report() {
+// A notReadyError refuses a promotion. It also lists the services that were left out, because they may be the cause.
+type notReadyError struct {
+	lead string
+	// obstacle completes the lead. It is the zero value if no single service is the cause.
+	obstacle selection.Obstacle
+	leftOut  selection.Exclusions
+}
+
+func (e notReadyError) Error() string {
+	return e.text(func(o selection.Obstacle) string { return o.Reason })
+}
+
+// Brief implements report.BriefError.
+func (e notReadyError) Brief() string {
+	return e.text(func(o selection.Obstacle) string { return cmp.Or(o.Brief, o.Reason) })
+}
+
+func (e notReadyError) text(describe func(selection.Obstacle) string) string {
+	text := e.lead + describe(e.obstacle)
+	for i, service := range e.leftOut.Report() {
+		service.Reason = describe(e.leftOut[i].Obstacle)
 		text += "; " + service.String()
 	}
-	return errors.New(text)
+	return text
 }
 
 // takesWhatIsReady reports whether a request names neither services nor a release.
@@ -164,8 +184,8 @@ func (r *readiness) obstacle(ctx context.Context, service proven.Service) (selec
 			return selection.Obstacle{Cause: selection.HeldUpstream, Reason: reason}, nil
 		}
 	}
-	if reason := r.unclean(service); reason != "" {
-		return selection.Obstacle{Cause: selection.NotPassed, Reason: reason}, nil
+	if obstacle := r.unclean(service); obstacle.Cause != selection.NoCause {
+		return obstacle, nil
 	}
 	for _, name := range service.Units {
 		if r.units[name] == nil {
@@ -183,21 +203,24 @@ func (r *readiness) obstacle(ctx context.Context, service proven.Service) (selec
 	return r.returning(ctx, service.Service)
 }
 
-// unclean describes a Unit that the service needs and that is not clean in the source, or returns "". It prefers a Unit that failed to
+// unclean describes a Unit that the service needs and that is not clean in the source, or returns the zero value. It prefers a Unit that failed to
 // those that wait for it.
-func (r *readiness) unclean(service proven.Service) (reason string) {
+func (r *readiness) unclean(service proven.Service) (first selection.Obstacle) {
 	for _, status := range r.failing {
 		if !promotion.Concerns(service.Needed, status.Unit) {
 			continue
 		}
 		if r.failed(status.Unit) {
-			return fmt.Sprintf("%s failed in %s", status.Unit, r.from.Name)
+			return selection.Obstacle{Cause: selection.NotPassed, Reason: fmt.Sprintf("%s failed in %s", status.Unit, r.from.Name)}
 		}
-		if reason == "" {
-			reason = fmt.Sprintf("%s is not clean in %s (%s)", status.Unit, r.from.Name, status.Reason)
+		if first.Cause == selection.NoCause {
+			text := func(why string) string {
+				return fmt.Sprintf("%s is not clean in %s (%s)", status.Unit, r.from.Name, why)
+			}
+			first = selection.Obstacle{Cause: selection.NotPassed, Reason: text(status.Reason.String()), Brief: text(status.Reason.Quoted())}
 		}
 	}
-	return reason
+	return first
 }
 
 // failed reports whether the source's last run of a Unit had its present document, and failed or timed out.

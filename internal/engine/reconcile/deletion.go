@@ -1,12 +1,12 @@
 package reconcile
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
@@ -21,9 +21,9 @@ func (svc *Service) reconcileDeletion(ctx context.Context, view *environment.Vie
 		Unit: u.Name, Kind: u.Kind, State: report.Wait, Outcome: report.Waiting, Producers: u.Producers(),
 		Reason: teardown.Pending(u.Metadata, blockers),
 	}
-	retention := svc.Drivers.Runner.Drivers.Retention(u.Kind, u.Spec)
+	retention := reason.Text(svc.Drivers.Runner.Drivers.Retention(u.Kind, u.Spec))
 	if r.Plan && len(blockers) == 0 {
-		waiting.Reason += "; " + cmp.Or(retention, "reconcile without --plan tears it down")
+		waiting.Reason = waiting.Reason.And(retention.Or(reason.TeardownNotPlanned.List()))
 	}
 	if r.Plan || len(blockers) > 0 {
 		svc.Report.Emit(report.UnitState{Unit: r.Unit, State: report.Wait, Reason: waiting.Reason})
@@ -36,7 +36,7 @@ func (svc *Service) reconcileDeletion(ctx context.Context, view *environment.Vie
 	if err != nil {
 		return report.UnitResult{}, false, err
 	}
-	t.Reason = report.WithRetention("marked for deletion", retention)
+	t.Reason = reason.Marked.List().And(retention)
 	session, err := svc.Drivers.OpenSession(view)
 	if err != nil {
 		return report.UnitResult{}, false, err
@@ -45,7 +45,7 @@ func (svc *Service) reconcileDeletion(ctx context.Context, view *environment.Vie
 	if svc.Inspect.TearsDown(u) || t.TornDown() {
 		act := report.PlannedAction{Verb: report.WillDestroy, On: u.Name, Kind: u.Kind, Reason: t.Reason}
 		if t.TornDown() {
-			act.Reason = "torn down already; its deletion is finalized"
+			act.Reason = reason.TornDownAlready.List()
 		}
 		if result, err = svc.runConfirmed(ctx, session, view, t, act, r.confirmation); err != nil {
 			return report.UnitResult{}, false, err
@@ -69,7 +69,7 @@ func (svc *Service) reconcileFinalized(ctx context.Context, view *environment.Vi
 		}
 	}
 	result = report.UnitResult{Unit: r.Unit, State: report.Wait, Outcome: report.Waiting,
-		Reason: "its deletion is finalized; nothing is left to do"}
+		Reason: reason.Finalized.List()}
 	svc.Report.Emit(report.UnitState{Unit: r.Unit, State: report.Wait, Reason: result.Reason})
 	return result, released, true, nil
 }

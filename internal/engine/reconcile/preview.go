@@ -3,6 +3,7 @@ package reconcile
 import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
@@ -15,11 +16,11 @@ func (svc *Service) effectsOf(view *environment.View, r Request) (*report.Effect
 	case u == nil && view.State.Blocks[r.Unit] == "":
 		return nil, view.UnknownUnit(r.Unit, view.State.Names())
 	case u == nil:
-		e.Add(report.EffectNone, view.State.Blocks[r.Unit], r.Unit)
+		e.Add(report.EffectNone, reason.Parse(view.State.Blocks[r.Unit]), r.Unit)
 		return e, nil
 	case u.Metadata.Deletion != nil:
 		retention := svc.Drivers.Runner.Drivers.Retention(u.Kind, u.Spec)
-		e.Add(report.EffectTearDown, report.WithRetention("it is marked for deletion", retention), r.Unit)
+		e.Add(report.EffectTearDown, reason.IsMarked.List().And(reason.Text(retention)), r.Unit)
 		return e, nil
 	}
 	status, err := view.State.Status(r.Unit)
@@ -30,9 +31,9 @@ func (svc *Service) effectsOf(view *environment.View, r Request) (*report.Effect
 	case skipsDriver(r, u, kind, status):
 		e.Add(report.EffectNone, status.Reason, r.Unit)
 	case status.Condition == observed.Clean:
-		e.Add(report.EffectDeploy, "its deployed document is applied again, which undoes changes that were made outside Git", r.Unit)
+		e.Add(report.EffectDeploy, reason.AppliesAgain.List(), r.Unit)
 	default:
-		e.Add(report.EffectDeploy, "its published document is applied: "+status.Reason, r.Unit)
+		e.Add(report.EffectDeploy, reason.AppliesPublished.Introducing(status.Reason), r.Unit)
 	}
 	return e, nil
 }

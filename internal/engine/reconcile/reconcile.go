@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner"
@@ -15,6 +14,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/inspect"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
@@ -146,7 +146,7 @@ func (svc *Service) withFinalState(result report.UnitResult, state *observed.Sta
 	}
 	result.State = report.State(status.Condition)
 	if result.Waits() {
-		result.Reason += "; now waits: " + status.Reason
+		result.Reason = result.Reason.And(reason.NowWaits.Introducing(status.Reason))
 		svc.Report.Emit(report.UnitState{Unit: result.Unit, State: result.State, Reason: status.Reason})
 	}
 	return result, nil
@@ -234,7 +234,7 @@ func (svc *Service) reconcileUnit(ctx context.Context, view *environment.View, r
 		svc.Report.Emit(report.UnitState{Unit: r.Unit, State: report.State(status.Condition), Reason: status.Reason})
 		return result, false, nil
 	case status.Condition == observed.Invalid && !r.Reapply && !r.Plan:
-		svc.Report.Emit(report.UnitState{Unit: r.Unit, State: report.Invalid, Reason: result.Err})
+		svc.Report.Emit(report.UnitState{Unit: r.Unit, State: report.Invalid, Reason: reason.Text(result.Err)})
 		return result, false, failure(result)
 	}
 	if !r.Plan && view.Desired.Revision() != head {
@@ -268,7 +268,7 @@ func skipsDriver(r Request, u *observed.Unit, kind resource.UnitKind, status obs
 }
 
 // runDriver plans the Unit, or applies it after confirmation. preview may be nil.
-func (svc *Service) runDriver(ctx context.Context, view *environment.View, r command, reason string,
+func (svc *Service) runDriver(ctx context.Context, view *environment.View, r command, why reason.List,
 	preview *runner.Preview) (report.UnitResult, error) {
 	action := report.Apply
 	if r.Plan {
@@ -278,7 +278,7 @@ func (svc *Service) runDriver(ctx context.Context, view *environment.View, r com
 	if err != nil {
 		return report.UnitResult{}, err
 	}
-	t.Reason = reason
+	t.Reason = why
 	t.ReportDir = r.ReportDir
 	t.Preview = preview
 	t.Reapply = r.Reapply
@@ -292,7 +292,7 @@ func (svc *Service) runDriver(ctx context.Context, view *environment.View, r com
 	if r.Plan {
 		return session.Run(ctx, t).UnitResult, nil
 	}
-	act := report.PlannedAction{Verb: report.WillApply, On: r.Unit, Kind: t.Unit.Kind, Reason: reason}
+	act := report.PlannedAction{Verb: report.WillApply, On: r.Unit, Kind: t.Unit.Kind, Reason: why}
 	return svc.runConfirmed(ctx, session, view, t, act, r.confirmation)
 }
 
@@ -302,18 +302,18 @@ func failure(r report.UnitResult) error {
 }
 
 // runReason returns the reason for running the driver that the log and the confirmation show.
-func runReason(status observed.Status, r Request) string {
+func runReason(status observed.Status, r Request) reason.List {
 	switch {
 	case r.Plan:
-		return "plan requested"
+		return reason.PlanRequested.List()
 	case len(r.Replace) > 0:
-		return "replacing " + strings.Join(r.Replace, ", ")
+		return reason.Replaces.Naming(r.Replace...)
 	case r.Rebuild:
-		return "to be rebuilt"
+		return reason.RebuildRequested.List()
 	case r.Reapply && status.Condition == observed.Invalid:
-		return "its evidence is rewritten: " + status.Reason
+		return reason.RewritesEvidence.Introducing(status.Reason)
 	case r.Reapply && status.Condition == observed.Clean:
-		return "reapply requested"
+		return reason.ReapplyRequested.List()
 	}
 	return status.Reason
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
@@ -147,7 +148,7 @@ func (svc *Service) discardOvertaken(ctx context.Context, view *environment.View
 			continue
 		}
 		units[i] = report.UnitResult{Unit: u.Unit, Kind: u.Kind, State: report.Ready, Outcome: report.Waiting, Producers: u.Producers,
-			Reason: "not verified, since another run changed its desired document during the check"}
+			Reason: reason.UnverifiedSuperseded.List()}
 		svc.Report.Emit(report.UnitState{Unit: u.Unit, State: report.Ready, Reason: units[i].Reason})
 	}
 	return nil
@@ -193,7 +194,7 @@ func (svc *Service) completeVerified(view *environment.View, units []report.Unit
 func (svc *Service) unverified(view *environment.View, name string) (result report.UnitResult, pending bool, err error) {
 	u := view.State.Unit(name)
 	if deployed, err := view.State.Deployed(name, u.Blob); err != nil || deployed {
-		return report.UnitResult{Unit: name, Kind: u.Kind, Outcome: report.Skipped, Reason: "the run was cancelled"}, false, err
+		return report.UnitResult{Unit: name, Kind: u.Kind, Outcome: report.Skipped, Reason: reason.RunCancelled.List()}, false, err
 	}
 	status, err := view.State.Status(name)
 	if err != nil {
@@ -201,10 +202,10 @@ func (svc *Service) unverified(view *environment.View, name string) (result repo
 	}
 	result = report.UnitResult{
 		Unit: name, Kind: u.Kind, State: report.State(status.Condition), Outcome: report.Waiting, Producers: u.Producers(),
-		Reason: "not verified, since its desired document was not run yet (" + status.Reason + "); run converge first",
+		Reason: reason.UnverifiedPending.Quoting(status.Reason).And(reason.ConvergeFirst.List()),
 	}
 	if status.Condition == observed.Materialized {
-		result.Reason = "not verified: another controller delivers it, and nothing observes that"
+		result.Reason = reason.UnverifiedExternal.List()
 	}
 	svc.Report.Emit(report.UnitState{Unit: name, State: result.State, Reason: result.Reason})
 	return result, true, nil

@@ -11,6 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/leases"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/lease"
 )
@@ -143,7 +144,7 @@ func (svc *Service) recoverLease(ctx context.Context, view *environment.View, r 
 	svc.Report.Emit(report.Notef("RELEASED", "%s: the lease of %s; %s", l.QualifiedName, owner, why))
 	result.Outcome = report.Unchanged
 	result.State = report.Ready
-	result.Reason = "released: " + why
+	result.Reason = reason.LeaseReleased.With(why)
 	return result, nil
 }
 
@@ -181,7 +182,7 @@ func (svc *Service) effectsOf(ctx context.Context, view *environment.View, r Rec
 			continue
 		}
 		if why, _ := svc.reasonToRelease(ctx, r, l.EffectLease, l.Ended); why != "" {
-			e.Add(report.EffectReleaseLease, why, l.QualifiedName)
+			e.Add(report.EffectReleaseLease, reason.Text(why), l.QualifiedName)
 		} else {
 			e.Add(report.EffectNone, svc.Runner.Leases.Reason(ctx, view.Scope, l.EffectLease, ""), l.QualifiedName)
 		}

@@ -45,7 +45,7 @@ func (svc *Service) RecoverEffectLease(ctx context.Context, r RecoverRequest) (r
 	var other *lease.MismatchError
 	switch {
 	case errors.As(err, &other):
-		return "", fmt.Errorf("%w; to recover that one: %s", err, leases.RecoverCommand(s.Environment, other.Lease))
+		return "", fmt.Errorf("%w; to recover that one: %s", err, leases.Facts(s.Environment, other.Lease).ReleaseCommand())
 	case err != nil:
 		return "", err
 	case revision == "":

@@ -20,6 +20,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/reconcile"
 	"github.com/gitopsctr/gitopsctr/internal/engine/workset"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
@@ -113,10 +114,10 @@ func remaining(converged report.Run, checked map[string]report.UnitResult) repor
 			u.Action = report.Verify
 			u.Err = ""
 			u.Blocked = false
-			u.Reason = "its pending update is destructive; converge without repair-drift to apply it"
+			u.Reason = reason.RepairDestructive.List()
 			checked[u.Unit] = u
 		case u.Outcome == report.Failed && drifted.Outcome == report.Drifted:
-			drifted.Reason = "the repair failed"
+			drifted.Reason = reason.RepairFailed.List()
 			drifted.Err = u.Err
 			checked[u.Unit] = drifted
 		}

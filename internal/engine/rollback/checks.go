@@ -7,6 +7,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/leases"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
@@ -22,8 +23,8 @@ func (b *Candidate) checkLeases(ctx context.Context, view *environment.View) err
 }
 
 // locks describes the leases that lock some Units, by Unit.
-func (b *Candidate) locks(ctx context.Context, view *environment.View, covers func(unit string) bool) (map[string]string, error) {
-	reasons := map[string]string{}
+func (b *Candidate) locks(ctx context.Context, view *environment.View, covers func(unit string) bool) (map[string]reason.List, error) {
+	reasons := map[string]reason.List{}
 	for _, l := range b.leases {
 		if !covers(l.QualifiedName) {
 			continue

@@ -14,6 +14,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/markdown"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
@@ -91,18 +92,18 @@ func restoreActions(units []string, changes map[string][]report.UnitChange) (act
 			parts = append(parts, change.Description())
 			named = append(named, change.Named().Description())
 		}
-		reason := cmp.Or(wording.Some(parts, maxChanges), "same files and settings")
-		actions = append(actions, report.PlannedAction{Verb: report.WillRestore, On: name, Reason: reason, Brief: wording.Some(named, maxChanges)})
+		changed := reason.Text(cmp.Or(wording.Some(parts, maxChanges), "same files and settings"))
+		actions = append(actions, report.PlannedAction{Verb: report.WillRestore, On: name, Reason: changed, Brief: wording.Some(named, maxChanges)})
 	}
 	return actions
 }
 
 // restoredUnits lists the Units that a rollback changes for its reviewers, each with the reason of its action.
 func restoredUnits(base *gitstate.Snapshot, c *publish.Change) []report.ProposedUnit {
-	reasons := map[string]string{}
+	reasons := map[string]reason.List{}
 	for _, a := range c.Actions {
 		if a.Verb == report.WillRestore {
-			reasons[a.On] = cmp.Or(a.Brief, a.Reason)
+			reasons[a.On] = reason.Text(a.Brief).Or(a.Reason)
 		}
 	}
 	units := publish.Units(base, c.Edits)

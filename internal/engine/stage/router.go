@@ -10,6 +10,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/engine/plan"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
@@ -100,7 +101,7 @@ func (r Router) Preview(ctx context.Context, name string, l Limits) (commit stri
 	}
 	run.Environment = name
 	for _, unit := range l.Approval.Units {
-		run.Units = append(run.Units, report.UnitResult{Unit: unit, Outcome: report.Planned, Reason: "approved, or follows an approved Unit"})
+		run.Units = append(run.Units, report.UnitResult{Unit: unit, Outcome: report.Planned, Reason: reason.Approved.List()})
 	}
 	return l.Approval.Commit, run
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/schedule"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/builder"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -176,9 +177,9 @@ func Empty(view *environment.View) bool {
 
 // Reason returns why a Unit runs: the changes that the candidate makes to it, or else the reason of its status. The
 // candidate may be nil.
-func Reason(c *desired.Candidate, name string, status observed.Status) string {
+func Reason(c *desired.Candidate, name string, status observed.Status) reason.List {
 	if d, _ := c.Decision(name); len(d.Causes) > 0 {
-		return d.Causes.String()
+		return d.Causes.Reason()
 	}
 	return status.Reason
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 )
 
 // Brief describes a command to a Terminal in brief mode (docs/spec/inspection.md, section 8.1).
@@ -34,7 +35,7 @@ type briefState struct {
 	hold        string                    // the description of the last hold, which a refusal quotes
 	plans       map[string]string         // the last plan of each Unit
 	outcomes    map[string]report.Outcome // the last outcome of each Unit in the current run
-	stopped     map[string]string         // "failed" or "is blocked", by Unit
+	stopped     reason.Stopped            // the failed and blocked Units
 	approvals   []string                  // the codes that blocked Units need
 	publication string                    // "promotion" or "rollback", once that is published
 	failure     bool                      // the result names the failed or drifted Units
@@ -44,7 +45,7 @@ type briefState struct {
 func (t *Terminal) BeBrief(b Brief) {
 	t.transcript.brief = true
 	t.brief = &briefState{Brief: b, said: map[string]bool{}, plans: map[string]string{}, outcomes: map[string]report.Outcome{},
-		stopped: map[string]string{}}
+		stopped: reason.Stopped{}}
 }
 
 // ShowedFailure reports whether a brief result has named the failed or drifted Units, so that an error need not list them again.
@@ -53,7 +54,7 @@ func (t *Terminal) ShowedFailure() bool { return t.brief != nil && t.brief.failu
 // Fail writes the error that ends the command. Its prose wraps at a positive width.
 func (t *Terminal) Fail(err error, width int) {
 	if t.brief != nil && !strings.Contains(err.Error(), "\n") {
-		t.say(t.progress, "FAILED", report.PlainReason(err.Error(), nil))
+		t.say(t.progress, "FAILED", report.BriefText(err))
 		return
 	}
 	for _, line := range FailureLines(err, width) {
@@ -129,8 +130,7 @@ func (t *Terminal) briefPreview(p report.Preview) {
 		case a.Verb == report.MayApply:
 			followers = append(followers, a.On)
 		default:
-			a.Reason = cmp.Or(a.Brief, report.PlainReason(a.Reason, nil))
-			t.say(t.report, string(a.Verb), plannedAction(a).Text())
+			t.say(t.report, string(a.Verb), plannedAction(a, cmp.Or(a.Brief, a.Reason.Plain(nil))).Text())
 		}
 	}
 	if len(followers) > 0 {

@@ -52,30 +52,29 @@ func (t *Terminal) briefRemainder(run report.Run) {
 	for _, u := range run.Units {
 		shown := t.brief.outcomes[u.Unit]
 		changes := u.Forecast != nil && (u.Outcome == report.Planned || u.Forecast.Changed) && !u.Restamped
-		reason := report.PlainReason(u.Reason, t.brief.stopped)
+		why := u.Reason.Plain(t.brief.stopped)
 		switch {
 		case shown == u.Outcome:
 		case u.Outcome == report.Failed:
 			t.briefUnit(u)
 		case u.Teardown():
 			if shown == "" || u.Forecast.Remade {
-				t.sayOf(u.Unit, "PLAN", reason)
+				t.sayOf(u.Unit, "PLAN", why)
 			}
 		case u.Outcome == report.Waiting || u.Outcome == report.Skipped:
 			if !runsDrivers || shown == report.Waiting {
 				continue
 			}
-			if waiting[reason] == nil {
-				reasons = append(reasons, reason)
+			if waiting[why] == nil {
+				reasons = append(reasons, why)
 			}
-			waiting[reason] = append(waiting[reason], u.Unit)
+			waiting[why] = append(waiting[why], u.Unit)
 		case changes && shown == "":
-			u.Reason = reason
-			t.briefPlanned(u)
+			t.briefPlanned(u, t.brief.stopped)
 		}
 	}
-	for _, reason := range reasons {
-		t.sayOf(many(waiting[reason]), "WAIT", reason)
+	for _, why := range reasons {
+		t.sayOf(many(waiting[why]), "WAIT", why)
 	}
 }
 

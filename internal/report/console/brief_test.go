@@ -8,6 +8,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 )
 
 func TestBriefOutput(t *testing.T) {
@@ -27,7 +28,7 @@ func TestBriefOutput(t *testing.T) {
 	grown.PlanText = "- server\n"
 	failed := report.UnitResult{Unit: "db", Action: report.Apply, Outcome: report.Failed, Err: "apply command: exit status 1:\n503\nlog in"}
 	skipped := func(name string) report.UnitResult {
-		return report.UnitResult{Unit: name, Outcome: report.Skipped, Reason: "its producer db failed"}
+		return report.UnitResult{Unit: name, Outcome: report.Skipped, Reason: reason.Parse("its producer db failed")}
 	}
 	unproven := report.LeftOut{Service: "b", Reason: "it failed in dev"}
 	risk := report.Notef("UNMERGED", "db: main lacks it").AsWarning()
@@ -106,8 +107,8 @@ func TestBriefOutput(t *testing.T) {
     NEXT     gitopsctr status -e prod`},
 		{"a plan names the Units whose driver did not run", events{ended("plan", report.RunFailed,
 			report.UnitResult{Unit: "a", Outcome: report.Failed, Err: "a cycle"},
-			report.UnitResult{Unit: "b", Outcome: report.Planned, Reason: "new Unit", Forecast: &report.Forecast{Certainty: report.DocumentOnly}},
-			report.UnitResult{Unit: "c", Outcome: report.Waiting, Reason: "marked for deletion", Forecast: &report.Forecast{Teardown: true}})}, `
+			report.UnitResult{Unit: "b", Outcome: report.Planned, Reason: reason.Parse("new Unit"), Forecast: &report.Forecast{Certainty: report.DocumentOnly}},
+			report.UnitResult{Unit: "c", Outcome: report.Waiting, Reason: reason.Parse("marked for deletion"), Forecast: &report.Forecast{Teardown: true}})}, `
     FAILED   a: a cycle
     PLAN     b: not planned (new Unit)
     PLAN     c: marked for deletion

@@ -7,6 +7,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/report/sanitize"
 )
 
@@ -15,19 +16,19 @@ func (t *Terminal) briefUnit(r report.UnitResult) {
 	a := cmp.Or(t.running[r.Unit], &activity{})
 	delete(t.running, r.Unit)
 	t.brief.outcomes[r.Unit] = r.Outcome
-	r.Reason = report.PlainReason(r.Reason, t.brief.stopped)
+	why := r.Reason.Plain(t.brief.stopped)
 	switch r.Outcome {
 	case report.Planned:
-		t.briefPlanned(r)
+		t.briefPlanned(r, t.brief.stopped)
 	case report.Applied, report.Destroyed:
 		t.sayOf(r.Unit, "DONE", accomplished(r))
 	case report.Verified:
-		t.sayOf(r.Unit, "DONE", cmp.Or(r.Reason, "no drift"))
+		t.sayOf(r.Unit, "DONE", cmp.Or(why, "no drift"))
 	case report.Drifted:
-		t.say(t.report, "WARN", "drift "+unitFinished(r).Text())
+		t.say(t.report, "WARN", "drift "+unitFinished(r, why).Text())
 		t.quotePlan(r)
 	case report.Waiting:
-		t.sayOf(r.Unit, "WAIT", r.Reason)
+		t.sayOf(r.Unit, "WAIT", why)
 	case report.Failed:
 		if r.Blocked {
 			t.briefBlocked(r)
@@ -35,7 +36,7 @@ func (t *Terminal) briefUnit(r report.UnitResult) {
 			t.briefFailed(r, a.buffered)
 		}
 	default:
-		line := unitFinished(r)
+		line := unitFinished(r, why)
 		t.briefNote(t.report, report.Note{Word: line.Word, Text: line.Text()})
 	}
 	t.warn(nil, a.withWarnings(r))
@@ -59,8 +60,7 @@ func (t *Terminal) briefUnitState(e report.UnitState) {
 	case report.Invalid:
 		t.brief.outcomes[e.Unit] = report.Failed
 	}
-	e.Reason = report.PlainReason(e.Reason, t.brief.stopped)
-	for _, line := range unitState(e) {
+	for _, line := range unitState(e, e.Reason.Plain(t.brief.stopped)) {
 		t.briefNote(t.report, report.Note{Word: line.Word, Text: line.Text()})
 	}
 }
@@ -71,23 +71,23 @@ func runsCommand(r report.UnitResult) bool {
 }
 
 // briefPlanned writes the summary of a Unit's plan, and the plan below it.
-func (t *Terminal) briefPlanned(r report.UnitResult) {
-	t.sayOf(r.Unit, "PLAN", planSummary(r))
+func (t *Terminal) briefPlanned(r report.UnitResult, stopped reason.Stopped) {
+	t.sayOf(r.Unit, "PLAN", planSummary(r, stopped))
 	if r.Changes.Any() && !strings.HasPrefix(r.PlanText, driver.UnplannedScript) {
 		t.quotePlan(r)
 	}
 }
 
 // planSummary describes a Unit's plan and its reason in one line.
-func planSummary(r report.UnitResult) string {
+func planSummary(r report.UnitResult, stopped reason.Stopped) string {
 	summary := r.Predicted() + planRemarks(r)
 	if runsCommand(r) {
 		summary = "will run"
 	}
 	whyNoPlan, hasNoPlan := strings.CutPrefix(r.PlanText, driver.UnplannedScript)
-	onlyFollows := hasNoPlan && strings.HasPrefix(r.Reason, "new results from ") // as a smoke test does
-	if r.Reason != "" && !onlyFollows {
-		summary += " (" + r.Reason + ")"
+	onlyFollows := hasNoPlan && r.Reason.StartsWith(reason.NewResults) // as a smoke test does
+	if len(r.Reason) > 0 && !onlyFollows {
+		summary += " (" + r.Reason.Plain(stopped) + ")"
 	}
 	if hasNoPlan {
 		summary += "; " + asClause(whyNoPlan)
@@ -129,8 +129,8 @@ func accomplished(r report.UnitResult) string {
 
 // briefFailed writes the tool output of a failed Unit, and then its error without that output.
 func (t *Terminal) briefFailed(r report.UnitResult, output []string) {
-	t.brief.stopped[r.Unit] = "failed"
-	failure := sanitize.Lines(strings.TrimSpace(cmp.Or(r.Err, r.Reason)))
+	t.brief.stopped[r.Unit] = reason.StopFailed
+	failure := sanitize.Lines(strings.TrimSpace(cmp.Or(r.Err, r.Reason.Plain(t.brief.stopped))))
 	step, _, _ := strings.Cut(failure[0], ":")
 	if len(output) > 0 && output[0] == "RUN     "+step { // the error names the step
 		output = output[1:]
@@ -162,7 +162,7 @@ func linesBesides(lines, shown []string) []string {
 // approval code follows the result.
 func (t *Terminal) briefBlocked(r report.UnitResult) {
 	b := t.brief
-	b.stopped[r.Unit] = "is blocked"
+	b.stopped[r.Unit] = reason.StopBlocked
 	approvable := r.NeededApproval != "" && r.Action != report.Plan
 	if approvable {
 		b.approvals = append(b.approvals, r.NeededApproval)

@@ -10,6 +10,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 )
 
 // screen is what a person sees of a text with the two sequences that a live view uses.
@@ -42,8 +43,8 @@ func TestLiveView(t *testing.T) {
 	for _, e := range []report.Event{
 		report.RunStarted{Operation: "converge", Environment: "dev"},
 		report.Preview{Operation: "converge", Environment: "dev", Actions: []report.PlannedAction{{Verb: report.WillApply, On: "net"}, {Verb: report.WillApply, On: "database"}, {Verb: report.MayApply, On: "app"}}},
-		report.UnitStarted{Unit: "net", Action: report.Apply, Reason: "new Unit"},
-		report.UnitStarted{Unit: "database", Action: report.Apply, Reason: "new Unit"},
+		report.UnitStarted{Unit: "net", Action: report.Apply, Reason: reason.Parse("new Unit")},
+		report.UnitStarted{Unit: "database", Action: report.Apply, Reason: reason.Parse("new Unit")},
 		report.UnitOutput{Unit: "net", Line: "terraform_data.a: Still creating... [10s elapsed]"},
 	} {
 		terminal.Event(e)
@@ -84,8 +85,8 @@ func TestReportIsApart(t *testing.T) {
 	for _, e := range []report.Event{
 		report.RunStarted{Operation: "plan", Environment: "dev"},
 		report.Problem{Severity: report.Warning, Message: "look out"},
-		report.UnitStarted{Unit: "net", Kind: "Terraform", Action: report.Plan, Reason: "new Unit"},
-		report.UnitStarted{Unit: "app", Kind: "Terraform", Action: report.Plan, Reason: "new Unit"},
+		report.UnitStarted{Unit: "net", Kind: "Terraform", Action: report.Plan, Reason: reason.Parse("new Unit")},
+		report.UnitStarted{Unit: "app", Kind: "Terraform", Action: report.Plan, Reason: reason.Parse("new Unit")},
 		report.UnitOutput{Unit: "net", Line: "Refreshing state..."},
 		report.UnitFinished{Result: report.UnitResult{Unit: "net", Action: report.Plan, Outcome: report.Planned, Changes: driver.Changes{Create: 1}, PlanText: "\n  + resource \"a\" \"b\" {\n    }\n\nPlan: 1 to add.\n"}},
 		report.UnitFinished{Result: report.UnitResult{Unit: "app", Action: report.Plan, Outcome: report.Planned}},

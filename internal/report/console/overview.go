@@ -7,6 +7,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/report/sanitize"
 )
 
@@ -37,7 +38,7 @@ func (s Screen) Overview(overview report.Overview) string {
 }
 
 // incident describes a Unit that needs an operator.
-func (s Screen) incident(environment string, u report.UnitStatus, stopped map[string]string) []Line {
+func (s Screen) incident(environment string, u report.UnitStatus, stopped reason.Stopped) []Line {
 	title := " " + oneLine(u.Unit) + " in " + environment
 	var repeated []string // the details that the title or the remarks have
 	if s.Brief {

@@ -26,7 +26,7 @@ func (t *Transcript) preview(i report.Preview) []Line {
 			follow = append(follow, a.On)
 			continue
 		}
-		lines = append(lines, plannedAction(a))
+		lines = append(lines, plannedAction(a, a.Reason.String()))
 	}
 	if len(follow) > 0 {
 		lines = append(lines, Line{Word: string(report.MayApply),
@@ -54,13 +54,14 @@ func (l Line) at(commit report.ReleaseName, width int) Line {
 // followersLead introduces the Units that may run after their producers.
 const followersLead = "apply if their inputs change: "
 
-func plannedAction(a report.PlannedAction) Line {
+// plannedAction renders an action. why has the words of its reason.
+func plannedAction(a report.PlannedAction, why string) Line {
 	on := []span{{entity, a.On}}
 	if a.Kind != "" {
 		on = append(on, span{muted, " (" + a.Kind + ")"})
 	}
-	if a.Reason != "" {
-		on = append(on, span{text, ": " + a.Reason})
+	if why != "" {
+		on = append(on, span{text, ": " + why})
 	}
 	return Line{Word: string(a.Verb), spans: on}
 }

@@ -55,24 +55,23 @@ func (t *Terminal) previewPlans(p report.Preview) {
 func (t *Terminal) previewPlan(r report.UnitResult, destroys bool) {
 	a := cmp.Or(t.previewed[r.Unit], &activity{})
 	delete(t.previewed, r.Unit)
-	r.Reason = report.PlainReason(r.Reason, nil)
-	reason := r.Reason
+	why := r.Reason.Plain(nil)
 	actionHasReason := destroys && !r.Unplanned() && !r.Unconfirmed
 	if actionHasReason || r.Approximate() {
-		r.Reason = ""
+		r.Reason = nil
 	}
 	switch {
 	case r.Unplanned():
-		t.previewLine("PLAN", r.Unit+": not planned: "+r.Reason)
+		t.previewLine("PLAN", r.Unit+": not planned: "+r.Reason.Plain(nil))
 		t.plan(t.report, r.PlanText)
 	case t.brief != nil:
-		t.briefPlanned(r)
+		t.briefPlanned(r, nil)
 	default:
-		t.previewLine("PLAN", r.Unit+": "+planSummary(r))
+		t.previewLine("PLAN", r.Unit+": "+planSummary(r, nil))
 		t.plan(t.report, r.PlanText)
 	}
 	if r.Approximate() {
-		t.previewLine(continuation, reason)
+		t.previewLine(continuation, why)
 	}
 	if r.Err != "" {
 		failure := sanitize.Lines(strings.TrimSpace(r.Err))

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/report/sanitize"
 )
 
@@ -14,7 +15,7 @@ func TestReleaseNamesFitTheScreen(t *testing.T) {
 	name := report.ReleaseName{Revision: strings.Repeat("a", 40), Subject: "Raise the timeout\x1b[2J of the checkout, which is slow on Mondays and on Fridays"}
 	dev := report.EnvironmentStatus{Name: "dev", Units: []report.UnitStatus{
 		{Unit: "orders/app", State: report.Ready, Flags: []report.Flag{report.FlagFailed}, Deployed: &report.Deployment{Version: "old", Release: name}},
-		{Unit: "orders/smoke", State: report.Wait, Deployed: &report.Deployment{}, Details: []report.Detail{{Kind: "reason", Text: "receipt is stale: orders/app"}}},
+		{Unit: "orders/smoke", State: report.Wait, Deployed: &report.Deployment{}, Details: []report.Detail{{Kind: "reason", Text: "receipt is stale: orders/app", Reason: reason.Parse("receipt is stale: orders/app")}}},
 	}}
 	prod := report.EnvironmentStatus{Name: "prod", Promotion: &report.PendingPromotion{Source: "dev"}, Units: []report.UnitStatus{
 		{Unit: "orders/app", LeftOut: true, Deployed: &report.Deployment{Release: report.ReleaseName{Version: "app:1"}}},

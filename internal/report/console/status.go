@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 )
 
 // status returns the report of one environment: its Units with their details, and then the next promotion.
@@ -74,11 +75,11 @@ func flagLabel(flag report.Flag) span {
 	return span{r, strings.ToUpper(string(flag))}
 }
 
-// stoppedUnits returns the Units that need an operator before their consumers can run, in the form that report.PlainReason takes.
-func stoppedUnits(e report.EnvironmentStatus) map[string]string {
-	causes := map[report.Flag]string{report.FlagFailed: "failed", report.FlagBlocked: "is blocked", report.FlagLocked: "is locked",
-		report.FlagUnfinished: "did not finish"}
-	stopped := map[string]string{}
+// stoppedUnits returns the Units that need an operator before their consumers can run.
+func stoppedUnits(e report.EnvironmentStatus) reason.Stopped {
+	causes := map[report.Flag]reason.Stop{report.FlagFailed: reason.StopFailed, report.FlagBlocked: reason.StopBlocked,
+		report.FlagLocked: reason.StopLocked, report.FlagUnfinished: reason.StopUnfinished}
+	stopped := reason.Stopped{}
 	for _, u := range e.Units {
 		if u.NeedsOperator() {
 			stopped[u.Unit] = causes[u.Shown()]
@@ -88,14 +89,11 @@ func stoppedUnits(e report.EnvironmentStatus) map[string]string {
 }
 
 // details returns the lines below a Unit. stopped is the result of stoppedUnits.
-func (s Screen) details(u report.UnitStatus, stopped map[string]string) (lines []Line) {
+func (s Screen) details(u report.UnitStatus, stopped reason.Stopped) (lines []Line) {
 	for _, d := range u.Details {
 		body := span{text, d.Text}
 		if s.Brief {
-			body.text = cmp.Or(d.Brief, d.Text)
-		}
-		if s.Brief && (d.Kind == "reason" || d.Kind == "cause") {
-			body.text = report.PlainReason(d.Text, stopped)
+			body.text = cmp.Or(d.Reason.Plain(stopped), d.Brief, d.Text)
 		}
 		if d.Kind == "next" {
 			body.role = label

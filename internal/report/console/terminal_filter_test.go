@@ -8,6 +8,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/report/reporttest"
 )
 
@@ -48,7 +49,7 @@ func TestTerminalKeepsAHealthyRunShort(t *testing.T) {
 			Actions: []report.PlannedAction{{Verb: report.WillApply, On: "net"}, {Verb: report.MayApply, On: "app"}}},
 		report.Notef("WAIT", "until their producers have run: app"),
 		report.RefUpdated{Plane: "desired", Ref: "desired/dev", New: reporttest.RevB},
-		report.UnitStarted{Unit: "net", Kind: "Terraform", Action: report.Apply, Reason: "new Unit"},
+		report.UnitStarted{Unit: "net", Kind: "Terraform", Action: report.Apply, Reason: reason.Parse("new Unit")},
 		report.UnitOutput{Unit: "net", Line: "Creating..."},
 		report.RefUpdated{Plane: "observed", Ref: "observed/dev", New: reporttest.RevC},
 		report.UnitFinished{Result: report.UnitResult{Unit: "net", Action: report.Apply, Outcome: report.Applied}},

@@ -11,6 +11,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/report/reporttest"
 )
 
@@ -33,9 +34,9 @@ func TestTerminalConverge(t *testing.T) {
 		report.RefRead{Plane: "desired", Ref: "gitopsctr/desired/dev", Revision: reporttest.RevA, Subject: "Apply desired resources to dev"},
 		report.RefRead{Plane: "observed", Ref: "gitopsctr/observed/dev"},
 		report.RefUpdated{Plane: "desired", Ref: "gitopsctr/desired/dev", Old: reporttest.RevA, New: reporttest.RevB, Message: "Apply desired resources to dev\n\nbody"},
-		report.UnitState{Unit: "net", State: report.Ready, Reason: "no receipt", Details: []report.Note{{Word: "CAUSE", Text: "source inputs changed"}}},
-		report.UnitState{Unit: "app", State: report.Wait, Reason: "receipt does not exist: db"},
-		report.UnitStarted{Unit: "net", Kind: "Terraform", Action: report.Apply, Reason: "no receipt"},
+		report.UnitState{Unit: "net", State: report.Ready, Reason: reason.Parse("no receipt"), Details: []report.Note{{Word: "CAUSE", Text: "source inputs changed"}}},
+		report.UnitState{Unit: "app", State: report.Wait, Reason: reason.Parse("receipt does not exist: db")},
+		report.UnitStarted{Unit: "net", Kind: "Terraform", Action: report.Apply, Reason: reason.Parse("no receipt")},
 		report.UnitOutput{Unit: "net", Line: "\x1b[1mterraform_data.a: Creating...\x1b[0m"},
 		report.UnitFinished{Result: run.Units[3]},
 		report.RefUpdated{Plane: "observed", Ref: "gitopsctr/observed/dev", New: reporttest.RevC, Message: "Observe net"},
@@ -125,7 +126,7 @@ func TestTerminalStatus(t *testing.T) {
 		want   string
 	}{
 		{"ready", []report.Event{
-			report.UnitState{Unit: "a", State: report.Ready, Reason: "r"}, report.UnitState{Unit: "b", State: report.Wait, Reason: "w"},
+			report.UnitState{Unit: "a", State: report.Ready, Reason: reason.Parse("r")}, report.UnitState{Unit: "b", State: report.Wait, Reason: reason.Parse("w")},
 			report.RunFinished{Run: report.Run{Operation: "status", Environment: "dev", Status: &report.EnvironmentStatus{Name: "dev",
 				Units: []report.UnitStatus{{Unit: "a", Advice: run}, {Unit: "b", Advice: wait}, {Unit: "c", Advice: run}}}}},
 		}, "    READY    a: r\n    WAIT     b: w\n    NEXT     gitopsctr converge -e dev\n             runs a, c\n"},
@@ -152,7 +153,7 @@ func TestTerminalColours(t *testing.T) {
 	got := played(true,
 		report.RunStarted{Operation: "converge", Environment: "dev"},
 		report.RefRead{Plane: "desired", Ref: "d", Revision: reporttest.RevA, Subject: "S"},
-		report.UnitState{Unit: "a", State: report.Ready, Reason: "r"},
+		report.UnitState{Unit: "a", State: report.Ready, Reason: reason.Parse("r")},
 		report.UnitStarted{Unit: "a", Kind: "T", Action: report.Verify},
 		report.UnitFinished{Result: report.UnitResult{Unit: "a", Outcome: report.Drifted, Changes: driver.Changes{Update: 1}}},
 	)
@@ -202,7 +203,7 @@ func TestTerminalNamesUnitsThatRunTogether(t *testing.T) {
 
 func TestTerminalKeepsForeignTextInItsLine(t *testing.T) {
 	t.Parallel()
-	got := played(false, report.UnitState{Unit: "a\x1b[2Jb", State: report.Wait, Reason: "x\n    READY    fake\x07"})
+	got := played(false, report.UnitState{Unit: "a\x1b[2Jb", State: report.Wait, Reason: reason.Parse("x\n    READY    fake\x07")})
 	want := "    WAIT     ab: x\n                 READY    fake\n"
 	if diff := cmp.Diff(want, got); diff != "" {
 		t.Errorf("terminal (-want +got):\n%s", diff)
@@ -212,7 +213,7 @@ func TestTerminalKeepsForeignTextInItsLine(t *testing.T) {
 // The lines of an intent fit a terminal of 80 columns, as long as names do.
 func TestIntentFitsATerminal(t *testing.T) {
 	t.Parallel()
-	i := report.Preview{Operation: "converge", Environment: "dev", Actions: []report.PlannedAction{{Verb: report.WillDestroy, On: "cache", Kind: "Terraform", Reason: "marked for deletion"}}}
+	i := report.Preview{Operation: "converge", Environment: "dev", Actions: []report.PlannedAction{{Verb: report.WillDestroy, On: "cache", Kind: "Terraform", Reason: reason.Parse("marked for deletion")}}}
 	for _, name := range strings.Fields("frontend-1 frontend-2 frontend-3 frontend-4 frontend-5 frontend-6") {
 		i.Actions = append(i.Actions, report.PlannedAction{Verb: report.MayApply, On: name})
 	}

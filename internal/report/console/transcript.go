@@ -81,7 +81,7 @@ func (t *Transcript) Lines(e report.Event) []Line {
 	case report.Preview:
 		return t.preview(e)
 	case report.UnitState:
-		return unitState(e)
+		return unitState(e, e.Reason.String())
 	case report.StatusTable:
 		return Screen{Width: t.width, Brief: t.brief, Now: time.Now()}.status(e.EnvironmentStatus)
 	case report.RefUpdated:
@@ -93,7 +93,7 @@ func (t *Transcript) Lines(e report.Event) []Line {
 	case report.UnitRunning:
 		return []Line{{Word: "RUN", spans: []span{{entity, e.Unit}, {text, ": still running after " + report.Duration(e.Elapsed)}}}}
 	case report.UnitFinished:
-		return []Line{unitFinished(e.Result)}
+		return []Line{unitFinished(e.Result, e.Result.Reason.String())}
 	case report.Problem:
 		return []Line{{Word: e.Severity.Word(), spans: []span{{text, remedyBelow(e.String())}}}}
 	case report.Note:
@@ -121,8 +121,8 @@ func (t *Transcript) runStarted(e report.RunStarted) []Line {
 
 func (t *Transcript) unitStarted(e report.UnitStarted) []Line {
 	lines := []Line{t.unitHeading(e.Unit)}
-	if e.Reason != "" && e.Action != report.Verify {
-		lines = append(lines, Line{Word: "CHANGED", spans: []span{{text, e.Reason}}})
+	if len(e.Reason) > 0 && e.Action != report.Verify {
+		lines = append(lines, Line{Word: "CHANGED", spans: []span{{text, e.Reason.String()}}})
 	}
 	if e.Action == report.Verify {
 		return append(lines, Line{Word: "VERIFY", spans: []span{{text, e.Kind}}})
@@ -164,15 +164,17 @@ func refUpdated(e report.RefUpdated) Line {
 	return Line{Word: "UPDATE", spans: append(append(spans, span{text, " → "}), after...)}
 }
 
-func unitState(e report.UnitState) []Line {
-	lines := []Line{{Word: string(e.State), spans: unitAnd(e.Unit, e.Reason)}}
+// unitState renders the state of a Unit. why has the words of its reason.
+func unitState(e report.UnitState, why string) []Line {
+	lines := []Line{{Word: string(e.State), spans: unitAnd(e.Unit, why)}}
 	for _, d := range e.Details {
 		lines = append(lines, Line{Word: d.Word, spans: []span{{text, d.Text}}})
 	}
 	return lines
 }
 
-func unitFinished(r report.UnitResult) Line {
+// unitFinished renders the result of a Unit. why has the words of its reason.
+func unitFinished(r report.UnitResult, why string) Line {
 	word := string(r.Action)
 	switch r.Outcome {
 	case report.Destroyed:
@@ -194,25 +196,25 @@ func unitFinished(r report.UnitResult) Line {
 		spans := []span{{text, "SUCCEEDED: "}, {entity, r.Unit}, {text, " (" + done + ", " + report.Duration(r.Duration) + ")"}}
 		return Line{Word: cmp.Or(word, strings.ToUpper(string(r.Outcome))), spans: spans}
 	case report.Verified:
-		return Line{Word: "CLEAN", spans: unitAnd(r.Unit, cmp.Or(r.Reason, "no drift"))}
+		return Line{Word: "CLEAN", spans: unitAnd(r.Unit, cmp.Or(why, "no drift"))}
 	case report.Drifted:
 		what := r.Changes.String()
-		if !r.Changes.ChangesResources() && r.Reason != "" {
-			what = r.Reason
+		if !r.Changes.ChangesResources() && why != "" {
+			what = why
 		}
 		return Line{Word: "DRIFT", spans: unitAnd(r.Unit, what)}
 	case report.Waiting:
-		return Line{Word: "WAIT", spans: unitAnd(r.Unit, r.Reason)}
+		return Line{Word: "WAIT", spans: unitAnd(r.Unit, why)}
 	case report.Skipped:
-		return Line{Word: "SKIP", spans: unitAnd(r.Unit, r.Reason)}
+		return Line{Word: "SKIP", spans: unitAnd(r.Unit, why)}
 	case report.Failed:
-		spans := unitAnd(r.Unit, remedyBelow(cmp.Or(r.Err, r.Reason)))
+		spans := unitAnd(r.Unit, remedyBelow(cmp.Or(r.Err, why)))
 		if word == "" {
 			return Line{Word: "FAILED", spans: spans}
 		}
 		return Line{Word: word, spans: append([]span{{text, "FAILED: "}}, spans...)}
 	}
-	return Line{Word: "UP TO DATE", spans: unitAnd(r.Unit, r.Reason)}
+	return Line{Word: "UP TO DATE", spans: unitAnd(r.Unit, why)}
 }
 
 // planRemarks returns the remarks that follow the counts of a Unit's changes, or "".

@@ -80,8 +80,7 @@ func (r remark) annotation(environment string) Annotation {
 // overview returns the one notice about the whole run: the headline of a plan, or the Units that a deployment changed or left waiting.
 func overview(run report.Run) []remark {
 	if run.Operation == "plan" {
-		headline := strings.TrimPrefix(phrase.Plain().Headline(run).Text, "Plan for "+run.Environment+": ") // the title says that
-		return []remark{{level: report.Notice, prefix: "Plan for ", message: headline}}
+		return []remark{{level: report.Notice, prefix: "Plan for ", message: phrase.Plain().PlanOutcome(run)}}
 	}
 	var parts []string
 	add := func(verb string, names []string) {
@@ -99,21 +98,13 @@ func overview(run report.Run) []remark {
 	failed := report.Named(run, report.Failed)
 	for _, u := range run.Units {
 		if u.Shown() == report.Waiting && !slices.Contains(failed, u.Unit) { // a drift check skips the Units that failed before it
-			parts = append(parts, u.Unit+" "+waitingFor(u))
+			parts = append(parts, u.Unit+" "+phrase.Plain().Waiting(u))
 		}
 	}
 	if r.message = strings.Join(parts, "\n"); r.message == "" {
 		return nil
 	}
 	return []remark{r}
-}
-
-func waitingFor(u report.UnitResult) string {
-	reason := phrase.Plain().Because(u)
-	if strings.HasPrefix(reason, "waits ") {
-		return reason
-	}
-	return "waits: " + reason
 }
 
 // problemRemarks returns the remarks for the problems of a run and its Units. Units share a remark if they have the same problem on the

@@ -56,7 +56,7 @@ func locate(u report.UnitResult) (at report.Position, message string) {
 	if at, message, found := phrase.DocumentError(u); found {
 		return at, message
 	}
-	message = cmp.Or(u.Err, u.Reason, "failed")
+	message = cmp.Or(u.Failure(), "failed")
 	found := toolPosition.FindStringSubmatch(message)
 	if found == nil || u.SourceDir == "" {
 		return u.Position, message
@@ -123,7 +123,7 @@ func unitRemark(u report.UnitResult) (remark, bool) {
 		return remark{level: report.Warning, one: "has drifted", many: "have drifted", at: u.Position,
 			message: explained("A repair of " + u.Unit + " would " + phrase.Will(u))}, true
 	case u.Outcome == report.Waiting && u.Stuck:
-		return remark{level: report.Warning, one: "needs recovery", many: "need recovery", message: u.Unit + ": " + u.Reason, at: u.Position}, true
+		return remark{level: report.Warning, one: "needs recovery", many: "need recovery", message: u.Unit + ": " + u.Reason.String(), at: u.Position}, true
 	case isPlan && phrase.IsDestructive(u):
 		r := remark{level: report.Warning, one: "loses resources", many: "lose resources", message: words.Losses(u, namedLosses)}
 		if u.Teardown() {

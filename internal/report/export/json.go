@@ -10,6 +10,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 )
 
 // WriteJSON writes the run as indented JSON. Later versions may add fields, and raise "schema" if they change or remove one.
@@ -105,7 +106,7 @@ type jsonUnit struct {
 	Kind           string           `json:"kind"`
 	Outcome        report.Outcome   `json:"outcome"`
 	State          report.State     `json:"state"`
-	Reason         string           `json:"reason"`
+	Reason         reason.List      `json:"reason"`
 	Action         report.Action    `json:"action"`
 	DurationMS     int64            `json:"durationMs"`
 	Changes        driver.Changes   `json:"changes"`

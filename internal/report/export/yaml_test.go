@@ -9,13 +9,14 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 )
 
 func TestYAMLSaysWhatJSONSays(t *testing.T) {
 	t.Parallel()
 	run := report.Run{
 		Operation: "status", Environment: "dev", Result: report.RunFailed, Duration: 1500 * time.Millisecond, DesiredRevision: "12e4567",
-		Units:    []report.UnitResult{{Unit: "app", Reason: "a: b\n- c # d", Err: "::error::x"}},
+		Units:    []report.UnitResult{{Unit: "app", Reason: reason.Parse("a: b\n- c # d"), Err: "::error::x"}},
 		Problems: []report.Problem{{Severity: report.Error, Unit: "app", Message: "yes", Fix: "012"}},
 	}
 	var asJSON, asYAML bytes.Buffer

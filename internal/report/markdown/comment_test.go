@@ -14,13 +14,14 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/phrase"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/report/reporttest"
 )
 
 func plannedUnit(name string, c driver.Changes, text string) report.UnitResult {
 	return report.UnitResult{
 		Unit: name, Kind: "Terraform", Outcome: report.Planned, State: report.Ready, Action: report.Plan, Changes: c, PlanText: text,
-		Reason: "source inputs changed", Forecast: &report.Forecast{Certainty: report.Exact, Changed: true, Diff: "--- units/a.yaml\n+++ units/a.yaml\n@@ -1 +1 @@\n-a: 1\n+a: 2\n"},
+		Reason: reason.Parse("source inputs changed"), Forecast: &report.Forecast{Certainty: report.Exact, Changed: true, Diff: "--- units/a.yaml\n+++ units/a.yaml\n@@ -1 +1 @@\n-a: 1\n+a: 2\n"},
 	}
 }
 
@@ -78,10 +79,10 @@ func randomPlan(random *rand.Rand) report.Run {
 	for i := range random.IntN([]int{3, 30, 400}[random.IntN(3)]) {
 		u := plannedUnit(fmt.Sprintf("u%d%s", i, text(3)), driver.Changes{}, text([]int{5, 5000}[random.IntN(20)/19]))
 		u.Outcome = []report.Outcome{report.Planned, report.Planned, report.Planned, report.Waiting, report.Failed, report.Unchanged}[random.IntN(6)]
-		u.Err, u.Reason = text(20), text(10)
+		u.Err, u.Reason = text(20), reason.Text(text(10))
 		u.Forecast.Diff = text(30)
 		u.Forecast.Teardown = random.IntN(20) == 0
-		u.Forecast.Awaited = append(u.Forecast.Awaited, report.Awaited{Value: text(2), At: text(2), Cause: text(2)})
+		u.Forecast.Awaited = append(u.Forecast.Awaited, report.Awaited{Value: text(2), At: text(2), Cause: reason.Parse(text(2))})
 		for range random.IntN(4) {
 			if u.Outcome != report.Planned {
 				break

@@ -9,6 +9,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/phrase"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 )
 
 // DriftFacts is the context of a drift check that its issue shows.
@@ -25,7 +26,7 @@ func DriftIssue(run report.Run, o Options, facts DriftFacts) string {
 	run.Units = slices.Clone(run.Units)
 	for _, name := range slices.Sorted(maps.Keys(facts.Since)) {
 		if !slices.ContainsFunc(run.Units, func(u report.UnitResult) bool { return u.Unit == name }) {
-			run.Units = append(run.Units, report.UnitResult{Unit: name, Outcome: report.Skipped, Reason: "not selected"})
+			run.Units = append(run.Units, report.UnitResult{Unit: name, Outcome: report.Skipped, Reason: reason.NotSelected.List()})
 		}
 	}
 	run.Operation = "verify"

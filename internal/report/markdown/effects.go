@@ -18,7 +18,7 @@ func Effects(operation, environment string, e report.Effects, problems []report.
 		if u.Action == report.EffectTearDown {
 			action, rank, mark = bold(action), rankDestroyed, phrase.Risky
 		}
-		rows.addRow(rank, cellCode(shorten(u.Unit, 300)), action, inline(shorten(report.PlainReason(u.Reason, nil), 500)))
+		rows.addRow(rank, cellCode(shorten(u.Unit, 300)), action, inline(shorten(u.Reason.Plain(nil), 500)))
 	}
 	head := ""
 	for _, note := range e.Notes {

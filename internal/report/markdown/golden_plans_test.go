@@ -7,6 +7,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/report/reporttest"
 )
 
@@ -90,23 +91,23 @@ Terraform will perform the following actions:
 
 Plan: 1 to add, 0 to change, 0 to destroy.
 `)
-	old := report.UnitResult{Unit: "old", Kind: "Terraform", Outcome: report.Waiting, State: report.Wait, Reason: "deletion pending", Forecast: &report.Forecast{Certainty: report.Exact, Teardown: true}}
+	old := report.UnitResult{Unit: "old", Kind: "Terraform", Outcome: report.Waiting, State: report.Wait, Reason: reason.Parse("deletion pending"), Forecast: &report.Forecast{Certainty: report.Exact, Teardown: true}}
 	return planRun(created, database, old)
 }
 
 func waitingPlan() report.Run {
-	app := report.UnitResult{Unit: "app", Kind: "Terraform", Outcome: report.Waiting, State: report.Wait, Reason: "waits on network.id (known after apply of network)", Forecast: &report.Forecast{
-		Certainty: report.Deferred, Changed: true, Awaited: []report.Awaited{{Value: "network.id", At: "/spec/terraform/variables/id", Cause: "known after apply of network"}}}}
+	app := report.UnitResult{Unit: "app", Kind: "Terraform", Outcome: report.Waiting, State: report.Wait, Reason: reason.Parse("waits on network.id (known after apply of network)"), Forecast: &report.Forecast{
+		Certainty: report.Deferred, Changed: true, Awaited: []report.Awaited{{Value: "network.id", At: "/spec/terraform/variables/id", Cause: reason.Parse("known after apply of network")}}}}
 	site := resized("site")
-	site.Reason = "new Unit"
+	site.Reason = reason.Parse("new Unit")
 	site.Forecast = &report.Forecast{Certainty: report.WithFallbacks, Fallbacks: []report.Fallback{{At: "/spec/terraform/variables/zone", Reference: "fromReceipt network /outputs/zone"}}}
 	return planRun(app, resized("network"), site)
 }
 
 func failedPlan() report.Run {
-	app := report.UnitResult{Unit: "app", Kind: "Terraform", Outcome: report.Failed, State: report.Ready, Action: report.Plan, Reason: "source inputs changed", Forecast: &report.Forecast{Certainty: report.Exact},
+	app := report.UnitResult{Unit: "app", Kind: "Terraform", Outcome: report.Failed, State: report.Ready, Action: report.Plan, Reason: reason.Parse("source inputs changed"), Forecast: &report.Forecast{Certainty: report.Exact},
 		Err: "terraform plan: exit status 1\n\nError: Unsupported argument\n\n  on main.tf line 3, in resource \"aws_instance\" \"web\":\n   3:   size = 2\n\nAn argument named \"size\" is not expected here."}
-	site := report.UnitResult{Unit: "site", Kind: "Terraform", Outcome: report.Skipped, State: report.Ready, Reason: "its producer app failed", Forecast: &report.Forecast{Certainty: report.Exact}}
+	site := report.UnitResult{Unit: "site", Kind: "Terraform", Outcome: report.Skipped, State: report.Ready, Reason: reason.Parse("its producer app failed"), Forecast: &report.Forecast{Certainty: report.Exact}}
 	run := planRun(app, cleanUnit("network"), site)
 	run.Result = report.RunFailed
 	run.Problems = []report.Problem{
@@ -127,8 +128,8 @@ func manyUnits(n int) report.Run {
 		case i%3 == 0:
 			u = cleanUnit(u.Unit)
 		case i%7 == 0:
-			u.Outcome, u.State, u.Changes, u.PlanText, u.Reason = report.Waiting, report.Wait, driver.Changes{}, "", "waits on network.id (known after apply of network)"
-			u.Forecast = &report.Forecast{Certainty: report.Deferred, Awaited: []report.Awaited{{Value: "network.id", At: "/spec/terraform/variables/id", Cause: "known after apply of network"}}}
+			u.Outcome, u.State, u.Changes, u.PlanText, u.Reason = report.Waiting, report.Wait, driver.Changes{}, "", reason.Parse("waits on network.id (known after apply of network)")
+			u.Forecast = &report.Forecast{Certainty: report.Deferred, Awaited: []report.Awaited{{Value: "network.id", At: "/spec/terraform/variables/id", Cause: reason.Parse("known after apply of network")}}}
 		}
 		run.Units = append(run.Units, u)
 	}
@@ -153,15 +154,15 @@ func largePlan() report.UnitResult {
 
 // hostilePlan has foreign text wherever a page shows some.
 func hostilePlan() report.Run {
-	forecast := &report.Forecast{Certainty: report.WithFallbacks, Diff: hostile, Awaited: []report.Awaited{{Value: hostile, At: hostile, Cause: hostile}}, Fallbacks: []report.Fallback{{At: hostile, Reference: hostile}}}
+	forecast := &report.Forecast{Certainty: report.WithFallbacks, Diff: hostile, Awaited: []report.Awaited{{Value: hostile, At: hostile, Cause: reason.Parse(hostile)}}, Fallbacks: []report.Fallback{{At: hostile, Reference: hostile}}}
 	app := plannedUnit("app", driver.Changes{Destroy: 1, Resources: []driver.ResourceChange{{Address: hostile, Action: "destroy"}}}, hostile)
-	app.Reason = hostile
+	app.Reason = reason.Parse(hostile)
 	named := plannedUnit(hostile, driver.Changes{Update: 1}, hostile)
 	named.Forecast = forecast
 	run := planRun(
 		app, named,
 		report.UnitResult{Unit: "bad", Outcome: report.Failed, Err: hostile, Forecast: &report.Forecast{Certainty: report.Exact, Diff: hostile}},
-		report.UnitResult{Unit: "late", Outcome: report.Waiting, Reason: hostile, Forecast: &report.Forecast{Certainty: report.Deferred, Awaited: forecast.Awaited}},
+		report.UnitResult{Unit: "late", Outcome: report.Waiting, Reason: reason.Parse(hostile), Forecast: &report.Forecast{Certainty: report.Deferred, Awaited: forecast.Awaited}},
 		cleanUnit("x"+hostile),
 	)
 	run.Environment, run.DesiredRef, run.ObservedRef, run.ObservedRevision = "dev"+hostile, hostile, hostile, hostile
@@ -173,8 +174,8 @@ func hostileConverge() report.Run {
 	return report.Run{
 		Operation: "converge", Environment: "dev" + hostile, Result: report.RunFailed, DesiredRef: hostile, DesiredRevision: hostile, ObservedRef: hostile, ObservedRevision: reporttest.RevC,
 		Units: []report.UnitResult{
-			{Unit: "app" + hostile, Outcome: report.Failed, Action: report.Apply, Reason: hostile, Err: hostile, Receipt: hostile, ReceiptRevision: hostile},
-			{Unit: "late", Outcome: report.Waiting, Reason: hostile},
+			{Unit: "app" + hostile, Outcome: report.Failed, Action: report.Apply, Reason: reason.Parse(hostile), Err: hostile, Receipt: hostile, ReceiptRevision: hostile},
+			{Unit: "late", Outcome: report.Waiting, Reason: reason.Parse(hostile)},
 			{Unit: "site", Outcome: report.Drifted, Action: report.Verify, Changes: driver.Changes{Update: 1}, PlanText: hostile},
 		},
 		Problems: []report.Problem{{Severity: report.Error, Message: hostile}},
@@ -187,8 +188,8 @@ func mixedRun() report.Run {
 	run.Result, run.Problems = report.RunWaiting, nil
 	run.Units = []report.UnitResult{
 		{Unit: "dns", Kind: "Terraform", Outcome: report.Unchanged, State: report.Clean},
-		{Unit: "mail", Kind: "Terraform", Outcome: report.Waiting, State: report.Ready, Stuck: true, Reason: "leased by a run that is over"},
-		{Unit: "mx", Kind: "Terraform", Outcome: report.Unchanged, State: report.Clean, Restamped: true, Reason: "same values as before; its result stands"},
+		{Unit: "mail", Kind: "Terraform", Outcome: report.Waiting, State: report.Ready, Stuck: true, Reason: reason.Parse("leased by a run that is over")},
+		{Unit: "mx", Kind: "Terraform", Outcome: report.Unchanged, State: report.Clean, Restamped: true, Reason: reason.Parse("same values as before; its result stands")},
 		{Unit: "net", Kind: "Terraform", Outcome: report.Applied, State: report.Clean, Action: report.Apply, Duration: 3400 * time.Millisecond, Tool: "terraform 1.11.4",
 			PlanText: "Terraform will perform the following actions:\n\n  + resource \"terraform_data\" \"a\" {}\n", Receipt: "units/net.yaml", ReceiptRevision: reporttest.RevC,
 			Changes: driver.Changes{Create: 1, Outputs: 2, OutputNames: []string{"id", "url"}, Resources: []driver.ResourceChange{{Address: "terraform_data.a", Action: "create"}}}},

@@ -60,9 +60,9 @@ func proposedChanges(units []report.ProposedUnit) (rows, diffs section) {
 		if byLevel {
 			level = fmt.Sprintf("| %d ", u.Level)
 		}
-		reason, _, _ := strings.Cut(u.Reason, " (/spec") // the pointer would make the table too wide
+		why := u.Reason.FirstWait().String()
 		rows.parts = append(rows.parts, part{level + fmt.Sprintf("| %s | %s | %s |\n", inline(u.Unit), inline(string(u.Change)),
-			inline(shorten(reason, 300))), rankAttention})
+			inline(shorten(why, 300))), rankAttention})
 		if u.Diff != "" {
 			summary := html.EscapeString(sanitize.Line(u.Unit))
 			diffs.parts = append(diffs.parts, part{folded(summary, fenced(shorten(u.Diff, 16_000), "diff")), rankPlan})

@@ -8,6 +8,7 @@ import (
 	"github.com/google/go-cmp/cmp"
 
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/report/reporttest"
 )
 
@@ -17,8 +18,8 @@ func TestProposalBody(t *testing.T) {
 		Lead:  "This promotes dev to staging.",
 		Facts: []report.Fact{{Name: "Source desired revision", Value: reporttest.RevA}},
 		Units: []report.ProposedUnit{
-			{Unit: "app", Change: "changed", Reason: "unit specification changed", Diff: "--- units/app.yaml\n+++ units/app.yaml\n@@ -1 +1 @@\n-a\n+b\n"},
-			{Unit: "web", Change: "waits", Reason: "receipt does not exist: app"},
+			{Unit: "app", Change: "changed", Reason: reason.Parse("unit specification changed"), Diff: "--- units/app.yaml\n+++ units/app.yaml\n@@ -1 +1 @@\n-a\n+b\n"},
+			{Unit: "web", Change: "waits", Reason: reason.Parse("receipt does not exist: app")},
 		},
 		Next: "Converge staging after the merge.",
 	})
@@ -38,7 +39,7 @@ func TestProposalBodyFitsAndIsInert(t *testing.T) {
 	t.Parallel()
 	p := report.Proposal{Lead: "@team <script>alert(1)</script> [x](y)", Facts: []report.Fact{{Name: "Reason", Value: "`; drop `"}}, Next: "Converge after the merge."}
 	for i := range 400 {
-		p.Units = append(p.Units, report.ProposedUnit{Unit: fmt.Sprintf("unit-%d", i), Change: "changed", Reason: "a | b\n| c", Diff: strings.Repeat("+ line ``` </details>\n", 100)})
+		p.Units = append(p.Units, report.ProposedUnit{Unit: fmt.Sprintf("unit-%d", i), Change: "changed", Reason: reason.Parse("a | b\n| c"), Diff: strings.Repeat("+ line ``` </details>\n", 100)})
 	}
 	got := ProposalBody(p)
 	if len(got) > proposalLimit {

@@ -5,13 +5,14 @@ import (
 	"testing"
 
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 )
 
 func TestNextStageFitsAndKeepsTeardowns(t *testing.T) {
 	t.Parallel()
 	commit, run := strings.Repeat("a", 40), report.Run{Environment: "prod"}
 	for range 2000 {
-		run.Units = append(run.Units, report.UnitResult{Unit: "app", Outcome: report.Planned, Reason: "a | @team"})
+		run.Units = append(run.Units, report.UnitResult{Unit: "app", Outcome: report.Planned, Reason: reason.Parse("a | @team")})
 	}
 	run.Units = append(run.Units, report.UnitResult{Unit: "idle", Outcome: report.Unchanged},
 		report.UnitResult{Unit: "db", Outcome: report.Planned, Forecast: &report.Forecast{Teardown: true}})

@@ -12,6 +12,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/export"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/report/reporttest"
 )
 
@@ -40,7 +41,7 @@ func TestSummarySaysWhatItLeavesOut(t *testing.T) {
 	t.Parallel()
 	run := report.Run{Operation: "converge", Environment: "dev"}
 	for i := range 100 {
-		run.Units = append(run.Units, report.UnitResult{Unit: fmt.Sprintf("a%d", i), Outcome: report.Waiting, Reason: "r"})
+		run.Units = append(run.Units, report.UnitResult{Unit: fmt.Sprintf("a%d", i), Outcome: report.Waiting, Reason: reason.Parse("r")})
 	}
 	run.Units = append(run.Units, report.UnitResult{Unit: "gone", Outcome: report.Destroyed, Action: report.Destroy},
 		report.UnitResult{Unit: "z", Outcome: report.Failed, Err: "cause\n" + strings.Repeat("x", 5000)})
@@ -73,7 +74,7 @@ func TestSummaryKeepsToItsLimit(t *testing.T) {
 		for i := range random.IntN(300) {
 			outcome := outcomes[random.IntN(len(outcomes))]
 			run.Units = append(run.Units, report.UnitResult{
-				Unit: fmt.Sprintf("unit-%03d", i), Outcome: outcome, Action: report.Apply, Reason: text(300), Err: text(2_000), PlanText: text(2_000),
+				Unit: fmt.Sprintf("unit-%03d", i), Outcome: outcome, Action: report.Apply, Reason: reason.Parse(text(300)), Err: text(2_000), PlanText: text(2_000),
 				Receipt: "units/u/receipt.yaml", ReceiptRevision: reporttest.RevA,
 			})
 			run.Problems = append(run.Problems, report.Problem{Severity: report.Error, Message: text(200)})

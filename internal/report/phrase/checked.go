@@ -2,9 +2,9 @@ package phrase
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 )
 
 // A CheckedDeployment is a deployment and the drift check that followed it. Each Unit is in only one of the two runs.
@@ -31,7 +31,7 @@ func NewCheckedDeployment(deployment, check report.Run, repair bool) CheckedDepl
 			continue
 		}
 		if group == Applied || group == Recreated {
-			u.Reason = strings.TrimSuffix("it was applied before this check; "+u.Reason, "; ")
+			u.Reason = reason.AppliedBeforeCheck.List().And(u.Reason)
 		}
 		checked[u.Unit] = true
 		findings = append(findings, u)

@@ -232,7 +232,7 @@ func (s Style) planHeadline(run report.Run) Headline {
 	if run.Stopped {
 		title += ", which is on hold"
 	}
-	h := Headline{Changes, detailed(title, withRemoved(cmp.Or(slices.Concat(work, losses).String(), "no changes"), own))}
+	h := Headline{Changes, detailed(title, plannedChangesOf(own))}
 	switch {
 	case hasFailed(run):
 		h = Headline{Failed, s.failure("Plan for "+s.name(run.Environment), run)}
@@ -246,8 +246,26 @@ func (s Style) planHeadline(run report.Run) Headline {
 	case len(work) == 0:
 		h.Mark = Settled
 	}
-	h.Text += later("already pending", Pending(run)) + later("on hold", run.AfterLift) + later("next promotion", run.NextPromotion)
+	h.Text += laterChanges(run)
 	return h
+}
+
+// PlanOutcome returns the headline of a plan for a place whose title names the plan. It repeats that title only to qualify it.
+func (s Style) PlanOutcome(run report.Run) string {
+	if run.Stopped || hasFailed(run) {
+		return s.planHeadline(run).Text
+	}
+	return plannedChangesOf(report.OwnChanges(run).Units) + laterChanges(run)
+}
+
+// plannedChangesOf counts the work and the losses of planned Units.
+func plannedChangesOf(units []report.UnitResult) string {
+	return withRemoved(cmp.Or(slices.Concat(plannedWork(units), plannedLosses(units)).String(), "no changes"), units)
+}
+
+// laterChanges summarizes all changes of a plan that the merge does not cause.
+func laterChanges(run report.Run) string {
+	return later("already pending", Pending(run)) + later("on hold", run.AfterLift) + later("next promotion", run.NextPromotion)
 }
 
 // Pending returns the work that a plan found on the base of its pull request. It leaves out the Units that only await a deletion.

@@ -5,6 +5,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 )
 
 func planned(c driver.Changes, certainty report.Certainty) report.UnitResult {
@@ -117,14 +118,14 @@ func TestLosses(t *testing.T) {
 func TestBecause(t *testing.T) {
 	t.Parallel()
 	quoted := Style{Text: Plain().Text, Code: func(s string) string { return "<" + s + ">" }}
-	awaits := func(reason, cause string) report.UnitResult {
-		return report.UnitResult{Reason: reason, Forecast: &report.Forecast{Awaited: []report.Awaited{{Value: "db.host", Cause: cause}, {Value: "db.host", Cause: cause}}}}
+	awaits := func(text, cause string) report.UnitResult {
+		return report.UnitResult{Reason: reason.Parse(text), Forecast: &report.Forecast{Awaited: []report.Awaited{{Value: "db.host", Cause: reason.Parse(cause)}, {Value: "db.host", Cause: reason.Parse(cause)}}}}
 	}
 	failed := func(err string) report.UnitResult { return report.UnitResult{Outcome: report.Failed, Err: err} }
 	for want, u := range map[string]report.UnitResult{
-		"<size>, <app/main.tf> changed; new results from db": {Reason: "size, app/main.tf changed; upstream observations changed: db"},
-		"it is new":    {Reason: "new Unit; documents only, no driver was asked"},
-		"waits for db": {Reason: "receipt is stale: db (/spec/inputs/a, fromReceipt db /outputs/a) at a.yaml:3"},
+		"<size>, <app/main.tf> changed; new results from db": {Reason: reason.Parse("size, app/main.tf changed; upstream observations changed: db")},
+		"it is new":    {Reason: reason.Parse("new Unit; documents only, no driver was asked")},
+		"waits for db": {Reason: reason.Parse("receipt is stale: db (/spec/inputs/a, fromReceipt db /outputs/a) at a.yaml:3")},
 		"<size> changed; it reads <db.host>, which is known after apply": awaits("size changed; planned with last values: db.host (known after apply of db)", "known after apply of db"),
 		"it reads <db.host> (the plan of db failed)":                     awaits("waits on db.host (the plan of db failed)", "the plan of db failed"),
 		"the plan uses the <dryFallback> of <inputs.a/b>":                {Forecast: &report.Forecast{Fallbacks: []report.Fallback{{At: "/spec/inputs/a~1b"}}}},

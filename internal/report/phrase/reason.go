@@ -8,6 +8,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/lazyregexp"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 )
 
 // longestReason limits the characters of one clause of a reason, and mostClauses their number.
@@ -28,55 +29,36 @@ func (s Style) Because(u report.UnitResult) string {
 		return "its document was removed"
 	}
 	var parts []string
-	for clause := range strings.SplitSeq(report.PlainReason(oneLine(cmp.Or(u.Reason, errorLine(u.Err))), nil), "; ") {
-		if !isRestated(clause, u) && len(parts) < mostClauses {
-			parts = append(parts, s.clause(clause))
-		}
+	for _, clause := range u.Reason.Or(reason.Text(errorLine(u.Err))).OnPage() {
+		parts = append(parts, s.clauses(clause)...)
 	}
+	parts = parts[:min(len(parts), mostClauses)]
 	if u.Forecast != nil {
 		parts = append(parts, s.awaited(u.Forecast.Awaited), s.fallbacks(u.Forecast.Fallbacks))
 	}
 	return strings.Join(slices.DeleteFunc(parts, func(part string) bool { return part == "" }), "; ")
 }
 
-// isRestated reports whether a clause of the engine's reason only repeats the Unit's effect or its awaited values.
-func isRestated(clause string, u report.UnitResult) bool {
-	prefixes := []string{"documents only", "live infrastructure differs", "run converge first"}
-	if u.Forecast != nil && len(u.Forecast.Awaited) > 0 {
-		prefixes = append(prefixes, "waits on ", "planned with ", "with last values", "with unknown values")
+// clauses escapes and clips the words of one reason.
+func (s Style) clauses(c reason.Clause) (parts []string) {
+	if edited := c.EditedNames(); edited != nil {
+		for _, name := range edited {
+			parts = append(parts, s.name(name))
+		}
+		return []string{wording.List(parts) + c.Unlisted() + " changed"}
 	}
-	return clause == "deleted" || slices.ContainsFunc(prefixes, func(prefix string) bool { return strings.HasPrefix(clause, prefix) })
+	for text := range strings.SplitSeq(oneLine(c.Text), reason.Separator) {
+		parts = append(parts, s.Text(clip(Fields(text), longestReason)))
+	}
+	return parts
 }
 
-// plainWords replaces the terms of the engine that report.PlainReason leaves for the terminal.
-var plainWords = strings.NewReplacer(
-	"new Unit", "it is new",
-	"source inputs changed", "its files changed",
-	"desired unit content changed", "its settings changed",
-	"its new desired state", "its change",
-	"its desired document would be changed: ", "",
-	"its desired document was not run yet", "it is not deployed yet",
-	"desired document", "document",
-	"repairing drift", "it differed from Git",
-	"it cannot be planned with last values", "it cannot be planned with the current values",
-	"not verified, since ", "",
-	"not verified: ", "",
-)
-
-// editedNames matches a clause that lists edited fields and files.
-var editedNames = lazyregexp.New(`^([^\s,]+(?:, [^\s,]+)*)((?: and \d+ more)? changed)$`)
-
-func (s Style) clause(text string) string {
-	text = clip(Fields(plainWords.Replace(text)), longestReason)
-	match := editedNames.FindStringSubmatch(text)
-	if match == nil {
-		return s.Text(text)
+// Waiting completes a sentence whose subject is a Unit that waits.
+func (s Style) Waiting(u report.UnitResult) string {
+	if shown := u.Reason.OnPage(); len(shown) > 0 && shown[0].WaitsForProducer() {
+		return s.Because(u)
 	}
-	var names []string
-	for name := range strings.SplitSeq(match[1], ", ") {
-		names = append(names, s.name(name))
-	}
-	return wording.List(names) + match[2]
+	return "waits: " + s.Because(u)
 }
 
 // namedValues limits the values that a reason names.
@@ -89,7 +71,7 @@ func (s Style) awaited(values []report.Awaited) string {
 		if !slices.Contains(names, a.Value) {
 			names = append(names, a.Value)
 		}
-		if cause := report.PlainReason(a.Cause, nil); !strings.HasPrefix(cause, "known after apply") && !slices.Contains(causes, cause) {
+		if cause := a.Cause.Plain(nil); !a.Cause.Has(reason.KnownAfterApply) && !slices.Contains(causes, cause) {
 			causes = append(causes, cause)
 		}
 	}
@@ -139,7 +121,7 @@ var exitStatus = lazyregexp.New(`exit status \d+:?$`)
 // failureMessage returns the cause of a failure in one line. If that line ends with an exit status, the status is replaced
 // by the last line that the command printed, or by the whole output of a plan check.
 func failureMessage(u report.UnitResult) string {
-	line := strings.TrimPrefix(errorLine(cmp.Or(u.Err, u.Reason)), "blocked: ")
+	line := strings.TrimPrefix(errorLine(u.Failure()), "blocked: ")
 	_, output, _ := strings.Cut(strings.TrimSpace(u.Err), "\n")
 	message := output[strings.LastIndexByte(output, '\n')+1:]
 	if u.Blocked { // checks print their findings first, and totals last

@@ -7,6 +7,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 )
 
 // Commit IDs of the sample runs.
@@ -25,9 +26,9 @@ func ConvergeRun() report.Run {
 		SourceRevision: RevA,
 		DriversRan:     []string{"net", "db", "old"},
 		Units: []report.UnitResult{
-			{Unit: "app", Kind: "Terraform", Outcome: report.Waiting, State: report.Wait, Reason: "receipt does not exist: db", Position: report.Position{File: "deploy/dev/units/app.yaml", Line: 7, Column: 5, Pointer: "/spec/variables/db"}, Producers: []string{"db"}},
-			{Unit: "db", Kind: "Terraform", Outcome: report.Failed, State: report.Ready, Action: report.Apply, Duration: 12 * time.Second, Reason: "terraform apply failed", Err: "Error: no such zone\n```\n# injected", Position: report.Position{File: "deploy/dev/units/db.yaml", Line: 1, Column: 1}},
-			{Unit: "dns", Kind: "Terraform", Outcome: report.Unchanged, State: report.Clean, Reason: "observation matches"},
+			{Unit: "app", Kind: "Terraform", Outcome: report.Waiting, State: report.Wait, Reason: reason.Parse("receipt does not exist: db"), Position: report.Position{File: "deploy/dev/units/app.yaml", Line: 7, Column: 5, Pointer: "/spec/variables/db"}, Producers: []string{"db"}},
+			{Unit: "db", Kind: "Terraform", Outcome: report.Failed, State: report.Ready, Action: report.Apply, Duration: 12 * time.Second, Reason: reason.Parse("terraform apply failed"), Err: "Error: no such zone\n```\n# injected", Position: report.Position{File: "deploy/dev/units/db.yaml", Line: 1, Column: 1}},
+			{Unit: "dns", Kind: "Terraform", Outcome: report.Unchanged, State: report.Clean, Reason: reason.Parse("observation matches")},
 			{Unit: "net", Kind: "Terraform", Outcome: report.Applied, State: report.Clean, Action: report.Apply, Duration: 3400 * time.Millisecond, Changes: driver.Changes{Create: 2, Resources: []driver.ResourceChange{{Address: "terraform_data.a", Action: "create"}, {Address: "terraform_data.b", Action: "create"}}}, Receipt: "units/net/receipt.yaml", ReceiptRevision: RevC},
 			{Unit: "old", Kind: "Terraform", Outcome: report.Destroyed, Action: report.Destroy, Duration: 65 * time.Second, Changes: driver.Changes{Destroy: 3}},
 		},

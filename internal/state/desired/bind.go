@@ -9,6 +9,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/project/stack"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
@@ -252,7 +253,7 @@ func (b *binder) avoidDeadlock(s *projectedStack, unit, waitingUnit string, prev
 // omit removes a Unit whose dependency has no document yet.
 func (b *binder) omit(name, waitsFor string) {
 	o := b.replace(name, Omitted)
-	o.Reason = cmp.Or(o.Reason, "depends on Units that do not exist yet: "+waitsFor+" waits")
+	o.Reason = cmp.Or(o.Reason, reason.MissingDependency.About(waitsFor).String())
 }
 
 // retain keeps a Unit's current files.

@@ -5,6 +5,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/project/stack"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 )
 
 // When a Unit joins a Stack, an existing Unit often starts to depend on it. The existing Unit then keeps its document and its
@@ -50,7 +51,7 @@ func (b *binder) awaitNewDependencies(s *projectedStack, u stack.Unit, previous 
 		}
 		b.retain(prefix + u.Name)
 		o := b.units[prefix+u.Name]
-		o.block = "depends on Units that do not exist yet: " + prefix + name + " waits"
+		o.block = reason.MissingDependency.About(prefix + name).String()
 		o.Reason = o.block
 		return
 	}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/project/source"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 )
 
 const templateRevision = "0123456789abcdef0123456789abcdef01234567"
@@ -89,7 +90,7 @@ func TestOwnedUnitsMoveWithTheirTemplate(t *testing.T) {
 		t.Errorf("the template moves: changed Units (-want +got):\n%s", diff)
 	}
 	d, _ := c.Decision("shop/api")
-	if diff := cmp.Diff([]string{"source revision refreshed", "desired unit content changed"}[:len(d.Causes)], d.Causes.Texts()); diff != "" || len(d.Causes) == 0 {
+	if diff := cmp.Diff(Causes{{Kind: reason.RevisionRefreshed}, {Kind: reason.ContentChanged}}[:len(d.Causes)], d.Causes); diff != "" || len(d.Causes) == 0 {
 		t.Errorf("causes (-want +got):\n%s", diff)
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 	"github.com/gitopsctr/gitopsctr/internal/state/references"
 )
@@ -25,7 +26,7 @@ func Proposed(current, next *observed.State, causes func(now, next *resource.Uni
 				u := next.Unit(name)
 				d.Causes = causes(now.Unit, u.Unit, references.Read(next.Desired.Tree, name, u.Spec))
 			} else {
-				d.Causes.Add("new Unit")
+				d.Causes.Add(reason.NewUnit.List())
 			}
 		}
 		c.Decisions = append(c.Decisions, d)

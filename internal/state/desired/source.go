@@ -10,6 +10,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/parallel"
 	"github.com/gitopsctr/gitopsctr/internal/project/source"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
@@ -58,14 +59,14 @@ func (s *Source) pin(ctx context.Context, in *unitInput, current *observed.Unit,
 	}
 	prior := current.Source()
 	if prior.InputHash != hash {
-		in.causes = append(in.causes, InputsChanged())
+		in.causes.Add(reason.FilesChanged.List())
 		return nil
 	}
 	switch pinned := authored.Revision != ""; {
 	case prior.Revision == revision:
 		return nil
 	case pinned && in.doc.Pinning == MoveAlways:
-		in.causes.Add("source revision refreshed")
+		in.causes.Add(reason.RevisionRefreshed.List())
 		return nil
 	case pinned && in.doc.Pinning == MoveIfRehashed:
 		in.source.Revision = prior.Revision
@@ -80,7 +81,7 @@ func (s *Source) pin(ctx context.Context, in *unitInput, current *observed.Unit,
 	}
 	// The Project's policy for lost revisions does not cover a commit that a Stack or a promotion chose.
 	in.revisionLost = in.doc.SourceRevision() == ""
-	in.causes.Add("source revision refreshed")
+	in.causes.Add(reason.RevisionRefreshed.List())
 	return nil
 }
 
@@ -99,7 +100,7 @@ func (s *Source) keepRevision(ctx context.Context, in *unitInput, revision strin
 		return nil
 	}
 	for _, part := range changed {
-		in.causes = append(in.causes, ExternalInputChanged(part))
+		in.causes.Add(reason.ExternalInputChanged.With(part))
 	}
 	return nil
 }

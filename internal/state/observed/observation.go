@@ -72,7 +72,7 @@ func (v *Scan) UnitState(name string) (UnitState, error) {
 		return UnitState{Observation: observation}, err
 	}
 	if status.Condition == Invalid {
-		return UnitState{observation, status}, errors.New(status.Reason)
+		return UnitState{observation, status}, errors.New(status.Reason.String())
 	}
 	if status.Condition == Materialized {
 		observation = NotApplicable
@@ -90,7 +90,7 @@ func (v *Scan) Conditions() (map[Condition]int, error) {
 			return nil, err
 		}
 		if status.Condition == Invalid {
-			return nil, errors.New(status.Reason)
+			return nil, errors.New(status.Reason.String())
 		}
 		counts[status.Condition]++
 		local[v.units[name].Metadata.Name] = v.units[name].Path

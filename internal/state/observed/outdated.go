@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 )
 
 // Outdated holds the inputs that differ from their producers' current values, by consumer. Package freshness computes it.
@@ -57,11 +58,11 @@ var outdatedRules = []struct {
 	remedies []Remedy
 	from     []Condition
 	to       Condition
-	advice   string
+	advice   reason.List
 }{
-	{[]Remedy{ResolveAgain, AwaitProducer}, []Condition{Clean, Materialized, Ready}, Wait, ""},
-	{[]Remedy{ApplyDocuments}, []Condition{Clean, Materialized}, Wait, "; run converge with the default documents, or promote again"},
-	{[]Remedy{Rerun}, []Condition{Clean}, Ready, ""},
+	{[]Remedy{ResolveAgain, AwaitProducer}, []Condition{Clean, Materialized, Ready}, Wait, nil},
+	{[]Remedy{ApplyDocuments}, []Condition{Clean, Materialized}, Wait, reason.NeedsDocuments.List()},
+	{[]Remedy{Rerun}, []Condition{Clean}, Ready, nil},
 }
 
 // withOutdated returns a status as the first matching rule changes it for the Unit's outdated inputs.
@@ -73,7 +74,7 @@ func withOutdated(s *State, status Status) Status {
 		}
 		if len(changes) > 0 && slices.Contains(rule.from, status.Condition) {
 			return Status{Unit: status.Unit, Condition: rule.to, Outdated: true,
-				Reason: "its inputs are outdated: " + strings.Join(changes, "; ") + rule.advice}
+				Reason: reason.OutdatedInputs.With(strings.Join(changes, reason.Separator)).And(rule.advice)}
 		}
 	}
 	return status

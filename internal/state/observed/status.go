@@ -2,10 +2,10 @@ package observed
 
 import (
 	"errors"
-	"fmt"
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 )
 
 // A Condition is a Unit's reconciliation state (docs/spec/reconcile.md, section 2.1).
@@ -21,27 +21,11 @@ const (
 	Invalid Condition = "INVALID"
 )
 
-// The reasons for Units without a desired document.
-const (
-	reasonNotApplied = "not applied to this environment yet"
-	reasonOpaque     = "its desired document could not be read"
-)
-
-// These reasons are part of the output format (docs/spec/inspection.md, section 4.3).
-const (
-	reasonNotMaterialized = "desired inputs are not materialized"
-	reasonExternal        = "desired payload is published for external delivery"
-	reasonNoReceipt       = "no observation receipt"
-	reasonCurrent         = "observation matches desired state"
-	reasonChanged         = "desired inputs changed since its last receipt"
-	reasonAttempted       = "a run since its last receipt has not succeeded"
-)
-
 // A Status is a Unit's condition and the reason for it.
 type Status struct {
 	Unit      string
 	Condition Condition
-	Reason    string
+	Reason    reason.List
 	// Outdated reports that the condition is due to an outdated input.
 	Outdated bool
 }
@@ -69,30 +53,29 @@ func (s *State) Status(name string) (Status, error) {
 
 // classify computes a Unit's status from its own document and evidence, without regard to outdated inputs.
 func (s *State) classify(name string) (Status, error) {
-	status := func(c Condition, reason string) (Status, error) {
-		return Status{Unit: name, Condition: c, Reason: reason}, nil
+	status := func(c Condition, why reason.List) (Status, error) {
+		return Status{Unit: name, Condition: c, Reason: why}, nil
 	}
 	u := s.units[name]
 	if u != nil && u.Metadata.Deletion != nil {
-		return status(Wait, fmt.Sprintf("deletion pending finalization (UID %s, generation %d)", u.Metadata.UID,
-			u.Metadata.Deletion.Generation))
+		return status(Wait, DeletionPending(u.Metadata))
 	}
-	if reason, blocked := s.Blocks[name]; blocked {
-		return status(Wait, reason)
+	if stored, blocked := s.Blocks[name]; blocked {
+		return status(Wait, reason.Parse(stored))
 	}
 	switch {
 	case u == nil && s.OpaqueRoot(name):
-		return status(Wait, reasonOpaque)
+		return status(Wait, reason.UnreadableDocument.List())
 	case u == nil:
-		return status(Wait, reasonNotApplied)
+		return status(Wait, reason.NotApplied.List())
 	case u.HasReferences():
-		return status(Wait, reasonNotMaterialized)
+		return status(Wait, reason.NotMaterialized.List())
 	}
 	if err := s.Desired.CheckPayload(u); err != nil {
 		return Status{}, err
 	}
 	if kind, _ := resource.UnitKindOf(u.Kind); !kind.Reconciles(u.Spec) {
-		return status(Materialized, reasonExternal)
+		return status(Materialized, reason.DeliveredExternally.List())
 	}
 	receipt, err := s.Receipt(name)
 	if err != nil {
@@ -100,25 +83,30 @@ func (s *State) classify(name string) (Status, error) {
 	}
 	switch {
 	case receipt == nil:
-		return status(Ready, reasonNoReceipt)
+		return status(Ready, reason.NeverDeployed.List())
 	case receipt.UnitBlob == u.Blob:
 		var tampered artifactMismatch
 		if err := ArtifactsOf(s).Check(u, receipt); errors.As(err, &tampered) {
-			return status(Invalid, err.Error())
+			return status(Invalid, reason.Text(err.Error()))
 		} else if err != nil {
 			return Status{}, err
 		}
 		if attempt, err := s.Attempt(name); err != nil {
 			return Status{}, err
 		} else if attempt.Invalidates() {
-			return status(Ready, reasonAttempted)
+			return status(Ready, reason.UnsuccessfulRun.List())
 		}
 		if deferred := receipt.Deployment.Deferred; deferred != "" {
-			return status(Ready, deferred)
+			return status(Ready, reason.Text(deferred))
 		}
-		return status(Clean, reasonCurrent)
+		return status(Clean, reason.Current.List())
 	}
-	return status(Ready, reasonChanged)
+	return status(Ready, reason.ChangedSinceDeployment.List())
+}
+
+// DeletionPending returns the reason of a Unit that is marked for deletion.
+func DeletionPending(m resource.Metadata) reason.List {
+	return reason.List{{Kind: reason.DeletionPending, UID: m.UID, Generation: m.Deletion.Generation}}
 }
 
 // Statuses classifies the named Units, the opaque cleanup roots and the marked Units, each once.

@@ -21,6 +21,8 @@ type Obstacle struct {
 	Cause Cause
 	// Reason completes the sentence "SERVICE is left out: ". Remedy is the command that removes the cause, or "".
 	Reason, Remedy string
+	// Brief, if set, replaces Reason in the brief output of a terminal.
+	Brief string
 	// Separation says how to release the Units that only share a producer with the cause, or is "".
 	Separation string
 }

@@ -5,15 +5,14 @@
 package teardown
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
-	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
@@ -77,12 +76,11 @@ func Edges(state *observed.State) (map[string][]string, error) {
 }
 
 // Pending returns the status reason of a Unit that is marked for deletion, with the dependents that block its teardown.
-func Pending(m resource.Metadata, blockers []string) string {
-	reason := fmt.Sprintf("deletion pending finalization (UID %s, generation %d)", m.UID, m.Deletion.Generation)
-	if len(blockers) > 0 {
-		reason += "; still needed by " + wording.List(blockers) + ": delete that first, or remove its reference"
+func Pending(m resource.Metadata, blockers []string) reason.List {
+	if len(blockers) == 0 {
+		return observed.DeletionPending(m)
 	}
-	return reason
+	return observed.DeletionPending(m).And(reason.StillNeeded.Naming(blockers...))
 }
 
 // Evidence returns the teardown evidence of the Unit's current deletion. An unreadable or misnamed file in its directory is an error,

@@ -9,6 +9,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
@@ -98,7 +99,7 @@ func (j *Journal) endAttempt(current *gitstate.Snapshot, receipt *resource.Recei
 	case moved && !j.begun: // this task changed nothing, but the newer document may have been deployed since
 		return nil, j.superseded()
 	case !j.begun && j.overtaken(current, attempt, receipt):
-		return nil, &StoppedError{reason: "another run changed it after its driver had found nothing to do; run converge again"}
+		return nil, &StoppedError{reason: reason.ChangedElsewhere.List()}
 	case attempt == nil && j.begun && !hasCurrentReceipt:
 		return nil, ErrOverlapped // another run removed our record
 	case attempt == nil:
@@ -134,7 +135,7 @@ func (j *Journal) checkNewest(current *gitstate.Snapshot, receipt *resource.Rece
 	case j.begun:
 		return ErrOverlapped
 	}
-	return &StoppedError{reason: DeployedElsewhere, deployed: true}
+	return &StoppedError{reason: reason.DeployedElsewhere.List(), deployed: true}
 }
 
 // followsInvalidation reports whether the task follows a run that invalidated the Unit's Receipt.

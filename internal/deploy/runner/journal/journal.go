@@ -18,6 +18,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
@@ -70,17 +71,14 @@ type Journal struct {
 	unrecordedOutputs  bool
 }
 
-// DeployedElsewhere is the reason why a Unit became clean without this run.
-const DeployedElsewhere = "another run has just deployed it"
-
 // A StoppedError stops a driver before its first change. This is not a failure, and nothing is recorded.
 type StoppedError struct {
-	reason string
+	reason reason.List
 	// deployed reports that the Unit is clean. Otherwise it waits.
 	deployed bool
 }
 
-func (e *StoppedError) Error() string { return e.reason }
+func (e *StoppedError) Error() string { return e.reason.String() }
 
 // BeginUnannounced calls BeginChange for a driver that does not call it itself. For other drivers it does nothing.
 func (j *Journal) BeginUnannounced(ctx context.Context, d driver.Driver) error {
@@ -147,14 +145,14 @@ func (j *Journal) checkStillNeeded(desired, current *gitstate.Snapshot) error {
 		return err
 	}
 	if deployed {
-		return &StoppedError{reason: DeployedElsewhere, deployed: true}
+		return &StoppedError{reason: reason.DeployedElsewhere.List(), deployed: true}
 	}
 	return nil
 }
 
 // superseded returns the StoppedError for a task whose document is no longer the desired one.
 func (j *Journal) superseded() error {
-	return &StoppedError{reason: "its desired document changed on " + j.Scope.Refs.Desired + " before its driver changed anything"}
+	return &StoppedError{reason: reason.SupersededBeforeChange.On(j.Scope.Refs.Desired)}
 }
 
 // Begun reports whether the driver was allowed to make changes.

@@ -2,7 +2,6 @@ package leases
 
 import (
 	"context"
-	"fmt"
 	"strconv"
 	"strings"
 	"sync"
@@ -12,6 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/forge"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/lease"
 )
@@ -21,50 +21,47 @@ const LookupTimeout = 10 * time.Second
 
 // Reason explains why a lease blocks its Unit, and the remedy. uid is the UID of the waiting Unit, or "". The text names the
 // recovery command only if the holder has ended, so that operators do not release an active lease.
-func (in *Inspector) Reason(ctx context.Context, s *environment.Scope, l *resource.EffectLease, uid string) string {
-	if kept := keptReason(s.Environment, l); kept != "" {
-		return kept
+func (in *Inspector) Reason(ctx context.Context, s *environment.Scope, l *resource.EffectLease, uid string) reason.List {
+	facts := Facts(s.Environment, l)
+	if run, why, kept := lease.Kept(l); kept {
+		facts.Owner = run
+		return reason.List{{Kind: reason.LeaseKept, Lease: &facts, Detail: why}}.And(reason.ConfirmRecovery.Of(facts))
 	}
-	who := "leased by " + l.Owner + in.heldSince(ctx, s, l)
-	if page := in.RunPage(l); page != "" {
-		who += " (" + page + ")"
-	}
+	facts.Age, facts.AtLeast = in.age(ctx, s, l)
+	facts.Page = in.RunPage(l)
 	known, _ := in.HolderOf(ctx, l)
-	local := lease.HolderOf(l, in.Owner)
-	switch {
+	switch local := lease.HolderOf(l, in.Owner); {
 	case uid != "" && l.UID != uid:
-		who += fmt.Sprintf(", for another Unit of this name (UID %s): another environment on the same branch %s, or an earlier Unit", l.UID, s.Leases.Ref())
+		return reason.List{{Kind: reason.LeasedForOtherUnit, Lease: &facts, UID: l.UID, Ref: s.Leases.Ref()}}.And(reason.AwaitHolder.Of(facts))
 	case local == lease.Abandoned:
-		return fmt.Sprintf("%s, a process that is gone; once all its processes have stopped: %s", who, Remedy(s.Environment, l))
+		return reason.LeasedByEndedProcess.Of(facts).And(reason.RecoverProcess.Of(facts))
 	case local == lease.Running:
-		return who + ", a process that is running on this host; wait for it to end"
+		return reason.LeasedByRunningProcess.Of(facts)
 	case known == HolderEnded:
-		return fmt.Sprintf("%s, a workflow run that has ended; once all its processes have stopped, run the workflow's operation recover, or: %s",
-			who, Remedy(s.Environment, l))
+		return reason.LeasedByEndedWorkflow.Of(facts).And(reason.RecoverWorkflow.Of(facts))
 	case known == HolderRunning:
-		return who + ", a workflow run that is under way; wait for it to end"
+		return reason.LeasedByRunningWorkflow.Of(facts)
 	}
-	return fmt.Sprintf("%s; it may still be running, so wait for it to end; if you know that it was killed, this shows how to release the Unit: "+
-		"gitopsctr status --environment %s --verbose",
-		who, s.Environment)
+	return reason.Leased.Of(facts).And(reason.AwaitHolder.Of(facts))
 }
 
-// heldSince describes the age of a lease, or returns "".
-func (in *Inspector) heldSince(ctx context.Context, s *environment.Scope, l *resource.EffectLease) string {
+// Facts returns the facts about a lease that need no query.
+func Facts(environment string, l *resource.EffectLease) reason.Lease {
+	return reason.Lease{Environment: environment, Unit: l.QualifiedName, UID: l.UID, Token: l.Token, Owner: l.Owner}
+}
+
+// age returns the age of a lease, or "" if it is unknown. atLeast reports that the lease may be older.
+func (in *Inspector) age(ctx context.Context, s *environment.Scope, l *resource.EffectLease) (age string, atLeast bool) {
 	if s.Leases == nil {
-		return ""
+		return "", false
 	}
 	ctx, cancel := context.WithTimeout(ctx, LookupTimeout)
 	defer cancel()
 	at, exact, err := s.Leases.Since(ctx, l)
-	switch age := report.Duration(in.Now().Sub(at)); {
-	case err != nil || at.IsZero():
-		return ""
-	case exact:
-		return " for " + age
-	default:
-		return " for more than " + age
+	if err != nil || at.IsZero() {
+		return "", false
 	}
+	return report.Duration(in.Now().Sub(at)), !exact
 }
 
 // RunPage returns the URL of the workflow run that holds a lease, or "".
@@ -187,32 +184,4 @@ func (in *Inspector) Replaceable(ctx context.Context, l *resource.EffectLease) b
 	}
 	_, gone := in.HolderOf(ctx, l)
 	return gone
-}
-
-// Remedy returns the commands that release the lease of a run that has ended. The first checks that itself, which only works on the
-// holder's host or with access to the forge. The second trusts the user, so its token keeps it from releasing a later lease.
-func Remedy(environment string, l *resource.EffectLease) string {
-	return fmt.Sprintf("gitopsctr recover ended-runs --environment %s --unit %s; if the lease stays: %s",
-		environment, l.QualifiedName, RecoverCommand(environment, l))
-}
-
-// RecoverCommand returns the command line that removes a lease.
-func RecoverCommand(environment string, l *resource.EffectLease) string {
-	return fmt.Sprintf("gitopsctr recover-effect-lease --environment %s --unit %s --uid %s --token %s --confirm-stopped",
-		environment, l.QualifiedName, l.UID, l.Token)
-}
-
-// keptReason explains a lease that was kept for state recovery, or returns "".
-func keptReason(environment string, l *resource.EffectLease) string {
-	run, why, kept := lease.Kept(l)
-	if !kept {
-		return ""
-	}
-	return fmt.Sprintf("needs state recovery since the run %s: %s; see that run's report for what to do with it; then: %s", run, why,
-		ConfirmCommand(environment, l.QualifiedName))
-}
-
-// ConfirmCommand returns the command that releases a Unit after state recovery.
-func ConfirmCommand(environment, unit string) string {
-	return fmt.Sprintf("gitopsctr confirm-recovery --environment %s --unit %s --confirm-dealt-with", environment, unit)
 }

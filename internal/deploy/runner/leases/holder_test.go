@@ -53,7 +53,7 @@ func TestHolderOfALease(t *testing.T) {
 			"gitopsctr confirm-recovery --environment dev --unit app --confirm-dealt-with", false, true},
 	} {
 		l := &resource.EffectLease{Name: "app", QualifiedName: "app", UID: "d1-1", Token: "lease-1", Owner: owner}
-		if diff := cmp.Diff(want.reason, in.Reason(t.Context(), s, l, "d1-1")); diff != "" {
+		if diff := cmp.Diff(want.reason, in.Reason(t.Context(), s, l, "d1-1").String()); diff != "" {
 			t.Errorf("%s (-want +got):\n%s", owner, diff)
 		}
 		if got := in.Replaceable(t.Context(), l); got != want.Replaceable {

@@ -17,6 +17,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/forge"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/lease"
 )
@@ -147,7 +148,7 @@ func (in *Inspector) ReleaseAll(ctx context.Context, s *environment.Scope, lease
 			return released, err
 		}
 		released = true
-		in.Emit(report.Notef("RELEASED", "%s: the lease that %s left behind; its effect had ended", l.QualifiedName, l.Owner))
+		in.Emit(report.Notef("RELEASED", "%s: %s", l.QualifiedName, reason.LeaseLeftBehind.Of(Facts(s.Environment, l))))
 	}
 	return released, nil
 }
@@ -211,10 +212,11 @@ func (in *Inspector) Report(ctx context.Context, view *environment.View, wanted 
 		if !wanted(l.QualifiedName) {
 			continue
 		}
-		text := in.Reason(ctx, view.Scope, l, "")
-		if command := RecoverCommand(view.Environment, l); verbose && !strings.Contains(text, command) {
-			text += "; once the run and all its processes have stopped: " + command
+		why := in.Reason(ctx, view.Scope, l, "")
+		if verbose {
+			why = why.WithRelease(Facts(view.Environment, l))
 		}
+		text := why.String()
 		if each.Ended {
 			text = fmt.Sprintf("by %s, which left it behind although its effect had ended; the next converge releases it", l.Owner)
 		}
@@ -248,7 +250,7 @@ func (in *Inspector) RequireOurs(ctx context.Context, s *environment.Scope, l *r
 // A LeasedError refuses to change the desired documents of leased Units.
 type LeasedError struct {
 	Ref     string
-	Reasons map[string]string // by Unit
+	Reasons map[string]reason.List // by Unit
 }
 
 func (e *LeasedError) Error() string {

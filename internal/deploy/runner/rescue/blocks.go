@@ -23,6 +23,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/leases"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
@@ -54,7 +55,7 @@ func (b *Blocks) Add(ctx context.Context, s *environment.Scope, l *resource.Effe
 	if left.Next != "" {
 		text += "\nStore the state: " + left.Next
 	}
-	text += "\nThen release the Unit: " + leases.ConfirmCommand(s.Environment, u.Name)
+	text += "\nThen release the Unit: " + reason.Lease{Environment: s.Environment, Unit: u.Name}.ConfirmCommand()
 	if b.Leases.RunURL != "" {
 		text += "\nThe job's disk goes away with the job: keep the file as an artifact, on GitHub with actions/upload-artifact in a step with `if: failure() || cancelled()`, see docs/guides/troubleshooting.md. It may contain secrets." +
 			"\nDownload that artifact before you re-run the workflow: a re-run makes it inaccessible."
@@ -169,17 +170,17 @@ func (b *Blocks) Share(ctx context.Context, s *environment.Scope, unit string) e
 	return nil
 }
 
-// Reason explains a Unit's local block, or returns "".
-func (b *Blocks) Reason(s *environment.Scope, unit string) (string, error) {
+// Reason explains a Unit's local block, or returns nil.
+func (b *Blocks) Reason(s *environment.Scope, unit string) (reason.List, error) {
 	block, err := b.readLocalBlock(s, unit)
 	if err != nil || block == nil {
-		return "", err
+		return nil, err
 	}
-	text := fmt.Sprintf("needs state recovery since %s, when its tool left %s", block.Since.Format(time.RFC3339), strings.Join(block.Files, ", "))
+	why := reason.List{{Kind: reason.UnsavedState, Detail: block.Since.Format(time.RFC3339), Names: block.Files}}
 	if block.Next != "" {
-		text += "; store it: " + block.Next
+		why = why.And(reason.StoreState.With(block.Next))
 	}
-	return text + "; then: " + leases.ConfirmCommand(s.Environment, unit), nil
+	return why.And(reason.ConfirmRecovery.Of(reason.Lease{Environment: s.Environment, Unit: unit})), nil
 }
 
 // Report notes which Units of the environment this machine blocks.
@@ -192,12 +193,12 @@ func (b *Blocks) Report(view *environment.View) error {
 		return nil // no Unit has been blocked on this machine
 	}
 	for _, name := range view.State.Names() {
-		reason, err := b.Reason(view.Scope, name)
+		why, err := b.Reason(view.Scope, name)
 		if err != nil {
 			return err
 		}
-		if reason != "" {
-			b.Emit(report.Notef("UNSAVED", "%s: %s", name, reason).AsWarning())
+		if why != nil {
+			b.Emit(report.Notef("UNSAVED", "%s: %s", name, why).AsWarning())
 		}
 	}
 	return nil

@@ -12,9 +12,9 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/outfile"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/leases"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
@@ -124,7 +124,7 @@ func (n effectNote) rescue(state string, now time.Time) (report.Problem, error) 
 		if err := (localBlock{n.Unit, n.Environment, n.UID, now.UTC(), []string{kept}, next}).write(n.Block); err != nil {
 			return report.Problem{}, err
 		}
-		fix += "; the Unit is blocked until then: " + leases.ConfirmCommand(n.Environment, n.Unit)
+		fix += "; the Unit is blocked until then: " + reason.Lease{Environment: n.Environment, Unit: n.Unit}.ConfirmCommand()
 	} else {
 		fix += "; do that before another run applies the Unit"
 	}

@@ -1,0 +1,170 @@
+package reason
+
+// A Kind is the type of a Reason. Its row in wordings shows which facts it has.
+type Kind int
+
+// The kinds.
+const (
+	// Opaque is text that is not ours, or that Parse does not know.
+	Opaque Kind = iota
+
+	// The status of a Unit (docs/spec/inspection.md, section 4.3).
+	NotApplied
+	UnreadableDocument
+	NotMaterialized
+	DeliveredExternally
+	NeverDeployed
+	Current
+	ChangedSinceDeployment
+	UnsuccessfulRun
+	OutdatedInputs
+	NeedsDocuments
+	NotRunSince
+	NotTested
+	InsufficientEvidence
+
+	// Changes of a document. Changes quotes all those of one Unit.
+	Changes
+	NewUnit
+	Moved
+	SpecChanged
+	FilesChanged
+	ExternalInputChanged
+	FingerprintChanged
+	RevisionRefreshed
+	DriverChanged
+	NewResults
+	NewArtifacts
+	NewPromotionInputs
+	ContentChanged
+	Edited
+	WouldBe
+	WouldBeBecause
+	WouldChange
+
+	// Other reasons to run a driver.
+	RepairsDrift
+	Resumes
+	Replaces
+	PlanRequested
+	RebuildRequested
+	ReapplyRequested
+	RewritesEvidence
+	AppliesAgain
+	AppliesPublished
+	PublishedPending
+	MayFollow
+	OutputsWillChange
+	RerunsAfter
+	Approved
+	InputsWillChange
+
+	// Waits for other Units, and for a review.
+	Unresolved
+	MissingDependency
+	ProducerFailed
+	ProducerBlocked
+	ProducerUnconfirmed
+	ProducerLeased
+	ProducerWaits
+	DependencyWaits
+	AwaitsMerge
+	NowWaits
+	Unconfirmed
+	ExceedsShownPlan
+	RunEnded
+	RunCancelled
+
+	// The work of other runs, and results that stand.
+	DeployedElsewhere
+	ChangedElsewhere
+	SupersededBeforeStart
+	SupersededBeforeChange
+	SupersededDuringRun
+	ResultStands
+	ResultWillBeCarried
+
+	// Leases and unsaved state.
+	Leased
+	LeasedForOtherUnit
+	LeasedByRunningProcess
+	LeasedByRunningWorkflow
+	LeasedByEndedProcess
+	LeasedByEndedWorkflow
+	LeaseKept
+	LeaseLeftBehind
+	LeaseReleased
+	ChangeLocked
+	DependencyLocked
+	UnsavedState
+
+	// The remedies that follow those.
+	StoreState
+	ConfirmRecovery
+	AwaitHolder
+	RecoverProcess
+	RecoverWorkflow
+	ReleaseLease
+
+	// Deletions.
+	Marked
+	IsMarked
+	MarkedAlready
+	DocumentRemoved
+	UnitDeleted
+	StackDeleted
+	ResourcesKept
+	MarkedUnneeded
+	MarkedForTeardown
+	MarkedForRecreation
+	Recreated
+	KindChanges
+	RecreatedAsKind
+	DeletionPending
+	StillNeeded
+	TeardownWaits
+	TeardownAwaits
+	TeardownFollows
+	TeardownPreview
+	RemovalPreview
+	TeardownNotPlanned
+	FallbackSource
+	NextConvergeDestroys
+	NoTeardown
+	RemovedByHand
+	TornDownAlready
+	Finalized
+	Deleted
+
+	// Plans. A Value names a value and quotes why it is unknown. A page lists those values itself.
+	Value
+	KnownAfterApply
+	KnownAfterRecreation
+	ProducerPlanFailed
+	ProducerWaitsToo
+	AwaitsValues
+	WithLastValues
+	WithUnknownValues
+	PlannedWithLastValues
+	PlannedWithUnknownValues
+	FailsWithLastValues
+	FailsWithUnknownValues
+	DocumentsOnly
+	PublishedForDelivery
+	PlanFailed
+	UnrelatedFailure
+	ChangedByNewerCommits
+
+	// Drift checks.
+	Drifted
+	OutputsOutdated
+	Unverified
+	UnverifiedExternal
+	UnverifiedSuperseded
+	UnverifiedPending
+	ConvergeFirst
+	NotSelected
+	AppliedBeforeCheck
+	RepairFailed
+	RepairDestructive
+)

@@ -1,0 +1,115 @@
+package reason
+
+import (
+	"cmp"
+	"fmt"
+	"os"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// Separator joins the reasons of a List.
+const Separator = "; "
+
+// itemSeparator joins names, and the reasons that $items stands for.
+const itemSeparator = ", "
+
+// A voice selects a column of wordings.
+type voice func(wording) string
+
+func stored(w wording) string { return w.text }
+func plain(w wording) string  { return cmp.Or(w.plain, w.text) }
+func onPage(w wording) string { return cmp.Or(w.page, w.plain, w.text) }
+
+// String returns the text that is stored, logged and printed as JSON.
+func (l List) String() string { return l.join(stored, Separator) }
+
+// Plain returns the words for a terminal, in which "receipt is stale: db" is "waits for db". stopped may be nil.
+func (l List) Plain(stopped Stopped) string {
+	var texts []string
+	for _, clause := range l.clauses(plain, stopped) {
+		texts = append(texts, clause.Text)
+	}
+	return strings.Join(texts, Separator)
+}
+
+// Quoted is Plain for a list inside another sentence, where a wait keeps its stored text.
+func (l List) Quoted() string { return l.join(plain, Separator) }
+
+// A Clause is a Reason with its words.
+type Clause struct {
+	Reason
+	Text string
+}
+
+// OnPage returns the reasons that a page shows, with their words.
+func (l List) OnPage() []Clause {
+	return slices.DeleteFunc(l.clauses(onPage, nil), func(c Clause) bool { return wordings[c.Kind].restated })
+}
+
+// clauses words a list for a reader. Several values of one producer make one wait.
+func (l List) clauses(v voice, stopped Stopped) (clauses []Clause) {
+	for _, r := range l {
+		text := r.words(v)
+		if r.Wait.needsOnlyProducer() {
+			text = r.Wait.plain(stopped)
+		}
+		repeated := r.WaitsForProducer() && slices.ContainsFunc(clauses, func(c Clause) bool { return c.Text == text })
+		if !repeated {
+			clauses = append(clauses, Clause{r, text})
+		}
+	}
+	return clauses
+}
+
+func (l List) join(v voice, separator string) string {
+	texts := make([]string, len(l))
+	for i, r := range l {
+		texts[i] = r.words(v)
+	}
+	return strings.Join(texts, separator)
+}
+
+func (r Reason) words(v voice) string {
+	return os.Expand(v(wordings[r.Kind]), func(name string) string { return r.fact(name, v) })
+}
+
+// fact returns the text of the fact that a wording names.
+func (r Reason) fact(name string, v voice) string {
+	switch name {
+	case "unit":
+		return r.Unit
+	case "names":
+		return strings.Join(r.Names, itemSeparator) + r.Unlisted()
+	case "ref":
+		return r.Ref
+	case "file":
+		return r.File
+	case "from":
+		return r.From
+	case "to":
+		return r.To
+	case "uid":
+		return r.UID
+	case "generation":
+		return strconv.FormatInt(r.Generation, 10)
+	case "detail":
+		return r.Detail
+	case "causes":
+		return r.Causes.join(v, Separator)
+	case "items":
+		return r.Causes.join(v, itemSeparator)
+	case "wait":
+		return r.Wait.String()
+	}
+	return r.Lease.fact(name)
+}
+
+// Unlisted returns the words that follow the Names for those that are only counted, or "".
+func (r Reason) Unlisted() string {
+	if r.More == 0 {
+		return ""
+	}
+	return fmt.Sprintf(" and %d more", r.More)
+}

@@ -1,0 +1,127 @@
+package reason
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/expression"
+)
+
+// A Wait has the facts of the kind Unresolved: a reference whose value is not available.
+type Wait struct {
+	Cause expression.Cause
+	// Producer and Detail are those of expression.Unavailable. Either may be "".
+	Producer, Detail string
+	// Pointer and Expression are the field and the reference in it, and File and Line its place. The desired branch does not store them.
+	Pointer, Expression string
+	File                string
+	Line                int
+	// Hint says what keeps the producer from running, or is "".
+	Hint string
+}
+
+// WaitOf returns the facts of a wait that the desired branch stores.
+func WaitOf(u *expression.Unavailable) Wait {
+	return Wait{Cause: u.Cause, Producer: u.Producer, Detail: u.Detail}
+}
+
+// List returns the reason of the wait.
+func (w Wait) List() List { return List{{Kind: Unresolved, Wait: &w}} }
+
+// An awaited is the event that ends a wait.
+type awaited int
+
+const (
+	somethingElse awaited = iota
+	receipt               // the producer runs
+	document              // the producer gets its final desired document
+	promotion
+)
+
+//exhaustive:enforce
+var awaitedFor = map[expression.Cause]awaited{
+	expression.NoReceipt:          receipt,
+	expression.StaleReceipt:       receipt,
+	expression.DependencyNotReady: document,
+	expression.NoPromotion:        promotion,
+	expression.LapsedPromotion:    promotion,
+	expression.BadArtifact:        somethingElse,
+	expression.NoImport:           somethingElse,
+	expression.NotDeployed:        somethingElse,
+	expression.OutputRolledBack:   somethingElse,
+	expression.NotPlanned:         somethingElse,
+}
+
+// awaits reports whether one of the events ends the wait, which may be nil.
+func (w *Wait) awaits(events ...awaited) bool {
+	return w != nil && slices.Contains(events, awaitedFor[w.Cause])
+}
+
+func (w *Wait) needsOnlyProducer() bool { return w.awaits(receipt, document) && w.Producer != "" }
+
+// WaitsForProducer reports whether readers are told that the Unit "waits for" another.
+func (r Reason) WaitsForProducer() bool {
+	return r.Kind == ProducerFailed || r.Kind == ProducerBlocked || r.Wait.needsOnlyProducer()
+}
+
+// WaitsForReceipt reports whether the first reason is a producer's missing or stale Receipt.
+func (l List) WaitsForReceipt() bool { return len(l) > 0 && l[0].Wait.awaits(receipt) }
+
+// WaitsForPromotion reports whether only a promotion can end the wait.
+func (r Reason) WaitsForPromotion() bool { return r.Wait.awaits(promotion) }
+
+// FirstWait ends the list with its first reference, and omits the place of that. It is for narrow tables.
+func (l List) FirstWait() List {
+	i := slices.IndexFunc(l, func(r Reason) bool { return r.Wait != nil && r.Wait.Pointer != "" })
+	if i < 0 {
+		return l
+	}
+	w := l[i].Wait
+	return l[:i].And(Wait{Cause: w.Cause, Producer: w.Producer, Detail: w.Detail}.List())
+}
+
+func (w *Wait) String() string {
+	return (&expression.Unavailable{Cause: w.Cause, Producer: w.Producer}).Error() + w.explanation()
+}
+
+// explanation returns the text that follows the producer.
+func (w *Wait) explanation() (text string) {
+	if w.Detail != "" {
+		text += " (" + w.Detail + ")"
+	}
+	if w.Pointer != "" {
+		text += " (" + w.Pointer + ", " + w.Expression + ")"
+	}
+	if w.File != "" {
+		text += fmt.Sprintf(" at %s:%d", w.File, w.Line)
+	}
+	if w.Hint != "" {
+		text += ": " + w.Hint
+	}
+	return text
+}
+
+// A Stop is the cause for which a producer will not run. It completes "waits for db, which …".
+type Stop string
+
+// The stops.
+const (
+	StopFailed     Stop = "failed"
+	StopBlocked    Stop = "is blocked"
+	StopLocked     Stop = "is locked"
+	StopUnfinished Stop = "did not finish"
+)
+
+// Stopped has the producers that will not run, by name.
+type Stopped map[string]Stop
+
+func (w *Wait) plain(stopped Stopped) string {
+	text := "waits for " + w.Producer
+	if stop := stopped[w.Producer]; stop != "" {
+		text += ", which " + string(stop)
+	}
+	if w.Detail == "" && w.Hint == "" { // the reference needs no correction, so its place does not matter
+		return text
+	}
+	return text + w.explanation()
+}
