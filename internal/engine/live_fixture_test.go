@@ -150,7 +150,7 @@ func wantRun(t *testing.T, run report.Run, result report.Result, units string) {
 	t.Helper()
 	var got []string
 	for _, u := range run.Units {
-		got = append(got, u.Unit+" "+string(u.Outcome))
+		got = append(got, u.Unit+" "+string(u.Outcome.General()))
 	}
 	if run.Result != result || strings.Join(got, ", ") != units {
 		t.Fatalf("want %s with %q, got %s with %q", result, units, run.Result, strings.Join(got, ", "))

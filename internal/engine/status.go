@@ -41,13 +41,13 @@ func (e *Engine) Status(ctx context.Context, r StatusRequest) (operation.Outcome
 	if err != nil {
 		return operation.Outcome{}, err
 	}
-	e.emit(report.RunStarted{Operation: "status", Environment: r.Environment, Unit: strings.Join(slices.Concat(r.Units, r.Stacks), ", ")})
+	e.emit(report.RunStarted{Operation: report.OpStatus, Environment: r.Environment, Unit: strings.Join(slices.Concat(r.Units, r.Stacks), ", ")})
 	if r.Strict {
 		if err := observed.CheckSchemas(view.State.Desired, view.State.Observed); err != nil {
 			return operation.Outcome{}, err
 		}
 	}
-	run := operation.NewRun("status", view)
+	run := operation.NewRun(report.OpStatus, view)
 	overridden := r.DesiredRevision != "" || r.DesiredRef != "" || r.ObservedRef != ""
 	status, err := e.Inspect.Status(ctx, view, inspect.StatusQuery{Units: r.Units, Stacks: r.Stacks, Verbose: r.Verbose, Earlier: overridden})
 	if err != nil {
@@ -62,10 +62,7 @@ func (e *Engine) Status(ctx context.Context, r StatusRequest) (operation.Outcome
 	for _, note := range status.Notes {
 		e.emit(note)
 	}
-	run.Result = report.RunClean
-	if slices.ContainsFunc(run.Units, func(u report.UnitResult) bool { return u.State == report.Wait }) {
-		run.Result = report.RunWaiting
-	}
+	run.Result = report.ResultOf(report.OpStatus, run.Units)
 	e.Inspect.ReportUnauthored(run.Units)
 	e.report.PinnedInputs(view.State, run.Units)
 	e.gate.ReportChain(ctx, view, &run)

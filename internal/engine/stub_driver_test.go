@@ -109,7 +109,7 @@ func (c chain) request(revision string) apply.Request {
 func outcomes(run report.Run) map[string]string {
 	out := map[string]string{}
 	for _, u := range run.Units {
-		out[u.Unit] = string(u.Outcome)
+		out[u.Unit] = string(u.Outcome.General())
 		if u.Forecast != nil {
 			out[u.Unit] += ", " + string(u.Forecast.Certainty)
 		}

@@ -33,7 +33,7 @@ func (e *Engine) Validate(ctx context.Context, r validation.Request) (operation.
 		r.Files[i] = e.Checkout.fromRoot(file)
 	}
 	found := e.validator().Validate(ctx, r)
-	run := report.Run{Operation: "validate", Problems: found.Problems, Result: report.RunClean}
+	run := report.Run{Operation: report.OpValidate, Problems: found.Problems, Result: report.RunClean}
 	for _, group := range report.GroupProblems(slices.Concat(found.Problems, found.Advice)) {
 		if group.First.Severity != report.Error {
 			e.emit(group.Note())

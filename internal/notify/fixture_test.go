@@ -28,7 +28,7 @@ func job(server *forgetest.Server, runID int64) notify.Notifier {
 }
 
 // runOf returns a run of dev. Each word of units is NAME=OUTCOME, and the last outcome decides the result.
-func runOf(operation, units string) report.Run {
+func runOf(operation report.Operation, units string) report.Run {
 	outcomes := map[string]struct {
 		unit report.UnitResult
 		run  report.Result

@@ -50,7 +50,7 @@ type Position struct {
 
 // RunStarted opens a run.
 type RunStarted struct {
-	Operation   string // "converge", "apply", "reconcile", "verify", "status", "plan"
+	Operation   Operation
 	Environment string
 	Unit        string // for operations on one Unit
 	// Commit is the source commit that a converge applies, or the zero value.

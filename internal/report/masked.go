@@ -110,8 +110,8 @@ func MaskedResult(u UnitResult, hide func(string) string) UnitResult {
 	u.Approver = hide(u.Approver)
 	u.NeededApproval = hide(u.NeededApproval)
 	u.Changes = maskedChanges(u.Changes, hide)
-	if u.Earlier != nil {
-		u.Earlier = new(maskedChanges(*u.Earlier, hide))
+	if u.Earlier.Applied != nil {
+		u.Earlier.Applied = new(maskedChanges(*u.Earlier.Applied, hide))
 	}
 	u.Warnings = masked(u.Warnings, hide, maskedText)
 	if u.Forecast != nil {

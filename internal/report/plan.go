@@ -95,7 +95,7 @@ func (u UnitResult) Unplanned() bool {
 		return false
 	}
 	documentOnly := u.Outcome == Planned && f.Certainty == DocumentOnly
-	deferred := u.Outcome == Waiting && f.Certainty == Deferred
+	deferred := u.Is(Waiting) && f.Certainty == Deferred
 	return documentOnly || deferred
 }
 

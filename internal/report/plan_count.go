@@ -47,7 +47,7 @@ func CountPlan(run Run) PlanCount {
 			losses.Forget += u.Changes.Forget
 		}
 		switch {
-		case u.Outcome == Failed || u.Outcome == Skipped:
+		case u.Is(Failed, Skipped):
 			c.Failed++
 		case u.Teardown():
 			c.Teardown++
@@ -57,7 +57,7 @@ func CountPlan(run Run) PlanCount {
 			}
 		case u.Unplanned():
 			c.Unplanned++
-		case u.Outcome == Waiting:
+		case u.Is(Waiting):
 			c.Waiting++
 		case u.Outcome == Planned && u.Changes.Any():
 			c.Change++

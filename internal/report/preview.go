@@ -10,11 +10,14 @@ import (
 
 // A Preview lists a run's next actions before it moves a ref or starts a driver, so that the user can decline.
 type Preview struct {
-	Operation, Environment string
+	Operation   Operation
+	Environment string
 	// Actions are ordered: publications, teardowns, applies, and Units that may follow.
 	Actions []PlannedAction
 	// Plans are the results of AsPreviewed for the Units that have something to do. They are nil if nothing was planned.
 	Plans []UnitResult
+	// Stopped is set if the Plans are the real ones of Unconfirmed Units, so that no other question about them follows.
+	Stopped bool
 	// Further marks an addition to an earlier preview.
 	Further bool
 	// Unasked is set if no question follows, as with --yes.
@@ -87,11 +90,11 @@ func (p Preview) Destroys(unit string) bool {
 // before the question, so Err only explains a missing plan or a failed plan check.
 func (u UnitResult) AsPreviewed() UnitResult {
 	switch {
-	case u.Err != "" && !u.Blocked:
-		if u.Outcome == Failed || u.Unconfirmed {
+	case u.Err != "" && !u.Is(Blocked):
+		if u.Is(Failed, Unconfirmed) {
 			u.Reason = reason.PlanFailed.List()
 		}
-	case u.Outcome == Waiting && !u.Unconfirmed && !u.Teardown(): // it lacks a value
+	case u.Is(Waiting) && !u.Is(Unconfirmed) && !u.Teardown(): // it lacks a value
 	default:
 		u.Outcome = Planned
 		return u

@@ -7,42 +7,13 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 )
 
-// An Outcome says how a run ended for one Unit.
-type Outcome string
-
-// The outcomes.
-const (
-	Unchanged Outcome = "unchanged" // clean or materialized, nothing ran
-	Applied   Outcome = "applied"
-	Planned   Outcome = "planned"
-	Verified  Outcome = "verified"
-	Drifted   Outcome = "drifted"
-	Destroyed Outcome = "destroyed"
-	Waiting   Outcome = "waiting"
-	Failed    Outcome = "failed"
-	Skipped   Outcome = "skipped" // a producer failed, or the run was cancelled before it started
-)
-
 // A UnitResult is the result of one Unit in a run.
 type UnitResult struct {
 	Unit, Kind string
 	Outcome    Outcome
 	State      State
-	// Stuck marks a waiting Unit that needs an operator, because of an abandoned lease or unsaved state.
-	Stuck bool
-	// Locked marks a Unit that a deployment left waiting because of the lease of another run.
-	Locked bool
-	// Restamped marks a Unit that did not run because its new desired document is equivalent to the deployed one. Its last result was
-	// recorded again for the new document.
-	Restamped bool
-	// Deferred reports that the driver succeeded but postponed part of its work, so the Unit stays ready.
-	Deferred bool
-	// TornDown reports that a teardown has succeeded. The Unit can still fail, if its deletion cannot be recorded.
-	TornDown bool
-	// DeletedFirst reports that the run has torn down a Unit that is desired again. The other fields describe its successor.
-	DeletedFirst bool
-	// Earlier has the changes of the applies that succeeded in this run, if the Unit has failed or waited since. Otherwise it is nil.
-	Earlier *driver.Changes
+	// Earlier is the work that the run had done on the Unit before that outcome.
+	Earlier Progress
 	// Reason says why it ran, waits or failed.
 	Reason   reason.List
 	Action   Action // "" when no driver ran
@@ -56,16 +27,11 @@ type UnitResult struct {
 	Warnings []string
 	// Err is the whole error text of a failed Unit.
 	Err string
-	// Blocked reports that a failed Unit was stopped by the review of its plan. Approval is the code with which an operator let the Unit
-	// run despite that review.
-	Blocked  bool
+	// Approval is the code with which an operator let the Unit run despite the review of its plan.
 	Approval string
 	// Approver is the user who gave the Approval. NeededApproval is the code that would unblock the Unit, if there is one.
 	// In a plan, it is the code that the teardown will need.
 	Approver, NeededApproval string
-	// Unconfirmed marks a waiting Unit that was stopped before its first change, because the user has not seen its plan. Changes and
-	// PlanText describe that plan, and Err is set if it has failed.
-	Unconfirmed bool
 	// CheckOutput is the output of the plan check.
 	CheckOutput string
 	// LastFailure is the last driver run if it did not succeed, whether in this run or an earlier one.
@@ -95,23 +61,6 @@ type UnitResult struct {
 	Forecast *Forecast
 }
 
-// A Result says how a run ended as a whole.
-type Result string
-
-// The results. RunFailed exits with an error, and so does RunDrifted in some commands.
-const (
-	RunClean     Result = "clean"
-	RunWaiting   Result = "waiting"
-	RunFailed    Result = "failed"
-	RunDrifted   Result = "drifted"
-	RunPlanned   Result = "planned"
-	RunPublished Result = "published" // apply changed the desired ref
-	RunProposed  Result = "proposed"  // a candidate awaits review; the desired ref is unchanged
-	RunStale     Result = "stale"     // a newer commit is already applied
-	RunHeld      Result = "held"      // the documents would change Units that a hold freezes
-	RunUnchanged Result = "unchanged" // apply or reconcile had nothing to do
-)
-
 // A Lease describes the effect lease of a Unit.
 type Lease struct {
 	Unit, UID, Token, Owner string
@@ -124,18 +73,19 @@ type Lease struct {
 
 // A Run is the whole outcome of one operation.
 type Run struct {
-	Operation, Environment string
-	Result                 Result
-	Duration               time.Duration
-	DesiredRef             string
-	DesiredBefore          string
-	DesiredRevision        string
-	ObservedRef            string
-	ObservedBefore         string
-	ObservedRevision       string
-	SourceRevision         string
-	Units                  []UnitResult // sorted by qualified name
-	Problems               []Problem
+	Operation        Operation
+	Environment      string
+	Result           Result
+	Duration         time.Duration
+	DesiredRef       string
+	DesiredBefore    string
+	DesiredRevision  string
+	ObservedRef      string
+	ObservedBefore   string
+	ObservedRevision string
+	SourceRevision   string
+	Units            []UnitResult // sorted by qualified name
+	Problems         []Problem
 	// Services shorten the selections in advice. Only a converge sets them.
 	Services Services
 	// NextPromotion are the planned changes that wait for a promotion. They are no part of the Result.

@@ -2,7 +2,6 @@ package report
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
@@ -52,7 +51,7 @@ func Standing(results []UnitResult) Standings {
 	for _, r := range results {
 		switch {
 		case r.Outcome == Destroyed && r.State == "": // the Unit no longer exists
-		case r.Outcome == Failed:
+		case r.Is(Failed):
 			n.Failed = append(n.Failed, r.Unit)
 		case r.Waits() || r.State == Wait: // includes a clean Unit whose new document is not yet published
 			n.Waits = append(n.Waits, r.Unit)
@@ -96,68 +95,56 @@ func (n Standings) Left() string {
 	return strings.Join(parts, "; ")
 }
 
-// tallied lists the outcomes in the order in which Tally prints them, most urgent first.
-var tallied = [...]Outcome{Failed, Stuck, Drifted, Destroyed, Applied, Planned, Verified, Waiting, Skipped,
-	StillReady, Restamped, Unchanged}
-
-// StillReady is shown for a ready Unit that this run did not start.
-const StillReady Outcome = "ready"
-
-// Restamped is shown for a result with [UnitResult].Restamped.
-const Restamped Outcome = "re-stamped"
-
-// Stuck is shown for a Unit that needs an operator.
-const Stuck Outcome = "stuck"
-
-// Shown returns the outcome to display. It is StillReady, Restamped or Stuck where one applies, and otherwise u.Outcome.
-func (u UnitResult) Shown() Outcome {
-	if u.Outcome == Unchanged && u.State == Ready {
-		return StillReady
-	}
-	if u.Outcome == Unchanged && u.Restamped {
-		return Restamped
-	}
-	if u.Outcome == Waiting && u.Stuck {
-		return Stuck
-	}
-	return u.Outcome
+// labels has the word by which a log counts each outcome.
+//
+//exhaustive:enforce
+var labels = map[Outcome]string{
+	Unchanged:        "unchanged",
+	Restamped:        "re-stamped",
+	Applied:          "applied",
+	PartlyApplied:    "applied",
+	Planned:          "planned",
+	Verified:         "verified",
+	Drifted:          "drifted",
+	Destroyed:        "destroyed",
+	Waiting:          "waiting",
+	Locked:           "waiting",
+	Abandoned:        "stuck",
+	Stuck:            "stuck",
+	Unconfirmed:      "waiting",
+	Failed:           "failed",
+	Blocked:          "failed",
+	Skipped:          "skipped",
+	BlockedUnrelated: "skipped",
 }
 
-// WasDeleted reports whether the run has deleted the Unit, even if it has then created it again.
-func (u UnitResult) WasDeleted() bool { return u.Outcome == Destroyed || u.DeletedFirst }
+// stillReady is the label of a ready Unit that this run did not start.
+const stillReady = "ready"
 
-// WasApplied reports whether the run has applied the Unit, even if it has failed or waited since.
-func (u UnitResult) WasApplied() bool { return u.Outcome == Applied || u.Earlier != nil }
+// tallied lists the labels in the order in which Tally prints them, most urgent first.
+var tallied = []string{labels[Failed], labels[Stuck], labels[Drifted], labels[Destroyed], labels[Applied], labels[Planned], labels[Verified],
+	labels[Waiting], labels[Skipped], stillReady, labels[Restamped], labels[Unchanged]}
 
-// Overtaken reports whether the Unit waits for another run, which started on it after this run's apply.
-func (u UnitResult) Overtaken() bool { return u.Outcome == Waiting && u.Action == Apply }
-
-// EarlierApply returns the result that the Unit had before it failed or waited, if the run had applied it.
-func (u UnitResult) EarlierApply() (UnitResult, bool) {
-	if u.Earlier == nil {
-		return UnitResult{}, false
+// Label returns the word for the Unit's outcome.
+func (u UnitResult) Label() string {
+	if u.Is(Unchanged) && u.State == Ready {
+		return stillReady
 	}
-	return UnitResult{Unit: u.Unit, Outcome: Applied, Action: Apply, Changes: *u.Earlier}, true
-}
-
-// Waits reports whether the Unit has waited, or needs another run although it was applied.
-func (u UnitResult) Waits() bool {
-	hasWorkLeft := u.State == Wait || u.State == Ready
-	return u.Outcome == Waiting || (u.Outcome == Applied && hasWorkLeft)
+	return labels[u.Outcome]
 }
 
 // Tally counts the Units by outcome, "2 applied, 1 waiting, 14 unchanged"; "no units" when there are none.
 func Tally(run Run) string {
 	var parts []string
-	for _, o := range tallied {
+	for _, label := range tallied {
 		n := 0
 		for _, u := range run.Units {
-			if u.Shown() == o {
+			if u.Label() == label {
 				n++
 			}
 		}
 		if n > 0 {
-			parts = append(parts, fmt.Sprintf("%d %s", n, o))
+			parts = append(parts, fmt.Sprintf("%d %s", n, label))
 		}
 	}
 	if len(parts) == 0 {
@@ -166,9 +153,9 @@ func Tally(run Run) string {
 	return strings.Join(parts, ", ")
 }
 
-// Named returns the names of the Units with one of the outcomes, in order. The result is never nil.
+// Named returns the names of the Units with one of the outcomes or their special cases, in order. The result is never nil.
 func Named(run Run, outcomes ...Outcome) []string {
-	return Matching(run, func(u UnitResult) bool { return slices.Contains(outcomes, u.Outcome) })
+	return Matching(run, func(u UnitResult) bool { return u.Is(outcomes...) })
 }
 
 // Matching returns the names of the run's Units that match, in order. The result is never nil.

@@ -43,7 +43,7 @@ func (w *world) blocked(unit string, c command) string {
 	w.t.Helper()
 	j := w.start(c, fault{})
 	for _, u := range j.outcome.Run.Units {
-		if u.Unit == unit && u.Blocked {
+		if u.Unit == unit && u.Is(report.Blocked) {
 			return approvalCode.FindString(u.Err)
 		}
 	}

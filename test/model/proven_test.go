@@ -429,7 +429,7 @@ func (p *pipeline) deployRelease(r release) bool {
 		return p.random.IntN(4) > 0 && p.converge(to, p.sometimesFails()).Run.Result == report.RunClean
 	}
 	run := p.converge(to, fault{}).Run
-	i := slices.IndexFunc(run.Units, func(u report.UnitResult) bool { return u.Blocked && u.Unit == r.fixed })
+	i := slices.IndexFunc(run.Units, func(u report.UnitResult) bool { return u.Is(report.Blocked) && u.Unit == r.fixed })
 	if i < 0 || p.random.IntN(6) == 0 {
 		return run.Result == report.RunClean
 	}

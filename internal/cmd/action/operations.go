@@ -116,7 +116,7 @@ type (
 )
 
 func (c *checkCandidateCall) run(ctx context.Context, e *engine.Engine, _ report.Sink) (Result, error) {
-	run := report.Run{Operation: string(params.CheckCandidate), Result: report.RunClean}
+	run := report.Run{Operation: report.Operation(params.CheckCandidate), Result: report.RunClean}
 	return resultOf(operation.Outcome{Run: run}, e.CheckCandidate(ctx, gate.CandidateCheck(*c)))
 }
 
@@ -134,7 +134,7 @@ func resultOf(outcome operation.Outcome, err error) (Result, error) {
 // listed.
 func (c *getCall) run(ctx context.Context, e *engine.Engine, sink report.Sink) (Result, error) {
 	table := inspect.Query(*c) // the query for the table; data is the one for JSON
-	result := Result{Outcome: operation.Outcome{Run: report.Run{Operation: string(params.Get), Environment: table.Environment,
+	result := Result{Outcome: operation.Outcome{Run: report.Run{Operation: report.Operation(params.Get), Environment: table.Environment,
 		Result: report.RunUnchanged}}}
 	table.AllEnvironments = table.Environment == "" && !table.OfEnvironments()
 	data := table

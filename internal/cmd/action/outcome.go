@@ -52,7 +52,7 @@ func (s *step) updateDriftIssue(ctx context.Context, req Request, done Result) {
 	check := notify.DriftCheck{Run: done.Run, Partial: selectsUnits || repairedPartition}
 	check.Run.Problems = slices.DeleteFunc(slices.Clone(done.Run.Problems), func(p report.Problem) bool { return slices.Contains(done.Forbidden, p) })
 	if len(s.repair.Repaired) > 0 {
-		check.Repaired = slices.DeleteFunc(slices.Clone(s.repair.Run.Units), func(u report.UnitResult) bool { return u.Outcome != report.Applied })
+		check.Repaired = slices.DeleteFunc(slices.Clone(s.repair.Run.Units), func(u report.UnitResult) bool { return !u.Is(report.Applied) })
 	}
 	s.warnOf(s.notifier(req).UpdateDriftIssue(ctx, check), "the drift issue of "+req.Environment+" is not up to date")
 }

@@ -8,8 +8,8 @@ import (
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/stepfile"
-	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/report"
 )
 
 // changesJSON returns changes as one line of JSON.
@@ -58,10 +58,10 @@ func outputsOf(result Result, t tally) []stepfile.Output {
 	add("waiting", jsonList(t.waiting))
 	add("failed", jsonList(t.failed))
 	add("drifted", jsonList(t.drifted))
-	if run.Operation == string(params.Plan) || run.Operation == string(params.Converge) {
+	if run.Operation == report.OpPlan || run.Operation == report.OpConverge {
 		add("changes", changesJSON(t.changes))
 	}
-	if run.Operation == string(params.Plan) {
+	if run.Operation == report.OpPlan {
 		add("destroys", strconv.Itoa(t.destroys))
 		add("plan-json", t.planJSON)
 		add("comment-url", t.commentURL)
@@ -71,7 +71,7 @@ func outputsOf(result Result, t tally) []stepfile.Output {
 			add("json", text)
 		}
 	}
-	if run.Operation == string(params.Verify) && t.planJSON != "" {
+	if run.Operation == report.OpVerify && t.planJSON != "" {
 		add("plan-json", t.planJSON)
 	}
 	return out

@@ -13,10 +13,25 @@ const (
 	blue   = "fill:#ddf4ff,stroke:#0969da,color:#1f2328"
 )
 
+//exhaustive:enforce
 var colours = map[report.Outcome]string{
-	report.Failed: red, report.Destroyed: red, report.Applied: green, report.Verified: green,
-	report.Waiting: yellow, report.Skipped: yellow,
-	report.Drifted: yellow, report.Planned: blue,
+	report.Unchanged:        "",
+	report.Restamped:        "",
+	report.Applied:          green,
+	report.PartlyApplied:    green,
+	report.Planned:          blue,
+	report.Verified:         green,
+	report.Drifted:          yellow,
+	report.Destroyed:        red,
+	report.Waiting:          yellow,
+	report.Locked:           yellow,
+	report.Abandoned:        yellow,
+	report.Stuck:            yellow,
+	report.Unconfirmed:      yellow,
+	report.Failed:           red,
+	report.Blocked:          red,
+	report.Skipped:          yellow,
+	report.BlockedUnrelated: yellow,
 }
 
 // dependencyGraph returns a Mermaid graph of the affected Units and their neighbours, and its number of nodes. It returns "" if

@@ -38,7 +38,7 @@ func (s *step) runRequest(ctx context.Context, req Request, ops Operations) int 
 	stop()
 	sink.Close()
 	if run.Operation == "" { // it failed before it began
-		run.Operation = string(req.Operation)
+		run.Operation = report.Operation(req.Operation)
 		run.Environment = req.Environment
 	}
 
@@ -66,7 +66,7 @@ func (s *step) runRequest(ctx context.Context, req Request, ops Operations) int 
 		s.raise(bus, problems...)
 	}
 	done.Run = run
-	if run.Operation == string(params.Plan) { // it is the step's only Request, and its headline becomes a notice
+	if run.Operation == report.OpPlan { // it is the step's only Request, and its headline becomes a notice
 		run.Problems, run.Units = s.all.Problems, s.all.Units
 		s.all = run
 	}

@@ -132,7 +132,7 @@ func TestRunOfAPush(t *testing.T) {
 func TestRunExitCodes(t *testing.T) {
 	t.Parallel()
 	result := func(r report.Result) answer { return answer{run: report.Run{Result: r}} }
-	stuck := answer{run: report.Run{Result: report.RunWaiting, Units: []report.UnitResult{{Unit: "net", Outcome: report.Waiting, Stuck: true}}}}
+	stuck := answer{run: report.Run{Result: report.RunWaiting, Units: []report.UnitResult{{Unit: "net", Outcome: report.Stuck}}}}
 	proposed := func(status string) answer {
 		return answer{run: report.Run{Result: report.RunProposed}, published: Result{Outcome: operation.Outcome{Publication: publish.Publication{Revision: "r", CandidateRef: "c", Status: status}}}}
 	}

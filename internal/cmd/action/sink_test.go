@@ -141,7 +141,7 @@ func TestSinkExecutesNoForeignCommand(t *testing.T) {
 	t.Parallel()
 	for _, evil := range hostile {
 		events := []report.Event{
-			report.RunStarted{Operation: evil, Environment: evil},
+			report.RunStarted{Operation: report.Operation(evil), Environment: evil},
 			report.RefRead{Plane: evil, Ref: evil, Revision: evil, Subject: evil},
 			report.UnitState{Unit: evil, State: report.State(evil), Reason: reason.Parse(evil), Details: []report.Note{{Word: "CAUSE", Text: evil}}},
 			report.UnitStarted{Unit: "a", Kind: evil, Action: report.Action(evil), Reason: reason.Parse(evil)},
@@ -155,7 +155,7 @@ func TestSinkExecutesNoForeignCommand(t *testing.T) {
 			report.RefKept{Ref: evil},
 			report.Problem{Severity: report.Error, Unit: evil, Position: report.Position{File: evil, Pointer: evil}, Message: evil, Fix: evil},
 			report.Note{Word: evil, Text: evil},
-			report.RunFinished{Run: report.Run{Operation: evil, Environment: evil, Result: report.Result(evil), DriversRan: []string{evil}}},
+			report.RunFinished{Run: report.Run{Operation: report.Operation(evil), Environment: evil, Result: report.Result(evil), DriversRan: []string{evil}}},
 		}
 		runner := new(fakeRunner).read(played(events...))
 		if runner.stopped != "" {

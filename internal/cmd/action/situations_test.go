@@ -132,7 +132,7 @@ func situations() map[string]situation {
 	}
 }
 
-func runOf(operation string, result report.Result, units ...report.UnitResult) report.Run {
+func runOf(operation report.Operation, result report.Result, units ...report.UnitResult) report.Run {
 	return report.Run{Operation: operation, Environment: "dev", Result: result, Units: units, Duration: 42 * time.Second, SourceRevision: reporttest.RevA,
 		DesiredBefore: reporttest.RevB, DesiredRevision: reporttest.RevB, ObservedBefore: reporttest.RevC, ObservedRevision: reporttest.RevC}
 }
@@ -222,7 +222,7 @@ func failedScript(name string) report.UnitResult {
 }
 
 func blocked(u report.UnitResult) report.UnitResult {
-	u.Outcome, u.State, u.Action, u.Blocked, u.NeededApproval = report.Failed, report.Ready, report.Apply, true, u.Unit+":0123456789abcdef"
+	u.Outcome, u.State, u.Action, u.NeededApproval = report.Blocked, report.Ready, report.Apply, u.Unit+":0123456789abcdef"
 	u.Err = "blocked: the plan has changes that were not reviewed\n  replace aws_db_instance.main: not in the reviewed plan\n" +
 		(&review.ApprovalError{Code: u.NeededApproval}).Error()
 	return u

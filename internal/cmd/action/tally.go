@@ -3,7 +3,6 @@ package action
 import (
 	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/cmd/params"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 )
@@ -26,28 +25,67 @@ var severity = []report.Result{
 	report.RunHeld, report.RunWaiting, report.RunDrifted, report.RunFailed,
 }
 
+// A unitList is an output that lists Units.
+type unitList int
+
+const (
+	noList unitList = iota
+	changedList
+	waitingList
+	driftedList
+	failedList
+)
+
+// unitLists has the list of each outcome. A Unit is also changed by its plan or by the earlier work of the run, and waits if it has work left.
+//
+//exhaustive:enforce
+var unitLists = map[report.Outcome]unitList{
+	report.Unchanged:        noList,
+	report.Restamped:        noList,
+	report.Applied:          changedList,
+	report.PartlyApplied:    changedList,
+	report.Planned:          noList,
+	report.Verified:         noList,
+	report.Drifted:          driftedList,
+	report.Destroyed:        changedList,
+	report.Waiting:          waitingList,
+	report.Locked:           waitingList,
+	report.Abandoned:        waitingList,
+	report.Stuck:            waitingList,
+	report.Unconfirmed:      waitingList,
+	report.Failed:           failedList,
+	report.Blocked:          failedList,
+	report.Skipped:          noList,
+	report.BlockedUnrelated: noList,
+}
+
+// listedIn returns the Units whose outcome puts them in a list.
+func listedIn(run report.Run, list unitList) []string {
+	return report.Matching(run, func(u report.UnitResult) bool { return unitLists[u.Outcome] == list })
+}
+
 // add adds the run of one operation.
 func (t *tally) add(run report.Run) {
 	// The converge that follows a rollback or deletion deploys it, so its result replaces "published" even if it ranks as better.
-	deployed := t.result == report.RunPublished && run.Operation == string(params.Converge)
+	deployed := t.result == report.RunPublished && run.Operation == report.OpConverge
 	if deployed || slices.Index(severity, run.Result) > slices.Index(severity, t.result) {
 		t.result = run.Result
 	}
-	if run.Operation == string(params.Converge) { // a Unit may have waited for it
+	if run.Operation == report.OpConverge { // a Unit may have waited for it
 		covered := report.Matching(run, func(report.UnitResult) bool { return true })
 		t.waiting = slices.DeleteFunc(t.waiting, func(name string) bool { return slices.Contains(covered, name) })
 	}
 	t.waiting = union(t.waiting, waitingUnits(run))
-	t.failed = union(t.failed, report.Named(run, report.Failed))
-	t.drifted = union(t.drifted, report.Named(run, report.Drifted))
+	t.failed = union(t.failed, listedIn(run, failedList))
+	t.drifted = union(t.drifted, listedIn(run, driftedList))
 	t.ran = union(t.ran, run.DriversRan)
 	t.changed = union(t.changed, changedUnits(run))
 	slices.Sort(t.changed)
 	t.reconciled = t.reconciled || changedAnything(run)
 	t.destroys += report.CountPlan(run).Destroys()
 	for _, u := range run.Units {
-		if u.Earlier != nil {
-			t.changes = sumChanges(t.changes, *u.Earlier)
+		if u.Earlier.Applied != nil {
+			t.changes = sumChanges(t.changes, *u.Earlier.Applied)
 		}
 		if u.Outcome == report.Planned || wasChanged(u) || u.Teardown() {
 			t.changes = sumChanges(t.changes, u.Changes)
@@ -58,7 +96,7 @@ func (t *tally) add(run report.Run) {
 // waitingUnits returns the Units that need another run.
 func waitingUnits(run report.Run) []string {
 	if run.Result == report.RunFailed { // it may have ended before it read the new state of the Units that it applied
-		return report.Named(run, report.Waiting)
+		return listedIn(run, waitingList)
 	}
 	return report.Matching(run, report.UnitResult.Waits)
 }
@@ -80,7 +118,7 @@ func changedAnything(run report.Run) bool {
 
 // wasChanged reports whether a Unit was applied or destroyed.
 func wasChanged(u report.UnitResult) bool {
-	return u.Outcome == report.Applied || u.Outcome == report.Destroyed
+	return unitLists[u.Outcome] == changedList
 }
 
 // union appends the elements of more that names does not contain yet.

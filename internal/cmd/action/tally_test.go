@@ -15,10 +15,10 @@ func TestListsOfUnitsFollowTheirFinalState(t *testing.T) {
 		changed, waiting bool
 	}{
 		"applied":                         {report.UnitResult{Outcome: report.Applied, State: report.Clean}, true, false},
-		"applied, with deferred work":     {report.UnitResult{Outcome: report.Applied, State: report.Ready, Deferred: true}, true, true},
+		"applied, with deferred work":     {report.UnitResult{Outcome: report.PartlyApplied, State: report.Ready}, true, true},
 		"applied, and its next one waits": {report.UnitResult{Outcome: report.Applied, State: report.Wait}, true, true},
-		"deleted, and then failed":        {report.UnitResult{Outcome: report.Failed, State: report.Ready, DeletedFirst: true}, true, false},
-		"deleted, and then waiting":       {report.UnitResult{Outcome: report.Waiting, State: report.Wait, DeletedFirst: true}, true, true},
+		"deleted, and then failed":        {report.UnitResult{Outcome: report.Failed, State: report.Ready, Earlier: report.Progress{Deleted: true}}, true, false},
+		"deleted, and then waiting":       {report.UnitResult{Outcome: report.Waiting, State: report.Wait, Earlier: report.Progress{Deleted: true}}, true, true},
 		"published, but not started":      {report.UnitResult{Outcome: report.Unchanged, State: report.Ready}, false, false},
 	} {
 		test.unit.Unit = "db"
@@ -42,7 +42,7 @@ func TestOutputsCountAnApplyBeforeAFailure(t *testing.T) {
 	t.Parallel()
 	earlier := driver.Changes{Destroy: 1}
 	var sum tally
-	sum.add(report.Run{Units: []report.UnitResult{{Unit: "db", Outcome: report.Failed, Changes: driver.Changes{Update: 1}, Earlier: &earlier}}})
+	sum.add(report.Run{Units: []report.UnitResult{{Unit: "db", Outcome: report.Failed, Changes: driver.Changes{Update: 1}, Earlier: report.Progress{Applied: &earlier}}}})
 	if !slices.Equal(sum.changed, []string{"db"}) || sum.changes.String() != "1 to destroy" {
 		t.Errorf("want only the earlier change of db, got %s in %v", sum.changes, sum.changed)
 	}

@@ -41,7 +41,7 @@ func failureOf(problems []report.Problem) error {
 // warnOfLockedUnits warns that a command succeeds although leases have stopped Units. After a killed job, every later job would
 // otherwise pass without deploying them. A user at a terminal has just read that they wait.
 func (o *globalOptions) warnOfLockedUnits(c *cobra.Command, sink report.Sink, run report.Run) {
-	locked := report.Matching(run, func(u report.UnitResult) bool { return u.Locked })
+	locked := report.Named(run, report.Locked, report.Abandoned)
 	if len(locked) == 0 || c.Flags().Changed("fail-on") || o.live() {
 		return
 	}

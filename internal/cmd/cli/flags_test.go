@@ -99,7 +99,7 @@ func TestRecoveryCommandsKeepTheirNames(t *testing.T) {
 			t.Errorf("%s and recover %s have different flags", former, name)
 		}
 		for _, c := range []*cobra.Command{old, current} {
-			if got := withCommandNames(c, report.Run{}).Operation; got != former {
+			if got := withCommandNames(c, report.Run{}).Operation; string(got) != former {
 				t.Errorf("%s: want operation %s in its report, got %s", c.CommandPath(), former, got)
 			}
 		}

@@ -2,6 +2,7 @@ package params
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
@@ -40,6 +41,41 @@ func ParseFailOn(op Operation, names []string, checksPlans bool) (FailOn, *Error
 	return f, nil
 }
 
+// A condition is an element of fail-on that the outcome of a Unit can meet. A failure needs none, because it always fails the run.
+type condition int
+
+const (
+	waits condition = iota
+	isStuck
+	hasDrifted
+)
+
+//exhaustive:enforce
+var conditions = map[report.Outcome][]condition{
+	report.Unchanged:        nil,
+	report.Restamped:        nil,
+	report.Applied:          nil,
+	report.PartlyApplied:    nil,
+	report.Planned:          nil,
+	report.Verified:         nil,
+	report.Drifted:          {hasDrifted},
+	report.Destroyed:        nil,
+	report.Waiting:          {waits},
+	report.Locked:           {waits},
+	report.Abandoned:        {waits, isStuck},
+	report.Stuck:            {waits, isStuck},
+	report.Unconfirmed:      {waits},
+	report.Failed:           nil,
+	report.Blocked:          nil,
+	report.Skipped:          nil,
+	report.BlockedUnrelated: nil,
+}
+
+// meeting returns the Units of a run that meet a condition.
+func meeting(run report.Run, c condition) []string {
+	return report.Matching(run, func(u report.UnitResult) bool { return slices.Contains(conditions[u.Outcome], c) })
+}
+
 // StepProblems returns an error-level problem for each forbidden outcome of an Action step whose operation has succeeded.
 func (f FailOn) StepProblems(done operation.Outcome) []report.Problem {
 	return f.problems(done, "this step", "the input fail-on")
@@ -57,26 +93,26 @@ func (f FailOn) problems(done operation.Outcome, subject, option string) []repor
 	add := func(format string, values ...any) {
 		out = append(out, report.Problem{Severity: report.Error, Message: fmt.Sprintf(format, values...) + " (see " + option + ")"})
 	}
-	if run.Operation == string(Plan) {
+	if run.Operation == report.OpPlan {
 		if text := f.inPlan(run); text != "" {
 			add("%s", text)
 		}
 		return out
 	}
-	stuck := report.Matching(run, func(u report.UnitResult) bool { return u.Stuck && u.Outcome == report.Waiting })
+	stuck := meeting(run, isStuck)
 	onlyWaited := run.Result == report.RunWaiting && len(run.DriversRan) == 0 && done.Publication.CandidateRef == ""
 	switch waiting := report.Matching(run, report.UnitResult.Waits); {
 	case f.Waiting && run.Result == report.RunWaiting:
 		add("units that wait fail %s: %s", subject, strings.Join(waiting, ", "))
 	case f.Stuck && len(stuck) > 0:
 		add("units that need manual recovery fail %s: %s", subject, strings.Join(stuck, ", "))
-	case f.Idle && onlyWaited && run.Operation == string(Recover):
+	case f.Idle && onlyWaited && run.Operation == report.OpRecover:
 		out = append(out, report.Problem{Severity: report.Error, Message: "units are still locked: " + strings.Join(waiting, ", ")})
 	case f.Idle && onlyWaited:
 		out = append(out, report.Problem{Severity: report.Error, Message: "nothing was deployed, because units wait: " + strings.Join(waiting, ", ")})
 	}
 	if f.Drift && run.Result == report.RunDrifted {
-		add("units that have drifted fail %s: %s", subject, strings.Join(report.Named(run, report.Drifted), ", "))
+		add("units that have drifted fail %s: %s", subject, strings.Join(meeting(run, hasDrifted), ", "))
 	}
 	if f.Stale && run.Result == report.RunStale {
 		add("a newer commit was already applied, which fails %s", subject)
@@ -98,7 +134,7 @@ func (f FailOn) problems(done operation.Outcome, subject, option string) []repor
 // inPlan describes the forbidden outcomes of a plan, or returns "".
 func (f FailOn) inPlan(run report.Run) string {
 	var parts []string
-	if waiting := report.Named(run, report.Waiting); f.Waiting && len(waiting) > 0 {
+	if waiting := meeting(run, waits); f.Waiting && len(waiting) > 0 {
 		parts = append(parts, "units wait: "+strings.Join(waiting, ", "))
 	}
 	destroys := func(u report.UnitResult) bool { return u.Losses() > u.Changes.Superseded || u.Teardown() }

@@ -23,11 +23,11 @@ func (m UnitErrors) Fail(results []report.UnitResult, c *desired.Candidate) {
 	for i := range results {
 		r := &results[i]
 		mistake := m[r.Unit]
-		if mistake == nil || r.Outcome == report.Failed {
+		if mistake == nil || r.Is(report.Failed) {
 			continue
 		}
 		d, _ := c.Decision(r.Unit)
-		if pending := r.Outcome == report.Waiting || r.Outcome == report.Planned || len(d.Waits) > 0; !pending {
+		if pending := r.Is(report.Waiting, report.Planned) || len(d.Waits) > 0; !pending {
 			continue
 		}
 		r.Outcome = report.Failed

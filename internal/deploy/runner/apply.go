@@ -53,14 +53,14 @@ func (w *Session) apply(ctx context.Context, t Task) report.UnitResult {
 	result, evidence, driverErr := w.reconcile(driver.WithInheritedLock(ctx, held.file), t)
 	t.driverEnded()
 	cause := driverErr
-	if result.Outcome == report.Applied {
+	if result.Is(report.Applied) {
 		if err := e.recordSuccess(ctx, t, held, evidence, &result); err != nil {
 			cause = err
 		}
 	}
-	if result.Outcome == report.Failed {
+	if result.Is(report.Failed) {
 		t.journal.Fail(ctx, cause, &result)
-	} else if result.Unconfirmed {
+	} else if result.Is(report.Unconfirmed) {
 		t.recordStop(ctx, cause, &result)
 	}
 	e.unlockAfter(ctx, held, t, driverErr, &result)
@@ -84,7 +84,7 @@ func (e *Executor) recordSuccess(ctx context.Context, t Task, held *lock, eviden
 	result.ReceiptRevision = published.Revision
 	if evidence.Deferred != "" {
 		result.State = report.Ready
-		result.Deferred = true
+		result.Outcome = report.PartlyApplied
 		result.Reason = reason.Text(e.Masker.String(evidence.Deferred))
 	}
 	if published.Moved {

@@ -29,7 +29,7 @@ type callReport struct {
 }
 
 // reportCall runs a driver call with the Unit's timeout and retries, and under the review policy. It returns the redacted result. The
-// Outcome is Failed after an error, and otherwise "" for the caller to set.
+// Outcome is a failure after an error, and otherwise "" for the caller to set.
 func (w *Session) reportCall(ctx context.Context, t Task, call driverCall) report.UnitResult {
 	e := w.executor
 	start := e.Now()
@@ -52,16 +52,17 @@ func (w *Session) reportCall(ctx context.Context, t Task, call driverCall) repor
 	result.Warnings = append(slices.Compact(warnings), outcome.warnings...)
 	result.CheckOutput = outcome.checkOutput
 	result.Approval = outcome.approval
-	result.Blocked = errors.Is(err, review.ErrBlocked)
 	result.NeededApproval = outcome.teardownCode
 	if needed, ok := errors.AsType[*review.ApprovalError](err); ok {
 		result.NeededApproval = needed.Code
 	} else if result.Approval != "" {
 		result.Approver = e.approver()
 	}
+	if errors.Is(err, review.ErrBlocked) {
+		result.Outcome = report.Blocked
+	}
 	if err != nil {
-		result.Outcome = report.Failed
-		result.Err = err.Error()
+		result.Fail(err.Error())
 	}
 	if unconfirmed, ok := errors.AsType[*review.UnconfirmedError](err); ok {
 		result = awaitingAnswer(result, unconfirmed, outcome.planFailure)

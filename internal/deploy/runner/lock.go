@@ -52,7 +52,7 @@ func (e *Executor) lock(ctx context.Context, t Task) (unitLock *lock, result rep
 	}
 	if unsaved != nil {
 		result = notStarted(t, unsaved, false)
-		result.Stuck = true
+		result.Outcome = report.Stuck
 		return nil, result, false
 	}
 	if t.Contended { // reading the branches is cheaper than taking a lease in vain
@@ -120,8 +120,7 @@ func (e *Executor) lockFailure(ctx context.Context, t Task, err error) report.Un
 	result := notStarted(t, nil, false)
 	if locked, ok := errors.AsType[*lease.LockedError](err); ok {
 		result.Reason = e.Leases.Reason(ctx, t.view.Scope, locked.Lease, t.Unit.Metadata.UID)
-		result.Locked = true
-		result.Stuck = e.Leases.Stuck(ctx, locked.Lease)
+		result.Outcome = e.Leases.Outcome(ctx, locked.Lease)
 		return result
 	}
 	result.Outcome = report.Failed

@@ -47,7 +47,7 @@ func (w *Session) planTeardown(ctx context.Context, t Task) report.UnitResult {
 		return callReport{changes: plan.Changes, text: plan.Text, warnings: plan.Warnings}, err
 	}
 	result := w.reportCall(ctx, t, call)
-	if result.Outcome == report.Failed {
+	if result.Is(report.Failed) {
 		if again, ok := w.withFallback(ctx, t, &result, nil); ok {
 			result = w.reportCall(ctx, again, call)
 		}

@@ -37,8 +37,8 @@ func (w *Session) restamp(ctx context.Context, t Task, held *lock) (result repor
 	}
 	t.journal = w.newJournal(t, "")
 	result = report.UnitResult{Unit: t.Unit.Name, Kind: t.Unit.Kind, Producers: t.Unit.Producers(),
-		Outcome: report.Unchanged, Restamped: true,
-		Reason: reason.ResultStands.List()}
+		Outcome: report.Restamped,
+		Reason:  reason.ResultStands.List()}
 	if t.Equal == PlanEqual {
 		check := t.AsPlan()
 		check.Shown = nil // no question follows this plan
@@ -59,7 +59,6 @@ func (w *Session) restamp(ctx context.Context, t Task, held *lock) (result repor
 	}
 	if err != nil {
 		result.Outcome = report.Failed
-		result.Restamped = false
 		result.Err = e.Masker.String(fmt.Sprintf("its result stands, but its Receipt was not published: %s", err))
 		return result, true
 	}

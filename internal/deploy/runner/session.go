@@ -82,7 +82,7 @@ func (w *Session) Run(ctx context.Context, t Task) (r Result) {
 		r.UnitResult, r.Plan = w.plan(ctx, t)
 	}
 	t.forgetShown(r.UnitResult)
-	if !r.Restamped { // those are reported together
+	if !r.Is(report.Restamped) { // those are reported together
 		w.executor.Emit(report.UnitFinished{Result: r.UnitResult, Previewed: t.awaitsPreview(r.UnitResult)})
 	}
 	return r

@@ -28,12 +28,12 @@ func (t Task) AsPlan() Task {
 // awaitsPreview reports whether the result of a task will be printed as a part of the next question.
 func (t Task) awaitsPreview(result report.UnitResult) bool {
 	listed := t.Shown != nil && t.action == report.Plan && !t.Shown.Streamed
-	return result.Unconfirmed || listed
+	return result.Is(report.Unconfirmed) || listed
 }
 
 // forgetShown ends the confirmation of a Unit that has done all its work.
 func (t Task) forgetShown(result report.UnitResult) {
-	done := result.Outcome == report.Destroyed || (result.Outcome == report.Applied && !result.Deferred)
+	done := result.Outcome == report.Destroyed || result.Outcome == report.Applied
 	if t.Shown != nil && done {
 		t.Shown.Forget(t.Unit.Name)
 	}
@@ -88,8 +88,7 @@ func (r *unitReview) planWhole(ctx context.Context, d driver.Driver) {
 
 // awaitingAnswer returns the result of a Unit that was stopped for a question.
 func awaitingAnswer(result report.UnitResult, cause *review.UnconfirmedError, planFailure string) report.UnitResult {
-	result.Unconfirmed = true
-	result.Outcome = report.Waiting
+	result.Outcome = report.Unconfirmed
 	result.Action = ""
 	result.Err = planFailure
 	if len(cause.Beyond) > 0 {

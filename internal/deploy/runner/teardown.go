@@ -48,22 +48,22 @@ func (w *Session) tearDown(ctx context.Context, t Task) report.UnitResult {
 		var driverErr error
 		result, details, driverErr = w.destroy(ctx, t)
 		declined := errors.Is(driverErr, driver.ErrUnsupported) || errors.Is(driverErr, driver.ErrPostponed)
-		if result.Outcome == report.Failed && !declined {
+		if result.Is(report.Failed) && !declined {
 			result, details, driverErr = w.destroyWithFallback(ctx, t, result, driverErr)
 		}
-		if result.Unconfirmed {
+		if result.Is(report.Unconfirmed) {
 			t.recordStop(ctx, driverErr, &result)
 			e.unlockAfter(ctx, held, t, driverErr, &result)
 			return result
 		}
-		if result.Outcome == report.Failed {
+		if result.Is(report.Failed) {
 			w.recordFailedTeardown(ctx, t, driverErr, &result)
 			e.unlockAfter(ctx, held, t, driverErr, &result)
 			return result
 		}
 	}
 	t.driverEnded()
-	result.TornDown = true
+	result.Earlier.TornDown = true
 	finishCtx, cancel := pause.WithGracePeriod(ctx)
 	defer cancel()
 	if err := e.finishTeardown(finishCtx, t, e.withApproval(details, result.Approval)); err != nil {
@@ -93,7 +93,7 @@ func (w *Session) recordFailedTeardown(ctx context.Context, t Task, driverErr er
 	default:
 		t.journal.Fail(ctx, driverErr, result)
 	}
-	if result.Outcome == report.Failed && !result.Blocked && ctx.Err() == nil {
+	if result.Outcome == report.Failed && ctx.Err() == nil {
 		result.Err += "\n" + w.executor.teardownRemedies(w.scope, t)
 	}
 }
@@ -111,7 +111,7 @@ func (w *Session) destroy(ctx context.Context, t Task) (result report.UnitResult
 		details, failure = destroyer.Destroy(ctx, u)
 		return callReport{}, failure
 	})
-	if result.Outcome == report.Failed && failure == nil {
+	if result.Is(report.Failed) && failure == nil {
 		failure = errors.New(result.Err)
 	}
 	return result, details, failure

@@ -28,7 +28,7 @@ func (w *Session) destroyWithFallback(ctx context.Context, t Task, result report
 // withFallback returns the task with its fallback source, if that is worth trying after a failure. If it would be unsafe,
 // the reason is added to result.
 func (w *Session) withFallback(ctx context.Context, t Task, result *report.UnitResult, failure error) (Task, bool) {
-	if t.Fallback == nil || result.Blocked {
+	if t.Fallback == nil || result.Is(report.Blocked) {
 		return t, false
 	}
 	if ctx.Err() != nil || effectUnknown(failure) {

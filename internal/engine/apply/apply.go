@@ -52,7 +52,7 @@ func (svc *Service) Apply(ctx context.Context, r Request) (operation.Outcome, er
 	if err != nil {
 		return operation.Outcome{}, err
 	}
-	svc.Report.Emit(report.RunStarted{Operation: "apply", Environment: r.Environment})
+	svc.Report.Emit(report.RunStarted{Operation: report.OpApply, Environment: r.Environment})
 	a, view, err := svc.Read(ctx, s, r)
 	if err != nil {
 		return operation.Outcome{}, err
@@ -60,7 +60,7 @@ func (svc *Service) Apply(ctx context.Context, r Request) (operation.Outcome, er
 	if err := view.Rules.CheckGate("apply"); err != nil {
 		return operation.Outcome{}, err
 	}
-	question := a.NewQuestion("apply")
+	question := a.NewQuestion(report.OpApply)
 	confirm := func(ctx context.Context, view *environment.View, c *desired.Candidate) error {
 		if len(a.MarkActs(report.WillMark, view, c)) == 0 {
 			return nil // ask only about deletions, because the user can see all other changes in the documents
@@ -68,7 +68,7 @@ func (svc *Service) Apply(ctx context.Context, r Request) (operation.Outcome, er
 		return question.Ask(ctx, view, c)
 	}
 	svc.Report.Refs(view)
-	run := operation.NewRun("apply", view)
+	run := operation.NewRun(report.OpApply, view)
 	run.SourceRevision = a.Documents().Revision
 	candidate, done, err := question.Apply(ctx, view, confirm)
 	if err != nil {

@@ -86,7 +86,7 @@ func askBeforeWriting(ctx context.Context, c *operation.Confirmation, view *envi
 
 // askAbout asks the user to confirm an Editor's change, as far as no earlier answer covers it.
 func (svc *Service) askAbout(ctx context.Context, confirmation *operation.Confirmation, view *environment.View, c *publish.Change, e Editor) error {
-	confirmation.Operation = c.Operation.Command()
+	confirmation.Operation = report.Operation(c.Operation.Command())
 	act := report.PlannedAction{Verb: report.WillPublish, On: view.Refs.Desired, Reason: reason.Text(publish.FirstLine(c.Message))}
 	if view.Gated() {
 		act.Verb = report.WillPropose
@@ -144,7 +144,7 @@ type Question struct {
 }
 
 // NewQuestion returns the Question of an operation.
-func (a *Applier) NewQuestion(operation string) Question {
+func (a *Applier) NewQuestion(operation report.Operation) Question {
 	return Question{a, a.svc.Confirm.Begin(operation, a.Scope.Environment)}
 }
 

@@ -19,8 +19,8 @@ import (
 // Unit's desired document must not change until the lease is released.
 type Lock struct {
 	Reason reason.List
-	// Stuck is set if only an operator can release the lease.
-	Stuck bool
+	// Outcome is report.Locked or report.Abandoned.
+	Outcome report.Outcome
 	// Dependency names the leased Unit if the lease is on a dependency, not on the locked Unit itself.
 	Dependency string
 }
@@ -43,7 +43,7 @@ func (a *Applier) unlockedEdits(ctx context.Context, view *environment.View, pin
 		}
 	}
 	for name, l := range all {
-		a.Locked[name] = Lock{Reason: a.svc.Runner.Leases.Reason(ctx, view.Scope, l, ""), Stuck: a.svc.Runner.Leases.Stuck(ctx, l)}
+		a.Locked[name] = Lock{Reason: a.svc.Runner.Leases.Reason(ctx, view.Scope, l, ""), Outcome: a.svc.Runner.Leases.Outcome(ctx, l)}
 	}
 	if err := a.keepLocked(view, c); err != nil {
 		return nil, err
@@ -74,7 +74,7 @@ func (a *Applier) keepLocked(view *environment.View, c *desired.Candidate) error
 			lock := a.Locked[dependency]
 			why := reason.DependencyLocked.Introducing(lock.Reason)
 			why[0].Unit = dependency
-			a.Locked[name] = Lock{Reason: why, Stuck: lock.Stuck, Dependency: dependency}
+			a.Locked[name] = Lock{Reason: why, Outcome: lock.Outcome, Dependency: dependency}
 		}
 	}
 	for name := range a.Locked {

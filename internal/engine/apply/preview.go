@@ -42,7 +42,7 @@ func MarkPlanned(results []report.UnitResult, after *observed.State, units []rep
 	for i := range results {
 		r := &results[i]
 		u, changed := changes[r.Unit]
-		if !changed || u.Change == report.ChangeWaits || r.Outcome == report.Failed {
+		if !changed || u.Change == report.ChangeWaits || r.Is(report.Failed) {
 			continue
 		}
 		if waitsForValue := after.Blocks[r.Unit] != "" && after.Unit(r.Unit).Metadata.Deletion == nil; waitsForValue {

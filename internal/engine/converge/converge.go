@@ -98,14 +98,14 @@ func (svc *Service) Converge(ctx context.Context, r Request) (operation.Outcome,
 	if r.MaxSteps < 0 {
 		return operation.Outcome{}, &operation.UsageError{Message: "--max-steps must be 1 or more"}
 	}
-	svc.Report.Emit(report.RunStarted{Operation: "converge", Environment: r.Environment, Commit: svc.commitOf(ctx, scope, r)})
-	confirm := &confirmation{Confirmation: svc.Confirm.Begin("converge", scope.Environment, r.Confirmed...), known: map[string]string{}}
+	svc.Report.Emit(report.RunStarted{Operation: report.OpConverge, Environment: r.Environment, Commit: svc.commitOf(ctx, scope, r)})
+	confirm := &confirmation{Confirmation: svc.Confirm.Begin(report.OpConverge, scope.Environment, r.Confirmed...), known: map[string]string{}}
 	src := &source{apply: svc.Apply, gate: svc.Gate, request: r, confirm: confirm}
 	if err := src.open(ctx, scope); err != nil {
 		return operation.Outcome{}, err
 	}
 	r.background(svc.Report).Refs(src.view)
-	run := operation.NewRun("converge", src.view)
+	run := operation.NewRun(report.OpConverge, src.view)
 
 	l := &loop{svc: svc, request: src.request, source: src, confirm: confirm}
 	l.ledger = newLedger(l.view)

@@ -1,6 +1,7 @@
 package converge
 
 import (
+	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
@@ -9,7 +10,7 @@ import (
 // once it has nothing else to do; see resumable.
 func (l *ledger) deferred(name string) bool {
 	r := l.records[name]
-	return r != nil && r.result.Deferred && r.blob == l.blob(name)
+	return r != nil && r.result.Is(report.PartlyApplied) && r.blob == l.blob(name)
 }
 
 // resumable returns a Unit whose deferred work may be possible now, or "". A driver defers work because other Units wait for

@@ -12,7 +12,7 @@ import (
 // refuseFutile ends a run before its first question if failed plans leave nothing to approve. A yes would only publish documents that
 // cannot be deployed. A blocked plan does not count, because only its real run yields the approval code.
 func (l *loop) refuseFutile(p preview, acts []report.PlannedAction, plans []report.UnitResult) error {
-	failures := slices.DeleteFunc(slices.Clone(plans), func(r report.UnitResult) bool { return r.Outcome != report.Failed || r.Blocked })
+	failures := slices.DeleteFunc(slices.Clone(plans), func(r report.UnitResult) bool { return r.Outcome != report.Failed })
 	failed := report.Named(report.Run{Units: failures}, report.Failed)
 	p.next.Unordered = l.ledger.rollbacks.bypass
 	if len(failed) == 0 || p.proceedsWithout(failed, acts) {

@@ -97,17 +97,17 @@ func (l *ledger) settle(finished []runner.Result) {
 			l.destroying--
 		}
 		switch {
-		case result.Unconfirmed:
+		case result.Is(report.Unconfirmed):
 			l.stop(name, r)
 		case r.resumes != nil:
 			r.result = combine(*r.resumes, result)
-		case result.Restamped:
+		case result.Is(report.Restamped):
 			l.restamped = append(l.restamped, name)
 			l.noDriverRan(name)
 		case result.Action == "": // no driver ran, as when another run has locked or finished the Unit; undo the counts of begin
 			r.times--
 			l.steps--
-			l.contended = l.contended || result.Outcome == report.Waiting || result.Outcome == report.Unchanged
+			l.contended = l.contended || result.Is(report.Waiting, report.Unchanged)
 			l.noDriverRan(name)
 		}
 		if r.previous != nil && r.resumes == nil {
@@ -118,7 +118,7 @@ func (l *ledger) settle(finished []runner.Result) {
 			l.progressed = true
 			l.destroyed[name] = result
 			delete(l.records, name) // a later Unit of this name is a different one
-		case result.Outcome == report.Applied || result.Restamped:
+		case result.Is(report.Applied, report.Restamped):
 			l.progressed = true
 			l.observed = cmp.Or(result.ReceiptRevision, l.observed)
 		}
@@ -137,7 +137,7 @@ func (l *ledger) deletedSinceView(name string) bool {
 func (l *ledger) deletedFirst(name string) bool {
 	_, deleted := l.destroyed[name]
 	for r := l.records[name]; r != nil; r = r.previous {
-		deleted = deleted || r.result.TornDown
+		deleted = deleted || r.result.Earlier.TornDown
 	}
 	return deleted && !marked(l.view().State.Unit(name))
 }
@@ -183,7 +183,7 @@ func (l *ledger) failed(name string, status observed.Status) bool {
 		return true
 	}
 	r := l.records[name]
-	if r == nil || r.result.Outcome != report.Failed {
+	if r == nil || !r.result.Is(report.Failed) {
 		return false
 	}
 	hasNewDocument := status.Condition == observed.Ready && r.blob != l.blob(name)
@@ -194,7 +194,7 @@ func (l *ledger) failed(name string, status observed.Status) bool {
 // task found the other run's lease, or the other run started a new attempt after this run had applied the Unit.
 func (l *ledger) locked(name string, status observed.Status) bool {
 	r := l.records[name]
-	if r == nil || r.result.Outcome == report.Failed || r.result.Unconfirmed {
+	if r == nil || r.result.Is(report.Failed, report.Unconfirmed) {
 		return false
 	}
 	if status.Condition != observed.Ready || r.blob != l.blob(name) {
@@ -202,7 +202,7 @@ func (l *ledger) locked(name string, status observed.Status) bool {
 	}
 	attempt, err := l.view().State.Attempt(name)
 	attemptedAgain := err == nil && attempt.Invalidates() // an unreadable attempt is no evidence of another run
-	return r.result.Outcome == report.Waiting || attemptedAgain
+	return r.result.Is(report.Waiting) || attemptedAgain
 }
 
 // waitingDependency returns a dependency of a ready Unit that still waits for its new document, or "". It checks only
@@ -229,7 +229,7 @@ func (l *ledger) tried(name string) bool {
 	if r == nil {
 		return false
 	}
-	teardownPostponed := r.result.Action == report.Destroy && r.result.Outcome == report.Waiting
+	teardownPostponed := r.result.Action == report.Destroy && r.result.Is(report.Waiting)
 	if teardownPostponed && len(l.view().State.Blocks) < r.waitingUnits {
 		return false // a Unit has stopped waiting since, so the teardown may be possible now
 	}

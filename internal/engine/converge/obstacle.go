@@ -75,9 +75,7 @@ func (u idleUnit) describe(c cause, r *report.UnitResult) {
 	case inReview:
 		r.Outcome = report.Waiting // MarkProposed has set the reason
 	case changeLocked:
-		r.Outcome, r.Reason = report.Waiting, reason.ChangeLocked.Introducing(u.lock.Reason)
-		r.Locked = true
-		r.Stuck = u.lock.Stuck
+		r.Outcome, r.Reason = u.lock.Outcome, reason.ChangeLocked.Introducing(u.lock.Reason)
 	case producerBlocked:
 		r.Outcome, r.Reason = report.Waiting, reason.ProducerBlocked.About(u.stoppedProducer)
 	case producerUnconfirmed:

@@ -27,7 +27,7 @@ func TestCauseOfAnIdleUnit(t *testing.T) {
 		{func() { u.planUnconfirmed = true }, producerUnconfirmed, report.Waiting, "the plan of its producer db is not confirmed"},
 		{func() { u.planBlocked = true }, producerBlocked, report.Waiting, "the plan of its producer db is blocked"},
 		{func() { u.marked = true }, markedForDeletion, "", ""},
-		{func() { u.lock = apply.Lock{Reason: reason.Text("leased")} }, changeLocked, report.Waiting, "its change waits for a lock: leased"},
+		{func() { u.lock = apply.Lock{Reason: reason.Text("leased"), Outcome: report.Locked} }, changeLocked, report.Locked, "its change waits for a lock: leased"},
 		{func() { u.proposed = true }, inReview, report.Waiting, ""},
 		{func() { u.state = report.Invalid }, noCause, "", ""},
 	} {

@@ -144,7 +144,7 @@ func (l *ledger) confirm() {
 // awaitsAnswer reports whether a Unit was stopped for a question that the user has not confirmed.
 func (l *ledger) awaitsAnswer(name string) bool {
 	r := l.records[name]
-	return r != nil && r.result.Unconfirmed
+	return r != nil && r.result.Is(report.Unconfirmed)
 }
 
 // teardownAwaitsAnswer reports whether one of those Units is to be destroyed.

@@ -11,18 +11,18 @@ import (
 // withEarlierChanges returns the result of a Unit's next task in one run, with the changes of the tasks before it.
 func withEarlierChanges(last, next report.UnitResult) report.UnitResult {
 	applied, found := last.EarlierApply()
-	if last.Outcome == report.Applied {
+	if last.Is(report.Applied) {
 		applied, found = last, true
 	}
-	if next.Outcome != report.Applied && next.Outcome != report.Unchanged {
+	if !next.Is(report.Applied, report.Unchanged) {
 		if found {
-			next.Earlier = &applied.Changes
+			next.Earlier.Applied = &applied.Changes
 		}
 		return next
 	}
 	// A task can fail after its changes, for example when it publishes its Receipt. The next one then finds nothing left to do.
-	failedLate := last.Outcome == report.Failed && !last.Blocked && last.Changes.Any()
-	leftNothing := next.Outcome == report.Applied && !next.Changes.Any()
+	failedLate := last.Outcome == report.Failed && last.Changes.Any()
+	leftNothing := next.Is(report.Applied) && !next.Changes.Any()
 	if failedLate && leftNothing {
 		next = asOneApply(last, next)
 	}
@@ -35,7 +35,9 @@ func withEarlierChanges(last, next report.UnitResult) report.UnitResult {
 // asOneApply merges a task that has made changes into a later one that has succeeded.
 func asOneApply(first, second report.UnitResult) report.UnitResult {
 	both := combine(first, second)
-	both.Outcome, both.Restamped = report.Applied, false
+	if both.Is(report.Unchanged) {
+		both.Outcome = report.Applied
+	}
 	if !second.Changes.Any() {
 		both.Changes = first.Changes
 	}

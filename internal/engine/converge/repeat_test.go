@@ -18,10 +18,10 @@ func TestNoLaterTaskHidesAReplacement(t *testing.T) {
 	tasks := map[string]report.UnitResult{
 		"updates":         {Unit: "db", Outcome: report.Applied, Changes: update},
 		"changes nothing": {Unit: "db", Outcome: report.Applied},
-		"is re-stamped":   {Unit: "db", Outcome: report.Unchanged, Restamped: true},
+		"is re-stamped":   {Unit: "db", Outcome: report.Restamped},
 		"fails":           {Unit: "db", Outcome: report.Failed, Changes: update},
-		"is blocked":      {Unit: "db", Outcome: report.Failed, Blocked: true, Changes: update},
-		"is locked":       {Unit: "db", Outcome: report.Waiting, Locked: true},
+		"is blocked":      {Unit: "db", Outcome: report.Blocked, Changes: update},
+		"is locked":       {Unit: "db", Outcome: report.Locked},
 	}
 	for second := range tasks {
 		for third := range tasks {

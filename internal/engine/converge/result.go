@@ -44,30 +44,20 @@ func (res result) fill(ctx context.Context, run *report.Run, failed bool) error 
 	lockedProducer := res.ledger.blockedBy(res.ledger.locked)
 	waitingProducer := res.ledger.blockedBy(func(name string, s observed.Status) bool { return res.ledger.waitingDependency(name, s) != "" })
 	gone := maps.Clone(res.ledger.destroyed)
-	waiting := false
 	for i := range units {
 		r := &units[i]
 		res.explain(r, idleUnit{stoppedProducer: failedProducer[r.Unit], leasedProducer: lockedProducer[r.Unit], waitingProducer: waitingProducer[r.Unit]})
-		r.DeletedFirst = res.ledger.deletedFirst(r.Unit)
+		r.Earlier.Deleted = res.ledger.deletedFirst(r.Unit)
 	}
 	res.cycles(units).Fail(units, res.source.candidate)
 	res.failStuckRollbacks(units)
 	for _, r := range units {
 		delete(gone, r.Unit)
-		resumesLater := r.Deferred && r.State == report.Ready
-		if r.State == report.Wait || r.Outcome == report.Waiting || resumesLater {
-			waiting = true
-		}
-		failed = failed || r.Outcome == report.Failed || r.Outcome == report.Skipped
 	}
 	run.Units = slices.AppendSeq(units, maps.Values(gone))
 	slices.SortFunc(run.Units, func(a, b report.UnitResult) int { return strings.Compare(a.Unit, b.Unit) })
-	switch {
-	case failed:
-	case waiting:
-		run.Result = report.RunWaiting
-	default:
-		run.Result = report.RunClean
+	if !failed {
+		run.Result = report.ResultOf(report.OpConverge, units)
 	}
 	return nil
 }
@@ -135,7 +125,7 @@ func (res result) explain(r *report.UnitResult, idle idleUnit) {
 	}
 	// If the new document cannot be built, the Unit fails even if its previous document was deployed.
 	if d, ok := res.source.candidate.Decision(r.Unit); ok && d.Err != nil {
-		r.Outcome, r.Err = report.Failed, cmp.Or(r.Err, d.Err.Error())
+		r.Fail(cmp.Or(r.Err, d.Err.Error()))
 	}
 }
 
@@ -147,7 +137,7 @@ func (res result) explainIdle(r *report.UnitResult, idle idleUnit, status observ
 		idle.lock = res.source.applier.Locked[r.Unit]
 	}
 	stopped := res.ledger.records[idle.stoppedProducer]
-	idle.planBlocked = stopped != nil && stopped.result.Blocked
+	idle.planBlocked = stopped != nil && stopped.result.Is(report.Blocked)
 	idle.planUnconfirmed = res.ledger.awaitsAnswer(idle.stoppedProducer)
 	idle.waitingDependency = res.ledger.waitingDependency(r.Unit, status)
 	cause := idle.cause()
@@ -179,21 +169,21 @@ func (res result) addTaskResult(r *report.UnitResult, task report.UnitResult, st
 	r.Document = final.Document
 	r.SourceDir = final.SourceDir
 	r.DeleteWith = final.DeleteWith
-	if r.Unconfirmed {
+	if r.Is(report.Unconfirmed) {
 		r.Reason = reason.Unconfirmed.List()
 		r.Err = ""
 	}
-	if r.Outcome == report.Applied && (final.State == report.Wait || proposed) {
+	if r.Is(report.Applied) && (final.State == report.Wait || proposed) {
 		r.Reason = r.Reason.And(reason.NowWaits.Introducing(final.Reason))
 	}
-	if r.Outcome != report.Waiting && res.ledger.locked(r.Unit, status) {
-		if r.Outcome == report.Applied {
-			r.Earlier = &task.Changes
+	if !r.Is(report.Waiting) && res.ledger.locked(r.Unit, status) {
+		if r.Is(report.Applied) {
+			r.Earlier.Applied = &task.Changes
 		}
 		r.Outcome = report.Waiting
 		r.Reason = status.Reason
 	}
-	if proposed && r.Outcome != report.Failed {
+	if proposed && !r.Is(report.Failed) {
 		r.State = report.Wait
 	}
 }
@@ -202,7 +192,7 @@ func (res result) addTaskResult(r *report.UnitResult, task report.UnitResult, st
 func (res result) emit(units []report.UnitResult) {
 	state := res.view.State
 	for _, r := range units {
-		if r.Outcome != report.Waiting || res.ledger.records[r.Unit] != nil {
+		if !r.Is(report.Waiting) || res.ledger.records[r.Unit] != nil {
 			continue
 		}
 		// Skip a wait that the applier has logged, unless dependents block the Unit's deletion: only this reason names them.

@@ -62,7 +62,7 @@ func (res result) failStuckRollbacks(units []report.UnitResult) {
 	}
 	for i := range units {
 		r := &units[i]
-		if r.Outcome != report.Waiting || !slices.Contains(res.source.request.Restored, r.Unit) || !needsDriver(res.view.State, r.Unit) {
+		if !r.Is(report.Waiting) || !slices.Contains(res.source.request.Restored, r.Unit) || !needsDriver(res.view.State, r.Unit) {
 			continue
 		}
 		if producer := res.failedEarlier(r.Unit); producer != "" {

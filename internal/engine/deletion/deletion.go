@@ -66,7 +66,7 @@ func (r Request) identity() *document.Node {
 func (svc *Service) Delete(ctx context.Context, r Request) (operation.Outcome, error) {
 	start := svc.Report.Now()
 	view, err := svc.Report.StartChange(ctx, svc.Environments,
-		operation.Change{Target: r.Target, Operation: "delete", Unit: r.Name, Candidate: "delete", Dry: r.Dry})
+		operation.Change{Target: r.Target, Operation: report.OpDelete, Unit: r.Name, Candidate: "delete", Dry: r.Dry})
 	if err != nil {
 		return operation.Outcome{}, err
 	}
@@ -75,7 +75,7 @@ func (svc *Service) Delete(ctx context.Context, r Request) (operation.Outcome, e
 			return operation.Outcome{}, err
 		}
 	}
-	run := operation.NewRun("delete", view)
+	run := operation.NewRun(report.OpDelete, view)
 	done := publish.Outcome{View: view}
 	var removed []string
 	switch {
@@ -253,7 +253,7 @@ func (svc *Service) deleteByHand(ctx context.Context, view *environment.View, r 
 		return view, nil
 	}
 	act := report.PlannedAction{Verb: report.WillFinalize, On: u.Name, Kind: u.Kind, Reason: reason.RemovedByHand.List()}
-	if err := svc.Confirm.Begin("delete", view.Environment).Ask(ctx, act); err != nil {
+	if err := svc.Confirm.Begin(report.OpDelete, view.Environment).Ask(ctx, act); err != nil {
 		return nil, err
 	}
 	if err := svc.Runner.FinalizeByHand(ctx, t); err != nil {

@@ -46,7 +46,7 @@ type ResolveOpaqueRequest struct {
 
 // RecoverOpaqueUnit writes an opaque cleanup root back as a desired Unit.
 func (svc *Service) RecoverOpaqueUnit(ctx context.Context, r RecoverOpaqueRequest) (operation.Outcome, error) {
-	return svc.changeOpaque(ctx, r.Target, "recover-opaque-unit", r.Unit, func(view *environment.View) (*publish.Change, error) {
+	return svc.changeOpaque(ctx, r.Target, report.OpRecoverOpaque, r.Unit, func(view *environment.View) (*publish.Change, error) {
 		root, file, err := opaqueRoot(view, r.Unit, r.UID)
 		if err != nil {
 			return nil, err
@@ -121,7 +121,7 @@ func (svc *Service) ResolveOpaqueUnit(ctx context.Context, r ResolveOpaqueReques
 	if reason == "" || utf8.RuneCountInString(reason) > maxOpaqueReason || strings.ContainsFunc(reason, unicode.IsControl) {
 		return operation.Outcome{}, &operation.UsageError{Message: fmt.Sprintf("--reason must be one line of 1 to %d characters", maxOpaqueReason)}
 	}
-	return svc.changeOpaque(ctx, r.Target, "resolve-opaque-unit", r.Unit, func(view *environment.View) (*publish.Change, error) {
+	return svc.changeOpaque(ctx, r.Target, report.OpResolveOpaque, r.Unit, func(view *environment.View) (*publish.Change, error) {
 		root, file, err := opaqueRoot(view, r.Unit, r.UID)
 		if err != nil {
 			return nil, err
@@ -164,7 +164,7 @@ func tombstoneKind(payload *document.Node) resource.GVK {
 
 // changeOpaque runs the operation called name: it publishes the change that build returns, or proposes it behind a change
 // gate.
-func (svc *Service) changeOpaque(ctx context.Context, t environment.Target, name, unit string,
+func (svc *Service) changeOpaque(ctx context.Context, t environment.Target, name report.Operation, unit string,
 	build func(*environment.View) (*publish.Change, error)) (operation.Outcome, error) {
 	start := svc.Report.Now()
 	view, err := svc.Report.StartChange(ctx, svc.Environments,

@@ -49,7 +49,7 @@ func (svc *Service) Hold(ctx context.Context, r Request) (operation.Outcome, err
 	if err != nil {
 		return operation.Outcome{}, err
 	}
-	view, err := svc.Report.Start(ctx, svc.Environments, r.Target, "hold", "")
+	view, err := svc.Report.Start(ctx, svc.Environments, r.Target, report.OpHold, "")
 	if err != nil {
 		return operation.Outcome{}, err
 	}
@@ -65,7 +65,7 @@ func (svc *Service) Hold(ctx context.Context, r Request) (operation.Outcome, err
 	h.At = start
 	h.By = svc.Runner.Controller.By
 	h.Nonce = rand.Text()
-	run := operation.NewRun("hold", view)
+	run := operation.NewRun(report.OpHold, view)
 	if err := view.HoldBranch().Place(ctx, h); err != nil {
 		return operation.Outcome{Run: svc.Report.Fail(run, start)}, err
 	}
@@ -96,7 +96,7 @@ func (svc *Service) LiftHold(ctx context.Context, r Request) (operation.Outcome,
 	if err := r.checkIDs(); err != nil {
 		return operation.Outcome{}, err
 	}
-	view, err := svc.Report.Start(ctx, svc.Environments, r.Target, "lift-hold", "")
+	view, err := svc.Report.Start(ctx, svc.Environments, r.Target, report.OpLiftHold, "")
 	if err != nil {
 		return operation.Outcome{}, err
 	}
@@ -116,7 +116,7 @@ func (svc *Service) LiftHold(ctx context.Context, r Request) (operation.Outcome,
 	if err := view.Rules.CheckRefNames(); err != nil {
 		return operation.Outcome{}, err
 	}
-	run := operation.NewRun("lift-hold", view)
+	run := operation.NewRun(report.OpLiftHold, view)
 	view, affected, err := svc.Apply.LiftHolds(ctx, view, lift)
 	if err != nil {
 		return operation.Outcome{Run: svc.Report.Fail(run, start)}, err

@@ -20,7 +20,7 @@ type Confirmer struct {
 }
 
 // Begin starts the confirmation of one run. earlier are the actions that the user has confirmed for a preceding part of the command.
-func (c Confirmer) Begin(operation, environment string, earlier ...report.PlannedAction) *Confirmation {
+func (c Confirmer) Begin(operation report.Operation, environment string, earlier ...report.PlannedAction) *Confirmation {
 	confirmed := map[string]bool{}
 	for _, a := range earlier {
 		confirmed[a.Key()] = true
@@ -31,7 +31,7 @@ func (c Confirmer) Begin(operation, environment string, earlier ...report.Planne
 // A Confirmation remembers the actions that were confirmed in one run, so that the user is asked about each only once.
 type Confirmation struct {
 	// Operation is the name of the command in previews.
-	Operation string
+	Operation report.Operation
 
 	confirmer   Confirmer
 	environment string
@@ -71,11 +71,7 @@ func (c *Confirmation) AskAboutPlans(ctx context.Context, plans []report.UnitRes
 	if len(acts) == 0 {
 		return nil
 	}
-	var previewed []report.UnitResult
-	for _, plan := range plans {
-		previewed = append(previewed, plan.AsPreviewed())
-	}
-	return c.ask(ctx, c.confirmer.PlanPrompt, previewed, acts)
+	return c.ask(ctx, c.confirmer.PlanPrompt, plans, acts)
 }
 
 func (c *Confirmation) ask(ctx context.Context, prompt func(context.Context, report.Preview) error, plans []report.UnitResult,
@@ -85,7 +81,11 @@ func (c *Confirmation) ask(ctx context.Context, prompt func(context.Context, rep
 	}
 	needed := slices.ContainsFunc(acts, func(a report.PlannedAction) bool { return a.Verb != report.WillTakeOver })
 	asks := prompt != nil && needed
-	preview := report.Preview{Operation: c.Operation, Environment: c.environment, Actions: acts, Plans: plans, Further: c.begun, Unasked: !asks}
+	preview := report.Preview{Operation: c.Operation, Environment: c.environment, Actions: acts, Further: c.begun, Unasked: !asks}
+	for _, plan := range plans {
+		preview.Plans = append(preview.Plans, plan.AsPreviewed())
+		preview.Stopped = preview.Stopped || plan.Is(report.Unconfirmed)
+	}
 	c.confirmer.Emit(preview)
 	if asks {
 		if err := prompt(ctx, preview); err != nil {

@@ -135,7 +135,7 @@ func DriversFailed(results []report.UnitResult) error {
 	var e *DriverError
 	for _, r := range results {
 		switch {
-		case r.Outcome != report.Failed:
+		case !r.Is(report.Failed):
 		case e == nil:
 			e = &DriverError{Units: []string{r.Unit}, Cause: report.Cause(r.Failure())}
 		default:

@@ -21,7 +21,8 @@ type Reporter struct {
 }
 
 // Start opens an environment, announces the run and reads the branches.
-func (rep Reporter) Start(ctx context.Context, from *environment.Repository, t environment.Target, operation, unit string) (*environment.View, error) {
+func (rep Reporter) Start(ctx context.Context, from *environment.Repository, t environment.Target, operation report.Operation,
+	unit string) (*environment.View, error) {
 	s, err := from.Open(ctx, t)
 	if err != nil {
 		return nil, err
@@ -34,7 +35,8 @@ func (rep Reporter) Start(ctx context.Context, from *environment.Repository, t e
 type Change struct {
 	environment.Target
 	// Operation and Unit are announced. Candidate is the name of the operation in candidate refs.
-	Operation, Unit, Candidate string
+	Operation       report.Operation
+	Unit, Candidate string
 	// Dry is set if nothing will be written.
 	Dry bool
 }
@@ -130,7 +132,7 @@ func (rep Reporter) Diffs(units []report.ProposedUnit) {
 }
 
 // NewRun starts the report of an operation on a view.
-func NewRun(operation string, view *environment.View) report.Run {
+func NewRun(operation report.Operation, view *environment.View) report.Run {
 	run := report.Run{
 		Operation: operation, Environment: view.Environment,
 		DesiredRef: view.Refs.Desired, DesiredBefore: view.Desired.Revision(), DesiredRevision: view.Desired.Revision(),

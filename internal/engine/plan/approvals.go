@@ -39,7 +39,7 @@ func (a approvals) reason(u report.UnitResult) string {
 	known := a.known
 	f := u.Forecast
 	switch plan := known.plans[u.Unit]; {
-	case f == nil, u.Outcome == report.Failed, f.Teardown && !f.Remade:
+	case f == nil, u.Is(report.Failed), f.Teardown && !f.Remade:
 		return ""
 	case plan != nil && plan.inexact != "":
 		return plan.inexact

@@ -93,8 +93,8 @@ func (l lag) withoutPlan(u report.UnitResult) report.UnitResult {
 	u.Changes, u.PlanText, u.Warnings = driver.Changes{}, "", nil
 	u.DeleteWith, u.NeededApproval = "", ""
 	u.Forecast = &report.Forecast{Certainty: report.DocumentOnly, Unrelated: true}
-	if u.Outcome != report.Failed {
-		u.Outcome, u.Reason, u.Restamped = report.Unchanged, reason.ChangedByNewerCommits.On(l.branch), false
+	if !u.Is(report.Failed) {
+		u.Outcome, u.Reason = report.Unchanged, reason.ChangedByNewerCommits.On(l.branch)
 	}
 	return u
 }

@@ -65,9 +65,12 @@ func (k *forecast) mayChangeUnrecordedOutputs(producer string) bool {
 // carry finishes a Unit without a driver run. Its consumers read its last result.
 func (p *planning) carry(t runner.Task) {
 	name := t.Unit.Name
-	p.known.plans[name] = &unitPlan{result: report.UnitResult{Unit: name, Kind: t.Unit.Kind, Outcome: report.Planned, Restamped: true}}
+	p.known.plans[name] = &unitPlan{carried: true, result: report.UnitResult{Unit: name, Kind: t.Unit.Kind, Outcome: report.Planned}}
 	p.settle(name, t.Receipt().Result)
 }
+
+// carried reports whether carry has finished a Unit.
+func (k *forecast) carried(name string) bool { return k.plans[name] != nil && k.plans[name].carried }
 
 // withAppliedPath adds the field /applied/path to the predicted result of a plan that changes resources but no output. A Unit that
 // reads the producer's Terraform state may refer to that field only to declare the dependency. If the field stayed unknown,
@@ -91,8 +94,8 @@ func withAppliedPath(predicted *document.Node, u *resource.Unit, plan driver.Pla
 func (s *summary) reportCarried(results []report.UnitResult) {
 	var names []string
 	for i := range results {
-		if r := &results[i]; r.Restamped {
-			r.Outcome, r.Reason = report.Unchanged, reason.ResultWillBeCarried.List()
+		if r := &results[i]; s.known.carried(r.Unit) && !r.Is(report.Unchanged) { // an unchanged Unit has lost its plan
+			r.Outcome, r.Reason = report.Restamped, reason.ResultWillBeCarried.List()
 			names = append(names, r.Unit)
 		}
 	}

@@ -53,7 +53,7 @@ func (svc *Service) PlanDeployment(ctx context.Context, d Deployment) ([]report.
 		return nil, err
 	}
 	p.reportHolds(ctx, &report.Run{Units: results})
-	results = slices.DeleteFunc(results, func(r report.UnitResult) bool { return !hasWork(r) || r.Restamped })
+	results = slices.DeleteFunc(results, func(r report.UnitResult) bool { return !hasWork(r) || p.known.carried(r.Unit) })
 	position := map[string]int{}
 	for i, name := range d.Units {
 		position[name] = i

@@ -235,7 +235,7 @@ func withExternalNames(env string, emit func(report.Event)) func(report.Event) {
 			e.Unit = name(e.Unit)
 			event = e
 		case report.UnitFinished:
-			if e.Result.Unit = name(e.Result.Unit); e.Result.Outcome == report.Failed {
+			if e.Result.Unit = name(e.Result.Unit); e.Result.Is(report.Failed) {
 				e.Result = report.UnitResult{Unit: e.Result.Unit, Kind: e.Result.Kind, Outcome: report.Skipped, Reason: reason.Text(e.Result.Err)}
 			}
 			event = e

@@ -43,6 +43,8 @@ type unitPlan struct {
 	unit    *resource.Unit
 	receipt *observed.Receipt
 	running bool
+	// carried is set if a converge will record the last result again, so that no driver has planned the Unit.
+	carried bool
 	// inexact says why the apply may do more than the plan shows, or is "".
 	inexact string
 	result  report.UnitResult
@@ -91,7 +93,7 @@ func (k *forecast) evidence(unit string) (expression.Evidence, bool) {
 func (k *forecast) cause(w *expression.Unavailable) reason.List {
 	plan := k.plans[w.Producer]
 	switch {
-	case plan != nil && plan.result.Outcome == report.Failed:
+	case plan != nil && plan.result.Is(report.Failed):
 		return reason.ProducerPlanFailed.About(w.Producer)
 	case plan != nil:
 		return reason.KnownAfterApply.About(w.Producer)

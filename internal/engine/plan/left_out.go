@@ -56,7 +56,7 @@ func (p *planning) planAfterLift(ctx context.Context) ([]report.UnitResult, erro
 	p.afterLift = next.session.Record()
 	listed := next.withConsumers(held, next.known.passesOn)
 	return slices.DeleteFunc(results, func(u report.UnitResult) bool {
-		return !listed[u.Unit] || (u.Outcome == report.Unchanged && !u.Teardown())
+		return !listed[u.Unit] || (u.Is(report.Unchanged) && !u.Teardown())
 	}), err
 }
 

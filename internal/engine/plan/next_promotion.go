@@ -77,7 +77,7 @@ func (p *planning) planNextPromotion(ctx context.Context, a *apply.Applier) ([]r
 	// cause those, so they are not listed.
 	listed := next.withConsumers(edited, next.known.passesOn)
 	return slices.DeleteFunc(results, func(u report.UnitResult) bool {
-		return !listed[u.Unit] || (u.Outcome == report.Unchanged && !u.Teardown())
+		return !listed[u.Unit] || (u.Is(report.Unchanged) && !u.Teardown())
 	}), err
 }
 

@@ -42,7 +42,7 @@ func (p *planning) outcome(ctx context.Context, run report.Run, start time.Time)
 	run.DriversRan = p.ran
 	p.reportHolds(ctx, &run)
 	run = report.MaskedRun(run, svc.Drivers.Runner.Masker.String)
-	run.Result = runResult(run.Units)
+	run.Result = report.ResultOf(report.OpPlan, run.Units)
 	published := cmp.Or(p.certain, p.known.candidate)
 	if p.proposed != nil {
 		published = p.proposed.candidate
@@ -70,22 +70,6 @@ func (p *planning) outcome(ctx context.Context, run report.Run, start time.Time)
 	}
 	return operation.Outcome{Run: run, Record: record, RecordRequired: p.session.Policy().Mode == review.Require,
 		Declined: p.declined}, operation.DriversFailed(run.Units)
-}
-
-// runResult returns the most significant result of the Units: failed, then planned, waiting and clean.
-func runResult(units []report.UnitResult) report.Result {
-	result := report.RunClean
-	for _, u := range units {
-		switch {
-		case u.Outcome == report.Failed:
-			return report.RunFailed
-		case u.Outcome == report.Planned, u.Restamped, u.Teardown():
-			result = report.RunPlanned
-		case u.Outcome == report.Waiting && result == report.RunClean:
-			result = report.RunWaiting
-		}
-	}
-	return result
 }
 
 func (p *planning) newSummary() *summary {

@@ -81,7 +81,7 @@ func (svc *Service) Plan(ctx context.Context, r Request) (operation.Outcome, err
 	if err != nil {
 		return operation.Outcome{}, err
 	}
-	svc.Report.Emit(report.RunStarted{Operation: "plan", Environment: r.Environment})
+	svc.Report.Emit(report.RunStarted{Operation: report.OpPlan, Environment: r.Environment})
 	r.Dry = true
 	a, view, err := svc.read(ctx, s, r)
 	if err != nil {
@@ -96,7 +96,7 @@ func (svc *Service) Plan(ctx context.Context, r Request) (operation.Outcome, err
 	whole := r.WholeEnvironment()
 	r.Authored = r.Authored && !unpromoted
 	p := svc.newPlanning(s, r, a, view)
-	run := operation.NewRun("plan", view)
+	run := operation.NewRun(report.OpPlan, view)
 	run.SourceRevision = a.Documents().Revision
 	notices, err := svc.Apply.ReportPolicy(svc.Report, view, a)
 	if err != nil {

@@ -38,7 +38,7 @@ func (p *planning) judgePullRequest(ctx context.Context, run *report.Run) (omitt
 		switch {
 		case !r.Forecast.Unrelated:
 			p.judgeAdoption(r)
-		case r.Outcome == report.Failed && p.view.Independent():
+		case r.Is(report.Failed) && p.view.Independent():
 			affected := slices.DeleteFunc(slices.Clone(graph.ServiceOf(r.Unit).Units), func(name string) bool { return !reached.includes(name) })
 			p.judgeFailure(r, graph, affected)
 		}
@@ -48,7 +48,7 @@ func (p *planning) judgePullRequest(ctx context.Context, run *report.Run) (omitt
 
 // hasWork reports whether a plan shows anything for a Unit.
 func hasWork(r report.UnitResult) bool {
-	return r.Outcome != report.Unchanged || r.Teardown() || r.DeleteWith != ""
+	return !r.Is(report.Unchanged) || r.Teardown() || r.DeleteWith != ""
 }
 
 // judgeAdoption replaces the warning about an existing Unit by its consequence for the pull request: an empty state fails the check, and
@@ -83,7 +83,11 @@ func (p *planning) judgeFailure(r *report.UnitResult, graph *selection.Graph, af
 
 // tolerateFailure turns the failed plan of another service into a warning.
 func (p *planning) tolerateFailure(r *report.UnitResult) {
-	r.Outcome = report.Skipped
+	if r.Is(report.Blocked) {
+		r.Outcome = report.BlockedUnrelated
+	} else {
+		r.Outcome = report.Skipped
+	}
 	r.Reason = reason.UnrelatedFailure.List()
 	r.Warnings = append(slices.Clone(r.Warnings), r.Reason.String()+":\n"+r.Err)
 	r.Err = ""

@@ -79,7 +79,7 @@ func (k *forecast) mayChange(name string) bool {
 	switch {
 	case plan == nil:
 		return k.rewrites(name)
-	case plan.result.Restamped:
+	case plan.carried:
 		return false
 	case plan.result.Outcome != report.Planned, k.willChange(name), k.unresolved(name):
 		return true

@@ -67,8 +67,7 @@ func (s *summary) complete(ctx context.Context, r *report.UnitResult, certainty 
 	}
 	d := s.known.decision(r.Unit)
 	if d != nil && d.Err != nil { // the new document cannot be built, even if the published one could be planned
-		r.Outcome = report.Failed
-		r.Err = d.Err.Error()
+		r.Fail(d.Err.Error())
 	}
 	if f.Teardown {
 		f.Remade = d != nil && d.Declaration != nil
@@ -76,7 +75,7 @@ func (s *summary) complete(ctx context.Context, r *report.UnitResult, certainty 
 		r.Reason = s.teardownReason(r.Unit, d).And(reason.Text(f.Retention))
 		s.addDestroyPlan(r)
 	}
-	if s.unverified && r.Outcome == report.Waiting {
+	if s.unverified && r.Is(report.Waiting) {
 		f.Certainty = report.Deferred
 		return
 	}
@@ -122,9 +121,8 @@ func (s *summary) addDestroyPlan(r *report.UnitResult) {
 	r.Warnings = plan.Warnings
 	r.Tool = plan.Tool
 	r.CheckOutput = plan.CheckOutput
-	r.Blocked = plan.Blocked
 	r.NeededApproval = plan.NeededApproval
-	if plan.Outcome == report.Failed {
+	if plan.Is(report.Failed) {
 		r.Outcome = plan.Outcome
 		r.Action = plan.Action
 		r.Err = plan.Err
@@ -142,7 +140,7 @@ func (s *summary) completeApproximate(r *report.UnitResult) {
 	f := r.Forecast
 	switch {
 	case f.Certainty == report.DocumentOnly:
-	case r.Outcome == report.Failed && !r.Blocked:
+	case r.Outcome == report.Failed:
 		r.Outcome = report.Waiting
 		f.Certainty = report.Deferred
 		r.Reason = failsWith(f.Awaited, s.known.recorded)

@@ -90,7 +90,7 @@ func (k *forecast) rereadReason(name string) reason.List {
 // empty and exact plan only if the Unit has a valid Receipt and its driver's plans list all changes.
 func (k *forecast) willChange(name string) bool {
 	plan := k.plans[name]
-	if plan == nil || plan.result.Outcome != report.Planned || plan.result.Restamped {
+	if plan == nil || plan.result.Outcome != report.Planned || plan.carried {
 		return false
 	}
 	attempt, _ := k.next.Attempt(name) // its own status reports an invalid one
@@ -119,10 +119,10 @@ func (s *summary) completeSecrets(r *report.UnitResult) {
 	var awaited []report.Awaited
 	for _, use := range uses {
 		awaited = append(awaited, report.Awaited{Value: use.Output.Producer() + "." + use.Output.Name, At: "/spec" + use.At,
-			Cause: reason.KnownAfterApply.About(use.Output.Producer()), Unknown: plan.inexact == "" && r.Outcome != report.Failed})
+			Cause: reason.KnownAfterApply.About(use.Output.Producer()), Unknown: plan.inexact == "" && !r.Is(report.Failed)})
 	}
 	f.Awaited = append(f.Awaited, awaited...)
-	if r.Outcome == report.Failed && !r.Blocked {
+	if r.Outcome == report.Failed {
 		r.Outcome = report.Waiting
 		f.Certainty = report.Deferred
 		r.Reason = failsWith(f.Awaited, true)

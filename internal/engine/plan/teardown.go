@@ -61,7 +61,7 @@ func (p *planning) planRemovals(ctx context.Context, results []report.UnitResult
 		case r.DeleteWith == "", r.Withdrawn() && !planned:
 		case !planned:
 			r.Warnings = append(r.Warnings, "Its teardown will need approval, because the Unit has a pending deployment.")
-		case plan.Outcome == report.Failed:
+		case plan.Is(report.Failed):
 			r.Warnings = append(r.Warnings, "Its teardown will need approval, because the destroy plan failed:\n"+plan.Err)
 		default:
 			r.PlanText = plan.PlanText
@@ -75,7 +75,7 @@ func (p *planning) planRemovals(ctx context.Context, results []report.UnitResult
 // is unadopted. The codes of teardowns are still logged, in case this plan does not count as reviewed.
 func (p *planning) dropReviewableCodes(results []report.UnitResult) {
 	beyondReview := slices.ContainsFunc(results, func(r report.UnitResult) bool {
-		return r.NeededApproval != "" && (r.Blocked || review.Unadopted(p.known.next, r.Unit))
+		return r.NeededApproval != "" && (r.Rejected() || review.Unadopted(p.known.next, r.Unit))
 	})
 	if p.session.Policy().ForbidDestroy || beyondReview {
 		return

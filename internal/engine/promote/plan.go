@@ -25,7 +25,7 @@ func (t *target) plan(ctx context.Context, r Request, run report.Run, a *apply.A
 	if err := t.checkProven(ctx, r, candidate); err != nil {
 		return svc.Apply.Abort(run, start, err)
 	}
-	run.Operation = "plan"
+	run.Operation = report.OpPlan
 	a.ReportLeftOut(&run)
 	run.Problems = slices.Concat(run.Problems, t.reportUntested(), a.Findings())
 	if err := apply.FailUnrenderable(&run, candidate); err != nil {

@@ -108,7 +108,7 @@ func (svc *Service) Promote(ctx context.Context, r Request) (operation.Outcome, 
 	if err != nil {
 		return operation.Outcome{}, err
 	}
-	svc.Report.Emit(report.RunStarted{Operation: "promote", Environment: r.To})
+	svc.Report.Emit(report.RunStarted{Operation: report.OpPromote, Environment: r.To})
 	view, err := t.read(ctx)
 	if err != nil {
 		return operation.Outcome{}, err
@@ -147,13 +147,13 @@ func (svc *Service) Promote(ctx context.Context, r Request) (operation.Outcome, 
 	if t.release != nil {
 		t.release.DescribeDigests(a.Builder.Promoting.From)
 	}
-	run := operation.NewRun("promote", view)
+	run := operation.NewRun(report.OpPromote, view)
 	run.SourceRevision = t.revision
 	run.Problems = t.reportRelease()
 	if r.Plan {
 		return t.plan(ctx, r, run, a, view)
 	}
-	question := a.NewQuestion("promote")
+	question := a.NewQuestion(report.OpPromote)
 	check := func(ctx context.Context, view *environment.View, c *desired.Candidate) error {
 		if err := t.checkReviewed(ctx, a, view, c); err != nil {
 			return err

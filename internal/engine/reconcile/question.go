@@ -40,7 +40,7 @@ func (svc *Service) runConfirmed(ctx context.Context, session *runner.Session, v
 		if err != nil {
 			return report.UnitResult{}, err
 		}
-		if result = session.Run(ctx, t).UnitResult; !result.Unconfirmed {
+		if result = session.Run(ctx, t).UnitResult; !result.Is(report.Unconfirmed) {
 			return result, nil
 		}
 	}

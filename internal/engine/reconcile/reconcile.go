@@ -56,7 +56,7 @@ type command struct {
 
 // Reconcile runs one Unit's driver unless its Receipt is current (docs/spec/reconcile.md, section 3).
 func (svc *Service) Reconcile(ctx context.Context, r Request) (operation.Outcome, error) {
-	return svc.reconcile(ctx, command{r, svc.Confirm.Begin("reconcile", r.Environment)})
+	return svc.reconcile(ctx, command{r, svc.Confirm.Begin(report.OpReconcile, r.Environment)})
 }
 
 func (svc *Service) reconcile(ctx context.Context, r command) (operation.Outcome, error) {
@@ -65,7 +65,7 @@ func (svc *Service) reconcile(ctx context.Context, r command) (operation.Outcome
 		r.Reapply = true
 		r.AcceptNewResult = true
 	}
-	view, err := svc.Report.Start(ctx, svc.Environments, r.Target, "reconcile", r.Unit)
+	view, err := svc.Report.Start(ctx, svc.Environments, r.Target, report.OpReconcile, r.Unit)
 	if err != nil {
 		return operation.Outcome{}, err
 	}
@@ -86,12 +86,12 @@ func (svc *Service) reconcile(ctx context.Context, r command) (operation.Outcome
 		return operation.Outcome{Effects: effects}, err
 	}
 	svc.Report.Refs(view)
-	run := operation.NewRun("reconcile", view)
+	run := operation.NewRun(report.OpReconcile, view)
 	result, reconciled, err := svc.reconcileUnit(ctx, view, r, head)
 	if errors.Is(err, errOvertaken) {
 		return svc.reconcile(ctx, r)
 	}
-	if err == nil && result.Outcome == report.Applied {
+	if err == nil && result.Is(report.Applied) {
 		view, err = svc.advanceStacks(ctx, view, &run)
 		run.DesiredRevision = view.Desired.Revision()
 		if err == nil {
@@ -116,19 +116,7 @@ func (svc *Service) reconcile(ctx context.Context, r command) (operation.Outcome
 		svc.Report.Emit(report.RunFinished{Run: run})
 		return operation.Outcome{Run: run}, err
 	}
-	switch result.Outcome {
-	case report.Waiting:
-		run.Result = report.RunWaiting
-	case report.Planned:
-		run.Result = report.RunPlanned
-	case report.Applied, report.Destroyed:
-		run.Result = report.RunClean
-		if result.Deferred || result.Waits() {
-			run.Result = report.RunWaiting
-		}
-	default:
-		run.Result = report.RunUnchanged
-	}
+	run.Result = report.ResultOf(report.OpReconcile, run.Units)
 	svc.Report.Emit(report.RunFinished{Run: run})
 	return operation.Outcome{Run: run, Reconciled: &reconciled}, nil
 }
@@ -247,7 +235,7 @@ func (svc *Service) reconcileUnit(ctx context.Context, view *environment.View, r
 	if result, err = svc.runDriver(ctx, view, r, runReason(status, r.Request), preview); err != nil {
 		return none, false, err
 	}
-	return result, result.Outcome == report.Applied, failure(result)
+	return result, result.Is(report.Applied), failure(result)
 }
 
 // skipsDriver reports whether a reconcile has nothing to run: the Unit waits, is clean, or is delivered by another controller.

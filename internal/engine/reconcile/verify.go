@@ -43,13 +43,13 @@ func (e *DriftError) Error() string { return "drift: " + wording.List(e.Units) }
 // nothing, so it checks the Units in parallel and ignores their dependencies.
 func (svc *Service) Verify(ctx context.Context, r VerifyRequest) (operation.Outcome, error) {
 	start := svc.Report.Now()
-	view, err := svc.Report.Start(ctx, svc.Environments, r.Target, "verify", "")
+	view, err := svc.Report.Start(ctx, svc.Environments, r.Target, report.OpVerify, "")
 	if err != nil {
 		return operation.Outcome{}, err
 	}
 	if !r.limited() && workset.Empty(view) {
 		svc.Report.NothingToDo(view.Scope, "verify")
-		run := operation.NewRun("verify", view)
+		run := operation.NewRun(report.OpVerify, view)
 		run.Result = report.RunClean
 		svc.Report.Finish(&run, start)
 		return operation.Outcome{Run: run}, nil
@@ -69,7 +69,7 @@ func (svc *Service) Verify(ctx context.Context, r VerifyRequest) (operation.Outc
 	if err != nil {
 		return operation.Outcome{}, err
 	}
-	run := operation.NewRun("verify", view)
+	run := operation.NewRun(report.OpVerify, view)
 	if err := svc.verifyUnits(ctx, session, view, names, &run); err != nil {
 		return operation.Outcome{}, err
 	}
@@ -86,19 +86,12 @@ func (svc *Service) Verify(ctx context.Context, r VerifyRequest) (operation.Outc
 }
 
 // WithVerdict derives the result and the error of a drift check from its Units.
-func WithVerdict(run report.Run) (_ report.Run, err error) {
-	run.Result = report.RunClean
-	switch {
-	case len(report.Named(run, report.Failed))+len(report.Named(run, report.Skipped)) > 0:
-		run.Result = report.RunFailed
-		err = operation.DriversFailed(run.Units)
-	case len(report.Named(run, report.Drifted)) > 0:
-		run.Result = report.RunDrifted
-		err = &DriftError{Units: report.Named(run, report.Drifted)}
-	case len(report.Named(run, report.Waiting)) > 0:
-		run.Result = report.RunWaiting
+func WithVerdict(run report.Run) (report.Run, error) {
+	run.Result = report.ResultOf(report.OpVerify, run.Units)
+	if run.Result == report.RunDrifted {
+		return run, &DriftError{Units: report.Named(run, report.Drifted)}
 	}
-	return run, err
+	return run, operation.DriversFailed(run.Units)
 }
 
 // verifyUnits verifies the named Units in parallel and stores the results in the run, in order.
@@ -133,7 +126,7 @@ func (svc *Service) verifyUnits(ctx context.Context, session *runner.Session, vi
 // document during the check. The check may have compared the new infrastructure with the old document, which is not
 // drift.
 func (svc *Service) discardOvertaken(ctx context.Context, view *environment.View, units []report.UnitResult) error {
-	found := func(u report.UnitResult) bool { return u.Outcome == report.Drifted || u.Outcome == report.Failed }
+	found := func(u report.UnitResult) bool { return u.Is(report.Drifted, report.Failed) }
 	if ctx.Err() != nil || !slices.ContainsFunc(units, found) {
 		return nil
 	}

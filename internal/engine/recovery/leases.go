@@ -45,7 +45,7 @@ func (svc *Service) RecoverLeases(ctx context.Context, r RecoverLeasesRequest) (
 	if (r.Stopped || r.StateRecovered) && !r.limited() {
 		return operation.Outcome{}, &operation.UsageError{Message: "confirm-stopped and confirm-dealt-with apply to specific Units: name them with unit"}
 	}
-	view, err := svc.Report.Start(ctx, svc.Environments, r.Target, "recover", "")
+	view, err := svc.Report.Start(ctx, svc.Environments, r.Target, report.OpRecover, "")
 	if err != nil {
 		return operation.Outcome{}, err
 	}
@@ -59,7 +59,7 @@ func (svc *Service) RecoverLeases(ctx context.Context, r RecoverLeasesRequest) (
 		return operation.Outcome{Effects: effects}, err
 	}
 	s := view.Scope
-	run := operation.NewRun("recover", view)
+	run := operation.NewRun(report.OpRecover, view)
 	run.Result = report.RunUnchanged
 	if s.Leases == nil { // without leases, only unsaved state on this machine can block a Unit
 		for _, unit := range r.Units {
@@ -79,7 +79,6 @@ func (svc *Service) RecoverLeases(ctx context.Context, r RecoverLeasesRequest) (
 		return operation.Outcome{}, err
 	}
 	released := false
-	left := false // some selected lease stays
 	if r.StateRecovered {
 		for _, unit := range r.Units {
 			here, err := svc.Runner.Unsaved.Confirm(s, unit)
@@ -98,18 +97,15 @@ func (svc *Service) RecoverLeases(ctx context.Context, r RecoverLeasesRequest) (
 			return operation.Outcome{}, err
 		}
 		run.Units = append(run.Units, *result)
-		released = released || result.Outcome == report.Unchanged
-		left = left || result.Outcome == report.Waiting
+		released = released || result.Is(report.Unchanged)
 	}
 	for _, unit := range r.Units {
 		if !slices.ContainsFunc(run.Units, func(u report.UnitResult) bool { return u.Unit == unit }) {
 			run.Problems = append(run.Problems, svc.Report.Problem(report.Notice, notLeased(s, unit)))
 		}
 	}
-	switch {
-	case left:
-		run.Result = report.RunWaiting
-	case released:
+	run.Result = report.ResultOf(report.OpRecover, run.Units)
+	if released && run.Result == report.RunUnchanged { // only unsaved state on this machine had blocked a Unit
 		run.Result = report.RunPublished
 	}
 	svc.Report.Finish(&run, start)
@@ -127,7 +123,9 @@ func (svc *Service) recoverLease(ctx context.Context, view *environment.View, r 
 	why, stuck := svc.reasonToRelease(ctx, r, l, ended)
 	if why == "" {
 		result.Reason = svc.Runner.Leases.Reason(ctx, view.Scope, l, "")
-		result.Stuck = stuck
+		if stuck {
+			result.Outcome = report.Stuck
+		}
 		svc.Report.Emit(report.UnitState{Unit: l.QualifiedName, State: report.Wait, Reason: result.Reason})
 		return result, nil
 	}

@@ -109,21 +109,20 @@ func repairable(u report.UnitResult) bool {
 func remaining(converged report.Run, checked map[string]report.UnitResult) report.Run {
 	for _, u := range converged.Units {
 		switch drifted := checked[u.Unit]; {
-		case u.Blocked && u.Losses() > 0:
+		case u.Is(report.Blocked) && u.Losses() > 0:
 			u.Outcome = report.Drifted
 			u.Action = report.Verify
 			u.Err = ""
-			u.Blocked = false
 			u.Reason = reason.RepairDestructive.List()
 			checked[u.Unit] = u
-		case u.Outcome == report.Failed && drifted.Outcome == report.Drifted:
+		case u.Is(report.Failed) && drifted.Outcome == report.Drifted:
 			drifted.Reason = reason.RepairFailed.List()
 			drifted.Err = u.Err
 			checked[u.Unit] = drifted
 		}
 	}
 	return report.Run{
-		Operation: "verify", Environment: converged.Environment,
+		Operation: report.OpVerify, Environment: converged.Environment,
 		DesiredRef: converged.DesiredRef, DesiredBefore: converged.DesiredRevision, DesiredRevision: converged.DesiredRevision,
 		ObservedRef: converged.ObservedRef, ObservedBefore: converged.ObservedRevision, ObservedRevision: converged.ObservedRevision,
 		Units: slices.SortedFunc(maps.Values(checked), func(a, b report.UnitResult) int { return strings.Compare(a.Unit, b.Unit) }),

@@ -72,12 +72,12 @@ func (svc *Service) Rollback(ctx context.Context, r Request) (operation.Outcome,
 	}
 	r.Reason = reason
 	view, err := svc.Report.StartChange(ctx, svc.Environments,
-		operation.Change{Target: r.Target, Operation: "rollback", Candidate: "rollback", Dry: r.Dry || r.Plan})
+		operation.Change{Target: r.Target, Operation: report.OpRollback, Candidate: "rollback", Dry: r.Dry || r.Plan})
 	if err != nil {
 		return operation.Outcome{}, err
 	}
 	svc.Report.Refs(view)
-	run := operation.NewRun("rollback", view)
+	run := operation.NewRun(report.OpRollback, view)
 	if r.ToDesiredRevision, err = svc.resolveTarget(ctx, view, r.Selection); err != nil {
 		return operation.Outcome{Run: svc.Report.Fail(run, start)}, err
 	}

@@ -20,7 +20,7 @@ import (
 func (svc *Service) SuggestRollback(ctx context.Context, promoted, deployed report.Run) {
 	var failed []string
 	for _, u := range deployed.Units {
-		if u.Outcome == report.Failed && u.Action == report.Apply && !u.Blocked {
+		if u.Outcome == report.Failed && u.Action == report.Apply {
 			failed = append(failed, u.Unit)
 		}
 	}

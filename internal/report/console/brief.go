@@ -34,7 +34,7 @@ type briefState struct {
 	warnings    []string                  // the texts of the warning notes
 	hold        string                    // the description of the last hold, which a refusal quotes
 	plans       map[string]string         // the last plan of each Unit
-	outcomes    map[string]report.Outcome // the last outcome of each Unit in the current run
+	outcomes    map[string]report.Outcome // the last general outcome of each Unit in the current run
 	stopped     reason.Stopped            // the failed and blocked Units
 	approvals   []string                  // the codes that blocked Units need
 	publication string                    // "promotion" or "rollback", once that is published

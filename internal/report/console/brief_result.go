@@ -17,16 +17,16 @@ func (t *Terminal) briefResult(run report.Run) {
 	failed := run.Result == report.RunFailed
 	switch {
 	case t.ThenConverges && isDeployable(run):
-		b.publication = map[string]string{"promote": "promotion", "rollback": "rollback"}[run.Operation]
+		b.publication = map[report.Operation]string{report.OpPromote: "promotion", report.OpRollback: "rollback"}[run.Operation]
 		return
-	case t.ThenConverges && run.Operation == "plan" && !failed:
+	case t.ThenConverges && run.Operation == report.OpPlan && !failed:
 		if count := report.CountPlan(run); !t.Confirmed || count.Destructive() || count.Forgets() > 0 {
 			t.say(t.report, "PLAN", "in total "+count.String())
 		}
 		return
-	case b.Repairs && run.Operation == "verify", t.onlyDeclined(run):
+	case b.Repairs && run.Operation == report.OpVerify, t.onlyDeclined(run):
 		return
-	case run.Operation == "status":
+	case run.Operation == report.OpStatus:
 	case failed && len(run.Units) == 0 && b.publication == "": // the command's error is the result
 	default:
 		t.say(t.report, "RESULT", countedUnits.ReplaceAllString(b.verdict(run), "$1 Unit$2"))
@@ -43,25 +43,25 @@ var countedUnits = lazyregexp.New(`(\d) unit(s?)\b`)
 // briefRemainder writes the Units that fail, change or wait although no line has said so, mostly because their driver did not run. Units
 // that wait for the same reason share a line.
 func (t *Terminal) briefRemainder(run report.Run) {
-	if run.Operation == "status" {
+	if run.Operation == report.OpStatus {
 		return
 	}
-	runsDrivers := run.Operation == "converge" || run.Operation == "plan" // after a mere publication, waits are expected
+	runsDrivers := run.Operation == report.OpConverge || run.Operation == report.OpPlan // after a mere publication, waits are expected
 	var reasons []string
 	waiting := map[string][]string{}
 	for _, u := range run.Units {
 		shown := t.brief.outcomes[u.Unit]
-		changes := u.Forecast != nil && (u.Outcome == report.Planned || u.Forecast.Changed) && !u.Restamped
+		changes := u.Forecast != nil && (u.Outcome == report.Planned || u.Forecast.Changed) && !u.Is(report.Restamped)
 		why := u.Reason.Plain(t.brief.stopped)
 		switch {
-		case shown == u.Outcome:
-		case u.Outcome == report.Failed:
+		case shown == u.Outcome.General():
+		case u.Is(report.Failed):
 			t.briefUnit(u)
 		case u.Teardown():
 			if shown == "" || u.Forecast.Remade {
 				t.sayOf(u.Unit, "PLAN", why)
 			}
-		case u.Outcome == report.Waiting || u.Outcome == report.Skipped:
+		case u.Is(report.Waiting, report.Skipped):
 			if !runsDrivers || shown == report.Waiting {
 				continue
 			}
@@ -90,7 +90,7 @@ func (b *briefState) verdict(run report.Run) string {
 		return strings.TrimPrefix(result, "HELD: ")
 	case idle && run.WouldPublish:
 		return result + "; " + run.DesiredRef + " would change"
-	case idle && run.Result == report.RunClean && run.Operation != "verify":
+	case idle && run.Result == report.RunClean && run.Operation != report.OpVerify:
 		return result + "; nothing to deploy"
 	}
 	return result
@@ -100,9 +100,9 @@ func (b *briefState) verdict(run report.Run) string {
 func (b *briefState) failedVerdict(run report.Run) string {
 	var failed, blocked, causes []string
 	for _, u := range run.Units {
-		if u.Blocked {
+		if u.Rejected() {
 			blocked = append(blocked, u.Unit)
-		} else if u.Outcome == report.Failed {
+		} else if u.Is(report.Failed) {
 			failed = append(failed, u.Unit)
 		}
 	}
@@ -146,7 +146,7 @@ func (t *Terminal) nextSteps(run report.Run) (steps []string) {
 	if step := t.brief.afterFailure(run); step != "" {
 		steps = append(steps, step)
 	}
-	if _, idle := report.NoOp(run); idle && run.Operation == "plan" && len(run.Units) > 0 {
+	if _, idle := report.NoOp(run); idle && run.Operation == report.OpPlan && len(run.Units) > 0 {
 		steps = append(steps, "no tool ran; to check the live resources: gitopsctr verify -e "+run.Environment)
 	}
 	return steps
@@ -171,7 +171,7 @@ func (b *briefState) approvalCodes(run report.Run) []string {
 // suggested only if this command did too.
 func (b *briefState) afterFailure(run report.Run) string {
 	failedApply := func(u report.UnitResult) bool {
-		return u.Outcome == report.Failed && u.Action == report.Apply && !u.Blocked
+		return u.Outcome == report.Failed && u.Action == report.Apply
 	}
 	if !slices.ContainsFunc(run.Units, failedApply) {
 		return ""

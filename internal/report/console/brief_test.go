@@ -15,13 +15,13 @@ func TestBriefOutput(t *testing.T) {
 	t.Parallel()
 	type events = []report.Event
 	finished := func(u report.UnitResult) report.Event { return report.UnitFinished{Result: u} }
-	ended := func(operation string, result report.Result, units ...report.UnitResult) report.Event {
+	ended := func(operation report.Operation, result report.Result, units ...report.UnitResult) report.Event {
 		return report.RunFinished{Run: report.Run{Operation: operation, Environment: "prod", Result: result, Units: units}}
 	}
 	actions := []report.PlannedAction{{Verb: report.WillPublish, On: "desired"}, {Verb: report.WillDestroy, On: "old"},
 		{Verb: report.WillApply, On: "db"}, {Verb: report.MayApply, On: "app"}}
 	planned := report.UnitResult{Unit: "db", Outcome: report.Planned, Changes: driver.Changes{Destroy: 1}, PlanText: "- disk\n"}
-	blocked := report.UnitResult{Unit: "db", Action: report.Apply, Outcome: report.Failed, Blocked: true, NeededApproval: "db:1f",
+	blocked := report.UnitResult{Unit: "db", Action: report.Apply, Outcome: report.Blocked, NeededApproval: "db:1f",
 		Changes: planned.Changes, PlanText: planned.PlanText, CheckOutput: "deny: disk\n",
 		Err: "blocked: the plan check failed\ndeny: disk\nTo apply it, use db:1f"}
 	grown := blocked

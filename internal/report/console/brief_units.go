@@ -15,27 +15,26 @@ import (
 func (t *Terminal) briefUnit(r report.UnitResult) {
 	a := cmp.Or(t.running[r.Unit], &activity{})
 	delete(t.running, r.Unit)
-	t.brief.outcomes[r.Unit] = r.Outcome
+	t.brief.outcomes[r.Unit] = r.Outcome.General()
 	why := r.Reason.Plain(t.brief.stopped)
+	//exhaustive:enforce
 	switch r.Outcome {
 	case report.Planned:
 		t.briefPlanned(r, t.brief.stopped)
-	case report.Applied, report.Destroyed:
+	case report.Applied, report.PartlyApplied, report.Destroyed:
 		t.sayOf(r.Unit, "DONE", accomplished(r))
 	case report.Verified:
 		t.sayOf(r.Unit, "DONE", cmp.Or(why, "no drift"))
 	case report.Drifted:
 		t.say(t.report, "WARN", "drift "+unitFinished(r, why).Text())
 		t.quotePlan(r)
-	case report.Waiting:
+	case report.Waiting, report.Locked, report.Abandoned, report.Stuck, report.Unconfirmed:
 		t.sayOf(r.Unit, "WAIT", why)
 	case report.Failed:
-		if r.Blocked {
-			t.briefBlocked(r)
-		} else {
-			t.briefFailed(r, a.buffered)
-		}
-	default:
+		t.briefFailed(r, a.buffered)
+	case report.Blocked:
+		t.briefBlocked(r)
+	case report.Unchanged, report.Restamped, report.Skipped, report.BlockedUnrelated:
 		line := unitFinished(r, why)
 		t.briefNote(t.report, report.Note{Word: line.Word, Text: line.Text()})
 	}

@@ -12,9 +12,9 @@ func (t *Transcript) preview(i report.Preview) []Line {
 	if len(i.Actions) == 0 {
 		return nil
 	}
-	words := "What this " + i.Operation + " will do in "
+	words := "What this " + string(i.Operation) + " will do in "
 	if i.Further {
-		words = "What this " + i.Operation + " will do further in "
+		words = "What this " + string(i.Operation) + " will do further in "
 	}
 	lines := []Line{headline(words, i.Environment)}
 	if len(i.Plans) > 0 { // a user reads it, not a script

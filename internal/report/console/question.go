@@ -27,9 +27,9 @@ func (t *Terminal) previewPlans(p report.Preview) {
 	}
 	var later []string
 	for _, r := range p.Plans {
-		t.previewPlan(r, p.Destroys(r.Unit))
+		t.previewPlan(r, p.Destroys(r.Unit) && !p.Stopped)
 		recreated := r.Teardown() && r.Forecast.Remade
-		if recreated || (r.Unplanned() && !r.Unconfirmed) {
+		if recreated || (r.Unplanned() && !p.Stopped) {
 			later = append(later, r.Unit)
 		}
 	}
@@ -51,12 +51,13 @@ func (t *Terminal) previewPlans(p report.Preview) {
 	}
 }
 
-// previewPlan writes one Unit's plan, the error of that plan or of its check, and its warnings.
-func (t *Terminal) previewPlan(r report.UnitResult, destroys bool) {
+// previewPlan writes one Unit's plan, the error of that plan or of its check, and its warnings. hasAction is set if the preview
+// also lists the Unit's teardown.
+func (t *Terminal) previewPlan(r report.UnitResult, hasAction bool) {
 	a := cmp.Or(t.previewed[r.Unit], &activity{})
 	delete(t.previewed, r.Unit)
 	why := r.Reason.Plain(nil)
-	actionHasReason := destroys && !r.Unplanned() && !r.Unconfirmed
+	actionHasReason := hasAction && !r.Unplanned()
 	if actionHasReason || r.Approximate() {
 		r.Reason = nil
 	}

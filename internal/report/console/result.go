@@ -10,15 +10,15 @@ import (
 
 // runFinished renders the result of a run (docs/spec/reconcile.md, section 8.3).
 func (t *Transcript) runFinished(run report.Run) []Line {
-	if run.Operation == "status" {
+	if run.Operation == report.OpStatus {
 		if run.Result == report.RunFailed {
 			return nil
 		}
 		return []Line{{Word: "NEXT", spans: []span{{text, next(run)}}}}
 	}
-	name := map[string]string{"converge": "Convergence", "verify": "Verification"}[run.Operation]
+	name := map[report.Operation]string{report.OpConverge: "Convergence", report.OpVerify: "Verification"}[run.Operation]
 	if name == "" {
-		name = wording.Capitalize(run.Operation)
+		name = wording.Capitalize(string(run.Operation))
 	}
 	lines := []Line{
 		headline(name+" result for ", run.Environment),
@@ -58,7 +58,7 @@ func driversRan(run report.Run) string {
 func verdictWith(run report.Run, suffix string) string {
 	n := report.Standing(run.Units)
 	settled := n.Settled
-	if run.Operation == "verify" { // it checks live infrastructure, not Receipts
+	if run.Operation == report.OpVerify { // it checks live infrastructure, not Receipts
 		settled = len(report.Named(run, report.Verified))
 	}
 	tally := fmt.Sprintf("%d/%d units", settled, n.All())
@@ -82,7 +82,7 @@ func verdictWith(run report.Run, suffix string) string {
 	case report.RunDrifted:
 		return "DRIFT: " + many(report.Named(run, report.Drifted))
 	case report.RunPlanned:
-		if run.Operation == "plan" {
+		if run.Operation == report.OpPlan {
 			return "PLANNED: " + report.CountPlan(run).String()
 		}
 		return "PLANNED: " + report.Tally(run)
@@ -105,7 +105,7 @@ func verdictWith(run report.Run, suffix string) string {
 		}
 		return "HELD: " + run.HeldText() + "; " + tally + gone + " clean" + suffix
 	case report.RunUnchanged:
-		if left := n.Left(); left != "" && run.Operation != "reconcile" {
+		if left := n.Left(); left != "" && run.Operation != report.OpReconcile {
 			return "UNCHANGED: " + driversRan(run) + "; " + left
 		}
 		return "UNCHANGED: " + driversRan(run)
@@ -121,9 +121,9 @@ func holdResult(run report.Run) string {
 	switch {
 	case run.Result == report.RunFailed:
 		return ""
-	case run.Operation == "hold":
+	case run.Operation == report.OpHold:
 		return "PLACED: documents cannot change the selected Units of " + run.Environment
-	case run.Operation != "lift-hold":
+	case run.Operation != report.OpLiftHold:
 		return ""
 	case run.Result == report.RunUnchanged:
 		return "UNCHANGED: no hold was lifted"

@@ -151,7 +151,7 @@ func (t *Terminal) to(event report.Event) stream {
 	case report.Problem, report.UnitRunning, report.UnitStarted, report.UnitOutput:
 		return t.progress
 	case report.RunStarted, report.RefRead:
-		if t.transcript.operation != "status" && !isStatus(event) {
+		if t.transcript.operation != report.OpStatus && !isStatus(event) {
 			return t.progress
 		}
 	}
@@ -160,7 +160,7 @@ func (t *Terminal) to(event report.Event) stream {
 
 func isStatus(event report.Event) bool {
 	started, ok := event.(report.RunStarted)
-	return ok && started.Operation == "status"
+	return ok && started.Operation == report.OpStatus
 }
 
 // finished writes the result of a Unit. Before it come the Unit's heading and tool output if they were buffered and are needed, or its
@@ -172,7 +172,7 @@ func (t *Terminal) finished(e report.UnitFinished) {
 		t.lastUnit = ""
 		return
 	}
-	failed := e.Result.Outcome == report.Failed
+	failed := e.Result.Is(report.Failed)
 	// promote --converge asks about its plans, so they are shown like a report even with Quiet.
 	willAsk := t.ThenConverges && !t.Confirmed
 	precedesQuestion := t.Quiet && willAsk && e.Result.Outcome == report.Planned

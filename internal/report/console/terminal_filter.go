@@ -21,7 +21,7 @@ func (t *Terminal) shows(event report.Event) bool {
 
 // branchOperations print their branches and commits by default, because those are their result. Operations on a single lease start no
 // run, so their name is empty.
-var branchOperations = []string{"", "status", "recover-opaque-unit", "resolve-opaque-unit"}
+var branchOperations = []report.Operation{"", report.OpStatus, report.OpRecoverOpaque, report.OpResolveOpaque}
 
 // isDetail reports whether an event is written only with Verbose: branches, commits, and lines that another line repeats.
 func (t *Terminal) isDetail(event report.Event) bool {
@@ -43,7 +43,7 @@ func (t *Terminal) isDetail(event report.Event) bool {
 // isDeployable reports whether a run is a promotion or rollback that has left its changes on the desired branch, so that --converge
 // goes on to deploy them.
 func isDeployable(run report.Run) bool {
-	if run.Operation != "promote" && run.Operation != "rollback" {
+	if run.Operation != report.OpPromote && run.Operation != report.OpRollback {
 		return false
 	}
 	publishedOthers := run.Result == report.RunHeld && !run.Stopped && !run.Proposed

@@ -19,7 +19,7 @@ const (
 func (t *Terminal) writeEvent(event report.Event, lines []Line) {
 	switch e := event.(type) {
 	case report.RunStarted:
-		if !t.Verbose && !t.reports && e.Operation != "status" {
+		if !t.Verbose && !t.reports && e.Operation != report.OpStatus {
 			t.runHeading = lines // the heading is written only when a line follows it
 			t.section = noSection
 			return
@@ -32,7 +32,7 @@ func (t *Terminal) writeEvent(event report.Event, lines []Line) {
 		}
 		return
 	case report.RunFinished:
-		if t.ThenConverges && e.Run.Operation == "plan" && e.Run.Result != report.RunFailed {
+		if t.ThenConverges && e.Run.Operation == report.OpPlan && e.Run.Result != report.RunFailed {
 			lines = asIntermediate(lines)
 		}
 		lines = slices.DeleteFunc(lines, func(l Line) bool {

@@ -14,10 +14,11 @@ import (
 // A Transcript converts events to log lines (docs/spec/inspection.md, section 8), for both the terminal and the Actions log.
 // The zero value is ready to use.
 type Transcript struct {
-	operation, environment string
-	commit                 report.ReleaseName // see report.RunStarted
-	width                  int                // of the terminal that shows a status table; 0 for none
-	brief                  bool               // see Screen.Brief
+	operation   report.Operation
+	environment string
+	commit      report.ReleaseName // see report.RunStarted
+	width       int                // of the terminal that shows a status table; 0 for none
+	brief       bool               // see Screen.Brief
 }
 
 // A Line is one heading or one status line of a log.
@@ -111,12 +112,12 @@ func (t *Transcript) runStarted(e report.RunStarted) []Line {
 	t.operation, t.environment = e.Operation, e.Environment
 	t.commit = e.Commit
 	switch {
-	case e.Operation == "status":
+	case e.Operation == report.OpStatus:
 		return []Line{headline("Deployment status for ", e.Environment)}
 	case e.Unit != "":
 		return []Line{t.unitHeading(e.Unit)}
 	}
-	return []Line{headline(wording.Capitalize(e.Operation)+" ", e.Environment)}
+	return []Line{headline(wording.Capitalize(string(e.Operation))+" ", e.Environment)}
 }
 
 func (t *Transcript) unitStarted(e report.UnitStarted) []Line {
@@ -176,6 +177,7 @@ func unitState(e report.UnitState, why string) []Line {
 // unitFinished renders the result of a Unit. why has the words of its reason.
 func unitFinished(r report.UnitResult, why string) Line {
 	word := string(r.Action)
+	//exhaustive:enforce
 	switch r.Outcome {
 	case report.Destroyed:
 		done := r.Changes.String()
@@ -187,14 +189,14 @@ func unitFinished(r report.UnitResult, why string) Line {
 		}
 		return Line{Word: cmp.Or(word, "DESTROY"),
 			spans: []span{{text, "SUCCEEDED: "}, {entity, r.Unit}, {text, " (" + done + ", " + report.Duration(r.Duration) + ")"}}}
-	case report.Applied, report.Planned:
+	case report.Applied, report.PartlyApplied, report.Planned:
 		done := r.Changes.String()
 		if r.Approximate() {
 			done += " with last values"
 		}
 		done += planRemarks(r)
 		spans := []span{{text, "SUCCEEDED: "}, {entity, r.Unit}, {text, " (" + done + ", " + report.Duration(r.Duration) + ")"}}
-		return Line{Word: cmp.Or(word, strings.ToUpper(string(r.Outcome))), spans: spans}
+		return Line{Word: cmp.Or(word, strings.ToUpper(string(r.Outcome.General()))), spans: spans}
 	case report.Verified:
 		return Line{Word: "CLEAN", spans: unitAnd(r.Unit, cmp.Or(why, "no drift"))}
 	case report.Drifted:
@@ -203,16 +205,17 @@ func unitFinished(r report.UnitResult, why string) Line {
 			what = why
 		}
 		return Line{Word: "DRIFT", spans: unitAnd(r.Unit, what)}
-	case report.Waiting:
+	case report.Waiting, report.Locked, report.Abandoned, report.Stuck, report.Unconfirmed:
 		return Line{Word: "WAIT", spans: unitAnd(r.Unit, why)}
-	case report.Skipped:
+	case report.Skipped, report.BlockedUnrelated:
 		return Line{Word: "SKIP", spans: unitAnd(r.Unit, why)}
-	case report.Failed:
+	case report.Failed, report.Blocked:
 		spans := unitAnd(r.Unit, remedyBelow(cmp.Or(r.Err, why)))
 		if word == "" {
 			return Line{Word: "FAILED", spans: spans}
 		}
 		return Line{Word: word, spans: append([]span{{text, "FAILED: "}}, spans...)}
+	case report.Unchanged, report.Restamped:
 	}
 	return Line{Word: "UP TO DATE", spans: unitAnd(r.Unit, why)}
 }

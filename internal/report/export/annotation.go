@@ -34,7 +34,7 @@ const (
 func Annotations(run report.Run) []Annotation {
 	remarks := slices.Concat(overview(run), problemRemarks(run), failureRemarks(run), outcomeRemarks(run))
 	levels := []report.Severity{report.Error, report.Warning, report.Notice}
-	if run.Operation == "plan" && run.Result == report.RunFailed {
+	if run.Operation == report.OpPlan && run.Result == report.RunFailed {
 		levels = levels[:2]
 	}
 	var out []Annotation
@@ -79,7 +79,7 @@ func (r remark) annotation(environment string) Annotation {
 
 // overview returns the one notice about the whole run: the headline of a plan, or the Units that a deployment changed or left waiting.
 func overview(run report.Run) []remark {
-	if run.Operation == "plan" {
+	if run.Operation == report.OpPlan {
 		return []remark{{level: report.Notice, prefix: "Plan for ", message: phrase.Plain().PlanOutcome(run)}}
 	}
 	var parts []string
@@ -88,7 +88,7 @@ func overview(run report.Run) []remark {
 			parts = append(parts, verb+" "+wording.List(names))
 		}
 	}
-	add("first destroyed", report.Matching(run, func(u report.UnitResult) bool { return u.DeletedFirst }))
+	add("first destroyed", report.Matching(run, func(u report.UnitResult) bool { return u.Earlier.Deleted }))
 	add("applied", report.Matching(run, report.UnitResult.WasApplied))
 	add("destroyed", report.Named(run, report.Destroyed))
 	r := remark{level: report.Notice, one: "changed"}
@@ -97,7 +97,7 @@ func overview(run report.Run) []remark {
 	}
 	failed := report.Named(run, report.Failed)
 	for _, u := range run.Units {
-		if u.Shown() == report.Waiting && !slices.Contains(failed, u.Unit) { // a drift check skips the Units that failed before it
+		if treatments[u.Outcome] == listedAsWaiting && !slices.Contains(failed, u.Unit) { // a drift check skips the Units that failed before it
 			parts = append(parts, u.Unit+" "+phrase.Plain().Waiting(u))
 		}
 	}

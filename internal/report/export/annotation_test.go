@@ -120,7 +120,7 @@ func TestAnnotationsAreLimitedPerLevel(t *testing.T) {
 				run.Units = append(run.Units, report.UnitResult{Unit: fmt.Sprintf("f%d", i), Outcome: report.Failed, Err: fmt.Sprint(i)})
 			}
 			for i := range tt.stuck {
-				run.Units = append(run.Units, report.UnitResult{Unit: fmt.Sprintf("w%d", i), Outcome: report.Waiting, Stuck: true})
+				run.Units = append(run.Units, report.UnitResult{Unit: fmt.Sprintf("w%d", i), Outcome: report.Stuck})
 			}
 			got := Annotations(run)
 			if len(got) != tt.want {

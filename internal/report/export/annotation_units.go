@@ -13,12 +13,47 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/report/phrase"
 )
 
+// A treatment is the kind of annotation that an outcome gets. A plan may add another; see unitRemark.
+type treatment int
+
+const (
+	noAnnotation    treatment = iota
+	listedAsWaiting           // a line in the notice about the run
+	driftWarning
+	recoveryWarning
+	failureError
+	blockError
+)
+
+//exhaustive:enforce
+var treatments = map[report.Outcome]treatment{
+	report.Unchanged:        noAnnotation,
+	report.Restamped:        noAnnotation,
+	report.Applied:          noAnnotation,
+	report.PartlyApplied:    noAnnotation,
+	report.Planned:          noAnnotation,
+	report.Verified:         noAnnotation,
+	report.Drifted:          driftWarning,
+	report.Destroyed:        noAnnotation,
+	report.Waiting:          listedAsWaiting,
+	report.Locked:           listedAsWaiting,
+	report.Abandoned:        recoveryWarning,
+	report.Stuck:            recoveryWarning,
+	report.Unconfirmed:      listedAsWaiting,
+	report.Failed:           failureError,
+	report.Blocked:          blockError,
+	report.Skipped:          noAnnotation,
+	report.BlockedUnrelated: noAnnotation,
+}
+
+func (t treatment) isError() bool { return t == failureError || t == blockError }
+
 // failureRemarks returns one error for each mistake that made Units fail. Units share a mistake if their errors are the same, or are
 // on the same line. It leaves out the Units whose error is among the run's problems.
 func failureRemarks(run report.Run) (remarks []remark) {
 	causes := map[string]int{} // the index of each remark, by its message without a location
 	for _, u := range run.Units {
-		if u.Outcome != report.Failed || isReported(u, run.Problems) {
+		if !treatments[u.Outcome].isError() || isReported(u, run.Problems) {
 			continue
 		}
 		at, message := locate(u)
@@ -29,7 +64,7 @@ func failureRemarks(run report.Run) (remarks []remark) {
 		if i < 0 {
 			i = len(remarks)
 			remarks = append(remarks, remark{level: report.Error, one: "failed", many: "failed", message: message, at: at})
-			if u.Blocked {
+			if treatments[u.Outcome] == blockError {
 				remarks[i].one, remarks[i].many = "is blocked", "are blocked"
 			}
 		}
@@ -116,13 +151,13 @@ func unitRemark(u report.UnitResult) (remark, bool) {
 	words := phrase.Plain()
 	explained := func(sentence string) string { return strings.TrimSuffix(sentence+": "+words.Because(u), ": ") }
 	isPlan := u.Forecast != nil
-	switch {
-	case u.Outcome == report.Failed:
+	switch treatment := treatments[u.Outcome]; {
+	case treatment.isError():
 		return remark{}, false
-	case u.Outcome == report.Drifted:
+	case treatment == driftWarning:
 		return remark{level: report.Warning, one: "has drifted", many: "have drifted", at: u.Position,
 			message: explained("A repair of " + u.Unit + " would " + phrase.Will(u))}, true
-	case u.Outcome == report.Waiting && u.Stuck:
+	case treatment == recoveryWarning:
 		return remark{level: report.Warning, one: "needs recovery", many: "need recovery", message: u.Unit + ": " + u.Reason.String(), at: u.Position}, true
 	case isPlan && phrase.IsDestructive(u):
 		r := remark{level: report.Warning, one: "loses resources", many: "lose resources", message: words.Losses(u, namedLosses)}
@@ -133,7 +168,7 @@ func unitRemark(u report.UnitResult) (remark, bool) {
 			r.at = u.Position
 		}
 		return r, true
-	case isPlan && u.Edited && u.Outcome != report.Unchanged:
+	case isPlan && u.Edited && !u.Is(report.Unchanged):
 		return remark{level: report.Notice, one: "will run", many: "will run", message: explained(u.Unit + " will " + phrase.Will(u)), at: u.Position}, true
 	}
 	return remark{}, false

@@ -64,7 +64,7 @@ func WriteJSON(w io.Writer, run report.Run) error {
 
 type jsonRun struct {
 	Schema         int                      `json:"schema"`
-	Operation      string                   `json:"operation"`
+	Operation      report.Operation         `json:"operation"`
 	Environment    string                   `json:"environment"`
 	Result         report.Result            `json:"result"`
 	DurationMS     int64                    `json:"durationMs"`
@@ -138,7 +138,7 @@ func jsonUnitOf(u report.UnitResult) jsonUnit {
 		u.Forecast = &f
 	}
 	return jsonUnit{
-		Unit: u.Unit, Kind: u.Kind, Outcome: u.Outcome, State: u.State, Reason: u.Reason, Action: u.Action,
+		Unit: u.Unit, Kind: u.Kind, Outcome: u.Outcome.General(), State: u.State, Reason: u.Reason, Action: u.Action,
 		DurationMS:     u.Duration.Milliseconds(),
 		Changes:        u.Changes,
 		Plan:           u.PlanText,

@@ -28,11 +28,11 @@ func ReadPlan(r io.Reader) (report.Run, error) {
 	if err := json.Unmarshal(data, &in); err != nil {
 		return report.Run{}, fmt.Errorf("the plan is not a JSON run report: %w", err)
 	}
-	if in.Schema != 1 || in.Operation != "plan" {
+	if in.Schema != 1 || in.Operation != report.OpPlan {
 		return report.Run{}, errors.New(`the file is not a plan: "schema" must be 1 and "operation" must be "plan"`)
 	}
 	run := report.Run{
-		Operation: "plan", Environment: in.Environment, Result: in.Result, Duration: time.Duration(in.DurationMS) * time.Millisecond,
+		Operation: report.OpPlan, Environment: in.Environment, Result: in.Result, Duration: time.Duration(in.DurationMS) * time.Millisecond,
 		DesiredRef: in.Desired.Ref, DesiredBefore: in.Desired.Before, DesiredRevision: in.Desired.Revision,
 		ObservedRef: in.Observed.Ref, ObservedBefore: in.Observed.Before, ObservedRevision: in.Observed.Revision,
 		SourceRevision: in.SourceRevision, DriversRan: in.DriversRan, Problems: in.Problems, LeftOut: in.LeftOut, Stopped: in.Stopped,

@@ -29,7 +29,7 @@ func DriftIssue(run report.Run, o Options, facts DriftFacts) string {
 			run.Units = append(run.Units, report.UnitResult{Unit: name, Outcome: report.Skipped, Reason: reason.NotSelected.List()})
 		}
 	}
-	run.Operation = "verify"
+	run.Operation = report.OpVerify
 	l := newLayout(run, o, CommentLimit)
 	l.drift = facts
 	if len(facts.Applied) == 0 {

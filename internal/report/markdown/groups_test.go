@@ -15,7 +15,7 @@ import (
 func TestEveryOutcomeIsInOneGroup(t *testing.T) {
 	t.Parallel()
 	results := map[report.Outcome]report.Result{report.Failed: report.RunFailed, report.Waiting: report.RunWaiting, report.Drifted: report.RunDrifted}
-	runWith := func(operation string, outcome report.Outcome) report.Run {
+	runWith := func(operation report.Operation, outcome report.Outcome) report.Run {
 		u := report.UnitResult{Unit: "db", Outcome: outcome}
 		if outcome == report.Applied {
 			u.Changes = driver.Changes{Destroy: 1}
@@ -79,7 +79,7 @@ func TestDeletionShowsWhateverFollowsIt(t *testing.T) {
 		"it awaits a review":     {report.UnitResult{Outcome: report.Waiting, State: report.Wait}, missing},
 		"its producer fails":     {report.UnitResult{Outcome: report.Skipped, State: report.Ready}, missing},
 	} {
-		c.successor.Unit, c.successor.DeletedFirst = "db", true
+		c.successor.Unit, c.successor.Earlier.Deleted = "db", true
 		page, err := reporttest.ReadPage(Comment(report.Run{Operation: "converge", Units: []report.UnitResult{c.successor}}, Options{}))
 		if err != nil || !strings.Contains(page.Text, c.want) || len(page.Units(reporttest.Untouched)) > 0 {
 			t.Errorf("%s: want %q, got %v:\n%s", name, c.want, err, page.Text)
@@ -103,7 +103,7 @@ func TestStatusLeadsWithAFailedUnit(t *testing.T) {
 func TestLossesOfAnOvertakenUnitAreFacts(t *testing.T) {
 	t.Parallel()
 	lost := driver.Changes{Destroy: 1}
-	u := report.UnitResult{Unit: "db", Outcome: report.Waiting, Action: report.Apply, Changes: lost, Earlier: &lost}
+	u := report.UnitResult{Unit: "db", Outcome: report.Waiting, Action: report.Apply, Changes: lost, Earlier: report.Progress{Applied: &lost}}
 	const want = "> `db` destroyed 1 resource.\n"
 	if got := Comment(report.Run{Operation: "converge", Units: []report.UnitResult{u}}, Options{}); !strings.Contains(got, want) {
 		t.Errorf("want %q in:\n%s", want, got)

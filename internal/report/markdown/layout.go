@@ -68,7 +68,7 @@ func (l layout) page() page {
 // namesOnlyTheFailure reports whether the head of the page is about a single failed Unit, and no other.
 func (l layout) namesOnlyTheFailure() bool {
 	isOtherRisk := func(u report.UnitResult) bool {
-		return u.Outcome == report.Drifted || (u.Outcome != report.Failed && phrase.IsDestructive(u))
+		return u.Outcome == report.Drifted || (!u.Is(report.Failed) && phrase.IsDestructive(u))
 	}
 	return len(report.Named(l.run, report.Failed)) == 1 && !slices.ContainsFunc(l.run.Units, isOtherRisk)
 }
@@ -77,7 +77,7 @@ func (l layout) namesOnlyTheFailure() bool {
 func (l layout) hasOnlyOneError(units []report.UnitResult) bool {
 	rows := l.rows(units)
 	saysMore := func(u report.UnitResult) bool {
-		return u.Outcome != report.Failed || u.Err == "" || u.Err != rows[0].Err
+		return !u.Is(report.Failed) || u.Err == "" || u.Err != rows[0].Err
 	}
 	return len(rows) <= namedWithError && !slices.ContainsFunc(rows, saysMore)
 }

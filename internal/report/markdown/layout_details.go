@@ -24,7 +24,7 @@ func (l layout) errors(units []report.UnitResult, unitIsKnown bool) section {
 	var texts []string
 	names := map[string][]string{}
 	for _, u := range units {
-		if u.Err == "" || u.Outcome == report.Waiting {
+		if u.Err == "" || u.Is(report.Waiting) {
 			continue
 		}
 		text := l.errorText(u)
@@ -114,7 +114,7 @@ func (l layout) detailTitle(u report.UnitResult) string {
 // details returns the plan of one Unit and the remarks on it in about share bytes, or "".
 func (l layout) details(u report.UnitResult, share int) string {
 	paragraphs := []string{l.lastFailure(u), externalChanges(u.Changes, share/8)}
-	if u.Outcome == report.Waiting && u.Err != "" { // its plan failed for want of a value
+	if u.Is(report.Waiting) && u.Err != "" { // its plan failed for want of a value
 		paragraphs = append(paragraphs, l.block(u.Err, "", share/2))
 	}
 	plan := planDiff(u.PlanText)
@@ -127,7 +127,7 @@ func (l layout) details(u report.UnitResult, share int) string {
 		paragraphs = append(paragraphs, l.planBlock(u, plan, max(500, share-len(strings.Join(paragraphs, ""))-100)))
 	case showsDocument(u):
 		paragraphs = append(paragraphs, l.block(u.Forecast.Diff, "diff", share/2))
-	case u.Outcome != report.Failed && !phrase.IsDeployed(u):
+	case !u.Is(report.Failed) && !phrase.IsDeployed(u):
 		paragraphs = append(paragraphs, changedResources(u, share/4))
 	}
 	return strings.Join(slices.DeleteFunc(paragraphs, func(text string) bool { return text == "" }), "\n")
@@ -135,7 +135,7 @@ func (l layout) details(u report.UnitResult, share int) string {
 
 // showsPlan reports whether the Unit has a text of its tool that says more than that nothing changes.
 func showsPlan(u report.UnitResult) bool {
-	changesNothing := !u.Changes.Any() && (u.Outcome == report.Planned || u.Outcome == report.Applied)
+	changesNothing := !u.Changes.Any() && u.Is(report.Planned, report.Applied)
 	return strings.TrimSpace(u.PlanText) != "" && !changesNothing
 }
 
@@ -143,7 +143,7 @@ func showsPlan(u report.UnitResult) bool {
 // nothing: for a failure, a plan without changes, a final deletion, or a change of digests only.
 func showsDocument(u report.UnitResult) bool {
 	f := u.Forecast
-	if f == nil || showsPlan(u) || u.Outcome == report.Failed {
+	if f == nil || showsPlan(u) || u.Is(report.Failed) {
 		return false
 	}
 	hasPlan := u.Outcome == report.Planned && !u.Unplanned()
@@ -199,7 +199,7 @@ func (l layout) checks(units []report.UnitResult) section {
 	s := section{name: "plan check", open: "\n"}
 	for _, u := range units {
 		output := l.block(u.CheckOutput, "", max(1000, l.Limit/5/len(units)))
-		if u.Blocked {
+		if u.Rejected() {
 			s.parts = append(s.parts, part{expanded(codeHTML(u.Unit)+": the output of the plan check", output), rankFailed})
 		} else {
 			s.parts = append(s.parts, part{folded(codeHTML(u.Unit)+": the plan check passed", output), rankPlan})

@@ -61,7 +61,7 @@ func (l layout) listItem(u report.UnitResult, group phrase.Group) string {
 		if _, drifted := l.drift.Since[u.Unit]; drifted {
 			item += " (drifted at its last check)"
 		}
-		return item + ": " + cmp.Or(prose.Because(u), inline(string(u.Outcome)))
+		return item + ": " + cmp.Or(prose.Because(u), inline(string(u.Outcome.General())))
 	}
 	return item
 }

@@ -52,7 +52,7 @@ func (l layout) nextSteps() (steps []string) {
 		steps = l.planSteps()
 	case l.groups.Subject == phrase.DriftCheck:
 		steps = l.driftSteps()
-	case l.run.Operation != "status": // its overview has the advice
+	case l.run.Operation != report.OpStatus: // its overview has the advice
 		steps = l.deploymentSteps()
 	}
 	return append(steps, l.deletionSteps()...)
@@ -121,19 +121,19 @@ func (l layout) deploymentSteps() (steps []string) {
 	var unfinished []string
 	stuck, needsFix := false, false
 	for _, u := range l.run.Units {
-		stuck = stuck || u.Stuck
+		stuck = stuck || u.NeedsRecovery()
 		switch {
-		case u.Blocked && u.NeededApproval != "":
+		case u.Is(report.Blocked) && u.NeededApproval != "":
 			steps = append(steps, "To apply the blocked changes of "+codeSpan(u.Unit)+", "+l.manualRun()+" with `approve` set to "+
 				codeSpan(u.NeededApproval)+".")
-		case u.Outcome == report.Failed:
+		case u.Is(report.Failed):
 			needsFix = true
 			if u.LastFailure != nil && u.LastFailure.Dirty {
 				unfinished = append(unfinished, u.Unit)
 			}
 		}
 	}
-	failedAsAWhole := l.run.Result == report.RunFailed && len(steps) == 0 && l.run.Operation == "converge"
+	failedAsAWhole := l.run.Result == report.RunFailed && len(steps) == 0 && l.run.Operation == report.OpConverge
 	switch {
 	case needsFix || failedAsAWhole:
 		steps = append(steps, l.fixStep(unfinished))
@@ -143,7 +143,7 @@ func (l layout) deploymentSteps() (steps []string) {
 		steps = append(steps, "This environment needs a second review. Merge the pull request that this run proposed.")
 	case l.run.Result == report.RunWaiting && !stuck:
 		steps = append(steps, "The next run retries the waiting Units.")
-	case l.run.Result == report.RunPublished && slices.Contains([]string{"lift-hold", "recover"}, l.run.Operation):
+	case l.run.Result == report.RunPublished && slices.Contains([]report.Operation{report.OpLiftHold, report.OpRecover}, l.run.Operation):
 		steps = append(steps, l.resumeStep())
 	}
 	if stuck {
@@ -178,13 +178,13 @@ func (l layout) heldStep() string {
 // fixStep returns the remedy for a failed deployment. unfinished are the Units that may have changed something before they failed.
 func (l layout) fixStep(unfinished []string) string {
 	step := "Fix the cause in a new pull request, or " + link("run the job again", l.FullText) + "."
-	if l.run.Operation != "converge" { // a merge would not continue a rollback, a promotion or a reapply
+	if l.run.Operation != report.OpConverge { // a merge would not continue a rollback, a promotion or a reapply
 		step = "Fix the cause, and " + link("run the job again", l.FullText) + "."
 	}
 	if len(unfinished) > 0 {
 		step = prose.Names(unfinished, 5) + " may be partly " + l.partly(unfinished) + ". " + step
 	}
-	if l.run.Operation == "rollback" {
+	if l.run.Operation == report.OpRollback {
 		step = "The earlier release is not fully restored. " + step
 	}
 	if slices.ContainsFunc(l.run.Units, phrase.IsDeployed) {

@@ -89,10 +89,10 @@ func (l layout) because(u report.UnitResult) string {
 		return reason
 	}
 	release := "new release " + l.site().release(u.Release)
-	if l.run.Operation == "rollback" {
+	if l.run.Operation == report.OpRollback {
 		release = "back to " + l.site().release(u.Release)
 	}
-	if u.Outcome == report.Applied && u.State != report.Wait && !u.Deferred {
+	if u.Outcome == report.Applied && u.State != report.Wait {
 		return release
 	}
 	return reason + " (" + release + ")"
@@ -106,11 +106,11 @@ func (l layout) blob(file string) string {
 // rowRank returns the rank of a Unit's row.
 func rowRank(u report.UnitResult) int {
 	switch {
-	case u.Outcome == report.Failed, u.Shown() == report.Stuck:
+	case u.Is(report.Failed), u.NeedsRecovery():
 		return rankFailed
 	case phrase.IsDestructive(u):
 		return rankDestroyed
-	case u.Outcome == report.Skipped, u.Outcome == report.Waiting && !u.Unplanned():
+	case u.Is(report.Skipped), u.Is(report.Waiting) && !u.Unplanned():
 		return rankWaiting
 	}
 	return rankAttention
@@ -121,7 +121,7 @@ func rowRank(u report.UnitResult) int {
 func arrange(units []report.UnitResult) []report.UnitResult {
 	var changing graph.Graph
 	for _, u := range units {
-		if u.Outcome != report.Unchanged {
+		if !u.Is(report.Unchanged) {
 			changing.Add(u.Unit, u.Producers...)
 		}
 	}

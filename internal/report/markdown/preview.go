@@ -20,7 +20,7 @@ func Preview(run report.Run, o Options) string {
 func PreviewHeadline(run report.Run) string { return previewHeadline(run).String() }
 
 func previewHeadline(run report.Run) phrase.Headline {
-	run.Operation = "preview"
+	run.Operation = report.OpPreview
 	return prose.Headline(run)
 }
 

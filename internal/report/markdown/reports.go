@@ -70,7 +70,7 @@ func Outcome(run report.Run, merged time.Time, o Options) string {
 func withoutToolOutput(run report.Run) report.Run {
 	run.Units = slices.Clone(run.Units)
 	for i, u := range run.Units {
-		toolFailed := u.Outcome == report.Failed && !u.Blocked
+		toolFailed := u.Outcome == report.Failed
 		if phrase.IsDeployed(u) || u.Overtaken() || toolFailed {
 			run.Units[i].PlanText = ""
 		}

@@ -60,9 +60,9 @@ func pendingAction(u report.UnitResult) string {
 	switch {
 	case u.Teardown():
 		return bold(string(report.EffectTearDown))
-	case u.Outcome == report.Failed:
+	case u.Is(report.Failed):
 		return bold("fails")
-	case u.Outcome == report.Waiting:
+	case u.Is(report.Waiting):
 		return "deploy when its inputs are ready"
 	case u.Outcome == report.Planned:
 		return string(report.EffectDeploy)
@@ -71,15 +71,15 @@ func pendingAction(u report.UnitResult) string {
 }
 
 // Declined is the topic of a deployment that did not start.
-func Declined(environment string, reason report.Problem) Topic {
-	return problemTopic(markOf(reason), "Deployment to "+codeSpan(environment)+" was declined", reason)
+func Declined(environment string, cause report.Problem) Topic {
+	return problemTopic(markOf(cause), "Deployment to "+codeSpan(environment)+" was declined", cause)
 }
 
 const stagesStopped = "Later stages are stopped"
 
 // StagesStopped says why a job starts no later stage.
-func StagesStopped(reason report.Problem) Topic {
-	return problemTopic(markOf(reason), stagesStopped, reason)
+func StagesStopped(cause report.Problem) Topic {
+	return problemTopic(markOf(cause), stagesStopped, cause)
 }
 
 // UpToDate is the topic of a run that has no stage to start.
@@ -87,8 +87,8 @@ func UpToDate() Topic {
 	return problemTopic(phrase.Settled, "There is nothing to do: every environment of the workflow is up to date")
 }
 
-func markOf(reason report.Problem) phrase.Mark {
-	if reason.Severity == report.Error {
+func markOf(cause report.Problem) phrase.Mark {
+	if cause.Severity == report.Error {
 		return phrase.Failed
 	}
 	return phrase.Waiting

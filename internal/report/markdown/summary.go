@@ -51,7 +51,7 @@ func (l layout) topic(h phrase.Headline, body page) Topic {
 }
 
 // Failure is the topic of an operation that ended before it had a run.
-func Failure(operation, environment string, problems []report.Problem) Topic {
+func Failure(operation report.Operation, environment string, problems []report.Problem) Topic {
 	return problemTopic(phrase.Failed, prose.Title(operation, environment)+" failed", problems...)
 }
 

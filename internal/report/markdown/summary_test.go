@@ -27,7 +27,7 @@ func TestSummaryGraphSizes(t *testing.T) {
 
 func TestSummaryEscapesForeignText(t *testing.T) {
 	t.Parallel()
-	for _, operation := range []string{"converge", "verify", "status", "validate", hostile} {
+	for _, operation := range []report.Operation{"converge", "verify", "status", "validate", hostile} {
 		run := hostileConverge()
 		run.Operation = operation
 		run.Units[0].SourceDir, run.Units[0].Position.File, run.Units[0].Tool = hostile, hostile, hostile

@@ -50,7 +50,7 @@ func outranks(checked report.UnitResult, deployed Group) bool {
 	case Unchanged, Postponed:
 		return true
 	}
-	return checked.Outcome == report.Drifted || checked.Outcome == report.Failed
+	return checked.Is(report.Drifted, report.Failed)
 }
 
 // CheckedHeadline returns the more urgent of the two outcomes, followed by the counts of the other.

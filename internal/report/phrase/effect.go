@@ -88,8 +88,8 @@ func (s Style) Result(u report.UnitResult, group Group) string {
 	switch {
 	case results[group] != "":
 		return results[group]
-	case u.Outcome != report.Applied:
-		return s.Text(string(u.Shown()))
+	case !u.Is(report.Applied):
+		return s.Text(u.Label())
 	case IsScript(u):
 		return "ran"
 	case !u.Changes.Any():
@@ -121,9 +121,9 @@ func (s Style) Losses(u report.UnitResult, addresses int) string {
 	if !found {
 		return s.taskLosses(u, addresses)
 	}
-	u.Earlier = nil
-	if !u.TornDown { // the deletion came before the earlier applies
-		earlier.DeletedFirst, u.DeletedFirst = u.DeletedFirst, false
+	u.Earlier.Applied = nil
+	if !u.Earlier.TornDown { // the deletion came before the earlier applies
+		earlier.Earlier.Deleted, u.Earlier.Deleted = u.Earlier.Deleted, false
 	}
 	var parts []string
 	for _, task := range []report.UnitResult{earlier, u} {
@@ -148,7 +148,7 @@ func (s Style) taskLosses(u report.UnitResult, addresses int) string {
 	if deletion := s.deletion(u); deletion != "" {
 		add(deletion)
 	}
-	if IsScript(u) && !u.DeletedFirst { // the script of a successor is its apply command
+	if IsScript(u) && !u.Earlier.Deleted { // the script of a successor is its apply command
 		add(verb(action{infinitive: "run", present: "runs", past: "ran"}) + " its destroy command")
 		return strings.Join(sentences, " ")
 	}
@@ -172,7 +172,7 @@ func lossVerb(u report.UnitResult) func(action) string {
 		switch {
 		case IsDeployed(u):
 			return a.past
-		case u.Outcome == report.Failed && !u.Blocked && u.Forecast == nil:
+		case u.Outcome == report.Failed && u.Forecast == nil:
 			return "was to " + a.infinitive
 		case u.Outcome != report.Planned && !u.Teardown():
 			return "would " + a.infinitive
@@ -190,7 +190,7 @@ func (s Style) deletion(u report.UnitResult) string {
 		return "was deleted"
 	case isRecreated(u):
 		return "was deleted and recreated"
-	case u.DeletedFirst:
+	case u.Earlier.Deleted:
 		return "was deleted, and is not recreated yet"
 	case !u.Teardown():
 		return ""

@@ -59,7 +59,7 @@ type Grouping struct {
 
 // GroupingOf returns the Grouping of a run.
 func GroupingOf(run report.Run) Grouping {
-	g := Grouping{Subject: SubjectOf(run), recovery: run.Operation == "recover", postponed: map[string]bool{}, failedEarlier: map[string]bool{}}
+	g := Grouping{Subject: SubjectOf(run), recovery: run.Operation == report.OpRecover, postponed: map[string]bool{}, failedEarlier: map[string]bool{}}
 	if run.Status != nil {
 		for _, u := range run.Status.Units {
 			g.failedEarlier[u.Unit] = u.Has(report.FlagFailed)
@@ -76,39 +76,55 @@ func GroupingOf(run report.Run) Grouping {
 	return g
 }
 
+// outcomeGroups has the group of each outcome, by Subject. Of refines it by the other facts of a Unit.
+//
+//exhaustive:enforce
+var outcomeGroups = map[report.Outcome]struct{ deployment, plan, check Group }{
+	report.Unchanged:        {Unchanged, Unchanged, Unchecked},
+	report.Restamped:        {Unchanged, Unchanged, Unchecked},
+	report.Applied:          {Applied, Unknown, Unchecked},
+	report.PartlyApplied:    {Applied, Unknown, Unchecked},
+	report.Planned:          {Unknown, Changing, Unchecked},
+	report.Verified:         {Unknown, Unknown, Matching},
+	report.Drifted:          {Unknown, Unknown, Drifted},
+	report.Destroyed:        {Deleted, Deleted, Unchecked},
+	report.Waiting:          {Waits, Waits, Unchecked},
+	report.Locked:           {Waits, Waits, Unchecked},
+	report.Abandoned:        {NeedsRecovery, Waits, Unchecked},
+	report.Stuck:            {NeedsRecovery, Waits, Unchecked},
+	report.Unconfirmed:      {Waits, Waits, Unchecked},
+	report.Failed:           {Failing, Failing, Unchecked},
+	report.Blocked:          {Blocked, Blocked, Unchecked},
+	report.Skipped:          {Skipped, Skipped, Unchecked},
+	report.BlockedUnrelated: {Skipped, Skipped, Unchecked},
+}
+
 // Of returns the group of a Unit.
 func (g Grouping) Of(u report.UnitResult) Group {
+	groups := outcomeGroups[u.Outcome]
+	group := groups.deployment
+	if g.Subject == Plan {
+		group = groups.plan
+	}
 	switch {
 	case g.Subject == DriftCheck:
-		return checkedGroup(u)
-	case u.Outcome == report.Failed && u.Blocked:
-		return Blocked
-	case u.Outcome == report.Failed:
-		return Failing
-	case u.Outcome == report.Skipped:
-		return Skipped
-	case u.Teardown(), u.Outcome == report.Destroyed:
+		return groups.check
+	case group == Failing, group == Blocked, group == Skipped, group == Deleted:
+		return group
+	case u.Teardown():
 		return Deleted
 	case isRecreated(u):
 		return Recreated
-	case u.Outcome == report.Unchanged:
+	case group == Unchanged:
 		return g.restingGroup(u)
 	case IsIdle(u):
 		return Idle
-	case g.Subject == Plan:
-		return plannedGroup(u)
+	case g.Subject == Plan && u.Unplanned():
+		return Unplanned
+	case group == Changing:
+		return changingGroup(u)
 	}
-	return deployedGroup(u)
-}
-
-func checkedGroup(u report.UnitResult) Group {
-	switch u.Outcome {
-	case report.Drifted:
-		return Drifted
-	case report.Verified:
-		return Matching
-	}
-	return Unchecked
+	return group
 }
 
 // restingGroup returns the group of a Unit whose driver does not run.
@@ -132,32 +148,15 @@ func (g Grouping) restingGroup(u report.UnitResult) Group {
 	return Unchanged
 }
 
-func plannedGroup(u report.UnitResult) Group {
+// changingGroup returns the group of a Unit whose plan has work.
+func changingGroup(u report.UnitResult) Group {
 	switch {
-	case u.Unplanned():
-		return Unplanned
-	case u.Outcome == report.Waiting:
-		return Waits
-	case u.Outcome != report.Planned:
-		return Unknown
 	case IsScript(u):
 		return RunsScript
 	case IsUncertain(u), u.Changes.Unrefreshed && !u.Changes.Any():
 		return MayChange
 	}
 	return Changing
-}
-
-func deployedGroup(u report.UnitResult) Group {
-	switch u.Shown() {
-	case report.Stuck:
-		return NeedsRecovery
-	case report.Waiting:
-		return Waits
-	case report.Applied:
-		return Applied
-	}
-	return Unknown
 }
 
 // In returns the Units that are in one of the groups.

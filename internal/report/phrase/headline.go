@@ -44,7 +44,7 @@ const namedFailures = 3
 // Headline returns the outcome of a run.
 func (s Style) Headline(run report.Run) Headline {
 	switch {
-	case run.Operation == "validate":
+	case run.Operation == report.OpValidate:
 		return s.validation(run)
 	case SubjectOf(run) == DriftCheck:
 		return s.driftHeadline(run, len(run.Units))
@@ -55,29 +55,29 @@ func (s Style) Headline(run report.Run) Headline {
 }
 
 // titles name the operations of the Action and of the form, with the preposition for their environment.
-var titles = map[string]struct{ noun, preposition string }{
-	"converge":       {"Deployment", "to"},
-	"reconcile":      {"Deployment", "to"},
-	"apply":          {"Update", "of"},
-	"promote":        {"Promotion", "to"},
-	"rollback":       {"Rollback", "of"},
-	"delete":         {"Deletion", "in"},
-	"delete-removed": {"Deletion", "in"},
-	"reapply":        {"Deployment", "to"},
-	"plan":           {"Plan", "for"},
-	"plan-promotion": {"Plan", "for"},
-	"verify":         {"Drift check", "of"},
-	"hold":           {"Hold", "on"},
-	"lift-hold":      {"Lifting the hold", "on"},
-	"recover":        {"Recovery", "of"},
-	"status":         {"Status", "of"},
+var titles = map[report.Operation]struct{ noun, preposition string }{
+	report.OpConverge:      {"Deployment", "to"},
+	report.OpReconcile:     {"Deployment", "to"},
+	report.OpApply:         {"Update", "of"},
+	report.OpPromote:       {"Promotion", "to"},
+	report.OpRollback:      {"Rollback", "of"},
+	report.OpDelete:        {"Deletion", "in"},
+	report.OpDeleteRemoved: {"Deletion", "in"},
+	report.OpReapply:       {"Deployment", "to"},
+	report.OpPlan:          {"Plan", "for"},
+	report.OpPlanPromotion: {"Plan", "for"},
+	report.OpVerify:        {"Drift check", "of"},
+	report.OpHold:          {"Hold", "on"},
+	report.OpLiftHold:      {"Lifting the hold", "on"},
+	report.OpRecover:       {"Recovery", "of"},
+	report.OpStatus:        {"Status", "of"},
 }
 
 // Title names an operation and its environment, if it has one.
-func (s Style) Title(operation, environment string) string {
+func (s Style) Title(operation report.Operation, environment string) string {
 	title, known := titles[operation]
 	if !known {
-		title.noun, title.preposition = s.Text(wording.Capitalize(clip(operation, longestName))), "in"
+		title.noun, title.preposition = s.Text(wording.Capitalize(clip(string(operation), longestName))), "in"
 	}
 	if environment == "" {
 		return title.noun
@@ -160,7 +160,7 @@ func (s Style) deploymentHeadline(run report.Run) Headline {
 		return Headline{Changes, title + " is a dry run: nothing was changed"}
 	case n[FailedEarlier] > 0:
 		return Headline{Risky, detailed(title, all)}
-	case run.Operation == "status": // its Units do not show the changes that are pushed but not applied, so it claims no success
+	case run.Operation == report.OpStatus: // its Units do not show the changes that are pushed but not applied, so it claims no success
 		return Headline{Changes, detailed(title, all)}
 	case len(left) > 0 && run.Result == report.RunPublished:
 		return Headline{Waiting, detailed(title+" is recorded", all)}
@@ -271,7 +271,7 @@ func laterChanges(run report.Run) string {
 // Pending returns the work that a plan found on the base of its pull request. It leaves out the Units that only await a deletion.
 func Pending(run report.Run) []report.UnitResult {
 	return slices.DeleteFunc(slices.Clone(run.Units), func(u report.UnitResult) bool {
-		return !u.Unrelated() || (u.Outcome == report.Unchanged && !u.Teardown())
+		return !u.Unrelated() || (u.Is(report.Unchanged) && !u.Teardown())
 	})
 }
 

@@ -34,9 +34,9 @@ const (
 // SubjectOf returns the Subject of a run.
 func SubjectOf(run report.Run) Subject {
 	switch {
-	case run.Operation == "verify":
+	case run.Operation == report.OpVerify:
 		return DriftCheck
-	case run.Operation == "plan", run.Result == report.RunPlanned, len(report.Named(run, report.Planned)) > 0:
+	case run.Operation == report.OpPlan, run.Result == report.RunPlanned, len(report.Named(run, report.Planned)) > 0:
 		return Plan
 	}
 	return Deployment

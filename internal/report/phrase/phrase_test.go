@@ -23,7 +23,7 @@ var (
 
 func TestHeadline(t *testing.T) {
 	t.Parallel()
-	run := func(operation string, result report.Result, units ...report.UnitResult) report.Run {
+	run := func(operation report.Operation, result report.Result, units ...report.UnitResult) report.Run {
 		return report.Run{Operation: operation, Environment: "dev", Result: result, Units: units}
 	}
 	plan := func(units ...report.UnitResult) report.Run { return run("plan", report.RunPlanned, units...) }
@@ -103,7 +103,7 @@ func TestLosses(t *testing.T) {
 
 		"a may destroy x.":                               planned(one, report.Approximate),
 		"a destroyed x.":                                 applied(one),
-		"a would destroy x.":                             {Unit: "a", Outcome: report.Failed, Blocked: true, Changes: one},
+		"a would destroy x.":                             {Unit: "a", Outcome: report.Blocked, Changes: one},
 		"A repair of a would destroy x.":                 {Unit: "a", Outcome: report.Drifted, Changes: one},
 		"a is deleted, with everything that it manages.": {Unit: "a", Outcome: report.Waiting, Forecast: &report.Forecast{Teardown: true}},
 		"a is deleted; its resources stay.":              {Unit: "a", Outcome: report.Waiting, Forecast: &report.Forecast{Teardown: true, Retention: "its resources stay"}},
@@ -135,9 +135,9 @@ func TestBecause(t *testing.T) {
 		"Unsupported argument":                 failed("terraform plan: exit status 1:\n\nError: Unsupported argument\n\n  on main.tf line 3"),
 		"Invalid block":                        failed("╷\n│ Error: Terraform encountered problems during initialisation\n╵\n╷\n│ Error: Invalid block\n╵"),
 		"no credentials":                       failed("no credentials\nmore"),
-		"blocked by plan-check: exit status 1": {Outcome: report.Failed, Blocked: true, Err: "blocked by plan-check: exit status 1"},
-		"not reviewed":                         {Outcome: report.Failed, Blocked: true, Err: "blocked: not reviewed", CheckOutput: "passed"},
-		"blocked by plan-check: public bucket 1 failure": {Outcome: report.Failed, Blocked: true, Err: "blocked by plan-check: exit status 1:\n1 failure",
+		"blocked by plan-check: exit status 1": {Outcome: report.Blocked, Err: "blocked by plan-check: exit status 1"},
+		"not reviewed":                         {Outcome: report.Blocked, Err: "blocked: not reviewed", CheckOutput: "passed"},
+		"blocked by plan-check: public bucket 1 failure": {Outcome: report.Blocked, Err: "blocked by plan-check: exit status 1:\n1 failure",
 			CheckOutput: "public bucket\n\n1 failure\n"},
 	} {
 		if got := quoted.Because(u); got != want {

@@ -32,7 +32,7 @@ var documentPosition = lazyregexp.New(`^([^\s:]+):(\d{1,9}):(\d{1,9}): (?:/\S+: 
 // DocumentError splits the error of a Unit that failed because of a document into its location and its message.
 func DocumentError(u report.UnitResult) (at report.Position, message string, found bool) {
 	match := documentPosition.FindStringSubmatch(u.Err)
-	if match == nil || u.Outcome != report.Failed || !filepath.IsLocal(match[1]) {
+	if match == nil || !u.Is(report.Failed) || !filepath.IsLocal(match[1]) {
 		return report.Position{}, "", false
 	}
 	line, _ := strconv.Atoi(match[2]) // the pattern allows only small numbers

@@ -23,7 +23,7 @@ func (s Style) Because(u report.UnitResult) string {
 		return s.Text(clip(oneLine(message), longestReason))
 	}
 	switch {
-	case u.Outcome == report.Failed:
+	case u.Is(report.Failed):
 		return s.Text(clip(Fields(oneLine(failureMessage(u))), longestReason))
 	case IsRemoved(u):
 		return "its document was removed"
@@ -124,7 +124,7 @@ func failureMessage(u report.UnitResult) string {
 	line := strings.TrimPrefix(errorLine(u.Failure()), "blocked: ")
 	_, output, _ := strings.Cut(strings.TrimSpace(u.Err), "\n")
 	message := output[strings.LastIndexByte(output, '\n')+1:]
-	if u.Blocked { // checks print their findings first, and totals last
+	if u.Is(report.Blocked) { // checks print their findings first, and totals last
 		message = cmp.Or(u.CheckOutput, message)
 	}
 	if words := strings.Fields(message); len(words) > 0 {

@@ -29,8 +29,8 @@ func IsDestructive(u report.UnitResult) bool {
 
 // isRecreated reports whether the run has deleted the Unit, and its successor is deployed.
 func isRecreated(u report.UnitResult) bool {
-	deployed := u.Outcome == report.Applied || u.State == report.Clean || u.State == report.Materialized
-	return u.DeletedFirst && deployed
+	deployed := u.Is(report.Applied) || u.State == report.Clean || u.State == report.Materialized
+	return u.Earlier.Deleted && deployed
 }
 
 // IsUncertain reports whether the Unit was planned with a substitute for a value, so that its real changes may differ.
@@ -40,7 +40,7 @@ func IsUncertain(u report.UnitResult) bool {
 
 // IsDeployed reports whether the run applied or destroyed the Unit.
 func IsDeployed(u report.UnitResult) bool {
-	return u.Outcome == report.Applied || u.Outcome == report.Destroyed
+	return u.Is(report.Applied, report.Destroyed)
 }
 
 // IsIdle reports whether the Unit's tool runs, or has run, and is known to change nothing.
@@ -49,11 +49,11 @@ func IsIdle(u report.UnitResult) bool {
 		return false
 	}
 	if u.Outcome == report.Applied {
-		return u.State != report.Wait && !u.Deferred && u.Release.String() == ""
+		return u.State != report.Wait && u.Release.String() == ""
 	}
 	hasPlan := u.Outcome == report.Planned && u.Action != "" && !u.Unplanned()
 	return hasPlan && !IsUncertain(u) && !u.Teardown()
 }
 
 // IsRemoved reports whether the Unit only stays deployed although its document was removed.
-func IsRemoved(u report.UnitResult) bool { return u.DeleteWith != "" && u.Outcome == report.Unchanged }
+func IsRemoved(u report.UnitResult) bool { return u.DeleteWith != "" && u.Is(report.Unchanged) }

@@ -20,7 +20,7 @@ const (
 // ConvergeRun is a run in which one Unit was applied, one failed, one waits, one was destroyed and one is unchanged.
 func ConvergeRun() report.Run {
 	return report.Run{
-		Operation: "converge", Environment: "dev", Result: report.RunFailed, Duration: 90 * time.Second,
+		Operation: report.OpConverge, Environment: "dev", Result: report.RunFailed, Duration: 90 * time.Second,
 		DesiredRef: "gitopsctr/desired/dev", DesiredBefore: RevA, DesiredRevision: RevB,
 		ObservedRef: "gitopsctr/observed/dev", ObservedBefore: RevA, ObservedRevision: RevC,
 		SourceRevision: RevA,
@@ -38,7 +38,7 @@ func ConvergeRun() report.Run {
 
 // CleanRun is a run with n clean Units.
 func CleanRun(n int) report.Run {
-	run := report.Run{Operation: "converge", Environment: "dev", Result: report.RunClean, DesiredRef: "d", DesiredBefore: RevA, DesiredRevision: RevA, ObservedRef: "o", ObservedBefore: RevB, ObservedRevision: RevB}
+	run := report.Run{Operation: report.OpConverge, Environment: "dev", Result: report.RunClean, DesiredRef: "d", DesiredBefore: RevA, DesiredRevision: RevA, ObservedRef: "o", ObservedBefore: RevB, ObservedRevision: RevB}
 	for i := range n {
 		run.Units = append(run.Units, report.UnitResult{Unit: "u" + strings.Repeat("x", i), Outcome: report.Unchanged, State: report.Clean})
 	}

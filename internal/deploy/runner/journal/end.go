@@ -32,7 +32,7 @@ func (j *Journal) Fail(ctx context.Context, cause error, result *report.UnitResu
 	if failed := (*driver.Error)(nil); errors.As(cause, &failed) && failed.Op != "" {
 		j.step = j.recordable(failed.Op)
 	}
-	if result.Blocked {
+	if result.Is(report.Blocked) {
 		j.step = report.ReviewStep
 	}
 	outcome := outcomeOf(ctx, cause)
@@ -50,7 +50,7 @@ func (j *Journal) Fail(ctx context.Context, cause error, result *report.UnitResu
 				return nil, err
 			}
 			record = j.record(previous, outcome)
-			if result.Blocked && j.Promotion != "" {
+			if result.Is(report.Blocked) && j.Promotion != "" {
 				record.BlockedPromotion = j.Promotion
 			}
 			return j.writeAttempt(current, record, "Record unsuccessful")

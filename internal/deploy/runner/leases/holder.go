@@ -177,6 +177,14 @@ func (in *Inspector) Stuck(ctx context.Context, l *resource.EffectLease) bool {
 	return known == HolderEnded
 }
 
+// Outcome returns the outcome of a Unit that a lease keeps from being deployed.
+func (in *Inspector) Outcome(ctx context.Context, l *resource.EffectLease) report.Outcome {
+	if in.Stuck(ctx, l) {
+		return report.Abandoned
+	}
+	return report.Locked
+}
+
 // Replaceable reports whether a lease may be taken over: all processes of its holder have stopped, and no state needs recovery.
 func (in *Inspector) Replaceable(ctx context.Context, l *resource.EffectLease) bool {
 	if _, _, kept := lease.Kept(l); kept {
