@@ -9,6 +9,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
@@ -124,7 +125,7 @@ func (a *adviser) withdrawal(ctx context.Context, unit string) string {
 	if !removed {
 		return ""
 	}
-	return root.command(a.view.Environment) + " --keep-resources"
+	return root.deletion(a.view.Environment, remedy.StopManaging).Command()
 }
 
 func (a *adviser) hasLockedProducer(unit string) bool {

@@ -3,7 +3,6 @@ package inspect
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"maps"
 	"path"
 	"slices"
@@ -16,6 +15,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/project/authored"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
@@ -39,9 +39,9 @@ func MarkUnauthored(results []report.UnitResult, state *observed.State, environm
 		if !removed {
 			continue
 		}
-		results[i].DeleteWith = root.command(environment)
+		results[i].DeleteWith = root.deletion(environment, remedy.Delete)
 		if keeps[root] {
-			results[i].DeleteWith += " --keep-resources"
+			results[i].DeleteWith = root.deletion(environment, remedy.StopManaging)
 		}
 	}
 }
@@ -49,8 +49,8 @@ func MarkUnauthored(results []report.UnitResult, state *observed.State, environm
 // A Deletable is a Unit or a Stack that a delete command can name.
 type Deletable struct{ Kind, Name, UID string }
 
-func (d Deletable) command(environment string) string {
-	return fmt.Sprintf("gitopsctr delete %s --environment %s --name %s --uid %s", strings.ToLower(d.Kind), environment, d.Name, d.UID)
+func (d Deletable) deletion(environment string, op remedy.Operation) *remedy.Remedy {
+	return &remedy.Remedy{Operation: op, Environment: environment, Kind: strings.ToLower(d.Kind), Name: d.Name, UID: d.UID}
 }
 
 // Unauthored returns the resource to delete if the document of a desired Unit, or of its Stack, was removed.
@@ -176,7 +176,7 @@ func (r *Reader) wasAuthored(ctx context.Context, revision, dir, name string) bo
 // ReportUnauthored logs the Units that MarkUnauthored marked.
 func (r *Reader) ReportUnauthored(results []report.UnitResult) {
 	for _, result := range results {
-		if result.DeleteWith != "" {
+		if result.DeleteWith != nil {
 			r.Emit(report.Notef("STAYS", "%s: %s", result.Unit, result.Unauthored()))
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+	"github.com/gitopsctr/gitopsctr/internal/report/remedy"
 )
 
 // A LeftOut is a service whose documents a run did not apply. The service keeps its release and its settings.
@@ -12,9 +13,9 @@ type LeftOut struct {
 	Service string `json:"service"`
 	// Units are the qualified names of its Units, sorted.
 	Units []string `json:"units"`
-	// Reason completes the sentence "SERVICE is left out: ". Remedy is the command that removes the cause, or "".
-	Reason string `json:"reason"`
-	Remedy string `json:"remedy,omitempty"`
+	// Reason completes the sentence "SERVICE is left out: ". Remedy removes the cause, and may be nil.
+	Reason string         `json:"reason"`
+	Remedy *remedy.Remedy `json:"remedy,omitempty"`
 	// Separation says how to release those of the Units that only share a producer with the cause, or is "".
 	Separation string `json:"separation,omitempty"`
 	// OnHold is set if a hold is the cause, in this environment or in an earlier one.
@@ -35,8 +36,8 @@ func (l LeftOut) Note() Note {
 
 func (l LeftOut) String() string {
 	text := l.Service + " is left out: " + l.Reason
-	if l.Remedy != "" {
-		text += "; to release it: " + l.Remedy
+	if l.Remedy != nil {
+		text += "; to release it: " + l.Remedy.Command()
 	}
 	if l.Separation != "" {
 		text += "; " + l.Separation

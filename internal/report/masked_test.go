@@ -10,6 +10,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
+	"github.com/gitopsctr/gitopsctr/internal/report/remedy"
 )
 
 const canary = "canary-4711"
@@ -17,12 +18,12 @@ const canary = "canary-4711"
 // plain are the texts of events that are names, ids or words of our own: programs compare them, so no mask may touch them. Every
 // other text is masked. A field that is new has to be masked, or to be named here.
 var plain = []string{
-	"DriversRan", "Environment", "Kind", "Operation", "Producers", "Result", "Outcome", "State", "Action", "Severity", "Verb", "Word", "Remedy", "Certainty",
+	"DriversRan", "Environment", "Kind", "Operation", "Producers", "Result", "Outcome", "State", "Action", "Severity", "Verb", "Word", "Certainty",
 	"Separation", "BriefWord",
 	"Unit", "Units", "Service", "UID", "Token", "On", "Plane", "Holds.ID", "Holds.Scope", "Holds.Lift",
 	"Ref", "DesiredRef", "ObservedRef", "Revision", "Old", "New", "DesiredBefore", "DesiredRevision", "ObservedBefore", "ObservedRevision", "SourceRevision", "ReceiptRevision",
 	"Lineage.Source", "Lineage.Selected", "Lineage.SpecificationRevision", "Lineage.SourceHead",
-	"File", "Document", "SourceDir", "Pointer", "At", "Receipt", "Page", "DeleteWith", "Template",
+	"File", "Document", "SourceDir", "Pointer", "At", "Receipt", "Page", "Template",
 	"Status.Name", "EnvironmentStatus.Name", "Flags", "Deployed.Time", "LastRun", "Undeployed.Branch", "Changes.Files", "Promotion.Source", "Promotion.Unclean",
 }
 
@@ -69,6 +70,9 @@ func isPlain(at string) bool {
 func fill(v reflect.Value) {
 	if v.Type() == reflect.TypeFor[reason.List]() { // it contains itself
 		v.Set(reflect.ValueOf(reason.Text(canary).And(reason.NowWaits.Quoting(reason.Replaces.Naming(canary)))))
+		return
+	}
+	if v.Type() == reflect.TypeFor[remedy.Remedy]() { // it has only names
 		return
 	}
 	switch v.Kind() { // the others hold no text

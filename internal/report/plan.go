@@ -2,9 +2,9 @@ package report
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
+	"github.com/gitopsctr/gitopsctr/internal/report/remedy"
 )
 
 // Forecast describes a Unit's plan: its certainty, its unknown values and the change to its desired document.
@@ -113,10 +113,10 @@ func (u UnitResult) Predicted() string {
 
 // Unauthored returns the notice for a deployed Unit whose document was removed, or "".
 func (u UnitResult) Unauthored() string {
-	if u.DeleteWith == "" {
+	if u.DeleteWith == nil {
 		return ""
 	}
-	text := "not authored any more, stays until it is deleted: " + u.DeleteWith
+	text := "not authored any more, stays until it is deleted: " + u.DeleteWith.Command()
 	if u.Withdrawn() {
 		text += "; or " + KeepInForm
 	}
@@ -127,7 +127,9 @@ func (u UnitResult) Unauthored() string {
 const KeepInForm = "start a manual run with operation delete and approve: keep-resources"
 
 // Withdrawn reports whether the Unit's document was removed before its resources were adopted, so that DeleteWith keeps them.
-func (u UnitResult) Withdrawn() bool { return strings.HasSuffix(u.DeleteWith, " --keep-resources") }
+func (u UnitResult) Withdrawn() bool {
+	return u.DeleteWith != nil && u.DeleteWith.Operation == remedy.StopManaging
+}
 
 // unreviewedMessage is the message of Unreviewed. Saved plans contain it, so it must not be reworded; see IsUnreviewed.
 const unreviewedMessage = "the deployment will be blocked after the merge, because this plan ran no driver and does not count as reviewed"

@@ -66,7 +66,7 @@ func CountPlan(run Run) PlanCount {
 			c.May++
 		case u.Outcome == Planned:
 			c.Run++
-		case u.DeleteWith != "":
+		case u.DeleteWith != nil:
 			c.Stays++
 		default:
 			c.Unchanged++

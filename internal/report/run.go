@@ -5,6 +5,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
+	"github.com/gitopsctr/gitopsctr/internal/report/remedy"
 )
 
 // A UnitResult is the result of one Unit in a run.
@@ -51,8 +52,8 @@ type UnitResult struct {
 	Producers []string
 	// Details explain a ready Unit in a status.
 	Details []Note
-	// DeleteWith is the command that deletes the Unit, if its document was removed.
-	DeleteWith string
+	// DeleteWith deletes the Unit, if its document was removed. Otherwise it is nil.
+	DeleteWith *remedy.Remedy
 	// Template names the StackTemplate and its abbreviated digest, such as "service@1f7829d19124", for a Unit of a Stack.
 	Template string
 	// Release names the release that the Unit deploys. It is set only in the Action, and after a deployment only if the release is new.

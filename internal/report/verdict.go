@@ -19,7 +19,7 @@ func NoOp(run Run) (string, bool) {
 	n := Standing(run.Units)
 	var removed []string
 	for _, u := range run.Units {
-		if u.DeleteWith != "" {
+		if u.DeleteWith != nil {
 			removed = append(removed, u.Unit)
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
 	"github.com/gitopsctr/gitopsctr/internal/forge/forgetest"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/remedy"
 )
 
 var onlyChanges = map[string]string{"INPUT_COMMENT-MODE": "changes"}
@@ -60,7 +61,7 @@ func TestRequestsOfAFurtherPush(t *testing.T) {
 func TestOnlyChangesAddAComment(t *testing.T) {
 	t.Parallel()
 	removed := unaffected("dev")
-	removed.Units[0].DeleteWith = "gitopsctr delete unit"
+	removed.Units[0].DeleteWith = &remedy.Remedy{Operation: remedy.Delete}
 	for name, c := range map[string]struct {
 		run  report.Run
 		err  error

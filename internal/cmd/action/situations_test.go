@@ -18,6 +18,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/forge/forgetest"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
+	"github.com/gitopsctr/gitopsctr/internal/report/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/report/reporttest"
 )
 
@@ -200,7 +201,7 @@ func mistaken(name string) report.UnitResult {
 
 func removed(name string) report.UnitResult {
 	return report.UnitResult{Unit: name, Outcome: report.Unchanged, State: report.Clean, SourceDir: "infra/" + name, Forecast: &report.Forecast{Certainty: report.Exact},
-		DeleteWith: "gitopsctr delete unit --environment dev --name " + name + " --uid d1-0123",
+		DeleteWith: &remedy.Remedy{Operation: remedy.Delete, Environment: "dev", Kind: "unit", Name: name, UID: "d1-0123"},
 		PlanText:   "  # aws_instance.cache will be destroyed\n  - resource \"aws_instance\" \"cache\" {}\n"}
 }
 
@@ -231,7 +232,7 @@ func blocked(u report.UnitResult) report.UnitResult {
 func held() report.Run {
 	run := runOf("converge", report.RunHeld, deployed(resize("billing")), resting("orders"))
 	run.LeftOut = []report.LeftOut{{Service: "orders", Units: []string{"orders"}, OnHold: true, Reason: "it is held (loses orders)",
-		Remedy: "gitopsctr lift-hold --environment dev --hold 1a2b3c4d"}}
+		Remedy: &remedy.Remedy{Operation: remedy.LiftHold, Environment: "dev", Holds: []string{"1a2b3c4d"}}}}
 	run.Problems = []report.Problem{{Severity: report.Warning, Message: run.LeftOut[0].String()}}
 	return run
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/holds"
@@ -23,25 +24,17 @@ type HeldError struct {
 	// Units are the frozen Units that would change. Holds are the holds that freeze them.
 	Units []string
 	Holds holds.List
-	// Others are the other Units that would change and can be deployed on their own. Command selects them.
-	Others  []string
-	Command string
-	// WithoutProducers is set if a test among the Others also depends on a refused Unit, which the command must not select.
-	WithoutProducers bool
-	// Remedy is the command that lifts the Holds.
-	Remedy string
+	// Others deploys the other Units that would change and can be deployed on their own. It is nil if there are none.
+	Others *remedy.Remedy
 	// Lifting is set if the run has --lift-hold, but that did not cover the Holds.
 	Lifting bool
 	// Services are the services of the Units under policy.services: independent, and nil otherwise.
 	Services selection.Exclusions
-
-	// named shorten the selection of the Others.
-	named report.Services
 }
 
 func (e *HeldError) Error() string {
 	text := fmt.Sprintf("%s stays as it is: the documents would change %s, and %s; to lift the hold: %s (%s)",
-		e.Ref, wording.Some(e.Units, 5), reasonOf(e.Holds), e.Remedy, holds.LiftInForm)
+		e.Ref, wording.Some(e.Units, 5), reasonOf(e.Holds), e.Holds.LiftCommand(), holds.LiftInForm)
 	if e.Lifting {
 		text += "; this run lifts only the holds that it found at its start or in its reviewed plan, for the Units that it selects"
 	} else {
@@ -52,20 +45,18 @@ func (e *HeldError) Error() string {
 			text += "; " + service.Separation
 		}
 	}
-	if len(e.Others) == 0 {
+	if e.Others == nil {
 		return text
 	}
-	others := e.named.Select(e.Others)
-	flags, inputs := others.Flags(), others.Inputs()
-	if e.WithoutProducers {
-		flags += " --with-dependencies=false"
+	inputs := report.Selection{Services: e.Others.Services, Units: e.Others.Units}.Inputs()
+	if e.Others.WithoutProducers {
 		inputs = append(inputs, "with-dependencies")
 	}
 	noun := "input"
 	if len(inputs) > 1 {
 		noun = "inputs"
 	}
-	return fmt.Sprintf("%s; to deploy the other changes: %s %s (the %s %s)", text, e.Command, flags, noun, wording.All(inputs))
+	return fmt.Sprintf("%s; to deploy the other changes: %s (the %s %s)", text, e.Others.Command(), noun, wording.All(inputs))
 }
 
 // reasonOf says who placed the holds, when and why.
@@ -79,7 +70,7 @@ func reasonOf(list holds.List) string {
 
 // heldBy returns the obstacle of a service that some holds freeze.
 func heldBy(freezing holds.List) selection.Obstacle {
-	return selection.Obstacle{Cause: selection.Held, Reason: reasonOf(freezing), Remedy: freezing.LiftCommand()}
+	return selection.Obstacle{Cause: selection.Held, Reason: reasonOf(freezing), Remedy: new(freezing.Remedy())}
 }
 
 // NotHeld returns a *HeldError if the documents would change frozen Units, unless the run lifts their holds. It accepts every build
@@ -95,24 +86,34 @@ func (g *Guards) NotHeld(ctx context.Context, view *environment.View, built Resu
 		return nil
 	}
 	freezing := view.Origins().Freezing(units)
-	refusal := &HeldError{Ref: view.Refs.Desired, Units: units, Holds: freezing, Remedy: freezing.LiftCommand(),
-		Lifting: g.builder.Request.LiftHold}
+	refusal := &HeldError{Ref: view.Refs.Desired, Units: units, Holds: freezing, Lifting: g.builder.Request.LiftHold}
 	if view.Independent() {
 		held := heldBy(freezing).Exclude(g.builder.servicesOf(view, units)...)
 		refusal.Services = g.builder.withSeparations(view, c, held, units)
 		return refusal
 	}
-	command := g.builder.selectingCommand()
-	if command == "" {
-		return refusal
-	}
-	refusal.Command = "gitopsctr " + command + " --environment " + view.Environment
-	refusal.named = selection.NamedServices(view.State, g.builder.knownUnits(view)...)
-	refusal.Others = g.independentChanges(view, c, units)
-	if g.builder.Promoting == nil { // a promotion runs the tests of its Units anyway
-		refusal.addTests(selection.New(g.documents().Edges))
-	}
+	refusal.Others = g.deployingOthers(view, c, units)
 	return refusal
+}
+
+// deployingOthers returns the operation that deploys the changes besides those of the refused Units, or nil if there is none.
+func (g *Guards) deployingOthers(view *environment.View, c *desired.Candidate, refused []string) *remedy.Remedy {
+	if g.builder.selectingCommand() == "" {
+		return nil
+	}
+	r := &remedy.Remedy{Operation: remedy.Promote, Environment: view.Environment, Covered: g.independentChanges(view, c, refused)}
+	if g.builder.Promoting == nil { // a promotion runs the tests of its Units anyway
+		graph := selection.New(g.documents().Edges)
+		r.Operation = remedy.Converge
+		r.Covered = slices.DeleteFunc(graph.WithTests(r.Covered), func(name string) bool { return slices.Contains(refused, name) })
+		r.WithoutProducers = len(graph.Unblocked(r.Covered, refused)) < len(r.Covered) // a test also depends on a refused Unit
+	}
+	if len(r.Covered) == 0 {
+		return nil
+	}
+	named := selection.NamedServices(view.State, g.builder.knownUnits(view)...).Select(r.Covered)
+	r.Services, r.Units = named.Services, named.Units
+	return r
 }
 
 // selectingCommand returns the command that applies a selection of the request's documents, or "" if there is none.
@@ -130,12 +131,6 @@ func (b *Builder) selectingCommand() string {
 func changesFreely(view *environment.View, d desired.Decision) bool {
 	changes := d.Declaration != nil && (d.Changed || d.Reason != "")
 	return changes && !view.Origins().Hold(d.Unit).Frozen()
-}
-
-// addTests adds the tests of the Others, unless they are refused themselves.
-func (e *HeldError) addTests(graph *selection.Graph) {
-	e.Others = slices.DeleteFunc(graph.WithTests(e.Others), func(name string) bool { return slices.Contains(e.Units, name) })
-	e.WithoutProducers = len(graph.Unblocked(e.Others, e.Units)) < len(e.Others)
 }
 
 // independentChanges returns the changed or waiting Units that could be deployed without the refused ones. It leaves out frozen Units,

@@ -89,9 +89,9 @@ func (b *Builder) requestedExclusions(ctx context.Context, view *environment.Vie
 		present := slices.DeleteFunc(b.knownUnits(view), func(name string) bool { return !services.Has(name) })
 		for _, service := range b.servicesOf(view, present) {
 			obstacle := requested.Obstacle
-			if freezing := view.Origins().Freezing(service.Units); len(freezing) > 0 && obstacle.Remedy == "" {
+			if freezing := view.Origins().Freezing(service.Units); len(freezing) > 0 && obstacle.Remedy == nil {
 				obstacle.Reason += ", and " + reasonOf(freezing)
-				obstacle.Remedy = freezing.LiftCommand()
+				obstacle.Remedy = new(freezing.Remedy())
 			}
 			excluded = excluded.With(obstacle.Exclude(service))
 		}

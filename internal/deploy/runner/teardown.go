@@ -15,6 +15,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
+	"github.com/gitopsctr/gitopsctr/internal/report/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 	"github.com/gitopsctr/gitopsctr/internal/state/references"
@@ -226,6 +227,6 @@ func (e *Executor) emitCommit(plane, ref string, result gitstate.UpdateResult, m
 // noTeardown returns the remedy for a Unit that no driver can tear down.
 func (e *Executor) noTeardown(t Task, environment string) reason.List {
 	why := cmp.Or(e.Drivers.Retention(t.Unit.Kind, t.Unit.Spec), "drivers of kind "+t.Unit.Kind+" do not tear down")
-	return reason.List{{Kind: reason.NoTeardown, Detail: why, Unit: t.Unit.Name,
-		Lease: &reason.Lease{Environment: environment, Unit: t.Unit.Name, UID: t.Unit.Metadata.UID}}}
+	confirm := &remedy.Remedy{Operation: remedy.ConfirmTeardown, Environment: environment, Kind: "unit", Name: t.Unit.Name, UID: t.Unit.Metadata.UID}
+	return reason.List{{Kind: reason.NoTeardown, Detail: why, Unit: t.Unit.Name, Remedy: confirm}}
 }

@@ -85,13 +85,13 @@ func (l lag) correct(run *report.Run, log operation.Reporter) (omitted []string)
 
 // lacksDocument reports whether a Unit seems to be removed, although the pull request has not removed it.
 func (l lag) lacksDocument(u report.UnitResult) bool {
-	return (u.Teardown() || u.DeleteWith != "") && l.own[u.Unit] == inputs.Unedited
+	return (u.Teardown() || u.DeleteWith != nil) && l.own[u.Unit] == inputs.Unedited
 }
 
 // withoutPlan returns the result of a Unit whose plan is left out. A failure stays, because it may have stopped other plans.
 func (l lag) withoutPlan(u report.UnitResult) report.UnitResult {
 	u.Changes, u.PlanText, u.Warnings = driver.Changes{}, "", nil
-	u.DeleteWith, u.NeededApproval = "", ""
+	u.DeleteWith, u.NeededApproval = nil, ""
 	u.Forecast = &report.Forecast{Certainty: report.DocumentOnly, Unrelated: true}
 	if !u.Is(report.Failed) {
 		u.Outcome, u.Reason = report.Unchanged, reason.ChangedByNewerCommits.On(l.branch)

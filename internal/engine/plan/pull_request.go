@@ -33,7 +33,7 @@ func (p *planning) judgePullRequest(ctx context.Context, run *report.Run) (omitt
 	for i := range results {
 		r := &results[i]
 		// Removing a document asks for the Unit's teardown, never for a deployment that it still has pending.
-		abandoned := r.DeleteWith != "" && p.known.plans[r.Unit] != nil && !p.known.rewrites(r.Unit)
+		abandoned := r.DeleteWith != nil && p.known.plans[r.Unit] != nil && !p.known.rewrites(r.Unit)
 		r.Forecast.Unrelated = hasWork(*r) && (!reached.includes(r.Unit) || abandoned)
 		switch {
 		case !r.Forecast.Unrelated:
@@ -48,7 +48,7 @@ func (p *planning) judgePullRequest(ctx context.Context, run *report.Run) (omitt
 
 // hasWork reports whether a plan shows anything for a Unit.
 func hasWork(r report.UnitResult) bool {
-	return !r.Is(report.Unchanged) || r.Teardown() || r.DeleteWith != ""
+	return !r.Is(report.Unchanged) || r.Teardown() || r.DeleteWith != nil
 }
 
 // judgeAdoption replaces the warning about an existing Unit by its consequence for the pull request: an empty state fails the check, and

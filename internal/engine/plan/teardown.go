@@ -50,7 +50,7 @@ func (p *planning) planRemovals(ctx context.Context, results []report.UnitResult
 	}
 	var names []string
 	for _, r := range results {
-		if r.DeleteWith != "" && p.known.plans[r.Unit] == nil { // a record holds one plan for each Unit
+		if r.DeleteWith != nil && p.known.plans[r.Unit] == nil { // a record holds one plan for each Unit
 			names = append(names, r.Unit)
 		}
 	}
@@ -58,7 +58,7 @@ func (p *planning) planRemovals(ctx context.Context, results []report.UnitResult
 	for i := range results {
 		r := &results[i]
 		switch plan, planned := plans[r.Unit]; {
-		case r.DeleteWith == "", r.Withdrawn() && !planned:
+		case r.DeleteWith == nil, r.Withdrawn() && !planned:
 		case !planned:
 			r.Warnings = append(r.Warnings, "Its teardown will need approval, because the Unit has a pending deployment.")
 		case plan.Is(report.Failed):

@@ -12,6 +12,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/deploy/runner/leases"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/lease"
 )
@@ -45,7 +46,7 @@ func (svc *Service) RecoverEffectLease(ctx context.Context, r RecoverRequest) (r
 	var other *lease.MismatchError
 	switch {
 	case errors.As(err, &other):
-		return "", fmt.Errorf("%w; to recover that one: %s", err, leases.Facts(s.Environment, other.Lease).ReleaseCommand())
+		return "", fmt.Errorf("%w; to recover that one: %s", err, leases.Facts(s.Environment, other.Lease).Remedy(remedy.ReleaseLease).Command())
 	case err != nil:
 		return "", err
 	case revision == "":

@@ -87,7 +87,7 @@ func (b *briefState) verdict(run report.Run) string {
 	case run.Result == report.RunFailed:
 		return b.failedVerdict(run)
 	case run.Result == report.RunHeld && !byHold:
-		return strings.TrimPrefix(result, "HELD: ")
+		return heldVerdict(run, "")
 	case idle && run.WouldPublish:
 		return result + "; " + run.DesiredRef + " would change"
 	case idle && run.Result == report.RunClean && run.Operation != report.OpVerify:

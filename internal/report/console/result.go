@@ -57,15 +57,7 @@ func driversRan(run report.Run) string {
 // verdictWith describes the result of a run. suffix follows the results that a deployment can have.
 func verdictWith(run report.Run, suffix string) string {
 	n := report.Standing(run.Units)
-	settled := n.Settled
-	if run.Operation == report.OpVerify { // it checks live infrastructure, not Receipts
-		settled = len(report.Named(run, report.Verified))
-	}
-	tally := fmt.Sprintf("%d/%d units", settled, n.All())
-	gone := ""
-	if n := len(report.Named(run, report.Destroyed)); n > 0 {
-		gone = fmt.Sprintf(", %d deleted", n)
-	}
+	tally, gone := counts(run)
 	if text := holdResult(run); text != "" {
 		return text
 	}
@@ -97,13 +89,7 @@ func verdictWith(run report.Run, suffix string) string {
 	case report.RunStale:
 		return "STALE: " + run.DesiredRef + " stays as it is" + suffix
 	case report.RunHeld:
-		if run.Proposed {
-			return "HELD: " + run.HeldText() + "; the other services are proposed"
-		}
-		if n.All() == 0 {
-			return "HELD: " + run.HeldText()
-		}
-		return "HELD: " + run.HeldText() + "; " + tally + gone + " clean" + suffix
+		return "HELD: " + heldVerdict(run, suffix)
 	case report.RunUnchanged:
 		if left := n.Left(); left != "" && run.Operation != report.OpReconcile {
 			return "UNCHANGED: " + driversRan(run) + "; " + left
@@ -111,6 +97,31 @@ func verdictWith(run report.Run, suffix string) string {
 		return "UNCHANGED: " + driversRan(run)
 	}
 	return strings.ToUpper(string(run.Result))
+}
+
+// counts returns the share of settled Units, and the clause about deleted Units or "".
+func counts(run report.Run) (tally, gone string) {
+	n := report.Standing(run.Units)
+	settled := n.Settled
+	if run.Operation == report.OpVerify { // it checks live infrastructure, not Receipts
+		settled = len(report.Named(run, report.Verified))
+	}
+	if n := len(report.Named(run, report.Destroyed)); n > 0 {
+		gone = fmt.Sprintf(", %d deleted", n)
+	}
+	return fmt.Sprintf("%d/%d units", settled, n.All()), gone
+}
+
+// heldVerdict is verdictWith for a run that has not applied all its documents, without the word HELD.
+func heldVerdict(run report.Run, suffix string) string {
+	switch {
+	case run.Proposed:
+		return run.HeldText() + "; the other services are proposed"
+	case report.Standing(run.Units).All() == 0:
+		return run.HeldText()
+	}
+	tally, gone := counts(run)
+	return run.HeldText() + "; " + tally + gone + " clean" + suffix
 }
 
 // many abbreviates a long list.

@@ -11,6 +11,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
+	"github.com/gitopsctr/gitopsctr/internal/report/remedy"
 )
 
 // WriteJSON writes the run as indented JSON. Later versions may add fields, and raise "schema" if they change or remove one.
@@ -117,7 +118,7 @@ type jsonUnit struct {
 	Producers      []string         `json:"producers"`
 	LastFailure    *report.Failure  `json:"lastFailure,omitempty"`
 	Tool           string           `json:"tool,omitempty"`
-	DeleteWith     string           `json:"deleteWith,omitempty"`
+	DeleteWith     *remedy.Remedy   `json:"deleteWith,omitempty"`
 	NeededApproval string           `json:"neededApproval,omitempty"`
 	Template       string           `json:"template,omitempty"`
 	Details        []jsonNote       `json:"details,omitempty"`

@@ -204,7 +204,7 @@ func (l layout) partly(units []string) string {
 
 // deletionSteps says how to delete the Units whose documents were removed.
 func (l layout) deletionSteps() (steps []string) {
-	removed := slices.DeleteFunc(slices.Clone(l.run.Units), func(u report.UnitResult) bool { return u.DeleteWith == "" })
+	removed := slices.DeleteFunc(slices.Clone(l.run.Units), func(u report.UnitResult) bool { return u.DeleteWith == nil })
 	if len(removed) == 0 {
 		return nil
 	}
@@ -212,22 +212,25 @@ func (l layout) deletionSteps() (steps []string) {
 	if l.groups.Subject == phrase.Plan && !l.WithoutMerge {
 		when = "After the merge, to delete "
 	}
-	var commands, all []string
+	var distinct []report.UnitResult
+	var all []string
 	names := map[string][]string{} // the Units of a Stack share a command
 	for _, u := range removed {
-		if names[u.DeleteWith] == nil {
-			commands = append(commands, u.DeleteWith)
+		command := u.DeleteWith.Command()
+		if names[command] == nil {
+			distinct = append(distinct, u)
 		}
-		names[u.DeleteWith] = append(names[u.DeleteWith], u.Unit)
+		names[command] = append(names[command], u.Unit)
 		all = append(all, u.Unit)
 	}
 	if l.Workflow.Generated && !slices.ContainsFunc(removed, report.UnitResult.Withdrawn) {
 		return []string{when + prose.Names(all, 10) + ", " + l.operation("delete-removed") +
 			". That destroys every Unit of the environment whose document is removed by then."}
 	}
-	for _, command := range commands {
+	for _, u := range distinct {
+		command := u.DeleteWith.Command()
 		step := when + prose.Names(names[command], 10) + ", run " + codeSpan(shorten(command, 1000))
-		if (report.UnitResult{DeleteWith: command}).Withdrawn() {
+		if u.Withdrawn() {
 			step += ", or " + report.KeepInForm
 		}
 		steps = append(steps, step+".")

@@ -10,6 +10,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/remedy"
 )
 
 func consumerOf(producer, name string, c driver.Changes) report.UnitResult {
@@ -138,9 +139,10 @@ func TestDeletionSteps(t *testing.T) {
 	t.Parallel()
 	removed := func(name, command string) report.UnitResult {
 		u := cleanUnit(name)
-		u.DeleteWith = command
+		u.DeleteWith = new(remedy.Parse(command))
 		return u
 	}
+	const keep = "gitopsctr delete unit --environment dev --name x --uid d1-1 --keep-resources"
 	stack := []report.UnitResult{removed("s/a", "delete s"), removed("s/b", "delete s")}
 	for want, c := range map[string]struct {
 		generated bool
@@ -148,7 +150,7 @@ func TestDeletionSteps(t *testing.T) {
 	}{
 		"`s/a` and `s/b`, run the workflow for `dev` with the operation `delete-removed`.": {true, stack},
 		"`s/a` and `s/b`, run `delete s`.\n\n":                                             {false, stack},
-		"`x`, run `delete x --keep-resources`, or start a manual run":                      {true, append(stack, removed("x", "delete x --keep-resources"))},
+		"`x`, run `" + keep + "`, or start a manual run":                                   {true, append(stack, removed("x", keep))},
 	} {
 		got := Comment(planRun(c.units...), Options{Workflow: Workflow{Generated: c.generated}})
 		if !strings.Contains(got, want) || strings.Contains(got, "delete-removed") != strings.Contains(want, "delete-removed") {

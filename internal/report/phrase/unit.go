@@ -56,4 +56,4 @@ func IsIdle(u report.UnitResult) bool {
 }
 
 // IsRemoved reports whether the Unit only stays deployed although its document was removed.
-func IsRemoved(u report.UnitResult) bool { return u.DeleteWith != "" && u.Is(report.Unchanged) }
+func IsRemoved(u report.UnitResult) bool { return u.DeleteWith != nil && u.Is(report.Unchanged) }

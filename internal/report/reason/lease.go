@@ -1,6 +1,6 @@
 package reason
 
-import "fmt"
+import "github.com/gitopsctr/gitopsctr/internal/report/remedy"
 
 // A Lease has the facts about the lock of a Unit. For unsaved state without a lease, only Environment and Unit are set.
 type Lease struct {
@@ -32,13 +32,11 @@ func (l *Lease) fact(name string) string {
 	case "recover":
 		return l.RecoverCommands()
 	case "release":
-		return l.ReleaseCommand()
+		return l.Remedy(remedy.ReleaseLease).Command()
 	case "confirm":
-		return l.ConfirmCommand()
+		return l.Remedy(remedy.ConfirmRecovery).Command()
 	case "inspect":
-		return "gitopsctr status --environment " + l.Environment + " --verbose"
-	case "byHand":
-		return fmt.Sprintf("gitopsctr delete unit --environment %s --name %s --uid %s --torn-down-by-hand", l.Environment, l.Unit, l.UID)
+		return l.Remedy(remedy.ShowLeases).Command()
 	}
 	panic("a wording names the unknown fact " + name)
 }
@@ -58,19 +56,12 @@ func (l Lease) holder() string {
 	return text
 }
 
-// RecoverCommands returns the commands that release the lease of a run that has ended. The first checks that itself, which only works on
-// the holder's host or with access to the forge. The second trusts the user, so its token keeps it from releasing a later lease.
+// Remedy returns an operation on the lease.
+func (l Lease) Remedy(op remedy.Operation) remedy.Remedy {
+	return remedy.Remedy{Operation: op, Environment: l.Environment, Name: l.Unit, UID: l.UID, Token: l.Token}
+}
+
+// RecoverCommands returns the two commands that release the lease of a run that has ended, in the order in which to try them.
 func (l Lease) RecoverCommands() string {
-	return fmt.Sprintf("gitopsctr recover ended-runs --environment %s --unit %s; if the lease stays: %s", l.Environment, l.Unit, l.ReleaseCommand())
-}
-
-// ReleaseCommand returns the command that removes the lease.
-func (l Lease) ReleaseCommand() string {
-	return fmt.Sprintf("gitopsctr recover-effect-lease --environment %s --unit %s --uid %s --token %s --confirm-stopped",
-		l.Environment, l.Unit, l.UID, l.Token)
-}
-
-// ConfirmCommand returns the command that releases the Unit after state recovery.
-func (l Lease) ConfirmCommand() string {
-	return fmt.Sprintf("gitopsctr confirm-recovery --environment %s --unit %s --confirm-dealt-with", l.Environment, l.Unit)
+	return l.Remedy(remedy.Recover).Command() + "; if the lease stays: " + l.Remedy(remedy.ReleaseLease).Command()
 }

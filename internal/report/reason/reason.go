@@ -7,6 +7,8 @@ package reason
 import (
 	"slices"
 	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/report/remedy"
 )
 
 // A Reason is one cause. Its Kind says which of the facts are set.
@@ -30,6 +32,7 @@ type Reason struct {
 	Causes List
 	Wait   *Wait
 	Lease  *Lease
+	Remedy *remedy.Remedy
 }
 
 // A List has the reasons of one Unit, in the order in which they are shown. No method modifies its receiver.

@@ -100,6 +100,8 @@ func (r Reason) fact(name string, v voice) string {
 		return r.Causes.join(v, Separator)
 	case "items":
 		return r.Causes.join(v, itemSeparator)
+	case "command":
+		return r.Remedy.Command()
 	case "wait":
 		return r.Wait.String()
 	}

@@ -132,7 +132,7 @@ var wordings = map[Kind]wording{
 	TeardownNotPlanned:   {text: "reconcile without --plan tears it down"},
 	FallbackSource:       {text: "with the fallback source"},
 	NextConvergeDestroys: {text: "the next converge destroys its resources"},
-	NoTeardown:           {text: "$detail: remove by hand what Unit $unit made, then record that with $byHand"},
+	NoTeardown:           {text: "$detail: remove by hand what Unit $unit made, then record that with $command"},
 	RemovedByHand:        {text: "its resources were removed manually; no driver runs"},
 	TornDownAlready:      {text: "torn down already; its deletion is finalized"},
 	Finalized:            {text: "its deletion is finalized; nothing is left to do"},

@@ -2,7 +2,8 @@ package holds
 
 import (
 	"slices"
-	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/report/remedy"
 )
 
 // A List holds the holds of one environment, oldest first. A Unit may be in several of them. Its methods return changed copies.
@@ -77,10 +78,13 @@ func (l List) ChangedBy(lift Lift) List {
 // LiftInForm tells users of the generated workflow how to run a LiftCommand.
 const LiftInForm = "in the workflow's form: lift-hold, with the ID as revision"
 
-// LiftCommand returns the command line that lifts these holds of one environment, and no later ones.
-func (l List) LiftCommand() string {
-	return "gitopsctr lift-hold --environment " + l[0].Environment + " --hold " + strings.Join(l.IDs(), ",")
+// Remedy returns the operation that lifts these holds of one environment, and no later ones.
+func (l List) Remedy() remedy.Remedy {
+	return remedy.Remedy{Operation: remedy.LiftHold, Environment: l[0].Environment, Holds: l.IDs()}
 }
+
+// LiftCommand returns the command line of Remedy.
+func (l List) LiftCommand() string { return l.Remedy().Command() }
 
 // LiftCommandWith returns the command line that lifts the hold of a rollback, and the earlier rollback holds of the list for some Units.
 // It frees no other Unit, and leaves manual holds in force.
@@ -90,10 +94,11 @@ func (l List) LiftCommandWith(h Hold, units []string) string {
 		return earlier.IsRollback() && earlier.ID() != h.ID() && slices.ContainsFunc(units, earlier.Freezes)
 	}).With(h)
 	freed := slices.DeleteFunc(lifted.Units(), func(unit string) bool { return !contains(units, unit) })
-	if len(freed) == len(lifted.Units()) {
-		return lifted.LiftCommand()
+	lift := lifted.Remedy()
+	if len(freed) != len(lifted.Units()) {
+		lift.Units = freed
 	}
-	return lifted.LiftCommand() + " --unit " + strings.Join(freed, ",")
+	return lift.Command()
 }
 
 // reinstating returns the list with some holds as they were before a lift.

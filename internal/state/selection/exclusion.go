@@ -6,6 +6,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 )
 
@@ -19,8 +20,9 @@ type Exclusion struct {
 // An Obstacle is the reason why a service cannot be released. The zero value means that it can.
 type Obstacle struct {
 	Cause Cause
-	// Reason completes the sentence "SERVICE is left out: ". Remedy is the command that removes the cause, or "".
-	Reason, Remedy string
+	// Reason completes the sentence "SERVICE is left out: ". Remedy removes the cause, and may be nil.
+	Reason string
+	Remedy *remedy.Remedy
 	// Brief, if set, replaces Reason in the brief output of a terminal.
 	Brief string
 	// Separation says how to release the Units that only share a producer with the cause, or is "".

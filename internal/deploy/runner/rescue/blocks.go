@@ -24,6 +24,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
+	"github.com/gitopsctr/gitopsctr/internal/report/remedy"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
@@ -55,7 +56,7 @@ func (b *Blocks) Add(ctx context.Context, s *environment.Scope, l *resource.Effe
 	if left.Next != "" {
 		text += "\nStore the state: " + left.Next
 	}
-	text += "\nThen release the Unit: " + reason.Lease{Environment: s.Environment, Unit: u.Name}.ConfirmCommand()
+	text += "\nThen release the Unit: " + confirmCommand(s.Environment, u.Name)
 	if b.Leases.RunURL != "" {
 		text += "\nThe job's disk goes away with the job: keep the file as an artifact, on GitHub with actions/upload-artifact in a step with `if: failure() || cancelled()`, see docs/guides/troubleshooting.md. It may contain secrets." +
 			"\nDownload that artifact before you re-run the workflow: a re-run makes it inaccessible."
@@ -221,4 +222,9 @@ func (b *Blocks) Confirm(s *environment.Scope, unit string) (released bool, err 
 	}
 	b.Emit(report.Notef("RELEASED", "%s: the next run resumes it", unit))
 	return true, nil
+}
+
+// confirmCommand returns the command that releases a Unit after state recovery.
+func confirmCommand(environment, unit string) string {
+	return remedy.Remedy{Operation: remedy.ConfirmRecovery, Environment: environment, Name: unit}.Command()
 }

@@ -14,7 +14,6 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/outfile"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/report"
-	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 )
 
@@ -124,7 +123,7 @@ func (n effectNote) rescue(state string, now time.Time) (report.Problem, error) 
 		if err := (localBlock{n.Unit, n.Environment, n.UID, now.UTC(), []string{kept}, next}).write(n.Block); err != nil {
 			return report.Problem{}, err
 		}
-		fix += "; the Unit is blocked until then: " + reason.Lease{Environment: n.Environment, Unit: n.Unit}.ConfirmCommand()
+		fix += "; the Unit is blocked until then: " + confirmCommand(n.Environment, n.Unit)
 	} else {
 		fix += "; do that before another run applies the Unit"
 	}

@@ -1,0 +1,124 @@
+// Package remedy describes the operations that reports advise. A Remedy is an operation with its arguments. A terminal prints it as a
+// command, and a page as the entries of the generated workflow's form.
+package remedy
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/gitopsctr/gitopsctr/internal/base/wording"
+)
+
+// A Remedy is an operation with its arguments. Its Operation says which of them are set.
+type Remedy struct {
+	Operation   Operation
+	Environment string
+	// Holds are the IDs of the holds to lift, and Units the selected Units.
+	Holds, Units []string
+	// Services are selected besides the Units, and Covered are the Units of both. WithoutProducers adds no producer to them.
+	Services, Covered []string
+	WithoutProducers  bool
+	// Kind is "unit" or "stack". Name and UID identify the resource to delete, or the Unit of a lease.
+	Kind, Name, UID string
+	// Token identifies a lease.
+	Token string
+	// Text is the command of an Opaque remedy.
+	Text string
+}
+
+// An Operation is something that a user can do to remove the cause of a problem.
+type Operation int
+
+// The operations.
+const (
+	// Opaque is a command that is only known as text.
+	Opaque Operation = iota
+	LiftHold
+	// Converge and Promote deploy a selection.
+	Converge
+	Promote
+	Delete
+	// StopManaging deletes a Unit or a Stack, and keeps its resources.
+	StopManaging
+	// ConfirmTeardown finishes the deletion of a Unit whose resources were removed by hand.
+	ConfirmTeardown
+	// Recover releases the lease of a run that has ended. It checks that itself, which only works on the holder's host or with access to
+	// the forge.
+	Recover
+	// ReleaseLease trusts the user instead, so its token keeps it from releasing a later lease.
+	ReleaseLease
+	// ConfirmRecovery releases a Unit after its state was recovered.
+	ConfirmRecovery
+	// ShowLeases prints the ReleaseLease of each lease.
+	ShowLeases
+)
+
+// deleteCommand has the kind, the environment, the name and the UID.
+const deleteCommand = "gitopsctr delete %s --environment %s --name %s --uid %s"
+
+// Command returns the command line. JSON has it too, so a released one must not change.
+func (r Remedy) Command() string {
+	target := " --environment " + r.Environment
+	deletion := fmt.Sprintf(deleteCommand, r.Kind, r.Environment, r.Name, r.UID)
+	//exhaustive:enforce
+	switch r.Operation {
+	case Opaque:
+	case LiftHold:
+		return "gitopsctr lift-hold" + target + listFlag("hold", r.Holds) + listFlag("unit", r.Units)
+	case Converge:
+		return "gitopsctr converge" + target + r.selection()
+	case Promote:
+		return "gitopsctr promote" + target + r.selection()
+	case Delete:
+		return deletion
+	case StopManaging:
+		return deletion + " --keep-resources"
+	case ConfirmTeardown:
+		return deletion + " --torn-down-by-hand"
+	case Recover:
+		return "gitopsctr recover ended-runs" + target + " --unit " + r.Name
+	case ReleaseLease:
+		return "gitopsctr recover-effect-lease" + target + " --unit " + r.Name + " --uid " + r.UID + " --token " + r.Token + " --confirm-stopped"
+	case ConfirmRecovery:
+		return "gitopsctr confirm-recovery" + target + " --unit " + r.Name + " --confirm-dealt-with"
+	case ShowLeases:
+		return "gitopsctr status" + target + " --verbose"
+	}
+	return r.Text
+}
+
+func (r Remedy) selection() string {
+	flags := listFlag("service", r.Services) + listFlag("unit", r.Units)
+	if r.WithoutProducers {
+		return flags + " --with-dependencies=false"
+	}
+	return flags
+}
+
+func listFlag(name string, values []string) string {
+	if len(values) == 0 {
+		return ""
+	}
+	return " --" + name + " " + wording.ShellWord(strings.Join(values, ","))
+}
+
+// Parse reads a command from a saved plan. It knows the deletions, whose advice depends on their arguments. Any other command is Opaque.
+func Parse(command string) Remedy {
+	var r Remedy
+	_, _ = fmt.Sscanf(command, deleteCommand, &r.Kind, &r.Environment, &r.Name, &r.UID) // the comparison below checks the result
+	for _, r.Operation = range []Operation{Delete, StopManaging} {
+		if r.Command() == command {
+			return r
+		}
+	}
+	return Remedy{Text: command}
+}
+
+// MarshalText returns the command, which is the JSON value of a Remedy.
+func (r Remedy) MarshalText() ([]byte, error) { return []byte(r.Command()), nil }
+
+// UnmarshalText sets the remedy to the result of Parse.
+func (r *Remedy) UnmarshalText(text []byte) error {
+	*r = Parse(string(text))
+	return nil
+}
