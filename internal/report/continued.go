@@ -28,5 +28,5 @@ func (r Run) ContinuedBy(converge Run) Run {
 
 // MergeProblems returns the problems of two runs, without those of the second that the first has too.
 func MergeProblems(first, second []Problem) []Problem {
-	return slices.Concat(first, slices.DeleteFunc(slices.Clone(second), func(p Problem) bool { return slices.Contains(first, p) }))
+	return slices.Concat(first, slices.DeleteFunc(slices.Clone(second), func(p Problem) bool { return slices.ContainsFunc(first, p.SameAs) }))
 }

@@ -117,6 +117,8 @@ type Problem struct {
 	Position Position `json:"position"`
 	Message  string   `json:"message"`
 	Fix      string   `json:"fix"`
+	// Explanation is nil for a problem that is only text.
+	Explanation *Explanation `json:"-"`
 }
 
 // Note is one status line of the log.

@@ -34,8 +34,22 @@ func (l LeftOut) Note() Note {
 	return note
 }
 
+// Problem returns the warning about the service.
+func (l LeftOut) Problem() Problem {
+	e := &Explanation{Fact: l.fact()}
+	if l.Remedy != nil {
+		e.Remedies = []remedy.Remedy{*l.Remedy}
+	}
+	if l.Separation != "" {
+		e.Advice = []string{l.Separation}
+	}
+	return Problem{Severity: Warning, Message: l.String(), Explanation: e}
+}
+
+func (l LeftOut) fact() string { return l.Service + " is left out: " + l.Reason }
+
 func (l LeftOut) String() string {
-	text := l.Service + " is left out: " + l.Reason
+	text := l.fact()
 	if l.Remedy != nil {
 		text += "; to release it: " + l.Remedy.Command()
 	}

@@ -135,6 +135,9 @@ func MaskedResult(u UnitResult, hide func(string) string) UnitResult {
 func maskedProblem(p Problem, hide func(string) string) Problem {
 	p.Message = hide(p.Message)
 	p.Fix = hide(p.Fix)
+	if p.Explanation != nil {
+		p.Explanation = new(p.Explanation.masked(hide))
+	}
 	return p
 }
 

@@ -55,7 +55,7 @@ func Problems(err error) []Problem {
 	if slices.ContainsFunc(inner, func(p Problem) bool { return p.Position != Position{} }) {
 		return inner
 	}
-	return []Problem{{Severity: Error, Message: err.Error()}}
+	return []Problem{Problem{Severity: Error, Message: err.Error()}.ExplainedBy("", err)}
 }
 
 func problemOf(invalid *document.Error) Problem {

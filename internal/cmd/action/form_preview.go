@@ -29,5 +29,5 @@ func (s *step) previewEffects(ctx context.Context, ops Operations, req Request) 
 		s.warnOf(err, "the operation cannot be previewed")
 		done.Effects = &report.Effects{Notes: []string{"The operation cannot be previewed, and will probably fail: " + s.event.Form.reword(err.Error())}}
 	}
-	s.topics = append(s.topics, markdown.Effects(s.operation(), req.Environment, *done.Effects, nil))
+	s.topics = append(s.topics, markdown.Effects(s.operation(), req.Environment, *done.Effects, nil, markdown.Options{}))
 }

@@ -4,6 +4,8 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+
+	"github.com/gitopsctr/gitopsctr/internal/report/remedy"
 )
 
 func TestFormPassesTheSelectionOfAHold(t *testing.T) {
@@ -36,6 +38,21 @@ func TestFormRewordsOnlyItsOwnOptions(t *testing.T) {
 	} {
 		if got := (form{}).reword(message); got != want {
 			t.Errorf("want %s, got %s", want, got)
+		}
+	}
+}
+
+// Pages advise these entries, so the form must accept them.
+func TestFormAcceptsRemedies(t *testing.T) {
+	t.Parallel()
+	for _, op := range []remedy.Operation{remedy.LiftHold, remedy.Converge, remedy.Promote, remedy.Delete, remedy.StopManaging, remedy.Recover} {
+		r := remedy.Remedy{Operation: op, Holds: []string{"1a"}, Units: []string{"a"}, Covered: []string{"a"}, Kind: "stack", Name: "a"}
+		f := form{"environment": "dev"}
+		for _, entry := range r.Form() {
+			f[entry.Field] = entry.Value
+		}
+		if err := f.check(); err != nil {
+			t.Errorf("%s: %v", r.Command(), err)
 		}
 	}
 }

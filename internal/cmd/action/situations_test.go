@@ -233,7 +233,7 @@ func held() report.Run {
 	run := runOf("converge", report.RunHeld, deployed(resize("billing")), resting("orders"))
 	run.LeftOut = []report.LeftOut{{Service: "orders", Units: []string{"orders"}, OnHold: true, Reason: "it is held (loses orders)",
 		Remedy: &remedy.Remedy{Operation: remedy.LiftHold, Environment: "dev", Holds: []string{"1a2b3c4d"}}}}
-	run.Problems = []report.Problem{{Severity: report.Warning, Message: run.LeftOut[0].String()}}
+	run.Problems = []report.Problem{run.LeftOut[0].Problem()}
 	return run
 }
 

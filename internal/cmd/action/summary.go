@@ -49,11 +49,12 @@ func (s *step) writeSummary() {
 // topicsOf renders a result within the size limit of a summary.
 func (s *step) topicsOf(r stepResult) []markdown.Topic {
 	options, environment := s.summaryOptions(), r.request.Environment
+	options.Workflow = s.notifier(r.request).Workflow
 	switch {
 	case r.NoTarget != nil && len(r.NoTarget.Targets) > 0:
 		return []markdown.Topic{markdown.RollbackTargets(environment, s.revisionInput(), inspect.ReleaseRows(r.NoTarget.Targets), options)}
 	case r.Effects != nil:
-		return []markdown.Topic{markdown.Effects(s.operation(), environment, *r.Effects, report.AllProblems(r.Run))}
+		return []markdown.Topic{markdown.Effects(s.operation(), environment, *r.Effects, report.AllProblems(r.Run), options)}
 	case r.Rollback != nil && s.gh.GetInput("plan") != "true":
 		return []markdown.Topic{markdown.RollbackPreview(environment, *r.Rollback, report.AllProblems(r.Run), options)}
 	}
@@ -68,7 +69,6 @@ func (s *step) topicsOf(r stepResult) []markdown.Topic {
 	}
 	options.Graph, options.GraphSize = dependencyGraph(r.Run)
 	options.WithoutMerge = r.request.Operation != params.Plan
-	options.Workflow = s.notifier(r.request).Workflow
 	options.Endpoints = r.Endpoints
 	if r.check != nil {
 		return slices.Insert(details, 0, markdown.CheckedResult(r.Run, *r.check, len(r.Repaired) > 0, options))

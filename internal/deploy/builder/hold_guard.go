@@ -32,18 +32,32 @@ type HeldError struct {
 	Services selection.Exclusions
 }
 
-func (e *HeldError) Error() string {
-	text := fmt.Sprintf("%s stays as it is: the documents would change %s, and %s; to lift the hold: %s (%s)",
-		e.Ref, wording.Some(e.Units, 5), reasonOf(e.Holds), e.Holds.LiftCommand(), holds.LiftInForm)
+// Explain implements report.Explainer.
+func (e *HeldError) Explain() report.Explanation {
+	x := report.Explanation{Remedies: []remedy.Remedy{e.Holds.Remedy()},
+		Fact: fmt.Sprintf("%s stays as it is: the documents would change %s, and %s", e.Ref, wording.Some(e.Units, 5), reasonOf(e.Holds))}
+	if e.Others != nil {
+		x.Remedies = append(x.Remedies, *e.Others)
+	}
 	if e.Lifting {
-		text += "; this run lifts only the holds that it found at its start or in its reviewed plan, for the Units that it selects"
-	} else {
-		text += ", or pass --lift-hold to apply in the same run"
+		x.Advice = append(x.Advice, "this run lifts only the holds that it found at its start or in its reviewed plan, for the Units that it selects")
 	}
 	for _, service := range e.Services {
 		if service.Separation != "" {
-			text += "; " + service.Separation
+			x.Advice = append(x.Advice, service.Separation)
 		}
+	}
+	return x
+}
+
+func (e *HeldError) Error() string {
+	x := e.Explain()
+	text := fmt.Sprintf("%s; to lift the hold: %s (%s)", x.Fact, e.Holds.LiftCommand(), holds.LiftInForm)
+	if !e.Lifting {
+		text += ", or pass --lift-hold to apply in the same run"
+	}
+	for _, advice := range x.Advice {
+		text += "; " + advice
 	}
 	if e.Others == nil {
 		return text

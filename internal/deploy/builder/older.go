@@ -36,12 +36,16 @@ type OlderError struct {
 	Unpulled bool
 }
 
-func (e *OlderError) Error() string {
+func (e *OlderError) Error() string { return e.Explain().String() }
+
+// Explain implements report.Explainer.
+func (e *OlderError) Explain() report.Explanation {
 	const flag = "--allow-older-source (the input allow-older-source)"
 	if e.Lacks != "" {
-		return fmt.Sprintf("commit %s lacks merged changes that %s has now: %s; nothing was changed; "+
-			"check out the newest commit of the deployed branch, or merge it; to revert them on purpose, use %s",
-			report.Abbreviate(e.Ours), e.Unit, e.Lacks, flag)
+		return report.Explanation{
+			Fact:   fmt.Sprintf("commit %s lacks merged changes that %s has now: %s; nothing was changed", report.Abbreviate(e.Ours), e.Unit, e.Lacks),
+			Advice: []string{"check out the newest commit of the deployed branch, or merge it", "to revert them on purpose, use " + flag},
+		}
 	}
 	what := e.Ref
 	if e.Unit != "" {
@@ -51,8 +55,11 @@ func (e *OlderError) Error() string {
 	if e.Unpulled {
 		pull = "run git pull, or "
 	}
-	return fmt.Sprintf("commit %s is older than the applied commit: %s comes from the newer commit %s; nothing was changed; "+
-		"%sto go back to that commit on purpose, use %s, or roll back", report.Abbreviate(e.Ours), what, report.Abbreviate(e.Theirs), pull, flag)
+	return report.Explanation{
+		Fact: fmt.Sprintf("commit %s is older than the applied commit: %s comes from the newer commit %s; nothing was changed",
+			report.Abbreviate(e.Ours), what, report.Abbreviate(e.Theirs)),
+		Advice: []string{pull + "to go back to that commit on purpose, use " + flag + ", or roll back"},
+	}
 }
 
 // Older describes a deliberate return to an older commit, for the commit trailers.

@@ -59,9 +59,11 @@ func (e *Executor) releaseLease(ctx context.Context, s *environment.Scope, l *re
 	ctx, cancel := pause.WithGracePeriod(ctx)
 	defer cancel()
 	if err := s.Leases.Release(ctx, l); err != nil {
-		e.Emit(report.Problem{Severity: report.Warning, Unit: l.QualifiedName,
+		facts := leases.Facts(s.Environment, l)
+		warning := report.Problem{Severity: report.Warning, Unit: l.QualifiedName,
 			Message: "its lease was not released: " + e.Masker.String(err.Error()),
-			Fix:     "once this run has ended: " + leases.Facts(s.Environment, l).RecoverCommands()})
+			Fix:     "once this run has ended: " + facts.RecoverCommands()}
+		e.Emit(warning.Explained(warning.Message, facts.Recovery()...))
 	}
 }
 

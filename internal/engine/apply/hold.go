@@ -83,9 +83,9 @@ func (a *Applier) ReportReverted(view *environment.View) []report.Problem {
 	if len(reverted) == 0 {
 		return nil
 	}
-	note := report.Notef("NOTE", "the documents match the rollback, but its hold remains and will stop the next change to %s; "+
-		"to lift it: %s (%s)", wording.Some(reverted.Units(), 5), reverted.LiftCommand(), holds.LiftInForm)
-	return []report.Problem{a.svc.Report.Problem(report.Notice, note)}
+	fact := "the documents match the rollback, but its hold remains and will stop the next change to " + wording.Some(reverted.Units(), 5)
+	note := report.Notef("NOTE", "%s; to lift it: %s (%s)", fact, reverted.LiftCommand(), holds.LiftInForm)
+	return []report.Problem{a.svc.Report.Problem(report.Notice, note).Explained(fact, reverted.Remedy())}
 }
 
 // declaresAll reports whether the documents of the run declare each of the Units.

@@ -28,10 +28,9 @@ func (a *Applier) ReportLeftOut(run *report.Run) {
 			continue
 		}
 		run.LeftOut = append(run.LeftOut, service)
-		note := service.Note()
-		run.Problems = append(run.Problems, note.Problem(report.Warning))
+		run.Problems = append(run.Problems, service.Problem())
 		if !slices.Contains(a.announced, service.Service) {
-			a.svc.Report.Emit(note)
+			a.svc.Report.Emit(service.Note())
 		}
 	}
 }

@@ -25,9 +25,9 @@ func Declined(err error) report.Result {
 func (svc *Service) RecordDeclined(run *report.Run, cause error) {
 	ReportStopped(run, cause)
 	if run.Result = Declined(cause); run.Result == report.RunHeld {
-		run.Problems = append(run.Problems, svc.Report.Problem(report.Warning, report.Notef("HELD", "%s", cause)))
+		run.Problems = append(run.Problems, svc.Report.Refusal(report.Warning, "HELD", "", cause))
 	} else {
-		run.Problems = append(run.Problems, svc.Report.Problem(report.Notice, report.Notef("STALE", "%s", cause)))
+		run.Problems = append(run.Problems, svc.Report.Refusal(report.Notice, "STALE", "", cause))
 	}
 }
 

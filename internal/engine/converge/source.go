@@ -302,7 +302,7 @@ func (s *source) noteUncovered(cause error) {
 func (s *source) report(run *report.Run) {
 	if s.held != nil {
 		apply.ReportStopped(run, s.held)
-		s.note(report.Warning, report.Notef("HELD", "%s", s.held))
+		s.problems = append(s.problems, s.apply.Report.Refusal(report.Warning, "HELD", "", s.held))
 		if run.Result == report.RunClean {
 			run.Result = report.RunHeld
 		}

@@ -111,8 +111,9 @@ func (rep Reporter) PinnedInputs(state *observed.State, results []report.UnitRes
 // HoldNotices returns a notice for each hold, with the command that lifts it.
 func HoldNotices(inForce holds.List) (notices []report.Problem) {
 	for _, h := range inForce {
-		notices = append(notices, report.Problem{Severity: report.Notice, Message: h.Text(),
-			Fix: "when newer documents may be applied again, run " + h.LiftCommand() + " (" + holds.LiftInForm + ")"})
+		notice := report.Problem{Severity: report.Notice, Message: h.Text(),
+			Fix: "when newer documents may be applied again, run " + h.LiftCommand() + " (" + holds.LiftInForm + ")"}
+		notices = append(notices, notice.Explained(h.Text(), holds.List{h}.Remedy()))
 	}
 	return notices
 }
@@ -155,6 +156,11 @@ func (rep Reporter) Problem(severity report.Severity, note report.Note) report.P
 	note.Warning = severity != report.Notice
 	rep.Emit(note)
 	return note.Problem(severity)
+}
+
+// Refusal logs an error after a lead, and returns it as a finding for the run's report. word is the label of the log line.
+func (rep Reporter) Refusal(severity report.Severity, word, lead string, err error) report.Problem {
+	return rep.Problem(severity, report.Notef(word, "%s%s", lead, err)).ExplainedBy(lead, err)
 }
 
 // Unconfirmed returns the warning for a run whose work is done and recorded, but whose last read of the branches has failed.

@@ -87,6 +87,5 @@ func (p *planning) reportHolds(ctx context.Context, run *report.Run) {
 			u.Forecast.Held = true
 		}
 	}
-	note := report.Notef("HELD", "converge would stop at the new values of frozen Units: %s", held)
-	run.Problems = append(run.Problems, p.svc.Report.Problem(report.Warning, note))
+	run.Problems = append(run.Problems, p.svc.Report.Refusal(report.Warning, "HELD", "converge would stop at the new values of frozen Units: ", held))
 }

@@ -55,8 +55,7 @@ func (p *planning) outcome(ctx context.Context, run report.Run, start time.Time)
 	reviewedLater := p.view.Gated() && (p.proposed == nil || p.proposed.chainView == nil)
 	run.Problems = append(run.Problems, s.approvalWarnings(run.Units, p.units().Schedule().Order(), reviewedLater)...)
 	if p.declined != nil {
-		run.Problems = append(run.Problems, svc.Report.Problem(report.Warning, report.Notef("STALE", "converge would stop here: %s",
-			p.declined)))
+		run.Problems = append(run.Problems, svc.Report.Refusal(report.Warning, "STALE", "converge would stop here: ", p.declined))
 	}
 	run.Problems = append(run.Problems, p.applier.Findings()...)
 	svc.Report.Finish(&run, start)

@@ -43,8 +43,9 @@ func (svc *Service) MarkHeld(ctx context.Context, documents apply.Request, earli
 		for _, u := range plan.Units {
 			u.Forecast.Held = u.Forecast.Held || slices.Contains(stopped.units, u.Unit)
 		}
-		warnings = append(warnings, report.Problem{Severity: report.Warning, Fix: "to lift it: " + stopped.holds.LiftCommand(),
-			Message: fmt.Sprintf("a hold in the earlier stage %s (%s) stops the changes to %s", t.name, stopped.holds[0].Reason, wording.Some(stopped.units, 5))})
+		fact := fmt.Sprintf("a hold in the earlier stage %s (%s) stops the changes to %s", t.name, stopped.holds[0].Reason, wording.Some(stopped.units, 5))
+		warning := report.Problem{Severity: report.Warning, Message: fact, Fix: "to lift it: " + stopped.holds.LiftCommand()}
+		warnings = append(warnings, warning.Explained(fact, stopped.holds.Remedy()))
 	}
 	return warnings, nil
 }

@@ -10,7 +10,7 @@ import (
 )
 
 // Effects renders the preview of an operation, for its approvers. Teardowns are omitted last.
-func Effects(operation, environment string, e report.Effects, problems []report.Problem) Topic {
+func Effects(operation, environment string, e report.Effects, problems []report.Problem, o Options) Topic {
 	rows := newTable("Unit", "Action", "Because")
 	mark := phrase.Changes
 	for _, u := range e.Units {
@@ -27,7 +27,7 @@ func Effects(operation, environment string, e report.Effects, problems []report.
 	if len(e.Units)+len(e.Notes) == 0 {
 		head += "\nNo Unit changes.\n"
 	}
-	risks, remarks := layout{run: report.Run{Problems: problems}}.problems()
+	risks, remarks := layout{Options: o, run: report.Run{Problems: problems}}.problems()
 	title := "Preview of " + codeSpan(operation) + " in " + codeSpan(environment)
 	return newTopic(mark, title, page{head: head, sections: []section{risks, rows, remarks}}, SummaryLimit)
 }

@@ -77,7 +77,7 @@ func (l layout) isQuoted(p report.Problem) bool {
 	return p.Severity == report.Notice && slices.ContainsFunc(l.run.Problems, quotes)
 }
 
-// problem renders a message, followed by the places that have it.
+// problem renders a message, followed by the places that have it and by its remedies.
 func (l layout) problem(group report.ProblemGroup) string {
 	const namedPlaces = 5
 	var places []string
@@ -86,11 +86,15 @@ func (l layout) problem(group report.ProblemGroup) string {
 			places = append(places, place)
 		}
 	}
-	text := prose.Text(phrase.Fields(shorten(report.Problem{Message: group.First.Message, Fix: group.First.Fix}.String(), 2000)))
-	if len(places) == 0 {
-		return text
+	e := report.Explanation{Fact: report.Problem{Message: group.First.Message, Fix: group.First.Fix}.String()}
+	if group.First.Explanation != nil {
+		e = *group.First.Explanation
 	}
-	return text + " (" + wording.Some(places, namedPlaces) + ")"
+	text := prose.Text(phrase.Fields(shorten(e.Fact, 2000)))
+	if len(places) > 0 {
+		text += " (" + wording.Some(places, namedPlaces) + ")"
+	}
+	return text + l.remedies(e)
 }
 
 // place names the Unit or the line of a problem, with a link, and its field.

@@ -138,7 +138,7 @@ func (l layout) deploymentSteps() (steps []string) {
 	case needsFix || failedAsAWhole:
 		steps = append(steps, l.fixStep(unfinished))
 	case l.run.Result == report.RunHeld:
-		steps = append(steps, l.heldStep())
+		steps = append(steps, "The messages above say why changes were not deployed, and how to release them.")
 	case l.run.Result == report.RunProposed:
 		steps = append(steps, "This environment needs a second review. Merge the pull request that this run proposed.")
 	case l.run.Result == report.RunWaiting && !stuck:
@@ -163,16 +163,6 @@ func (l layout) resumeStep() string {
 	}
 	return step + "To start the next deployment, also in the later stages, " + link("run the workflow", l.Workflow.URL) +
 		" for `all stages` with the operation `converge`."
-}
-
-// heldStep says how to release the changes that a run did not apply. The hold may be in an earlier environment, which its command names.
-func (l layout) heldStep() string {
-	onHold := len(l.run.LeftOut) == 0 || slices.ContainsFunc(l.run.LeftOut, func(service report.LeftOut) bool { return service.OnHold })
-	if !onHold || !l.Workflow.Generated {
-		return "The messages above say why changes were not deployed, and how to release them."
-	}
-	return "To lift a hold, " + link("run the workflow", l.Workflow.URL) + " with the operation `lift-hold`. Take the environment from the command " +
-		"above, and enter the value of its `--hold` as `revision`. The next deployment then applies the changes."
 }
 
 // fixStep returns the remedy for a failed deployment. unfinished are the Units that may have changed something before they failed.
@@ -228,12 +218,7 @@ func (l layout) deletionSteps() (steps []string) {
 			". That destroys every Unit of the environment whose document is removed by then."}
 	}
 	for _, u := range distinct {
-		command := u.DeleteWith.Command()
-		step := when + prose.Names(names[command], 10) + ", run " + codeSpan(shorten(command, 1000))
-		if u.Withdrawn() {
-			step += ", or " + report.KeepInForm
-		}
-		steps = append(steps, step+".")
+		steps = append(steps, when+prose.Names(names[u.DeleteWith.Command()], 10)+", "+l.advising(prose).Run(*u.DeleteWith)+".")
 	}
 	return steps
 }

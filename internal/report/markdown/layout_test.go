@@ -85,17 +85,6 @@ func TestEarlierFailureOfAScriptIsNoUpdate(t *testing.T) {
 	}
 }
 
-// A service may also be left out because it failed in an earlier stage.
-func TestOnlyAHoldIsLifted(t *testing.T) {
-	t.Parallel()
-	for _, onHold := range []bool{true, false} {
-		run := report.Run{Operation: "converge", Environment: "prod", Result: report.RunHeld, LeftOut: []report.LeftOut{{Service: "a", OnHold: onHold}}}
-		if got := summaryOf(run, Options{Workflow: Workflow{Generated: true}}); strings.Contains(got, "lift-hold") != onHold {
-			t.Errorf("on hold is %v, but the summary is:\n%s", onHold, got)
-		}
-	}
-}
-
 func TestErrorBelowTheLossOfAnotherUnitNamesItsOwn(t *testing.T) {
 	t.Parallel()
 	replaced := driver.Changes{Replace: 1, Resources: []driver.ResourceChange{{Address: "disk", Action: "replace", ForcedBy: "zone"}}}
@@ -150,7 +139,10 @@ func TestDeletionSteps(t *testing.T) {
 	}{
 		"`s/a` and `s/b`, run the workflow for `dev` with the operation `delete-removed`.": {true, stack},
 		"`s/a` and `s/b`, run `delete s`.\n\n":                                             {false, stack},
-		"`x`, run `" + keep + "`, or start a manual run":                                   {true, append(stack, removed("x", keep))},
+		"`x`, run `" + keep + "`.":                                                         {false, append(stack, removed("x", keep))},
+
+		"`x`, run the workflow for `dev` with the operation `delete`, `unit` set to `x` and `approve` set to `keep-resources`.": {
+			true, append(stack, removed("x", keep))},
 	} {
 		got := Comment(planRun(c.units...), Options{Workflow: Workflow{Generated: c.generated}})
 		if !strings.Contains(got, want) || strings.Contains(got, "delete-removed") != strings.Contains(want, "delete-removed") {

@@ -7,12 +7,15 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/remedy"
 )
 
 // A Style escapes the untrusted parts of a phrase for the place that shows it.
 type Style struct {
 	// Text formats prose, and Code a name, a path or an address.
 	Text, Code func(string) string
+	// Run says how to start an operation. If it is nil, reasons keep the commands in their words.
+	Run func(remedy.Remedy) string
 }
 
 // Plain returns the Style for text without markup.

@@ -9,6 +9,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/report/reason"
+	"github.com/gitopsctr/gitopsctr/internal/report/remedy"
 )
 
 // longestReason limits the characters of one clause of a reason, and mostClauses their number.
@@ -28,11 +29,19 @@ func (s Style) Because(u report.UnitResult) string {
 	case IsRemoved(u):
 		return "its document was removed"
 	}
+	facts := u.Reason.Or(reason.Text(errorLine(u.Err)))
+	var remedies []remedy.Remedy
+	if s.Run != nil {
+		facts, remedies = facts.Apart()
+	}
 	var parts []string
-	for _, clause := range u.Reason.Or(reason.Text(errorLine(u.Err))).OnPage() {
+	for _, clause := range facts.OnPage() {
 		parts = append(parts, s.clauses(clause)...)
 	}
 	parts = parts[:min(len(parts), mostClauses)]
+	for _, r := range remedies {
+		parts = append(parts, s.Remedy(r))
+	}
 	if u.Forecast != nil {
 		parts = append(parts, s.awaited(u.Forecast.Awaited), s.fallbacks(u.Forecast.Fallbacks))
 	}

@@ -23,6 +23,18 @@ func (l List) WithRelease(lease Lease) List {
 	return l.And(ReleaseLease.Of(lease))
 }
 
+// Apart separates the facts of a list from the operations that release its lease.
+func (l List) Apart() (facts List, remedies []remedy.Remedy) {
+	for _, r := range l {
+		if r.Kind == RecoverProcess || r.Kind == RecoverWorkflow {
+			remedies = append(remedies, r.Lease.Recovery()...)
+		} else {
+			facts = append(facts, r)
+		}
+	}
+	return facts, remedies
+}
+
 func (l *Lease) fact(name string) string {
 	switch name {
 	case "owner":
@@ -61,7 +73,12 @@ func (l Lease) Remedy(op remedy.Operation) remedy.Remedy {
 	return remedy.Remedy{Operation: op, Environment: l.Environment, Name: l.Unit, UID: l.UID, Token: l.Token}
 }
 
-// RecoverCommands returns the two commands that release the lease of a run that has ended, in the order in which to try them.
+// Recovery returns the operations that release the lease of a run that has ended, in the order in which to try them.
+func (l Lease) Recovery() []remedy.Remedy {
+	return []remedy.Remedy{l.Remedy(remedy.Recover), l.Remedy(remedy.ReleaseLease)}
+}
+
+// RecoverCommands returns the commands of Recovery as one clause.
 func (l Lease) RecoverCommands() string {
 	return l.Remedy(remedy.Recover).Command() + "; if the lease stays: " + l.Remedy(remedy.ReleaseLease).Command()
 }

@@ -1,0 +1,49 @@
+package markdown
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
+	"github.com/gitopsctr/gitopsctr/internal/report/remedy"
+)
+
+// A page has either the entries of the form or the command.
+func TestRemedies(t *testing.T) {
+	t.Parallel()
+	leftOut := func(r *remedy.Remedy) report.Run {
+		service := report.LeftOut{Service: "a", Reason: "it cannot go on", Remedy: r}
+		return report.Run{Result: report.RunHeld, LeftOut: []report.LeftOut{service}, Problems: []report.Problem{service.Problem()}}
+	}
+	lease := reason.Lease{Environment: "prod", Unit: "db", UID: "d1-1", Token: "t", Owner: "9001"}
+	abandoned := report.UnitResult{Unit: "db", Outcome: report.Abandoned,
+		Reason: reason.LeasedByEndedWorkflow.Of(lease).And(reason.RecoverWorkflow.Of(lease))}
+	const alone = "run `gitopsctr converge --environment prod --unit b --with-dependencies=false`"
+	for _, tt := range []struct {
+		name          string
+		run           report.Run
+		form, command string
+	}{
+		{"a hold in an earlier stage", leftOut(&remedy.Remedy{Operation: remedy.LiftHold, Environment: "dev", Holds: []string{"1a", "2b"}}),
+			"go on\n  - To lift the hold, run the workflow for `dev` with the operation `lift-hold` and `revision` set to `1a,2b`\n",
+			"go on\n  - To lift the hold, run `gitopsctr lift-hold --environment dev --hold 1a,2b`\n"},
+		{"no remedy", leftOut(nil), "go on\n\n", "go on\n\n"},
+		{"the form cannot name a service to converge",
+			leftOut(&remedy.Remedy{Operation: remedy.Converge, Environment: "prod", Services: []string{"b"}, Covered: []string{"b/api", "b/web"}}),
+			"the operation `converge` and `unit` set to `b/api,b/web`", "run `gitopsctr converge --environment prod --service b`"},
+		{"the form lacks a flag", leftOut(&remedy.Remedy{Operation: remedy.Converge, Environment: "prod", Units: []string{"b"}, WithoutProducers: true}),
+			alone, alone},
+		{"a lease", report.Run{Result: report.RunWaiting, Units: []report.UnitResult{abandoned}},
+			"has ended; once all its processes have stopped, run the workflow for `prod` with the operation `recover` and `unit` set to `db`; " +
+				"if the lease stays, run `gitopsctr recover-effect-lease ",
+			"has ended; once all its processes have stopped, run `gitopsctr recover ended-runs --environment prod --unit db`; if the lease stays"},
+	} {
+		tt.run.Operation, tt.run.Environment = report.OpConverge, "prod"
+		for generated, want := range map[bool]string{true: tt.form, false: tt.command} {
+			if got := Comment(tt.run, Options{Workflow: Workflow{Generated: generated}}); !strings.Contains(got, want) {
+				t.Errorf("%s: want %q in:\n%s", tt.name, want, got)
+			}
+		}
+	}
+}

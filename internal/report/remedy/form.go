@@ -1,0 +1,43 @@
+package remedy
+
+import "strings"
+
+// An Entry is a field of the generated workflow's form, and the value to enter.
+type Entry struct{ Field, Value string }
+
+// Form returns the entries that start the operation in the generated workflow, apart from the environment. It returns nil if the form
+// cannot start it.
+func (r Remedy) Form() []Entry {
+	//exhaustive:enforce
+	switch r.Operation {
+	case LiftHold:
+		return entries("lift-hold", list("revision", r.Holds), list("unit", r.Units))
+	case Converge:
+		if !r.WithoutProducers {
+			return entries("converge", list("unit", r.Covered))
+		}
+	case Promote:
+		return entries("promote", list("unit", r.Covered))
+	case Delete:
+		return entries("delete", Entry{r.Kind, r.Name})
+	case StopManaging:
+		return entries("delete", Entry{r.Kind, r.Name}, Entry{"approve", "keep-resources"})
+	case Recover:
+		return entries("recover", Entry{"unit", r.Name})
+	case Opaque, ConfirmTeardown, ReleaseLease, ConfirmRecovery, ShowLeases:
+	}
+	return nil
+}
+
+// entries returns the form's operation, and those of the arguments that have a value.
+func entries(operation string, arguments ...Entry) []Entry {
+	all := []Entry{{"operation", operation}}
+	for _, argument := range arguments {
+		if argument.Value != "" {
+			all = append(all, argument)
+		}
+	}
+	return all
+}
+
+func list(field string, values []string) Entry { return Entry{field, strings.Join(values, ",")} }
