@@ -9,18 +9,15 @@
 package promote
 
 import (
-	"cmp"
 	"context"
 	"slices"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/promotion"
-	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
 	"github.com/gitopsctr/gitopsctr/internal/engine/apply"
 	"github.com/gitopsctr/gitopsctr/internal/engine/operation"
 	"github.com/gitopsctr/gitopsctr/internal/report"
-	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/selection"
 )
@@ -104,109 +101,20 @@ func (svc *Service) Promote(ctx context.Context, r Request) (operation.Outcome, 
 	start := svc.Report.Now()
 	r.Authored = r.Authored || len(r.Files) == 0
 	r.Dry = r.Dry && !r.Plan
-	t, err := svc.open(ctx, &r)
-	if err != nil {
+	s := &steps{svc: svc, request: r, start: start}
+	if err := s.open(ctx); err != nil {
 		return operation.Outcome{}, err
 	}
-	svc.Report.Emit(report.RunStarted{Operation: report.OpPromote, Environment: r.To})
-	view, err := t.read(ctx)
-	if err != nil {
+	if err := s.prepare(ctx); err != nil {
 		return operation.Outcome{}, err
 	}
-	if r.From == "" {
-		if r.From, err = t.defaultSource(r, view); err != nil {
-			return operation.Outcome{}, err
-		}
-	}
-	if t.from == nil {
-		if err := t.openSource(ctx, r.From); err != nil {
-			return operation.Outcome{}, t.explainGoneSource(ctx, r, view, err)
-		}
-	}
-	if r.publishes() {
-		if err := t.checkWritable(ctx); err != nil {
-			return operation.Outcome{}, err
-		}
-	}
-	a, err := t.applier(ctx, r, view)
-	if err != nil {
-		return operation.Outcome{}, err
-	}
-	svc.Report.Refs(view)
-	if view.Gated() {
-		r.GateCovers = t.policy.WithOptions(resource.Policy{GateCovers: r.GateCovers}).GateCovers
-		a.GateCovers = r.GateCovers
-		if t, a, err = t.avoidNeedlessReview(ctx, r, a, view); err != nil {
-			return operation.Outcome{}, err
-		}
-	}
-	if t.risks, err = t.findRisks(ctx, a, view); err != nil {
-		return operation.Outcome{}, err
-	}
-	a.ReportsClone = true
-	if t.release != nil {
-		t.release.DescribeDigests(a.Builder.Promoting.From)
-	}
-	run := operation.NewRun(report.OpPromote, view)
-	run.SourceRevision = t.revision
-	run.Problems = t.reportRelease()
+	run := s.newRun()
 	if r.Plan {
-		return t.plan(ctx, r, run, a, view)
+		return s.target.plan(ctx, s.request, run, s.applier, s.view)
 	}
-	question := a.NewQuestion(report.OpPromote)
-	check := func(ctx context.Context, view *environment.View, c *desired.Candidate) error {
-		if err := t.checkReviewed(ctx, a, view, c); err != nil {
-			return err
-		}
-		if err := t.checkShown(ctx, a, view); err != nil {
-			return err
-		}
-		return t.checkProven(ctx, r, c)
-	}
-	confirm := func(ctx context.Context, view *environment.View, c *desired.Candidate) error {
-		if err := check(ctx, view, c); err != nil {
-			return err
-		}
-		return question.Ask(ctx, view, c)
-	}
-	candidate, done, err := question.Apply(ctx, view, confirm)
+	candidate, done, err := s.publish(ctx)
 	if err != nil {
 		return svc.Apply.Abort(run, start, err)
 	}
-	view, publication := done.View, done.Publication
-	if r.Dry { // Apply does not call confirm in a dry run
-		if err := check(ctx, view, candidate); err != nil {
-			return svc.Apply.Abort(run, start, err)
-		}
-	}
-	if err := a.Conclude(ctx, &run, candidate, done); err != nil {
-		return operation.Outcome{}, err
-	}
-	run.Problems = append(run.Problems, t.reportUntested()...)
-	outcome := operation.Outcome{Publication: publication}
-	switch {
-	case r.Dry:
-		if run.Result == report.RunPlanned {
-			svc.Report.Diffs(apply.ProposedUnits(view.Desired, candidate))
-		}
-		outcome.Promotion = t.preview()
-	case publication.Revision != "":
-		outcome.Promotion, err = t.record(publication)
-	case view.Desired.Revision() != "":
-		// A promotion without changes reports the current publication.
-		outcome.Publication = publish.Publication{Revision: view.Desired.Revision(), TargetRef: t.scope.Refs.Desired, Status: "published"}
-		outcome.Promotion = &operation.Promotion{SourceDesiredRevision: t.source.Desired.Revision()}
-	}
-	if err != nil {
-		return operation.Outcome{}, err
-	}
-	if !r.Dry {
-		svc.Apply.ReportLineage(ctx, &run, view.Desired)
-		outcome.Deployment = t.deployment(r, view, candidate)
-		outcome.Deployment.Request.LeaveOut = a.LeftOut()
-	}
-	refused := cmp.Or(apply.FailUnrenderable(&run, candidate), a.InvalidInPreview(&run))
-	svc.Report.Finish(&run, start)
-	outcome.Run = run
-	return outcome, refused
+	return s.conclude(ctx, run, candidate, done)
 }

@@ -8,11 +8,7 @@ package rollback
 
 import (
 	"context"
-	"crypto/rand"
-	"errors"
-	"slices"
 
-	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/ownership"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/publish"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
@@ -60,6 +56,9 @@ type Request struct {
 	ConfirmsDeployment bool
 }
 
+// previews reports whether the request publishes nothing.
+func (r Request) previews() bool { return r.Dry || r.Plan }
+
 // Rollback publishes a proven historic state as a new commit on top of the present one. No ref moves backwards.
 func (svc *Service) Rollback(ctx context.Context, r Request) (operation.Outcome, error) {
 	start := svc.Report.Now()
@@ -72,7 +71,7 @@ func (svc *Service) Rollback(ctx context.Context, r Request) (operation.Outcome,
 	}
 	r.Reason = reason
 	view, err := svc.Report.StartChange(ctx, svc.Environments,
-		operation.Change{Target: r.Target, Operation: report.OpRollback, Candidate: "rollback", Dry: r.Dry || r.Plan})
+		operation.Change{Target: r.Target, Operation: report.OpRollback, Candidate: "rollback", Dry: r.previews()})
 	if err != nil {
 		return operation.Outcome{}, err
 	}
@@ -81,120 +80,23 @@ func (svc *Service) Rollback(ctx context.Context, r Request) (operation.Outcome,
 	if r.ToDesiredRevision, err = svc.resolveTarget(ctx, view, r.Selection); err != nil {
 		return operation.Outcome{Run: svc.Report.Fail(run, start)}, err
 	}
-	base := view.Desired
-	// build runs again if another run pushes first. These variables hold the results of its last call.
-	var rollback *Candidate
-	var change *publish.Change
-	var after *environment.View
-	var older olderSecrets
-	var notices []report.Problem
-	warn := warner{report: svc.Report, logged: map[string]bool{}}
-	images := imageCheck{svc: svc, preview: r.Dry || r.Plan, rehearsals: map[string]rehearsal{}}
-	asksToDeploy := r.ConfirmsDeployment && !view.Gated()
-	build := func(view *environment.View) (_ *publish.Change, err error) {
-		if rollback, err = svc.Rollbacks.Prepare(ctx, view, r.Selection); err != nil {
-			return nil, err
-		}
-		if err := svc.checkStates(ctx, rollback); err != nil {
-			return nil, err
-		}
-		if change, err = rollback.Change(); err != nil {
-			return nil, err
-		}
-		if after, err = rollback.preview(ctx, view, change); err != nil {
-			return nil, err
-		}
-		restored := after.State
-		change.Actions = restoreActions(change.Units, svc.Inspect.RestoredChanges(ctx, view, restored, change.Units))
-		if err := images.run(ctx, view, restored); err != nil {
-			return nil, err
-		}
-		older = svc.findOlderSecrets(ctx, rollback)
-		change.Review = rollback.review(restoredUnits(rollback.Head, change), restored, older)
-		if err := svc.Apply.Publisher.CheckChange(ctx, view, change); err != nil {
-			return nil, err
-		}
-		notices = slices.Concat(rollback.omissionNotices(), images.warnings, rollback.bypassWarnings(view, restored),
-			rollback.separationWarnings(view))
-		warn.announce(rollback, restored, change.Units)
-		warn.problems(notices)
-		if !asksToDeploy {
-			return change, nil
-		}
-		actions, err := svc.Converge.PossibleActions(view, restored, rollback.deployment(r.Target, restored).Units)
-		change.Actions = append(change.Actions, actions...)
-		return change, err
-	}
-	var shown *review.Shown
-	editor := apply.Editor{Build: build}
-	if asksToDeploy {
-		editor.Plan = func(view *environment.View) (plans []report.UnitResult, err error) {
-			plans, shown, err = svc.Converge.PlanActions(ctx, view, after, change.Actions)
-			return plans, err
-		}
-	}
-	outcome := operation.Outcome{}
-	if r.Dry || r.Plan {
-		_, err = build(view)
+
+	s := svc.newSteps(r, view, start)
+	done := publish.Outcome{View: view}
+	if r.previews() {
+		_, err = s.build(ctx, view)
 	} else {
-		hold := holdPlacer{svc: svc, at: start, nonce: rand.Text()}
-		editor.BeforePush = func(view *environment.View, c *publish.Change) error { return hold.place(ctx, view, rollback, c) }
-		var done publish.Outcome
-		done, err = svc.Apply.Edit(ctx, view, editor)
-		view, outcome.Publication = done.View, done.Publication
-		if err != nil {
-			err = errors.Join(err, hold.withdraw(context.WithoutCancel(ctx), view))
-		}
+		done, err = s.publish(ctx, view)
 	}
-	if err != nil {
-		return operation.Outcome{Run: svc.Report.Fail(run, start)}, err
-	}
-	restored := after.State
-	run.Problems = append(run.Problems, notices...)
-	preview := &report.RollbackPreview{Target: rollback.Target.Revision(), Reason: r.Reason, Units: restoredUnits(base, change)}
-	if r.Plan {
-		outcome, err = svc.Plan(ctx, r.Target, restored.Desired.Revision, change.Units)
-		outcome.Run.Problems = append(outcome.Run.Problems, notices...)
-		warn.pinnedInputs(restored, outcome.Run.Units)
-		svc.warnAboutSecrets(older, outcome.Run.Units)
-		return operation.Outcome{Run: outcome.Run, Rollback: preview}, err
-	}
-	if !r.Dry {
-		svc.Apply.Tidy(ctx, view)
-		outcome.Deployment = rollback.deployment(r.Target, restored)
-	}
-	if asked := outcome.Publication.Revision != ""; asked && r.ConfirmsDeployment {
-		outcome.Deployment.Shown = shown
-		outcome.Deployment.Confirmed = append(slices.Clip(change.Actions), report.PlannedAction{Verb: report.WillPublish, On: view.Refs.Desired})
-	}
-	outcome.Provenance = document.EncodeJSON(rollback.Provenance())
-	run.DesiredRevision = view.Desired.Revision()
-	run.Result = report.RunUnchanged
-	state := view.State
-	var units []report.ProposedUnit
 	switch {
+	case err != nil:
+		return operation.Outcome{Run: svc.Report.Fail(run, start)}, err
+	case r.Plan:
+		return s.plan(ctx)
 	case r.Dry:
-		state = restored
-		units = publish.Units(base, change.Edits)
-		outcome.Rollback = preview
-		svc.Report.Diffs(units)
-		svc.Report.Emit(report.Notef("DRY", "%s would go back to %s: %s",
-			view.Refs.Desired, report.Abbreviate(rollback.Target.Revision()), describeUnits(units)))
-		run.Result = report.RunPlanned
-	case outcome.Publication.Revision != "":
-		run.Result = outcome.Publication.Result()
-	default:
-		outcome.Publication = publish.Publication{Revision: view.Desired.Revision(), TargetRef: view.Refs.Desired, Status: "published"}
+		return s.concludeDry(run, view)
 	}
-	if run.Units, err = inspect.Results(state, state.Names()); err != nil {
-		return operation.Outcome{}, err
-	}
-	apply.MarkPlanned(run.Units, state, units)
-	warn.pinnedInputs(restored, run.Units)
-	svc.warnAboutSecrets(older, run.Units)
-	svc.Report.Finish(&run, start)
-	outcome.Run = run
-	return outcome, nil
+	return s.conclude(ctx, run, done)
 }
 
 // deployment describes the converge that deploys the rollback. With a selection, it runs only the restored Units and their consumers.
