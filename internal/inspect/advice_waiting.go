@@ -5,18 +5,20 @@ import (
 	"unicode"
 
 	"github.com/gitopsctr/gitopsctr/internal/report"
+	"github.com/gitopsctr/gitopsctr/internal/report/reason"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 	"github.com/gitopsctr/gitopsctr/internal/state/teardown"
 )
 
 // forWaiting returns the advice for a Unit in the state WAIT.
 //
-// If the last apply could not resolve its inputs, the desired branch has the reason as free text. The Python implementation words that
-// text differently, so forWaiting only looks in it for names of Units and for the word "promotion".
+// If the last apply could not resolve its inputs, the advice depends on the reason that the desired branch has stored.
 func (a *adviser) forWaiting(row *report.UnitStatus) report.Advice {
 	state := a.view.State
 	u := state.Unit(row.Unit)
-	reason, unresolved := state.Blocks[row.Unit]
+	_, unresolved := state.Blocks[row.Unit]
+	status, _ := state.Status(row.Unit) // the row has read it without an error
+	awaited := needsOf(status.Reason)
 	deleting := u != nil && u.Metadata.Deletion != nil
 	switch {
 	case u == nil && state.OpaqueRoot(row.Unit), deleting && !a.reader.TearsDown(u):
@@ -31,9 +33,9 @@ func (a *adviser) forWaiting(row *report.UnitStatus) report.Advice {
 		return report.Advice{Step: report.StepContinueRollback}
 	case !unresolved && len(state.OutdatedInputs(row.Unit, observed.AwaitProducer)) > 0:
 		return report.Advice{Step: report.StepAwaitProducers}
-	case a.outlook.promotion != nil && strings.Contains(strings.ToLower(reason), "promotion"):
+	case unresolved && a.outlook.promotion != nil && awaited.promotion:
 		return a.promote(row.Unit)
-	case unresolved && !namedProducersDeployed(state, row.Unit, reason):
+	case unresolved && !producersDeployed(state, row.Unit, awaited.producers):
 		return report.Advice{Step: report.StepAwaitProducers}
 	case a.outlook.undeployed == nil && !a.view.Gated(): // its values exist now, and it needs no pushed documents
 		return report.Advice{Step: report.StepRun}
@@ -53,18 +55,45 @@ func (a *adviser) forNew(row *report.UnitStatus) report.Advice {
 	return report.Advice{Step: report.StepPush}
 }
 
-// namedProducersDeployed reports whether the reason for a Unit's wait names other Units, and all of them are clean or
-// materialized. A Unit whose state cannot be read counts as not deployed.
-func namedProducersDeployed(state *observed.State, unit, reason string) bool {
+// needs are the things that a stored reason says a Unit waits for.
+type needs struct {
+	promotion bool
+	// producers may include names that are no Units.
+	producers []string
+}
+
+// needsOf returns the needs of a stored reason. Text of an unknown form, such as that of the Python implementation, can only be searched
+// for names and for the word "promotion".
+func needsOf(stored reason.List) (n needs) {
 	isSeparator := func(c rune) bool { return unicode.IsSpace(c) || strings.ContainsRune(`:;,"'()`, c) }
+	for _, r := range stored {
+		switch {
+		case r.WaitsForPromotion():
+			n.promotion = true
+		case r.Kind == reason.MissingDependency:
+			n.producers = append(n.producers, r.Unit)
+		case r.Kind == reason.Unresolved && r.Wait.Producer != "":
+			n.producers = append(n.producers, r.Wait.Producer)
+		default:
+			foreign := reason.List{r}.String()
+			n.promotion = n.promotion || strings.Contains(strings.ToLower(foreign), "promotion")
+			n.producers = append(n.producers, strings.FieldsFunc(foreign, isSeparator)...)
+		}
+	}
+	return n
+}
+
+// producersDeployed reports whether some of the names are other Units, and all of those are clean or materialized. A Unit whose state
+// cannot be read counts as not deployed.
+func producersDeployed(state *observed.State, unit string, names []string) bool {
 	named := false
 	allDeployed := true
-	for _, word := range strings.FieldsFunc(reason, isSeparator) {
-		if state.Unit(word) == nil || word == unit {
+	for _, name := range names {
+		if state.Unit(name) == nil || name == unit {
 			continue
 		}
 		named = true
-		producer, err := state.Status(word)
+		producer, err := state.Status(name)
 		if err != nil || (producer.Condition != observed.Clean && producer.Condition != observed.Materialized) {
 			allDeployed = false
 		}
