@@ -47,3 +47,9 @@ func BriefText(err error) string {
 
 // Failure returns the error text of a failed Unit, or else its reason.
 func (u UnitResult) Failure() string { return cmp.Or(u.Err, u.Reason.String()) }
+
+// BlockedWord starts the error of a Blocked Unit.
+const BlockedWord = "blocked"
+
+// WithoutBlockedWord returns an error text without that start, for a place whose label says the same.
+func WithoutBlockedWord(text string) string { return strings.TrimPrefix(text, BlockedWord+": ") }

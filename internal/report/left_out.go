@@ -82,3 +82,6 @@ func ServicesLeftOut(services []LeftOut) string {
 	}
 	return wording.Some(names, 5)
 }
+
+// QuoteHold returns the clause that adds the description of a hold to a refusal. Brief output shortens it if it has shown that hold.
+func QuoteHold(description string) string { return ", and " + description }

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
@@ -35,7 +34,7 @@ type HeldError struct {
 // Explain implements report.Explainer.
 func (e *HeldError) Explain() report.Explanation {
 	x := report.Explanation{Remedies: []remedy.Remedy{e.Holds.Remedy()},
-		Fact: fmt.Sprintf("%s stays as it is: the documents would change %s, and %s", e.Ref, wording.Some(e.Units, 5), reasonOf(e.Holds))}
+		Fact: fmt.Sprintf("%s stays as it is: the documents would change %s%s", e.Ref, wording.Some(e.Units, 5), report.QuoteHold(reasonOf(e.Holds)))}
 	if e.Others != nil {
 		x.Remedies = append(x.Remedies, *e.Others)
 	}
@@ -74,12 +73,15 @@ func (e *HeldError) Error() string {
 }
 
 // reasonOf says who placed the holds, when and why.
-func reasonOf(list holds.List) string {
-	reasons := make([]string, len(list))
+func reasonOf(list holds.List) (text string) {
 	for i, h := range list {
-		reasons[i] = h.Text()
+		if i == 0 {
+			text = h.Text()
+		} else {
+			text += report.QuoteHold(h.Text())
+		}
 	}
-	return strings.Join(reasons, ", and ")
+	return text
 }
 
 // heldBy returns the obstacle of a service that some holds freeze.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/api/expression"
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
+	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/desired"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
@@ -90,7 +91,7 @@ func (b *Builder) requestedExclusions(ctx context.Context, view *environment.Vie
 		for _, service := range b.servicesOf(view, present) {
 			obstacle := requested.Obstacle
 			if freezing := view.Origins().Freezing(service.Units); len(freezing) > 0 && obstacle.Remedy == nil {
-				obstacle.Reason += ", and " + reasonOf(freezing)
+				obstacle.Reason += report.QuoteHold(reasonOf(freezing))
 				obstacle.Remedy = new(freezing.Remedy())
 			}
 			excluded = excluded.With(obstacle.Exclude(service))

@@ -12,13 +12,14 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/git/gitstate"
+	"github.com/gitopsctr/gitopsctr/internal/report"
 	"github.com/gitopsctr/gitopsctr/internal/state/environment"
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 	"github.com/gitopsctr/gitopsctr/internal/state/promoted"
 )
 
 // ErrBlocked marks the error of a Unit whose plan was refused.
-var ErrBlocked = errors.New("blocked")
+var ErrBlocked = errors.New(report.BlockedWord)
 
 // A Reviewer applies a Policy during one operation in one environment. It is safe for concurrent use.
 type Reviewer struct {

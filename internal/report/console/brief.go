@@ -147,7 +147,7 @@ func (t *Terminal) briefNote(to stream, n report.Note) {
 	n.Word, n.Text = cmp.Or(n.BriefWord, n.Word), cmp.Or(n.Brief, n.Text)
 	if n.Warning {
 		if t.brief.hold != "" {
-			n.Text = strings.Replace(n.Text, ", and "+t.brief.hold, ", despite the hold above", 1)
+			n.Text = strings.Replace(n.Text, report.QuoteHold(t.brief.hold), ", despite the hold above", 1)
 		}
 		t.brief.warnings = append(t.brief.warnings, n.Text)
 	} else if n.Word == "HELD" {

@@ -166,7 +166,7 @@ func (t *Terminal) briefBlocked(r report.UnitResult) {
 	if approvable {
 		b.approvals = append(b.approvals, r.NeededApproval)
 	}
-	objections := sanitize.Lines(strings.TrimPrefix(r.Err, "blocked: "))
+	objections := sanitize.Lines(report.WithoutBlockedWord(r.Err))
 	t.sayOf(r.Unit, "BLOCKED", objections[0])
 	for _, line := range linesBesides(objections[1:], sanitize.Lines(r.CheckOutput)) {
 		line = strings.TrimSpace(line)

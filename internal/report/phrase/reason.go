@@ -130,7 +130,7 @@ var exitStatus = lazyregexp.New(`exit status \d+:?$`)
 // failureMessage returns the cause of a failure in one line. If that line ends with an exit status, the status is replaced
 // by the last line that the command printed, or by the whole output of a plan check.
 func failureMessage(u report.UnitResult) string {
-	line := strings.TrimPrefix(errorLine(u.Failure()), "blocked: ")
+	line := report.WithoutBlockedWord(errorLine(u.Failure()))
 	_, output, _ := strings.Cut(strings.TrimSpace(u.Err), "\n")
 	message := output[strings.LastIndexByte(output, '\n')+1:]
 	if u.Is(report.Blocked) { // checks print their findings first, and totals last
