@@ -59,8 +59,32 @@ type InventoryEntry struct {
 // An Adopter is a driver whose Units can take existing objects over, also from Units of other kinds. Drivers that share objects use
 // the same formats in their Inventories.
 type Adopter interface {
-	// MayAdopt reports whether a Unit may take an object over, judging by its spec alone. id is that of an InventoryEntry.
-	MayAdopt(spec *document.Node, id string) bool
+	// MayDeclare reports whether a Unit may declare an object or something in it, judging by its spec alone. id is that of an
+	// InventoryEntry.
+	MayDeclare(spec *document.Node, id string) bool
 	// Declares lists the objects that Reconcile would apply. It has no side effects.
 	Declares(ctx context.Context, u Unit) (Inventory, error)
 }
+
+// A Neighbor is another Unit of the environment whose driver is an Adopter, and that is not marked for deletion.
+type Neighbor struct {
+	// Name is the qualified name.
+	Name, Kind string
+	// Spec is that of the Unit's next document.
+	Spec  *document.Node
+	State NeighborState
+	// Declares returns the objects of that document, or none if the Unit cannot declare the object with the ID. It may call the Unit's
+	// driver, so use it only before a deletion.
+	Declares func(ctx context.Context, id string) (Inventory, error)
+}
+
+// A NeighborState says how far a Neighbor's next document has come.
+type NeighborState int
+
+// The states.
+const (
+	NeighborDeployed NeighborState = iota
+	NeighborPending
+	// NeighborWaiting waits for a reference. Its spec has the last values of its references, or placeholders, and it has no payload.
+	NeighborWaiting
+)

@@ -69,9 +69,8 @@ type Unit struct {
 
 	// Ownership reads the current ownership records, from the remote except in a plan. It is set for a Unit with a payload.
 	Ownership func(ctx context.Context) (Ownership, error)
-	// Adopters, if set, returns the next objects of the other Units that have yet to deploy and may adopt an object, by Unit. It
-	// calls their drivers, so use it only before a deletion. The error names the Units whose objects are unknown.
-	Adopters func(ctx context.Context, id string) (map[string]Inventory, error)
+	// Neighbors, if set, returns the other Units that may declare the same objects, sorted by name.
+	Neighbors func() []Neighbor
 	// Claim, if set, must be called before any change. It fails if another Unit has the same claim.
 	Claim func(Claim) error
 	// Journal records attempts to change the Unit; nil records nothing.

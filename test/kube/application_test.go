@@ -12,7 +12,6 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/apimachinery/pkg/watch"
 	"k8s.io/client-go/discovery"
@@ -110,7 +109,6 @@ func newApplication(s *subject) *application {
 
 // releaseClaims stands in for the controller that removes the finalizer of a deleted PersistentVolumeClaim.
 func (c *cluster) releaseClaims() {
-	claims := schema.GroupVersionResource{Version: "v1", Resource: "persistentvolumeclaims"}
 	c.watch(claims, func(event watch.EventType, claim *unstructured.Unstructured) {
 		if event != watch.Modified || claim.GetDeletionTimestamp() == nil {
 			return

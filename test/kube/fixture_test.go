@@ -22,6 +22,7 @@ import (
 
 var (
 	secrets = schema.GroupVersionResource{Version: "v1", Resource: "secrets"}
+	claims  = schema.GroupVersionResource{Version: "v1", Resource: "persistentvolumeclaims"}
 	crds    = schema.GroupVersionResource{Group: "apiextensions.k8s.io", Version: "v1", Resource: "customresourcedefinitions"}
 )
 

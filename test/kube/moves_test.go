@@ -125,7 +125,7 @@ func TestMoveToAReleaseInOneCommit(t *testing.T) {
 		uid := s.uids(configMaps)["data"]
 		s.set(app, noWait)
 		s.adopter(data, "takeOwnership: true")
-		s.contains(s.reviewed(), "# ConfigMap NS/data: move (it stays, since Unit db is about to adopt it")
+		s.contains(s.reviewed(), "# ConfigMap NS/data: move (it stays, since Unit db declares it")
 		s.wantOnly(configMaps, "app", "data")
 		s.deploy(configMap("app", "x: two"))
 		s.wantSame("data", uid)
@@ -143,7 +143,7 @@ func TestMoveToAReleaseThatWaitsForAValue(t *testing.T) {
 		s.tagProducer("two")
 		s.set(app, noWait)
 		s.adopter(tagged("db")+data, "takeOwnership: true, values: {"+builtTag+"}")
-		s.contains(s.reviewed(), "Unit db is about to adopt it")
+		s.contains(s.reviewed(), "Unit db declares it")
 		s.wantSame("data", uid)
 	})
 }
@@ -157,7 +157,64 @@ func TestMoveFromAReleaseToManifestsInOneCommit(t *testing.T) {
 	uid := r.uids(configMaps)["data"]
 	r.shopChart(app)
 	r.plain("db", data, direct)
-	r.contains(r.preview(0), "Unit db is about to adopt it")
+	r.contains(r.preview(0), "Unit db declares it")
 	r.converge(0, "--max-parallel", "1")
 	r.wantSame("data", uid)
+}
+
+func claim(name string) string {
+	return bare("PersistentVolumeClaim", "name: "+name) + "spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}\n"
+}
+
+func TestObjectStaysForAReleaseThatMayNotTakeIt(t *testing.T) {
+	forEachMigration(t, nativeMigrations, func(s *subject, _ previousTool) {
+		app, data := configMap("app", ""), configMap("data", "x: one")
+		s.deploy(app + data + claim("volume") + configMap("obsolete", ""))
+		uid := s.uids(configMaps)["data"]
+
+		s.set(app+data, noWait)
+		s.adopter(claim("volume")+"{{ fail `broken` }}", "wait: false")
+		s.contains(s.converge(1), "could not check whether Unit db declares PersistentVolumeClaim NS/volume")
+		s.wantOnly(claims, "volume")
+		s.wantOnly(configMaps, "app", "data")
+
+		s.set(app, noWait)
+		s.adopter(data, "wait: false")
+		s.contains(s.converge(1), "set takeOwnership to true")
+		s.wantSame("data", uid)
+		s.adopter(data, "wait: false, takeOwnership: true")
+		s.converge(0)
+		s.wantSame("data", uid)
+	})
+}
+
+// The release has nothing to deploy, so only Helm's records show that it has the object.
+func TestObjectStaysForADeployedRelease(t *testing.T) {
+	r := newRepository(t)
+	data := configMap("data", "x: one")
+	r.shopChart(data)
+	r.shop("wait: false")
+	r.converge(0)
+	uid := r.uids(configMaps)["data"]
+	r.plain("db", data+configMap("obsolete", ""), delivery(""))
+	r.converge(0)
+	r.plain("db", configMap("db", ""), delivery(""))
+	r.converge(0)
+	r.wantSame("data", uid)
+	r.wantOnly(configMaps, "data", "db")
+}
+
+func TestMoveFromAReleaseToManifestsThatWaitOrAreExternal(t *testing.T) {
+	r := newRepository(t)
+	app, data := configMap("app", ""), configMap("data", "x: one")
+	r.shopChart(app + data + configMap("obsolete", "") + configMap("synced", ""))
+	r.shop("wait: false")
+	r.converge(0)
+	uid := r.uids(configMaps)["data"]
+	r.shopChart(app)
+	r.chart("db", data, "revision: {fromReceipt: {unit: app, pointer: /release/revision}}")
+	r.plain("synced", bare("ConfigMap", "name: synced"), "{mode: external}")
+	r.converge(0)
+	r.wantSame("data", uid)
+	r.wantOnly(configMaps, "app", "data", "synced")
 }

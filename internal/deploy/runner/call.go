@@ -8,6 +8,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/deploy/review"
@@ -107,7 +108,7 @@ func (w *Session) callDriver(ctx context.Context, t Task, warn func(string),
 	}
 	u.SameAt = func(ctx context.Context, revision string) (bool, error) { return w.sameAt(ctx, t.Unit, revision) }
 	if action != report.Verify {
-		u.Adopters = (&adopters{session: w, task: t}).of
+		u.Neighbors = sync.OnceValue(neighbors{session: w, task: t}.list)
 	}
 	if action != report.Verify && src != nil {
 		u.Claim = func(c driver.Claim) error { return w.checkClaim(ctx, t, c) }

@@ -27,6 +27,8 @@ type Session struct {
 	inventories journal.Inventories
 	// outputs holds the *stateOutputs of the producers that have been read, by deployment.
 	outputs sync.Map
+	// declaredObjects holds the driver.Inventory of each neighbor that has been asked, by its name and spec.
+	declaredObjects sync.Map
 	// authoredUnits reads the environment's Unit documents once.
 	authoredUnits func() map[string]*resource.AuthoredUnit
 }

@@ -77,13 +77,13 @@ func (c *client) history(name string) (history, error) {
 // query returns the revisions that match q, whichever release they belong to.
 func (c *client) query(q revisionQuery) (history, error) {
 	labels := map[string]string{"owner": "helm"}
-	if q.name != "" {
-		labels["name"] = q.name
+	if q.Name != "" {
+		labels["name"] = q.Name
 	}
 	if q.status != "" {
 		labels["status"] = q.status.String()
 	}
-	return historyOf(helmstorage.NewSecrets(c.core.Secrets(q.namespace)).Query(labels))
+	return historyOf(helmstorage.NewSecrets(c.core.Secrets(q.Namespace)).Query(labels))
 }
 
 // historyOf converts the result of a query of Helm's storage.

@@ -49,8 +49,6 @@ type comparer struct {
 	parser    *parser
 	out       *transcript
 	neighbors *neighbors
-	// adopterOf returns the Unit that is about to adopt an object, or "".
-	adopterOf func(context.Context, manifest.ID) string
 	// rolledBack is set while the Unit deploys a rollback.
 	rolledBack bool
 	// force is set if the Unit overrides conflicts with other field managers.

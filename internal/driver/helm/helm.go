@@ -21,11 +21,12 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/chartrepo"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/deployers"
 	"github.com/gitopsctr/gitopsctr/internal/driver/oci/registry"
 )
 
 // Kind is the Unit kind of this driver.
-const Kind = "HelmRelease"
+const Kind = deployers.ReleaseKind
 
 // fieldManager is the field manager of the helm command. Sharing it lets an operator run helm on the same release without
 // conflicts.

@@ -12,6 +12,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/deployers"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
@@ -23,10 +24,11 @@ type liveRelease struct {
 	self owner
 
 	// These are set by connect. cluster is nil in a plan without access to it.
-	cluster  *cluster.Cluster
-	identity cluster.Identity
-	helm     *client
-	history  history
+	cluster   *cluster.Cluster
+	identity  cluster.Identity
+	helm      *client
+	deployers *deployers.Finder
+	history   history
 }
 
 // connect identifies the cluster and reads the release's history.
@@ -50,6 +52,7 @@ func (s *liveRelease) connect(ctx context.Context, clusters *cluster.Connector, 
 		return failure
 	}
 	s.cluster = c
+	s.deployers = deployers.New(u, c, s.identity)
 	return nil
 }
 

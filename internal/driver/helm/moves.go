@@ -2,6 +2,7 @@ package helm
 
 import (
 	"context"
+	"errors"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
@@ -53,7 +54,7 @@ func (c *comparer) staysWithNewOwner(e *effect) (bool, error) {
 
 // compareRemoval sets the action for an object that the step's manifests no longer have. As in Helm, an upgrade reads the resource
 // policy from the live object, and an uninstallation reads it from the manifest. Unlike Helm, no step deletes an object that has
-// moved to another release or Unit, or is about to.
+// moved to another release or Unit, or that another Unit declares.
 func (c *comparer) compareRemoval(ctx context.Context, e *effect) error {
 	if e.live == nil {
 		return nil
@@ -79,8 +80,8 @@ func (c *comparer) compareRemoval(ctx context.Context, e *effect) error {
 	}
 	if heir != nil {
 		e.leave("it is also part of " + heir.String())
-	} else if unit := c.adopterOf(ctx, e.ID); unit != "" {
-		e.leave("Unit " + unit + " is about to adopt it")
+	} else if reason := c.deployers.ReasonToKeep(ctx, e.live, c.deployers.Neighbors(), c.out.warn); reason != "" {
+		e.leave(reason)
 	}
 	return nil
 }
@@ -92,8 +93,8 @@ func (e *effect) leave(reason string) {
 	e.Notes = []string{"it stays, since " + reason}
 }
 
-// MayAdopt implements driver.Adopter.
-func (*Driver) MayAdopt(spec *document.Node, _ string) bool { return decodeSpec(spec).TakeOwnership }
+// MayDeclare implements driver.Adopter. Only the rendered chart shows the objects of a release.
+func (*Driver) MayDeclare(*document.Node, string) bool { return true }
 
 // Declares implements driver.Adopter.
 func (d *Driver) Declares(ctx context.Context, u driver.Unit) (driver.Inventory, error) {
@@ -101,6 +102,9 @@ func (d *Driver) Declares(ctx context.Context, u driver.Unit) (driver.Inventory,
 }
 
 func (o *operation) declares(ctx context.Context) (driver.Inventory, error) {
+	if o.loader.chartUnknown() {
+		return driver.Inventory{}, errors.New("its chart is known only after an apply")
+	}
 	o.renderer.unattended = true
 	if err := o.connect(ctx, o.driver.clusters, o.unit); err != nil {
 		return driver.Inventory{}, err

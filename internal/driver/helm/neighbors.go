@@ -10,20 +10,20 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/deployers"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/managed"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
-// A releaseName identifies a release in its cluster.
-type releaseName struct{ namespace, name string }
-
-func (r releaseName) String() string { return "the release " + r.namespace + "/" + r.name }
+// release returns the name of the Unit's release.
+func (s spec) release() deployers.Release {
+	return deployers.Release{Namespace: s.Namespace, Name: s.ReleaseName}
+}
 
 // otherRelease returns the release that an object's annotations name. found is false if they name none, or the Unit's own.
-func (s spec) otherRelease(live *unstructured.Unstructured) (other releaseName, found bool) {
-	annotations := live.GetAnnotations()
-	other = releaseName{annotations[namespaceAnnotation], annotations[releaseAnnotation]}
-	return other, other.name != "" && other.namespace != "" && other != releaseName{s.Namespace, s.ReleaseName}
+func (s spec) otherRelease(live *unstructured.Unstructured) (other deployers.Release, found bool) {
+	other, found = deployers.ReleaseOf(live)
+	return other, found && other != s.release()
 }
 
 // newOwner describes the release or KubernetesManifests Unit that has taken an object over, or returns "".
@@ -54,14 +54,14 @@ type neighbors struct {
 
 // A revisionQuery selects the revisions in a namespace. The release's name and the status are optional filters.
 type revisionQuery struct {
-	releaseName
+	deployers.Release
 	status status.Status
 }
 
 // stillHas reports whether a release has an object in its deployed revision or in a later one. A release whose records these
 // credentials cannot read is assumed to have it.
-func (n *neighbors) stillHas(other releaseName, id manifest.ID) (bool, error) {
-	revisions, err := n.revisions(revisionQuery{releaseName: other})
+func (n *neighbors) stillHas(other deployers.Release, id manifest.ID) (bool, error) {
+	revisions, err := n.revisions(revisionQuery{Release: other})
 	if cluster.IsDenied(err) {
 		return true, nil
 	}
@@ -71,15 +71,15 @@ func (n *neighbors) stillHas(other releaseName, id manifest.ID) (bool, error) {
 // heir returns another release of the namespace that needs an object which this release would delete, or nil. Normally only the
 // deployed revisions of other releases count. If rolledBack is set, all their revisions count: the rollback may undo the object's
 // move from that release, which needs the object again once it is rolled back too.
-func (n *neighbors) heir(id manifest.ID, rolledBack bool) (*releaseName, error) {
-	query := revisionQuery{releaseName: releaseName{namespace: n.spec.Namespace}}
+func (n *neighbors) heir(id manifest.ID, rolledBack bool) (*deployers.Release, error) {
+	query := revisionQuery{Release: deployers.Release{Namespace: n.spec.Namespace}}
 	if !rolledBack {
 		query.status = status.StatusDeployed
 	}
 	revisions, err := n.revisions(query)
 	for _, revision := range revisions {
 		if revision.Name != n.spec.ReleaseName && n.has(revision, id) {
-			return &releaseName{revision.Namespace, revision.Name}, nil
+			return &deployers.Release{Namespace: revision.Namespace, Name: revision.Name}, nil
 		}
 	}
 	return nil, err
@@ -94,7 +94,7 @@ func (n *neighbors) revisions(query revisionQuery) (history, error) {
 	}
 	revisions, err := n.helm.query(query)
 	if err != nil {
-		return nil, cluster.Error("read the releases in "+query.namespace, err)
+		return nil, cluster.Error("read the releases in "+query.Namespace, err)
 	}
 	n.queries[query] = revisions
 	return revisions, nil

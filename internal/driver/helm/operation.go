@@ -8,9 +8,8 @@ import (
 	release "helm.sh/helm/v4/pkg/release/v1"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
-	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/deployers"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
-	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
 // An operation is one call of the driver for one Unit. A reconcile has four stages, and a plan or a drift check stops after the
@@ -138,10 +137,7 @@ func (o *operation) compare(ctx context.Context, in *intent) error {
 
 func (o *operation) comparer(in *intent) *comparer {
 	return &comparer{liveRelease: o.liveRelease, intent: in, parser: o.parser, out: o.out, rolledBack: o.unit.Mode.RolledBack, force: o.forces(),
-		existing: o.unit.Existing != nil,
-		adopterOf: func(ctx context.Context, id manifest.ID) string {
-			return cluster.AdopterOf(ctx, o.unit, o.identity, id, o.out.warn)
-		},
+		existing:  o.unit.Existing != nil,
 		neighbors: &neighbors{liveRelease: o.liveRelease, parser: o.parser, queries: map[revisionQuery]history{}}}
 }
 
@@ -177,7 +173,7 @@ func (o *operation) execute(ctx context.Context, in *intent, changes []diff.Chan
 func (o *operation) redactStoredValues(present values) {
 	for _, revision := range o.history.traceable() {
 		o.driver.options.Mask.Add(stringsBelow(revision.Config, slices.Concat(present.secret, secrecyOf(revision).Values))...)
-		if revision.Labels[unitLabel] == "" {
+		if revision.Labels[deployers.UnitLabel] == "" {
 			o.out.secrets.addForeign(revision.Config, present)
 		}
 	}

@@ -8,32 +8,19 @@ import (
 	"strings"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/apimachinery/pkg/util/validation"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/deployers"
 )
 
-// The labels of a revision that name its Unit.
-const (
-	environmentLabel = "gitopsctr.io/environment"
-	unitLabel        = "gitopsctr.io/unit"
-)
-
-// An owner identifies a Unit by the values of the two labels. The zero value means that no Unit owns the release.
+// An owner identifies a Unit by the values of the two labels of a revision. The zero value means that no Unit owns the release.
 type owner struct{ environment, unit string }
 
-// ownerOf converts a Unit's names to label values. A name that is not a valid label value is shortened and gets a hash.
+// ownerOf converts a Unit's names to label values.
 func ownerOf(environment, unit string) owner {
-	value := func(name string) string {
-		name = strings.ReplaceAll(name, "/", "_")
-		if len(validation.IsValidLabelValue(name)) == 0 {
-			return name
-		}
-		return name[:min(len(name), 40)] + "-" + document.SHA256Hex([]byte(name))[:16]
-	}
-	return owner{value(environment), value(unit)}
+	return owner{deployers.LabelValue(environment), deployers.LabelValue(unit)}
 }
 
 func (w owner) String() string {
@@ -41,14 +28,14 @@ func (w owner) String() string {
 }
 
 func (w owner) labels() map[string]string {
-	return map[string]string{environmentLabel: w.environment, unitLabel: w.unit}
+	return map[string]string{deployers.EnvironmentLabel: w.environment, deployers.UnitLabel: w.unit}
 }
 
 // owner returns the Unit that last changed the release.
 func (h history) owner() owner {
 	for _, revision := range h {
-		if revision.Labels[unitLabel] != "" {
-			return owner{revision.Labels[environmentLabel], revision.Labels[unitLabel]}
+		if revision.Labels[deployers.UnitLabel] != "" {
+			return owner{revision.Labels[deployers.EnvironmentLabel], revision.Labels[deployers.UnitLabel]}
 		}
 	}
 	return owner{}
@@ -129,17 +116,13 @@ func (s *liveRelease) claim() error {
 	return s.helm.config.Releases.Update(revisions.last())
 }
 
-// The metadata by which Helm recognizes the objects of a release.
-const (
-	managedByLabel      = "app.kubernetes.io/managed-by"
-	releaseAnnotation   = "meta.helm.sh/release-name"
-	namespaceAnnotation = "meta.helm.sh/release-namespace"
-)
+// managedByLabel is the label that Helm requires of the objects of a release, besides its annotations.
+const managedByLabel = "app.kubernetes.io/managed-by"
 
 // owns reports whether an object belongs to the release.
 func (s spec) owns(live *unstructured.Unstructured) bool {
-	annotations := live.GetAnnotations()
-	return live.GetLabels()[managedByLabel] == "Helm" && annotations[releaseAnnotation] == s.ReleaseName && annotations[namespaceAnnotation] == s.Namespace
+	release, _ := deployers.ReleaseOf(live)
+	return live.GetLabels()[managedByLabel] == "Helm" && release == s.release()
 }
 
 // owned returns a copy of a manifest with the label and annotations that mark it as an object of the release.
@@ -152,6 +135,7 @@ func (s spec) owned(body *unstructured.Unstructured) *unstructured.Unstructured 
 		return merged
 	}
 	body.SetLabels(with(body.GetLabels(), map[string]string{managedByLabel: "Helm"}))
-	body.SetAnnotations(with(body.GetAnnotations(), map[string]string{releaseAnnotation: s.ReleaseName, namespaceAnnotation: s.Namespace}))
+	body.SetAnnotations(with(body.GetAnnotations(),
+		map[string]string{deployers.NameAnnotation: s.ReleaseName, deployers.NamespaceAnnotation: s.Namespace}))
 	return body
 }

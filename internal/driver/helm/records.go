@@ -10,6 +10,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/deployers"
 )
 
 // This file finds the release that a new Unit was meant to take over, if Helm's records and the Unit's namespace disagree. With
@@ -54,13 +55,13 @@ func (o *operation) unownedReleases(ctx context.Context) (map[string]string, err
 		releases[record.Namespace] = record.Namespace
 	}
 	for _, record := range records {
-		if record.Labels[unitLabel] != "" || record.Namespace == o.spec.Namespace {
+		if record.Labels[deployers.UnitLabel] != "" || record.Namespace == o.spec.Namespace {
 			delete(releases, record.Namespace)
 		}
 	}
 	const shown = 5
 	for i, namespace := range slices.Sorted(maps.Keys(releases)) {
-		revisions, err := o.helm.query(revisionQuery{releaseName: releaseName{namespace, o.spec.ReleaseName}, status: status.StatusDeployed})
+		revisions, err := o.helm.query(revisionQuery{Release: deployers.Release{Namespace: namespace, Name: o.spec.ReleaseName}, status: status.StatusDeployed})
 		if err == nil && len(revisions) > 0 {
 			releases[namespace] = revisions.last().Namespace
 		}

@@ -84,7 +84,7 @@ func decodeSpec(n *document.Node) spec {
 	return s
 }
 
-func (s spec) String() string { return releaseName{s.Namespace, s.ReleaseName}.String() }
+func (s spec) String() string { return s.release().String() }
 
 func (s spec) timeout() time.Duration {
 	return time.Duration(cmp.Or(s.TimeoutSeconds, 300)) * time.Second

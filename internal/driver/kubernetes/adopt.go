@@ -1,8 +1,10 @@
 package kubernetes
 
 import (
+	"cmp"
 	"context"
 	"slices"
+	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
@@ -13,19 +15,52 @@ import (
 
 var _ driver.Adopter = (*Driver)(nil)
 
-// MayAdopt implements driver.Adopter. A direct delivery adopts every object that it declares.
-func (*Driver) MayAdopt(node *document.Node, id string) bool {
+// MayDeclare implements driver.Adopter.
+func (*Driver) MayDeclare(node *document.Node, id string) bool {
 	spec := config.Decode(node)
 	object, err := manifest.DecodeID(id)
-	if err != nil || spec.External() {
+	if err != nil {
 		return false
 	}
-	return slices.ContainsFunc(spec.Materialization.Metadata.Inventory, func(declared manifest.ID) bool {
-		return declared.Kind == object.Kind && declared.Name == object.Name
+	unrendered := spec.Materialization.Digest == ""
+	return unrendered || slices.ContainsFunc(spec.Materialization.Metadata.Inventory, func(declared manifest.ID) bool {
+		declared.Namespace = cmp.Or(declared.Namespace, spec.Delivery.Namespace)
+		return mayBeLostWith(declared, object)
 	})
 }
 
-// Declares implements driver.Adopter.
+// mayBeLostWith reports whether deleting an object may delete a declared one, whose namespace is "" if it is unknown.
+func mayBeLostWith(declared, deleted manifest.ID) bool {
+	mayBeIn := func(namespace string) bool { return declared.Namespace == "" || declared.Namespace == namespace }
+	switch {
+	case declared.Kind == deleted.Kind && declared.Name == deleted.Name:
+		return deleted.Namespace == "" || mayBeIn(deleted.Namespace)
+	case deleted.IsNamespace():
+		return mayBeIn(deleted.Name)
+	}
+	return deleted.IsCRD() && strings.HasSuffix(deleted.Name, "."+declared.GVK().Group)
+}
+
+// Declares implements driver.Adopter. It renders a Unit that has no payload yet.
 func (d *Driver) Declares(ctx context.Context, u driver.Unit) (driver.Inventory, error) {
+	if u.Payload == nil {
+		payload, err := d.Materialize(ctx, driver.Rendering{Spec: u.Spec, SourceDir: u.Checkout.Dir, Env: u.Env, TempDir: u.TempDir, Log: u.Log})
+		if err != nil {
+			return driver.Inventory{}, err
+		}
+		u.Payload = payload.Files
+	}
+	if external(u) {
+		return declaredAnywhere(u.Payload)
+	}
 	return deliver(ctx, d, u, (*delivery.Delivery).Declares)
+}
+
+// declaredAnywhere lists the objects of an external delivery, whose cluster and default namespace are unknown.
+func declaredAnywhere(payload map[string][]byte) (inventory driver.Inventory, _ error) {
+	objects, err := manifest.Read(payload)
+	for _, id := range objects.Inventory() {
+		inventory.Entries = append(inventory.Entries, driver.InventoryEntry{ID: id.Encode()})
+	}
+	return inventory, err
 }

@@ -153,6 +153,14 @@ func DefinedKind(crd *unstructured.Unstructured) schema.GroupKind {
 	return schema.GroupKind{Group: String(crd, "spec", "group"), Kind: String(crd, "spec", "names", "kind")}
 }
 
+// Contains reports whether deleting a Namespace or CRD deletes an object.
+func Contains(container *unstructured.Unstructured, key Key) bool {
+	if IDOf(container).IsNamespace() {
+		return key.Namespace == container.GetName()
+	}
+	return IDOf(container).IsCRD() && key.GroupKind == DefinedKind(container)
+}
+
 // ServedVersions returns the versions that a CustomResourceDefinition serves.
 func ServedVersions(crd *unstructured.Unstructured) []string {
 	var names []string

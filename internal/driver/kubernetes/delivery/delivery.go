@@ -21,6 +21,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/document"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/deployers"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/managed"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
@@ -175,6 +176,7 @@ func (d *Delivery) attach(ctx context.Context, identity cluster.Identity) {
 	d.pruner.waiter = d.waiter
 	d.peers.cluster = c
 	d.peers.identity = identity
+	d.peers.deployers = deployers.New(d.unit, c, identity)
 }
 
 // place assigns the default namespace to the objects that need one.

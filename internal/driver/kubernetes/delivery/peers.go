@@ -16,6 +16,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/api/resource"
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/deployers"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/managed"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/config"
@@ -28,12 +29,13 @@ import (
 // namespace, which can only prevent deletions.
 type peers struct {
 	// unit, spec and manager describe the Unit that asks. cluster is nil in an offline plan.
-	unit     driver.Unit
-	spec     *config.Spec
-	manager  string
-	options  Options
-	cluster  *cluster.Cluster
-	identity cluster.Identity
+	unit      driver.Unit
+	spec      *config.Spec
+	manager   string
+	options   Options
+	cluster   *cluster.Cluster
+	identity  cluster.Identity
+	deployers *deployers.Finder
 
 	ownership driver.Ownership
 	all       []*peer
@@ -144,6 +146,15 @@ func (ps *peers) unrendered(ctx context.Context) []*peer {
 	return ps.filter(func(p *peer) bool {
 		waitingSibling := p.Waiting && !p.Deleting && path.Dir(p.Name) == stack
 		return waitingSibling && ps.locate(ctx, p).here
+	})
+}
+
+// unknownNeighbors returns the Units that neither declaring nor unrendered answers for: those of other kinds, and the waiting ones of
+// other Stacks.
+func (ps *peers) unknownNeighbors() []driver.Neighbor {
+	return slices.DeleteFunc(slices.Clone(ps.deployers.Neighbors()), func(n driver.Neighbor) bool {
+		waitsElsewhere := n.State == driver.NeighborWaiting && path.Dir(n.Name) != path.Dir(ps.unit.QualifiedName)
+		return n.Kind == ps.unit.Kind && !waitsElsewhere
 	})
 }
 

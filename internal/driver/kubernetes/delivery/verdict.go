@@ -12,7 +12,6 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/structured-merge-diff/v6/fieldpath"
 
-	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/managed"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
@@ -72,7 +71,7 @@ func (pr *pruner) judgeDeclarations(ctx context.Context, id manifest.ID, object 
 		return verdict{action: diff.Destroy}
 	}
 	for key := range pr.payload.declared {
-		if contains(object, key) {
+		if manifest.Contains(object, key) {
 			return keep("deleting it would delete objects that this Unit declares").deferTo(nil)
 		}
 	}
@@ -110,9 +109,9 @@ func (pr *pruner) judge(ctx context.Context, r *removal, others []*removal) (ver
 		v.shared = true
 		return v, nil
 	}
-	if unit := cluster.AdopterOf(ctx, pr.peers.unit, pr.peers.identity, r.ID, pr.out.warn); unit != "" {
-		// It stays in the inventory, so that it is still pruned if that never happens.
-		return verdict{action: diff.Move, reason: "Unit " + unit + " is about to adopt it"}.deferTo(nil), nil
+	if reason := pr.peers.deployers.ReasonToKeep(ctx, live, pr.peers.unknownNeighbors(), pr.out.warn); reason != "" {
+		// It stays in the inventory, so that it is still pruned if the other Unit never takes it over.
+		return verdict{action: diff.Move, reason: reason}.deferTo(nil), nil
 	}
 	if r.Cascades() && !terminating(live) {
 		return pr.judgeContents(ctx, live, others)
@@ -125,7 +124,7 @@ func (pr *pruner) judge(ctx context.Context, r *removal, others []*removal) (ver
 func (pr *pruner) judgeContents(ctx context.Context, container *unstructured.Unstructured, removals []*removal) (verdict, error) {
 	listed := map[manifest.Key]bool{}
 	for _, r := range removals {
-		if r.Cascades() || !contains(container, r.Key()) {
+		if r.Cascades() || !manifest.Contains(container, r.Key()) {
 			continue
 		}
 		if r.verdict.action != diff.Destroy {
@@ -198,11 +197,3 @@ func adoptedByHelm(o metav1.Object, manager string) bool {
 }
 
 var releaseAnnotationPath = fieldpath.MakePathOrDie("metadata", "annotations", "meta.helm.sh/release-name")
-
-// contains reports whether deleting a Namespace or CRD deletes an object.
-func contains(container *unstructured.Unstructured, key manifest.Key) bool {
-	if manifest.IDOf(container).IsNamespace() {
-		return key.Namespace == container.GetName()
-	}
-	return key.GroupKind == manifest.DefinedKind(container)
-}

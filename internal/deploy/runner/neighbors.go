@@ -3,8 +3,6 @@ package runner
 import (
 	"cmp"
 	"context"
-	"errors"
-	"fmt"
 	"io"
 	"slices"
 	"sync"
@@ -17,59 +15,51 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/state/observed"
 )
 
-// adopters implements driver.Unit.Adopters for one task. One commit may move an object between two Units, which run in any order.
+// neighbors implements driver.Unit.Neighbors for one task. One commit may move an object between two Units, which run in any order.
 // Git does not list the objects of a Helm release, so the Unit that loses the object has to ask the other Unit's driver.
-type adopters struct {
+type neighbors struct {
 	session *Session
 	task    Task
-
-	once    sync.Once
-	pending []pendingAdopter
 }
 
-// A pendingAdopter is a Unit that has yet to deploy its next document.
-type pendingAdopter struct {
-	unit     *observed.Unit
-	driver   driver.Adopter
-	declares func() (driver.Inventory, error) // cached
-}
-
-func (a *adopters) of(ctx context.Context, id string) (map[string]driver.Inventory, error) {
-	a.once.Do(func() { a.findPending(ctx) })
-	found := map[string]driver.Inventory{}
-	var errs []error
-	for _, p := range a.pending {
-		if !p.driver.MayAdopt(p.unit.Spec, id) {
-			continue
-		}
-		inventory, err := p.declares()
-		if err != nil {
-			errs = append(errs, fmt.Errorf("Unit %s: %w", p.unit.Name, err))
-			continue
-		}
-		found[p.unit.Name] = inventory
-	}
-	return found, errors.Join(errs...)
-}
-
-func (a *adopters) findPending(ctx context.Context) {
+func (a neighbors) list() (all []driver.Neighbor) {
 	state := a.task.view.State
 	names := slices.Concat(state.Names(), state.Blocks.Units())
 	slices.Sort(names)
 	for _, name := range slices.Compact(names) {
-		u := a.nextDocument(name)
+		u, progress := a.nextDocument(name)
 		if u == nil || name == a.task.Unit.Name {
 			continue
 		}
 		if d, ok := a.session.executor.Drivers[u.Kind].(driver.Adopter); ok {
-			declares := sync.OnceValues(func() (driver.Inventory, error) { return a.ask(ctx, d, u) })
-			a.pending = append(a.pending, pendingAdopter{u, d, declares})
+			all = append(all, driver.Neighbor{Name: name, Kind: u.Kind, Spec: u.Spec, State: progress, Declares: a.declaresOf(d, u)})
 		}
+	}
+	return all
+}
+
+// declaresOf returns driver.Neighbor.Declares. The session caches an answer, and the task a failure, which may be the task's own
+// timeout.
+func (a neighbors) declaresOf(d driver.Adopter, other *observed.Unit) func(context.Context, string) (driver.Inventory, error) {
+	var once sync.Once
+	var inventory driver.Inventory
+	var err error
+	return func(ctx context.Context, id string) (driver.Inventory, error) {
+		if !d.MayDeclare(other.Spec, id) {
+			return driver.Inventory{}, nil
+		}
+		once.Do(func() { inventory, err = a.ask(ctx, d, other) })
+		return inventory, err
 	}
 }
 
 // ask has a Unit's driver list its objects, in a read-only task.
-func (a *adopters) ask(ctx context.Context, d driver.Adopter, other *observed.Unit) (inventory driver.Inventory, err error) {
+func (a neighbors) ask(ctx context.Context, d driver.Adopter, other *observed.Unit) (inventory driver.Inventory, err error) {
+	key := other.Name + " " + document.Digest(other.Spec)
+	cached, _ := a.session.declaredObjects.Load(key)
+	if known, ok := cached.(driver.Inventory); ok {
+		return known, nil
+	}
 	t := newTask(&a.task.view, report.Verify, other)
 	t.checkout = a.session.executor.checkoutVersion(ctx, t)
 	err = a.session.callDriver(ctx, t, nil, func(ctx context.Context, _ driver.Driver, u driver.Unit) (err error) {
@@ -77,28 +67,31 @@ func (a *adopters) ask(ctx context.Context, d driver.Adopter, other *observed.Un
 		inventory, err = d.Declares(ctx, u)
 		return err
 	})
+	if err == nil {
+		a.session.declaredObjects.Store(key, inventory)
+	}
 	return inventory, err
 }
 
-// nextDocument returns the document that a Unit has yet to deploy, or nil.
-func (a *adopters) nextDocument(name string) *observed.Unit {
+// nextDocument returns the document that a Unit runs next, or nil if it is marked for deletion.
+func (a neighbors) nextDocument(name string) (*observed.Unit, driver.NeighborState) {
 	state := a.task.view.State
 	u := state.Unit(name)
 	switch {
 	case u != nil && u.Metadata.Deletion != nil:
-		return nil
+		return nil, driver.NeighborPending
 	case state.Blocks[name] != "":
-		return a.draft(name, u)
+		return a.draft(name, u), driver.NeighborWaiting
 	}
 	if deployed, _ := state.Deployed(name, u.Blob); deployed { // with an unreadable Receipt, it counts as pending
-		return nil
+		return u, driver.NeighborDeployed
 	}
-	return u
+	return u, driver.NeighborPending
 }
 
 // draft approximates the next document of a Unit that waits for a value, such as a new image. It has the declared settings and the
 // files of the run. References keep their values in current, which may be nil, or else become placeholders.
-func (a *adopters) draft(name string, current *observed.Unit) *observed.Unit {
+func (a neighbors) draft(name string, current *observed.Unit) *observed.Unit {
 	kind, declared := a.session.declared(a.task, a.task.view.State, name)
 	if kind == "" {
 		return current

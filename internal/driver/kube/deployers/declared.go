@@ -1,0 +1,75 @@
+package deployers
+
+import (
+	"context"
+	"path"
+	"slices"
+
+	status "helm.sh/helm/v4/pkg/release/common"
+	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
+)
+
+// ReasonToKeep returns why the Unit must not delete a live object, or "". The reason is that one of the neighbors declares it or, for
+// a Namespace or CRD, an object in it.
+//
+// A neighbor whose objects are unknown causes a warning, so that one broken chart does not stop the other Units. If it is in the same
+// Stack, or like the Unit in none, it also keeps a volume.
+func (f *Finder) ReasonToKeep(ctx context.Context, live *unstructured.Unstructured, neighbors []driver.Neighbor,
+	warn func(format string, args ...any)) (reason string) {
+	id := manifest.IDOf(live)
+	isInside := func(key manifest.Key) bool { return manifest.Contains(live, key) }
+	for _, n := range neighbors {
+		declared, err := f.declaredBy(ctx, n, id)
+		switch {
+		case slices.Contains(declared, id.Key()):
+			return "Unit " + n.Name + " declares it"
+		case slices.ContainsFunc(declared, isInside):
+			return "deleting it would delete objects that Unit " + n.Name + " declares"
+		case err == nil:
+			continue
+		}
+		warn("could not check whether Unit %s declares %s: %v", n.Name, id, err)
+		if id.IsVolume() && path.Dir(n.Name) == path.Dir(f.unit.QualifiedName) {
+			reason = "it holds data, and Unit " + n.Name + " may declare it"
+		}
+	}
+	return reason
+}
+
+// declaredBy returns objects that a neighbor declares in this cluster. It may leave out those that have nothing to do with id.
+func (f *Finder) declaredBy(ctx context.Context, n driver.Neighbor, id manifest.ID) (keys []manifest.Key, _ error) {
+	if n.Kind == ReleaseKind && n.State == driver.NeighborDeployed {
+		return f.deployedBy(n, id)
+	}
+	inventory, err := n.Declares(ctx, id.Encode())
+	// An unknown cluster or namespace counts as the object's, which can only prevent a deletion.
+	elsewhere := inventory.Location != "" && !f.identity.Same(cluster.Identity(inventory.Location))
+	if err != nil || elsewhere {
+		return nil, err
+	}
+	for _, entry := range inventory.Entries {
+		if declared, err := manifest.DecodeID(entry.ID); err == nil {
+			keys = append(keys, f.cluster.WithNamespace(declared, id.Namespace).Key())
+		}
+	}
+	return keys, nil
+}
+
+// deployedBy is declaredBy for a release that is up to date. Helm's record is much cheaper than a call of the Unit's driver.
+func (f *Finder) deployedBy(n driver.Neighbor, id manifest.ID) ([]manifest.Key, error) {
+	own := releaseOfUnit(n)
+	revisions, err := f.revisions(own.Namespace, map[string]string{"status": status.StatusDeployed.String(), EnvironmentLabel: LabelValue(f.unit.Environment)})
+	if cluster.IsDenied(err) { // credentials for single namespaces would get a warning at every deletion
+		return nil, nil
+	}
+	for _, revision := range revisions {
+		if revision.Name == own.Name && revision.Labels[UnitLabel] == LabelValue(n.Name) {
+			return f.objectsOf(revision, id), nil
+		}
+	}
+	return nil, err
+}
