@@ -50,6 +50,8 @@ type InventoryEntry struct {
 	ID string `json:"id"`
 	// UID distinguishes the object from a later one with the same ID.
 	UID string `json:"uid,omitempty"`
+	// Excluded marks a declared object that the Unit does not update, because of a marker of another tool.
+	Excluded bool `json:"excluded,omitempty"`
 	// Deferred marks an object that the Unit no longer declares but could not delete yet.
 	Deferred bool `json:"deferred,omitempty"`
 	// Heirs are the Units for which the deletion was deferred. Their runs complete it once the object is not needed.

@@ -80,7 +80,7 @@ func ignoredHooks(objects manifest.Objects, spec config.Spec) (warnings []string
 		return nil
 	}
 	for _, o := range objects {
-		if warning := o.IgnoredHookWarning(spec.Helm()); warning != "" && !o.OutsideSync(spec.Helm()) { // the delivery reports those
+		if warning := o.IgnoredHookWarning(spec.Helm()); warning != "" && !o.Exclusion(spec.Helm()).Excludes() { // the delivery reports those
 			warnings = append(warnings, warning)
 		}
 	}

@@ -34,7 +34,7 @@ func Unexpected(changes []Change, u driver.Unit) []Change {
 func (c Change) unexpected(u driver.Unit, reconfigures bool) Change {
 	return c.Edited(func(c *Change) {
 		switch {
-		case c.Action == Import, c.Hook && c.Action != Replace:
+		case c.Action == Import, c.Hook && c.Action != Replace && !skippedByArgoCD(c.After):
 			c.Action = None
 		case c.Action == Update:
 			tracking := managed.Tracking(c.Before)
@@ -46,6 +46,11 @@ func (c Change) unexpected(u driver.Unit, reconfigures bool) Change {
 			c.Action = Between(c.ID, c.Before, c.After).Action
 		}
 	})
+}
+
+// skippedByArgoCD reports whether a hook that Helm runs may never have run, because it has an annotation that keeps Argo CD from it.
+func skippedByArgoCD(hook *unstructured.Unstructured) bool {
+	return manifest.Object{Content: hook}.Exclusion(false).Hook
 }
 
 // without returns a copy of an object without some labels and annotations, and without null fields.
@@ -106,7 +111,7 @@ func WithAdoption(p driver.Proposal, unexpected []Change, running []*unstructure
 		p.Adoption.Differences = append(p.Adoption.Differences, difference)
 	}
 	// Namespaces and CRDs are shared, so they do not show that the application runs here.
-	creates := slices.ContainsFunc(unexpected, func(c Change) bool { return c.Action == Create && !c.Cascades() })
+	creates := slices.ContainsFunc(unexpected, func(c Change) bool { return c.Action == Create && !c.Hook && !c.Cascades() })
 	finds := slices.ContainsFunc(running, func(live *unstructured.Unstructured) bool { return !manifest.IDOf(live).Cascades() })
 	p.EmptyState = creates && !finds
 	return p, nil

@@ -42,33 +42,14 @@ const (
 	argoHookAnnotation = "argocd.argoproj.io/hook"
 )
 
-// OutsideSync reports whether all Argo CD hooks of the object are of the types that a successful sync does not create. Such an object
-// is often destructive, like a Job that drops the database. In a chart, Helm's hook annotation takes precedence.
-func (o Object) OutsideSync(inChart bool) bool {
-	if inChart && o.IsHook() {
-		return false
-	}
-	for hook := range strings.SplitSeq(o.annotation(argoHookAnnotation), ",") {
-		if !listed("PreDelete,PostDelete,SyncFail,Skip", strings.TrimSpace(hook)) {
-			return false
-		}
-	}
-	return true
-}
-
-// OutsideSyncReason explains OutsideSync in a message.
-func (o Object) OutsideSyncReason() string {
-	return "no successful sync of Argo CD creates an object with " + argoHookAnnotation + ": " + o.annotation(argoHookAnnotation)
-}
-
 // IgnoredHookWarning returns a warning if the object has a hook annotation that has no effect on its deployment, and otherwise "".
 // Helm's annotation has one only in a chart, and Argo CD's never has.
 func (o Object) IgnoredHookWarning(inChart bool) string {
 	if inChart && o.IsHook() {
 		return ""
 	}
-	if o.OutsideSync(inChart) {
-		return fmt.Sprintf("%s is applied together with the other objects, although %s; remove the object or the annotation", o.ID, o.OutsideSyncReason())
+	if excluded := o.Exclusion(inChart); excluded.Hook {
+		return excluded.Warning(o.ID)
 	}
 	for _, key := range []string{argoHookAnnotation, hookAnnotation} {
 		hasEffect := inChart && key == hookAnnotation

@@ -6,6 +6,7 @@ import (
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
 // A changeSet is everything that a release or teardown will do, in order: it runs hooks, applies objects, removes the objects that
@@ -17,6 +18,8 @@ type changeSet struct {
 	postHooks []hookRun
 	// markers are recorded in the journal before the first write, for a later run that has to resume this one.
 	markers []marker
+	// excluded is true for the objects that are created at most once.
+	excluded map[manifest.Key]bool
 }
 
 // changes lists the actions in execution order.

@@ -35,7 +35,7 @@ func (d *Delivery) reviewAdoption(ctx context.Context, proposal driver.Proposal,
 // planUncompared plans such a Unit after reading its objects has failed with cause.
 func (d *Delivery) planUncompared(ctx context.Context, cause error) (driver.Plan, error) {
 	d.out.warn("the cluster was not asked, so this plan cannot show whether the Unit matches what runs: %v", cause)
-	d.warnAboutArgoHooks(d.payload.objects)
+	d.warnAboutSkipped(d.payload.objects)
 	imports, proposal, err := diff.Uncompared(diff.Manifests(nil, slices.DeleteFunc(slices.Clone(d.payload.objects), d.skips)))
 	if err != nil {
 		return driver.Plan{}, err

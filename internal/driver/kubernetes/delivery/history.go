@@ -33,6 +33,8 @@ type record struct {
 	uid string
 	// delivered is set if the last successful run declared the object.
 	delivered bool
+	// excluded is set if that run created the object at most, and did not update it.
+	excluded bool
 	// deferred is set if an earlier run wanted to delete the object but had to keep it.
 	deferred bool
 	// inherited is set if another Unit deferred the deletion, and named this Unit as an heir that may complete it.
@@ -95,7 +97,7 @@ func (h *history) loadLastDelivery(ctx context.Context, u driver.Unit, others *p
 	}
 	h.digest = receipt.ManifestDigest
 	for _, entry := range inventory.Entries {
-		err = cmp.Or(err, h.rememberStored(entry.ID, record{uid: entry.UID, delivered: !entry.Deferred, deferred: entry.Deferred}))
+		err = cmp.Or(err, h.rememberStored(entry.ID, record{uid: entry.UID, delivered: !entry.Deferred, excluded: entry.Excluded, deferred: entry.Deferred}))
 	}
 	return err
 }

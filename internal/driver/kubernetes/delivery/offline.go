@@ -45,12 +45,12 @@ func (d *Delivery) compareManifests(ctx context.Context, before, after map[strin
 		d.asApplied(old, cmp.Or(previousDelivery(ctx, d.unit).Namespace, d.spec.Delivery.Namespace))
 		d.asApplied(next, d.spec.Delivery.Namespace)
 	}
-	d.warnAboutArgoHooks(next)
-	old, next = slices.DeleteFunc(old, d.skips), slices.DeleteFunc(next, d.skips)
+	d.warnAboutSkipped(next)
+	old = slices.DeleteFunc(old, d.skips)
 	for _, o := range next {
 		d.payload.declared[o.Key()] = o.ID
 	}
-	changes := diff.Manifests(old, next)
+	changes := d.withoutExcluded(diff.Manifests(old, next), next)
 	for i, c := range changes {
 		guardedCRD := c.IsCRD() && (d.spec.Helm() || d.unit.Mode.RolledBack)
 		switch {

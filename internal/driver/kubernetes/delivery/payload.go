@@ -49,6 +49,19 @@ func (p *payload) manifestProtections() map[manifest.Key]string {
 	return reasons
 }
 
+// isAwaitedTest reports whether a hook is deployed because delivery.wait names it. As in split, the hooks that do not run to
+// completion then count too.
+func (p *payload) isAwaitedTest(o manifest.Object) bool {
+	isAwaited := func(hook manifest.Object) bool { return hook.IsHook() && awaits(p.spec, hook.ID) }
+	supports := o.RunsIn("test", "test-success") && !runsToCompletion(o.ID)
+	return isAwaited(o) || (supports && slices.ContainsFunc(p.objects, isAwaited))
+}
+
+// awaits reports whether delivery.wait names a Job or Pod.
+func awaits(spec *config.Spec, id manifest.ID) bool {
+	return slices.ContainsFunc(spec.Delivery.Wait, func(w config.Wait) bool { return condition(w).names(id) })
+}
+
 // split separates hooks from regular objects. Only charts have hooks; kubectl and kustomize ignore the annotation too. Test hooks
 // are dropped, unless delivery.wait names one, which makes it a regular object.
 func split(spec *config.Spec, all manifest.Objects) (regular, hooks manifest.Objects) {
@@ -57,7 +70,7 @@ func split(spec *config.Spec, all manifest.Objects) (regular, hooks manifest.Obj
 	}
 	regular, hooks, tests := all.SplitHooks()
 	for _, test := range tests {
-		if slices.ContainsFunc(spec.Delivery.Wait, func(w config.Wait) bool { return condition(w).names(test.ID) }) {
+		if awaits(spec, test.ID) {
 			regular = append(regular, test)
 		}
 	}

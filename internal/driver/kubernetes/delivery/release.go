@@ -32,9 +32,9 @@ func (d *Delivery) planRelease(ctx context.Context, mode purpose) (*changeSet, e
 			"and the objects in the previous cluster stay", d.spec.Delivery.ClusterName())
 	}
 	if mode != forVerify {
-		d.warnAboutArgoHooks(d.payload.objects)
+		d.warnAboutSkipped(d.payload.objects)
 	}
-	d.payload.objects = slices.DeleteFunc(slices.Clone(d.payload.objects), d.skips)
+	d.dropSkipped()
 	for _, o := range d.payload.all() {
 		d.payload.declared[o.Key()] = o.ID
 	}
@@ -47,9 +47,7 @@ func (d *Delivery) planRelease(ctx context.Context, mode purpose) (*changeSet, e
 	if set.writes, err = d.planNamespaces(ctx); err != nil {
 		return nil, err
 	}
-	for _, o := range d.payload.objects {
-		set.writes = append(set.writes, &write{object: o, live: live[o.Key()]})
-	}
+	d.planWrites(set, live, mode)
 	if err := cluster.Each(ctx, set.writes, func(w *write) error { return d.previewer.preview(ctx, w, mode) }); err != nil {
 		return nil, err
 	}
@@ -146,8 +144,8 @@ func (d *Delivery) awaitConditions(ctx context.Context, set *changeSet, postHook
 func (d *Delivery) inventory(set *changeSet) *driver.Inventory {
 	inventory := &driver.Inventory{Location: string(d.history.identity), Digest: d.spec.Materialization.Digest}
 	for _, o := range d.payload.tracked() {
-		entry := driver.InventoryEntry{ID: o.Encode()}
-		if live := d.applier.applied[o.Key()]; live != nil {
+		entry := driver.InventoryEntry{ID: o.Encode(), Excluded: set.excluded[o.Key()]}
+		if live := d.applier.applied[o.Key()]; live != nil && (!entry.Excluded || d.hasWritten(live)) {
 			entry.UID = string(live.GetUID())
 		}
 		inventory.Entries = append(inventory.Entries, entry)

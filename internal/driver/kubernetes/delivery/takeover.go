@@ -33,7 +33,8 @@ func (v *previewer) planTakeover(ctx context.Context, o manifest.Object, live *u
 		}
 	}
 	own := v.history.owned[o.Key()]
-	first := !own.delivered && delivered.Empty() // afterwards, a change by kubectl or Helm is a manual edit
+	updated := own.delivered && !own.excluded
+	first := !updated && delivered.Empty() // afterwards, a change by kubectl or Helm is a manual edit
 	if first {
 		from = append(from, tools...)
 	}
