@@ -143,3 +143,15 @@ func (l *loader) source() (chart.Request, error) {
 	}
 	return chart.Request{Root: root, Dir: dir, Charts: map[chart.Dependency][]byte{}}, nil
 }
+
+// checkArchives refuses a chart at source.path whose vendored dependencies have become outdated since the last deployment.
+func (o *operation) checkArchives(ctx context.Context) error {
+	if o.spec.Chart != nil {
+		return nil
+	}
+	warnings, err := chart.CheckArchives(ctx, o.unit)
+	for _, warning := range warnings {
+		o.out.warn("%s", warning)
+	}
+	return err
+}

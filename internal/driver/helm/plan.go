@@ -37,7 +37,7 @@ func (o *operation) plan(ctx context.Context) (driver.Plan, error) {
 		o.out.warn("the cluster was not asked, so this plan only compares renderings of the chart: %v", err)
 		inexact = "it was planned without access to the cluster"
 	}
-	if err := errors.Join(o.owners.check(ctx), o.checkRecords()); err != nil {
+	if err := errors.Join(o.owners.check(ctx), o.checkRecords(), o.checkArchives(ctx)); err != nil {
 		return driver.Plan{}, err
 	}
 	if err := o.checkUnfinished(ctx, o.unit); err != nil {

@@ -52,7 +52,7 @@ func (o *operation) prepare(ctx context.Context) (*intent, error) {
 	if err := o.connect(ctx, o.driver.clusters, o.unit); err != nil {
 		return nil, err
 	}
-	if err := errors.Join(o.owners.check(ctx), o.checkRecords(), o.checkUnfinished(ctx, o.unit)); err != nil {
+	if err := errors.Join(o.owners.check(ctx), o.checkRecords(), o.checkArchives(ctx), o.checkUnfinished(ctx, o.unit)); err != nil {
 		return nil, err
 	}
 	in, err := o.decide(ctx)

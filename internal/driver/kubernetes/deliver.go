@@ -18,6 +18,16 @@ var (
 
 // Reconcile delivers the payload, or waits until Argo CD has done so.
 func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, error) {
+	warnings, err := checkArchives(ctx, u)
+	if err != nil {
+		return driver.Result{}, err
+	}
+	result, err := d.reconcile(ctx, u)
+	result.Warnings = append(warnings, result.Warnings...)
+	return result, err
+}
+
+func (d *Driver) reconcile(ctx context.Context, u driver.Unit) (driver.Result, error) {
 	if external(u) {
 		return d.observe(ctx, u)
 	}
@@ -29,6 +39,16 @@ func (d *Driver) Reconcile(ctx context.Context, u driver.Unit) (driver.Result, e
 
 // Plan previews Reconcile. For a payload that is already published for Argo CD, it reports the Application's state.
 func (d *Driver) Plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
+	warnings, err := checkArchives(ctx, u)
+	if err != nil {
+		return driver.Plan{}, err
+	}
+	plan, err := d.plan(ctx, u)
+	plan.Warnings = append(warnings, plan.Warnings...)
+	return plan, err
+}
+
+func (d *Driver) plan(ctx context.Context, u driver.Unit) (driver.Plan, error) {
 	switch {
 	case external(u) && u.Published == nil:
 		drift, err := d.verifyApplication(ctx, u)

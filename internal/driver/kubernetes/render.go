@@ -121,7 +121,8 @@ func (d *Driver) renderChart(ctx context.Context, r driver.Rendering, spec confi
 			return rendered{}, err
 		}
 	}
-	out.warnings = slices.Concat(response.Rendering.Warnings, chart.ImageWarnings(settings.Values, string(response.Rendering.Manifest)))
+	out.warnings = slices.Concat(response.Rendering.Warnings, archiveWarnings(request, spec),
+		chart.ImageWarnings(settings.Values, string(response.Rendering.Manifest)))
 	if out.files, err = d.payloadFiles(op, response, dir, root); err != nil {
 		return out, err
 	}

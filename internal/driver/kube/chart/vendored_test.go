@@ -1,0 +1,99 @@
+package chart
+
+import (
+	"context"
+	"maps"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	chartloader "helm.sh/helm/v4/pkg/chart/v2/loader"
+	chartutil "helm.sh/helm/v4/pkg/chart/v2/util"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/document"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+)
+
+type edits map[string]string
+
+func wrapperOf(version, repository string) string {
+	return "{apiVersion: v2, name: app, version: 1.0.0, dependencies: [{name: base, version: '" + version + "', repository: '" + repository + "'}]}"
+}
+
+func lockOf(version string) string { return "dependencies: [{name: base, version: '" + version + "'}]" }
+
+// vendoringUnit returns a Unit whose chart has an archive of the directory base, from before the edits.
+func vendoringUnit(t *testing.T, later edits) driver.Unit {
+	t.Helper()
+	root := t.TempDir()
+	must := func(err error) {
+		t.Helper()
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	write := func(files edits) {
+		for name, text := range files {
+			must(os.MkdirAll(filepath.Dir(filepath.Join(root, name)), 0o755))
+			must(os.WriteFile(filepath.Join(root, name), []byte(text), 0o644))
+		}
+	}
+	write(edits{"app/Chart.yaml": wrapperOf("1.x", "file://../base"), "base/Chart.yaml": "{apiVersion: v2, name: base, version: 1.0.0}",
+		"base/values.yaml": "a: 1", "base/templates/a.yaml": "one\n"})
+	base, err := chartloader.LoadDir(filepath.Join(root, "base"))
+	must(err)
+	_, err = chartutil.Save(base, filepath.Join(root, "app", "charts"))
+	must(err)
+	write(later)
+	spec, err := document.Decode("spec.yaml", []byte("source: {path: app}"))
+	must(err)
+	return driver.Unit{Spec: spec, Checkout: driver.Checkout{Dir: root}}
+}
+
+func TestContradictions(t *testing.T) {
+	const remote = "https://charts.example.test"
+	for name, c := range map[string]struct {
+		edits edits
+		want  string
+	}{
+		"a current archive":         {edits{"app/Chart.lock": lockOf("1.0.0")}, ""},
+		"a locked upgrade":          {edits{"app/Chart.yaml": wrapperOf("1.x", remote), "app/Chart.lock": lockOf("1.1.0")}, "Chart.lock has 1.1.0"},
+		"an upgrade without a lock": {edits{"app/Chart.yaml": wrapperOf("2.0.0", remote)}, "Chart.yaml has 2.0.0"},
+		"a range without a lock":    {edits{"app/Chart.yaml": wrapperOf("1.x", remote)}, ""},
+		"another spelling":          {edits{"app/Chart.lock": lockOf("v1.0.0")}, ""},
+		"an edited template":        {edits{"base/templates/a.yaml": "two"}, "differs from file://../base in templates/a.yaml"},
+		"a new template":            {edits{"base/templates/b.yaml": "two"}, "templates/b.yaml"},
+		"edited values":             {edits{"base/values.yaml": "a: 2"}, "values.yaml"},
+		"harmless edits":            {edits{"base/values.yaml": "a: 1 # one", "base/README.md": "a", "base/templates/a.yaml": "one\r\n"}, ""},
+		"a missing directory":       {edits{"app/Chart.yaml": wrapperOf("1.x", "file://../gone")}, ""},
+		"an undeclared archive":     {edits{"app/Chart.yaml": "{apiVersion: v2, name: app, version: 1.0.0}", "base/values.yaml": "a: 2"}, ""},
+	} {
+		warnings, err := CheckArchives(t.Context(), vendoringUnit(t, c.edits))
+		if got := strings.Join(warnings, "\n"); err != nil || (got == "") != (c.want == "") || !strings.Contains(got, c.want) {
+			t.Errorf("%s: want a warning with %q, got %q and %v", name, c.want, got, err)
+		}
+	}
+}
+
+func TestOnlyANewContradictionFails(t *testing.T) {
+	stale := edits{"base/values.yaml": "a: 2"}
+	unrelated := maps.Clone(stale)
+	unrelated["app/values.yaml"] = "b: 1"
+	for name, c := range map[string]struct {
+		deployed, next    edits
+		rolledBack, fails bool
+	}{
+		"new":              {next: stale, fails: true},
+		"deployed already": {deployed: stale, next: unrelated},
+		"another one":      {deployed: stale, next: edits{"base/values.yaml": "a: 3"}, fails: true},
+		"a rollback":       {next: stale, rolledBack: true},
+	} {
+		u := vendoringUnit(t, c.next)
+		u.Mode.RolledBack = c.rolledBack
+		u.Previous.WithUnit = func(_ context.Context, call func(driver.Unit) error) error { return call(vendoringUnit(t, c.deployed)) }
+		if warnings, err := CheckArchives(t.Context(), u); (err != nil) != c.fails || (len(warnings) == 0) != c.fails {
+			t.Errorf("%s: got %q and %v", name, warnings, err)
+		}
+	}
+}
