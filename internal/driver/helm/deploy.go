@@ -1,10 +1,12 @@
 package helm
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	release "helm.sh/helm/v4/pkg/release/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -46,8 +48,19 @@ func (d *deployer) explain(ctx context.Context, err error) error {
 	case cluster.Conflicts(err) != nil: // a hook or an operator has changed an object since the preview
 		return &driver.Error{Op: d.intent.step.command(), Detail: err.Error(), Fix: conflictRemedy, Err: err}
 	default:
-		return &driver.Error{Op: d.intent.step.command(), Detail: err.Error(), Fix: cluster.Remedy(err), Err: err}
+		return &driver.Error{Op: d.intent.step.command(), Detail: err.Error(), Fix: d.remedy(err), Err: err}
 	}
+}
+
+// remedy returns the remedy for an object that the server has rejected, or "". Helm passes on only the text of some rejections.
+func (d *deployer) remedy(err error) string {
+	for _, e := range d.intent.effects {
+		rejected := strings.Contains(err.Error(), fmt.Sprintf("StatefulSet.apps %q is invalid", e.Name))
+		if remedy := d.claimTemplateRemedy(&e); remedy != "" && rejected {
+			return cmp.Or(cluster.Remedy(err), remedy)
+		}
+	}
+	return cluster.Remedy(err)
 }
 
 // deploy installs, upgrades or rolls back the release, and labels it as the Unit's.

@@ -16,6 +16,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/managed"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/rollout"
 )
 
 // This file has the comparisons that need the server. They send the write of an object as a dry run, to learn its result, its
@@ -57,6 +58,9 @@ func (c *comparer) compareLive(ctx context.Context, e *effect, w write) {
 	if err != nil { // Helm may still succeed, for example after a hook or with a new definition
 		if !cluster.IsDenied(err) {
 			c.out.warn("the dry run of %s failed: %v%s", e, err, blame(w))
+		}
+		if remedy := c.claimTemplateRemedy(e); remedy != "" && cluster.IsImmutable(err) {
+			c.out.warn("the claim templates of %s cannot change; %s", e, remedy)
 		}
 		c.warnAboutConflicts(e, w)
 		result = c.predict(e, w)
@@ -229,11 +233,19 @@ func (c *comparer) validate(ctx context.Context) error {
 		case cluster.IsDenied(err):
 			c.out.warn("the objects were not validated, because these credentials cannot send dry runs")
 		case cluster.IsInvalid(err) && !mayBecomeValid:
-			fix := cmp.Or(cluster.Remedy(err), "correct the values or the chart")
+			fix := cmp.Or(cluster.Remedy(err), c.claimTemplateRemedy(e), "correct the values or the chart")
 			return &driver.Error{Op: "apply " + e.String(), Detail: err.Error() + blame(w), Fix: fix, Err: err}
 		default:
 			c.out.warn("the dry run of %s failed: %v", e, err)
 		}
 		return nil
 	})
+}
+
+// claimTemplateRemedy returns the remedy for a StatefulSet whose claim template the effect changes, or "".
+func (s *liveRelease) claimTemplateRemedy(e *effect) string {
+	if e.next == nil {
+		return ""
+	}
+	return rollout.ClaimTemplateRemedy(e.live, e.next.Content, s.spec.Cluster.KubeContext)
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/managed"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/rollout"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kubernetes/config"
 )
 
@@ -252,6 +253,9 @@ func applyError(spec *config.Spec, id manifest.ID, err error) *driver.Error {
 // failure explains the failed dry run of a write, and names the other managers that may have caused it.
 func (w *write) failure(spec *config.Spec) error {
 	e := applyError(spec, w.ID, w.dryRunErr)
+	if cluster.IsImmutable(w.dryRunErr) {
+		e.Fix = cmp.Or(rollout.ClaimTemplateRemedy(w.live, w.object.Content, spec.Delivery.KubeContext), e.Fix)
+	}
 	if len(w.irreversible) > 0 {
 		e.Detail += "; the live object was changed: " + cluster.DescribeConflicts(w.irreversible)
 		e.Fix = "if that change cannot be reverted, commit the live value; otherwise " + cmp.Or(e.Fix, "correct the manifest")
