@@ -21,8 +21,11 @@ type Proposal struct {
 	Incomparable string
 	// EmptyState reports that the plan creates resources, and neither finds nor imports any.
 	EmptyState bool
-	// Adoption is set if Unit.Existing is, by a driver whose first deployment has changes even if the Unit matches what runs.
+	// Adoption is set for a first deployment that is compared with the running application, see Existing. Only drivers set it whose
+	// first deployment has changes even if the Unit matches what runs.
 	Adoption *Adoption
+	// Takeovers are set only if Unit.ReviewsAdoption is.
+	Takeovers []Takeover
 	// Changes and Text are reported if the plan is blocked.
 	Changes Changes
 	Text    string
@@ -30,18 +33,51 @@ type Proposal struct {
 	JSON func(ctx context.Context, w io.Writer) error
 }
 
-// Existing describes the first deployment of a Unit that is marked as existing (docs/spec/adoption.md).
+// Existing describes a first deployment that is compared with the application that runs already (docs/spec/adoption.md).
 type Existing struct {
+	// Marked is set for a Unit that is marked as existing. Any other Unit is compared only if it finds something that another tool wrote.
+	Marked bool
 	// Images are the images of the Artifacts that the Unit reads. They are built anew, so they differ from the running ones.
 	Images []string
 }
 
+// IsMarked reports whether e is set and Marked.
+func (e *Existing) IsMarked() bool { return e != nil && e.Marked }
+
 // An Adoption is the part of a first deployment that shows a difference between the Unit and the running application.
 type Adoption struct {
-	// Differences are the plan's Resources without the changes that every adoption makes, such as those of tracking labels.
+	// Differences are the plan's Resources without the changes that every adoption makes, such as those of tracking labels, and
+	// without Images.
 	Differences []changeset.Resource
+	// Images are set only if Unit.ReviewsAdoption is.
+	Images []ImageUpdate
 	// Settings names the fields of the Unit with which a user removes a difference.
 	Settings string
+	// Release names the Unit's release if another tool has installed it, or is "".
+	Release string
+	// Lead is a sentence about a likely cause of an empty state, with its remedy, or "".
+	Lead string
+}
+
+// An ImageUpdate replaces one running image with that of an Artifact.
+type ImageUpdate struct {
+	// Resource is the update of this field alone.
+	changeset.Resource
+	// Field is a JSON Pointer into the resource.
+	Field string
+	// Running is the present image, or "" if plans hide it.
+	Running string
+	// Unbuilt is set in a plan that does not know the new image yet.
+	Unbuilt bool
+}
+
+// A Takeover lists the resources that a plan takes from another deployer, which still counts them as its own.
+type Takeover struct {
+	// From names that deployer.
+	From      string
+	Addresses []string
+	// Remedy is a clause that says how to do without the takeover, or "".
+	Remedy string
 }
 
 // A JSONChange is one resource in the plan JSON of a driver whose tool has no such format.

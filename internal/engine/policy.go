@@ -39,7 +39,7 @@ func (e *Engine) Enforce(ctx context.Context, name string, options review.Policy
 	if err != nil {
 		return err
 	}
-	if options.ApprovesAdoption(view.State) || options.ApprovesPromotion(view) {
+	if options.Under(declared).ApprovesAdoption(e.runner.Drivers, view.State) || options.ApprovesPromotion(view) {
 		return nil
 	}
 	return review.ErrNothingBlocked

@@ -76,6 +76,8 @@ type Unit struct {
 	// Deployed is the blob ID of the desired document that was deployed when the plan was made. It is "" if the Unit had no Receipt.
 	Deployed string   `json:"deployed,omitempty"`
 	Changes  []Change `json:"changes"`
+	// RunningImages identifies the images that ran where the plan of an adoption showed an image that was not built yet.
+	RunningImages []string `json:"runningImages,omitempty"`
 }
 
 // A Change is the stored form of a Resource.

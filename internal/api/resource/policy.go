@@ -12,7 +12,7 @@ import (
 
 // A Policy holds the deployment rules of an Environment (docs/spec/policy.md). An empty field is not set.
 type Policy struct {
-	ReviewedPlan, PlanCheck, Destroy, ChangesBy, Promote, GateCovers, EqualInputs, Services string
+	ReviewedPlan, PlanCheck, Destroy, ChangesBy, Promote, GateCovers, EqualInputs, Adoption, Services string
 	// ServiceUnits applies only if the services are Independent.
 	ServiceUnits ServiceUnits
 }
@@ -23,6 +23,9 @@ func (p Policy) IsZero() bool { return reflect.ValueOf(p).IsZero() }
 // Independent reports whether references between services carry only values, and neither versions nor holds.
 func (p Policy) Independent() bool { return p.Services == ServicesIndependent }
 
+// ReviewsAdoption reports whether a first deployment is compared with the application that it finds, also without spec.existing.
+func (p Policy) ReviewsAdoption() bool { return p.Adoption == AdoptionReview }
+
 // Values of a Policy's fields.
 const (
 	ReviewWarn          = "warn"
@@ -31,6 +34,7 @@ const (
 	ChangesByPromotion  = "promotion"
 	PromoteProven       = "proven"
 	ServicesIndependent = "independent"
+	AdoptionReview      = "review"
 )
 
 // A policyRule describes a field of the Policy whose values can be ordered by strictness.
@@ -43,21 +47,26 @@ type policyRule struct {
 	values   []string
 	fallback string
 	doc      string
+	// field makes its schema.
+	field func(name string, s *shape.Shape, doc string) shape.Field
 }
 
 var policyRules = []policyRule{
 	{"reviewedPlan", func(p *Policy) *string { return &p.ReviewedPlan }, []string{"off", ReviewWarn, ReviewRequire}, "off",
-		"require blocks a Unit whose plan does more than was reviewed; warn reports the difference."},
+		"require blocks a Unit whose plan does more than was reviewed; warn reports the difference.", shape.Omitted},
 	{"destroy", func(p *Policy) *string { return &p.Destroy }, []string{"allow", DestroyApprove}, "allow",
-		"approve blocks a Unit that would destroy or replace a resource until an operator approves it."},
+		"approve blocks a Unit that would destroy or replace a resource until an operator approves it.", shape.Omitted},
 	{"changesBy", func(p *Policy) *string { return &p.ChangesBy }, []string{"commit", ChangesByPromotion}, "commit",
-		"promotion: only promote releases new documents and source files, and converge deploys the last promotion."},
+		"promotion: only promote releases new documents and source files, and converge deploys the last promotion.", shape.Omitted},
 	{"promote", func(p *Policy) *string { return &p.Promote }, []string{"head", PromoteProven}, "head",
-		"A promotion brings the files of its commit (head), or those that the source environment runs (proven, which implies changesBy: promotion)."},
+		"A promotion brings the files of its commit (head), or those that the source environment runs (proven, which implies changesBy: promotion).", shape.Omitted},
 	{"gateCovers", func(p *Policy) *string { return &p.GateCovers }, []string{"chain", "step"}, "step",
-		"A merge behind the change gate approves one proposal (step), or also the resulting updates of consumers (chain)."},
+		"A merge behind the change gate approves one proposal (step), or also the resulting updates of consumers (chain).", shape.Omitted},
 	{"equalInputs", func(p *Policy) *string { return &p.EqualInputs }, []string{"carry", "plan", "run"}, "run",
-		"If a producer ran but a Unit's inputs are unchanged: run it, run it only if its plan has changes, or carry its last result."},
+		"If a producer ran but a Unit's inputs are unchanged: run it, run it only if its plan has changes, or carry its last result.", shape.Omitted},
+	{"adoption", func(p *Policy) *string { return &p.Adoption }, []string{"allow", AdoptionReview}, "allow",
+		"review blocks the first deployment of a chart or of manifests if it would change objects that another tool wrote, until that is reviewed or approved.",
+		shape.Added},
 }
 
 func (r policyRule) value(p Policy) string   { return cmp.Or(*r.of(&p), r.fallback) }
@@ -125,7 +134,7 @@ func policyField() shape.Field {
 	const doc = "Rules for every deployment to this environment. Flags and Action inputs can only tighten them."
 	var fields []shape.Field
 	for _, r := range policyRules {
-		fields = append(fields, shape.Omitted(r.name, shape.OneOf(r.values...), r.doc+" Default: "+r.fallback+"."))
+		fields = append(fields, r.field(r.name, shape.OneOf(r.values...), r.doc+" Default: "+r.fallback+"."))
 	}
 	fields = append(fields,
 		shape.Omitted("services", shape.OneOf("together", ServicesIndependent),

@@ -60,3 +60,10 @@ func TestProvenPromotionsImplyChangesByPromotion(t *testing.T) {
 		}
 	}
 }
+
+func TestAdoptionPolicyOnlyTightens(t *testing.T) {
+	review, allow := Policy{Adoption: AdoptionReview}, Policy{Adoption: "allow"}
+	if !review.Tighten(allow).ReviewsAdoption() || !allow.Tighten(review).ReviewsAdoption() || (Policy{}).ReviewsAdoption() {
+		t.Error("want review to be stricter than allow, which is the default")
+	}
+}

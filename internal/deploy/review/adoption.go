@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
 	"github.com/gitopsctr/gitopsctr/internal/base/wording"
@@ -17,45 +16,56 @@ import (
 // program (docs/spec/adoption.md). Its plans are checked under any policy.
 func (s Subject) Unadopted() bool { return s.Unit.Metadata.Existing() && s.Receipt == nil }
 
-// Adopts reports whether the plan is for the first deployment of an unadopted Unit. Such a plan must be empty, reviewed or approved: its
-// changes usually mean that the Unit differs from the job it replaces.
-func (s Subject) Adopts() bool { return s.Unadopted() && !s.tearsDown() }
+// Adopts reports whether a plan is the first deployment of a Unit whose resources exist already: the Unit is unadopted, or its driver has
+// found them. Such a plan must be empty, reviewed or approved: its changes usually mean that the Unit differs from the job it replaces.
+func (s Subject) Adopts(p driver.Proposal) bool {
+	return !s.tearsDown() && (s.Unadopted() || p.Adoption != nil)
+}
 
-// Unadopted is Subject.Unadopted for a Unit of a state. A Receipt that cannot be read counts as a deployment.
+// Unadopted is Subject.Unadopted for a Unit of a state.
 func Unadopted(state *observed.State, name string) bool {
 	u := state.Unit(name)
-	if u == nil || !u.Metadata.Existing() {
-		return false
-	}
+	return u != nil && u.Metadata.Existing() && Undeployed(state, name)
+}
+
+// Undeployed reports whether a Unit has no Receipt. One that cannot be read counts as a deployment.
+func Undeployed(state *observed.State, name string) bool {
 	receipt, err := state.LastReceipt(name)
 	return receipt == nil && err == nil
 }
 
-// ApprovesAdoption reports whether one of the approval codes names an unadopted Unit of state. Such a code is compared with that
-// Unit's plan even if the policy takes no approvals.
-func (p Policy) ApprovesAdoption(state *observed.State) bool {
-	for _, code := range p.Approvals {
-		name, _, _ := strings.Cut(code, ":")
-		if Unadopted(state, name) {
-			return true
-		}
+// ReviewsAdoption reports whether the policy "adoption: review" can block a Unit's next deployment, which is its first one if undeployed
+// is set.
+func (p Policy) ReviewsAdoption(drivers driver.Registry, u *observed.Unit, undeployed bool) bool {
+	if !p.Adoption || u == nil || u.Metadata.Deletion != nil {
+		return false
 	}
-	return false
+	adopts := drivers.Analyze(u.Kind, driver.Subject{Spec: u.Spec}).Adoption
+	return adopts == driver.AdoptsAlways || (adopts == driver.AdoptsAtFirst && undeployed)
 }
 
-// checkAdoption returns the objection to the first deployment of an unadopted Unit, or else the reviewed plans that it needed.
+// ApprovesAdoption reports whether one of the approval codes names a Unit of state whose adoption can be blocked. Such a code is
+// compared with that Unit's plan even if the policy takes no other approvals.
+func (p Policy) ApprovesAdoption(drivers driver.Registry, state *observed.State) bool {
+	return slices.ContainsFunc(p.ApprovedUnits(), func(name string) bool {
+		u := state.Unit(name)
+		return u != nil && (Unadopted(state, name) || p.ReviewsAdoption(drivers, u, Undeployed(state, name)))
+	})
+}
+
+// checkAdoption returns the objection to an adoption, or else the reviewed plans that it needed.
 func (r *Reviewer) checkAdoption(ctx context.Context, s Subject, p driver.Proposal) (sources []string, o *objection) {
 	switch {
 	case p.EmptyState:
 		o = r.emptyState(p)
 	case p.Adoption != nil:
-		sources, o = r.compareDifferences(ctx, s, p.Adoption.Differences)
+		sources, o = r.compareDifferences(ctx, s, p.Adoption)
 	default:
 		sources, o = r.compare(ctx, s, p, reviewedPlan.allChanges)
 	}
 	if o != nil {
-		o.summary = "the Unit is marked as existing, but " + o.summary
-		o.notes = append(o.notes, adoptionCauses(p), adoptionRemedy)
+		o.summary = "the " + premiseOf(s) + o.summary
+		o.notes = slices.Concat(o.notes, adoptionAdvice(s, p), r.policy.PromotionAdvice())
 	}
 	return sources, o
 }
@@ -72,13 +82,18 @@ func (r *Reviewer) emptyState(p driver.Proposal) *objection {
 
 // compareDifferences objects to the differences between a Unit and its running application, unless reviewed plans have shown all of them
 // with their values. The objection then lists them all, because they often have one cause.
-func (r *Reviewer) compareDifferences(ctx context.Context, s Subject, differences []changeset.Resource) ([]string, *objection) {
-	p := driver.Proposal{Resources: differences}
-	o := &objection{summary: "it differs from what runs", lines: r.describeDifferences(differences), changes: r.changesOf(p)}
-	if slices.ContainsFunc(differences, r.needsApproval) {
+func (r *Reviewer) compareDifferences(ctx context.Context, s Subject, a *driver.Adoption) ([]string, *objection) {
+	p := driver.Proposal{Resources: slices.Clone(a.Differences)}
+	for _, image := range a.Images {
+		p.Resources = append(p.Resources, image.Resource)
+	}
+	o := &objection{summary: "it differs from what runs", lines: r.describeDifferences(a), changes: r.changesOf(p)}
+	if slices.ContainsFunc(a.Differences, r.needsApproval) {
 		return nil, o
 	}
-	sources, unreviewed := r.compare(ctx, s, p, reviewedPlan.shownChanges)
+	sources, unreviewed := r.compare(ctx, s, p, func(plan reviewedPlan) []changeset.Change {
+		return append(plan.shownChanges(), r.coveredImages(plan, a.Images)...)
+	})
 	if unreviewed == nil {
 		return sources, nil
 	}
@@ -105,14 +120,17 @@ func (r *Reviewer) needsApproval(difference changeset.Resource) bool {
 }
 
 // describeDifferences returns one line for each difference.
-func (r *Reviewer) describeDifferences(differences []changeset.Resource) (lines []string) {
+func (r *Reviewer) describeDifferences(a *driver.Adoption) (lines []string) {
 	const shown = 10
-	for _, d := range differences {
+	for _, d := range a.Differences {
 		line := d.Change(r.redact).String()
 		if d.Action == changeset.Update {
 			line += ": " + wording.Some(d.Attributes(r.redact), shown)
 		}
 		lines = append(lines, line)
+	}
+	for _, image := range a.Images {
+		lines = append(lines, r.describeImage(image))
 	}
 	return lines
 }

@@ -2,6 +2,7 @@ package review_test
 
 import (
 	"errors"
+	"slices"
 	"strings"
 	"testing"
 
@@ -27,9 +28,17 @@ func reviewerWith(approvals ...string) *review.Reviewer {
 	return review.New(review.Policy{Approvals: approvals}, &environment.Scope{}, environment.Rules{}, nil, strings.NewReplacer("canary", "***").Replace)
 }
 
+func newUnit(marked bool) review.Subject {
+	return review.Subject{Unit: &observed.Unit{Name: "app", Unit: &resource.Unit{Metadata: resource.Metadata{}.WithExisting(marked)}}}
+}
+
+func warningOf(s review.Subject, p driver.Proposal) string {
+	return strings.Join(reviewerWith().AdoptionWarnings(s, p), "\n")
+}
+
 func TestAdoptionsThatNoReviewAllows(t *testing.T) {
 	t.Parallel()
-	unit := review.Subject{Unit: &observed.Unit{Name: "app", Unit: &resource.Unit{Metadata: resource.Metadata{}.WithExisting(true)}}}
+	unit := newUnit(true)
 	empty := adoptionWith(hostChange(changeset.Create, changeset.String("a")))
 	empty.EmptyState = true
 	for name, p := range map[string]driver.Proposal{
@@ -41,7 +50,7 @@ func TestAdoptionsThatNoReviewAllows(t *testing.T) {
 		"an unknown value":  adoptionWith(hostChange(changeset.Update, changeset.Unknown())),
 	} {
 		t.Run(name, func(t *testing.T) {
-			warning := review.WarningForMerge(reviewerWith().AdoptionWarning(p))
+			warning := review.WarningForMerge(warningOf(unit, p))
 			if !strings.Contains(warning, "unless it is approved") || review.IsEmptyStateWarning(warning) != p.EmptyState {
 				t.Errorf("got the warning %q", warning)
 			}
@@ -62,8 +71,97 @@ func TestAdoptionsThatNoReviewAllows(t *testing.T) {
 
 func TestMergeAppliesAShownDifference(t *testing.T) {
 	t.Parallel()
-	got := review.WarningForMerge(reviewerWith().AdoptionWarning(adoptionWith(hostChange(changeset.Update, changeset.String("a")))))
+	got := review.WarningForMerge(warningOf(newUnit(true), adoptionWith(hostChange(changeset.Update, changeset.String("a")))))
 	if want := "Merging applies them.\nupdate web: host\n"; !strings.Contains(got, want) {
 		t.Errorf("want %q in %q", want, got)
+	}
+}
+
+func TestAdviceOfABlockedAdoption(t *testing.T) {
+	t.Parallel()
+	const removeMark, noObjects = "remove spec.existing", "none of its objects"
+	plan := func(empty bool, edit func(*driver.Proposal)) driver.Proposal {
+		p := adoptionWith(changeset.Resource{Address: "web", Action: changeset.Destroy})
+		p.EmptyState = empty
+		edit(&p)
+		return p
+	}
+	withRelease := func(p *driver.Proposal) { p.Adoption.Release = "the release shop/web" }
+	taking := func(p *driver.Proposal) {
+		p.Adoption = nil
+		p.Takeovers = []driver.Takeover{{From: "the release shop/old", Addresses: []string{"web"}, Remedy: "set releaseName"}}
+	}
+	for name, c := range map[string]struct {
+		marked      bool
+		plan        driver.Proposal
+		want, lacks []string
+	}{
+		"nothing runs":            {true, plan(true, func(*driver.Proposal) {}), []string{noObjects, removeMark}, nil},
+		"objects run":             {true, plan(false, func(*driver.Proposal) {}), []string{"marked as existing"}, []string{removeMark}},
+		"the release exists":      {true, plan(true, withRelease), []string{"the release shop/web"}, []string{noObjects, removeMark}},
+		"another release runs":    {true, plan(true, func(p *driver.Proposal) { p.Adoption.Lead = "Rename." }), []string{"Rename."}, []string{removeMark}},
+		"found without the mark":  {false, plan(false, withRelease), []string{"adoption: review"}, []string{"existing"}},
+		"other names and no mark": {false, plan(true, withRelease), []string{"other names"}, []string{"existing", noObjects}},
+		"a takeover":              {false, plan(false, taking), []string{"the release shop/old", "Set releaseName."}, []string{"existing"}},
+	} {
+		promoted := review.New(review.Policy{ByPromotion: true}, &environment.Scope{}, environment.Rules{}, nil, strings.Clone)
+		_, err := promoted.Admit(t.Context(), newUnit(c.marked), c.plan)
+		if !errors.Is(err, review.ErrBlocked) || !strings.Contains(err.Error(), "needs a new promotion") {
+			t.Fatalf("%s: want a block that asks for a promotion, got %v", name, err)
+		}
+		warning := warningOf(newUnit(c.marked), c.plan)
+		if review.IsEmptyStateWarning(warning) != c.plan.EmptyState {
+			t.Errorf("%s: want an empty state: %t, got %q", name, c.plan.EmptyState, warning)
+		}
+		for _, text := range []string{err.Error(), warning} {
+			for _, part := range slices.Concat(c.want, c.lacks) {
+				if want := slices.Contains(c.want, part); strings.Contains(text, part) != want {
+					t.Errorf("%s: want %q: %t, got:\n%s", name, part, want, text)
+				}
+			}
+		}
+	}
+}
+
+func TestPlanOfAnUnbuiltImage(t *testing.T) {
+	t.Parallel()
+	replacing := func(running string) driver.Proposal {
+		p := adoptionWith()
+		p.Adoption.Images = []driver.ImageUpdate{{Resource: hostChange(changeset.Update, changeset.Unknown()), Field: "/host", Running: running, Unbuilt: true}}
+		return p
+	}
+	for running, recorded := range map[string]bool{"vendor/web:1": true, "": false, "canary/web:1": false} {
+		r := review.New(review.Policy{Mode: review.Warn}, &environment.Scope{}, environment.Rules{}, nil, strings.NewReplacer("canary", "***").Replace)
+		r.Add(newUnit(false), replacing(running))
+		warning := warningOf(newUnit(false), replacing(running))
+		if got := r.Record().Units["app"].RunningImages; (len(got) == 1) != recorded || strings.Contains(warning, "reviewed or approved") != recorded {
+			t.Errorf("%q: want it recorded: %t, got %q and %q", running, recorded, got, warning)
+		}
+	}
+}
+
+func TestCodeForADeployedUnitMustMeetABlock(t *testing.T) {
+	t.Parallel()
+	deployed := newUnit(false)
+	deployed.Receipt = &observed.Receipt{Receipt: &resource.Receipt{}}
+	reviewer := func(codes ...string) *review.Reviewer {
+		return review.New(review.Policy{Adoption: true, Approvals: codes}, &environment.Scope{}, environment.Rules{}, nil, strings.Clone)
+	}
+	update := driver.Proposal{Resources: []changeset.Resource{hostChange(changeset.Update, changeset.String("a"))}}
+	taking := update
+	taking.Takeovers = []driver.Takeover{{From: "the release shop/old", Addresses: []string{"web"}}}
+	_, err := reviewer().Admit(t.Context(), deployed, taking)
+	needed, blocked := errors.AsType[*review.ApprovalError](err)
+	if !blocked {
+		t.Fatalf("want a block, got %v", err)
+	}
+	if _, err := reviewer(needed.Code).Admit(t.Context(), deployed, update); !errors.Is(err, review.ErrNothingBlocked) {
+		t.Errorf("with a code that nothing checks: got %v", err)
+	}
+	approved := reviewer(needed.Code)
+	for _, p := range []driver.Proposal{taking, update} { // a Unit may run twice
+		if _, err := approved.Admit(t.Context(), deployed, p); err != nil {
+			t.Errorf("with the approval: %v", err)
+		}
 	}
 }

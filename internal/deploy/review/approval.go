@@ -48,6 +48,9 @@ func (r *Reviewer) approval(s Subject, p driver.Proposal, objections []objection
 		return "", err
 	}
 	if slices.Contains(r.policy.Approvals, code) {
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		r.approved[s.Unit.Name] = true
 		return code, nil
 	}
 	if slices.ContainsFunc(r.policy.Approvals, func(given string) bool { return strings.HasPrefix(given, s.Unit.Name+":") }) {

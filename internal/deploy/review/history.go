@@ -21,11 +21,16 @@ const maxCommits = 100
 type reviewedPlan struct {
 	source  string
 	changes []changeset.Change
-	// immediate is that of the record.
-	immediate bool
+	// runningImages and immediate are those of the record.
+	runningImages []string
+	immediate     bool
 }
 
 func (p reviewedPlan) allChanges() []changeset.Change { return p.changes }
+
+func (p reviewedPlan) repeats(other reviewedPlan) bool {
+	return reflect.DeepEqual(p.changes, other.changes) && slices.Equal(p.runningImages, other.runningImages)
+}
 
 // A lookup is the cached result of PullRequests.Merged.
 type lookup struct {
@@ -79,7 +84,7 @@ func (r *Reviewer) fromFiles(s Subject, versions []string, yield func(reviewedPl
 		if !slices.Contains(versions, unit.Deployed) {
 			problem = errors.New("the plan file is stale: the Unit was deployed after it was written")
 		}
-		if planned && !yield(reviewedPlan{"the plan file", unit.Changes, record.Immediate}, problem) {
+		if planned && !yield(reviewedPlan{"the plan file", unit.Changes, unit.RunningImages, record.Immediate}, problem) {
 			return
 		}
 	}
@@ -168,7 +173,7 @@ type offers struct {
 	subject Subject
 	yield   func(reviewedPlan, error) bool
 	seen    map[int]bool
-	plans   [][]changeset.Change
+	plans   []reviewedPlan
 	enough  bool // yield has returned false: the plans so far cover all changes
 }
 
@@ -184,7 +189,8 @@ func (o *offers) add(ctx context.Context, p PullRequest) bool {
 	if p.Record != nil {
 		unit, _ := o.subject.planIn(p.Record)
 		plan.changes = unit.Changes
-		if len(plan.changes) == 0 || slices.ContainsFunc(o.plans, func(c []changeset.Change) bool { return reflect.DeepEqual(c, plan.changes) }) {
+		plan.runningImages = unit.RunningImages
+		if len(plan.changes) == 0 || slices.ContainsFunc(o.plans, plan.repeats) {
 			return true
 		}
 		if p.Verify != nil {
@@ -194,7 +200,7 @@ func (o *offers) add(ctx context.Context, p PullRequest) bool {
 	if problem != nil {
 		return o.yield(reviewedPlan{}, fmt.Errorf("%s does not count: %w", plan.source, problem))
 	}
-	o.plans = append(o.plans, plan.changes)
+	o.plans = append(o.plans, plan)
 	return o.yield(plan, nil)
 }
 

@@ -51,6 +51,10 @@ type Policy struct {
 	Declared bool
 	// Proven blocks a promoted Unit if it has files that the promotion's source environment has not run, as after a hotfix.
 	Proven bool
+	// Adoption checks the Units that meet the objects of another tool, also if they are not marked as existing.
+	Adoption bool
+	// ByPromotion is set if an edit of a Unit reaches the environment only with a promotion.
+	ByPromotion bool
 }
 
 // Under returns the options of a run combined with the policy of its environment. The stricter setting wins.
@@ -61,6 +65,8 @@ func (p Policy) Under(declared *environment.Policy) Policy {
 	p.Declared = declared.Declared()
 	p.SourceBranch = cmp.Or(p.SourceBranch, declared.Branch)
 	p.Proven = declared.Proven()
+	p.Adoption = declared.ReviewsAdoption()
+	p.ByPromotion = declared.ByPromotion()
 	return p
 }
 

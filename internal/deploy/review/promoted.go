@@ -38,7 +38,8 @@ func (r *Reviewer) fromPromotions(ctx context.Context, s Subject, versions []str
 				return false, err
 			}
 			unit, planned := s.planIn(record)
-			if planned && slices.Contains(versions, unit.Deployed) && !yield(reviewedPlan{"the plan of the promotion", unit.Changes, record.Immediate}, nil) {
+			plan := reviewedPlan{"the plan of the promotion", unit.Changes, unit.RunningImages, record.Immediate}
+			if planned && slices.Contains(versions, unit.Deployed) && !yield(plan, nil) {
 				return false, nil
 			}
 		}

@@ -36,6 +36,8 @@ type Reviewer struct {
 	// promotions are the plans of promotions by desired commit, and promoted the records of promoted Units by blob.
 	promotions map[string]*changeset.Record
 	promoted   map[string]*promoted.Record
+	// approved holds the Units whose approval code has been used.
+	approved map[string]bool
 	// branchHead caches the head of the source branch.
 	branchHead string
 	// runWarnings are those that a Verdict has had.
@@ -46,13 +48,14 @@ type Reviewer struct {
 type plannedUnit struct {
 	deployed  string
 	resources []changeset.Resource
+	adoption  *driver.Adoption
 }
 
 // New returns a Reviewer.
 func New(policy Policy, scope *environment.Scope, rules environment.Rules, store *gitstate.Store, redact changeset.Redactor) *Reviewer {
 	return &Reviewer{policy: policy, scope: scope, rules: rules, store: store, redact: redact,
 		planned: map[string]plannedUnit{}, receipts: map[string]*observed.Receipt{}, merges: map[string]lookup{},
-		promotions: map[string]*changeset.Record{}, promoted: map[string]*promoted.Record{}}
+		promotions: map[string]*changeset.Record{}, promoted: map[string]*promoted.Record{}, approved: map[string]bool{}}
 }
 
 // A Subject is the Unit that a plan belongs to.
@@ -95,7 +98,7 @@ func (r *Reviewer) Add(s Subject, p driver.Proposal) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.policy.Mode != Off && p.Incomparable == "" && len(p.Resources) > 0 {
-		r.planned[s.Unit.Name] = plannedUnit{s.deployed(), p.Resources}
+		r.planned[s.Unit.Name] = plannedUnit{s.deployed(), p.Resources, p.Adoption}
 	}
 }
 
@@ -109,7 +112,7 @@ func (r *Reviewer) Record() *changeset.Record {
 	defer r.mu.Unlock()
 	record := changeset.NewRecord(r.scope.Environment)
 	for name, planned := range r.planned {
-		unit := changeset.Unit{Deployed: planned.deployed}
+		unit := changeset.Unit{Deployed: planned.deployed, RunningImages: r.runningImages(planned.adoption)}
 		for _, resource := range planned.resources {
 			unit.Changes = append(unit.Changes, resource.Change(r.redact))
 		}
@@ -158,7 +161,8 @@ func (r *Reviewer) Admit(ctx context.Context, s Subject, p driver.Proposal) (Ver
 	if s.FailedCheck != nil {
 		objections = append(objections, objection{summary: "the plan check failed", lines: []string{s.FailedCheck.Error()}, changes: r.changesOf(p)})
 	}
-	if s.Adopts() {
+	objections = append(objections, r.takeovers(p)...)
+	if s.Adopts(p) {
 		var o *objection
 		if verdict.Sources, o = r.checkAdoption(ctx, r.initial(s), p); o != nil {
 			objections = append(objections, *o)
@@ -194,6 +198,9 @@ func (r *Reviewer) Admit(ctx context.Context, s Subject, p driver.Proposal) (Ver
 	if err = cmp.Or(ctx.Err(), err); err != nil {
 		return verdict, err
 	}
+	if len(objections) == 0 && r.isStray(s, p) {
+		return verdict, fmt.Errorf("%w: %w", ErrBlocked, ErrNothingBlocked)
+	}
 	if len(objections) > 0 {
 		if verdict.Approval, err = r.approval(s, p, objections); err != nil {
 			return verdict, err
@@ -225,7 +232,7 @@ func (r *Reviewer) modeOf(s Subject) Mode {
 // needsReview reports whether a plan must be compared with the reviewed ones.
 func (r *Reviewer) needsReview(s Subject, p driver.Proposal) bool {
 	switch {
-	case s.Adopts() && (p.Adoption == nil || p.EmptyState): // checkAdoption covers the whole plan
+	case s.Adopts(p) && (p.Adoption == nil || p.EmptyState): // checkAdoption covers the whole plan
 		return false
 	case r.modeOf(s) == Off, s.Rollback:
 		return false

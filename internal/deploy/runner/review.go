@@ -29,7 +29,8 @@ func (w *Session) Policy() review.Policy { return w.policy }
 //   - Any other Unit is reviewed as a whole before the call; see reviewWhole.
 func (w *Session) reviewed(t Task, call driverCall) driverCall {
 	policy := w.policy
-	needsPlan := policy.Active() || t.Preserve || t.awaitsReview || t.Shown != nil || t.subject().Unadopted()
+	call = w.advisingPromotion(t, call)
+	needsPlan := policy.Active() || t.Preserve || t.awaitsReview || t.Shown != nil || t.subject().Unadopted() || w.reviewsAdoption(t)
 	if t.action == report.Verify || !needsPlan {
 		return call
 	}
@@ -37,9 +38,7 @@ func (w *Session) reviewed(t Task, call driverCall) driverCall {
 		if policy.Mode != review.Off || t.Shown != nil {
 			u.Unknown = t.preview().Unknown
 		}
-		if t.subject().Adopts() {
-			u.Existing = &driver.Existing{Images: t.inputs.connectedImages}
-		}
+		w.attachAdoption(t, &u)
 		r := &unitReview{session: w, task: t, unit: u, preview: t.action == report.Plan}
 		switch can := d.Capabilities(); {
 		case can.ProposesChanges:
@@ -124,7 +123,7 @@ func (r *unitReview) Review(ctx context.Context, p driver.Proposal) error {
 	default:
 		return blockedBy(r.failedCheck)
 	}
-	if subject.Rollback && !subject.Adopts() {
+	if subject.Rollback && !subject.Adopts(p) {
 		r.log("a rollback needs no review")
 	}
 	verdict, err := r.session.reviewer.Admit(ctx, subject, p)
@@ -157,12 +156,7 @@ func (r *unitReview) warnInPreview(subject review.Subject, p driver.Proposal) {
 	if protected && slices.ContainsFunc(p.Resources, func(c changeset.Resource) bool { return c.Action.Destructive() }) {
 		r.warnings = append(r.warnings, "This plan destroys or replaces resources, so its deployment will need an approval.")
 	}
-	if !subject.Adopts() {
-		return
-	}
-	if warning := r.session.reviewer.AdoptionWarning(p); warning != "" {
-		r.warnings = append(r.warnings, warning)
-	}
+	r.warnings = append(r.warnings, r.session.reviewer.AdoptionWarnings(subject, p)...)
 }
 
 // previewApproval finds the code that will approve a teardown.

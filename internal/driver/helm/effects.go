@@ -9,6 +9,7 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/cluster"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/deployers"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/managed"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
@@ -31,6 +32,8 @@ type effect struct {
 	shared bool
 	// foreign marks an existing object that does not belong to the release yet.
 	foreign bool
+	// formerOwner is set for such an object if it has the annotations of another release.
+	formerOwner deployers.Owner
 	// conflict is the error of an apply that does not force conflicts.
 	conflict error
 	// left marks an object that belongs to another release or Unit now, so that the step neither writes nor deletes it.
@@ -53,7 +56,7 @@ type comparer struct {
 	rolledBack bool
 	// force is set if the Unit overrides conflicts with other field managers.
 	force bool
-	// existing is set until the first deployment of a Unit that is marked as existing.
+	// existing is set for a first deployment that expects a running application.
 	existing bool
 }
 

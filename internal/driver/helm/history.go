@@ -82,6 +82,9 @@ func (h history) deployedByGitopsctr() bool {
 	return slices.ContainsFunc(h, func(revision *release.Release) bool { return chartOf(revision) != "" })
 }
 
+// isForeign reports whether another tool has installed the release, and gitopsctr has yet to deploy it.
+func (h history) isForeign() bool { return h.current() != nil && !h.deployedByGitopsctr() }
+
 // unfinished reports whether a Helm action on a revision is still running or was interrupted. revision may be nil.
 func unfinished(revision *release.Release) bool {
 	return revision != nil && (revision.Info.Status.IsPending() || revision.Info.Status == status.StatusUninstalling)

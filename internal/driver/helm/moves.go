@@ -26,11 +26,7 @@ func (c *comparer) checkOwner(e *effect) error {
 	owner := c.spec.newOwner(e.live)
 	hadIt := e.stored != nil || c.rolledBack
 	if owner == "" || !hadIt {
-		if e.foreign && !c.spec.TakeOwnership {
-			return &driver.Error{Op: "deploy " + e.String(), Detail: "it exists and does not belong to " + c.spec.String(),
-				Fix: "remove it from its current owner, or set takeOwnership to true to adopt it"}
-		}
-		return nil
+		return c.checkForeign(e)
 	}
 	left, err := c.staysWithNewOwner(e)
 	if left {
@@ -38,6 +34,22 @@ func (c *comparer) checkOwner(e *effect) error {
 		c.out.warn("%s stays as it is, since %s has taken it over; remove it from one of them", e, owner)
 	}
 	return err
+}
+
+// checkForeign refuses an object that is new to the release and belongs to something else, unless takeOwnership is set.
+func (c *comparer) checkForeign(e *effect) (err error) {
+	if !e.foreign {
+		return nil
+	}
+	if _, found := c.spec.otherRelease(e.live); found {
+		if e.formerOwner, err = c.deployers.OwnerOf(e.live); err != nil {
+			return err
+		}
+	}
+	if !c.spec.TakeOwnership {
+		return c.foreignError(e, e.formerOwner)
+	}
+	return nil
 }
 
 // staysWithNewOwner reports whether an object that was taken over stays with its new owner, although the step's manifests still

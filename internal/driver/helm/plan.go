@@ -27,7 +27,7 @@ func (o *operation) plan(ctx context.Context) (driver.Plan, error) {
 	}
 	inexact := ""
 	newCluster := cluster.MayChange(o.unit, clusterPointer)
-	isNew := o.unit.Previous.Result == nil && o.unit.Existing == nil
+	isNew := o.unit.Previous.Result == nil && !o.unit.Existing.IsMarked()
 	switch err := o.connect(ctx, o.driver.clusters, o.unit); {
 	case ctx.Err() != nil:
 		return driver.Plan{}, context.Cause(ctx)
@@ -60,7 +60,7 @@ func (o *operation) plan(ctx context.Context) (driver.Plan, error) {
 		if in.step != install {
 			inexact = "the chart cannot be rendered yet"
 		}
-	case o.unit.Existing != nil && cluster.IsDenied(err):
+	case o.expectsApplication() && cluster.IsDenied(err):
 		o.out.warn("this plan cannot show whether the Unit matches what runs: %v", err)
 		return o.planUncompared(ctx, in.changes(o.liveRelease, o.out.secrets), "its credentials cannot read every object")
 	case err != nil:
@@ -74,13 +74,14 @@ func (o *operation) plan(ctx context.Context) (driver.Plan, error) {
 	o.warnAboutLeftovers(in)
 	o.warnAboutImages(in)
 	o.warnAboutAdoption(in)
+	o.warnAboutForeignReleases(in)
 	var alternatives []diff.Change // changes that the reviewed plan permits besides those that it shows
 	if newCluster && in.step != install {
 		o.out.warn("its cluster is known only after an apply; if that is replaced, the release is installed in the new one")
 		alternatives = append(alternatives, in.installation(o.spec))
 	}
 	changes := in.changes(o.liveRelease, o.out.secrets)
-	if o.unit.Existing != nil && (o.cluster == nil || in.rendering == nil) {
+	if o.expectsApplication() && (o.cluster == nil || in.rendering == nil) {
 		return o.planUncompared(ctx, changes, inexact)
 	}
 	plan := o.out.plan(changes)

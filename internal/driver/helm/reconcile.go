@@ -19,6 +19,7 @@ func (o *operation) reconcile(ctx context.Context) (driver.Result, error) {
 	o.warnAboutLeftovers(in)
 	o.warnAboutImages(in)
 	o.warnAboutAdoption(in)
+	o.warnAboutForeignReleases(in)
 	changes := in.changes(o.liveRelease, o.out.secrets)
 	if err := o.execute(ctx, in, changes); err != nil {
 		return driver.Result{Warnings: o.out.warnings}, err

@@ -114,7 +114,14 @@ func (o *operation) review(ctx context.Context, in *intent, changes []diff.Chang
 	if err != nil {
 		return err
 	}
-	if o.unit.Existing != nil {
+	if o.unit.ReviewsAdoption {
+		proposal.Takeovers = o.takeovers(in)
+	}
+	adopts, err := o.adopts(ctx, in)
+	if err != nil {
+		return err
+	}
+	if adopts {
 		return o.reviewAdoption(ctx, in, proposal)
 	}
 	if in.step == install { // keep the entry of the release itself, adopted objects and destructive changes

@@ -14,7 +14,7 @@ import (
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
-// This file finds the differences between a Unit that is marked as existing and the application that it adopts
+// This file finds the differences between a Unit and the application that it adopts
 // (docs/spec/adoption.md). It needs the changes with their real values: two secrets look equal once they are redacted.
 
 // Unexpected returns each change without the parts that a correct Unit's first deployment has too. If nothing remains of a change, its
@@ -39,7 +39,10 @@ func (c Change) unexpected(u driver.Unit, reconfigures bool) Change {
 		case c.Action == Update:
 			tracking := managed.Tracking(c.Before)
 			c.Before, c.After = without(c.Before, tracking), without(c.After, tracking)
-			setsImage := c.revert(func(pointer, value string) bool { return strings.HasSuffix(pointer, "/image") && isConnected(value, u) })
+			if u.ReviewsAdoption {
+				c.revert(func(pointer, policy string) bool { return c.followsImage(pointer, policy, u) })
+			}
+			setsImage := c.revert(func(pointer, value string) bool { return isConnected(pointer, value, u) })
 			if setsImage || reconfigures {
 				c.revert(func(pointer, _ string) bool { return IsChecksum(pointer) })
 			}
@@ -88,19 +91,36 @@ func (c *Change) revert(matches func(pointer, value string) bool) (reverted bool
 // tagBeforeDigest matches the tag of REPOSITORY:TAG@DIGEST, which container runtimes ignore.
 var tagBeforeDigest = lazyregexp.New(`:[^/:@]+@`)
 
-// isConnected reports whether an image is that of one of the Unit's Artifacts. A plan assumes so of an image that is yet to be built.
-func isConnected(image string, u driver.Unit) bool {
+// isConnected reports whether a field has the image of one of the Unit's Artifacts. A plan assumes so of an image that is yet to be built.
+func isConnected(pointer, image string, u driver.Unit) bool {
+	if !strings.HasSuffix(pointer, "/image") {
+		return false
+	}
 	if image == unknownText {
 		return u.Mode.Approximate
 	}
 	return slices.Contains(u.Existing.Images, tagBeforeDigest.ReplaceAllString(image, "@"))
 }
 
-// WithAdoption completes the proposal of a first deployment. unexpected is the result of Unexpected, and running are the Unit's objects
-// that exist, without hooks. settings is for driver.Adoption.
-func WithAdoption(p driver.Proposal, unexpected []Change, running []*unstructured.Unstructured, settings string) (driver.Proposal, error) {
-	p.Adoption = &driver.Adoption{Settings: settings}
-	for _, c := range unexpected {
+// A Comparison is the result of comparing a first deployment with the running application.
+type Comparison struct {
+	// Unexpected and Images are the results of the functions Unexpected and ImageChanges.
+	Unexpected, Images []Change
+	// Running are the Unit's objects that exist, without hooks.
+	Running []*unstructured.Unstructured
+}
+
+// AddTo completes the proposal of the first deployment. adoption has only the texts for messages.
+func (found Comparison) AddTo(p driver.Proposal, adoption driver.Adoption) (driver.Proposal, error) {
+	p.Adoption = &adoption
+	for _, c := range found.Images {
+		updates, err := c.imageUpdates()
+		if err != nil {
+			return p, err
+		}
+		p.Adoption.Images = append(p.Adoption.Images, updates...)
+	}
+	for _, c := range found.Unexpected {
 		if c.Action == None {
 			continue
 		}
@@ -111,8 +131,8 @@ func WithAdoption(p driver.Proposal, unexpected []Change, running []*unstructure
 		p.Adoption.Differences = append(p.Adoption.Differences, difference)
 	}
 	// Namespaces and CRDs are shared, so they do not show that the application runs here.
-	creates := slices.ContainsFunc(unexpected, func(c Change) bool { return c.Action == Create && !c.Hook && !c.Cascades() })
-	finds := slices.ContainsFunc(running, func(live *unstructured.Unstructured) bool { return !manifest.IDOf(live).Cascades() })
+	creates := slices.ContainsFunc(found.Unexpected, func(c Change) bool { return c.Action == Create && !c.Hook && !c.Cascades() })
+	finds := slices.ContainsFunc(found.Running, func(live *unstructured.Unstructured) bool { return !manifest.IDOf(live).Cascades() })
 	p.EmptyState = creates && !finds
 	return p, nil
 }

@@ -45,6 +45,9 @@ type Delivery struct {
 	applier    *applier
 	waiter     *waiter
 	hookRunner *hookRunner
+
+	// found is set by planRelease.
+	found findings
 }
 
 // Options are the settings that all Units of a run share.
@@ -109,7 +112,7 @@ func (d *Delivery) planWithoutCluster(ctx context.Context, cause error) (driver.
 	if d.unit.Published == nil || ctx.Err() != nil || errors.As(cause, new(*rejectedError)) {
 		return driver.Plan{}, cause
 	}
-	if d.unit.Existing != nil {
+	if d.unit.Existing.IsMarked() || d.found.adopts {
 		return d.planUncompared(ctx, cause)
 	}
 	if d.clusterMayChange() && d.unit.Previous.Result == nil { // the cluster does not exist yet, so all objects are new

@@ -7,17 +7,91 @@ import (
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 
 	"github.com/gitopsctr/gitopsctr/internal/driver"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/deployers"
 	"github.com/gitopsctr/gitopsctr/internal/driver/kube/diff"
+	"github.com/gitopsctr/gitopsctr/internal/driver/kube/manifest"
 )
 
-// reviewAdoption passes the first delivery of a Unit that is marked as existing to the reviewer.
-func (d *Delivery) reviewAdoption(ctx context.Context, proposal driver.Proposal, changes []diff.Change) error {
-	var running []*unstructured.Unstructured
+// findings are the things of other tools that a planned release has met in the cluster. The zero value has none.
+type findings struct {
+	// adopts is set for a first delivery that is compared with the running application.
+	adopts bool
+	// release names the chart's release if Helm has installed it and no Unit has it, or is "".
+	release   string
+	takeovers []driver.Takeover
+}
+
+// survey looks for the things of other tools, as far as the reviewer asks for them.
+func (d *Delivery) survey(set *changeSet) (found findings, err error) {
+	if d.unit.ReviewsAdoption {
+		if found.takeovers, err = d.findTakeovers(set); err != nil {
+			return found, err
+		}
+	}
+	if d.unit.Existing == nil {
+		return found, nil
+	}
+	running := d.running()
+	// Helm's record outlives an earlier adoption, so it counts only if no object shows who runs the application.
+	if !slices.ContainsFunc(running, func(live *unstructured.Unstructured) bool { return !manifest.IDOf(live).Cascades() }) {
+		found.release = d.installedRelease()
+	}
+	if found.adopts = d.unit.Existing.Marked || found.release != ""; !found.adopts {
+		found.adopts, err = d.peers.deployers.FindsForeign(running)
+	}
+	return found, err
+}
+
+// running returns the Unit's objects that exist, without hooks.
+func (d *Delivery) running() (running []*unstructured.Unstructured) {
 	for _, o := range d.payload.objects {
 		if live := d.applier.applied[o.Key()]; live != nil {
 			running = append(running, live)
 		}
 	}
+	return running
+}
+
+// installedRelease returns findings.release.
+func (d *Delivery) installedRelease() string {
+	if !d.spec.Helm() {
+		return ""
+	}
+	own := deployers.Release{Namespace: d.spec.Materialize.Namespace, Name: d.spec.Materialize.ReleaseName}
+	for _, revision := range d.peers.deployers.UnmanagedIn(own.Namespace) {
+		if revision.Name == own.Name {
+			return own.String()
+		}
+	}
+	return ""
+}
+
+// findTakeovers returns the objects that the release takes from Helm releases that no Unit has. A chart that is rendered under the
+// name of such a release continues it.
+func (d *Delivery) findTakeovers(set *changeSet) ([]driver.Takeover, error) {
+	taken := map[manifest.ID]deployers.Release{}
+	for _, w := range set.writes {
+		if w.live == nil || w.left || d.updates(w.object.ID) || d.hasWritten(w.live) {
+			continue
+		}
+		owner, err := d.peers.deployers.OwnerOf(w.live)
+		if err != nil {
+			return nil, err
+		}
+		if owner.Unmanaged() && owner.Name != d.spec.Materialize.ReleaseName {
+			taken[w.object.ID] = owner.Release
+		}
+	}
+	return deployers.Takeovers(taken, func(from deployers.Release) string {
+		if d.spec.Helm() && d.unit.Previous.Result == nil {
+			return "if this Unit is to continue that release, set materialize.releaseName to " + from.Name
+		}
+		return "to continue that release instead, write a HelmRelease Unit whose releaseName is " + from.Name
+	}), nil
+}
+
+// reviewAdoption passes a first delivery that is compared with the running application to the reviewer.
+func (d *Delivery) reviewAdoption(ctx context.Context, proposal driver.Proposal, changes []diff.Change) error {
 	settings := "the manifests or materialize.images, or the materialize.patches of a kustomization"
 	switch {
 	case d.spec.Helm():
@@ -25,14 +99,15 @@ func (d *Delivery) reviewAdoption(ctx context.Context, proposal driver.Proposal,
 	case d.spec.Kustomize():
 		settings = "materialize.patches or materialize.images"
 	}
-	proposal, err := diff.WithAdoption(proposal, diff.Unexpected(changes, d.unit), running, settings)
+	compared := diff.Comparison{Unexpected: diff.Unexpected(changes, d.unit), Images: diff.ImageChanges(changes, d.unit), Running: d.running()}
+	proposal, err := compared.AddTo(proposal, driver.Adoption{Settings: settings, Release: d.found.release})
 	if err != nil {
 		return err
 	}
 	return d.unit.Reviewer.Review(ctx, proposal)
 }
 
-// planUncompared plans such a Unit after reading its objects has failed with cause.
+// planUncompared plans a Unit that is marked as existing, after reading its objects has failed with cause.
 func (d *Delivery) planUncompared(ctx context.Context, cause error) (driver.Plan, error) {
 	d.out.warn("the cluster was not asked, so this plan cannot show whether the Unit matches what runs: %v", cause)
 	d.warnAboutSkipped(d.payload.objects)

@@ -83,7 +83,7 @@ func (d *Delivery) hookLosesData(o manifest.Object, phase manifest.Phase) bool {
 		return false
 	}
 	if o.IsSecret() {
-		first := phase == manifest.PreInstall || phase == manifest.PostInstall || d.unit.Existing != nil
+		first := phase == manifest.PreInstall || phase == manifest.PostInstall || d.found.adopts
 		return first && !slices.Contains(managed.Appliers(live), d.peers.manager)
 	}
 	return o.IsVolume() && o.HasPolicy(manifest.BeforeCreation)

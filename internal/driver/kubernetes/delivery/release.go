@@ -52,6 +52,9 @@ func (d *Delivery) planRelease(ctx context.Context, mode purpose) (*changeSet, e
 		return nil, err
 	}
 	if mode != forVerify {
+		if d.found, err = d.survey(set); err != nil {
+			return nil, err
+		}
 		d.planReleaseHooks(set)
 		d.warnAboutUnadopted(set)
 	}

@@ -23,7 +23,8 @@ func (d *Delivery) review(ctx context.Context, changes []diff.Change) error {
 		}
 		proposal.Resources = masked.Resources
 	}
-	if d.unit.Existing != nil {
+	proposal.Takeovers = d.found.takeovers
+	if d.found.adopts {
 		return d.reviewAdoption(ctx, proposal, changes)
 	}
 	if proposal.Resources, err = d.forNewCluster(proposal.Resources); err != nil {
@@ -49,6 +50,11 @@ func (d *Delivery) markUnknown(set *changeSet) {
 		}
 	}
 	diff.MarkUnknown(changes, d.placeholders())
+	if d.found.adopts {
+		for _, c := range changes {
+			c.MarkImageChecksums()
+		}
+	}
 }
 
 // placeholders returns the strings that stand for the Unit's unknown values.

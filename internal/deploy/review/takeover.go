@@ -1,0 +1,38 @@
+package review
+
+import (
+	"slices"
+
+	"github.com/gitopsctr/gitopsctr/internal/api/changeset"
+	"github.com/gitopsctr/gitopsctr/internal/driver"
+)
+
+// takeovers returns an objection for each deployer from which a plan takes resources. No review overrides it: the plan shows only that
+// some labels change, although that deployer may later delete the resources.
+func (r *Reviewer) takeovers(p driver.Proposal) (objections []objection) {
+	for _, t := range p.Takeovers {
+		o := objection{summary: "the Unit takes objects from " + t.From + ", which no Unit has (adoption: review)"}
+		for _, address := range t.Addresses {
+			o.lines = append(o.lines, r.redact(address))
+			o.changes = append(o.changes, changeset.Change{Address: r.redact(address) + " from " + t.From, Action: changeset.Import})
+		}
+		o.notes = []string{"Upgrading or uninstalling that release may overwrite or delete them."}
+		if t.Remedy != "" {
+			o.notes = slices.Concat(o.notes, []string{sentence(t.Remedy)}, r.policy.PromotionAdvice())
+		}
+		objections = append(objections, o)
+	}
+	return objections
+}
+
+// isStray reports whether a Unit has an approval code although nothing blocks it. The policy "adoption: review" accepts a code for a
+// deployed Unit without knowing its cause. If that was an option which this run lacks, the run would apply more than was approved.
+func (r *Reviewer) isStray(s Subject, p driver.Proposal) bool {
+	if !r.policy.Adoption || r.policy.TakesApprovals() || !slices.Contains(r.policy.ApprovedUnits(), s.Unit.Name) {
+		return false
+	}
+	deployed := r.initial(s).Receipt != nil
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return deployed && !s.AwaitsReview && len(p.Resources) > 0 && !r.approved[s.Unit.Name]
+}
